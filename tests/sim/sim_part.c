@@ -8,12 +8,14 @@
 extern const sim_part_t sim_schedule_part;
 extern const sim_part_t sim_times_part;
 extern const sim_part_t sim_step_part;
+extern const sim_part_t sim_upgrade_part;
 extern const sim_cluster_part_t sim_advice_part;
 
 static const sim_part_t *const s_parts [] = {
     &sim_schedule_part,
     &sim_times_part,
     &sim_step_part,
+    &sim_upgrade_part,
     NULL,
 };
 
@@ -40,9 +42,11 @@ void
 sim_parts_act (sim_t *self, uint32_t peer, uint64_t request, uint64_t *chance)
 {
     size_t count = sizeof s_parts / sizeof *s_parts - 1;
-    const sim_part_t *part = s_parts [sim_random (chance, count)];
-    if (part->act)
-        part->act (self, peer, request, chance);
+    const sim_part_t *part;
+    do
+        part = s_parts [sim_random (chance, count)];
+    while (!part->act);
+    part->act (self, peer, request, chance);
 }
 
 void

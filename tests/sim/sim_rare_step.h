@@ -13,6 +13,7 @@
     X (RARE_STEP_BEGUN, "step that runs only once did not begin again")                    \
     X (RARE_STEP_GIVEN, "person gave the result of a step")                                \
     X (RARE_STEP_FROM, "task was retried from one of its steps")                           \
+    X (RARE_STEP_TOO_NEW, "step was refused until an older broker is upgraded")            \
     X (RARE_WAITED, "attempt ended because a step waits")                                  \
     X (RARE_WAIT_OVER, "task began again when its steps had waited")                       \
     X (RARE_MESSAGE_TAKEN, "step took a message to its task")                              \

@@ -17,6 +17,8 @@ static uint64_t s_requests;  //  Number of the last request
 static uint64_t s_serial;    //  Number of the last value
 
 const char *const sim_step_words [SIM_WORDS] = {"yes", "go"};
+const char *const sim_step_operations [] = {"begin", "end",  "undo", "read",
+                                            "write", "wait", "give", "send"};
 
 void
 sim_step_restart (void)
@@ -41,20 +43,23 @@ sim_step_word (uint64_t task, uint8_t name)
 //  ---------------------------------------------------------------------------------
 //  Messages
 
+const char *
+sim_step_subject (const sim_message_t *message)
+{
+    return message->setting == SIM_SEND ? sim_step_words [message->group]
+                                        : sim_step_text (message->group);
+}
+
 void
 sim_step_write (const sim_message_t *message, stint_writer_t *out)
 {
-    static const char *const what [] = {"begin", "end",  "undo", "read",
-                                        "write", "wait", "give", "send"};
     static const char *const keys [] = {"", "m-1", "m-2"};
     bool once = message->setting == SIM_BEGIN && message->group == SIM_TRANSFER;
-    bool sends = message->setting == SIM_SEND;
     stint_wire_begin (out, STP_STEP, 6 + message->item_count);
     stint_wire_number (out, 'r', message->request);
-    stint_wire_text (out, 'o', what [message->setting]);
+    stint_wire_text (out, 'o', sim_step_operations [message->setting]);
     stint_wire_number (out, 'i', message->id);
-    stint_wire_text (
-        out, 'n', sends ? sim_step_words [message->group] : sim_step_text (message->group));
+    stint_wire_text (out, 'n', sim_step_subject (message));
     stint_wire_number (out, 'w', message->producer);
     stint_wire_field (out, 'f');
     stint_write_map (out, 2u + (message->count > 0) + (message->cursor > 0)

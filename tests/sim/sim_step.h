@@ -64,6 +64,10 @@ void sim_step_hear (sim_t *self, uint32_t peer, const sim_said_t *said);
 void sim_step_restart (void);
 
 extern const char *const sim_step_words [SIM_WORDS];  //  Names of messages
+extern const char *const sim_step_operations [];      //  Names of each sim_step_what_t
+
+//  Returns the name of the step or message that a STEP message is about.
+const char *sim_step_subject (const sim_message_t *message);
 
 //  Encodes a STEP message, except its value. sim_step_text returns the name of a step.
 void sim_step_write (const sim_message_t *message, stint_writer_t *out);

@@ -243,24 +243,10 @@ s_judge_refusal (sim_t *self, const sim_message_t *message, const reply_t *reply
         sim_seen (self, RARE_STEP_BEGUN);
 }
 
-static const reply_t *
-s_answer (const sim_t *self, const sim_message_t *message)
-{
-    const effects_t *effects = &self->broker.effects;
-    for (size_t index = self->before.replies; index < effects->count; index++) {
-        const reply_t *reply = &effects->replies [index];
-        if (reply->request == message->request
-            && (reply->command == STP_OUTCOME || reply->command == STP_ACCEPTED
-                || reply->command == STP_ERROR || reply->command == STP_FULL))
-            return reply;
-    }
-    return NULL;
-}
-
 static void
 s_after_step (sim_t *self, const sim_message_t *message)
 {
-    const reply_t *reply = s_answer (self, message);
+    const reply_t *reply = sim_answer (self, message);
     sim_steps_t *known = reply ? sim_steps_of (self, message->id) : NULL;
     if (!known)
         return;
@@ -293,7 +279,7 @@ s_after_step (sim_t *self, const sim_message_t *message)
 static void
 s_after_retry (sim_t *self, const sim_message_t *message)
 {
-    const reply_t *reply = s_answer (self, message);
+    const reply_t *reply = sim_answer (self, message);
     sim_steps_t *known = reply ? sim_steps_of (self, message->id) : NULL;
     if (!known || reply->command != STP_ACCEPTED || reply->count == 0)
         return;

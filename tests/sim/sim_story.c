@@ -1,7 +1,7 @@
 //  sim_story: prints the events of a simulated world, one per line
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "sim_run.h"
+#include "sim_step.h"
 
 #include <stdarg.h>
 #include <stdio.h>
@@ -38,6 +38,10 @@ sim_tell_message (const sim_t *self, uint32_t peer, const sim_message_t *message
                                  " %lu..%lu of producer %lu into %s", message->sequence,
                                  message->sequence + message->item_count - 1,
                                  message->producer, sim_groups [message->group]);
+    if (message->command == STP_STEP)
+        at += (size_t) snprintf (text + at, sizeof text - at, " %s %s",
+                                 sim_step_operations [message->setting],
+                                 sim_step_subject (message));
     if (message->batch)
         at += (size_t) snprintf (text + at, sizeof text - at, " batch %lu up to %lu",
                                  message->batch, message->cursor);

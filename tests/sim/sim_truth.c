@@ -265,6 +265,20 @@ sim_task (const sim_t *self, uint64_t id)
     return slot ? &core->tasks.tasks.pool [slot] : NULL;
 }
 
+const reply_t *
+sim_answer (const sim_t *self, const sim_message_t *message)
+{
+    const effects_t *effects = &self->broker.effects;
+    for (size_t index = self->before.replies; index < effects->count; index++) {
+        const reply_t *reply = &effects->replies [index];
+        if (reply->request == message->request
+            && (reply->command == STP_OUTCOME || reply->command == STP_ACCEPTED
+                || reply->command == STP_ERROR || reply->command == STP_FULL))
+            return reply;
+    }
+    return NULL;
+}
+
 void
 sim_truth_gives_up (sim_t *self)
 {

@@ -72,6 +72,9 @@ void sim_truth_audit (sim_t *self);
 //  exist.
 const task_t *sim_task (const sim_t *self, uint64_t id);
 
+//  Returns the answer to the message that the core has just handled, or null.
+const reply_t *sim_answer (const sim_t *self, const sim_message_t *message);
+
 //  Determines, after a recovery of the broker, which attempts workers must be allowed to
 //  continue.
 void sim_truth_recovered (sim_t *self);
