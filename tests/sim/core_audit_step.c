@@ -87,7 +87,7 @@ s_digest (const step_t *step, uint64_t task)
         (uint64_t) step->at,
         (uint64_t) step->until,
         (uint64_t) step->number << 32 | (taken ? 0 : step->place.size),
-        (uint64_t) step->kind << 16 | step->value_at << 8 | step->name_size,
+        (uint64_t) step->kind << 16 | (taken ? 0u : step->value_at) << 8 | step->name_size,
         step->kind == STEP_WAITS ? step->fence : 0};
     uint64_t digest = 0;
     for (size_t index = 0; index < sizeof parts / sizeof parts [0]; index++)
