@@ -29,7 +29,8 @@
              "this token no longer holds the lock, or this attempt of a task has ended")   \
     REFUSAL (sequence, STINT_ERR_PROTOCOL,                                                 \
              "the push is not the next one of its producer; `s` is the expected number")   \
-    REFUSAL (ended, STINT_ERR_INVALID, "the task has already ended")                       \
+    REFUSAL (ended, STINT_ERR_INVALID,                                                     \
+             "the task has already ended, or the children of the step are gone")           \
     REFUSAL (occupied, STINT_ERR_INVALID,                                                  \
              "the group still has tasks or reserved unique keys, or a batch that other "   \
              "tasks wait for")                                                             \
@@ -46,6 +47,8 @@
     REFUSAL (used, STINT_ERR_INVALID, "the attempt has used the name of this step before") \
     REFUSAL (begun, STINT_ERR_TAKEN,                                                       \
              "an earlier attempt has begun this step, which may run only once")            \
+    REFUSAL (later, STINT_ERR_PENDING,                                                     \
+             "there is no room for children now: the program puts its task off")           \
     REFUSAL (invalid, STINT_ERR_INVALID,                                                   \
              "a value is out of range, a name is not valid, or the push alone exceeds a "  \
              "limit of its group or of the store")                                         \

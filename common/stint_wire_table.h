@@ -87,7 +87,8 @@
     NUMBER (                                                                               \
         x, state,                                                                          \
         "in READY: 1 when another READY follows. In ACCEPTED for a PUSH: 1 when the task " \
-        "already existed. In ACCEPTED for CANCEL, RETRY and DROP: 1 when there are more "  \
+        "already existed; for a BATCH: 1 when it is sealed; for CANCEL, RETRY and DROP: "  \
+        "1 when there are more "                                                           \
         "tasks to look at. In the greeting of the broker: 1 when it offers direct "        \
         "connections. Otherwise a state of a task; 9 to select dead tasks by `m`")         \
     NUMBER (l, bytes,                                                                      \

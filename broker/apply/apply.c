@@ -154,7 +154,7 @@ s_on_pushed (core_t *core, record_t *record)
     groups_close_kind (&core->groups, &any);
     if (batch) {
         row_batch (core, batch)->pushed += count;
-        batches_hold (&core->batches, batch, count);
+        batches_hold (&core->batches, batch, record->id, count);
     }
     row_group (core, (uint32_t) record->group)->pushed += count;
     if (record->id + count > core->next_id)
@@ -397,7 +397,7 @@ s_restore (core_t *core, const record_t *record)
         apply_rest (core, slot);
     place_bring (core, slot, record->state);
     if (task->batch)
-        batches_hold (&core->batches, task->batch, 1);
+        batches_hold (&core->batches, task->batch, task->id, 1);
     if (task_ended (task->state)) {
         task->kept_for = place_kept_for (core, task->group, record);
         task->holder = (uint32_t) record->position;

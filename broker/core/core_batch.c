@@ -3,6 +3,7 @@
 
 #include "apply.h"
 #include "batch_alias.h"
+#include "children.h"
 #include "core_events.h"
 #include "dependency.h"
 #include "lease.h"
@@ -183,6 +184,21 @@ s_fulfil (core_t *core, int64_t now, uint32_t slot, const s_wishes_t *wishes)
     wait_batch_ended (core, now, slot);
 }
 
+//  A batch that is refused must not create a group, and must not cause deletions.
+
+uint32_t
+core_batch (core_t *core, int64_t now, stint_bytes_t group, stint_bytes_t name)
+{
+    record_t record = {.kind = RECORD_BATCH, .batch = core->batches.next_id, .at = now};
+    record.group = room_has_batch (core, now) ? core_group (core, group) : 0;
+    if (!record.group || !room_for_batch (core, now))
+        return 0;
+    record.name = name;
+    record.owner = permission_who (core, (stint_bytes_t){NULL, 0});
+    apply_now (core, &record);
+    return batches_find (&core->batches, record.batch);
+}
+
 void
 core_on_batch (core_t *core, int64_t now, stint_message_t *message, effects_t *out)
 {
@@ -199,29 +215,21 @@ core_on_batch (core_t *core, int64_t now, stint_message_t *message, effects_t *o
         s_forget_batch (core, slot);
         slot = 0;
     }
+    if (!slot)
+        slot = core_batch (core, now, message->group, message->name);
     if (!slot) {
-        //  A batch that is refused must not create a group, and must not cause deletions
-        group = room_has_batch (core, now) ? core_group (core, message->group) : 0;
-        if (!group || !room_for_batch (core, now)) {
-            effects_full (out,
-                          "the broker has as many groups or batches as its limits allow");
-            return;
-        }
-        record_t record = {.kind = RECORD_BATCH, .batch = core->batches.next_id, .at = now};
-        record.group = group;
-        record.name = message->name;
-        record.owner = permission_who (core, (stint_bytes_t){NULL, 0});
-        apply_now (core, &record);
-        slot = batches_find (&core->batches, record.batch);
+        effects_full (out, "the broker has as many groups or batches as its limits allow");
+        return;
     }
     s_fulfil (core, now, slot, &wishes);
     batch_t *batch = row_batch (core, slot);
-    uint64_t most = groups_settings (&core->groups, group).max_tasks;
+    uint64_t most = groups_settings (&core->groups, batch->group).max_tasks;
     reply_t *reply = effects_accept (out);
     reply->id = most < STINT_LIST_MAX ? most : STINT_LIST_MAX;
     reply->batch = batch_alias (batch);
     reply->count = batch->pushed;
     reply->cursor = batch->collected;
+    reply->state = batch->flags & BATCH_SEALED;
     reply->number = batch->again < UINT32_MAX ? (uint32_t) batch->again : UINT32_MAX;
 }
 
@@ -307,7 +315,8 @@ s_read_chosen (core_t *core, const stint_message_t *message, const s_choice_t *c
 {
     uint64_t end = core->next_id;
     uint64_t after = message->after < end ? message->after : end - 1;
-    uint64_t id = tasks_skip (&core->tasks, after + 1, end);
+    const batch_t *batch = row_batch (core, choice->batch);
+    uint64_t id = batch_skip (batch, &core->tasks, after + 1, end);
     uint64_t newest = 0;
     size_t rows = 0;
     size_t bytes = 0;
@@ -315,7 +324,7 @@ s_read_chosen (core_t *core, const stint_message_t *message, const s_choice_t *c
          id < end && count < READ_LOOKS && rows < READ_MAX && bytes < READ_BYTES; count++) {
         uint32_t slot = tasks_find (&core->tasks, id);
         const task_t *task = row_task (core, slot);
-        id = tasks_skip (&core->tasks, id + 1, end);
+        id = batch_skip (batch, &core->tasks, id + 1, end);
         if (!s_is_chosen (core, choice, slot))
             continue;
         reply_t *reply = effects_answer (out, STP_OUTCOME);
@@ -432,7 +441,7 @@ s_mark_abort (core_t *core, uint32_t batch, uint32_t flag)
         dependency_batch_ended (core, batch);
 }
 
-//  Aborts batches. To find the tasks of an aborted batch, all task numbers are checked
+//  Aborts batches. To find the tasks of an aborted batch, task numbers are checked
 //  once, some at a time. The beginning of the abort is recorded, so that a retry cannot
 //  stop the abort, and its end is recorded as well.
 
@@ -448,18 +457,18 @@ core_abort (core_t *core, int64_t now, effects_t *out)
     core->aborted = row_batch (core, batch)->id;
     if (!(row_batch (core, batch)->flags & BATCH_ABORTING))
         s_mark_abort (core, batch, BATCH_ABORTING);
-    uint64_t id = tasks_skip (&core->tasks, core->aborted_to + 1, end);
+    const batch_t *row = row_batch (core, batch);
+    uint64_t id = batch_skip (row, &core->tasks, core->aborted_to + 1, end);
     for (int count = 0, done = 0; id < end && count < ABORT_LOOKS && done < ABORT_MAX;
          count++) {
         uint32_t slot = tasks_find (&core->tasks, id);
         const task_t *task = row_task (core, slot);
-        id = tasks_skip (&core->tasks, id + 1, end);
+        id = batch_skip (row, &core->tasks, id + 1, end);
         if (!slot || task->batch != batch || task_ended (task->state))
             continue;
         lease_cancel (core, now, slot,
-                      wait_needs_batch (core, row_batch (core, batch))
-                          ? "the task whose step waited for it was cancelled"
-                          : "too many tasks of its batch died",
+                      row->parent ? "its parent does not wait for it any more"
+                                  : "too many tasks of its batch died",
                       out);
         done++;
     }

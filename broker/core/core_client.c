@@ -3,6 +3,7 @@
 
 #include "apply.h"
 #include "apply_body.h"
+#include "children.h"
 #include "core_events.h"
 #include "dependency.h"
 #include "disk_reserve.h"
@@ -205,7 +206,8 @@ s_fault_of (s_push_t *push, const char **code)
     const char *fault = s_read_terms (push);
     if (!fault)
         fault = s_too_large (push);
-    if (fault || !row_group (core, push->group)->settings.draining)
+    if (fault || !row_group (core, push->group)->settings.draining
+        || children_of_group (core, push->batch, push->group))
         return fault;
     *code = "draining";
     return "the group drains: it accepts no tasks until it is resumed";
@@ -276,6 +278,8 @@ static const char *
 s_place_fault (s_push_t *push)
 {
     record_t *record = &push->record;
+    if (children_wait_for_parent (push->core, push->batch, push->group, record))
+        return "a child with the order of a task that waits for it would never run";
     needs_begin (&push->core->groups.needs);
     bool room = s_reserve_needs (push, record->terms.needs);
     for (uint32_t index = 0; record->tasks && room && index < record->item_count; index++) {

@@ -264,11 +264,12 @@ s_on_all (core_t *core, int64_t now, const stint_message_t *message, effects_t *
         return;
     uint64_t end = core->next_id;
     uint64_t after = message->after < end ? message->after : end - 1;
-    uint64_t id = tasks_skip (&core->tasks, after + 1, end);
+    const batch_t *batch = row_batch (core, choice.batch);
+    uint64_t id = batch_skip (batch, &core->tasks, after + 1, end);
     uint64_t done = 0;
     for (int count = 0; id < end && done < MANY_MAX && count < LOOKUPS_MAX; count++) {
         uint32_t slot = tasks_find (&core->tasks, id);
-        id = tasks_skip (&core->tasks, id + 1, end);
+        id = batch_skip (batch, &core->tasks, id + 1, end);
         if (!slot || !s_chosen (core, now, slot, message->command, &choice))
             continue;
         done += s_carry_out (core, now, slot, message->command, &choice, out);

@@ -9,7 +9,9 @@
 
 #include "apply.h"
 #include "apply_step.h"
+#include "children.h"
 #include "lease.h"
+#include "unique_key.h"
 #include "wait.h"
 #include "word.h"
 
@@ -21,16 +23,17 @@ s_read (const core_t *core, stint_message_t *message, step_ask_t *ask)
 {
     *ask = (step_ask_t){.id = message->id, .use = message->worker, .name = message->name};
     ask->delay = UINT64_MAX;
+    ask->group = message->group;
     const struct {
         const char *name;
         uint64_t *number;
         stint_bytes_t *text;
     } fields [] = {
-        {"fence", &ask->fence, NULL},   {"once", &ask->once, NULL},
-        {"delay", &ask->delay, NULL},   {"batch", &ask->batch, NULL},
-        {"message", NULL, &ask->event}, {"line", NULL, &ask->line},
-        {"zone", NULL, &ask->zone},     {"rule", NULL, &ask->rule},
-        {"unique", NULL, &ask->unique},
+        {"fence", &ask->fence, NULL}, {"once", &ask->once, NULL},
+        {"delay", &ask->delay, NULL}, {"message", NULL, &ask->event},
+        {"line", NULL, &ask->line},   {"zone", NULL, &ask->zone},
+        {"rule", NULL, &ask->rule},   {"unique", NULL, &ask->unique},
+        {"task", NULL, &ask->key},    {"sum", &ask->sum, NULL},
     };
     stint_reader_t reader = stint_reader_of (message->fields);
     uint32_t pairs = message->fields.size > 0 ? stint_read_map (&reader) : 0;
@@ -55,8 +58,10 @@ s_read (const core_t *core, stint_message_t *message, step_ask_t *ask)
     if (!stint_wire_name_valid (message->name))
         return "the name of a step is 1 to 64 of A-Z a-z 0-9 . _ -, not beginning with . "
                "or -";
-    ask->task = tasks_find (&core->tasks, message->id);
-    ask->step = steps_find (&core->steps, message->id, message->name);
+    if (ask->key.size > 0 && word_is (message->operation, "send"))
+        ask->id = unique_key_task (core, groups_find (&core->groups, ask->group), ask->key);
+    ask->task = tasks_find (&core->tasks, ask->id);
+    ask->step = steps_find (&core->steps, ask->id, message->name);
     return NULL;
 }
 
@@ -70,8 +75,23 @@ step_tell (const core_t *core, const step_ask_t *ask, stint_state_t state, effec
     reply->attempts = task->attempts;
     reply->state = state;
     reply->durable = state != STINT_RUNNING || ask->once;
-    if (state == STINT_DONE)
-        reply->place = step_value (steps_row (&core->steps, ask->step));
+    const step_t *step = steps_row (&core->steps, ask->step);
+    reply->durable |= step->of_batch;
+    if (state == STINT_DONE || step->kind == STEP_CHILDREN)
+        reply->place = step_value (step);
+}
+
+bool
+step_may_open (const core_t *core, const step_ask_t *ask, effects_t *out)
+{
+    const step_t *pool = core->steps.steps.pool;
+    uint32_t slot = steps_of (&core->steps, ask->id)->open.head;
+    uint32_t count = 0;
+    for (; slot; slot = pool [slot].node.next)
+        count += pool [slot].kind != STEP_MESSAGE && pool [slot].fence == ask->fence;
+    if (count >= STEPS_OPEN)
+        effects_refuse (out, "invalid", "at most 100 steps of a task wait at once");
+    return count < STEPS_OPEN;
 }
 
 //  Returns true when this attempt makes progress with its first new record: it has used the
@@ -92,7 +112,10 @@ void
 step_record (core_t *core, int64_t now, const step_ask_t *ask, step_kind_t kind,
              record_t *record)
 {
-    bool first = !steps_row (&core->steps, ask->step)->place.block;
+    const step_t *step = steps_row (&core->steps, ask->step);
+    bool first = !step->place.block;
+    if (!record->batch)
+        children_cancel (core, step);
     record->kind = RECORD_STEP;
     record->id = ask->id;
     record->fence = ask->fence;
@@ -257,10 +280,16 @@ static const struct {
     s_on_fn *on;
     bool person;  //  Clients that run no attempt of the task may send it
 } s_operations [] = {
-    {"begin", s_begin, false},       {"end", s_end, false},
-    {"undo", s_undo, false},         {"read", s_read_value, false},
-    {"write", s_write_value, false}, {"wait", step_wait, false},
-    {"give", s_give, true},          {"send", step_send, true},
+    {"begin", s_begin, false},
+    {"end", s_end, false},
+    {"undo", s_undo, false},
+    {"read", s_read_value, false},
+    {"write", s_write_value, false},
+    {"wait", step_wait, false},
+    {"children", step_children, false},
+    {"join", step_join, false},
+    {"give", s_give, true},
+    {"send", step_send, true},
 };
 
 #define OPERATIONS (sizeof s_operations / sizeof *s_operations)
@@ -300,7 +329,10 @@ core_on_step (core_t *core, int64_t now, stint_message_t *message, effects_t *ou
     if (fault)
         effects_refuse (out, "invalid", fault);
     else if (!ask.task)
-        effects_refuse (out, "unknown", "no such task");
+        effects_refuse (out, "unknown",
+                        ask.key.size > 0
+                            ? "no unfinished task of the group has this unique key"
+                            : "no such task");
     else if (s_operations [index].person || s_admit (core, &ask, out))
         s_operations [index].on (core, now, &ask, out);
 }

@@ -19,7 +19,9 @@ typedef struct {
     stint_bytes_t value;   //  Its result, value or default
     uint64_t delay;        //  `wait`: milliseconds, or UINT64_MAX for no limit
     stint_bytes_t event;   //  `wait`: name of the message
-    uint64_t batch;        //  `wait`: number of the batch; 0: none
+    stint_bytes_t group;   //  `children`: their group; `send`: group of the task with `key`
+    uint64_t sum;          //  `children`: checksum of their payloads
+    stint_bytes_t key;     //  `send`: unique key of the task
     stint_bytes_t line;    //  `wait`: line of a time, as of a schedule
     stint_bytes_t zone;    //  `wait`: its time zone
     stint_bytes_t rule;    //  `wait`: rule of a time zone that is given by name
@@ -38,6 +40,10 @@ bool step_add (core_t *core, step_ask_t *ask, effects_t *out);
 void step_record (core_t *core, int64_t now, const step_ask_t *ask, step_kind_t kind,
                   record_t *record);
 
+//  Returns true when a further step of an attempt may wait or have children. Otherwise
+//  refuses the message.
+bool step_may_open (const core_t *core, const step_ask_t *ask, effects_t *out);
+
 //  Answers with the recorded value of a step, or with another state: the program has to run
 //  the step now, or to end because the step waits. An answer with a value waits until its
 //  record is durable, because another attempt may have written it a moment ago.
@@ -47,5 +53,9 @@ void step_tell (const core_t *core, const step_ask_t *ask, stint_state_t state,
 //  The operations `wait` and `send`, in core_wait.c.
 void step_wait (core_t *core, int64_t now, step_ask_t *ask, effects_t *out);
 void step_send (core_t *core, int64_t now, step_ask_t *ask, effects_t *out);
+
+//  The operations `children` and `join`, in core_children.c.
+void step_children (core_t *core, int64_t now, step_ask_t *ask, effects_t *out);
+void step_join (core_t *core, int64_t now, step_ask_t *ask, effects_t *out);
 
 #endif

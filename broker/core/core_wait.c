@@ -9,8 +9,6 @@
 
 #include "apply.h"
 #include "apply_step.h"
-#include "batch_alias.h"
-#include "scope.h"
 #include "timetable.h"
 #include "wait.h"
 
@@ -39,8 +37,8 @@ s_decide (const core_t *core, int64_t now, const step_ask_t *ask, int64_t *until
             return "the step would wait for too long";
         *until = now + (int64_t) ask->delay;
     }
-    else if (ask->event.size == 0 && !ask->batch)
-        return "a step waits for a delay, for a time, for a message or for a batch";
+    else if (ask->event.size == 0)
+        return "a step waits for a delay, for a time or for a message";
     return ask->event.size > STINT_GROUP_MAX ? "the name of a message has at most 64 bytes"
                                              : NULL;
 }
@@ -80,52 +78,11 @@ s_finish (core_t *core, int64_t now, step_ask_t *ask, uint32_t message, effects_
     step_tell (core, ask, STINT_DONE, out);
 }
 
-//  Returns how many steps of an attempt wait.
-
-static uint32_t
-s_open (const core_t *core, const step_ask_t *ask)
-{
-    const step_t *pool = core->steps.steps.pool;
-    uint32_t slot = steps_of (&core->steps, ask->id)->open.head;
-    uint32_t count = 0;
-    for (; slot; slot = pool [slot].node.next)
-        count += pool [slot].kind == STEP_WAITS && pool [slot].fence == ask->fence;
-    return count;
-}
-
-//  Lets a step wait until all tasks of a batch have ended. The program then gets the
-//  results by itself, and records what it makes of them.
-
-static void
-s_wait_for_batch (core_t *core, int64_t now, step_ask_t *ask, effects_t *out)
-{
-    uint32_t batch = batch_alias_find (&core->batches, ask->batch);
-    if (!batch || !scope_batch (core, core->asker, batch)) {
-        effects_refuse (out, "unknown", "no such batch");
-        return;
-    }
-    if (!step_enter (core, ask, out))
-        return;
-    bool over = batch_complete (row_batch (core, batch));
-    const step_t *step = steps_row (&core->steps, ask->step);
-    record_t record = {.batch = row_batch (core, batch)->id, .until = STEPS_NEVER};
-    ask->value.size = 0;
-    if (!over && (step->kind != STEP_WAITS || step->fence != ask->fence))
-        step_record (core, now, ask, STEP_WAITS, &record);
-    steps_use (&core->steps, ask->step, ask->use, ask->fence);
-    steps_row (&core->steps, ask->step)->over = over;
-    step_tell (core, ask, over ? STINT_RUNNING : STINT_DELAYED, out);
-}
-
 void
 step_wait (core_t *core, int64_t now, step_ask_t *ask, effects_t *out)
 {
     record_t record = {.by = ask->event};
     const char *fault = s_decide (core, now, ask, &record.until);
-    if (!fault && ask->batch) {
-        s_wait_for_batch (core, now, ask, out);
-        return;
-    }
     if (fault) {
         effects_refuse (out, "invalid", fault);
         return;
@@ -133,16 +90,14 @@ step_wait (core_t *core, int64_t now, step_ask_t *ask, effects_t *out)
     if (!step_enter (core, ask, out))
         return;
     const step_t *step = steps_row (&core->steps, ask->step);
-    bool known = step->kind == STEP_WAITS;
+    bool known = step->kind == STEP_WAITS && !step->of_batch;
     uint32_t message =
         ask->event.size > 0 ? steps_message (&core->steps, ask->id, ask->event) : 0;
     if (known)
         record.until = step->until;
     if (message || record.until <= now)
         s_finish (core, now, ask, message, out);
-    else if (!known && s_open (core, ask) >= STEPS_OPEN)
-        effects_refuse (out, "invalid", "at most 100 steps of a task wait at once");
-    else {
+    else if (known || step_may_open (core, ask, out)) {
         ask->value.size = 0;
         if (!known || step->fence != ask->fence)
             step_record (core, now, ask, STEP_WAITS, &record);

@@ -6,11 +6,11 @@
 #include "apply.h"
 #include "apply_place.h"
 #include "batch_alias.h"
+#include "children.h"
 #include "lease.h"
 #include "scope.h"
 #include "stint_words.h"
 #include "unique_key.h"
-#include "wait.h"
 
 #define DOOMED_MAX 256     //  Most tasks cancelled in one turn
 #define REVIVED_MAX 256    //  Most tasks retried in one turn because of others
@@ -439,7 +439,7 @@ bool
 dependency_keeps (const core_t *core, const task_t *task)
 {
     const depends_t *depends = &core->depends;
-    if (task->batch && wait_needs_batch (core, row_batch (core, task->batch)))
+    if (children_parent (core, task->batch))
         return true;
     if (depends->sources.count == 0)
         return false;

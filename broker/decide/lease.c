@@ -7,6 +7,7 @@
 #include "breaker.h"
 #include "budget.h"
 #include "charge.h"
+#include "children.h"
 #include "dependency.h"
 #include "hold.h"
 #include "keep.h"
@@ -96,17 +97,20 @@ s_ending (core_t *core, int64_t now, const task_t *task, record_t *record)
         dependency_reserve (core, record->result.size);
 }
 
-//  Records the end of a task, and the end of its batch if the task was the last one.
+//  Records the end of an attempt or a task, and the end of its batch if the task was the
+//  last one. No child outlives its parent.
 
 static void
 s_end (core_t *core, int64_t now, const task_t *task, record_t *record)
 {
     uint32_t batch = task->batch;
     apply_now (core, record);
-    if (!batch || !(row_batch (core, batch)->flags & BATCH_SEALED))
-        return;
-    dependency_batch_ended (core, batch);
-    wait_batch_ended (core, now, batch);
+    if (batch && row_batch (core, batch)->flags & BATCH_SEALED) {
+        dependency_batch_ended (core, batch);
+        wait_batch_ended (core, now, batch);
+    }
+    if (task->steps && task_ended (task->state))
+        children_cancel_all (core, task->id);
 }
 
 //  Adds the attempt that ends now to the log of its batch, if a client reads that log
@@ -128,6 +132,8 @@ lease_done (core_t *core, int64_t now, uint32_t slot, stint_bytes_t result)
 {
     const task_t *task = row_task (core, slot);
     record_t record;
+    if (task->steps)  //  The record of a success deletes the steps
+        children_cancel_all (core, task->id);
     if (task->kind)
         unique_key_keep (core, now, task, result.size);
     record_clear (&record, RECORD_DONE);
@@ -273,8 +279,6 @@ lease_replace (core_t *core, int64_t now, uint32_t slot, const char *text, effec
     record.result = stint_bytes_of (text);
     s_ending (core, now, task, &record);
     s_end (core, now, task, &record);
-    if (task->steps)
-        wait_give_up (core, slot);
 }
 
 void

@@ -167,6 +167,12 @@ s_fault_of (const core_t *core, const right_t *right, const stint_message_t *mes
         return s_covers (right, kind, message->name)
                    ? NULL
                    : "the key has no right to this lock: it takes one to a group so named";
+    if (scope_is_program (message)) {  //  It may name the group of children
+        uint32_t group = row_task (core, tasks_find (&core->tasks, message->id))->group;
+        return !s_covers_group (core, right, kind, group)      ? texts [kind]
+               : !s_covers (right, RIGHT_PUSH, message->group) ? texts [RIGHT_PUSH]
+                                                               : NULL;
+    }
     if (message->command
         > STP_READY)  //  Heartbeats, and commands about the worker's own attempts
         return NULL;

@@ -4,10 +4,10 @@
 #include "room.h"
 
 #include "apply.h"
+#include "children.h"
 #include "dependency.h"
 #include "group_rates.h"
 #include "session_end.h"
-#include "wait.h"
 
 #define GROUP_TASKS 256   //  Most ended tasks of a group that is deleted
 #define GROUP_BATCHES 64  //  Most batches of a group that is deleted
@@ -56,14 +56,21 @@ s_is_free (const core_t *core, const task_t *task)
     return !dependency_keeps (core, task) && !s_is_told (core, task->id);
 }
 
-//  Returns true while a client may collect results of a batch, or a task depends on it.
+//  Returns true while a task depends on a batch, or a step owns it.
+
+static bool
+s_is_bound (const core_t *core, const batch_t *batch)
+{
+    return depends_source (&core->depends, after_key (batch->id, true))
+           || children_parent (core, (uint32_t) (batch - core->batches.batches.pool));
+}
+
+//  Returns true while a client may collect results of a batch, or a task needs them.
 
 static bool
 s_is_wanted (const core_t *core, int64_t now, const batch_t *batch)
 {
-    if (batch->collector || batch_ended (batch) < batch->pushed
-        || depends_source (&core->depends, after_key (batch->id, true))
-        || wait_needs_batch (core, batch))
+    if (batch->collector || batch_ended (batch) < batch->pushed || s_is_bound (core, batch))
         return true;
     if (batch->age.lost_at && now < batch->age.lost_at + ROOM_COLLECT_MS)
         return true;
@@ -264,7 +271,8 @@ room_for_tasks (core_t *core, int64_t now, uint32_t slot, const stint_message_t 
     search.batch = push->batch ? batches_find (&core->batches, push->batch) : 0;
     search.tasks = s_above (group_held (group) + count, settings.max_tasks);
     search.bytes = s_above (group->bytes + bytes, settings.max_bytes);
-    if ((search.tasks > 0 || search.bytes > 0) && (!slot || !s_may_give (search)))
+    if ((search.tasks > 0 || search.bytes > 0) && (!slot || !s_may_give (search))
+        && !children_pass (core, search.batch, slot))
         return false;
     search.group = 0;
     search.tasks = s_above (held + count, core->limits.tasks);
@@ -362,8 +370,7 @@ s_may_leave (const core_t *core, int64_t now, uint32_t slot)
 {
     const batch_t *batch = row_batch (core, slot);
     const task_t *tasks = core->tasks.tasks.pool;
-    if (batch->collector || batch->held > ROOM_TASKS
-        || depends_source (&core->depends, after_key (batch->id, true))
+    if (batch->collector || batch->held > ROOM_TASKS || s_is_bound (core, batch)
         || (batch->held > 0 && s_is_wanted (core, now, batch)))
         return false;
     const uint32_t heads [] = {batch->passed.head, batch->outcomes.head};

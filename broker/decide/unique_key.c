@@ -102,6 +102,14 @@ unique_key_replace (core_t *core, const unique_key_t *self, int64_t now, uint64_
     lease_replace (core, now, self->task, words.text, out);
 }
 
+uint64_t
+unique_key_task (const core_t *core, uint32_t group, stint_bytes_t text)
+{
+    uint32_t key = group ? uniques_find (&core->uniques, group, text) : 0;
+    uint32_t slot = tasks_find (&core->tasks, core->uniques.keys.pool [key].task);
+    return slot && scope_task (core, core->asker, slot) ? row_task (core, slot)->id : 0;
+}
+
 //  ---------------------------------------------------------------------------------
 //  Retries of ended tasks
 

@@ -56,4 +56,7 @@ void unique_key_keep (core_t *core, int64_t now, const task_t *task, uint64_t by
 //  more expired reservations remain.
 bool unique_key_sweep (core_t *core, int64_t now);
 
+//  Returns the number of the task that has a unique key, if the sender may see it; or 0.
+uint64_t unique_key_task (const core_t *core, uint32_t group, stint_bytes_t text);
+
 #endif

@@ -16,14 +16,9 @@ void wait_renew (core_t *core, int64_t now, uint32_t task);
 //  Lets the task go on whose step waits for the end of a batch.
 void wait_batch_ended (core_t *core, int64_t now, uint32_t batch);
 
-//  Returns true while a step may still need the results of a batch.
-bool wait_needs_batch (const core_t *core, const batch_t *batch);
-
-//  Begins to cancel the batches for which the steps of a task wait that will not go on.
-void wait_give_up (core_t *core, uint32_t task);
-
 //  Decides it for all such tasks when a new broker begins: the last one may have recorded a
-//  message, but not when the task is started.
+//  message, but not when the task is started; or the end of a task, but not of its
+//  children.
 void wait_recovered (core_t *core, int64_t now);
 
 #endif

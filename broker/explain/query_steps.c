@@ -86,7 +86,7 @@ static void
 s_write (core_t *core, const step_t *step, int64_t now)
 {
     static const char *const kinds [STEP_KINDS] = {
-        "", "step", "checkpoint", "begun", "waits", "message", ""};
+        "", "step", "checkpoint", "begun", "waits", "message", "", "children"};
     bool waits = step->kind == STEP_WAITS;
     stint_writer_t *out = &core->state;
     stint_bytes_t bytes = s_bytes (core, step);

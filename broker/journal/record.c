@@ -55,7 +55,7 @@ static const struct {
     [RECORD_TIMETABLE_META] = {"TIMETABLE_META", "NgtRPOWYyTQ", 0},
     [RECORD_BATCH_ALIAS] = {"BATCH_ALIAS", "bgtNoADXCZsFRuhWPiw", 'b'},
     [RECORD_ACCESS] = {"ACCESS", "NstnRP", 0},
-    [RECORD_STEP] = {"STEP", "ifqnsctubNWP", 'i'},
+    [RECORD_STEP] = {"STEP", "ifqnsctuboNWP", 'i'},
     [RECORD_STEPS_GONE] = {"STEPS_GONE", "inN", 'i'},
     [RECORD_WAITING] = {"WAITING", "iftu", 'i'},
 };

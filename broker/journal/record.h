@@ -45,7 +45,8 @@ typedef struct {
     uint64_t group;        //  Number of the group
     uint64_t number;     //  Place in the batch, and the payload's checksum from bit 32 on;
                          //  of a push: the first place, and 1 for checksums
-    uint64_t position;   //  Place among the ended tasks of the batch, or the cursor
+    uint64_t position;   //  Place among the ended tasks of the batch, or the cursor;
+                         //  RECORD_STEP: checksum of the payloads of children
     uint64_t state;      //  A stint_state_t; of a batch: its flags; of a step: its kind
     uint64_t attempts;   //  Attempts begun
     uint64_t failures;   //  Attempts that count as failures of the task

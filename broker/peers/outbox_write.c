@@ -23,7 +23,7 @@ s_write_pace (stint_writer_t *out, const reply_t *reply, uint32_t liveness)
 static void
 s_write_accepted (stint_writer_t *out, const reply_t *reply, uint32_t liveness)
 {
-    uint32_t fields = reply->batch       ? 5 + (reply->number > 0)
+    uint32_t fields = reply->batch       ? 5u + (reply->number > 0) + (reply->state > 0)
                       : reply->state     ? 4
                       : reply->id        ? 3
                       : !reply->durable  ? 5
@@ -34,6 +34,8 @@ s_write_accepted (stint_writer_t *out, const reply_t *reply, uint32_t liveness)
     if (reply->batch) {
         if (reply->number > 0)
             stint_wire_number (out, 'j', reply->number);
+        if (reply->state)
+            stint_wire_number (out, 'x', 1);
         stint_wire_number (out, 'b', reply->batch);
         stint_wire_number (out, 'c', reply->count);
         stint_wire_number (out, 'k', reply->cursor);

@@ -64,14 +64,26 @@ batches_name (batches_t *self, uint32_t slot, uint32_t group, stint_bytes_t name
 }
 
 void
-batches_hold (batches_t *self, uint32_t slot, uint32_t count)
+batches_hold (batches_t *self, uint32_t slot, uint64_t first, uint32_t count)
 {
     batch_t *pool = self->batches.pool;
+    if (pool [slot].held == 0 || first < pool [slot].first)
+        pool [slot].first = first;
+    if (first + count - 1 > pool [slot].last)
+        pool [slot].last = first + count - 1;
     if (pool [slot].held == 0 && count > 0) {
         batch_ages_remove (&self->empty, pool, slot);
         batch_ages_append (&self->full, pool, slot);
     }
     pool [slot].held += count;
+}
+
+uint64_t
+batch_skip (const batch_t *self, const tasks_t *tasks, uint64_t id, uint64_t end)
+{
+    if (self->id && id > self->last)
+        return end;
+    return tasks_skip (tasks, id > self->first ? id : self->first, end);
 }
 
 void

@@ -21,17 +21,18 @@ typedef struct {
     task_members_t outcomes;           //  Ended tasks that were not collected, by their end
     task_members_t passed;             //  Ended tasks that were collected and are kept
     uint32_t latest;                   //  Task last added to `outcomes`; 0: it was removed
-    uint32_t held;        //  Tasks that the broker still has, ended ones included
-    uint32_t running;     //  Tasks that workers have
-    uint64_t pushed;      //  Tasks pushed into the batch
-    uint64_t done;        //  Tasks that succeeded
-    uint64_t dead;        //  Tasks that are dead
-    uint64_t cancelled;   //  Tasks that were cancelled
-    uint64_t again;       //  Ended tasks that were retried
-    uint64_t most;        //  Dead tasks at which the batch aborts; 0: never
-    uint32_t flags;       //  State flags: see batch_stand.h
-    batch_age_t age;      //  Decides when the batch is deleted to make room
-    batch_pause_t pause;  //  State of a pause, and the tasks set aside
+    uint32_t held;         //  Tasks that the broker still has, ended ones included
+    uint64_t first, last;  //  All its tasks have numbers in this range
+    uint32_t running;      //  Tasks that workers have
+    uint64_t pushed;       //  Tasks pushed into the batch
+    uint64_t done;         //  Tasks that succeeded
+    uint64_t dead;         //  Tasks that are dead
+    uint64_t cancelled;    //  Tasks that were cancelled
+    uint64_t again;        //  Ended tasks that were retried
+    uint64_t most;         //  Dead tasks at which the batch aborts; 0: never
+    uint32_t flags;        //  State flags: see batch_stand.h
+    batch_age_t age;       //  Decides when the batch is deleted to make room
+    batch_pause_t pause;   //  State of a pause, and the tasks set aside
     char labels [BATCH_LABELS_MAX + 1];  //  Labels, chosen by the client
     uint64_t collected;                  //  Cursor: outcomes up to this place are collected
     uint32_t collector;                  //  Session that collects; 0: none
@@ -41,7 +42,7 @@ typedef struct {
     uint64_t delivered;                  //  Place of the last delivered outcome
     uint32_t next;            //  Task of the next outcome; 0 when no other has ended
     bool logged;              //  A client asked when and where the tasks run
-    uint64_t parent;          //  Task whose step waits for the end of the batch; 0: none
+    uint64_t parent;          //  Task whose step has created the batch: see children.h
     stint_node_t abort_node;  //  Link in the list of batches to be aborted
     stint_node_t news_node;   //  Link in the list of batches with new outcomes
     uint32_t link;            //  Next free slot
@@ -81,12 +82,12 @@ uint32_t batches_ensure (batches_t *self, uint64_t id);
 //  Sets the name and group of a batch.
 void batches_name (batches_t *self, uint32_t slot, uint32_t group, stint_bytes_t name);
 
-//  batches_hold adds tasks to a batch; batches_remove deletes a batch without tasks.
-void batches_hold (batches_t *self, uint32_t slot, uint32_t count);
+//  batches_hold adds tasks with numbers in a row; batches_remove deletes an empty batch.
+void batches_hold (batches_t *self, uint32_t slot, uint64_t first, uint32_t count);
 void batches_remove (batches_t *self, uint32_t slot);
 
-//  Returns how many tasks of the batch have ended.
-uint64_t batch_ended (const batch_t *self);
+//  Works like tasks_skip, but also skips numbers outside a batch, unless that has slot 0.
+uint64_t batch_skip (const batch_t *self, const tasks_t *tasks, uint64_t id, uint64_t end);
 
 //  Returns true when the batch is sealed and all of its tasks have ended.
 bool batch_complete (const batch_t *self);
@@ -105,7 +106,8 @@ batch_aborted (const batch_t *self)
            || (self->most > 0 && self->dead >= self->most);
 }
 
-//  Returns how many ends of tasks the batch has had. A retried task can end several times.
+//  Return how many tasks have ended, and how many ends there were, also before retries.
+uint64_t batch_ended (const batch_t *self);
 uint64_t batch_places (const batch_t *self);
 
 //  Adds an ended task to the results of the batch, at the place in the task's `holder`.

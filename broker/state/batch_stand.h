@@ -10,7 +10,7 @@
 #define BATCH_LABELS_MAX 128                    //  Most bytes of the labels
 #define BATCH_FLIGHT_MAX ((uint64_t) 16 << 20)  //  Bytes of results ahead of the cursor
 
-//  State flags of a batch. Only the flag for a pause can be cleared again.
+//  State flags of a batch. A pause ends; a seal ends only when a parent is retried.
 
 #define BATCH_SEALED 1u    //  The batch accepts no more tasks
 #define BATCH_ABORTING 2u  //  Too many tasks are dead; the others are being cancelled

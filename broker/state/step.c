@@ -75,7 +75,7 @@ steps_find (const steps_t *self, uint64_t task, stint_bytes_t name)
 static step_list_t *
 s_list (step_task_t *entry, uint8_t kind)
 {
-    return kind == STEP_WAITS || kind == STEP_MESSAGE ? &entry->open : &entry->steps;
+    return step_is_open (kind) ? &entry->open : &entry->steps;
 }
 
 static uint32_t
@@ -128,7 +128,7 @@ steps_begin (steps_t *self, uint64_t task, uint64_t fence)
     entry->recorded = false;
     entry->left = 0;
     for (uint32_t slot = entry->open.head; slot; slot = pool [slot].node.next)
-        entry->left += pool [slot].kind == STEP_WAITS && pool [slot].fence != fence;
+        entry->left += pool [slot].kind != STEP_MESSAGE && pool [slot].fence != fence;
     for (uint32_t slot = entry->steps.head, next; slot; slot = next) {
         next = pool [slot].node.next;
         if (pool [slot].fence == fence || pool [slot].kind == STEP_TAKEN)
@@ -156,10 +156,11 @@ steps_record (steps_t *self, uint32_t slot, const record_t *record, journal_plac
     step->word = 0;
     if ((kind == STEP_WAITS || kind == STEP_MESSAGE) && message.size > 0)
         step->word = s_key (self, record->id, OF_MESSAGE, message);
+    self->parents = self->parents - step->of_batch + (record->batch > 0);
     step->of_batch = record->batch > 0;
-    step->over = false;
     if (step->of_batch)
         step->word = record->batch;
+    step->sum = (uint32_t) record->position;
     step->at = record->at;
     step->until = record->until;
     step->number = (uint32_t) record->number;
@@ -203,6 +204,7 @@ steps_remove (steps_t *self, uint32_t slot)
     bool last = entry->last == slot;
     entry->asked -= step->kind == STEP_ASKED;
     entry->bytes -= step->place.size;
+    self->parents -= step->of_batch;
     step_list_remove (s_list (entry, step->kind), self->steps.pool, slot);
     step_pool_remove (&self->steps, slot);
     if (entry->steps.count + entry->open.count == 0)
@@ -256,9 +258,7 @@ steps_wait (const steps_t *self, uint64_t task, uint64_t fence)
 {
     const step_t *pool = self->steps.pool;
     uint32_t slot = steps_of (self, task)->open.head;
-    while (slot
-           && (pool [slot].kind != STEP_WAITS || pool [slot].fence != fence
-               || pool [slot].over))
+    while (slot && (pool [slot].kind != STEP_WAITS || pool [slot].fence != fence))
         slot = pool [slot].node.next;
     return slot != 0;
 }

@@ -13,27 +13,9 @@
 #define BROKER_STEP_H
 
 #include "record.h"
+#include "step_kind.h"
 #include "stint_list.h"
 #include "stint_table.h"
-
-#define STEPS_OF_TASK 100000         //  Most steps of a task
-#define STEPS_OPEN 100               //  Most steps of a task that wait at once
-#define STEPS_MESSAGES 1000          //  Most messages that wait at a task
-#define STEPS_NEVER (INT64_MAX / 4)  //  Time at which a wait without a limit ends
-
-//  What a step has; the journal stores these numbers.
-
-typedef enum {
-    STEP_ASKED,       //  A program has asked for it, and nothing is recorded
-    STEP_RESULT,      //  A result
-    STEP_CHECKPOINT,  //  A value that the program may overwrite
-    STEP_BEGUN,       //  Its beginning, because it may run only once
-    STEP_WAITS,       //  It waits for a time or a message
-    STEP_MESSAGE,     //  No step, but a message that no step has taken
-    STEP_TAKEN,       //  A taken message, whose unique key is remembered
-    STEP_KINDS,
-    STEP_PROGRESS = 8  //  In a record: the failures of the task before it count no more
-} step_kind_t;
 
 typedef struct {
     uint64_t key;           //  Hash of the task's number and of the name
@@ -41,7 +23,7 @@ typedef struct {
                             //  message: 1 if it has a unique key
     uint64_t fence;         //  Attempt that used the step last
     uint64_t word;          //  Hash of the name of a message, or of the awaited one; number
-                            //  of the awaited batch; or 0
+                            //  of the batch of its children; or 0
     int64_t at;             //  When it was recorded
     int64_t until;          //  When a wait ends without a message
     journal_place_t place;  //  Location of the name and, behind it, the value; a block 0
@@ -49,12 +31,14 @@ typedef struct {
     uint32_t number;        //  Place among all records of the task, from 1
     uint32_t owner;         //  Slot of the task's entry
     stint_node_t node;      //  Link in a list of the task's entry
-    uint32_t link;          //  Next free slot
-    uint8_t kind;           //  A step_kind_t
-    uint8_t name_size;      //  Bytes of the name
-    uint8_t value_at;       //  Bytes from the beginning of the name to the value
-    bool of_batch;          //  It waits for the end of a batch
-    bool over;              //  The program knows that this batch has ended; not durable
+    union {
+        uint32_t sum;   //  Checksum of the payloads of its children
+        uint32_t link;  //  Next free slot
+    };
+    uint8_t kind;       //  A step_kind_t
+    uint8_t name_size;  //  Bytes of the name
+    uint8_t value_at;   //  Bytes from the beginning of the name to the value
+    bool of_batch;      //  It owns a batch: see children.h
 } step_t;
 
 STINT_LIST_DEFINE (step_list, step_t, node);
@@ -67,7 +51,7 @@ typedef struct {
     uint64_t bytes;     //  Bytes of all names and values
     uint64_t fence;     //  Last attempt that asked for a step
     step_list_t steps;  //  Steps and taken messages, in no certain order
-    step_list_t open;   //  Steps that wait, and messages that were not taken
+    step_list_t open;   //  What step_is_open accepts
     uint32_t last;      //  Slot of what was recorded last
     uint32_t asked;     //  Number of steps without a record
     uint32_t left;      //  Recorded steps that the last attempt has not asked for
@@ -81,6 +65,7 @@ STINT_GROWING_TABLE_DEFINE (step_task_pool, step_task_t, id, stint_index_next, l
 typedef struct {
     step_pool_t steps;       //  All steps and messages
     step_task_pool_t tasks;  //  Tasks that have some
+    uint32_t parents;        //  Steps that own a batch
     uint64_t salt;           //  Salt of the hashes
 } steps_t;
 
@@ -88,7 +73,8 @@ typedef struct {
 void steps_init (steps_t *self, uint32_t capacity, uint64_t salt);
 void steps_clear (steps_t *self);
 
-//  Return the entry of a task, which is all zero if it has no steps, and a step by its slot.
+//  Return the entry of a task, which is all zero if it has no steps, and a step by its
+//  slot.
 static inline step_task_t *
 steps_of (const steps_t *self, uint64_t task)
 {

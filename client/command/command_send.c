@@ -1,7 +1,7 @@
 //  command_send: sends a message to a task, in which a step waits for it
 //  SPDX-License-Identifier: MPL-2.0
 
-#include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -10,28 +10,36 @@
 #include "command_options.h"
 #include "command_table.h"
 #include "stint_client_step.h"
+#include "stint_stp.h"
+
+//  Sends the message to the task that the first word names by its number, or as GROUP/KEY.
 
 static int
 s_send (const command_call_t *call, uint64_t task, stint_bytes_t value)
 {
     bool found;
-    stint_status_t status = stint_client_send (call->client, task, call->words [1], value,
-                                               call->terms.unique, &found);
-    if (status == STINT_ERR_NOT_FOUND)
+    char group [2 * STINT_GROUP_MAX];
+    const char *to = call->words [0], *name = call->words [1], *unique = call->terms.unique;
+    size_t size = strcspn (to, "/");
+    snprintf (group, sizeof group, "%.*s", (int) size, to);
+    stint_status_t status =
+        task ? stint_client_send (call->client, task, name, value, unique, &found)
+             : stint_client_send_by_key (call->client, group, to + size + 1, name, value,
+                                         unique, &found);
+    if (status == STINT_ERR_NOT_FOUND && task)
         return command_fail_no_task (call, task);
     if (status == STINT_OK && found)
-        command_notice (call, "task %" PRIu64 " has got the message \"%s\" already", task,
-                        call->terms.unique);
+        command_notice (call, "task %s has got the message \"%s\" already", to, unique);
     return command_code (call, status);
 }
 
 static int
 s_on_send (command_call_t *call)
 {
-    uint64_t task;
+    uint64_t task = 0;
     const char *word = call->count > 2 ? call->words [2] : "";
     stint_bytes_t value = stint_bytes_of (word);
-    if (!command_task_number (call->words [0], &task))
+    if (!strchr (call->words [0], '/') && !command_task_number (call->words [0], &task))
         return COMMAND_INPUT;
     if (strcmp (word, "-") != 0)
         return s_send (call, task, value);
@@ -54,13 +62,15 @@ static const command_option_t s_options [] = {
 static const char s_send_text [] =
     "A step of the task gets the message: stint step NAME --message. It can be sent\n"
     "before. Each is taken once, in the order of sending. Tasks that are done or\n"
-    "cancelled refuse messages, with exit code 65.\n"
+    "cancelled refuse messages, with exit code 65. GROUP/KEY names the task that was\n"
+    "pushed with --unique KEY.\n"
     "\n"
-    "    stint send 17 approval yes\n";
+    "    stint send 17 approval yes\n"
+    "    stint send orders/4711 approval yes\n";
 
 const command_t command_send = {
     .name = "send",
-    .arguments = "ID NAME [VALUE|-]",
+    .arguments = "ID|GROUP/KEY NAME [VALUE|-]",
     .summary = "send a message to a task that waits for it",
     .text = s_send_text,
     .words_min = 2,

@@ -188,22 +188,6 @@ s_give_up (s_step_t *self, int code)
     return status == STINT_OK ? code : step_answer_fail (self->call, &self->step, status);
 }
 
-//  Runs a task for each line of standard input. Returns an exit code.
-
-static int
-s_run_children (s_step_t *self, map_children_t *children, stint_writer_t *output)
-{
-    stint_bytes_t lines;
-    command_call_t *call = self->call;
-    int code = command_read_file (STDIN_FILENO, "standard input", &lines);
-    if (code == COMMAND_OK && self->trial)
-        stint_write_raw (output, lines);
-    else if (code == COMMAND_OK)
-        code = map_children_run (children, call, &self->step, lines, output);
-    free ((void *) (uintptr_t) lines.data);
-    return code;
-}
-
 //  Records the output of the command as the result.
 
 static int
@@ -242,13 +226,9 @@ s_run_once (s_step_t *self)
     if (self->step.recorded)
         return s_print (self, result);
     stint_writer_t output = {NULL, 0, 0};
-    map_children_t children = {.batch = ""};
-    int code = self->call->step.map ? s_run_children (self, &children, &output)
-                                    : s_run (self, &output);
+    int code = s_run (self, &output);
     result = stint_writer_bytes (&output);
     code = code == 0 ? s_record (self, result) : s_give_up (self, code);
-    if (code == COMMAND_OK)
-        map_children_drop (&children);
     if (code == COMMAND_OK)
         code = s_print (self, result);
     stint_writer_clear (&output);
@@ -257,6 +237,29 @@ s_run_once (s_step_t *self)
 
 //  ---------------------------------------------------------------------------------
 //  Steps that wait
+
+//  Runs a task for each line of standard input. In a trial, each line is its own result.
+
+static int
+s_run_children (s_step_t *self)
+{
+    stint_bytes_t lines;
+    stint_writer_t output = {NULL, 0, 0};
+    int code = command_read_file (STDIN_FILENO, "standard input", &lines);
+    if (code == COMMAND_OK && self->trial)
+        stint_write_raw (&output, lines);
+    else if (code == COMMAND_OK) {
+        task_program_enter ();
+        code = map_children_run (self->call, &self->step, lines, &output);
+    }
+    if (code == COMMAND_OK && !self->step.recorded)
+        code = s_record (self, stint_writer_bytes (&output));
+    if (code == COMMAND_OK)
+        code = s_print (self, stint_writer_bytes (&output));
+    stint_writer_clear (&output);
+    free ((void *) (uintptr_t) lines.data);
+    return code;
+}
 
 //  Asks the person who tries the program for a message. Without a terminal, or if the line
 //  is empty, it is the default.
@@ -282,8 +285,7 @@ s_wait_by_hand (const s_step_t *self)
 }
 
 //  Prints the result of a wait that is over. Otherwise the program ends, and the broker
-//  starts its task again later. Other steps that wait are asked for at the same moment, so
-//  let them begin before.
+//  starts its task again later.
 
 static int
 s_wait (s_step_t *self)
@@ -312,7 +314,6 @@ s_wait (s_step_t *self)
         return s_print (self, result);
     if (status != STINT_ERR_PENDING)
         return step_answer_fail (self->call, &self->step, status);
-    poll (NULL, 0, TOGETHER_MS);
     return STINT_EXIT_LATER;
 }
 
@@ -338,7 +339,12 @@ s_on_step (command_call_t *call)
         code = s_begin (&self, call);
     if (code != COMMAND_OK)
         return code;
-    return runs || wish->map ? s_run_once (&self) : s_wait (&self);
+    if (runs)
+        return s_run_once (&self);
+    code = wish->map ? s_run_children (&self) : s_wait (&self);
+    if (code == STINT_EXIT_LATER)  //  Let other waits begin before the program ends
+        poll (NULL, 0, TOGETHER_MS);
+    return code;
 }
 
 //  ---------------------------------------------------------------------------------

@@ -101,6 +101,7 @@ stint_batch_open (stint_client_t *client, const char *group, const char *name)
     self->received = self->returned = self->finished = message->cursor;
     self->acknowledged = message->cursor;
     self->again = message->again;
+    self->was_sealed = message->state == 1;
     stint_pushes_follow (&client->pushes, self->number);
     client->batch = self;
     return self;

@@ -32,6 +32,7 @@ struct stint_batch {
     bool keeps_failed;        //  Keep failed tasks at the broker after they were collected
     bool goes_on;             //  Results that other clients collect remain available
     uint64_t pushed;          //  Tasks in the batch before this client opened it
+    bool was_sealed;          //  The batch was sealed then
     uint64_t again;           //  Ends that a retry has made void; each occupies a place
     uint64_t empty;           //  Places that were empty when they arrived
 

@@ -1,7 +1,7 @@
 //  stint_client_step: steps of a task, whose results its later attempts get
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "stint_client_step.h"
+#include "stint_client_step_ask.h"
 
 #include <assert.h>
 
@@ -28,20 +28,11 @@ s_add_payload (stint_client_t *self, stint_bytes_t payload)
     stint_wire_put (&self->out, STP_PUSH, &item);
 }
 
-//  A request about a step. Texts that are null are not sent.
-
-typedef struct {
-    const char *operation;         //  What the broker has to do
-    const stint_bytes_t *payload;  //  A result or value; null: none
-    const stint_wait_t *wait;      //  What the step waits for; null: it does not wait
-    const char *rule;              //  Rule of the time zone in `wait`
-    const char *unique;            //  Unique key of a message
-} s_request_t;
-
 //  Writes a request, and returns its deadline.
 
 static int64_t
-s_write (stint_client_t *self, const stint_step_t *step, const s_request_t *request)
+s_write (stint_client_t *self, const stint_step_t *step,
+         const stint_step_request_t *request)
 {
     static const stint_wait_t none = {.until_ms = -1};
     const stint_wait_t *wait = request->wait ? request->wait : &none;
@@ -52,13 +43,15 @@ s_write (stint_client_t *self, const stint_step_t *step, const s_request_t *requ
         {wait->message, "message", wait->message, 0},
         {wait->line, "line", wait->line, 0},
         {wait->zone, "zone", wait->zone, 0},
-        {wait->batch, "batch", NULL, wait->batch},
+        {request->sum, "sum", NULL, request->sum},
+        {request->task, "task", request->task, 0},
         {request->rule, "rule", request->rule, 0},
         {request->unique, "unique", request->unique, 0}};
     int64_t deadline = stint_client_request (self, STP_STEP);
     stint_client_text (self, 'o', request->operation);
     stint_write_number (stint_client_field (self, 'i'), step->task);
     stint_client_name (self, 'n', step->name);
+    stint_client_name (self, 'g', request->group);
     stint_client_value (self, 'w', step->use);
     stint_client_entries (self, entries, sizeof entries / sizeof entries [0]);
     if (request->payload)
@@ -90,7 +83,7 @@ s_pause (stint_client_t *self, int64_t deadline)
 //  next call counts as another use of the step.
 
 static stint_status_t
-s_ask (stint_client_t *self, stint_step_t *step, const s_request_t *request,
+s_ask (stint_client_t *self, stint_step_t *step, const stint_step_request_t *request,
        stp_command_t answer)
 {
     assert (self && step && step->name);
@@ -114,11 +107,9 @@ s_ask (stint_client_t *self, stint_step_t *step, const s_request_t *request,
     return status;
 }
 
-//  Asks for a recorded value. Sets *value, and step->recorded if there is one.
-
-static stint_status_t
-s_look_up (stint_client_t *self, stint_step_t *step, const s_request_t *request,
-           stint_bytes_t *value)
+stint_status_t
+stint_step_look_up (stint_client_t *self, stint_step_t *step, stint_step_request_t *request,
+                    stint_bytes_t *value)
 {
     stint_item_t item;
     *value = s_nothing;
@@ -128,12 +119,13 @@ s_look_up (stint_client_t *self, stint_step_t *step, const s_request_t *request,
     stint_status_t status = s_ask (self, step, request, STP_OUTCOME);
     if (status != STINT_OK)
         return status;
-    if (!stint_wire_next (&self->answer->message, &item)
-        || (item.verdict != STINT_DONE && item.verdict != STINT_RUNNING
-            && item.verdict != STINT_DELAYED))
+    if (!stint_wire_next (&self->answer->message, &item) || item.verdict < STINT_DELAYED
+        || item.verdict > STINT_DONE)
         return stint_client_fail (self, STINT_ERR_PROTOCOL,
                                   "the broker at %s sent an invalid step",
                                   self->dealer.endpoint);
+    request->state = (stint_state_t) item.verdict;
+    request->body = item.body;
     step->recorded = item.verdict == STINT_DONE;
     if (step->recorded)
         *value = item.body;
@@ -148,34 +140,38 @@ s_look_up (stint_client_t *self, stint_step_t *step, const s_request_t *request,
 stint_status_t
 stint_client_begin_step (stint_client_t *self, stint_step_t *step, stint_bytes_t *result)
 {
-    return s_look_up (self, step, &(s_request_t){.operation = "begin"}, result);
+    return stint_step_look_up (self, step, &(stint_step_request_t){.operation = "begin"},
+                               result);
 }
 
 stint_status_t
 stint_client_end_step (stint_client_t *self, stint_step_t *step, stint_bytes_t result)
 {
-    return s_ask (self, step, &(s_request_t){.operation = "end", .payload = &result},
+    return s_ask (self, step,
+                  &(stint_step_request_t){.operation = "end", .payload = &result},
                   STP_ACCEPTED);
 }
 
 stint_status_t
 stint_client_undo_step (stint_client_t *self, stint_step_t *step)
 {
-    return s_ask (self, step, &(s_request_t){.operation = "undo"}, STP_ACCEPTED);
+    return s_ask (self, step, &(stint_step_request_t){.operation = "undo"}, STP_ACCEPTED);
 }
 
 stint_status_t
 stint_client_read_checkpoint (stint_client_t *self, stint_step_t *step,
                               stint_bytes_t *value)
 {
-    return s_look_up (self, step, &(s_request_t){.operation = "read"}, value);
+    return stint_step_look_up (self, step, &(stint_step_request_t){.operation = "read"},
+                               value);
 }
 
 stint_status_t
 stint_client_write_checkpoint (stint_client_t *self, stint_step_t *step,
                                stint_bytes_t value)
 {
-    return s_ask (self, step, &(s_request_t){.operation = "write", .payload = &value},
+    return s_ask (self, step,
+                  &(stint_step_request_t){.operation = "write", .payload = &value},
                   STP_ACCEPTED);
 }
 
@@ -184,7 +180,8 @@ stint_client_give_step (stint_client_t *self, uint64_t task, const char *name,
                         stint_bytes_t result)
 {
     stint_step_t step = {.task = task, .name = name};
-    return s_ask (self, &step, &(s_request_t){.operation = "give", .payload = &result},
+    return s_ask (self, &step,
+                  &(stint_step_request_t){.operation = "give", .payload = &result},
                   STP_ACCEPTED);
 }
 
@@ -198,21 +195,41 @@ stint_client_wait_step (stint_client_t *self, stint_step_t *step, const stint_wa
     stint_status_t status = stint_client_find_rule (self, wait->zone, rule);
     if (status != STINT_OK)
         return status;
-    const s_request_t request = {.operation = "wait",
-                                 .payload = &wait->other,
-                                 .wait = wait,
-                                 .rule = *rule ? rule : NULL};
-    return s_look_up (self, step, &request, result);
+    stint_step_request_t request = {.operation = "wait",
+                                    .payload = &wait->other,
+                                    .wait = wait,
+                                    .rule = *rule ? rule : NULL};
+    return stint_step_look_up (self, step, &request, result);
+}
+
+static stint_status_t
+s_send (stint_client_t *self, stint_step_t *step, const stint_step_request_t *request,
+        bool *found)
+{
+    stint_status_t status = s_ask (self, step, request, STP_ACCEPTED);
+    if (found)
+        *found = status == STINT_OK && self->answer->message.state == 1;
+    return status;
 }
 
 stint_status_t
 stint_client_send (stint_client_t *self, uint64_t task, const char *name,
                    stint_bytes_t value, const char *unique, bool *found)
 {
-    stint_step_t step = {.task = task, .name = name};
-    const s_request_t request = {.operation = "send", .payload = &value, .unique = unique};
-    stint_status_t status = s_ask (self, &step, &request, STP_ACCEPTED);
-    if (found)
-        *found = status == STINT_OK && self->answer->message.state == 1;
-    return status;
+    stint_step_request_t request = {
+        .operation = "send", .payload = &value, .unique = unique};
+    return s_send (self, &(stint_step_t){.task = task, .name = name}, &request, found);
+}
+
+stint_status_t
+stint_client_send_by_key (stint_client_t *self, const char *group, const char *task,
+                          const char *name, stint_bytes_t value, const char *unique,
+                          bool *found)
+{
+    assert (group && task);
+    stint_step_request_t request = {
+        .operation = "send", .payload = &value, .unique = unique};
+    request.group = group;
+    request.task = task;
+    return s_send (self, &(stint_step_t){.name = name}, &request, found);
 }

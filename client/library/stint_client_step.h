@@ -75,18 +75,38 @@ typedef struct {
     const char *line;     //  A time of day, as in stint_schedule_t; null: none
     const char *zone;     //  Its time zone, as in stint_schedule_t
     stint_bytes_t other;  //  The result if no message comes in time
-    uint64_t batch;       //  Instead: a batch that must be sealed, and all its tasks ended
 } stint_wait_t;
 
 //  Waits without a worker. STINT_OK: the wait is over, and *result is the message or
-//  wait->other, valid until the next call of the client. After the end of a batch, there is
-//  no result yet: read those of the batch, and call stint_client_end_step.
+//  wait->other, valid until the next call of the client.
 //  STINT_ERR_PENDING: end the attempt with STINT_LATER. The broker starts the task again
 //  when all steps that wait are over.
 STINT_EXPORT stint_status_t stint_client_wait_step (stint_client_t *self,
                                                     stint_step_t *step,
                                                     const stint_wait_t *wait,
                                                     stint_bytes_t *result);
+
+//  The children of a step: a task for each payload, with the terms that the client has.
+
+typedef struct {
+    const char *group;              //  Their group
+    const stint_bytes_t *payloads;  //  Their payloads, borrowed for the call
+    size_t count;                   //  Number of payloads
+    uint64_t batch;                 //  Set by the call: number of their batch
+    uint64_t pushed;                //  Set by the call: number of its tasks
+} stint_children_t;
+
+//  Pushes the children that earlier attempts have not pushed, and waits for their end
+//  without a worker. STINT_OK with step->recorded: *result is that of the step. STINT_OK
+//  without it: all have ended; read them with stint_client_read_next, and call
+//  stint_client_end_step. End the attempt with STINT_LATER if there are fewer than
+//  `pushed`, and after STINT_ERR_PENDING, _FULL, _TIMEOUT and _UNREACHABLE. Do not wait for
+//  room, because the children may need this worker. After a retry of the task, failed
+//  children run again.
+STINT_EXPORT stint_status_t stint_client_run_children (stint_client_t *self,
+                                                       stint_step_t *step,
+                                                       stint_children_t *children,
+                                                       stint_bytes_t *result);
 
 //  Sends a message of at most 1 MiB to a task, which gets it when a step waits for a
 //  message with this name. The task must not have succeeded, nor be cancelled. Unless
@@ -95,6 +115,12 @@ STINT_EXPORT stint_status_t stint_client_wait_step (stint_client_t *self,
 STINT_EXPORT stint_status_t stint_client_send (stint_client_t *self, uint64_t task,
                                                const char *name, stint_bytes_t value,
                                                const char *unique, bool *found);
+
+//  Works like stint_client_send, for the task of a group that has the unique key `task`.
+STINT_EXPORT stint_status_t stint_client_send_by_key (stint_client_t *self,
+                                                      const char *group, const char *task,
+                                                      const char *name, stint_bytes_t value,
+                                                      const char *unique, bool *found);
 
 //  Gives a step its result from outside, if the task does not run and has not succeeded.
 //  Later attempts of the task use it. STINT_ERR_NOT_FOUND: no such task.

@@ -194,12 +194,12 @@ export class Client {
     /**
      * Sends a message to a task that has not ended, or is dead. It stays there until the handler
      * calls {@link Payload.receive}. Returns false if a message with the same `unique` key was sent
-     * before.
+     * before. `"orders/4711"` is the task of the group orders that was pushed with `unique: "4711"`.
      *
      * @example
      * await client.send(task, "approval", "yes", { unique: "mail 812" });
      */
-    send(task: Task, message: string, value?: unknown,
+    send(task: Task | `${string}/${string}`, message: string, value?: unknown,
         options?: CallOptions & { unique?: string }): Promise<boolean>;
 
     /**

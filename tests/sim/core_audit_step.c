@@ -38,9 +38,8 @@ s_audit_list (const core_t *core, uint32_t owner, bool open, uint32_t *asked,
     const step_list_t *list = open ? &entry->open : &entry->steps;
     uint32_t count = 0;
     for (uint32_t slot = list->head; slot; slot = pool [slot].node.next) {
-        bool waits = pool [slot].kind == STEP_WAITS || pool [slot].kind == STEP_MESSAGE;
         AUDIT (pool [slot].owner == owner);
-        AUDIT (waits == open);
+        AUDIT (step_is_open (pool [slot].kind) == open);
         AUDIT ((pool [slot].kind == STEP_ASKED) == !pool [slot].place.block);
         AUDIT (pool [slot].number <= pool [entry->last].number);
         *asked -= pool [slot].kind == STEP_ASKED;

@@ -28,10 +28,12 @@ step_scene_end (step_scene_t *self)
 void
 step_scene_say (step_scene_t *self, step_scene_ask_t ask)
 {
-    rig_begin (self->rig, STP_STEP, 6u + (ask.value != NULL));
+    rig_begin (self->rig, STP_STEP, 6u + (ask.value != NULL) + (ask.group != NULL));
     rig_number (self->rig, 'r', 5);
     rig_text (self->rig, 'o', ask.what);
-    rig_number (self->rig, 'i', 1);
+    rig_number (self->rig, 'i', ask.task ? ask.task : 1);
+    if (ask.group)
+        rig_text (self->rig, 'g', ask.group);
     rig_text (self->rig, 'n', ask.name);
     rig_number (self->rig, 'w', ask.use);
     stint_wire_field (&self->rig->header, 'f');

@@ -17,6 +17,8 @@ typedef struct {
     uint64_t number;    //  The number
     uint64_t use;       //  Random number of the command
     uint64_t fence;     //  Attempt
+    uint64_t task;      //  Another task instead of task 1
+    const char *group;  //  Field `g`; null: none
 } step_scene_ask_t;
 
 typedef struct {

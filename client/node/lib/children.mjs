@@ -1,72 +1,70 @@
 //  children: runs a task for each payload of a step, while the task of the step holds no worker
 //  SPDX-License-Identifier: MPL-2.0
 //
-//  The children are a batch. The checkpoint NAME.map has the name of the batch, so that the next
-//  attempt finds it, and the word "failed" after it when children have failed.
+//  The children are a batch, which the broker creates for the step: see PROTOCOL.md.
+
+import { createHash } from "node:crypto";
 
 import { countFitting, toBytes } from "./bodies.mjs";
 import { Later, Refused } from "./errors.mjs";
 import { sweep, unpackResult } from "./map.mjs";
 import { checkName } from "./names.mjs";
-import { BATCH, DROP, QUERY, RETRY } from "./protocol.mjs";
+import { BATCH, QUERY, RETRY } from "./protocol.mjs";
 import { readTerms } from "./terms.mjs";
 
 const CHUNK = 1000; //  Tasks in a push
-const PUSHING = 60_000; //  Milliseconds for a push. Another attempt can go on when there is room
+const PUSHING = 5000; //  Milliseconds for a push. Another attempt can go on when there is room
 
 export class Children {
     #recorder;
-    #group;
     #bodies;
     #terms;
     #batch; //  Its number
+    #count; //  Its tasks
 
     constructor(recorder, group, payloads, terms) {
         this.#recorder = recorder;
-        this.#group = checkName(group, "group");
+        this.group = checkName(group, "group");
         this.#bodies = Array.from(payloads, (one, at) => toBytes(one, `payload ${at + 1}`));
         this.#terms = readTerms(terms);
     }
 
+    //  A checksum of the payloads and their order.
+    get sum() {
+        const hash = createHash("sha256");
+        for (const body of this.#bodies) hash.update(`${body.length} `).update(body);
+        return hash.digest().readUInt32BE();
+    }
+
     //  Returns the results as texts, and `other` instead of those of failed children. Throws what
-    //  ends the attempt. `wait` waits for a batch, and returns false if the attempt must end;
-    //  `read` and `write` have the checkpoint. The name of a new batch is `fresh`.
-    async run({ wait, read, write }, fresh, other) {
-        if (!this.#recorder.requests || !this.#bodies.length) return this.#bodies.map(String);
-        const [known, failed] = (await read()).split(" ");
-        const name = known || fresh;
-        if (!known) await write(name);
-        await this.#push(name);
-        if (failed) {
-            await this.#change(RETRY);
-            await write(name);
-        }
-        if (!await wait(this.#batch)) {
-            await write(name); //  After the wait, so that a retry from the step forgets both
-            throw new Later("it waits for its children");
-        }
+    //  ends the attempt. The first argument is the answer to the operation `children`.
+    async run({ state, body }, join, other) {
+        if (!this.#recorder.requests) return this.#bodies.map(String);
+        await this.#push(String(body));
+        if (state === "ready")
+            await sweep(this.#recorder.requests, RETRY, { g: this.group, b: this.#batch }, {});
+        if ((await join()).state === "delayed") throw new Later("it waits for its children");
         const results = await this.#collect();
-        const bad = results.filter(({ state }) => state !== "done");
-        if (bad.length && other === undefined) {
-            await write(`${name} failed`);
+        if (results.length < this.#count) throw new Later("children were retried or deleted");
+        const bad = results.filter((result) => result.state !== "done");
+        if (bad.length && other === undefined)
             throw new Refused(`${bad.length} of ${results.length} children failed; ` +
                 `task ${bad[0].task}: ${bad[0]}\nstint retry of this task retries them`);
-        }
         return results.map((result) => (result.state === "done" ? String(result) : other));
     }
 
     //  Pushes what earlier attempts have not pushed.
     async #push(name) {
         const { requests, producers } = this.#recorder;
-        const names = { g: this.#group, n: name };
-        const [{ b, c, v }] = await requests.ask(BATCH, { ...names, f: { keep: 1 } });
-        this.#batch = b;
-        if (c > this.#bodies.length) throw new Refused("", { code: "sealed" });
-        for (let k = c; k < this.#bodies.length; ) {
+        const names = { g: this.group, n: name };
+        const [{ b, c, v, x: sealed }] = await requests.ask(BATCH, names);
+        [this.#batch, this.#count] = [b, sealed ? c : this.#bodies.length];
+        if (sealed) return;
+        for (let k = c; k < this.#count; ) {
             const rest = this.#bodies.slice(k, k + CHUNK);
             const some = rest.slice(0, countFitting(rest, v || CHUNK));
             const limit = { until: performance.now() + PUSHING };
-            await producers.push(this.#group, some, this.#terms, { b, k }, limit);
+            await producers.push(this.group, some, this.#terms, { b, k }, limit);
             k += some.length;
         }
         await requests.ask(BATCH, { ...names, o: "seal" });
@@ -81,17 +79,5 @@ export class Children {
             results.push(...t.map((item) => unpackResult(frames, item)));
         }
         return results;
-    }
-
-    #change(command) {
-        return sweep(this.#recorder.requests, command, { g: this.#group, b: this.#batch }, {});
-    }
-
-    //  Deletes the children and the checkpoint. If this key has no right to do it, the broker
-    //  deletes the children after keep_results.
-    async drop({ write }) {
-        if (!this.#batch) return;
-        await this.#change(DROP).catch(() => {});
-        await write("");
     }
 }

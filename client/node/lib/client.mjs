@@ -134,8 +134,10 @@ export class Client {
     async send(task, name, value, { unique, timeout, signal, ...others } = {}) {
         warnMisnamed(others, SEND);
         const [t, frames] = packBodies([toRecord(value, `the message "${name}"`)]);
-        const fields =
-            { o: "send", i: checkTask(task), n: checkName(name, "message"), f: { unique }, t };
+        const [, g, key] = typeof task === "string" && task.match(/^([^/]+)\/(.+)$/s) || [];
+        const to = key ? { i: 0, g: checkName(g, "group") } : { i: checkTask(task) };
+        const f = { unique, task: key };
+        const fields = { o: "send", ...to, n: checkName(name, "message"), f, t };
         const limit = readLimit({ timeout, signal }, this.#timeout);
         const [{ x }] = await this.#requests.ask(STEP, fields, { frames, ...limit });
         return !x;

@@ -50,7 +50,7 @@ export class Rehearsal {
     }
 
     async ask({ o, n }, body) {
-        const uses = o === "begin" || o === "wait";
+        const uses = ["begin", "wait", "children"].includes(o);
         if (uses && this.#used.has(n))
             throw new Refused("the program has used this name before: number the steps of a loop",
                 { code: "used" });

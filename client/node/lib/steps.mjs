@@ -17,12 +17,9 @@ import { fromRecord, toRecord } from "./values.mjs";
 
 const PAUSE = 60_000; //  Milliseconds until a task starts again that cannot have steps now
 
-//  Codes of errors after which the attempt can be repeated, and texts that are clearer here
-const LATER = ["denied", "command", "moved"];
-const TEXTS = {
-    command: "the broker is too old: upgrade it",
-    sealed: "it had another number of payloads before: begin anew with stint retry --from NAME.map",
-};
+//  Codes of errors that a person must mend, before another attempt can go on
+const LATER = ["denied", "command", "draining"];
+const TOO_OLD = "the broker is too old: upgrade it";
 
 const ofStep = new AsyncLocalStorage(); //  The step whose function makes a call
 
@@ -51,8 +48,9 @@ function toReason(attempt, step, error) {
     const { code, message } = error;
     if (code === "begun")
         return doubt(attempt, step, { message: "an earlier attempt has begun it" });
-    const text = `the step "${step.n}": ${TEXTS[code] ?? message}`;
-    if (LATER.includes(code) || error instanceof TimedOut) return new Later(text, { delay: PAUSE });
+    const text = `the step "${step.n}": ${code === "command" ? TOO_OLD : message}`;
+    if (LATER.includes(code)) return new Later(text, { delay: PAUSE });
+    if (["moved", "later"].includes(code) || error instanceof TimedOut) return new Later(text);
     if (code === undefined) return error;
     return ["stale", "unknown"].includes(code) ? new Error(text) : new Refused(text, { code });
 }
@@ -149,32 +147,19 @@ export class Steps {
     children(name, group, payloads, { default: other, ...terms } = {}) {
         return this.#begin(name, async (step) => {
             const children = new Children(this.#recorder, group, payloads, terms);
-            const recorded = await this.#ask(step, "begin");
-            if (recorded.state === "done") return fromRecord(recorded.body);
-            const part = `${name.slice(0, 32)}-${step.w.toString(16).slice(-8)}`;
-            const calls = this.#callsOf(step);
+            step.g = children.group;
+            const answer = await this.#ask(step, "children", { sum: children.sum });
+            if (answer.state === "done") return fromRecord(answer.body);
             let results;
             try {
-                results = await children.run(calls, `${this.#attempt.task}.${part}`, other);
+                results = await children.run(answer, () => this.#ask(step, "join"), other);
             } catch (error) {
                 return this.#leave(step, toReason(this.#attempt, step, error));
             }
             const body = toRecord(results, `the result of the step "${name}"`);
             await this.#ask(step, "end", {}, body);
-            await children.drop(calls);
             return fromRecord(body);
         });
-    }
-
-    //  Returns what the children of a step ask the broker about the step and its checkpoint.
-    #callsOf(step) {
-        const ask = (o, body) =>
-            this.#ask({ n: `${step.n}.map`, w: random(), outer: step }, o, {}, body);
-        return {
-            wait: async (batch) => (await this.#ask(step, "wait", { batch })).state !== "delayed",
-            read: async () => String((await ask("read")).body),
-            write: (text) => ask("write", Buffer.from(text)),
-        };
     }
 
     async #run(step, work) {
@@ -223,9 +208,9 @@ export class Steps {
 
     async #ask(step, o, options, body) {
         const { task: i, fence } = this.#attempt;
-        const { n, w } = step;
+        const { n, w, g } = step;
         try {
-            return await this.#recorder.ask({ o, i, n, w, f: { fence, ...options } }, body);
+            return await this.#recorder.ask({ o, i, n, w, g, f: { fence, ...options } }, body);
         } catch (error) {
             return this.#leave(step, toReason(this.#attempt, step, error));
         }

@@ -1,0 +1,37 @@
+//  step_kind: the kinds of rows in the table of steps, and their limits
+//  SPDX-License-Identifier: MPL-2.0
+
+#ifndef BROKER_STEP_KIND_H
+#define BROKER_STEP_KIND_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#define STEPS_OF_TASK 100000         //  Most steps of a task
+#define STEPS_OPEN 100               //  Most steps of a task that wait at once
+#define STEPS_MESSAGES 1000          //  Most messages that wait at a task
+#define STEPS_NEVER (INT64_MAX / 4)  //  Time at which a wait without a limit ends
+
+//  What a step has; the journal stores these numbers.
+
+typedef enum {
+    STEP_ASKED,       //  A program has asked for it, and nothing is recorded
+    STEP_RESULT,      //  A result
+    STEP_CHECKPOINT,  //  A value that the program may overwrite
+    STEP_BEGUN,       //  Its beginning, because it may run only once
+    STEP_WAITS,       //  It waits for a time, a message or its children
+    STEP_MESSAGE,     //  No step, but a message that no step has taken
+    STEP_TAKEN,       //  A taken message, whose unique key is remembered
+    STEP_CHILDREN,    //  It owns a batch, and does not wait for it now
+    STEP_KINDS,
+    STEP_PROGRESS = 16  //  In a record: the failures of the task before it count no more
+} step_kind_t;
+
+//  Returns true for steps that wait or have children, and messages that were not taken.
+static inline bool
+step_is_open (uint8_t kind)
+{
+    return kind == STEP_WAITS || kind == STEP_MESSAGE || kind == STEP_CHILDREN;
+}
+
+#endif
