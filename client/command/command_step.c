@@ -51,6 +51,7 @@ s_block_signals (void)
     sigaddset (&signals, SIGINT);
     sigaddset (&signals, SIGTERM);
     sigaddset (&signals, SIGHUP);
+    sigaddset (&signals, SIGPIPE);  //  Standard error has no reader if the worker has died
     sigprocmask (SIG_BLOCK, &signals, NULL);
 }
 
