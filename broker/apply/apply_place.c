@@ -77,6 +77,7 @@ place_unlink (core_t *core, uint32_t slot)
     task_t *pool = core->tasks.tasks.pool;
     switch ((stint_state_t) task->state) {
         case STINT_DELAYED:
+            tallies_take (&core->tallies, task->group, slot);
             if (task->apart)
                 groups_leave_retries (&core->groups, pool, slot);
             else

@@ -59,6 +59,7 @@ core_new (const state_limits_t *limits, uint64_t seed)
     depends_init (&self->depends, limits->tasks, salt);
     steps_init (&self->steps, tasks, salt);
     reasons_init (&self->reasons, tasks, limits->groups, salt);
+    tallies_init (&self->tallies, tasks, limits->groups);
     sessions_init (&self->sessions, limits->sessions);
     self->rights = stint_make ((size_t) limits->sessions + 1, sizeof (right_t *));
     self->crowded.refused = "the key has as many connections as its max_connections allows";
@@ -89,6 +90,7 @@ core_destroy (core_t **self_p)
     depends_clear (&self->depends);
     steps_clear (&self->steps);
     reasons_clear (&self->reasons);
+    tallies_clear (&self->tallies);
     sessions_clear (&self->sessions);
     free (self->rights);
     task_note_pool_clear (&self->notes.notes);
@@ -329,6 +331,7 @@ s_wake (core_t *self, int64_t now)
         if (pool [slot].until > now)
             return false;
         task_delays_remove (&self->tasks.delays, self->tasks.tasks.pool, slot);
+        tallies_take (&self->tallies, pool [slot].group, slot);
         budget_wake (self, now, slot);
     }
     return true;

@@ -108,6 +108,18 @@ s_advances (const core_t *core, const step_ask_t *ask)
     return !last || steps_row (&core->steps, last)->fence == ask->fence;
 }
 
+//  Marks the last step of a task if an attempt records a new one without having used it.
+
+static void
+s_note_skipped (core_t *core, const step_ask_t *ask)
+{
+    if (steps_of (&core->steps, ask->id)->recorded || !ask->fence)
+        return;
+    uint32_t last = steps_last (&core->steps, ask->id);
+    if (last && steps_row (&core->steps, last)->fence != ask->fence)
+        steps_row (&core->steps, last)->skipped = true;
+}
+
 void
 step_record (core_t *core, int64_t now, const step_ask_t *ask, step_kind_t kind,
              record_t *record)
@@ -116,6 +128,8 @@ step_record (core_t *core, int64_t now, const step_ask_t *ask, step_kind_t kind,
     bool first = !step->place.block;
     if (!record->batch)
         children_cancel (core, step);
+    if (first)
+        s_note_skipped (core, ask);
     record->kind = RECORD_STEP;
     record->id = ask->id;
     record->fence = ask->fence;
@@ -305,6 +319,8 @@ s_admit (core_t *core, step_ask_t *ask, effects_t *out)
     if (ask->use == 0)
         effects_refuse (out, "invalid", "w is a random number, and not 0");
     else if (task->state == STINT_RUNNING && task->fence == ask->fence) {
+        if (row_group (core, task->group)->denied == task->id)
+            row_group (core, task->group)->denied = 0;
         steps_begin (&core->steps, ask->id, ask->fence);
         ask->step = steps_find (&core->steps, ask->id, ask->name);
         return true;

@@ -180,6 +180,16 @@ s_fault_of (const core_t *core, const right_t *right, const stint_message_t *mes
                                                      : texts [kind];
 }
 
+//  Notes for the alerts that the program of a running task may not record its steps.
+
+static void
+s_note_denied (core_t *core, const stint_message_t *message)
+{
+    const task_t *task = row_task (core, tasks_find (&core->tasks, message->id));
+    if (scope_is_program (message) && task->state == STINT_RUNNING)
+        row_group (core, task->group)->denied = task->id;
+}
+
 bool
 permission_refuse (core_t *core, uint32_t session, stint_message_t *message, effects_t *out)
 {
@@ -190,6 +200,7 @@ permission_refuse (core_t *core, uint32_t session, stint_message_t *message, eff
     if (!fault)
         return false;
     core->totals.denied++;
+    s_note_denied (core, message);
     effects_refuse (out, "denied", fault);
     if (right->refused)
         session_bye (core, session, out);

@@ -5,6 +5,7 @@
 
 #include "apply.h"
 #include "children.h"
+#include "wait_tally.h"
 
 bool
 wait_holds (const core_t *core, uint32_t slot)
@@ -38,13 +39,13 @@ wait_renew (core_t *core, int64_t now, uint32_t slot)
                        ? STEPS_NEVER
                        : steps_wake (&core->steps, task->id, task->fence);
     bool due = wake <= now;
-    if (task->state == STINT_DELAYED && (due ? task->until <= now : task->until == wake))
-        return;
-    apply_now (core, &(record_t){.kind = RECORD_WAITING,
-                                 .id = task->id,
-                                 .fence = task->fence,
-                                 .at = now,
-                                 .until = due ? now : wake});
+    if (task->state != STINT_DELAYED || (due ? task->until > now : task->until != wake))
+        apply_now (core, &(record_t){.kind = RECORD_WAITING,
+                                     .id = task->id,
+                                     .fence = task->fence,
+                                     .at = now,
+                                     .until = due ? now : wake});
+    wait_tally (core, now, slot);
 }
 
 void

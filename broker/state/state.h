@@ -80,6 +80,7 @@ struct core {
 
     //  Not durable
     reasons_t reasons;      //  Dead tasks by the reason of their failure
+    tallies_t tallies;      //  Tasks whose steps wait, by the names of these steps
     task_past_t runs;       //  Attempts of tasks in logged batches
     journal_t *journal;     //  Receives the records
     core_fetch_fn *fetch;   //  Reads blocks that are not in memory; or null

@@ -115,22 +115,26 @@ steps_use (steps_t *self, uint32_t slot, uint64_t use, uint64_t fence)
     entry->left -= step->place.block && step->fence != fence && entry->left > 0;
     step->use = use;
     step->fence = fence;
+    step->skipped = false;
 }
 
 void
 steps_begin (steps_t *self, uint64_t task, uint64_t fence)
 {
-    const step_t *pool = self->steps.pool;
+    step_t *pool = self->steps.pool;
     step_task_t *entry = steps_of (self, task);
     if (!entry->id || entry->fence == fence)
         return;
     entry->fence = fence;
     entry->recorded = false;
     entry->left = 0;
-    for (uint32_t slot = entry->open.head; slot; slot = pool [slot].node.next)
+    for (uint32_t slot = entry->open.head; slot; slot = pool [slot].node.next) {
         entry->left += pool [slot].kind != STEP_MESSAGE && pool [slot].fence != fence;
+        pool [slot].skipped = false;
+    }
     for (uint32_t slot = entry->steps.head, next; slot; slot = next) {
         next = pool [slot].node.next;
+        pool [slot].skipped = false;
         if (pool [slot].fence == fence || pool [slot].kind == STEP_TAKEN)
             continue;
         if (pool [slot].kind != STEP_ASKED)
@@ -138,6 +142,13 @@ steps_begin (steps_t *self, uint64_t task, uint64_t fence)
         else
             steps_remove (self, slot);
     }
+}
+
+static uint32_t
+s_title (const steps_t *self, const record_t *record)
+{
+    uint64_t name = stint_index_text (record->name.data, record->name.size, self->salt);
+    return (uint32_t) stint_index_text (record->by.data, record->by.size, name) | 1;
 }
 
 void
@@ -157,6 +168,7 @@ steps_record (steps_t *self, uint32_t slot, const record_t *record, journal_plac
     if ((kind == STEP_WAITS || kind == STEP_MESSAGE) && message.size > 0)
         step->word = s_key (self, record->id, OF_MESSAGE, message);
     self->parents = self->parents - step->of_batch + (record->batch > 0);
+    step->title = kind == STEP_WAITS ? s_title (self, record) : 0;
     step->of_batch = record->batch > 0;
     if (step->of_batch)
         step->word = record->batch;
@@ -263,13 +275,14 @@ steps_wait (const steps_t *self, uint64_t task, uint64_t fence)
     return slot != 0;
 }
 
-//  Returns true when enough messages with the same name have come for a step and for all
-//  steps of the same attempt before it on the list that wait for that name.
+//  Enough messages with the same name must have come for the step and for all steps of the
+//  same attempt before it on the list that wait for that name.
 
-static bool
-s_has_message (const steps_t *self, const step_task_t *entry, uint32_t step)
+bool
+steps_has_message (const steps_t *self, uint32_t step)
 {
     const step_t *pool = self->steps.pool;
+    const step_task_t *entry = &self->tasks.pool [pool [step].owner];
     uint32_t waits = 0;
     uint32_t messages = 0;
     bool before = true;
@@ -293,7 +306,7 @@ steps_wake (const steps_t *self, uint64_t task, uint64_t fence)
     for (uint32_t slot = entry->open.head; slot; slot = pool [slot].node.next) {
         if (pool [slot].kind != STEP_WAITS || pool [slot].fence != fence
             || pool [slot].of_batch || pool [slot].until <= wake
-            || (pool [slot].word && s_has_message (self, entry, slot)))
+            || (pool [slot].word && steps_has_message (self, slot)))
             continue;
         wake = pool [slot].until;
     }

@@ -16,6 +16,7 @@
 #include "step_kind.h"
 #include "stint_list.h"
 #include "stint_table.h"
+#include "tally.h"
 
 typedef struct {
     uint64_t key;           //  Hash of the task's number and of the name
@@ -35,10 +36,14 @@ typedef struct {
         uint32_t sum;   //  Checksum of the payloads of its children
         uint32_t link;  //  Next free slot
     };
+    uint32_t title;     //  Of a wait: hash of its name and of that of its message, which
+                        //  is the same for all tasks
     uint8_t kind;       //  A step_kind_t
     uint8_t name_size;  //  Bytes of the name
     uint8_t value_at;   //  Bytes from the beginning of the name to the value
     bool of_batch;      //  It owns a batch: see children.h
+    bool skipped;       //  It was the last step when the last attempt recorded a new
+                        //  one, and this attempt has not used it; not durable
 } step_t;
 
 STINT_LIST_DEFINE (step_list, step_t, node);
@@ -120,6 +125,9 @@ uint32_t steps_message_at (const steps_t *self, uint64_t task, uint64_t number);
 
 //  Returns true when an attempt has a step that waits.
 bool steps_wait (const steps_t *self, uint64_t task, uint64_t fence);
+
+//  Returns true when a message has come for a step that waits for one.
+bool steps_has_message (const steps_t *self, uint32_t step);
 
 //  Returns when all steps that wait in an attempt have what they wait for, except batches:
 //  0 if that is so now, STEPS_NEVER if a message is missing. A wait of an earlier attempt

@@ -140,7 +140,7 @@ task_past_arrange (task_past_t *self, uint64_t id, uint32_t group, int64_t since
     if (!slot)
         return;
     task_past_row_t *row = &self->rows.pool [slot];
-    row->since = since;
+    row->since = since > row->since ? since : row->since;
     row->put_off = group ? s_put_off (row) : 0;
     if (row->put_off == 0)
         s_unlist (self, slot);

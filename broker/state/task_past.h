@@ -79,8 +79,9 @@ void task_past_log (task_past_t *self, uint64_t id, uint64_t batch);
 
 //  Finds out for how long the program of an unfinished task has put it off, and lists the
 //  task in its group if that has happened at least twice since its last failure. Only
-//  attempts from `since` on count: the time of the push, or of the last retry by a user.
-//  With group 0, for a task that has ended, only removes it from the list.
+//  attempts from `since` on count: the time of the push, of the last retry by a user, or of
+//  a wait, whichever is the latest. With group 0, for a task that has ended or waits, only
+//  removes it from the list.
 void task_past_arrange (task_past_t *self, uint64_t id, uint32_t group, int64_t since);
 
 //  Returns the entry with a task's failed attempts, or null. The entry is valid until the

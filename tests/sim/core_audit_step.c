@@ -3,6 +3,8 @@
 
 #include "core_audit.h"
 
+#include "wait.h"
+
 uint64_t
 core_audit_steps_live (const core_t *core)
 {
@@ -50,6 +52,25 @@ s_audit_list (const core_t *core, uint32_t owner, bool open, uint32_t *asked,
     return NULL;
 }
 
+//  Checks that tallies have only delayed tasks of their group with a step that waits.
+
+static const char *
+s_audit_tallies (const core_t *core, uint32_t group, uint32_t *count)
+{
+    const tallies_t *tallies = &core->tallies;
+    for (const tally_t *tally = NULL; (tally = tallies_next (tallies, group, tally));) {
+        AUDIT (tally->tasks.count > 0);
+        for (uint32_t at = 0; at < tally->tasks.count; at++) {
+            uint32_t slot = tally->tasks.slots [at];
+            AUDIT (tallies_of (tallies, slot) == tally);
+            AUDIT (row_task (core, slot)->group == group && wait_holds (core, slot));
+            AUDIT (tallies->tasks [slot].since >= tallies_since (tallies, tally));
+        }
+        ++*count;
+    }
+    return NULL;
+}
+
 const char *
 core_audit_steps (const core_t *core)
 {
@@ -70,6 +91,10 @@ core_audit_steps (const core_t *core)
         steps += entry->steps.count + entry->open.count;
     }
     AUDIT (steps == core->steps.steps.count);
+    uint32_t tallies = 0;
+    for (uint32_t group = 1; group <= core->groups.groups.used; group++)
+        PASS (s_audit_tallies (core, group, &tallies));
+    AUDIT (tallies == core->tallies.tallies.count);
     return NULL;
 }
 
