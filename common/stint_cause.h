@@ -16,7 +16,8 @@
 //  name: of the reason in the answer to `explain` (PROTOCOL.md), or of the alert
 //  words: what is said behind a subject such as: group "mail"; "": only `explain` says it
 //  advice: the command that helps. %s stands for the group, GROUP/BATCH or the number of
-//  the task. The user replaces words in capitals
+//  the task, which the name of a message or "--step NAME" may follow. The user replaces
+//  words in capitals
 
 #define STINT_CAUSES(X)                                                                    \
     X (NO_WORKER, "no_worker", "no worker serves the group",                               \
@@ -31,8 +32,12 @@
        "stint group resume %s")                                                            \
     X (BATCH_PAUSED, "batch_paused", "is paused", "stint batch resume %s")                 \
     X (PUT_OFF, "put_off", "been put off again and again by the program", "stint show %s") \
-    X (MESSAGE, "message", "", "stint send %s MESSAGE VALUE")                              \
-    X (SLEEP, "sleep", "", "stint retry %s --step STEP=VALUE")                             \
+    X (MESSAGE, "message", "", "stint send %s VALUE")                                      \
+    X (SLEEP, "sleep", "", "stint retry %s=")                                              \
+    X (CHILDREN, "children", "", "stint explain %s")                                       \
+    X (STEPS, "steps", "", "stint show %s")                                                \
+    X (WAITS, "waits", "", "stint explain %s")                                             \
+    X (RENAMED, "renamed", "", "stint show %s")                                            \
     X (RETRY_BUDGET, "retry_budget", "", "stint ls --state delayed %s")                    \
     X (MAX_RUNNING, "max_running", "", "stint group set %s max_running=N")                 \
     X (RATE, "rate", "", "stint group set %s rate=N/s burst=N")                            \

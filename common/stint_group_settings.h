@@ -92,6 +92,7 @@
         "stint status shows how many")                                                     \
     NUMBER (put_off_max, DURATION, 1000, STINT_YEAR_MS, RECORD_SPAN_MAX, "24h",            \
             "any time", 20, "3d",                                                          \
-            "how long a program may put a task off, until stint alerts shows it")
+            "how long a program may put a task off, or wait for a message without a "      \
+            "limit, until stint alerts shows it")
 
 #endif

@@ -7,10 +7,9 @@
 #include "explain_inside.h"
 #include "heartbeat.h"
 #include "pause.h"
-#include "query_write.h"
+#include "query_inside.h"
 #include "room.h"
 #include "scope.h"
-#include "wait.h"
 
 //  ---------------------------------------------------------------------------------
 //  Gates of a task
@@ -74,10 +73,9 @@ static void
 s_delayed (explain_t *self)
 {
     const task_t *task = self->task;
-    uint32_t slot = (uint32_t) (task - self->core->tasks.tasks.pool);
     if (task->state != STINT_DELAYED || task->until <= self->now)
         return;
-    if (wait_holds (self->core, slot))  //  explain_steps says more
+    if (explain_waits (self))  //  explain_steps says more
         return;
     explain_add (self,
                  task->attempts > 0 ? "it backs off after attempt " : "it is delayed");
@@ -344,17 +342,18 @@ s_evicted (explain_t *self)
 typedef void (s_gate_fn) (explain_t *self);
 
 static s_gate_fn *const s_of_task [] = {
-    s_ended,       s_running,     explain_put_off, s_delayed,
-    explain_steps, explain_after, s_order,         explain_batch_paused,
-    s_key,         s_key_rate,    explain_suspect, s_budget};
+    s_ended,         s_running, explain_put_off,      s_delayed, explain_steps,
+    explain_after,   s_order,   explain_batch_paused, s_key,     s_key_rate,
+    explain_suspect, s_budget,  explain_doubts};
 
 static s_gate_fn *const s_of_group [] = {
-    s_paused,        s_draining,          explain_no_worker,
-    explain_full,    explain_held_back,   explain_needs,
-    explain_prefers, s_max_running,       s_rate,
-    s_keys,          s_awaiting,          s_disk,
-    s_stopping,      s_group_budget,      explain_keys,
-    explain_aside,   explain_all_put_off, s_evicted};
+    s_paused,         s_draining,          explain_no_worker,
+    explain_full,     explain_held_back,   explain_needs,
+    explain_prefers,  s_max_running,       s_rate,
+    s_keys,           s_awaiting,          s_disk,
+    s_stopping,       s_group_budget,      explain_keys,
+    explain_aside,    explain_all_put_off, s_evicted,
+    explain_all_steps};
 
 static void
 s_gates (explain_t *self)
@@ -450,9 +449,10 @@ static void
 s_explain_group (core_t *core, int64_t now, uint32_t slot)
 {
     explain_t self = s_begin (core, now, slot);
-    stint_write_map (&core->state, 8);
+    stint_write_map (&core->state, 9);
     explain_text (&self, "group", self.group->name);
     explain_number (&self, "delayed", self.group->counts [STINT_DELAYED]);
+    explain_number (&self, "waits", query_waits (core, slot, now).count);
     explain_number (&self, "blocked", self.group->counts [STINT_BLOCKED]);
     explain_number (&self, "ready", self.group->counts [STINT_READY]);
     explain_number (&self, "running", self.group->counts [STINT_RUNNING]);

@@ -68,8 +68,14 @@ void explain_aside (explain_t *self);
 void explain_put_off (explain_t *self);
 void explain_all_put_off (explain_t *self);
 
-//  Reports for which times and messages the steps of a task wait.
+//  explain_waits returns true when steps hold a task up, and explain_steps reports for what
+//  they wait. explain_all_steps reports how many tasks of a group wait in each step.
+bool explain_waits (const explain_t *self);
 void explain_steps (explain_t *self);
+void explain_all_steps (explain_t *self);
+
+//  Reports steps of a failed task that may have happened, or may have been renamed.
+void explain_doubts (explain_t *self);
 
 //  Reports why a group refuses pushes: some keys have reached their limit of tasks.
 void explain_keys (explain_t *self);

@@ -78,6 +78,21 @@
     NUMBER (put_off_over, found->over, "by how much that exceeds `put_off_max`")           \
     NUMBER (put_off_task, found->task, "number of this task; 0: the key may not see it")
 
+//  A group with tasks whose steps wait, or whose program may not record steps.
+
+#define FIELDS_OF_WAITS(NUMBER, TEXT, PART)                                                \
+    NUMBER (waits, found->count,                                                           \
+            "delayed tasks whose steps wait for a time, a message or children")            \
+    NUMBER (unanswered, found->endless,                                                    \
+            "of these, tasks that wait for a message without a limit")                     \
+    NUMBER (unanswered_for, found->longest, "how long the first of them has waited")       \
+    NUMBER (unanswered_over, found->over, "by how much that exceeds `put_off_max`")        \
+    NUMBER (unanswered_task, found->task,                                                  \
+            "number of this task; 0: the key may not see it")                              \
+    NUMBER (denied_task, found->denied,                                                    \
+            "last unfinished task whose program had no right to record steps; 0: none "    \
+            "that the key may see")
+
 //  A paused or draining group, or a paused batch.
 
 #define FIELDS_OF_PAUSE(NUMBER, TEXT, PART)                                                \

@@ -104,12 +104,13 @@ s_group (core_t *core, uint32_t slot, int64_t now)
     const group_t *group = row_group (core, slot);
     record_settings_t settings = groups_settings (&core->groups, slot);
     query_put_off_t put_off = query_put_off (core, slot);
+    query_waits_t waits = query_waits (core, slot, now);
     bool stopped = settings.paused || settings.draining;
     stint_write_map (
         out, TASK_STATES + QUERY_COUNT (FIELDS_OF_GROUP) METRICS_OF_GROUP (METRIC_COUNT)
                  + RECORD_SETTINGS + (stopped ? QUERY_COUNT (FIELDS_OF_PAUSE) : 0)
                  + (group->full.at ? QUERY_COUNT (FIELDS_OF_FULL) : 0)
-                 + query_write_put_off (&put_off, NULL));
+                 + query_write_put_off (&put_off, NULL) + query_write_waits (&waits, NULL));
     query_text (out, "group", group->name);
     for (size_t state = STINT_DELAYED; state < TASK_STATES; state++)
         query_number (out, stint_state_name ((stint_state_t) state), group->counts [state]);
@@ -121,6 +122,7 @@ s_group (core_t *core, uint32_t slot, int64_t now)
         QUERY_WRITE (FIELDS_OF_FULL)
     }
     query_write_put_off (&put_off, out);
+    query_write_waits (&waits, out);
     if (stopped)
         s_paused (out, &group->note, now);
 }

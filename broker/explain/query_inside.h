@@ -30,6 +30,9 @@ bool query_steps (core_t *core, const stint_message_t *message, int64_t now);
 stint_bytes_t query_step_name (const core_t *core, const step_t *step);
 stint_bytes_t query_step_message (const core_t *core, const step_t *step);
 
+//  Returns the batch for which a step waits, or null: there is none that the asker may see.
+const batch_t *query_step_batch (const core_t *core, const step_t *step);
+
 //  Writes the checksums of a batch's payloads, beginning with the first task whose number
 //  is above `a`. Returns null, or an error code.
 const char *query_sums (core_t *core, const stint_message_t *message);
@@ -60,5 +63,25 @@ query_put_off_t query_put_off (const core_t *core, uint32_t group);
 //  Writes the members above, or nothing if no task is put off. Returns the number of
 //  members; without a writer, only counts them.
 uint32_t query_write_put_off (const query_put_off_t *found, stint_writer_t *out);
+
+//  Returns the step that holds a task up, the one that may last longest; or null.
+const step_t *query_wait (const core_t *core, uint32_t task, int64_t now);
+
+//  Returns what a step waits for: "time", "message" or "children".
+const char *query_wait_word (tally_kind_t kind);
+
+//  The tasks of a group whose steps wait, or may not be recorded.
+typedef struct {
+    uint32_t count;    //  Number of tasks whose steps wait
+    uint32_t endless;  //  Number of these tasks that wait for a message without a limit
+    uint64_t longest;  //  How long the first of them has waited, in ms
+    uint64_t over;     //  By how much that exceeds put_off_max of the group, in ms
+    uint64_t task;     //  Number of that task; 0: the asker may not see it
+    uint64_t denied;   //  Number of a task whose program may not record steps; 0: none
+} query_waits_t;
+
+//  Find these tasks, and write the members above, like the two functions before.
+query_waits_t query_waits (const core_t *core, uint32_t group, int64_t now);
+uint32_t query_write_waits (const query_waits_t *found, stint_writer_t *out);
 
 #endif

@@ -3,7 +3,10 @@
 
 #include "query_inside.h"
 
+#include "permission.h"
+#include "scope.h"
 #include "stint_text.h"
+#include "wait_tally.h"
 
 #define ROWS 100   //  Most steps of an answer
 #define TEXT 200u  //  Most bytes of a value in an answer
@@ -82,6 +85,35 @@ query_step_message (const core_t *core, const step_t *step)
     return (stint_bytes_t){at + 2, at [1]};
 }
 
+const batch_t *
+query_step_batch (const core_t *core, const step_t *step)
+{
+    uint32_t slot = step->of_batch ? batches_find (&core->batches, step->word) : 0;
+    const batch_t *batch = row_batch (core, slot);
+    return slot && permission_sees (core, batch->group)
+                   && scope_batch (core, core->asker, slot)
+               ? batch
+               : NULL;
+}
+
+//  Writes what a step waits for.
+
+static void
+s_write_wait (core_t *core, const step_t *step, int64_t now)
+{
+    stint_writer_t *out = &core->state;
+    const batch_t *batch = query_step_batch (core, step);
+    query_text (out, "waits", query_wait_word (wait_kind (step)));
+    query_number (out, "until",
+                  step->until < STEPS_NEVER ? query_span (now, step->until) : 0);
+    query_number (out, "over", wait_is_over (core, now, step));
+    stint_write_text (out, "message");
+    stint_write_string (out, query_step_message (core, step));
+    query_number (out, "batch", batch ? batch->id : 0);
+    query_text (out, "batch_group", batch ? row_group (core, batch->group)->name : "");
+    query_text (out, "batch_name", batch ? batch->name : "");
+}
+
 static void
 s_write (core_t *core, const step_t *step, int64_t now)
 {
@@ -89,8 +121,7 @@ s_write (core_t *core, const step_t *step, int64_t now)
         "", "step", "checkpoint", "begun", "waits", "message", "", "children"};
     bool waits = step->kind == STEP_WAITS;
     stint_writer_t *out = &core->state;
-    stint_bytes_t bytes = s_bytes (core, step);
-    stint_write_map (out, waits ? 8 : 6);
+    stint_write_map (out, waits ? 13 : 6);
     query_number (out, "number", step->number);
     stint_write_text (out, "name");
     stint_write_string (out, query_step_name (core, step));
@@ -98,13 +129,10 @@ s_write (core_t *core, const step_t *step, int64_t now)
     query_number (out, "recorded", query_span (step->at, now));
     query_number (out, "size", step_value (step).size);
     stint_write_text (out, "value");
+    stint_bytes_t bytes = s_bytes (core, step);
     stint_write_bytes (out, bytes.data ? stint_text_skip (bytes, step->value_at) : bytes);
-    if (!waits)
-        return;
-    bool ends = step->until < STEPS_NEVER;
-    query_number (out, "until", ends ? query_span (now, step->until) : 0);
-    stint_write_text (out, "message");
-    stint_write_string (out, query_step_message (core, step));
+    if (waits)
+        s_write_wait (core, step, now);
 }
 
 bool

@@ -126,11 +126,12 @@ query_task (core_t *core, uint32_t slot, const task_past_row_t *past, int64_t no
     const terms_t terms = groups_terms (&core->groups, task);
     uint32_t waiter = task->waits ? depends_find (&core->depends, task->id) : 0;
     stint_bytes_t meta = task_meta (core, task);
+    const tally_t *tally = tallies_of (&core->tallies, slot);
     int64_t prefers =
         groups_prefers_until (&core->groups, core->tasks.tasks.pool, slot, now);
     stint_write_map (out, 14u + (prefers ? 1 : 0) + terms_count (&terms)
                               + (meta.size > 0 ? 1 : 0) + (note ? 3 : 0) + (waiter ? 4 : 0)
-                              + (task->blame ? 1 : 0) + (past ? 1 : 0));
+                              + (task->blame ? 1 : 0) + (past ? 1 : 0) + (tally ? 1 : 0));
     query_number (out, "task", task->id);
     query_text (out, "group", row_group (core, task->group)->name);
     query_text (out, "state", stint_state_name ((stint_state_t) task->state));
@@ -148,6 +149,8 @@ query_task (core_t *core, uint32_t slot, const task_past_row_t *past, int64_t no
     bool later = (task->state == STINT_DELAYED || task->state == STINT_BLOCKED)
                  && task->until < STEPS_NEVER;
     query_number (out, "until", later ? query_span (now, task->until) : 0);
+    if (tally)
+        query_text (out, "waits", query_wait_word (tally->kind));
     query_text (out, "worker", running ? row_session (core, task->holder)->name : "");
     query_terms (&terms, out);
     if (prefers)

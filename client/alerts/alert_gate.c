@@ -28,31 +28,53 @@ s_advise_offers (const char *needs, const char *group, char text [ALERT_TEXT_SIZ
         text [0] = 0;
 }
 
+//  Writes what the advice against a gate is about: the group, a batch, a task, its step or
+//  its message. Writes nothing if the broker has not named it.
+
+static void
+s_subject (stint_bytes_t gate, const char *group, char subject [ALERT_TEXT_SIZE])
+{
+    static const char *const of_task [] = {"put_off", "steps", "waits", "renamed"};
+    char name [NAME_SIZE];
+    char word [ALERT_TEXT_SIZE];
+    uint64_t task = answer_number (gate, "task");
+    bool sleeps = answer_is (gate, "gate", "sleep");
+    bool names_task = false;
+    for (size_t at = 0; at < sizeof of_task / sizeof of_task [0]; at++)
+        names_task |= answer_is (gate, "gate", of_task [at]);
+    subject [0] = 0;
+    if (sleeps || answer_is (gate, "gate", "message")) {
+        answer_text (gate, sleeps ? "step" : "message", name, sizeof name);
+        snprintf (subject, ALERT_TEXT_SIZE, "%" PRIu64 " %s%.400s", task,
+                  sleeps ? "--step " : "", alert_quote (name, word));
+    }
+    else if (answer_is (gate, "gate", "children"))
+        answer_text (gate, "group", subject, ALERT_TEXT_SIZE);
+    else if (!names_task) {
+        answer_text (gate, "name", name, sizeof name);
+        snprintf (subject, ALERT_TEXT_SIZE, "%s%s%s", group, *name ? "/" : "", name);
+    }
+    else if (task > 0)
+        snprintf (subject, ALERT_TEXT_SIZE, "%" PRIu64, task);
+}
+
 char *
 alert_gate_advice (stint_bytes_t gate, const char *group, char text [ALERT_TEXT_SIZE])
 {
     char kind [NAME_SIZE];
-    char name [NAME_SIZE];
     char needs [STINT_NEED_TEXT_MAX + 1];
-    char subject [2 * NAME_SIZE];
-    uint64_t task = answer_number (gate, "task");
+    char subject [ALERT_TEXT_SIZE];
     stint_words_t words = {.size = 0};
     answer_text (gate, "gate", kind, sizeof kind);
-    answer_text (gate, "name", name, sizeof name);
-    bool put_off = strcmp (kind, "put_off") == 0;
     text [0] = 0;
     if (*answer_text (gate, "needs", needs, sizeof needs)) {
         s_advise_offers (needs, group, text);
         return text;
     }
-    if (put_off && task == 0)
-        return text;
-    if (put_off)
-        snprintf (subject, sizeof subject, "%" PRIu64, task);
-    else
-        snprintf (subject, sizeof subject, "%s%s%s", group, *name ? "/" : "", name);
-    stint_cause_advise (&words, kind, subject);
-    if (strcmp (kind, "batch_paused") == 0 && !*name)
+    s_subject (gate, group, subject);
+    if (*subject)
+        stint_cause_advise (&words, kind, subject);
+    if (strcmp (kind, "batch_paused") == 0 && !strchr (subject, '/'))
         snprintf (text, ALERT_TEXT_SIZE, "stint batch list %s", group);
     else
         snprintf (text, ALERT_TEXT_SIZE, "%.*s", ALERT_TEXT_SIZE - 1, words.text);

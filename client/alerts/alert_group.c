@@ -130,6 +130,43 @@ s_put_off (alerts_t *self, stint_bytes_t group, const char *name)
         alert_advise (alert, "", "stint ls --state delayed %s", name);
 }
 
+//  Reports that a task has waited for a message without a limit for longer than the group
+//  allows. alerts_examine adds the step, and the command that sends the message.
+
+static void
+s_unanswered (alerts_t *self, stint_bytes_t group, const char *name)
+{
+    char tasks [48];
+    char span [TEXT_NUMBER_SIZE];
+    if (answer_number (group, "unanswered_over") == 0)
+        return;
+    alert_t *alert = alert_add (self, "unanswered", ALERT_WAITS, name);
+    alert->count = answer_number (group, "unanswered");
+    alert->task = answer_number (group, "unanswered_task");
+    alert->since_ms = answer_number (group, "unanswered_for");
+    alert_say (alert, "%s of \"%s\" wait%s for a message without a limit, %sfor %s",
+               alert_tasks (alert->count, tasks), name, alert->count == 1 ? "s" : "",
+               alert->count == 1 ? "" : "the first one ",
+               text_span ((int64_t) alert->since_ms, span));
+    alert_advise (alert, "", "stint explain %s", name);
+}
+
+//  Reports at once that a program may not record its steps, because no later attempt helps.
+
+static void
+s_denied (alerts_t *self, stint_bytes_t group, const char *name)
+{
+    if (answer_number (group, "denied_task") == 0)
+        return;
+    alert_t *alert = alert_add (self, "denied", ALERT_WAITS, name);
+    alert->task = answer_number (group, "denied_task");
+    alert_say (alert,
+               "the program of task %" PRIu64 " of \"%s\" cannot record steps: its key may "
+               "not serve the group",
+               alert->task, name);
+    alert_advise (alert, "", "stint show %" PRIu64, alert->task);
+}
+
 //  Returns how many tasks of a group wait for a worker. Those of a paused batch do not.
 
 static uint64_t
@@ -206,6 +243,8 @@ alert_group (alerts_t *self, stint_bytes_t group, uint64_t uptime_ms)
     s_stopped (self, group, name);
     s_waiting (self, group, name, uptime_ms);
     s_put_off (self, group, name);
+    s_unanswered (self, group, name);
+    s_denied (self, group, name);
 }
 
 //  ---------------------------------------------------------------------------------
@@ -271,6 +310,31 @@ s_add_reason (alert_t *alert, stint_client_t *client)
     return STINT_OK;
 }
 
+//  Adds the step in which the first task waits, and advises to send its message.
+
+static stint_status_t
+s_add_message (alert_t *alert, stint_client_t *client)
+{
+    char step [NAME_SIZE];
+    char message [NAME_SIZE];
+    char text [ALERT_TEXT_SIZE];
+    stint_bytes_t map;
+    stint_query_t query = {.what = "explain", .task = alert->task};
+    stint_status_t status =
+        alert->task > 0 ? stint_client_query (client, &query, &map) : STINT_ERR_NOT_FOUND;
+    if (status != STINT_OK)
+        return status;
+    stint_bytes_t gate = answer_find (map, "gates", "gate", "message");
+    if (gate.size == 0)
+        return STINT_OK;
+    snprintf (text, sizeof text, "%s", alert->text);
+    alert_say (alert, "%s: \"%s\" in step \"%s\"", text,
+               answer_text (gate, "message", message, sizeof message),
+               answer_text (gate, "step", step, sizeof step));
+    alert_advise (alert, "", "%s", alert_gate_advice (gate, alert->subject, text));
+    return STINT_OK;
+}
+
 //  Examines an alert with the broker's explanation of why tasks of its group wait.
 
 static stint_status_t
@@ -294,15 +358,17 @@ alerts_examine (alerts_t *self, stint_client_t *client)
         alert_t *alert = &self->list [at];
         bool needs = strcmp (alert->kind, "needs") == 0;
         bool put_off = strcmp (alert->kind, "put_off") == 0;
-        if (!needs && !put_off && strcmp (alert->kind, "no_worker") != 0)
+        bool unanswered = strcmp (alert->kind, "unanswered") == 0;
+        if (!needs && !put_off && !unanswered && strcmp (alert->kind, "no_worker") != 0)
             continue;
         if (examined++ >= ALERT_EXAMINED) {
             alert->severity = needs ? ALERT_NONE : alert->severity;
             self->unread = "groups";
             continue;
         }
-        stint_status_t status =
-            put_off ? s_add_reason (alert, client) : s_explain (alert, client);
+        stint_status_t status = put_off      ? s_add_reason (alert, client)
+                                : unanswered ? s_add_message (alert, client)
+                                             : s_explain (alert, client);
         if (status == STINT_ERR_TIMEOUT || status == STINT_ERR_UNREACHABLE)
             return status;
     }

@@ -48,6 +48,8 @@ static const s_kind_t s_kinds [] = {{.name = ""},
                                     {.name = "paused", .durable = true},
                                     {.name = "draining", .durable = true},
                                     {.name = "put_off"},
+                                    {.name = "unanswered", .durable = true},
+                                    {.name = "denied"},
                                     {.name = "unable", .lasts = true}};
 
 //  Returns the kind with which an id begins, or the first one, which has no name.

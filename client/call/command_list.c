@@ -26,6 +26,8 @@ const json_name_t command_names [] = {
     {"oldest", "oldest_ms"},
     {"put_off_for", "put_off_for_ms"},
     {"put_off_over", "put_off_over_ms"},
+    {"unanswered_for", "unanswered_for_ms"},
+    {"unanswered_over", "unanswered_over_ms"},
     {"heard", "heard_ms"},
     {"paused_at", "paused_at_ms"},
     STINT_GROUP_SETTINGS (WITH_UNIT, NO_UNIT)

@@ -8,6 +8,7 @@
 #include <signal.h>
 #include <string.h>
 
+#include "alert_gate.h"
 #include "answer.h"
 #include "map_group.h"
 #include "stint_clock.h"
@@ -51,8 +52,28 @@ command_deadline (const command_call_t *call, bool forever)
                                             : stint_clock_ms () + command_timeout (call);
 }
 
-//  Tells the user if a ready task cannot start because its group has no workers. Returns
-//  the time of the next check, or 0 if no further check is necessary.
+//  Tells the user for which message a task waits. Returns false if there is none.
+
+static bool
+s_say_message (command_call_t *call, uint64_t id)
+{
+    char text [ALERT_TEXT_SIZE];
+    char line [ALERT_TEXT_SIZE];
+    stint_bytes_t map;
+    stint_query_t query = {.what = "explain", .task = id};
+    if (stint_client_query (call->client, &query, &map) != STINT_OK)
+        return false;
+    stint_bytes_t gate = answer_find (map, "gates", "gate", "message");
+    if (!*answer_text (gate, "text", text, sizeof text))
+        return false;
+    text_first_line (stint_bytes_of (text), sizeof text, line, sizeof line);
+    command_notice (call, "task %" PRIu64 ": %s\n       send it: %s", id, line,
+                    alert_gate_advice (gate, "", text));
+    return true;
+}
+
+//  Tells the user if a task waits for a message, or is ready and its group has no workers.
+//  Returns the time of the next check, or 0 if no further check is necessary.
 
 static int64_t
 s_look_at_wait (command_call_t *call, uint64_t id)
@@ -69,6 +90,8 @@ s_look_at_wait (command_call_t *call, uint64_t id)
     answer_text (task, "group", name, sizeof name);
     if (strcmp (state, "running") == 0)
         return 0;
+    if (answer_is (task, "waits", "message"))
+        return s_say_message (call, id) ? 0 : again;
     if (strcmp (state, "ready") != 0
         || map_group_ask (call->client, name, &group) != STINT_OK)
         return again;

@@ -29,13 +29,21 @@ task_steps_read (stint_client_t *client, uint64_t task, stint_writer_t *rows)
 static void
 s_print_wait (stint_bytes_t row)
 {
-    char message [NAME_SIZE];
+    char name [NAME_SIZE];
+    char shown [4 * NAME_SIZE];
     char span [TEXT_NUMBER_SIZE];
     int64_t left = (int64_t) answer_number (row, "until");
-    answer_text (row, "message", message, sizeof message);
-    printf ("waits%s%s%s", *message ? " for the message \"" : "", message,
-            *message ? "\"" : "");
-    if (left > 0)
+    bool over = answer_number (row, "over") > 0;
+    fputs (over ? "has waited" : "waits", stdout);
+    if (*answer_text (row, "message", name, sizeof name))
+        printf (" for the message \"%s\"",
+                text_first_line (stint_bytes_of (name), NAME_SIZE, shown, sizeof shown));
+    if (answer_is (row, "waits", "children"))
+        fputs (" for its children", stdout);
+    if (*answer_text (row, "batch_group", name, sizeof name))
+        printf (", batch %s/%s", name,
+                answer_text (row, "batch_name", shown, sizeof shown));
+    if (left > 0 && !over)
         printf (", %s left", text_span (left, span));
     putchar ('\n');
 }

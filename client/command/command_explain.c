@@ -15,14 +15,12 @@
 #include "stint_client_tasks.h"
 #include "text.h"
 
-//  Prints the sentence of each gate. Returns the number of gates, and sets *first to the
-//  first gate.
+//  Prints the sentence of each gate. Returns the number of gates.
 
 static uint32_t
-s_print_gates (stint_bytes_t map, stint_bytes_t *first)
+s_print_gates (stint_bytes_t map)
 {
     stint_bytes_t gates = answer_elements (map, "gates");
-    *first = answer_first (map, "gates");
     for (stint_bytes_t gate; answer_next (&gates, &gate);) {
         char text [1040];
         char shown [1040];
@@ -113,7 +111,7 @@ s_print_group_tail (const command_call_t *call, stint_bytes_t map, const char *g
                     uint32_t gates)
 {
     char number [TEXT_NUMBER_SIZE];
-    uint64_t delayed = answer_number (map, "delayed");
+    uint64_t delayed = answer_number (map, "delayed") - answer_number (map, "waits");
     if (gates == 0 && (delayed == 0 || answer_number (map, "ready") > 0))
         puts ("  nothing prevents its tasks from starting");
     if (delayed > 0)
@@ -157,24 +155,53 @@ s_print_error (command_call_t *call, uint64_t task)
         printf ("  %s\n", text);
 }
 
+//  Prints the two commands between which a person chooses for a step that may run only
+//  once.
+
+static void
+s_print_choice (stint_bytes_t gate)
+{
+    char step [80];
+    uint64_t task = answer_number (gate, "task");
+    answer_text (gate, "step", step, sizeof step);
+    command_print_line ("if it has happened: stint retry %" PRIu64 " --step %s=RESULT",
+                        task, step);
+    command_print_line ("if it has not: stint retry %" PRIu64 " --from %s", task, step);
+}
+
+//  Prints the command that helps against the first gate, and against each gate about a step
+//  of a task, because the task goes on only when all of them are open.
+
+static void
+s_print_advice (stint_bytes_t map, const char *group, bool task)
+{
+    char advice [ALERT_TEXT_SIZE];
+    bool first = true;
+    stint_bytes_t gates = answer_elements (map, "gates");
+    for (stint_bytes_t gate; answer_next (&gates, &gate); first = false) {
+        if (answer_is (gate, "gate", "begun"))
+            s_print_choice (gate);
+        else if ((first || (task && answer_value (gate, "step").size > 0))
+                 && *alert_gate_advice (gate, group, advice))
+            command_print_line ("try: %s", advice);
+    }
+}
+
 static void
 s_print (command_call_t *call, stint_bytes_t map, bool task)
 {
     char group [80];
-    char advice [ALERT_TEXT_SIZE];
-    stint_bytes_t first = {NULL, 0};
     answer_text (map, "group", group, sizeof group);
     if (task)
         s_print_task_head (map, group);
     else
         s_print_group_head (call, map, group);
-    uint32_t gates = s_print_gates (map, &first);
+    uint32_t gates = s_print_gates (map);
     if (task)
         s_print_task_tail (call, map, gates);
     else
         s_print_group_tail (call, map, group, gates);
-    if (gates > 0 && *alert_gate_advice (first, group, advice))
-        command_print_line ("try: %s", advice);
+    s_print_advice (map, group, task);
     if (!task)
         s_print_dead (call, group);
     else if (answer_is (map, "state", "dead"))
@@ -214,8 +241,9 @@ s_on_explain (command_call_t *call)
 
 static const char s_explain_text [] =
     "Prints everything that keeps it from running: no worker, busy workers, a pause and\n"
-    "its author, max_running, a delay or back-off and its end. Of a running or ended\n"
-    "task it prints where and when. A word of digits is always the number of a task.\n"
+    "its author, max_running, a delay or back-off and its end, steps that wait. Of a\n"
+    "running or ended task it prints where and when. A word of digits is always the\n"
+    "number of a task.\n"
     "\n"
     "    stint explain 812\n"
     "    stint explain resize\n";

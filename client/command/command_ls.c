@@ -31,6 +31,7 @@ s_add_task (table_t *table, const command_call_t *call, stint_bytes_t task)
     list_number (table, task, "task", false);
     list_text (table, task, "group");
     list_text (table, task, "state");
+    list_text (table, task, "waits");
     list_number (table, task, "attempts", false);
     table_add (table, task_view_percent (task, number));
     list_span (table, task, "pushed");
@@ -118,8 +119,9 @@ s_list_dead (command_call_t *call, stint_query_t *query)
         stint_write_raw (place, task);
     }
     int code = command_queried (call, query, pages.status);
-    table_t *table = table_new (">TASK GROUP STATE >ATTEMPTS ?>PROGRESS >AGE >PAYLOAD "
-                                ">RESULT WORKER INPUT ERROR");
+    table_t *table =
+        table_new (">TASK GROUP STATE ?WAITS >ATTEMPTS ?>PROGRESS >AGE >PAYLOAD "
+                   ">RESULT WORKER INPUT ERROR");
     uint64_t shown = count < room ? count : room;
     for (uint64_t at = 0; at < shown && code == COMMAND_OK; at++) {
         stint_bytes_t task = stint_writer_bytes (&last [(count - 1 - at) % room]);
@@ -155,8 +157,8 @@ s_on_ls (command_call_t *call)
         return s_list_dead (call, &query);
 
     bool more;
-    table_t *table =
-        table_new (">TASK GROUP STATE >ATTEMPTS ?>PROGRESS >AGE >PAYLOAD >RESULT WORKER");
+    table_t *table = table_new (
+        ">TASK GROUP STATE ?WAITS >ATTEMPTS ?>PROGRESS >AGE >PAYLOAD >RESULT WORKER");
     code = s_collect (call, &query, table, &more);
     list_end (call, &table);
     code = command_finish (code);

@@ -187,6 +187,24 @@ s_print_past (stint_bytes_t task)
     }
 }
 
+//  Prints when a delayed task becomes ready.
+
+static void
+s_print_ready (stint_bytes_t task)
+{
+    char span [TEXT_NUMBER_SIZE];
+    int64_t until = (int64_t) answer_number (task, "until");
+    text_span (until, span);
+    if (answer_is (task, "waits", "children"))
+        s_print_line ("ready", "after the end of its children");
+    else if (!answer_is (task, "waits", "message"))
+        printf ("%-10sin %s\n", "ready", span);
+    else if (until > 0)
+        printf ("%-10sin %s at the latest; it waits for a message\n", "ready", span);
+    else
+        s_print_line ("ready", "after a message");
+}
+
 static void
 s_print_task (command_call_t *call, stint_bytes_t task)
 {
@@ -195,9 +213,8 @@ s_print_task (command_call_t *call, stint_bytes_t task)
     s_print_number (task, "task", "task", "");
     s_print_line ("group", answer_text (task, "group", text, sizeof text));
     s_print_line ("state", answer_text (task, "state", text, sizeof text));
-    if (answer_has_number (task, "until") && strcmp (text, "delayed") == 0)
-        printf ("%-10sin %s\n", "ready",
-                text_span ((int64_t) answer_number (task, "until"), span));
+    if (strcmp (text, "delayed") == 0)
+        s_print_ready (task);
     if (*answer_text (task, "worker", text, sizeof text))
         s_print_line ("worker", text);
     s_print_progress (task);

@@ -34,6 +34,8 @@ s_find_delayed (map_t *self)
     stint_bytes_t tasks = answer_elements (map, "tasks");
     for (stint_bytes_t task; answer_next (&tasks, &task);) {
         uint64_t until = answer_number (task, "until");
+        if (answer_is (task, "waits", "message") || answer_is (task, "waits", "children"))
+            continue;  //  Nobody knows when it starts
         soonest = until < soonest ? until : soonest;
         failed += answer_number (task, "failures") > 0;
     }

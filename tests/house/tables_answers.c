@@ -15,6 +15,8 @@
     ROW (name, "after a push was refused for lack of room: " meaning)
 #define IF_PUT_OFF(name, value, meaning)                                                   \
     ROW (name, "while programs put off tasks: " meaning)
+#define IF_WAITS(name, value, meaning)                                                     \
+    ROW (name, "while steps wait or are refused: " meaning)
 #define IF_UNABLE(name, value, meaning)                                                    \
     ROW (name, "if it can run no task at present: " meaning)
 #define IF_NAMED(name, value, meaning) ROW (name, "if `n` names it: " meaning)
@@ -47,6 +49,7 @@ table_answer_groups (FILE *out)
     fputs (METRICS_OF_GROUP (PRINT_GROUP_METRIC), out);
     PRINT (FIELDS_OF_FULL, IF_FULL);
     PRINT (FIELDS_OF_PUT_OFF, IF_PUT_OFF);
+    PRINT (FIELDS_OF_WAITS, IF_WAITS);
     PRINT (FIELDS_OF_PAUSE, IF_PAUSED);
 }
 

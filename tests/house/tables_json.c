@@ -23,6 +23,7 @@ typedef struct {
 #define IF_FULL(name, value, meaning)                                                      \
     {#name, "after a push was refused for lack of room: " meaning},
 #define IF_PUT_OFF(name, value, meaning) {#name, "while programs put off tasks: " meaning},
+#define IF_WAITS(name, value, meaning) {#name, "while steps wait or are refused: " meaning},
 #define IF_UNABLE(name, value, meaning)                                                    \
     {#name, "if it can run no task at present: " meaning},
 #define GROUP_COUNTER(name, place, metric, label, help, meaning) {#name, meaning},
@@ -70,7 +71,8 @@ table_json_manual (FILE *out)
             FIELDS_OF_GROUP (FIELD, FIELD, FIELD) METRICS_OF_GROUP (GROUP_COUNTER)
                 FIELDS_OF_FULL (IF_FULL, IF_FULL, IF_FULL)
                     FIELDS_OF_PUT_OFF (IF_PUT_OFF, IF_PUT_OFF, IF_PUT_OFF)
-                        FIELDS_OF_PAUSE (IF_PAUSED, IF_PAUSED, IF_PAUSED));
+                        FIELDS_OF_WAITS (IF_WAITS, IF_WAITS, IF_WAITS)
+                            FIELDS_OF_PAUSE (IF_PAUSED, IF_PAUSED, IF_PAUSED));
     FIELDS ("stint worker", FIELDS_OF_WORKER (FIELD, FIELD, FIELD)
                                 FIELDS_OF_UNABLE (IF_UNABLE, IF_UNABLE, IF_UNABLE));
     FIELDS ("stint batch", FIELDS_OF_BATCH (FIELD, FIELD, FIELD));

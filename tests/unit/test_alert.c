@@ -150,6 +150,18 @@ Test (alert, tasks_that_are_put_off_are_an_alert_after_the_time_that_the_group_a
     cr_expect_str_eq (LOOK (UINT64_MAX, {"put_off_over", 1}, {"paused", 1}), "0 paused:g");
 }
 
+Test (alert, a_message_that_does_not_come_is_an_alert_after_that_time_too)
+{
+    cr_expect_str_eq (LOOK (UINT64_MAX, {"unanswered", 2}, {"unanswered_for", 60000}), "");
+    cr_expect_str_eq (LOOK (UINT64_MAX, {"unanswered", 2}, {"unanswered_for", 5000},
+                            {"unanswered_over", 1}),
+                      "1 unanswered:g");
+    cr_expect_str_eq (s_alerts.list [0].text,
+                      "2 tasks of \"g\" wait for a message without a "
+                      "limit, the first one for 5.0 s");
+    cr_expect_str_eq (s_alerts.list [0].advice, "stint explain g");
+}
+
 Test (alert, ended_tasks_do_not_fill_a_group)
 {
     cr_expect_str_eq (LOOK (UINT64_MAX, {"max_tasks", 5}, {"delayed", 4}, {"done", 9}), "");
