@@ -22,6 +22,11 @@ enum {
     MEMBER_WHY = 64,
     MEMBER_SCHEDULE = 128,
     MEMBER_WORKER = 256,
+    MEMBER_FROM = 512,
+    MEMBER_STEP = 1024,
+    MEMBER_MESSAGE = 2048,
+    MEMBER_UNIQUE = 4096,
+    MEMBER_VALUE = 8192,
     MEMBERS_MANY = MEMBER_GROUP | MEMBER_STATE | MEMBER_BATCH,
     MEMBERS_DEAD = MEMBERS_MANY | MEMBER_REASON
 };
@@ -35,7 +40,8 @@ static const struct {
     unsigned needed;
     unsigned allowed;
 } s_actions [] = {
-    {"retry", WEB_DO_RETRY, MEMBER_TASK, 0},
+    {"retry", WEB_DO_RETRY, MEMBER_TASK, MEMBER_FROM},
+    {"retry", WEB_DO_RETRY, MEMBER_TASK | MEMBER_STEP | MEMBER_VALUE, 0},
     {"retry", WEB_DO_RETRY, MEMBER_GROUP, MEMBERS_DEAD},
     {"drop", WEB_DO_DROP, MEMBER_TASK, 0},
     {"drop", WEB_DO_DROP, MEMBER_GROUP, MEMBERS_DEAD},
@@ -48,6 +54,7 @@ static const struct {
     {"resume", WEB_DO_RESUME, MEMBER_BATCH, 0},
     {"resume", WEB_DO_RESUME, MEMBER_SCHEDULE, 0},
     {"drain", WEB_DO_DRAIN, MEMBER_WORKER, 0},
+    {"send", WEB_DO_SEND, MEMBER_TASK | MEMBER_MESSAGE, MEMBER_VALUE | MEMBER_UNIQUE},
 };
 
 #define ACTIONS (sizeof s_actions / sizeof s_actions [0])
@@ -101,6 +108,17 @@ s_read_name (const json_t *value, char name [STINT_GROUP_MAX + 1])
            && stint_wire_name_valid (stint_bytes_of (name));
 }
 
+//  Copies a message or result, which may have any characters that JSON allows, except null.
+
+static bool
+s_read_value (const json_t *value, char text [WEB_VALUE_MAX + 1])
+{
+    if (!json_is_string (value) || json_string_length (value) > WEB_VALUE_MAX)
+        return false;
+    memcpy (text, json_string_value (value), json_string_length (value) + 1);
+    return true;
+}
+
 static bool
 s_read_text (web_action_t *self, unsigned member, const json_t *value)
 {
@@ -108,6 +126,14 @@ s_read_text (web_action_t *self, unsigned member, const json_t *value)
         return s_read_name (value, self->group);
     if (member == MEMBER_SCHEDULE)
         return s_read_name (value, self->schedule);
+    if (member == MEMBER_FROM || member == MEMBER_STEP)
+        return s_read_name (value, member == MEMBER_FROM ? self->from : self->step);
+    if (member == MEMBER_MESSAGE)
+        return s_read_name (value, self->message);
+    if (member == MEMBER_UNIQUE)
+        return s_read_line (value, self->unique, sizeof self->unique);
+    if (member == MEMBER_VALUE)
+        return s_read_value (value, self->value);
     if (member == MEMBER_REASON)
         return self->by_reason = s_read_line (value, self->reason, sizeof self->reason);
     if (member == MEMBER_WHY)
@@ -133,6 +159,11 @@ s_read_member (web_action_t *self, const char *name, const json_t *value,
         {"reason", MEMBER_REASON, NULL, "a line of at most 128 bytes"},
         {"why", MEMBER_WHY, NULL, "a line of at most 256 bytes"},
         {"state", MEMBER_STATE, NULL, "a state of a task, such as dead"},
+        {"from", MEMBER_FROM, NULL, "the name of a step"},
+        {"step", MEMBER_STEP, NULL, "the name of a step"},
+        {"message", MEMBER_MESSAGE, NULL, "the name of a message"},
+        {"unique", MEMBER_UNIQUE, NULL, "a line of at most 64 bytes"},
+        {"value", MEMBER_VALUE, NULL, "a text of at most 4096 bytes"},
         {"task", MEMBER_TASK, &self->task, "the number of a task"},
         {"batch", MEMBER_BATCH, &self->batch, "the number of a batch"},
         {"worker", MEMBER_WORKER, &self->worker, "the number of a worker"},
@@ -157,6 +188,22 @@ s_read_member (web_action_t *self, const char *name, const json_t *value,
 //  ---------------------------------------------------------------------------------
 //  The whole object
 
+//  Returns what an action needs, for an error message.
+
+static const char *
+s_needs (web_do_t what, unsigned members)
+{
+    if (what == WEB_DO_DRAIN)
+        return "worker";
+    if (what == WEB_DO_SEND)
+        return "task and a message";
+    if (what == WEB_DO_PAUSE || what == WEB_DO_RESUME)
+        return "group, a batch or a schedule";
+    return what == WEB_DO_RETRY && members & (MEMBER_FROM | MEMBER_STEP | MEMBER_VALUE)
+               ? "task, and either \"from\" or \"step\" and \"value\""
+               : "group or a task";
+}
+
 //  Finds the action with this word for which the members make sense.
 
 static bool
@@ -173,14 +220,10 @@ s_find (web_action_t *self, const char *word, unsigned members,
     }
     if (!self->what)
         return s_wrong (problem, "do",
-                        "one of retry, drop, cancel, pause, resume and drain");
-    bool holds = self->what == WEB_DO_PAUSE || self->what == WEB_DO_RESUME;
+                        "one of retry, drop, cancel, pause, resume, drain and send");
     snprintf (problem, WEB_PROBLEM_MAX,
               "\"%s\" does not go with these members, or lacks one: it needs a %s",
-              web_action_word (self->what),
-              self->what == WEB_DO_DRAIN ? "worker"
-              : holds                    ? "group, a batch or a schedule"
-                                         : "group or a task");
+              web_action_word (self->what), s_needs (self->what, members));
     return false;
 }
 

@@ -3,6 +3,8 @@
 //
 //      {"do":"retry","group":"mail","reason":"exit 75"}      also drop, cancel
 //      {"do":"retry","task":812}
+//      {"do":"retry","task":812,"from":"mail"}               or "step" and "value"
+//      {"do":"send","task":812,"message":"approval","value":"yes"}
 //      {"do":"pause","group":"mail","why":"the server is down"}
 //      {"do":"resume","group":"mail"}                        or "batch", or "schedule"
 //      {"do":"drain","worker":"17446744073709551615"}
@@ -14,8 +16,9 @@
 
 #include "web_want.h"
 
-#define WEB_BODY_MAX 8192  //  Longest text of an action in bytes
-#define WEB_WHY_MAX 256    //  Longest reason for a pause in bytes
+#define WEB_BODY_MAX 8192   //  Longest text of an action in bytes
+#define WEB_VALUE_MAX 4096  //  Longest message or result of a step in bytes
+#define WEB_WHY_MAX 256     //  Longest reason for a pause in bytes
 
 //  The values are bits of a set, see web_action_may.
 
@@ -26,7 +29,8 @@ typedef enum {
     WEB_DO_PAUSE = 8,
     WEB_DO_RESUME = 16,
     WEB_DO_DRAIN = 32,
-    WEB_DO_ALL = 63
+    WEB_DO_SEND = 64,
+    WEB_DO_ALL = 127
 } web_do_t;
 
 typedef struct {
@@ -40,6 +44,11 @@ typedef struct {
     uint64_t task;                        //  Only this task; 0: tasks of a group
     uint64_t batch;                       //  Batch; 0: none
     uint64_t worker;                      //  Worker to drain; 0: none
+    char from [STINT_GROUP_MAX + 1];      //  Step from which a task is retried; "": none
+    char step [STINT_GROUP_MAX + 1];      //  Step that gets `value` as its result; "": none
+    char message [STINT_GROUP_MAX + 1];   //  Name of the message with `value`; "": none
+    char unique [STINT_GROUP_MAX + 1];    //  Unique key of the message; "": none
+    char value [WEB_VALUE_MAX + 1];       //  The result or message
     char by [STINT_GROUP_MAX + 1];        //  Visitor who wants it, set by the caller
     uint64_t after;  //  Set by web_change_do: tasks up to this number are done
     uint64_t last;   //  Likewise: tasks above this number were pushed later

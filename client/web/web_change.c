@@ -9,6 +9,7 @@
 #include "stint_client_admin.h"
 #include "stint_client_schedule.h"
 #include "stint_client_sets.h"
+#include "stint_client_step.h"
 #include "stint_client_tasks.h"
 
 stint_status_t
@@ -74,6 +75,43 @@ s_change_tasks (stint_client_t *client, web_action_t *action, uint64_t *count)
 }
 
 //  ---------------------------------------------------------------------------------
+//  Steps
+
+//  Sends a message. Sets *count to 0 if the task has got one with the same unique key.
+
+static stint_status_t
+s_send (stint_client_t *client, const web_action_t *action, uint64_t *count)
+{
+    bool found = false;
+    stint_status_t status = stint_client_send (
+        client, action->task, action->message, stint_bytes_of (action->value),
+        *action->unique ? action->unique : NULL, &found);
+    *count = !found;
+    return status;
+}
+
+//  Retries a task from a step, or after a step has got its result. A task that only waits
+//  needs no retry, but has changed. Counts it in *changed if only its retry is refused.
+
+static stint_status_t
+s_retry_step (stint_client_t *client, const web_action_t *action, uint64_t *count,
+              uint64_t *changed)
+{
+    stint_changed_t retried = {.count = 0};
+    const stint_selection_t task = {.task = action->task};
+    stint_status_t status =
+        *action->from ? stint_client_retry_from (client, &task, action->from, &retried)
+                      : stint_client_give_step (client, action->task, action->step,
+                                                stint_bytes_of (action->value));
+    if (status == STINT_OK && *action->step) {
+        status = stint_client_change (client, STINT_CHANGE_RETRY, &task, &retried);
+        *changed += status != STINT_OK;
+    }
+    *count = retried.count > 0 ? retried.count : 1;
+    return status;
+}
+
+//  ---------------------------------------------------------------------------------
 //  Pauses
 
 //  Pauses or resumes a batch, which the library names by its group and its name.
@@ -123,6 +161,10 @@ web_change_do (FILE *file, stint_client_t *client, web_action_t *action, uint64_
         status = s_hold (client, action);
     else if (action->what == WEB_DO_DRAIN)
         status = stint_client_worker_drain (client, NULL, action->worker, &count);
+    else if (action->what == WEB_DO_SEND)
+        status = s_send (client, action, &count);
+    else if (*action->from || *action->step)
+        status = s_retry_step (client, action, &count, changed);
     else {
         count = 0;
         status = s_change_tasks (client, action, &count);

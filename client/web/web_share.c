@@ -86,7 +86,8 @@ web_share_visit (web_visit_t *visit, const web_action_t *action)
     return MHD_YES;
 }
 
-//  Logs an action that was carried out, or refused, with the members that it has.
+//  Logs an action that was carried out, or refused, with the members that it has. A value
+//  may be a secret, and is left out.
 
 static void
 s_log (const web_share_t *self, const web_ask_t *ask)
@@ -100,6 +101,9 @@ s_log (const web_share_t *self, const web_ask_t *ask)
                   {"do", web_action_word (action->what)},
                   {"group", action->group},
                   {"schedule", action->schedule},
+                  {"from_step", action->from},
+                  {"step", action->step},
+                  {"message", action->message},
                   {"reason", action->reason},
                   {"why", action->why}};
     const struct {

@@ -323,6 +323,22 @@ s_put_part (FILE *file, stint_client_t *client, uint64_t task, bool payload, uin
     }
 }
 
+//  Writes the steps of a task whose numbers are above `after`, as many as one answer has.
+//  Writes nothing if the task was deleted in the meantime, or the broker knows no steps.
+
+static void
+s_put_steps (FILE *file, stint_client_t *client, const web_want_t *want)
+{
+    stint_bytes_t answer;
+    stint_query_t query = {.what = "steps", .task = want->number, .after = want->after};
+    if (stint_client_query (client, &query, &answer) != STINT_OK)
+        return;
+    fputs (",\"steps\":{\"rows\":", file);
+    json_put_packed (file, answer_value (answer, "steps"), NULL);
+    fprintf (file, ",\"after\":%" PRIu64 ",\"last\":%" PRIu64 "}",
+             answer_number (answer, "after"), answer_number (answer, "last"));
+}
+
 static stint_status_t
 s_task (FILE *file, stint_client_t *client, const web_want_t *want)
 {
@@ -340,8 +356,10 @@ s_task (FILE *file, stint_client_t *client, const web_want_t *want)
     query.what = "explain";
     status = stint_client_query (client, &query, &answer);
     s_put_member (file, "gates", status == STINT_OK ? answer : (stint_bytes_t){NULL, 0});
-    if (!done)  //  The payload of a successful task is deleted
+    if (!done) {  //  The payload and the steps of a successful task are deleted
+        s_put_steps (file, client, want);
         s_put_part (file, client, want->number, true, payload);
+    }
     s_put_part (file, client, want->number, false, result);
     putc ('}', file);
     return STINT_OK;
@@ -408,8 +426,8 @@ s_fail (web_ask_t *ask, FILE *file, stint_client_t *client, stint_status_t statu
     size_t size =
         (size_t) snprintf (why, sizeof why, "%s", *text ? text : stint_strerror (status));
     if (ask->changed > 0 && size < sizeof why)
-        snprintf (why + size, sizeof why - size, "; %" PRIu64 " tasks were changed before",
-                  ask->changed);
+        snprintf (why + size, sizeof why - size, "; %" PRIu64 " %s changed before",
+                  ask->changed, ask->changed == 1 ? "task was" : "tasks were");
     ask->status = web_views_status (status);
     if ((peek && status == STINT_ERR_TIMEOUT)
         || (ask->kind == WEB_ASK_ACTION && sent && ask->status == WEB_STATUS_GONE))

@@ -62,6 +62,7 @@ begin mail stint-worker mail --slots 2 --exec \
 begin slow stint-worker slow --exec 'echo first line; exec sleep 1000'
 begin drained stint-worker drained --exec cat
 begin report stint-worker report --exec cat
+begin shell stint-worker shell --slots 2 --exec 'bash -s'
 begin lock stint lock deploy -- sleep 1000
 stint -q group set mail max_attempts=1 || fail 'no group is made'
 stint -q schedule set nightly report '0 3 * * *' > "$home/schedule" || fail 'no schedule is set'

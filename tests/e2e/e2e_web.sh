@@ -145,6 +145,11 @@ act 200 '"changed":1' '{"do":"drop","task":1}'
 act 200 '"changed":0' '{"do":"drop","group":"bad","reason":"exit 64: another"}'
 act 200 '"changed":1' '{"do":"retry","group":"bad","reason":"exit 64: no file #"}'
 act 200 '"changed":1' "{\"do\":\"drain\",\"worker\":\"$worker\"}"
+act 200 '"changed":1' '{"do":"send","task":2,"message":"ok","value":"hunter2","unique":"a"}'
+act 200 '"changed":0' '{"do":"send","task":2,"message":"ok","value":"hunter2","unique":"a"}'
+act 404 'no step of this name' '{"do":"retry","task":2,"from":"pay"}'
+await 5 'the log has the message' grep -q 'do=send message=ok task=2 ' "$home/web.log"
+! grep -q hunter2 "$home/web.log" || fail 'the log has the value of a message'
 await 5 "the log has the actions" grep -q 'web.action who=.* do=drain worker=' "$home/web.log"
 
 #  ---- Who may do it
@@ -187,9 +192,12 @@ web viewer --key-file "$home/eye.key"
 await 20 'a viewer sees the tasks' shows api/overview '"dead":1'
 expect 200 '"may":[]' api/overview
 act 403 'may not' '{"do":"pause","group":"mail"}'
+act 403 'may not' '{"do":"send","task":1,"message":"ok"}'
 viewer=$url
 web mailer --key-file "$home/mailer.key"
-expect 200 '"may":["retry","cancel"]' api/overview
+expect 200 '"may":["retry","cancel","send"]' api/overview
+act 404 'no such task' '{"do":"send","task":2,"message":"ok"}'
+act 404 'no such task' '{"do":"retry","task":2,"step":"pay","value":""}'
 act 403 'may not' '{"do":"pause","group":"mail"}'
 act 403 'the broker refused it' '{"do":"retry","group":"bad","state":"dead"}'
 url=$keyless

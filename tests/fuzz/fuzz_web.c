@@ -31,6 +31,12 @@ s_try_action (stint_bytes_t bytes)
     must (stint_text_is_utf8 (stint_bytes_of (action.why)), "a wrong text");
     must (!many || (action.task > 0) != group, "an action for no task, or for too many");
     must (action.what != WEB_DO_DRAIN || action.worker > 0, "an action for no worker");
+    must ((action.what == WEB_DO_SEND) == (*action.message != 0),
+          "a message without a name");
+    must (!*action.from + !*action.step + !*action.message >= 2, "two changes of steps");
+    must (!(*action.from | *action.step | *action.message) || action.task > 0,
+          "a step of no task");
+    must (stint_text_is_utf8 (stint_bytes_of (action.value)), "a wrong value");
 }
 
 static void

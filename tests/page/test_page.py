@@ -13,6 +13,7 @@ import asyncio
 import json
 import os
 import pathlib
+import shlex
 import signal
 import subprocess
 import unittest
@@ -209,6 +210,109 @@ class Page(unittest.TestCase):
             self.visit(address)
             self.assertFalse(self.browser.run("return window.hacked || document.images.length"))
         self.assertNotIn("Security", "".join(self.browser.log()))
+
+    def run_program(self, program, state):
+        """Pushes a program for bash, and opens the view of its task when it has this state."""
+        task = command("push", "shell", program, "--attempts", 1)[0]["task"]
+        self.addCleanup(subprocess.run, f"stint -q cancel {task}; stint -q drop {task}",
+                        shell=True, check=False, stderr=subprocess.DEVNULL)
+        until(f"it is {state}", lambda: command("show", task)[0]["state"] == state)
+        self.visit(f"task/{task}")
+        return task
+
+    def ends_with(self, task, result):
+        until("it succeeds", lambda: command("show", task)[0]["state"] == "done")
+        self.assertEqual(command("result", task)[0]["result"], result)
+
+    def look_at_steps(self, name):
+        self.browser.run(AXE)
+        self.look_at(name, 400, "dark")
+        self.look_at(name, 1400, "light")
+
+    def test_steps_are_shown_and_a_message_is_sent(self):
+        task = self.run_program(f"""
+            {{ stint step charge -- echo {shlex.quote(EVIL)}
+               stint step long -- seq 1000; stint step none -- true; }} > /dev/null
+            stint checkpoint line 17
+            stint step boss --message approval
+            stint step chief --message approval --within 1d""", "delayed")
+        command("send", task, "early", "bird")
+        for text in (EVIL.replace("\u202e", "[U+202E]"), "1… 3.9 kB", "empty", "17 checkpoint",
+                     "waits for the message approval", "bird message, not taken yet"):
+            self.sees("table[aria-label=Steps] td", text)
+        self.assertFalse(self.browser.run("return window.hacked || document.images.length"))
+        self.look_at_steps("steps")
+        self.visit("tasks?group=shell")
+        self.sees("td", "delayed, waits for a message")
+        self.visit("group/shell")
+        self.sees("li", '1 task waits in step "boss"')
+        self.look_at_steps("steps-of-group")
+        self.click("li a", f"task {task}")
+        self.click("main button", "Send message")
+        self.look_at_steps("steps-dialog")
+        self.browser.run("window.second = sendButton(arguments[0], answers.task.gates[0])", task)
+        self.browser.press(*"yes", "Enter")
+        self.sees("#notice", "has got the message")
+        self.sees("td", "23 h left")
+        #  A second person answers the first wait, and not the next one
+        self.browser.run("second.click()")
+        self.browser.press(*"too", "Enter")
+        self.sees("#notice", "Nothing had to be changed.")
+        self.click("main button", "Send message")
+        self.browser.press(*"-no", "Enter")
+        self.ends_with(task, "yes-no")
+
+    def test_steps_of_children_link_to_their_batch_and_a_wait_is_ended(self):
+        task = self.run_program("stint step nap --delay 1d; seq 3 | stint step all --map nobody",
+                                "delayed")
+        self.click("main button", "End the wait")
+        self.browser.press("Enter")
+        self.sees("#notice", "The result is recorded.")
+        self.sees("dd", "3 of 3 tasks of batch")
+        self.look_at_steps("steps-children")
+        self.click("td a", "its children")
+        self.sees("h1", f"Batch {task}.all")
+
+    def test_steps_run_again_from_one_or_get_their_result(self):
+        task = self.run_program("""
+            for name in a b c; do stint step $name -- printf $name$STINT_ATTEMPT; done
+            stint step d -- false""", "dead")
+        self.browser.click(self.browser.run(
+            "return document.querySelectorAll('table[aria-label=Steps] button')[1]"))
+        self.sees("dialog", 'Try again from step "b"?')
+        self.click("dialog button", "Try again")
+        self.sees("td", "c2")
+        self.click("main button", "Give a step its result")
+        self.browser.press("d", "Tab", *"given", "Enter")
+        self.ends_with(task, "a1b2c2given")
+
+    def test_steps_with_an_unknown_outcome_are_decided(self):
+        program = "stint step pay --at-most-once -- sh -c '[ $STINT_ATTEMPT = 2 ] && printf again'"
+        task = self.run_program(program, "dead")
+        self.sees("td", "begun, without a result")
+        self.look_at_steps("steps-unknown")
+        self.click("main button", "It has happened")
+        self.browser.press(*"paid", "Enter")
+        self.ends_with(task, "paid")
+        task = self.run_program(program, "dead")
+        self.click("main button", "It has not")
+        self.click("dialog button", "Try again")
+        self.ends_with(task, "again")
+
+    def test_steps_come_in_pages(self):
+        task = command("push", "nobody", "x", "--delay", "1h")[0]["task"]
+        self.addCleanup(command, "cancel", task)
+        with stint.Client() as client:
+            for at in range(1, 251):
+                client.send(task, f"note-{at}", "x")
+        self.visit(f"task/{task}")
+        names = "return [...document.querySelectorAll('table[aria-label=Steps] tbody th')]" \
+                ".map((cell) => cell.textContent)"
+        for link, first in ("", 1), ("Next", 101), ("Last", 201), ("First", 1), ("Last", 151):
+            if link:
+                self.click("main a", link)
+            shown = [f"note-{at}" for at in range(first, min(first + 100, 251))]
+            until(f"steps from {first} on", lambda shown=shown: self.browser.run(names) == shown)
 
     def test_the_keyboard_is_sufficient(self):
         self.visit()

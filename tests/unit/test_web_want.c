@@ -107,6 +107,24 @@ Test (web_action, actions_are_read)
     cr_expect (s_action.task == 812 && !s_action.by_reason);
 }
 
+Test (web_action, steps_and_messages_are_read)
+{
+    char text [WEB_BODY_MAX];
+    cr_assert (s_read ("{\"do\":\"retry\",\"task\":8,\"from\":\"mail\"}"));
+    cr_expect_str_eq (s_action.from, "mail");
+    cr_assert (
+        s_read ("{\"do\":\"retry\",\"task\":8,\"step\":\"pay\",\"value\":\"a\\nb\"}"));
+    cr_expect_str_eq (s_action.step, "pay");
+    cr_expect_str_eq (s_action.value, "a\nb");
+    for (int size = WEB_VALUE_MAX; size <= WEB_VALUE_MAX + 1; size++) {
+        snprintf (text, sizeof text,
+                  "{\"do\":\"send\",\"task\":8,\"message\":\"ok\",\"value\":\"%*s\"}", size,
+                  "");
+        cr_expect_eq (s_read (text), size == WEB_VALUE_MAX);
+    }
+    cr_expect_str_eq (s_problem, "\"value\" is not a text of at most 4096 bytes");
+}
+
 //  An action whose selection is not understood must never select more.
 
 Test (web_action, everything_else_is_refused)
@@ -135,6 +153,15 @@ Test (web_action, everything_else_is_refused)
         "{\"do\":\"pause\",\"group\":\"mail\",\"reason\":\"x\"}",
         "{\"do\":\"pause\",\"group\":\"mail\",\"batch\":1}",
         "{\"do\":\"drop\",\"task\":1} x",
+        "{\"do\":\"send\",\"task\":1}",
+        "{\"do\":\"send\",\"group\":\"mail\",\"message\":\"ok\"}",
+        "{\"do\":\"send\",\"task\":1,\"message\":\"o k\"}",
+        "{\"do\":\"send\",\"task\":1,\"message\":\"ok\",\"value\":\"a\\u0000b\"}",
+        "{\"do\":\"retry\",\"group\":\"mail\",\"from\":\"pay\"}",
+        "{\"do\":\"retry\",\"task\":1,\"from\":\"\"}",
+        "{\"do\":\"retry\",\"task\":1,\"step\":\"pay\"}",
+        "{\"do\":\"retry\",\"task\":1,\"value\":\"5\"}",
+        "{\"do\":\"retry\",\"task\":1,\"from\":\"a\",\"step\":\"b\",\"value\":\"5\"}",
     };
     for (size_t at = 0; at < sizeof bad / sizeof bad [0]; at++) {
         *s_problem = 0;
