@@ -108,6 +108,16 @@ s_advances (const core_t *core, const step_ask_t *ask)
     return !last || steps_row (&core->steps, last)->fence == ask->fence;
 }
 
+//  Ends the alert about a program without the right, when its attempt gets to new work.
+
+static void
+s_note_allowed (core_t *core, const step_ask_t *ask)
+{
+    group_t *group = row_group (core, row_task (core, ask->task)->group);
+    if (ask->fence && group->denied == ask->id)
+        group->denied = 0;
+}
+
 //  Marks the last step of a task if an attempt records a new one without having used it.
 
 static void
@@ -116,8 +126,10 @@ s_note_skipped (core_t *core, const step_ask_t *ask)
     if (steps_of (&core->steps, ask->id)->recorded || !ask->fence)
         return;
     uint32_t last = steps_last (&core->steps, ask->id);
-    if (last && steps_row (&core->steps, last)->fence != ask->fence)
-        steps_row (&core->steps, last)->skipped = true;
+    if (!last || steps_row (&core->steps, last)->fence == ask->fence)
+        return;
+    steps_row (&core->steps, last)->skipped = true;
+    row_group (core, row_task (core, ask->task)->group)->skipped = last;
 }
 
 void
@@ -130,6 +142,7 @@ step_record (core_t *core, int64_t now, const step_ask_t *ask, step_kind_t kind,
         children_cancel (core, step);
     if (first)
         s_note_skipped (core, ask);
+    s_note_allowed (core, ask);
     record->kind = RECORD_STEP;
     record->id = ask->id;
     record->fence = ask->fence;
@@ -186,8 +199,10 @@ step_enter (core_t *core, step_ask_t *ask, effects_t *out)
         effects_refuse (
             out, "begun",
             "an earlier attempt has begun this step, and may have done its work");
-    else if (step->kind != STEP_RESULT)
+    else if (step->kind != STEP_RESULT) {
+        s_note_allowed (core, ask);
         return true;
+    }
     else {
         steps_use (&core->steps, ask->step, ask->use, ask->fence);
         step_tell (core, ask, STINT_DONE, out);
@@ -319,8 +334,6 @@ s_admit (core_t *core, step_ask_t *ask, effects_t *out)
     if (ask->use == 0)
         effects_refuse (out, "invalid", "w is a random number, and not 0");
     else if (task->state == STINT_RUNNING && task->fence == ask->fence) {
-        if (row_group (core, task->group)->denied == task->id)
-            row_group (core, task->group)->denied = 0;
         steps_begin (&core->steps, ask->id, ask->fence);
         ask->step = steps_find (&core->steps, ask->id, ask->name);
         return true;

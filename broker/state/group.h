@@ -52,6 +52,7 @@ typedef struct {
     histogram_t ran;            //  How long attempts ran, in ms
     uint64_t named;             //  First task of the last push that depends on the group
     uint64_t denied;            //  Last task whose program may not record steps; 0: none
+    uint32_t skipped;           //  Slot of the step that an attempt has skipped last
     group_note_t note;          //  User that paused or drained the group, and the reason
     rate_t bucket;              //  Token bucket of the group's rate limit
     bool rated;                 //  The group or its keys have a rate limit
