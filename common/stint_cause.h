@@ -37,7 +37,8 @@
     X (CHILDREN, "children", "", "stint explain %s")                                       \
     X (STEPS, "steps", "", "stint show %s")                                                \
     X (WAITS, "waits", "", "stint explain %s")                                             \
-    X (RENAMED, "renamed", "", "stint show %s")                                            \
+    X (RENAMED, "renamed", "a step may have been renamed, and has then run again",         \
+       "stint show %s")                                                                    \
     X (RETRY_BUDGET, "retry_budget", "", "stint ls --state delayed %s")                    \
     X (MAX_RUNNING, "max_running", "", "stint group set %s max_running=N")                 \
     X (RATE, "rate", "", "stint group set %s rate=N/s burst=N")                            \

@@ -3,6 +3,8 @@
 
 #include "wait_tally.h"
 
+#include "children.h"
+
 tally_kind_t
 wait_kind (const step_t *step)
 {
@@ -19,7 +21,7 @@ wait_is_over (const core_t *core, int64_t now, const step_t *step)
     uint32_t slot = (uint32_t) (step - core->steps.steps.pool);
     if (!step->of_batch)
         return step->until <= now || (step->word && steps_has_message (&core->steps, slot));
-    uint32_t batch = batches_find (&core->batches, step->word);
+    uint32_t batch = children_batch (core, step);
     return !batch || batch_complete (row_batch (core, batch));
 }
 

@@ -159,18 +159,9 @@ s_skipped (explain_t *self, const step_t *step)
     s_name_t name;
     explain_add (self, "its last attempt has recorded a new step without using step ");
     s_name (self, query_step_name (self->core, step), name);
-    explain_add (self, ": a step may have been renamed, and has then run again");
+    explain_add (self, ": ");
+    explain_say (self, STINT_CAUSE_RENAMED);
     s_gate (self, "renamed", name, 0);
-}
-
-//  Only this broker knows which steps an attempt has used, and only if it has started the
-//  attempt.
-
-static bool
-s_knows_uses (const explain_t *self)
-{
-    return steps_of (&self->core->steps, self->task->id)->fence == self->task->fence
-           && self->task->fence >= core_fence (self->core->epoch, 0);
 }
 
 void
@@ -180,16 +171,13 @@ explain_doubts (explain_t *self)
     const step_task_t *entry = steps_of (&self->core->steps, task->id);
     const step_t *pool = self->core->steps.steps.pool;
     const uint32_t heads [] = {entry->steps.head, entry->open.head};
-    bool failed = task->state == STINT_DEAD
-                  || (task->state == STINT_DELAYED && task->until > self->now
-                      && !explain_waits (self));
     uint32_t begun = 0;
-    for (size_t list = 0; list < 2 && (failed || task_ended (task->state)); list++) {
+    for (size_t list = 0; list < 2; list++) {
         for (uint32_t slot = heads [list]; slot; slot = pool [slot].node.next) {
             if (pool [slot].kind == STEP_BEGUN && task_ended (task->state)
                 && begun++ < STEPS_MAX)
                 s_begun (self, &pool [slot]);
-            if (pool [slot].skipped && failed && s_knows_uses (self))
+            if (query_renamed (self->core, &pool [slot], self->now))
                 s_skipped (self, &pool [slot]);
         }
     }

@@ -78,7 +78,7 @@
     NUMBER (put_off_over, found->over, "by how much that exceeds `put_off_max`")           \
     NUMBER (put_off_task, found->task, "number of this task; 0: the key may not see it")
 
-//  A group with tasks whose steps wait, or whose program may not record steps.
+//  A group with tasks whose steps wait or need a person.
 
 #define FIELDS_OF_WAITS(NUMBER, TEXT, PART)                                                \
     NUMBER (waits, found->count,                                                           \
@@ -89,6 +89,9 @@
     NUMBER (unanswered_over, found->over, "by how much that exceeds `put_off_max`")        \
     NUMBER (unanswered_task, found->task,                                                  \
             "number of this task; 0: the key may not see it")                              \
+    NUMBER (renamed_task, found->renamed,                                                  \
+            "last task that has skipped a step, while it has the gate `renamed`; 0: none " \
+            "that the key may see")                                                        \
     NUMBER (denied_task, found->denied,                                                    \
             "last unfinished task whose program had no right to record steps; 0: none "    \
             "that the key may see")

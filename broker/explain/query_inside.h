@@ -30,7 +30,7 @@ bool query_steps (core_t *core, const stint_message_t *message, int64_t now);
 stint_bytes_t query_step_name (const core_t *core, const step_t *step);
 stint_bytes_t query_step_message (const core_t *core, const step_t *step);
 
-//  Returns the batch for which a step waits, or null: there is none that the asker may see.
+//  Returns the batch of a step's children, or null: there is none that the asker may see.
 const batch_t *query_step_batch (const core_t *core, const step_t *step);
 
 //  Writes the checksums of a batch's payloads, beginning with the first task whose number
@@ -67,10 +67,14 @@ uint32_t query_write_put_off (const query_put_off_t *found, stint_writer_t *out)
 //  Returns the step that holds a task up, the one that may last longest; or null.
 const step_t *query_wait (const core_t *core, uint32_t task, int64_t now);
 
+//  Returns the slot of a step's task if its last attempt has recorded a new step without
+//  using this one, and has failed or was put off; otherwise 0.
+uint32_t query_renamed (const core_t *core, const step_t *step, int64_t now);
+
 //  Returns what a step waits for: "time", "message" or "children".
 const char *query_wait_word (tally_kind_t kind);
 
-//  The tasks of a group whose steps wait, or may not be recorded.
+//  The tasks of a group whose steps wait or need a person.
 typedef struct {
     uint32_t count;    //  Number of tasks whose steps wait
     uint32_t endless;  //  Number of these tasks that wait for a message without a limit
@@ -78,6 +82,7 @@ typedef struct {
     uint64_t over;     //  By how much that exceeds put_off_max of the group, in ms
     uint64_t task;     //  Number of that task; 0: the asker may not see it
     uint64_t denied;   //  Number of a task whose program may not record steps; 0: none
+    uint64_t renamed;  //  Number of a task whose step may have been renamed; 0: none
 } query_waits_t;
 
 //  Find these tasks, and write the members above, like the two functions before.

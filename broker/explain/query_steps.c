@@ -3,6 +3,7 @@
 
 #include "query_inside.h"
 
+#include "children.h"
 #include "permission.h"
 #include "scope.h"
 #include "stint_text.h"
@@ -88,7 +89,7 @@ query_step_message (const core_t *core, const step_t *step)
 const batch_t *
 query_step_batch (const core_t *core, const step_t *step)
 {
-    uint32_t slot = step->of_batch ? batches_find (&core->batches, step->word) : 0;
+    uint32_t slot = children_batch (core, step);
     const batch_t *batch = row_batch (core, slot);
     return slot && permission_sees (core, batch->group)
                    && scope_batch (core, core->asker, slot)
@@ -99,29 +100,39 @@ query_step_batch (const core_t *core, const step_t *step)
 //  Writes what a step waits for.
 
 static void
-s_write_wait (core_t *core, const step_t *step, int64_t now)
+s_write_wait (core_t *core, const task_t *task, const step_t *step, int64_t now)
 {
     stint_writer_t *out = &core->state;
-    const batch_t *batch = query_step_batch (core, step);
     query_text (out, "waits", query_wait_word (wait_kind (step)));
     query_number (out, "until",
                   step->until < STEPS_NEVER ? query_span (now, step->until) : 0);
-    query_number (out, "over", wait_is_over (core, now, step));
+    query_number (out, "over",
+                  task_ended (task->state) || task->fence != step->fence
+                      || wait_is_over (core, now, step));
     stint_write_text (out, "message");
     stint_write_string (out, query_step_message (core, step));
-    query_number (out, "batch", batch ? batch->id : 0);
-    query_text (out, "batch_group", batch ? row_group (core, batch->group)->name : "");
-    query_text (out, "batch_name", batch ? batch->name : "");
+}
+
+//  Writes the batch of a step's children.
+
+static void
+s_write_batch (core_t *core, const batch_t *batch)
+{
+    stint_writer_t *out = &core->state;
+    query_number (out, "batch", batch->id);
+    query_text (out, "batch_group", row_group (core, batch->group)->name);
+    query_text (out, "batch_name", batch->name);
 }
 
 static void
-s_write (core_t *core, const step_t *step, int64_t now)
+s_write (core_t *core, const task_t *task, const step_t *step, int64_t now)
 {
     static const char *const kinds [STEP_KINDS] = {
         "", "step", "checkpoint", "begun", "waits", "message", "", "children"};
     bool waits = step->kind == STEP_WAITS;
     stint_writer_t *out = &core->state;
-    stint_write_map (out, waits ? 13 : 6);
+    const batch_t *batch = query_step_batch (core, step);
+    stint_write_map (out, 6u + (waits ? 4 : 0) + (batch ? 3 : 0));
     query_number (out, "number", step->number);
     stint_write_text (out, "name");
     stint_write_string (out, query_step_name (core, step));
@@ -131,14 +142,17 @@ s_write (core_t *core, const step_t *step, int64_t now)
     stint_write_text (out, "value");
     stint_bytes_t bytes = s_bytes (core, step);
     stint_write_bytes (out, bytes.data ? stint_text_skip (bytes, step->value_at) : bytes);
+    if (batch)
+        s_write_batch (core, batch);
     if (waits)
-        s_write_wait (core, step, now);
+        s_write_wait (core, task, step, now);
 }
 
 bool
 query_steps (core_t *core, const stint_message_t *message, int64_t now)
 {
-    if (!tasks_find (&core->tasks, message->id))
+    uint32_t task = tasks_find (&core->tasks, message->id);
+    if (!task)
         return false;
     const step_task_t *entry = steps_of (&core->steps, message->id);
     s_page_t page = {.count = 0};
@@ -150,7 +164,7 @@ query_steps (core_t *core, const stint_message_t *message, int64_t now)
     stint_write_text (&core->state, "steps");
     stint_write_array (&core->state, page.count);
     for (uint32_t index = 0; index < page.count; index++)
-        s_write (core, page.steps [index], now);
+        s_write (core, row_task (core, task), page.steps [index], now);
     query_number (&core->state, "after",
                   page.count < ROWS ? last : page.steps [ROWS - 1]->number);
     query_number (&core->state, "last", last);

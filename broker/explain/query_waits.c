@@ -19,15 +19,41 @@ query_wait_word (tally_kind_t kind)
     return kind == TALLY_TIME ? "time" : kind == TALLY_CHILDREN ? "children" : "message";
 }
 
-//  Returns the number of a task, or 0 if it has ended or the asker may not see it.
+//  Only the broker that has started an attempt knows all steps that the attempt has used.
+
+uint32_t
+query_renamed (const core_t *core, const step_t *step, int64_t now)
+{
+    if (!step->skipped)
+        return 0;
+    const step_task_t *entry = &core->steps.tasks.pool [step->owner];
+    uint32_t slot = tasks_find (&core->tasks, entry->id);
+    const task_t *task = row_task (core, slot);
+    bool backs_off = task->state == STINT_DELAYED && task->until > now
+                     && !tallies_of (&core->tallies, slot);
+    bool known = entry->fence == task->fence && task->fence >= core_fence (core->epoch, 0);
+    return known && (backs_off || task->state == STINT_DEAD) ? slot : 0;
+}
+
+//  Returns the number of a task, or 0 if the asker may not see it.
 
 static uint64_t
 s_shown (const core_t *core, uint32_t slot)
 {
-    const task_t *task = row_task (core, slot);
-    return slot && !task_ended (task->state) && scope_task (core, core->asker, slot)
-               ? task->id
-               : 0;
+    return slot && scope_task (core, core->asker, slot) ? row_task (core, slot)->id : 0;
+}
+
+//  Checks whether the last trouble with steps that the core has noted for a group lasts.
+
+static query_waits_t
+s_troubles (const core_t *core, uint32_t group, int64_t now)
+{
+    const group_t *row = row_group (core, group);
+    uint32_t denied = row->denied ? tasks_find (&core->tasks, row->denied) : 0;
+    uint32_t renamed = query_renamed (core, steps_row (&core->steps, row->skipped), now);
+    return (query_waits_t){
+        .denied = task_ended (row_task (core, denied)->state) ? 0 : s_shown (core, denied),
+        .renamed = row_task (core, renamed)->group == group ? s_shown (core, renamed) : 0};
 }
 
 query_waits_t
@@ -35,10 +61,7 @@ query_waits (const core_t *core, uint32_t group, int64_t now)
 {
     const tallies_t *tallies = &core->tallies;
     const tally_t *first = NULL;
-    uint64_t denied = row_group (core, group)->denied;
-    query_waits_t found = {.denied = 0};
-    if (denied)
-        found.denied = s_shown (core, tasks_find (&core->tasks, denied));
+    query_waits_t found = s_troubles (core, group, now);
     for (const tally_t *tally = NULL; (tally = tallies_next (tallies, group, tally));) {
         found.count += tally->tasks.count;
         if (tally->kind != TALLY_ENDLESS)
@@ -59,7 +82,7 @@ query_waits (const core_t *core, uint32_t group, int64_t now)
 uint32_t
 query_write_waits (const query_waits_t *found, stint_writer_t *out)
 {
-    bool any = found->count > 0 || found->denied;
+    bool any = found->count > 0 || found->denied || found->renamed;
     if (out && any) {
         QUERY_WRITE (FIELDS_OF_WAITS)
     }

@@ -161,10 +161,27 @@ s_denied (alerts_t *self, stint_bytes_t group, const char *name)
     alert_t *alert = alert_add (self, "denied", ALERT_WAITS, name);
     alert->task = answer_number (group, "denied_task");
     alert_say (alert,
-               "the program of task %" PRIu64 " of \"%s\" cannot record steps: its key may "
-               "not serve the group",
+               "the program of task %" PRIu64
+               " of \"%s\" was refused a step: its key may not serve the group, or not "
+               "push the children",
                alert->task, name);
     alert_advise (alert, "", "stint show %" PRIu64, alert->task);
+}
+
+//  Reports a failed task whose attempts may repeat an effect under new names.
+
+static void
+s_renamed (alerts_t *self, stint_bytes_t group, const char *name)
+{
+    if (answer_number (group, "renamed_task") == 0)
+        return;
+    alert_t *alert = alert_add (self, "renamed", ALERT_WAITS, name);
+    alert->task = answer_number (group, "renamed_task");
+    alert_say (alert,
+               "task %" PRIu64
+               " of \"%s\" has not succeeded, and has not used its last step: %s",
+               alert->task, name, stint_cause_words (STINT_CAUSE_RENAMED));
+    alert_advise (alert, "", "stint explain %" PRIu64, alert->task);
 }
 
 //  Returns how many tasks of a group wait for a worker. Those of a paused batch do not.
@@ -245,6 +262,7 @@ alert_group (alerts_t *self, stint_bytes_t group, uint64_t uptime_ms)
     s_put_off (self, group, name);
     s_unanswered (self, group, name);
     s_denied (self, group, name);
+    s_renamed (self, group, name);
 }
 
 //  ---------------------------------------------------------------------------------

@@ -50,6 +50,7 @@ static const s_kind_t s_kinds [] = {{.name = ""},
                                     {.name = "put_off"},
                                     {.name = "unanswered", .durable = true},
                                     {.name = "denied"},
+                                    {.name = "renamed"},
                                     {.name = "unable", .lasts = true}};
 
 //  Returns the kind with which an id begins, or the first one, which has no name.

@@ -129,7 +129,7 @@ alert_batch (alerts_t *self, stint_bytes_t row)
     if (answer_number (row, "sealed") == 0 && ended == answer_number (row, "pushed")
         && answer_number (row, "waiters") > 0 && answer_number (row, "quiet") >= OPEN_MS)
         s_take_open_batch (self, row, word);
-    //  A batch that allows any number of failures is aborted only with its cancelled parent
+    //  A batch that allows any number of failures is aborted only by the step that owns it
     if (answer_number (row, "aborted") == 0 || dead + cancelled == 0
         || answer_number (row, "max_failures") == UINT32_MAX)
         return;

@@ -24,6 +24,17 @@ task_steps_read (stint_client_t *client, uint64_t task, stint_writer_t *rows)
     return count;
 }
 
+//  Prints the batch of a step's children, if it has one, as stint batch takes it.
+
+static void
+s_print_batch (stint_bytes_t row)
+{
+    char group [NAME_SIZE];
+    char name [NAME_SIZE];
+    if (*answer_text (row, "batch_group", group, sizeof group))
+        printf (", batch %s/%s", group, answer_text (row, "batch_name", name, sizeof name));
+}
+
 //  Prints what a step waits for: "waits for the message "approval", 2 d 3 h left".
 
 static void
@@ -40,9 +51,7 @@ s_print_wait (stint_bytes_t row)
                 text_first_line (stint_bytes_of (name), NAME_SIZE, shown, sizeof shown));
     if (answer_is (row, "waits", "children"))
         fputs (" for its children", stdout);
-    if (*answer_text (row, "batch_group", name, sizeof name))
-        printf (", batch %s/%s", name,
-                answer_text (row, "batch_name", shown, sizeof shown));
+    s_print_batch (row);
     if (left > 0 && !over)
         printf (", %s left", text_span (left, span));
     putchar ('\n');
@@ -63,6 +72,12 @@ s_print_row (stint_bytes_t row)
     printf ("%s, ", answer_text (row, "name", name, sizeof name));
     if (answer_is (row, "kind", "waits")) {
         s_print_wait (row);
+        return;
+    }
+    if (answer_is (row, "kind", "children")) {
+        fputs ("has children", stdout);
+        s_print_batch (row);
+        putchar ('\n');
         return;
     }
     if (!answer_is (row, "kind", "step"))

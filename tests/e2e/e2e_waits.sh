@@ -42,6 +42,7 @@ ends_with ()
 
 stint -q key init > /dev/null || fail 'no key is made'
 (umask 077 && stint -q key new eye --role viewer > "$home/eye.key") || fail 'no key is made'
+(umask 077 && stint -q key new server --serve shell > "$home/server.key") || fail 'no key is made'
 begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER" --keys "$STINT_KEYS"
 await 20 'the broker answers' answers
 stint -q group set shell put_off_max=1s
@@ -94,7 +95,11 @@ stint batch show "$batch" > /dev/null || fail "show names no batch: $(cat "$home
 sees '1 task waits in step "pages" for children' stint explain shell
 stint -q cancel "$task"
 sees '^ *[0-9]*  *page  *cancelled' stint ls page
+sees 'pages, has waited for its children' stint show "$task"
 never aborted stint alerts
+task=$(stint push shell 'echo "exit 65" | stint step bad --map shell')
+sees '^state  *dead' stint show "$task"
+grep -q 'bad, has children, batch shell/' "$home/said" || fail "failed children: $(cat "$home/said")"
 
 #  Many tasks, and more names than are counted
 for ((number = 1; number <= 80; number++)); do
@@ -117,17 +122,26 @@ for choice in 'if it has happened' 'if it has not'; do
     ends_with "$result"
 done
 task=$(stint push shell 'stint step "pay-$STINT_ATTEMPT" -- true; exit 1' --attempts 2 --backoff 1ms)
-sees 'without using step "pay-1": a step may have been renamed' stint explain "$task"
+sees '^state  *dead' stint show "$task"
+sees "^waits  *task $task of .* has not used its last step: a step may have been renamed" stint alerts
+sed -i '/stint retry/d' "$home/said"  # the advice for the dead task
+follow try
+grep -q 'without using step "pay-1"' "$home/said" || fail "renamed: $(cat "$home/said")"
+stint -q drop "$task"
+never renamed stint alerts
 
 #  A program whose key may not record steps
 stint -q group set shell put_off_max=1h
-task=$(stint push shell --backoff 50ms \
-    '[ -e "$home/allowed" ] || export STINT_KEY_FILE=$home/eye.key; stint step pay -- echo paid')
-sees "^waits  *the program of task $task of \"shell\" cannot record steps: its key may not serve" stint alerts
-sees 'may not serve this group' stint show "$task"
-sees '^attempts .* 0 failed' stint show "$task"
-touch "$home/allowed"
-ends_with paid
-never 'cannot record' stint alerts
+begin cat stint-worker copy --exec cat
+for key in eye server; do
+    task=$(stint push shell --backoff 50ms "[ -e \$home/$key ] || export STINT_KEY_FILE=\$home/$key.key
+        stint step first -- true; echo paid | stint step pay --map copy")
+    sees "^waits  *the program of task $task of \"shell\" was refused a step: its key may not serve" stint alerts
+    sees 'the key may not' stint show "$task"
+    sees '^attempts .* 0 failed' stint show "$task"
+    touch "$home/$key"
+    ends_with paid
+    never refused stint alerts
+done
 
 echo 'waits for times, messages and children are explained, and ended by the advised commands'

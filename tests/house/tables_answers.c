@@ -16,7 +16,7 @@
 #define IF_PUT_OFF(name, value, meaning)                                                   \
     ROW (name, "while programs put off tasks: " meaning)
 #define IF_WAITS(name, value, meaning)                                                     \
-    ROW (name, "while steps wait or are refused: " meaning)
+    ROW (name, "while steps wait or need a person: " meaning)
 #define IF_UNABLE(name, value, meaning)                                                    \
     ROW (name, "if it can run no task at present: " meaning)
 #define IF_NAMED(name, value, meaning) ROW (name, "if `n` names it: " meaning)

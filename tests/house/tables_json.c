@@ -23,7 +23,8 @@ typedef struct {
 #define IF_FULL(name, value, meaning)                                                      \
     {#name, "after a push was refused for lack of room: " meaning},
 #define IF_PUT_OFF(name, value, meaning) {#name, "while programs put off tasks: " meaning},
-#define IF_WAITS(name, value, meaning) {#name, "while steps wait or are refused: " meaning},
+#define IF_WAITS(name, value, meaning)                                                     \
+    {#name, "while steps wait or need a person: " meaning},
 #define IF_UNABLE(name, value, meaning)                                                    \
     {#name, "if it can run no task at present: " meaning},
 #define GROUP_COUNTER(name, place, metric, label, help, meaning) {#name, meaning},

@@ -164,11 +164,13 @@ Test (explain_steps, a_step_may_have_been_renamed)
     cr_expect_str_eq (s_gate ("renamed"),
                       "its last attempt has recorded a new step without using step "
                       "\"charge\": a step may have been renamed, and has then run again");
+    cr_expect_eq (s_of_group ("renamed_task"), 1);
     s_next_attempt ();
     step_scene_enter (&s_it, "pay", 13);
     rig_deaf (s_it.rig);
     step_scene_record (&s_it, "mail", 14, "sent");
     s_end_attempt (LEASE_RETRY);
+    cr_expect_eq (s_of_group ("renamed_task"), 0);
     cr_expect_str_eq (s_gate ("renamed"), "");
 }
 
