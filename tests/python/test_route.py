@@ -1,6 +1,7 @@
 """Direct connections: when they are used, also for large payloads, and what follows their end."""
 #  SPDX-License-Identifier: MPL-2.0
 import os
+import signal
 import socket
 import threading
 import unittest
@@ -8,7 +9,7 @@ import unittest.mock
 
 import scene
 import stint
-from stint import _route, _share
+from stint import _route, _session, _share, _wire
 
 
 class Route(scene.Scene):
@@ -79,6 +80,37 @@ class Route(scene.Scene):
                 stint.Client(timeout=60)) as client:
             self.use(client)
             self.assertTrue(failed)
+
+    def test_a_thread_gets_a_line_of_its_own_and_goes_on_without_it(self):
+        def ask(body):
+            request = _session.Request(_wire.QUERY, (), {"o": "payload", "i": tasks[body]})
+            answer, frames = engine.ask_quickly(request)
+            self.assertEqual(_wire.unpack(answer["t"][0][4], frames), body)
+            return engine._line._direct
+
+        def resume():
+            scene.until(10, "the line is given up", lambda: not engine._line._direct)
+            self.broker.send_signal(signal.SIGCONT)
+
+        def stop():
+            self.broker.send_signal(signal.SIGSTOP)
+            threading.Thread(target=resume).start()
+
+        def restart():
+            self.end(self.broker, signal.SIGKILL)
+            self.start_broker()
+
+        with stint.Client(timeout=60) as client:
+            engine, large = client._run.engine, os.urandom(1 << 20)
+            tasks = {body: client.push("line", body) for body in (b"one", b"two", large)}
+            for harm in lambda: engine._line._direct.shutdown(socket.SHUT_RDWR), stop, restart:
+                scene.until(10, "there is a line", lambda: ask(b"one") and ask(large))
+                harm()
+                self.assertIsNone(ask(b"two"))
+            line = scene.until(10, "there is a line", lambda: ask(b"one"))
+            tasks[b"none"] = 1 << 50
+            self.assertRaises(stint.Refused, ask, b"none")
+        self.assertEqual(line.fileno(), -1)
 
 
 if __name__ == "__main__":

@@ -22,6 +22,7 @@ from . import _wire as wire
 from ._address import Address
 from ._bridge import Bridge
 from ._errors import Error, Refused
+from ._line import Line
 from ._pushes import Pushes
 from ._session import Answer, Request, Session
 
@@ -39,6 +40,7 @@ class Engine:
         self._parts: Optional[tuple[asyncio.AbstractEventLoop, threading.Thread, Session]] = None
         self._pushes: Optional[Pushes] = None  # from the event loop that has called last
         self._begun: collections.deque[Request] = collections.deque()  # to be sent by the thread
+        self._line = Line()
         _engines.add(self)
 
     def call(self, function: Callable[..., Awaitable[T]], *arguments: Any,
@@ -96,6 +98,12 @@ class Engine:
         if said == wire.ERROR:
             raise Refused(fields.get("m", ""), fields.get("e", ""))
         return fields, frames
+
+    def ask_quickly(self, request: Request) -> tuple[wire.Fields, wire.Frames]:
+        """The same without a time-out, and faster, for requests that may arrive twice."""
+        parts = None if request.frames else self._parts
+        return (parts and self._line.ask(parts[2], request.command, request.fields)
+                or self.ask(request, None))
 
     async def call_async(self, function: Callable[..., Awaitable[T]], *arguments: Any,
                          timeout: Optional[float] = None) -> T:
@@ -155,6 +163,7 @@ class Engine:
             self._closed = True
             parts, self._parts = self._parts, None
         if parts:
+            self._line.close()
             loop, thread, session = parts
             _closing.add(thread)
             closed = asyncio.run_coroutine_threadsafe(session.close(), loop)
@@ -164,9 +173,9 @@ class Engine:
 
     def forget(self) -> None:
         """Begins anew in a child process."""
-        _inherited.append((self._parts, self._pushes))
+        _inherited.append((self._parts, self._pushes, self._line))
         self._parts, self._pushes, self._guard = None, None, threading.Lock()
-        self._begun = collections.deque()
+        self._begun, self._line = collections.deque(), Line()
 
 
 def block(call: concurrent.futures.Future[T]) -> T:

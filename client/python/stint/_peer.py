@@ -81,6 +81,10 @@ class Peer:
         """Takes a message that is not about the connection."""
         raise NotImplementedError
 
+    def is_direct(self) -> bool:
+        """Returns whether there is a direct connection. Any thread may ask."""
+        return self.ready and self._route.direct is not None
+
     def absence(self) -> str:
         """Returns in words that no broker answers."""
         if self._about:
@@ -151,7 +155,7 @@ class Peer:
         descriptor = self._socket.fileno()
         try:
             try:
-                self._secure(self._socket)
+                self.secure(self._socket, self.endpoint)
             except (OSError, ValueError) as error:  # the file is being replaced
                 log.warning("%s", error)
                 return False
@@ -176,13 +180,13 @@ class Peer:
             self._socket.close()
             self._socket = None
 
-    def _secure(self, socket: zmq.Socket[bytes]) -> None:
+    def secure(self, socket: zmq.Socket[bytes], endpoint: str) -> None:
         """Has the socket use the key as the file has it now.
 
         Over ipc it only names the key, to get no more than its rights.
         """
         key = read_key(self.address.key_file)
-        if key and self.endpoint.startswith("ipc:"):
+        if key and endpoint.startswith("ipc:"):
             socket.setsockopt(METADATA, f"X-Stint-Key:{key['public-key']}".encode())
         elif key:
             socket.curve_publickey = key["public-key"].encode()
