@@ -4,6 +4,8 @@
 #include "stint_client_step_ask.h"
 
 #include <assert.h>
+#include <inttypes.h>
+#include <stdio.h>
 
 #include "stint_client_self.h"
 #include "stint_clock.h"
@@ -206,9 +208,15 @@ static stint_status_t
 s_send (stint_client_t *self, stint_step_t *step, const stint_step_request_t *request,
         bool *found)
 {
-    stint_status_t status = s_ask (self, step, request, STP_ACCEPTED);
+    //  The request is repeated after a reconnect, so every message needs a key
+    char key [17];
+    stint_step_request_t keyed = *request;
+    snprintf (key, sizeof key, "%016" PRIx64, stint_dealer_random ());
+    bool given = request->unique && *request->unique;
+    keyed.unique = given ? request->unique : key;
+    stint_status_t status = s_ask (self, step, &keyed, STP_ACCEPTED);
     if (found)
-        *found = status == STINT_OK && self->answer->message.state == 1;
+        *found = given && status == STINT_OK && self->answer->message.state == 1;
     return status;
 }
 

@@ -6,6 +6,7 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { after } from "node:test";
 
 import { folder, scenario, startBroker, startNode, stint, stop, until } from "./scene.mjs";
+import { Requests } from "../../client/node/lib/requests.mjs";
 import { Client, Later, Payload } from "../../client/node/stint.mjs";
 
 let broker = startBroker();
@@ -211,7 +212,13 @@ scenario("a wait ends in time, and a message may come before it", async () => {
     });`);
     const before = performance.now();
     const task = await client.push("time", "x", { attempts: 1, delay: "100ms" });
+    const { send } = Requests.prototype; //  The request arrives twice, as after a reconnect
+    Requests.prototype.send = function (...request) {
+        send.apply(this, request);
+        return send.apply(this, request);
+    };
     await client.send(task, "approval", "yes");
+    Requests.prototype.send = send;
     assert.equal(String(await client.wait(task)), "yes,late");
     assert.ok(performance.now() - before >= 500);
     await stop(worker);

@@ -122,6 +122,42 @@ Test (client_step, a_repeated_request_is_the_same_use)
     cr_assert_eq (stint_client_write_checkpoint (s_client, &s_step, value), STINT_OK);
 }
 
+//  Returns the first bytes of the unique key of the next message.
+
+static uint64_t
+s_expect_key (fake_t *fake)
+{
+    uint64_t head = 0;
+    fake_expect (fake, STP_STEP);
+    stint_reader_t fields = stint_reader_of (fake->last.fields);
+    fake_assert (stint_read_find (&fields, "unique"));
+    stint_bytes_t key = stint_read_bytes (&fields);
+    fake_assert (key.size >= sizeof head);
+    memcpy (&head, key.data, sizeof head);
+    return head;
+}
+
+static void
+s_miss_answer (fake_t *fake)
+{
+    uint64_t key = s_expect_key (fake);
+    fake_die (fake);
+    fake_bind (fake);
+    fake_assert (s_expect_key (fake) == key);
+    s_accept (fake);
+    fake_assert (s_expect_key (fake) != key);
+    s_accept (fake);
+}
+
+Test (client_step, a_repeated_message_has_the_same_key)
+{
+    stint_bytes_t value = stint_bytes_of ("yes");
+    s_begin (s_miss_answer, -1);
+    for (int count = 0; count < 2; count++)
+        cr_assert_eq (stint_client_send (s_client, 17, "boss", value, NULL, NULL),
+                      STINT_OK);
+}
+
 static void
 s_take_large (fake_t *fake)
 {

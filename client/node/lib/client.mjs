@@ -11,7 +11,7 @@ import { Group, Schedule } from "./manage.mjs";
 import { map, sweep, unpackResult } from "./map.mjs";
 import { checkName, checkTask } from "./names.mjs";
 import { CLIENT, HOLD, SEND, warnMisnamed } from "./options.mjs";
-import { Producers } from "./producers.mjs";
+import { Producers, random } from "./producers.mjs";
 import {
     CANCEL, COLLECT, DROP, LIST_MOST, LOCK, QUERY, RETRY, STATES, STEP,
 } from "./protocol.mjs";
@@ -136,11 +136,12 @@ export class Client {
         const [t, frames] = packBodies([toRecord(value, `the message "${name}"`)]);
         const [, g, key] = typeof task === "string" && task.match(/^([^/]+)\/(.+)$/s) || [];
         const to = key ? { i: 0, g: checkName(g, "group") } : { i: checkTask(task) };
-        const f = { unique, task: key };
+        //  The request is repeated after a reconnect, so every message needs a key
+        const f = { unique: unique || random().toString(16), task: key };
         const fields = { o: "send", ...to, n: checkName(name, "message"), f, t };
         const limit = readLimit({ timeout, signal }, this.#timeout);
         const [{ x }] = await this.#requests.ask(STEP, fields, { frames, ...limit });
-        return !x;
+        return !(unique && x);
     }
 
     //  Returns the result of a task that has ended, and leaves it at the broker.

@@ -171,19 +171,18 @@ class Client(Blocking):
         return self._run(_locks.get, check_name(name, "lock"))
 
     def send(
-            self, task: int, message: str, value: Any = None, *,
+            self, task: Union[int, str], message: str, value: Any = None, *,
             unique: Optional[str] = None) -> None:
         """Sends a message to a task, whose handler gets the value from payload.receive().
 
         The value passes through JSON; bytes stay bytes. The message waits at the task until its
         handler asks for it, also if the task is dead and retried later. A second message with the
-        same unique key has no effect.
+        same unique key has no effect. "GROUP/KEY" names the task that was pushed with unique=KEY.
 
         >>> task = client.push("nobody", "x")
         >>> client.send(task, "approval", "yes", unique="form 7")
         """
-        self._run(
-            _tasks.send, check_task(task), check_name(message, "message"), encode(value), unique)
+        self._run(_tasks.send, task, check_name(message, "message"), encode(value), unique)
 
     def cancel(
             self, *tasks: int, group: Optional[str] = None, batch: Optional[str] = None,

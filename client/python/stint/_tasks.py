@@ -6,10 +6,11 @@ import collections
 from typing import Any, Iterable, Optional, Union
 
 from . import _wire as wire
+from ._address import identity
 from ._errors import Failed, Refused
 from ._maps import make_result, select
 from ._session import Session
-from ._terms import check_name
+from ._terms import check_name, check_task
 from ._values import STATES, Result
 
 NUMBERS = {name: number for number, name in STATES.items()}
@@ -50,18 +51,24 @@ async def find_batch(session: Session, name: str, group: Optional[str] = None) -
     raise Refused(f"there is no batch {group + '/' if group else ''}{name}", "unknown")
 
 
-async def push(session: Session, kept: Kept, group: str, bodies: list[bytes],
-               options: dict[str, Any]) -> list[int]:
-    """Pushes tasks, and returns their numbers when all of them are durable."""
-    options, fields = dict(options), {}
-    if name := options.pop("batch", None):
-        opened, _ = await session.ask(wire.BATCH, g=group, n=check_name(name, "batch"))
-        fields["b"] = opened["b"]
+async def number_batches(session: Session, options: dict[str, Any]) -> dict[str, Any]:
+    """Returns a copy of the options, in which the batches to wait for have their numbers."""
+    options = dict(options)
     batches = options.pop("after_batch", None) or options.pop("after_batches", None)
     if batches:
         names = batches.split(",") if isinstance(batches, str) else list(batches)
         options["after_batches"] = [
             each if isinstance(each, int) else await find_batch(session, each) for each in names]
+    return options
+
+
+async def push(session: Session, kept: Kept, group: str, bodies: list[bytes],
+               options: dict[str, Any]) -> list[int]:
+    """Pushes tasks, and returns their numbers when all of them are durable."""
+    options, fields = await number_batches(session, options), {}
+    if name := options.pop("batch", None):
+        opened, _ = await session.ask(wire.BATCH, g=group, n=check_name(name, "batch"))
+        fields["b"] = opened["b"]
     tasks: list[int] = []
     for some in wire.split(bodies, 1 if "unique" in options else wire.LIST_MAX):
         answer = await session.push(group, some, options, **fields)
@@ -85,12 +92,17 @@ async def wait(session: Session, task: int) -> Result:
     return take_result(*await session.ask(wire.COLLECT, i=task))
 
 
-async def send(session: Session, task: int, message: str, value: bytes,
+async def send(session: Session, task: Union[int, str], message: str, value: bytes,
                unique: Optional[str]) -> None:
-    """Sends a message to a task."""
+    """Sends a message to a task, which is a number or GROUP/KEY."""
     items, frames = wire.pack([value])
-    await session.ask(wire.STEP, *frames, o="send", i=task, n=message, t=items,
-                      f={"unique": unique} if unique else {})
+    options = {"unique": unique or f"{identity():x}"}  # the request is repeated after a reconnect
+    if isinstance(task, str) and "/" in task:
+        group, options["task"] = task.split("/", 1)
+        to: wire.Fields = {"i": 0, "g": check_name(group)}
+    else:
+        to = {"i": check_task(task)}
+    await session.ask(wire.STEP, *frames, o="send", n=message, t=items, f=options, **to)
 
 
 async def change(session: Session, command: int, tasks: tuple[int, ...],

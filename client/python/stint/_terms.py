@@ -163,7 +163,7 @@ def count_milliseconds(span: Limit) -> int:
     return round((seconds(span) or 0) * 1000)
 
 
-def check_task(task: int) -> int:
+def check_task(task: object) -> int:
     """Returns the number of a task if it can be one."""
     if isinstance(task, bool) or not isinstance(task, int) or task < 1:
         raise TypeError(f"the number of a task is what push() returns, not {task!r}")
