@@ -169,15 +169,15 @@ class Steps(scene.Scene):
 
     def test_only_steps_that_may_have_a_result_ask_for_it(self):
         self.serve("asks", "stint.Payload().step('load', int)  # the module\n"
-                   "said, ask = [], stint._engine.Engine.ask\n"
-                   "def note(engine, request, timeout):\n"
+                   "said, ask = [], stint._engine.Engine.ask_quickly\n"
+                   "def note(engine, request):\n"
                    "    said.append(request.fields['o'])\n"
-                   "    return ask(engine, request, timeout)\n"
-                   "stint._engine.Engine.ask, stint._steps.SURE = note, 600\n"
+                   "    return ask(engine, request)\n"
+                   "stint._engine.Engine.ask_quickly, stint._steps.SURE = note, 600\n"
                    "for n in range(payload.attempt + 2): payload.step(f'n-{n}', int)\n"
                    "stint._steps.SURE = 0\n"
                    "payload.step('late', int)\n"
-                   "stint._engine.Engine.ask = ask\n"
+                   "stint._engine.Engine.ask_quickly = ask\n"
                    "if payload.attempt == 2: return ' '.join(said)\n"
                    "open('asks', 'w').write(' '.join(said))\nraise OSError")
         result = self.ends("asks", attempts=2)
@@ -220,6 +220,16 @@ class Steps(scene.Scene):
             self.client.send(task, "answer", value)
         self.serve("early", "return repr([payload.receive(f'n-{n}', 'answer') for n in range(2)])")
         self.assertEqual(self.client.wait(task, timeout=60), b"[b'\\xff\\x00', {'n': 2}]")
+
+    def test_a_message_is_taken_once_if_its_request_arrives_twice(self):
+        transmit = _session.Session._transmit
+        task = self.client.push("repeated", "x", unique="order 7")
+        with unittest.mock.patch.object(_session.Session, "_transmit",
+                                        lambda *request: transmit(*request) or transmit(*request)):
+            self.client.send("repeated/order 7", "answer", "yes")
+        self.serve("repeated", "return repr([payload.receive(f'n-{n}', 'answer', within=0)"
+                               " for n in range(2)])")
+        self.assertEqual(self.client.wait(task, timeout=60), b"['yes', None]")
 
     def test_threads_share_a_connection(self):
         self.serve("threads", "from concurrent.futures import ThreadPoolExecutor\n"
@@ -283,6 +293,15 @@ class WithoutBroker(unittest.TestCase):
         for function in length, lambda text: length(text):
             with self.assertRaisesRegex(TypeError, "only if the handler is one, too"):
                 stint.Payload().step("one", function, "abc")
+
+    def test_no_step_begins_after_a_wait_that_the_handler_has_caught(self):
+        payload, ran = stint.Payload(), []
+        payload._heard = float("inf")  # as right after an answer of the broker
+        with self.assertRaises(stint.Over):
+            payload.receive("boss", "approval")
+        with self.assertRaisesRegex(stint.Over, "the message approval is missing"):
+            payload.step("charge", ran.append, "charged")
+        self.assertEqual((ran, payload._steps), ([], set()))
 
     def test_a_name_is_used_once(self):
         payload = stint.Payload()

@@ -8,7 +8,10 @@ from typing import TYPE_CHECKING, Any, Callable, Iterable, Optional, Union
 from ._terms import Limit, check_name, count_milliseconds
 
 if TYPE_CHECKING:
+    from typing_extensions import Unpack
+
     from ._errors import Error
+    from ._options import Options
 
 Body = Union[str, bytes, bytearray, memoryview, None]
 
@@ -255,3 +258,23 @@ class Payload(bytes):
         if within is not None:
             until["delay"] = count_milliseconds(within)
         return run(Use(self, name).wait(default, until))
+
+    def children(self, name: str, group: str, payloads: Iterable[Body], *, default: Any = ...,
+                 **options: Unpack[Options]) -> Any:  # type: ignore[misc]
+        """Runs a task of a group for each payload, and returns their results as a list of texts.
+
+        It waits for them as in sleep(), so they can run on the same workers. The options are those
+        of Client.push, but not batch and unique. If children fail for good, this task is dead, and
+        its retry runs only these children again. With default, that value stands for their results
+        instead. When this task is cancelled, its children are cancelled, too.
+
+        Bytes of a result that are no UTF-8 are kept, as in the names of files (surrogateescape).
+        Without a broker, the result of each child is its payload.
+
+        >>> def book(payload):
+        ...     counts = payload.children("words", "count", payload.split(), attempts=3)
+        ...     return str(sum(map(int, counts)))
+        """
+        from ._children import Children
+        from ._steps import Use, run
+        return run(Use(self, name).children(Children(group, payloads, options), default))
