@@ -9,7 +9,7 @@
 #    FUZZERS        directory of the fuzz targets      (.build/fuzz)
 #
 #  Runs the simulator, planted bugs, replays of the journal, kills under load and with
-#  locks, faults of a cluster, of its network and of its disks, the other faults of
+#  locks or steps, faults of a cluster, of its network and of its disks, the other faults of
 #  e2e_chaos.sh, the soak test, the comparison with beanstalkd, and the fuzz targets. The
 #  output of each part is written to .build/proof/PART.log, and the table to
 #  .build/proof/table.md. Exits with 1 and without a table if a part has failed.
@@ -111,6 +111,8 @@ of_processes ()
         "$(readable $(($(before chaos 'accepted tasks') + $(deaths 2))))"
     row 'holders of locks, and their broker, killed or stopped' "$(readable "$(before locks kills)")"
     row 'writes of those that came too late, all refused' "$(readable "$(before locks 'stale ones')")"
+    row 'steps recorded while workers and brokers were killed' \
+        "$(readable "$(grep -oE '[0-9]+ steps' "$logs/steps.log" | awk '{all += $1} END {print all}')")"
 }
 
 of_losses ()
@@ -146,6 +148,7 @@ part mutants make --no-print-directory mutants
 part replay env STORIES=$((total * 5)) "$bin/check" --filter 'replay/*'
 part crash env TASKS=$((kills * 10000)) BROKER_KILLS=$kills WORKER_KILLS=$((kills * 5)) bash tests/e2e/e2e_crash.sh
 part locks env KILLS=$((kills * 5)) bash tests/e2e/e2e_lock_kill.sh
+part steps env STEPS_SECONDS=$((total / 30)) bash tests/e2e/e2e_steps_kill.sh
 part cluster env FAULTS=$((total / 80)) bash tests/e2e/e2e_cluster.sh
 part network env FAULTS=$((total / 10)) bash tests/e2e/e2e_cluster_net.sh
 part chaos bash tests/e2e/e2e_chaos.sh --seconds $((total * 28 / 100))
