@@ -129,9 +129,11 @@ query_task (core_t *core, uint32_t slot, const task_past_row_t *past, int64_t no
     const tally_t *tally = tallies_of (&core->tallies, slot);
     int64_t prefers =
         groups_prefers_until (&core->groups, core->tasks.tasks.pool, slot, now);
+    uint32_t steps = task->steps ? steps_next (&core->steps, task->id) - 1 : 0;
     stint_write_map (out, 14u + (prefers ? 1 : 0) + terms_count (&terms)
                               + (meta.size > 0 ? 1 : 0) + (note ? 3 : 0) + (waiter ? 4 : 0)
-                              + (task->blame ? 1 : 0) + (past ? 1 : 0) + (tally ? 1 : 0));
+                              + (task->blame ? 1 : 0) + (past ? 1 : 0) + (tally ? 1 : 0)
+                              + (steps ? 1 : 0));
     query_number (out, "task", task->id);
     query_text (out, "group", row_group (core, task->group)->name);
     query_text (out, "state", stint_state_name ((stint_state_t) task->state));
@@ -140,6 +142,8 @@ query_task (core_t *core, uint32_t slot, const task_past_row_t *past, int64_t no
     query_number (out, "lost", task->lost);
     if (task->blame)
         query_number (out, "kills", task->blame - 1u);
+    if (steps)
+        query_number (out, "last_step", steps);
     query_number (out, "fence", task->fence);
     query_number (out, "batch", task->batch ? row_batch (core, task->batch)->id : 0);
     query_number (out, "number", task->number);

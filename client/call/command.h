@@ -112,6 +112,7 @@ typedef struct {
     bool running;            //  group purge: --running
     bool settings;           //  export: --settings
     bool results;            //  export: --results
+    bool forget_steps;       //  export: --without-steps
     watch_wish_t watch_for;  //  alerts, notify, top: all options of these commands
 
     char **words;  //  Arguments after the name of the command

@@ -35,6 +35,7 @@ typedef struct {
     s_batch_t batches [BATCHES];  //  Known batches, by the remainder of their numbers
     uint64_t written;             //  Tasks that were written
     uint64_t running;             //  Written tasks that run
+    uint64_t with_steps;          //  Tasks that were left out because of their steps
     export_waiting_t waiting;     //  Tasks that wait for others
 } s_export_t;
 
@@ -109,6 +110,10 @@ static int
 s_write (s_export_t *self, stint_bytes_t row, stint_bytes_t payload, const char *batch,
          const stint_terms_t *waits)
 {
+    if (answer_number (row, "last_step") > 0 && !self->call->forget_steps) {
+        self->with_steps++;
+        return COMMAND_OK;
+    }
     task_line_write (stdout, row, payload, batch, waits);
     self->written++;
     self->running += answer_is (row, "state", "running");
@@ -321,6 +326,13 @@ s_on_export (command_call_t *call)
         code = export_schedules (call);
     if (code == COMMAND_OK)
         s_say_end (&self);
+    if (code == COMMAND_OK && self.with_steps > 0)
+        code = command_fail (
+            COMMAND_INPUT,
+            "stint backup keeps steps; to repeat them: stint export --without-steps",
+            "left out %" PRIu64
+            " task%s with steps or messages, which an import cannot create",
+            self.with_steps, self.with_steps == 1 ? "" : "s");
     export_waiting_clear (&self.waiting);
     stint_writer_clear (&self.page);
     return command_finish (code);
@@ -335,6 +347,8 @@ static const command_option_t s_options [] = {
                    "also the settings, schedules and open batches of the groups"),
     OPTION_SWITCH ("results", 0, results,
                    "also the results of tasks that are done; import leaves them out"),
+    OPTION_SWITCH ("without-steps", 0, forget_steps,
+                   "also tasks with steps; after an import, all their steps run again"),
     OPTIONS_END,
 };
 
