@@ -21,6 +21,7 @@
 #include "permission.h"
 #include "quarantine.h"
 #include "record_members.h"
+#include "revoke.h"
 #include "room.h"
 #include "schedule.h"
 #include "session_end.h"
@@ -68,6 +69,7 @@ core_new (const state_limits_t *limits, uint64_t seed)
     task_note_pool_init (&self->notes.notes, limits->notes, 0);
     task_past_init (&self->past, limits->pasts, limits->groups);
     task_past_init (&self->runs, limits->pasts, 0);
+    revoke_init (&self->revoked, limits->pasts, salt);
     watch_pool_init (&self->watches, limits->sessions);
     return self;
 }
@@ -97,6 +99,7 @@ core_destroy (core_t **self_p)
     task_past_clear (&self->past);
     task_past_clear (&self->runs);
     stint_release (self->bodies.list, STINT_LIST_MAX, sizeof (body_t));
+    revoke_clear (&self->revoked);
     watch_pool_clear (&self->watches);
     stint_writer_clear (&self->state);
     stint_writer_clear (&self->waits);
@@ -439,6 +442,7 @@ core_run (core_t *self, int64_t now, effects_t *out)
     more |= unique_key_sweep (self, now);
     if (now >= self->swept_at + CORE_SWEEP_MS) {
         charge_sweep (self, now);
+        revoke_sweep (self, now);
         if (core_sweep (self, now))
             more = true;
         else
@@ -473,7 +477,7 @@ core_deadline (const core_t *self)
     const sessions_t *sessions = &self->sessions;
     int64_t deadline = CORE_NEVER;
     if (sessions->gone.head || sessions->pace.changing || self->told.head
-        || self->depends.doomed.head || self->depends.freed.head
+        || self->depends.doomed.head || dependency_may_release (self)
         || self->batches.aborts.head || self->batches.news.head
         || self->batches.resumes.head || (self->orphans.head && self->roster.awaited == 0)
         || (s_may_start (self) && self->groups.runnable.head))

@@ -92,7 +92,7 @@ static void
 s_begin (core_t *core, int64_t now, step_ask_t *ask, effects_t *out)
 {
     uint32_t depth = children_depth (core, ask->task);
-    if (depth > CHILDREN_DEPTH) {
+    if (depth > STEPS_DEPTH) {
         effects_refuse (out, "invalid", "children are at most 8 levels deep");
         return;
     }

@@ -4,6 +4,7 @@
 #include "apply.h"
 #include "apply_body.h"
 #include "children.h"
+#include "clean_up.h"
 #include "core_events.h"
 #include "dependency.h"
 #include "disk_reserve.h"
@@ -314,6 +315,9 @@ s_write (s_push_t *push, effects_t *out)
             return false;
     }
     apply_now (core, record);
+    for (uint32_t index = 0; core->waits.size > 0 && index < push->message->list_count;
+         index++)
+        clean_up_mark_failed (core, push->now, record->id + index);
     return true;
 }
 

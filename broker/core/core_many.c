@@ -7,10 +7,12 @@
 //  number that was checked, and the client repeats its request from there.
 
 #include "apply.h"
+#include "clean_up.h"
 #include "core_events.h"
 #include "dependency.h"
 #include "lease.h"
 #include "permission.h"
+#include "rewind.h"
 #include "scope.h"
 #include "unique_key.h"
 
@@ -66,27 +68,18 @@ typedef struct {
     stint_bytes_t from;  //  RETRY: name of the first step to be run again; empty: none
 } s_choice_t;
 
-//  Returns true when a task has recorded the step from which it is to be retried. A step
-//  that a program has only asked for has no place among the others.
-
 static bool
 s_has_step (const core_t *core, const task_t *task, const s_choice_t *choice)
 {
-    if (choice->from.size == 0)
-        return true;
-    uint32_t step = steps_find (&core->steps, task->id, choice->from);
-    return steps_row (&core->steps, step)->place.block > 0;
+    return choice->from.size == 0 || rewind_has_step (core, task, choice->from);
 }
 
-//  Deletes a step of a task, and all that were recorded after it.
+//  Returns true when a retry would let a task go on after steps that may have been undone.
 
-static void
-s_forget_from (core_t *core, uint64_t task, stint_bytes_t name)
+static bool
+s_is_undone (const core_t *core, const task_t *task, const s_choice_t *choice)
 {
-    uint32_t step = steps_find (&core->steps, task, name);
-    apply_now (core, &(record_t){.kind = RECORD_STEPS_GONE,
-                                 .id = task,
-                                 .number = steps_row (&core->steps, step)->number});
+    return choice->from.size == 0 && clean_up_find (core, task);
 }
 
 //  Changes a task. Returns how many selected tasks have changed: a retry also brings back
@@ -98,7 +91,7 @@ s_carry_out (core_t *core, int64_t now, uint32_t slot, stp_command_t command,
 {
     const task_t *task = row_task (core, slot);
     if (command == STP_RETRY && choice->from.size > 0)
-        s_forget_from (core, task->id, choice->from);
+        rewind_to (core, now, task, choice->from);
     if (command == STP_RETRY)
         return 1 + dependency_retry (core, now, slot, choice->group, choice->batch);
     if (command == STP_DROP) {
@@ -181,9 +174,10 @@ s_on_one (core_t *core, int64_t now, const stint_message_t *message, effects_t *
         unique_key_refuse_retry (core, now, task, out);
         return;
     }
-    if (may && command == STP_RETRY && dependency_bars (core, task)) {
+    bool undone = s_is_undone (core, task, &any);
+    if (may && command == STP_RETRY && (undone || dependency_bars (core, task))) {
         core->words.size = 0;
-        dependency_say (core, task, &core->words);
+        (undone ? rewind_say : dependency_say) (core, task, &core->words);
         effects_refuse (out, "invalid", core->words.text)->brief = true;
         return;
     }
@@ -252,8 +246,8 @@ s_chosen (const core_t *core, int64_t now, uint32_t slot, stp_command_t command,
            && (!choice->failed || reasons_picks (&core->reasons, slot, &choice->reason))
            && scope_task (core, core->asker, slot) && s_has_step (core, task, choice)
            && (command != STP_RETRY
-               || (unique_key_may_retry (core, now, task)
-                   && !dependency_bars (core, task)));
+               || (unique_key_may_retry (core, now, task) && !dependency_bars (core, task)
+                   && !s_is_undone (core, task, choice)));
 }
 
 static void

@@ -11,6 +11,8 @@
 #include "apply_step.h"
 #include "children.h"
 #include "lease.h"
+#include "revoke.h"
+#include "rewind.h"
 #include "unique_key.h"
 #include "wait.h"
 #include "word.h"
@@ -88,7 +90,7 @@ step_may_open (const core_t *core, const step_ask_t *ask, effects_t *out)
     uint32_t slot = steps_of (&core->steps, ask->id)->open.head;
     uint32_t count = 0;
     for (; slot; slot = pool [slot].node.next)
-        count += pool [slot].kind != STEP_MESSAGE && pool [slot].fence == ask->fence;
+        count += step_is_own (pool [slot].kind) && pool [slot].fence == ask->fence;
     if (count >= STEPS_OPEN)
         effects_refuse (out, "invalid", "at most 100 steps of a task wait at once");
     return count < STEPS_OPEN;
@@ -218,7 +220,16 @@ s_begin (core_t *core, int64_t now, step_ask_t *ask, effects_t *out)
 {
     if (!step_enter (core, ask, out))
         return;
-    if (ask->once && steps_row (&core->steps, ask->step)->kind != STEP_BEGUN)
+    bool begins = ask->once && steps_row (&core->steps, ask->step)->kind != STEP_BEGUN;
+    if (begins && rewind_doubts (core, row_task (core, ask->task))) {
+        ask->fence = 0;
+        s_record (core, now, ask, STEP_BEGUN);
+        effects_refuse (out, "begun",
+                        "the broker was restored from a backup, and the step may have run "
+                        "after it was taken");
+        return;
+    }
+    if (begins)
         s_record (core, now, ask, STEP_BEGUN);
     steps_use (&core->steps, ask->step, ask->use, ask->fence);
     step_tell (core, ask, STINT_RUNNING, out);
@@ -333,6 +344,9 @@ s_admit (core_t *core, step_ask_t *ask, effects_t *out)
     const task_t *task = row_task (core, ask->task);
     if (ask->use == 0)
         effects_refuse (out, "invalid", "w is a random number, and not 0");
+    else if (task->state == STINT_RUNNING && task->fence == ask->fence
+             && revoke_runs (core, after_key (task->id, false)))
+        effects_full (out, "a cancelled program of this task has not ended yet");
     else if (task->state == STINT_RUNNING && task->fence == ask->fence) {
         steps_begin (&core->steps, ask->id, ask->fence);
         ask->step = steps_find (&core->steps, ask->id, ask->name);

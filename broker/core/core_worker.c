@@ -7,6 +7,7 @@
 #include "hold.h"
 #include "lease.h"
 #include "permission.h"
+#include "revoke.h"
 #include "session_end.h"
 #include "word.h"
 
@@ -198,6 +199,9 @@ core_on_ready (core_t *core, int64_t now, stint_message_t *message, effects_t *o
     s_serve (core, slot, message);
     session->idle_ms = (int64_t) words.idle;
     hold_offer (core, slot, words.offers);
+    if (message->cursor == 0)  //  The worker names again what it has still to report
+        revoke_detach (core, slot);
+    session->confirms = word_is (message->operation, "confirm");
     //  Write the worker's record before its attempts: after a crash between the two, a
     //  restarted broker must know the worker to wait for it
     if (!session->worker)
@@ -292,6 +296,7 @@ s_on_item (core_t *core, int64_t now, uint32_t session, const stint_item_t *item
 {
     uint32_t slot = s_attempt (core, session, item);
     if (!slot) {
+        revoke_end (core, session, item->fence);
         //  The worker repeats the result, because it missed the acknowledgement
         if (lease_ended (core, item->id, item->fence))
             return;
@@ -348,6 +353,8 @@ core_on_return (core_t *core, int64_t now, stint_message_t *message, effects_t *
         uint32_t slot = s_attempt (core, session, &item);
         if (slot)
             lease_return (core, slot);
+        else
+            revoke_end (core, session, item.fence);
     }
 }
 

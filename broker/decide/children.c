@@ -48,8 +48,8 @@ children_depth (const core_t *core, uint32_t task)
 bool
 children_may_begin (const core_t *core, uint32_t depth)
 {
-    uint64_t sixteenths = CHILDREN_DEPTH - 1 + depth;
-    return (uint64_t) core->steps.parents * 2 * CHILDREN_DEPTH
+    uint64_t sixteenths = STEPS_DEPTH - 1 + depth;
+    return (uint64_t) core->steps.parents * 2 * STEPS_DEPTH
            < core->limits.batches * sixteenths;
 }
 

@@ -10,8 +10,6 @@
 
 #include "state.h"
 
-#define CHILDREN_DEPTH 8  //  Most levels of children below a task
-
 //  Returns the slot of the task whose step owns a batch, or 0. The batch may have slot 0.
 uint32_t children_parent (const core_t *core, uint32_t batch);
 

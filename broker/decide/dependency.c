@@ -7,6 +7,7 @@
 #include "apply_place.h"
 #include "batch_alias.h"
 #include "children.h"
+#include "clean_up.h"
 #include "lease.h"
 #include "scope.h"
 #include "stint_words.h"
@@ -408,13 +409,30 @@ dependency_doom (core_t *core, int64_t now, effects_t *out)
 }
 
 bool
+dependency_may_release (const core_t *core)
+{
+    return core->depends.freed.head
+           || (core->depends.held.head && core->revoked.changed && !clean_up_unsure (core));
+}
+
+bool
 dependency_release (core_t *core)
 {
-    for (int count = 0; core->depends.freed.head && count < FREED_MAX; count++) {
-        uint64_t id = depends_take (&core->depends, &core->depends.freed);
-        place_release (core, tasks_find (&core->tasks, id));
+    depends_t *depends = &core->depends;
+    if (!depends->freed.head && dependency_may_release (core)) {
+        core->revoked.changed = false;
+        depends_free_held (depends);
     }
-    return core->depends.freed.head != 0;
+    for (int count = 0; depends->freed.head && count < FREED_MAX; count++) {
+        if (clean_up_waits (core, &depends->waiters.pool [depends->freed.head])) {
+            core->revoked.changed |= clean_up_unsure (core);
+            depends_hold (depends);
+        }
+        else
+            place_release (
+                core, tasks_find (&core->tasks, depends_take (depends, &depends->freed)));
+    }
+    return depends->freed.head != 0;
 }
 
 void

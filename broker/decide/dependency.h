@@ -54,8 +54,9 @@ void dependency_recovered (core_t *core);
 bool dependency_doom (core_t *core, int64_t now, effects_t *out);
 
 //  Makes tasks ready whose dependencies have ended, some at a time. Returns true when more
-//  such tasks remain.
+//  such tasks remain. dependency_may_release returns true when there is something to do.
 bool dependency_release (core_t *core);
+bool dependency_may_release (const core_t *core);
 
 //  Makes room in the open block for two records: the end of a task or the change of a
 //  batch, with `bytes` bytes of payload, and the end of the batch. A crash must not lose

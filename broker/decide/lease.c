@@ -8,9 +8,11 @@
 #include "budget.h"
 #include "charge.h"
 #include "children.h"
+#include "clean_up.h"
 #include "dependency.h"
 #include "hold.h"
 #include "keep.h"
+#include "revoke.h"
 #include "unique_key.h"
 #include "wait.h"
 
@@ -197,6 +199,7 @@ static void
 s_die (core_t *core, int64_t now, const task_t *task, record_t *record)
 {
     record->state = STINT_DEAD;
+    clean_up_mark (core, now, task);
     s_ending (core, now, task, record);
     news_dead (core, task, record);
     unique_key_keep (core, now, task, record->result.size);
@@ -269,6 +272,8 @@ lease_replace (core_t *core, int64_t now, uint32_t slot, const char *text, effec
 {
     const task_t *task = row_task (core, slot);
     record_t record = {.kind = RECORD_CANCELLED};
+    if (task->state == STINT_RUNNING)
+        revoke_begin (core, now, slot, task->holder);
     if (task->state == STINT_RUNNING && task->holder) {
         s_log (core, now, task, TASK_PAST_CANCELLED);
         reply_t *reply = effects_add (out, STP_REVOKE, task->holder);
@@ -284,6 +289,7 @@ lease_replace (core_t *core, int64_t now, uint32_t slot, const char *text, effec
 void
 lease_cancel (core_t *core, int64_t now, uint32_t slot, const char *text, effects_t *out)
 {
+    clean_up_mark (core, now, row_task (core, slot));
     unique_key_keep (core, now, row_task (core, slot), strlen (text));
     lease_replace (core, now, slot, text, out);
 }
@@ -354,6 +360,8 @@ lease_adopt (core_t *core, int64_t now, uint32_t session, uint64_t id, uint64_t 
         }
         return true;
     }
+    if (task->state == STINT_CANCELLED && task->fence == fence && fence > 0)
+        revoke_begin (core, now, slot, session);
     if (!lease_unrecorded (core, slot, fence))
         return lease_ended (core, id, fence);
 

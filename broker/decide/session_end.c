@@ -8,6 +8,7 @@
 #include "lease.h"
 #include "permission.h"
 #include "quarantine.h"
+#include "revoke.h"
 
 //  Returns the roster entry of a session's worker, or null.
 
@@ -77,6 +78,7 @@ void
 session_end (core_t *self, uint32_t session)
 {
     s_unchain (self, session);
+    revoke_detach (self, session);
     if (row_session (self, session)->attached)
         session_unwatch (self, session, true);
     sessions_leave (&self->sessions, &self->groups, session);

@@ -66,6 +66,12 @@ explain_after (explain_t *self)
     const edge_t *edges = depends->edges.pool;
     uint32_t slot = self->task->waits ? depends_find (depends, self->task->id) : 0;
     const waiter_t *waiter = &depends->waiters.pool [slot];
+    if (waiter->held) {
+        explain_add (self,
+                     "it begins when the program of a cancelled task before it has ended; "
+                     "if that hangs, stop its worker");
+        s_gate (self, waiter, 0);
+    }
     if (!slot || task_ended (self->task->state) || depends_met (depends, slot))
         return;
     if (waiter_list_linked (depends->waiters.pool, slot)) {

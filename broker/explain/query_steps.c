@@ -45,7 +45,8 @@ s_add (const core_t *core, uint32_t slot, uint64_t after, s_page_t *page)
 {
     while (slot) {
         const step_t *step = steps_row (&core->steps, slot);
-        if (step->kind != STEP_ASKED && step->kind != STEP_TAKEN && step->number > after)
+        if (step->kind != STEP_ASKED && step->kind != STEP_TAKEN
+            && step->kind != STEP_DECIDED && step->number > after)
             s_insert (page, step);
         slot = step->node.next;
     }
@@ -128,7 +129,8 @@ static void
 s_write (core_t *core, const task_t *task, const step_t *step, int64_t now)
 {
     static const char *const kinds [STEP_KINDS] = {
-        "", "step", "checkpoint", "begun", "waits", "message", "", "children"};
+        "",        "step", "checkpoint", "begun",   "waits",
+        "message", "",     "children",   "cleanup", ""};
     bool waits = step->kind == STEP_WAITS;
     stint_writer_t *out = &core->state;
     const batch_t *batch = query_step_batch (core, step);

@@ -68,4 +68,20 @@ typedef struct {
     void *argument;      //  First argument of `copy`
 } life_t;
 
+//  The payload of a task whose record follows: see apply_body.h.
+
+typedef struct {
+    uint64_t id;            //  Number of the task
+    journal_place_t place;  //  Location of the payload
+    uint32_t sum;           //  Checksum of the payload
+    uint32_t meta;          //  Bytes of metadata behind the payload, which `place` covers
+} body_t;
+
+typedef struct {
+    body_t *list;    //  Sorted by task; null until the first one
+    uint32_t count;  //  Number of entries in `list`
+    bool taken;  //  The record of these tasks was applied: the next entry begins a new list
+    bool missing;  //  The record of a task was found without its payload
+} bodies_t;
+
 #endif

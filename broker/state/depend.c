@@ -104,8 +104,10 @@ s_unlist (depends_t *self, uint32_t waiter)
     if (waiter_list_linked (pool, waiter))
         waiter_list_remove (pool [waiter].rests            ? &self->revived
                             : s_is_doomed (&pool [waiter]) ? &self->doomed
+                            : pool [waiter].held           ? &self->held
                                                            : &self->freed,
                             pool, waiter);
+    pool [waiter].held = false;
 }
 
 uint32_t
@@ -245,6 +247,24 @@ depends_take (depends_t *self, stint_list_t *list)
     if (waiter)
         waiter_list_remove (list, self->waiters.pool, waiter);
     return self->waiters.pool [waiter].id;
+}
+
+void
+depends_hold (depends_t *self)
+{
+    uint32_t waiter = self->freed.head;
+    s_unlist (self, waiter);
+    waiter_list_append (&self->held, self->waiters.pool, waiter);
+    self->waiters.pool [waiter].held = true;
+}
+
+void
+depends_free_held (depends_t *self)
+{
+    for (uint32_t waiter = self->held.head; waiter; waiter = self->held.head) {
+        s_unlist (self, waiter);
+        waiter_list_append (&self->freed, self->waiters.pool, waiter);
+    }
 }
 
 void

@@ -48,9 +48,10 @@ typedef struct {
     uint32_t last;      //  Last edge of the waiter
     uint32_t waiting;   //  Edges whose source has not ended
     uint32_t when;      //  Condition, an after_when_t
-    stint_node_t node;  //  Link in the list of doomed, freed or revived waiters
+    stint_node_t node;  //  Link in the list of doomed, freed, held or revived waiters
     uint32_t link;      //  Next free slot
     bool rests;         //  The task has ended without success
+    bool held;          //  It is in the list of held waiters
 } waiter_t;
 
 STINT_LIST_DEFINE (edge_list, edge_t, node);
@@ -63,8 +64,9 @@ typedef struct {
     edge_pool_t edges;
     source_pool_t sources;
     waiter_pool_t waiters;
-    stint_list_t doomed;   //  Waiters that can never run and are to be cancelled
-    stint_list_t freed;    //  Waiters without unfinished sources, to be released
+    stint_list_t doomed;  //  Waiters that can never run and are to be cancelled
+    stint_list_t freed;   //  Waiters without unfinished sources, to be released
+    stint_list_t held;    //  Freed waiters that wait for cancelled programs: see clean_up.h
     stint_list_t revived;  //  Waiters whose tasks were cancelled, and are to be retried
 } depends_t;
 
@@ -116,6 +118,10 @@ void depends_meet (depends_t *self, uint64_t key, bool well, uint64_t gate);
 //  Removes the first task from one of the lists `freed` and `revived`. Returns this task,
 //  or 0 when the list is empty.
 uint64_t depends_take (depends_t *self, stint_list_t *list);
+
+//  depends_hold moves the first waiter from `freed` to `held`, depends_free_held all back.
+void depends_hold (depends_t *self);
+void depends_free_held (depends_t *self);
 
 //  Writes the dependencies of a task in the format of the journal.
 void depends_pack (const depends_t *self, uint32_t waiter, stint_writer_t *out);

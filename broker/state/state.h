@@ -13,6 +13,7 @@
 #include "news.h"
 #include "producer.h"
 #include "reason.h"
+#include "revoked.h"
 #include "right.h"
 #include "roster.h"
 #include "session.h"
@@ -43,22 +44,6 @@ typedef struct {
 STINT_LIST_DEFINE (watch_list, watch_t, node);
 STINT_POOL_DEFINE (watch_pool, watch_t, link);
 
-//  The payload of a task whose record follows: see apply_body.h.
-
-typedef struct {
-    uint64_t id;            //  Number of the task
-    journal_place_t place;  //  Location of the payload
-    uint32_t sum;           //  Checksum of the payload
-    uint32_t meta;          //  Bytes of metadata behind the payload, which `place` covers
-} body_t;
-
-typedef struct {
-    body_t *list;    //  Sorted by task; null until the first one
-    uint32_t count;  //  Number of entries in `list`
-    bool taken;  //  The record of these tasks was applied: the next entry begins a new list
-    bool missing;  //  The record of a task was found without its payload
-} bodies_t;
-
 struct core {
     //  Durable: a replay of the journal restores these members
     tasks_t tasks;
@@ -81,6 +66,7 @@ struct core {
     //  Not durable
     reasons_t reasons;      //  Dead tasks by the reason of their failure
     tallies_t tallies;      //  Tasks whose steps wait, by the names of these steps
+    revoked_t revoked;      //  Cancelled attempts whose programs may still run
     task_past_t runs;       //  Attempts of tasks in logged batches
     journal_t *journal;     //  Receives the records
     core_fetch_fn *fetch;   //  Reads blocks that are not in memory; or null

@@ -43,6 +43,8 @@ s_key_of (const steps_t *self, const record_t *record)
 {
     uint64_t kind = record->state & ~(uint64_t) STEP_PROGRESS;
     const stint_bytes_t number = {(const uint8_t *) &record->number, sizeof record->number};
+    if (kind == STEP_DECIDED)
+        return s_key (self, record->id, OF_NUMBER, stint_bytes_of (""));
     if (kind != STEP_MESSAGE && kind != STEP_TAKEN)
         return s_key (self, record->id, OF_STEP, record->name);
     return record->by.size > 0 ? s_key (self, record->id, OF_UNIQUE, record->by)
@@ -129,13 +131,13 @@ steps_begin (steps_t *self, uint64_t task, uint64_t fence)
     entry->recorded = false;
     entry->left = 0;
     for (uint32_t slot = entry->open.head; slot; slot = pool [slot].node.next) {
-        entry->left += pool [slot].kind != STEP_MESSAGE && pool [slot].fence != fence;
+        entry->left += step_is_own (pool [slot].kind) && pool [slot].fence != fence;
         pool [slot].skipped = false;
     }
     for (uint32_t slot = entry->steps.head, next; slot; slot = next) {
         next = pool [slot].node.next;
         pool [slot].skipped = false;
-        if (pool [slot].fence == fence || pool [slot].kind == STEP_TAKEN)
+        if (pool [slot].fence == fence || !step_is_own (pool [slot].kind))
             continue;
         if (pool [slot].kind != STEP_ASKED)
             entry->left++;
@@ -193,7 +195,7 @@ s_last (const steps_t *self, const step_task_t *entry, bool messages)
     uint32_t last = 0;
     for (size_t list = 0; list < 2; list++) {
         for (uint32_t slot = heads [list]; slot; slot = pool [slot].node.next) {
-            bool step = pool [slot].kind != STEP_MESSAGE && pool [slot].kind != STEP_TAKEN;
+            bool step = step_is_own (pool [slot].kind);
             if ((step || messages) && pool [slot].number > pool [last].number)
                 last = slot;
         }

@@ -21,7 +21,7 @@
 typedef struct {
     uint64_t key;           //  Hash of the task's number and of the name
     uint64_t use;           //  Random number of the command that used the step last; of a
-                            //  message: 1 if it has a unique key
+                            //  message: 1 if it has a unique key; of a mark: the clean-up
     uint64_t fence;         //  Attempt that used the step last
     uint64_t word;          //  Hash of the name of a message, or of the awaited one; number
                             //  of the batch of its children; or 0

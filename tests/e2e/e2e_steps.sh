@@ -329,6 +329,68 @@ has out '^page 3000$'
 [ "$(sort -n "$home/children" | uniq | wc -l)" -eq 3000 ] || fail 'not all lines were tasks'
 [ ! -e "$home/on" ] || fail 'a program went on without its children'
 
+#  One slot serves parents, their children and theirs, in a group that the parents fill
+cat > "$home/tree" << 'END'
+read -r n
+[ "$n" -gt 0 ] || exec echo 1
+halves=$(printf '%s\n' $((n - 1)) $((n - 1)) | stint step halves --map tree)
+echo $((${halves/$'\n'/+}))
+END
+gives 0 group set tree max_tasks=3
+for _ in 1 2 3; do task=$(stint push tree 2) || fail 'stint push'; done
+begin tree stint-worker tree --exec 'bash "$home/tree"'
+gives 0 --timeout 60s wait "$task"
+gives 0 result "$task"
+has out '^4$'
+
+#  A retry of a cancelled parent brings its children back, instead of taking them for failures
+gives 0 group pause page
+waiting 'pages, waits' <<< 'echo try | stint step pages --map page --default lost'
+gives 0 cancel "$task"
+gives 0 group resume page
+gives 0 retry "$task"
+gives 0 wait "$task"
+gives 0 result "$task"
+has out '^page try$'
+
+#  ---------------------------------------------------------------------------------
+#  A clean-up begins when the cancelled program has ended, and the task does not simply go on
+
+cat > "$home/program" << 'END'
+stint step room -- "$home/effect" room
+[ ! -e "$home/booked" ] || exit 0
+trap 'sleep 0.5; touch "$home/booked"; exit 1' TERM
+sleep 60 &
+touch "$home/books"
+wait
+END
+stint push shell --file "$home/program" --else 'shell test -e "$home/booked" || exit 65' > "$home/out"
+{ read -r task; read -r clean_up; } < "$home/out"
+await 10 'the program runs' [ -e "$home/books" ]
+gives 0 cancel "$task"
+gives 0 --timeout 9s wait "$clean_up"
+gives 65 retry "$task"
+has err "task $clean_up cleans up after it, .* keep all with --from else-$clean_up"
+
+#  An export cannot move steps, and says so
+gives 65 export shell --state cancelled
+has err '1 task with steps or messages, which an import cannot create'
+! grep -q "\"task\":$task," "$home/out" || fail 'a task was exported without its steps'
+gives 0 export shell --state cancelled --without-steps
+has out "\"task\":$task,"
+
+gives 0 retry "$task" --from "else-$clean_up"
+gives 0 wait "$task"
+[ "$(grep -c '^room$' "$home/effects")" -eq 1 ] || fail 'a step that was kept has run again'
+
+#  A message finds its task by the unique key
+task=$(stint push shell 'stint step boss --message approval' --unique order/4711) || fail 'stint push'
+gives 65 send shell/order/4712 approval no
+gives 0 send shell/order/4711 approval yes
+gives 0 wait "$task"
+gives 0 result "$task"
+has out '^yes$'
+
 #  By hand: with a task 0 without a broker, and not without a task
 STINT_BROKER=ipc://$home/none STINT_TASK_ID=0 gives 0 step one -- echo hello
 has out '^hello$'

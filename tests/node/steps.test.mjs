@@ -112,6 +112,31 @@ scenario("a name that is used twice ends the attempt, also in a process", async 
     await stop(worker);
 });
 
+scenario("a clean-up begins when the function of the cancelled task has ended", async () => {
+    const worker = startNode(`${RUN} await serve("trip", async (task, signal) => {
+        if (String(task) === "undo") return String(existsSync("booked"));
+        run("books");
+        await new Promise((resolve) => signal.addEventListener("abort", resolve));
+        await sleep(300);
+        run("booked");
+    }, { slots: 2 });`);
+    const task = await client.push("trip", "book");
+    const undo = await client.push("trip", "undo", { after: [task], when: "failure" });
+    await until("the task runs", () => runs("books"));
+    await client.cancel(task);
+    assert.equal(String(await client.wait(undo, { timeout: "9s" })), "true");
+    await stop(worker);
+});
+
+scenario("a message finds its task by the unique key", async () => {
+    const worker = startNode(`await serve("ask", (task) => task.receive("boss", "approval"));`);
+    const task = await client.push("ask", "", { unique: "order/4711" });
+    await assert.rejects(client.send("ask/order/4712", "approval", "no"), { code: "unknown" });
+    await client.send("ask/order/4711", "approval", "yes");
+    assert.equal(String(await client.wait(task)), "yes");
+    await stop(worker);
+});
+
 scenario("a cancelled task does not go on after its step", async () => {
     const worker = startNode(`${RUN} await serve("cancel", async (task) => {
         await task.step("first", async () => {

@@ -182,6 +182,17 @@ class Worker(scene.Scene):
         self.client.cancel(task)  # payload.over ends the handler
         scene.until(5, "the slot is free", lambda: self.workers("progress")[0]["capacity"] == 1)
 
+    def test_a_clean_up_begins_when_the_cancelled_handler_has_ended(self):
+        self.serve("trip", "if payload == b'undo': return str(os.path.exists('booked'))\n"
+                   "open('books', 'w').close()\n"
+                   "while not payload.over: time.sleep(0.01)\n"
+                   "time.sleep(0.3); open('booked', 'w').close()", slots=2)
+        task = self.client.push("trip", "book")
+        undo = self.client.push("trip", "undo", after=[task], when="failure")
+        scene.until(5, "it runs", (self.home / "books").exists)
+        self.client.cancel(task)
+        self.assertEqual(self.client.wait(undo, timeout=9), b"True")
+
     def test_a_running_task_survives_a_restart_of_the_broker(self):
         self.serve("restart", "open('ran', 'a').write('x'); time.sleep(1.5); return payload")
         task = self.client.push("restart", "x", attempts=1)

@@ -259,7 +259,7 @@ s_audit_depends (const core_t *core)
     AUDIT (waits == count && count == depends->waiters.count);
     AUDIT (count == depends->waiters.keys.count);
     AUDIT (edges == depends->edges.count);
-    AUDIT (listed == depends->doomed.count + depends->freed.count);
+    AUDIT (listed == depends->doomed.count + depends->freed.count + depends->held.count);
     for (uint32_t slot = 1; slot <= depends->sources.used; slot++) {
         edges -= depends->sources.pool [slot].edges;
         sources += depends->sources.pool [slot].key > 0;

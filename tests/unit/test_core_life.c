@@ -1,8 +1,8 @@
 //  test_core_life: a store that was restored from a backup, and peers from before
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "core_fixture.h"
 #include "own_clock.h"
+#include "step_scene.h"
 
 #include <criterion/criterion.h>
 #include <string.h>
@@ -365,4 +365,51 @@ Test (core_life, lists_skip_the_numbers_between_two_lives)
     cr_assert_leq (tasks_skip (tasks, 3, end), id);
     cr_assert_gt (tasks_skip (tasks, 3, end), UINT64_C (1) << 42);
     cr_assert_eq (tasks_skip (tasks, id + 1, end), end);
+}
+
+//  Lets a new worker take task 1 and begin a step that may run only once.
+
+static step_scene_t
+s_begin_transfer (void)
+{
+    step_scene_t scene = {.rig = s_rig, .client = rig_open (s_rig)};
+    scene.worker = s_worker = rig_worker (s_rig, 2, 1);
+    scene.fence = rig_given (s_rig, scene.worker, 1);
+    step_scene_say (&scene, (step_scene_ask_t){.what = "begin",
+                                               .name = "transfer",
+                                               .use = 5,
+                                               .fence = scene.fence,
+                                               .field = "once",
+                                               .number = 1});
+    return scene;
+}
+
+//  Expects that nobody knows whether the step has run, and says that it has not.
+
+static void
+s_decide_transfer (void)
+{
+    step_scene_t scene = s_begin_transfer ();
+    step_scene_refused (&scene, "begun");
+    rig_ready (s_rig, scene.worker, 2, "bread", 0);
+    rig_result (s_rig, scene.worker, 1, scene.fence, 3, "nobody knows", 0);
+    rig_begin (s_rig, STP_RETRY, 3);
+    rig_number (s_rig, 'r', 9);
+    rig_number (s_rig, 'i', 1);
+    rig_text (s_rig, 'n', "transfer");
+    rig_send (s_rig, scene.client);
+    rig_turn (s_rig);
+    rig_deaf (s_rig);
+}
+
+Test (core_life, a_step_that_runs_at_most_once_may_have_run_after_each_backup)
+{
+    s_restore ();
+    s_decide_transfer ();
+    s_last = s_rig->sealed;
+    s_restore ();
+    s_decide_transfer ();
+    rig_crash (s_rig, s_rig->durable);
+    step_scene_t scene = s_begin_transfer ();
+    step_scene_told (&scene, STINT_RUNNING, NULL);
 }

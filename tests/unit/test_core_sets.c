@@ -177,7 +177,9 @@ Test (core_sets, one_dead_task_too_many_cancels_the_rest_of_its_batch)
     s_finish (worker, first + 1, 3);
     for (uint64_t id = first + 2; id < first + 600; id++)
         cr_assert_eq (s_state (id), STINT_CANCELLED);
-    cr_assert (rig_hear (s_me.rig, worker, STP_REVOKE));
+    cr_assert_eq (s_state (undo), STINT_BLOCKED);
+    for (const rig_said_t *said; (said = rig_hear (s_me.rig, worker, STP_REVOKE));)
+        rig_result (s_me.rig, worker, said->reply.id, said->reply.fence, 0, "late", 0);
     after_refused (&s_me, "aborted", &(after_push_wish_t){.batch = batch});
     rig_deaf (s_me.rig);
     cr_assert_eq (s_state (other), STINT_RUNNING);

@@ -317,16 +317,19 @@ Test (worker, a_revoked_attempt_is_cancelled_and_its_result_not_sent)
     int64_t until = zclock_mono () + PUPPET_WAIT_MS;
     while (!stint_attempt_cancelled (attempt))
         cr_assert (zclock_mono () < until);
-    stint_attempt_done (&attempt, stint_bytes_of ("too late"));
 
-    //  Task 2 was revoked before it started, so it is skipped
+    //  Task 2 was revoked before it started, so it is skipped, and has ended at once
+    stint_item_t item;
+    cr_assert (stint_wire_next (puppet_expect (broker, STP_RETURN), &item) && item.id == 2);
+    cr_assert (!puppet_heard (broker, STP_RETURN, 0));
+    stint_attempt_done (&attempt, stint_bytes_of ("too late"));
+    cr_assert (stint_wire_next (puppet_expect (broker, STP_RETURN), &item) && item.id == 1);
     attempt = s_next (worker);
     cr_assert_eq (stint_attempt_id (attempt), 3);
     cr_assert (!stint_attempt_cancelled (attempt));
     stint_attempt_done (&attempt, stint_bytes_of ("three"));
     stint_message_t *result = puppet_expect (broker, STP_RESULT);
     cr_assert_eq (result->list_count, 1);
-    stint_item_t item;
     cr_assert (stint_wire_next (result, &item));
     cr_assert_eq (item.id, 3);
     cr_assert_eq (stint_worker_stale (worker), 0);

@@ -111,12 +111,22 @@ Test (worker_link, a_broker_that_went_is_found_again_and_what_it_refuses_is_lost
     while (stint_worker_stale (worker) != 2)
         cr_assert (zclock_mono () < until);
     cr_assert (stint_attempt_cancelled (attempt));
+    uint64_t fence = 0;
+    cr_assert_eq (s_element (puppet_expect (broker, STP_RETURN), &fence), 2);
+
+    //  The worker names the attempt that still runs, until it has ended
+    puppet_bare (broker, STP_BYE);
+    while (stint_worker_connected (worker))
+        cr_assert (zclock_mono () < until);
+    ready = puppet_await (broker, STP_READY);
+    cr_assert_eq (s_element (ready, &fence), 1);
+    puppet_accept (broker, ready->request, 1000, 1000);
     stint_attempt_done (&attempt, stint_bytes_of ("nobody wants it"));
+    cr_assert_eq (s_element (puppet_expect (broker, STP_RETURN), &fence), 1);
     puppet_tasks (broker, 3, 3);
     attempt = s_next (worker);
     cr_assert_eq (stint_attempt_id (attempt), 3);
     stint_attempt_done (&attempt, stint_bytes_of ("three"));
-    uint64_t fence = 0;
     stint_message_t *result = puppet_expect (broker, STP_RESULT);
     cr_assert_eq (s_element (result, &fence), 3);
     puppet_accept (broker, result->request, 0, 0);

@@ -184,9 +184,9 @@ s_compare_refs (const void *one, const void *other)
 }
 
 static bool
-s_is_among (const stint_refs_t *refs, const stint_parcel_task_t *task)
+s_is_among (const stint_refs_t *refs, uint64_t id, uint64_t fence)
 {
-    stint_ref_t ref = {task->id, task->fence};
+    stint_ref_t ref = {id, fence};
     return refs->count > 0
            && bsearch (&ref, refs->items, refs->count, sizeof ref, s_compare_refs);
 }
@@ -199,28 +199,40 @@ s_sort (stint_refs_t *refs)
 }
 
 //  Marks lost attempts as cancelled. Lost attempts that the caller has not begun yet are
-//  remembered until their messages are processed.
+//  remembered until their messages are processed. The broker is told of all that do not
+//  run.
 
 static void
 s_on_lost (stint_worker_t *self, stint_refs_t *refs)
 {
+    stint_refs_t running = {NULL, 0, 0}, ended = {NULL, 0, 0};
     s_sort (refs);
     for (stint_attempt_t *attempt = self->live; attempt; attempt = attempt->next) {
-        if (s_is_among (refs, attempt->task))
-            attempt->cancelled = true;
+        if (!s_is_among (refs, attempt->task->id, attempt->task->fence))
+            continue;
+        attempt->cancelled = true;
+        stint_refs_add (&running, attempt->task->id, attempt->task->fence);
+    }
+    s_sort (&running);
+    for (const stint_ref_t *ref = refs->items; ref < refs->items + refs->count; ref++) {
+        if (!s_is_among (&running, ref->id, ref->fence))
+            stint_refs_add (&ended, ref->id, ref->fence);
+        if (self->first)
+            stint_refs_add (&self->lost, ref->id, ref->fence);
     }
     if (self->first) {
-        for (uint32_t index = 0; index < refs->count; index++)
-            stint_refs_add (&self->lost, refs->items [index].id, refs->items [index].fence);
         s_sort (&self->lost);
         self->lost_until = self->serial;
     }
     refs->count = 0;
+    stint_line_return (self->line, &ended);
+    stint_refs_clear (&running);
+    stint_refs_clear (&ended);
 }
 
-//  Takes the news from the line to the broker. The caller must hold the lock.
+//  Takes the news from the line to the broker. Returns true if it may have sent a message.
 
-static void
+static bool
 s_take_news (stint_worker_t *self)
 {
     stint_news_t *news = stint_line_news (self->line);
@@ -228,8 +240,9 @@ s_take_news (stint_worker_t *self)
         stint_keeper_hush (self->news_fd);
     self->told = false;
     if (!news->fresh)
-        return;
+        return false;
     news->fresh = false;
+    bool sends = news->lost.count > 0;
     while (news->first) {
         stint_parcel_t *parcel = news->first;
         news->first = parcel->next;
@@ -238,12 +251,24 @@ s_take_news (stint_worker_t *self)
         *(self->first ? &self->last->next : &self->first) = parcel;
         self->last = parcel;
     }
-    if (news->lost.count > 0)
+    if (sends)
         s_on_lost (self, &news->lost);
     for (uint32_t index = 0; index < news->peeks.count; index++)
         stint_peeks_add (&self->peeks, &news->peeks.list [index]);
     news->peeks.count = 0;
     self->news = *news;
+    return sends;
+}
+
+//  Takes a turn on the line, and its news. Sending can reset the descriptors, so another
+//  turn follows it. The caller must hold the lock.
+
+static void
+s_turn (stint_worker_t *self, bool monitor)
+{
+    do
+        stint_line_turn (self->line, monitor);
+    while (s_take_news (self));
 }
 
 void
@@ -253,8 +278,7 @@ stint_worker_look (stint_worker_t *self)
         return;
     pthread_mutex_lock (&self->lock);
     self->visits++;
-    stint_line_turn (self->line, true);
-    s_take_news (self);
+    s_turn (self, true);
     pthread_mutex_unlock (&self->lock);
 }
 
@@ -344,7 +368,7 @@ s_take_task (stint_worker_t *self)
             self->lost.count = 0;
         while (parcel->begun < parcel->count) {
             const stint_parcel_task_t *task = &parcel->tasks [parcel->begun++];
-            if (self->lost.count == 0 || !s_is_among (&self->lost, task))
+            if (self->lost.count == 0 || !s_is_among (&self->lost, task->id, task->fence))
                 return task;
         }
         self->first = parcel->next;
@@ -402,8 +426,7 @@ s_tend (stint_worker_t *self, int64_t deadline)
     bool late = deadline == 0;
     bool monitor = late;  //  Later, the descriptor shows when the monitor has news
     while (!atomic_load (&self->stopped)) {
-        stint_line_turn (self->line, monitor);
-        s_take_news (self);
+        s_turn (self, monitor);
         if (self->first || late || self->news.draining)
             break;
         int64_t until = stint_line_due (self->line);
@@ -442,8 +465,7 @@ s_decline (stint_worker_t *self)
     do {
         s_return_unstarted (self);
         stint_worker_flush (self);
-        stint_line_turn (self->line, true);
-        s_take_news (self);
+        s_turn (self, true);
     } while (self->first);
     pthread_mutex_unlock (&self->lock);
 }

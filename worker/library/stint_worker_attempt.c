@@ -322,6 +322,17 @@ s_put (stint_worker_t *self, stint_outbox_t *outbox, const stint_item_t *item)
     stint_outbox_put (outbox, item, shared ? &frame : NULL);
 }
 
+//  Returns an attempt to the broker. For a cancelled one, this reports its end.
+
+static void
+s_return (const stint_attempt_t *self)
+{
+    stint_ref_t ref = {self->task->id, self->task->fence};
+    pthread_mutex_lock (&self->worker->lock);
+    stint_line_return (self->worker->line, &(stint_refs_t){&ref, 1, 1});
+    pthread_mutex_unlock (&self->worker->lock);
+}
+
 //  Adds the result of an attempt to the message, unless the attempt was cancelled, and
 //  ends the attempt.
 
@@ -330,7 +341,9 @@ s_finish (stint_attempt_t **self_p, const stint_item_t *item)
 {
     stint_attempt_t *self = *self_p;
     stint_worker_t *worker = self->worker;
-    if (!self->cancelled) {
+    if (self->cancelled)
+        s_return (self);
+    else {
         stint_outbox_t *outbox = s_take_outbox (worker);
         s_put (worker, outbox, item);
         if (s_is_full (worker, outbox)) {
@@ -381,13 +394,6 @@ void
 stint_attempt_return (stint_attempt_t **self_p)
 {
     assert (self_p && *self_p && (*self_p)->worker);
-    stint_attempt_t *self = *self_p;
-    stint_worker_t *worker = self->worker;
-    if (!self->cancelled) {
-        stint_ref_t ref = {self->task->id, self->task->fence};
-        pthread_mutex_lock (&worker->lock);
-        stint_line_return (worker->line, &(stint_refs_t){&ref, 1, 1});
-        pthread_mutex_unlock (&worker->lock);
-    }
+    s_return (*self_p);
     stint_worker_end (self_p);
 }

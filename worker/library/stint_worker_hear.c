@@ -8,8 +8,8 @@
 
 #include <string.h>
 
-//  Removes attempts from the held set and notifies the caller. Attempts that the worker
-//  does not hold are ignored.
+//  Moves attempts from the held to the revoked set, and notifies the caller. Attempts that
+//  the worker does not hold are ignored.
 
 static void
 s_lose (stint_line_t *self, stint_message_t *message, bool stale)
@@ -19,6 +19,7 @@ s_lose (stint_line_t *self, stint_message_t *message, bool stale)
     while (stint_wire_next (message, &item)) {
         if (!stint_held_drop (self->held, item.id, item.fence))
             continue;
+        stint_held_add (self->revoked, item.id, item.fence);
         stint_refs_add (&news->lost, item.id, item.fence);
         news->stale += stale;
         news->fresh = true;
@@ -28,8 +29,11 @@ s_lose (stint_line_t *self, stint_message_t *message, bool stale)
 void
 stint_link_drop (stint_line_t *self, const stint_refs_t *refs)
 {
-    for (uint32_t index = 0; index < refs->count; index++)
-        stint_held_drop (self->held, refs->items [index].id, refs->items [index].fence);
+    for (uint32_t index = 0; index < refs->count; index++) {
+        const stint_ref_t *ref = &refs->items [index];
+        if (!stint_held_drop (self->held, ref->id, ref->fence))
+            stint_held_drop (self->revoked, ref->id, ref->fence);
+    }
 }
 
 //  Adds the attempts of a TASK message to the held set. Adds none of them, and returns

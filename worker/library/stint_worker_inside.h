@@ -56,6 +56,7 @@ struct stint_line {
     uint32_t capacity;                 //  Limit of tasks to hold
     char unable [STINT_NOTE_MAX + 1];  //  Why the worker can run no task; "": it can
     stint_held_t *held;                //  Attempts that the worker holds
+    stint_held_t *revoked;             //  Attempts that were taken away, and may still run
     stint_outbox_t *first;             //  Unacknowledged results, oldest first
     stint_outbox_t *last;              //  The newest unacknowledged results
     stint_outbox_t *unsent;            //  First results not sent on this connection

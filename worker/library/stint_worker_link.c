@@ -470,6 +470,7 @@ stint_line_new (const stint_link_settings_t *settings, const char *name, uint32_
     self->chance = settings->worker;
     self->request = READY_REQUESTS;
     self->held = stint_held_new ();
+    self->revoked = stint_held_new ();
     self->dealer_fd = self->direct_fd = self->monitor_fd = -1;
     self->peer.heartbeat_ms = STINT_HEARTBEAT_MS;
     self->due = self->retry_at = stint_clock_ms ();
@@ -503,6 +504,7 @@ stint_line_destroy (stint_line_t **self_p)
     }
     stint_refs_clear (&self->news.lost);
     stint_held_destroy (&self->held);
+    stint_held_destroy (&self->revoked);
     stint_writer_clear (&self->writer);
     stint_brokers_stop (&self->brokers);
     free (self);

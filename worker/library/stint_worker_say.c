@@ -196,7 +196,7 @@ s_write_ready (stint_line_t *self, const stint_refs_t *refs, uint32_t from, uint
     bool last = to == refs->count;
     bool offers = settings->offers && *settings->offers;
     bool idle = settings->idle_ms > 0;
-    uint32_t fields = 6u + (last ? 0 : 1) + (from > 0 ? 1 : 0) + (offers || idle ? 1 : 0);
+    uint32_t fields = 7u + (last ? 0 : 1) + (from > 0 ? 1 : 0) + (offers || idle ? 1 : 0);
     stint_wire_begin (&self->writer, STP_READY, fields);
     stint_wire_number (&self->writer, 'r', ++self->request);
     stint_wire_number (&self->writer, 'w', settings->worker);
@@ -206,6 +206,7 @@ s_write_ready (stint_line_t *self, const stint_refs_t *refs, uint32_t from, uint
         stint_write_text (&self->writer, settings->groups [index]);
     stint_wire_number (&self->writer, 'c', self->capacity);
     stint_wire_text (&self->writer, 'n', self->name);
+    stint_wire_text (&self->writer, 'o', "confirm");
     s_write_own (self, offers, idle);
     if (!last)
         stint_wire_number (&self->writer, 'x', 1);
@@ -219,6 +220,7 @@ stint_link_send_ready (stint_line_t *self)
 {
     stint_refs_t refs = {NULL, 0, 0};
     stint_held_list (self->held, &refs);
+    stint_held_list (self->revoked, &refs);
     self->ready = false;
     self->ready_at = self->now;
     self->request_first = self->request + 1;

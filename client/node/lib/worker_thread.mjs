@@ -29,6 +29,7 @@ class Link extends Peer {
     #port; //  To the main thread
     #number = random();
     #running = new Map(); //  Attempts by fence
+    #revoked = new Map(); //  Tasks by fence, of attempts that were taken away and still run
     #ended = []; //  Results that are sent together
     #unsure = new Map(); //  Results that may not be durable yet, by the number of their request
     #numbers = 1;
@@ -59,10 +60,12 @@ class Link extends Peer {
     begin() {
         const results = [...this.#unsure.values()].flatMap(({ t }) => t);
         const held = [...this.#running].map(([fence, { task }]) => [task, fence]);
+        for (const [fence, task] of this.#revoked) held.push([task, fence]);
         const t = [...held, ...[...results, ...this.#ended].map((item) => item.slice(0, 2))];
         this.#credit = this.#room;
         const { groups: h, name: n, offers, idle } = this;
-        const fields = { r: 0, w: this.#number, h, c: this.#credit, n, f: { offers, idle } };
+        const fields =
+            { r: 0, w: this.#number, h, c: this.#credit, n, o: "confirm", f: { offers, idle } };
         for (let k = 0; k === 0 || k < t.length; k += LIST_MOST) {
             const more = k + LIST_MOST < t.length ? 1 : undefined;
             const some = t.slice(k, k + LIST_MOST);
@@ -104,8 +107,15 @@ class Link extends Peer {
     //  Returns whether this worker had the attempt.
     #forget(fence) {
         const attempt = this.#running.get(fence);
-        if (attempt) claim(attempt); //  So that it does not begin any more
+        if (attempt) this.#revoked.set(fence, attempt.task);
+        if (attempt && claim(attempt)) this.#confirm(fence); //  It does not begin any more
         return this.#running.delete(fence);
+    }
+
+    //  Tells the broker that an attempt has ended, if the broker had taken it away.
+    #confirm(fence) {
+        const task = this.#revoked.get(fence);
+        if (this.#revoked.delete(fence)) this.send(stp.RETURN, { t: [[task, fence]] });
     }
 
     //  Tells the main thread that the results of these attempts are not needed any more.
@@ -172,6 +182,7 @@ class Link extends Peer {
             const bodies = split(bytes, ended.map(([, , size]) => size));
             this.#end(ended.flatMap(([fence, verdict, , delay], at) => {
                 const attempt = this.#running.get(fence); //  Missing if it was stopped
+                this.#confirm(fence);
                 this.#running.delete(fence);
                 return attempt ? [[attempt.task, fence, verdict, bodies[at], delay]] : [];
             }));

@@ -68,7 +68,7 @@ class Relay(Peer):
     def begin(self) -> None:
         unsure = [item[:2] for items in self._unsure.values() for item in items]
         ended = [item[:2] for item in self._ended]
-        held = [*([*key] for key in self._running), *ended, *unsure]
+        held = [*([*key] for key in (*self._running, *self._stuck)), *ended, *unsure]
         self._registering = next(self._numbers)
         for at in range(0, len(held) or 1, wire.LIST_MAX):
             more: dict[str, Any] = {"k": at} if at else {}
@@ -76,7 +76,7 @@ class Relay(Peer):
                 more["x"] = 1
             self.send(wire.READY, r=self._registering, w=self._identity, h=self._groups,
                       c=self._credit(), n=self._name, t=held[at:at + wire.LIST_MAX],
-                      f=self._offers, **more)
+                      f=self._offers, o="confirm", **more)
         for number, items in self._unsure.items():
             self._transmit(number, items)
         for key, attempt in self._running.items():
@@ -158,6 +158,8 @@ class Relay(Peer):
             self._add(result)
         elif key in self._stuck:
             self._stuck.remove(key)
+            self._flush()  # the failure of an attempt that was too late comes first
+            self.send(wire.RETURN, t=[[*key]])
             self.send(wire.CREDIT, c=self._credit())
 
     def _progress(self, key: Key, progress: list[Any]) -> None:

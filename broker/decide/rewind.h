@@ -1,0 +1,27 @@
+//  rewind: what a person decides about steps when a task is retried
+//  SPDX-License-Identifier: MPL-2.0
+//
+//  A backup lacks the steps that were recorded after it. So each task of a restored store
+//  may have run a step that must not run twice, until a person retries the task from a
+//  step.
+
+#ifndef BROKER_REWIND_H
+#define BROKER_REWIND_H
+
+#include "state.h"
+
+//  Returns true when a task has recorded a step. A step that a program has only asked for
+//  has no place among the others.
+bool rewind_has_step (const core_t *core, const task_t *task, stint_bytes_t name);
+
+//  Deletes a step of a task, all that were recorded after it, and the mark of its clean-up.
+//  If the name is that of this mark, deletes only the mark.
+void rewind_to (core_t *core, int64_t now, const task_t *task, stint_bytes_t name);
+
+//  Returns true when a task may have run steps that have no record.
+bool rewind_doubts (const core_t *core, const task_t *task);
+
+//  Writes why a task with the mark of a clean-up cannot simply be retried.
+void rewind_say (const core_t *core, const task_t *task, stint_words_t *out);
+
+#endif
