@@ -39,8 +39,10 @@ s_decide (const core_t *core, int64_t now, const step_ask_t *ask, int64_t *until
     }
     else if (ask->event.size == 0)
         return "a step waits for a delay, for a time or for a message";
-    return ask->event.size > STINT_GROUP_MAX ? "the name of a message has at most 64 bytes"
-                                             : NULL;
+    return ask->event.size == 0 || stint_wire_name_valid (ask->event)
+               ? NULL
+               : "the name of a message is 1 to 64 of A-Z a-z 0-9 . _ -, not beginning "
+                 "with . or -";
 }
 
 //  Copies the value of a message, because the record of the step may move the block that it
