@@ -63,6 +63,8 @@ s_tell_one (const command_call_t *call, stint_change_t change, uint64_t id,
     if (call->json)
         printf ("{\"task\":%" PRIu64 ",\"%s\":%s}\n", id, s_words [change].past,
                 changed->count > 0 ? "true" : "false");
+    else if (call->step.given && changed->count == 0)
+        command_notice (call, "the step of task %" PRIu64 " has its result now", id);
     else if (others > 0)
         command_notice (call,
                         "task %" PRIu64 " is %s, and so %s %s%" PRIu64

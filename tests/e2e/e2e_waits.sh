@@ -72,8 +72,13 @@ sees '^nothing needs a person' stint alerts
 task=$limited
 stint explain "$task" > "$home/said"
 follow try s/VALUE/gone/
+grep -q "the step of task $task has its result now" "$home/said" || fail "retry: $(cat "$home/said")"
 ends_with gone
 stint -q cancel "$soon"
+
+#  No step waits for a message that nobody can send
+task=$(stint push shell 'stint step boss --message "o k"')
+sees 'the name of a message is 1 to 64 of' stint show "$task"
 
 #  A map does not announce a start that nobody knows
 echo 'stint step ask --message answer' > "$home/programs"
@@ -141,7 +146,7 @@ for key in eye server; do
     sees '^attempts .* 0 failed' stint show "$task"
     touch "$home/$key"
     ends_with paid
-    never refused stint alerts
+    never 'refused a step' stint alerts
 done
 
 echo 'waits for times, messages and children are explained, and ended by the advised commands'

@@ -237,8 +237,9 @@ class Page(unittest.TestCase):
             stint step boss --message approval
             stint step chief --message approval --within 1d""", "delayed")
         command("send", task, "early", "bird")
-        for text in (EVIL.replace("\u202e", "[U+202E]"), "1… (3.9 kB)", "(empty)", "17 (checkpoint)",
-                     "waits for the message approval", "bird (message, not taken yet)"):
+        for text in (EVIL.replace("\u202e", "[U+202E]"), "1… (3.9 kB)", "(empty)",
+                     "17 (checkpoint)", "waits for the message approval",
+                     "bird (message, not taken yet)"):
             self.sees("table[aria-label=Steps] td", text)
         self.assertFalse(self.browser.run("return window.hacked || document.images.length"))
         self.look_at_steps("steps")
