@@ -25,6 +25,7 @@
 #include "peers_foreign.h"
 #include "peers_local.h"
 #include "recover.h"
+#include "spin.h"
 #include "stint_clock.h"
 #include "stint_log.h"
 #include "stint_socket.h"
@@ -84,6 +85,7 @@ struct broker {
     int64_t waits_at;              //  When the last turn ended
     int64_t wake_at;               //  Latest time at which the current turn was due
     bool rides;                    //  Messages wait a millisecond for others
+    spin_t spin;                   //  Keeps the processor awake between quick messages
     audit_t audit;                 //  State of the log
     int64_t stop_at;          //  Latest end after a signal to stop; CORE_NEVER: none came
     bool draining;            //  Pushes are refused, and running tasks are awaited
@@ -471,7 +473,8 @@ s_wait (broker_t *self, struct pollfd *items)
     self->waits_at = now;
     self->wake_at = now + wait;
     items [ROUTER].events = items [DIRECT].events = reads ? POLLIN : 0;
-    poll (items, ITEMS, wait < INT_MAX ? (int) wait : INT_MAX);
+    spin_poll (self->options.spins ? &self->spin : NULL, items, ITEMS,
+               wait < INT_MAX ? (int) wait : INT_MAX);
     if (items [ROUTER].revents)
         peers_wake (self->peers);
 }

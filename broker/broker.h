@@ -32,6 +32,7 @@ typedef struct {
     const broker_group_t *groups;  //  Groups from the configuration
     size_t group_count;            //  Number of groups
     int64_t drain_ms;              //  Time that a drain waits for running tasks
+    bool spins;                    //  Poll without sleep between quick messages
     uint64_t seed;                 //  Random seed for jitter and hashes
     core_t *core;                  //  Core that has applied blocks; the broker owns it
     const char *cluster;           //  Addresses of all brokers of the cluster; null: none

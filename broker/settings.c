@@ -99,6 +99,8 @@ static const stint_option_t s_table [] = {
      "no limit"},
     {"broker/drain", SPAN, "5s", 0, STINT_YEAR_MS, NULL, "drain", 0, NULL, false, "TIME",
      "how long a stopping broker waits for running tasks"},
+    {"broker/spin", STINT_OPTION_BOOLEAN, "yes", 0, 0, NULL, NULL, 0, NULL, false, NULL,
+     "stay awake for 0.2 ms between quick messages; no: slower answers, less CPU time"},
 
     {"store/dir", STINT_OPTION_PATH, NULL, 1, 0, NULL, "store", 0, NULL, false, "DIR",
      "directory for tasks and results"},
@@ -322,6 +324,7 @@ settings_options (const stint_config_t *config)
         .groups = named,
         .group_count = groups,
         .drain_ms = stint_config_number (config, "broker/drain"),
+        .spins = stint_config_boolean (config, "broker/spin"),
     };
 }
 
