@@ -100,6 +100,7 @@ static int
 s_print (const s_step_t *self, stint_bytes_t value)
 {
     signal (SIGPIPE, SIG_IGN);
+    task_program_count (false);
     int error = stint_write (STDOUT_FILENO, value.data, value.size);
     if (error && error != EPIPE)
         return command_fail (COMMAND_DISK, NULL, "cannot write to standard output: %s",
@@ -112,14 +113,30 @@ s_print (const s_step_t *self, stint_bytes_t value)
 //  ---------------------------------------------------------------------------------
 //  Steps
 
+//  Waits for output of the command, or returns false when its input has no writer any more.
+
+static bool
+s_input_stays (int output)
+{
+    struct pollfd files [] = {{.fd = STDIN_FILENO}, {.fd = output, .events = POLLIN}};
+    while (poll (files, 2, -1) < 0 && errno == EINTR)
+        continue;
+    return files [0].revents == 0;
+}
+
 //  Reads all output of the command. Of more than STINT_PAYLOAD_MAX bytes, keeps only some,
 //  but still more than this number.
 
 static void
-s_read_all (int file, stint_writer_t *output)
+s_read_all (int file, bool piped, stint_writer_t *output)
 {
     ssize_t got = 1;
+    task_program_count (!piped);
     while (got > 0 || (got < 0 && errno == EINTR)) {
+        if (piped && !s_input_stays (file)) {
+            piped = false;
+            task_program_count (true);
+        }
         stint_writer_reserve (output, READ_SIZE);
         got = read (file, output->data + output->size, READ_SIZE);
         if (got > 0 && output->size <= STINT_PAYLOAD_MAX)
@@ -163,11 +180,15 @@ s_run (const s_step_t *self, stint_writer_t *output)
                              strerror (errno));
     int error = s_spawn (self, ends [1], &pid);
     close (ends [1]);
+    bool piped = self->call->input && lseek (STDIN_FILENO, 0, SEEK_CUR) < 0;
     if (!error)
-        s_read_all (ends [0], output);
+        s_read_all (ends [0], piped, output);
     close (ends [0]);
-    if (!error)
-        return stint_children_wait (pid);
+    if (!error) {
+        int code = stint_children_wait (pid);
+        task_program_count (true);
+        return code;
+    }
     return command_fail (error == ENOENT ? 127 : 126, NULL, "cannot run %s: %s",
                          self->call->words [1], strerror (error));
 }

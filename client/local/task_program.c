@@ -73,6 +73,13 @@ task_program_enter (void)
     setenv (OUTER, own, 1);
 }
 
+void
+task_program_count (bool counts)
+{
+    if (s_locks >= 0)
+        s_lock (F_OFD_SETLKW, counts ? F_WRLCK : F_UNLCK, getpid (), 1);
+}
+
 //  Waits until no other step runs, besides the outer one of this step.
 
 static void

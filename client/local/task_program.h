@@ -1,8 +1,8 @@
 //  task_program: ends the program of a task that must not go on
 //  SPDX-License-Identifier: MPL-2.0
 //
-//  A program must not go on without the result of a step, such as a payment. An exit code is
-//  not enough: shells ignore it behind "||", in pipes and in arguments. SIGTERM is not
+//  A program must not go on without the result of a step, such as a payment. An exit code
+//  is not enough: shells ignore it behind "||", in pipes and in arguments. SIGTERM is not
 //  enough either, because of traps. So the whole process group gets SIGKILL.
 //
 //  Other steps of the program may run at the same time. They end first, because a command
@@ -13,17 +13,21 @@
 
 #include <stdbool.h>
 
-//  Returns true if this process belongs to the program of a task: $STINT_TASK_ID is set, and
-//  is not 0.
+//  Returns true if this process belongs to the program of a task: $STINT_TASK_ID is set,
+//  and is not 0.
 bool task_program_runs (void);
 
 //  Counts this process as a running step until it ends. Does not return if the program is
 //  about to end.
 void task_program_enter (void);
 
-//  Ends the program: at once, or when its other steps have ended. The worker then treats the
-//  task as if the program had exited with this code, or with a signal if the program has
-//  closed the descriptor for its progress. Does not return.
+//  Says whether the end of the program waits for this step. It must not while the step
+//  depends on a pipe, whose other end may belong to the process that ends the program.
+void task_program_count (bool counts);
+
+//  Ends the program: at once, or when its other steps have ended. The worker then treats
+//  the task as if the program had exited with this code, or with a signal if the program
+//  has closed the descriptor for its progress. Does not return.
 void task_program_end (int code, bool at_once) __attribute__ ((noreturn));
 
 #endif

@@ -163,6 +163,19 @@ gives 0 --json show "$task"
 has out '"name":"slow"'
 [ ! -e "$home/on" ] || fail 'a step has begun in a program that ends'
 
+#  A step that depends on a pipe does not keep the program from ending; after its input it does
+ends dead <<< '{ echo 1; stint step bad -- sh -c "sleep 0.2; exit 65"; } | stint step sum --stdin -- cat'
+gives 0 --json show "$task"
+! grep -q '"name":"sum"' "$home/out" || fail 'a step has recorded a part of its input'
+ends dead <<< 'stint step list -- seq 99999 | while read -r n; do stint step "n-$n" -- sh -c "exit 65"; done'
+ends dead << 'END'
+echo 1 | stint step piped --stdin -- sh -c 'cat; sleep 0.2; touch "$home/piped"; sleep 0.4' &
+until [ -e "$home/piped" ]; do sleep 0.01; done
+stint step bad -- sh -c 'exit 65'
+END
+gives 0 --json show "$task"
+has out '"name":"piped"'
+
 #  The same holds for mistakes
 ends dead <<< 'stint step one -- echo 1; stint step one -- echo 2 || echo on > "$home/on"'
 has err 'number the steps of a loop'
