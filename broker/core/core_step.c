@@ -76,9 +76,9 @@ step_tell (const core_t *core, const step_ask_t *ask, stint_state_t state, effec
     reply->number = steps_of (&core->steps, ask->id)->left == 0;
     reply->attempts = task->attempts;
     reply->state = state;
-    reply->durable = state != STINT_RUNNING || ask->once;
+    //  Also the order to run: a task whose push is lost comes again with another number
+    reply->durable = true;
     const step_t *step = steps_row (&core->steps, ask->step);
-    reply->durable |= step->of_batch;
     if (state == STINT_DONE || step->kind == STEP_CHILDREN)
         reply->place = step_value (step);
 }

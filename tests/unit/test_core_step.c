@@ -56,6 +56,23 @@ Test (core_step, the_answer_waits_until_the_result_is_durable)
     step_scene_told (&s_it, STINT_DONE, "paid");
 }
 
+Test (core_step, no_step_begins_before_the_push_of_its_task_is_durable)
+{
+    uint32_t worker = rig_worker (s_it.rig, 8, 1);
+    s_it.rig->keeps_up = false;
+    rig_push (s_it.rig, s_it.client, "bread", 2, 1, "rye");
+    uint64_t fence = rig_given (s_it.rig, worker, 2);
+    step_scene_say (
+        &s_it,
+        (step_scene_ask_t){
+            .what = "begin", .name = "charge", .task = 2, .use = 11, .fence = fence});
+    rig_seal (s_it.rig);
+    cr_assert_null (rig_hear (s_it.rig, s_it.client, STP_OUTCOME));
+    rig_commit (s_it.rig, s_it.rig->sealed);
+    step_scene_accepted (&s_it);
+    step_scene_told (&s_it, STINT_RUNNING, NULL);
+}
+
 Test (core_step, an_outdated_attempt_records_nothing)
 {
     uint64_t before = s_it.fence;
