@@ -32,9 +32,9 @@ class Task:
         self.chance = random.Random(f"{sys.argv[1]} {name}")
         self.log = pathlib.Path("logs", name)
 
-    def note(self, *words):
+    def note(self, *words, task=0):
         with self.log.open("a") as log:
-            log.write(" ".join(map(str, (time.time(), self.number, 0, *words))) + "\n")
+            log.write(" ".join(map(str, (time.time(), task or self.number, 0, *words))) + "\n")
 
     async def command(self, verb, *words):
         """Runs a command of stint for this task, and returns whether it has succeeded."""
@@ -57,7 +57,16 @@ class Task:
             except stint.Failed as error:
                 await self.repair(str(error))
         await people
+        if use == "pages":
+            await self.look_for_children()
         self.note("end", "result", result.decode().rstrip("\n").replace("\n", " "))
+
+    async def look_for_children(self):
+        for child in {event.task for event in read(self.log) if event.what == "run"}:
+            try:
+                await self.client.show(child)
+            except stint.Refused:
+                self.note("void", "child", task=child)
 
     async def approve(self):
         """Answers early, late or never. The answer "late" has the program wait for another one."""

@@ -17,6 +17,7 @@ VALUE. Children write to the log of their parent, and people have the fence 0. W
   sends, sent       a person begins to send a message, and the broker has accepted it
   gives, forgets    a person gives a step its result, or has it run again
   retries           a person retries the dead task
+  void              the broker does not know this child, which began before its push was durable
 
 Then it plants faults in these logs, and checks that it finds each of them.
 """
@@ -73,6 +74,8 @@ class Log:
             if name in (*WAITS, "monday", "pages"):
                 continue
             makers = [effect.fence for effect in self.all("effect", name) if effect.value == value]
+            if any(run.task != self.push.task for run in self.all("run", name)):
+                yield f"{name} has run under another number of its task"
             if not makers:
                 yield f"no run of {name} has made its result"
             runs = [run.fence for run in self.all("run", name)]
@@ -138,8 +141,9 @@ class Log:
     def pages(self):
         results, children = self.end.value.split(), collections.defaultdict(set)
         made = {(effect.name, effect.value) for effect in self.all("effect")}
+        void = {event.task for event in self.all("void")}
         for run in self.all("run"):
-            children[run.name].add(run.task)
+            children[run.name] |= {run.task} - void
         if any(len(children[url]) != 1 for url in self.urls()):
             yield "a line had no child, or several"
         text = "".join(f"{result}\n" for result in results)
@@ -209,14 +213,15 @@ PLANTED = [
     ("order", lambda log: again(log, "got", "charge", value="other"), "different results"),
     ("order", lambda log: without(log, "effect", "mail"), "no run of mail"),
     ("order", lambda log: changed(log, "run", "mail", what="returned"), "went on"),
-    ("order", lambda log: changed(log, "effect", "charge", what="fail"), "went on"),
+    ("order", lambda log: [log.first("got")._replace(what="fail")] + log.events, "went on"),
+    ("order", lambda log: changed(log, "run", "mail", task=0), "under another number"),
     ("approval", lambda log: without(log, "got", "ask"), "went on"),
     ("agent", lambda log: changed(log, "end", "result", value="other"), "has the result"),
     ("nightly", lambda log: without(log, "got", "users"), "had the steps"),
     ("crawl", lambda log: without(log, "effect", log.urls()[-1]), "was not fetched"),
     ("crawl", lambda log: log.events + [Event(0, 0, 1, "wrote", "line", "1")] + [
         Event(0, 0, 2, what, "line", "") for what in ("ask", "got")], "gone back"),
-    ("pages", lambda log: again(log, "run", task=0), "no child, or several"),
+    ("pages", lambda log: again(log, "run", task=1 << 62), "no child, or several"),
     ("pages", lambda log: changed(log, "effect", log.urls()[0], name="other"), "their order"),
     ("approval", lambda log: [event._replace(time=0) for event in without(log, "sends")],
      "ended early"),

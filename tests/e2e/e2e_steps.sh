@@ -1,9 +1,8 @@
 #!/bin/bash
-#  Tests steps and checkpoints in programs of a shell, also when workers and the broker are killed.
+#  Tests steps and checkpoints in programs of a shell; e2e_steps_kill.sh does so under kills.
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs                   (.build/release)
-#    KILLS        kills of a worker or the broker             (12)
 
 # The programs of the tasks expand their own variables.
 # shellcheck disable=SC2016
@@ -12,12 +11,6 @@ set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_steps
 export home
-
-start_broker ()
-{
-    begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER"
-    broker=$last
-}
 
 #  Tasks of the group "shell" are programs for bash
 start_worker ()
@@ -56,7 +49,7 @@ gives ()
     [ "$code" -eq "$right" ] || fail "stint $*: exit code $code, not $right: $(cat "$home/err")"
 }
 
-start_broker
+begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER"
 await 10 'the broker answers' answers
 start_worker
 
@@ -411,44 +404,4 @@ STINT_TASK_ID=0 gives 7 step one -- sh -c 'exit 7'
 STINT_TASK_ID=0 gives 0 checkpoint one
 gives 64 step one -- true
 has err 'only for programs of tasks'
-
-#  ---------------------------------------------------------------------------------
-#  Workers and the broker are killed between and within steps. Once a program has got the result
-#  of a step, the step does not run again, and every attempt gets the same result.
-
-cat > "$home/kill" << 'END'
-for n in 1 2 3 4 5 6; do
-    got=$(stint step "n-$n" -- bash -c 'echo "ran $STINT_TASK_ID $0 $$" >> "$home/log"; sleep 0.05; echo $$' "$n") ||
-        echo "went on $STINT_TASK_ID $n" >> "$home/log"
-    echo "got $STINT_TASK_ID $n $got" >> "$home/log"
-done
-END
-start_worker
-tasks=()
-for _ in 1 2 3 4 5 6 7 8; do
-    tasks+=("$(stint push shell --file "$home/kill" --attempts 50 --backoff 1ms)") || fail 'stint push'
-done
-for ((kills = 0; kills < ${KILLS:-12}; kills++)); do
-    chance 400
-    nap $((drawn + 50))
-    if [ $((kills % 4)) -eq 3 ]; then
-        murder "$broker"
-        start_broker
-    else
-        murder "${workers[0]}"
-        workers=("${workers[@]:1}")
-        start_worker
-    fi
-done
-await 60 'the broker is back' answers
-for task in "${tasks[@]}"; do
-    stint --timeout 120s wait "$task" > /dev/null 2> "$home/err" || fail "task $task: $(cat "$home/err")"
-done
-awk '/^went on/ { print "a program went on: " $0; bad = 1 }
-     $1 == "ran" && ($2, $3) in got { print "ran again: " $0; bad = 1 }
-     $1 == "got" && ($2, $3) in got && got [$2, $3] != $4 { print "another result: " $0; bad = 1 }
-     $1 == "got" { got [$2, $3] = $4 }
-     END { for (step in got) count++
-           if (count != 48) { print count " steps have a result, not 48"; bad = 1 }
-           exit bad }' "$home/log" || fail 'steps and kills'
-echo "$scene: ok: $constructs constructs, $kills kills (SEED=$seed)"
+echo "$scene: ok: $constructs constructs"
