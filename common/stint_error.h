@@ -48,7 +48,8 @@
     REFUSAL (begun, STINT_ERR_TAKEN,                                                       \
              "an earlier attempt has begun this step, which may run only once")            \
     REFUSAL (later, STINT_ERR_PENDING,                                                     \
-             "there is no room for children now: the program puts its task off")           \
+             "there is no room for the step or its children now: the program puts its "    \
+             "task off")                                                                   \
     REFUSAL (invalid, STINT_ERR_INVALID,                                                   \
              "a value is out of range, a name is not valid, or the push alone exceeds a "  \
              "limit of its group or of the store")                                         \

@@ -184,9 +184,26 @@ step_add (core_t *core, step_ask_t *ask, effects_t *out)
     return ask->step != 0;
 }
 
+//  Returns true when the table has room for a step to begin. The last rows are for tasks
+//  that have steps already, because only their end makes room, and then for results.
+
+static bool
+s_has_room (const core_t *core, const step_ask_t *ask)
+{
+    const step_pool_t *steps = &core->steps.steps;
+    uint32_t kept = steps->capacity / (steps_of (&core->steps, ask->id)->id ? 64 : 16);
+    return steps->capacity - steps->count > kept;
+}
+
 bool
 step_enter (core_t *core, step_ask_t *ask, effects_t *out)
 {
+    if (!ask->step && !s_has_room (core, ask)) {
+        //  A program that waited here would keep its worker from tasks that can end
+        effects_refuse (out, "later",
+                        "the broker holds nearly as many steps as its limits/tasks allows");
+        return false;
+    }
     if (!ask->step && !step_add (core, ask, out))
         return false;
     const step_t *step = steps_row (&core->steps, ask->step);

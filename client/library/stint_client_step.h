@@ -22,6 +22,7 @@
 //
 //    STINT_ERR_STALE, STINT_ERR_NOT_FOUND   the attempt or the task has ended
 //    STINT_ERR_INVALID   a mistake: the attempt has used this name before, or it is no name
+//    STINT_ERR_PENDING   the broker has no room for steps now: end it with STINT_LATER
 //    STINT_ERR_DENIED    the key may not serve the group of the task
 
 #ifndef STINT_CLIENT_STEP_H

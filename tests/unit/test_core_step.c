@@ -4,6 +4,7 @@
 #include "step_scene.h"
 
 #include <criterion/criterion.h>
+#include <stdio.h>
 #include <string.h>
 
 static step_scene_t s_it;
@@ -279,4 +280,22 @@ Test (core_step, a_person_gives_a_result)
     s_it.fence = rig_given (s_it.rig, s_it.worker, 1);
     step_scene_enter (&s_it, "charge", 21);
     step_scene_told (&s_it, STINT_DONE, "by hand");
+}
+
+Test (core_step, a_task_without_steps_is_put_off_while_others_need_the_last_rows)
+{
+    const step_pool_t *steps = &s_it.rig->core->steps.steps;
+    for (uint64_t use = 1; steps->capacity - steps->count > steps->capacity / 16; use++) {
+        char name [24];
+        snprintf (name, sizeof name, "n-%u", (unsigned) use);
+        step_scene_enter (&s_it, name, use);
+        rig_deaf (s_it.rig);
+    }
+    rig_push (s_it.rig, s_it.client, "bread", 2, 1, "flour");
+    step_scene_ask_t ask = {.what = "begin", .name = "charge", .use = 1, .task = 2};
+    ask.fence = rig_given (s_it.rig, rig_worker (s_it.rig, 8, 1), 2);
+    step_scene_say (&s_it, ask);
+    step_scene_refused (&s_it, "later");
+    step_scene_enter (&s_it, "charge", 1);
+    step_scene_told (&s_it, STINT_RUNNING, NULL);
 }
