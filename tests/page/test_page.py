@@ -211,9 +211,9 @@ class Page(unittest.TestCase):
             self.assertFalse(self.browser.run("return window.hacked || document.images.length"))
         self.assertNotIn("Security", "".join(self.browser.log()))
 
-    def run_program(self, program, state):
+    def run_program(self, program, state, *options):
         """Pushes a program for bash, and opens the view of its task when it has this state."""
-        task = command("push", "shell", program, "--attempts", 1)[0]["task"]
+        task = command("push", "shell", program, "--attempts", 1, *options)[0]["task"]
         self.addCleanup(subprocess.run, f"stint -q cancel {task}; stint -q drop {task}",
                         shell=True, check=False, stderr=subprocess.DEVNULL)
         until(f"it is {state}", lambda: command("show", task)[0]["state"] == state)
@@ -299,6 +299,16 @@ class Page(unittest.TestCase):
         self.click("main button", "It has not")
         self.click("dialog button", "Try again")
         self.ends_with(task, "again")
+
+    def test_steps_go_on_after_a_clean_up_only_on_purpose(self):
+        task = self.run_program("stint step room -- printf $STINT_ATTEMPT;"
+                                "[ $STINT_ATTEMPT = 2 ]", "dead", "--else", "report undo")
+        self.sees("td", "steps may be undone by its clean-up")
+        self.click("main button", "Try again")
+        self.sees("#notice", "Not done: ")
+        self.click("main button", "Go on anyway")
+        self.click("dialog button", "Go on")
+        self.ends_with(task, "1")
 
     def test_steps_come_in_pages(self):
         task = command("push", "nobody", "x", "--delay", "1h")[0]["task"]
