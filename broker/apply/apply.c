@@ -395,6 +395,8 @@ s_restore (core_t *core, const record_t *record)
     const char *fault = apply_after (core, slot, record->after);
     if (task_ended ((uint8_t) record->state))
         apply_rest (core, slot);
+    else if (task->waits && record->state != STINT_BLOCKED)
+        depends_start (&core->depends, depends_find (&core->depends, task->id));
     place_bring (core, slot, record->state);
     if (task->batch)
         batches_hold (&core->batches, task->batch, task->id, 1);

@@ -20,8 +20,9 @@ apply_after (core_t *core, uint32_t slot, stint_bytes_t bytes)
         return "its tasks wait for more than limits/tasks allows";
     uint32_t waiter = depends_open (depends, task->id, &after);
     depends->waiters.pool [waiter].gate = core->at_block;
-    //  A task whose dependencies have failed before may have to wait for their programs
-    if (core->revoked.attempts.count > 0 && after.broken && depends_met (depends, waiter))
+    //  A task whose dependencies have failed before may have to wait for their programs.
+    //  These are not known yet during a recovery, or before children are cancelled
+    if (after.broken && depends_met (depends, waiter))
         waiter_list_append (&depends->freed, depends->waiters.pool, waiter);
     task->waits = true;
     return NULL;

@@ -108,6 +108,17 @@ Test (core_clean_up, it_waits_over_a_crash_of_the_broker)
     s_begins_after_return ();
 }
 
+Test (core_clean_up, one_that_is_pushed_after_the_cancel_waits_over_a_crash_too)
+{
+    s_name_attempt (STP_READY);
+    s_cancel ();
+    s_push_clean_up ();
+    rig_crash (s_it.rig, s_it.rig->durable);
+    s_it.worker = rig_open (s_it.rig);
+    s_name_attempt (STP_READY);
+    s_begins_after_return ();
+}
+
 Test (core_clean_up, a_result_reports_the_end_of_the_program_too)
 {
     s_name_attempt (STP_READY);
