@@ -428,7 +428,7 @@ core_run (core_t *self, int64_t now, effects_t *out)
     bool expiring = !self->awaiting && s_expire (self, now, out);
     more |= expiring;
     more |= dependency_doom (self, now, out);
-    more |= dependency_release (self);
+    more |= dependency_release (self, now);
     more |= core_abort (self, now, out);
     more |= budget_run (self, now);
     more |= pause_run (self);

@@ -51,8 +51,12 @@ s_mark (core_t *core, int64_t now, const task_t *task, uint64_t clean_up)
     record.name = stint_bytes_of (name.text);
     if (steps_last (&core->steps, task->id) && !clean_up_find (core, task)
         && !steps_find_record (&core->steps, &record)
-        && steps_ensure_record (&core->steps, &record))
+        && steps_ensure_record (&core->steps, &record)) {
         apply_now (core, &record);
+        //  The clean-up begins only when the mark is durable
+        core->depends.waiters.pool [depends_find (&core->depends, clean_up)].gate =
+            core->at_block;
+    }
 }
 
 void

@@ -19,7 +19,7 @@ bool clean_up_unsure (const core_t *core);
 //  Marks a task that is about to end without success, if it has steps and a clean-up.
 void clean_up_mark (core_t *core, int64_t now, const task_t *task);
 
-//  Marks the tasks with steps that a new task cleans up after, and that have failed before.
+//  Marks the tasks with steps that a task cleans up after, and that have failed before.
 void clean_up_mark_failed (core_t *core, int64_t now, uint64_t task);
 
 //  Returns the slot of the mark of a task, or 0.

@@ -416,7 +416,7 @@ dependency_may_release (const core_t *core)
 }
 
 bool
-dependency_release (core_t *core)
+dependency_release (core_t *core, int64_t now)
 {
     depends_t *depends = &core->depends;
     if (!depends->freed.head && dependency_may_release (core)) {
@@ -424,7 +424,10 @@ dependency_release (core_t *core)
         depends_free_held (depends);
     }
     for (int count = 0; depends->freed.head && count < FREED_MAX; count++) {
-        if (clean_up_waits (core, &depends->waiters.pool [depends->freed.head])) {
+        const waiter_t *waiter = &depends->waiters.pool [depends->freed.head];
+        //  The task may have been retried, or a crash may have lost the marks of its push
+        clean_up_mark_failed (core, now, waiter->id);
+        if (clean_up_waits (core, waiter)) {
             core->revoked.changed |= clean_up_unsure (core);
             depends_hold (depends);
         }

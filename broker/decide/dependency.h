@@ -55,7 +55,7 @@ bool dependency_doom (core_t *core, int64_t now, effects_t *out);
 
 //  Makes tasks ready whose dependencies have ended, some at a time. Returns true when more
 //  such tasks remain. dependency_may_release returns true when there is something to do.
-bool dependency_release (core_t *core);
+bool dependency_release (core_t *core, int64_t now);
 bool dependency_may_release (const core_t *core);
 
 //  Makes room in the open block for two records: the end of a task or the change of a

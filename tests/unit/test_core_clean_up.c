@@ -210,6 +210,18 @@ Test (core_clean_up, a_task_whose_steps_were_undone_is_retried_from_a_step)
     step_scene_told (&s_it, STINT_RUNNING, NULL);
 }
 
+Test (core_clean_up, one_that_is_retried_after_the_failure_leaves_its_mark_too)
+{
+    step_scene_record (&s_it, "room", 11, "812");
+    s_push_clean_up ();
+    rig_ask (s_it.rig, s_it.client, STP_CANCEL, "i", 2, 0, 0);
+    rig_result (s_it.rig, s_it.worker, 1, s_it.fence, 3, "no car", 0);
+    rig_ask (s_it.rig, s_it.client, STP_RETRY, "i", 2, 0, 0);
+    rig_given (s_it.rig, s_it.worker, 2);
+    s_retry (NULL);
+    step_scene_refused (&s_it, "invalid");
+}
+
 Test (core_clean_up, a_retry_from_the_mark_keeps_all_steps)
 {
     s_undo_room (true);
