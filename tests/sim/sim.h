@@ -53,7 +53,7 @@ typedef struct {
     uint32_t item_count;
     int64_t sent_at;
     uint64_t request;
-    uint64_t producer;
+    uint64_t producer;  //  BATCH: number of the batch of the children of the task `id`
     uint64_t sequence;  //  BATCH: 1 lets it keep its results, 2 also starts it anew
     uint64_t before;    //  PUSH: tasks that the batch must have, plus 1; 0: any number
     uint64_t batch;

@@ -89,32 +89,39 @@ sim_client_resend (sim_t *self, uint32_t peer)
     }
 }
 
+void
+sim_client_push (sim_t *self, uint32_t peer, const sim_push_t *wish)
+{
+    sim_client_t *client = s_client (self, peer);
+    sim_push_t *push = &client->pushes [client->pushed % SIM_PUSHES];
+    if (self->calm || self->truth_count + wish->count > SIM_TRUTHS
+        || (client->pushed >= SIM_PUSHES && !push->answered))
+        return;
+    *push = *wish;
+    push->sequence = client->next;
+    push->truth = self->truth_count;
+    for (uint32_t index = 0; index < push->count; index++)
+        self->truths [sim_truth_push (self, push)].pusher = (uint8_t) (peer + 1);
+    client->pushed++;
+    client->next += push->count;
+    s_send_push (self, peer, push);
+}
+
 static void
 s_push (sim_t *self, uint32_t peer, uint64_t *chance)
 {
-    sim_client_t *client = s_client (self, peer);
-    const sim_push_t *oldest = &client->pushes [client->pushed % SIM_PUSHES];
-    uint32_t count = 1 + (uint32_t) sim_random (chance, SIM_ITEMS);
-    if (self->calm || self->truth_count + count > SIM_TRUTHS
-        || (client->pushed >= SIM_PUSHES && !oldest->answered))
-        return;
-    sim_push_t *push = &client->pushes [client->pushed++ % SIM_PUSHES];
-    *push = (sim_push_t){.sequence = client->next, .count = count};
-    push->group = (uint8_t) sim_random (chance, SIM_GROUPS);
-    push->batch = sim_random (chance, 2) ? client->batch : 0;
+    sim_push_t push = {.count = 1 + (uint32_t) sim_random (chance, SIM_ITEMS)};
+    push.group = (uint8_t) sim_random (chance, SIM_GROUPS);
+    push.batch = sim_random (chance, 2) ? s_client (self, peer)->batch : 0;
     if (sim_random (chance, 100) < self->plan.delays)
-        push->delay = 1 + sim_random (chance, 4000);
-    push->terms = sim_terms_draw (self, chance, push->delay);
-    push->before = sim_keep_draw (self, chance, push->batch);
-    push->terms.after = sim_depend_draw (self, chance, push->batch);
-    push->terms.own |= push->terms.after.chain;
-    if (push->terms.unique)
-        count = push->count = 1;
-    push->truth = self->truth_count;
-    for (uint32_t index = 0; index < count; index++)
-        self->truths [sim_truth_push (self, push)].pusher = (uint8_t) (peer + 1);
-    client->next += count;
-    s_send_push (self, peer, push);
+        push.delay = 1 + sim_random (chance, 4000);
+    push.terms = sim_terms_draw (self, chance, push.delay);
+    push.before = sim_keep_draw (self, chance, push.batch);
+    push.terms.after = sim_depend_draw (self, chance, push.batch);
+    push.terms.own |= push.terms.after.chain;
+    if (push.terms.unique)
+        push.count = 1;
+    sim_client_push (self, peer, &push);
 }
 
 //  Sends one of the last pushes again, or a push with a wrong sequence number.
@@ -252,7 +259,9 @@ s_hear_refused_push (sim_t *self, uint32_t peer, const sim_said_t *said)
         s_begin_again (self, peer);
         return;
     }
-    else if ((said->code == 'u' || said->code == 'b' || said->code == 'm') && push)
+    else if ((said->code == 'u' || said->code == 'b' || said->code == 'm'
+              || said->code == 'o')
+             && push)
         push->batch = 0;
     else if (said->code == 'i' && push)
         push->terms.after = (sim_after_t){0};
@@ -447,21 +456,22 @@ s_act_calmly (sim_t *self, uint32_t peer, uint64_t number, uint64_t *chance)
     else if (number < 700)
         s_lock (self, peer, chance);
     else if (number < 800)
-        sim_step_act (self, peer, 0, chance);
+        sim_step_act (self, peer, chance);
 }
 
 void
 sim_client_act (sim_t *self, uint32_t peer, uint64_t *chance)
 {
-    uint64_t number = sim_random (chance, 1000);
+    bool programs = self->plan.programs && !self->calm && sim_random (chance, 4) > 0;
+    uint64_t number = sim_random (chance, programs ? 490 : 1000);
     if (s_ask_for_others (self, peer, chance))
         return;
     if (self->calm)
         s_act_calmly (self, peer, number, chance);
-    else if (number < 400)
+    else if (number < (self->plan.programs ? 90 : 400))
         s_push (self, peer, chance);
     else if (number < 490)
-        sim_step_act (self, peer, 0, chance);
+        sim_step_act (self, peer, chance);
     else if (number < 510)
         s_lock (self, peer, chance);
     else if (number < 518)

@@ -51,8 +51,8 @@ s_settled (const core_t *core, int64_t now)
     return !core->sessions.gone.head && !core->orphans.head && !core->awaiting
            && quarantine_at (core) > now
            && breaker_at (&core->sessions, &core->groups) > now
-           && !core->depends.doomed.head && !core->batches.aborts.head
-           && !core->groups.prefers.resting.head
+           && !core->depends.doomed.head && !core->depends.held.head
+           && !core->batches.aborts.head && !core->groups.prefers.resting.head
            && (dues->count == 0 || tasks [dues->slots [0]].due > now)
            && (!oldest
                || heartbeat_patience (core, sessions_gone_at (&core->sessions, oldest))

@@ -1,13 +1,15 @@
 //  sim_judge: checks each message and each reply of the broker against its promises
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "sim_children.h"
+#include "sim_clean_up.h"
 #include "sim_depend.h"
 #include "sim_keep.h"
+#include "sim_refused.h"
 #include "sim_restore.h"
 #include "sim_room.h"
 #include "sim_schedule.h"
 #include "sim_stale.h"
-#include "sim_step.h"
 #include "sim_terms.h"
 #include "sim_truth.h"
 
@@ -242,9 +244,6 @@ s_judge_push (sim_t *self, const reply_t *reply)
     if (!again) {
         sim_check (self, task, "S1", "task %lu is accepted and not there", reply->id);
         const group_t *group = &core->groups.groups.pool [task->group];
-        record_settings_t settings = groups_settings (&core->groups, task->group);
-        sim_check (self, !settings.draining, "S12", "group %s drains and takes task %lu",
-                   group->name, reply->id);
         sim_room_taken (self, message, group);
     }
     for (uint32_t index = 0; index < message->item_count; index++)
@@ -287,7 +286,7 @@ sim_truth_after (sim_t *self, const sim_message_t *message, uint32_t session)
     else if (message->command == STP_BATCH && self->broker.effects.count > 0) {
         const effects_t *effects = &self->broker.effects;
         const reply_t *last = &effects->replies [effects->count - 1];
-        if (last->command == STP_ACCEPTED)
+        if (last->command == STP_ACCEPTED && !message->id)  //  A retry unseals children
             sim_depend_set (self, message, last);
     }
     else if (message->command == STP_PUSH && !message->broken) {
@@ -360,6 +359,7 @@ s_judge_task (sim_t *self, sim_said_t *said)
     sim_share_given (self, reply);
     sim_pause_given (self, reply);
     sim_step_given (self, reply);
+    sim_clean_up_given (self, truth);
     truth->given++;
     truth->last_at = broker->now;
     truth->adopter = 0;
@@ -445,20 +445,22 @@ s_own_words (sim_t *self, const reply_t *reply, stint_bytes_t text)
 {
     static const char *const part [] = {"the worker",   "it expired",    "its deadline",
                                         "replaced by",  "it waited for", "too many tasks",
-                                        "cancelled by", "restored from"};
+                                        "cancelled by", "restored from", "its parent does"};
     size_t index = 0;
-    while (index < 8 && !memmem (text.data, text.size, part [index], strlen (part [index])))
+    while (index < 9 && !memmem (text.data, text.size, part [index], strlen (part [index])))
         index++;
     if (index == 4)
         sim_depend_doomed (self, reply->id);
     if (index == 5)
         sim_depend_aborted (self, reply->id);
+    if (index == 8)
+        sim_seen (self, RARE_CHILDREN_CANCELLED);
     if (index == 1 || index == 2)
         sim_seen (self, index == 1 ? RARE_EXPIRED : RARE_DEADLINE);
     const task_t *task = index == 1 ? sim_task (self, reply->id) : NULL;
     sim_check (self, !task || task->attempts == 0, "S9", "task %lu has begun and expired",
                reply->id);
-    return index < 8;
+    return index < 9;
 }
 
 static void
@@ -466,7 +468,8 @@ s_read_body (sim_t *self, sim_said_t *said)
 {
     const reply_t *reply = &said->reply;
     said->body = (sim_body_t){0};
-    if (!reply->place.block || reply->place.size == 0)
+    if (!reply->place.block || reply->place.size == 0
+        || (reply->request >> 56 == SIM_STEP_REQUEST && reply->state != STINT_DONE))
         return;
     stint_bytes_t bytes = sim_broker_fetch (reply->place, self);
     bool failure = reply->command == STP_OUTCOME && reply->state != STINT_DONE;
@@ -493,6 +496,9 @@ sim_truth_said (sim_t *self, sim_said_t *said, bool running)
             said->turn =
                 self->acked [sim_place (sim_restore_batch (self, reply->batch))].turn;
             break;
+        case STP_REVOKE:
+            sim_clean_up_revoked (self, reply);
+            break;
         case STP_HEARTBEAT:
             s_note_pace (self, reply);
             break;
@@ -515,20 +521,7 @@ sim_truth_said (sim_t *self, sim_said_t *said, bool running)
             s_note_full (self, reply->text);
             break;
         case STP_ERROR:
-            said->code = reply->code [0];
-            if (said->code == 'u' && strstr (reply->text, "producer"))
-                said->code = 'p';
-            if (strstr (reply->text, "in one push"))
-                said->code = 'k';
-            if (strcmp (reply->code, "moved") == 0)
-                sim_seen (self, RARE_BATCH_MOVED);
-            if (strcmp (reply->code, "draining") == 0)
-                sim_seen (self, RARE_DRAINING);
-            if (strcmp (reply->code, "sealed") == 0
-                || strcmp (reply->code, "aborted") == 0) {
-                said->code = 'b';
-                sim_seen (self, RARE_SEALED_REFUSED);
-            }
+            sim_refused_note (self, said);
             break;
         default:
             break;

@@ -1,6 +1,8 @@
 //  sim_many: checks that CANCEL, RETRY and DROP change exactly the selected tasks
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "sim_children.h"
+#include "sim_clean_up.h"
 #include "sim_depend.h"
 #include "sim_scope.h"
 #include "sim_terms.h"
@@ -132,6 +134,8 @@ s_judge_retried (sim_t *self, const sim_message_t *message, const task_t *before
         sim_seen (self, RARE_RETRIED_MANY);
     if (task->waits && task->state == STINT_BLOCKED)
         sim_seen (self, RARE_AFTER_AGAIN);
+    sim_children_changed (self, before, STP_RETRY);
+    sim_clean_up_retried (self, message, before->id);
     if (truth) {
         truth->retried = true;
         truth->adopter = 0;  //  The attempt has ended, even if a worker still runs the task
@@ -145,6 +149,7 @@ s_judge_dropped (sim_t *self, const task_t *before, const task_t *task)
     sim_truth_t *truth = sim_truth_of (self, before->id);
     sim_check (self, !task, "S17", "task %lu was to be dropped and is there", before->id);
     sim_seen (self, RARE_DROP_ASKED);
+    sim_children_changed (self, before, STP_DROP);
     if (truth)
         truth->dropped = true;
 }
@@ -191,8 +196,8 @@ s_judge_followers (sim_t *self, const sim_message_t *message)
     return count;
 }
 
-//  Checks a selected task that was not retried: another task has its unique key, or its
-//  dependencies rule it out.
+//  Checks a selected task that was not retried: another task has its unique key, its
+//  dependencies rule it out, or another task cleans up after it.
 
 static void
 s_judge_left_out (sim_t *self, uint64_t id)
@@ -200,7 +205,7 @@ s_judge_left_out (sim_t *self, uint64_t id)
     const sim_truth_t *truth = sim_truth_of (self, id);
     if (truth && sim_depend_waits (truth) && truth->after.when != AFTER_ANY)
         sim_seen (self, RARE_AFTER_BARRED);
-    else
+    else if (!sim_clean_up_bars (self, id))
         sim_unique_left_out (self, id);
 }
 

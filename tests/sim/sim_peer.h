@@ -19,6 +19,7 @@ void sim_client_act (sim_t *self, uint32_t peer, uint64_t *chance);
 void sim_client_join (sim_t *self, uint32_t peer);
 void sim_client_hear (sim_t *self, uint32_t peer, const sim_said_t *said);
 void sim_client_forget (sim_t *self, uint32_t peer);
+void sim_client_push (sim_t *self, uint32_t peer, const sim_push_t *wish);
 void sim_client_resend (sim_t *self, uint32_t peer);
 void sim_client_collect (sim_t *self, uint32_t peer, uint64_t *chance);
 void sim_worker_begin (sim_t *self, uint32_t peer);

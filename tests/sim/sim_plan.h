@@ -28,7 +28,9 @@
 #define SIM_NEEDS 6                //  Number of different needs, including none
 #define SIM_PREFERS 6              //  Number of different preferences, including none
 #define SIM_LANES (10 * SIM_NAMES * SIM_NEEDS)  //  Most lanes of a group
-#define SIM_ACKED 256                           //  Most batches that are tracked
+#define SIM_DEEP                                                                           \
+    100  //  `programs` of worlds in which few tasks have children, and these have more
+#define SIM_ACKED 256  //  Most batches that are tracked
 
 //  Kinds of simulated faults. Each kind has an actor number after those of the clients
 //  and workers.
@@ -63,6 +65,7 @@ typedef struct {
     uint32_t delays;               //  Percentage of pushes with a delay
     uint32_t terms;                //  Percentage of pushes with terms
     uint32_t lies;                 //  Percentage of false messages among a worker's acts
+    uint32_t programs;             //  Percentage of attempts that begin with a step
     uint32_t events;               //  Number of events until all faults end
     bool atomic;                   //  A commit survives a crash completely or not at all
     bool sleeps;                   //  The whole cluster may be suspended for an hour

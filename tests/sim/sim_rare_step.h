@@ -14,6 +14,13 @@
     X (RARE_STEP_GIVEN, "person gave the result of a step")                                \
     X (RARE_STEP_FROM, "task was retried from one of its steps")                           \
     X (RARE_STEP_TOO_NEW, "step was refused until an older broker is upgraded")            \
+    X (RARE_STEP_DOUBTED, "step that runs only once did not begin after a restore")        \
+    X (RARE_CHILDREN_JOINED, "parent went on after its children")                          \
+    X (RARE_CHILDREN_AGAIN, "retried parent was told to retry its children")               \
+    X (RARE_CHILDREN_CANCELLED, "child was cancelled with its parent")                     \
+    X (RARE_CHILDREN_NEEDED, "full or draining group took children of its own task")       \
+    X (RARE_CHILDREN_DEEP, "children were refused for their depth")                        \
+    X (RARE_CLEAN_UP_BARS, "task with steps was not retried after its clean-up")           \
     X (RARE_WAITED, "attempt ended because a step waits")                                  \
     X (RARE_WAIT_OVER, "task began again when its steps had waited")                       \
     X (RARE_MESSAGE_TAKEN, "step took a message to its task")                              \

@@ -53,8 +53,32 @@ sim_refused_look (sim_t *self, const sim_refused_t *before, const sim_message_t 
     bool full = refusal->command == STP_FULL;
     if (!full && message->command == STP_LOCK && strcmp (refusal->code, "stale") == 0)
         return;
+    //  After a restore, a step that runs only once is recorded as begun
+    if (!full && self->past.task && strcmp (refusal->code, "begun") == 0)
+        return;
     sim_seen (self, RARE_REFUSED_ALL);
     sim_check (self, before->digest == core_digest (self->broker.core), "S28",
                "%s is refused with \"%s\", and has changed something",
                stint_wire_name (message->command), refusal->text);
+}
+
+void
+sim_refused_note (sim_t *self, sim_said_t *said)
+{
+    const reply_t *reply = &said->reply;
+    said->code = reply->code [0];
+    if (said->code == 'u' && strstr (reply->text, "producer"))
+        said->code = 'p';
+    if (strstr (reply->text, "in one push"))
+        said->code = 'k';
+    if (strstr (reply->text, "a child with the order"))
+        said->code = 'o';
+    if (strcmp (reply->code, "moved") == 0)
+        sim_seen (self, RARE_BATCH_MOVED);
+    if (strcmp (reply->code, "draining") == 0)
+        sim_seen (self, RARE_DRAINING);
+    if (strcmp (reply->code, "sealed") == 0 || strcmp (reply->code, "aborted") == 0) {
+        said->code = 'b';
+        sim_seen (self, RARE_SEALED_REFUSED);
+    }
 }

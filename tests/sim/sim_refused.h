@@ -22,4 +22,7 @@ sim_refused_t sim_refused_before (const sim_t *self);
 void sim_refused_look (sim_t *self, const sim_refused_t *before,
                        const sim_message_t *message, uint32_t session);
 
+//  Gives an ERROR of the core the letter by which a client knows it, and counts it.
+void sim_refused_note (sim_t *self, sim_said_t *said);
+
 #endif

@@ -8,6 +8,7 @@
 
 #include "sim_room.h"
 
+#include "sim_children.h"
 #include "sim_terms.h"
 #include "sim_truth.h"
 
@@ -33,7 +34,8 @@ typedef struct {
     uint32_t producers;              //  Number of producers in `pushing`
     bool runs;                       //  The core runs, and also deletes expired tasks
     bool full;                       //  A table was full
-    bool waits;                      //  The push depends on other tasks, which must stay
+    bool waits;  //  The push has dependencies or children, for which the next run may have
+                 //  to make room
 } s_before_t;
 
 static s_before_t s_before;
@@ -178,7 +180,9 @@ sim_room_before (const sim_t *self, const sim_message_t *message)
     uint64_t bytes = (uint64_t) tasks * (self->plan.body_max + 1000);
     uint32_t made = message && message->command == STP_READY ? SIM_GROUPS : 1;
     s_before.runs = !message;
-    s_before.waits = message && sim_after_any (&message->terms.after);
+    s_before.waits = message
+                     && (sim_after_any (&message->terms.after)
+                         || sim_children_owner (self, message->batch));
     s_note (&s_before, self->broker.core, self->broker.now, made, tasks, bytes);
 }
 
@@ -233,11 +237,20 @@ sim_room_taken (sim_t *self, const sim_message_t *message, const group_t *group)
     const groups_t *groups = &self->broker.core->groups;
     record_settings_t settings =
         groups_settings (groups, (uint32_t) (group - groups->groups.pool));
-    //  A result that this push depends on could have been evicted until then
+    bool room =
+        group_held (group) <= settings.max_tasks && group->bytes <= settings.max_bytes;
+    if ((!room || settings.draining) && sim_children_needed (self, message)) {
+        sim_seen (self, RARE_CHILDREN_NEEDED);
+        return;
+    }
+    sim_check (self, !settings.draining, "S12", "group %s drains and takes a task",
+               group->name);
+    //  A result that this push depends on could have been evicted until then. Children need
+    //  no room in a group that has no other ready tasks
     sim_check (self,
-               sim_after_any (&message->terms.after)
-                   || (group_held (group) <= settings.max_tasks
-                       && group->bytes <= settings.max_bytes),
+               room || sim_after_any (&message->terms.after)
+                   || (sim_children_owner (self, message->batch)
+                       && group->counts [STINT_READY] <= message->item_count),
                "S12", "group %s holds %u tasks and %lu bytes", group->name,
                group_held (group), group->bytes);
 }

@@ -3,22 +3,28 @@
 
 #include "sim_step.h"
 
+#include "sim_children.h"
 #include "sim_truth.h"
 
-#define PLAIN 0          //  First octet of the number of a command: see s_use
-#define UNIQUES 3        //  Number of unique keys of messages, including none
-#define SERIALS 60000    //  Values of a world
-#define NAME_BITS 3      //  The nonce of a value contains its name
-#define TRIES 8          //  Most tasks looked at to find a suitable one
-#define PATIENCE 8       //  Answers for which an attempt waits
-#define CALM_MESSAGES 8  //  Most messages that a client sends at once after the last fault
+#define PLAIN 0        //  First octet of the number of a command: see s_use
+#define SERIALS 30000  //  Values of a world
+#define TRIES 8        //  Most tasks looked at to find a suitable one
+#define PATIENCE 8     //  Answers for which an attempt waits
+
+//  Why a program ends; the failures are verdicts of RESULT.
+
+typedef enum {
+    WAITS,
+    FAILS,
+    FOR_GOOD = 3
+} s_end_t;
 
 static uint64_t s_requests;  //  Number of the last request
 static uint64_t s_serial;    //  Number of the last value
 
 const char *const sim_step_words [SIM_WORDS] = {"yes", "go"};
-const char *const sim_step_operations [] = {"begin", "end",  "undo", "read",
-                                            "write", "wait", "give", "send"};
+const char *const sim_step_operations [] = {"begin", "end",      "undo", "read", "write",
+                                            "wait",  "children", "join", "give", "send"};
 
 void
 sim_step_restart (void)
@@ -26,10 +32,16 @@ sim_step_restart (void)
     s_requests = s_serial = 0;
 }
 
+uint64_t
+sim_step_request (void)
+{
+    return (uint64_t) SIM_STEP_REQUEST << 56 | ++s_requests;
+}
+
 const char *
 sim_step_text (uint8_t name)
 {
-    static const char *const names [] = {"charge", "line",  "transfer",
+    static const char *const names [] = {"charge", "line",  "transfer", "pages",
                                          "ask",    "again", "nap"};
     return names [name];
 }
@@ -55,19 +67,24 @@ sim_step_write (const sim_message_t *message, stint_writer_t *out)
 {
     static const char *const keys [] = {"", "m-1", "m-2"};
     bool once = message->setting == SIM_BEGIN && message->group == SIM_TRANSFER;
-    stint_wire_begin (out, STP_STEP, 6 + message->item_count);
+    bool children = message->setting == SIM_CHILDREN;
+    stint_wire_begin (out, STP_STEP, 6 + message->item_count + children);
+    if (children)
+        stint_wire_text (out, 'g', sim_groups [message->groups]);
     stint_wire_number (out, 'r', message->request);
     stint_wire_text (out, 'o', sim_step_operations [message->setting]);
     stint_wire_number (out, 'i', message->id);
     stint_wire_text (out, 'n', sim_step_subject (message));
     stint_wire_number (out, 'w', message->producer);
     stint_wire_field (out, 'f');
-    stint_write_map (out, 2u + (message->count > 0) + (message->cursor > 0)
+    stint_write_map (out, 3u + (message->count > 0) + (message->cursor > 0)
                               + (message->sequence > 0));
     stint_write_text (out, "fence");
     stint_write_number (out, message->items [0].fence);
     stint_write_text (out, "once");
     stint_write_number (out, once);
+    stint_write_text (out, "sum");
+    stint_write_number (out, message->before);
     if (message->count > 0) {
         stint_write_text (out, "delay");
         stint_write_number (out, message->count - 1);
@@ -88,15 +105,21 @@ sim_step_write (const sim_message_t *message, stint_writer_t *out)
 static sim_body_t
 s_value (uint64_t task, uint64_t fence, uint8_t name, uint64_t serial)
 {
-    return (sim_body_t){task, fence, (uint32_t) (serial << NAME_BITS | name), 1};
+    return (sim_body_t){task, fence, (uint32_t) (serial << SIM_NAME_BITS | name), 1};
 }
 
-static sim_message_t
-s_message (uint64_t task, uint64_t fence, sim_step_what_t what, uint8_t name)
+sim_body_t
+sim_step_value (uint64_t task, uint8_t name)
+{
+    return s_value (task, 0, name, 1 + ++s_serial % SERIALS);
+}
+
+sim_message_t
+sim_step_message (uint64_t task, uint64_t fence, sim_step_what_t what, uint8_t name)
 {
     sim_message_t message = {.command = STP_STEP, .id = task, .group = name};
     message.setting = (uint8_t) what;
-    message.request = (uint64_t) SIM_STEP_REQUEST << 56 | ++s_requests;
+    message.request = sim_step_request ();
     message.items [0].id = task;
     message.items [0].fence = fence;
     return message;
@@ -109,7 +132,7 @@ static uint64_t
 s_delay (uint64_t task, uint8_t name)
 {
     static const uint64_t most [] = {300, 300, 300, 3000, 3000, 3000, 3000, 20000};
-    uint64_t number = stint_index_mix (task << NAME_BITS | name);
+    uint64_t number = stint_index_mix (task << SIM_NAME_BITS | name);
     bool never = name == SIM_ASK && number >> 8 & 1;
     return never ? 0 : 2 + (number >> 16) % most [number % 8];
 }
@@ -153,12 +176,15 @@ static void
 s_enter (sim_t *self, uint32_t peer, const sim_item_t *attempt, uint8_t name, uint64_t use)
 {
     bool waits = name >= SIM_ASK;
-    sim_message_t message = s_message (attempt->id, attempt->fence,
-                                       waits              ? SIM_WAIT
-                                       : name == SIM_LINE ? SIM_READ
-                                                          : SIM_BEGIN,
-                                       name);
+    sim_message_t message = sim_step_message (attempt->id, attempt->fence,
+                                              waits               ? SIM_WAIT
+                                              : name == SIM_LINE  ? SIM_READ
+                                              : name == SIM_PAGES ? SIM_CHILDREN
+                                                                  : SIM_BEGIN,
+                                              name);
     message.producer = use;
+    if (name == SIM_PAGES && !sim_children_draw (self, &message))
+        return;
     if (waits) {
         uint8_t word = sim_step_word (attempt->id, name);
         message.count = s_delay (attempt->id, name);
@@ -176,7 +202,7 @@ s_enter (sim_t *self, uint32_t peer, const sim_item_t *attempt, uint8_t name, ui
 static uint64_t
 s_use (const sim_item_t *attempt, uint8_t name, uint64_t variant)
 {
-    uint64_t number = attempt->fence << NAME_BITS | name;
+    uint64_t number = attempt->fence << SIM_NAME_BITS | name;
     return stint_index_mix (number ^ attempt->id << 40 ^ variant << 60) | 1;
 }
 
@@ -188,7 +214,7 @@ s_record (sim_t *self, uint32_t peer, const sim_item_t *attempt, uint8_t name, u
     bool line = name == SIM_LINE;
     uint64_t serial = 1 + (line ? ++s_serial : use) % SERIALS;
     sim_message_t message =
-        s_message (attempt->id, attempt->fence, line ? SIM_WRITE : SIM_END, name);
+        sim_step_message (attempt->id, attempt->fence, line ? SIM_WRITE : SIM_END, name);
     message.producer = use;
     message.item_count = 1;
     message.items [0].body = s_value (attempt->id, attempt->fence, name, serial);
@@ -199,15 +225,15 @@ s_record (sim_t *self, uint32_t peer, const sim_item_t *attempt, uint8_t name, u
 //  reports that at once, in the second case with any verdict.
 
 static void
-s_leave (sim_t *self, const sim_step_ask_t *ask, bool fails)
+s_leave (sim_t *self, const sim_step_ask_t *ask, s_end_t end)
 {
     uint32_t peer;
     sim_attempt_t *held = s_held (self, ask->id, ask->fence, &peer);
     if (!held)
         return;
     held->due_at = self->now;
-    held->verdict = fails ? 1 : held->verdict;
-    held->delay = fails ? 1 : held->delay;
+    held->verdict = end == WAITS ? held->verdict : (uint32_t) end;
+    held->delay = end == WAITS ? held->delay : 1;
     sim_set (self, SIM_AT_WORK + peer, self->now);
 }
 
@@ -218,12 +244,16 @@ s_run (sim_t *self, uint32_t peer, const sim_step_ask_t *ask, uint64_t *chance)
 {
     const sim_item_t attempt = {.id = ask->id, .fence = ask->fence};
     uint64_t how = sim_random (chance, 12);
+    if (ask->failed && how < 8) {
+        s_leave (self, ask, FOR_GOOD);
+        return;
+    }
     if (how == 0 && !self->calm) {
-        s_leave (self, ask, true);
+        s_leave (self, ask, FAILS);
         return;
     }
     if (how == 1 && ask->name == SIM_TRANSFER) {
-        sim_message_t message = s_message (ask->id, ask->fence, SIM_UNDO, ask->name);
+        sim_message_t message = sim_step_message (ask->id, ask->fence, SIM_UNDO, ask->name);
         message.producer = ask->use;
         sim_link_send (self, peer, &message);
         return;
@@ -233,29 +263,60 @@ s_run (sim_t *self, uint32_t peer, const sim_step_ask_t *ask, uint64_t *chance)
         s_record (self, peer, &attempt, ask->name, ask->use);
 }
 
+//  Pushes the children of a step, and waits for them.
+
+static void
+s_join (sim_t *self, uint32_t peer, const sim_step_ask_t *ask, bool retries)
+{
+    sim_message_t message = sim_step_message (ask->id, ask->fence, SIM_JOIN, ask->name);
+    message.producer = ask->use;
+    s_stay (self, &message.items [0]);
+    if (sim_children_push (self, peer, ask, retries))
+        sim_link_send (self, peer, &message);
+    else
+        s_leave (self, ask, FAILS);
+}
+
 void
 sim_step_hear (sim_t *self, uint32_t peer, const sim_said_t *said)
 {
     const reply_t *reply = &said->reply;
     const sim_step_ask_t *ask = sim_step_asked (reply->request);
     uint64_t *chance = &self->peers [peer].chance;
-    if (!ask || !ask->fence || reply->command == STP_ERROR || sim_random (chance, 8) == 0)
+    if (!ask || !ask->fence || reply->command == STP_ERROR
+        || sim_random (chance, self->plan.programs ? 32 : 8) == 0)
         return;
     const sim_item_t attempt = {.id = ask->id, .fence = ask->fence};
     bool outcome = reply->command == STP_OUTCOME;
     uint8_t next = ask->name + 1u;
     if (reply->command == STP_FULL)
         s_enter (self, peer, &attempt, ask->name, ask->use);
+    else if (ask->what == SIM_CHILDREN && reply->state != STINT_DONE)
+        s_join (self, peer, ask, reply->state == STINT_READY);
     else if (outcome && reply->state == STINT_RUNNING)
         s_run (self, peer, ask, chance);
     else if (outcome && reply->state == STINT_DELAYED)
-        s_leave (self, ask, false);
+        s_leave (self, ask, WAITS);
     else if (!self->calm && sim_random (chance, 6) == 0)
-        s_leave (self, ask, true);
+        s_leave (self, ask, FAILS);
     else if (outcome && ask->name == SIM_LINE && sim_random (chance, 2))
         s_record (self, peer, &attempt, ask->name, ask->use);
     else if (next < SIM_STEPS)
         s_enter (self, peer, &attempt, next, s_use (&attempt, next, PLAIN));
+}
+
+void
+sim_step_start (sim_t *self, const sim_attempt_t *held, uint64_t *chance)
+{
+    if (self->calm || !self->plan.programs
+        || sim_random (chance, 100) >= self->plan.programs)
+        return;
+    const sim_item_t attempt = {.id = held->id, .fence = held->fence};
+    uint32_t peer = (uint32_t) sim_random (chance, self->plan.clients);
+    uint8_t name = (uint8_t) sim_random (chance, SIM_STEPS + 3);
+    if (name >= SIM_STEPS || self->plan.programs == SIM_DEEP)
+        name = SIM_PAGES;
+    s_enter (self, peer, &attempt, name, s_use (&attempt, name, PLAIN));
 }
 
 //  Returns the attempt of a task that runs again and may have steps, or none.
@@ -296,8 +357,8 @@ s_attempt (const sim_t *self, uint64_t *chance, bool lies)
     return (sim_item_t){.id = 0};
 }
 
-static void
-s_act_as_program (sim_t *self, uint32_t peer, uint64_t *chance)
+void
+sim_step_act_as_program (sim_t *self, uint32_t peer, uint64_t *chance)
 {
     uint64_t how = sim_random (chance, 12);
     sim_item_t attempt = s_attempt (self, chance, how == 0);
@@ -308,101 +369,4 @@ s_act_as_program (sim_t *self, uint32_t peer, uint64_t *chance)
         s_record (self, peer, &attempt, name, s_use (&attempt, name, 2));
     else
         s_enter (self, peer, &attempt, name, s_use (&attempt, name, how == 2));
-}
-
-//  ---------------------------------------------------------------------------------
-//  Persons
-
-//  Returns the number of a random task that has steps, preferably one that has ended, or
-//  that has not. Returns 0 for none.
-
-static uint64_t
-s_task (const sim_t *self, uint64_t *chance, bool ended)
-{
-    const core_t *core = self->broker.core;
-    uint32_t used = core ? core->steps.tasks.used : 0;
-    uint64_t id = 0;
-    for (int tries = 0; used > 0 && tries < TRIES; tries++) {
-        uint64_t other = core->steps.tasks.pool [1 + sim_random (chance, used)].id;
-        const task_t *task = other ? sim_task (self, other) : NULL;
-        id = other ? other : id;
-        if (task && task_ended (task->state) == ended && task->state != STINT_RUNNING)
-            return other;
-    }
-    return id;
-}
-
-static void
-s_send (sim_t *self, uint32_t peer, uint64_t task, uint64_t *chance)
-{
-    uint8_t word = (uint8_t) sim_random (chance, SIM_WORDS);
-    sim_message_t message = s_message (task, 0, SIM_SEND, word);
-    message.cursor = sim_random (chance, UNIQUES);
-    message.item_count = 1;
-    message.items [0].body =
-        s_value (task, 0, (uint8_t) (SIM_STEPS + word), 1 + ++s_serial % SERIALS);
-    sim_link_send (self, peer, &message);
-    if (message.cursor > 0 && sim_random (chance, 2)) {
-        message.request = (uint64_t) SIM_STEP_REQUEST << 56 | ++s_requests;
-        sim_link_send (self, peer, &message);
-    }
-}
-
-static void
-s_give (sim_t *self, uint32_t peer, uint64_t task, uint64_t *chance)
-{
-    uint8_t name = (uint8_t) sim_random (chance, SIM_STEPS);
-    sim_message_t message = s_message (task, 0, SIM_GIVE, name);
-    message.item_count = 1;
-    message.items [0].body = s_value (task, 0, name, 1 + ++s_serial % SERIALS);
-    if (name != SIM_LINE)
-        sim_link_send (self, peer, &message);
-}
-
-//  Retries an ended task from one of its steps.
-
-static void
-s_retry (sim_t *self, uint32_t peer, uint64_t task, uint64_t *chance)
-{
-    sim_message_t message = {.command = STP_RETRY, .id = task};
-    message.request = (uint64_t) SIM_STEP_REQUEST << 56 | ++s_requests;
-    message.sequence = 1 + sim_random (chance, SIM_ASK);
-    sim_link_send (self, peer, &message);
-}
-
-//  After the last fault, sends messages to the tasks that would wait for ever.
-
-static void
-s_act_calmly (sim_t *self, uint32_t peer, uint64_t *chance)
-{
-    const core_t *core = self->broker.core;
-    int sent = 0;
-    for (uint32_t slot = 1; core && slot <= core->tasks.tasks.used; slot++) {
-        const task_t *task = &core->tasks.tasks.pool [slot];
-        if (!task->id || task->state != STINT_DELAYED || task->until < STEPS_NEVER)
-            continue;
-        s_send (self, peer, task->id, chance);
-        if (++sent == CALM_MESSAGES)
-            return;
-    }
-}
-
-void
-sim_step_act (sim_t *self, uint32_t peer, uint64_t request, uint64_t *chance)
-{
-    uint64_t number = sim_random (chance, 16);
-    (void) request;
-    if (self->calm) {
-        s_act_calmly (self, peer, chance);
-        return;
-    }
-    uint64_t task = number < 10 ? 0 : s_task (self, chance, number > 12);
-    if (!task)
-        s_act_as_program (self, peer, chance);
-    else if (number < 12)
-        s_send (self, peer, task, chance);
-    else if (number < 14)
-        s_give (self, peer, task, chance);
-    else
-        s_retry (self, peer, task, chance);
 }

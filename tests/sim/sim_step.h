@@ -7,8 +7,9 @@
 //
 //  The members of a STEP message (sim_message_t) are: `id` (task), `setting` (operation),
 //  `group` (step, or for SIM_SEND the name of the message), `producer` (`w`), the first
-//  item (attempt and value), `count` (delay plus 1), `cursor` (unique key) and `sequence`
-//  (name of the awaited message, from 1).
+//  item (attempt and value), `count` (delay plus 1), `cursor` (unique key), `sequence`
+//  (name of the awaited message, from 1), `groups` (group of the children) and `before`
+//  (their checksum).
 
 #ifndef SIM_STEP_H
 #define SIM_STEP_H
@@ -16,12 +17,14 @@
 #include "sim_run.h"
 
 #define SIM_STEP_REQUEST 8  //  Highest octet of the request numbers of steps
+#define SIM_NAME_BITS 4     //  The nonce of a value contains its step, or its message
 #define SIM_WORDS 2         //  Number of names of messages
 
 typedef enum {
     SIM_CHARGE,    //  A step with a result
     SIM_LINE,      //  A checkpoint
     SIM_TRANSFER,  //  A step that runs only once
+    SIM_PAGES,     //  A step with children
     SIM_ASK,       //  Waits for a message
     SIM_AGAIN,     //  Waits for a message, too, which can have the same name
     SIM_NAP,       //  Waits for a time
@@ -35,6 +38,8 @@ typedef enum {
     SIM_READ,
     SIM_WRITE,
     SIM_WAIT,
+    SIM_CHILDREN,
+    SIM_JOIN,
     SIM_GIVE,
     SIM_SEND
 } sim_step_what_t;
@@ -51,17 +56,32 @@ typedef struct {
     bool fresh;        //  The request has recorded a result that was not there before
     uint32_t version;  //  Version of the step: see sim_step_judge.c
     sim_body_t value;  //  Value that was recorded or shown
+    uint64_t batch;    //  Batch of the children
+    uint64_t pushed;   //  Number of children in it
+    uint8_t group;     //  Its group
+    bool sealed;       //  It is sealed
+    bool failed;       //  Some of the children have failed
 } sim_step_ask_t;
 
 //  Returns an answered request, or null if it was long ago.
 const sim_step_ask_t *sim_step_asked (uint64_t request);
 
 //  Lets a client act, or hear the answer to a request about a step.
-void sim_step_act (sim_t *self, uint32_t peer, uint64_t request, uint64_t *chance);
+void sim_step_act (sim_t *self, uint32_t peer, uint64_t *chance);
+void sim_step_act_as_program (sim_t *self, uint32_t peer, uint64_t *chance);
 void sim_step_hear (sim_t *self, uint32_t peer, const sim_said_t *said);
 
-//  Begins to count requests and values anew.
+//  In some worlds, starts the program of an attempt that a worker has just received.
+void sim_step_start (sim_t *self, const sim_attempt_t *held, uint64_t *chance);
+
+//  Return a new request about a step, and a new value that a person gives or sends.
+sim_message_t sim_step_message (uint64_t task, uint64_t fence, sim_step_what_t what,
+                                uint8_t name);
+sim_body_t sim_step_value (uint64_t task, uint8_t name);
+
+//  Begins to count requests and values anew. sim_step_request returns the next number.
 void sim_step_restart (void);
+uint64_t sim_step_request (void);
 
 extern const char *const sim_step_words [SIM_WORDS];  //  Names of messages
 extern const char *const sim_step_operations [];      //  Names of each sim_step_what_t

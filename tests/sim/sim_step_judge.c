@@ -1,8 +1,9 @@
 //  sim_step_judge: checks the answers of the broker to requests about steps
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "sim_children.h"
+#include "sim_clean_up.h"
 #include "sim_part.h"
-#include "sim_step_known.h"
 #include "sim_truth.h"
 
 #include <string.h>
@@ -11,6 +12,7 @@
 
 static struct {
     uint16_t failures;  //  Failures of the task
+    uint32_t number;    //  Number of the step's record
     bool recorded;      //  The step had a record
     bool result;        //  This record was a result
     bool waits;         //  This record was a wait of the same attempt
@@ -22,6 +24,31 @@ s_same (const sim_body_t *one, const sim_body_t *other)
     return one->of == other->of && one->fence == other->fence && one->nonce == other->nonce;
 }
 
+static const step_t *
+s_step (const sim_t *self, const sim_message_t *message)
+{
+    const steps_t *steps = &self->broker.core->steps;
+    stint_bytes_t name = stint_bytes_of (sim_step_text (message->group));
+    return steps_row (steps, steps_find (steps, message->id, name));
+}
+
+//  Returns a number that is another one after each restore.
+
+static uint64_t
+s_life (const sim_t *self)
+{
+    return 1 + (self->broker.core->next_id >> TASK_RANGE_BITS);
+}
+
+//  Returns true if a task may have run steps after the backup that it was restored from,
+//  and nobody has decided about that.
+
+static bool
+s_is_doubted (const sim_t *self, const sim_steps_t *known)
+{
+    return known->id <= self->past.task && known->decided != s_life (self);
+}
+
 //  Notes that the value of a step may change.
 
 static void
@@ -29,7 +56,7 @@ s_change (sim_step_t *step)
 {
     step->version++;
     step->value.size = step->order = 0;
-    step->use = step->once = step->waits = 0;
+    step->use = step->batch = step->once = step->waits = 0;
     step->told = false;
 }
 
@@ -39,13 +66,12 @@ s_change (sim_step_t *step)
 static void
 s_before_step (sim_t *self, const sim_message_t *message, uint32_t session)
 {
-    const steps_t *steps = &self->broker.core->steps;
     (void) session;
     if (message->command != STP_STEP || message->setting == SIM_SEND)
         return;
     const task_t *task = sim_task (self, message->id);
-    stint_bytes_t name = stint_bytes_of (sim_step_text (message->group));
-    const step_t *step = steps_row (steps, steps_find (steps, message->id, name));
+    const step_t *step = s_step (self, message);
+    s_before.number = step->number;
     s_before.failures = task ? task->failures : 0;
     s_before.recorded = step->place.block > 0;
     s_before.result = step->kind == STEP_RESULT;
@@ -61,7 +87,7 @@ s_judge_attempt (sim_t *self, const sim_step_t *step, const sim_step_ask_t *ask)
     const sim_truth_t *truth = sim_truth_of (self, ask->id);
     const task_t *task = sim_task (self, ask->id);
     bool newest = truth->begun_id != ask->id || truth->begun_fence <= ask->fence;
-    bool enters = ask->what == SIM_BEGIN || ask->what == SIM_WAIT;
+    bool enters = ask->what == SIM_BEGIN || ask->what >= SIM_WAIT;
     sim_check (self,
                newest && task && task->state == STINT_RUNNING && task->fence == ask->fence,
                "S4", "attempt %lx of task %lu uses step %s and is over", ask->fence,
@@ -69,6 +95,9 @@ s_judge_attempt (sim_t *self, const sim_step_t *step, const sim_step_ask_t *ask)
     sim_check (
         self, !enters || step->used != ask->fence || !step->use || step->use == ask->use,
         "S4", "two commands of task %lu use step %s", ask->id, sim_step_text (ask->name));
+    sim_check (self, !sim_clean_up_runs (self, ask->id), "S4",
+               "task %lu uses step %s, and its cancelled program may still run", ask->id,
+               sim_step_text (ask->name));
 }
 
 //  Checks that the failures of a task are reset by the first new record of an attempt that
@@ -138,7 +167,7 @@ s_judge_result (sim_t *self, sim_steps_t *known, sim_step_t *step, sim_step_ask_
 {
     const char *name = sim_step_text (ask->name);
     bool waits = ask->what == SIM_WAIT;
-    bool message = waits && ask->value.nonce % 8 >= SIM_STEPS;
+    bool message = waits && ask->value.nonce % (1 << SIM_NAME_BITS) >= SIM_STEPS;
     sim_check (self, ask->value.size > 0 && ask->value.of == known->id, "S5",
                "the result of step %s of task %lu is gone", name, known->id);
     sim_check (self, !step->value.size || s_same (&step->value, &ask->value), "S4",
@@ -183,7 +212,10 @@ s_judge_outcome (sim_t *self, sim_steps_t *known, const sim_message_t *message,
 {
     sim_step_t *step = &known->steps [ask->name];
     bool waits = reply->state == STINT_DELAYED;
-    if (waits)
+    bool children = ask->name == SIM_PAGES && reply->state != STINT_DONE;
+    if (children)
+        sim_children_told (self, step, reply, ask);
+    else if (waits)
         s_judge_wait (self, known, step, message);
     if (reply->state == STINT_DONE) {
         stint_bytes_t bytes = sim_broker_fetch (reply->place, self);
@@ -196,7 +228,12 @@ s_judge_outcome (sim_t *self, sim_steps_t *known, const sim_message_t *message,
         s_judge_none (self, step, ask);
     bool begins = ask->what == SIM_BEGIN && ask->name == SIM_TRANSFER
                   && reply->state == STINT_RUNNING && !s_before.recorded;
-    s_judge_progress (self, known, ask, (waits && !s_before.waits) || begins || ask->fresh);
+    sim_check (self, !begins || !s_is_doubted (self, known), "S4",
+               "task %lu may have run its step %s before the restore", known->id,
+               sim_step_text (ask->name));
+    bool records = children ? s_step (self, message)->number != s_before.number
+                            : (waits && !s_before.waits) || begins || ask->fresh;
+    s_judge_progress (self, known, ask, records);
     step->used = ask->fence;
     step->use = ask->use;
     if (reply->number == 1)
@@ -216,6 +253,8 @@ s_judge_accepted (sim_t *self, sim_steps_t *known, const sim_message_t *message,
                    known->id);
     else
         s_change (step);
+    step->waits = 0;
+    step->told = false;
     if (ask->what == SIM_GIVE)
         sim_seen (self, RARE_STEP_GIVEN);
     s_judge_progress (self, known, ask,
@@ -226,8 +265,26 @@ s_judge_accepted (sim_t *self, sim_steps_t *known, const sim_message_t *message,
     step->use = ask->what == SIM_UNDO ? 0 : ask->use;
 }
 
+//  Checks that a step which runs only once may have begun. After a restore, the refusal
+//  records that.
+
 static void
-s_judge_refusal (sim_t *self, const sim_message_t *message, const reply_t *reply)
+s_judge_begun (sim_t *self, sim_steps_t *known, const sim_message_t *message)
+{
+    sim_seen (self, RARE_STEP_BEGUN);
+    if (s_before.recorded)
+        return;
+    sim_check (self, s_is_doubted (self, known) || known->undecided, "L1",
+               "step %s of task %lu has not begun, and is refused",
+               sim_step_text (message->group), known->id);
+    sim_seen (self, RARE_STEP_DOUBTED);
+    known->last = SIM_LAST_UNKNOWN;
+    known->recorded = message->items [0].fence;
+}
+
+static void
+s_judge_refusal (sim_t *self, sim_steps_t *known, const sim_message_t *message,
+                 const reply_t *reply)
 {
     const task_t *task = sim_task (self, message->id);
     bool stale = strcmp (reply->code, "stale") == 0;
@@ -240,7 +297,9 @@ s_judge_refusal (sim_t *self, const sim_message_t *message, const reply_t *reply
     if (strcmp (reply->code, "used") == 0)
         sim_seen (self, RARE_STEP_USED);
     if (strcmp (reply->code, "begun") == 0)
-        sim_seen (self, RARE_STEP_BEGUN);
+        s_judge_begun (self, known, message);
+    if (message->group == SIM_PAGES && message->setting != SIM_SEND)
+        sim_children_refused (self, message, reply);
 }
 
 static void
@@ -256,9 +315,10 @@ s_after_step (sim_t *self, const sim_message_t *message)
                             .fence = message->items [0].fence,
                             .use = message->producer,
                             .what = message->setting,
-                            .name = message->group};
+                            .name = message->group,
+                            .group = message->groups};
     if (reply->command == STP_ERROR)
-        s_judge_refusal (self, message, reply);
+        s_judge_refusal (self, known, message, reply);
     if (reply->command == STP_ERROR || reply->command == STP_FULL)
         return;
     if (ask->what == SIM_SEND) {
@@ -291,6 +351,8 @@ s_after_retry (sim_t *self, const sim_message_t *message)
     }
     known->last = SIM_LAST_UNKNOWN;
     known->forgot = true;
+    known->decided = s_life (self);
+    known->undecided = false;
     for (uint32_t index = 0; index < known->post_count; index++) {
         if (known->posts [index].taker)
             known->posts [index].unique = 0;
@@ -312,7 +374,6 @@ s_after (sim_t *self, const sim_message_t *message, uint32_t session)
 }
 
 const sim_part_t sim_step_part = {.begin = sim_step_begin,
-                                  .act = sim_step_act,
                                   .command = STP_STEP,
                                   .write = sim_step_write,
                                   .before = s_before_step,

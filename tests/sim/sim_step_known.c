@@ -124,6 +124,8 @@ sim_step_leaves (sim_t *self, const sim_said_t *said)
     sim_step_t *step = &known->steps [ask->name];
     if (!accepted && reply->state == STINT_DELAYED)
         step->told = step->waits == ask->fence;
+    else if (ask->what == SIM_CHILDREN && reply->state != STINT_DONE)
+        step->batch = ask->batch;
     else if (!accepted && reply->state == STINT_RUNNING)
         step->once = ask->name == SIM_TRANSFER ? ask->fence : 0;
     else if (ask->what != SIM_UNDO) {
@@ -146,6 +148,8 @@ s_look_at (sim_t *self, sim_steps_t *known)
         sim_check (self,
                    !known->steps [name].value.size || steps_row (steps, slot)->place.block,
                    "S5", "step %s of task %lu is lost", text, known->id);
+        sim_check (self, !known->steps [name].batch || steps_row (steps, slot)->place.block,
+                   "S5", "task %lu has lost its children", known->id);
     }
     for (uint8_t word = 0; word < SIM_WORDS; word++)
         sim_check (
@@ -172,6 +176,7 @@ s_forget (sim_steps_t *known)
     }
     known->last = SIM_LAST_UNKNOWN;
     known->recorded = 0;
+    known->undecided = known->decided > 0;
     known->parted = known->heard ? known->parted : 0;
 }
 

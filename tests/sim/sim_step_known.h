@@ -25,6 +25,7 @@ typedef struct {
     uint64_t used;     //  Last attempt that has used the step
     uint64_t use;      //  Number of the command that did; 0: unknown
     uint64_t once;     //  Attempt that was told to run the step, which runs only once
+    uint64_t batch;    //  Batch of its children that was shown; 0: unknown
     uint64_t waits;    //  Attempt in which the step waits
     bool told;         //  Its program has been told to wait
     int64_t from;      //  Earliest time at which a wait ends without a message; 0: unknown
@@ -54,6 +55,9 @@ typedef struct {
     uint64_t parted;    //  Attempt that ended while steps waited; 0: the task does not wait
     bool heard;         //  Its worker has heard that
     bool unsure;        //  A crash may have undone a wait of that attempt
+    bool undone;        //  A task that cleans up after it has begun
+    uint64_t decided;   //  Life in which it was last retried from a step: see s_life
+    bool undecided;     //  A crash may have undone that
 } sim_steps_t;
 
 //  Returns what is known of a task, or null. sim_steps_of also begins to know a task that a

@@ -1,7 +1,7 @@
 //  sim_step_wait: checks that tasks wait for messages and times, and not longer
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "sim_step_known.h"
+#include "sim_children.h"
 #include "sim_truth.h"
 
 //  ---------------------------------------------------------------------------------
@@ -157,6 +157,8 @@ sim_step_given (sim_t *self, const reply_t *reply)
         sim_check (self, excused || waits <= messages, "S9",
                    "task %lu begins, and %u of its steps still wait", known->id, waits);
     }
+    if (!sim_truth_of (self, reply->id)->retried)
+        sim_children_given (self, known);
     known->parted = 0;
     known->unsure = false;
     sim_seen (self, RARE_WAIT_OVER);
@@ -190,7 +192,7 @@ sim_step_ran (sim_t *self, bool done)
     if (!known || known->unsure || !known->parted || known->parted != task->fence
         || task->state != STINT_DELAYED || task->apart)
         return;
-    bool waits = false;
+    bool waits = sim_children_run (self, task);
     for (uint8_t word = 0; word <= SIM_WORDS; word++)
         waits |= s_may_wait (self, known, word);
     sim_check (self, waits, "L1", "task %lu waits, and its steps have all", id);

@@ -1,6 +1,7 @@
 //  sim_wire: encodes and decodes messages and bodies of a simulated world
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "sim_clean_up.h"
 #include "sim_keep.h"
 #include "sim_lock.h"
 #include "sim_part.h"
@@ -10,6 +11,7 @@
 #include "sim_terms.h"
 #include "sim_truth.h"
 
+#include <stdio.h>
 #include <string.h>
 
 #define BODY_HEAD 24    //  Bytes of the head, which identifies a body
@@ -144,7 +146,8 @@ s_write_push (const sim_message_t *message)
 static void
 s_write_ready (const sim_t *self, const sim_message_t *message)
 {
-    stint_wire_begin (&s_header, STP_READY, 7u + message->more + (message->sequence > 0));
+    stint_wire_begin (&s_header, STP_READY, 8u + message->more + (message->sequence > 0));
+    stint_wire_text (&s_header, 'o', sim_clean_up_confirms (message->id) ? "confirm" : "");
     stint_wire_field (&s_header, 'f');
     stint_write_map (&s_header, 2);
     stint_write_text (&s_header, "offers");
@@ -234,10 +237,13 @@ s_write_batch (const sim_message_t *message)
                             : message->sequence > 1          ? "anew"
                                                              : NULL;
     uint32_t values = 0u + (message->count > 0) + (message->sequence > 0);
+    char own [STINT_GROUP_MAX + 1];  //  Name of the batch of a step
+    snprintf (own, sizeof own, "%lu.%s.%lu", message->id, sim_step_text (SIM_PAGES),
+              message->producer);
     stint_wire_begin (&s_header, STP_BATCH, 3u + (operation != NULL) + (values > 0));
     stint_wire_number (&s_header, 'r', message->request);
     stint_wire_text (&s_header, 'g', sim_groups [message->group]);
-    stint_wire_text (&s_header, 'n', sim_groups [message->setting]);
+    stint_wire_text (&s_header, 'n', message->id ? own : sim_groups [message->setting]);
     if (operation)
         stint_wire_text (&s_header, 'o', operation);
     if (values == 0)

@@ -1,13 +1,15 @@
 //  sim_worker: simulated workers, some of them slow, crashing or sending false results
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "sim_clean_up.h"
 #include "sim_fence.h"
 #include "sim_peer.h"
 #include "sim_schedule.h"
 #include "sim_step.h"
 #include "sim_terms.h"
 
-#define UNREACHED 1000  //  Attempts that do not start while a message is in transit
+#define STOPS_US 15000000  //  Longest time that a cancelled program needs to end
+#define UNREACHED 1000     //  Attempts that do not start while a message is in transit
 
 static sim_worker_t *
 s_worker (sim_t *self, uint32_t peer)
@@ -39,13 +41,26 @@ s_drop (sim_t *self, uint32_t peer, uint32_t index)
     worker->held [index] = worker->held [--worker->held_count];
 }
 
+//  Ends an attempt that the broker has taken away. A worker that will report the end keeps
+//  the attempt until then.
+
 static void
-s_drop_attempt (sim_t *self, uint32_t peer, uint64_t id, uint64_t fence)
+s_lose (sim_t *self, uint32_t peer, const reply_t *reply)
 {
-    const sim_worker_t *worker = s_worker (self, peer);
+    sim_worker_t *worker = s_worker (self, peer);
+    uint64_t *chance = &self->peers [peer].chance;
     for (uint32_t index = 0; index < worker->held_count; index++) {
-        if (worker->held [index].id == id && worker->held [index].fence == fence)
+        sim_attempt_t *held = &worker->held [index];
+        if (held->id != reply->id || held->fence != reply->fence || held->revoked)
+            continue;
+        if (held->request || !sim_clean_up_confirms (worker->id)) {
             s_drop (self, peer, index--);
+            continue;
+        }
+        bool slow = reply->command == STP_REVOKE && sim_random (chance, 4) == 0;
+        held->revoked = true;
+        held->due_at =
+            self->now + (int64_t) sim_random (chance, slow ? STOPS_US : self->plan.work_us);
     }
     s_next_work (self, peer);
 }
@@ -98,6 +113,7 @@ s_hear_task (sim_t *self, uint32_t peer, const sim_said_t *said)
     }
     if (!self->calm && sim_random (&me->chance, 12) == 0)
         s_tell (self, peer, &me->chance);
+    sim_step_start (self, held, &me->chance);
     s_next_work (self, peer);
 }
 
@@ -123,7 +139,8 @@ bool
 sim_worker_should_join (const sim_t *self, uint32_t peer)
 {
     const sim_worker_t *worker = &self->peers [peer].worker;
-    return worker->refused || (self->calm && s_all_groups (self) & ~worker->groups)
+    bool all = self->calm || self->plan.programs;
+    return worker->refused || (all && s_all_groups (self) & ~worker->groups)
            || worker->offers != sim_needs_of_worker (self, worker->id);
 }
 
@@ -135,7 +152,7 @@ sim_worker_join (sim_t *self, uint32_t peer)
 {
     sim_peer_t *me = &self->peers [peer];
     sim_worker_t *worker = &me->worker;
-    if (self->calm)
+    if (self->calm || (self->plan.programs && !worker->refused))
         worker->groups = s_all_groups (self);
     else if (worker->refused || sim_random (&me->chance, 4) == 0)
         worker->groups = (uint8_t) (1 + sim_random (&me->chance, 15));
@@ -176,7 +193,16 @@ s_item (const sim_attempt_t *held)
     return item;
 }
 
-//  Sends the results of completed attempts.
+static void
+s_return (sim_t *self, uint32_t peer, uint32_t index)
+{
+    sim_message_t message = {.command = STP_RETURN, .item_count = 1};
+    message.items [0] = s_item (&s_worker (self, peer)->held [index]);
+    s_drop (self, peer, index);
+    sim_link_send (self, peer, &message);
+}
+
+//  Sends the results of completed attempts, and reports the ends of cancelled ones.
 
 void
 sim_worker_done (sim_t *self, uint32_t peer)
@@ -194,6 +220,10 @@ sim_worker_done (sim_t *self, uint32_t peer)
         sim_attempt_t *held = &worker->held [index];
         if (held->request || held->due_at > self->now || message.item_count == SIM_ITEMS)
             continue;
+        if (held->revoked) {
+            s_return (self, peer, index--);
+            continue;
+        }
         held->request = message.request;
         message.items [message.item_count++] = s_item (held);
     }
@@ -248,10 +278,7 @@ s_give_back (sim_t *self, uint32_t peer, uint64_t *chance)
     uint32_t index = (uint32_t) sim_random (chance, worker->held_count);
     if (worker->held [index].request)
         return;
-    sim_message_t message = {.command = STP_RETURN, .item_count = 1};
-    message.items [0] = s_item (&worker->held [index]);
-    s_drop (self, peer, index);
-    sim_link_send (self, peer, &message);
+    s_return (self, peer, index);
     s_next_work (self, peer);
 }
 
@@ -351,7 +378,7 @@ sim_worker_hear (sim_t *self, uint32_t peer, const sim_said_t *said)
             break;
         case STP_STALE:
         case STP_REVOKE:
-            s_drop_attempt (self, peer, reply->id, reply->fence);
+            s_lose (self, peer, reply);
             break;
         case STP_ACCEPTED:
             s_hear_accepted (self, peer, reply->request);

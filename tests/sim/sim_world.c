@@ -162,6 +162,41 @@ s_draw_long_life (sim_plan_t *plan)
         plan->act_us [actor] = actor < plan->clients ? 20000 * plan->clients : 10000000;
 }
 
+//  Changes the parameters of a simulation so that many tasks have steps and children, and
+//  others clean up after them. Limits and faults are mild, so that programs get far.
+
+static void
+s_draw_programs (sim_plan_t *plan, uint64_t *chance)
+{
+    plan->programs = (uint32_t) PICK (chance, 40, 70, 70, SIM_DEEP);
+    plan->limits.batches = (uint32_t) PICK (chance, 8, 24, 24);
+    plan->terms = (uint32_t) PICK (chance, 0, 0, 20, 50);
+    plan->limits.tasks = (uint32_t) PICK (chance, 64, 256);
+    plan->limits.groups = 5;
+    plan->limits.producers = 24;
+    plan->limits.sessions = 60;
+    plan->limits.waiting_max = 1 << 26;
+    plan->limits.store_max = 0;
+    plan->limits.defaults.max_tasks = PICK (chance, 12, 100000, 100000);
+    plan->limits.defaults.max_bytes = 1 << 30;
+    plan->limits.defaults.max_running = 0;
+    plan->limits.defaults.backoff = PICK (chance, 1, 100);
+    plan->limits.defaults.rate = plan->limits.defaults.key_rate = 0;
+    plan->workers = 4 + (uint32_t) sim_random (chance, SIM_PEERS - 9);
+    plan->link_us = (uint32_t) PICK (chance, 50, 300, 2000);
+    plan->commit_us = (uint32_t) PICK (chance, 500, 3000);
+    plan->work_us = (uint32_t) PICK (chance, 3000, 30000, 100000);
+    plan->down_us = (uint32_t) PICK (chance, 1000, 50000);
+    plan->events = 6000;
+    plan->faults [SIM_RESTORE] = sim_random (chance, 3) == 0;
+    plan->faults [SIM_CLOCK] = plan->faults [SIM_PAUSE] = false;
+    plan->faults [SIM_NET] &= sim_random (chance, 4) == 0;
+    plan->faults [SIM_DISK] &= sim_random (chance, 4) == 0;
+    plan->act_us [SIM_CRASH] = (uint32_t) PICK (chance, 300000, 2000000);
+    for (uint32_t actor = 0; actor < SIM_PEERS; actor++)
+        plan->act_us [actor] = actor < plan->clients ? 12000 * plan->clients : 2000000;
+}
+
 void
 sim_draw (sim_plan_t *plan, uint64_t seed)
 {
@@ -199,6 +234,8 @@ sim_draw (sim_plan_t *plan, uint64_t seed)
     plan->standby = seed % 8 == 2;
     plan->faults [SIM_RESTORE] =
         !plan->cluster && sim_random (&chance, plan->standby ? 3 : 8) == 0;
+    if (!plan->cluster && sim_random (&chance, 6) == 0)
+        s_draw_programs (plan, &chance);
     plan->act_us [SIM_RESTORE] = plan->act_us [0] / plan->clients * 25;
 }
 

@@ -85,14 +85,14 @@ typedef struct {
 } sim_client_t;
 
 typedef struct {
-    uint64_t id;       //  Number of the task
-    uint64_t fence;    //  Number of the attempt
-    uint32_t truth;    //  Index of the task's truth
-    uint32_t verdict;  //  Verdict of the result
-    uint64_t delay;    //  Delay of the result; 0: none
-    int64_t due_at;    //  Time when the attempt completes
-    uint64_t request;  //  Request that sent the result; 0: not sent
-    bool waits;        //  The broker has let the task wait instead of ending it
+    uint64_t id;          //  Number of the task
+    uint64_t fence;       //  Number of the attempt
+    uint32_t truth;       //  Index of the task's truth
+    uint32_t verdict;     //  Verdict of the result
+    uint64_t delay;       //  Delay of the result; 0: none
+    int64_t due_at;       //  Time when the attempt completes
+    uint64_t request;     //  Request that sent the result; 0: not sent
+    bool waits, revoked;  //  The broker has let the task wait; has taken the attempt away
 } sim_attempt_t;
 
 typedef struct {

@@ -1,0 +1,252 @@
+//  sim_clean_up: checks tasks that run after the failure of others
+//  SPDX-License-Identifier: MPL-2.0
+
+#include "sim_clean_up.h"
+
+#include "sim_children.h"
+#include "sim_part.h"
+#include "sim_truth.h"
+
+#include "revoke.h"
+
+#define PROGRAMS 32  //  Most cancelled programs that are known
+
+//  A cancelled attempt whose end the core has not heard of.
+
+typedef struct {
+    uint64_t fence;                    //  The attempt
+    uint64_t tasks [STEPS_DEPTH + 2];  //  Its task and those above it; 0 ends the list
+    uint64_t number;                   //  Connection that will report the end; 0: none
+    uint32_t session;                  //  Session of this connection
+    int64_t until;                     //  Without one, the broker waits until this time
+    bool unknown;                      //  The broker has restarted since
+} s_program_t;
+
+static s_program_t s_programs [PROGRAMS];
+static uint32_t s_count;
+static bool s_crowded;  //  The table of steps may have had no room for a mark
+
+static void
+s_begin (sim_t *self)
+{
+    (void) self;
+    s_count = 0;
+    s_crowded = false;
+}
+
+//  ---------------------------------------------------------------------------------
+//  Cancelled programs
+
+static bool
+s_runs (const sim_t *self, const s_program_t *program)
+{
+    const session_t *session =
+        &self->broker.core->sessions.sessions.pool [program->session];
+    bool reports = program->number && session->used && !session->gone
+                   && self->broker.sessions [program->session].number == program->number;
+    return !program->unknown && (reports || self->broker.now < program->until);
+}
+
+static void
+s_expect (const sim_t *self, s_program_t *program, uint32_t session)
+{
+    uint64_t worker = self->broker.core->sessions.sessions.pool [session].worker;
+    program->session = session;
+    program->number =
+        sim_clean_up_confirms (worker) ? self->broker.sessions [session].number : 0;
+    program->until = self->broker.now + REVOKE_MS;
+    program->unknown = false;
+}
+
+void
+sim_clean_up_revoked (sim_t *self, const reply_t *reply)
+{
+    const revoked_attempts_t *attempts = &self->broker.core->revoked.attempts;
+    const task_t *task = sim_task (self, reply->id);
+    if (!task || s_count == PROGRAMS || attempts->count == attempts->capacity)
+        return;
+    s_program_t *program = &s_programs [s_count++];
+    *program = (s_program_t){.fence = reply->fence};
+    for (uint64_t *id = program->tasks; task; task = sim_children_parent (self, task))
+        *id++ = task->id;
+    s_expect (self, program, reply->session);
+    if (self->plan.programs && self->plan.faults [SIM_CRASH] && !self->calm
+        && sim_random (&self->chance, 4) == 0)
+        self->broker.crash_in = 1 + (uint32_t) sim_random (&self->chance, 30);
+}
+
+bool
+sim_clean_up_runs (const sim_t *self, uint64_t task)
+{
+    for (uint32_t index = 0; index < s_count; index++) {
+        if (s_programs [index].tasks [0] == task && s_runs (self, &s_programs [index]))
+            return true;
+    }
+    return false;
+}
+
+static bool
+s_names (const sim_message_t *message, const s_program_t *program)
+{
+    for (uint32_t index = 0; index < message->item_count; index++) {
+        if (message->items [index].fence == program->fence)
+            return true;
+    }
+    return false;
+}
+
+//  A worker that reconnects names the program again. After a restart, this counts only
+//  while the broker waits for its workers.
+
+static void
+s_hear_ready (sim_t *self, const sim_message_t *message, uint32_t session,
+              s_program_t *program)
+{
+    const task_t *task = sim_task (self, program->tasks [0]);
+    const reply_t *reply = sim_answer (self, message);
+    bool counts = program->unknown ? self->broker.core->awaiting : s_runs (self, program);
+    if (program->session == session && message->sequence == 0)
+        program->number = 0;
+    if (counts && s_names (message, program) && reply && reply->command == STP_ACCEPTED
+        && !self->before.right && task && task->state == STINT_CANCELLED
+        && task->fence == program->fence) {
+        program->tasks [program->unknown ? 1 : STEPS_DEPTH + 1] = 0;
+        s_expect (self, program, session);
+    }
+}
+
+static void
+s_after (sim_t *self, const sim_message_t *message, uint32_t session)
+{
+    const step_pool_t *steps = &self->broker.core->steps.steps;
+    bool ends = message->command == STP_RETURN || message->command == STP_RESULT;
+    s_crowded |= steps->count + SIM_ITEMS > steps->capacity;
+    for (uint32_t index = 0; index < s_count; index++) {
+        if (message->command == STP_READY)
+            s_hear_ready (self, message, session, &s_programs [index]);
+        else if (ends && s_names (message, &s_programs [index]))
+            s_programs [index--] = s_programs [--s_count];
+    }
+}
+
+static void
+s_ran (sim_t *self, bool done)
+{
+    (void) done;
+    for (uint32_t index = 0; index < s_count; index++) {
+        const s_program_t *program = &s_programs [index];
+        if (program->unknown ? !self->broker.core->awaiting : !s_runs (self, program))
+            s_programs [index--] = s_programs [--s_count];
+    }
+}
+
+static void
+s_recovered (sim_t *self)
+{
+    (void) self;
+    for (uint32_t index = 0; index < s_count; index++)
+        s_programs [index].unknown = true;
+}
+
+//  ---------------------------------------------------------------------------------
+//  The beginning of a clean-up
+
+static bool
+s_depends (const sim_truth_t *truth, uint64_t task)
+{
+    return truth->after.tasks [0] == task || truth->after.tasks [1] == task
+           || truth->previous == task;
+}
+
+//  Returns true if a task has failed, and has never ended before.
+
+static bool
+s_has_failed (const sim_t *self, const sim_truth_t *truth)
+{
+    const task_t *task = truth ? sim_task (self, truth->id) : NULL;
+    return task && !truth->retried && task_ended (task->state) && task->state != STINT_DONE;
+}
+
+static void
+s_judge_program (sim_t *self, const sim_truth_t *truth, const s_program_t *program)
+{
+    for (const uint64_t *id = program->tasks; *id; id++) {
+        const sim_truth_t *other = sim_truth_of (self, *id);
+        if (!other || other->retried)
+            return;
+        bool waits =
+            s_depends (truth, *id) || (other->set && truth->after.batch == other->set);
+        sim_check (
+            self, !waits || !s_has_failed (self, other), "S21",
+            "task %lu begins after task %lu, and the program of task %lu may still run",
+            truth->id, *id, program->tasks [0]);
+    }
+}
+
+//  Notes that the steps of a failed task may be undone now.
+
+static void
+s_note_undone (sim_t *self, uint64_t task)
+{
+    sim_steps_t *known = task ? sim_steps_find (self, task) : NULL;
+    if (!known || s_crowded || !s_has_failed (self, sim_truth_of (self, task)))
+        return;
+    for (uint8_t name = 0; name < SIM_STEPS; name++)
+        known->undone |=
+            known->steps [name].value.fence > 0 && known->steps [name].value.size > 0;
+}
+
+void
+sim_clean_up_given (sim_t *self, const sim_truth_t *truth)
+{
+    for (uint32_t index = 0; index < s_count; index++) {
+        if (s_runs (self, &s_programs [index]))
+            s_judge_program (self, truth, &s_programs [index]);
+    }
+}
+
+static void
+s_leaves (sim_t *self, const sim_said_t *said)
+{
+    const sim_truth_t *truth =
+        said->reply.command == STP_TASK ? sim_truth_of (self, said->reply.id) : NULL;
+    if (!truth || truth->after.when != AFTER_FAILURE)
+        return;
+    s_note_undone (self, truth->after.tasks [0]);
+    s_note_undone (self, truth->after.tasks [1]);
+    s_note_undone (self, truth->previous);
+}
+
+//  ---------------------------------------------------------------------------------
+//  Retries
+
+void
+sim_clean_up_retried (sim_t *self, const sim_message_t *message, uint64_t task)
+{
+    sim_steps_t *known = sim_steps_find (self, task);
+    if (!known)
+        return;
+    sim_check (self, !known->undone || message->sequence > 0, "S21",
+               "task %lu goes on after steps that its clean-up may have undone", task);
+    known->undone = false;
+}
+
+bool
+sim_clean_up_bars (sim_t *self, uint64_t task)
+{
+    for (uint32_t index = 0; sim_task (self, task)->steps && index < self->truth_count;
+         index++) {
+        const sim_truth_t *truth = &self->truths [index];
+        if (truth->after.when == AFTER_FAILURE && s_depends (truth, task)) {
+            sim_seen (self, RARE_CLEAN_UP_BARS);
+            return true;
+        }
+    }
+    return false;
+}
+
+const sim_part_t sim_clean_up_part = {.begin = s_begin,
+                                      .after = s_after,
+                                      .ran = s_ran,
+                                      .leaves = s_leaves,
+                                      .recovered = s_recovered};
