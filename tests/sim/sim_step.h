@@ -105,6 +105,9 @@ void sim_step_parted (sim_t *self, uint64_t task, uint64_t fence);
 //  Checks that a task which the core has sent to a worker has waited for long enough.
 void sim_step_given (sim_t *self, const reply_t *reply);
 
+//  Checks a task whose push a crash has taken back, before it gets another number.
+void sim_step_undone (sim_t *self, uint64_t task);
+
 //  Copies what is known of all steps when a backup begins, or takes the copy `back` when
 //  the backup is restored.
 void sim_step_remember (bool back);

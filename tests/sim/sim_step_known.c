@@ -114,6 +114,7 @@ sim_step_leaves (sim_t *self, const sim_said_t *said)
     bool accepted = reply->command == STP_ACCEPTED;
     if (!known || (!accepted && reply->command != STP_OUTCOME))
         return;
+    known->begun |= ask->fence > 0;
     sim_post_t *post = sim_post_find (known, ask->value.nonce);
     if (post && ask->what == SIM_SEND)
         post->acked = true;
@@ -190,4 +191,12 @@ sim_step_recovered (sim_t *self)
         s_forget (known);
         s_look_at (self, known);
     }
+}
+
+void
+sim_step_undone (sim_t *self, uint64_t task)
+{
+    const sim_steps_t *known = sim_steps_find (self, task);
+    sim_check (self, !known || !known->begun, "S3",
+               "task %lu has begun a step, and comes again with another number", task);
 }

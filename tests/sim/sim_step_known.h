@@ -48,6 +48,7 @@ typedef struct {
     sim_post_t posts [SIM_MESSAGES];  //  Messages in the order of their numbers
     uint32_t post_count;
     uint32_t orders;    //  Last order of a result
+    bool begun;         //  A program was answered under this number
     bool many;          //  There were more messages
     bool forgot;        //  A retry has deleted taken messages with their unique keys
     uint8_t last;       //  Step that was recorded last, from 1

@@ -5,6 +5,7 @@
 #include "sim_keep.h"
 #include "sim_lock.h"
 #include "sim_part.h"
+#include "sim_step.h"
 #include "sim_terms.h"
 
 #include "core_audit.h"
@@ -52,6 +53,7 @@ sim_truth_name (sim_t *self, uint32_t which, uint64_t id)
     if (truth->id) {
         sim_check (self, !truth->accepted, "S3", "task %lu was accepted and is task %lu",
                    truth->id, id);
+        sim_step_undone (self, truth->id);
         sim_seen (self, RARE_PUSH_UNDONE);
     }
     sim_check (self, id > self->past.task, "S3",
