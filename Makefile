@@ -110,7 +110,7 @@ T := $(B)/tests
 mains = $(notdir $(basename $(shell grep -ls '^main .' tests/$1/$2_*.c)))
 programs = $(addprefix $(B)/,$(call mains,$1,$2))
 CHECK := $(filter-out %/must_alone.o,$(call object,tests/unit/*.c)) \
-         $(call object,tests/sim/core_audit*.c tests/fuzz/fuzz*.c) \
+         $(call object,tests/sim/core_audit*.c tests/fuzz/fuzz*.c tests/fuzz/draw_*.c) \
          $(addprefix $(T)/chaos/,chaos_replica.o history.o io_fault.o judge.o zmtp.o)
 BENCHES := $(call programs,bench,bench)
 BENCH_PARTS := $(filter-out $(BENCHES:$(B)/%=$(T)/bench/%.o),$(call object,tests/bench/bench*.c))
@@ -181,6 +181,7 @@ $(FUZZERS): $(B)/%: $(T)/fuzz/%.o $(B)/fuzzed.a
 
 $(B)/fuzz_wire $(B)/fuzz_journal: $(T)/fuzz/mutate_values.o
 $(B)/fuzz_session $(B)/fuzz_peer: $(T)/fuzz/mutate_steps.o
+$(B)/fuzz_session: $(T)/fuzz/draw_step.o
 $(B)/fuzz_web: $(addprefix $(B)/client/,web/web_access.o web/web_action.o web/web_want.o local/tcp_peer.o)
 $(B)/fuzz_web: LDLIBS += -ljansson
 $(B)/fuzz_pieces: $(filter-out %/main.o,$(DATA))

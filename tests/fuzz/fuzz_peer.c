@@ -9,6 +9,7 @@
 
 #include "fuzz.h"
 #include "stint_client_self.h"
+#include "stint_client_step.h"
 #include "stint_index.h"
 #include "stint_socket.h"
 #include "stint_worker_inside.h"
@@ -239,6 +240,43 @@ s_call_batch (s_play_t *self, uint8_t what)
 }
 
 static void
+s_call_step (s_play_t *self, uint8_t what)
+{
+    stint_step_t step = {.task = s_draw (self, 4), .fence = 1, .name = "charge"};
+    const stint_wait_t wait = {.message = "approval", .until_ms = 1000};
+    stint_bytes_t value = stint_bytes_of ("x");
+    bool found;
+    step.once = what % 2;
+    switch (what / 2) {
+        case 0:
+            stint_client_begin_step (self->client, &step, &value);
+            break;
+        case 1:
+            stint_client_end_step (self->client, &step, value);
+            break;
+        case 2:
+            stint_client_undo_step (self->client, &step);
+            break;
+        case 3:
+            stint_client_read_checkpoint (self->client, &step, &value);
+            break;
+        case 4:
+            stint_client_write_checkpoint (self->client, &step, value);
+            break;
+        case 5:
+            stint_client_wait_step (self->client, &step, &wait, &value);
+            break;
+        case 6:
+            stint_client_send (self->client, 1, "approval", value, "m-1", &found);
+            break;
+        default:
+            stint_client_give_step (self->client, 1, "charge", value);
+    }
+    //  The copy lets a sanitizer check that the value is in valid memory
+    free (fuzz_copy (value.data, value.size));
+}
+
+static void
 s_call (s_play_t *self, uint8_t what)
 {
     stint_result_t result;
@@ -275,6 +313,9 @@ s_call (s_play_t *self, uint8_t what)
         case 8:
             self->client->dealer.retry_at = 0;  //  Simulate that time has passed
             stint_client_ping (self->client, &took_us);
+            break;
+        case 15:
+            s_call_step (self, what / 16);
             break;
         default:
             s_call_batch (self, what / 16);

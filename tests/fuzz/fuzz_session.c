@@ -8,7 +8,7 @@
 //  the end the tables of the core are checked, and two replays of the journal must both
 //  give the same state.
 
-#include "core_fixture.h"
+#include "draw_step.h"
 #include "fuzz.h"
 
 #include <stdio.h>
@@ -512,6 +512,10 @@ s_step (s_play_t *self)
         (what % 2 ? session_end : core_cut_off) (self->rig->core, session);
     else if (what < 248)
         s_operate (self);
+    else if (s_is_there (self, session)) {
+        draw_step (self->rig, self->chance);
+        rig_send (self->rig, session);
+    }
     //  Most steps are followed by a turn, and some by another message
     if (!self->stopped && self->step [7] % 4 > 0)
         rig_turn (self->rig);

@@ -2,7 +2,7 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "fuzz.h"
-#include "stint_pack.h"
+#include "stint_wire.h"
 
 #include <string.h>
 
@@ -49,9 +49,9 @@ s_value (size_t number)
     return &s_values [number % (sizeof s_values / sizeof s_values [0])];
 }
 
-static const uint8_t s_commands [] = {0x01, 0x02, 0x03, 0x04, 0x05, 0x06, 0x21,
-                                      0x22, 0x23, 0x24, 0x41, 0x42, 0x61, 0x62,
-                                      0x63, 0x64, 0x65, 0x66, 0x67, 0x68};
+#define OCTET(name, octet, ...) octet,
+
+static const uint8_t s_commands [] = {STINT_WIRE_COMMANDS (OCTET)};
 
 static uint32_t
 s_next (uint32_t *state)
