@@ -366,6 +366,7 @@ s_open_line (s_play_t *self)
     self->line->endpoint = stint_brokers_endpoint (&self->line->brokers);
     self->line->request = READY_REQUESTS;
     self->line->held = stint_held_new ();
+    self->line->revoked = stint_held_new ();
     self->line->capacity = 5;
     self->line->link = STINT_LINK_UP;
     self->line->peer.heartbeat_ms = 1000;
