@@ -75,7 +75,7 @@ step_tell (const core_t *core, const step_ask_t *ask, stint_state_t state, effec
     reply->id = task->id;
     reply->number = steps_of (&core->steps, ask->id)->left == 0;
     reply->attempts = task->attempts;
-    reply->state = state;
+    reply->state = (uint16_t) state;
     //  Also the order to run: a task whose push is lost comes again with another number
     reply->durable = true;
     const step_t *step = steps_row (&core->steps, ask->step);
@@ -232,11 +232,28 @@ step_enter (core_t *core, step_ask_t *ask, effects_t *out)
 //  ---------------------------------------------------------------------------------
 //  Operations
 
+//  Deletes a wait whose name new code uses for a step that runs. Otherwise a failure of
+//  this step would make the task wait again.
+
+static void
+s_forget_wait (core_t *core, step_ask_t *ask)
+{
+    steps_use (&core->steps, ask->step, ask->use, ask->fence);
+    children_cancel (core, steps_row (&core->steps, ask->step));
+    apply_now (core,
+               &(record_t){.kind = RECORD_STEPS_GONE, .id = ask->id, .name = ask->name});
+    ask->step = steps_ensure (&core->steps, ask->id, ask->name);
+    apply_steps_join (core, ask->task);
+    steps_of (&core->steps, ask->id)->fence = ask->fence;
+}
+
 static void
 s_begin (core_t *core, int64_t now, step_ask_t *ask, effects_t *out)
 {
     if (!step_enter (core, ask, out))
         return;
+    if (steps_row (&core->steps, ask->step)->kind == STEP_WAITS)
+        s_forget_wait (core, ask);
     bool begins = ask->once && steps_row (&core->steps, ask->step)->kind != STEP_BEGUN;
     if (begins && rewind_doubts (core, row_task (core, ask->task))) {
         ask->fence = 0;

@@ -145,6 +145,20 @@ Test (core_wait, two_waits_need_two_messages)
     step_scene_told (&s_it, STINT_DONE, "two");
 }
 
+Test (core_wait, a_step_that_new_code_runs_under_the_name_of_a_wait_can_fail)
+{
+    step_scene_wait (&s_it, "ask", 11, "approval", 0);
+    step_scene_told (&s_it, STINT_DELAYED, NULL);
+    step_scene_leave (&s_it);
+    step_scene_message (&s_it, "approval", "yes", NULL);
+    s_it.fence = rig_given (s_it.rig, s_it.worker, 1);
+    step_scene_enter (&s_it, "ask", 12);
+    step_scene_told (&s_it, STINT_RUNNING, NULL);
+    rig_result (s_it.rig, s_it.worker, 1, s_it.fence, 3, "no answer", 0);
+    cr_assert_eq (rig_task (s_it.rig, 1)->state, STINT_DEAD);
+    step_scene_crash (&s_it);
+}
+
 Test (core_wait, a_person_ends_a_wait)
 {
     step_scene_wait (&s_it, "ask", 11, "approval", 0);
