@@ -337,7 +337,8 @@ s_give (core_t *core, int64_t now, step_ask_t *ask, effects_t *out)
     else if (task->state == STINT_RUNNING)
         effects_refuse (out, "invalid", "the task is running: cancel it before that");
     else if (ask->step || step_add (core, ask, out)) {
-        s_record (core, now, ask, STEP_RESULT);
+        bool checkpoint = steps_row (&core->steps, ask->step)->kind == STEP_CHECKPOINT;
+        s_record (core, now, ask, checkpoint ? STEP_CHECKPOINT : STEP_RESULT);
         if (waits)
             wait_renew (core, now, ask->task);
         effects_accept (out);

@@ -267,6 +267,21 @@ Test (core_step, a_retry_from_a_step_repeats_it_and_all_later_ones)
     step_scene_told (&s_it, STINT_RUNNING, NULL);
 }
 
+Test (core_step, a_checkpoint_that_a_person_sets_remains_a_checkpoint)
+{
+    step_scene_ask_t ask = {.what = "write", .name = "line", .value = "5", .use = 11};
+    ask.fence = s_it.fence;
+    step_scene_say (&s_it, ask);
+    rig_result (s_it.rig, s_it.worker, 1, s_it.fence, 3, "bad line", 0);
+    step_scene_say (&s_it,
+                    (step_scene_ask_t){.what = "give", .name = "line", .value = "6"});
+    rig_ask (s_it.rig, s_it.client, STP_RETRY, "i", 1, 0, 0);
+    ask = (step_scene_ask_t){.what = "read", .name = "line", .use = 12};
+    ask.fence = rig_given (s_it.rig, s_it.worker, 1);
+    step_scene_say (&s_it, ask);
+    step_scene_told (&s_it, STINT_DONE, "6");
+}
+
 Test (core_step, a_person_gives_a_result)
 {
     step_scene_ask_t give = {.what = "give", .name = "charge", .value = "by hand"};
