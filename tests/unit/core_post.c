@@ -218,7 +218,7 @@ s_is_accepted (const reply_t *reply, const stint_message_t *message)
     if (reply->id || reply->state)
         return message->id == reply->id && message->count == reply->count
                && message->state == (reply->state > EFFECTS_ALL);
-    return reply->durable ? message->count == reply->count
+    return reply->durable ? message->count == reply->count && message->heartbeat == 0
                           : message->heartbeat == reply->delay_ms;
 }
 
