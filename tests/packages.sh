@@ -106,6 +106,7 @@ scripts   parallel         program  parallel
 scripts   mawk             program  mawk
 steps     postgresql       package  postgresql
 steps     python3-psycopg2 python   psycopg2
+steps     python3-sqlalchemy python sqlalchemy
 steps     python3-zmq      python   zmq
 steps     python3-msgpack  python   msgpack
 '

@@ -2,16 +2,16 @@
 #  Measures the steps of a task in Python beside the same writes to PostgreSQL.
 #  SPDX-License-Identifier: MPL-2.0
 #
-#  usage: tests/bench/bench_steps.sh [THREADS...]             (default 1 64)
+#  usage: tests/bench/bench_steps.sh [PROCESSESxTHREADS...]   (default 1x1 1x64 64x1)
 #
 #    STINT_BIN    directory of the programs                   (.build/release)
 #    BENCH_DIR    directory for both stores, on a real disk   (.build)
 #    ROUNDS       measurements of each row                    (3)
-#    PYTHON       a Python with zmq, msgpack and psycopg2     (/usr/bin/python3)
+#    SYSTEMS      some of those in bench_steps.py             (all)
+#    PYTHON       a Python with the modules that it imports   (/usr/bin/python3)
 #
-#  One process has all threads, and each of them waits for each of its writes: with stint for
-#  `payload.step`, with PostgreSQL for an INSERT that is committed. Prints a line of JSON for each
-#  measurement. PostgreSQL has its default settings, and only a socket in its own folder.
+#  Prints a line of JSON for each measurement; processor_us is the processor time of the whole
+#  machine for one step. PostgreSQL has its default settings, and only a socket in its own folder.
 
 # tests/e2e/scene.sh assigns variables that are used here.
 # shellcheck disable=SC2154
@@ -21,9 +21,10 @@ sh tests/packages.sh steps || exit 69
 . tests/e2e/scene.sh bench_steps
 store=$(mktemp -d "${BENCH_DIR:-$PWD/.build}/bench-XXXXXX") || exit 74
 trap 'clean_up; rm -rf "$store"' EXIT
-[ $# -gt 0 ] || set -- 1 64
+[ $# -gt 0 ] || set -- 1x1 1x64 64x1
 python=${PYTHON:-/usr/bin/python3}
 export PYTHONPATH=$PWD/client/python PGHOST=$store/postgres PGUSER=postgres PGDATABASE=postgres
+export BENCH_STORE=$store
 
 #  PostgreSQL refuses to run as root.
 user=()
@@ -41,13 +42,13 @@ begin postgres "${user[@]}" "$programs/postgres" -D "$PGHOST/data" -k "$PGHOST" 
 begin broker stint-broker --store "$store/stint" --listen "$STINT_BROKER"
 await 20 'the broker answers' answers
 await 20 'PostgreSQL answers' "$programs/pg_isready" -q
-begin worker "$python" tests/bench/bench_steps.py worker
 
-for threads in "$@"; do
+for size in "$@"; do
     for ((round = 0; round < ${ROUNDS:-3}; round++)); do
-        for system in stint postgres; do
-            timeout 60 "$python" tests/bench/bench_steps.py $system "$threads" 3 2> "$home/why" ||
-                fail "$system with $threads threads: $(tail -n 3 "$home/why")"
+        for system in ${SYSTEMS:-stint insert select sqlalchemy disk}; do
+            [ "$system" != disk ] || [ "$size" = 1x1 ] || continue
+            timeout 100 "$python" tests/bench/bench_steps.py "$system" "${size%x*}" "${size#*x}" 3 \
+                2> "$home/why" || fail "$system with $size: $(tail -n 3 "$home/why")"
         done
     done
 done
