@@ -46,7 +46,8 @@ sim_children_needed (const sim_t *self, const sim_message_t *push)
     const task_t *task = sim_children_owner (self, push->batch);
     while (task
            && strcmp (core_group_name (self->broker.core, task->group),
-                      sim_groups [push->group]))
+                      sim_groups [push->group])
+                  != 0)
         task = sim_children_parent (self, task);
     return task != NULL;
 }

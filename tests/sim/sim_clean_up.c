@@ -191,7 +191,7 @@ s_note_undone (sim_t *self, uint64_t task)
     sim_steps_t *known = task ? sim_steps_find (self, task) : NULL;
     if (!known || s_crowded || !s_has_failed (self, sim_truth_of (self, task)))
         return;
-    for (uint8_t name = 0; name < SIM_STEPS; name++)
+    for (uint8_t name = 0; name < (uint8_t) SIM_STEPS; name++)
         known->undone |=
             known->steps [name].value.fence > 0 && known->steps [name].value.size > 0;
 }

@@ -195,7 +195,7 @@ s_judge_result (sim_t *self, sim_steps_t *known, sim_step_t *step, sim_step_ask_
 static void
 s_judge_all (sim_t *self, const sim_steps_t *known, const sim_step_ask_t *ask)
 {
-    for (uint8_t name = 0; name < SIM_STEPS; name++) {
+    for (uint8_t name = 0; name < (uint8_t) SIM_STEPS; name++) {
         const sim_step_t *step = &known->steps [name];
         if (!step->value.size)
             continue;
@@ -344,7 +344,7 @@ s_after_retry (sim_t *self, const sim_message_t *message)
     if (!known || reply->command != STP_ACCEPTED || reply->count == 0)
         return;
     uint32_t order = known->steps [message->sequence - 1].order;
-    for (uint8_t name = 0; name < SIM_STEPS; name++) {
+    for (uint8_t name = 0; name < (uint8_t) SIM_STEPS; name++) {
         sim_step_t *step = &known->steps [name];
         if (!order || !step->order || step->order >= order)
             s_change (step);

@@ -143,7 +143,7 @@ s_look_at (sim_t *self, sim_steps_t *known)
     const task_t *task = sim_task (self, known->id);
     if (!task || task->state == STINT_DONE)
         return;
-    for (uint8_t name = 0; name < SIM_STEPS; name++) {
+    for (uint8_t name = 0; name < (uint8_t) SIM_STEPS; name++) {
         const char *text = sim_step_text (name);
         uint32_t slot = steps_find (steps, known->id, stint_bytes_of (text));
         sim_check (self,
@@ -165,7 +165,7 @@ s_look_at (sim_t *self, sim_steps_t *known)
 static void
 s_forget (sim_steps_t *known)
 {
-    for (uint8_t name = 0; name < SIM_STEPS; name++) {
+    for (uint8_t name = 0; name < (uint8_t) SIM_STEPS; name++) {
         sim_step_t *step = &known->steps [name];
         step->use = 0;
         known->unsure |= step->from > 0 && !step->told && !step->value.size;

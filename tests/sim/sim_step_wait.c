@@ -107,7 +107,7 @@ sim_step_results (sim_t *self, const sim_message_t *message, uint32_t session)
         bool waits = self->before.tasks [index].waits;
         if (!known)
             continue;
-        for (uint8_t name = 0; name < SIM_STEPS; name++) {
+        for (uint8_t name = 0; name < (uint8_t) SIM_STEPS; name++) {
             const sim_step_t *step = &known->steps [name];
             sim_check (self, waits || !step->told || step->waits != item->fence, "S1",
                        "step %s of task %lu was told to wait, and does not",
@@ -151,7 +151,7 @@ sim_step_given (sim_t *self, const reply_t *reply)
         uint32_t waits = 0;
         for (uint32_t index = 0; index < known->post_count; index++)
             messages += known->posts [index].word == word && !known->posts [index].shown;
-        for (uint8_t name = SIM_ASK; name < SIM_STEPS; name++)
+        for (uint8_t name = SIM_ASK; name < (uint8_t) SIM_STEPS; name++)
             waits += s_waits_for (known, name, word) && known->steps [name].told
                      && known->steps [name].from > self->broker.now;
         sim_check (self, excused || waits <= messages, "S9",
@@ -172,7 +172,7 @@ s_may_wait (const sim_t *self, const sim_steps_t *known, uint8_t word)
 {
     uint32_t waits = 0;
     bool open = false;
-    for (uint8_t name = SIM_ASK; name < SIM_STEPS; name++) {
+    for (uint8_t name = SIM_ASK; name < (uint8_t) SIM_STEPS; name++) {
         bool one = s_waits_for (known, name, word);
         waits += one;
         open |= one && known->steps [name].until > self->broker.now;
