@@ -134,6 +134,9 @@ scenario("a message finds its task by the unique key", async () => {
     await assert.rejects(client.send("ask/order/4712", "approval", "no"), { code: "unknown" });
     await client.send("ask/order/4711", "approval", "yes");
     assert.equal(String(await client.wait(task)), "yes");
+    const other = await client.push("nobody", "");
+    for (const text of ["yes", "42"]) await client.send(other, "approval", text);
+    assert.match(String(await stint("show", String(other))), /ago: yes\n.*ago: "42"\n/);
     await stop(worker);
 });
 

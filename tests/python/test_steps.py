@@ -221,6 +221,15 @@ class Steps(scene.Scene):
         self.serve("early", "return repr([payload.receive(f'n-{n}', 'answer') for n in range(2)])")
         self.assertEqual(self.client.wait(task, timeout=60), b"[b'\\xff\\x00', {'n': 2}]")
 
+    def test_a_text_gets_quotes_only_if_it_would_be_read_as_something_else(self):
+        texts = ["yes", "42", "", "null", '"a"']
+        task = self.client.push("texts", "x")
+        for text in texts:
+            self.client.send(task, "answer", text)
+        self.assertEqual(_values.encode_message("yes"), b"yes")
+        self.serve("texts", "return repr([payload.receive(f'n-{n}', 'answer') for n in range(5)])")
+        self.assertEqual(self.client.wait(task, timeout=60).decode(), repr(texts))
+
     def test_a_message_is_taken_once_if_its_request_arrives_twice(self):
         transmit = _session.Session._transmit
         task = self.client.push("repeated", "x", unique="order 7")

@@ -17,7 +17,7 @@ import {
 } from "./protocol.mjs";
 import { Requests } from "./requests.mjs";
 import { readLimit, readTerms, toSpan } from "./terms.mjs";
-import { toRecord } from "./values.mjs";
+import { toMessage } from "./values.mjs";
 
 const TIMEOUT = 60_000; //  Milliseconds for the answer to a request
 const LETTING_GO = 5000; //  Milliseconds for the deletion of a task whose result has arrived
@@ -133,7 +133,7 @@ export class Client {
     //  there was none with the same `unique` key before.
     async send(task, name, value, { unique, timeout, signal, ...others } = {}) {
         warnMisnamed(others, SEND);
-        const [t, frames] = packBodies([toRecord(value, `the message "${name}"`)]);
+        const [t, frames] = packBodies([toMessage(value, `the message "${name}"`)]);
         const [, g, key] = typeof task === "string" && task.match(/^([^/]+)\/(.+)$/s) || [];
         const to = key ? { i: 0, g: checkName(g, "group") } : { i: checkTask(task) };
         //  The request is repeated after a reconnect, so every message needs a key

@@ -12,7 +12,7 @@ from ._options import Options
 from ._pieces import Size
 from ._terms import OWN, Limit, Span, check_name, check_task, milliseconds, seconds
 from ._trace import traced
-from ._values import Body, Payload, Result, encode, several, to_bytes
+from ._values import Body, Payload, Result, encode_message, several, to_bytes
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack
@@ -182,7 +182,8 @@ class Client(Blocking):
         >>> task = client.push("nobody", "x")
         >>> client.send(task, "approval", "yes", unique="form 7")
         """
-        self._run(_tasks.send, task, check_name(message, "message"), encode(value), unique)
+        body = encode_message(value)
+        self._run(_tasks.send, task, check_name(message, "message"), body, unique)
 
     def cancel(
             self, *tasks: int, group: Optional[str] = None, batch: Optional[str] = None,

@@ -80,6 +80,13 @@ def decode(body: bytes) -> Any:
         return text
 
 
+def encode_message(value: Any) -> bytes:
+    """Returns a message. Text gets no quotes if it needs none, so that a script can compare it."""
+    if isinstance(value, str) and decode(plain := to_bytes(value, "value")) == value:
+        return plain
+    return encode(value)
+
+
 def several(payloads: Iterable[Body]) -> Iterable[Body]:
     """Returns the payloads if they are several; a single text would become a task a letter."""
     if isinstance(payloads, (str, bytes, bytearray, memoryview)):
