@@ -66,12 +66,15 @@ typedef struct {
     bool failed;      //  Only dead tasks with the reason `reason`
     reason_pick_t reason;
     stint_bytes_t from;  //  RETRY: name of the first step to be run again; empty: none
+    uint64_t use;        //  Random number of such a request; 0: none
 } s_choice_t;
 
 static bool
 s_has_step (const core_t *core, const task_t *task, const s_choice_t *choice)
 {
-    return choice->from.size == 0 || rewind_has_step (core, task, choice->from);
+    return choice->from.size == 0
+           || (rewind_has_step (core, task, choice->from)
+               && !rewind_is_repeated (core, task, choice->use));
 }
 
 //  Returns true when a retry would let a task go on after steps that may have been undone.
@@ -91,7 +94,7 @@ s_carry_out (core_t *core, int64_t now, uint32_t slot, stp_command_t command,
 {
     const task_t *task = row_task (core, slot);
     if (command == STP_RETRY && choice->from.size > 0)
-        rewind_to (core, now, task, choice->from);
+        rewind_to (core, now, task, choice->from, choice->use);
     if (command == STP_RETRY)
         return 1 + dependency_retry (core, now, slot, choice->group, choice->batch);
     if (command == STP_DROP) {
@@ -156,7 +159,9 @@ s_on_one (core_t *core, int64_t now, const stint_message_t *message, effects_t *
         s_accept (out, 0, message->id, EFFECTS_ALL);
         return;
     }
-    const s_choice_t any = {.from = message->name};
+    s_choice_t any = {.use = message->worker};
+    if (!rewind_is_repeated (core, task, any.use))
+        any.from = message->name;
     if (!s_has_step (core, task, &any)) {
         effects_refuse (out, "unknown", "the task has no step of this name");
         return;
@@ -213,6 +218,7 @@ s_choose (const core_t *core, const stint_message_t *message, s_choice_t *choice
     uint64_t state = reason_state (message->state);
     choice->states = s_states (message->command);
     choice->from = message->name;
+    choice->use = message->worker;
     if (state >= TASK_STATES || (state && !(choice->states & 1u << state))) {
         effects_refuse (out, "invalid",
                         "x is a state in which this is not possible for a task");

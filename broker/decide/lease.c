@@ -213,10 +213,11 @@ lease_fail (core_t *core, int64_t now, uint32_t slot, lease_end_t end, uint64_t 
     record_t record = s_failing (core, now, task, text);
     if (end == LEASE_RETRY && task->holder)
         breaker_fail (&core->sessions, &core->groups, now, task);
-    if (end == LEASE_LATER)
-        record.attempts--;
-    else
+    //  A task with steps has begun: it must not expire, nor be replaced or overtaken
+    if (end != LEASE_LATER)
         record.failures++;
+    else if (task->attempts > 1 || !task->steps || !steps_last (&core->steps, task->id))
+        record.attempts--;
     s_count_run (core, now, task);
     s_log (core, now, task, end == LEASE_LATER ? TASK_PAST_LATER : TASK_PAST_FAILED);
 

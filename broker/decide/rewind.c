@@ -32,16 +32,26 @@ s_decision (const core_t *core, const task_t *task)
                       .state = STEP_DECIDED,
                       .fence = core->life.fence,
                       .number = steps_next (&core->steps, task->id),
-                      .name = stint_bytes_of ("restore")};
+                      .name = stint_bytes_of ("retry")};
+}
+
+static const step_t *
+s_decided (const core_t *core, const task_t *task)
+{
+    record_t record = s_decision (core, task);
+    return steps_row (&core->steps, steps_find_record (&core->steps, &record));
+}
+
+bool
+rewind_is_repeated (const core_t *core, const task_t *task, uint64_t use)
+{
+    return use && task->steps && s_decided (core, task)->use == use;
 }
 
 bool
 rewind_doubts (const core_t *core, const task_t *task)
 {
-    record_t record = s_decision (core, task);
-    return s_is_restored (core, task)
-           && steps_row (&core->steps, steps_find_record (&core->steps, &record))->fence
-                  != core->life.fence;
+    return s_is_restored (core, task) && s_decided (core, task)->fence != core->life.fence;
 }
 
 static void
@@ -54,7 +64,7 @@ s_write_mark (const step_t *mark, stint_words_t *out)
 //  The mark is deleted last: after a crash in between, the task must not simply go on.
 
 void
-rewind_to (core_t *core, int64_t now, const task_t *task, stint_bytes_t name)
+rewind_to (core_t *core, int64_t now, const task_t *task, stint_bytes_t name, uint64_t use)
 {
     const step_t *step =
         steps_row (&core->steps, steps_find (&core->steps, task->id, name));
@@ -63,7 +73,9 @@ rewind_to (core_t *core, int64_t now, const task_t *task, stint_bytes_t name)
         apply_now (core, &gone);
         record_t decision = s_decision (core, task);
         decision.at = now;
-        if (s_is_restored (core, task) && steps_ensure_record (&core->steps, &decision))
+        decision.sequence = use;
+        bool matters = use || s_is_restored (core, task);
+        if (matters && steps_ensure_record (&core->steps, &decision))
             apply_now (core, &decision);
     }
     uint32_t mark = clean_up_find (core, task);

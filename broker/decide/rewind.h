@@ -15,8 +15,14 @@
 bool rewind_has_step (const core_t *core, const task_t *task, stint_bytes_t name);
 
 //  Deletes a step of a task, all that were recorded after it, and the mark of its clean-up.
-//  If the name is that of this mark, deletes only the mark.
-void rewind_to (core_t *core, int64_t now, const task_t *task, stint_bytes_t name);
+//  If the name is that of this mark, deletes only the mark. `use` is the random number of
+//  the request, or 0.
+void rewind_to (core_t *core, int64_t now, const task_t *task, stint_bytes_t name,
+                uint64_t use);
+
+//  Returns true when the request with this number has deleted steps of a task already. It
+//  must not delete those that the task has recorded since.
+bool rewind_is_repeated (const core_t *core, const task_t *task, uint64_t use);
 
 //  Returns true when a task may have run steps that have no record.
 bool rewind_doubts (const core_t *core, const task_t *task);

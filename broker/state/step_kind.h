@@ -26,7 +26,7 @@ typedef enum {
     STEP_TAKEN,       //  A taken message, whose unique key is remembered
     STEP_CHILDREN,    //  It owns a batch, and does not wait for it now
     STEP_CLEANED,     //  No step, but the mark of a clean-up: see clean_up.h
-    STEP_DECIDED,     //  No step, but the end of doubts after a restore: see rewind.h
+    STEP_DECIDED,     //  No step, but the last retry from a step: see rewind.h
     STEP_KINDS,
     STEP_PROGRESS = 16  //  In a record: the failures of the task before it count no more
 } step_kind_t;

@@ -22,6 +22,7 @@ s_change (stint_client_t *self, stint_change_t change, const stint_selection_t *
     int64_t deadline = stint_client_request (self, commands [change]);
     stint_client_value (self, 'i', selection->task);
     stint_client_name (self, 'n', step);
+    stint_client_value (self, 'w', step ? stint_dealer_random () : 0);
     if (!selection->task) {
         stint_client_name (self, 'g', selection->group);
         stint_client_value (self, 'b', selection->batch);

@@ -98,7 +98,8 @@ s_judge_failure (sim_t *self, uint32_t index, const task_t *task)
     sim_check (self, task->failures == failures + counts, "S7",
                "task %lu failed %u times, then %u times", task->id, failures,
                task->failures);
-    sim_check (self, task->attempts == attempts - !counts, "S7",
+    bool begun = counts || (attempts == 1 && steps_last (&core->steps, task->id));
+    sim_check (self, task->attempts == attempts - !begun, "S7",
                "task %lu had %u attempts, then %u", task->id, attempts, task->attempts);
     const sim_truth_t *truth = sim_truth_of (self, task->id);
     if (truth && truth->terms.max_attempts)

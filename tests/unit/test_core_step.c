@@ -314,3 +314,34 @@ Test (core_step, a_task_without_steps_is_put_off_while_others_need_the_last_rows
     step_scene_enter (&s_it, "charge", 1);
     step_scene_told (&s_it, STINT_RUNNING, NULL);
 }
+
+Test (core_step, a_retry_from_a_step_that_arrives_twice_forgets_it_once)
+{
+    for (uint64_t round = 0; round < 2; round++) {
+        step_scene_record (&s_it, "transfer", 11 + round, "paid");
+        rig_result (s_it.rig, s_it.worker, 1, s_it.fence, 3, "burnt", 0);
+        step_scene_crash (&s_it);
+        rig_begin (s_it.rig, STP_RETRY, 4);
+        rig_number (s_it.rig, 'r', 9);
+        rig_number (s_it.rig, 'i', 1);
+        rig_text (s_it.rig, 'n', "transfer");
+        rig_number (s_it.rig, 'w', 4711);
+        rig_send (s_it.rig, s_it.client);
+        rig_turn (s_it.rig);
+        step_scene_accepted (&s_it);
+        s_it.fence = rig_given (s_it.rig, s_it.worker, 1);
+    }
+    step_scene_enter (&s_it, "transfer", 13);
+    step_scene_told (&s_it, STINT_DONE, "paid");
+}
+
+Test (core_step, a_task_that_is_put_off_after_a_step_has_begun)
+{
+    step_scene_record (&s_it, "submit", 11, "31");
+    for (int round = 0; round < 2; round++) {
+        rig_result (s_it.rig, s_it.worker, 1, s_it.fence, 2, "not yet", 10);
+        cr_assert_eq (rig_task (s_it.rig, 1)->attempts, 1);
+        rig_pass (s_it.rig, 20);
+        s_it.fence = rig_given (s_it.rig, s_it.worker, 1);
+    }
+}
