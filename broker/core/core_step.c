@@ -277,7 +277,10 @@ s_end (core_t *core, int64_t now, step_ask_t *ask, effects_t *out)
 {
     const step_t *step = steps_row (&core->steps, ask->step);
     bool own = step->fence == ask->fence && step->use == ask->use;
-    if (ask->step && step->kind != STEP_ASKED && !own)
+    //  A new broker does not know that this attempt has continued the children of an
+    //  earlier one
+    bool continues = step->of_batch && step->fence != ask->fence;
+    if (ask->step && step->kind != STEP_ASKED && !own && !continues)
         effects_refuse (out, "used", "another command has recorded something by this name");
     else if (ask->step || step_add (core, ask, out)) {
         if (steps_row (&core->steps, ask->step)->kind != STEP_RESULT)

@@ -288,3 +288,16 @@ Test (core_children, a_child_with_the_order_of_its_parent_is_refused)
     s_push (batch, "stove");
     step_scene_accepted (&s_it);
 }
+
+Test (core_children, a_later_attempt_records_the_result_also_over_a_crash)
+{
+    s_open (STINT_RUNNING);
+    step_scene_fail (&s_it);
+    s_open (STINT_RUNNING);
+    s_batch ("seal");
+    s_say ("join");
+    step_scene_told (&s_it, STINT_RUNNING, NULL);
+    step_scene_crash (&s_it);
+    s_say ("end");
+    step_scene_accepted (&s_it);
+}
