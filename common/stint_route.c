@@ -244,7 +244,7 @@ stint_route_send_bytes (stint_route_t *self, stint_bytes_t bytes)
 static size_t
 s_receive (stint_route_t *self)
 {
-    zmq_msg_t beyond;
+    zmq_msg_t beyond = {0};
     size_t count = 0;
     bool more = true;
     while (more) {

@@ -105,7 +105,7 @@ int
 hard_state_read (const char *directory, hard_state_t *hard_state, former_t *left,
                  bool *restart, char *error, size_t error_size)
 {
-    former_t none;
+    former_t none = {0};
     left = left ? left : &none;
     memset (hard_state, 0, sizeof *hard_state);
     memset (left, 0, sizeof *left);

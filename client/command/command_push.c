@@ -88,7 +88,7 @@ s_wait_and_print (command_call_t *call, uint64_t id, bool forever)
     stint_result_t result;
     int code = command_wait_for (call, id, command_deadline (call, forever), &result);
     if (code == COMMAND_OPEN)
-        return s_fail_open (&id, 1);
+        return s_fail_open ((const uint64_t []){id}, 1);
     return code == COMMAND_OK ? command_print_result (call, &result) : code;
 }
 

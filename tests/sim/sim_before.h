@@ -29,7 +29,7 @@ typedef struct {
         uint16_t attempts;
         uint16_t failures;
         uint64_t fence;
-        bool waits;  //  A step of the attempt waits
+        bool waits;         //  A step of the attempt waits
     } tasks [SIM_ITEMS];    //  Tasks of the message's items, or the task named in it
     task_t chosen [256];    //  Tasks selected by CANCEL, RETRY or DROP
     uint32_t chosen_count;  //  Number of selected tasks
