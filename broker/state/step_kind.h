@@ -14,7 +14,7 @@
 #define STEPS_MESSAGES 1000          //  Most messages that wait at a task
 #define STEPS_NEVER (INT64_MAX / 4)  //  Time at which a wait without a limit ends
 
-//  What a step has; the journal stores these numbers.
+//  The kind of a row in the table of steps; the journal stores these numbers.
 
 typedef enum {
     STEP_ASKED,       //  A program has asked for it, and nothing is recorded

@@ -14,7 +14,7 @@
 
 #define TALLIES_OF_GROUP 64  //  Most tallies of a group with a title
 
-//  What a step waits for.
+//  The kind of event for which a step waits.
 
 typedef enum {
     TALLY_TIME,      //  A time

@@ -180,7 +180,7 @@ ends dead --attempts 1 <<< 'stint step one -- no-such-program || echo on > "$hom
 has err 'exit 127: stint: cannot run no-such-program'
 ends dead --attempts 1 <<< 'exec 3>&-; stint step one -- false || echo on > "$home/on"'
 has err 'signal 9'
-#  Nobody reads standard error, as after the death of the worker
+#  Standard error has no reader, as after the death of the worker
 ends dead --attempts 1 <<< 'exec 2> >(:); wait $!; stint step one -- none || echo on > "$home/on"'
 [ ! -e "$home/on" ] || fail 'a program went on after a mistake'
 

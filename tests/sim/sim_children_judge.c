@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-//  What requests and crashes have done to the batch of a step.
+//  The effects of requests and crashes on the batch of a step.
 
 typedef struct {
     uint64_t id;   //  Number of the batch
