@@ -413,6 +413,21 @@ s_collect_task (core_t *core, uint32_t session, const stint_message_t *message,
     task->watched = true;
 }
 
+//  Deletes the wait of a client for one task. There is no answer.
+
+static void
+s_forget_wait (core_t *core, uint32_t session, uint64_t request)
+{
+    watch_t *pool = core->watches.pool;
+    uint32_t slot = core->watching.head;
+    while (slot && (pool [slot].session != session || pool [slot].request != request))
+        slot = pool [slot].node.next;
+    if (!slot)
+        return;
+    watch_list_remove (&core->watching, pool, slot);
+    watch_pool_remove (&core->watches, slot);
+}
+
 void
 core_on_collect (core_t *core, int64_t now, stint_message_t *message, effects_t *out)
 {
@@ -420,6 +435,8 @@ core_on_collect (core_t *core, int64_t now, stint_message_t *message, effects_t 
     row_session (core, session)->attached = true;
     if (stint_wire_has (message, 'b'))
         s_collect_batch (core, now, session, message, out);
+    else if (word_is (message->operation, "forget"))
+        s_forget_wait (core, session, message->request);
     else
         s_collect_task (core, session, message, out);
 }
