@@ -133,10 +133,10 @@ FUZZED := $(filter-out %/main.o,$(sort $(BROKER) $(LIBSTINT) $(SHARED))) \
 PURE_FOLDERS := $(addprefix broker/,journal cluster/raft state apply decide explain core)
 ORDER := common $(PURE_FOLDERS) $(addprefix broker/,store backup peers cluster) broker, \
          common common/run client/library $(addprefix client/,print alerts input call local \
-             map reduce top export command web door) client, \
+             map reduce top export command proxy web door) client, \
          common common/run worker/library $(addprefix worker/,exec pool source pieces \
              share shuffle data) worker, \
-         client/library worker/pool, worker/library client/door
+         client/library worker/pool, worker/library client/proxy client/door
 PURE := $(call object,$(PURE_FOLDERS:%=%/*.c) \
                       $(addprefix common/stint_,cause.c error.c meta.c need.c peer.c pack.c \
                                                 reason.c sum.c text.c wire.c words.c zone.c))
@@ -407,7 +407,7 @@ compare: scenes
 VERSION = $(shell sed -n 's/^\#define STINT_VERSION "\(.*\)"/\1/p' common/stint.h)
 HEADERS := common/stint.h $(addprefix client/library/stint_,client.h client_admin.h \
                client_tasks.h client_sets.h client_schedule.h client_lock.h client_key.h \
-               client_meta.h client_pieces.h client_step.h terms.h) \
+               client_meta.h client_pieces.h client_step.h client_loop.h terms.h) \
            $(addprefix worker/library/stint_,worker.h worker_key.h worker_meta.h)
 MAN1 := $(wildcard client/*.1 worker/*.1)
 MAN7 := $(wildcard client/*.7 worker/*.7 broker/*.7)

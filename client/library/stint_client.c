@@ -2,6 +2,7 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "stint_client_batch.h"
+#include "stint_client_calls.h"
 #include "stint_client_key.h"
 #include "stint_clock.h"
 #include "stint_error.h"
@@ -43,6 +44,7 @@ stint_client_destroy (stint_client_t **self_p)
         return;
     assert (!self->batch);
     stint_client_own (self);
+    stint_calls_stop (self);
     stint_client_free_mark (self);
     stint_dealer_release (&self->dealer, &self->answer);
     stint_dealer_release (&self->dealer, &self->parcel);
@@ -168,10 +170,16 @@ stint_client_late (stint_client_t *self, bool sent)
         dealer->up ? "" : "; ", dealer->up ? "" : cause);
 }
 
-//  Sets the client's error text from a message FULL or ERROR of the broker.
+stint_status_t
+stint_client_too_large (stint_client_t *self, size_t size)
+{
+    return stint_client_fail (self, STINT_ERR_INVALID,
+                              "the payload has %zu bytes, and the limit is %zu", size,
+                              STINT_PAYLOAD_MAX);
+}
 
-static stint_status_t
-s_refuse (stint_client_t *self, const stint_message_t *message)
+stint_status_t
+stint_client_refuse (stint_client_t *self, const stint_message_t *message)
 {
     char text [256];
     stint_text_copy_line (text, sizeof text, message->text);
@@ -201,13 +209,15 @@ s_on_answer (stint_client_t *self, stint_packet_t *packet)
     }
     if (!stint_wire_has (message, 'r')) {
         if (error)
-            self->refused = s_refuse (self, message);
+            self->refused = stint_client_refuse (self, message);
         return false;
     }
     if (self->request != 0 && message->request == self->request && !self->answer) {
         self->answer = packet;
         return true;
     }
+    if (self->calls && stint_calls_hear (self, packet))
+        return true;
     if (message->command == STP_ACCEPTED || message->command == STP_FULL || error) {
         if (!stint_pushes_answer (&self->pushes, &self->dealer, message, stint_clock_ms ())
             && error && self->batch)
@@ -248,6 +258,8 @@ s_send (stint_client_t *self)
     int64_t now = stint_clock_ms ();
     int64_t settle_at = self->batch ? stint_batch_send (self->batch, now) : INT64_MAX;
     int64_t due = stint_pushes_send (&self->pushes, dealer, now);
+    if (self->calls)
+        stint_calls_send (self);
     if (self->request != 0 && !self->answer && dealer->up
         && self->greeting != dealer->greeting) {
         self->sent_us = stint_clock_us ();
@@ -315,11 +327,8 @@ stint_client_begin (stint_client_t *self, int timeout_ms)
     return now + timeout_ms;
 }
 
-//  Returns STINT_OK while the current call can still succeed, or else the reason why it
-//  cannot.
-
-static stint_status_t
-s_hopeless (stint_client_t *self)
+stint_status_t
+stint_client_hopeless (stint_client_t *self)
 {
     const stint_dealer_t *dealer = &self->dealer;
     if (dealer->invalid)
@@ -350,7 +359,7 @@ stint_client_until (stint_client_t *self, stint_client_done_fn *done, void *argu
 {
     bool turned = false;
     while (!done (argument)) {
-        stint_status_t status = s_hopeless (self);
+        stint_status_t status = stint_client_hopeless (self);
         if (status != STINT_OK)
             return status;
         if (turned && stint_clock_ms () >= deadline)
@@ -409,7 +418,7 @@ s_exchange (stint_client_t *self, stp_command_t command, int64_t deadline)
         return status;
     const stint_message_t *message = &self->answer->message;
     if (message->command == STP_ERROR || message->command == STP_FULL)
-        return s_refuse (self, message);
+        return stint_client_refuse (self, message);
     if (message->command != command)
         return stint_client_fail (
             self, STINT_ERR_PROTOCOL, "the broker at %s answered with %s",
@@ -566,9 +575,7 @@ stint_client_push (stint_client_t *self, const char *group, stint_bytes_t payloa
     if (!stint_wire_name_valid (name))
         return stint_client_bad_name (self, group);
     if (payload.size > STINT_PAYLOAD_MAX)
-        return stint_client_fail (self, STINT_ERR_INVALID,
-                                  "the payload has %zu bytes, and the limit is %zu",
-                                  payload.size, STINT_PAYLOAD_MAX);
+        return stint_client_too_large (self, payload.size);
     stint_item_t item = stint_client_item (self, payload);
     if (!stint_pushes_is_single (pushes, name, &item)) {
         stint_status_t status = stint_client_settle (self, deadline);

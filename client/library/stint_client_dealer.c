@@ -94,6 +94,7 @@ s_open (stint_dealer_t *self, int64_t now)
         s_lack_descriptor (self, now);
         return;
     }
+    self->sockets++;
     stint_dealer_set_options (self->socket);
     stint_route_begin (&self->route, self->socket, self->endpoint, stint_dealer_random ());
     self->key [0] = '\0';
@@ -240,13 +241,20 @@ stint_dealer_lose (stint_dealer_t *self)
 }
 
 void
+stint_dealer_excuse (stint_dealer_t *self, int64_t now)
+{
+    if (now > self->left_at)
+        stint_peer_forgive (&self->peer, now - self->left_at);
+    self->left_at = now;
+}
+
+void
 stint_dealer_enter (stint_dealer_t *self, int64_t now)
 {
     if (stint_dealer_garbled (self))
         self->unreadable = 0;
     int64_t away = now - self->left_at;
-    stint_peer_forgive (&self->peer, away);
-    self->left_at = now;
+    stint_dealer_excuse (self, now);
     self->version = 0;
     self->refused = false;
     self->kept = false;
@@ -426,6 +434,22 @@ stint_dealer_wait (stint_dealer_t *self, int64_t until)
             stint_peer_forgive (&self->peer, now - wake);
     }
     self->left_at = now;
+}
+
+int64_t
+stint_dealer_look (stint_dealer_t *self)
+{
+    int64_t now = stint_clock_ms ();
+    int64_t due = s_keep (self, now);
+    bool was_up = self->up;
+    if (!self->up && !self->refused)
+        s_wait_down (self, 0);
+    if (self->up && stint_route_file (&self->route) >= 0)
+        return self->route.unread || !was_up ? now : due;
+    int events = self->socket ? stint_socket_events (self->socket) : 0;
+    bool changed = self->up != was_up || self->up != ((events & ZMQ_POLLOUT) != 0);
+    self->up = self->up && (events & ZMQ_POLLOUT);
+    return changed || (events & ZMQ_POLLIN) ? now : due;
 }
 
 //  ---------------------------------------------------------------------------------

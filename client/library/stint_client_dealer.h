@@ -46,6 +46,7 @@ typedef struct {
     uint8_t version;      //  Other protocol version that the broker uses; 0: none
     uint64_t session;     //  See above; 0 before the first connection
     uint64_t greeting;    //  See above
+    uint64_t sockets;     //  Number of sockets that were created
     uint64_t ignored;     //  Messages on this socket that are not STP/1
     int64_t closed_at;    //  When the last socket was closed
     int64_t retry_at;     //  When to create the next socket, while there is none
@@ -81,9 +82,10 @@ void stint_dealer_stop (stint_dealer_t *self);
 //  Returns a random number other than 0.
 uint64_t stint_dealer_random (void);
 
-//  Begins a call. The time since the last call does not count as silence of the broker.
-//  Starts a new session if the broker may have forgotten the client.
+//  Begins a call. Starts a new session if the broker may have forgotten the client. Like
+//  stint_dealer_excuse, does not count the time since `left_at` as silence of the broker.
 void stint_dealer_enter (stint_dealer_t *self, int64_t now);
+void stint_dealer_excuse (stint_dealer_t *self, int64_t now);
 
 //  Shortens the back-off if it would last longer than the current call.
 void stint_dealer_hurry (stint_dealer_t *self, int64_t deadline);
@@ -93,6 +95,7 @@ void stint_dealer_hurry (stint_dealer_t *self, int64_t deadline);
 //  new attempt to connect is due. After a permanent failure (`refused`), the function
 //  does nothing until the next stint_dealer_enter.
 void stint_dealer_wait (stint_dealer_t *self, int64_t until);
+int64_t stint_dealer_look (stint_dealer_t *self);  //  No wait; returns when to look again
 
 //  Returns the next message from the broker, or null. Handles HEARTBEAT and BYE itself, and
 //  drops and counts messages that are not STP/1. The caller releases the packet.

@@ -7,7 +7,7 @@
 //  gets a connection and a producer of its own. The connection of the parent is not closed,
 //  only forgotten.
 
-#include "stint_client_self.h"
+#include "stint_client_calls.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -75,6 +75,7 @@ stint_client_own (stint_client_t *self)
     dealer->retry_at = 0;
     if (self->batch)
         s_retire (dealer);
+    stint_calls_drop (self);
     stint_pushes_stop (&self->pushes, dealer);
     stint_pushes_start (&self->pushes, stint_clock_ms ());
     free (self->locks);

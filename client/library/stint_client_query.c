@@ -58,12 +58,11 @@ stint_client_entries (stint_client_t *self, const stint_entry_t *entries, size_t
     }
 }
 
-stint_status_t
-stint_client_query_tasks (stint_client_t *self, const stint_query_t *query, uint64_t worker,
-                          const char *reason, stint_bytes_t *state)
+int64_t
+stint_client_write_query (stint_client_t *self, const stint_query_t *query, uint64_t worker,
+                          const char *reason)
 {
-    assert (query && query->what && state);
-    *state = (stint_bytes_t){NULL, 0};
+    assert (query && query->what);
     int64_t deadline = stint_client_request (self, STP_QUERY);
     stint_client_text (self, 'o', query->what);
     stint_client_name (self, 'g', query->group);
@@ -76,6 +75,16 @@ stint_client_query_tasks (stint_client_t *self, const stint_query_t *query, uint
     //  An older broker ignores the reason, but has no tasks in this state
     stint_client_value (self, 'x', reason ? STINT_DEAD_FOR : query->state);
     stint_client_value (self, 'w', worker);
+    return deadline;
+}
+
+stint_status_t
+stint_client_query_tasks (stint_client_t *self, const stint_query_t *query, uint64_t worker,
+                          const char *reason, stint_bytes_t *state)
+{
+    assert (state);
+    *state = (stint_bytes_t){NULL, 0};
+    int64_t deadline = stint_client_write_query (self, query, worker, reason);
     stint_status_t status = stint_client_ask (self, STP_STATE, deadline);
     if (status == STINT_OK)
         *state = self->answer->message.fields;

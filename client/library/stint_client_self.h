@@ -9,6 +9,7 @@
 #define STINT_CLIENT_SELF_H
 
 #include "stint_client_pushes.h"
+#include "stint_client_request.h"
 #include "stint_client_sets.h"
 
 #include <pthread.h>
@@ -24,12 +25,15 @@ typedef struct {
     bool pieced;           //  The last word of the needs was added for pieces
 } stint_asked_t;
 
+typedef struct stint_calls stint_calls_t;
+
 struct stint_client {
     pid_t process;               //  The process that the connection belongs to
     volatile uint8_t *mark;      //  1, and 0 in a child of this process; null: not known
     pthread_mutex_t guard;       //  Held during stint_client_turn, to notice other threads
     stint_dealer_t dealer;       //  The connection
     stint_pushes_t pushes;       //  Unanswered pushes
+    stint_calls_t *calls;        //  Calls that do not block; null: there was none
     stint_batch_t *batch;        //  The open batch, or null
     int timeout_ms;              //  Longest duration of a call; -1: no limit
     int64_t begun_at;            //  When the current call began
@@ -90,56 +94,5 @@ stint_item_t stint_client_item (const stint_client_t *self, stint_bytes_t payloa
 //  push, remain. No push may be unanswered. The terms of `item` are then valid until the
 //  next call. Returns false if the number of an earlier task is not known.
 bool stint_client_reach (stint_client_t *self, uint64_t latest, stint_item_t *item);
-
-//  Returns a new request number.
-uint64_t stint_client_number (stint_client_t *self);
-
-//  Begins a call, and writes the beginning of its request into self->out: the command, and
-//  a new number. Returns the deadline of the call.
-int64_t stint_client_request (stint_client_t *self, stp_command_t command);
-
-//  Add a field to the request: a text or a name, unless it is null; or a number, unless it
-//  is 0. After an invalid name, stint_client_ask fails without sending the request.
-//  stint_client_field adds only the letter, and returns the writer for the value.
-void stint_client_text (stint_client_t *self, char letter, const char *text);
-void stint_client_name (stint_client_t *self, char letter, const char *name);
-void stint_client_value (stint_client_t *self, char letter, uint64_t number);
-stint_writer_t *stint_client_field (stint_client_t *self, char letter);
-
-typedef struct {
-    bool given;        //  False: leave it out
-    const char *name;  //  Name of the value
-    const char *text;  //  The value, or null
-    uint64_t number;   //  The value, if `text` is null
-} stint_entry_t;
-
-//  Adds the field 'f' with a map of the given entries, if there are any.
-void stint_client_entries (stint_client_t *self, const stint_entry_t *entries,
-                           size_t count);
-
-//  Sends the request in self->out, whose number is in self->request, and waits for an
-//  answer with this command, which is stored in self->answer. At the deadline, sets an
-//  error text; if the request was sent, it says that the outcome is unknown.
-stint_status_t stint_client_ask (stint_client_t *self, stp_command_t command,
-                                 int64_t deadline);
-
-//  Finds the rule of a time zone that is given by name, for STINT_ZONE_MAX bytes and a
-//  null. For a time zone in another form, or null, the rule stays empty.
-stint_status_t stint_client_find_rule (stint_client_t *self, const char *zone, char *rule);
-
-//  Waits until all pushes are answered.
-stint_status_t stint_client_settle (stint_client_t *self, int64_t deadline);
-
-//  Sets the error text for a timeout. Returns STINT_ERR_TIMEOUT if the request was `sent`
-//  and the broker was heard, otherwise STINT_ERR_UNREACHABLE.
-stint_status_t stint_client_late (stint_client_t *self, bool sent);
-
-//  Sets the error text and returns the status. If the key does not have a right and there
-//  is no hint yet, the hint becomes the command that shows the rights of the key.
-//  stint_client_bad_name does it for an invalid name of a group or a batch.
-stint_status_t stint_client_fail (stint_client_t *self, stint_status_t status,
-                                  const char *format, ...)
-    __attribute__ ((format (printf, 3, 4)));
-stint_status_t stint_client_bad_name (stint_client_t *self, const char *name);
 
 #endif

@@ -51,7 +51,7 @@ export PKG_CONFIG_PATH=$prefix/lib/pkgconfig LD_LIBRARY_PATH=$prefix/lib
 
 # The examples use a socket in /tmp. The test replaces its path by a socket in its own
 # directory.
-for side in push work; do
+for side in push work loop; do
     source=examples/hello/hello_$side.c
     [ "$(wc -l < $source)" -lt 20 ] || fail "$source has 20 lines or more"
     sed "s|ipc:///tmp/hello.sock|$STINT_BROKER|" $source > "$home/$side.c"
@@ -94,6 +94,8 @@ g++ -std=c++11 -Wall -Wextra -pedantic -Werror -o "$home/push_cc" "$home/push.cc
 pids+=($!)
 text=$("$home/push" 2> "$home/push.log") || fail 'hello_push fails'
 [ "$text" = 'hello, world' ] || fail "hello_push prints $text"
+text=$("$home/loop" one two 2> "$home/loop.log") || fail 'hello_loop fails'
+[ "$text" = $'hello, one\nhello, two' ] || fail "hello_loop prints $text"
 text=$("$home/push_cc" "$STINT_BROKER" 2>&1) || fail 'a client in C++ fails'
 case $text in *': hello, C++') ;; *) fail "a client in C++ prints $text" ;; esac
 

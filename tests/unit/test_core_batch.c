@@ -577,7 +577,6 @@ Test (core_batch, a_client_withdraws_only_its_own_wait)
         rig_number (s_rig, 'i', 1);
         rig_send (s_rig, sessions [at]);
     }
-    rig_deaf (s_rig);
     for (int count = 0; count < 2; count++) {
         rig_begin (s_rig, STP_COLLECT, 2);
         rig_number (s_rig, 'r', 8);

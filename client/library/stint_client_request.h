@@ -1,0 +1,73 @@
+//  stint_client_request: writes and sends the request of a call, and explains its failure
+//  SPDX-License-Identifier: MPL-2.0
+
+#ifndef STINT_CLIENT_REQUEST_H
+#define STINT_CLIENT_REQUEST_H
+
+#include "stint_client.h"
+#include "stint_wire.h"
+
+//  Returns a new request number.
+uint64_t stint_client_number (stint_client_t *self);
+
+//  Begins a call, and writes the beginning of its request into self->out: the command, and
+//  a new number. Returns the deadline of the call.
+int64_t stint_client_request (stint_client_t *self, stp_command_t command);
+
+//  Add a field to the request: a text or a name, unless it is null; or a number, unless it
+//  is 0. After an invalid name, stint_client_ask fails without sending the request.
+//  stint_client_field adds only the letter, and returns the writer for the value.
+void stint_client_text (stint_client_t *self, char letter, const char *text);
+void stint_client_name (stint_client_t *self, char letter, const char *name);
+void stint_client_value (stint_client_t *self, char letter, uint64_t number);
+stint_writer_t *stint_client_field (stint_client_t *self, char letter);
+
+typedef struct {
+    bool given;        //  False: leave it out
+    const char *name;  //  Name of the value
+    const char *text;  //  The value, or null
+    uint64_t number;   //  The value, if `text` is null
+} stint_entry_t;
+
+//  Adds the field 'f' with a map of the given entries, if there are any.
+void stint_client_entries (stint_client_t *self, const stint_entry_t *entries,
+                           size_t count);
+
+//  Begins a call, and writes a QUERY into self->out. Returns the deadline of the call.
+int64_t stint_client_write_query (stint_client_t *self, const stint_query_t *query,
+                                  uint64_t worker, const char *reason);
+
+//  Sends the request in self->out, whose number is in self->request, and waits for an
+//  answer with this command, which is stored in self->answer. At the deadline, sets an
+//  error text; if the request was sent, it says that the outcome is unknown.
+stint_status_t stint_client_ask (stint_client_t *self, stp_command_t command,
+                                 int64_t deadline);
+
+//  Finds the rule of a time zone that is given by name, for STINT_ZONE_MAX bytes and a
+//  null. For a time zone in another form, or null, the rule stays empty.
+stint_status_t stint_client_find_rule (stint_client_t *self, const char *zone, char *rule);
+
+//  Waits until all pushes are answered.
+stint_status_t stint_client_settle (stint_client_t *self, int64_t deadline);
+
+//  Sets the error text for a timeout. Returns STINT_ERR_TIMEOUT if the request was `sent`
+//  and the broker was heard, otherwise STINT_ERR_UNREACHABLE.
+stint_status_t stint_client_late (stint_client_t *self, bool sent);
+
+//  Sets the error text and returns the status. If the key does not have a right and there
+//  is no hint yet, the hint becomes the command that shows the rights of the key.
+//  stint_client_bad_name does it for an invalid name of a group or a batch.
+stint_status_t stint_client_fail (stint_client_t *self, stint_status_t status,
+                                  const char *format, ...)
+    __attribute__ ((format (printf, 3, 4)));
+stint_status_t stint_client_bad_name (stint_client_t *self, const char *name);
+
+//  Set the error text for a payload over the limit, or from a FULL or ERROR of the broker.
+stint_status_t stint_client_too_large (stint_client_t *self, size_t size);
+stint_status_t stint_client_refuse (stint_client_t *self, const stint_message_t *message);
+
+//  Returns STINT_OK while the current call can still succeed, or else the reason why it
+//  cannot, with an error text.
+stint_status_t stint_client_hopeless (stint_client_t *self);
+
+#endif
