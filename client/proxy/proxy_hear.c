@@ -1,0 +1,143 @@
+//  proxy_hear: what the broker says to a worker of the proxy
+//  SPDX-License-Identifier: MPL-2.0
+
+#include "answer.h"
+#include "proxy_worker.h"
+#include "stint_clock.h"
+#include "stint_error.h"
+#include "stint_memory.h"
+#include "stint_text.h"
+
+#define TURN_MAX 64  //  Most messages in one turn
+
+//  Gives a take the next tasks of a message, as many as it asks for. Returns false if the
+//  message has no more.
+
+static bool
+s_hand_out (proxy_worker_t *self, proxy_wait_t *take, stint_message_t *message,
+            proxy_task_t *tasks)
+{
+    int64_t now = stint_clock_ms ();
+    uint32_t count = 0;
+    stint_item_t item;
+    while (count < take->count && proxy_held_count (self->held) < PROXY_HELD_MAX
+           && stint_wire_next (message, &item)) {
+        int64_t limit_ms = item.delay < INT64_MAX / 2 ? (int64_t) item.delay : 0;
+        tasks [count++] = (proxy_task_t){item.id,  item.fence, item.number,
+                                         limit_ms, item.body,  item.terms};
+        proxy_held_add (self->held, item.id, item.fence, now + take->hold_ms,
+                        limit_ms ? now + limit_ms : INT64_MAX);
+        stint_shm_link_measure (&self->dealer.route.shm, item.body.size);
+    }
+    if (count > 0)
+        proxy_wait_answer (take, &(proxy_answer_t){STINT_OK, "", "", tasks, count});
+    return count > 0;
+}
+
+static void
+s_on_task (proxy_worker_t *self, stint_message_t *message)
+{
+    proxy_task_t *tasks = stint_resize (NULL, (message->list_count + 1) * sizeof *tasks);
+    proxy_wait_t *take;
+    TAILQ_FOREACH (take, &self->takes, link)
+    if (take->done && !s_hand_out (self, take, message, tasks))
+        break;
+    free (tasks);
+    stint_item_t item;
+    while (stint_wire_next (message, &item))
+        proxy_worker_return (self, item.id, item.fence);
+}
+
+//  Handles REVOKE and STALE.
+
+static void
+s_on_loss (proxy_worker_t *self, stint_message_t *message)
+{
+    stint_item_t item;
+    proxy_wait_t *end;
+    while (stint_wire_next (message, &item)) {
+        proxy_held_remove (self->held, proxy_held_find (self->held, item.id, item.fence));
+        TAILQ_FOREACH (end, &self->ends, link)
+        end->stale |= end->item.id == item.id && end->item.fence == item.fence;
+    }
+}
+
+static void
+s_on_accepted (proxy_worker_t *self, uint64_t request)
+{
+    self->accepted |= request == self->ready;
+    for (proxy_wait_t *end = TAILQ_FIRST (&self->ends), *next; end; end = next) {
+        next = TAILQ_NEXT (end, link);
+        if (end->request != request)
+            continue;
+        proxy_wait_tell (end, end->stale ? STINT_ERR_NOT_FOUND : STINT_OK,
+                         end->stale ? NULL : "");
+        proxy_wait_remove (end, &self->ends);
+    }
+}
+
+//  Adopts one page of the tasks that the broker has given to the worker's identity.
+
+static void
+s_adopt (proxy_worker_t *self, stint_bytes_t answer)
+{
+    int64_t until = stint_clock_ms () + self->hold_ms;
+    stint_bytes_t tasks = answer_elements (answer, "tasks"), task;
+    while (answer_next (&tasks, &task) && proxy_held_count (self->held) < PROXY_HELD_MAX)
+        proxy_held_add (self->held, answer_number (task, "task"),
+                        answer_number (task, "fence"), until, INT64_MAX);
+    self->query = 0;
+    self->adopted = !answer_continues (answer, &self->after);
+}
+
+static void
+s_on_state (proxy_worker_t *self, const stint_message_t *message)
+{
+    if (message->request == self->query)
+        s_adopt (self, message->fields);
+    else if (message->request == self->ping) {
+        self->ping = 0;
+        self->pings++;
+    }
+}
+
+static void
+s_on_error (proxy_worker_t *self, const stint_message_t *message)
+{
+    char text [256];
+    stint_text_copy_line (text, sizeof text, message->text);
+    if (stint_text_is (message->error, "stopping"))
+        stint_dealer_lose (&self->dealer);
+    else if (self->query && message->request == self->query
+             && stint_text_is (message->error, "unknown"))
+        self->adopted = true;
+    else
+        proxy_worker_fail (self,
+                           message->command == STP_FULL
+                               ? STINT_ERR_FULL
+                               : stint_error_status (message->error),
+                           text, "");
+}
+
+void
+proxy_hear (proxy_worker_t *self)
+{
+    stint_packet_t *packet;
+    for (int count = 0;
+         count < TURN_MAX && !self->over && (packet = stint_dealer_receive (&self->dealer));
+         count++) {
+        stint_message_t *message = &packet->message;
+        if (message->command == STP_TASK)
+            s_on_task (self, message);
+        else if (message->command == STP_REVOKE || message->command == STP_STALE)
+            s_on_loss (self, message);
+        else if (message->command == STP_ACCEPTED && message->request)
+            s_on_accepted (self, message->request);
+        else if (message->command == STP_STATE && message->request)
+            s_on_state (self, message);
+        else if (message->command == STP_ERROR || message->command == STP_FULL)
+            s_on_error (self, message);
+        self->draining |= message->command == STP_DRAIN;
+        stint_dealer_release (&self->dealer, &packet);
+    }
+}

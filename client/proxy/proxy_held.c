@@ -1,0 +1,91 @@
+//  proxy_held: the attempts that a worker of the proxy holds, with their deadlines
+//  SPDX-License-Identifier: MPL-2.0
+
+#include "proxy_held.h"
+
+#include "proxy.h"
+#include "stint_clock.h"
+#include "stint_heap.h"
+#include "stint_table.h"
+
+STINT_GROWING_TABLE_DEFINE (s_table, proxy_hold_t, id, stint_index_next, position);
+STINT_HEAP_DEFINE (s_heap, proxy_hold_t, until, position);
+
+struct proxy_held {
+    s_table_t table;  //  Attempts by the numbers of their tasks
+    s_heap_t heap;    //  Attempts by their deadlines
+};
+
+proxy_held_t *
+proxy_held_new (void)
+{
+    proxy_held_t *self = stint_make (1, sizeof *self);
+    s_table_init (&self->table, PROXY_HELD_MAX, 0);
+    return self;
+}
+
+void
+proxy_held_destroy (proxy_held_t **self_p)
+{
+    proxy_held_t *self = *self_p;
+    for (uint32_t index = 0; index < self->heap.count; index++)
+        free (proxy_held_at (self, index)->note);
+    s_table_clear (&self->table);
+    free (self->heap.slots);
+    free (self);
+    *self_p = NULL;
+}
+
+uint32_t
+proxy_held_count (const proxy_held_t *self)
+{
+    return self->heap.count;
+}
+
+proxy_hold_t *
+proxy_held_at (proxy_held_t *self, uint32_t index)
+{
+    assert (index < self->heap.count);
+    return &self->table.pool [self->heap.slots [index]];
+}
+
+proxy_hold_t *
+proxy_held_find (proxy_held_t *self, uint64_t id, uint64_t fence)
+{
+    uint32_t slot = s_table_find (&self->table, id);
+    return slot && self->table.pool [slot].fence == fence ? &self->table.pool [slot] : NULL;
+}
+
+void
+proxy_held_add (proxy_held_t *self, uint64_t id, uint64_t fence, int64_t until,
+                int64_t limit_at)
+{
+    uint32_t slot = s_table_find (&self->table, id);
+    proxy_held_remove (self, slot ? &self->table.pool [slot] : NULL);
+    slot = s_table_add (&self->table, id);
+    self->table.pool [slot] = (proxy_hold_t){.id = id,
+                                             .fence = fence,
+                                             .until = stint_clock_earlier (until, limit_at),
+                                             .limit_at = limit_at};
+    s_heap_push (&self->heap, self->table.pool, slot);
+}
+
+void
+proxy_held_move (proxy_held_t *self, proxy_hold_t *hold, int64_t until)
+{
+    uint32_t slot = (uint32_t) (hold - self->table.pool);
+    s_heap_remove (&self->heap, self->table.pool, slot);
+    hold->until = stint_clock_earlier (until, hold->limit_at);
+    s_heap_push (&self->heap, self->table.pool, slot);
+}
+
+void
+proxy_held_remove (proxy_held_t *self, proxy_hold_t *hold)
+{
+    if (!hold)
+        return;
+    uint32_t slot = (uint32_t) (hold - self->table.pool);
+    free (hold->note);
+    s_heap_remove (&self->heap, self->table.pool, slot);
+    s_table_remove (&self->table, slot);
+}
