@@ -25,6 +25,7 @@ typedef struct {
     const char *max_bytes;    //  new: --max-bytes
     int64_t max_connections;  //  new: --max-connections
     const char *out;          //  new, rotate: --out
+    bool http;                //  new, rotate: --http
     bool finish;              //  rotate, init: --finish
     bool renew;               //  init: --renew
 } key_wish_t;

@@ -1,6 +1,7 @@
 //  command_key: creates, revokes and replaces the keys of a broker on this machine
 //  SPDX-License-Identifier: MPL-2.0
 
+#include <errno.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -12,6 +13,7 @@
 #include "command_options.h"
 #include "command_table.h"
 #include "key_spread.h"
+#include "stint_key_token.h"
 #include "stint_units.h"
 #include "stint_wire.h"
 
@@ -133,12 +135,13 @@ s_check_out (const command_call_t *call, const char *what)
     char hint [HINT_SIZE];
     struct stat known;
     const char *name = call->words [1];
-    snprintf (hint, sizeof hint, "write it to a file: stint key %s %s > %s.key", what, name,
-              name);
+    snprintf (hint, sizeof hint, "write it to a file: stint key %s %s %s> %s.%s", what,
+              name, call->key.http ? "--http " : "", name,
+              call->key.http ? "token" : "key");
     if (call->key.out && access (call->key.out, F_OK) == 0)
         return command_fail (COMMAND_INPUT, "use another name, or remove it",
                              "--out: there is a file %s", call->key.out);
-    if (call->key.out)
+    if (call->key.out && !call->key.http)
         return COMMAND_OK;
     if (call->terminal)
         return command_fail (COMMAND_USAGE, hint,
@@ -148,8 +151,8 @@ s_check_out (const command_call_t *call, const char *what)
     return COMMAND_OK;
 }
 
-//  Writes the key file for the other machine. The key file does not contain the rights of
-//  the key, which only the broker knows.
+//  Writes the key file for the other machine, or the token, or both. Neither contains the
+//  rights of the key, which only the broker knows.
 
 static int
 s_hand_out (const command_call_t *call, const stint_key_t *key, const stint_key_t *own)
@@ -161,8 +164,14 @@ s_hand_out (const command_call_t *call, const stint_key_t *key, const stint_key_
     memcpy (given.broker_key, own->public_key, sizeof given.broker_key);
     memcpy (given.public_key, key->public_key, sizeof given.public_key);
     memcpy (given.secret_key, key->secret_key, sizeof given.secret_key);
-    if (stint_key_save (&given, call->key.out, error, sizeof error) != STINT_OK)
+    if ((call->key.out || !call->key.http)
+        && stint_key_save (&given, call->key.out, error, sizeof error) != STINT_OK)
         return command_fail (COMMAND_DISK, NULL, "%s", error);
+    char token [STINT_KEY_TOKEN_SIZE];
+    stint_key_token (key, token);
+    if (call->key.http && (puts (token) < 0 || fflush (stdout) != 0))
+        return command_fail (COMMAND_DISK, NULL, "cannot write the token: %s",
+                             strerror (errno));
     return COMMAND_OK;
 }
 
@@ -356,7 +365,10 @@ s_new (command_call_t *call)
         code = s_keep (call, &folder, &key, &own, NULL);
     if (code == COMMAND_OK)
         s_tell_open (call, &key);
-    if (code == COMMAND_OK && key.role == STINT_ROLE_WORKER)
+    if (code == COMMAND_OK && call->key.http)
+        command_notice (call,
+                        "send it to stint-web in the header: Authorization: Bearer TOKEN");
+    else if (code == COMMAND_OK && key.role == STINT_ROLE_WORKER)
         command_notice (
             call, "use it on the other machine: stint-worker GROUP -k %s.key --exec ...",
             key.name);
@@ -470,6 +482,8 @@ static const command_option_t s_options [] = {
     OPTION_COUNT ("max-connections", 0, key.max_connections, "N", 1, INT64_MAX,
                   "new: most connections at once"),
     OPTION_PATH ("out", 'o', key.out, "FILE", "new, rotate: write the key file there"),
+    OPTION_SWITCH ("http", 0, key.http,
+                   "new, rotate: print a token for HTTP; a key file only with --out"),
     OPTION_SWITCH ("renew", 0, key.renew, "init: make another key for the broker"),
     OPTION_SWITCH ("finish", 0, key.finish,
                    "rotate: stop accepting the former key; init: the broker's"),
