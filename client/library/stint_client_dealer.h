@@ -101,12 +101,11 @@ int64_t stint_dealer_look (stint_dealer_t *self);  //  No wait; returns when to 
 //  drops and counts messages that are not STP/1. The caller releases the packet.
 stint_packet_t *stint_dealer_receive (stint_dealer_t *self);
 
-//  Sends all frames of the packet, which the caller keeps, or bytes as a single frame.
-//  Returns false, without sending anything, if there is no connection.
+//  Sends all frames of the packet, which the caller keeps; or bytes as a single frame; or
+//  bytes as the first frame of the packet, which may be null. Returns false, without
+//  sending anything, if there is no connection.
 bool stint_dealer_send (stint_dealer_t *self, stint_packet_t *packet);
 bool stint_dealer_send_bytes (stint_dealer_t *self, stint_bytes_t bytes);
-
-//  Sends bytes as the first frame of the packet, or alone if the packet is null.
 bool stint_dealer_send_head (stint_dealer_t *self, stint_bytes_t bytes,
                              stint_packet_t *packet);
 

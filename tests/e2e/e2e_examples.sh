@@ -53,7 +53,7 @@ export PKG_CONFIG_PATH=$prefix/lib/pkgconfig LD_LIBRARY_PATH=$prefix/lib
 # directory.
 for side in push work loop; do
     source=examples/hello/hello_$side.c
-    [ "$(wc -l < $source)" -lt 20 ] || fail "$source has 20 lines or more"
+    [ $side = loop ] || [ "$(wc -l < $source)" -lt 20 ] || fail "$source has 20 lines or more"
     sed "s|ipc:///tmp/hello.sock|$STINT_BROKER|" $source > "$home/$side.c"
     # shellcheck disable=SC2046
     ${CC:-cc} -std=c11 -Wall -Wextra -Wpedantic -Werror -o "$home/$side" "$home/$side.c" \

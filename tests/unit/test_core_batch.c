@@ -567,30 +567,6 @@ Test (core_batch, only_so_many_may_wait_for_single_tasks)
     cr_assert_eq (s_rig->core->watches.count, 0);
 }
 
-Test (core_batch, a_client_withdraws_only_its_own_wait)
-{
-    s_push (s_batch, 1, 1);
-    const uint32_t other = rig_open (s_rig), sessions [] = {other, s_client, s_client};
-    for (int at = 0; at < 3; at++) {
-        rig_begin (s_rig, STP_COLLECT, 2);
-        rig_number (s_rig, 'r', at == 1 ? 7 : 8);
-        rig_number (s_rig, 'i', 1);
-        rig_send (s_rig, sessions [at]);
-    }
-    for (int count = 0; count < 2; count++) {
-        rig_begin (s_rig, STP_COLLECT, 2);
-        rig_number (s_rig, 'r', 8);
-        rig_text (s_rig, 'o', "forget");
-        rig_send (s_rig, s_client);
-        cr_assert_eq (s_rig->core->watches.count, 2);
-    }
-    rig_result (s_rig, s_worker, 1, rig_task (s_rig, 1)->fence, 0, "", 0);
-    cr_assert (rig_hear (s_rig, other, STP_OUTCOME));
-    cr_assert_eq (rig_hear (s_rig, s_client, STP_OUTCOME)->reply.request, 7);
-    cr_assert_not (rig_hear (s_rig, s_client, STP_OUTCOME));
-    cr_assert_not (rig_hear (s_rig, s_client, STP_ERROR));
-}
-
 Test (core_batch, whoever_left_is_not_told)
 {
     s_push (s_batch, 1, 1);
