@@ -3,7 +3,7 @@
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs         (.build/release)
-#    PAGES        only these files                  (README.md and all manual pages)
+#    PAGES        only these files                  (README.md, that of examples, all manual pages)
 #
 #  A console session is a sequence of example commands and their output: the console
 #  blocks in a section of README.md, or a literal block in a manual page. Each command
@@ -30,7 +30,7 @@ if [ "$(id -u)" -eq 0 ]; then  # the pages describe a user's own broker
     exec "${apart[@]}" bash "$0"
 fi
 . tests/e2e/scene.sh e2e_sessions
-pages=${PAGES:-README.md $(echo client/*.[17] worker/*.[17] broker/*.[78])}
+pages=${PAGES:-README.md examples/README.md $(echo client/*.[17] worker/*.[17] broker/*.[78])}
 root=$PWD bounded='' commands=0 sessions=0 wrong=0
 
 export HOME=$home/you XDG_RUNTIME_DIR=$home/run
@@ -117,6 +117,7 @@ begin_session ()
     mkdir -p "$HOME/here"
     mkdir -m 700 "$XDG_RUNTIME_DIR"
     cd "$HOME/here" || exit
+    [ "$page" != examples/README.md ] || ln -s "$root/examples" examples
     sessions=$((sessions + 1))
     [ "${1#stint-broker}" = "$1" ] || return 0
     begin broker stint-broker
