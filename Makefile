@@ -91,7 +91,7 @@ object = $(patsubst %.c,$(B)/%.o,$(wildcard $1))
 LIBSTINT := $(call object,common/*.c client/library/*.c worker/library/*.c)
 SHARED := $(call object,common/run/*.c)
 BROKER := $(call object,common/*.c broker/*.c broker/*/*.c broker/*/*/*.c)
-WEB := $(call object,client/web/*.c)
+WEB := $(call object,client/web/*.c client/api/*.c)
 DOOR := $(call object,client/door/*.c)
 DATA := $(SHARED) $(call object,$(addprefix worker/,$(addsuffix /*.c,\
                                  source pieces share shuffle data)))
@@ -133,10 +133,10 @@ FUZZED := $(filter-out %/main.o,$(sort $(BROKER) $(LIBSTINT) $(SHARED))) \
 PURE_FOLDERS := $(addprefix broker/,journal cluster/raft state apply decide explain core)
 ORDER := common $(PURE_FOLDERS) $(addprefix broker/,store backup peers cluster) broker, \
          common common/run client/library $(addprefix client/,print alerts input call local \
-             map reduce top export command proxy web door) client, \
+             map reduce top export command proxy api web door) client, \
          common common/run worker/library $(addprefix worker/,exec pool source pieces \
              share shuffle data) worker, \
-         client/library worker/pool, worker/library client/proxy client/door
+         client/library worker/pool, worker/library client/proxy client/api client/door
 PURE := $(call object,$(PURE_FOLDERS:%=%/*.c) \
                       $(addprefix common/stint_,cause.c error.c meta.c need.c peer.c pack.c \
                                                 reason.c sum.c text.c wire.c words.c zone.c))

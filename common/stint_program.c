@@ -3,6 +3,8 @@
 
 #include "stint_program.h"
 
+#include <sys/resource.h>
+
 int
 stint_program_usage (const char *program, const char *text)
 {
@@ -50,4 +52,14 @@ stint_program_reach (const char *program, const char *given, const char *key_fil
         return given && *given ? STINT_PROGRAM_USAGE : STINT_PROGRAM_CONFIG;
     }
     return STINT_PROGRAM_GO_ON;
+}
+
+void
+stint_program_raise_files (void)
+{
+    struct rlimit limit;
+    if (getrlimit (RLIMIT_NOFILE, &limit) == 0) {
+        limit.rlim_cur = limit.rlim_max;
+        setrlimit (RLIMIT_NOFILE, &limit);
+    }
 }

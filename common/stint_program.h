@@ -50,4 +50,8 @@ int stint_program_usage (const char *program, const char *text);
 int stint_program_reach (const char *program, const char *given, const char *key_file,
                          stint_key_t *key, stint_endpoint_t *endpoint);
 
+//  Allows a server as many open files as the system does. It needs one for each connection,
+//  and several for each connection to the broker.
+void stint_program_raise_files (void);
+
 #endif

@@ -19,10 +19,10 @@
 #include "stint_clock.h"
 #include "stint_units.h"
 #include "stopped.h"
+#include "task_view.h"
 #include "text.h"
 
 #define LOOK_MS 100           //  Interval for checking whether a batch has ended
-#define UNLIMITED UINT32_MAX  //  max_failures of a batch that has no limit
 #define LIMIT_MAX 4000000000  //  Highest max_failures that a user can set
 
 //  ---------------------------------------------------------------------------------
@@ -83,14 +83,8 @@ s_left_ms (stint_bytes_t batch)
 static void
 s_print_json (stint_bytes_t batch)
 {
-    static const json_name_t names [] = {{"max_failures", NULL},
-                                         {"opened", "opened_ms"},
-                                         {"quiet", "quiet_ms"},
-                                         {"paused_at", "paused_at_ms"},
-                                         {NULL, NULL}};
-    bool limited = answer_number (batch, "max_failures") != UNLIMITED;
     putchar ('{');
-    json_put_entries (stdout, batch, limited ? names + 1 : names);
+    task_view_put_batch (stdout, batch);
     printf (",\"percent\":%u,\"left_ms\":%" PRIu64 "}\n", s_percent (batch),
             s_left_ms (batch));
 }
@@ -141,7 +135,7 @@ s_print (const command_call_t *call, stint_bytes_t batch)
     s_print_count (call, "running", running);
     for (size_t at = 0; at < sizeof ends / sizeof ends [0]; at++)
         s_print_count (call, ends [at], answer_number (batch, ends [at]));
-    if (answer_number (batch, "max_failures") != UNLIMITED)
+    if (answer_number (batch, "max_failures") != TASK_VIEW_UNLIMITED)
         printf ("limit     %" PRIu64 " dead tasks; one more cancels the rest\n",
                 answer_number (batch, "max_failures"));
     if (*answer_text (batch, "labels", text, sizeof text))

@@ -55,7 +55,7 @@ s_take_tasks (const command_call_t *call, stint_bytes_t map, table_t *table)
     stint_bytes_t tasks = answer_elements (map, "tasks");
     for (stint_bytes_t task; answer_next (&tasks, &task);) {
         if (call->json)
-            task_view_print_json (task, none, none);
+            task_view_put_json (stdout, task, none, none);
         else
             s_add_task (table, call, task);
     }

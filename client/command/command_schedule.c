@@ -19,6 +19,7 @@
 #include "stint_client_schedule.h"
 #include "stint_pack.h"
 #include "stint_zone.h"
+#include "task_view.h"
 #include "text.h"
 #include "typed.h"
 
@@ -44,9 +45,6 @@ s_format_time (stint_bytes_t schedule, uint64_t time, char text [TIME_SIZE])
         strftime (clock, sizeof clock, "%Y-%m-%d %H:%M:%S", &parts);
     snprintf (text, TIME_SIZE, "%s %s", clock, zone);
 }
-
-static const json_name_t s_names [] = {
-    {"push", NULL}, {"next", "next_ms"}, {"ran", "ran_ms"}, {NULL, NULL}};
 
 static void
 s_add_schedule (table_t *table, const command_call_t *call, stint_bytes_t schedule)
@@ -83,7 +81,7 @@ s_list (command_call_t *call)
     static const command_list_t list = {
         .head = "SCHEDULE GROUP LINE ZONE >NEXT >LAST >TASK >RUNS ?>PASSED MISSED ?BY",
         .add = s_add_schedule,
-        .names = s_names,
+        .names = task_view_schedule_names,
         .none = "no schedules yet"};
     return command_finish (
         command_list (call, &(stint_query_t){.what = "schedules"}, &list));
@@ -122,7 +120,7 @@ s_tell_next (command_call_t *call)
     s_format_time (schedule, answer_number (schedule, "next_at"), text);
     text_span ((int64_t) answer_number (schedule, "next"), span);
     if (call->json)
-        command_print_json (schedule, s_names);
+        command_print_json (schedule, task_view_schedule_names);
     else if (answer_number (schedule, "paused") > 0)
         printf ("%s is paused\n", call->words [1]);
     else {

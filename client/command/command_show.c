@@ -300,7 +300,7 @@ s_show (command_call_t *call, stint_bytes_t task, uint64_t id)
     uint32_t count = done ? 0 : task_steps_read (call->client, id, &steps);
     stint_bytes_t rows = stint_writer_bytes (&steps);
     if (call->json)
-        task_view_print_json (task, failed ? s_last_error (call, id) : none, rows);
+        task_view_put_json (stdout, task, failed ? s_last_error (call, id) : none, rows);
     else {
         s_print_task (call, task);
         if (!done)

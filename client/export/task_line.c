@@ -352,8 +352,14 @@ s_take (task_line_t *self, json_member_t *member)
 bool
 task_line_read (task_line_t *self, char *line)
 {
-    json_member_t member;
     memset (self, 0, sizeof *self);
+    return task_line_amend (self, line);
+}
+
+bool
+task_line_amend (task_line_t *self, char *line)
+{
+    json_member_t member;
     json_reader_t reader = json_read_begin (line);
     while (json_read_next (&reader, &member)) {
         if (!s_take (self, &member))

@@ -45,6 +45,8 @@ typedef struct {
 
 //  Reads a line, which ends in a null. The task points into the line, which changes.
 //  Returns false with a text in `fault` if the line is no task.
+//  task_line_amend keeps the group and the options that the line does not name.
 bool task_line_read (task_line_t *self, char *line);
+bool task_line_amend (task_line_t *self, char *line);
 
 #endif

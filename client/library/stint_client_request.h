@@ -4,7 +4,7 @@
 #ifndef STINT_CLIENT_REQUEST_H
 #define STINT_CLIENT_REQUEST_H
 
-#include "stint_client.h"
+#include "stint_client_schedule.h"
 #include "stint_wire.h"
 
 //  Returns a new request number.
@@ -36,6 +36,14 @@ void stint_client_entries (stint_client_t *self, const stint_entry_t *entries,
 //  Begins a call, and writes a QUERY into self->out. Returns the deadline of the call.
 int64_t stint_client_write_query (stint_client_t *self, const stint_query_t *query,
                                   uint64_t worker, const char *reason);
+
+#define STINT_NEXT_OPEN UINT64_MAX  //  The broker decides when a schedule runs next
+
+//  Begins a call, writes a SCHEDULE that sets a schedule into self->out, and sets the
+//  deadline of the call. Returns an error, without a request, if the schedule is invalid.
+stint_status_t stint_client_write_schedule (stint_client_t *self,
+                                            const stint_schedule_t *schedule,
+                                            uint64_t next_at, int64_t *deadline);
 
 //  Sends the request in self->out, whose number is in self->request, and waits for an
 //  answer with this command, which is stored in self->answer. At the deadline, sets an

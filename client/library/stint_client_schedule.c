@@ -8,8 +8,6 @@
 #include <assert.h>
 #include <time.h>
 
-#define NEXT_OPEN UINT64_MAX  //  The broker decides when the schedule runs next
-
 stint_status_t
 stint_client_find_rule (stint_client_t *self, const char *zone, char *rule)
 {
@@ -26,12 +24,22 @@ stint_client_find_rule (stint_client_t *self, const char *zone, char *rule)
 stint_status_t
 stint_client_schedule_set (stint_client_t *self, const stint_schedule_t *schedule)
 {
-    return stint_client_schedule_move (self, schedule, NEXT_OPEN);
+    return stint_client_schedule_move (self, schedule, STINT_NEXT_OPEN);
 }
 
 stint_status_t
 stint_client_schedule_move (stint_client_t *self, const stint_schedule_t *schedule,
                             uint64_t next_at)
+{
+    int64_t deadline = 0;
+    stint_status_t status =
+        stint_client_write_schedule (self, schedule, next_at, &deadline);
+    return status == STINT_OK ? stint_client_ask (self, STP_ACCEPTED, deadline) : status;
+}
+
+stint_status_t
+stint_client_write_schedule (stint_client_t *self, const stint_schedule_t *schedule,
+                             uint64_t next_at, int64_t *deadline)
 {
     assert (self && schedule && schedule->name && schedule->group);
     stint_item_t item = stint_client_item (self, schedule->payload);
@@ -49,8 +57,8 @@ stint_client_schedule_move (stint_client_t *self, const stint_schedule_t *schedu
                                       {*rule, "rule", rule, 0},
                                       {schedule->missed, "missed", schedule->missed, 0},
                                       {schedule->by, "by", schedule->by, 0},
-                                      {next_at != NEXT_OPEN, "next", NULL, next_at}};
-    int64_t deadline = stint_client_request (self, STP_SCHEDULE);
+                                      {next_at != STINT_NEXT_OPEN, "next", NULL, next_at}};
+    *deadline = stint_client_request (self, STP_SCHEDULE);
     stint_client_text (self, 'o', "set");
     stint_client_name (self, 'n', schedule->name);
     stint_client_name (self, 'g', schedule->group);
@@ -58,7 +66,7 @@ stint_client_schedule_move (stint_client_t *self, const stint_schedule_t *schedu
     size_t list = stint_write_array_open (stint_client_field (self, 't'));
     stint_wire_put (&self->out, STP_SCHEDULE, &item);
     stint_write_array_close (&self->out, list, 1);
-    return stint_client_ask (self, STP_ACCEPTED, deadline);
+    return STINT_OK;
 }
 
 stint_status_t

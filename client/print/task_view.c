@@ -28,7 +28,8 @@ task_view_ended (stint_bytes_t task)
 #define NO_ROW(...)
 
 void
-task_view_print_json (stint_bytes_t task, stint_bytes_t error, stint_bytes_t steps)
+task_view_put_json (FILE *file, stint_bytes_t task, stint_bytes_t error,
+                    stint_bytes_t steps)
 {
     //  The first element makes json_put_entries omit the payload size. For tasks that have
     //  a payload, begin at the second element
@@ -42,20 +43,35 @@ task_view_print_json (stint_bytes_t task, stint_bytes_t error, stint_bytes_t ste
                                          {"recorded", "recorded_ms"},
                                          STINT_TASK_OPTIONS (NUMBER, NO_ROW, NO_ROW)  //
                                          {NULL, NULL}};
-    putchar ('{');
-    json_put_entries (stdout, task, names + task_view_has_payload (task));
+    putc ('{', file);
+    json_put_entries (file, task, names + task_view_has_payload (task));
     if (error.size > 0) {
-        putchar (',');
-        json_put_body (stdout, "error", error);
+        putc (',', file);
+        json_put_body (file, "error", error);
     }
     bool listed = steps.size > 0;
     const char *before = ",\"steps\":[";
     for (stint_bytes_t step; answer_next (&steps, &step); before = ",") {
-        fputs (before, stdout);
-        json_put_packed (stdout, step, names);
+        fputs (before, file);
+        json_put_packed (file, step, names);
     }
-    puts (listed ? "]}" : "}");
+    fputs (listed ? "]}\n" : "}\n", file);
 }
+
+void
+task_view_put_batch (FILE *file, stint_bytes_t batch)
+{
+    static const json_name_t names [] = {{"max_failures", NULL},
+                                         {"opened", "opened_ms"},
+                                         {"quiet", "quiet_ms"},
+                                         {"paused_at", "paused_at_ms"},
+                                         {NULL, NULL}};
+    bool limited = answer_number (batch, "max_failures") != TASK_VIEW_UNLIMITED;
+    json_put_entries (file, batch, limited ? names + 1 : names);
+}
+
+const json_name_t task_view_schedule_names [] = {
+    {"push", NULL}, {"next", "next_ms"}, {"ran", "ran_ms"}, {NULL, NULL}};
 
 char *
 task_view_percent (stint_bytes_t task, char *line)

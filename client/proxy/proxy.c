@@ -185,6 +185,22 @@ s_find (proxy_t *self, const char *group)
     return NULL;
 }
 
+//  Returns the place for a new worker: a free one, or else that of the worker that has been
+//  idle for the longest time. PROXY_GROUPS_MAX: there is none.
+
+static uint32_t
+s_place (const proxy_t *self)
+{
+    uint32_t place = self->count;
+    for (uint32_t at = 0; self->count == PROXY_GROUPS_MAX && at < self->count; at++) {
+        const proxy_worker_t *worker = self->workers [at];
+        if (proxy_worker_is_idle (worker)
+            && (place == self->count || worker->used_at < self->workers [place]->used_at))
+            place = at;
+    }
+    return place;
+}
+
 //  Returns the worker of a group, which it creates if necessary. Returns null if there is
 //  no room for it.
 
@@ -193,7 +209,8 @@ s_worker (proxy_t *self, const char *group)
 {
     assert (stint_wire_name_valid (stint_bytes_of (group)));
     proxy_worker_t *worker = s_find (self, group);
-    if (worker || self->count == PROXY_GROUPS_MAX)
+    uint32_t place = worker ? 0 : s_place (self);
+    if (worker || place == PROXY_GROUPS_MAX)
         return worker;
     worker = proxy_worker_new (&self->pattern, self->broker, self->key_file);
     if (!worker)
@@ -201,10 +218,15 @@ s_worker (proxy_t *self, const char *group)
     snprintf (worker->group, sizeof worker->group, "%s", group);
     worker->identity = s_mix (worker->identity, group) | 1;
     struct epoll_event event = {.events = EPOLLIN, .data.ptr = worker};
-    if (epoll_ctl (self->epoll, EPOLL_CTL_ADD, worker->watch.epoll, &event) != 0)
+    if (epoll_ctl (self->epoll, EPOLL_CTL_ADD, worker->watch.epoll, &event) != 0) {
         proxy_worker_destroy (&worker);
+        return NULL;
+    }
+    if (place < self->count)
+        proxy_worker_destroy (&self->workers [place]);
     else
-        self->workers [self->count++] = worker;
+        self->count++;
+    self->workers [place] = worker;
     return worker;
 }
 
@@ -303,6 +325,14 @@ proxy_return (proxy_t *self, proxy_attempt_t attempt)
         return;
     proxy_held_remove (worker->held, hold);
     proxy_worker_return (worker, attempt.id, attempt.fence);
+}
+
+void
+proxy_leave (proxy_t *self, const char *group)
+{
+    proxy_worker_t *worker = s_find (self, group);
+    if (worker)
+        worker->leaving = true;
 }
 
 void

@@ -19,7 +19,7 @@
 #include "stint_client_calls.h"
 #include "stint_worker.h"
 
-#define PROXY_GROUPS_MAX 256   //  Most groups for which a proxy has workers at once
+#define PROXY_GROUPS_MAX 256   //  Most groups with held tasks or open takes at once
 #define PROXY_HELD_MAX 65536u  //  Most tasks of one group that a proxy holds
 #define PROXY_TAKE_MAX 1000u   //  Most tasks of one take
 
@@ -114,6 +114,11 @@ proxy_wait_t *proxy_end (proxy_t *self, proxy_attempt_t attempt, int verdict,
 
 //  Gives a held task back at once; the attempt does not count. Ignores other attempts.
 void proxy_return (proxy_t *self, proxy_attempt_t attempt);
+
+//  Disconnects the worker of a group in the next turn, so that the group can be removed.
+//  Its tasks return to the broker, its takes get no task, and its keeps and ends are not
+//  found.
+void proxy_leave (proxy_t *self, const char *group);
 
 //  Gives up waiting, so that `done` does not run, and sets the pointer to null. A take then
 //  gets no task; an end is still sent. Does nothing if the pointer is null.

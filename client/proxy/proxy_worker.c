@@ -272,8 +272,8 @@ s_look_at_waits (proxy_worker_t *self, int64_t now)
     }
 }
 
-static bool
-s_is_idle (const proxy_worker_t *self)
+bool
+proxy_worker_is_idle (const proxy_worker_t *self)
 {
     return proxy_held_count (self->held) == 0 && TAILQ_EMPTY (&self->asks)
            && TAILQ_EMPTY (&self->takes) && TAILQ_EMPTY (&self->ends)
@@ -292,14 +292,19 @@ proxy_worker_turn (proxy_worker_t *self)
     if (dealer->refused || dealer->invalid)
         proxy_worker_fail (self, dealer->refused ? dealer->status : STINT_ERR_INVALID,
                            dealer->cause, dealer->hint);
+    if (self->leaving) {
+        self->over = true;
+        s_fail_list (&self->takes, &(proxy_answer_t){STINT_OK, "", "", NULL, 0});
+        proxy_worker_fail (self, STINT_ERR_NOT_FOUND, "the group is being removed", "");
+    }
     if (self->over)
         return;
     s_look_at_waits (self, now);
     s_expire (self, now);
     proxy_say (self, now);
-    if (!s_is_idle (self))
+    if (!proxy_worker_is_idle (self))
         self->used_at = now;
-    self->over = s_is_idle (self)
+    self->over = proxy_worker_is_idle (self)
                  && (self->draining || !self->ready || now >= self->used_at + IDLE_MS);
     if (self->noted && self->ready)
         self->due = stint_clock_earlier (self->due, self->noted_at + PROXY_NOTE_MS);

@@ -78,6 +78,7 @@ struct proxy_worker {
     bool noted;                        //  A held attempt has unsent progress
     bool pinging;                      //  A take waits for pings
     bool draining;                     //  The broker has told the worker to drain
+    bool leaving;                      //  See proxy_leave
     bool over;                         //  The worker is refused or idle, and has no waits
 };
 
@@ -91,6 +92,9 @@ void proxy_worker_destroy (proxy_worker_t **self_p);
 
 //  Does all that is due, and sets `due` and `over`.
 void proxy_worker_turn (proxy_worker_t *self);
+
+//  Returns true if the worker has neither attempts nor waits.
+bool proxy_worker_is_idle (const proxy_worker_t *self);
 
 //  Ends all held attempts so that their tasks are ready at their deadlines.
 void proxy_worker_leave (proxy_worker_t *self);

@@ -216,10 +216,11 @@ s_run (program_t *self, int signals)
     stint_systemd_tell (&self->systemd, "READY=1", "Broker: %s", self->board.endpoint);
     struct signalfd_siginfo signal;
     struct pollfd items [] = {{.fd = web_server_fd (self->server), .events = POLLIN},
+                              {.fd = web_server_api_fd (self->server), .events = POLLIN},
                               {.fd = web_mail_fd (self->mail), .events = POLLIN},
                               {.fd = signals, .events = POLLIN}};
     while (read (signals, &signal, sizeof signal) != (ssize_t) sizeof signal) {
-        poll (items, 3, web_server_wait (self->server));
+        poll (items, 4, web_server_wait (self->server));
         web_ask_t *ask;
         while ((ask = web_mail_take (self->mail))) {
             web_server_take (self->server, ask);
@@ -238,6 +239,8 @@ s_open (const web_options_t *options, program_t *self)
 {
     self->settings.open = options->open;
     self->settings.may = options->may;
+    self->settings.api = (api_settings_t){options->endpoint.address, options->key_file,
+                                          NULL, options->read_only};
     self->settings.socket = s_listen (options);
     if (self->settings.socket < 0 || !s_load_token (options, self))
         return STINT_PROGRAM_FILE;
@@ -282,6 +285,7 @@ main (int argc, char **argv)
     if (code != STINT_PROGRAM_GO_ON)
         return code;
     int signals = s_open_signals ();
+    stint_program_raise_files ();
     program_t self = {.board = {.endpoint = options.endpoint.address,
                                 .began = stint_clock_ms (),
                                 .history = web_history_new (options.labels)}};

@@ -9,8 +9,8 @@
 #include <string.h>
 #include <sys/random.h>
 
+#include "api.h"
 #include "stint_memory.h"
-#include "web_views.h"
 
 #define NONCE_SIZE 33           //  16 random octets as digits, and a null
 #define BLOCK_SIZE 16384        //  Size of the buffer of an event stream
@@ -24,22 +24,10 @@ s_add (struct MHD_Response *response, const char *name, const char *value)
 }
 
 static struct MHD_Response *
-s_finish (struct MHD_Response *response, const char *type)
-{
-    assert (response);
-    s_add (response, "Content-Type", type);
-    s_add (response, "Cache-Control", "no-store");
-    s_add (response, "X-Content-Type-Options", "nosniff");
-    s_add (response, "Referrer-Policy", "no-referrer");
-    s_add (response, "Cross-Origin-Resource-Policy", "same-origin");
-    return response;
-}
-
-static struct MHD_Response *
 s_create (char *text, size_t size, const char *type)
 {
-    return s_finish (MHD_create_response_from_buffer (size, text, MHD_RESPMEM_MUST_FREE),
-                     type);
+    return api_protect (MHD_create_response_from_buffer (size, text, MHD_RESPMEM_MUST_FREE),
+                        type);
 }
 
 struct MHD_Response *
@@ -60,7 +48,7 @@ web_reply_error (const char *error, const char *advice)
     char *text;
     size_t size;
     FILE *file = stint_open_text (&text, &size);
-    web_views_error (file, error, advice);
+    api_print_error (file, error, advice);
     fclose (file);
     return web_reply_json (text, size);
 }
@@ -170,8 +158,5 @@ web_reply_stream (MHD_ContentReaderCallback reader, void *argument)
 {
     struct MHD_Response *response = MHD_create_response_from_callback (
         MHD_SIZE_UNKNOWN, BLOCK_SIZE, reader, argument, NULL);
-    s_finish (response, "text/event-stream");
-    //  nginx would otherwise keep the events until it has enough of them
-    s_add (response, "X-Accel-Buffering", "no");
-    return response;
+    return api_protect (response, "text/event-stream");
 }

@@ -84,8 +84,8 @@ web_server_new (const web_server_settings_t *settings)
     struct sockaddr_storage own = {.ss_family = AF_UNSPEC};
     socklen_t size = sizeof own;
     getsockname (settings->socket, (struct sockaddr *) &own, &size);
-    snprintf (self->cookie, sizeof self->cookie, "stint_web_%u",
-              tcp_peer_of ((struct sockaddr *) &own).port);
+    tcp_peer_t place = tcp_peer_of ((struct sockaddr *) &own);
+    snprintf (self->cookie, sizeof self->cookie, "stint_web_%u", place.port);
     if (*settings->token)
         web_access_make_cookie (self->cookie, settings->token, self->value);
     unsigned flags = MHD_USE_EPOLL | MHD_ALLOW_SUSPEND_RESUME | MHD_USE_ERROR_LOG;
@@ -105,6 +105,11 @@ web_server_new (const web_server_settings_t *settings)
         free (self);
         return NULL;
     }
+    char address [TCP_PEER_SIZE];
+    api_settings_t api = settings->api;
+    tcp_peer_print (&place, address);
+    api.address = address;
+    self->api = api_new (&api);
     return self;
 }
 
@@ -118,8 +123,11 @@ web_server_destroy (web_server_t **self_p)
     web_stream_end (self);
     web_share_clean (self, true);
     web_visit_on_snapshot (self);
+    api_stop (self->api);
     MHD_run (self->daemon);
+    api_stop (self->api);
     MHD_stop_daemon (self->daemon);
+    api_destroy (&self->api);
     free (self);
     *self_p = NULL;
 }
@@ -131,10 +139,19 @@ web_server_fd (const web_server_t *self)
 }
 
 int
+web_server_api_fd (const web_server_t *self)
+{
+    return api_fd (self->api);
+}
+
+int
 web_server_wait (const web_server_t *self)
 {
     MHD_UNSIGNED_LONG_LONG wait;
     int most = LIST_EMPTY (&self->late) ? TICK_MS : TICK_MS / 10;
+    int64_t now = stint_clock_ms ();
+    if (self->api_due < now + most)
+        most = self->api_due > now ? (int) (self->api_due - now) : 0;
     if (MHD_get_timeout (self->daemon, &wait) == MHD_YES && wait < (unsigned) most)
         return (int) wait;
     return most;
@@ -177,7 +194,9 @@ web_server_turn (web_server_t *self)
         web_stream_tell (self);
     if (!LIST_EMPTY (&self->late) && self->now >= self->late_until)
         web_visit_on_snapshot (self);
+    api_turn (self->api);
     MHD_run (self->daemon);
+    self->api_due = api_turn (self->api);
     web_share_clean (self, false);
     s_end_slow (self);
     web_server_attend (self);

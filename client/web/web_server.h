@@ -8,6 +8,7 @@
 #ifndef CLIENT_WEB_SERVER_H
 #define CLIENT_WEB_SERVER_H
 
+#include "api.h"
 #include "tcp_peer.h"
 #include "web_access.h"
 #include "web_board.h"
@@ -19,6 +20,7 @@ typedef struct {
     unsigned may;                 //  What visitors may do, a set of web_do_t
     char *certificate;            //  Certificates for TLS, as PEM; null: plain HTTP
     char *key;                    //  Private key for TLS, as PEM; null: plain HTTP
+    api_settings_t api;           //  Settings of the calls for tasks, but the address
     web_board_t *board;           //  What visitors see
     web_mail_t *keeper;           //  Mailbox of the thread that talks to the broker
     web_mail_t *peeker;  //  Mailbox of the thread that asks for the output of tasks
@@ -33,9 +35,10 @@ web_server_t *web_server_new (const web_server_settings_t *settings);
 //  Ends all connections, and frees the server.
 void web_server_destroy (web_server_t **self_p);
 
-//  Returns a descriptor that is readable when the server has something to do, and for how
-//  many milliseconds it can wait at most.
+//  Return two descriptors that are readable when the server has something to do, and for
+//  how many milliseconds it can wait at most.
 int web_server_fd (const web_server_t *self);
+int web_server_api_fd (const web_server_t *self);
 int web_server_wait (const web_server_t *self);
 
 //  Does what there is to do, without waiting.

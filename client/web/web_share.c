@@ -145,7 +145,7 @@ s_respond (web_server_t *server, web_ask_t *ask)
     stint_bytes_t end = {(const uint8_t *) text, size};
     if (!web_board_print_group (server->settings.board, &ask->want, end, file)) {
         ask->status = WEB_STATUS_NONE;
-        web_views_error (file, "this group is new; its figures come in a moment", NULL);
+        api_print_error (file, "this group is new; its figures come in a moment", NULL);
     }
     fclose (file);
     free (text);

@@ -22,14 +22,6 @@
 #define BODY_READ ((uint64_t) 1 << 20)  //  Larger payloads are not even read
 #define PEEK_MS 1000                    //  Longest time for an answer of a worker
 
-void
-web_views_error (FILE *file, const char *error, const char *advice)
-{
-    json_put_string (file, "{\"error\":", error);
-    json_put_string (file, ",\"advice\":", advice ? advice : "");
-    putc ('}', file);
-}
-
 unsigned
 web_views_status (stint_status_t status)
 {
@@ -433,7 +425,7 @@ s_fail (web_ask_t *ask, FILE *file, stint_client_t *client, stint_status_t statu
         || (ask->kind == WEB_ASK_ACTION && sent && ask->status == WEB_STATUS_GONE))
         ask->status = WEB_STATUS_LATE;
     rewind (file);
-    web_views_error (file, why,
+    api_print_error (file, why,
                      status == STINT_ERR_PROTOCOL
                          ? "install the same version of all programs"
                          : stint_client_hint (client));

@@ -6,6 +6,7 @@
 
 #include <stdio.h>
 
+#include "api.h"
 #include "stint_client.h"
 #include "web_ask.h"
 
@@ -32,8 +33,5 @@ unsigned web_views_status (stint_status_t status);
 //  The answer to WEB_VIEW_GROUP is only the end of an object, `"gates":[...],"failures":
 //  [...]}`, because the thread of the visitors has the rest.
 void web_views_answer (web_ask_t *ask, stint_client_t *client, bool gone);
-
-//  Writes an error as JSON. `advice` may be null.
-void web_views_error (FILE *file, const char *error, const char *advice);
 
 #endif

@@ -125,6 +125,16 @@ s_count (const web_visit_t *self)
     return web_limit_take (&self->server->limit, &address, self->server->now);
 }
 
+//  Returns the name of the visitor if he is a local user who needs no token, or "".
+
+static const char *
+s_user (const web_visit_t *self)
+{
+    bool local =
+        !s_is_passed_on (self) && web_access_is_local_host (s_header (self, "Host"));
+    return local ? s_local_user (s_line (self)) : "";
+}
+
 //  Recognizes the visitor. Returns false if he needs a token.
 
 static bool
@@ -136,9 +146,7 @@ s_recognize (web_visit_t *self)
         memcpy (self->who, "token", sizeof "token");
         return true;
     }
-    if (s_is_passed_on (self) || !web_access_is_local_host (s_header (self, "Host")))
-        return false;
-    memcpy (self->who, s_local_user (line), sizeof self->who);
+    snprintf (self->who, sizeof self->who, "%s", s_user (self));
     return *self->who;
 }
 
@@ -195,7 +203,7 @@ s_check (web_visit_t *self, const char *url, const char *method, enum MHD_Result
     reading_t reading = {.want = &self->want, .problem = ""};
     if (!web_want_path (&self->want, url)) {
         *queued = web_visit_fail (self, WEB_STATUS_NONE, "there is nothing at this address",
-                                  NULL);
+                                  "man stint-web and man stint-http list the addresses");
         return false;
     }
     bool open = self->server->settings.open && self->want.view >= WEB_VIEW_LIVEZ
@@ -370,9 +378,19 @@ s_begin (web_server_t *server, struct MHD_Connection *connection, const char *ur
     self->connection = connection;
     self->server = server;
     enum MHD_Result queued = MHD_YES;
-    self->refused = self->large = !s_count (self);
+    bool calls = api_has (url);
+    //  The limits of the broker apply to a known caller, not those of the page
+    if (calls && api_knows (server->api, connection, s_user (self)))
+        s_line (self)->deadline = INT64_MAX;
+    else
+        self->refused = self->large = !s_count (self);
     if (self->refused)
         return MHD_YES;
+    if (calls) {
+        size_t none = 0;
+        self->call = api_visit_new (server->api, connection, url, method, s_user (self));
+        return api_visit_hear (self->call, NULL, &none);
+    }
     if (s_check (self, url, method, &queued) && self->want.view == WEB_VIEW_DO)
         s_check_action (self, &queued);
     return queued;
@@ -405,6 +423,10 @@ web_visit_on_request (void *server, struct MHD_Connection *connection, const cha
     (void) version;
     if (!self)
         return s_begin (server, connection, url, method, visit_p);
+    if (self->call) {
+        s_line (self)->deadline = INT64_MAX;
+        return api_visit_hear (self->call, text, text_size);
+    }
     if (*text_size > 0) {
         s_take_text (self, text, text_size);
         return MHD_YES;
@@ -422,9 +444,10 @@ web_visit_on_end (void *server, struct MHD_Connection *connection, void **visit_
     web_visit_t *self = *visit_p;
     (void) server;
     (void) connection;
-    (void) code;
     if (!self)
         return;
+    if (self->call)
+        api_visit_destroy (&self->call, code == MHD_REQUEST_TERMINATED_COMPLETED_OK);
     if (self->linked)
         LIST_REMOVE (self, link);
     if (self->linked && self->want.view == WEB_VIEW_EVENTS)

@@ -33,6 +33,7 @@ typedef struct web_visit {
     LIST_ENTRY (web_visit) link;        //  Visits that wait for the same answer, or streams
     struct MHD_Connection *connection;  //  Its connection
     web_server_t *server;               //  The server
+    api_visit_t *call;                  //  The request is a call for tasks; else null
     web_want_t want;                    //  What the visitor wants
     char who [WEB_TOKEN_SIZE];          //  Name for the log: a user, or "token"
     char from [TCP_PEER_SIZE];          //  Address for the log
@@ -65,6 +66,8 @@ typedef struct web_share {
 struct web_server {
     web_server_settings_t settings;  //  As given
     struct MHD_Daemon *daemon;       //  The library's server
+    api_t *api;                      //  Answers the calls for tasks
+    int64_t api_due;                 //  Latest time of its next turn
     char cookie [WEB_NAME_SIZE];     //  Name of the cookie; has the port, since cookies
                                      //  belong to all ports of a machine
     char value [WEB_COOKIE_SIZE];    //  Value of the cookie; "": there is no token

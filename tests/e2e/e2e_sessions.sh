@@ -12,7 +12,8 @@
 #  durations, sizes, fingerprints of keys and the home directory. All other numbers in the
 #  output must be as printed in the documentation. A command in the background gets some
 #  seconds to print the expected output. If no output is expected, its output is ignored.
-#  A file that is shown by cat is created if it is missing.
+#  A file that is shown by cat is created if it is missing. stint-web gets a free port in
+#  place of its usual one.
 #
 #  In manual pages, comments in front of a block can say more about it:
 #
@@ -33,7 +34,8 @@ fi
 pages=${PAGES:-README.md examples/README.md $(echo client/*.[17] worker/*.[17] broker/*.[78])}
 root=$PWD bounded='' commands=0 sessions=0 wrong=0
 
-export HOME=$home/you XDG_RUNTIME_DIR=$home/run
+take_ports
+export HOME=$home/you XDG_RUNTIME_DIR=$home/run STINT_WEB_LISTEN=127.0.0.1:$port
 
 #  Prints the sessions of a page, each after a line with "# " and its line number, and
 #  commands that are not shown after "< ".
@@ -76,6 +78,12 @@ for program in stint stint-broker stint-worker; do
     eval "bounded+='$program () { timeout 20 $program \"\$@\"; }; '"
 done
 
+#  Waits for the server if a command has started stint-web.
+await_web ()
+{
+    [ "$1" != 'stint-web &' ] || await 10 'stint-web answers' curl -sfo /dev/null "http://$STINT_WEB_LISTEN/livez"
+}
+
 #  Runs a command of a session, and compares its output with the expected output in
 #  $right.
 type_it ()
@@ -92,9 +100,10 @@ type_it ()
     unset -f stint stint-broker stint-worker
     [ "${typed: -1}" = '&' ] || eval "$bounded"
     [ "${typed: -1}${right:+shown}" != '&' ] || to=/dev/null
-    eval "{ $typed
+    eval "{ ${typed//127.0.0.1:7119/$STINT_WEB_LISTEN}
         } >> '$to' 2>&1 < /dev/null"
     [ "${!:-}" = "$before" ] || alive[$!]=1
+    await_web "$typed"
     until has_said; do
         [ "${EPOCHREALTIME/./}" -lt "$until" ] || return 1
         nap 20
@@ -105,8 +114,9 @@ type_it ()
 prepare ()
 {
     local before=${!:-}
-    eval "$1" > /dev/null 2>&1 < /dev/null
+    eval "${1//127.0.0.1:7119/$STINT_WEB_LISTEN}" > /dev/null 2>&1 < /dev/null
     [ "${!:-}" = "$before" ] || alive[$!]=1
+    await_web "$1"
 }
 
 begin_session ()

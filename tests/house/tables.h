@@ -27,6 +27,10 @@
     TABLE (answer_status)                                                                  \
     TABLE (answer_store)                                                                   \
     TABLE (answer_workers)                                                                 \
+    TABLE (api_calls_manual)                                                               \
+    TABLE (api_limits_manual)                                                              \
+    TABLE (api_options_manual)                                                             \
+    TABLE (api_parameters_manual)                                                          \
     TABLE (broker_options_manual)                                                          \
     TABLE (broker_settings_manual)                                                         \
     TABLE (door_options_manual)                                                            \

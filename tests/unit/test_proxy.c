@@ -12,6 +12,7 @@
 #include "stint_client_tasks.h"
 #include "stint_clock.h"
 #include "stint_memory.h"
+#include "stint_program.h"
 
 #define LONG_MS 600000  //  A time that no test waits for
 
@@ -42,6 +43,7 @@ s_begin (void)
     scene_prepare (&s_scene);
     s_scene.options.limits.defaults.list [0] = 10000;
     s_scene.options.limits.notes = 10;
+    s_scene.options.limits.groups = 2 * PROXY_GROUPS_MAX;
     scene_start (&s_scene);
     s_client = stint_client_new (s_scene.endpoint);
     stint_client_set_timeout (s_client, PATIENCE_MS);
@@ -260,4 +262,28 @@ Test (proxy, the_tasks_of_a_stopped_proxy_stay_away_until_their_deadlines)
         cr_assert (answer_is (s_task (id), "state", "running"));
     cr_assert_gt (answer_number (s_task (id), "until"), LONG_MS / 2);
     cr_assert_eq (answer_number (s_task (id), "failures"), 0);
+}
+
+Test (proxy, a_group_can_be_removed_after_its_worker_has_left)
+{
+    end_t open = {0};
+    proxy_take (s_proxy, "bread", 1, LONG_MS, stint_clock_ms () + LONG_MS, s_note, &open);
+    s_take (1, LONG_MS, 0);
+    cr_assert_neq (stint_client_group_remove (s_client, "bread"), STINT_OK);
+    proxy_leave (s_proxy, "bread");
+    cr_assert (s_await (&open).status == STINT_OK && open.count == 0);
+    while (stint_client_group_remove (s_client, "bread") != STINT_OK)
+        s_turn (NULL, 10);
+}
+
+Test (proxy, idle_workers_make_room_for_those_of_further_groups)
+{
+    stint_program_raise_files ();
+    for (int count = 0; count < PROXY_GROUPS_MAX + 2; count++) {
+        char group [16];
+        end_t end = {0};
+        snprintf (group, sizeof group, "g%d", count);
+        proxy_take (s_proxy, group, 1, LONG_MS, 0, s_note, &end);
+        cr_assert_eq (s_await (&end).status, STINT_OK, "%s", group);
+    }
 }
