@@ -50,9 +50,11 @@ test      python3-zmq      python   zmq
 test      python3-msgpack  python   msgpack
 test      nodejs           program  node
 test      node-tweetnacl   node     tweetnacl
+test      node-typescript  program  tsc
 test      esbuild          program  esbuild
 test      python3-asyncssh python   asyncssh
 test      python3-pip      python   pip
+test      python3-pytest   python   pytest
 test      python3-celery   python   celery
 test      python3-joblib   python   joblib
 test      python3-cloudpickle python cloudpickle

@@ -3,6 +3,8 @@
 
 /// <reference types="node" />
 
+export {}; //  Declarations without `export` are private
+
 /** Milliseconds, or a text such as `"90s"` or `"1h30m"`. */
 export type Span = number | string;
 
@@ -478,6 +480,200 @@ export interface Schedule {
     remove(options?: CallOptions): Promise<void>;
 }
 
+/** What is left of a value after JSON: a Date becomes text. Bytes stay bytes as a whole result. */
+export type Json<T> =
+    T extends ArrayBufferView ? Buffer :
+    T extends { toJSON(): infer Converted } ? Converted :
+    T extends object ? { [Key in keyof T]: Json<T[Key]> } : T;
+
+/** Types that would not arrive as they were sent. */
+type NoJson = ArrayBufferView | ArrayBuffer | { toJSON(): unknown } | Function | bigint | symbol |
+    ReadonlyMap<unknown, unknown> | ReadonlySet<unknown> | Promise<unknown>;
+
+/** An argument: JSON, or a call or a handle that stands for its result, also inside of it. */
+export type Argument<T> = Call<T> | Handle<T> | (
+    T extends NoJson ? never : T extends object ? { [Key in keyof T]: Argument<T[Key]> } : T);
+
+export type Arguments<List extends unknown[]> = { [At in keyof List]: Argument<List[At]> };
+
+/** Options of the tasks of a function. `undefined` removes one. */
+export interface FunctionOptions
+    extends Omit<TaskOptions, "afterBatch" | "after_batches">, CallOptions {
+    /** The name of the batch that the task belongs to. */
+    batch?: string;
+    /** Start when these batches are complete: `"NAME"` of this group, or `"GROUP/NAME"`. */
+    afterBatch?: string | string[];
+}
+
+declare const result: unique symbol;
+
+/** A call that is not pushed yet, from {@link AppFunction.prepare}. */
+export interface Call<T = any> {
+    /** The payload of its task, for a schedule, a map or the children of a step. */
+    readonly payload: string;
+    /** Only for the type checker. */
+    readonly [result]: T;
+}
+
+/**
+ * A task of an {@link App}. In JSON it is its number.
+ *
+ * @example
+ * const sum = await app.handle<number>(812).wait({ timeout: "1m" });
+ */
+export interface Handle<T = any> {
+    readonly task: number;
+    /**
+     * Waits for the end of the task, and returns its value. The task stays at the broker, so any
+     * number of processes can wait for it.
+     *
+     * @throws Failed if the task is dead or cancelled
+     */
+    wait(options?: CallOptions): Promise<T>;
+    state(options?: CallOptions): Promise<State>;
+    /** Cancels the task, and stops it if it runs. Returns false if it has ended before. */
+    cancel(options?: CallOptions): Promise<boolean>;
+    /** Sends a message, which the function gets from `current().receive`. */
+    send(message: string, value?: unknown, options?: CallOptions): Promise<void>;
+    toJSON(): number;
+}
+
+/** A function of an {@link App}. Calling it runs it here, and `push` has a worker run it. */
+export interface AppFunction<List extends unknown[] = any[], Returned = any> {
+    (...args: List): Returned;
+    readonly name: string;
+
+    /**
+     * Pushes a call, and returns its handle when the task is durable. Calls and handles among the
+     * arguments stand for their results: the task runs when it has all of them. The calls are
+     * pushed with this one, all or none.
+     *
+     * @throws TypeError if arguments are missing, or cannot pass through JSON
+     * @example
+     * const handle = await add.push(add.prepare(1, 2), 4);
+     */
+    push(...args: Arguments<List>): Promise<Handle<Json<Awaited<Returned>>>>;
+
+    /**
+     * Pushes a call for each array of arguments, much faster than `push` for each.
+     *
+     * @example
+     * await add.options({ batch: "monday" }).pushAll([[1, 2], [3, 4]]);
+     */
+    pushAll(calls: Iterable<Arguments<List>>): Promise<Handle<Json<Awaited<Returned>>>[]>;
+
+    /** Returns a call that is not pushed yet, to be an argument of another one. */
+    prepare(...args: Arguments<List>): Call<Json<Awaited<Returned>>>;
+
+    /** Returns the function with other options for its tasks. */
+    options(options: FunctionOptions): AppFunction<List, Returned>;
+}
+
+type Registered<Work> =
+    Work extends (...args: infer List) => infer Returned ? AppFunction<List, Returned> : never;
+
+/** The event `unknown` says that the broker does not have the task, or the key may not see it. */
+interface Listen<Self> {
+    (event: "done", listener: (handle: Handle, value: any) => void): Self;
+    (event: "dead" | "cancelled", listener: (handle: Handle, error: Failed) => void): Self;
+    (event: "unknown", listener: (handle: Handle, error: Refused) => void): Self;
+}
+
+/**
+ * The functions of a group, for the programs that push them and the workers that run them. It
+ * connects with its first call. While it has listeners, it tells them the ends of the tasks that
+ * it pushes.
+ *
+ * @example
+ * const app = new App("sums");
+ * const add = app.function("add", (a: number, b: number) => a + b, { attempts: 3 });
+ * console.log(await (await add.push(1, 2)).wait());
+ */
+export class App {
+    constructor(group: string, options?: ClientOptions & { endpoint?: string });
+    readonly group: string;
+    /** For {@link serve}, and as the default export of a module that runs in processes. */
+    readonly handler: Handler;
+
+    /**
+     * Registers a function. The options are the defaults for its tasks, when this program pushes
+     * them. A parameter is optional only if it has a default value.
+     */
+    function<Work extends Function>(name: string, work: Work, options?: FunctionOptions):
+        Registered<Work>;
+
+    /**
+     * Returns the function with this name, whose code may be only in the workers.
+     *
+     * @example
+     * const resize = app.named<(file: string, width: number) => string>("resize");
+     */
+    named<Work extends Function = (...args: any[]) => any>(name: string): Registered<Work>;
+
+    /** Returns the handle of a task that any process has pushed. */
+    handle<T = any>(task: number): Handle<T>;
+
+    /** Says that a batch gets no more tasks. The option `batch` puts a task into one. */
+    seal(batch: string, options?: CallOptions): Promise<void>;
+
+    /**
+     * Waits until a batch is sealed and has ended, and returns its values in their order.
+     *
+     * @throws Failed if tasks did not succeed, unless `default` stands for their values
+     * @example
+     * const sums = await app.results<number | null>("monday", { default: null });
+     */
+    results<T = any>(batch: string, options?: CallOptions & { default?: T }): Promise<T[]>;
+
+    /**
+     * Adds a listener, as for any EventEmitter. The program goes on until all of its tasks have
+     * ended, or the app is closed.
+     *
+     * @example
+     * app.on("dead", (handle, error) => console.error(handle.task, error.message));
+     */
+    on: Listen<this>;
+    once: Listen<this>;
+    off: Listen<this>;
+
+    /** Has the listeners hear the ends of these tasks, too, which any process has pushed. */
+    watch(...tasks: number[]): void;
+
+    /** Runs the functions for the tasks of the group, as {@link serve} does. */
+    serve(options?: ServeOptions): Promise<void>;
+
+    /** Disconnects, and ends the events. The next call connects again. */
+    close(): Promise<void>;
+}
+
+/**
+ * Returns the payload of the task whose function calls it, for steps, progress and the signal.
+ *
+ * @example
+ * app.function("order", (card: string) => current().step("charge", () => charge(card)));
+ */
+export function current(): Payload;
+
+/** What {@link inPlace} returns. */
+export interface InPlace {
+    /** The tasks so far, in the order of their numbers. */
+    readonly tasks:
+        { task: number; group: string; function?: string; args?: any[]; state: State }[];
+    /** Lets apps use their brokers again. */
+    close(): void;
+}
+
+/**
+ * Has all apps run their tasks in this process, for tests. TESTING.md describes it.
+ *
+ * @param apps have the code of functions that others push by name
+ * @example
+ * const place = inPlace();
+ * assert.equal(await (await add.push(1, 2)).wait(), 3);
+ * place.close();
+ */
+export function inPlace(...apps: App[]): InPlace;
+
 export interface StepOptions {
     /** Never run the function again after an attempt that may have run it. The task is then dead,
      *  and a person decides. A function that has done nothing throws {@link Later}. */
@@ -502,7 +698,7 @@ export interface ChildrenOptions extends TaskOptions {
  * of its step never settles, and the signal of the handler is aborted.
  *
  * A test can create a payload, and call a handler with it. Its steps need no broker: `steps` has
- * their results, those of earlier attempts and new ones.
+ * their results, those of earlier attempts and new ones. `inputs` are those of the tasks before.
  *
  * @example
  * const steps = { charge: "receipt 7" };
@@ -511,7 +707,8 @@ export interface ChildrenOptions extends TaskOptions {
  */
 export class Payload extends Buffer {
     constructor(body?: Body, known?: { group?: string; task?: Task; fence?: Task;
-        attempt?: number; meta?: Record<string, string>; steps?: Record<string, any> });
+        attempt?: number; meta?: Record<string, string>; steps?: Record<string, any>;
+        inputs?: Body[] });
     group: string;
     task: Task;
     fence: Task;
@@ -519,6 +716,19 @@ export class Payload extends Buffer {
     attempt: number;
     /** What the client has given as `meta`, and the trace of the task as `traceparent`. */
     meta: Record<string, string>;
+    /** The signal and the progress that a {@link Handler} also gets as arguments. */
+    readonly signal: AbortSignal;
+    progress(done: number, text?: string): void;
+
+    /**
+     * Returns the results of the tasks that this one has waited for, as `stint inputs` does: those
+     * of `after` in the order of their numbers, and then those of `afterBatch`. `value` is what a
+     * function of an {@link App} has returned; text that is not JSON stays text.
+     *
+     * @example
+     * for (const { value } of await task.inputs<number>()) sum += value;
+     */
+    inputs<T = any>(): Promise<(Result & { readonly value: T })[]>;
 
     /**
      * Runs a function, and returns its result when that is recorded. Later attempts get the

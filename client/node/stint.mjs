@@ -7,9 +7,13 @@
 //      console.log(String(await client.wait(task)));          // its result, or Failed
 //      await serve("resize", (payload, signal) => ..., { slots: 4 });
 //
-//  README.md has an introduction, and stint.d.mts describes everything.
+//  App pushes and serves functions by name, and inPlace runs them in tests. README.md has an
+//  introduction, and stint.d.mts describes everything.
 
+export { App } from "./lib/app.mjs";
 export { Client } from "./lib/client.mjs";
+export { current } from "./lib/dispatch.mjs";
 export { Failed, Later, Refused, TimedOut } from "./lib/errors.mjs";
+export { inPlace } from "./lib/in_place.mjs";
 export { Payload } from "./lib/payload.mjs";
 export { serve } from "./lib/serve.mjs";

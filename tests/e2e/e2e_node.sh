@@ -2,7 +2,7 @@
 #  Tests the package for Node as users install it, and runs the tests in tests/node.
 #  SPDX-License-Identifier: MPL-2.0
 #
-#  The examples of its README run outside of the tree, over a socket and over TCP with a key.
+#  The examples of its pages run outside of the tree, over a socket and over TCP with a key.
 #
 #    STINT_BIN    directory of the programs       (.build/release)
 #    NODE         the Node to test                (node)
@@ -39,19 +39,23 @@ install_package ()
         > "$home/npm.log" 2>&1
 }
 
-#  Writes each example of the README to a file: tests, those that serve, and those that end.
+#  Writes each example of the pages to a file: tests, those that serve, those that end, and modules
+#  whose first line names their file.
 write_examples ()
 {
     awk -v folder="$1" '
         /^```js$/ { text = ""; inside = 1; next }
         /^```$/ && inside {
             inside = 0
-            name = text ~ /node:test/ ? "/test" : text ~ /await serve/ ? "/worker" : "/client"
+            name = text ~ /await (app.)?serve/ ? "/worker" : "/client"
+            name = text ~ /node:test/ ? "/test" : name
             name = folder name (++count) ".mjs"
+            if (text ~ /^[/][/] [a-z]+[.]mjs\n/)
+                name = folder "/" substr(text, 4, index(text, "\n") - 4)
             printf "%s", text > name
             close(name)
         }
-        inside { text = text $0 "\n" }' client/node/README.md
+        inside { text = text $0 "\n" }' client/node/README.md client/node/TESTING.md
     echo 'export default (payload) => payload + " is solved";' > "$1/solve.mjs"
 }
 
@@ -69,7 +73,7 @@ run_examples ()
         timeout 20 "$node" "$file" >> "$home/printed" 2>&1 ||
             fail "$file ends with $?: $(cat "$home/printed")"
     done
-    [ "$(cat "$home/printed")" = $'PHOTO.JPG\n1 A\n2 B\n3 C\nalpha' ] ||
+    [ "$(cat "$home/printed")" = $'7\nPHOTO.JPG\n1 A\n2 B\n3 C\nalpha' ] ||
         fail "the examples print: $(cat "$home/printed")"
     for file in "$1"/test*.mjs; do
         timeout 60 "$node" "$file" > "$home/printed" 2>&1 || fail "$file: $(cat "$home/printed")"
@@ -77,6 +81,8 @@ run_examples ()
     [ "$(stint push solve x --wait --timeout 20s)" = 'x is solved' ] || fail 'no module is served'
     [ "$(stint push order '{"card": "visa", "user": "ann"}' --wait --timeout 20s)" = 'visa-1' ] ||
         fail 'no steps run'
+    [ "$(stint push sums '{"function": "add", "args": [1, 2]}' --wait --timeout 20s)" = 3 ] ||
+        fail 'a shell cannot push a call'
     kill -TERM "${workers[@]}"
     for worker in "${workers[@]}"; do
         end 10 "$worker"
@@ -176,15 +182,19 @@ END
     grep -q -- "$1" "$home/printed" || fail "not \"$1\", but $(cat "$home/printed")"
 }
 
-#  Checks the types of the package, on machines with TypeScript and the types of Node.
+#  Checks the types of the package. Debian's Node has the types of Node; for another one, npm gets a
+#  version that Debian's TypeScript can read.
 check_types ()
 {
     local folder=${TYPES:-/usr/share/nodejs/@types}
+    [ -d "$folder/node" ] || folder=$PWD/.build/node-types/node_modules/@types
+    [ -d "$folder/node" ] || timeout 60 npm install --no-audit --no-fund --cache "$home/npm" \
+        --prefix "$PWD/.build/node-types" @types/node@18.11.18 > "$home/types.log" 2>&1
     types='types not checked'
     command -v tsc > /dev/null && [ -d "$folder/node" ] || return 0
     types='types checked'
     tsc --noEmit --strict --target es2022 --module nodenext --moduleResolution nodenext \
-        --types node --typeRoots "$folder" tests/node/types.mts > "$home/types.log"
+        --types node --typeRoots "$folder" tests/node/*.mts > "$home/types.log"
 }
 
 install_package || fail 'the package cannot be installed'

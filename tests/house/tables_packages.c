@@ -45,6 +45,8 @@ table_wire_python (FILE *out)
 {
     s_put_commands (out, "", " = ", "\n");
     fprintf (out, "LIST_MAX = %d  # elements of a list\n", STINT_LIST_MAX);
+    fprintf (out, "AFTER_MAX = %d  # tasks and batches that a task can wait for\n",
+             STINT_AFTER_MAX);
 }
 
 void
@@ -73,6 +75,10 @@ table_wire_node (FILE *out)
         "export const LIST_MOST = %d; //  Elements of a list\n",
         STINT_HEADER_MAX >> 20, STINT_PAYLOAD_MAX >> 20, STINT_ERROR_MAX >> 10,
         STINT_LIST_MAX);
+    fprintf (
+        out,
+        "export const AFTER_MOST = %d; //  Tasks and batches that a task can wait for\n",
+        STINT_AFTER_MAX);
 }
 
 void

@@ -9,6 +9,7 @@ import inspect
 import io
 import os
 import pathlib
+import re
 import subprocess
 import sys
 import unittest
@@ -39,7 +40,8 @@ def public(client):
             yield thing.__name__, thing
         if inspect.isclass(thing) and thing is not other:
             for name, member in inspect.getmembers(thing, inspect.isfunction):
-                if not name.startswith("_") and member.__module__.startswith("stint."):
+                is_twin = name.endswith("_async")  # its text refers to the other one
+                if name[0] != "_" and not is_twin and member.__module__.startswith("stint."):
                     yield f"{thing.__name__}.{name}", member
 
 
@@ -83,17 +85,31 @@ class Examples(scene.Scene):
     def test_the_twins_for_asyncio_are_up_to_date(self):
         self.assertEqual(self.start(sys.executable, PROGRAM, "--check").wait(10), 0)
 
-    @unittest.skipUnless(importlib.util.find_spec("pytest"), "there is no pytest")
-    def test_the_tests_on_the_page_of_the_package_pass(self):
-        page = PROGRAM.with_name("README.md").read_text()
-        text = page.partition("\n## Test\n")[2].partition("```python\n")[2].partition("```")[0]
-        (self.home / "test_page.py").write_text(text)
+
+class Pages(scene.Scene):
+
+    def write(self, page):
+        """Writes the examples of a page whose first line names their file."""
+        text = PROGRAM.with_name(page).read_text()
+        for source, name in re.findall(r"(?s)```python\n(# (\w+\.py)\n.*?)```", text):
+            (self.home / name).write_text(source)
+
+    def printed(self, *arguments):
         path = {**os.environ, "PATH": f"{scene.BIN}:{os.environ['PATH']}"}
-        done = subprocess.run([sys.executable, "-m", "pytest", "-q", "-p", "no:cacheprovider",
-                               "test_page.py"], cwd=self.home, env=path, timeout=100,
+        done = subprocess.run([sys.executable, *arguments], cwd=self.home, env=path, timeout=100,
                               stdout=subprocess.PIPE, text=True)
         self.assertEqual(done.returncode, 0, done.stdout)
-        self.assertIn("2 passed", done.stdout)
+        return done.stdout
+
+    def test_the_app_on_the_page_of_the_package_runs(self):
+        self.write("README.md")
+        self.addCleanup(self.end, self.start(sys.executable, "sums.py"))
+        self.assertEqual(self.printed("use.py"), "3\n7\n")
+
+    @unittest.skipUnless(importlib.util.find_spec("pytest"), "there is no pytest")
+    def test_the_tests_on_the_page_about_testing_pass(self):
+        self.write("TESTING.md")
+        self.assertIn("4 passed", self.printed("-m", "pytest", "-q", "-p", "no:cacheprovider"))
 
 
 class AsyncExamples(Examples):

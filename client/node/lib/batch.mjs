@@ -10,6 +10,16 @@ import { BATCH, QUERY } from "./protocol.mjs";
 import { readLimit, readTerms } from "./terms.mjs";
 
 const LOOK = 200; //  Milliseconds between two queries while wait is called
+const ANSWER = 1000; //  Milliseconds that the last of these queries has at least
+
+//  Yields the results of the tasks of a batch that have ended, in their order.
+export async function* readResults(ask, b) {
+    for (let [a, more] = [0, 1]; more; ) {
+        const [{ t }, frames] = await ask(QUERY, { o: "results", b, a });
+        [a, more] = t.pop();
+        for (const item of t) yield unpackResult(frames, item);
+    }
+}
 
 export class Batch {
     #client;
@@ -64,7 +74,8 @@ export class Batch {
     async wait(options = {}) {
         const { until, signal } = readLimit(options);
         for (;;) {
-            const batch = await this.show({ signal });
+            const timeout = Math.max(until - performance.now(), ANSWER);
+            const batch = await this.show({ timeout, signal });
             if (batch.complete || batch.aborted) return batch;
             if (performance.now() > until)
                 throw new TimedOut(`batch ${this.name} is not complete: ` +
@@ -74,13 +85,8 @@ export class Batch {
     }
 
     //  Yields the results of all tasks that have ended, in their order.
-    async *results(options) {
-        for (let [a, more] = [0, 1]; more; ) {
-            const fields = { o: "results", b: this.number, a };
-            const [{ t }, frames] = await this.#ask(QUERY, fields, options);
-            [a, more] = t.pop();
-            for (const item of t) yield unpackResult(frames, item);
-        }
+    results(options) {
+        return readResults((...request) => this.#ask(...request, options), this.number);
     }
 
     cancel(options) {

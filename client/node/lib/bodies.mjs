@@ -4,7 +4,7 @@
 import { BODY_MOST, LIST_MOST } from "./protocol.mjs";
 
 const INLINE = 4096; //  Bytes of a body that needs no frame of its own
-const HEADER = 900 << 10; //  Bytes of all bodies without a frame, of the 1 MiB of a header
+export const HEADER = 900 << 10; //  Bytes of all bodies without a frame, of the 1 MiB of a header
 const ELEMENT = 24; //  Bytes of an element of a list without its body, at most
 const FRAMES = 1000; //  Of the 1023 that a message may have besides its header
 const BYTES = 8 << 20; //  A message whose bodies have so many takes no more of them
@@ -37,11 +37,11 @@ export function toBytes(value, what) {
 }
 
 //  Returns how many of the bodies fit into one message with a list of at most `most`. One
-//  always fits.
-export function countFitting(bodies, most) {
+//  always fits. `sizes` are those of their terms, if each has its own.
+export function countFitting(bodies, most, sizes = []) {
     let [count, header, frames, bytes] = [0, 0, 0, 0];
     for (const { length } of bodies) {
-        header += ELEMENT + (length > INLINE ? 0 : length);
+        header += ELEMENT + (sizes[count] ?? 0) + (length > INLINE ? 0 : length);
         frames += length > INLINE ? 1 : 0;
         if (count && (header > HEADER || frames > FRAMES || bytes > BYTES)) break;
         bytes += length;

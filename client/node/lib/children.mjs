@@ -7,9 +7,9 @@ import { createHash } from "node:crypto";
 
 import { countFitting, toBytes } from "./bodies.mjs";
 import { Later, Refused } from "./errors.mjs";
-import { sweep, unpackResult } from "./map.mjs";
+import { sweep } from "./map.mjs";
 import { checkName } from "./names.mjs";
-import { BATCH, QUERY, RETRY } from "./protocol.mjs";
+import { BATCH, RETRY } from "./protocol.mjs";
 import { readTerms } from "./terms.mjs";
 
 const CHUNK = 1000; //  Tasks in a push
@@ -37,20 +37,27 @@ export class Children {
     }
 
     //  Returns the results as texts, and `other` instead of those of failed children. Throws what
-    //  ends the attempt. The first argument is the answer to the operation `children`.
-    async run({ state, body }, join, other) {
-        if (!this.#recorder.requests) return this.#bodies.map(String);
-        await this.#push(String(body));
-        if (state === "ready")
-            await sweep(this.#recorder.requests, RETRY, { g: this.group, b: this.#batch }, {});
-        if ((await join()).state === "delayed") throw new Later("it waits for its children");
-        const results = await this.#collect();
-        if (results.length < this.#count) throw new Later("children were retried or deleted");
+    //  ends the attempt. `answer` is that to the operation `children` of the step with this name.
+    async run(name, answer, join, other) {
+        const results = this.#recorder.requests ? await this.#gather(answer, join)
+            : this.#recorder.children(name, this.group, this.#bodies, this.#terms);
+        if (!results) throw new Later("it waits for its children");
         const bad = results.filter((result) => result.state !== "done");
         if (bad.length && other === undefined)
             throw new Refused(`${bad.length} of ${results.length} children failed; ` +
                 `task ${bad[0].task}: ${bad[0]}\nstint retry of this task retries them`);
         return results.map((result) => (result.state === "done" ? String(result) : other));
+    }
+
+    //  Returns how the children have ended, or undefined if the task has to wait for them.
+    async #gather({ state, body }, join) {
+        await this.#push(String(body));
+        if (state === "ready")
+            await sweep(this.#recorder.requests, RETRY, { g: this.group, b: this.#batch }, {});
+        if ((await join()).state === "delayed") return undefined;
+        const results = await this.#recorder.results(this.#batch);
+        if (results.length < this.#count) throw new Later("children were retried or deleted");
+        return results;
     }
 
     //  Pushes what earlier attempts have not pushed.
@@ -68,16 +75,5 @@ export class Children {
             k += some.length;
         }
         await requests.ask(BATCH, { ...names, o: "seal" });
-    }
-
-    async #collect() {
-        const results = [];
-        for (let [a, more] = [0, 1]; more; ) {
-            const fields = { o: "results", b: this.#batch, a };
-            const [{ t }, frames] = await this.#recorder.requests.ask(QUERY, fields);
-            [a, more] = t.pop();
-            results.push(...t.map((item) => unpackResult(frames, item)));
-        }
-        return results;
     }
 }

@@ -5,11 +5,11 @@ import { inspect } from "node:util";
 
 import { Batch } from "./batch.mjs";
 import { countFitting, packBodies, toBytes, unpackBody } from "./bodies.mjs";
-import { Failed } from "./errors.mjs";
+import { Failed, Refused } from "./errors.mjs";
 import { Locks } from "./lock.mjs";
 import { Group, Schedule } from "./manage.mjs";
 import { map, sweep, unpackResult } from "./map.mjs";
-import { checkName, checkTask } from "./names.mjs";
+import { checkName, checkTask, splitBatch } from "./names.mjs";
 import { CLIENT, HOLD, SEND, warnMisnamed } from "./options.mjs";
 import { Producers, random } from "./producers.mjs";
 import {
@@ -23,6 +23,9 @@ const TIMEOUT = 60_000; //  Milliseconds for the answer to a request
 const LETTING_GO = 5000; //  Milliseconds for the deletion of a task whose result has arrived
 const SHARED_MOST = 65536; //  Tasks of which a client remembers that others may need them
 const LOCK_DELAY = 10_000; //  Milliseconds for which the place of a lost holder stays taken
+
+//  Methods for apps, which users do not see
+export const [PUSH_EACH, FIND_BATCH] = [Symbol("pushEach"), Symbol("findBatch")];
 
 //  Returns the fields that select tasks.
 function select({ group, state, batch }) {
@@ -91,12 +94,39 @@ export class Client {
     async #push(group, bodies, { timeout, signal, batch, ...options }, limit) {
         const name = checkName(group, "group");
         const terms = readTerms(options);
+        if (terms.after_batches) await this.#numberBatches(name, terms, { timeout, signal });
         const own = typeof batch === "string"
             ? await this.batch(name, batch, { timeout, signal }) : batch;
         const { i } = await this.#producers.push(name, bodies, terms, { b: own?.number }, limit);
         const tasks = bodies.map((_, at) => i + at);
         this.#share([...terms.after ?? [], ...own || terms.unique ? tasks : []]);
         return tasks;
+    }
+
+    //  Pushes tasks with one message, so all or none, and returns the number of the first. Each is
+    //  a body and its terms.
+    async [PUSH_EACH](group, tasks, { timeout, signal, batch }) {
+        const limit = readLimit({ timeout, signal }, this.#timeout);
+        for (const [, terms] of tasks)
+            if (terms.after_batches) await this.#numberBatches(group, terms, { timeout, signal });
+        const own = typeof batch === "string"
+            ? await this.batch(group, batch, { timeout, signal }) : batch;
+        return (await this.#producers.pushEach(group, tasks, { b: own?.number }, limit)).i;
+    }
+
+    //  Replaces the names of batches that a task of this group waits for by their numbers.
+    async #numberBatches(group, { after_batches: batches }, options) {
+        for (const [at, name] of batches.entries())
+            if (typeof name === "string")
+                batches[at] = (await this[FIND_BATCH](...splitBatch(group, name), options)).number;
+    }
+
+    //  Returns a batch without creating it.
+    async [FIND_BATCH](group, name, options) {
+        const { batches } = await this.#query("batches", { g: group, n: name }, options);
+        const { batch } = batches.find((one) => one.name === name) ?? {};
+        if (!batch) throw new Refused(`there is no batch ${group}/${name}`, { code: "unknown" });
+        return new Batch(this, (...request) => this.#ask(...request), [group, name], batch);
     }
 
     #share(tasks) {

@@ -3,7 +3,7 @@
 
 import { Refused } from "./errors.mjs";
 
-const NAME = /^[A-Za-z0-9_][A-Za-z0-9._-]{0,63}$/;
+export const NAME = /^[A-Za-z0-9_][A-Za-z0-9._-]{0,63}$/;
 
 //  Returns the name of a group, batch, schedule or lock.
 export function checkName(value, what) {
@@ -14,6 +14,12 @@ export function checkName(value, what) {
             "it has 1 to 64 of A-Z a-z 0-9 . _ -, and does not begin with . or -",
         { code: "invalid" });
     return value;
+}
+
+//  Returns the group and the name of the batch GROUP/NAME, or NAME of this group.
+export function splitBatch(own, batch) {
+    const [, group = own, name] = /^(?:([^/]*)\/)?(.*)$/s.exec(batch);
+    return [checkName(group, "group"), checkName(name, "batch")];
 }
 
 //  Returns the number of a task.

@@ -39,6 +39,7 @@ export const SLEEP = ["sleep", "at", "zone"];
 export const RECEIVE = ["wait for a message", "within", "default"];
 export const SEND = ["message", "unique", "timeout", "signal"];
 export const CLIENT = ["Client", "keyFile", "timeout", "log"];
+export const APP = ["stint.App", "endpoint", "keyFile", "timeout", "log"];
 export const HOLD = ["lock", "count", "wait", "delay", "attempt", "timeout", "signal"];
 
 //  Names of these options in other task queues

@@ -9,13 +9,28 @@ import { runTraced } from "./trace.mjs";
 //  A Buffer with the task that it belongs to. A test can create one, and call a handler with it.
 export class Payload extends Uint8Array {
     #steps;
+    #signal;
+    #progress;
 
-    constructor(body = null, known = {}, steps = new Steps(new Rehearsal(known.steps), known)) {
+    constructor(body = null, known = {}, { steps, signal, progress } = {}) {
         const { buffer, byteOffset, length } = toBytes(body, "the payload");
         super(buffer, byteOffset, length);
         const { group = "", task = 0, fence = 0, attempt = 1, meta = {} } = known;
         Object.assign(this, { group, task, fence, attempt, meta });
-        this.#steps = steps;
+        this.#steps = steps ?? new Steps(new Rehearsal(known.steps, known.inputs), known);
+        [this.#signal, this.#progress] = [signal, progress];
+    }
+
+    get signal() {
+        return (this.#signal ??= new AbortController().signal);
+    }
+
+    progress(done, text) {
+        this.#progress?.(done, text);
+    }
+
+    inputs() {
+        return this.#steps.inputs();
     }
 
     step(...request) {
@@ -46,7 +61,7 @@ Payload.prototype.constructor = Buffer; //  Of slices
 //  Calls a handler for a task, and returns its result. `stop` has the signal of the handler.
 export function handle(handler, body, known, { recorder, stop, progress }) {
     const steps = new Steps(recorder, known);
-    const payload = new Payload(body, known, steps);
+    const payload = new Payload(body, known, { steps, signal: stop.signal, progress });
     const work = () => handler(payload, stop.signal, progress);
     return steps.run(() => runTraced(known.meta, work), stop);
 }

@@ -38,7 +38,20 @@ export class Producers {
         const trace = findTrace();
         if (trace && await this.#requests.takesMeta(limit))
             terms.meta = joinTrace(terms.meta, trace);
-        const fields = { g: group, t, q: terms, ...batch };
+        return this.#produce({ g: group, t, q: terms, ...batch }, frames, limit);
+    }
+
+    //  The same for tasks with terms of their own. Each is a body and its terms.
+    async pushEach(group, tasks, batch, limit) {
+        const [list, frames] = packBodies(tasks.map(([body]) => body));
+        const trace = findTrace();
+        const traces = trace && await this.#requests.takesMeta(limit);
+        const t = tasks.map(([, { delay = 0, ...terms }], at) =>
+            [list[at], delay, traces ? { ...terms, meta: joinTrace(terms.meta, trace) } : terms]);
+        return this.#produce({ g: group, t, ...batch }, frames, limit);
+    }
+
+    async #produce(fields, frames, limit) {
         const producer = this.#free.pop() ?? await this.#take(limit);
         try {
             return await this.#push(producer, fields, frames, limit);

@@ -20,6 +20,7 @@ export const HEADER_MOST = 1 << 20; //  Bytes of the first frame of a message
 export const BODY_MOST = 64 << 20; //  Bytes of a payload or a result
 export const REASON_MOST = 16 << 10; //  Bytes of the text of a failure
 export const LIST_MOST = 4096; //  Elements of a list
+export const AFTER_MOST = 256; //  Tasks and batches that a task can wait for
 //  end table
 
 //  Verdicts of an attempt

@@ -32,7 +32,7 @@ function cut(text, most) {
 }
 
 //  Returns the verdict of a failed attempt, its reason, and the delay of the next one.
-function judge(error) {
+export function judge(error) {
     const text = error instanceof Refused || error instanceof Later ? error.message : tell(error);
     const verdict = error instanceof Refused ? REFUSED : error instanceof Later ? LATER : FAILED;
     const delay = verdict === LATER ? Math.min(error.delay, DELAY_MOST) : 0;

@@ -152,7 +152,7 @@ export class Steps {
             if (answer.state === "done") return fromRecord(answer.body);
             let results;
             try {
-                results = await children.run(answer, () => this.#ask(step, "join"), other);
+                results = await children.run(name, answer, () => this.#ask(step, "join"), other);
             } catch (error) {
                 return this.#leave(step, toReason(this.#attempt, step, error));
             }
@@ -160,6 +160,11 @@ export class Steps {
             await this.#ask(step, "end", {}, body);
             return fromRecord(body);
         });
+    }
+
+    //  Returns the results of the tasks that this one has waited for.
+    inputs() {
+        return this.#recorder.inputs(this.#attempt.task);
     }
 
     async #run(step, work) {

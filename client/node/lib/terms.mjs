@@ -50,7 +50,7 @@ function toTerm(word, value, name) {
     return typeof value === "boolean" ? Number(value) : value;
 }
 
-const toTermName = (name) => ALIASES[toWord(name)] ?? toWord(name);
+export const toTermName = (name) => ALIASES[toWord(name)] ?? toWord(name);
 
 //  Returns options as the protocol has them. Those that are undefined are left out. `known` has
 //  the names that are possible, after the word for what has them.

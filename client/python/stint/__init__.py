@@ -10,15 +10,20 @@
 
     stint.serve("resize", shrink, slots=4)        # a worker: calls shrink(payload)
 
-AsyncClient and serve_async are the same for asyncio. Executor runs functions on other machines.
+AsyncClient and serve_async are the same for asyncio. App pushes and serves functions by name, and
+in_place runs them in tests. Executor runs any function on other machines.
 """
 #  SPDX-License-Identifier: MPL-2.0
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
+    from ._app import App, Function, Handle
     from ._async_client import AsyncClient
+    from ._calls import Call
     from ._client import Client
+    from ._dispatch import current
     from ._errors import Error, Failed, Later, Over, Refused, Timeout
+    from ._in_place import InPlace, in_place
     from ._locks import Lock
     from ._mapreduce import mapreduce
     from ._options import Options
@@ -27,9 +32,9 @@ if TYPE_CHECKING:
     from ._values import Payload, Result
     from .executor import Executor
 
-__all__ = ["AsyncClient", "Client", "Error", "Executor", "Failed", "Later", "Lock", "Options",
-           "Over", "Payload", "Piece", "Refused", "Result", "Timeout", "mapreduce", "serve",
-           "serve_async"]
+__all__ = ["App", "AsyncClient", "Call", "Client", "Error", "Executor", "Failed", "Function",
+           "Handle", "InPlace", "Later", "Lock", "Options", "Over", "Payload", "Piece", "Refused",
+           "Result", "Timeout", "current", "in_place", "mapreduce", "serve", "serve_async"]
 __version__ = "0.2.0"
 
 #  A name is loaded when it is first used: a client needs other parts of this package than a worker,
@@ -40,7 +45,9 @@ if not TYPE_CHECKING:
         homes = {"AsyncClient": "_async_client", "Client": "_client", "Executor": "executor",
                  "Lock": "_locks", "Options": "_options", "Payload": "_values", "Piece": "_pieces",
                  "Result": "_values", "executor": "executor", "mapreduce": "_mapreduce",
-                 "serve": "_serve", "serve_async": "_serve"}
+                 "serve": "_serve", "serve_async": "_serve", "App": "_app", "Function": "_app",
+                 "Handle": "_app", "Call": "_calls", "current": "_dispatch",
+                 "InPlace": "_in_place", "in_place": "_in_place"}
         if name not in homes and name not in __all__:
             raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
         home = importlib.import_module(f".{homes.get(name, '_errors')}", __name__)

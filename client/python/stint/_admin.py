@@ -9,13 +9,14 @@ from ._front import BlockingPart
 from ._options import Options
 from ._settings import settings, user
 from ._terms import Limit, check_name, seconds
-from ._values import Body
+from ._values import Body, Result
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack
 
 Details = dict[str, Any]
 Rows = list[Details]
+Results = list[Result]
 
 
 class Groups(BlockingPart):
@@ -150,6 +151,17 @@ class Batches(BlockingPart):
         0
         """
         return self._run(_requests.wait_batch, name, timeout=seconds(timeout))
+
+    def results(self, name: str) -> Results:
+        """Returns the results, or the failures, of the tasks that have ended, in their order.
+
+        >>> task = client.push("upper", "one", batch="sunday")
+        >>> client.wait(task, keep=True)
+        b'ONE'
+        >>> client.batch.results("upper/sunday")
+        [b'ONE']
+        """
+        return self._run(_requests.batch_results, name)
 
 
 class Schedules(BlockingPart):

@@ -10,13 +10,14 @@ from ._front import AwaitingPart
 from ._options import Options
 from ._settings import settings, user
 from ._terms import Limit, check_name, seconds
-from ._values import Body
+from ._values import Body, Result
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack
 
 Details = dict[str, Any]
 Rows = list[Details]
+Results = list[Result]
 
 
 class AsyncGroups(AwaitingPart):
@@ -151,6 +152,17 @@ class AsyncBatches(AwaitingPart):
         0
         """
         return await self._run(_requests.wait_batch, name, timeout=seconds(timeout))
+
+    async def results(self, name: str) -> Results:
+        """Returns the results, or the failures, of the tasks that have ended, in their order.
+
+        >>> task = await client.push("upper", "one", batch="sunday")
+        >>> await client.wait(task, keep=True)
+        b'ONE'
+        >>> await client.batch.results("upper/sunday")
+        [b'ONE']
+        """
+        return await self._run(_requests.batch_results, name)
 
 
 class AsyncSchedules(AwaitingPart):

@@ -9,9 +9,9 @@ import zlib
 from typing import Any, Iterable, Mapping
 
 from . import _wire as wire
-from ._maps import make_result, select
+from ._maps import select
 from ._session import Session
-from ._tasks import number_batches
+from ._tasks import number_batches, results
 from ._terms import NAMES, check_name, check_options
 from ._trace import traced
 from ._values import Body, Result, several, to_bytes
@@ -27,7 +27,7 @@ class Children:
 
     def __init__(self, group: str, payloads: Iterable[Body], options: Mapping[str, Any]) -> None:
         check_options(options, OPTIONS | {"default"})
-        self.group, self._options = check_name(group), traced(options)
+        self.group, self.options = check_name(group), traced(options)
         self.bodies = [to_bytes(payload) for payload in several(payloads)]
         self._batch = 0  # its number, after push()
 
@@ -53,7 +53,7 @@ class Children:
         return count
 
     async def _push_from(self, session: Session, count: int, most: int) -> int:
-        options = await number_batches(session, self._options)
+        options = await number_batches(session, self.options)
 
         async def send(some: list[bytes]) -> None:
             await session.push(self.group, some, options, b=self._batch, k=count)
@@ -65,10 +65,4 @@ class Children:
 
     async def collect(self, session: Session) -> list[Result]:
         """Returns the results of the tasks that have ended, in the order of their payloads."""
-        results: list[Result] = []
-        page = Result(place=1)  # the last element of an answer says where the next one begins
-        while page.place:
-            answer, frames = await session.ask(wire.QUERY, o="results", b=self._batch, a=page.task)
-            *some, page = [make_result(item, frames) for item in answer["t"]]
-            results += some
-        return results
+        return await results(session, self._batch)

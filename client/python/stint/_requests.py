@@ -10,7 +10,7 @@ from . import _wire as wire
 from ._session import Session
 from ._settings import user, zone_rule
 from ._terms import check_name, terms
-from ._values import Body, to_bytes
+from ._values import Body, Result, to_bytes
 
 SCHEDULE_MAX = 4096  # bytes of the payload of a schedule
 
@@ -61,6 +61,11 @@ async def show_batch(session: Session, name: str) -> dict[str, Any]:
     number = await _tasks.find_batch(session, name)
     found: dict[str, Any] = (await _tasks.query(session, "batches", b=number))["batches"][0]
     return found
+
+
+async def batch_results(session: Session, name: str) -> list[Result]:
+    """Returns the results of the tasks of a batch that have ended."""
+    return await _tasks.results(session, await _tasks.find_batch(session, name))
 
 
 async def change_batch(session: Session, name: str, what: str, values: dict[str, Any]) -> None:

@@ -308,6 +308,14 @@ class Session(Peer):
         return await self._produce(
             make_push(group, bodies, await self._terms(options), **batch))
 
+    async def push_each(self, group: str, tasks: Sequence[tuple[bytes, wire.Fields]],
+                        **batch: int) -> wire.Fields:
+        """The same for tasks with options of their own."""
+        items, frames = wire.pack(body for body, _ in tasks)
+        terms = [await self._terms(options) for _, options in tasks]
+        elements = [[item, own.pop("delay", 0), own] for item, own in zip(items, terms)]
+        return await self._produce(Request(wire.PUSH, frames, {"g": group, "t": elements, **batch}))
+
     async def push_together(self, group: str, pushes: list[Push]) -> None:
         """Pushes a task for each push with one message, and notes their numbers.
 

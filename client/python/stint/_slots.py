@@ -23,6 +23,7 @@ import time
 from typing import Any, Awaitable, Callable, NamedTuple, Optional, Union
 
 from . import _forks
+from ._dispatch import Dispatcher
 from ._errors import Later, Over, Refused, describe
 from ._pipe import Codec, Pipe
 from ._trace import enter
@@ -180,6 +181,23 @@ class Threads:
         self._closed = True
         for _ in range(self._idle):
             self._payloads.put(None)
+
+
+class Mixed(Coroutines):
+    """Runs the coroutine functions of an app in the event loop, and its others in threads."""
+
+    def __init__(self, handler: Dispatcher) -> None:
+        super().__init__(handler)
+        self._awaits, self._threads = handler.awaits, Threads(handler)
+
+    async def __call__(self, payload: Payload) -> Outcome:
+        if self._awaits(payload):
+            return await super().__call__(payload)
+        return await self._threads(payload)
+
+    def close(self) -> None:
+        """Ends the threads."""
+        self._threads.close()
 
 
 class Processes:
@@ -342,6 +360,8 @@ def choose(handler: Handler, processes: bool) -> Union[Coroutines, Threads, Proc
     """Returns the way to run this handler."""
     if processes:
         return Processes(handler)
+    if isinstance(handler, Dispatcher) and any(work.awaits for work in handler.works.values()):
+        return Mixed(handler)
     function: Optional[Any] = getattr(handler, "__call__", None)
     if inspect.iscoroutinefunction(handler) or inspect.iscoroutinefunction(function):
         return Coroutines(handler)

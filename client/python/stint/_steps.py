@@ -18,6 +18,7 @@ from ._engine import Engine, block
 from ._errors import Error, Failed, Later, Over, Refused, Timeout
 from ._maps import make_result
 from ._session import Request, Session
+from ._tasks import inputs
 from ._terms import check_name
 from ._values import Payload, Result, decode, encode
 
@@ -123,6 +124,13 @@ class Use:
         self._check()
         await self._ask("write", encode(value))
 
+    async def inputs(self) -> list[Result]:
+        """Returns the results of the tasks before."""
+        payload = self._payload
+        if payload._home:
+            return await self._run(inputs, payload.task)
+        return list(payload._place.inputs() if payload._place else payload._inputs)
+
     async def wait(self, default: Any, options: Mapping[str, Any]) -> Any:
         """Returns the message, or the default after its time. Until then the attempt ends here."""
         with self:
@@ -141,7 +149,7 @@ class Use:
                 return decode(batch)
             try:
                 results = (await self._gather(children, batch) if self._payload._home
-                           else [Result(body) for body in children.bodies])
+                           else self._rehearse_children(children))
             except Refused as error:
                 self._leave(self._reason("children", error), None)
             except Timeout as error:
@@ -209,12 +217,24 @@ class Use:
 
     def _rehearse(self, what: str, body: Optional[bytes], options: Mapping[str, Any]) -> Result:
         """Stands for the broker when a handler is called by hand, as in a test."""
-        steps, name = self._payload.steps, self._name
-        if what == "wait" and name not in steps and options.keys() == {"message"}:
+        steps, name, place = self._payload.steps, self._name, self._payload._place
+        if what == "wait" and name not in steps and place:
+            if (body := place.wait(name, body, options)) is None:
+                return Result(state="delayed")
+        elif what == "wait" and name not in steps and options.keys() == {"message"}:
             raise Refused(f"the message {options['message']} is missing: give its value in steps")
         if body is not None and (what != "wait" or name not in steps):
             steps[name] = decode(body)
         return Result(encode(steps[name])) if name in steps else NOTHING
+
+    def _rehearse_children(self, children: Children) -> list[Result]:
+        """Without a broker the result of a child is its payload, unless tasks run in place."""
+        if not self._payload._place:
+            return [Result(body) for body in children.bodies]
+        results: Optional[list[Result]] = self._payload._place.children(self._name, children)
+        if results is None:
+            self._leave(Later(f"step {self._name} waits for its children"), None)
+        return results
 
     def _reason(self, what: str, error: Refused) -> Error:
         """Returns the exception that says how the attempt ends when the broker refuses a step."""

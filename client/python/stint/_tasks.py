@@ -2,6 +2,7 @@
 #  SPDX-License-Identifier: MPL-2.0
 from __future__ import annotations
 
+import asyncio
 import collections
 from typing import Any, Iterable, Optional, Union
 
@@ -62,13 +63,19 @@ async def number_batches(session: Session, options: dict[str, Any]) -> dict[str,
     return options
 
 
+async def open_batch(session: Session, group: str, name: Optional[str]) -> dict[str, int]:
+    """Returns the fields that put a push into the batch with this name, if there is a name."""
+    if not name:
+        return {}
+    opened, _ = await session.ask(wire.BATCH, g=group, n=check_name(name, "batch"))
+    return {"b": opened["b"]}
+
+
 async def push(session: Session, kept: Kept, group: str, bodies: list[bytes],
                options: dict[str, Any]) -> list[int]:
     """Pushes tasks, and returns their numbers when all of them are durable."""
-    options, fields = await number_batches(session, options), {}
-    if name := options.pop("batch", None):
-        opened, _ = await session.ask(wire.BATCH, g=group, n=check_name(name, "batch"))
-        fields["b"] = opened["b"]
+    options = await number_batches(session, options)
+    fields = await open_batch(session, group, options.pop("batch", None))
     tasks: list[int] = []
     for some in wire.split(bodies, 1 if "unique" in options else wire.LIST_MAX):
         answer = await session.push(group, some, options, **fields)
@@ -177,6 +184,33 @@ async def body(session: Session, kind: str, task: int) -> Result:
     """Returns the payload or the result of a task in its present state."""
     answer, frames = await session.ask(wire.QUERY, o=kind, i=task)
     return make_result(answer["t"][0], frames)
+
+
+async def results(session: Session, batch: int) -> list[Result]:
+    """Returns the results of the tasks of a batch that have ended, in the order of the tasks."""
+    found: list[Result] = []
+    page = Result(place=1)  # the last element of an answer says where the next one begins
+    while page.place:
+        answer, frames = await session.ask(wire.QUERY, o="results", b=batch, a=page.task)
+        *some, page = [make_result(item, frames) for item in answer["t"]]
+        found += some
+    return found
+
+
+async def inputs(session: Session, task: int) -> list[Result]:
+    """Returns the results of the tasks, and then of the batches, that a task has waited for."""
+    async def read(source: int) -> Result:
+        try:
+            return await body(session, "result", source)
+        except Refused as error:
+            raise Refused(f"the result of task {source} cannot be read: {error}",
+                          error.code) from None
+
+    shown = await show(session, task)
+    found = list(await asyncio.gather(*map(read, sorted(shown.get("after", ())))))
+    for batch in sorted(shown.get("after_batches", ())):
+        found += await results(session, batch)
+    return found
 
 
 async def explain(session: Session, what: Union[int, str]) -> dict[str, Any]:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from typing import TYPE_CHECKING, Any, Callable, Iterable, Optional, Union
+from typing import TYPE_CHECKING, Any, Callable, Iterable, Optional, Sequence, Union
 
 from ._terms import Limit, check_name, count_milliseconds
 
@@ -120,6 +120,11 @@ class Result(bytes):
     def __getnewargs__(self) -> Any:
         return bytes(self), self.task, self.place, self.state, self.attempts
 
+    @property
+    def value(self) -> Any:
+        """What a function of an App has returned. Text that is not JSON stays text."""
+        return decode(self)
+
 
 class Payload(bytes):
     """The payload of a task as bytes, as a handler gets it.
@@ -131,7 +136,7 @@ class Payload(bytes):
 
     A test can call a handler with a payload of its own. Such a payload needs no broker: its steps
     and checkpoints are in the dictionary steps, and those that are there before have been recorded
-    by earlier attempts.
+    by earlier attempts. inputs are the results of the tasks before it.
 
     >>> def resize(payload):
     ...     print("attempt", payload.attempt, "of", payload.group)
@@ -151,6 +156,8 @@ class Payload(bytes):
     steps: dict[str, Any]
     _report: Callable[[float, str], None]
     _home: Optional[tuple[str, Optional[str]]]
+    _place: Any = None  # the task, if it runs in place
+    _inputs: Sequence[Result] = ()  # for a test
     _end: Optional[Error]
     _steps: set[int]
     _names: dict[str, int]
@@ -158,8 +165,11 @@ class Payload(bytes):
 
     def __new__(cls, body: bytes = b"", task: int = 0, fence: int = 0, attempt: int = 1,
                 time_limit: float = 0, group: str = "", meta: Optional[dict[str, str]] = None,
-                steps: Optional[dict[str, Any]] = None) -> Payload:
+                steps: Optional[dict[str, Any]] = None, inputs: Iterable[Body] = ()) -> Payload:
         self = super().__new__(cls, body)
+        if inputs:
+            self._inputs = [one if isinstance(one, Result) else Result(to_bytes(one, "result"))
+                            for one in several(inputs)]
         self.task, self.fence, self.attempt = task, fence, attempt
         self.time_limit, self.group, self.meta = time_limit, group, meta or {}
         self.over = False  # True when the task was cancelled, or the attempt is over
@@ -190,6 +200,18 @@ class Payload(bytes):
         if not 0 <= done <= 1:
             raise ValueError(f"progress is a number from 0 to 1, not {done}")
         self._report(done, note)
+
+    def inputs(self) -> Any:
+        """Returns a Result for each task that this one has waited for, as `stint inputs` does.
+
+        Those of the option after come first, in the order of their numbers, and then those of
+        after_batch. In a handler that is a coroutine function, await it.
+
+        >>> def total(payload):
+        ...     return str(sum(int(result) for result in payload.inputs()))
+        """
+        from ._steps import Use, run
+        return run(Use(self, "inputs").inputs())
 
     def step(self, name: str, function: Callable[..., Any], *arguments: Any,
              at_most_once: bool = False) -> Any:

@@ -17,6 +17,7 @@ ACCEPTED, TASK, OUTCOME, STATE = 0x61, 0x62, 0x63, 0x64
 REVOKE, STALE, FULL, ERROR = 0x65, 0x66, 0x67, 0x68
 DRAIN, PEEK = 0x69, 0x6a
 LIST_MAX = 4096  # elements of a list
+AFTER_MAX = 256  # tasks and batches that a task can wait for
 #  end table
 
 DONE, FAILED, LATER, REFUSED = 0, 1, 2, 3  # verdicts of an attempt

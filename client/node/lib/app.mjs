@@ -1,0 +1,193 @@
+//  app: functions that are registered and pushed by name, and handles of their tasks
+//  SPDX-License-Identifier: MPL-2.0
+
+import { EventEmitter } from "node:events";
+
+import { toBytes } from "./bodies.mjs";
+import { Call, Known, toTerms } from "./calls.mjs";
+import { dispatch, findMisfit } from "./dispatch.mjs";
+import { Failed } from "./errors.mjs";
+import { WORKS, findPlace } from "./in_place.mjs";
+import { checkName, checkTask } from "./names.mjs";
+import { APP, misnamed } from "./options.mjs";
+import { Remote } from "./remote.mjs";
+import { serve } from "./serve.mjs";
+import { toTermName } from "./terms.mjs";
+import { fromRecord } from "./values.mjs";
+
+const EVENTS = ["done", "dead", "cancelled", "unknown"];
+const OF_NODE = ["error", "newListener", "removeListener"]; //  events.once listens to the first
+
+//  A task. As an argument of a call it stands for its result.
+class Handle extends Known {
+    #way;
+
+    constructor(way, task) {
+        super(task);
+        this.#way = way;
+    }
+
+    //  Returns the value, or throws Failed. The task stays, so that others can wait for it, too.
+    async wait(options = {}) {
+        return fromRecord(await this.#way().wait(this.task, options));
+    }
+
+    async state(options) {
+        return this.#way().state(this.task, options);
+    }
+
+    async cancel(options) {
+        return this.#way().cancel(this.task, options);
+    }
+
+    async send(message, value, options) {
+        await this.#way().send(this.task, message, value, options);
+    }
+}
+
+//  Returns options with others in their place, also if these have another spelling.
+function replaceOptions(options, others) {
+    toTerms(others); //  Throws now, and not with the first push
+    const given = Object.keys(others).map(toTermName);
+    const kept = Object.entries(options).filter(([name]) => !given.includes(toTermName(name)));
+    return { ...Object.fromEntries(kept), ...others };
+}
+
+//  JSON would make null of them, and the default values of the parameters would not apply.
+function dropUndefined(args) {
+    let { length } = args;
+    while (length && args[length - 1] === undefined) length--;
+    return args.slice(0, length);
+}
+
+export class App extends EventEmitter {
+    #settings;
+    #remote;
+    #functions = new Map(); //  By their names
+    [WORKS] = new Map(); //  The same, as the user has given them
+
+    constructor(group, settings = {}) {
+        super();
+        for (const name of Object.keys(settings))
+            if (!APP.includes(name, 1)) throw misnamed(name, APP);
+        this.group = checkName(group, "group");
+        this.handler = (payload) => dispatch(this[WORKS], payload);
+        this.#settings = settings;
+        this.on("newListener", (event) => {
+            if (typeof event === "string" && ![...EVENTS, ...OF_NODE].includes(event))
+                throw new TypeError(`"${event}" is no event; there are ${EVENTS.join(", ")}`);
+        });
+    }
+
+    //  Returns the broker, or what stands for it in a test.
+    #way = () => findPlace(this) ?? (this.#remote ??= new Remote(this.#settings));
+
+    //  Registers a function. The options are the defaults for its tasks.
+    function(name, work, options = {}) {
+        checkName(name, "name of a function");
+        if (typeof work !== "function")
+            throw new TypeError(`${name} needs a function, such as (a, b) => a + b`);
+        if (this.#functions.has(name))
+            throw new TypeError(`${this.group} has a function ${name} already`);
+        this.#functions.set(name, this.#describe(name, work, replaceOptions({}, options)));
+        this[WORKS].set(name, work);
+        return this.#functions.get(name);
+    }
+
+    //  Returns the function with this name, whose code may be only in the workers.
+    named(name) {
+        return this.#functions.get(checkName(name, "name of a function")) ??
+            this.#describe(name, undefined, {});
+    }
+
+    #describe(name, work, options) {
+        const prepare = (...given) => {
+            const args = dropUndefined(given);
+            const misfit = work && findMisfit(name, work, args);
+            if (misfit) throw new TypeError(misfit);
+            return new Call(this.group, name, args, options);
+        };
+        const here = (...args) => {
+            if (work) return work(...args);
+            throw new TypeError(`this program has only the name of ${name}: push it`);
+        };
+        return Object.assign(Object.defineProperty(here, "name", { value: name }), {
+            prepare,
+            options: (others) => this.#describe(name, work, replaceOptions(options, others)),
+            push: async (...args) => this.#push(prepare(...args)),
+            pushAll: async (lists) => this.#pushAll(Array.from(lists, (args) => {
+                if (Array.isArray(args)) return prepare(...args);
+                throw new TypeError("pushAll takes an array for each call, as [[1], [2]]");
+            }), options),
+        });
+    }
+
+    async #push(call) {
+        const items = Call.plan(call);
+        const first = await this.#way().push(this.group, items);
+        this.#watch(items.map((_, at) => first + at));
+        return new Handle(this.#way, first + items.length - 1);
+    }
+
+    async #pushAll(calls, options) {
+        if (!calls.every(Call.isSimple)) {
+            const handles = [];
+            for (const call of calls) handles.push(await this.#push(call));
+            return handles;
+        }
+        const bodies = calls.map(({ payload }) => toBytes(payload, "the call"));
+        const tasks = await this.#way().pushAll(this.group, bodies, options);
+        this.#watch(tasks);
+        return tasks.map((task) => new Handle(this.#way, task));
+    }
+
+    //  Returns the handle of a task that any process has pushed.
+    handle(task) {
+        return new Handle(this.#way, checkTask(task));
+    }
+
+    //  Says that a batch gets no more tasks.
+    async seal(batch, options) {
+        await this.#way().seal(this.group, checkName(batch, "batch"), options);
+    }
+
+    //  Waits until a batch is sealed and has ended, and returns its values in their order.
+    async results(batch, options = {}) {
+        const results = await this.#way().results(this.group, checkName(batch, "batch"), options);
+        const failed = results.filter(({ state }) => state !== "done");
+        if (failed.length && !("default" in options)) throw new Failed(failed);
+        return results.map((one) => (one.state === "done" ? fromRecord(one) : options.default));
+    }
+
+    //  Has the listeners hear the ends of these tasks, too.
+    watch(...tasks) {
+        this.#watch(tasks.map(checkTask));
+    }
+
+    #watch(tasks) {
+        if (EVENTS.some((event) => this.listenerCount(event))) this.#way().watch(tasks, this.#tell);
+    }
+
+    #tell = (task, end) => {
+        const handle = new Handle(this.#way, task);
+        if (end instanceof Error) this.emit("unknown", handle, end);
+        else if (end.state === "done") this.emit("done", handle, fromRecord(end));
+        else this.emit(end.state, handle, new Failed([end]));
+    };
+
+    //  Runs the functions for the tasks of the group, with the options of serve.
+    async serve(options) {
+        if (this.#functions.size === 0)
+            throw new TypeError(`the app of ${this.group} has no function: import the modules ` +
+                "with its functions before serve");
+        const { endpoint, keyFile, log } = this.#settings;
+        await serve(this.group, this.handler, { endpoint, keyFile, log, ...options });
+    }
+
+    //  Disconnects, and ends the events. The next call connects again.
+    async close() {
+        const remote = this.#remote;
+        this.#remote = undefined;
+        await remote?.close();
+    }
+}

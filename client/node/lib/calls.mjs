@@ -1,0 +1,148 @@
+//  calls: how calls of functions by name become the payloads of tasks (client/FUNCTIONS.md)
+//  SPDX-License-Identifier: MPL-2.0
+//
+//  A flow is a call with other calls among its arguments. Its payload has null in their places,
+//  and the list "inputs" says whose result belongs where.
+
+import { HEADER, countFitting, toBytes } from "./bodies.mjs";
+import { pack } from "./msgpack.mjs";
+import { random } from "./producers.mjs";
+import { AFTER_MOST, LIST_MOST } from "./protocol.mjs";
+import { readTerms } from "./terms.mjs";
+
+const MARK = `stint-input-${random()}-`; //  Stands for a result while the places are looked for
+
+let serials = 0;
+
+//  A task that has been pushed. As an argument it stands for its result.
+export class Known {
+    constructor(task) {
+        this.task = task;
+    }
+
+    toJSON() {
+        return this.task;
+    }
+}
+
+//  Returns the name of a value that JSON would change into another one without a word.
+function findLoss(value, converted) {
+    if (typeof converted === "number") return Number.isFinite(converted) ? undefined : converted;
+    if (["function", "symbol", "bigint"].includes(typeof converted)) return `a ${typeof converted}`;
+    if (typeof value !== "object" || value === null) return undefined;
+    if (ArrayBuffer.isView(value) || value instanceof ArrayBuffer) return "bytes";
+    if (value instanceof Promise) return "a Promise, which needs an await,";
+    const kinds = [Map, Set, Error, RegExp, Call];
+    const kind = kinds.find((one) => converted instanceof one);
+    return kind && `a ${value.constructor.name}`;
+}
+
+//  Returns a value as JSON, or throws a TypeError. `mark` replaces calls and handles.
+export function toJson(whole, mark) {
+    return JSON.stringify(whole, function check(key, converted) {
+        const value = this[key];
+        if (mark && (value instanceof Call || value instanceof Known)) return mark(value);
+        const loss = findLoss(value, converted);
+        if (loss === undefined) return converted;
+        throw new TypeError(`${loss} cannot pass through JSON`);
+    });
+}
+
+//  Replaces the marks in a value by null, and yields the number and the place of each.
+function* unmark(value, path) {
+    for (const [key, inner] of Array.isArray(value) ? value.entries() : Object.entries(value))
+        if (typeof inner === "object" && inner !== null) yield* unmark(inner, [...path, key]);
+        else if (typeof inner === "string" && inner.startsWith(MARK)) {
+            value[key] = null;
+            yield [Number(inner.slice(MARK.length)), [...path, key]];
+        }
+}
+
+//  A call that is not pushed yet. As an argument of another one it stands for its result.
+export class Call {
+    #group;
+    #name;
+    #options;
+    #text;
+    #serial = serials++;
+    #sources = []; //  Each is a call or a handle, and its place
+
+    constructor(group, name, args, options) {
+        [this.#group, this.#name, this.#options] = [group, name, options];
+        const found = [];
+        try {
+            this.#text = toJson({ function: name, args }, (one) => MARK + (found.push(one) - 1));
+        } catch ({ message }) {
+            throw new TypeError(`the arguments of ${name} are not JSON: ${message}`);
+        }
+        if (!found.length) return;
+        const other = found.find((one) => one instanceof Call && one.#group !== group);
+        if (other)
+            throw new TypeError(`${other.#name} is a call of the group ${other.#group}, and a ` +
+                "flow has one group: push it, and give its handle");
+        const call = JSON.parse(this.#text);
+        this.#sources = Array.from(unmark(call, []), ([at, path]) => [found[at], path]);
+        this.#text = JSON.stringify(call);
+    }
+
+    //  The payload of its task, for a schedule, a map or the children of a step.
+    get payload() {
+        if (this.#sources.length)
+            throw new TypeError(`this call of ${this.#name} needs results of others: push it`);
+        return this.#text;
+    }
+
+    //  Returns its task in a push in which the calls have these places. A negative number in the
+    //  option `after` counts back in this push.
+    #item(places, batch) {
+        const name = this.#name;
+        const number = (source) => source.task ?? places.get(source) - places.get(this);
+        const inputs = this.#sources.map(([source, path]) => [number(source), ...path]);
+        const own = [this.#options.after ?? []].flat();
+        const after = [...new Set([...own, ...inputs.map(([task]) => task)])];
+        if (after.length > AFTER_MOST)
+            throw new RangeError(`${name} waits for ${after.length} tasks, and at most ` +
+                `${AFTER_MOST} are possible: use a batch, and afterBatch`);
+        if (places.size > 1 && this.#options.unique)
+            throw new TypeError(`${name} is unique, which no call of a flow can be: push its ` +
+                "parts one by one, and give their handles");
+        if ((this.#options.batch ?? batch) !== batch)
+            throw new TypeError(`${name} names a batch of its own: all calls of a flow are in ` +
+                "the batch of the last one");
+        const text = inputs.length
+            ? `${this.#text.slice(0, -1)},"inputs":${JSON.stringify(inputs)}}` : this.#text;
+        const options = { ...this.#options, batch, after: after.length ? after : undefined };
+        return { body: toBytes(text, "the call"), options };
+    }
+
+    static isSimple(call) {
+        return call.#sources.length === 0;
+    }
+
+    //  Returns the tasks of a call and of all calls in its arguments, which fit into one message.
+    static plan(last) {
+        if (Call.isSimple(last))
+            return [{ body: toBytes(last.#text, "the call"), options: last.#options }];
+        const calls = new Set([last]);
+        for (const call of calls) {
+            if (calls.size > LIST_MOST) break;
+            for (const [source] of call.#sources) if (source instanceof Call) calls.add(source);
+        }
+        if (calls.size <= LIST_MOST) {
+            //  A call is made after those in its arguments
+            const order = [...calls].sort((one, other) => one.#serial - other.#serial);
+            const places = new Map(order.map((call, at) => [call, at]));
+            const items = order.map((call) => call.#item(places, last.#options.batch));
+            const sizes = items.map(({ options }) => pack(toTerms(options)).length);
+            if (countFitting(items.map(({ body }) => body), LIST_MOST, sizes) === items.length)
+                return items;
+        }
+        throw new RangeError(`the flow of ${last.#name} does not fit into one push, of ` +
+            `${LIST_MOST} calls with ${HEADER >> 10} KiB: push parts of it, and give their ` +
+            "handles");
+    }
+}
+
+//  Returns the options of a push that belong to its task, as the protocol has them.
+export const toTerms = (options) =>
+    readTerms({ ...options, batch: undefined, timeout: undefined, signal: undefined });

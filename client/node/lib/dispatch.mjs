@@ -1,0 +1,109 @@
+//  dispatch: the handler that reads a call from a payload, and runs the function with its name
+//  SPDX-License-Identifier: MPL-2.0
+
+import { AsyncLocalStorage } from "node:async_hooks";
+
+import { toBytes } from "./bodies.mjs";
+import { toJson } from "./calls.mjs";
+import { Refused } from "./errors.mjs";
+import { NAME } from "./names.mjs";
+import { toRecord } from "./values.mjs";
+
+const UTF8 = new TextDecoder("utf-8", { fatal: true });
+
+const isObject = (value) => typeof value === "object" && value !== null;
+const isMap = (value) => isObject(value) && !Array.isArray(value);
+const FIELDS = new Map([["function", (value) => typeof value === "string"], ["args", Array.isArray],
+    ["kwargs", isMap], ["inputs", Array.isArray]]);
+
+const running = new AsyncLocalStorage();
+
+//  Returns the payload of the task whose function calls it.
+export function current() {
+    const payload = running.getStore();
+    if (payload) return payload;
+    throw new Error("current () is for a function that runs as a task: push it, in a test after " +
+        "inPlace ()");
+}
+
+const noCall = (why) =>
+    new Refused(`the payload is no call, as {"function": "NAME", "args": [...]}: ${why}`);
+
+//  Returns the call in a payload, with all of its fields. Throws Refused if there is none.
+export function readCall(payload) {
+    let call;
+    try {
+        call = JSON.parse(UTF8.decode(payload));
+    } catch ({ message }) {
+        throw noCall(`it is not JSON: ${message}`);
+    }
+    if (!isMap(call) || typeof call.function !== "string") throw noCall("it names no function");
+    for (const [name, value] of Object.entries(call))
+        if (!FIELDS.get(name)?.(value))
+            throw noCall(`${JSON.stringify(name.slice(0, 64))} ` +
+                (FIELDS.has(name) ? "has the wrong type" : "is unknown"));
+    return { args: [], kwargs: {}, inputs: [], ...call };
+}
+
+//  Returns the task that an entry of "inputs" names, and the holder and the key of its place.
+function findPlace(call, entry, task) {
+    const [source, ...path] = Array.isArray(entry) ? entry : [];
+    const has = (holder, key) => isObject(holder) && !isObject(key) && Object.hasOwn(holder, key);
+    const inner = (holder, key) => (has(holder, key) ? holder[key] : undefined);
+    const last = path.pop();
+    const holder = path.reduce(inner, call);
+    if (Number.isInteger(source) && ["args", "kwargs"].includes(path[0]) &&
+        inner(holder, last) === null)
+        return [source < 0 ? source + task : source, holder, last];
+    throw new Refused('an entry of "inputs" is not the number of a task and the way to a null ' +
+        'among the arguments, as [17, "args", 0]');
+}
+
+//  Puts the results of the tasks before into their places among the arguments.
+async function fill(call, payload) {
+    const places = call.inputs.map((entry) => findPlace(call, entry, payload.task));
+    const results = new Map((await payload.inputs()).map((result) => [result.task, result]));
+    for (const [source, holder, key] of places) {
+        const { state = "not a task that it waits for" } = results.get(source) ?? {};
+        if (state !== "done")
+            throw new Refused(`${call.function} needs the result of task ${source}, ` +
+                `which is ${state}`);
+        holder[key] = results.get(source).value;
+    }
+}
+
+//  Returns what is wrong with these arguments for a function, or undefined.
+export function findMisfit(name, { length }, args) {
+    if (args.length >= length) return undefined;
+    return `wrong arguments for ${name}: it takes ${length}, and gets ${args.length}; ` +
+        "a parameter is optional if it has a default value";
+}
+
+function findWork(works, { function: name }, task) {
+    if (works.has(name)) return works.get(name);
+    const shown = NAME.test(name) ? name : JSON.stringify(name.slice(0, 64));
+    throw new Refused(`the worker has no function ${shown}; after its upgrade, retry: ` +
+        `stint retry ${task}\nit has: ${[...works.keys()].sort().join(", ")}`);
+}
+
+//  Another attempt would repeat the work and fail in the same way, so an error is final.
+function toResult(name, value) {
+    try {
+        if (ArrayBuffer.isView(value)) return toRecord(value, "it");
+        return toBytes(toJson(value) ?? null, "it");
+    } catch ({ message }) {
+        throw new Refused(`${name} has run, but its result cannot be recorded: ${message}`);
+    }
+}
+
+//  Runs the call in a payload, and returns its result. `works` has the functions by their names.
+export async function dispatch(works, payload) {
+    const call = readCall(payload);
+    const work = findWork(works, call, payload.task);
+    //  Keyword arguments of Python become one object behind the others
+    const list = () => (Object.keys(call.kwargs).length ? [...call.args, call.kwargs] : call.args);
+    const misfit = findMisfit(call.function, work, list());
+    if (misfit) throw new Refused(misfit);
+    if (call.inputs.length) await fill(call, payload);
+    return toResult(call.function, await running.run(payload, () => work(...list())));
+}

@@ -1,0 +1,319 @@
+//  in_place: runs the tasks of apps in the process of a test, without a broker and without a clock
+//  SPDX-License-Identifier: MPL-2.0
+//
+//  A task runs as soon as all of its conditions hold. Those that wait for a time compare it with a
+//  number, which jumps to the next such time while the test waits for a task that has not ended.
+
+import { AsyncLocalStorage } from "node:async_hooks";
+import { setTimeout as sleep } from "node:timers/promises";
+
+import { toTerms } from "./calls.mjs";
+import { dispatch, readCall } from "./dispatch.mjs";
+import { Failed, Refused, TimedOut } from "./errors.mjs";
+import { checkName, splitBatch } from "./names.mjs";
+import { handle } from "./payload.mjs";
+import { DONE, FAILED, LATER } from "./protocol.mjs";
+import { Rehearsal, withValue } from "./recorder.mjs";
+import { judge } from "./serve.mjs";
+import { readLimit } from "./terms.mjs";
+import { toMessage } from "./values.mjs";
+
+const JUMPS_MOST = 10_000; //  Of the time in one wait, after which a task counts as endless
+const PAUSE = 1; //  Milliseconds between two looks at a task that another call runs
+
+export const WORKS = Symbol("works"); //  The property of an app that has its functions
+
+const places = []; //  That are open; the last one runs the tasks of all apps
+const inside = new AsyncLocalStorage(); //  The task whose function makes a call
+
+const never = () => false;
+const unknown = (what) => new Refused(`there is no ${what} in place`, { code: "unknown" });
+
+class Batch {
+    constructor(tasks = [], sealed = false) {
+        Object.assign(this, { tasks, sealed });
+    }
+
+    isComplete = () => this.sealed && !this.tasks.findLast(({ end }) => !end);
+
+    get ends() {
+        return this.tasks.map(({ end }) => end);
+    }
+}
+
+//  Answers the steps of an attempt where a broker would.
+class Attempt extends Rehearsal {
+    #place;
+    #task;
+
+    constructor(place, task) {
+        super(task.steps);
+        [this.#place, this.#task] = [place, task];
+    }
+
+    async inputs() {
+        return this.#task.after.flatMap(({ ends }) => ends).map(withValue);
+    }
+
+    wait(name, { message, delay }, body) {
+        const { messages, times, until } = this.#task;
+        const find = () => messages.findIndex(([one]) => one === message);
+        const hasLimit = !message || delay !== undefined;
+        if (!times.has(name)) times.set(name, hasLimit ? this.#place.timer(delay ?? 1) : never);
+        if (find() >= 0) return messages.splice(find(), 1)[0][1];
+        if (times.get(name)()) return body;
+        until.push(() => find() >= 0 || times.get(name)());
+        return undefined;
+    }
+
+    children(name, group, bodies, terms) {
+        const { children, until } = this.#task;
+        const items = bodies.map((body) => [body, terms]);
+        if (!children.has(name)) children.set(name, new Batch(this.#place.add(group, items), true));
+        if (children.get(name).isComplete()) return children.get(name).ends;
+        until.push(children.get(name).isComplete);
+        return undefined;
+    }
+}
+
+//  The calls of Remote, in place.
+class Place {
+    apps;
+    tasks = [];
+    #open = new Set(); //  Tasks that have not ended
+    #batches = new Map(); //  By GROUP/NAME
+    #now = 0; //  Milliseconds
+    #times = new Set(); //  That tasks wait for
+
+    constructor(apps) {
+        this.apps = new Set(apps);
+    }
+
+    #find(number) {
+        if (this.tasks[number - 1]) return this.tasks[number - 1];
+        throw unknown(`task ${number}`);
+    }
+
+    #batch(group, name, create) {
+        const key = `${group}/${checkName(name, "batch")}`;
+        if (create && !this.#batches.has(key)) this.#batches.set(key, new Batch());
+        if (this.#batches.has(key)) return this.#batches.get(key);
+        throw unknown(`batch ${key}`);
+    }
+
+    //  Returns the condition that so many milliseconds have passed.
+    timer(delay) {
+        const due = this.#now + delay;
+        if (delay) this.#times.add(due);
+        return () => this.#now >= due;
+    }
+
+    //  Lets the time pass until the next one that a task waits for. Returns false if there is none.
+    #jump() {
+        if (this.#times.size === 0) return false;
+        this.#now = [...this.#times].reduce((one, other) => Math.min(one, other));
+        return this.#times.delete(this.#now);
+    }
+
+    //  Adds a task for each body with its terms, all or none.
+    add(group, items, name) {
+        const batch = name ? this.#batch(group, name, true) : new Batch();
+        if (batch.sealed)
+            throw new Refused(`the batch ${group}/${name} is sealed`, { code: "sealed" });
+        const tasks = [];
+        for (const [body, terms] of items) {
+            const after = this.#findAfter(group, terms, tasks);
+            const until = after.map(({ isComplete }) => isComplete);
+            if (terms.delay) until.push(this.timer(terms.delay));
+            tasks.push({
+                number: this.tasks.length + tasks.length + 1, group, body, terms, after, until,
+                state: after.length ? "blocked" : until.length ? "delayed" : "ready",
+                attempts: 0, failures: 0, steps: Object.create(null), messages: [], tells: [],
+                times: new Map(), children: new Map(), //  Both by the names of steps
+            });
+        }
+        for (const task of tasks) {
+            batch.tasks.push(task);
+            this.tasks.push(task);
+            this.#open.add(task);
+        }
+        return tasks;
+    }
+
+    //  Returns the batches that a task waits for; a single task is a sealed batch of one. The tasks
+    //  before it are those of the same push.
+    #findAfter(group, { after = [], after_batches: names = [] }, before) {
+        const tasks = new Set(after.map((one) => (one < 0 ? before.at(one) : this.#find(one))));
+        const sorted = [...tasks].sort((one, other) => one.number - other.number);
+        return [...sorted.map((task) => new Batch([task], true)),
+            ...names.map((name) => this.#batch(...splitBatch(group, name)))];
+    }
+
+    //  Returns a task that can run, which no other call then gets.
+    #take(newest) {
+        for (const task of newest ? [...this.#open].reverse() : this.#open)
+            if (task.state !== "running" && task.until.every((holds) => holds()))
+                return Object.assign(task, { state: "running", until: [] });
+        return undefined;
+    }
+
+    async #attempt(task) {
+        const { number, group, body, after, terms: { when = "success", meta } } = task;
+        const succeeded = after.every(({ tasks }) => tasks.every(({ state }) => state === "done"));
+        if (after.length && when !== "any" && succeeded !== (when === "success")) {
+            const how = succeeded ? "all ended well" : "did not all end well";
+            this.#end(task, "cancelled", `the tasks that it waits for ${how}`);
+            return;
+        }
+        const apps = [...this.apps].filter((app) => app.group === group).reverse();
+        const works = new Map(apps.flatMap((app) => [...app[WORKS]]));
+        const known = { group, task: number, fence: ++task.attempts, attempt: task.attempts, meta };
+        task.stop = new AbortController();
+        const context = { recorder: new Attempt(this, task), stop: task.stop };
+        const run = () => handle((payload) => dispatch(works, payload), body, known, context);
+        this.#judge(task, ...await inside.run(task, run).then((result) => [DONE, result], judge));
+    }
+
+    #judge(task, verdict, body, delay) {
+        if (task.end) return; //  It was cancelled meanwhile
+        if (verdict === LATER) {
+            if (!task.until.length) task.until.push(this.timer(delay || 1));
+            task.state = "delayed";
+        } else if (verdict === FAILED && ++task.failures < (task.terms.max_attempts ?? 1))
+            Object.assign(task, { state: "ready", until: [] });
+        else if (verdict === DONE) this.#end(task, "done", body);
+        else {
+            console.error(`stint: task ${task.number} of ${task.group} is dead in place: ${body}`);
+            this.#end(task, "dead", body);
+        }
+    }
+
+    #end(task, state, body) {
+        const { number, attempts } = task;
+        task.end = Object.assign(Buffer.from(body), { task: number, place: 0, state, attempts });
+        task.state = state;
+        this.#open.delete(task);
+        if (state === "cancelled") task.stop?.abort(new Error("the task was cancelled"));
+        for (const child of [...task.children.values()].flatMap(({ tasks }) => tasks))
+            if (!child.end) this.#end(child, "cancelled", "its parent has ended");
+        for (const tell of task.tells) tell(number, task.end);
+    }
+
+    //  Runs all tasks that can run. Those that a function pushes run after it.
+    async #run() {
+        if (inside.getStore()?.state === "running") return;
+        for (let task; (task = this.#take(false)); ) await this.#attempt(task);
+    }
+
+    //  Runs tasks, and lets the time pass, until a condition holds.
+    async #until(holds, late, options) {
+        const [{ until, signal }, own] = [readLimit(options), inside.getStore()];
+        const runs = (task) => task.state === "running" && task !== own;
+        for (let jumps = 0; !holds(); ) {
+            const task = this.#take(Boolean(own)); //  A function waits for what it has just pushed
+            const isBusy = !task && [...this.#open].some(runs);
+            if (task) await this.#attempt(task);
+            else if ((own || !isBusy) && jumps < JUMPS_MOST && this.#jump()) jumps++;
+            else if (!isBusy) throw new TimedOut(`${late}, and nothing in place can change that`);
+            else if (performance.now() > until) throw new TimedOut(`${late} in time`);
+            else await sleep(PAUSE, undefined, { signal });
+        }
+        await this.#run();
+    }
+
+    async push(group, items) {
+        const terms = items.map(({ body, options }) => [body, toTerms(options)]);
+        const [{ number }] = this.add(group, terms, items.at(-1).options.batch);
+        await this.#run();
+        return number;
+    }
+
+    async pushAll(group, bodies, options) {
+        const terms = toTerms(options);
+        const tasks = this.add(group, bodies.map((body) => [body, terms]), options.batch);
+        await this.#run();
+        return tasks.map(({ number }) => number);
+    }
+
+    async wait(number, options) {
+        const task = this.#find(number);
+        await this.#until(() => task.end, `task ${number} has not ended`, options);
+        if (task.state !== "done") throw new Failed([task.end]);
+        return task.end;
+    }
+
+    state(number) {
+        return this.#find(number).state;
+    }
+
+    async cancel(number) {
+        const task = this.#find(number);
+        if (task.end) return false;
+        this.#end(task, "cancelled", "it was cancelled");
+        await this.#run();
+        return true;
+    }
+
+    async send(number, message, value) {
+        const { state, messages } = this.#find(number);
+        if (["done", "cancelled"].includes(state))
+            throw new Refused("the task has ended, and takes no messages", { code: "ended" });
+        messages.push([checkName(message, "message"), toMessage(value, "the message")]);
+        await this.#run();
+    }
+
+    async seal(group, name) {
+        this.#batch(group, name, true).sealed = true;
+        await this.#run();
+    }
+
+    async results(group, name, options) {
+        const batch = this.#batch(group, name);
+        const late = `the batch ${name} is not sealed, or has not ended`;
+        await this.#until(batch.isComplete, late, options);
+        return batch.ends;
+    }
+
+    watch(numbers, tell) {
+        for (const number of numbers) {
+            const task = this.tasks[number - 1];
+            if (!task) tell(number, unknown(`task ${number}`));
+            else if (task.end) tell(number, task.end);
+            else task.tells.push(tell);
+        }
+    }
+}
+
+//  Returns what stands for the broker of an app, or undefined if no test has asked for that.
+export function findPlace(app) {
+    places.at(-1)?.apps.add(app);
+    return places.at(-1);
+}
+
+function describe({ number, group, state, body }) {
+    let call = {};
+    try {
+        call = readCall(body);
+    } catch { //  A child can have any payload
+    }
+    return { task: number, group, state, function: call.function, args: call.args };
+}
+
+//  Has all apps run their tasks in this process, until the returned object is closed. An app that
+//  has only the name of a function finds its code in the apps that are given here.
+export function inPlace(...apps) {
+    if (!apps.every((app) => app?.[WORKS]))
+        throw new TypeError("inPlace takes the apps that have the functions");
+    const place = new Place(apps);
+    const close = () => {
+        if (places.includes(place)) places.splice(places.indexOf(place), 1);
+    };
+    places.push(place);
+    return {
+        get tasks() {
+            return place.tasks.map(describe);
+        },
+        close,
+        [Symbol.dispose ?? Symbol.for("stint.dispose")]: close,
+    };
+}

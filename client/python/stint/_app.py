@@ -1,0 +1,389 @@
+"""Apps: functions that are registered and pushed by name, and handles of their tasks."""
+#  SPDX-License-Identifier: MPL-2.0
+from __future__ import annotations
+
+import copy
+import functools
+from typing import (TYPE_CHECKING, Any, Callable, Coroutine, Iterable, Optional, Sequence, TypeVar,
+                    Union, overload)
+
+from ._calls import Call, Known, plan
+from ._dispatch import Dispatcher, Work
+from ._errors import Failed, Refused
+from ._options import Options
+from ._terms import OTHER_NAMES, Limit, check_name, check_task, seconds, terms
+from ._values import Result
+
+if TYPE_CHECKING:
+    from typing_extensions import Unpack
+
+    from ._in_place import InPlace, Local
+    from ._remote import Remote
+
+    Way = Union[Local, Remote]
+
+T = TypeVar("T")
+Listener = Callable[["Handle", Any], Any]
+
+EVENTS = ("done", "dead", "cancelled", "unknown")
+
+places: list[InPlace] = []  # that are open; the last one runs the tasks of all apps
+
+
+def _finish(work: Coroutine[Any, Any, T]) -> T:
+    """Returns the result of a coroutine that blocks its thread, and so never suspends."""
+    try:
+        work.send(None)
+    except StopIteration as end:
+        result: T = end.value
+        return result
+    raise AssertionError("a blocking call has suspended")
+
+
+class Handle(Known):
+    """A task, by its number in task. As an argument of a call it stands for its result.
+
+    >>> handle = stint.App("upper").handle(client.push("upper", "one"))
+    >>> handle.wait(timeout=10)
+    'ONE'
+    """
+
+    def __init__(self, app: App, task: int) -> None:
+        self._app, self.task = app, task
+
+    def __repr__(self) -> str:
+        return f"<stint.Handle of task {self.task}>"
+
+    def wait(self, *, timeout: Optional[Limit] = None) -> Any:
+        """Waits for the end of the task, and returns its value; raises Failed if it has none.
+
+        The task stays at the broker, so any number of processes can wait for it.
+
+        >>> stint.App("upper").handle(client.push("upper", "[1, 2]")).wait()
+        [1, 2]
+        """
+        return _finish(self._app._way(True).wait(self.task, timeout)).value
+
+    def state(self) -> str:
+        """Returns delayed, blocked, ready, running, done, dead or cancelled.
+
+        >>> stint.App("nobody").named("add").push(1, 2).state()
+        'ready'
+        """
+        return _finish(self._app._way(True).state(self.task))
+
+    def cancel(self) -> bool:
+        """Cancels the task, and stops it if it runs. Returns False if it has ended before.
+
+        >>> stint.App("nobody").named("add").push(1, 2).cancel()
+        True
+        """
+        return _finish(self._app._way(True).cancel(self.task))
+
+    def send(self, message: str, value: Any = None) -> None:
+        """Sends a message to the task, whose function gets it from stint.current().receive().
+
+        >>> stint.App("nobody").named("order").push("visa").send("approval", "yes")
+        """
+        _finish(self._app._way(True).send(self.task, message, value))
+
+    async def wait_async(self, *, timeout: Optional[Limit] = None) -> Any:
+        """Does what wait() does, for asyncio."""
+        return (await self._app._way(False).wait(self.task, timeout)).value
+
+    async def state_async(self) -> str:
+        """Does what state() does, for asyncio."""
+        return await self._app._way(False).state(self.task)
+
+    async def cancel_async(self) -> bool:
+        """Does what cancel() does, for asyncio."""
+        return await self._app._way(False).cancel(self.task)
+
+    async def send_async(self, message: str, value: Any = None) -> None:
+        """Does what send() does, for asyncio."""
+        await self._app._way(False).send(self.task, message, value)
+
+
+class Function:
+    """A function of an app. Calling it runs it here, and push() has a worker run it.
+
+    >>> app = stint.App("sums")
+    >>> add = app.function(lambda a, b: a + b, name="add")
+    >>> add(1, 2)
+    3
+    """
+
+    def __init__(self, app: App, name: str, work: Optional[Work], own: dict[str, Any]) -> None:
+        if work:
+            functools.update_wrapper(self, work.function, updated=())
+        self._app, self.name, self._work, self._terms = app, name, work, own
+
+    def __repr__(self) -> str:
+        return f"<stint.Function {self.name} of {self._app.group}>"
+
+    def __call__(self, /, *arguments: Any, **keywords: Any) -> Any:
+        if not self._work:
+            raise TypeError(f"this program has only the name of {self.name}: push it")
+        return self._work.function(*arguments, **keywords)
+
+    def options(self, **options: Unpack[Options]) -> Function:  # type: ignore[misc]
+        """Returns the function with other options for its tasks; None removes one.
+
+        >>> stint.App("nobody").named("add").options(delay="5m").push(1, 2).state()
+        'delayed'
+        """
+        given, other = {OTHER_NAMES.get(name, name) for name in options}, copy.copy(self)
+        other._terms = {**{name: value for name, value in self._terms.items() if name not in given},
+                        **terms(options)}
+        return other
+
+    def prepare(self, /, *arguments: Any, **keywords: Any) -> Call:
+        """Returns a call that is not pushed yet, to be an argument of another one.
+
+        >>> add = stint.App("nobody").named("add")
+        >>> add.push(add.prepare(1, 2), add.prepare(3, 4)).state()
+        'blocked'
+        """
+        if self._work:
+            self._work.check(arguments, keywords)
+        return Call(self._app.group, self.name, arguments, keywords, self._terms)
+
+    def push(self, /, *arguments: Any, **keywords: Any) -> Handle:
+        """Pushes a call, and returns its handle when the task is durable.
+
+        The arguments pass through JSON. Calls and handles among them, also inside of lists and
+        dictionaries, stand for their results: the task runs when it has all of them. The calls are
+        pushed with this one, all or none.
+
+        >>> stint.App("nobody").named("add").push(1, b=2).task > 0
+        True
+        """
+        return _finish(self._app._push(True, self.prepare(*arguments, **keywords)))
+
+    def push_many(self, calls: Iterable[Sequence[Any]]) -> list[Handle]:
+        """Pushes a call for each tuple of arguments, much faster than push() for each.
+
+        >>> len(stint.App("nobody").named("add").push_many([(1, 2), (3, 4)]))
+        2
+        """
+        return _finish(self._push_many(True, calls))
+
+    async def push_async(self, /, *arguments: Any, **keywords: Any) -> Handle:
+        """Does what push() does, for asyncio."""
+        return await self._app._push(False, self.prepare(*arguments, **keywords))
+
+    async def push_many_async(self, calls: Iterable[Sequence[Any]]) -> list[Handle]:
+        """Does what push_many() does, for asyncio."""
+        return await self._push_many(False, calls)
+
+    async def _push_many(self, blocks: bool, each: Iterable[Sequence[Any]]) -> list[Handle]:
+        calls, app = [], self._app
+        for arguments in each:
+            if not isinstance(arguments, (tuple, list)):
+                raise TypeError("push_many() takes a tuple of arguments for each call, as"
+                                f" [(1,), (2,)], not {type(arguments).__name__}")
+            calls.append(self.prepare(*arguments))
+        if any(call._sources for call in calls):
+            return [await app._push(blocks, call) for call in calls]
+        bodies = [call.payload for call in calls]
+        tasks = await app._way(blocks).push_many(app.group, bodies, self._terms)
+        app._watch(tasks)
+        return [Handle(app, task) for task in tasks]
+
+
+class App:
+    """The functions of a group, for the programs that push them and the workers that run them.
+
+    The other arguments are those of Client; the app connects with its first call. Each call that
+    waits for the broker has a twin for asyncio, whose name ends in _async. handler is for
+    stint.serve, if serve() is not enough.
+
+    >>> app = stint.App("sums")
+    >>> @app.function(attempts=3)
+    ... def add(a, b):
+    ...     return a + b
+    >>> with stint.in_place():
+    ...     add.push(1, 2).wait()
+    3
+    """
+
+    def __init__(self, group: str, endpoint: Optional[str] = None, key_file: Optional[str] = None,
+                 *, timeout: Optional[Limit] = 60) -> None:
+        self.group, self.handler = check_name(group), Dispatcher()
+        self._endpoint, self._key_file, self._timeout = endpoint, key_file, seconds(timeout)
+        self._functions: dict[str, Function] = {}
+        self._listeners: dict[str, list[Listener]] = {}
+        self._remotes: dict[bool, Remote] = {}  # by whether its client blocks
+
+    def __repr__(self) -> str:
+        return f"<stint.App of {self.group}>"
+
+    @overload
+    def function(self, work: Callable[..., Any], /, *, name: Optional[str] = None,
+                 **options: Unpack[Options]) -> Function: ...  # type: ignore[misc]
+
+    @overload
+    def function(self, /, *, name: Optional[str] = None,
+                 **options: Unpack[Options]  # type: ignore[misc]
+                 ) -> Callable[[Callable[..., Any]], Function]: ...
+
+    def function(self, work: Optional[Callable[..., Any]] = None, /, *, name: Optional[str] = None,
+                 **options: Any) -> Any:
+        """Registers a function or a coroutine function, under its own name or another one.
+
+        The options are the defaults for its tasks, when this program pushes them.
+
+        >>> app = stint.App("shop")
+        >>> @app.function(name="mail.send", attempts=10, time_limit="30s")
+        ... def send_mail(to, subject="Hello"):
+        ...     pass
+        """
+        own = terms(options)
+
+        def register(work: Callable[..., Any]) -> Function:
+            if not callable(work):
+                raise TypeError(f"function() takes a function, not {type(work).__name__}; another"
+                                " name is given as name=")
+            called = check_name(getattr(work, "__name__", "") if name is None else name, "function")
+            if called in self._functions:
+                raise ValueError(f"{self.group} has a function {called} already: give this one"
+                                 " another name, with name=")
+            self.handler.works[called] = Work(called, work)
+            self._functions[called] = Function(self, called, self.handler.works[called], own)
+            return self._functions[called]
+
+        return register if work is None else register(work)
+
+    def named(self, name: str) -> Function:
+        """Returns the function with this name, whose code may be only in the workers.
+
+        >>> stint.App("images").named("resize")
+        <stint.Function resize of images>
+        """
+        return self._functions.get(check_name(name, "function")) or Function(self, name, None, {})
+
+    def handle(self, task: int) -> Handle:
+        """Returns the handle of a task that any process has pushed.
+
+        >>> stint.App("shop").handle(17)
+        <stint.Handle of task 17>
+        """
+        return Handle(self, check_task(task))
+
+    def seal(self, batch: str) -> None:
+        """Says that a batch gets no more tasks. The option batch puts a task into one.
+
+        >>> stint.App("shop").seal("sunday")
+        """
+        _finish(self._way(True).seal(self.group, check_name(batch, "batch")))
+
+    def results(self, batch: str, *, default: Any = ...,
+                timeout: Optional[Limit] = None) -> list[Any]:
+        """Waits until a batch is sealed and has ended, and returns its values in their order.
+
+        Raises Failed if tasks did not succeed, unless default stands for their values.
+
+        >>> app = stint.App("upper")
+        >>> tasks = client.push_many("upper", ["one", "bad"], batch="words")
+        >>> app.seal("words")
+        >>> app.results("words", default=None)
+        ['ONE', None]
+        """
+        return _finish(self._results(True, batch, default, timeout))
+
+    async def seal_async(self, batch: str) -> None:
+        """Does what seal() does, for asyncio."""
+        await self._way(False).seal(self.group, check_name(batch, "batch"))
+
+    async def results_async(self, batch: str, *, default: Any = ...,
+                            timeout: Optional[Limit] = None) -> list[Any]:
+        """Does what results() does, for asyncio."""
+        return await self._results(False, batch, default, timeout)
+
+    def on(self, event: str, listener: Listener) -> None:
+        """Has a thread call listener(handle, value) when a task ends that the app pushes later.
+
+        The events are done, dead and cancelled, and unknown if the broker does not have the task.
+        All but done have the exception that wait() would raise, in place of the value.
+
+        >>> stint.App("shop").on("dead", lambda handle, error: print(error))
+        """
+        if event not in EVENTS:
+            raise ValueError(f"{event!r} is no event: there are {', '.join(EVENTS)}")
+        if not callable(listener) or Work(event, listener).awaits:
+            raise TypeError("a listener is a function without async; a coroutine can await"
+                            " handle.wait_async()")
+        self._listeners.setdefault(event, []).append(listener)
+
+    def watch(self, *tasks: int) -> None:
+        """Has the listeners hear the ends of these tasks, too, which any process has pushed.
+
+        >>> stint.App("shop").watch(17, 18)
+        """
+        self._watch([check_task(task) for task in tasks])
+
+    def serve(self, slots: int = 1, **options: Any) -> None:
+        """Runs the functions for the tasks of the group; the options are those of stint.serve.
+
+        A function runs in a thread, and a coroutine function in the event loop.
+
+        >>> app.serve(slots=4)                                               # doctest: +SKIP
+        """
+        from ._serve import serve
+        serve(*self._served(slots), **options)
+
+    async def serve_async(self, slots: int = 1, **options: Any) -> None:
+        """Does what serve() does, in the running event loop."""
+        from ._serve import serve_async
+        await serve_async(*self._served(slots), **options)
+
+    def close(self) -> None:
+        """Disconnects, and ends the events. The next call connects again.
+
+        >>> stint.App("shop").close()
+        """
+        remotes, self._remotes = self._remotes, {}
+        for remote in remotes.values():
+            remote.close()
+
+    def _served(self, slots: int) -> tuple[str, Dispatcher, int, Optional[str], Optional[str]]:
+        if not self._functions:
+            raise ValueError(f"the app of {self.group} has no function: import the modules with its"
+                             " functions before serve()")
+        return self.group, self.handler, slots, self._endpoint, self._key_file
+
+    def _way(self, blocks: bool) -> Way:
+        """Returns the broker, or what stands for it in a test."""
+        if places:
+            return places[-1]._way(self, blocks)
+        if blocks not in self._remotes:
+            from . import AsyncClient, Client  # a worker that pushes nothing does not load them
+            from ._remote import Remote
+            client = (Client if blocks else AsyncClient)(
+                self._endpoint, self._key_file, timeout=self._timeout)
+            self._remotes.setdefault(blocks, Remote(client))  # another thread may have been faster
+        return self._remotes[blocks]
+
+    async def _push(self, blocks: bool, call: Call) -> Handle:
+        items = plan(call)
+        first = await self._way(blocks).push(self.group, items)
+        self._watch(range(first, first + len(items)))
+        return Handle(self, first + len(items) - 1)
+
+    async def _results(self, blocks: bool, batch: str, default: Any,
+                       timeout: Optional[Limit]) -> list[Any]:
+        results = await self._way(blocks).results(self.group, check_name(batch, "batch"), timeout)
+        failed = [result for result in results if result.state != "done"]
+        if failed and default is ...:
+            raise Failed(failed)
+        return [result.value if result.state == "done" else default for result in results]
+
+    def _watch(self, tasks: Iterable[int]) -> None:
+        if self._listeners:
+            self._way(True).watch(list(tasks), self._tell)
+
+    def _tell(self, task: int, end: Union[Result, Refused]) -> None:
+        event, value = (("unknown", end) if isinstance(end, Refused) else
+                        (end.state, end.value if end.state == "done" else Failed([end])))
+        for listener in self._listeners.get(event, ()):
+            listener(Handle(self, task), value)

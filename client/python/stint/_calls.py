@@ -1,0 +1,155 @@
+"""Calls of functions by name: how they become the payloads of tasks (client/FUNCTIONS.md).
+
+A flow is a call with other calls among its arguments. Its payload has null in their places, and
+the list "inputs" says whose result belongs where.
+"""
+#  SPDX-License-Identifier: MPL-2.0
+from __future__ import annotations
+
+import itertools
+import json
+from typing import Any, Iterator, Mapping, NamedTuple, Sequence, Union
+
+from . import _wire as wire
+from ._address import identity
+from ._values import to_bytes
+
+Path = tuple[Union[int, str], ...]  # the keys that lead to a place in a call
+
+_serials = itertools.count()
+_MARK = f"stint-input-{identity():x}-"  # stands for a result while the places are looked for
+
+
+class Known:
+    """A task that has been pushed. As an argument it stands for its result."""
+
+    task: int
+
+
+class Item(NamedTuple):
+    """A task of a push. A negative number in its option "after" counts back in this push."""
+
+    body: bytes
+    terms: dict[str, Any]
+
+
+def json_bytes(text: str, what: str) -> bytes:
+    """Returns JSON as UTF-8. A lone surrogate, as in the name of a file, becomes its escape."""
+    return to_bytes(text.encode("utf-8", "backslashreplace"), what)
+
+
+def _encoder(default: Any) -> json.JSONEncoder:
+    return json.JSONEncoder(ensure_ascii=False, allow_nan=False, separators=(",", ":"),
+                            default=default)
+
+
+def _number(value: Any) -> int:
+    if not isinstance(value, Known):
+        raise _no_json(value)
+    return value.task
+
+
+def _no_json(value: Any) -> TypeError:
+    return TypeError(f"convert the {type(value).__name__} to text, numbers, lists or dictionaries")
+
+
+to_json = _encoder(_number).encode  # a handle becomes its number
+
+
+def _unmark(value: Any, path: Path) -> Iterator[tuple[int, Path]]:
+    """Replaces the marks in a value by None, and yields the number and the place of each."""
+    for key, inner in value.items() if isinstance(value, dict) else enumerate(value):
+        if isinstance(inner, (dict, list)):
+            yield from _unmark(inner, (*path, key))
+        elif isinstance(inner, str) and inner.startswith(_MARK):
+            value[key] = None
+            yield int(inner[len(_MARK):]), (*path, key)
+
+
+class Call:
+    """A call that is not pushed yet. As an argument of another one it stands for its result.
+
+    >>> app = stint.App("sums")
+    >>> app.named("add").prepare(1, 2).payload
+    b'{"function":"add","args":[1,2]}'
+    """
+
+    def __init__(self, group: str, name: str, arguments: Sequence[Any],
+                 keywords: Mapping[str, Any], terms: dict[str, Any]) -> None:
+        self._group, self._name, self._terms, self._serial = group, name, terms, next(_serials)
+        self._sources: list[tuple[Union[Call, Known], Path]] = []
+        call: dict[str, Any] = {"function": name, "args": arguments}
+        if keywords:
+            call["kwargs"] = keywords
+        try:
+            self._text = self._encode(call)
+        except (TypeError, ValueError, RecursionError) as error:
+            raise TypeError(f"the arguments of {name} are not JSON: {error}") from None
+
+    def _encode(self, call: dict[str, Any]) -> str:
+        found: list[Union[Call, Known]] = []
+
+        def mark(value: Any) -> str:
+            if not isinstance(value, (Call, Known)):
+                raise _no_json(value)
+            if isinstance(value, Call) and value._group != self._group:
+                raise ValueError(f"{value._name} is a call of the group {value._group}, and a flow"
+                                 " has one group: push it, and give its handle")
+            found.append(value)
+            return f"{_MARK}{len(found) - 1}"
+
+        text = _encoder(mark).encode(call)
+        if not found:
+            return text
+        call = json.loads(text)
+        self._sources = [(found[number], path) for number, path in _unmark(call, ())]
+        return to_json(call)
+
+    @property
+    def payload(self) -> bytes:
+        """The payload of its task, for a schedule, a map or the children of a step."""
+        if self._sources:
+            raise TypeError(f"this call of {self._name} needs results of others: push it")
+        return json_bytes(self._text, "call")
+
+    def _item(self, places: Mapping[Call, int], batch: Any) -> Item:
+        """Returns its task in a push in which the calls have these places."""
+        if not self._sources and len(places) == 1:
+            return Item(self.payload, self._terms)
+        inputs = [(places[source] - places[self] if isinstance(source, Call) else source.task,
+                   *path) for source, path in self._sources]
+        terms = dict(self._terms)
+        terms["after"] = list(dict.fromkeys([*terms.get("after", ()), *(one[0] for one in inputs)]))
+        if len(terms["after"]) > wire.AFTER_MAX:
+            raise ValueError(f"{self._name} waits for {len(terms['after'])} tasks, and at most"
+                             f" {wire.AFTER_MAX} are possible: use a batch, and after_batch")
+        if len(places) > 1 and "unique" in terms:
+            raise ValueError(f"{self._name} is unique, which no call of a flow can be: push its"
+                             " parts one by one, and give their handles")
+        if terms.setdefault("batch", batch) != batch:
+            raise ValueError(f"{self._name} names a batch of its own: all calls of a flow are in"
+                             " the batch of the last one")
+        text = f'{self._text[:-1]},"inputs":{to_json(inputs)}}}' if inputs else self._text
+        return Item(json_bytes(text, "call"), {name: value for name, value in terms.items()
+                                               if value or name not in ("after", "batch")})
+
+
+def plan(last: Call) -> list[Item]:
+    """Returns the tasks of a call and of all calls in its arguments, which fit into one message."""
+    calls, todo = {last}, [last]
+    while todo and len(calls) <= wire.LIST_MAX:
+        for source, _ in todo.pop()._sources:
+            if isinstance(source, Call) and source not in calls:
+                calls.add(source)
+                todo.append(source)
+    if len(calls) <= wire.LIST_MAX:
+        #  A call is made after those in its arguments
+        places = {call: at for at, call in enumerate(sorted(calls, key=lambda one: one._serial))}
+        items = [call._item(places, last._terms.get("batch")) for call in places]
+        room = wire.Room()
+        if len(items) == 1 or all(room.take(len(body), len(wire.encode(0, terms)))
+                                  for body, terms in items):
+            return items
+    raise ValueError(f"the flow of {last._name} does not fit into one push, of {wire.LIST_MAX}"
+                     f" calls with {wire.HEADER_BYTES >> 10} KiB: push parts of it, and give their"
+                     " handles")

@@ -1,0 +1,174 @@
+"""The handler that reads a call from a payload, and runs the function with its name."""
+#  SPDX-License-Identifier: MPL-2.0
+from __future__ import annotations
+
+import contextlib
+import importlib
+import inspect
+import json
+import sys
+from contextvars import ContextVar
+from typing import Any, Callable, Mapping, Optional, Sequence
+
+from ._calls import json_bytes, to_json
+from ._errors import Error, Refused
+from ._terms import NAME
+from ._values import Payload, Result, encode
+
+FORM = '{"function": "NAME", "args": [...]}'
+FIELDS = {"function": str, "args": list, "kwargs": dict, "inputs": list}
+
+running: ContextVar[Optional[Payload]] = ContextVar("stint_payload", default=None)
+
+
+def current() -> Payload:
+    """Returns the payload of the task whose function calls it, for steps, progress and metadata.
+
+    A thread that the function starts has no task: give it the payload.
+
+    >>> app = stint.App("shop")
+    >>> @app.function
+    ... def order(card):
+    ...     return stint.current().step("charge", charge, card)
+    """
+    payload = running.get()
+    if payload is None:
+        raise Error("stint.current() is for a function that runs as a task: push it, in a test"
+                    " under  with stint.in_place():")
+    return payload
+
+
+def read_call(payload: bytes) -> dict[str, Any]:
+    """Returns the call in a payload, with all of its fields. Raises Refused if there is none."""
+    try:
+        call = json.loads(payload.decode())
+    except (ValueError, RecursionError) as error:
+        raise Refused(f"the payload is no call, as {FORM}: it is not JSON: {error}") from None
+    if not isinstance(call, dict) or not isinstance(call.get("function"), str):
+        raise Refused(f"the payload is no call, as {FORM}: it names no function")
+    for name, value in call.items():
+        if name not in FIELDS or not isinstance(value, FIELDS[name]):
+            fault = "has the wrong type" if name in FIELDS else "is unknown"
+            raise Refused(f"the payload is no call, as {FORM}: {json.dumps(name[:64])} {fault}")
+    return {"args": [], "kwargs": {}, "inputs": [], **call}
+
+
+def _find_place(call: dict[str, Any], entry: Any, task: int) -> tuple[int, Any, Any]:
+    """Returns the task that an entry of "inputs" names, and the holder and the key of its place."""
+    with contextlib.suppress(LookupError, TypeError, ValueError):
+        source, *path, last = entry
+        holder: Any = call
+        for key in path:
+            holder = holder[key]
+        if type(source) is int and path[0] in ("args", "kwargs") and holder[last] is None:
+            return source + task if source < 0 else source, holder, last
+    raise Refused('an entry of "inputs" is not the number of a task and the way to a null among'
+                  ' the arguments, as [17, "args", 0]')
+
+
+def _fill(call: dict[str, Any], task: int, inputs: Sequence[Result]) -> None:
+    """Puts the results of the tasks before into their places among the arguments."""
+    results, values = {result.task: result for result in inputs}, {}
+    for source, holder, key in [_find_place(call, entry, task) for entry in call["inputs"]]:
+        if source not in results or results[source].state != "done":
+            state = results[source].state if source in results else "not a task that it waits for"
+            raise Refused(f"{call['function']} needs the result of task {source}, which is {state}")
+        if source not in values:
+            values[source] = results[source].value
+        holder[key] = values[source]
+
+
+def _to_result(name: str, value: Any) -> bytes:
+    """Another attempt would repeat the work and fail in the same way, so an error is final."""
+    try:
+        is_bytes = isinstance(value, (bytes, bytearray, memoryview))
+        return encode(value) if is_bytes else json_bytes(to_json(value), "result")
+    except (TypeError, ValueError, RecursionError) as error:
+        raise Refused(f"{name} has run, but its result cannot be recorded: {error}") from None
+
+
+class Work:
+    """A function with its name, and what it takes."""
+
+    def __init__(self, name: str, function: Callable[..., Any]) -> None:
+        self.name, self.function = name, function
+        self.awaits = inspect.iscoroutinefunction(function)
+        self._signature: Optional[inspect.Signature] = None
+        with contextlib.suppress(ValueError):  # a function in C may have none
+            #  A decorator may add arguments, so those of the function inside do not count
+            self._signature = inspect.signature(function, follow_wrapped=False)
+
+    def check(self, arguments: Sequence[Any], keywords: Mapping[str, Any]) -> None:
+        """Raises a TypeError if the function cannot be called so."""
+        try:
+            if self._signature:
+                self._signature.bind(*arguments, **keywords)
+        except TypeError as error:
+            #  Without the default values, which may be secrets
+            names = ", ".join(self._signature.parameters if self._signature else ())
+            raise TypeError(f"wrong arguments for {self.name}({names}): {error}") from None
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        """For a new process. After the decorator, pickle finds a Function under the name."""
+        place = getattr(self.function, "__module__", ""), getattr(self.function, "__name__", "")
+        if getattr(getattr(sys.modules.get(place[0]), place[1], None), "_work", None) is self:
+            return _find_work, place
+        return Work, (self.name, self.function)
+
+
+def _find_work(module: str, name: str) -> Any:
+    return getattr(importlib.import_module(module), name)._work
+
+
+class Dispatcher:
+    """A handler for the calls of these functions. For a coroutine it returns an awaitable."""
+
+    def __init__(self) -> None:
+        self.works: dict[str, Work] = {}
+
+    def awaits(self, payload: bytes) -> bool:
+        """Returns whether a payload calls a coroutine function."""
+        try:
+            return self.works[read_call(payload)["function"]].awaits
+        except (Refused, KeyError):
+            return False
+
+    def __call__(self, payload: Payload) -> Any:
+        call = read_call(payload)
+        work = self._find(call, payload.task)
+        if work.awaits:
+            return self._await(work, call, payload)
+        if call["inputs"]:
+            _fill(call, payload.task, payload.inputs())
+        token = running.set(payload)
+        try:
+            result = work.function(*call["args"], **call["kwargs"])
+        finally:
+            running.reset(token)
+        if inspect.isawaitable(result):  # of a coroutine function behind a decorator
+            return self._await(work, call, payload, result)
+        return _to_result(work.name, result)
+
+    def _find(self, call: dict[str, Any], task: int) -> Work:
+        name = call["function"]
+        if name not in self.works:
+            shown = name if NAME.fullmatch(name) else json.dumps(name[:64])
+            raise Refused(f"the worker has no function {shown}; after its upgrade, retry:"
+                          f" stint retry {task}\nit has: {', '.join(sorted(self.works))}")
+        try:
+            self.works[name].check(call["args"], call["kwargs"])
+        except TypeError as error:
+            raise Refused(str(error)) from None
+        return self.works[name]
+
+    @staticmethod
+    async def _await(work: Work, call: dict[str, Any], payload: Payload,
+                     begun: Any = None) -> bytes:
+        if call["inputs"] and begun is None:
+            _fill(call, payload.task, await payload.inputs())
+        token = running.set(payload)
+        try:
+            result = work.function(*call["args"], **call["kwargs"]) if begun is None else begun
+            return _to_result(work.name, await result)
+        finally:
+            running.reset(token)

@@ -1,0 +1,150 @@
+"""What an app asks of its broker. _in_place.py has the same calls without a broker.
+
+The calls are coroutines for both kinds of clients. With one that blocks they never suspend.
+"""
+#  SPDX-License-Identifier: MPL-2.0
+from __future__ import annotations
+
+import asyncio
+import inspect
+import logging
+import queue
+import threading
+import weakref
+from typing import Any, Callable, Optional, Union
+
+from . import _requests, _tasks
+from . import _wire as wire
+from ._calls import Item
+from ._errors import Failed, Refused
+from ._session import Session
+from ._terms import OWN, Limit
+from ._trace import current
+from ._values import Result
+
+Tell = Callable[[int, Union[Result, Refused]], None]  # gets the number of a task, and its end
+
+WATCHED = 4096  # tasks whose end an app awaits at the broker, which has room for 16384 by default
+
+
+async def _settled(answer: Any) -> Any:
+    return await answer if inspect.isawaitable(answer) else answer
+
+
+def _traced(terms: dict[str, Any]) -> dict[str, Any]:
+    trace = current()
+    return {**terms, "trace": trace} if trace else terms
+
+
+async def _push_flow(session: Session, group: str, items: list[Item]) -> int:
+    """Pushes tasks with one message, so all or none, and returns the number of the first."""
+    tasks = [(body, await _tasks.number_batches(session, terms)) for body, terms in items]
+    name = [terms.pop("batch", None) for _, terms in tasks][-1]
+    answer = await session.push_each(group, tasks, **await _tasks.open_batch(session, group, name))
+    return int(answer["i"])
+
+
+async def _results(session: Session, name: str) -> list[Result]:
+    batch = await _requests.wait_batch(session, name)
+    results = await _tasks.results(session, batch["batch"])
+    if len(results) < batch["pushed"]:
+        raise Refused(f"{batch['pushed'] - len(results)} of the {batch['pushed']} results of the"
+                      f" batch {name} were deleted, or are being retried; client.batch.results"
+                      " returns the others", "unknown")
+    return results
+
+
+class Remote:
+    """The broker, through a Client or an AsyncClient."""
+
+    def __init__(self, client: Any) -> None:
+        self._client, self._run = client, client._run
+        self._ends: weakref.WeakKeyDictionary[Session, _Ends] = weakref.WeakKeyDictionary()
+
+    async def push(self, group: str, items: list[Item]) -> int:
+        """Pushes the tasks of a flow, or a single one, and returns the number of the first."""
+        items = [Item(body, _traced(terms)) for body, terms in items]
+        return int(await _settled(self._run(_push_flow, group, items) if len(items) > 1
+                                  else self._run.push(self._client._kept, group, *items[0], OWN)))
+
+    async def push_many(self, group: str, bodies: list[bytes], terms: dict[str, Any]) -> list[int]:
+        """Pushes a task for each body, and returns their numbers."""
+        return list(await _settled(
+            self._run(_tasks.push, self._client._kept, group, bodies, _traced(terms))))
+
+    async def wait(self, task: int, timeout: Optional[Limit]) -> Result:
+        """Returns the result of a task, which stays; raises Failed if it has none."""
+        result: Result = await _settled(self._run.wait(task, timeout))
+        return result
+
+    async def state(self, task: int) -> str:
+        """Returns the state of a task."""
+        return str((await _settled(self._client.show(task)))["state"])
+
+    async def cancel(self, task: int) -> bool:
+        """Returns whether this call has cancelled the task."""
+        try:
+            return bool(await _settled(self._client.cancel(task)))
+        except Refused as error:
+            if error.code != "ended":
+                raise
+            return False
+
+    async def send(self, task: int, message: str, value: Any) -> None:
+        """Sends a message to a task."""
+        await _settled(self._client.send(task, message, value))
+
+    async def seal(self, group: str, name: str) -> None:
+        """Seals a batch, which is empty if no task was pushed to it."""
+        await _settled(self._client.batch.seal(f"{group}/{name}"))
+
+    async def results(self, group: str, name: str, timeout: Optional[Limit]) -> list[Result]:
+        """Waits until a batch is complete, and returns how each of its tasks has ended."""
+        return list(await _settled(self._run(_results, f"{group}/{name}", timeout=timeout)))
+
+    def watch(self, tasks: list[int], tell: Tell) -> None:
+        """Has a thread tell the end of each task."""
+        self._run.engine.call(self._watch, tasks, tell)
+
+    async def _watch(self, session: Session, tasks: list[int], tell: Tell) -> None:
+        if session not in self._ends:  # a forked process has another one
+            self._ends[session] = _Ends()
+            weakref.finalize(session, self._ends[session].close)
+        await asyncio.gather(*(self._ends[session].watch(session, task, tell) for task in tasks))
+
+    def close(self) -> None:
+        """Disconnects."""
+        self._run.engine.close()
+        for ends in list(self._ends.values()):
+            ends.close()
+
+
+class _Ends:
+    """Tells the ends of tasks in a thread, so that a listener may block, and use the client."""
+
+    def __init__(self) -> None:
+        self._room = asyncio.Semaphore(WATCHED)
+        self._news: queue.SimpleQueue[Any] = queue.SimpleQueue()
+        threading.Thread(target=self._tell, name="stint events", daemon=True).start()
+
+    async def watch(self, session: Session, task: int, tell: Tell) -> None:
+        end: Union[Result, Refused]
+        async with self._room:
+            try:
+                end = _tasks.take_result(*await session.ask(wire.COLLECT, i=task))
+            except Failed as error:
+                end = error.results[0]
+            except Refused as error:
+                end = error
+        self._news.put((tell, task, end))
+
+    def _tell(self) -> None:
+        while news := self._news.get():
+            tell, task, end = news
+            try:
+                tell(task, end)
+            except Exception:
+                logging.getLogger("stint").exception("a listener for task %d has failed", task)
+
+    def close(self) -> None:
+        self._news.put(None)
