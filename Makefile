@@ -46,7 +46,7 @@ endif
 #  msgpack-c goes by another name from its version 6 on.
 
 MSGPACK = $(shell pkg-config --exists msgpack-c && echo msgpack-c || echo msgpack)
-LIBRARIES = libczmq libzmq $(MSGPACK) lmdb libxxhash raft
+LIBRARIES = libczmq libzmq $(MSGPACK) lmdb libxxhash libsodium raft
 once = $(eval $1 := $(shell $2))$($1)
 LIB_CFLAGS = $(call once,LIB_CFLAGS,pkg-config --cflags $(LIBRARIES))
 LIB_LIBS = $(call once,LIB_LIBS,pkg-config --libs $(LIBRARIES) $(RAFT_STATIC))
@@ -98,7 +98,8 @@ DATA := $(SHARED) $(call object,$(addprefix worker/,$(addsuffix /*.c,\
 DATA_LIBS := -lz -ldeflate -lbz2 -llzma -lzstd -llz4 -lexpat -ljansson
 CLIENT := $(filter-out $(LIBSTINT) $(WEB) $(DOOR),$(call object,client/*.c client/*/*.c)) \
           $(SHARED)
-WORKER := $(filter-out $(LIBSTINT) $(DATA),$(call object,worker/*.c worker/*/*.c))
+WORKER := $(filter-out $(LIBSTINT) $(DATA),$(call object,worker/*.c worker/*/*.c)) \
+          $(call object,$(addprefix worker/source/,data_fault.c data_library.c remote_curl.c))
 PROGRAMS := $(addprefix $(B)/,stint-broker stint-worker stint-data stint stint-web stint-door)
 
 #  All of it but the mains, for tests and benchmarks.
@@ -135,7 +136,7 @@ ORDER := common $(PURE_FOLDERS) $(addprefix broker/,store backup peers cluster) 
          common common/run client/library $(addprefix client/,print alerts input call local \
              map reduce top export command proxy api web door) client, \
          common common/run worker/library $(addprefix worker/,exec pool source pieces \
-             share shuffle data) worker, \
+             share shuffle data post) worker, \
          client/library worker/pool, worker/library client/proxy client/api client/door
 PURE := $(call object,$(PURE_FOLDERS:%=%/*.c) \
                       $(addprefix common/stint_,cause.c error.c meta.c need.c peer.c pack.c \
@@ -186,6 +187,7 @@ $(B)/fuzz_web: $(addprefix $(B)/client/,web/web_access.o web/web_action.o web/we
 $(B)/fuzz_web: LDLIBS += -ljansson
 $(B)/fuzz_pieces: $(filter-out %/main.o,$(DATA))
 $(B)/fuzz_pieces: LDLIBS += $(DATA_LIBS)
+$(B)/fuzz_post: $(addprefix $(B)/worker/,post/post_answer.o post/post_secret.o exec/buffer.o)
 $(B)/fuzz_door: $(addprefix $(B)/client/door/door_,body.o name.o speech.o)
 
 $(B)/libstint.a: $(LIBSTINT)

@@ -257,8 +257,8 @@ s_find (stint_bytes_t text)
 size_t
 stint_reason_code (stint_bytes_t line)
 {
-    static const char *const words [] = {"exit ", "signal "};
-    for (size_t index = 0; index < 2; index++) {
+    static const char *const words [] = {"exit ", "signal ", "HTTP "};
+    for (size_t index = 0; index < sizeof words / sizeof *words; index++) {
         size_t size = strlen (words [index]);
         if (line.size <= size || memcmp (line.data, words [index], size) != 0)
             continue;
@@ -379,7 +379,7 @@ stint_reason_line (stint_bytes_t failure, char *line)
     size_t size = 0;
     bool exited = s_begins (text, "exit ");
     //  Output of a program that was ended is not the reason
-    if (status > 0 && !exited && found.rank < RANK_TELLS)
+    if (status > 0 && !exited && !s_begins (text, "http ") && found.rank < RANK_TELLS)
         found = (s_found_t){.rank = RANK_NONE};
     if (!found.raised || !exited)
         size = s_add ((stint_bytes_t){text.data, status}, line, size);

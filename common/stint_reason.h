@@ -21,8 +21,8 @@
 //  code before it. `line` must have STINT_REASON_MAX + 1 bytes.
 void stint_reason_line (stint_bytes_t failure, char *line);
 
-//  Returns the size of the exit code or signal at the beginning of a line, such as `exit
-//  1`, or 0.
+//  Returns the size of the exit code, signal or HTTP status at the beginning of a line,
+//  such as `exit 1`, or 0.
 size_t stint_reason_code (stint_bytes_t line);
 
 #endif

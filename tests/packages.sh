@@ -22,6 +22,7 @@ build     libzmq3-dev      module   libzmq
 build     libmsgpack-dev   module   msgpack,msgpack-c
 build     liblmdb-dev      module   lmdb
 build     libxxhash-dev    module   libxxhash
+build     libsodium-dev    module   libsodium
 build     libraft-dev      atleast  raft=0.22
 build     libmicrohttpd-dev module libmicrohttpd
 build     libjansson-dev   module   jansson
@@ -74,6 +75,7 @@ test      ruby             program  /usr/bin/ruby
 test      ruby-ffi-rzmq    package  ruby-ffi-rzmq
 test      ruby-msgpack     package  ruby-msgpack
 test      php-cli          program  /usr/bin/php
+test      php-sqlite3      package  php-sqlite3
 test      php-zmq          package  php-zmq
 test      php-msgpack      package  php-msgpack
 test      default-jdk-headless package default-jdk-headless

@@ -100,6 +100,9 @@ s_print_start (const worker_options_t *options)
     fprintf (stderr, "%s %s\n",
              strchr (options->endpoint.address, ',') ? "brokers" : "broker",
              options->endpoint.address);
+    if (options->secret_file)
+        fprintf (stderr, "stint-worker: requests are signed with the secret in %s\n",
+                 options->secret_file);
 }
 
 //  Sends systemd the sign of life that is due, with the number of tasks or workers.
@@ -208,13 +211,13 @@ s_on_worker_signal (serve_t *serve, int number, int count, bool member, int *cod
 //  ended, which closes the pipe `life`.
 
 static int
-s_serve (serve_t *serve, stint_worker_t *worker, exec_t *exec, int signals, int life)
+s_serve (serve_t *serve, stint_worker_t *worker, int runner_fd, int signals, int life)
 {
     int code = 0;
     int count = 0;
     bool go_on = true;
     struct pollfd items [] = {{.fd = -1, .events = POLLIN},
-                              {.fd = exec_fd (exec), .events = POLLIN},
+                              {.fd = runner_fd, .events = POLLIN},
                               {.fd = signals, .events = POLLIN},
                               {.fd = life},
                               {.fd = s_systemd.timer, .events = POLLIN}};
@@ -311,14 +314,15 @@ s_run_worker (const worker_options_t *options)
     stint_worker_t *worker = s_new_worker (options);
     if (!worker)
         return STINT_PROGRAM_DENIED;
-    exec_t *exec = exec_new (&settings);
-    serve_t *serve = serve_new (worker, exec, options->run.slots, options->member);
+    runner_t runner = options->post.url ? post_runner (&options->post, &settings)
+                                        : runner_of_programs (&settings);
+    serve_t *serve = serve_new (worker, &runner, options->run.slots, options->member);
     if (!options->member)
         s_print_start (options);
 
     int code =
-        s_serve (serve, worker, exec, signals, options->member ? MEMBER_LIFE_FD : -1);
-    exec_destroy (&exec);
+        s_serve (serve, worker, runner.fd, signals, options->member ? MEMBER_LIFE_FD : -1);
+    runner.destroy (runner.self);
     free (words [0]);
     folder_destroy (&folder);
     serve_destroy (&serve);

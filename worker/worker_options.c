@@ -19,6 +19,7 @@
 #include <unistd.h>
 
 #define SHELL_MAX 131071                          //  Longest argument on Linux
+#define URL_MAX 4096                              //  Longest address of --post
 #define SPAN_MAX 3155760000000                    //  A hundred years, in milliseconds
 #define MEMBER_WORDS (39 + 2 * PIECES_ROOTS_MAX)  //  Limit of options for a pool's worker
 #define POOL_NAME_MAX 59      //  Longest name of a pool; "/1024" must fit after it
@@ -44,8 +45,15 @@ static const stint_option_t s_options [] = {
          "with --coproc: the program reads the metadata of each task, too"),
     ROW ("csv", BOOLEAN, "no", 0, 0, NULL,
          "tasks are rows of CSV; {1} {2} ... in arguments stand for their fields"),
+    ROW ("post", TEXT, NULL, 1, URL_MAX, "URL",
+         "send each task to a web application at this address, and run no program"),
+    ROW (
+        "post-secret-file", PATH, NULL, 1, PATH_MAX, "FILE",
+        "with --post: the secret for signatures; ~/.config/stint/post-secret if not given"),
+    ROW ("post-type", TEXT, "application/octet-stream", 1, 255, "TYPE",
+         "with --post: the Content-Type of payloads"),
     ROW ("slots", COUNT, "1", 1, EXEC_SLOTS_MAX, "N",
-         "number of programs that run at the same time"),
+         "number of programs or requests that run at the same time"),
     ROW ("min", COUNT, "0", 0, POOL_MAX, "N", "pool: least number of workers"),
     ROW ("max", COUNT, NULL, 1, POOL_MAX, "N",
          "pool: largest number of workers, started as needed"),
@@ -72,7 +80,7 @@ static const stint_option_t s_options [] = {
     ROW ("data", LIST, NULL, 1, PATH_MAX, "ROOT",
          "files that tasks may name: a folder or the beginning of a URL; can be repeated"),
     ROW ("time-limit", DURATION, "0s", 0, SPAN_MAX, "TIME",
-         "end a program that runs longer; 0s: no limit"),
+         "end a program or request that runs longer; 0s: no limit"),
     ROW ("cpu-limit", DURATION, "0s", 0, SPAN_MAX, "TIME",
          "end a process that uses more processor time; 0s: no limit"),
     ROW ("memory-limit", SIZE, "0", 0, INT64_MAX, "SIZE",
@@ -96,7 +104,8 @@ static const char s_about [] =
     "usage: stint-worker GROUP[,GROUP...] [FLAGS] --exec 'SHELL'\n"
     "       stint-worker GROUP[,GROUP...] [FLAGS] -- PROGRAM [ARGUMENT...]\n"
     "       stint-worker GROUP[,GROUP...] [FLAGS] --coproc 'SHELL'\n"
-    "       stint-worker GROUP[,GROUP...] [FLAGS] --coproc -- PROGRAM [ARGUMENT...]\n\n"
+    "       stint-worker GROUP[,GROUP...] [FLAGS] --coproc -- PROGRAM [ARGUMENT...]\n"
+    "       stint-worker GROUP[,GROUP...] [FLAGS] --post URL\n\n"
     "Runs a program for each task of the groups. The program reads the payload from\n"
     "its standard input, or gets it in place of {} in its arguments. Its standard\n"
     "output is the result. Its exit status decides about the task: 0 done; 75 retry\n"
@@ -110,7 +119,10 @@ static const char s_about [] =
     "    SIZE TASK ATTEMPT FENCE GROUP      followed by SIZE bytes of payload\n"
     "and answers with one of\n"
     "    done SIZE                          followed by SIZE bytes of result\n"
-    "    retry TEXT | later [TIME] TEXT | refuse TEXT\n";
+    "    retry TEXT | later [TIME] TEXT | refuse TEXT\n\n"
+    "With --post the payload is the body of a signed request. The answer decides: 2xx\n"
+    "done; 429, and 503 with Retry-After, retry later; other 4xx but 408 failed for\n"
+    "good; any other: retry. See man stint-post.\n";
 
 //  ---------------------------------------------------------------------------------
 //  Errors. stint_config checks single options; this file checks their combinations.
@@ -304,7 +316,9 @@ s_take (worker_options_t *self, char *const *rest)
     self->run.slots = (uint32_t) stint_config_number (config, "worker/slots");
     self->run.worker = self->name;
     self->run.offers = self->offers;
-    const char *wrong = worker_program_read (self, rest);
+    if (!worker_post_read (self, rest))
+        return 64;
+    const char *wrong = self->post.url ? NULL : worker_program_read (self, rest);
     if (!wrong)
         wrong = s_take_pool (self);
     if (!wrong)
@@ -315,14 +329,14 @@ s_take (worker_options_t *self, char *const *rest)
         wrong = s_take_name (self);
     if (wrong)
         return stint_program_usage ("stint-worker", wrong);
-    if (!s_take_directories (self))
+    if (!s_take_directories (self) || !worker_post_prepare (self))
         return 64;
     self->run.time_limit_ms = stint_config_number (config, "worker/time-limit");
     self->run.grace_ms = stint_config_number (config, "worker/grace");
     self->member = stint_config_boolean (config, "pool-member");
     const char *place = self->member ? getenv (MEMBER_PLACE) : NULL;
     self->run.place = place ? (uint32_t) strtoul (place, NULL, 10) : 0;
-    if (!self->member)
+    if (!self->member && !self->post.url)
         worker_program_warn (self);
     self->log = stint_config_text (config, "worker/log");
     return s_take_broker (self);
@@ -358,6 +372,8 @@ worker_options_unload (worker_options_t *self)
     stint_config_destroy (&self->config);
     free ((char *) self->run.limits.results);
     self->run.limits.results = NULL;
+    free (self->secret_file);
+    self->secret_file = NULL;
     worker_roots_free (&self->run.limits);
 }
 
@@ -388,9 +404,9 @@ s_add_option (line_t *line, const char *name, const char *value)
 static void
 s_add_given (line_t *line, const worker_options_t *self)
 {
-    static const char *const names [] = {"log",    "dir",         "results",
-                                         "offers", "time-limit",  "cpu-limit",
-                                         "grace",  "memory-limit"};
+    static const char *const names [] = {
+        "log",   "dir",          "results", "offers",           "time-limit", "cpu-limit",
+        "grace", "memory-limit", "post",    "post-secret-file", "post-type"};
     for (size_t index = 0; index < sizeof names / sizeof names [0]; index++) {
         char path [32];
         snprintf (path, sizeof path, "worker/%s", names [index]);
@@ -431,6 +447,8 @@ worker_options_for_member (const worker_options_t *self, bool stays, size_t *nam
     if (self->run.csv)
         s_add (&line, "--csv");
     s_add (&line, self->group_list);
+    if (self->post.url)
+        return line.words;
     if (self->run.manner != EXEC_ONCE)
         s_add (&line, "--coproc");
     else if (self->run.shell)

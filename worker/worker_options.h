@@ -6,6 +6,7 @@
 
 #include "exec.h"
 #include "pool.h"
+#include "post.h"
 #include "stint_need.h"
 #include "stint_program.h"
 
@@ -24,6 +25,8 @@ typedef struct {
     bool named;                     //  Pass `name` to the workers of a pool
     char offers [HOST_OFFER_SIZE];  //  Offers of the worker; "": none
     exec_settings_t run;            //  How programs run
+    post_settings_t post;           //  Where tasks are posted instead
+    char *secret_file;              //  File from which post.secret was read; or null
     bool folders;                   //  Create a working directory for each program
     pool_settings_t pool;           //  The pool to start; limits.most is 0: none
     int64_t idle_ms;                //  Time without need after which to exit; 0: never
@@ -61,6 +64,17 @@ const char *worker_program_read (worker_options_t *self, char *const *rest);
 
 //  Warns of texts in braces that are not what they seem to be.
 void worker_program_warn (const worker_options_t *self);
+
+//  ---------------------------------------------------------------------------------
+//  --post: worker_post.c
+
+//  Reads --post and its options, and refuses options that do not go with them. `rest` are
+//  the words after "--". Returns false after an error message.
+bool worker_post_read (worker_options_t *self, char *const *rest);
+
+//  Loads libcurl and the secret, unless the worker runs programs or the workers run on
+//  other machines. Returns false after an error message.
+bool worker_post_prepare (worker_options_t *self);
 
 //  ---------------------------------------------------------------------------------
 //  --data: worker_roots.c

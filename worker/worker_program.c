@@ -77,7 +77,7 @@ worker_program_read (worker_options_t *self, char *const *rest)
     if (wrong || self->run.shell)
         return wrong;
     if (!*rest)
-        return "nothing to run; add --exec 'SHELL' or -- PROGRAM";
+        return "nothing to run; add --exec 'SHELL', -- PROGRAM or --post URL";
     if (fill_find (*rest, self->run.csv) == FILL_PAYLOAD)
         return "{} stands for an argument, never for the program itself";
     for (size_t index = 1; resident && rest [index]; index++) {

@@ -28,6 +28,7 @@ fuzz_fn fuzz_peer;     //  Messages of a broker: a client and a worker
 fuzz_fn fuzz_direct;   //  What a peer writes into its direct connection
 fuzz_fn fuzz_web;      //  What visitors of stint-web send
 fuzz_fn fuzz_door;     //  What programs of the ZeroMQ guide send to stint-door
+fuzz_fn fuzz_post;     //  Answers of a web application to a worker
 fuzz_fn fuzz_text;     //  Text from users and peers: endpoints, units, answers, JSON
 fuzz_fn fuzz_pieces;   //  Files, also compressed and damaged ones, read in pieces
 fuzz_fn fuzz_backup;   //  Files of stint backup, and lines of stint import

@@ -113,6 +113,11 @@ Test (corpus, visitors_of_a_page_do_no_harm, .fini = s_tell_name)
     s_try ("web", fuzz_web);
 }
 
+Test (corpus, answers_of_web_applications_stay_within_limits, .fini = s_tell_name)
+{
+    s_try ("post", fuzz_post);
+}
+
 Test (corpus, pieces_of_any_file_are_together_the_file, .fini = s_tell_name)
 {
     s_try ("pieces", fuzz_pieces);

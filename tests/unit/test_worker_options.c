@@ -10,7 +10,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#define WORDS 24  //  Most words of a command line
+#define TOLD_SIZE 4096  //  Size of all error messages of a test
+#define WORDS 24        //  Most words of a command line
 
 //  Splits a command line of stint-worker at its blanks, and loads its options.
 
@@ -51,12 +52,53 @@ s_expect_member (const char *arguments, bool stays, const char *expected)
     worker_options_unload (&options);
 }
 
+typedef struct {
+    const char *arguments;  //  Arguments behind the group
+    const char *reason;     //  Why they are refused
+} s_fault_t;
+
+//  Checks that command lines are refused, and adds their messages to `expected`.
+
+static void
+s_refuse (const s_fault_t *faults, size_t count, char expected [TOLD_SIZE])
+{
+    for (size_t index = 0; index < count; index++) {
+        char line [256];
+        char *words [WORDS + 1];
+        worker_options_t options;
+        snprintf (line, sizeof line, "stint-worker g %s", faults [index].arguments);
+        cr_assert_eq (s_load (&options, line, words), 64, "%s", line);
+        size_t size = strlen (expected);
+        snprintf (expected + size, TOLD_SIZE - size,
+                  "stint-worker: %s\n       stint-worker --help says more\n",
+                  faults [index].reason);
+    }
+}
+
+static const s_fault_t s_post_faults [] = {
+    {"--post http://a/ -- cat", "--post sends tasks to a web application, so it does "
+                                "not go with --exec, --coproc or \"--\""},
+    {"--post http://a/ --dir tmp",
+     "--dir is for programs, and a worker with --post runs none"},
+    {"--post-type a/b -- cat", "--post-type is for --post URL"},
+    {"--post a:3000/jobs", "--post needs an address that begins with http:// or https://"},
+    {"--post http:///jobs", "--post needs an address with a host, in ASCII and without "
+                            "blanks, as in http://127.0.0.1:3000/jobs/my%20mail"},
+    {"--post http://ann:hush@a/",
+     "--post takes no user and password, which ps would show; the signature tells the "
+     "application who sends a request"},
+    {"--post http://a/ --post-type json",
+     "--post-type needs a media type, such as application/json"},
+    {"--post http://a/ --post-secret-file whsec_hush",
+     "--post-secret-file needs the name of a file, not the secret, which ps would "
+     "show"},
+    {"--post http://a/ --max 2 --launch x",
+     "--post with --launch needs --post-secret-file, or each machine would create "
+     "another secret"}};
+
 Test (worker_options, what_cannot_be_is_refused_with_the_reason)
 {
-    static const struct {
-        const char *arguments;
-        const char *reason;
-    } faults [] = {
+    static const s_fault_t faults [] = {
         {"--min 2 -- cat", "--min is for a pool, which also needs --max"},
         {"--launch x -- cat", "--launch is for a pool, which also needs --max"},
         {"--max 2 --launch-limit 1m -- cat", "--launch-limit is for --launch"},
@@ -76,19 +118,10 @@ Test (worker_options, what_cannot_be_is_refused_with_the_reason)
         {"--coproc --lines",
          "--exec and --coproc need a command line: --exec 'tr a-z A-Z'; for a program with "
          "its arguments: -- tr a-z A-Z, or --coproc -- PROGRAM"}};
-    char expected [2048] = "";
+    char expected [TOLD_SIZE] = "";
     cr_redirect_stderr ();
-    for (size_t index = 0; index < sizeof faults / sizeof faults [0]; index++) {
-        char line [256];
-        char *words [WORDS + 1];
-        worker_options_t options;
-        snprintf (line, sizeof line, "stint-worker g %s", faults [index].arguments);
-        cr_assert_eq (s_load (&options, line, words), 64, "%s", line);
-        size_t size = strlen (expected);
-        snprintf (expected + size, sizeof expected - size,
-                  "stint-worker: %s\n       stint-worker --help says more\n",
-                  faults [index].reason);
-    }
+    s_refuse (faults, sizeof faults / sizeof *faults, expected);
+    s_refuse (s_post_faults, sizeof s_post_faults / sizeof *s_post_faults, expected);
     char line [] = "stint-worker g --dir /nowhere -- cat";
     char other [] = "stint-worker g --results /dev/null -- cat";
     char *words [WORDS + 1];
@@ -105,6 +138,10 @@ Test (worker_options, what_cannot_be_is_refused_with_the_reason)
 
 Test (worker_options, a_member_is_told_what_the_pool_was)
 {
+    s_expect_member ("--max 2 --launch x --name far --post http://a/ --post-secret-file s",
+                     true,
+                     "stint-worker --slots 1 --broker ipc://b --post http://a/ "
+                     "--post-secret-file s --name far g");
     s_expect_member ("--max 2 -- cat {}", false,
                      "stint-worker --pool-member --slots 1 --broker ipc://b --idle 1m g -- "
                      "cat {}");

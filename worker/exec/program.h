@@ -32,6 +32,15 @@ typedef struct {
     stint_portion_t *portion;  //  Those of the program. Set by exec
 } program_task_t;
 
+//  Returns the shorter of the time limits of a task and of its worker. 0: no limit.
+
+static inline int64_t
+program_time_limit (const program_task_t *task, int64_t worker_ms)
+{
+    int64_t task_ms = task->time_limit_ms;
+    return worker_ms == 0 || (task_ms && task_ms < worker_ms) ? task_ms : worker_ms;
+}
+
 //  A running program. All of these descriptors are non-blocking and close-on-exec, and the
 //  caller closes them.
 

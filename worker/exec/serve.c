@@ -1,4 +1,4 @@
-//  serve: receives the tasks of a worker and runs them in the slots of an exec
+//  serve: receives the tasks of a worker and runs them in the slots of a runner
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "serve.h"
@@ -28,7 +28,7 @@
 
 struct serve {
     stint_worker_t *worker;     //  Source of the attempts
-    exec_t *exec;               //  Runs the programs
+    runner_t runner;            //  Carries out the tasks
     stint_attempt_t **running;  //  Attempts with a running program, in no order
     stint_attempt_t **waiting;  //  Attempts without a program: a ring buffer
     uint32_t slots;             //  Number of slots; size of `running`
@@ -55,11 +55,11 @@ struct serve {
 };
 
 serve_t *
-serve_new (stint_worker_t *worker, exec_t *exec, uint32_t slots, bool member)
+serve_new (stint_worker_t *worker, const runner_t *runner, uint32_t slots, bool member)
 {
     serve_t *self = stint_make (1, sizeof (serve_t));
     self->worker = worker;
-    self->exec = exec;
+    self->runner = *runner;
     self->reach = reach_new ();
     self->slots = slots;
     self->waiting_room = serve_capacity (slots, 0);
@@ -156,7 +156,8 @@ static void
 s_drain (serve_t *self)
 {
     self->draining = true;
-    exec_close (self->exec);
+    if (self->runner.programs)
+        exec_close (self->runner.programs);
     s_tell_capacity (self);
     s_return_waiting (self);
 }
@@ -222,7 +223,7 @@ s_start (serve_t *self, stint_attempt_t *attempt, int64_t now)
                            .fence = stint_attempt_fence (attempt),
                            .attempt = stint_attempt_number (attempt),
                            .time_limit_ms = stint_attempt_time_limit (attempt)};
-    if (!exec_start (self->exec, attempt, &task, now))
+    if (!self->runner.start (self->runner.self, attempt, &task, now))
         return false;
     self->running [self->running_count++] = attempt;
     return true;
@@ -317,7 +318,7 @@ static void
 s_hear_progress (serve_t *self)
 {
     exec_progress_t progress;
-    while (exec_next_progress (self->exec, &progress)) {
+    while (self->runner.programs && exec_next_progress (self->runner.programs, &progress)) {
         stint_attempt_t *attempt = progress.tag;
         if (progress.done >= 0)
             stint_attempt_progress (attempt, progress.done, progress.text);
@@ -337,7 +338,7 @@ s_hear_progress (serve_t *self)
 static void
 s_look_for_silence (serve_t *self, int64_t now)
 {
-    if (exec_is_silent (self->exec, now))
+    if (self->runner.programs && exec_is_silent (self->runner.programs, now))
         stint_log (STINT_LOG_WARNING, "program.silent",
                    stint_field_text ("why", "it has read a task and does not answer"),
                    stint_field_text ("do", "let it flush its output after each answer; for "
@@ -355,8 +356,10 @@ s_show (serve_t *self)
     stint_attempt_t *attempt;
     while (stint_worker_next_peek (self->worker, &peek, &attempt)) {
         uint64_t from = peek.from;
-        stint_bytes_t bytes =
-            exec_written (self->exec, attempt, peek.error, STINT_PEEK_BYTES, &from);
+        stint_bytes_t bytes = {NULL, 0};
+        if (self->runner.programs)
+            bytes = exec_written (self->runner.programs, attempt, peek.error,
+                                  STINT_PEEK_BYTES, &from);
         stint_worker_answer_peek (self->worker, &peek, attempt, from, bytes);
         any = true;
     }
@@ -374,7 +377,7 @@ s_look (serve_t *self, int64_t now)
     self->looked = now;
     for (uint32_t index = 0; index < self->running_count; index++) {
         if (stint_attempt_cancelled (self->running [index]))
-            exec_cancel (self->exec, self->running [index], now);
+            self->runner.cancel (self->runner.self, self->running [index], now);
     }
     for (uint32_t count = self->waiting_count; count > 0; count--) {
         stint_attempt_t *attempt = s_pop_waiting (self);
@@ -391,9 +394,9 @@ s_look (serve_t *self, int64_t now)
 static void
 s_fill_slots (serve_t *self, int64_t now)
 {
-    if (exec_free (self->exec))
+    if (self->runner.room (self->runner.self))
         self->moved = now;
-    while (self->waiting_count && exec_free (self->exec)
+    while (self->waiting_count && self->runner.room (self->runner.self)
            && s_start (self, self->waiting [self->waiting_first], now))
         s_pop_waiting (self);
     if (self->waiting_count && now - self->moved >= STALL_MS) {
@@ -457,7 +460,7 @@ serve_turn (serve_t *self, int64_t now)
     self->now = now;
     do {
         exec_outcome_t outcome;
-        while (exec_next (self->exec, now, &outcome))
+        while (self->runner.next (self->runner.self, now, &outcome))
             s_on_outcome (self, &outcome, now);
         spared_turn (self->spared, now);
         s_hear_progress (self);
@@ -478,7 +481,7 @@ serve_turn (serve_t *self, int64_t now)
 int64_t
 serve_deadline (const serve_t *self)
 {
-    int64_t deadline = exec_deadline (self->exec);
+    int64_t deadline = self->runner.deadline (self->runner.self);
     if (serve_supplied (self))
         deadline = stint_clock_earlier (deadline, self->taken + TAKE_MS);
     deadline = stint_clock_earlier (deadline, self->reach.deadline);
@@ -504,7 +507,7 @@ serve_leave (serve_t *self, int64_t now)
 {
     s_drain (self);
     for (uint32_t index = 0; index < self->running_count; index++)
-        exec_cancel (self->exec, self->running [index], now);
+        self->runner.cancel (self->runner.self, self->running [index], now);
 }
 
 uint32_t
@@ -516,6 +519,7 @@ serve_running (const serve_t *self)
 bool
 serve_finished (const serve_t *self)
 {
-    return self->draining && self->running_count == 0 && exec_empty (self->exec)
+    return self->draining && self->running_count == 0
+           && (!self->runner.programs || exec_empty (self->runner.programs))
            && spared_deadline (self->spared) == EXEC_NEVER;
 }

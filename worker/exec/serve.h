@@ -1,4 +1,4 @@
-//  serve: receives the tasks of a worker and runs them in the slots of an exec
+//  serve: receives the tasks of a worker and runs them in the slots of a runner
 //  SPDX-License-Identifier: MPL-2.0
 //
 //  A serve_t (server) receives attempts from the broker, runs a program for each of them,
@@ -11,28 +11,31 @@
 //  not the task. The worker then returns the task to the broker, and pauses: for 1 s at
 //  first, and after each further failure twice as long, up to 60 s. After the pause, the
 //  worker first runs a single task as a test.
+//
+//  For a runner that sends requests, "program" means a request here.
 
 #ifndef WORKER_SERVE_H
 #define WORKER_SERVE_H
 
-#include "exec.h"
+#include "runner.h"
 #include "stint_worker.h"
 
 typedef struct serve serve_t;
 
-//  Creates a server that connects the worker and the exec, which it borrows. The worker
-//  must have its groups, and the exec must have `slots` slots. `member` is true if the
+//  Creates a server that connects the worker and the runner, which it borrows. The worker
+//  must have its groups, and the runner must have `slots` slots. `member` is true if the
 //  worker belongs to a pool: the pool then logs when the broker is unreachable, and when
 //  the worker was told to drain.
-serve_t *serve_new (stint_worker_t *worker, exec_t *exec, uint32_t slots, bool member);
+serve_t *serve_new (stint_worker_t *worker, const runner_t *runner, uint32_t slots,
+                    bool member);
 
 //  Returns unfinished tasks to the broker, and sets the caller's pointer to null. All
-//  programs must have ended, or the exec must be destroyed next.
+//  programs must have ended, or the runner must be destroyed next.
 void serve_destroy (serve_t **self_p);
 
-//  Does everything that is possible without waiting. Call serve_turn when exec_fd is
-//  readable, when stint_worker_fd is readable and serve_supplied was false, and at
-//  serve_deadline.
+//  Does everything that is possible without waiting. Call serve_turn when the descriptor
+//  of the runner is readable, when stint_worker_fd is readable and serve_supplied was
+//  false, and at serve_deadline.
 void serve_turn (serve_t *self, int64_t now);
 
 //  Returns true if the worker has enough tasks for now.

@@ -513,14 +513,6 @@ s_begin (slot_t *self, int64_t now)
         s_watch (self, SLOT_INPUT, true);
 }
 
-//  Returns the shorter of two time limits. 0: no limit.
-
-static int64_t
-s_limit (int64_t own, int64_t others)
-{
-    return own == 0 || (others && others < own) ? others : own;
-}
-
 void
 slot_start (slot_t *self, void *tag, const program_task_t *task, int64_t now)
 {
@@ -531,7 +523,7 @@ slot_start (slot_t *self, void *tag, const program_task_t *task, int64_t now)
     self->task.slot = (uint32_t) self->number + 1;
     self->task.portions = self->home->portions;
     self->task.portion = &self->portion;
-    self->limit_ms = s_limit (self->home->settings->time_limit_ms, task->time_limit_ms);
+    self->limit_ms = program_time_limit (task, self->home->settings->time_limit_ms);
     self->complained = false;
     s_begin (self, now);
 }

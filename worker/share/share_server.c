@@ -60,8 +60,9 @@ s_load (s_http_t *self)
                                          "MHD_destroy_response"};
     static_assert (sizeof names / sizeof *names == sizeof *self / sizeof (void *),
                    "a name for each function");
-    data_library_load ("libmicrohttpd.so.12", "libmicrohttpd12", "serving files", names,
-                       sizeof names / sizeof *names, self);
+    data_library_must (data_library_open ("libmicrohttpd.so.12", "libmicrohttpd12",
+                                          "serving files", names,
+                                          sizeof names / sizeof *names, self));
 }
 
 //  Reads a number. Returns false if there is none.

@@ -3,27 +3,36 @@
 
 #include "data_library.h"
 #include "data_exit.h"
+#include "stint_memory.h"
 
 #include <dlfcn.h>
-#include <stdlib.h>
-#include <string.h>
 
-void
-data_library_load (const char *library, const char *package, const char *purpose,
+char *
+data_library_open (const char *library, const char *package, const char *purpose,
                    const char *const *names, size_t count, void *functions)
 {
     //  Another call returns the same library. It is never unloaded: the libraries below it
     //  do not expect that.
     void *loaded = dlopen (library, RTLD_NOW | RTLD_LOCAL);
     if (!loaded)
-        exit (data_fail (DATA_MISSING, "%s needs %s (Debian: %s): %s", purpose, library,
-                         package, dlerror ()));
+        return stint_format ("%s needs %s (Debian: %s): %s", purpose, library, package,
+                             dlerror ());
     for (size_t at = 0; at < count; at++) {
         void *function = dlsym (loaded, names [at]);
         if (!function)
-            exit (data_fail (DATA_MISSING, "%s is too old: it has no %s", library,
-                             names [at]));
+            return stint_format ("%s is too old: it has no %s", library, names [at]);
         //  ISO C has no conversion between pointers to objects and to functions.
         memcpy ((char *) functions + at * sizeof function, &function, sizeof function);
     }
+    return NULL;
+}
+
+void
+data_library_must (char *fault)
+{
+    if (!fault)
+        return;
+    data_fail (DATA_MISSING, "%s", fault);
+    free (fault);
+    exit (DATA_MISSING);
 }

@@ -10,9 +10,13 @@
 #include <stddef.h>
 
 //  Loads a library, and writes the addresses of functions to `functions`, a struct that has
-//  a pointer for each name, in this order. Ends the program with an error message, which
-//  names the Debian package and the purpose, if the library is missing or too old.
-void data_library_load (const char *library, const char *package, const char *purpose,
-                        const char *const *names, size_t count, void *functions);
+//  a pointer for each name, in this order. Returns null, or an error message that the
+//  caller frees if the library is missing or too old. The message names the Debian package
+//  and the purpose.
+char *data_library_open (const char *library, const char *package, const char *purpose,
+                         const char *const *names, size_t count, void *functions);
+
+//  Ends stint-data with such an error message, unless it is null.
+void data_library_must (char *fault);
 
 #endif

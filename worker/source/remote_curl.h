@@ -31,9 +31,17 @@ typedef struct {
     CURLMsg *(*multi_info_read) (CURLM *multi, int *left);
     struct curl_slist *(*slist_append) (struct curl_slist *list, const char *text);
     void (*slist_free_all) (struct curl_slist *list);
+    CURLMcode (*multi_setopt) (CURLM *multi, CURLMoption option, ...);
+    CURLMcode (*multi_socket_action) (CURLM *multi, curl_socket_t file, int events,
+                                      int *running);
+    CURLMcode (*multi_timeout) (CURLM *multi, long *timeout_ms);
+    CURLU *(*url) (void);
+    CURLUcode (*url_set) (CURLU *url, CURLUPart part, const char *text, unsigned int flags);
+    void (*url_cleanup) (CURLU *url);
+    const char *(*url_strerror) (CURLUcode code);
 } remote_curl_t;
 
-//  Loads the library. Ends the program with an error message if it is not installed.
-void remote_curl_load (remote_curl_t *self);
+//  Loads the library. Returns null, or the error message of data_library_open.
+char *remote_curl_open (remote_curl_t *self, const char *purpose);
 
 #endif

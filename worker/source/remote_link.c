@@ -2,6 +2,7 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "remote_link.h"
+#include "data_library.h"
 #include "remote_curl.h"
 #include "stint.h"
 #include "stint_clock.h"
@@ -269,7 +270,7 @@ remote_link_t *
 remote_link_new (int64_t stall_ms)
 {
     remote_link_t *self = stint_make (1, sizeof *self);
-    remote_curl_load (&self->curl);
+    data_library_must (remote_curl_open (&self->curl, "reading files at servers"));
     self->multi = self->curl.multi_init ();
     assert (self->multi);
     self->usual_ms = stall_ms;

@@ -1,0 +1,210 @@
+#!/bin/bash
+#  stint-worker --post, with a web application that answers and fails in many ways.
+#  SPDX-License-Identifier: MPL-2.0
+#
+#    STINT_BIN    directory of the programs                           (.build/release)
+#    PYTHON       any Python 3                                        (python3)
+
+# tests/e2e/scene.sh assigns variables that are used here.
+# shellcheck disable=SC2154
+set -uo pipefail
+cd "$(dirname "$0")/../.." || exit
+. tests/e2e/scene.sh e2e_post
+export XDG_CONFIG_HOME=$home/config
+unset CURL_CA_BUNDLE TRACEPARENT TRACESTATE
+secret=$home/config/stint/post-secret
+take_ports
+url=http://127.0.0.1:$port/jobs
+
+#  Starts an application: serve LOG PORT [CERTIFICATE KEY]
+serve ()
+{
+    begin "$1" "${PYTHON:-python3}" tests/e2e/post_server.py "$2" "$secret" "${@:3}"
+    await 10 "$1 starts" grep -qs ready "$home/$1.log"
+}
+
+#  Starts a worker whose log is named after its group: work GROUP OPTION...
+work ()
+{
+    begin "$1" stint-worker "$@"
+    await 10 "the worker of $1 starts" grep -qs 'signed with' "$home/$1.log"
+}
+
+#  A task ends with an exit code of stint and an output: ends CODE PATTERN GROUP PAYLOAD OPTION...
+ends ()
+{
+    says "$2" stint push --wait --timeout 60s --backoff 10ms --attempts 2 "${@:3}" &&
+        [ "$code" -eq "$1" ] && return
+    fail "$4: exit code $code, and not $1 with \"$2\": $(head -c 1000 "$home/said")"
+}
+
+#  Prints the attempts with which the newest task has arrived, as "1 2".
+attempts ()
+{
+    local task
+    task=$(sed -n 's/^POST.* task=\([0-9]*\) .*/\1/p' "$home/app.log" | tail -n 1)
+    sed -n "s/^POST.* task=$task attempt=\([0-9]*\) .*/\1/p" "$home/app.log" | paste -sd ' '
+}
+
+arrived ()
+{
+    grep -q "^POST.* task=$1 " "$home/app.log"
+}
+
+begin broker stint-broker --ephemeral --listen "$STINT_BROKER"
+await 10 'the broker starts' answers
+serve app "$port"
+
+# The first worker creates a secret, and ignores the variables for proxies.
+http_proxy=http://127.0.0.1:$((port + 9)) work jobs --slots 8 --post "$url"
+[ "$(stat -c %a "$secret")" = 600 ] || fail 'other users can read the secret'
+grep -qF "secret in $secret" "$home/jobs.log" || fail 'the worker does not name the secret'
+grep -q libcurl "/proc/$last/maps" || fail 'the worker has no libcurl'
+begin plain stint-worker plain --exec cat
+ends 0 hello plain hello
+! grep -q libcurl "/proc/$last/maps" || fail 'a worker without --post loads libcurl'
+
+# A wrong address or secret is refused at the start.
+says 'Port number' stint-worker jobs --post http://127.0.0.1:99999/ || fail "$(cat "$home/said")"
+says "cannot read the secret in $home/none" stint-worker jobs --post "$url" \
+    --post-secret-file "$home/none" || fail "$(cat "$home/said")"
+[ "$code" = 64 ] || fail "exit code $code without a secret"
+
+# Any bytes arrive, signed, and come back.
+for size in 0 1 3000000; do
+    head -c $size /dev/urandom > "$home/payload"
+    stint push jobs --file "$home/payload" --wait | cmp - "$home/payload" || fail "$size bytes"
+done
+
+# Headers describe the task, and metadata stays text.
+trace=00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01
+TRACEPARENT=$trace ends 0 '^Stint-Group: jobs$' jobs '[{"show":1}]' --meta 'name=Zoë "x": 😀'
+for line in 'webhook-id: task_5' 'Stint-Task: 5' 'Stint-Attempt: 1' "traceparent: $trace" \
+    'Content-Type: application/octet-stream'; do
+    grep -qxF "$line" "$home/said" || fail "no header $line: $(cat "$home/said")"
+done
+sed -n 's/^Stint-Meta: //p' "$home/said" | "${PYTHON:-python3}" -c '
+import json, sys
+sys.exit(json.load(sys.stdin)["name"] != "Zo\xeb \"x\": \U0001f600")' || fail 'Stint-Meta'
+
+# The slots send requests at the same time, over connections that are kept.
+seq 8 | sed 's/.*/[{"meet":8,"body":"met"}]/' | stint map jobs --timeout 30s > "$home/out"
+[ "$(grep -o met "$home/out" | wc -l)" = 8 ] || fail "eight at once: $(cat "$home/out")"
+seq 1000 | stint map jobs | cmp - <(seq 1000) || fail 'many tasks'
+connections=$(tail -n 1000 "$home/app.log" | grep -o 'port=.*' | sort -u | wc -l)
+[ "$connections" -le 50 ] || fail "1000 requests use $connections connections"
+
+# The status decides about the task.
+ends 0 '^made$' jobs '[{"status":201,"body":"made"}]'
+ends 1 'HTTP 404: no such user' jobs '[{"status":404,"body":"no such user"}]'
+[ "$(attempts)" = 1 ] || fail "404 is not final: $(attempts)"
+for status in 408 500 502 503 504; do
+    ends 1 "HTTP $status" jobs "[{\"status\":$status}]"
+    [ "$(attempts)" = '1 2' ] || fail "$status is not tried again: $(attempts)"
+done
+ends 0 second jobs '[{"status":500},{"body":"second"}]'
+ends 1 'HTTP 500' jobs '[{"status":500,"body":"<html>\nError: no table\n</html>"}]'
+says 'HTTP 500: Error: no table' stint failures jobs || fail "failures: $(cat "$home/said")"
+
+# A redirect is not followed.
+ends 1 'HTTP 307: a redirect to "/other", which is not followed' jobs \
+    '[{"status":307,"headers":{"Location":"/other"}}]'
+! grep -q /other "$home/app.log" || fail 'a redirect was followed'
+
+# Retry-After puts a task off, and the attempt does not count.
+ends 0 third jobs '[{"status":429},{"status":429},{"body":"third"}]' --attempts 1
+ends 0 later jobs '[{"status":503,"headers":{"Retry-After":"1"}},{"body":"later"}]' --attempts 1
+mapfile -t times < <(tail -n 2 "$home/app.log" | sed 's/.* ms=\([0-9]*\).*/\1/')
+[ $((times[1] - times[0])) -ge 900 ] || fail "Retry-After in seconds: ${times[*]}"
+until=$((EPOCHSECONDS + 2))
+date=$(date -ud "@$until" '+%a, %d %b %Y %T GMT')
+ends 0 later jobs "[{\"status\":429,\"headers\":{\"Retry-After\":\"$date\"}},{\"body\":\"later\"}]"
+[ "$(tail -n 1 "$home/app.log" | sed 's/.* ms=\([0-9]*\).*/\1/')" -ge $((until * 1000 - 100)) ] ||
+    fail 'Retry-After as a date'
+
+# An attempt is sent once, also if a kept connection ends without an answer.
+ends 1 'no complete answer from' jobs '[{"raw":""}]'
+[ "$(attempts)" = '1 2' ] || fail "attempts without an answer: $(attempts)"
+
+# A part of an answer is no result.
+ends 1 'no complete answer' jobs '[{"raw":"HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\npart"}]'
+ends 1 'no complete answer' jobs '[{"raw":"HTTP/1.1 200 OK\r\nServer: x\r\n"}]'
+ends 1 'no complete answer' jobs '[{"raw":"220 mail server\r\n"}]'
+
+# A result has at most 64 MiB, whether the answer tells its size or not.
+[ "$(stint push jobs '[{"size":67108864}]' --wait | wc -c)" = 67108864 ] || fail 'largest result'
+ends 1 'result is longer than 67108864 bytes' jobs '[{"size":67108865}]'
+ends 1 'result is longer than' jobs '[{"raw":"HTTP/1.0 200 OK\r\n\r\n","size":67108865}]'
+[ "$(attempts)" = 1 ] || fail "a long result is not final: $(attempts)"
+
+# The time limit and stint cancel close the connection.
+ends 1 'time limit of 1 s' jobs '[{"hang":1}]' --time-limit 1s --attempts 1
+await 10 'the late request ends' grep -q closed "$home/app.log"
+task=$(stint push jobs '[{"hang":1}]')
+await 10 'the task arrives' arrived "$task"
+stint -q cancel "$task" || fail 'cancel'
+await 10 'the cancelled request ends' grep -q "closed task=$task$" "$home/app.log"
+
+# After SIGTERM or drain, the worker waits for its answers.
+for way in signal drain; do
+    work $way --name $way --post "$url"
+    task=$(stint push $way "[{\"gate\":\"$home/$way.open\",\"body\":\"finished\"}]" --attempts 1)
+    await 10 'the task arrives' arrived "$task"
+    if [ $way = signal ]; then kill "$last"; else stint -q worker drain $way; fi
+    await 10 'the worker drains' grep -q 'still running\|worker.draining' "$home/$way.log"
+    : > "$home/$way.open"
+    end 10 "$last"
+    [ "$code $(stint result --timeout 30s "$task")" = '0 finished' ] || fail "$way: exit code $code"
+done
+
+# A second signal returns the task, and the attempt does not count.
+work twice --post "$url"
+task=$(stint push twice '[{"hang":1},{"body":"again"}]' --attempts 1)
+await 10 'the task arrives' arrived "$task"
+kill "$last"
+await 10 'the worker drains' grep -q 'still running' "$home/twice.log"
+kill "$last"
+end 10 "$last"
+begin twice stint-worker twice --post "$url"
+says again stint result --timeout 30s "$task" || fail "second signal: $(cat "$home/said")"
+
+# An application that cannot be reached costs no attempt.
+work down --slots 4 --post "http://127.0.0.1:$((port + 1))/jobs?token=hush"
+seq 50 | stint -q map down --attempts 1 --detach --batch down > /dev/null || fail 'push'
+await 10 'the broker knows why' says "cannot reach http://127.0.0.1:$((port + 1))/jobs" \
+    stint --json worker
+! grep -q hush "$home/down.log" "$home/said" || fail 'the query is shown'
+serve late $((port + 1))
+seq 50 | stint -q map down --attempts 1 --batch down | cmp - <(seq 50) ||
+    fail 'tasks have failed while the application was down'
+
+# An application that is down behind a proxy costs one attempt for each slot.
+: > "$secret.down"
+work proxied --slots 4 --post "$url/proxied"
+seq 50 | stint -q map proxied --attempts 2 --backoff 10ms --detach --batch proxied > /dev/null
+await 10 'the worker pauses' grep -q 'worker.paused.*is down: HTTP 502' "$home/proxied.log"
+[ "$(count_log app '^POST /jobs/proxied')" -le 4 ] || fail 'tasks are sent to a proxy alone'
+rm "$secret.down"
+seq 50 | stint -q map proxied --attempts 2 --backoff 10ms --batch proxied | cmp - <(seq 50) ||
+    fail 'tasks have died while the application was down'
+
+# The certificate of the application must be valid.
+openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj /CN=test -days 1 \
+    -addext subjectAltName=IP:127.0.0.1 -keyout "$home/tls.key" -out "$home/tls.pem" 2> /dev/null
+serve tls $((port + 2)) "$home/tls.pem" "$home/tls.key"
+work unknown --post "https://127.0.0.1:$((port + 2))/"
+stint -q push unknown hello > /dev/null
+await 10 'the certificate is refused' grep -q 'worker.paused.*certificate' "$home/unknown.log"
+! grep -q POST "$home/tls.log" || fail 'a task was sent to an unknown server'
+CURL_CA_BUNDLE=$home/tls.pem work known --post "https://127.0.0.1:$((port + 2))/"
+ends 0 hello known hello
+
+# The workers of a pool post with the options of the pool.
+cp "$secret" "$home/copy"
+XDG_CONFIG_HOME=$home/none work pool --max 2 --post "$url" --post-secret-file "$home/copy" \
+    --post-type application/json
+ends 0 '^Content-Type: application/json$' pool '[{"show":1}]'
+kill "$last"
+end 10 "$last"
+
+echo "e2e_post: ok: $(count_log app ^POST) requests, $SECONDS s"

@@ -1,0 +1,424 @@
+//  post: a runner that sends each task to a web application (stint-worker --post)
+//  SPDX-License-Identifier: MPL-2.0
+
+#include "post.h"
+#include "data_source.h"
+#include "post_answer.h"
+#include "post_request.h"
+#include "remote_curl.h"
+#include "stint_clock.h"
+#include "stint_memory.h"
+
+#include <signal.h>
+#include <sys/epoll.h>
+#include <time.h>
+#include <unistd.h>
+
+#define PURPOSE "--post"  //  The user of libcurl, in messages
+#define EVENTS_A_TURN 64  //  Limit of events per epoll_wait
+#define REACH_MS 10000L   //  Limit for a connection to be made, and for a probe
+#define IDLE_S 1L         //  Older connections are not used: a server may be closing them
+
+typedef struct post post_t;
+
+typedef struct request {
+    struct request *next;          //  Next request in the list `free` or `finished`
+    CURL *easy;                    //  The transfer; null before the first task of the slot
+    struct curl_slist *headers;    //  Headers of the transfer
+    bool running;                  //  The transfer is in `multi`
+    bool probes;                   //  The transfer is a probe
+    void *tag;                     //  Identifies the task to the caller
+    program_task_t task;           //  The task
+    int64_t started;               //  When the task was started
+    int64_t until;                 //  End of its time limit, or EXEC_NEVER
+    post_answer_t answer;          //  Answer to the transfer
+    post_end_t end;                //  How the transfer has ended
+    char error [CURL_ERROR_SIZE];  //  Message of libcurl
+} request_t;
+
+struct post {
+    post_settings_t settings;        //  Address and secret
+    exec_settings_t limits;          //  Slots and time limit
+    char address [DATA_SHOWN_SIZE];  //  The address without its query, for messages
+    char *type;                      //  The header Content-Type
+    remote_curl_t curl;              //  libcurl
+    CURLM *multi;                    //  Runs the transfers, and keeps the connections
+    int epoll;                       //  Watches the sockets of libcurl
+    int64_t curl_at;                 //  Deadline of libcurl, or EXEC_NEVER
+    request_t *requests;             //  A request for each slot
+    request_t *free;                 //  Requests without a task
+    request_t *finished;             //  Requests whose outcome was not returned yet
+    request_t *returned;             //  The request whose outcome was returned last
+    uint32_t busy;                   //  Number of requests that are running or finished
+    bool in_doubt;                   //  The application may be down
+    char text [VERDICT_TEXT_MAX];    //  Text of the outcome that was returned last
+};
+
+//  ---------------------------------------------------------------------------------
+//  Callbacks of libcurl
+
+static size_t
+s_on_line (char *bytes, size_t one, size_t size, void *argument)
+{
+    request_t *request = argument;
+    stint_bytes_t line = {(const uint8_t *) bytes, one * size};
+    return post_answer_line (&request->answer, line, time (NULL)) ? size : 0;
+}
+
+static size_t
+s_on_body (char *bytes, size_t one, size_t size, void *argument)
+{
+    request_t *request = argument;
+    stint_bytes_t part = {(const uint8_t *) bytes, one * size};
+    return post_answer_body (&request->answer, part) ? size : 0;
+}
+
+//  Notes that a request is about to be sent. If a connection that was used before ends
+//  without an answer, libcurl would send the task again, although it may have run.
+
+static int
+s_on_connected (void *argument, char *server, char *local, int server_port, int local_port)
+{
+    request_t *request = argument;
+    (void) server, (void) local, (void) server_port, (void) local_port;
+    if (request->end.sent)
+        return CURL_PREREQFUNC_ABORT;
+    request->end.sent = !request->probes;
+    return CURL_PREREQFUNC_OK;
+}
+
+static int
+s_on_socket (CURL *easy, curl_socket_t file, int wanted, void *argument, void *mark)
+{
+    const post_t *self = argument;
+    struct epoll_event event = {.events = (wanted & CURL_POLL_IN ? EPOLLIN : 0)
+                                          | (wanted & CURL_POLL_OUT ? EPOLLOUT : 0),
+                                .data = {.fd = file}};
+    (void) easy, (void) mark;
+    if (wanted == CURL_POLL_REMOVE)
+        epoll_ctl (self->epoll, EPOLL_CTL_DEL, file, NULL);
+    else if (epoll_ctl (self->epoll, EPOLL_CTL_ADD, file, &event) != 0)
+        epoll_ctl (self->epoll, EPOLL_CTL_MOD, file, &event);
+    return 0;
+}
+
+//  ---------------------------------------------------------------------------------
+//  Transfers
+
+//  Creates the transfer of a slot, with the options that all its requests have.
+
+static void
+s_open (post_t *self, request_t *request)
+{
+    const remote_curl_t *curl = &self->curl;
+    const char *authorities = getenv ("CURL_CA_BUNDLE");
+    CURL *easy = request->easy = curl->easy_init ();
+    assert (easy);
+    curl->easy_setopt (easy, CURLOPT_PRIVATE, request);
+    curl->easy_setopt (easy, CURLOPT_URL, self->settings.url);
+    curl->easy_setopt (easy, CURLOPT_PROTOCOLS_STR, "http,https");
+    curl->easy_setopt (easy, CURLOPT_PROXY, "");
+    curl->easy_setopt (easy, CURLOPT_HTTP_VERSION, (long) CURL_HTTP_VERSION_1_1);
+    curl->easy_setopt (easy, CURLOPT_USERAGENT, "stint/" STINT_VERSION);
+    curl->easy_setopt (easy, CURLOPT_CONNECTTIMEOUT_MS, REACH_MS);
+    curl->easy_setopt (easy, CURLOPT_MAXAGE_CONN, IDLE_S);
+    curl->easy_setopt (easy, CURLOPT_TCP_KEEPALIVE, 1L);
+    curl->easy_setopt (easy, CURLOPT_NOSIGNAL, 1L);
+    //  Without this option, the end of a transfer waits for a name server that is slow
+    curl->easy_setopt (easy, CURLOPT_QUICK_EXIT, 1L);
+    curl->easy_setopt (easy, CURLOPT_ERRORBUFFER, request->error);
+    curl->easy_setopt (easy, CURLOPT_HEADERFUNCTION, s_on_line);
+    curl->easy_setopt (easy, CURLOPT_HEADERDATA, request);
+    curl->easy_setopt (easy, CURLOPT_WRITEFUNCTION, s_on_body);
+    curl->easy_setopt (easy, CURLOPT_WRITEDATA, request);
+    curl->easy_setopt (easy, CURLOPT_PREREQFUNCTION, s_on_connected);
+    curl->easy_setopt (easy, CURLOPT_PREREQDATA, request);
+    if (authorities && *authorities)
+        curl->easy_setopt (easy, CURLOPT_CAINFO, authorities);
+}
+
+static void
+s_add_header (const post_t *self, request_t *request, const char *header)
+{
+    request->headers = self->curl.slist_append (request->headers, header);
+    assert (request->headers);
+}
+
+//  Sets the body and the headers of a request for a task.
+
+static void
+s_set_task (const post_t *self, request_t *request)
+{
+    char *headers [POST_REQUEST_HEADERS + 1];
+    stint_bytes_t payload = request->task.payload;
+    post_request_headers (&request->task, &self->settings.secret, time (NULL), headers);
+    for (char **header = headers; *header; header++) {
+        s_add_header (self, request, *header);
+        free (*header);
+    }
+    s_add_header (self, request, self->type);
+    s_add_header (self, request, "Expect:");  //  libcurl would wait before a large body
+    self->curl.easy_setopt (request->easy, CURLOPT_POSTFIELDSIZE_LARGE,
+                            (curl_off_t) payload.size);
+    self->curl.easy_setopt (request->easy, CURLOPT_POSTFIELDS,
+                            payload.size > 0 ? (const char *) payload.data : "");
+}
+
+//  Begins the transfer of the task, or of a probe if the application may be down.
+
+static void
+s_send (post_t *self, request_t *request)
+{
+    const remote_curl_t *curl = &self->curl;
+    CURL *easy = request->easy;
+    post_answer_clear (&request->answer);
+    curl->slist_free_all (request->headers);
+    request->headers = NULL;
+    request->error [0] = '\0';
+    request->probes = self->in_doubt;
+    if (request->probes)
+        curl->easy_setopt (easy, CURLOPT_HTTPGET, 1L);
+    else
+        s_set_task (self, request);
+    curl->easy_setopt (easy, CURLOPT_CUSTOMREQUEST, request->probes ? "OPTIONS" : NULL);
+    curl->easy_setopt (easy, CURLOPT_TIMEOUT_MS, request->probes ? REACH_MS : 0L);
+    curl->easy_setopt (easy, CURLOPT_HTTPHEADER, request->headers);
+    curl->multi_add_handle (self->multi, easy);
+    request->running = true;
+    self->curl_at = INT64_MIN;
+}
+
+//  Ends a transfer. libcurl closes the connection unless it has read the whole answer.
+
+static void
+s_stop (post_t *self, request_t *request)
+{
+    if (request->running)
+        self->curl.multi_remove_handle (self->multi, request->easy);
+    request->running = false;
+}
+
+static void
+s_finish (post_t *self, request_t *request, verdict_ending_t ending)
+{
+    s_stop (self, request);
+    request->end.ending = ending;
+    verdict_t verdict = post_answer_verdict (&request->answer, &request->end);
+    if (verdict == VERDICT_UNRUNNABLE
+        || (verdict == VERDICT_RETRY && !post_answer_is_alive (&request->answer)))
+        self->in_doubt = true;
+    request->next = self->finished;
+    self->finished = request;
+}
+
+static void
+s_on_done (post_t *self, request_t *request, CURLcode code)
+{
+    if (request->probes && post_answer_is_alive (&request->answer)) {
+        self->in_doubt = false;
+        s_stop (self, request);
+        s_send (self, request);
+        return;
+    }
+    //  These errors are those of a second try, which s_on_connected does not allow
+    if (request->end.sent
+        && (code == CURLE_ABORTED_BY_CALLBACK || code == CURLE_COULDNT_CONNECT))
+        request->end.error = "the connection has ended";
+    else if (code != CURLE_OK)
+        request->end.error =
+            *request->error ? request->error : self->curl.easy_strerror (code);
+    s_finish (self, request, ENDING_NONE);
+}
+
+//  Lets libcurl handle its sockets and its deadline, and ends requests that are late.
+
+static void
+s_turn (post_t *self, int64_t now)
+{
+    const remote_curl_t *curl = &self->curl;
+    struct epoll_event events [EVENTS_A_TURN];
+    int left = 0;
+    long wait_ms = -1;
+    int count = epoll_wait (self->epoll, events, EVENTS_A_TURN, 0);
+    for (int at = 0; at < count; at++)
+        curl->multi_socket_action (self->multi, events [at].data.fd, 0, &left);
+    if (self->curl_at <= now)
+        curl->multi_socket_action (self->multi, CURL_SOCKET_TIMEOUT, 0, &left);
+    for (CURLMsg *note; (note = curl->multi_info_read (self->multi, &left));) {
+        void *request = NULL;
+        curl->easy_getinfo (note->easy_handle, CURLINFO_PRIVATE, &request);
+        s_on_done (self, request, note->data.result);
+    }
+    for (uint32_t at = 0; at < self->limits.slots; at++) {
+        if (self->requests [at].running && self->requests [at].until <= now)
+            s_finish (self, &self->requests [at], ENDING_LATE);
+    }
+    curl->multi_timeout (self->multi, &wait_ms);
+    self->curl_at = wait_ms < 0 ? EXEC_NEVER : now + wait_ms;
+}
+
+//  ---------------------------------------------------------------------------------
+//  The functions of the runner
+
+//  Frees the request whose outcome was returned last, and with it the bytes of the outcome.
+
+static void
+s_free_returned (post_t *self)
+{
+    request_t *request = self->returned;
+    if (!request)
+        return;
+    self->returned = NULL;
+    post_answer_clear (&request->answer);
+    request->next = self->free;
+    self->free = request;
+}
+
+static uint32_t
+s_room (const void *runner)
+{
+    const post_t *self = runner;
+    return self->limits.slots - self->busy;
+}
+
+static bool
+s_start (void *runner, void *tag, const program_task_t *task, int64_t now)
+{
+    post_t *self = runner;
+    s_free_returned (self);
+    request_t *request = self->free;
+    assert (request);
+    self->free = request->next;
+    self->busy++;
+    int64_t limit_ms = program_time_limit (task, self->limits.time_limit_ms);
+    request->tag = tag;
+    request->task = *task;
+    request->started = now;
+    request->until = limit_ms > 0 ? now + limit_ms : EXEC_NEVER;
+    request->end = (post_end_t){.address = self->address, .time_limit_ms = limit_ms};
+    if (!request->easy)
+        s_open (self, request);
+    s_send (self, request);
+    return true;
+}
+
+static void
+s_cancel (void *runner, const void *tag, int64_t now)
+{
+    post_t *self = runner;
+    (void) now;
+    for (uint32_t at = 0; at < self->limits.slots; at++) {
+        if (self->requests [at].running && self->requests [at].tag == tag)
+            s_finish (self, &self->requests [at], ENDING_CANCELLED);
+    }
+}
+
+static bool
+s_next (void *runner, int64_t now, exec_outcome_t *outcome)
+{
+    post_t *self = runner;
+    s_free_returned (self);
+    if (!self->finished)
+        s_turn (self, now);
+    request_t *request = self->returned = self->finished;
+    if (!request)
+        return false;
+    self->finished = request->next;
+    self->busy--;
+    const post_answer_t *answer = &request->answer;
+    *outcome = (exec_outcome_t){.tag = request->tag,
+                                .verdict = post_answer_verdict (answer, &request->end),
+                                .ran_ms = now - request->started};
+    if (outcome->verdict == VERDICT_LATER)
+        outcome->delay_ms = answer->delay_ms;
+    if (outcome->verdict == VERDICT_DONE)
+        outcome->result = (stint_bytes_t){answer->body.data, answer->body.size};
+    else
+        outcome->text =
+            (stint_bytes_t){(const uint8_t *) self->text,
+                            post_answer_text (answer, &request->end, self->text)};
+    return true;
+}
+
+static int64_t
+s_deadline (const void *runner)
+{
+    const post_t *self = runner;
+    int64_t deadline = self->finished ? INT64_MIN : self->curl_at;
+    for (uint32_t at = 0; at < self->limits.slots; at++) {
+        if (self->requests [at].running)
+            deadline = stint_clock_earlier (deadline, self->requests [at].until);
+    }
+    return deadline;
+}
+
+static void
+s_destroy (void *runner)
+{
+    post_t *self = runner;
+    for (uint32_t at = 0; at < self->limits.slots; at++) {
+        request_t *request = &self->requests [at];
+        s_stop (self, request);
+        self->curl.easy_cleanup (request->easy);
+        self->curl.slist_free_all (request->headers);
+        free (request->answer.body.data);
+    }
+    self->curl.multi_cleanup (self->multi);
+    close (self->epoll);
+    free (self->requests);
+    free (self->type);
+    free (self);
+}
+
+char *
+post_check (const char *url)
+{
+    remote_curl_t curl;
+    char address [DATA_SHOWN_SIZE];
+    char *fault = remote_curl_open (&curl, PURPOSE);
+    if (fault)
+        return fault;
+    CURLU *parts = curl.url ();
+    CURLUcode code = curl.url_set (parts, CURLUPART_URL, url, 0);
+    curl.url_cleanup (parts);
+    return code == CURLUE_OK ? NULL
+                             : stint_format ("--post \"%s\": %s", data_shown (url, address),
+                                             curl.url_strerror (code));
+}
+
+runner_t
+post_runner (const post_settings_t *settings, const exec_settings_t *limits)
+{
+    signal (SIGPIPE, SIG_IGN);
+    post_t *self = stint_make (1, sizeof (post_t));
+    self->settings = *settings;
+    self->limits = *limits;
+    data_shown (settings->url, self->address);
+    self->type = stint_format ("Content-Type: %s", settings->type);
+    char *fault = remote_curl_open (&self->curl, PURPOSE);
+    assert (!fault);
+    self->multi = self->curl.multi_init ();
+    self->epoll = epoll_create1 (EPOLL_CLOEXEC);
+    if (!self->multi || self->epoll < 0)
+        abort ();
+    self->curl.multi_setopt (self->multi, CURLMOPT_SOCKETFUNCTION, s_on_socket);
+    self->curl.multi_setopt (self->multi, CURLMOPT_SOCKETDATA, self);
+    self->curl.multi_setopt (self->multi, CURLMOPT_MAXCONNECTS, (long) limits->slots);
+    self->curl_at = EXEC_NEVER;
+    self->requests = stint_make (limits->slots, sizeof (request_t));
+    for (uint32_t at = 0; at < limits->slots; at++) {
+        request_t *request = &self->requests [at];
+        request->answer.result_max =
+            limits->result_max ? limits->result_max : EXEC_RESULT_MAX;
+        request->next = self->free;
+        self->free = request;
+    }
+    return (runner_t){.self = self,
+                      .fd = self->epoll,
+                      .room = s_room,
+                      .start = s_start,
+                      .cancel = s_cancel,
+                      .next = s_next,
+                      .deadline = s_deadline,
+                      .destroy = s_destroy};
+}

@@ -1,0 +1,36 @@
+//  post: a runner that sends each task to a web application (stint-worker --post)
+//  SPDX-License-Identifier: MPL-2.0
+//
+//  Each slot has at most one request at a time, and all slots share the connections. An
+//  attempt is sent once. A task that has not been sent has the verdict VERDICT_UNRUNNABLE,
+//  so the worker pauses and the attempt does not count.
+//
+//  A proxy accepts requests even if the application behind it is down. After a request that
+//  the application has not answered itself, the runner is therefore in doubt: before each
+//  task it sends a probe, a request with the method OPTIONS, until a probe is answered. An
+//  outage so costs one attempt for each slot at most, and a task that makes the application
+//  crash still uses up its attempts.
+
+#ifndef WORKER_POST_H
+#define WORKER_POST_H
+
+#include "post_secret.h"
+#include "runner.h"
+
+//  The texts must exist as long as the runner.
+
+typedef struct {
+    const char *url;       //  Address of the application; null: the worker runs programs
+    const char *type;      //  Content-Type of payloads
+    post_secret_t secret;  //  Key of the signatures
+} post_settings_t;
+
+//  Loads libcurl, and lets it read an address. Sends nothing. Returns null, or an error
+//  message that the caller frees.
+char *post_check (const char *url);
+
+//  Creates a runner for an address that post_check has accepted. Uses `slots`,
+//  `time_limit_ms` and `result_max` of the limits. Makes the process ignore SIGPIPE.
+runner_t post_runner (const post_settings_t *settings, const exec_settings_t *limits);
+
+#endif
