@@ -76,6 +76,7 @@ test      ruby-ffi-rzmq    package  ruby-ffi-rzmq
 test      ruby-msgpack     package  ruby-msgpack
 test      php-cli          program  /usr/bin/php
 test      php-sqlite3      package  php-sqlite3
+test      php-curl         package  php-curl
 test      php-zmq          package  php-zmq
 test      php-msgpack      package  php-msgpack
 test      default-jdk-headless package default-jdk-headless

@@ -63,7 +63,7 @@ own="s|/tmp/hello|$home/hello|g
 #  The beginning of the page, and the section of the language
 text=$(awk -v wanted="$language" '/^## / { other = tolower ($2) != wanted } !other' "$page" | sed "$own")
 mapfile -t commands < <(awk '/^```/ { on = !on; next } on' <<< "$text")
-mapfile -t rows < <(grep '^|.*`' <<< "$text" | tr -d '`' | sed 's/ *| */|/g')
+mapfile -t rows < <(sed -n '/^## /,${/^|.*`/p}' <<< "$text" | tr -d '`' | sed 's/ *| */|/g')
 [ ${#rows[@]} -gt 0 ] || fail "$page has no commands for $language"
 
 cp -r "examples/languages/$language" "$home/copy" && cd "$home/copy" || exit
@@ -109,8 +109,9 @@ start_servers ()
     for program in "${programs[@]}"; do
         begin "$program" bash -c "exec ${servers[$program]}"
         pids[$program]=$last
-        await 20 'the broker answers' answers
     done
+    await 20 'the broker answers' answers
+    [ "$way" != HTTP ] || await 20 'stint-web answers' curl -so /dev/null "$STINT_WEB_LISTEN/livez"
 }
 
 kill_servers ()
@@ -194,6 +195,15 @@ check_failure ()
     says '^A$' stint push --wait --timeout 90s upper a || fail "$worker does not continue"
 }
 
+#  A worker repeats a request while no server answers, but ends at a refusal.
+check_refusal ()
+{
+    STINT_WEB_READ_ONLY=yes start_servers
+    says 403 timeout 90 bash -c "exec $worker" || fail "$worker does not show a refusal"
+    [ "$code" -eq 1 ] || fail "$worker does not end at a refusal"
+    kill_servers
+}
+
 unanswered=
 for row in "${rows[@]}"; do
     IFS='|' read -r _ way worker client <<< "$row"
@@ -208,6 +218,7 @@ for row in "${rows[@]}"; do
     kill "$working"
     end 20 "$working"
     kill_servers
+    [ "$way" != HTTP ] || check_refusal
     #  A failure behind the door is silence. The next rows run while the client waits.
     if [ "$way" = door ]; then
         begin unanswered bash -c "exec $client > $home/unanswered"
