@@ -92,7 +92,8 @@ LIBSTINT := $(call object,common/*.c client/library/*.c worker/library/*.c)
 SHARED := $(call object,common/run/*.c)
 BROKER := $(call object,common/*.c broker/*.c broker/*/*.c broker/*/*/*.c)
 WEB := $(call object,client/web/*.c client/api/*.c)
-DOOR := $(call object,client/door/*.c)
+DOOR := $(call object,client/door/*.c client/sqs/*.c)
+DOOR_LIBS := -lmicrohttpd -ljansson -lnettle
 DATA := $(SHARED) $(call object,$(addprefix worker/,$(addsuffix /*.c,\
                                  source pieces share shuffle data)))
 DATA_LIBS := -lz -ldeflate -lbz2 -llzma -lzstd -llz4 -lexpat -ljansson
@@ -134,10 +135,10 @@ FUZZED := $(filter-out %/main.o,$(sort $(BROKER) $(LIBSTINT) $(SHARED))) \
 PURE_FOLDERS := $(addprefix broker/,journal cluster/raft state apply decide explain core)
 ORDER := common $(PURE_FOLDERS) $(addprefix broker/,store backup peers cluster) broker, \
          common common/run client/library $(addprefix client/,print alerts input call local \
-             map reduce top export command proxy api web door) client, \
+             map reduce top export command proxy api web sqs door) client, \
          common common/run worker/library $(addprefix worker/,exec pool source pieces \
              share shuffle data post) worker, \
-         client/library worker/pool, worker/library client/proxy client/api client/door
+         client/library worker/pool, worker/library client/proxy client/api client/sqs client/door
 PURE := $(call object,$(PURE_FOLDERS:%=%/*.c) \
                       $(addprefix common/stint_,cause.c error.c meta.c need.c peer.c pack.c \
                                                 reason.c sum.c text.c wire.c words.c zone.c))
@@ -154,11 +155,12 @@ $(B)/stint: $(B)/client/main.o $(B)/client.a $(B)/libstint.a
 $(B)/stint-web: $(WEB) $(B)/client.a $(B)/libstint.a
 $(B)/stint-web: EXTRA = -lmicrohttpd -ljansson
 $(B)/client/web/web_reply.o: client/web/page.html
-$(B)/stint-door: $(DOOR) $(B)/client.a $(B)/libstint.a
+$(B)/stint-door: $(DOOR) $(B)/client/web/web_access.o $(B)/client.a $(B)/libstint.a
+$(B)/stint-door: EXTRA = $(DOOR_LIBS)
 $(B)/stint-data: $(DATA) $(B)/libstint.a
 $(B)/stint-data: EXTRA = $(DATA_LIBS)
 $(B)/check: $(CHECK) $(WHOLE) $(filter-out %/main.o,$(WEB) $(DOOR) $(DATA))
-$(B)/check: EXTRA = -lcriterion -lmicrohttpd -ljansson $(DATA_LIBS)
+$(B)/check: EXTRA = -lcriterion $(DOOR_LIBS) $(DATA_LIBS)
 $(BENCHES): $(B)/%: $(T)/bench/%.o $(BENCH_PARTS) $(WHOLE)
 $(B)/bench_peers: $(T)/bench/bench_tasks.o $(call object,tests/peers/*.c) $(BENCH_PARTS) $(WHOLE)
 $(CRASHES): $(B)/%: $(T)/chaos/%.o $(T)/chaos/history.o $(B)/libstint.a
@@ -167,7 +169,7 @@ $(SOAKS): $(B)/%: $(T)/chaos/%.o $(T)/chaos/zmtp.o $(B)/libstint.a
 $(PARTS): $(B)/%: $(T)/house/%.o $(T)/unit/must_alone.o $(WHOLE)
 $(B)/sim: $(SIM) $(PURE)
 $(B)/tables: $(call object,tests/house/tables*.c) $(WHOLE) $(filter-out %/main.o,$(WEB) $(DOOR))
-$(B)/tables: EXTRA = -lmicrohttpd -ljansson
+$(B)/tables: EXTRA = $(DOOR_LIBS)
 
 $(PROGRAMS) $(BENCHES) $(B)/bench_peers $(CRASHES) $(CHAOSES) $(SOAKS) $(PARTS) $(B)/check $(B)/sim $(B)/tables:
 	@echo "  link  $@"
@@ -189,6 +191,10 @@ $(B)/fuzz_pieces: $(filter-out %/main.o,$(DATA))
 $(B)/fuzz_pieces: LDLIBS += $(DATA_LIBS)
 $(B)/fuzz_post: $(addprefix $(B)/worker/,post/post_answer.o post/post_secret.o exec/buffer.o)
 $(B)/fuzz_door: $(addprefix $(B)/client/door/door_,body.o name.o speech.o)
+$(filter $(B)/fuzz_sqs_%,$(FUZZERS)): $(T)/fuzz/draw_sqs.o $(B)/client/web/web_access.o \
+    $(patsubst %,$(B)/client/sqs/sqs_%.o,access answer attribute fault form message queue \
+                                         receipt request signature text)
+$(B)/fuzz_sqs_%: LDLIBS += -ljansson -lnettle
 
 $(B)/libstint.a: $(LIBSTINT)
 $(B)/client.a: $(filter-out %/main.o,$(CLIENT))

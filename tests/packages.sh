@@ -26,6 +26,7 @@ build     libsodium-dev    module   libsodium
 build     libraft-dev      atleast  raft=0.22
 build     libmicrohttpd-dev module libmicrohttpd
 build     libjansson-dev   module   jansson
+build     nettle-dev       module   nettle
 build     liblz4-dev       module   liblz4
 build     zlib1g-dev       module   zlib
 build     libdeflate-dev   header   libdeflate.h
@@ -56,6 +57,7 @@ test      esbuild          program  esbuild
 test      python3-asyncssh python   asyncssh
 test      python3-pip      python   pip
 test      python3-pytest   python   pytest
+test      python3-boto3    python   boto3
 test      python3-celery   python   celery
 test      python3-joblib   python   joblib
 test      python3-cloudpickle python cloudpickle

@@ -19,6 +19,7 @@
 
 //  Static, because functions of the C library have no argument for the state of this file.
 static atomic_bool s_everyone;
+static atomic_int s_spared = -1;
 
 //  For each connection, how many bytes of the greeting are missing, plus 1; 0: its
 //  handshake was read.
@@ -28,6 +29,12 @@ void
 door_gate_open (bool everyone)
 {
     atomic_store (&s_everyone, everyone);
+}
+
+void
+door_gate_spare (int listener)
+{
+    atomic_store (&s_spared, listener);
 }
 
 //  ---------------------------------------------------------------------------------
@@ -86,13 +93,14 @@ static int
 s_accept (int file, struct sockaddr *address, socklen_t *size, int flags)
 {
     int accepted = (int) syscall (SYS_accept4, file, address, size, flags);
-    if (accepted >= 0 && !s_may_enter (file, accepted)) {
+    bool spared = file == atomic_load (&s_spared);
+    if (accepted >= 0 && !spared && !s_may_enter (file, accepted)) {
         close (accepted);
         errno = ECONNABORTED;
         return -1;
     }
     if (accepted >= 0 && accepted < FILES_MAX)
-        atomic_store (&s_missing [accepted], GREETING + 1);
+        atomic_store (&s_missing [accepted], spared ? 0 : GREETING + 1);
     return accepted;
 }
 

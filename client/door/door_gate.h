@@ -21,4 +21,7 @@
 //  that connect to an address of the network may always do so.
 void door_gate_open (bool everyone);
 
+//  Leaves the connections of a listening socket alone, which is not one of libzmq.
+void door_gate_spare (int listener);
+
 #endif

@@ -6,10 +6,12 @@
 #include <limits.h>
 #include <string.h>
 
+#include "door_name.h"
 #include "stint_group_settings.h"
 #include "stint_log.h"
 #include "stint_program.h"
 #include "stint_wire.h"
+#include "tcp_listen.h"
 
 static const stint_option_t s_options [] = {
     {"listen", STINT_OPTION_TEXT, "tcp://127.0.0.1:5555", 1, 255, NULL, "listen", 'l',
@@ -18,6 +20,18 @@ static const stint_option_t s_options [] = {
     {"listen-pirates", STINT_OPTION_TEXT, "tcp://127.0.0.1:5556", 1, 255, NULL,
      "listen-pirates", 0, "STINT_DOOR_LISTEN_PIRATES", false, "ENDPOINT",
      "where Paranoid Pirate workers connect; none: nowhere"},
+    {"listen-sqs", STINT_OPTION_TEXT, NULL, 3, 255, NULL, "listen-sqs", 0,
+     "STINT_DOOR_LISTEN_SQS", false, "ADDRESS:PORT",
+     "where clients of SQS connect, as 127.0.0.1:9324; the door then serves the guide's "
+     "protocols only if one of their addresses is given"},
+    {"sqs-keys", STINT_OPTION_PATH, NULL, 1, PATH_MAX, NULL, "sqs-keys", 0,
+     "STINT_DOOR_SQS_KEYS", false, "FOLDER",
+     "clients of SQS must sign with one of the keys in this folder"},
+    {"tls-certificate", STINT_OPTION_PATH, NULL, 1, PATH_MAX, NULL, "tls-certificate", 0,
+     "STINT_DOOR_TLS_CERTIFICATE", false, "FILE",
+     "answer clients of SQS over HTTPS, with the certificates in this PEM file"},
+    {"tls-key", STINT_OPTION_PATH, NULL, 1, PATH_MAX, NULL, "tls-key", 0,
+     "STINT_DOOR_TLS_KEY", false, "FILE", "the private key for --tls-certificate"},
     {"group", STINT_OPTION_TEXT, "pirate", 1, STINT_GROUP_MAX, NULL, "group", 'g',
      "STINT_DOOR_GROUP", false, "GROUP",
      "group of Paranoid Pirate workers, and of requests that name no service"},
@@ -48,7 +62,9 @@ static const char s_about [] =
     "and\n"
     "workers of the Majordomo protocol (MDP/0.1), Paranoid Pirate workers, and "
     "clients\n"
-    "with a REQ socket. A service of theirs is a group of stint.\n";
+    "with a REQ socket. A service of theirs is a group of stint.\n\n"
+    "With --listen-sqs, lets clients of Amazon SQS use the broker. A queue is a group;\n"
+    "stint-sqs(7) has the details.\n";
 
 //  Reads the key file, and finds the broker, whose endpoint may be in the key file. Returns
 //  an exit code, or STINT_PROGRAM_GO_ON.
@@ -65,6 +81,8 @@ s_take_broker (door_options_t *self)
         return code;
     self->broker.broker = self->endpoint.address;
     self->broker.key_file = file;
+    self->sqs.broker = self->endpoint.address;
+    self->sqs.key_file = file;
     return STINT_PROGRAM_GO_ON;
 }
 
@@ -85,6 +103,32 @@ s_take_groups (door_options_t *self)
     return stint_config_faults (self->config) == 0;
 }
 
+//  Reads the options for clients of SQS. Returns null, or what is wrong with them.
+
+static const char *
+s_take_sqs (door_options_t *self)
+{
+    const stint_config_t *config = self->config;
+    sqs_settings_t *sqs = &self->sqs;
+    *sqs = (sqs_settings_t){.listen = stint_config_text (config, "listen-sqs"),
+                            .keys = stint_config_text (config, "sqs-keys"),
+                            .certificate = stint_config_text (config, "tls-certificate"),
+                            .private_key = stint_config_text (config, "tls-key"),
+                            .everyone = self->everyone,
+                            .groups = self->broker.groups,
+                            .lists = door_name_listed};
+    self->guide = !sqs->listen || stint_config_given (config, "listen")
+                  || (stint_config_given (config, "listen-pirates")
+                      && strcmp (self->listen [1], "none") != 0);
+    if (!sqs->listen && (sqs->keys || sqs->certificate || sqs->private_key))
+        return "--sqs-keys, --tls-certificate and --tls-key need --listen-sqs";
+    if (sqs->listen && !tcp_listen_port (sqs->listen))
+        return "--listen-sqs is ADDRESS:PORT, as in 127.0.0.1:9324 or [::1]:9324";
+    if (!sqs->certificate != !sqs->private_key)
+        return "--tls-certificate and --tls-key belong together";
+    return NULL;
+}
+
 static int
 s_take (door_options_t *self)
 {
@@ -96,6 +140,9 @@ s_take (door_options_t *self)
     if (!s_take_groups (self))
         return stint_program_fail ("stint-door", config, "");
     self->everyone = stint_config_boolean (config, "all-users");
+    const char *wrong = s_take_sqs (self);
+    if (wrong)
+        return stint_program_usage ("stint-door", wrong);
     self->broker.expires_ms = stint_config_number (config, "expires");
     self->heartbeat_ms = stint_config_number (config, "heartbeat");
     stint_log_start (stint_log_level (stint_config_text (config, "log")));

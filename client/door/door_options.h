@@ -5,6 +5,7 @@
 #define CLIENT_DOOR_OPTIONS_H
 
 #include "door_lane.h"
+#include "sqs_service.h"
 #include "stint_program.h"
 
 typedef struct {
@@ -15,6 +16,8 @@ typedef struct {
     const char *pirates;   //  Group of pirate workers, and of requests without a service
     int64_t heartbeat_ms;  //  Interval of the heartbeats of MDP workers
     bool everyone;         //  Serve all users of this machine
+    bool guide;            //  Serve the protocols of the guide
+    sqs_settings_t sqs;    //  Settings for clients of SQS; without `listen`, there are none
 } door_options_t;
 
 //  Reads the command line and the environment, finds the broker and starts the log. Borrows

@@ -1,4 +1,4 @@
-//  stint-door: lets programs of the ZeroMQ guide use a stint broker
+//  stint-door: lets programs of the ZeroMQ guide and clients of SQS use a stint broker
 //  SPDX-License-Identifier: MPL-2.0
 
 #include <assert.h>
@@ -6,7 +6,6 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/random.h>
-#include <sys/resource.h>
 #include <sys/signalfd.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -16,6 +15,7 @@
 #include "door_gate.h"
 #include "door_options.h"
 #include "door_worker.h"
+#include "sqs_server.h"
 #include "stint_clock.h"
 #include "stint_log.h"
 #include "stint_systemd.h"
@@ -23,7 +23,8 @@
 #define TURN_MAX 512  //  Most messages from a socket before a look at everything else
 #define WAIT_MS 1000  //  Longest wait
 
-//  Everything that runs.
+//  Everything that runs. Without the protocols of the guide, `context` and all that
+//  belongs to them is null.
 
 typedef struct {
     void *context;      //  libzmq context of the sockets
@@ -32,6 +33,7 @@ typedef struct {
     door_clients_t *clients;  //  Clients, and their requests
     door_workers_t *workers;  //  Workers, and their tasks
     door_message_t message;   //  The current message
+    sqs_server_t *sqs;        //  Serves clients of SQS; null: there are none
     stint_systemd_t systemd;  //  Connection to systemd
 } program_t;
 
@@ -58,19 +60,6 @@ s_random (void)
     ssize_t size = getrandom (&number, sizeof number, 0);
     assert (size == (ssize_t) sizeof number);
     return number;
-}
-
-//  Allows as many open files as the system does. libzmq needs one for each connection, and
-//  several for each group.
-
-static void
-s_raise_limit (void)
-{
-    struct rlimit limit;
-    if (getrlimit (RLIMIT_NOFILE, &limit) == 0) {
-        limit.rlim_cur = limit.rlim_max;
-        setrlimit (RLIMIT_NOFILE, &limit);
-    }
 }
 
 //  ---------------------------------------------------------------------------------
@@ -117,39 +106,49 @@ s_receive (program_t *self, int64_t now, int side)
     }
 }
 
-//  Waits until something arrives, or until a time.
+//  Waits until something arrives, or until a time. Returns true if a signal has come.
 
-static void
+static bool
 s_wait (const program_t *self, int signals, int64_t until)
 {
-    zmq_pollitem_t items [6 + DOOR_GROUPS_MAX] = {
+    zmq_pollitem_t items [7 + DOOR_GROUPS_MAX] = {
+        {NULL, signals, ZMQ_POLLIN, 0},
+        {NULL, self->sqs ? sqs_server_fd (self->sqs) : -1, ZMQ_POLLIN, 0},
         {self->routers [0], 0, ZMQ_POLLIN, 0},
         {self->routers [1], -1, ZMQ_POLLIN, 0},
         {self->watches [0], 0, ZMQ_POLLIN, 0},
         {self->watches [1], -1, ZMQ_POLLIN, 0},
-        {NULL, door_clients_fd (self->clients), ZMQ_POLLIN, 0},
-        {NULL, signals, ZMQ_POLLIN, 0},
+        {NULL, self->context ? door_clients_fd (self->clients) : -1, ZMQ_POLLIN, 0},
     };
-    size_t count = 6 + door_workers_items (self->workers, items + 6);
+    size_t count = self->context ? 7 + door_workers_items (self->workers, items + 7) : 2;
     int64_t span = until - stint_clock_ms ();
     span = span < 0 ? 0 : span > WAIT_MS ? WAIT_MS : span;
-    zmq_poll (items, (int) count, (long) span);
+    return zmq_poll (items, (int) count, (long) span) > 0 && items [0].revents;
+}
+
+//  Serves the protocols of the guide. Returns the latest time of the next turn.
+
+static int64_t
+s_turn_guide (program_t *self)
+{
+    int64_t now = stint_clock_ms ();
+    s_receive (self, now, 0);
+    s_receive (self, now, 1);
+    int64_t until = door_workers_turn (self->workers, now);
+    return stint_clock_earlier (until, door_clients_turn (self->clients, now));
 }
 
 static void
 s_run (program_t *self, int signals)
 {
-    struct signalfd_siginfo signal;
+    int64_t until;
     stint_systemd_tell (&self->systemd, "READY=1", "Running");
-    while (read (signals, &signal, sizeof signal) != (ssize_t) sizeof signal) {
-        int64_t now = stint_clock_ms ();
-        s_receive (self, now, 0);
-        s_receive (self, now, 1);
-        int64_t until = door_workers_turn (self->workers, now);
-        int64_t other = door_clients_turn (self->clients, now);
+    do {
+        until = self->context ? s_turn_guide (self) : INT64_MAX;
+        if (self->sqs)
+            until = stint_clock_earlier (until, sqs_server_turn (self->sqs));
         stint_systemd_feed (&self->systemd);
-        s_wait (self, signals, other < until ? other : until);
-    }
+    } while (!s_wait (self, signals, until));
     stint_systemd_tell (&self->systemd, "STOPPING=1", "Returning tasks");
 }
 
@@ -205,6 +204,7 @@ s_listen (program_t *self, const door_options_t *options)
 static void
 s_close (program_t *self)
 {
+    sqs_server_destroy (&self->sqs);
     door_workers_destroy (&self->workers);
     door_clients_destroy (&self->clients);
     for (int side = 0; side < 2; side++) {
@@ -215,12 +215,13 @@ s_close (program_t *self)
             zmq_close (self->routers [side]);
         }
     }
-    zmq_ctx_term (self->context);
+    if (self->context)
+        zmq_ctx_term (self->context);
     stint_systemd_stop (&self->systemd);
 }
 
 static int
-s_open (program_t *self, const door_options_t *options)
+s_open_guide (program_t *self, const door_options_t *options)
 {
     if (!s_listen (self, options))
         return STINT_PROGRAM_LISTEN;
@@ -240,6 +241,21 @@ s_open (program_t *self, const door_options_t *options)
     return STINT_PROGRAM_GO_ON;
 }
 
+static int
+s_open (program_t *self, const door_options_t *options)
+{
+    int code = options->guide ? s_open_guide (self, options) : STINT_PROGRAM_GO_ON;
+    if (code != STINT_PROGRAM_GO_ON || !options->sqs.listen)
+        return code;
+    self->sqs = sqs_server_new (&options->sqs, &code);
+    if (!self->sqs)
+        return code;
+    door_gate_spare (sqs_server_listener (self->sqs));
+    fprintf (stderr, "stint-door " STINT_VERSION ": clients of SQS at %s, broker %s\n",
+             sqs_server_url (self->sqs), options->sqs.broker);
+    return code;
+}
+
 int
 main (int argc, char **argv)
 {
@@ -249,7 +265,7 @@ main (int argc, char **argv)
     if (code != STINT_PROGRAM_GO_ON)
         return code;
     int signals = s_open_signals ();
-    s_raise_limit ();
+    stint_program_raise_files ();
     stint_systemd_start (&self.systemd);
     code = s_open (&self, &options);
     if (code == STINT_PROGRAM_GO_ON) {

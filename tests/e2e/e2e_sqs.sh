@@ -1,0 +1,14 @@
+#!/bin/bash
+#  Tests stint-door with clients of SQS: runs the cases in sqs_cases.py.
+#  SPDX-License-Identifier: MPL-2.0
+#
+#    STINT_BIN    directory of the programs                   (.build/release)
+#    PYTHON       Python with the package boto3               (/usr/bin/python3)
+#    ONLY         only the cases whose names contain this     (optional)
+
+set -uo pipefail
+cd "$(dirname "$0")/../.." || exit
+. tests/e2e/scene.sh e2e_sqs stint-door
+
+SCENE_HOME=$home AWS_EC2_METADATA_DISABLED=true AWS_CONFIG_FILE=$home/none \
+    AWS_SHARED_CREDENTIALS_FILE=$home/none "${PYTHON:-/usr/bin/python3}" -B tests/e2e/sqs_cases.py

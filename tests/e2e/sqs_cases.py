@@ -1,0 +1,798 @@
+#  What stint-door does for clients of SQS. Each case has a broker and a door of its own.
+#  SPDX-License-Identifier: MPL-2.0
+#
+#  e2e_sqs.sh runs this file.
+
+import base64
+import concurrent.futures
+import hashlib
+import json
+import os
+import re
+import signal
+import socket
+import subprocess
+import sys
+import time
+import traceback
+
+import boto3
+import botocore.config
+
+from sqs_scene import Scene, Skipped, finish, kill, refused, said, same, until
+
+MEBIBYTE = 1 << 20
+BAD = "InvalidParameterValue"
+
+
+def text(value, kind="String"):
+    return {"DataType": kind, "StringValue": value}
+
+
+def number(message):
+    """Returns the number of the task of a message."""
+    return int(message.ReceiptHandle.partition("-")[0])
+
+
+def entries(*parameters):
+    return [dict(given, Id=f"e{at}") for at, given in enumerate(parameters)]
+
+
+def boto(door, url=None, **options):
+    return boto3.session.Session().client(
+        "sqs", endpoint_url=url or door.url, region_name="eu-west-1",
+        aws_access_key_id=door.key[0], aws_secret_access_key=door.key[1],
+        config=botocore.config.Config(retries={"max_attempts": 0}, proxies={}), **options)
+
+
+def redriven(door, count, suffix="", **attributes):
+    """Returns a new queue, and that for its dead letters."""
+    dead = door.create("dead" + suffix, **attributes)
+    policy = {"deadLetterTargetArn": dead.arn, "maxReceiveCount": str(count)}
+    return door.create("work" + suffix, RedrivePolicy=policy, **attributes), dead
+
+
+def result(scene, task):
+    scene.stint("wait", str(task))
+    return scene.stint("result", str(task)).strip()
+
+
+def is_polling(scene):
+    """Returns true if the door has asked the broker for more tasks than it holds."""
+    workers = [json.loads(line) for line in scene.stint("--json", "worker").splitlines()]
+    return any(worker["capacity"] > worker["held"] for worker in workers)
+
+
+#  Messages
+
+def case_boto3_sends_receives_and_deletes(scene, door):
+    client = boto(door)
+    url = client.create_queue(QueueName="mail", Attributes={"VisibilityTimeout": "600"},
+                              tags={"team": "<blue> & red"})["QueueUrl"]
+    same(url, f"{door.url}/000000000000/mail")
+    same(client.list_queue_tags(QueueUrl=url)["Tags"], {"team": "<blue> & red"})
+    body = "<a href=\"x\">é \U0001f600\r\n\t&amp; + %41 \\</a>"
+    attributes = {"size": text("7", "Number.int"),
+                  "mark": {"DataType": "Binary", "BinaryValue": b"\0\1\xff"}}
+    sent = client.send_message(QueueUrl=url, MessageBody=body, MessageAttributes=attributes)
+    same(sent["MD5OfMessageBody"], hashlib.md5(body.encode()).hexdigest())
+    [message] = client.receive_message(QueueUrl=url, WaitTimeSeconds=20, AttributeNames=["All"],
+                                       MessageAttributeNames=["All"])["Messages"]
+    same((message["Body"], message["MessageAttributes"]), (body, attributes))
+    for name, other in (("MessageId", "MessageId"), ("MD5OfBody", "MD5OfMessageBody"),
+                        ("MD5OfMessageAttributes", "MD5OfMessageAttributes")):
+        same(message[name], sent[other])
+    assert abs(int(message["Attributes"]["SentTimestamp"]) / 1000 - time.time()) < 600
+    same(door.queue("mail").counts(), (0, 1, 0))
+    client.delete_message(QueueUrl=url, ReceiptHandle=message["ReceiptHandle"])
+    same(scene.task(int(sent["MessageId"][-12:]))["state"], "done")
+    try:
+        client.get_queue_url(QueueName="post")
+        raise AssertionError("the queue exists")
+    except client.exceptions.QueueDoesNotExist as error:
+        same(error.response["Error"]["Code"], "AWS.SimpleQueueService.NonExistentQueue")
+
+
+def case_forms_are_answered_in_xml(scene, door):
+    door.form({"Action": "CreateQueue", "QueueName": "q", "Attribute.Name": "VisibilityTimeout",
+               "Attribute.Value": "600"})
+    fields = {"Action": "SendMessageBatch"}
+    for at in (10, 9, 1):
+        entry = f"SendMessageBatchRequestEntry.{at}."
+        fields |= {entry + "Id": f"m{at}", entry + "MessageBody": f"{at}\r<" if at > 1 else "\0",
+                   entry + "MessageAttribute.1.Name": "a",
+                   entry + "MessageAttribute.1.Value.DataType": "String",
+                   entry + "MessageAttribute.1.Value.StringValue": "b"}
+    answer = door.form(fields, "/123/q/").find("SendMessageBatchResult")
+    same([(entry.tag, entry.findtext("Id"), entry.findtext("Code")) for entry in answer],
+         [("SendMessageBatchResultEntry", "m9", None), ("SendMessageBatchResultEntry", "m10", None),
+          ("BatchResultErrorEntry", "m1", "InvalidMessageContents")])
+    query = "/123/q?Action=ReceiveMessage&WaitTimeSeconds=20&MessageAttributeName.1=All"
+    message = door.form(b"", query).find("ReceiveMessageResult/Message")
+    same(message.findtext("Body"), "9\r<")
+    same(message.findtext("MessageAttribute/Value/StringValue"), "b")
+    answer = door.form({"Action": "DeleteMessage", "QueueUrl": "q",
+                        "ReceiptHandle": message.findtext("ReceiptHandle")})
+    same([element.tag for element in answer], ["ResponseMetadata"])
+    same(door.queue("q").counts(), (1, 0, 0))
+
+
+def case_a_message_is_hidden_until_its_time_out(scene, door):
+    queue = door.create("q", VisibilityTimeout=1)
+    queue.send("one")
+    began = time.monotonic()
+    first, second = queue.one(), queue.one(VisibilityTimeout=600)
+    assert time.monotonic() - began >= 0.99
+    same(second.MessageId, first.MessageId)
+    same(second.Attributes, first.Attributes | {"ApproximateReceiveCount": "2"})
+    refused("MessageNotInflight", "not in flight", queue.hide, first, 5)
+    queue.delete(first)
+    same(queue.counts(), (0, 1, 0))
+    refused(BAD, "from its receive", door.queue("q").hide, old(second), 43200)
+    poll = door.begin("ReceiveMessage", QueueUrl=queue.url, WaitTimeSeconds=20,
+                      VisibilityTimeout=600)
+    queue.hide(second, 0)
+    [third] = finish(poll)["Messages"]
+    began = time.monotonic()
+    queue.ChangeMessageVisibility(ReceiptHandle=third["ReceiptHandle"], VisibilityTimeout=2)
+    fourth = queue.one(VisibilityTimeout=600)
+    assert time.monotonic() - began >= 1.99
+    for _ in range(2):
+        queue.delete(fourth)
+    same(queue.counts(), (0, 0, 0))
+
+
+def old(message):
+    """Returns a message when its receive is more than a second ago."""
+    received = int(message.ReceiptHandle.split("-")[2])
+    until("the next second", lambda: time.time() >= received + 1)
+    return message
+
+
+def case_a_message_returns_more_often_than_a_task(scene, door):
+    queue = door.create("q")
+    queue.send("one")
+    for count in range(1, 13):
+        message = queue.one(VisibilityTimeout=0)
+        same(message.Attributes["ApproximateReceiveCount"], str(count))
+    until("the message is visible", lambda: queue.counts() == (1, 0, 0))
+    queue.delete(message)
+    same((queue.counts(), scene.task(number(message))["state"]), ((0, 0, 0), "cancelled"))
+
+
+def case_delays_and_retention(scene, door):
+    queue = door.create("q", DelaySeconds=900, MessageRetentionPeriod=1000)
+    began = time.monotonic()
+    queue.send("late")
+    queue.send("soon", DelaySeconds=1)
+    queue.send("now", DelaySeconds=0)
+    same(sorted(queue.drain(2)), ["now", "soon"])
+    assert time.monotonic() - began >= 0.99
+    same(queue.counts(), (0, 0, 1))
+    same(scene.task(1)["deadline_ms"], 1000000)
+    queue.PurgeQueue()
+    same(queue.counts(), (0, 0, 0))
+
+
+def case_a_poll_waits_as_long_as_its_queue_says(scene, door):
+    queue = door.create("q", ReceiveMessageWaitTimeSeconds=1)
+    began = time.monotonic()
+    same(queue.ReceiveMessage(), {})
+    assert time.monotonic() - began >= 0.99
+
+
+def case_a_poll_whose_client_has_gone_takes_nothing(scene, door):
+    queue = door.create("q", VisibilityTimeout=600)
+    poll = door.begin("ReceiveMessage", QueueUrl=queue.url, WaitTimeSeconds=20)
+    until("the door polls", lambda: is_polling(scene))
+    poll.close()
+    queue.send("one")
+    same(queue.one().Attributes["ApproximateReceiveCount"], "1")
+
+
+def case_entries_of_a_batch_fail_one_by_one(scene, door):
+    queue = door.create("q", VisibilityTimeout=600)
+    answer = queue.SendMessageBatch(Entries=entries(
+        {"MessageBody": "a"}, {"MessageBody": "b", "DelaySeconds": 901}, {"MessageBody": "c"}))
+    same([(entry["Id"], entry["Code"], entry["SenderFault"]) for entry in answer["Failed"]],
+         [("e1", BAD, True)])
+    messages = queue.receive(wait=20)
+    same([(message.Body, message.MessageId) for message in messages],
+         list(zip("ac", [entry["MessageId"] for entry in answer["Successful"]])))
+    handles = [{"ReceiptHandle": message.ReceiptHandle} for message in messages]
+    answer = queue.DeleteMessageBatch(Entries=entries(handles[0], {"ReceiptHandle": "x"}))
+    same((answer["Successful"], answer["Failed"][0]["Code"]),
+         ([{"Id": "e0"}], "ReceiptHandleIsInvalid"))
+    answer = queue.ChangeMessageVisibilityBatch(
+        Entries=entries(*[dict(handle, VisibilityTimeout=0) for handle in handles]))
+    same((answer["Successful"], answer["Failed"][0]["Code"]),
+         ([{"Id": "e1"}], "AWS.SimpleQueueService.MessageNotInflight"))
+    same(queue.drain(1), ["c"])
+
+
+def case_the_largest_messages_arrive_whole(scene, door):
+    queue = door.create("q")
+    attributes = {f"a{at}": text("\n\x7f" * 500) for at in range(10)}
+    body = "\n" + "<" * (MEBIBYTE - 1 - 10 * (2 + 6 + 1000))
+    refused(BAD, "1048577 bytes", queue.send, body + "x", MessageAttributes=attributes)
+    queue.send(body, MessageAttributes=attributes)
+    message = queue.one()
+    same((message.Body, message.MessageAttributes), (body, attributes))
+    queue.SendMessageBatch(Entries=entries(*[{"MessageBody": "x" * (MEBIBYTE // 10)}] * 10))
+    same(queue.drain(10), ["x" * (MEBIBYTE // 10)] * 10)
+
+
+#  FIFO queues
+
+def case_a_message_group_keeps_its_order(scene, door):
+    queue = door.create("q.fifo", FifoQueue=True, ContentBasedDeduplication=True,
+                        VisibilityTimeout=600)
+    long = "g" * 128
+    answer = queue.SendMessageBatch(Entries=entries(*[
+        {"MessageBody": body, "MessageGroupId": long if body < "x" else "other"}
+        for body in "abxcya"]))["Successful"]
+    same(answer[5] | {"Id": "e0"}, answer[0])
+    same(queue.counts(), (5, 0, 0))
+    first, other = queue.one(), queue.one()
+    same((first.Body, first.Attributes["MessageGroupId"], other.Body), ("a", long, "x"))
+    same(first.Attributes["SequenceNumber"], answer[0]["SequenceNumber"])
+    same(queue.receive(), [])
+    queue.hide(first, 0)
+    again = queue.one()
+    refused(BAD, "has expired", queue.delete, first)
+    queue.delete(again)
+    same([again.Body] + queue.drain(2), ["a", "b", "c"])
+
+
+def case_a_duplicate_is_dropped(scene, door):
+    queue = door.create("q.fifo", FifoQueue=True)
+
+    def send(body, group):
+        return queue.send(body, MessageGroupId=group, MessageDeduplicationId="same")
+
+    first = send("one", "a")
+    same(queue.drain(1), ["one"])
+    same(send("two", "b"), first | {"MD5OfMessageBody": hashlib.md5(b"two").hexdigest()})
+    same(queue.counts(), (0, 0, 0))
+    queue.DeleteQueue()
+    refused("NonExistentQueue", "q.fifo", send, "three", "a")
+    same(door.ListQueues(), {})
+    door.create("q.fifo", FifoQueue=True, DeduplicationScope="messageGroup")
+    for body, group in (("four", "a"), ("five", "b"), ("six", "b")):
+        send(body, group)
+    same(queue.counts(), (2, 0, 0))
+
+
+def case_a_deduplication_id_is_free_after_five_minutes(scene, door):
+    queue = door.create("q.fifo", FifoQueue=True, ContentBasedDeduplication=True)
+    first = queue.send("same", MessageGroupId="g")
+    later = ["unshare", "-rT", "--boottime=360", "--kill-child"]
+    if scene.run(*later, "true").returncode != 0:
+        raise Skipped("time namespaces")
+    scene.restart_broker(*later)
+    answer = queue.SendMessageBatch(Entries=entries(*[
+        {"MessageBody": body, "MessageGroupId": "g"} for body in ("same", "next", "same")]))
+    ids = [entry["MessageId"] for entry in answer["Successful"]]
+    assert first["MessageId"] != ids[0] == ids[2]
+    same(queue.drain(3), ["same", "same", "next"])
+    same(queue.counts(), (0, 0, 0))
+
+
+#  Queues
+
+def case_attributes_and_tags_are_common_to_all_doors(scene, door):
+    queue, other = door.create("q", VisibilityTimeout=7), scene.door().queue("q")
+    door.create("q")
+    refused("QueueAlreadyExists", "VisibilityTimeout", door.create, "q", VisibilityTimeout=8)
+    changes = [(one.client.begin("TagQueue", QueueUrl="q", Tags={f"t{at}": "x"}))
+               for at, one in enumerate([queue, other] * 5)]
+    for change in changes:
+        finish(change)
+    queue.UntagQueue(TagKeys=["t0", "none"])
+    other.send("known")
+    queue.SetQueueAttributes(Attributes={"DelaySeconds": "900"})
+    until("the other door delays", lambda: other.send("x") and other.counts()[2])
+    scene.restart_broker()
+    same(other.ListQueueTags(), {"Tags": {f"t{at}": "x" for at in range(1, 10)}})
+    same(other.GetQueueAttributes(AttributeNames=["VisibilityTimeout", "QueueArn", "Policy"]),
+         {"Attributes": {"VisibilityTimeout": "7", "QueueArn": queue.arn}})
+
+
+def case_queues_are_listed_in_pages(scene, door):
+    names = [f"q{at:03}" for at in range(300)]
+    for name in ["other"] + names[::-1]:
+        same(door.create(name).ReceiveMessage(WaitTimeSeconds=0), {})
+    found, answer = [], {"NextToken": ""}
+    while "NextToken" in answer:
+        answer = door.ListQueues(QueueNamePrefix="q", MaxResults=100,
+                                 NextToken=answer["NextToken"])
+        found.append([url.rpartition("/")[2] for url in answer["QueueUrls"]])
+    same(found, [names[:100], names[100:200], names[200:]])
+
+
+def case_a_deleted_queue_leaves_nothing(scene, door):
+    queue = door.create("q", VisibilityTimeout=600)
+    queue.SendMessageBatch(Entries=entries(*[{"MessageBody": "x"}] * 2))
+    queue.delete(queue.one())
+    message = queue.one()
+    poll = door.begin("ReceiveMessage", QueueUrl=queue.url, WaitTimeSeconds=20)
+    until("the door polls", lambda: is_polling(scene))
+    queue.DeleteQueue()
+    same(finish(poll), {})
+    refused("NonExistentQueue", "", queue.delete, message)
+    until("the group and its lock are gone",
+          lambda: scene.stint("--json", "group") + scene.stint("--json", "lock", "list") == b"")
+    same(door.create("q").attributes()["VisibilityTimeout"], "30")
+
+
+def case_a_push_revives_a_deleted_queue(scene, door):
+    queue = door.create("q", DelaySeconds=900)
+    scene.start("stint-worker", "q", "--exec", "cat")
+    until("the worker serves", lambda: is_polling(scene))
+    queue.DeleteQueue()
+    refused("NonExistentQueue", "", door.GetQueueUrl, QueueName="q")
+    scene.stint("push", "q", "x")
+    same(queue.attributes()["DelaySeconds"], "0")
+
+
+def case_the_value_of_another_lock_is_left_alone(scene, door):
+    scene.stint("lock", "q", "--", "stint", "lock", "put", "q", "mine")
+    refused(BAD, "another program", door.create, "q")
+    scene.stint("push", "q", "x")
+    refused(BAD, "another program", door.queue("q").TagQueue, Tags={"a": "b"})
+    same(door.queue("q").drain(1), ["x"])
+    door.queue("q").DeleteQueue()
+    same(scene.stint("lock", "get", "q").strip(), b"mine")
+
+
+#  A group is a queue
+
+def case_pushed_tasks_are_messages(scene, door):
+    payloads = [b"text", b"\0\xff", b""]
+    for payload in payloads:
+        scene.stint("push", "q", "--meta", "sqs.attributes={broken", given=payload)
+    queue = door.queue("q")
+    messages = queue.ReceiveMessage(MaxNumberOfMessages=10, WaitTimeSeconds=20)["Messages"]
+    same([message["Body"] for message in messages],
+         ["text", base64.b64encode(payloads[1]).decode(), ""])
+    same([message.get("MessageAttributes") for message in messages],
+         [None, {"stint.encoding": text("base64")}, None])
+    queue.DeleteMessage(ReceiptHandle=messages[0]["ReceiptHandle"])
+    scene.stint("wait", "1")
+
+
+def case_a_receiver_and_a_worker_share_a_group(scene, door):
+    queue = door.create("q", VisibilityTimeout=600)
+    queue.send("held")
+    held = queue.one()
+    scene.start("stint-worker", "q", "--slots", "1", "--exec", "tr a-z A-Z")
+    sent = queue.send("for the worker", MessageAttributes={"a": text("b")})
+    task = sent["MessageId"][-12:].lstrip("0")
+    same(result(scene, task), b"FOR THE WORKER")
+    same(json.loads(scene.task(task)["meta"]["sqs.attributes"]), {"a": text("b")})
+    queue.hide(held, 0)
+    same(result(scene, number(held)), b"HELD")
+    received = []
+    for _ in range(10):
+        queue.SendMessageBatch(Entries=entries(*[{"MessageBody": "x"}] * 10))
+        for message in queue.receive():
+            received.append(number(message))
+            queue.delete(message)
+    until("all have ended", lambda: queue.counts() == (0, 0, 0))
+    results = [json.loads(line) for line in
+               scene.stint("--json", "ls", "q", "--state", "done", "--limit", "200").splitlines()]
+    same({task["attempts"] for task in results[2:]}, {1})
+    assert len(results) == 102 and 0 < len(set(received)) == len(received) < 100
+
+
+#  Dead letters
+
+def case_dead_letters_move_and_return(scene, door):
+    work, dead = redriven(door, 2)
+    same(dead.ListDeadLetterSourceQueues(), {"queueUrls": [work.url]})
+    same(json.loads(work.attributes()["RedrivePolicy"])["maxReceiveCount"], 2)
+    work.send("poison", MessageAttributes={"a": text("b")})
+    first = work.one(VisibilityTimeout=0)
+    work.one(VisibilityTimeout=0)
+    until("the message is visible", lambda: work.counts() == (1, 0, 0))
+    work.send("well")
+    same(work.drain(1), ["well"])
+    same((work.counts(), dead.counts()), ((0, 0, 0), (1, 0, 0)))
+    same(scene.task(number(first))["state"], "dead")
+    letter = dead.one(VisibilityTimeout=0)
+    same((letter.MessageId, letter.MessageAttributes), (first.MessageId, {"a": text("b")}))
+    for name, value in (("ApproximateReceiveCount", "3"), ("DeadLetterQueueSourceArn", work.arn),
+                        ("SentTimestamp", first.Attributes["SentTimestamp"])):
+        same(letter.Attributes[name], value)
+    until("the letter is visible", lambda: dead.counts() == (1, 0, 0))
+    door.StartMessageMoveTask(SourceArn=dead.arn)
+    again = work.one()
+    same((again.Body, again.Attributes["ApproximateReceiveCount"]), ("poison", "1"))
+    same(ended_move(door, dead), ("COMPLETED", 1))
+    same(dead.counts(), (0, 0, 0))
+
+
+def ended_move(door, queue):
+    def report():
+        [found] = door.ListMessageMoveTasks(SourceArn=queue.arn)["Results"]
+        return found["Status"] not in ("RUNNING", "CANCELLING") and found
+
+    found = until("the move task ends", report)
+    return found["Status"], found["ApproximateNumberOfMessagesMoved"]
+
+
+def case_a_dead_letter_that_is_moved_twice_arrives_once(scene, door):
+    work, dead = redriven(door, 1, ".fifo", FifoQueue=True, ContentBasedDeduplication=True)
+    work.send("poison", MessageGroupId="g")
+    task = number(work.one(VisibilityTimeout=0))
+    until("the message is moved", lambda: work.receive() == [] and dead.counts() == (1, 0, 0))
+    #  The original returns, as after a kill between the push of its copy and its own end
+    scene.stint("retry", str(task))
+    until("it is moved again", lambda: work.receive(VisibilityTimeout=0) is not None
+          and scene.task(task)["state"] == "dead")
+    same(dead.counts(), (1, 0, 0))
+    same(dead.one().Attributes["MessageGroupId"], "g")
+
+
+def case_a_message_stays_without_a_queue_for_dead_letters(scene, door):
+    work, dead = redriven(door, 1)
+    dead.DeleteQueue()
+    work.send("poison")
+    for count in "123":
+        same(work.one(VisibilityTimeout=0).Attributes["ApproximateReceiveCount"], count)
+    assert "sqs.unmoved" in said(door.process)
+
+
+def case_a_move_task_fails_or_is_cancelled(scene, door):
+    work, dead = redriven(door, 1)
+    for _ in range(10):
+        dead.SendMessageBatch(Entries=entries(*[{"MessageBody": "x"}] * 10))
+    door.StartMessageMoveTask(SourceArn=dead.arn)
+    same(ended_move(door, dead), ("FAILED", 0))
+    until("the messages are back", lambda: dead.counts() == (100, 0, 0))
+    start = door.StartMessageMoveTask
+    refused("ResourceNotFoundException", "DestinationArn", start, SourceArn=dead.arn,
+            DestinationArn=work.arn + "x")
+    refused(BAD, "another queue", start, SourceArn=dead.arn, DestinationArn=dead.arn)
+    began = time.monotonic()
+    handle = start(SourceArn=dead.arn, DestinationArn=work.arn, MaxNumberOfMessagesPerSecond=1)
+    refused(BAD, "running move task", start, SourceArn=dead.arn)
+    until("two messages are moved", lambda: work.counts()[0] >= 2)
+    door.CancelMessageMoveTask(**handle)
+    status, moved = ended_move(door, dead)
+    assert status == "CANCELLED" and moved <= time.monotonic() - began + 1
+    same((work.counts(), dead.counts()), ((moved, 0, 0), (100 - moved, 0, 0)))
+    refused("ResourceNotFoundException", "TaskHandle", door.CancelMessageMoveTask, **handle)
+    start(SourceArn=dead.arn, DestinationArn=work.arn)
+    same(ended_move(door, dead), ("COMPLETED", 100 - moved))
+
+
+#  Kills
+
+def case_calls_outlast_a_killed_broker(scene, door):
+    queue = door.create("q", VisibilityTimeout=600)
+    queue.send("held")
+    held = queue.one()
+    queue.send("stored")
+    scene.broker.send_signal(signal.SIGSTOP)
+    send = door.begin("SendMessage", QueueUrl=queue.url, MessageBody="waited")
+    queue.hide(held, 900)
+    scene.restart_broker()
+    finish(send)
+    same(queue.drain(2), ["stored", "waited"])
+    same(queue.counts(), (0, 1, 0))
+    queue.delete(held)
+    same(scene.task(number(held))["state"], "done")
+
+
+def case_a_missing_broker_is_an_error_that_clients_repeat(scene, door):
+    queue = door.create("q")
+    kill(scene.broker)
+    error = refused("ServiceUnavailable", "start a broker", queue.SendMessageBatch,
+                    Entries=entries({"MessageBody": "x"}))
+    same(error.status, 503)
+
+
+def case_a_full_group_is_an_error_that_clients_repeat(scene, door):
+    queue = door.create("q")
+    scene.stint("group", "set", "q", "max_tasks=1")
+    queue.send("one")
+    same(refused("ServiceUnavailable", "max_tasks", queue.send, "two").status, 503)
+
+
+def case_a_killed_door_loses_nothing(scene, door):
+    queue = door.create("q", VisibilityTimeout=600)
+    for body in ("deleted", "finished", "dropped"):
+        queue.send(body)
+    queue.delete(queue.one())
+    finished, _ = queue.one(), queue.one()
+    kill(door.process)
+    scene.door(port=door.port)
+    queue.delete(finished)
+    assert scene.task(number(finished))["state"] in ("done", "cancelled")
+    kill(scene.processes[-1])
+    same(scene.door().queue("q").drain(1), ["dropped"])
+
+
+def case_a_stopped_door_keeps_messages_hidden(scene, door):
+    queue = door.create("q", VisibilityTimeout=600)
+    queue.send("held")
+    held = queue.one()
+    poll = door.begin("ReceiveMessage", QueueUrl=queue.url, WaitTimeSeconds=20)
+    until("the door polls", lambda: is_polling(scene))
+    door.process.terminate()
+    refused("ServiceUnavailable", "stopping", finish, poll)
+    door.process.wait()
+    queue = scene.door().queue("q")
+    same((queue.receive(), queue.counts()), ([], (0, 0, 1)))
+    queue.delete(held)
+    same(queue.counts(), (0, 0, 0))
+
+
+#  Bad input
+
+def case_each_bad_parameter_has_its_error(scene, door):
+    queue, fifo = door.create("q", MaximumMessageSize=1024), door.create("f.fifo", FifoQueue=True)
+    one, missing = {"MessageBody": "x"}, "MissingParameter"
+    setting, name = "InvalidAttributeValue", "InvalidAttributeName"
+
+    def attribute(key, value):
+        return dict(one, MessageAttributes={key: value})
+
+    def policy(arn, count):
+        return {"Attributes": {"RedrivePolicy": json.dumps(
+            {"deadLetterTargetArn": arn, "maxReceiveCount": count})}}
+
+    for function, parameters, code, words in (
+        (door.Fly, {}, "InvalidAction", "Fly"),
+        (door.SendMessage, one, missing, "QueueUrl"),
+        (door.SendMessage, dict(one, QueueUrl="http://x/a b"), "NonExistentQueue", "a b"),
+        (door.queue("none").SendMessage, one, "NonExistentQueue", "none"),
+        (door.queue("none").ReceiveMessage, {}, "NonExistentQueue", "none"),
+        (queue.AddPermission, {}, "UnsupportedOperation", "keys"),
+        (queue.SendMessage, {}, missing, "MessageBody"),
+        (queue.SendMessage, {"MessageBody": 7}, BAD, "must be a text"),
+        (queue.SendMessage, {"MessageBody": "ab\0"}, "InvalidMessageContents", "byte 3"),
+        (queue.SendMessage, {"MessageBody": "x" * 1025}, BAD, "MaximumMessageSize"),
+        (queue.SendMessage, dict(one, DelaySeconds=901), BAD, "0 to 900"),
+        (queue.SendMessage, dict(one, MessageDeduplicationId="a"), BAD, "Only FIFO"),
+        (queue.SendMessage, dict(one, MessageGroupId="a b"), BAD, "MessageGroupId"),
+        (queue.SendMessage, attribute("AWS.a", text("b")), BAD, "invalid name"),
+        (queue.SendMessage, attribute("a", text("b", "Text")), BAD, "DataType"),
+        (queue.SendMessage, attribute("a", text("")), BAD, "not empty"),
+        (queue.SendMessage, attribute("a", text("1x", "Number")), BAD, "not a number"),
+        (queue.SendMessage, attribute("a", {"DataType": "Binary", "BinaryValue": "*"}), BAD,
+         "base64"),
+        (queue.SendMessage, dict(one, MessageAttributes={f"a{at}": text("b") for at in range(11)}),
+         BAD, "11 attributes"),
+        (queue.SendMessage, dict(one, MessageSystemAttributes={"a": text("b")}), BAD, "AWSTrace"),
+        (fifo.SendMessage, one, missing, "MessageGroupId"),
+        (fifo.SendMessage, dict(one, MessageGroupId="g"), BAD, "MessageDeduplicationId"),
+        (fifo.SendMessage, dict(one, MessageGroupId="g", DelaySeconds=1), BAD, "DelaySeconds"),
+        (queue.SendMessageBatch, {"Entries": []}, "EmptyBatchRequest", ""),
+        (queue.SendMessageBatch, {"Entries": entries(*[one] * 11)},
+         "TooManyEntriesInBatchRequest", "11"),
+        (queue.SendMessageBatch, {"Entries": entries(one) * 2}, "BatchEntryIdsNotDistinct", "e0"),
+        (queue.SendMessageBatch, {"Entries": [dict(one, Id="a.b")]}, "InvalidBatchEntryId", ""),
+        (queue.SendMessageBatch, {"Entries": entries(one, {"MessageBody": "x" * MEBIBYTE})},
+         "BatchRequestTooLong", "1048577"),
+        (queue.ReceiveMessage, {"MaxNumberOfMessages": 11}, BAD, "1 to 10"),
+        (queue.ReceiveMessage, {"WaitTimeSeconds": 21}, BAD, "0 to 20"),
+        (queue.ReceiveMessage, {"VisibilityTimeout": 43201}, BAD, "0 to 43200"),
+        (queue.ReceiveMessage, {"AttributeNames": [7]}, BAD, "Element 1"),
+        (queue.DeleteMessage, {"ReceiptHandle": "1-1-1-0"}, "ReceiptHandleIsInvalid", "1-1-1-0"),
+        (door.CreateQueue, {"QueueName": "q" * 65}, BAD, "1 to 64"),
+        (door.CreateQueue, {"QueueName": "a.b"}, BAD, "no dot"),
+        (door.CreateQueue, {"QueueName": "a.fifo"}, BAD, "FifoQueue=true"),
+        (door.ListQueues, {"MaxResults": 0}, BAD, "1 to 1000"),
+        (queue.GetQueueAttributes, {"AttributeNames": ["Colour"]}, name, "Colour"),
+        (queue.SetQueueAttributes, {"Attributes": {"QueueArn": "x"}}, name, "QueueArn"),
+        (queue.SetQueueAttributes, {"Attributes": {"FifoQueue": "true"}}, name, "Only FIFO"),
+        (queue.SetQueueAttributes, {"Attributes": {"DelaySeconds": "-1"}}, setting, "0 to 900"),
+        (queue.SetQueueAttributes, {"Attributes": {"Policy": "{"}}, setting, "JSON"),
+        (queue.SetQueueAttributes, policy(queue.arn + "x", 1), BAD, "does not exist"),
+        (queue.SetQueueAttributes, policy(fifo.arn, 1), BAD, "same kind"),
+        (queue.SetQueueAttributes, policy(queue.arn + "x", 1001), BAD, "1 to 1000"),
+        (queue.TagQueue, {"Tags": {"k" * 129: ""}}, BAD, "128"),
+        (queue.TagQueue, {"Tags": {f"k{at}": "" for at in range(51)}}, BAD, "50 tags"),
+        (queue.TagQueue, {"Tags": {f"k{at}": "v" * 256 for at in range(20)}}, "OverLimit", "4096"),
+    ):
+        refused(code, words, function, **parameters)
+    same((queue.counts(), fifo.counts(), queue.ListQueueTags()), ((0, 0, 0), (0, 0, 0), {}))
+    same(len(door.ListQueues()["QueueUrls"]), 2)
+
+
+def case_each_bad_request_has_its_error(scene, door):
+    for body, words in ((b"{", "at byte 1"), (b"[]", "object"), (b"[" * 3000, "2000 values")):
+        refused("SerializationException", words, door.json, "ListQueues", body)
+    for body, words in ((b"Action=%4", "%25"), (b"a=1&a=2", "twice"), (b"%", "not a form"),
+                        (b"".join(b"a%d=&" % at for at in range(3000)), "2000 values")):
+        refused("MalformedQueryString", words, door.form, body)
+    refused("MissingAction", "X-Amz-Target", door.form, b"")
+    refused("InvalidAction", "<&>", door.form, {"Action": "<&>"})
+    refused(BAD, "UTF-8", door.form, b"Action=%ff")
+    headers = door.sign(b"", {})
+    head = f"POST / HTTP/1.1\r\nHost: localhost\r\nAuthorization: {headers['Authorization']}\r\n"
+    refused("RequestEntityTooLarge", "8388608", door.raw,
+            f"{head}Content-Length: {8 * MEBIBYTE + 1}\r\n\r\n".encode())
+    refused("RequestEntityTooLarge", "8388608", door.post, [b"x" * MEBIBYTE] * 9, headers)
+    refused("RequestEntityTooLarge", "100 headers", door.raw,
+            (head + "A: b\r\n" * 100 + "\r\n").encode())
+    same(door.ListQueues(), {})
+
+
+#  Access
+
+def case_pages_of_other_sites_are_refused(scene, door):
+    body = b"Action=CreateQueue&QueueName=q"
+    signed = door.sign(body, {})
+    refused("MissingAuthenticationToken", "Authorization", door.post, body, {})
+    refused("MissingAuthenticationToken", "", door.post, body, {"Authorization": "Basic YTpi"})
+    refused("IncompleteSignature", "", door.post, body, {"Authorization": "AWS4-HMAC-SHA256 x"})
+    refused("AccessDenied", "browser", door.post, None, {}, method="OPTIONS")
+    refused("MethodNotAllowed", "POST", door.post, None, signed, "/?" + body.decode(), "GET")
+    for name, value, words in (("Origin", "http://site.example", "browser"),
+                               ("Host", f"site.example:{door.port}", "localhost"),
+                               ("X-Forwarded-For", "192.0.2.1", "proxy")):
+        refused("AccessDenied", words, door.post, body, signed | {name: value})
+    same(door.ListQueues(), {})
+    same(door.post(body, signed | {"Host": "localhost:1"}).findtext("*/QueueUrl"),
+         "http://localhost:1/000000000000/q")
+
+
+def case_other_users_are_refused(scene, door):
+    if os.geteuid() != 0:
+        raise Skipped("another user")
+
+    def status(door):
+        return subprocess.run(
+            ["curl", "-qs", "--noproxy", "*", "-o/dev/null", "-w%{http_code}", "-H",
+             "Authorization: " + door.sign(b"", {})["Authorization"], "-dAction=ListQueues",
+             door.url], user=65534, cwd="/", capture_output=True).stdout
+
+    same((status(door), status(scene.door("--all-users"))), (b"403", b"200"))
+
+
+def case_signatures_are_checked(scene, door):
+    key = scene.key("admin", "--role", "operator")
+    door = scene.door("--sqs-keys", "sqs-keys").using(key)
+    boto(door).create_queue(QueueName="q")
+    queue = door.queue("q")
+    door.form(b"", "/0/a%20b/q?MessageBody=a%20b~&Action=SendMessage&A-b=1&A=2")
+    same(queue.one().Attributes["SenderId"], "admin")
+    refused("InvalidClientTokenId", "--sqs-keys", door.using(("other", key[1])).ListQueues)
+    refused("SignatureDoesNotMatch", "token", door.using(("admin", "guess")).ListQueues)
+    body, target = b'{"QueueUrl": "q"}', {"X-Amz-Target": "AmazonSQS.ListQueueTags"}
+    signed, wrong = door.sign(body, target | {"X-Note": " a   b "}), "SignatureDoesNotMatch"
+    same(door.post(body, signed), {})
+    refused(wrong, "", door.post, body + b" ", signed)
+    refused(wrong, "", door.post, body, signed, "/other")
+    refused(wrong, "", door.post, body, signed | {"Host": "other"})
+    refused(wrong, "", door.post, body, signed | {"X-Amz-Target": "AmazonSQS.DeleteQueue"})
+    refused(wrong, "service", door.post, body, door.sign(body, target, service="s3"))
+    refused("IncompleteSignature", "x-amz-target", door.post, body, door.sign(body, {}) | target)
+    then = time.strftime("%Y%m%dT%H%M%SZ", time.gmtime(time.time() - 1000))
+    refused("RequestExpired", "before", door.post, body, signed | {
+        "X-Amz-Date": then, "Authorization": re.sub(r"/\d{8}/", f"/{then[:8]}/",
+                                                    signed["Authorization"])})
+    headers = door.sign(body, {"X-Amz-Target": "AmazonSQS.ListQueues", "Host": "sqs.example",
+                               "X-Forwarded-Proto": "https"})
+    same(door.post(body, headers), {"QueueUrls": ["https://sqs.example/000000000000/q"]})
+
+
+def case_the_broker_checks_the_rights_of_each_key(scene, door):
+    keys = scene.key("shop", "--push", "mail"), scene.key("mailer", "--serve", "mail")
+    door.create("mail", VisibilityTimeout=600)
+    door.create("secret").send("x")
+    keyed = scene.door("--sqs-keys", "sqs-keys")
+    shop, mailer = [keyed.using(key) for key in keys]
+    shop.create("mail", VisibilityTimeout=600).send("hello")
+    same(shop.ListQueues(), {"QueueUrls": [shop.queue("mail").url]})
+    for function, parameters in (
+        (shop.queue("mail").receive, {}), (shop.queue("mail").DeleteQueue, {}),
+        (shop.queue("mail").TagQueue, {"Tags": {"a": "b"}}), (shop.create, {"name": "new"}),
+        (shop.queue("secret").send, {"body": "x"}), (mailer.queue("secret").receive, {}),
+        (mailer.queue("mail").send, {"body": "x"}), (mailer.queue("mail").PurgeQueue, {}),
+    ):
+        same(refused("AccessDenied", "", function, **parameters).status, 403)
+    message = mailer.queue("mail").one()
+    mailer.queue("mail").delete(message)
+    same((message.Body, door.queue("mail").counts()), ("hello", (0, 0, 0)))
+    scene.stint("key", "revoke", "shop")
+
+    def is_refused():
+        try:
+            return refused("AccessDenied", "", shop.queue("mail").send, "x")
+        except AssertionError:
+            return False
+
+    until("the revoked key is refused", is_refused)
+
+
+def case_a_door_has_only_its_groups(scene, door):
+    door.create("secret")
+    door = scene.door("--groups", "shop-*")
+    queue = door.create("shop-mail")
+    same(door.ListQueues(), {"QueueUrls": [queue.url]})
+    refused("AccessDenied", "--groups", door.queue("secret").receive)
+    refused("AccessDenied", "--groups", door.create, "shop-more", RedrivePolicy={
+        "deadLetterTargetArn": door.queue("secret").arn, "maxReceiveCount": 1})
+
+
+def case_a_door_speaks_https(scene, door):
+    scene.run("openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256",
+              "-nodes", "-keyout", "key.pem", "-out", "door.pem", "-subj", "/CN=door", "-addext",
+              "subjectAltName=IP:127.0.0.1")
+    door = scene.door("--tls-certificate", "door.pem", "--tls-key", "key.pem")
+    base = f"https://127.0.0.1:{door.port}"
+    client = boto(door, base, verify=f"{scene.home}/door.pem")
+    url = client.create_queue(QueueName="q")["QueueUrl"]
+    same(url, f"{base}/000000000000/q")
+    client.send_message(QueueUrl=url, MessageBody="x" * 100000)
+    [message] = client.receive_message(QueueUrl=url, WaitTimeSeconds=20)["Messages"]
+    same(message["Body"], "x" * 100000)
+
+
+#  Options
+
+def case_wrong_options_end_the_door(scene, door):
+    os.mkdir(f"{scene.home}/empty")
+    scene.key("shop")
+    sqs = ["--listen-sqs", "127.0.0.1:0"]
+    for options, code, words in (
+        (["--listen-sqs", "9324"], 64, "ADDRESS:PORT"),
+        (["--sqs-keys", "empty"], 64, "need --listen-sqs"),
+        (["--listen-sqs", "0.0.0.0:0"], 64, "clients need keys"),
+        (["--listen-sqs", f"127.0.0.1:{door.port}"], 69, "another port"),
+        (sqs + ["--sqs-keys", "none"], 77, "No such file"),
+        (sqs + ["--sqs-keys", "empty"], 77, "stint key new"),
+        (sqs + ["--sqs-keys", "broker-keys"], 77, "file of the broker"),
+        (sqs + ["--tls-key", "none"], 64, "belong together"),
+        (sqs + ["--tls-key", "none", "--tls-certificate", "none"], 74, "No such file"),
+    ):
+        #  The address for all machines is tried in a network that has no other one
+        alone = ["unshare", "-rn"] if "0.0.0.0:0" in options else []
+        if alone and scene.run(*alone, "true").returncode != 0:
+            continue
+        ended = scene.run(*alone, "stint-door", *options)
+        assert ended.returncode == code and words in ended.stderr.decode(), ended
+
+
+def case_the_guide_is_served_only_on_request(scene, door):
+    assert "MDP" not in said(door.process)
+    door = scene.door("--listen", f"ipc://{scene.home}/front", "--listen-pirates", "none")
+    with socket.socket(socket.AF_UNIX) as peer:
+        peer.connect(f"{scene.home}/front")
+    same(door.ListQueues(), {})
+
+
+def run(case):
+    """Runs a case. Returns None, or the report of its failure."""
+    scene = Scene()
+    try:
+        try:
+            scene.start_broker()
+            case(scene, scene.door())
+        finally:
+            scene.close()
+    except Skipped as missing:
+        print(f"skipped, for lack of {missing}: {case.__name__}", flush=True)
+    except Exception:
+        logs = "".join(said(process)[-1500:] for process in scene.processes[1:])
+        return f"{case.__name__}:\n{traceback.format_exc(-4)}{logs}"
+
+
+def main():
+    began = time.monotonic()
+    cases = [case for name, case in globals().items()
+             if name.startswith("case_") and os.environ.get("ONLY", "") in name]
+    with concurrent.futures.ProcessPoolExecutor(4) as pool:
+        failures = [failure for failure in pool.map(run, cases) if failure]
+    print(*failures, sep="\n", end="")
+    if failures or not cases:
+        sys.exit(f"e2e_sqs: FAILED: {len(failures)} of {len(cases)} cases")
+    print(f"e2e_sqs: {len(cases)} cases, none failed, {time.monotonic() - began:.0f} s")
+
+
+if __name__ == "__main__":
+    main()
