@@ -527,7 +527,8 @@ export interface Handle<T = any> {
      * Waits for the end of the task, and returns its value. The task stays at the broker, so any
      * number of processes can wait for it.
      *
-     * @throws Failed if the task is dead or cancelled
+     * @throws Failed if the task is dead or cancelled. If another task of its flow has failed, that
+     * failure is the `cause`.
      */
     wait(options?: CallOptions): Promise<T>;
     state(options?: CallOptions): Promise<State>;

@@ -89,7 +89,10 @@ anywhere("a flow gives each call the results of those before", async () => {
 });
 
 anywhere("a failure cancels the rest of a flow", async () => {
-    await reason(add.push(add.prepare(fail.prepare("no ink"), 1), 1), "cancelled");
+    const handle = await add.push(add.prepare(1, 1), add.prepare(fail.prepare("no ink"), 1));
+    await reason(handle, "cancelled");
+    assert.match(await handle.wait().catch(({ cause }) => cause.message),
+        new RegExp(`^task ${handle.task - 2} is dead.*no ink`));
     const dead = await fail.push("no ink");
     assert.equal(await reason(add.options({ when: "any" }).push(dead, 1)),
         `add needs the result of task ${dead.task}, which is dead`);
@@ -174,6 +177,15 @@ scenario("a deleted result is not left out silently", async () => {
     await assert.rejects(app.results("gap"), /1 of the 2 results of the batch shop\/gap were/);
 });
 
+scenario("each task of a flow has its options, and the trace", async () => {
+    const traceparent = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";
+    process.env.TRACEPARENT = traceparent;
+    const { task } = await echo.push(echo.options({ meta: { for: "ann" }, delay: "1h" }).prepare());
+    delete process.env.TRACEPARENT;
+    assert.deepEqual([(await client.show(task - 1)).meta, (await client.show(task)).meta],
+        [{ for: "ann", traceparent }, { traceparent }]);
+});
+
 scenario("a refused flow leaves no task", async () => {
     const before = (await echo.push()).task;
     await assert.rejects(echo.options({ priority: 77 }).push(echo.prepare()), { code: "invalid" });
@@ -191,12 +203,13 @@ scenario("the broker is killed between pushes, waits and events", async () => {
         await other.seal("crash");
     })();
     await until("the batch exists", () => handles.length);
-    const results = app.results("crash");
+    const [results, batch] = [app.results("crash"), await client.batch("shop", "crash")];
     for (let kills = 0; kills < 2; kills++) {
         const count = handles.length;
         await until("more flows are pushed", () => handles.length > count + 20);
         broker.kill("SIGKILL");
         await broker.ended;
+        if (kills === 0) await assert.rejects(batch.wait({ timeout: 100 }), { name: "TimedOut" });
         broker = startBroker();
     }
     done = true;

@@ -11,6 +11,7 @@ import subprocess
 import sys
 import threading
 import unittest
+import unittest.mock
 
 import scene
 import shop
@@ -70,7 +71,11 @@ class Anywhere:
         self.assertEqual(total.push([add.prepare(at, 0) for at in range(256)]).wait(**LIMIT), 32640)
 
     def test_a_failure_cancels_the_rest_of_a_flow(self):
-        self.reason(add.push(add.prepare(fail.prepare("no ink"), 1), 1), "cancelled")
+        handle = add.push(add.prepare(1, 1), add.prepare(fail.prepare("no ink"), 1))
+        self.reason(handle, "cancelled")
+        with self.assertRaises(stint.Failed) as caught:
+            asyncio.run(handle.wait_async())
+        self.assertRegex(str(caught.exception.__cause__), f"task {handle.task - 2} is dead.*no ink")
         dead = fail.push("no ink")
         self.assertEqual(self.reason(add.options(when="any").push(dead, 1)),
                          f"add needs the result of task {dead.task}, which is dead")
@@ -279,6 +284,15 @@ class Crashes(Served):
         self.assertEqual([one.wait() for one in handles], results[2::3])
         self.assertCountEqual([heard.get(timeout=60) for _ in results],
                               [one.task - back for one in handles for back in range(3)])
+
+    def test_each_task_of_a_flow_has_its_options_and_the_trace(self):
+        trace = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01"
+        with unittest.mock.patch.dict(os.environ, TRACEPARENT=trace):
+            last = echo.push(echo.options(delay="1h", meta={"for": "ann"}).prepare()).task
+        shown = map(self.client.show, (last - 1, last))
+        self.assertEqual([(one["state"], one["meta"]) for one in shown],
+                         [("delayed", {"for": "ann", "traceparent": trace}),
+                          ("blocked", {"traceparent": trace})])
 
     def test_a_refused_flow_leaves_no_task(self):
         other = stint.App("nobody")

@@ -17,6 +17,29 @@ import { fromRecord } from "./values.mjs";
 
 const EVENTS = ["done", "dead", "cancelled", "unknown"];
 const OF_NODE = ["error", "newListener", "removeListener"]; //  events.once listens to the first
+const CAUSE = { timeout: "5s" }; //  For each request that looks for the cause of a failure
+
+//  Returns the first of these tasks that has not succeeded, as show does.
+async function findFailed(way, tasks = []) {
+    for (const task of tasks) {
+        const shown = await way.show(task, CAUSE);
+        if (["dead", "cancelled"].includes(shown.state)) return shown;
+    }
+    return undefined;
+}
+
+//  Returns the failure at the beginning of the chain of tasks that has cancelled a task.
+async function findCause(way, task) {
+    try {
+        let first = await way.show(task, CAUSE);
+        for (let one; first.state === "cancelled" && (one = await findFailed(way, first.after)); )
+            first = one;
+        if (first.task !== task) await way.wait(first.task, CAUSE);
+    } catch (error) { //  The tasks may be deleted, retried, or hidden from the key
+        if (error instanceof Failed) return error;
+    }
+    return undefined;
+}
 
 //  A task. As an argument of a call it stands for its result.
 class Handle extends Known {
@@ -29,11 +52,18 @@ class Handle extends Known {
 
     //  Returns the value, or throws Failed. The task stays, so that others can wait for it, too.
     async wait(options = {}) {
-        return fromRecord(await this.#way().wait(this.task, options));
+        const way = this.#way();
+        try {
+            return fromRecord(await way.wait(this.task, options));
+        } catch (error) {
+            const isCancelled = error instanceof Failed && error.results[0].state === "cancelled";
+            const cause = isCancelled && await findCause(way, this.task);
+            throw cause ? Object.assign(error, { cause }) : error;
+        }
     }
 
     async state(options) {
-        return this.#way().state(this.task, options);
+        return (await this.#way().show(this.task, options)).state;
     }
 
     async cancel(options) {

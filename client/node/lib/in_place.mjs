@@ -242,8 +242,9 @@ class Place {
         return task.end;
     }
 
-    state(number) {
-        return this.#find(number).state;
+    show(task) {
+        const { state, terms: { after } } = this.#find(task);
+        return { task, state, after: after?.map((one) => (one < 0 ? task + one : one)) };
     }
 
     async cancel(number) {

@@ -34,8 +34,9 @@ export class Remote {
         return this.#client.wait(task, { ...options, keep: true });
     }
 
-    async state(task, options) {
-        return (await this.#client.show(task, options)).state;
+    //  Returns the number of a task as `task`, its `state`, and the tasks before it as `after`.
+    show(task, options) {
+        return this.#client.show(task, options);
     }
 
     //  Returns whether this call has cancelled the task.

@@ -9,7 +9,7 @@ from typing import (TYPE_CHECKING, Any, Callable, Coroutine, Iterable, Optional,
 
 from ._calls import Call, Known, plan
 from ._dispatch import Dispatcher, Work
-from ._errors import Failed, Refused
+from ._errors import Error, Failed, Refused
 from ._options import Options
 from ._terms import OTHER_NAMES, Limit, check_name, check_task, seconds, terms
 from ._values import Result
@@ -26,6 +26,7 @@ T = TypeVar("T")
 Listener = Callable[["Handle", Any], Any]
 
 EVENTS = ("done", "dead", "cancelled", "unknown")
+CAUSE_SECONDS = 5  # for the reason of a task that has ended, unless somebody has just retried it
 
 places: list[InPlace] = []  # that are open; the last one runs the tasks of all apps
 
@@ -57,12 +58,13 @@ class Handle(Known):
     def wait(self, *, timeout: Optional[Limit] = None) -> Any:
         """Waits for the end of the task, and returns its value; raises Failed if it has none.
 
-        The task stays at the broker, so any number of processes can wait for it.
+        The task stays at the broker, so any number of processes can wait for it. If it was
+        cancelled because another task of its flow has failed, that failure is the cause.
 
         >>> stint.App("upper").handle(client.push("upper", "[1, 2]")).wait()
         [1, 2]
         """
-        return _finish(self._app._way(True).wait(self.task, timeout)).value
+        return _finish(self._wait(self._app._way(True), timeout))
 
     def state(self) -> str:
         """Returns delayed, blocked, ready, running, done, dead or cancelled.
@@ -70,7 +72,7 @@ class Handle(Known):
         >>> stint.App("nobody").named("add").push(1, 2).state()
         'ready'
         """
-        return _finish(self._app._way(True).state(self.task))
+        return str(_finish(self._app._way(True).show(self.task))["state"])
 
     def cancel(self) -> bool:
         """Cancels the task, and stops it if it runs. Returns False if it has ended before.
@@ -89,11 +91,11 @@ class Handle(Known):
 
     async def wait_async(self, *, timeout: Optional[Limit] = None) -> Any:
         """Does what wait() does, for asyncio."""
-        return (await self._app._way(False).wait(self.task, timeout)).value
+        return await self._wait(self._app._way(False), timeout)
 
     async def state_async(self) -> str:
         """Does what state() does, for asyncio."""
-        return await self._app._way(False).state(self.task)
+        return str((await self._app._way(False).show(self.task))["state"])
 
     async def cancel_async(self) -> bool:
         """Does what cancel() does, for asyncio."""
@@ -102,6 +104,35 @@ class Handle(Known):
     async def send_async(self, message: str, value: Any = None) -> None:
         """Does what send() does, for asyncio."""
         await self._app._way(False).send(self.task, message, value)
+
+    async def _wait(self, way: Way, timeout: Optional[Limit]) -> Any:
+        try:
+            return (await way.wait(self.task, timeout)).value
+        except Failed as error:
+            if error.results[0].state == "cancelled":
+                error.__cause__ = await _find_cause(way, self.task)
+            raise
+
+
+async def _find_cause(way: Way, task: int) -> Optional[Failed]:
+    """Returns the failure at the beginning of the chain of tasks that has cancelled a task."""
+    async def find_failed(others: list[int]) -> Optional[dict[str, Any]]:
+        for other in others:
+            if (shown := await way.show(other))["state"] in ("dead", "cancelled"):
+                return shown
+        return None
+
+    try:
+        first = await way.show(task)
+        while first["state"] == "cancelled" and (one := await find_failed(first.get("after", []))):
+            first = one
+        if first["task"] != task:
+            await way.wait(first["task"], CAUSE_SECONDS)
+    except Failed as error:
+        return error
+    except Error:  # the tasks may be deleted, retried, or hidden from the key
+        pass
+    return None
 
 
 class Function:

@@ -353,8 +353,10 @@ class Local:
             raise Failed([task.end])
         return task.end
 
-    async def state(self, number: int) -> str:
-        return self._place._find(number).state
+    async def show(self, number: int) -> dict[str, Any]:
+        task = self._place._find(number)
+        return {"task": number, "state": task.state,
+                "after": [one + number * (one < 0) for one in task.item.terms.get("after", ())]}
 
     async def cancel(self, number: int) -> bool:
         task = self._place._find(number)

@@ -77,9 +77,9 @@ class Remote:
         result: Result = await _settled(self._run.wait(task, timeout))
         return result
 
-    async def state(self, task: int) -> str:
-        """Returns the state of a task."""
-        return str((await _settled(self._client.show(task)))["state"])
+    async def show(self, task: int) -> dict[str, Any]:
+        """Returns the number of a task as task, its state, and the tasks before it as after."""
+        return dict(await _settled(self._client.show(task)))
 
     async def cancel(self, task: int) -> bool:
         """Returns whether this call has cancelled the task."""
