@@ -187,6 +187,8 @@ $(B)/fuzz_session $(B)/fuzz_peer: $(T)/fuzz/mutate_steps.o
 $(B)/fuzz_session: $(T)/fuzz/draw_step.o
 $(B)/fuzz_web: $(addprefix $(B)/client/,web/web_access.o web/web_action.o web/web_want.o local/tcp_peer.o)
 $(B)/fuzz_web: LDLIBS += -ljansson
+$(B)/fuzz_api: $(call object,client/api/*.c client/proxy/*.c)
+$(B)/fuzz_api: LDLIBS += -lmicrohttpd
 $(B)/fuzz_pieces: $(filter-out %/main.o,$(DATA))
 $(B)/fuzz_pieces: LDLIBS += $(DATA_LIBS)
 $(B)/fuzz_post: $(addprefix $(B)/worker/,post/post_answer.o post/post_secret.o exec/buffer.o)

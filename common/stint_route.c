@@ -213,12 +213,12 @@ s_add_all (stint_route_t *self, zmq_msg_t *header, zmq_msg_t *payloads, size_t c
 stint_sent_t
 stint_route_send (stint_route_t *self, zmq_msg_t *header, zmq_msg_t *payloads, size_t count)
 {
-    bool waits = stint_route_flush (self);
+    bool waits = !self->lazy && stint_route_flush (self);
     stint_sent_t sent = s_add_all (self, header, payloads, count);
-    if (self->state == STINT_ROUTE_DIRECT)
-        s_push (self, waits);
-    else
+    if (self->state != STINT_ROUTE_DIRECT)
         self->sent++;
+    else if (!self->lazy)
+        s_push (self, waits);
     return sent;
 }
 

@@ -37,6 +37,7 @@ typedef struct {
     int passing;                //  If ASKED: connection over which the broker passes it
     uint64_t token;             //  If ASKED: number that was sent over `passing`
     zmq_msg_t *frames;          //  Frames of the last received message
+    bool lazy;                  //  Sending never waits: stint_route_flush sends it all
     bool unread;                //  More messages may have arrived
 } stint_route_t;
 

@@ -86,7 +86,9 @@
             "one task at a worker")                                                        \
     NUMBER (                                                                               \
         x, state,                                                                          \
-        "in READY: 1 when another READY follows. In ACCEPTED for a PUSH: 1 when the task " \
+        "in READY: 1 when another READY follows. In RESULT: 1 when the worker waits for "  \
+        "the answer, which the broker then does not delay to save a commit. In ACCEPTED "  \
+        "for a PUSH: 1 when the task "                                                     \
         "already existed; for a BATCH: 1 when it is sealed; for CANCEL, RETRY and DROP: "  \
         "1 when there are more "                                                           \
         "tasks to look at. In the greeting of the broker: 1 when it offers direct "        \

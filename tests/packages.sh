@@ -3,7 +3,7 @@
 #  SPDX-License-Identifier: MPL-2.0
 #
 #  usage: tests/packages.sh SET...   sets: build demo test check fuzz valgrind compare peers
-#                                          deb html system bench scripts steps lint-c lint-shell lint-python lint-script
+#                                          deb html system bench scripts steps http lint-c lint-shell lint-python lint-script
 #
 #  Each line of the table has a set, a Debian package, and something that the package
 #  provides: one of the given pkg-config modules, a module of at least a version, a
@@ -55,6 +55,8 @@ test      node-tweetnacl   node     tweetnacl
 test      node-typescript  program  tsc
 test      esbuild          program  esbuild
 test      python3-asyncssh python   asyncssh
+test      python3-jsonschema python jsonschema
+test      openapi-specification package openapi-specification
 test      python3-pip      python   pip
 test      python3-pytest   python   pytest
 test      python3-boto3    python   boto3
@@ -129,6 +131,9 @@ scripts   python3-distributed python distributed
 scripts   python3-pandas   python   pandas
 scripts   parallel         program  parallel
 scripts   mawk             program  mawk
+http      wrk              program  wrk
+http      webdis           program  webdis
+http      redis-server     program  redis-server
 steps     postgresql       package  postgresql
 steps     python3-psycopg2 python   psycopg2
 steps     python3-sqlalchemy python sqlalchemy

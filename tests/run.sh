@@ -116,7 +116,7 @@ part ()
         e2e_cli)  # starts hundreds of short processes, whose leaks are harmless
             leaks=detect_leaks=0 run_beside "$1" "$asan" bash "tests/e2e/$1.sh"
             ;;
-        e2e_stop | e2e_examples)  # these scripts stop every process properly
+        e2e_stop | e2e_examples | e2e_http)  # these scripts stop every process properly
             CC="${CC:-cc} -fsanitize=address,undefined" run_beside "$1" "$asan" bash "tests/e2e/$1.sh"
             ;;
         *) run_beside "$1" "$release" bash "tests/e2e/$1.sh" ;;

@@ -340,7 +340,7 @@ core_on_result (core_t *core, int64_t now, stint_message_t *message, effects_t *
     }
     while (stint_wire_next (message, &item))
         s_on_item (core, now, session, &item, out);
-    effects_accept (out)->patient = true;
+    effects_accept (out)->patient = message->state != 1;
 }
 
 void

@@ -52,8 +52,8 @@ api_visit_t *api_visit_new (api_t *api, struct MHD_Connection *connection, const
 //  Handles a call of libmicrohttpd for the request, the first one included.
 enum MHD_Result api_visit_hear (api_visit_t *self, const char *text, size_t *size);
 
-//  Ends a request, and sets the pointer to null. `sent`: the whole answer was sent.
-void api_visit_destroy (api_visit_t **self_p, bool sent);
+//  Ends a request, and sets the pointer to null.
+void api_visit_destroy (api_visit_t **self_p);
 
 //  Adds the type and the headers that keep a browser from running or sharing a response.
 struct MHD_Response *api_protect (struct MHD_Response *response, const char *type);

@@ -103,17 +103,13 @@ s_on_lost (const stint_answer_t *answer, void *argument)
     s_forget (self);
 }
 
-//  Gives up the lock of a request, or its place in the queue.
+//  Gives up the place of a request in the queue of its lock, or the lock if the grant is on
+//  its way.
 
 static void
 s_give_up (api_visit_t *self)
 {
-    const uint64_t *owner = self->state;
-    api_lock_t *lock = s_find (self->caller, self->wish.name, self->wish.fence);
-    if (lock)
-        s_forget (lock);
-    s_release (self->caller, self->wish.name, *owner);
-    self->undo = NULL;
+    s_release (self->caller, self->wish.name, *(const uint64_t *) self->state);
 }
 
 static void
@@ -130,7 +126,6 @@ s_on_taken (api_visit_t *self, stint_message_t *answer)
     lock->keep = stint_calls_ask (
         s_write (self->caller, "keep", lock->name, lock->owner, lock->token), INT64_MAX,
         s_on_lost, lock);
-    self->wish.fence = lock->token;
     api_text_t text;
     fprintf (api_text_open (&text), "%" PRIu64 "\n", lock->token);
     api_reply (self, MHD_HTTP_OK, api_response (&text, API_PLAIN));
@@ -173,7 +168,6 @@ static void
 s_take (api_visit_t *self)
 {
     *(uint64_t *) api_state (self, sizeof (uint64_t)) = stint_dealer_random ();
-    self->undo = s_give_up;
     s_ask (self, self->wish.numbers [API_WAIT] > 0);
 }
 

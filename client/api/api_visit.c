@@ -305,12 +305,10 @@ api_visit_abandon (api_visit_t *self)
 }
 
 void
-api_visit_destroy (api_visit_t **self_p, bool sent)
+api_visit_destroy (api_visit_t **self_p)
 {
     api_visit_t *self = *self_p;
     s_let_go (self);
-    if (self->undo && (!sent || self->abandoned))
-        self->undo (self);
     if (self->clear)
         self->clear (self);
     if (self->caller) {

@@ -46,7 +46,6 @@ struct api_visit {
     api_next_fn *found;                 //  See api_find_batch
     uint64_t batch;                     //  Number of the request's batch; 0: none
     void *state;                        //  State of the call; see api_state
-    api_step_fn *undo;                  //  Runs at the end if the answer was not sent
     api_step_fn *clear;                 //  Runs at the end
 };
 

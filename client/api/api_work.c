@@ -9,13 +9,6 @@
 
 #define RECEIPT_SIZE (STINT_GROUP_MAX + 48)  //  Bytes of "GROUP/TASK/FENCE"
 
-//  The attempts in the answer to a take.
-
-typedef struct {
-    uint32_t count;               //  Number of attempts
-    proxy_attempt_t attempts [];  //  The attempts
-} s_taken_t;
-
 static proxy_attempt_t
 s_attempt (const api_visit_t *self)
 {
@@ -41,37 +34,6 @@ s_on_answer (const proxy_answer_t *answer, void *argument)
 
 //  ---------------------------------------------------------------------------------
 //  Taking
-
-//  Gives back the tasks of an answer that has not reached the peer.
-
-static void
-s_give_back (api_visit_t *self)
-{
-    const s_taken_t *taken = self->state;
-    for (uint32_t at = 0; at < taken->count; at++)
-        proxy_return (api_proxy (self), taken->attempts [at]);
-}
-
-//  Notes the tasks of a take. Returns false, after answering, if there are none.
-
-static bool
-s_note (api_visit_t *self, const proxy_answer_t *answer)
-{
-    if (answer->count == 0) {
-        s_on_answer (answer, self);
-        return false;
-    }
-    s_taken_t *taken =
-        api_state (self, sizeof *taken + answer->count * sizeof *taken->attempts);
-    for (; taken->count < answer->count; taken->count++) {
-        const proxy_task_t *task = &answer->tasks [taken->count];
-        taken->attempts [taken->count] =
-            (proxy_attempt_t){self->wish.group, task->id, task->fence};
-    }
-    self->wait = NULL;
-    self->undo = s_give_back;
-    return true;
-}
 
 static const char *
 s_receipt (const api_visit_t *self, const proxy_task_t *task, char receipt [RECEIPT_SIZE])
@@ -102,8 +64,11 @@ s_on_task (const proxy_answer_t *answer, void *argument)
 {
     api_visit_t *self = argument;
     char receipt [RECEIPT_SIZE];
-    if (!s_note (self, answer))
+    if (answer->count == 0) {
+        s_on_answer (answer, self);
         return;
+    }
+    self->wait = NULL;
     const proxy_task_t *task = answer->tasks;
     struct MHD_Response *response = api_response_bytes (task->payload);
     MHD_add_response_header (response, "Stint-Receipt", s_receipt (self, task, receipt));
@@ -123,8 +88,11 @@ s_on_tasks (const proxy_answer_t *answer, void *argument)
     api_visit_t *self = argument;
     char receipt [RECEIPT_SIZE];
     api_text_t text;
-    if (!s_note (self, answer))
+    if (answer->count == 0) {
+        s_on_answer (answer, self);
         return;
+    }
+    self->wait = NULL;
     FILE *file = api_text_open (&text);
     for (const proxy_task_t *task = answer->tasks; task < answer->tasks + answer->count;
          task++) {

@@ -503,9 +503,12 @@ stint_client_process (stint_client_t *self)
 {
     stint_calls_t *calls = s_calls (self);
     int64_t now = stint_clock_ms (), due = INT64_MAX;
+    self->dealer.route.lazy = true;
     if (!TAILQ_EMPTY (&calls->open) || now < calls->warm_until)
         s_exchange (self, now);
+    self->dealer.route.lazy = false;  //  The functions may make calls that block
     s_deliver (self);
+    self->dealer.route.lazy = true;
     bool watched = stint_client_fd (self) >= 0;
     if (!TAILQ_EMPTY (&calls->open) || now < calls->warm_until) {
         stint_calls_send (self);
@@ -514,6 +517,7 @@ stint_client_process (stint_client_t *self)
     }
     else
         stint_dealer_unwatch (&calls->watch);
+    self->dealer.route.lazy = false;
     if (!TAILQ_EMPTY (&calls->ended) || (self->dealer.invalid && calls->cursor))
         return 0;
     if (due == INT64_MAX)

@@ -17,7 +17,7 @@ stint_dealer_unwatch (stint_watch_t *self)
 static void
 s_add (stint_watch_t *self, int file)
 {
-    struct epoll_event event = {.events = EPOLLIN};
+    struct epoll_event event = {.events = self->writes ? EPOLLIN | EPOLLOUT : EPOLLIN};
     if (epoll_ctl (self->epoll, EPOLL_CTL_ADD, file, &event) == 0)
         self->files [self->count++] = file;
 }
@@ -28,13 +28,15 @@ stint_dealer_watch (stint_dealer_t *dealer, stint_watch_t *self)
     int64_t due = stint_dealer_look (dealer);
     int direct = dealer->up ? stint_route_file (&dealer->route) : -1;
     int count = !dealer->socket ? 0 : dealer->up ? 1 : 2;
+    bool writes = direct >= 0 && !stint_route_flush (&dealer->route);
     if (due < INT64_MAX && due > dealer->left_at)
         dealer->left_at = due;
-    if (count == self->count && direct == self->direct && dealer->sockets == self->sockets
-        && dealer->session == self->session)
+    if (count == self->count && direct == self->direct && writes == self->writes
+        && dealer->sockets == self->sockets && dealer->session == self->session)
         return due;
     stint_dealer_unwatch (self);
     self->direct = direct;
+    self->writes = writes;
     self->sockets = dealer->sockets;
     self->session = dealer->session;
     if (count > 0)

@@ -13,6 +13,7 @@ typedef struct {
     int files [2];     //  Descriptors in the set
     int count;         //  Number of these descriptors
     int direct;        //  Direct connection of the dealer when they were added; -1: none
+    bool writes;       //  Messages waited then for room in that connection
     uint64_t sockets;  //  Dealer's `sockets` at that time
     uint64_t session;  //  Dealer's `session` at that time
 } stint_watch_t;

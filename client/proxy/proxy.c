@@ -15,7 +15,7 @@
 #include "stint_task_options.h"
 
 #define LEAVE_MS 1000  //  Longest wait for the broker at the end
-#define PINGS 2        //  After so many pings in a row, the broker has sent what it had
+#define PINGS 2        //  See proxy_worker.h
 
 struct proxy {
     char *broker;                                //  Endpoint of the broker, or a list

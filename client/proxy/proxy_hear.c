@@ -65,7 +65,10 @@ s_on_loss (proxy_worker_t *self, stint_message_t *message)
 static void
 s_on_accepted (proxy_worker_t *self, uint64_t request)
 {
-    self->accepted |= request == self->ready;
+    if (request == self->ping) {
+        self->ping = 0;
+        self->pings++;
+    }
     for (proxy_wait_t *end = TAILQ_FIRST (&self->ends), *next; end; end = next) {
         next = TAILQ_NEXT (end, link);
         if (end->request != request)
@@ -88,17 +91,6 @@ s_adopt (proxy_worker_t *self, stint_bytes_t answer)
                         answer_number (task, "fence"), until, INT64_MAX);
     self->query = 0;
     self->adopted = !answer_continues (answer, &self->after);
-}
-
-static void
-s_on_state (proxy_worker_t *self, const stint_message_t *message)
-{
-    if (message->request == self->query)
-        s_adopt (self, message->fields);
-    else if (message->request == self->ping) {
-        self->ping = 0;
-        self->pings++;
-    }
 }
 
 static void
@@ -133,8 +125,9 @@ proxy_hear (proxy_worker_t *self)
             s_on_loss (self, message);
         else if (message->command == STP_ACCEPTED && message->request)
             s_on_accepted (self, message->request);
-        else if (message->command == STP_STATE && message->request)
-            s_on_state (self, message);
+        else if (message->command == STP_STATE && self->query
+                 && message->request == self->query)
+            s_adopt (self, message->fields);
         else if (message->command == STP_ERROR || message->command == STP_FULL)
             s_on_error (self, message);
         self->draining |= message->command == STP_DRAIN;

@@ -115,7 +115,8 @@ s_say_result (proxy_worker_t *self, proxy_wait_t *end)
     const stint_bytes_t nothing = {NULL, 0};
     stint_packet_t *packet = stint_dealer_packet (&self->dealer);
     stint_packet_add (packet, nothing, nothing);
-    uint64_t request = s_begin (self, STP_RESULT, 1);
+    uint64_t request = s_begin (self, STP_RESULT, 2);
+    stint_wire_number (&self->out, 'x', 1);
     size_t list = stint_wire_list (&self->out);
     uint32_t count = 0;
     for (; end && count < STINT_LIST_MAX && self->out.size < HEADER_FULL
@@ -173,9 +174,11 @@ s_say_news (proxy_worker_t *self, int64_t now)
         self->noted_at = now;
         s_say_progress (self);
     }
-    if (self->pinging && self->accepted && !self->ping) {
-        self->ping = s_begin (self, STP_QUERY, 1);
-        stint_wire_text (&self->out, 'o', "ping");
+    if (self->pinging && !self->ping) {
+        self->ping = s_begin (self, STP_RESULT, 2);
+        stint_wire_number (&self->out, 'x', 1);
+        stint_wire_field (&self->out, 't');
+        stint_write_array (&self->out, 0);
         s_send (self);
     }
 }
@@ -188,7 +191,6 @@ s_start_over (proxy_worker_t *self)
     proxy_wait_t *end;
     self->greeting = self->dealer.greeting;
     self->query = self->ready = self->ping = 0;
-    self->accepted = false;
     TAILQ_FOREACH (end, &self->ends, link)
     end->request = 0;
 }

@@ -330,6 +330,7 @@ proxy_worker_new (const proxy_worker_t *pattern, const char *broker, const char 
     TAILQ_INIT (&self->ends);
     TAILQ_INIT (&self->checks);
     stint_dealer_start (&self->dealer, broker);
+    self->dealer.route.lazy = true;
     //  The first socket reads the file, and is refused if the file cannot be used
     self->dealer.key_file = key_file ? stint_copy (key_file) : NULL;
     return self;
@@ -340,6 +341,7 @@ proxy_worker_destroy (proxy_worker_t **self_p)
 {
     proxy_worker_t *self = *self_p;
     s_fail_all (self, NULL);
+    self->dealer.route.lazy = false;
     stint_dealer_stop (&self->dealer);
     close (self->watch.epoll);
     proxy_held_destroy (&self->held);

@@ -5,6 +5,10 @@
 //  them. Its capacity is always the number of held tasks plus the tasks that open takes ask
 //  for, so the broker sends a task only when a peer waits for it.
 //
+//  A take learns that there is no task from two pings in a row: the broker has then had a
+//  whole turn to send one. A ping is an empty RESULT, because its answer also follows the
+//  tasks that wait for the disk.
+//
 //  proxy_worker.c serves the waits, proxy_hear.c reads the broker's messages, and
 //  proxy_say.c writes those of the worker.
 
@@ -74,7 +78,6 @@ struct proxy_worker {
     int64_t used_at;                   //  When the worker last had something to do
     int64_t due;                       //  Time of the next turn; 0: at once
     bool adopted;                      //  The worker knows all tasks that it holds
-    bool accepted;                     //  The broker has accepted the last READY
     bool noted;                        //  A held attempt has unsent progress
     bool pinging;                      //  A take waits for pings
     bool draining;                     //  The broker has told the worker to drain

@@ -444,10 +444,11 @@ web_visit_on_end (void *server, struct MHD_Connection *connection, void **visit_
     web_visit_t *self = *visit_p;
     (void) server;
     (void) connection;
+    (void) code;
     if (!self)
         return;
     if (self->call)
-        api_visit_destroy (&self->call, code == MHD_REQUEST_TERMINATED_COMPLETED_OK);
+        api_visit_destroy (&self->call);
     if (self->linked)
         LIST_REMOVE (self, link);
     if (self->linked && self->want.view == WEB_VIEW_EVENTS)

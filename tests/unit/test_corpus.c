@@ -108,6 +108,11 @@ Test (corpus, programs_of_the_guide_do_no_harm, .fini = s_tell_name)
     s_try ("door", fuzz_door);
 }
 
+Test (corpus, callers_over_http_do_no_harm, .fini = s_tell_name)
+{
+    s_try ("api", fuzz_api);
+}
+
 Test (corpus, visitors_of_a_page_do_no_harm, .fini = s_tell_name)
 {
     s_try ("web", fuzz_web);

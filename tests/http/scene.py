@@ -1,0 +1,174 @@
+"""A broker and a stint-web for each class of tests, and requests that are checked against
+the description in OpenAPI that this server gives."""
+#  SPDX-License-Identifier: MPL-2.0
+import concurrent.futures
+import http.client
+import json
+import os
+import pathlib
+import re
+import signal
+import subprocess
+import tempfile
+import time
+import unittest
+
+BIN = pathlib.Path(os.environ.get("STINT_BIN", ".build/release")).resolve()
+PATIENCE = 60
+LOCAL = {"X-Stint": "1"}
+
+
+def until(what, condition):
+    """Returns the first true value of a condition, or fails."""
+    end = time.monotonic() + PATIENCE
+    while not (value := condition()):
+        assert time.monotonic() < end, f"not within {PATIENCE} s: {what}"
+        time.sleep(0.01)
+    return value
+
+
+class Answer:
+    def __init__(self, response):
+        self.status, self.headers, self.body = response.status, response.headers, response.read()
+        self.receipt = self.headers["Stint-Receipt"]
+
+    def json(self):
+        return json.loads(self.body)
+
+    def lines(self):
+        return [json.loads(line) for line in self.body.splitlines()]
+
+
+def events(response):
+    """Yields the events of a stream as pairs of a name and its data."""
+    fields = {}
+    for line in response:
+        name, _, value = line.decode().rstrip("\n").partition(": ")
+        fields[name] = value
+        if not name and "event" in fields:
+            yield fields["event"], json.loads(fields["data"])
+            fields = {}
+
+
+class Scene(unittest.TestCase):
+    web_options = []
+
+    @classmethod
+    def setUpClass(cls):
+        folder = tempfile.TemporaryDirectory(prefix="stint-http-")
+        cls.addClassCleanup(folder.cleanup)
+        cls.home = pathlib.Path(folder.name)
+        cls.environment = dict(os.environ, STINT_BROKER=f"ipc://{cls.home}/broker.sock",
+                               STINT_KEYS=str(cls.home / "keys"), XDG_STATE_HOME=str(cls.home))
+        cls.environment.pop("STINT_KEY_FILE", None)
+        cls.pool = concurrent.futures.ThreadPoolExecutor(16)
+        cls.addClassCleanup(cls.pool.shutdown)
+        cls.answered = set()
+        cls.start_brokers()
+        cls.port = 0
+        cls.start_web()
+        cls.description = json.load(cls.open("GET", "openapi.json", headers={}))
+
+    @classmethod
+    def start(cls, name, *command):
+        with open(cls.home / f"{name}.log", "wb") as log:
+            process = subprocess.Popen([BIN / command[0], *map(str, command[1:])], stdout=log,
+                                       stderr=log, env=cls.environment)
+        cls.addClassCleanup(cls.end, process)
+        return process
+
+    @classmethod
+    def start_brokers(cls):
+        cls.broker = cls.start("broker", "stint-broker", "--store", cls.home / "store",
+                               "--listen", cls.environment["STINT_BROKER"])
+        cls.stint("ping")
+
+    @classmethod
+    def start_web(cls):
+        cls.web = cls.start("web", "stint-web", "--listen", f"127.0.0.1:{cls.port}",
+                            *cls.web_options)
+        cls.port = int(until("stint-web starts", lambda: re.search(
+            r"http://127.0.0.1:(\d+)", (cls.home / "web.log").read_text()))[1])
+
+    @classmethod
+    def tearDownClass(cls):
+        """A sanitizer reports leaks by the exit code."""
+        code = cls.end(cls.web, signal.SIGTERM)
+        assert code == 0, (cls.home / "web.log").read_text()
+
+    @staticmethod
+    def end(process, number=signal.SIGKILL):
+        if process.poll() is None:
+            process.send_signal(number)
+        return process.wait(PATIENCE)
+
+    @classmethod
+    def stint(cls, *words):
+        return subprocess.run([BIN / "stint", "-q", "--timeout", f"{PATIENCE}s", *map(str, words)],
+                              env=cls.environment, check=True, stdout=subprocess.PIPE,
+                              text=True).stdout.strip()
+
+    @classmethod
+    def send(cls, method, path, body=None, headers=LOCAL):
+        connection = http.client.HTTPConnection("127.0.0.1", cls.port, timeout=PATIENCE)
+        cls.addClassCleanup(connection.close)
+        connection.request(method, f"/api/{path}", body, headers)
+        return connection
+
+    @classmethod
+    def open(cls, method, path, body=None, headers=LOCAL):
+        return cls.send(method, path, body, headers).getresponse()
+
+    def check(self, method, path, response):
+        """Fails unless the description has this answer for this call."""
+        for pattern, operations in self.description["paths"].items():
+            fits = re.fullmatch(re.sub("{[a-z]+}", "[^/]+", pattern), "/" + path.split("?")[0])
+            if fits and method.lower() in operations and response.status < 400:
+                described = operations[method.lower()]["responses"][str(response.status)]
+                self.assertIn(response.headers["Content-Type"], described.get("content", [None]))
+                self.answered.add((pattern, method.lower(), str(response.status)))
+                return
+        self.assertGreaterEqual(response.status, 400, "the call is not described")
+        self.assertEqual(response.headers["Content-Type"], "application/json")
+
+    def call(self, method, path, body=None, status=None, headers=LOCAL):
+        connection = self.send(method, path, body, headers)
+        answer = Answer(connection.getresponse())
+        connection.close()
+        if status:
+            self.assertEqual(answer.status, status, (path, answer.body[:500]))
+        self.check(method, path, answer)
+        if answer.status >= 400:
+            self.assertTrue(answer.json()["error"] and "advice" in answer.json())
+        return answer
+
+    def get(self, path, status=200, **more):
+        return self.call("GET", path, None, status, **more)
+
+    def post(self, path, body=b"", status=204, **more):
+        return self.call("POST", path, body, status, **more)
+
+    def refused(self, status, words, path, body=b"", method="POST", **more):
+        error = self.call(method, path, body, status, **more).json()
+        self.assertIn(words, f"{error['error']} / {error['advice']}")
+        return error
+
+    def follow(self, path, headers=LOCAL):
+        response = self.open("GET", path, headers=headers)
+        self.assertEqual(response.status, 200)
+        self.check("GET", path, response)
+        return events(response)
+
+    def push(self, path, body=b"", **more):
+        return self.post(f"push/{path}", body, 202, **more).json()["task"]
+
+    def take(self, group, more="", **others):
+        return self.post(f"take/{group}?wait={PATIENCE}s{more}", status=200, **others)
+
+    def state(self, task):
+        return self.get(f"show/{task}").json()["state"]
+
+    def slots(self, group):
+        """Returns how many tasks the takes of a group hold or wait for."""
+        workers = map(json.loads, self.stint("--json", "worker", "list").splitlines())
+        return sum(worker["capacity"] for worker in workers if group in worker["groups"])

@@ -1,0 +1,270 @@
+"""Each call of stint-http(7), used as the manual says."""
+#  SPDX-License-Identifier: MPL-2.0
+import json
+import pathlib
+import random
+import time
+import urllib.parse
+
+import jsonschema
+
+from scene import LOCAL, Scene, until
+
+SCHEMA = pathlib.Path("/usr/share/openapi-specification/schemas/v3.0/schema.json")
+TRACE = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01"
+
+
+def lines(*tasks):
+    return "".join(json.dumps(task) + "\n" for task in tasks).encode()
+
+
+class Calls(Scene):
+    def test_any_bytes_pass_as_payload_and_result(self):
+        for size in 0, 1, 65536, 65537, 5_000_000:
+            payload = random.Random(size).randbytes(size)
+            pushed = self.pool.submit(self.post, "push/bytes?wait=1m", payload, 200)
+            task = self.take("bytes")
+            self.assertEqual(task.body, payload)
+            self.post(f"done/{task.receipt}", payload[::-1])
+            answer = pushed.result()
+            self.assertEqual(answer.body, payload[::-1])
+            self.assertEqual([answer.headers[f"Stint-{name}"] for name in
+                              ("Task", "State", "Attempts")],
+                             [task.headers["Stint-Task"], "done", "1"])
+            self.assertEqual(self.get(f"result/{task.headers['Stint-Task']}").body, answer.body)
+
+    def test_a_wait_that_ends_first_names_the_task_and_its_state(self):
+        answer = self.post("push/nobody?wait=1ms", status=202).json()
+        self.assertEqual(answer["state"], "ready")
+        self.assertEqual(self.get(f"result/{answer['task']}?wait=20ms", 202).json(), answer)
+        self.assertEqual(self.get(f"result/{answer['task']}", 202).json(), answer)
+
+    def test_every_described_option_reaches_the_task(self):
+        first = self.push("options")
+        batch = self.post("push/options?batch=b", status=202).json()["batch"]
+        given = dict(delay="1h", priority=7, key="a b", order="o", needs="gpu=1", prefers="ssd",
+                     prefers_for="2s", unique="u", unique_for="3s", unique_then="refuse",
+                     max_attempts=4, backoff="5s", backoff_max="6s", time_limit="7s", expires="2h",
+                     deadline="3h", after=first, after_batches=batch, when="any")
+        described = self.description["paths"]["/push/{group}"]["post"]["parameters"]
+        self.assertEqual({each["name"] for each in described if each["in"] == "query"},
+                         {"wait", "batch", *given})
+        path = f"options?{urllib.parse.urlencode(given)}&meta.who=%C3%A4nn"
+        number = self.push(path, headers={**LOCAL, "traceparent": TRACE})
+        task = self.get(f"show/{number}").json()
+        wanted = dict(priority=7, key="a b", order="o", needs="gpu=1", prefers="ssd",
+                      prefers_for_ms=2000, unique="u", unique_for_ms=3000, max_attempts=4,
+                      backoff_ms=5000, backoff_max_ms=6000, time_limit_ms=7000, when="any",
+                      expires_ms=7_200_000, deadline_ms=10_800_000, after=[first],
+                      after_batches=[batch], meta={"who": "änn", "traceparent": TRACE})
+        self.assertEqual({name: task[name] for name in wanted}, wanted)
+        self.assertGreater(task["until_ms"], 3_000_000)
+        self.assertEqual(self.post(f"push/{path}", status=409).headers["Stint-Task"], str(number))
+        plain = self.get(f"show/{self.push('options?attempts=2')}").json()
+        self.assertEqual((plain["max_attempts"], "meta" in plain), (2, False))
+
+    def test_a_push_with_the_same_idempotency_key_is_the_same_task_also_after_its_end(self):
+        once = {"headers": {**LOCAL, "Idempotency-Key": "x" * 200}}
+        number = self.push("once", b"1", **once)
+        self.post(f"done/{self.take('once').receipt}", b"paid")
+        self.assertEqual(self.post("push/once", b"2", 202, **once).json(),
+                         {"task": number, "existed": 1})
+        self.assertEqual(self.post("push/once?wait=1m", b"1", 200, **once).body, b"paid")
+        once["headers"]["Idempotency-Key"] = "y"
+        body = lines({"payload": "a"}, {"payload": "b"})
+        tasks = self.post("push-lines/once", body, 202, **once).json()["tasks"]
+        self.assertEqual(len({number, *tasks}), 3)
+        self.assertEqual(self.post("push-lines/once", body, 202, **once).json(),
+                         {"tasks": tasks, "existed": 2})
+
+    def test_lines_keep_their_order_and_replace_the_parameters(self):
+        body = b'\xef\xbb\xbf{"payload":"a"}\r\n\r\n{"payload_base64":"/w==","priority":9}'
+        self.post("push-lines/lines?priority=2&meta.a=b&time_limit=1m", body, 202)
+        taken = self.post("take-lines/lines?count=5", status=200).lines()
+        self.assertEqual([task.get("payload_base64") or task["payload"] for task in taken],
+                         ["/w==", "a"])
+        self.assertEqual((taken[1]["meta"], taken[1]["time_limit_ms"]), ({"a": "b"}, 60000))
+        self.post(f"done/{taken[0]['receipt']}")
+        self.post("take-lines/lines", status=204)
+        self.assertEqual(self.post("push-lines/lines", b"\n", 202).json(), {"tasks": []})
+
+    def test_many_lines_of_all_sizes_become_the_tasks_that_the_answer_names(self):
+        sizes = [10] * 9000 + [60_000] * 30 + [9000] * 1500 + [70_000] * 5
+        tasks = [{"payload": str(at).ljust(size)} for at, size in enumerate(sizes)]
+        tasks[100]["unique"] = "single"
+        numbers = self.post("push-lines/many", lines(*tasks), 202).json()["tasks"]
+        taken = {}
+        while len(taken) < len(tasks):
+            answer = self.post("take-lines/many?count=1000&lease=1h&wait=1m", status=200)
+            taken.update((task["task"], task["payload"]) for task in answer.lines())
+        self.assertTrue([taken[number] for number in numbers] == [t["payload"] for t in tasks])
+
+    def test_a_refused_part_of_lines_names_the_tasks_before_it(self):
+        self.stint("group", "set", "small", "max_tasks=2")
+        body = lines(*({"payload": "", "unique": name} for name in "abc"))
+        answer = self.post("push-lines/small", body, 429)
+        self.assertEqual((len(answer.json()["tasks"]), answer.headers["Retry-After"]), (2, "1"))
+
+    def test_a_take_has_the_attempt_in_its_headers_and_keep_reports_progress(self):
+        self.post("take/heads", status=204)
+        number = self.push("heads?time_limit=1h&meta.a=%22b", headers={**LOCAL,
+                                                                        "traceparent": TRACE})
+        task = self.take("heads")
+        self.assertEqual(task.receipt, f"heads/{number}/{task.headers['Stint-Fence']}")
+        self.assertEqual([task.headers[name] for name in
+                          ("Stint-Attempt", "Stint-Time-Limit", "traceparent")],
+                         ["1", "3600000", TRACE])
+        self.assertEqual(json.loads(task.headers["Stint-Meta"])["a"], '"b')
+        stream = self.follow(f"follow/{number}")
+        self.assertEqual(next(stream)[1]["state"], "running")
+        self.post(f"keep/{task.receipt}?percent=40&note=half+way")
+        name, shown = next(stream)
+        self.assertEqual((name, shown["progress"], shown["note"]), ("state", 400, "half way"))
+        self.post(f"done/{task.receipt}", b"fine")
+        self.assertEqual(list(stream), [("end", dict(task=number, state="done", attempts=1,
+                                                     result="fine"))])
+
+    def test_a_take_that_does_not_wait_finds_each_ready_task_also_a_retried_one(self):
+        for number in range(20):
+            self.push(f"new{number}")
+            self.post(f"later/{self.post(f'take/new{number}', status=200).receipt}?again=0")
+            until("the task is ready", lambda: "ready" in self.stint("ls", f"new{number}"))
+            self.post(f"take/new{number}", status=200)
+
+    def test_a_kept_attempt_outlives_its_first_lease_and_a_silent_one_fails(self):
+        number = self.push("lease?backoff=1ms")
+        first = self.take("lease", "&lease=1ms")
+        second = self.take("lease", "&lease=2s")
+        self.post(f"keep/{second.receipt}?lease=1h")
+        self.assertEqual(second.headers["Stint-Attempt"], "2")
+        self.post("take/lease?wait=2200ms", status=204)
+        for verb in "keep", "done", "fail", "later":
+            self.refused(409, "this attempt has ended", f"{verb}/{first.receipt}")
+        self.post(f"done/{second.receipt}", b"right")
+        self.post(f"done/{second.receipt}", b"again")
+        self.assertEqual(self.get(f"result/{number}").body, b"right")
+
+    def test_failures_count_unless_the_task_is_put_off_and_a_dead_task_can_run_again(self):
+        number = self.push("bad")
+        self.post(f"later/{self.take('bad').receipt}?again=0", b"not now")
+        self.post(f"fail/{self.take('bad').receipt}?again=1ms", b"once")
+        task = self.take("bad")
+        self.assertEqual(task.headers["Stint-Attempt"], "2")
+        self.post(f"fail/{task.receipt}?final", b'no "file" \xff')
+        dead = self.get(f"result/{number}", 422).json()
+        self.assertEqual((dead["error"], dead["state"]), ('no "file" \ufffd', "dead"))
+        self.post(dead["advice"].split("POST /api/")[1], status=200)
+        self.post(f"fail/{self.take('bad').receipt}?again=1h")
+        self.assertGreater(self.get(f"show/{number}").json()["until_ms"], 3_000_000)
+
+    def test_a_cancelled_task_has_no_result_and_can_be_deleted(self):
+        number = self.push("cancel")
+        task = self.take("cancel")
+        waiting = self.pool.submit(self.get, f"result/{number}?wait=1m", 410)
+        self.post(f"drop/{number}", status=400)
+        self.assertEqual(self.post(f"cancel/{number}", status=200).json(), {"changed": 1})
+        self.assertEqual(waiting.result().headers["Stint-State"], "cancelled")
+        self.post(f"done/{task.receipt}", status=409)
+        self.post(f"drop/{number}", status=200)
+        self.get(f"result/{number}", 404)
+        self.assertIn(f"path=/api/cancel/{number} status=200", (self.home / "web.log").read_text())
+
+    def test_all_tasks_of_a_batch_are_cancelled_and_only_dead_ones_are_retried(self):
+        outside = self.push("all?delay=1h")
+        self.post("push-lines/all?batch=b", lines({"payload": ""}) * 20_000, 202)
+        self.post(f"fail/{self.take('all').receipt}?final=yes")
+        self.assertEqual(self.post("cancel-all/all?batch=b", status=200).json()["changed"], 19_999)
+        self.assertEqual(self.post("retry-all/all", status=200).json()["changed"], 1)
+        self.assertEqual(self.state(outside), "delayed")
+        self.assertEqual(len(self.get("results/all/b").lines()), 19_999)
+        self.refused(404, "no batch", "cancel-all/all?batch=c")
+
+    def test_a_batch_is_followed_in_the_order_of_its_tasks_until_it_is_complete(self):
+        body = lines(*({"payload": name} for name in "abc"))
+        numbers = self.post("push-lines/set?batch=s", body, 202).json()["tasks"]
+        stream = self.follow("follow/set/s")
+        a, b, c = (self.take("set") for _ in numbers)
+        self.post(f"done/{c.receipt}", b"C")
+        self.post(f"fail/{b.receipt}?final", b"no B")
+        self.assertEqual([(each["number"], each.get("result") or each["error"])
+                          for each in self.get("results/set/s").lines()], [(2, "no B"), (3, "C")])
+        self.post(f"done/{a.receipt}", b"A")
+        self.assertEqual([next(stream)[1]["task"] for _ in numbers], numbers)
+        last = self.push("set?batch=s")
+        self.post("seal/set/s")
+        self.refused(409, "sealed", "push/set?batch=s")
+        self.post(f"done/{self.take('set').receipt}", b"\xff")
+        (_, end), (name, batch) = stream
+        self.assertEqual((end["result_base64"], name, batch["done"]), ("/w==", "complete", 3))
+        self.assertEqual(self.get("show/set/s").json()["complete"], 1)
+        self.post(f"drop/{numbers[2]}", status=200)
+        again = self.follow("follow/set/s", {**LOCAL, "Last-Event-ID": numbers[0]})
+        self.assertEqual([data.get("task") for _, data in again], [numbers[1], last, None])
+        self.assertEqual(len(self.get(f"results/set/s?above={numbers[1]}").lines()), 1)
+        self.refused(404, "no batch", "seal/set/typo")
+
+    def test_a_schedule_pushes_its_task_until_it_is_removed(self):
+        self.post("schedule/tick?group=tick&line=@every+1s&priority=8&missed=once", b"now")
+        task = self.take("tick")
+        self.assertEqual(task.body, b"now")
+        self.assertEqual(self.get(f"show/{task.headers['Stint-Task']}").json()["priority"], 8)
+        for verb, paused in ("pause", 1), ("resume", 0):
+            self.post(f"schedule/tick/{verb}")
+            self.assertEqual(self.get("schedule/tick").json()["paused"], paused)
+        self.post("schedule/tick?group=tick&line=0+7+*+*+mon-fri&zone=%2B02:00")
+        self.assertEqual(self.get("schedule/tick").json()["zone"], "+02:00")
+        self.post("schedule/tick/remove")
+        self.get("schedule/tick", 404)
+
+    def test_a_lock_has_one_holder_with_a_growing_token_and_a_value(self):
+        first = int(self.post("lock/crane?lease=1h", status=200).body)
+        self.refused(409, "others hold the lock", "lock/crane")
+        self.refused(409, "others hold the lock", "lock/crane?wait=20ms")
+        self.get("value/crane", 404)
+        self.post(f"value/crane/{first}", b"alpha")
+        waiting = self.pool.submit(self.post, "lock/crane?wait=1m&lease=1h", status=200)
+        self.post(f"keep-lock/crane/{first}")
+        self.post(f"unlock/crane/{first}")
+        second = int(waiting.result().body)
+        self.assertGreater(second, first)
+        self.post(f"value/crane/{first}", b"late", 409)
+        self.assertEqual(self.get("value/crane").body, b"alpha")
+        self.stint("lock", "break", "crane")
+        self.refused(409, "does not hold the lock", f"keep-lock/crane/{second}")
+        for status in 200, 200, 409:
+            self.post("lock/two?count=2", status=status)
+
+    def test_a_lock_is_free_at_the_end_of_its_lease_and_not_before(self):
+        began = time.monotonic()
+        first = int(self.post("lock/short?lease=300ms", status=200).body)
+        self.post("lock/short?wait=1m", status=200)
+        self.assertGreater(time.monotonic() - began, 0.29)
+        self.post(f"unlock/short/{first}", status=409)
+
+    def test_a_peer_that_hangs_up_gets_neither_a_task_nor_a_lock(self):
+        token = int(self.post("lock/gone?lease=1h", status=200).body)
+        gone = [self.send("POST", f"{verb}/gone?wait=1h&lease=1h") for verb in ("take", "lock")]
+
+        def waiting():
+            lock = json.loads(self.stint("--json", "lock", "show", "gone"))
+            return self.slots("gone") + lock["waiting"]
+
+        until("both requests wait", lambda: waiting() == 2)
+        for connection in gone:
+            connection.close()
+        until("both requests are given up", lambda: waiting() == 0)
+        self.push("gone")
+        self.assertEqual(self.take("gone").headers["Stint-Attempt"], "1")
+        self.post(f"unlock/gone/{token}")
+        self.post("lock/gone", status=200)
+
+    def test_z_the_description_is_valid_and_the_tests_above_got_each_of_its_answers(self):
+        jsonschema.validate(self.get("openapi.json").json(), json.loads(SCHEMA.read_text()))
+        operations = [(path, method, operation)
+                      for path, methods in self.description["paths"].items()
+                      for method, operation in methods.items()]
+        self.assertEqual(len({each["operationId"] for *_, each in operations}), len(operations))
+        self.assertEqual(self.answered, {(path, method, status)
+                                         for path, method, operation in operations
+                                         for status in operation["responses"]
+                                         if status != "default"})

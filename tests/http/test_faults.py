@@ -1,0 +1,188 @@
+"""Brokers and servers that are killed, stopped or missing."""
+#  SPDX-License-Identifier: MPL-2.0
+import http.client
+import json
+import os
+import random
+import signal
+import subprocess
+import threading
+import time
+
+from scene import LOCAL, PATIENCE, Scene, until
+
+#  The lines of stint-http(7), with a worker that notes each result that was confirmed.
+CURL = r"""
+api () { curl -sH 'X-Stint: 1' "${@:2}" "http://127.0.0.1:$1"; }
+port=$1/api
+case $2 in
+push) api "$port/push/upper?wait=1m" -f --retry 9 -H "Idempotency-Key: $3" -d "$3" ;;
+lock) t=$(api "$port/lock/crane?wait=1m" -f --retry 9 -d '') && echo "$t" &&
+      api "$port/unlock/crane/$t" -d '' > /dev/null ;;
+work) while r=$(api "$port/take/upper?wait=1s" -f --retry 9 -d '' -o "$3" \
+                    -w '%header{stint-receipt}'); do
+          [ -z "$r" ] || tr a-z A-Z < "$3" | api "$port/done/$r" --retry 9 --data-binary @-
+      done ;;
+esac
+"""
+
+
+class Restarts(Scene):
+    def test_leases_and_waits_outlast_a_killed_broker(self):
+        number = self.push("kill")
+        task = self.take("kill", "&lease=1h")
+        token = int(self.post("lock/kill?lease=1h", status=200).body)
+        result = self.pool.submit(self.get, f"result/{number}?wait=1m")
+        taken = self.pool.submit(self.take, "kill")
+        until("the take waits", lambda: self.slots("kill") == 2)
+        self.end(self.broker)
+        pushed = self.pool.submit(self.push, "kill", b"second")
+        done = self.pool.submit(self.post, f"done/{task.receipt}", b"first")
+        self.start_brokers()
+        self.assertEqual((done.result().status, result.result().body), (204, b"first"))
+        self.assertEqual(taken.result().headers["Stint-Task"], str(pushed.result()))
+        self.post(f"keep-lock/kill/{token}")
+        self.post(f"unlock/kill/{token}")
+
+    def test_a_killed_server_holds_its_tasks_again_and_its_locks_stay_taken(self):
+        number = self.push("again")
+        task = self.take("again", "&lease=1h")
+        began = time.monotonic()
+        self.post("lock/again?lease=4s", status=200)
+        self.end(self.web)
+        self.start_web()
+        self.post(f"done/{task.receipt}", b"kept")
+        self.assertEqual(self.get(f"result/{number}").headers["Stint-Attempts"], "1")
+        self.post("lock/again?wait=1m", status=200)
+        self.assertGreater(time.monotonic() - began, 4)
+
+    def test_a_stopped_server_answers_all_that_wait_and_frees_nothing_early(self):
+        number = self.push("stop")
+        self.take("stop", "&lease=1h")
+        self.post("lock/stop?lease=1h", status=200)
+        taken = self.pool.submit(self.post, "take/stop?wait=1h", status=503)
+        pushed = self.pool.submit(self.post, "push/stop?wait=1h&delay=1h", status=202)
+        until("the requests wait", lambda: self.slots("stop") == 2
+              and len(self.stint("--json", "ls", "stop").splitlines()) == 2)
+        self.follow(f"follow/{number}")
+        self.assertEqual(self.end(self.web, signal.SIGTERM), 0)
+        self.assertIn("stopping", taken.result().json()["error"])
+        self.start_web()
+        self.assertEqual(self.state(pushed.result().json()["task"]), "delayed")
+        self.assertGreater(self.get(f"show/{number}").json()["until_ms"], 3_000_000)
+        self.post("lock/stop", status=409)
+
+
+class Silence(Scene):
+    def test_the_status_says_whether_a_push_may_have_happened(self):
+        once = {"headers": {**LOCAL, "Idempotency-Key": "k"}}
+        stream = self.follow(f"follow/{self.push('silent?delay=1h')}")
+        self.broker.send_signal(signal.SIGSTOP)
+        taken = self.pool.submit(self.post, "take/silent", status=503)
+        self.refused(504, "the task may exist", "push/silent", **once)
+        self.assertEqual(taken.result().headers["Retry-After"], "1")
+        self.assertEqual([name for name, _ in stream], ["state", "error"])
+        self.broker.send_signal(signal.SIGCONT)
+        self.push("silent", **once)
+        self.assertEqual(len(self.stint("--json", "ls", "silent").splitlines()), 2)
+
+
+class Absence(Scene):
+    def test_a_push_without_a_broker_has_no_effect(self):
+        self.end(self.broker)
+        self.refused(503, "broker.sock", "push/absent")
+        self.start_brokers()
+        self.push("absent")
+        self.assertEqual(len(self.stint("--json", "ls", "absent").splitlines()), 1)
+
+
+class Cluster(Scene):
+    @classmethod
+    def start_brokers(cls):
+        addresses = [f"ipc://{cls.home}/broker.{number}" for number in range(3)]
+        links = ",".join(f"{address}.link" for address in addresses)
+        cls.environment["STINT_BROKER"] = ",".join(addresses)
+        cls.brokers = {address: cls.start(f"broker.{number}", "stint-broker", "--cluster", links,
+                                          "--store", cls.home / f"store.{number}",
+                                          "--listen", address)
+                       for number, address in enumerate(addresses)}
+        until("the cluster can lose a broker",
+              lambda: '"spare":1' in cls.stint("--json", "cluster"))
+
+    def curl(self, *words):
+        return subprocess.Popen(["bash", "-c", CURL, "-", str(self.port), *words], text=True,
+                                stdout=subprocess.PIPE)
+
+    def test_curl_pushes_waits_serves_and_locks_while_the_leader_is_killed(self):
+        worker = self.curl("work", self.home / "task")
+        self.addCleanup(worker.stdout.close)
+        self.addCleanup(self.end, worker)
+        words, results, tokens = [f"word{number}" for number in range(30)], [], []
+        for first in range(0, len(words), 10):
+            clients = [self.curl("push", word) for word in words[first:first + 10]]
+            lock = self.curl("lock")
+            if first == 10:
+                self.end(self.brokers[self.stint("ping").split()[0]])
+            results += [client.communicate(timeout=PATIENCE)[0] for client in clients]
+            tokens.append(int(lock.communicate(timeout=PATIENCE)[0]))
+        self.assertEqual(results, [word.upper() for word in words])
+        self.assertEqual(tokens, sorted(set(tokens)))
+        self.assertEqual(len(self.stint("--json", "ls", "--state", "done", "upper").splitlines()),
+                         len(words))
+
+
+class Kills(Scene):
+    """Kills broker and server at random, for HTTP_SECONDS. SEED repeats the choices."""
+
+    def insist(self, path, body=b"", headers=LOCAL):
+        """Repeats a request until the broker has answered it."""
+        def answered():
+            try:
+                answer = self.call("POST", path, body, None, headers)
+                return answer.status < 500 and answer
+            except (OSError, http.client.HTTPException):
+                return None
+        return until(path, answered)
+
+    def push_words(self, name):
+        tasks = {}
+        while time.monotonic() < self.until:
+            word = f"{name}-{len(tasks)}"
+            answer = self.insist("push/words?attempts=1000&backoff=1ms", word,
+                                 {**LOCAL, "Idempotency-Key": word})
+            tasks[answer.json()["task"]] = word
+        return tasks
+
+    def work(self, ended):
+        """Returns the results that the server has confirmed; each names its attempt."""
+        confirmed = []
+        while not ended.is_set():
+            task = self.insist("take/words?wait=100ms&lease=1s")
+            result = f"{task.body.decode()} {task.receipt}"
+            if task.receipt and self.insist(f"done/{task.receipt}", result).status == 204:
+                confirmed.append((int(task.headers["Stint-Task"]), result))
+        return confirmed
+
+    def test_each_push_is_one_task_whose_only_confirmed_result_is_the_recorded_one(self):
+        seed = int(os.environ.get("SEED") or random.randrange(1 << 16))
+        print(f"SEED={seed}")
+        chance, ended, kills = random.Random(seed), threading.Event(), 0
+        self.addCleanup(ended.set)
+        self.until = time.monotonic() + float(os.environ.get("HTTP_SECONDS", 4))
+        pushers = [self.pool.submit(self.push_words, name) for name in "ab"]
+        workers = [self.pool.submit(self.work, ended) for _ in range(3)]
+        while time.monotonic() < self.until:
+            time.sleep(chance.uniform(0.1, 0.8))
+            process, start = chance.choice([(self.broker, self.start_brokers),
+                                            (self.web, self.start_web)])
+            self.end(process)
+            start()
+            kills += 1
+        tasks = {task: word for pusher in pushers for task, word in pusher.result().items()}
+        recorded = {task: self.get(f"result/{task}?wait=1m").body.decode() for task in tasks}
+        ended.set()
+        confirmed = sorted(pair for worker in workers for pair in worker.result())
+        self.assertEqual({task: result.split()[0] for task, result in recorded.items()}, tasks)
+        self.assertEqual(confirmed, sorted(recorded.items()))
+        self.assertEqual(json.loads(self.stint("--json", "status"))["tasks"], len(tasks))
+        print(f"{len(tasks)} tasks, {kills} kills")

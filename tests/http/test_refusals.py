@@ -1,0 +1,195 @@
+"""Bad input, limits and rights."""
+#  SPDX-License-Identifier: MPL-2.0
+import http.client
+import json
+import socket
+
+from scene import LOCAL, Scene, until
+
+BAD = [
+    (404, "man stint-http", "psuh/a"),
+    (404, "the call is POST /api/push/{group}", "push"),
+    (404, "the call is POST /api/done/{group}/{task}/{fence}", "done/"),
+    (405, "the call is GET /api/result/{task}", "result/1"),
+    (400, '"a b" is not a name / 1 to 64', "push/a%20b"),
+    (400, "is not a name", "push/" + "a" * 65),
+    (400, '"x" is not the number of a task', "cancel/x"),
+    (400, '"0" is not the number of a fence', "done/a/1/0"),
+    (400, "is not the number of a task", "cancel/" + "9" * 21),
+    (400, 'no parameter "wiat" / it has wait, lease', "take/a?wiat=1s"),
+    (400, "a time has a unit, as in wait=10s", "push/a?wait=10"),
+    (400, 'wait is a time of 0s to 1h, not "2h"', "take/a?wait=2h"),
+    (400, 'priority is a number of 1 to 9, not "high"', "push/a?priority=high"),
+    (400, "priority is given twice", "push/a?priority=1&priority=2"),
+    (400, "key is a text of 1 to 64 bytes", "push/a?key=" + "k" * 65),
+    (400, "key is a text of 1 to 64 bytes of UTF-8", "push/a?key=%ff"),
+    (400, "%00", "push/a?key=a%00b"),
+    (400, "after is a number", "push/a?after=1,,2"),
+    (400, "at most 256 tasks", "push/a?after=" + ",".join(["1"] * 257)),
+    (400, "the broker refused it", "push/a?after=999999"),
+    (400, "the broker refused it", "push/a?when=never"),
+    (400, "at most 16 entries", "push/a?" + "&".join(f"meta.m{n}=1" for n in range(17))),
+    (400, "control", "push/a?meta.m=a%0D%0AX:+y"),
+    (400, 'final is yes or no, not "maybe"', "fail/a/1/1?final=maybe"),
+    (400, "no next attempt", "fail/a/1/1?final&again=1s"),
+    (400, "needs the parameters group and line", "schedule/s?group=a"),
+    (400, "the broker refused it", "schedule/s?group=a&line=often"),
+    (400, 'time zone "Mars/Base"', "schedule/s?group=a&line=@daily&zone=Mars/Base"),
+    (404, "no such", "cancel/999999"),
+    (409, "this attempt has ended", "done/a/999999/1"),
+]
+
+BAD_LINES = [
+    (b'{"payload":"a"}{"payload":"b"}', "--data-binary"),
+    (b'{"payload":"a"}\n\nhello', "line 3: it is not a JSON object"),
+    (b'{"paylod":"a"}', 'is "payload" meant?'),
+    (b'{"payload":{"a":1}}', '"payload" must be a string'),
+    (b'{"payload":"a","group":"other"}', "another group"),
+    (b'{"payload":"a","batch":"b"}', "the parameter batch"),
+    (b'{"result":"a"}', "more than a task"),
+    (b'{"payload":"a"}\0x', "null byte"),
+    (b'{"payload":"a","meta":' + b"[" * 1_000_000, "line 1"),
+    (b'{"payload":""}\n' * 100_001, "line 100001: a request has at most 100000 tasks"),
+]
+
+
+class Input(Scene):
+    def tearDown(self):
+        self.assertEqual(json.loads(self.stint("--json", "status"))["tasks"], 0)
+
+    def test_each_wrong_address_gets_its_own_error(self):
+        for status, words, path in BAD:
+            with self.subTest(path=path[:60]):
+                self.refused(status, words, path)
+        self.assertEqual(self.get("push/a", 405).headers["Allow"], "POST")
+
+    def test_a_wrong_line_is_named_and_nothing_is_pushed(self):
+        for body, words in BAD_LINES:
+            with self.subTest(body=body[:60]):
+                self.refused(400, words, "push-lines/a", body)
+
+    def test_wrong_bodies_and_headers_get_their_own_errors(self):
+        self.refused(400, "belong into the address", "take/a", b"wait=10s")
+        self.refused(413, "4096 bytes", "value/a/1", b"x" * 4097)
+        self.refused(400, "4096 bytes", "schedule/s?group=a&line=@daily", b"x" * 4097)
+        self.refused(400, "either", "push/a?unique=u", headers={**LOCAL, "Idempotency-Key": "k"})
+        self.refused(400, "Last-Event-ID", "follow/a/b", None, "GET",
+                     headers={**LOCAL, "Last-Event-ID": "x"})
+
+    def test_a_body_over_the_limit_is_refused_before_it_is_sent_or_when_it_has_ended(self):
+        self.refused(413, "64 MiB", "push/a", None, headers={**LOCAL, "Content-Length": 2**26 + 1})
+        self.refused(413, "64 MiB", "push/a", (b"x" * 2**20 for _ in range(65)))
+
+    def test_a_body_that_breaks_off_is_no_task(self):
+        with socket.create_connection(("127.0.0.1", self.port)) as peer:
+            peer.sendall(b"POST /api/push/a HTTP/1.1\r\nHost: localhost\r\nX-Stint: 1\r\n"
+                         b"Content-Length: 10\r\n\r\nhalf")
+            peer.shutdown(socket.SHUT_WR)
+            self.assertNotIn(b" 202 ", peer.recv(100))
+
+    def test_waiting_requests_leave_room_for_other_ones(self):
+        waiting = [self.send("POST", "take/crowd?wait=1h") for _ in range(384)]
+        until("all requests wait", lambda: self.slots("crowd") == 384)
+        self.refused(503, "too many requests wait", "take/crowd?wait=1h")
+        self.post("take/crowd", status=204)
+        self.assertEqual(self.open("GET", "overview").status, 200)
+        for connection in waiting:
+            connection.close()
+        until("no request waits", lambda: self.slots("crowd") == 0)
+
+
+class Rights(Scene):
+    @classmethod
+    def start_brokers(cls):
+        with socket.socket() as free:
+            free.bind(("127.0.0.1", 0))
+            cls.address = f"tcp://127.0.0.1:{free.getsockname()[1]}"
+        cls.stint("key", "init", "--listen", cls.address, "--address", cls.address)
+        cls.broker = cls.start("broker", "stint-broker", "--ephemeral", "--keys", cls.home / "keys",
+                               "--listen", cls.environment["STINT_BROKER"], "--listen", cls.address)
+        cls.stint("ping")
+
+    def key(self, name, *rights):
+        token = self.stint("key", "new", name, "--http", *rights)
+        return {"headers": {"Authorization": f"Bearer {token}", "X-Forwarded-For": "192.0.2.1"}}
+
+    def test_a_token_has_the_groups_and_the_scope_of_its_key(self):
+        ann, bob = self.key("ann", "--push", "mail"), self.key("bob", "--push", "mail")
+        worker = self.key("worker", "--serve", "mail")
+        for caller in ann, bob:
+            caller["headers"]["Idempotency-Key"] = "same"
+        number = self.push("mail", b"secret", **ann)
+        self.assertNotEqual(self.push("mail", **bob), number)
+        self.refused(403, "may not push to this group", "push/other", **ann)
+        self.refused(403, "may not serve this group", "take/mail", **ann)
+        self.refused(403, "may not push", "push/mail", **worker)
+        self.refused(403, "no right to this lock", "lock/other", **ann)
+        task = self.take("mail", **worker)
+        self.post(f"done/{task.receipt}", b"forged", 409, **bob)
+        self.post(f"done/{task.receipt}", b"sent", **worker)
+        for path in f"result/{number}", f"show/{number}", f"follow/{number}":
+            self.get(path, 404, **bob)
+        self.assertEqual(self.get(f"result/{number}", **ann).body, b"sent")
+        self.assertEqual(self.get(f"show/{number}", **ann).json()["by"], "ann")
+        self.assertEqual(self.open("GET", f"task/{number}", **ann).status, 401)
+
+    def test_a_revoked_token_stops_working_also_for_a_take_that_waits(self):
+        old = self.key("old", "--push", "old", "--serve", "old")
+        waiting = self.pool.submit(self.call, "POST", "take/old?wait=1m", **old)
+        until("the take waits", lambda: self.slots("old"))
+        self.stint("key", "revoke", "old")
+        self.assertEqual(waiting.result().status, 403)
+        self.refused(401, "has revoked it", "push/old", **old)
+
+    def test_unknown_tokens_and_the_token_of_the_page_open_nothing(self):
+        page = next((self.home / "stint").glob("web-token*")).read_text().strip()
+        self.refused(401, "the token of the page", "push/a",
+                     headers={**LOCAL, "Authorization": f"Bearer {page}"})
+        for count in range(20):
+            error = self.refused(401, "does not know the key", "push/a",
+                                 headers={"Authorization": f"Bearer stint_{count:064x}"})
+        self.assertIn("stint key new NAME --http", error["advice"])
+
+    def test_only_a_program_of_the_own_user_needs_no_token(self):
+        self.refused(403, "X-Stint: 1", "push/a", headers={})
+        self.refused(403, "X-Stint: 1", "result/1", None, "GET", headers={})
+        for origin in "http://site.example", "null", "http://127.0.0.1:1":
+            self.refused(403, "another site", "push/a", headers={**LOCAL, "Origin": origin})
+        for other in {"Host": "site.example"}, {"X-Forwarded-For": "192.0.2.1"}:
+            self.refused(401, "needs the token of a key", "push/a", headers={**LOCAL, **other})
+        asked = self.call("OPTIONS", "push/a", None, 403, {"Origin": "http://site.example"})
+        self.assertFalse([name for name in asked.headers if name.startswith("Access-Control")])
+
+    def test_a_known_caller_may_send_more_requests_than_a_visitor_of_the_page(self):
+        connection = http.client.HTTPConnection("127.0.0.1", self.port)
+        self.addCleanup(connection.close)
+        fast = self.key("fast", "--push", "fast")
+        for _ in range(2500):
+            connection.request("POST", "/api/push/fast", b"", **fast)
+            response = connection.getresponse()
+            self.assertEqual(response.status, 202, response.read())
+
+
+class RightsOverTcp(Rights):
+    """stint-web has a key of its own, which may do less than the tokens."""
+
+    @classmethod
+    def start_brokers(cls):
+        super().start_brokers()
+        cls.stint("key", "new", "page", "--role", "viewer", "--out", cls.home / "page.key")
+        cls.web_options = ["--broker", cls.address, "--key-file", cls.home / "page.key"]
+
+    def test_a_local_user_has_the_rights_of_the_key_of_the_server(self):
+        self.refused(403, "may not push", "push/a")
+
+
+class ReadOnly(Scene):
+    web_options = ["--read-only"]
+
+    def test_only_get_works(self):
+        self.get(f"result/{self.stint('push', 'a', 'x')}", 202)
+        for path in "push/a", "take/a", "cancel/1", "lock/a":
+            self.refused(403, "--read-only", path)
+
+    def test_a_broker_without_keys_accepts_no_token(self):
+        self.get("show/1", 401, headers={"Authorization": "Bearer stint_" + "1" * 64})
