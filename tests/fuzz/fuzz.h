@@ -34,6 +34,12 @@ fuzz_fn fuzz_text;     //  Text from users and peers: endpoints, units, answers,
 fuzz_fn fuzz_pieces;   //  Files, also compressed and damaged ones, read in pieces
 fuzz_fn fuzz_backup;   //  Files of stint backup, and lines of stint import
 
+fuzz_fn fuzz_sqs_form;     //  Requests of SQS in the query protocol
+fuzz_fn fuzz_sqs_json;     //  Requests of SQS in the JSON protocol
+fuzz_fn fuzz_sqs_head;     //  Their first lines and headers, with signatures
+fuzz_fn fuzz_sqs_receipt;  //  Receipt handles, and addresses of queues
+fuzz_fn fuzz_sqs_stored;   //  Tasks as messages of SQS, and records of queues
+
 //  Functions through which libFuzzer lets a target change inputs in its own way.
 size_t LLVMFuzzerCustomMutator (uint8_t *data, size_t size, size_t size_max, unsigned seed);
 size_t LLVMFuzzerMutate (uint8_t *data, size_t size, size_t size_max);

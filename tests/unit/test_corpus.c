@@ -113,6 +113,15 @@ Test (corpus, callers_over_http_do_no_harm, .fini = s_tell_name)
     s_try ("api", fuzz_api);
 }
 
+Test (corpus, clients_of_sqs_do_no_harm, .fini = s_tell_name)
+{
+    s_try ("sqs_form", fuzz_sqs_form);
+    s_try ("sqs_json", fuzz_sqs_json);
+    s_try ("sqs_head", fuzz_sqs_head);
+    s_try ("sqs_receipt", fuzz_sqs_receipt);
+    s_try ("sqs_stored", fuzz_sqs_stored);
+}
+
 Test (corpus, visitors_of_a_page_do_no_harm, .fini = s_tell_name)
 {
     s_try ("web", fuzz_web);
