@@ -4,10 +4,14 @@
 #include "tcp_peer.h"
 
 #include <arpa/inet.h>
+#include <linux/inet_diag.h>
+#include <linux/netlink.h>
+#include <linux/sock_diag.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #define ESTABLISHED 1  //  State of a connected socket in /proc/net/tcp
 #define WORD_SIZE 64   //  Size of an address in /proc/net/tcp6
@@ -136,11 +140,48 @@ tcp_peer_is_owner (const char *line, const tcp_peer_t *peer, const tcp_peer_t *o
     return *word && !*end;
 }
 
+//  Asks the kernel for the one socket, as sock_diag(7) describes. That takes microseconds,
+//  and reading /proc/net/tcp milliseconds. Returns false if there is no such socket, or if
+//  the kernel does not answer such questions.
+
+static bool
+s_ask_kernel (const tcp_peer_t *peer, const tcp_peer_t *own, uid_t *user)
+{
+    size_t skip = IN6_IS_ADDR_V4MAPPED (&peer->address) ? 12 : 0;
+    struct {
+        struct nlmsghdr head;
+        struct inet_diag_req_v2 body;
+    } question = {{sizeof question, SOCK_DIAG_BY_FAMILY, NLM_F_REQUEST, 0, 0},
+                  {.sdiag_family = skip ? AF_INET : AF_INET6,
+                   .sdiag_protocol = IPPROTO_TCP,
+                   .id = {.idiag_sport = htons (peer->port),
+                          .idiag_dport = htons (own->port),
+                          .idiag_cookie = {INET_DIAG_NOCOOKIE, INET_DIAG_NOCOOKIE}}}};
+    struct {
+        struct nlmsghdr head;
+        struct inet_diag_msg body;
+    } answer;
+    memcpy (question.body.id.idiag_src, peer->address.s6_addr + skip, 16 - skip);
+    memcpy (question.body.id.idiag_dst, own->address.s6_addr + skip, 16 - skip);
+    int kernel =
+        socket (AF_NETLINK, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, NETLINK_SOCK_DIAG);
+    if (kernel < 0)
+        return false;
+    bool found = write (kernel, &question, sizeof question) == sizeof question
+                 && read (kernel, &answer, sizeof answer) == sizeof answer
+                 && answer.head.nlmsg_type == SOCK_DIAG_BY_FAMILY
+                 && answer.body.idiag_state == ESTABLISHED;
+    close (kernel);
+    if (found)
+        *user = answer.body.idiag_uid;
+    return found;
+}
+
 bool
 tcp_peer_user (const tcp_peer_t *peer, const tcp_peer_t *own, uid_t *user)
 {
     static const char *const files [] = {"/proc/net/tcp", "/proc/net/tcp6"};
-    bool found = false;
+    bool found = s_ask_kernel (peer, own, user);
     for (size_t at = 0; at < 2 && !found; at++) {
         char line [512];
         FILE *file = fopen (files [at], "re");
