@@ -2,17 +2,13 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 #include <assert.h>
-#include <errno.h>
-#include <fcntl.h>
 #include <limits.h>
-#include <netdb.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/signalfd.h>
-#include <sys/socket.h>
 #include <unistd.h>
 
 #include "stint_client_key.h"
@@ -20,12 +16,10 @@
 #include "stint_hangup.h"
 #include "stint_memory.h"
 #include "stint_systemd.h"
+#include "tcp_listen.h"
 #include "web_keeper.h"
 #include "web_options.h"
 #include "web_server.h"
-
-#define PEM_MAX ((size_t) 1 << 20)  //  Largest file with a certificate or a key
-#define BACKLOG 128                 //  Connections that wait to be accepted
 
 //  Everything that runs.
 
@@ -59,58 +53,6 @@ s_open_signals (void)
     return descriptor;
 }
 
-//  Opens the listening socket. Returns -1 after an error message.
-
-static int
-s_listen (const web_options_t *options)
-{
-    struct addrinfo hints = {.ai_socktype = SOCK_STREAM, .ai_flags = AI_PASSIVE};
-    struct addrinfo *found = NULL;
-    int rc = getaddrinfo (options->host, options->port, &hints, &found);
-    int on = 1;
-    if (rc != 0) {
-        fprintf (stderr, "stint-web: --listen %s:%s: %s\n", options->host, options->port,
-                 gai_strerror (rc));
-        return -1;
-    }
-    int server = socket (found->ai_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-    bool bound = server >= 0
-                 && setsockopt (server, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on) == 0
-                 && bind (server, found->ai_addr, found->ai_addrlen) == 0
-                 && listen (server, BACKLOG) == 0;
-    int error = errno;
-    freeaddrinfo (found);
-    if (bound)
-        return server;
-    fprintf (stderr, "stint-web: cannot listen on %s:%s: %s\n", options->host,
-             options->port, strerrordesc_np (error));
-    if (error == EADDRINUSE)
-        fputs (
-            "       another stint-web may run; --listen ADDRESS:PORT takes another port\n",
-            stderr);
-    if (server >= 0)
-        close (server);
-    return -1;
-}
-
-//  Reads a file in PEM format. Returns null after an error message.
-
-static char *
-s_read_pem (const char *name)
-{
-    char *text = stint_make (1, PEM_MAX);
-    int file = open (name, O_RDONLY | O_CLOEXEC);
-    ssize_t size = file < 0 ? -1 : read (file, text, PEM_MAX - 1);
-    if (size < 0)
-        fprintf (stderr, "stint-web: %s: %s\n", name, strerrordesc_np (errno));
-    if (file >= 0)
-        close (file);
-    if (size >= 0)
-        return text;
-    free (text);
-    return NULL;
-}
-
 //  Creates a client of the broker. Returns null after an error message.
 
 static stint_client_t *
@@ -130,12 +72,9 @@ s_new_client (const web_options_t *options)
 static void
 s_print_address (const web_options_t *options, const program_t *self)
 {
-    struct sockaddr_storage own = {.ss_family = AF_UNSPEC};
-    socklen_t size = sizeof own;
     char address [TCP_PEER_SIZE];
     const web_server_settings_t *settings = &self->settings;
-    getsockname (settings->socket, (struct sockaddr *) &own, &size);
-    tcp_peer_t peer = tcp_peer_of ((struct sockaddr *) &own);
+    tcp_peer_t peer = tcp_listen_address (settings->socket);
     tcp_peer_print (&peer, address);
     if (IN6_IS_ADDR_UNSPECIFIED (&peer.address) || strncmp (address, "0.0.0.0", 7) == 0) {
         char host [TCP_PEER_SIZE - 8] = "";
@@ -163,12 +102,9 @@ s_print_address (const web_options_t *options, const program_t *self)
 static bool
 s_load_token (const web_options_t *options, program_t *self)
 {
-    struct sockaddr_storage own = {.ss_family = AF_UNSPEC};
-    socklen_t size = sizeof own;
     char problem [PATH_MAX + 128], page [sizeof options->rights + 8];
     bool renewed;
-    getsockname (self->settings.socket, (struct sockaddr *) &own, &size);
-    tcp_peer_t peer = tcp_peer_of ((struct sockaddr *) &own);
+    tcp_peer_t peer = tcp_listen_address (self->settings.socket);
     snprintf (page, sizeof page, "%s %u", options->rights,
               options->shares_token ? 0u : peer.port);
     if (web_access_load_token (options->token_file, page, self->settings.token, &renewed,
@@ -241,12 +177,12 @@ s_open (const web_options_t *options, program_t *self)
     self->settings.may = options->may;
     self->settings.api = (api_settings_t){options->endpoint.address, options->key_file,
                                           NULL, options->read_only};
-    self->settings.socket = s_listen (options);
+    self->settings.socket = tcp_listen ("stint-web", "--listen", options->listen);
     if (self->settings.socket < 0 || !s_load_token (options, self))
         return STINT_PROGRAM_FILE;
     if (options->key) {
-        self->settings.certificate = s_read_pem (options->certificate);
-        self->settings.key = s_read_pem (options->key);
+        self->settings.certificate = tcp_listen_pem ("stint-web", options->certificate);
+        self->settings.key = tcp_listen_pem ("stint-web", options->key);
         if (!self->settings.certificate || !self->settings.key)
             return STINT_PROGRAM_FILE;
     }

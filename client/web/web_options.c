@@ -12,6 +12,7 @@
 #include "stint_log.h"
 #include "stint_memory.h"
 #include "stint_program.h"
+#include "tcp_listen.h"
 #include "web_action.h"
 
 #define FIRST_PORT "7119"  //  Port unless another one is given
@@ -71,27 +72,6 @@ s_set_token_file (stint_config_t *config, const char *port)
     stint_config_set_default (config, "token-file", path);
 }
 
-//  Splits "ADDRESS:PORT", where an IPv6 address has brackets.
-
-static bool
-s_take_listen (web_options_t *self)
-{
-    self->listen = stint_copy (stint_config_text (self->config, "listen"));
-    char *colon = strrchr (self->listen, ':');
-    uint64_t port;
-    if (!colon || colon == self->listen || !web_want_number (colon + 1, &port)
-        || port > UINT16_MAX)
-        return false;
-    *colon = 0;
-    self->port = colon + 1;
-    self->host = self->listen;
-    if (*self->listen == '[' && colon [-1] == ']') {
-        colon [-1] = 0;
-        self->host++;
-    }
-    return self->host [0] && (self->host > self->listen || !strchr (self->host, ':'));
-}
-
 //  Finds out what the key may do, so that visitors see no button that has no effect.
 //  Without a key, the broker is on this machine and allows everything.
 
@@ -129,12 +109,14 @@ s_take (web_options_t *self)
     const stint_config_t *config = self->config;
     if (stint_config_positionals (config) > 0)
         return stint_program_usage ("stint-web", "there is nothing to name, only flags");
-    if (!s_take_listen (self))
+    self->listen = stint_config_text (config, "listen");
+    const char *port = tcp_listen_port (self->listen);
+    if (!port)
         return stint_program_usage (
             "stint-web", "--listen is ADDRESS:PORT, as in 127.0.0.1:7119 or [::1]:7119");
     self->shares_token = stint_config_given (config, "token-file");
     if (!self->shares_token)
-        s_set_token_file (self->config, self->port);
+        s_set_token_file (self->config, port);
     self->token_file = stint_config_text (config, "token-file");
     self->read_only = stint_config_boolean (config, "read-only");
     self->open = stint_config_boolean (config, "open-metrics");
@@ -168,6 +150,4 @@ void
 web_options_unload (web_options_t *self)
 {
     stint_config_destroy (&self->config);
-    free (self->listen);
-    self->listen = NULL;
 }

@@ -10,9 +10,7 @@ typedef struct {
     stint_config_t *config;     //  All options; contains the texts below
     stint_endpoint_t endpoint;  //  Endpoint of the broker, or a list
     const char *key_file;       //  Key file for the broker; null: none
-    const char *host;           //  Address to listen on
-    const char *port;           //  Port to listen on
-    char *listen;               //  Holds `host` and `port`; allocated
+    const char *listen;         //  Where to listen, as ADDRESS:PORT
     const char *token_file;     //  File with the token of the visitors
     bool shares_token;          //  The user has chosen the file, maybe for several pages
     char rights [STINT_KEY_NAME_MAX + 8];  //  Tells pages with different rights apart
