@@ -165,6 +165,7 @@ stint_batch_close (stint_batch_t **self_p)
     if (client->dealer.up && !self->leaves)
         stint_batch_ask (self, 1);  //  Window of 1: stops the flow of results
     client->batch = NULL;
+    stint_pushes_forget_ids (&client->pushes);
     stint_client_turn (client, 0);
     while (self->first) {
         stint_packet_t *packet = self->first;

@@ -4,6 +4,7 @@
 #include "stint_client_pushes.h"
 
 #include "stint_error.h"
+#include "stint_memory.h"
 #include "stint_text.h"
 
 #include <assert.h>
@@ -75,6 +76,7 @@ stint_pushes_stop (stint_pushes_t *self, stint_dealer_t *dealer)
 {
     s_drop_all (self, dealer);
     stint_dealer_release (dealer, &self->single);
+    stint_pushes_forget_ids (self);
 }
 
 void
@@ -99,6 +101,30 @@ stint_pushes_before (const stint_pushes_t *self, uint64_t distance)
         distance -= row->count;
     }
     return 0;
+}
+
+uint64_t
+stint_pushes_id (const stint_pushes_t *self, uint64_t index)
+{
+    size_t low = 0;
+    size_t high = index < self->batch_accepted ? self->run_count : 0;
+    while (low < high) {
+        size_t middle = low + (high - low) / 2;
+        if (self->runs [middle].index <= index)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    return low > 0 ? self->runs [low - 1].id + (index - self->runs [low - 1].index) : 0;
+}
+
+void
+stint_pushes_forget_ids (stint_pushes_t *self)
+{
+    free (self->runs);
+    self->runs = NULL;
+    self->run_count = 0;
+    self->keeps_ids = false;
 }
 
 size_t
@@ -202,6 +228,18 @@ stint_pushes_send (stint_pushes_t *self, stint_dealer_t *dealer, int64_t now)
 //  ---------------------------------------------------------------------------------
 //  Answers
 
+//  Remembers the number of the next accepted task of the batch, unless it continues a run.
+
+static void
+s_keep_id (stint_pushes_t *self, uint64_t id)
+{
+    uint64_t index = self->batch_accepted;
+    if (self->run_count > 0 && stint_pushes_id (self, index - 1) + 1 == id)
+        return;
+    self->runs = stint_grow (self->runs, self->run_count, sizeof *self->runs);
+    self->runs [self->run_count++] = (stint_run_t){index, id};
+}
+
 static void
 s_on_accepted (stint_pushes_t *self, stint_dealer_t *dealer, stint_push_t *push,
                const stint_message_t *message)
@@ -217,6 +255,8 @@ s_on_accepted (stint_pushes_t *self, stint_dealer_t *dealer, stint_push_t *push,
         if (first->batch == 0)
             self->single_status = STINT_OK;
         else if (first->batch == self->batch) {
+            if (self->keeps_ids)
+                s_keep_id (self, first->id);
             self->batch_accepted += first->count;
             self->rows [self->row_count++ % STINT_REACH_MAX] =
                 (stint_row_t){first->id, first->count};

@@ -43,6 +43,13 @@ typedef struct {
     uint32_t count;  //  Number of tasks
 } stint_row_t;
 
+//  The beginning of a run of consecutive numbers, which lasts until the next run begins.
+
+typedef struct {
+    uint64_t index;  //  Accepted tasks of the batch before the run
+    uint64_t id;     //  Number of the first task of the run
+} stint_run_t;
+
 typedef struct {
     uint64_t producer;                     //  Number of the producer
     uint64_t sequence;                     //  Sequence number of the next task
@@ -69,6 +76,9 @@ typedef struct {
     stint_status_t batch_status;         //  STINT_OK, or why the batch was refused for good
     stint_row_t rows [STINT_REACH_MAX];  //  The last accepted tasks of the batch
     uint64_t row_count;                  //  Number of rows ever added
+    bool keeps_ids;     //  Remember the numbers of all accepted tasks of the batch
+    stint_run_t *runs;  //  These numbers; null: none
+    size_t run_count;   //  Number of runs
 } stint_pushes_t;
 
 //  Initializes the pushes, with a new producer.
@@ -83,6 +93,13 @@ void stint_pushes_follow (stint_pushes_t *self, uint64_t batch);
 //  Returns the number of the task that is `distance` tasks before the next task of the
 //  batch, or 0 if the number is not known.
 uint64_t stint_pushes_before (const stint_pushes_t *self, uint64_t distance);
+
+//  Returns the number of the accepted task of the batch with this index, or 0 if the number
+//  is not known.
+uint64_t stint_pushes_id (const stint_pushes_t *self, uint64_t index);
+
+//  Frees the numbers for stint_pushes_id, and keeps no more.
+void stint_pushes_forget_ids (stint_pushes_t *self);
 
 //  Returns the number of unanswered pushes.
 size_t stint_pushes_unanswered (const stint_pushes_t *self);

@@ -94,6 +94,20 @@ stint_batch_keep_failed (stint_batch_t *self)
     self->keeps_failed = true;
 }
 
+void
+stint_batch_keep_ids (stint_batch_t *self)
+{
+    assert (self);
+    self->client->pushes.keeps_ids = true;
+}
+
+uint64_t
+stint_batch_id (const stint_batch_t *self, uint64_t index)
+{
+    assert (self);
+    return stint_pushes_id (&self->client->pushes, index);
+}
+
 uint64_t
 stint_batch_latest (const stint_batch_t *self)
 {

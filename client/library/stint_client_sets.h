@@ -67,6 +67,16 @@ STINT_EXPORT void stint_batch_keep_failed (stint_batch_t *self);
 //  Returns the number of the task that was accepted last, or 0 if no task was accepted yet.
 STINT_EXPORT uint64_t stint_batch_latest (const stint_batch_t *self);
 
+//  Makes the client remember the numbers of the tasks that it pushes to the batch, for
+//  stint_batch_id, until the batch is closed. This takes 16 bytes for each run of
+//  consecutive numbers. Call stint_batch_keep_ids immediately after stint_batch_open.
+STINT_EXPORT void stint_batch_keep_ids (stint_batch_t *self);
+
+//  Returns the number of a task. `index` counts the successful calls of stint_batch_push
+//  since stint_batch_open, from 0. Returns 0 if the broker has not accepted the task yet,
+//  or without stint_batch_keep_ids. After stint_batch_flush all numbers are known.
+STINT_EXPORT uint64_t stint_batch_id (const stint_batch_t *self, uint64_t index);
+
 //  Returns the number of the batch, for after_batches in stint_terms_t.
 STINT_EXPORT uint64_t stint_batch_number (const stint_batch_t *self);
 
