@@ -420,12 +420,20 @@ HEADERS := common/stint.h $(addprefix client/library/stint_,client.h client_admi
                client_meta.h client_pieces.h client_step.h client_loop.h terms.h) \
            $(addprefix worker/library/stint_,worker.h worker_key.h worker_meta.h)
 MAN1 := $(wildcard client/*.1 worker/*.1)
+MAN3 := $(patsubst %,$(B)/man/%.3,$(notdir $(HEADERS)))
 MAN7 := $(wildcard client/*.7 worker/*.7 broker/*.7)
 MAN8 := $(wildcard broker/*.8)
 SHARE := client/web/rules.yml client/web/grafana.json
 TO := $(DESTDIR)$(PREFIX)
 LIBDIR ?= $(PREFIX)/lib
 LIB := $(DESTDIR)$(LIBDIR)
+
+#  Each public header is the source of a manual page, which has the date of stint(1).
+all: $(MAN3)
+vpath %.h $(sort $(dir $(HEADERS)))
+$(B)/man/%.3: % common/manual.awk client/stint.1
+	@mkdir -p $(@D) && echo "  man   $<"
+	$(Q)awk -v date="$$(grep '^\.Dd' client/stint.1)" -f common/manual.awk $< > $@
 
 #  Shells look for a file named after the program that they complete.
 ZSH_FOLDER ?= $(PREFIX)/share/zsh/site-functions
@@ -450,6 +458,12 @@ install: all
 	sed -e 's|@PREFIX@|$(PREFIX)|' -e 's|@LIBDIR@|$(LIBDIR)|' -e 's|@VERSION@|$(VERSION)|' \
 	    -e 's|@MSGPACK@|$(MSGPACK)|' common/stint.pc.in > $(LIB)/pkgconfig/stint.pc
 	$(if $(MAN1),install -D -m 644 -t $(TO)/share/man/man1 $(MAN1))
+	install -D -m 644 -t $(TO)/share/man/man3 $(MAN3)
+	for page in $(notdir $(MAN3)); do \
+	    for name in $$(sed -n 's/^\.Nm \([a-z0-9_]*\)\( ,\)*$$/\1/p' $(B)/man/$$page); do \
+	        ln -sf $$page $(TO)/share/man/man3/$$name.3 || exit; \
+	    done; \
+	done
 	$(if $(MAN7),install -D -m 644 -t $(TO)/share/man/man7 $(MAN7))
 	$(if $(MAN8),install -D -m 644 -t $(TO)/share/man/man8 $(MAN8))
 	install -d $(BASH) $(FISH) $(DESTDIR)$(ZSH_FOLDER)
@@ -465,7 +479,7 @@ uninstall:
 	rm -f $(addprefix $(TO)/,$(addprefix bin/,$(notdir $(PROGRAMS))) \
 	    $(addprefix include/,$(notdir $(HEADERS))) $(addprefix share/man/man1/,$(notdir $(MAN1))) \
 	    $(addprefix share/stint/,$(notdir $(SHARE))) $(addprefix share/man/man7/,$(notdir $(MAN7))) \
-	    $(addprefix share/man/man8/,$(notdir $(MAN8)))) \
+	    $(addprefix share/man/man8/,$(notdir $(MAN8))) share/man/man3/stint[._]*3) \
 	    $(addprefix $(LIB)/,libstint.a libstint.so* pkgconfig/stint.pc) $(COMPLETIONS)
 	$(RENEW_CACHE)
 
@@ -474,8 +488,9 @@ deb: | packages
 	@.packages/build.sh .build/packages
 
 #  The pages about subjects come first in the index.
-html: | packages
-	@.packages/html.sh .build/html client/stint.1 $(MAN7) $(filter-out client/stint.1,$(MAN1) $(MAN8))
+html: $(MAN3) | packages
+	@.packages/html.sh .build/html client/stint.1 $(MAN7) $(filter-out client/stint.1,$(MAN1) $(MAN8)) \
+	    $(MAN3)
 
 clean:
 	rm -rf .build

@@ -40,6 +40,8 @@ demo      procps           program  ps
 test      procps           program  ps
 test      debhelper        program  dh
 test      lintian          program  lintian
+test      mandoc           program  mandoc
+test      man-db           program  man
 test      systemd-container program systemd-nspawn
 test      zsh              program  zsh
 test      fish             program  fish
