@@ -71,7 +71,7 @@ says "cannot read the secret in $home/none" stint-worker jobs --post "$url" \
 [ "$code" = 64 ] || fail "exit code $code without a secret"
 
 # Any bytes arrive, signed, and come back.
-for size in 0 1 3000000; do
+for size in 0 1 67108864; do
     head -c $size /dev/urandom > "$home/payload"
     stint push jobs --file "$home/payload" --wait | cmp - "$home/payload" || fail "$size bytes"
 done
@@ -145,6 +145,9 @@ await 10 'the task arrives' arrived "$task"
 stint -q cancel "$task" || fail 'cancel'
 await 10 'the cancelled request ends' grep -q "closed task=$task$" "$home/app.log"
 
+# A task whose time limit is shorter than a probe fails, and does not stop the worker.
+ends 1 'time limit of 0.001 s' jobs '[{"hang":1}]' --time-limit 1ms
+
 # After SIGTERM or drain, the worker waits for its answers.
 for way in signal drain; do
     work $way --name $way --post "$url"
@@ -172,7 +175,7 @@ says again stint result --timeout 30s "$task" || fail "second signal: $(cat "$ho
 work down --slots 4 --post "http://127.0.0.1:$((port + 1))/jobs?token=hush"
 seq 50 | stint -q map down --attempts 1 --detach --batch down > /dev/null || fail 'push'
 await 10 'the broker knows why' says "cannot reach http://127.0.0.1:$((port + 1))/jobs" \
-    stint --json worker
+    stint explain down
 ! grep -q hush "$home/down.log" "$home/said" || fail 'the query is shown'
 serve late $((port + 1))
 seq 50 | stint -q map down --attempts 1 --batch down | cmp - <(seq 50) ||

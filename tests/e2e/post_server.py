@@ -73,6 +73,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
 
     def do_OPTIONS(self):
         note(f"OPTIONS {self.path}")
+        time.sleep(0.02)  # a probe takes longer than the shortest time limits
         self.answer(502 if self.is_down() else 405)
 
     def do_POST(self):

@@ -168,7 +168,7 @@ Test (post_answer, an_attempt_counts_only_if_its_task_was_sent)
     s_expect (VERDICT_RETRY, "time limit of 1.5 s");
     s_end.sent = false;
     post_answer_clear (&s_answer);
-    s_expect (VERDICT_UNRUNNABLE, "cannot reach http://app/: no answer in time");
+    s_expect (VERDICT_UNRUNNABLE, "cannot reach http://app/: reset");
     s_head (502, "Server: x\r\n");
     s_expect (VERDICT_UNRUNNABLE, "http://app/ is down: HTTP 502");
     s_end.ending = ENDING_CANCELLED;

@@ -30,7 +30,7 @@ typedef struct request {
     void *tag;                     //  Identifies the task to the caller
     program_task_t task;           //  The task
     int64_t started;               //  When the task was started
-    int64_t until;                 //  End of its time limit, or EXEC_NEVER
+    int64_t until;                 //  End of its time limit, once it is sent
     post_answer_t answer;          //  Answer to the transfer
     post_end_t end;                //  How the transfer has ended
     char error [CURL_ERROR_SIZE];  //  Message of libcurl
@@ -230,6 +230,21 @@ s_on_done (post_t *self, request_t *request, CURLcode code)
     s_finish (self, request, ENDING_NONE);
 }
 
+//  Ends a request that is late. The time limit begins when the task is sent: a task whose
+//  limit is too short for a connection or a probe would otherwise pause the worker for
+//  ever.
+
+static void
+s_watch (post_t *self, request_t *request, int64_t now)
+{
+    if (!request->running || !request->end.sent || request->end.time_limit_ms == 0)
+        return;
+    if (request->until == EXEC_NEVER)
+        request->until = now + request->end.time_limit_ms;
+    else if (request->until <= now)
+        s_finish (self, request, ENDING_LATE);
+}
+
 //  Lets libcurl handle its sockets and its deadline, and ends requests that are late.
 
 static void
@@ -249,10 +264,8 @@ s_turn (post_t *self, int64_t now)
         curl->easy_getinfo (note->easy_handle, CURLINFO_PRIVATE, &request);
         s_on_done (self, request, note->data.result);
     }
-    for (uint32_t at = 0; at < self->limits.slots; at++) {
-        if (self->requests [at].running && self->requests [at].until <= now)
-            s_finish (self, &self->requests [at], ENDING_LATE);
-    }
+    for (uint32_t at = 0; at < self->limits.slots; at++)
+        s_watch (self, &self->requests [at], now);
     curl->multi_timeout (self->multi, &wait_ms);
     self->curl_at = wait_ms < 0 ? EXEC_NEVER : now + wait_ms;
 }
@@ -294,7 +307,7 @@ s_start (void *runner, void *tag, const program_task_t *task, int64_t now)
     request->tag = tag;
     request->task = *task;
     request->started = now;
-    request->until = limit_ms > 0 ? now + limit_ms : EXEC_NEVER;
+    request->until = EXEC_NEVER;
     request->end = (post_end_t){.address = self->address, .time_limit_ms = limit_ms};
     if (!request->easy)
         s_open (self, request);

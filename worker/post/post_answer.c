@@ -215,7 +215,7 @@ s_put_silence (const post_answer_t *self, const post_end_t *end, char *text)
                          self->status);
     if (!end->sent)
         return snprintf (text, VERDICT_TEXT_MAX, "cannot reach %s: %s", end->address,
-                         end->ending == ENDING_LATE ? "no answer in time" : error);
+                         error);
     if (self->headed && self->too_long)
         return snprintf (text, VERDICT_TEXT_MAX,
                          "the result is longer than %zu bytes; let the application store "
