@@ -77,7 +77,7 @@ s_drop (api_visit_t *self)
 #define CHANGED                                                                            \
     {                                                                                      \
         {                                                                                  \
-            200, API_JSON, "the number of changed tasks"                                   \
+            200, API_JSON, "the number of tasks, in changed"                               \
         }                                                                                  \
     }
 

@@ -10,8 +10,9 @@
 #include "stint_text.h"
 
 #define REPEAT_MS (24 * (int64_t) API_HOUR_MS)  //  How long after its task a key is known
-#define UNIQUE_SIZE 48                          //  Bytes of a unique key from a header
-#define TASK_BYTES 32  //  Most bytes of a task in a push, besides its payload and terms
+#define LIKE "a line is like {\"payload\":\"hello\",\"priority\":7,\"delay_ms\":500}"
+#define UNIQUE_SIZE 48  //  Bytes of a unique key from a header
+#define TASK_BYTES 32   //  Most bytes of a task in a push, besides its payload and terms
 
 //  A task that waits for its push.
 
@@ -333,11 +334,12 @@ s_push_lines (api_visit_t *self)
         if (!fault && text [strspn (text, " \t\r")])
             fault = s_add_line (self, &line, text);
         if (fault) {
-            snprintf (error, sizeof error, "line %zu: %s; nothing was pushed", number,
-                      fault);
+            snprintf (error, sizeof error, "nothing was pushed, because of line %zu: %s",
+                      number, fault);
             api_fail (self, MHD_HTTP_BAD_REQUEST, error,
-                      "each line is like {\"payload\":\"hello\"}; curl keeps lines with "
-                      "--data-binary, not with -d");
+                      number == 1 && text + size == end ? LIKE
+                          "; curl keeps line ends with --data-binary, not with -d"
+                                                        : LIKE);
             return;
         }
         text += size + 1;

@@ -29,8 +29,11 @@ static void
 s_reply_open (api_visit_t *self, const stint_item_t *outcome)
 {
     api_text_t text;
-    fprintf (api_text_open (&text), "{\"task\":%" PRIu64 ",\"state\":\"%s\"}\n",
-             outcome->id, stint_state_name ((stint_state_t) outcome->verdict));
+    fprintf (api_text_open (&text),
+             "{\"task\":%" PRIu64
+             ",\"state\":\"%s\",\"advice\":\"no result yet: GET /api/result/%" PRIu64
+             "?wait=1m\"}\n",
+             outcome->id, stint_state_name ((stint_state_t) outcome->verdict), outcome->id);
     struct MHD_Response *response = api_response (&text, API_JSON);
     s_add_headers (response, outcome);
     api_reply (self, MHD_HTTP_ACCEPTED, response);

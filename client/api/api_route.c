@@ -240,8 +240,8 @@ s_fail_value (api_wish_t *self, const api_parameter_t *parameter, const char *va
         snprintf (range, sizeof range, "%s to %s", least, most);
     int64_t number;
     if (lasts && !s_parse (parameter, value, &number))
-        snprintf (self->advice, sizeof self->advice, "a time has a unit, as in %s=%s",
-                  parameter->name,
+        snprintf (self->advice, sizeof self->advice,
+                  "a time has whole numbers with units, as in %s=%s", parameter->name,
                   stint_units_guess_duration (value, meant) ? meant : "30s");
     text_first_line (stint_bytes_of (value), SHOWN, shown, sizeof shown);
     if (parameter->kind == API_SWITCH)

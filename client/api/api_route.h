@@ -35,7 +35,7 @@ typedef enum {
     ROW (NOTE, "note", API_TEXT, 0, 128, NULL, "what the attempt is doing, for people")    \
     ROW (AGAIN, "again", API_DURATION, 0, STINT_SPAN_MAX, NULL,                            \
          "time until the next attempt, instead of the back-off")                           \
-    ROW (FINAL, "final", API_SWITCH, 0, 1, "no", "the task is dead: no attempt can help")  \
+    ROW (FINAL, "final", API_SWITCH, 0, 1, "no", "yes: the task is dead at once")          \
     ROW (BATCH, "batch", API_NAME, 0, 0, NULL, "name of a batch of the group")             \
     ROW (ABOVE, "above", API_COUNT, 0, INT64_MAX, "0", "only tasks with higher numbers")   \
     ROW (GROUP, "group", API_NAME, 0, 0, NULL, "group of the schedule's tasks")            \

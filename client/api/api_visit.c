@@ -31,7 +31,7 @@ s_token (struct MHD_Connection *connection)
     const char *text = MHD_lookup_connection_value (connection, MHD_HEADER_KIND,
                                                     MHD_HTTP_HEADER_AUTHORIZATION);
     if (!text || strncasecmp (text, BEARER, strlen (BEARER) - 1) != 0)
-        return "";
+        return text && stint_key_is_token (text) ? NULL : "";
     text += strlen (BEARER) - 1;
     text += strspn (text, " ");
     return stint_key_is_token (text) ? text : NULL;
@@ -108,7 +108,8 @@ s_recognize (api_visit_t *self)
     if (!token) {
         api_fail (
             self, MHD_HTTP_UNAUTHORIZED,
-            "this is not the token of a key; the token of the page does not work here",
+            "the header is not Authorization: Bearer stint_ and 64 digits, the token of a "
+            "key; the token of the page does not work here",
             MAKE_TOKEN);
         return;
     }
@@ -229,6 +230,7 @@ static void
 s_run (api_visit_t *self)
 {
     api_wish_t *wish = &self->wish;
+    const char *encoding = api_header (self, MHD_HTTP_HEADER_CONTENT_ENCODING);
     if (!wish->status)
         MHD_get_connection_values_n (self->connection, MHD_GET_ARGUMENT_KIND, s_take_value,
                                      wish);
@@ -242,6 +244,10 @@ s_run (api_visit_t *self)
     else if (self->api->settings.read_only && strcmp (self->method, "GET") != 0)
         api_fail (self, MHD_HTTP_FORBIDDEN, "this stint-web changes nothing",
                   "start it without --read-only");
+    else if (encoding && strcasecmp (encoding, "identity") != 0)
+        api_fail (self, MHD_HTTP_UNSUPPORTED_MEDIA_TYPE,
+                  "stint-web does not decompress a body",
+                  "leave out Content-Encoding; a payload can be any bytes");
     else if (self->body.size > 0 && !wish->route->takes)
         api_fail (self, MHD_HTTP_BAD_REQUEST, "this call takes no body",
                   "parameters belong into the address, as in ?wait=10s");

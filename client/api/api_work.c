@@ -139,9 +139,10 @@ s_on_kept (const proxy_answer_t *answer, void *argument)
 static void
 s_keep (api_visit_t *self)
 {
-    self->wait =
-        proxy_keep (api_proxy (self), s_attempt (self), self->wish.numbers [API_LEASE],
-                    api_deadline (), s_on_kept, self);
+    const api_wish_t *wish = &self->wish;
+    int64_t lease = wish->texts [API_LEASE] ? wish->numbers [API_LEASE] : PROXY_AS_BEFORE;
+    self->wait = proxy_keep (api_proxy (self), s_attempt (self), lease, api_deadline (),
+                             s_on_kept, self);
 }
 
 static void
@@ -200,7 +201,8 @@ const api_route_t api_work_routes [] = {
      "keep" RECEIPT,
      API_HAS (LEASE) | API_HAS (PERCENT) | API_HAS (NOTE),
      NULL,
-     "renews the lease of an attempt, and reports its progress",
+     "renews the lease of an attempt, by default for as long as before, and reports its "
+     "progress",
      {{204, NULL, "the attempt goes on"}},
      s_keep,
      false},

@@ -95,6 +95,8 @@ int64_t proxy_turn (proxy_t *self);
 proxy_wait_t *proxy_take (proxy_t *self, const char *group, uint32_t count, int64_t hold_ms,
                           int64_t until, proxy_fn *done, void *argument);
 
+#define PROXY_AS_BEFORE (-1)  //  For proxy_keep: as long as in the last take or keep
+
 //  Holds a task for `hold_ms` from now on. STINT_ERR_NOT_FOUND: the proxy does not hold the
 //  attempt, because it has ended, its deadline has passed, or the task was cancelled.
 proxy_wait_t *proxy_keep (proxy_t *self, proxy_attempt_t attempt, int64_t hold_ms,

@@ -5,48 +5,9 @@
 #include "proxy_worker.h"
 #include "stint_clock.h"
 #include "stint_error.h"
-#include "stint_memory.h"
 #include "stint_text.h"
 
 #define TURN_MAX 64  //  Most messages in one turn
-
-//  Gives a take the next tasks of a message, as many as it asks for. Returns false if the
-//  message has no more.
-
-static bool
-s_hand_out (proxy_worker_t *self, proxy_wait_t *take, stint_message_t *message,
-            proxy_task_t *tasks)
-{
-    int64_t now = stint_clock_ms ();
-    uint32_t count = 0;
-    stint_item_t item;
-    while (count < take->count && proxy_held_count (self->held) < PROXY_HELD_MAX
-           && stint_wire_next (message, &item)) {
-        int64_t limit_ms = item.delay < INT64_MAX / 2 ? (int64_t) item.delay : 0;
-        tasks [count++] = (proxy_task_t){item.id,  item.fence, item.number,
-                                         limit_ms, item.body,  item.terms};
-        proxy_held_add (self->held, item.id, item.fence, now + take->hold_ms,
-                        limit_ms ? now + limit_ms : INT64_MAX);
-        stint_shm_link_measure (&self->dealer.route.shm, item.body.size);
-    }
-    if (count > 0)
-        proxy_wait_answer (take, &(proxy_answer_t){STINT_OK, "", "", tasks, count});
-    return count > 0;
-}
-
-static void
-s_on_task (proxy_worker_t *self, stint_message_t *message)
-{
-    proxy_task_t *tasks = stint_resize (NULL, (message->list_count + 1) * sizeof *tasks);
-    proxy_wait_t *take;
-    TAILQ_FOREACH (take, &self->takes, link)
-    if (take->done && !s_hand_out (self, take, message, tasks))
-        break;
-    free (tasks);
-    stint_item_t item;
-    while (stint_wire_next (message, &item))
-        proxy_worker_return (self, item.id, item.fence);
-}
 
 //  Handles REVOKE and STALE.
 
@@ -55,6 +16,7 @@ s_on_loss (proxy_worker_t *self, stint_message_t *message)
 {
     stint_item_t item;
     proxy_wait_t *end;
+    proxy_spare_return (self);  //  The attempts may be among them
     while (stint_wire_next (message, &item)) {
         proxy_held_remove (self->held, proxy_held_find (self->held, item.id, item.fence));
         TAILQ_FOREACH (end, &self->ends, link)
@@ -84,11 +46,16 @@ s_on_accepted (proxy_worker_t *self, uint64_t request)
 static void
 s_adopt (proxy_worker_t *self, stint_bytes_t answer)
 {
-    int64_t until = stint_clock_ms () + self->hold_ms;
+    int64_t now = stint_clock_ms ();
     stint_bytes_t tasks = answer_elements (answer, "tasks"), task;
     while (answer_next (&tasks, &task) && proxy_held_count (self->held) < PROXY_HELD_MAX)
-        proxy_held_add (self->held, answer_number (task, "task"),
-                        answer_number (task, "fence"), until, INT64_MAX);
+        proxy_held_add (self->held,
+                        (proxy_hold_t){.id = answer_number (task, "task"),
+                                       .fence = answer_number (task, "fence"),
+                                       .hold_ms = self->hold_ms,
+                                       .limit_at = INT64_MAX,
+                                       .bytes = answer_number (task, "payload")},
+                        now);
     self->query = 0;
     self->adopted = !answer_continues (answer, &self->after);
 }
@@ -120,7 +87,7 @@ proxy_hear (proxy_worker_t *self)
          count++) {
         stint_message_t *message = &packet->message;
         if (message->command == STP_TASK)
-            s_on_task (self, message);
+            proxy_spare_add (self, &packet);
         else if (message->command == STP_REVOKE || message->command == STP_STALE)
             s_on_loss (self, message);
         else if (message->command == STP_ACCEPTED && message->request)
@@ -130,7 +97,8 @@ proxy_hear (proxy_worker_t *self)
             s_adopt (self, message->fields);
         else if (message->command == STP_ERROR || message->command == STP_FULL)
             s_on_error (self, message);
-        self->draining |= message->command == STP_DRAIN;
+        else if (message->command == STP_DRAIN)
+            self->draining = true;
         stint_dealer_release (&self->dealer, &packet);
     }
 }

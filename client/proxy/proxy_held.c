@@ -13,6 +13,7 @@ STINT_HEAP_DEFINE (s_heap, proxy_hold_t, until, position);
 
 struct proxy_held {
     s_table_t table;  //  Attempts by the numbers of their tasks
+    uint64_t bytes;   //  See proxy_held_bytes
     s_heap_t heap;    //  Attempts by their deadlines
 };
 
@@ -42,6 +43,12 @@ proxy_held_count (const proxy_held_t *self)
     return self->heap.count;
 }
 
+uint64_t
+proxy_held_bytes (const proxy_held_t *self)
+{
+    return self->bytes;
+}
+
 proxy_hold_t *
 proxy_held_at (proxy_held_t *self, uint32_t index)
 {
@@ -57,25 +64,23 @@ proxy_held_find (proxy_held_t *self, uint64_t id, uint64_t fence)
 }
 
 void
-proxy_held_add (proxy_held_t *self, uint64_t id, uint64_t fence, int64_t until,
-                int64_t limit_at)
+proxy_held_add (proxy_held_t *self, proxy_hold_t hold, int64_t now)
 {
-    uint32_t slot = s_table_find (&self->table, id);
+    uint32_t slot = s_table_find (&self->table, hold.id);
     proxy_held_remove (self, slot ? &self->table.pool [slot] : NULL);
-    slot = s_table_add (&self->table, id);
-    self->table.pool [slot] = (proxy_hold_t){.id = id,
-                                             .fence = fence,
-                                             .until = stint_clock_earlier (until, limit_at),
-                                             .limit_at = limit_at};
+    slot = s_table_add (&self->table, hold.id);
+    hold.until = stint_clock_earlier (now + hold.hold_ms, hold.limit_at);
+    self->table.pool [slot] = hold;
+    self->bytes += hold.bytes;
     s_heap_push (&self->heap, self->table.pool, slot);
 }
 
 void
-proxy_held_move (proxy_held_t *self, proxy_hold_t *hold, int64_t until)
+proxy_held_renew (proxy_held_t *self, proxy_hold_t *hold, int64_t now)
 {
     uint32_t slot = (uint32_t) (hold - self->table.pool);
     s_heap_remove (&self->heap, self->table.pool, slot);
-    hold->until = stint_clock_earlier (until, hold->limit_at);
+    hold->until = stint_clock_earlier (now + hold->hold_ms, hold->limit_at);
     s_heap_push (&self->heap, self->table.pool, slot);
 }
 
@@ -86,6 +91,7 @@ proxy_held_remove (proxy_held_t *self, proxy_hold_t *hold)
         return;
     uint32_t slot = (uint32_t) (hold - self->table.pool);
     free (hold->note);
+    self->bytes -= hold->bytes;
     s_heap_remove (&self->heap, self->table.pool, slot);
     s_table_remove (&self->table, slot);
 }

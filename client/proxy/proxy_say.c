@@ -6,8 +6,9 @@
 
 #include "proxy_worker.h"
 
-#define PAGE 1000                       //  Tasks in one answer about the tasks to adopt
-#define BYTES_MAX (UINT64_C (1) << 48)  //  Held tasks take no memory here: no limit
+#define PAGE 1000                           //  Tasks in one answer about the tasks to adopt
+#define ROOM_BYTES (2 * STINT_PAYLOAD_MAX)  //  Bytes of tasks that may be on their way
+#define DRIFT_BYTES (ROOM_BYTES / 4)  //  Change of the held bytes that the broker is told
 
 //  A RESULT is closed at this size, which leaves room for one more element.
 #define HEADER_FULL (STINT_HEADER_MAX - 2 * (size_t) STINT_INLINE_MAX)
@@ -49,29 +50,39 @@ s_capacity (const proxy_worker_t *self)
     return capacity < PROXY_HELD_MAX ? (uint32_t) capacity : PROXY_HELD_MAX;
 }
 
-//  Registers the worker with all its attempts, in as many messages as they need. Its
-//  capacity is at least 1, because the broker takes other workers for pools.
+//  Begins a READY with `count` attempts, which follow `at` others out of `all`. The broker
+//  counts the held tasks for the limit of bytes, although they take no memory here.
+
+static void
+s_begin_ready (proxy_worker_t *self, uint32_t at, uint32_t count, uint32_t all)
+{
+    self->bytes = proxy_held_bytes (self->held);
+    self->ready = s_begin (self, STP_READY, 8);
+    stint_wire_number (&self->out, 'w', self->identity);
+    stint_wire_text (&self->out, 'n', self->name);
+    stint_wire_field (&self->out, 'h');
+    stint_write_array (&self->out, 1);
+    stint_write_text (&self->out, self->group);
+    //  The broker takes a worker with the capacity 0 for a pool
+    self->capacity = s_capacity (self) > 0 ? s_capacity (self) : 1;
+    stint_wire_number (&self->out, 'c', self->capacity);
+    stint_wire_number (&self->out, 'l', self->bytes + ROOM_BYTES);
+    stint_wire_number (&self->out, 'k', at);
+    stint_wire_number (&self->out, 'x', at + count < all);
+    stint_wire_field (&self->out, 't');
+    stint_write_array (&self->out, count);
+}
+
+//  Registers the worker with all its attempts, in as many messages as they need.
 
 static void
 s_say_ready (proxy_worker_t *self)
 {
     uint32_t held = proxy_held_count (self->held), all = held + self->end_count, at = 0;
     const proxy_wait_t *end = TAILQ_FIRST (&self->ends);
-    self->capacity = s_capacity (self) > 0 ? s_capacity (self) : 1;
     do {
         uint32_t count = all - at < STINT_LIST_MAX ? all - at : STINT_LIST_MAX;
-        self->ready = s_begin (self, STP_READY, 8);
-        stint_wire_number (&self->out, 'w', self->identity);
-        stint_wire_text (&self->out, 'n', self->name);
-        stint_wire_field (&self->out, 'h');
-        stint_write_array (&self->out, 1);
-        stint_write_text (&self->out, self->group);
-        stint_wire_number (&self->out, 'c', self->capacity);
-        stint_wire_number (&self->out, 'l', BYTES_MAX);
-        stint_wire_number (&self->out, 'k', at);
-        stint_wire_number (&self->out, 'x', at + count < all);
-        stint_wire_field (&self->out, 't');
-        stint_write_array (&self->out, count);
+        s_begin_ready (self, at, count, all);
         for (; count > 0 && at < held; count--, at++) {
             proxy_hold_t *hold = proxy_held_at (self->held, at);
             stint_wire_put (&self->out, STP_READY,
@@ -164,6 +175,11 @@ s_say_progress (proxy_worker_t *self)
 static void
 s_say_news (proxy_worker_t *self, int64_t now)
 {
+    uint64_t bytes = proxy_held_bytes (self->held);
+    if (bytes > self->bytes + DRIFT_BYTES || bytes + DRIFT_BYTES < self->bytes) {
+        s_begin_ready (self, 0, 0, 0);
+        s_send (self);
+    }
     s_say_credit (self);
     if (self->return_count > 0)
         s_say_returns (self);

@@ -10,40 +10,12 @@
 #include "stint_clock.h"
 #include "stint_memory.h"
 
-#define IDLE_MS 30000     //  A worker without work disconnects after this time
+#define IDLE_MS 5000      //  A worker without work disconnects after this time
 #define ADOPTED_MS 30000  //  Least time for which an adopted task is held
 #define RETRY_MS 500      //  Longest back-off, well below the patience of a new broker
 
 //  ---------------------------------------------------------------------------------
 //  Waits
-
-void
-proxy_wait_answer (proxy_wait_t *self, const proxy_answer_t *answer)
-{
-    proxy_fn *done = self->done;
-    self->done = NULL;
-    if (done)
-        done (answer, self->argument);
-}
-
-void
-proxy_wait_tell (proxy_wait_t *self, stint_status_t status, const char *error)
-{
-    static const char ended [] = "this attempt has ended: it has a result, its time has "
-                                 "run out, or its task was cancelled";
-    proxy_wait_answer (self, &(proxy_answer_t){status, error ? error : ended, "", NULL, 0});
-}
-
-void
-proxy_wait_remove (proxy_wait_t *self, proxy_waits_t *list)
-{
-    if (self->worker && list == &self->worker->ends)
-        self->worker->end_count--;
-    TAILQ_REMOVE (list, self, link);
-    stint_calls_forget (&self->call);
-    free ((void *) (uintptr_t) self->item.body.data);
-    free (self);
-}
 
 //  Answers a wait whose deadline has passed.
 
@@ -217,7 +189,8 @@ s_serve (proxy_worker_t *self, proxy_wait_t *ask, int64_t now)
         return;
     }
     else if (hold) {
-        proxy_held_move (self->held, hold, now + ask->hold_ms);
+        hold->hold_ms = ask->hold_ms == PROXY_AS_BEFORE ? hold->hold_ms : ask->hold_ms;
+        proxy_held_renew (self->held, hold, now);
         proxy_wait_tell (ask, STINT_OK, "");
     }
     else
@@ -231,6 +204,8 @@ s_serve (proxy_worker_t *self, proxy_wait_t *ask, int64_t now)
 static void
 s_look_at_take (proxy_worker_t *self, proxy_wait_t *take, int64_t now)
 {
+    if (take->done && self->spare && !self->draining)
+        proxy_spare_give (self, take, now);
     if (self->draining)
         proxy_wait_tell (take, STINT_ERR_CLOSED,
                          "the broker has told the worker of this group to drain");
@@ -301,6 +276,10 @@ proxy_worker_turn (proxy_worker_t *self)
         return;
     s_look_at_waits (self, now);
     s_expire (self, now);
+    if (now >= self->spare_until || self->greeting != dealer->greeting)
+        proxy_spare_return (self);
+    if (self->spare)
+        self->due = stint_clock_earlier (self->due, self->spare_until);
     proxy_say (self, now);
     if (!proxy_worker_is_idle (self))
         self->used_at = now;
@@ -342,6 +321,7 @@ proxy_worker_destroy (proxy_worker_t **self_p)
     proxy_worker_t *self = *self_p;
     s_fail_all (self, NULL);
     self->dealer.route.lazy = false;
+    proxy_spare_return (self);
     stint_dealer_stop (&self->dealer);
     close (self->watch.epoll);
     proxy_held_destroy (&self->held);

@@ -9,44 +9,15 @@
 //  whole turn to send one. A ping is an empty RESULT, because its answer also follows the
 //  tasks that wait for the disk.
 //
-//  proxy_worker.c serves the waits, proxy_hear.c reads the broker's messages, and
-//  proxy_say.c writes those of the worker.
+//  proxy_worker.c serves the waits, proxy_hear.c reads the broker's messages, proxy_say.c
+//  writes those of the worker, and proxy_spare.c hands out the tasks.
 
 #ifndef CLIENT_PROXY_WORKER_H
 #define CLIENT_PROXY_WORKER_H
 
-#include <sys/queue.h>
-
-#include "proxy.h"
 #include "proxy_held.h"
+#include "proxy_wait.h"
 #include "stint_client_watch.h"
-
-typedef struct proxy_worker proxy_worker_t;
-
-typedef enum {
-    PROXY_TAKE,
-    PROXY_KEEP,
-    PROXY_END
-} proxy_kind_t;
-
-struct proxy_wait {
-    TAILQ_ENTRY (proxy_wait) link;  //  One of the lists of the worker
-    proxy_worker_t *worker;         //  The worker; null: the proxy has no room for one
-    proxy_kind_t kind;              //  What the peer asks for
-    proxy_fn *done;                 //  The caller's function; null: nobody waits
-    void *argument;                 //  Its argument
-    int64_t deadline;               //  When to give up without an answer of the broker
-    int64_t hold_ms;                //  TAKE, KEEP: how long to hold the tasks
-    int64_t until;                  //  TAKE: when to answer without tasks
-    uint32_t count;                 //  TAKE: most tasks
-    uint64_t pings;                 //  TAKE: answered pings that prove that there is none
-    stint_item_t item;              //  KEEP, END: the attempt; END: its result, allocated
-    uint64_t request;               //  END: number of its RESULT; 0: not sent
-    bool stale;                     //  END: the broker has refused it
-    stint_call_t *call;             //  END: query whether it repeats a recorded end
-};
-
-typedef TAILQ_HEAD (proxy_waits, proxy_wait) proxy_waits_t;
 
 struct proxy_worker {
     char group [STINT_GROUP_MAX + 1];  //  Name of the group
@@ -62,27 +33,31 @@ struct proxy_worker {
     proxy_waits_t ends;                //  Ends that are not durable yet, oldest first
     proxy_waits_t checks;              //  Ends of attempts that the worker does not hold
     uint32_t end_count;                //  Number of `ends`
-    stint_writer_t out;                //  The message that is being written
-    stint_writer_t returns;            //  Elements of the next RETURN
-    uint32_t return_count;             //  Number of these elements
-    uint64_t requests;                 //  Number of the last request
-    uint64_t greeting;                 //  Dealer's `greeting` at the last turn
-    uint64_t query;                    //  Request that asks for tasks to adopt; 0: none
-    uint64_t after;                    //  Tasks up to this number were adopted
-    uint64_t ready;                    //  Request of the last READY; 0: none is valid
-    uint64_t ping;                     //  Request of the unanswered ping; 0: none
-    uint64_t pings;                    //  Answered pings
-    uint32_t capacity;                 //  Capacity that the broker knows
-    int64_t hold_ms;                   //  How long adopted tasks are held
-    int64_t noted_at;                  //  When progress was last sent
-    int64_t used_at;                   //  When the worker last had something to do
-    int64_t due;                       //  Time of the next turn; 0: at once
-    bool adopted;                      //  The worker knows all tasks that it holds
-    bool noted;                        //  A held attempt has unsent progress
-    bool pinging;                      //  A take waits for pings
-    bool draining;                     //  The broker has told the worker to drain
-    bool leaving;                      //  See proxy_leave
-    bool over;                         //  The worker is refused or idle, and has no waits
+    stint_packet_t *spare;       //  Messages with tasks that no peer has yet, oldest first
+    stint_packet_t *last_spare;  //  The newest of these messages
+    int64_t spare_until;         //  When their tasks return to the broker
+    uint64_t bytes;              //  Size of the held tasks at the last READY
+    stint_writer_t out;          //  The message that is being written
+    stint_writer_t returns;      //  Elements of the next RETURN
+    uint32_t return_count;       //  Number of these elements
+    uint64_t requests;           //  Number of the last request
+    uint64_t greeting;           //  Dealer's `greeting` at the last turn
+    uint64_t query;              //  Request that asks for tasks to adopt; 0: none
+    uint64_t after;              //  Tasks up to this number were adopted
+    uint64_t ready;              //  Request of the last READY; 0: none is valid
+    uint64_t ping;               //  Request of the unanswered ping; 0: none
+    uint64_t pings;              //  Answered pings
+    uint32_t capacity;           //  Capacity that the broker knows
+    int64_t hold_ms;             //  How long adopted tasks are held
+    int64_t noted_at;            //  When progress was last sent
+    int64_t used_at;             //  When the worker last had something to do
+    int64_t due;                 //  Time of the next turn; 0: at once
+    bool adopted;                //  The worker knows all tasks that it holds
+    bool noted;                  //  A held attempt has unsent progress
+    bool pinging;                //  A take waits for pings
+    bool draining;               //  The broker has told the worker to drain
+    bool leaving;                //  See proxy_leave
+    bool over;                   //  The worker is refused or idle, and has no waits
 };
 
 //  Creates a worker that connects in its first turn. `pattern` has the members up to
@@ -109,13 +84,11 @@ void proxy_worker_return (proxy_worker_t *self, uint64_t id, uint64_t fence);
 void proxy_worker_fail (proxy_worker_t *self, stint_status_t status, const char *error,
                         const char *hint);
 
-//  Runs the function of a wait, unless it has run or was forgotten. Without tasks,
-//  proxy_wait_tell does the same; for STINT_ERR_NOT_FOUND, `error` may be null.
-void proxy_wait_answer (proxy_wait_t *self, const proxy_answer_t *answer);
-void proxy_wait_tell (proxy_wait_t *self, stint_status_t status, const char *error);
-
-//  Removes a wait from its list, and frees it.
-void proxy_wait_remove (proxy_wait_t *self, proxy_waits_t *list);
+//  Keep a message with tasks; answer a take with spare tasks, if there are any; and return
+//  all spare tasks to the broker.
+void proxy_spare_add (proxy_worker_t *self, stint_packet_t **packet_p);
+void proxy_spare_give (proxy_worker_t *self, proxy_wait_t *take, int64_t now);
+void proxy_spare_return (proxy_worker_t *self);
 
 //  Processes the messages that have arrived.
 void proxy_hear (proxy_worker_t *self);

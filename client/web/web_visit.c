@@ -202,8 +202,9 @@ s_check (web_visit_t *self, const char *url, const char *method, enum MHD_Result
     bool posts = strcmp (method, "POST") == 0;
     reading_t reading = {.want = &self->want, .problem = ""};
     if (!web_want_path (&self->want, url)) {
-        *queued = web_visit_fail (self, WEB_STATUS_NONE, "there is nothing at this address",
-                                  "man stint-web and man stint-http list the addresses");
+        *queued = web_visit_fail (
+            self, WEB_STATUS_NONE, "there is nothing at this address",
+            "api/openapi.json, man stint-http and man stint-web list the addresses");
         return false;
     }
     bool open = self->server->settings.open && self->want.view >= WEB_VIEW_LIVEZ

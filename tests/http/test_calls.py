@@ -38,6 +38,8 @@ class Calls(Scene):
         self.assertEqual(answer["state"], "ready")
         self.assertEqual(self.get(f"result/{answer['task']}?wait=20ms", 202).json(), answer)
         self.assertEqual(self.get(f"result/{answer['task']}", 202).json(), answer)
+        self.post(f"done/{self.take('nobody').receipt}")
+        self.get(answer["advice"].split("GET /api/")[1])
 
     def test_every_described_option_reaches_the_task(self):
         first = self.push("options")
@@ -134,10 +136,10 @@ class Calls(Scene):
     def test_a_kept_attempt_outlives_its_first_lease_and_a_silent_one_fails(self):
         number = self.push("lease?backoff=1ms")
         first = self.take("lease", "&lease=1ms")
-        second = self.take("lease", "&lease=2s")
+        second = self.take("lease", "&lease=3s")
         self.post(f"keep/{second.receipt}?lease=1h")
         self.assertEqual(second.headers["Stint-Attempt"], "2")
-        self.post("take/lease?wait=2200ms", status=204)
+        self.post("take/lease?wait=3200ms", status=204)
         for verb in "keep", "done", "fail", "later":
             self.refused(409, "this attempt has ended", f"{verb}/{first.receipt}")
         self.post(f"done/{second.receipt}", b"right")

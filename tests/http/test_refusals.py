@@ -17,7 +17,7 @@ BAD = [
     (400, '"0" is not the number of a fence', "done/a/1/0"),
     (400, "is not the number of a task", "cancel/" + "9" * 21),
     (400, 'no parameter "wiat" / it has wait, lease', "take/a?wiat=1s"),
-    (400, "a time has a unit, as in wait=10s", "push/a?wait=10"),
+    (400, "with units, as in wait=10s", "push/a?wait=10"),
     (400, 'wait is a time of 0s to 1h, not "2h"', "take/a?wait=2h"),
     (400, 'priority is a number of 1 to 9, not "high"', "push/a?priority=high"),
     (400, "priority is given twice", "push/a?priority=1&priority=2"),
@@ -35,7 +35,7 @@ BAD = [
     (400, "needs the parameters group and line", "schedule/s?group=a"),
     (400, "the broker refused it", "schedule/s?group=a&line=often"),
     (400, 'time zone "Mars/Base"', "schedule/s?group=a&line=@daily&zone=Mars/Base"),
-    (404, "no such", "cancel/999999"),
+    (404, "keep_results", "cancel/999999"),
     (409, "this attempt has ended", "done/a/999999/1"),
 ]
 
@@ -70,6 +70,8 @@ class Input(Scene):
 
     def test_wrong_bodies_and_headers_get_their_own_errors(self):
         self.refused(400, "belong into the address", "take/a", b"wait=10s")
+        self.refused(415, "decompress", "push/a", headers={**LOCAL, "Content-Encoding": "gzip"})
+        self.refused(401, "Bearer", "push/a", headers={"Authorization": "stint_" + "1" * 64})
         self.refused(413, "4096 bytes", "value/a/1", b"x" * 4097)
         self.refused(400, "4096 bytes", "schedule/s?group=a&line=@daily", b"x" * 4097)
         self.refused(400, "either", "push/a?unique=u", headers={**LOCAL, "Idempotency-Key": "k"})

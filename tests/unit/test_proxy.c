@@ -179,6 +179,19 @@ Test (proxy, an_attempt_fails_at_its_deadline_and_its_late_result_is_refused)
     cr_assert_eq (s_end (second.first, 0, stint_bytes_of ("late")), STINT_ERR_NOT_FOUND);
 }
 
+Test (proxy, a_kept_task_stays_away_until_its_deadline_after_the_proxy_has_stopped)
+{
+    uint64_t id = s_push ();
+    proxy_attempt_t attempt = s_take (1, LONG_MS, 0).first;
+    cr_assert_eq (s_keep (attempt, (int64_t) 10 * LONG_MS), STINT_OK);
+    cr_assert_eq (s_keep (attempt, PROXY_AS_BEFORE), STINT_OK);
+    proxy_destroy (&s_proxy);
+    while (!answer_is (s_task (id), "state", "delayed"))
+        cr_assert (answer_is (s_task (id), "state", "running"));
+    cr_assert_gt (answer_number (s_task (id), "until"), (uint64_t) 9 * LONG_MS);
+    cr_assert_eq (answer_number (s_task (id), "failures"), 0);
+}
+
 Test (proxy, the_time_limit_of_a_task_ends_an_attempt_that_is_held_for_longer)
 {
     stint_client_set_terms (s_client,
@@ -253,17 +266,6 @@ Test (proxy, the_successor_of_a_killed_proxy_adopts_more_tasks_than_one_list_has
     s_proxy = killed;
 }
 
-Test (proxy, the_tasks_of_a_stopped_proxy_stay_away_until_their_deadlines)
-{
-    uint64_t id = s_push ();
-    s_take (1, LONG_MS, 0);
-    proxy_destroy (&s_proxy);
-    while (!answer_is (s_task (id), "state", "delayed"))
-        cr_assert (answer_is (s_task (id), "state", "running"));
-    cr_assert_gt (answer_number (s_task (id), "until"), LONG_MS / 2);
-    cr_assert_eq (answer_number (s_task (id), "failures"), 0);
-}
-
 Test (proxy, a_group_can_be_removed_after_its_worker_has_left)
 {
     end_t open = {0};
@@ -286,4 +288,20 @@ Test (proxy, idle_workers_make_room_for_those_of_further_groups)
         proxy_take (s_proxy, group, 1, LONG_MS, 0, s_note, &end);
         cr_assert_eq (s_await (&end).status, STINT_OK, "%s", group);
     }
+}
+
+Test (proxy, held_tasks_do_not_count_for_the_bytes_that_may_be_on_their_way)
+{
+    stint_bytes_t large = {stint_make (1, STINT_PAYLOAD_MAX / 4), STINT_PAYLOAD_MAX / 4};
+    stint_setting_t room = {"max_bytes", (int64_t) 4 * STINT_PAYLOAD_MAX};
+    cr_assert_eq (stint_client_group_set (s_client, "bread", &room, 1), STINT_OK);
+    for (int count = 0; count < 12; count++)
+        cr_assert_eq (stint_client_push (s_client, "bread", large, NULL), STINT_OK);
+    free ((void *) (uintptr_t) large.data);
+    uint32_t taken = s_take (12, LONG_MS, PATIENCE_MS).count;
+    cr_assert (taken >= 1 && taken <= 4);
+    cr_assert (answer_is (s_task (12), "state", "ready"));
+    for (; taken < 12; taken++)
+        cr_assert_eq (s_take (1, LONG_MS, PATIENCE_MS).attempt, 1);
+    cr_assert (answer_is (s_task (1), "state", "running"));
 }
