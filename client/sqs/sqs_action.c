@@ -65,11 +65,11 @@ s_find (const char *name, sqs_fault_t *fault)
 }
 
 bool
-sqs_action_name (sqs_call_t *call, const char *parameter, char name [SQS_NAME_SIZE])
+sqs_action_name (sqs_call_t *call, const char *parameter)
 {
     const char *address = sqs_request_need (call->request, parameter, &call->fault);
     return address
-           && (sqs_queue_name (address, name)
+           && (sqs_queue_name (address, call->queue.name)
                || sqs_fail (
                    &call->fault, SQS_NO_QUEUE,
                    "The specified queue does not exist: %s \"%.200s\" does not end "
@@ -89,7 +89,7 @@ sqs_action_run (sqs_call_t *call, const char *name, const char *target)
     if (action->lookup != NO_QUEUE
         && ((!json_object_get (call->request, "QueueUrl")
              && sqs_queue_name (target, call->queue.name))
-            || sqs_action_name (call, "QueueUrl", call->queue.name)))
+            || sqs_action_name (call, "QueueUrl")))
         sqs_lookup (call, (unsigned) action->lookup);
     sqs_call_run (call, action->first);
 }

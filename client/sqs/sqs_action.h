@@ -10,9 +10,9 @@
 //  path of the request, which names the queue if there is no parameter QueueUrl.
 void sqs_action_run (sqs_call_t *call, const char *name, const char *target);
 
-//  Reads the name of the call's queue from a parameter with an ARN or an URL. Returns false
+//  Reads the name of the call's queue from a parameter with a name or an URL. Returns false
 //  with an error of the call.
-bool sqs_action_name (sqs_call_t *call, const char *parameter, char name [SQS_NAME_SIZE]);
+bool sqs_action_name (sqs_call_t *call, const char *parameter);
 
 //  Adds the URL of a queue to the answer.
 void sqs_action_url (sqs_call_t *call, const char *member, const char *queue);

@@ -14,7 +14,7 @@
 void
 sqs_list_url (sqs_call_t *call)
 {
-    if (!sqs_action_name (call, "QueueName", call->queue.name))
+    if (!sqs_action_name (call, "QueueName"))
         return;
     sqs_action_url (call, "QueueUrl", call->queue.name);
     sqs_lookup (call, 0);

@@ -232,7 +232,8 @@ sqs_message_pack (sqs_message_t *self, const sqs_queue_t *queue, const char *uni
     stint_bytes_t group = self->notes [SQS_NOTE_GROUP];
     out->size = 0;
     size_t map = s_open_map (out);
-    stint_write_signed (PAIR (out, map, "deadline"), queue->retention_s * 1000);
+    stint_write_signed (PAIR (out, map, "deadline"),
+                        (self->delay_s + queue->retention_s) * 1000);
     //  An order or a key has at most as many bytes as the digits of a SHA-256
     if (group.size >= sizeof sum - 1)
         group = stint_bytes_of (sqs_text_sha256 (group, sum));

@@ -16,6 +16,7 @@
 #include "tcp_listen.h"
 
 #define TARGET_PREFIX "AmazonSQS."  //  What precedes the action in the header X-Amz-Target
+#define SMALL_MAX 16384             //  Bytes of a body for which there is always room
 
 typedef struct {
     sqs_visits_t *visits;                    //  The server
@@ -27,6 +28,8 @@ typedef struct {
     sqs_signature_t signature;               //  The header Authorization
     sqs_account_t *account;                  //  The key that it names
     stint_writer_t body;                     //  The body so far
+    size_t size;                             //  Bytes of the body that have arrived
+    size_t charged;                          //  Part of them that counts as buffered
     sqs_fault_t fault;                       //  Why the request is refused
     struct MHD_Response *response;           //  The answer, until the library has it
     unsigned status;                         //  Its status
@@ -39,13 +42,6 @@ sqs_line_settle (sqs_line_t *self, sqs_visits_t *visits)
     if (self->deadline)
         TAILQ_REMOVE (&visits->strangers, self, link);
     self->deadline = 0;
-}
-
-static void
-s_drop_body (visit_t *self)
-{
-    self->visits->buffered -= self->body.size;
-    stint_writer_clear (&self->body);
 }
 
 //  ---------------------------------------------------------------------------------
@@ -145,23 +141,25 @@ s_read_head (visit_t *self, const char *method)
             "a key in its folder --sqs-keys.");
 }
 
-//  Keeps a part of the body. After an error, the rest of the body is dropped.
+//  Keeps a part of the body. After an error, the rest of the body is dropped. The bytes
+//  count until the answer, because the call keeps them in another form.
 
 static void
 s_read_part (visit_t *self, stint_bytes_t part)
 {
-    if (self->body.size + part.size > SQS_REQUEST_MAX)
+    self->size += part.size;
+    size_t charge = self->size > SMALL_MAX ? part.size : 0;
+    if (self->size > SQS_REQUEST_MAX)
         sqs_fail (&self->fault, SQS_TOO_LARGE, "A request has at most %zu bytes.",
                   SQS_REQUEST_MAX);
-    else if (self->visits->buffered + part.size > SQS_BUFFERED_MAX)
+    else if (self->visits->buffered + charge > SQS_BUFFERED_MAX)
         sqs_fail (&self->fault, SQS_UNAVAILABLE,
-                  "The door has too many unfinished requests. Repeat this one.");
-    if (self->fault.error) {
-        s_drop_body (self);
+                  "The door has too many large requests at once. Repeat this one.");
+    if (self->fault.error)
         return;
-    }
     stint_write_raw (&self->body, part);
-    self->visits->buffered += part.size;
+    self->visits->buffered += charge;
+    self->charged += charge;
 }
 
 //  Parses the request of a call, and returns the name of its action, or null.
@@ -198,7 +196,7 @@ s_call (visit_t *self)
               sqs_head_find (&self->head, "Host"));
     memcpy (call->region, self->signature.region, sizeof call->region);
     const char *action = s_parse (self, call);
-    s_drop_body (self);
+    stint_writer_clear (&self->body);
     if (call->fault.error)
         sqs_call_run (call, NULL);
     else
@@ -239,7 +237,8 @@ sqs_visit_on_target (void *argument, const char *target, struct MHD_Connection *
 }
 
 //  A client that is refused while it sends its body may not read the answer. The body of a
-//  refused request is therefore read and dropped, unless it is announced as too large.
+//  refused request is therefore read and dropped, unless it is announced as too large. A
+//  body without an end ends the connection.
 
 enum MHD_Result
 sqs_visit_on_request (void *argument, struct MHD_Connection *connection, const char *path,
@@ -250,7 +249,7 @@ sqs_visit_on_request (void *argument, struct MHD_Connection *connection, const c
     (void) argument;
     (void) path;
     (void) version;
-    if (self->visits->stopped && !self->response)
+    if ((self->visits->stopped && !self->response) || self->size > 2 * SQS_REQUEST_MAX)
         return MHD_NO;
     if (!self->head.method) {
         s_read_head (self, method);
@@ -282,7 +281,8 @@ sqs_visit_on_end (void *argument, struct MHD_Connection *connection, void **visi
         return;
     if (self->response)
         MHD_destroy_response (self->response);
-    s_drop_body (self);
+    self->visits->buffered -= self->charged;
+    stint_writer_clear (&self->body);
     free (self->target);
     free (self);
     *visit_p = NULL;

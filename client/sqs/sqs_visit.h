@@ -9,7 +9,7 @@
 #include "sqs_service.h"
 #include "tcp_peer.h"
 
-#define SQS_BUFFERED_MAX ((size_t) 256 << 20)  //  Most bytes of all unfinished requests
+#define SQS_BUFFERED_MAX ((size_t) 256 << 20)  //  Most bytes of all large requests
 
 //  A connection.
 
@@ -26,7 +26,7 @@ typedef struct sqs_line {
 typedef struct {
     sqs_service_t service;              //  Keys and calls
     TAILQ_HEAD (, sqs_line) strangers;  //  Connections with a deadline, oldest first
-    size_t buffered;                    //  Bytes of the bodies of unfinished requests
+    size_t buffered;                    //  Bytes of large requests without an answer
     uint64_t salt;                      //  Random part of the ids of requests
     uint64_t requests;                  //  Number of the last request
     bool resumed;                       //  A request has its answer since the last MHD_run

@@ -19,7 +19,7 @@ import traceback
 import boto3
 import botocore.config
 
-from sqs_scene import Scene, Skipped, finish, kill, refused, said, same, until
+from sqs_scene import Refused, Scene, Skipped, finish, kill, refused, said, same, until
 
 MEBIBYTE = 1 << 20
 BAD = "InvalidParameterValue"
@@ -55,6 +55,15 @@ def redriven(door, count, suffix="", **attributes):
 def result(scene, task):
     scene.stint("wait", str(task))
     return scene.stint("result", str(task)).strip()
+
+
+def fails(code, function, *arguments):
+    try:
+        function(*arguments)
+    except Refused as error:
+        same(error.code, code)
+        return True
+    return False
 
 
 def is_polling(scene):
@@ -161,7 +170,7 @@ def case_a_message_returns_more_often_than_a_task(scene, door):
 
 
 def case_delays_and_retention(scene, door):
-    queue = door.create("q", DelaySeconds=900, MessageRetentionPeriod=1000)
+    queue = door.create("q", DelaySeconds=900, MessageRetentionPeriod=800)
     began = time.monotonic()
     queue.send("late")
     queue.send("soon", DelaySeconds=1)
@@ -169,7 +178,7 @@ def case_delays_and_retention(scene, door):
     same(sorted(queue.drain(2)), ["now", "soon"])
     assert time.monotonic() - began >= 0.99
     same(queue.counts(), (0, 0, 1))
-    same(scene.task(1)["deadline_ms"], 1000000)
+    same(scene.task(1)["deadline_ms"], (900 + 800) * 1000)
     queue.PurgeQueue()
     same(queue.counts(), (0, 0, 0))
 
@@ -301,7 +310,9 @@ def case_attributes_and_tags_are_common_to_all_doors(scene, door):
 def case_queues_are_listed_in_pages(scene, door):
     names = [f"q{at:03}" for at in range(300)]
     for name in ["other"] + names[::-1]:
-        same(door.create(name).ReceiveMessage(WaitTimeSeconds=0), {})
+        queue = door.create(name)
+        queue.send("a short poll finds it")
+        queue.delete(*queue.receive())
     found, answer = [], {"NextToken": ""}
     while "NextToken" in answer:
         answer = door.ListQueues(QueueNamePrefix="q", MaxResults=100,
@@ -616,9 +627,28 @@ def case_each_bad_request_has_its_error(scene, door):
     refused("RequestEntityTooLarge", "8388608", door.raw,
             f"{head}Content-Length: {8 * MEBIBYTE + 1}\r\n\r\n".encode())
     refused("RequestEntityTooLarge", "8388608", door.post, [b"x" * MEBIBYTE] * 9, headers)
+    try:
+        door.post(iter(lambda: b"x" * MEBIBYTE, None), headers)
+        raise AssertionError("a body without an end is answered")
+    except ConnectionError:
+        pass
     refused("RequestEntityTooLarge", "100 headers", door.raw,
             (head + "A: b\r\n" * 100 + "\r\n").encode())
     same(door.ListQueues(), {})
+
+
+def case_large_requests_leave_room_for_small_ones(scene, door):
+    queue = door.create("q")
+    authorization = door.sign(b"", {})["Authorization"]
+    peers = [socket.create_connection(("127.0.0.1", door.port)) for _ in range(33)]
+    for peer in peers:
+        peer.sendall(f"POST / HTTP/1.1\r\nHost: localhost\r\nAuthorization: {authorization}\r\n"
+                     f"Content-Length: {8 * MEBIBYTE}\r\n\r\n".encode() + bytes(8 * MEBIBYTE - 1))
+    until("the door has no room", lambda: fails("ServiceUnavailable", queue.send, "x" * MEBIBYTE))
+    queue.send("small")
+    for peer in peers:
+        peer.close()
+    until("it has room again", lambda: not fails("ServiceUnavailable", queue.send, "x" * MEBIBYTE))
 
 
 #  Access
@@ -699,14 +729,7 @@ def case_the_broker_checks_the_rights_of_each_key(scene, door):
     mailer.queue("mail").delete(message)
     same((message.Body, door.queue("mail").counts()), ("hello", (0, 0, 0)))
     scene.stint("key", "revoke", "shop")
-
-    def is_refused():
-        try:
-            return refused("AccessDenied", "", shop.queue("mail").send, "x")
-        except AssertionError:
-            return False
-
-    until("the revoked key is refused", is_refused)
+    until("the revoked key is refused", lambda: fails("AccessDenied", shop.queue("mail").send, "x"))
 
 
 def case_a_door_has_only_its_groups(scene, door):
