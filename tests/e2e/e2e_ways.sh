@@ -60,10 +60,12 @@ own="s|/tmp/hello|$home/hello|g
      s|tcp://127.0.0.1:5556|$STINT_DOOR_LISTEN_PIRATES|
      s|127.0.0.1:5570|127.0.0.1:$((port + 3))|"
 
-#  The beginning of the page, and the section of the language
+#  The beginning of the page, and the section of the language. The row of the door comes first,
+#  because its last check waits for 10 seconds.
 text=$(awk -v wanted="$language" '/^## / { other = tolower ($2) != wanted } !other' "$page" | sed "$own")
 mapfile -t commands < <(awk '/^```/ { on = !on; next } on' <<< "$text")
-mapfile -t rows < <(sed -n '/^## /,${/^|.*`/p}' <<< "$text" | tr -d '`' | sed 's/ *| */|/g')
+table=$(sed -n '/^## /,${/^|.*`/p}' <<< "$text" | tr -d '`' | sed 's/ *| */|/g')
+mapfile -t rows < <(grep '^|door|' <<< "$table"; grep -v '^|door|\|^$' <<< "$table")
 [ ${#rows[@]} -gt 0 ] || fail "$page has no commands for $language"
 
 cp -r "examples/languages/$language" "$home/copy" && cd "$home/copy" || exit
@@ -224,8 +226,8 @@ for row in "${rows[@]}"; do
         begin unanswered bash -c "exec $client > $home/unanswered"
         unanswered=$last
     fi
-    echo "$language, $way: worker"
-    [ -z "$client" ] || echo "$language, $way: client"
+    echo "$SECONDS s: $language, $way: worker"
+    [ -z "$client" ] || echo "$SECONDS s: $language, $way: client"
 done
 if [ -n "$unanswered" ]; then
     way=door
