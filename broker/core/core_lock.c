@@ -160,10 +160,14 @@ s_release_lost (core_t *core, uint32_t lock, const stint_message_t *message)
 }
 
 static void
-s_release (core_t *core, uint32_t slot)
+s_release (core_t *core, int64_t now, uint32_t slot)
 {
-    if (slot && row_locker (core, slot)->token)
-        locks_note_release (&core->locks, row_locker (core, slot)->token);
+    const locker_t *locker = row_locker (core, slot);
+    if (slot && locker->token) {
+        locks_note_release (&core->locks, locker->token);
+        lock_times_add (&core->lock_times, core->locks.locks.pool [locker->lock].key,
+                        now - locker->at);
+    }
     if (slot)
         grant_free (core, slot);
 }
@@ -202,7 +206,7 @@ core_on_lock (core_t *core, int64_t now, stint_message_t *message, effects_t *ou
     else if (keeps)
         locks_seat (&core->locks, slot, session, message->request);
     else {
-        s_release (core, slot);
+        s_release (core, now, slot);
         effects_accept (out);
     }
 }

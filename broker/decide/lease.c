@@ -147,6 +147,7 @@ lease_done (core_t *core, int64_t now, uint32_t slot, stint_bytes_t result)
         row_session (core, task->holder)->done++;
     breaker_succeed (&core->sessions, &core->groups, task);
     budget_earn (core, task->group);
+    usual_add (&row_group (core, task->group)->usual, now - task->until);
     s_count_run (core, now, task);
     s_log (core, now, task, TASK_PAST_DONE);
     s_end (core, now, task, &record);

@@ -115,7 +115,12 @@
     NUMBER (token, latest->token, "token of the last holder")                              \
     TEXT (by, latest->by, "name of the last holder")                                       \
     NUMBER (since, latest->token ? query_span (latest->at, now) : 0,                       \
-            "since when it holds the lock, ago")
+            "since when it holds the lock, ago")                                           \
+    NUMBER (longest, first->token ? query_span (first->at, now) : 0,                       \
+            "the same for its first holder")                                               \
+    NUMBER (usual, usual_mean (usual), "mean time until its last releases; 0: unknown")    \
+    NUMBER (usual_most, usual_longest (usual), "longest of these times")                   \
+    NUMBER (usual_count, usual->count, "releases that the broker remembers")
 
 //  A lock that `n` names.
 

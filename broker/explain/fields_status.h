@@ -56,6 +56,18 @@
     NUMBER (unmet, s_unmet (core, slot),                                                   \
             "ready tasks that need something which no free worker offers")
 
+//  A group with tasks at workers.
+
+#define FIELDS_OF_LONGEST(NUMBER, TEXT, PART)                                              \
+    NUMBER (longest_task, seen ? task->id : 0,                                             \
+            "number of the task that has run longest; 0: the key may not see it")          \
+    NUMBER (longest_ran, query_span (task->until, now), "how long its attempt has run")    \
+    NUMBER (usual, usual_mean (&group->usual),                                             \
+            "mean time of about the last 32 successful attempts; 0: none is known")        \
+    NUMBER (usual_most, usual_longest (&group->usual),                                     \
+            "longest time of the last 256 to 512 of them")                                 \
+    NUMBER (usual_count, group->usual.count, "successful attempts since the broker started")
+
 //  A group that has refused the last push since a change of its settings for lack of room,
 //  or for which a schedule waits for room.
 

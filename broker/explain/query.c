@@ -98,7 +98,7 @@ s_paused (stint_writer_t *out, const group_note_t *note, int64_t now)
 }
 
 static void
-s_group (core_t *core, uint32_t slot, int64_t now)
+s_group (core_t *core, uint32_t slot, const task_t *longest, int64_t now)
 {
     stint_writer_t *out = &core->state;
     const group_t *group = row_group (core, slot);
@@ -109,6 +109,7 @@ s_group (core_t *core, uint32_t slot, int64_t now)
     stint_write_map (
         out, TASK_STATES + QUERY_COUNT (FIELDS_OF_GROUP) METRICS_OF_GROUP (METRIC_COUNT)
                  + RECORD_SETTINGS + (stopped ? QUERY_COUNT (FIELDS_OF_PAUSE) : 0)
+                 + (longest ? QUERY_COUNT (FIELDS_OF_LONGEST) : 0)
                  + (group->full.at ? QUERY_COUNT (FIELDS_OF_FULL) : 0)
                  + query_write_put_off (&put_off, NULL) + query_write_waits (&waits, NULL));
     query_text (out, "group", group->name);
@@ -121,6 +122,8 @@ s_group (core_t *core, uint32_t slot, int64_t now)
     if (group->full.at) {
         QUERY_WRITE (FIELDS_OF_FULL)
     }
+    if (longest)
+        query_write_longest (core, longest, now);
     query_write_put_off (&put_off, out);
     query_write_waits (&waits, out);
     if (stopped)
@@ -137,10 +140,11 @@ s_groups (core_t *core, uint32_t only, uint64_t after, int64_t now)
         query_open (&core->state, "groups", after, core->groups.groups.used);
     if (only)
         query_only (&rows, only);
+    bool searched = false;
     for (uint32_t slot; (slot = query_next (&rows));) {
         if (!row_group (core, slot)->used || !permission_sees (core, slot))
             continue;
-        s_group (core, slot, now);
+        s_group (core, slot, query_longest (core, slot, &searched), now);
         rows.count++;
     }
     query_close (&rows);

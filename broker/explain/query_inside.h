@@ -48,6 +48,12 @@ void query_task (core_t *core, uint32_t slot, const task_past_row_t *past, int64
 //  request without a task starts the log of the batch. Returns null or an error code.
 const char *query_runs (core_t *core, const stint_message_t *message, int64_t now);
 
+//  query_longest returns the task of a group that has run longest at a connected worker, or
+//  null. `searched` is false at the begin of an answer, which searches the workers at most
+//  once. query_write_longest writes FIELDS_OF_LONGEST for such a task.
+const task_t *query_longest (core_t *core, uint32_t group, bool *searched);
+void query_write_longest (core_t *core, const task_t *task, int64_t now);
+
 //  The tasks of a group that their program puts off again and again.
 typedef struct {
     uint32_t count;    //  Number of tasks that are put off (task_past.h); 0: none

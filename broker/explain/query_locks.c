@@ -40,6 +40,8 @@ s_lock (core_t *core, const lock_t *lock, bool all, int64_t now)
 {
     stint_writer_t *out = &core->state;
     const locker_t *latest = row_locker (core, lock->holders.tail);
+    const locker_t *first = row_locker (core, lock->holders.head);
+    const usual_t *usual = lock_times_find (&core->lock_times, lock->key);
     stint_write_map (out, QUERY_COUNT (FIELDS_OF_LOCK)
                               + (all ? QUERY_COUNT (FIELDS_OF_NAMED_LOCK) : 0));
     QUERY_WRITE (FIELDS_OF_LOCK)

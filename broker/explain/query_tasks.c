@@ -49,6 +49,16 @@ s_note (stint_writer_t *out, const task_note_t *note, int64_t now)
     query_number (out, "noted", query_span (note->at, now));
 }
 
+//  Writes how long a task has run, and how long the tasks of its group usually do.
+
+static void
+s_times (core_t *core, const task_t *task, int64_t now)
+{
+    query_number (&core->state, "ran", query_span (task->until, now));
+    query_number (&core->state, "usual",
+                  usual_mean (&row_group (core, task->group)->usual));
+}
+
 //  Writes the dependencies of a task, ended ones included.
 
 static void
@@ -133,7 +143,7 @@ query_task (core_t *core, uint32_t slot, const task_past_row_t *past, int64_t no
     stint_write_map (out, 14u + (prefers ? 1 : 0) + terms_count (&terms)
                               + (meta.size > 0 ? 1 : 0) + (note ? 3 : 0) + (waiter ? 4 : 0)
                               + (task->blame ? 1 : 0) + (past ? 1 : 0) + (tally ? 1 : 0)
-                              + (steps ? 1 : 0));
+                              + (steps ? 1 : 0) + (running ? 2 : 0));
     query_number (out, "task", task->id);
     query_text (out, "group", row_group (core, task->group)->name);
     query_text (out, "state", stint_state_name ((stint_state_t) task->state));
@@ -156,6 +166,8 @@ query_task (core_t *core, uint32_t slot, const task_past_row_t *past, int64_t no
     if (tally)
         query_text (out, "waits", query_wait_word (tally->kind));
     query_text (out, "worker", running ? row_session (core, task->holder)->name : "");
+    if (running)
+        s_times (core, task, now);
     query_terms (&terms, out);
     if (prefers)
         query_number (out, "prefers_until", query_span (now, prefers));

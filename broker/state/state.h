@@ -10,6 +10,7 @@
 #include "depend.h"
 #include "group_lanes.h"
 #include "lock.h"
+#include "lock_times.h"
 #include "news.h"
 #include "producer.h"
 #include "reason.h"
@@ -64,21 +65,22 @@ struct core {
     bool closed;       //  The journal ends with RECORD_CLOSED
 
     //  Not durable
-    reasons_t reasons;      //  Dead tasks by the reason of their failure
-    tallies_t tallies;      //  Tasks whose steps wait, by the names of these steps
-    revoked_t revoked;      //  Cancelled attempts whose programs may still run
-    task_past_t runs;       //  Attempts of tasks in logged batches
-    journal_t *journal;     //  Receives the records
-    core_fetch_fn *fetch;   //  Reads blocks that are not in memory; or null
-    void *fetch_argument;   //  Last argument of `fetch`
-    disk_space_t disk;      //  Free space of the engine
-    state_limits_t limits;  //  Configured limits
-    sessions_t sessions;    //  Connected peers
-    right_t **rights;       //  Rights by session; null: the session may do everything
-    right_t crowded;        //  Rights of sessions above their key's max_sessions
-    bool reviewing;         //  Some rights have changed: see rights_review.h
-    int64_t reviewed_at;    //  Last check for changed rights
-    const right_t *asker;   //  Rights of the session whose message is being answered
+    reasons_t reasons;        //  Dead tasks by the reason of their failure
+    tallies_t tallies;        //  Tasks whose steps wait, by the names of these steps
+    revoked_t revoked;        //  Cancelled attempts whose programs may still run
+    task_past_t runs;         //  Attempts of tasks in logged batches
+    lock_times_t lock_times;  //  How long locks are usually held
+    journal_t *journal;       //  Receives the records
+    core_fetch_fn *fetch;     //  Reads blocks that are not in memory; or null
+    void *fetch_argument;     //  Last argument of `fetch`
+    disk_space_t disk;        //  Free space of the engine
+    state_limits_t limits;    //  Configured limits
+    sessions_t sessions;      //  Connected peers
+    right_t **rights;         //  Rights by session; null: the session may do everything
+    right_t crowded;          //  Rights of sessions above their key's max_sessions
+    bool reviewing;           //  Some rights have changed: see rights_review.h
+    int64_t reviewed_at;      //  Last check for changed rights
+    const right_t *asker;     //  Rights of the session whose message is being answered
     bool outdated;          //  This message names a batch by a number from before a restore
     task_list_t orphans;    //  Running tasks whose worker has not reconnected
     int64_t orphans_until;  //  When the core gives up the orphans

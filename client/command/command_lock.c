@@ -20,8 +20,13 @@
 #include "stint_units.h"
 #include "text.h"
 
-static const json_name_t s_names [] = {
-    {"since", "since_ms"}, {"until", "until_ms"}, {"written", "written_ms"}, {NULL, NULL}};
+static const json_name_t s_names [] = {{"since", "since_ms"},
+                                       {"until", "until_ms"},
+                                       {"written", "written_ms"},
+                                       {"longest", "longest_ms"},
+                                       {"usual", "usual_ms"},
+                                       {"usual_most", "usual_most_ms"},
+                                       {NULL, NULL}};
 
 //  Adds a number to the table, or "-" for 0.
 

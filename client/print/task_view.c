@@ -40,6 +40,7 @@ task_view_put_json (FILE *file, stint_bytes_t task, stint_bytes_t error,
                                          {"noted", "noted_ms"},
                                          {"began", "began_ms"},
                                          {"ran", "ran_ms"},
+                                         {"usual", "usual_ms"},
                                          {"recorded", "recorded_ms"},
                                          STINT_TASK_OPTIONS (NUMBER, NO_ROW, NO_ROW)  //
                                          {NULL, NULL}};

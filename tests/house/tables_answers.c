@@ -13,6 +13,7 @@
 #define IF_PAUSED(name, value, meaning) ROW (name, "if it is paused or drains: " meaning)
 #define IF_FULL(name, value, meaning)                                                      \
     ROW (name, "after a push was refused for lack of room: " meaning)
+#define IF_RUNNING(name, value, meaning) ROW (name, "while tasks run: " meaning)
 #define IF_PUT_OFF(name, value, meaning)                                                   \
     ROW (name, "while programs put off tasks: " meaning)
 #define IF_WAITS(name, value, meaning)                                                     \
@@ -47,6 +48,7 @@ table_answer_groups (FILE *out)
     fputs (HEAD, out);
     PRINT (FIELDS_OF_GROUP, ALWAYS);
     fputs (METRICS_OF_GROUP (PRINT_GROUP_METRIC), out);
+    PRINT (FIELDS_OF_LONGEST, IF_RUNNING);
     PRINT (FIELDS_OF_FULL, IF_FULL);
     PRINT (FIELDS_OF_PUT_OFF, IF_PUT_OFF);
     PRINT (FIELDS_OF_WAITS, IF_WAITS);

@@ -22,6 +22,7 @@ typedef struct {
 #define IF_PAUSED(name, value, meaning) {#name, "if it is paused or drains: " meaning},
 #define IF_FULL(name, value, meaning)                                                      \
     {#name, "after a push was refused for lack of room: " meaning},
+#define IF_RUNNING(name, value, meaning) {#name, "while tasks run: " meaning},
 #define IF_PUT_OFF(name, value, meaning) {#name, "while programs put off tasks: " meaning},
 #define IF_WAITS(name, value, meaning)                                                     \
     {#name, "while steps wait or need a person: " meaning},
@@ -70,10 +71,11 @@ table_json_manual (FILE *out)
     FIELDS ("stint status: store", FIELDS_OF_STORE (FIELD, FIELD, FIELD));
     FIELDS ("stint status: groups",
             FIELDS_OF_GROUP (FIELD, FIELD, FIELD) METRICS_OF_GROUP (GROUP_COUNTER)
-                FIELDS_OF_FULL (IF_FULL, IF_FULL, IF_FULL)
-                    FIELDS_OF_PUT_OFF (IF_PUT_OFF, IF_PUT_OFF, IF_PUT_OFF)
-                        FIELDS_OF_WAITS (IF_WAITS, IF_WAITS, IF_WAITS)
-                            FIELDS_OF_PAUSE (IF_PAUSED, IF_PAUSED, IF_PAUSED));
+                FIELDS_OF_LONGEST (IF_RUNNING, IF_RUNNING, IF_RUNNING)
+                    FIELDS_OF_FULL (IF_FULL, IF_FULL, IF_FULL)
+                        FIELDS_OF_PUT_OFF (IF_PUT_OFF, IF_PUT_OFF, IF_PUT_OFF)
+                            FIELDS_OF_WAITS (IF_WAITS, IF_WAITS, IF_WAITS)
+                                FIELDS_OF_PAUSE (IF_PAUSED, IF_PAUSED, IF_PAUSED));
     FIELDS ("stint worker", FIELDS_OF_WORKER (FIELD, FIELD, FIELD)
                                 FIELDS_OF_UNABLE (IF_UNABLE, IF_UNABLE, IF_UNABLE));
     FIELDS ("stint batch", FIELDS_OF_BATCH (FIELD, FIELD, FIELD));

@@ -367,7 +367,7 @@ Test (core_query, a_running_task_says_how_far_it_is)
 {
     s_ask_task (2);
     s_take_answer ();
-    cr_assert_eq (s_pairs, 14);
+    cr_assert_eq (s_pairs, 16);
     uint64_t fence = s_number ("fence");
     rig_begin (s_rig, STP_PROGRESS, 1);
     rig_list (s_rig);
@@ -378,7 +378,7 @@ Test (core_query, a_running_task_says_how_far_it_is)
     s_rig->now += 2000;
     s_ask_task (2);
     s_take_answer ();
-    cr_assert_eq (s_pairs, 17);
+    cr_assert_eq (s_pairs, 19);
     cr_assert_eq (s_number ("progress"), 405);
     cr_assert (s_says ("note", "page 4 of 10"));
     cr_assert_eq (s_number ("noted"), 2000);
@@ -391,7 +391,7 @@ Test (core_query, a_running_task_says_how_far_it_is)
     rig_deaf (s_rig);
     s_ask_task (2);
     s_take_answer ();
-    cr_assert_eq (s_pairs, 14);
+    cr_assert_eq (s_pairs, 16);
 }
 
 Test (core_query, a_delayed_task_says_until_when)
