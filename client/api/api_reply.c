@@ -84,6 +84,7 @@ static void
 s_log (const api_visit_t *self, unsigned status)
 {
     char print [STINT_KEY_PRINT_SIZE];
+    assert (self->caller);
     const char *key = self->caller->public_key;
     stint_log (STINT_LOG_INFO, "web.call",
                *key ? stint_field_text ("key", stint_key_print (key, print))

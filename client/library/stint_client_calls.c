@@ -221,6 +221,7 @@ s_deliver (stint_client_t *client)
     stint_call_t *call;
     while ((call = TAILQ_FIRST (ended)) && call->request <= last) {
         TAILQ_REMOVE (ended, call, link);
+        assert (TAILQ_FIRST (ended) != call);
         stint_answer_t answer = {call->status, call->packet ? &call->packet->message : NULL,
                                  call->error ? call->error : "",
                                  call->hint ? call->hint : ""};

@@ -31,6 +31,7 @@ s_on_answer (const stint_answer_t *answer, void *argument)
     stint_status_t status = answer->status;
     stint_result_t result = {.id = wish.id};
     stint_item_t item;
+    assert (message || (status != STINT_OK && status != STINT_ERR_TAKEN));
     if (!wish.id && (status == STINT_OK || status == STINT_ERR_TAKEN))
         result = (stint_result_t){.id = message->id, .result = message->fields};
     else if (message && stint_text_is (message->error, "ended"))

@@ -39,7 +39,7 @@ s_mix (uint64_t number, const char *text)
 static uint64_t
 s_identity (const proxy_settings_t *settings, const stint_key_t *key)
 {
-    stint_clock_t clock;
+    stint_clock_t clock = {0, 0};
     struct stat network;
     uint64_t boot = stint_clock_begin (&clock).boot;
     if (boot == 0 || stat ("/proc/self/ns/net", &network) != 0)

@@ -76,11 +76,12 @@ s_end_alone (proxy_worker_t *self, proxy_hold_t *hold, stint_verdict_t verdict,
     proxy_wait_t *end = stint_make (1, sizeof *end);
     end->worker = self;
     end->kind = PROXY_END;
-    end->item = (stint_item_t){.id = hold->id,
-                               .fence = hold->fence,
-                               .verdict = verdict,
-                               .delay = (uint64_t) delay_ms,
-                               .body = stint_bytes_of (stint_copy (reason))};
+    end->item =
+        (stint_item_t){.id = hold->id,
+                       .fence = hold->fence,
+                       .verdict = verdict,
+                       .delay = (uint64_t) delay_ms,
+                       .body = {(const uint8_t *) stint_copy (reason), strlen (reason)}};
     s_add_end (self, end, hold);
 }
 

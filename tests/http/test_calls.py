@@ -109,8 +109,8 @@ class Calls(Scene):
 
     def test_a_take_has_the_attempt_in_its_headers_and_keep_reports_progress(self):
         self.post("take/heads", status=204)
-        number = self.push("heads?time_limit=1h&meta.a=%22b", headers={**LOCAL,
-                                                                        "traceparent": TRACE})
+        traced = {**LOCAL, "traceparent": TRACE}
+        number = self.push("heads?time_limit=1h&meta.a=%22b", headers=traced)
         task = self.take("heads")
         self.assertEqual(task.receipt, f"heads/{number}/{task.headers['Stint-Fence']}")
         self.assertEqual([task.headers[name] for name in
