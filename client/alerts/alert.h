@@ -7,9 +7,10 @@
 //              puts (alerts.list [at].text);
 //      alerts_clear (&alerts);
 //
-//  An alert has the same `id` as long as the same thing persists, so that a caller can
-//  compare two lists. A state that ends by itself within seconds, such as the restart of a
-//  worker, is no alert if the broker reports its age.
+//  The list has one line for each cause. Alerts that follow from this cause are the `parts`
+//  of the line. An alert has the same `id` as long as the same thing persists, so that a
+//  caller can compare two lists. A state that ends by itself within seconds, such as the
+//  restart of a worker, is no alert if the broker reports its age.
 //
 //  All texts are valid UTF-8 without control characters, except `reason`. They may contain
 //  text of users, so a page must escape them.
@@ -19,40 +20,21 @@
 
 #include <stdio.h>
 
+#include "alert_type.h"
 #include "stint_client.h"
 
-#define ALERT_WAIT_MS 30000     //  Tasks may wait so long for a worker without an alert
 #define ALERT_SETTLED_MS 90000  //  After so long, a broker knows all alerts again
 #define ALERT_EXAMINED 1000     //  Most groups that the broker is asked to explain
 
-enum {
-    ALERT_STOPPED,  //  Somebody stopped it on purpose
-    ALERT_WAITS,    //  Work waits
-    ALERT_FAILS     //  Work fails, or is refused
-};
-
 typedef struct {
-    char *id;          //  "dead:mail:1a2b3c4d": the kind, the subject, and for some a hash
-    const char *kind;  //  "dead", "no_worker", ...: all are in alert_kind
-    int severity;      //  ALERT_FAILS, ALERT_WAITS or ALERT_STOPPED
-    char *subject;     //  Name of the group, schedule, batch, worker or broker
-    char *reason;      //  dead: as in the query `failures`; paused: from the user; or ""
-    char *example;   //  dead: an error in full, if `reason` has no names and numbers; or ""
-    uint64_t count;  //  Tasks concerned; 0: none, or unknown
-    uint64_t task;   //  Number of the last of these tasks; 0: unknown
-    uint64_t number;     //  Number of the batch or worker for `action`; 0: neither
-    uint64_t since_ms;   //  How long ago it began; 0: unknown
-    char *text;          //  A sentence with names and numbers
-    char *advice;        //  A command that helps, quoted for a shell; may be "". The user
-                         //  replaces words in capitals
-    const char *action;  //  "retry", "resume", "drain", or "": what a button should do
-    uint32_t turn;       //  0: among the first of its kind; see alerts_sort
-} alert_t;
-
-typedef struct {
-    alert_t *list;       //  The alerts: highest severity first; see alerts_sort
-    size_t count;        //  Number of alerts
-    bool disk;           //  A push was refused because the broker's disk is full
+    alert_t *list;        //  The lines, the most urgent one first; see alerts_sort
+    size_t count;         //  Number of lines
+    size_t indexed;       //  While the list is built: alerts that alerts_of_group finds
+    alert_mark_t *marks;  //  Marks as the broker listed them last; alerts_begin keeps them
+    size_t mark_count;    //  Number of marks
+    bool marked;          //  The broker is new enough to keep marks
+    int64_t ahead_ms;     //  Time of day at the broker, less that of stint_clock_ms
+    bool disk;            //  A push was refused because the broker's disk is full
     bool young;          //  The broker has started a moment ago: some alerts may be missing
     bool hides;          //  The key may not see all tasks of the broker
     const char *unread;  //  What the broker has too many of to look at all: "batches";
@@ -65,7 +47,7 @@ typedef struct {
 
 //  Replaces the list by the present alerts of the broker. Nothing needs a person only if
 //  the list is empty and `unread` is null. Sends a query for each thousand of groups,
-//  workers, schedules and batches, at most 10 of each, and one for each of up to
+//  workers, schedules, batches and locks, at most 10 of each, and one for each of up to
 //  ALERT_EXAMINED groups whose tasks wait without a known reason. On failure, returns the
 //  status, and the list has only an alert of the kind `broker_gone`.
 stint_status_t alerts_read (alerts_t *self, stint_client_t *client);
@@ -85,13 +67,18 @@ void alert_store (alerts_t *self, stint_bytes_t store);
 //  at.
 const char *alerts_all_clear (const alerts_t *self);
 
+//  Returns the alerts as programs get them: one for each group, worker and so on, also if
+//  it is a part of a line. The caller frees the array, whose last element is null.
+const alert_t **alerts_single (const alerts_t *self);
+
 //  Frees the memory of the list, and leaves it empty.
 void alerts_clear (alerts_t *self);
 
 //  Returns a word for a severity: "stopped", "waits" or "FAILS".
 const char *alert_word (int severity);
 
-//  Writes an alert as a JSON object, with the names above; `since` stands for since_ms.
+//  Writes an alert as a JSON object, with the names of alert_t; `since` stands for
+//  since_ms.
 void alert_print_json (FILE *file, const alert_t *alert);
 
 #endif

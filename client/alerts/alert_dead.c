@@ -6,9 +6,12 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "alert_fold.h"
+#include "alert_order.h"
 #include "answer.h"
 #include "text.h"
 
+#define GROWS_MS 300000  //  A reason grows for so long after its last task has died
 #define NAME_SIZE 80     //  Size of the name of a group, with its final null
 #define REASON_SIZE 280  //  Size of a reason, or of an example, with its final null
 
@@ -45,11 +48,13 @@ s_take_failure (alerts_t *self, stint_bytes_t row)
     answer_text (row, "example", example, sizeof example);
     alert_t *alert = alert_add (self, "dead", ALERT_FAILS, group);
     alert_tell_apart (alert, reason);
-    alert_reason (alert, reason);
-    alert_show (alert, strcmp (example, reason) == 0 ? "" : example);
+    alert_set (&alert->reason, reason);
+    alert_set (&alert->example, strcmp (example, reason) == 0 ? "" : example);
     alert->count = answer_number (row, "count");
     alert->task = answer_number (row, "task");
     alert->since_ms = answer_number (row, "first");
+    if (answer_number (row, "last") < GROWS_MS)
+        alert->growth = alert_growth (alert->count, alert->since_ms);
     bool single = alert->count == 1;
     const char *why = single && *example ? example : reason;
     //  Narrow terminals cut the end, where the reason would be missed more than the time
@@ -85,16 +90,14 @@ s_sum_up (alert_t *alert, const alert_t *most, size_t reasons)
     char tasks [48];
     alert->task = most->task;
     alert->since_ms = most->since_ms;
-    for (size_t at = 1; at < reasons; at++) {
+    for (size_t at = 0; at < reasons; at++) {
+        alert->growth += most [at].growth;
         if (most [at].since_ms > alert->since_ms)
             alert->since_ms = most [at].since_ms;
     }
-    alert_show (alert, *most->example ? most->example : most->reason);
-    alert_say (
-        alert,
-        "%s of \"%s\" are dead for %zu reasons, which stint failures lists; the most "
-        "frequent one: %s",
-        alert_tasks (alert->count, tasks), alert->subject, reasons, most->reason);
+    alert_set (&alert->example, *most->example ? most->example : most->reason);
+    alert_say (alert, "%s of \"%s\" are dead for %zu reasons; the most frequent one: %s",
+               alert_tasks (alert->count, tasks), alert->subject, reasons, most->reason);
 }
 
 //  Decides between the alert about all dead tasks of a group and those about its reasons,
@@ -107,8 +110,10 @@ s_choose (alert_t *alert, size_t reasons)
         s_sum_up (alert, alert + 1, reasons);
     else if (reasons > 0)
         alert->severity = ALERT_NONE;
-    for (size_t at = 1; at <= reasons && reasons > ALERT_REASONS; at++)
-        alert [at].severity = ALERT_NONE;
+    for (size_t at = 1; at <= reasons && reasons > ALERT_REASONS; at++) {
+        alert [at].extra = true;
+        alert_adopt (alert, &alert [at]);
+    }
 }
 
 stint_status_t
@@ -126,6 +131,7 @@ alerts_take_failures (alerts_t *self, stint_client_t *client)
         if (s_is_dead (first) && !*first->reason)
             s_choose (first, next - at - 1);
     }
+    alerts_prune (self);
     return status == STINT_ERR_INVALID ? STINT_OK : status;
 }
 

@@ -12,7 +12,7 @@
 //  Reports dead tasks of a group without their reasons.
 void alert_dead (alerts_t *self, const char *group, uint64_t count);
 
-//  Replaces each of these alerts by one for each reason, or adds the most frequent reason
+//  Replaces each of these alerts by one for each reason, or makes the reasons its parts
 //  if there are more than ALERT_REASONS. Alerts remain as they are if the broker lists no
 //  reasons for a group: because it is too old to know any, or because the key may see only
 //  its own tasks.

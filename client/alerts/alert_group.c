@@ -7,7 +7,9 @@
 #include <string.h>
 
 #include "alert_dead.h"
+#include "alert_fold.h"
 #include "alert_gate.h"
+#include "alert_order.h"
 #include "answer.h"
 #include "stint_cause.h"
 #include "stint_client_tasks.h"
@@ -37,9 +39,11 @@ s_stopped (alerts_t *self, stint_bytes_t group, const char *name)
     alert_t *alert = alert_add (self, paused ? "paused" : "draining", ALERT_STOPPED, name);
     alert->since_ms = answer_number (group, "paused_at");
     alert->count = paused ? answer_number (group, "ready") : 0;
+    alert->growth = alert_growth (alert->count, alert->since_ms);
+    alert->waiters = paused ? answer_number (group, "blocked") : 0;
     if (alert->count > 0)
         alert_tasks (alert->count, tasks);
-    alert_reason (alert, reason);
+    alert_set (&alert->reason, reason);
     stint_words_t words = {.size = 0};
     stint_cause_stopped (&words, by, alert->since_ms, reason);
     alert_say (alert, "group \"%s\" %s%s%s%s%s", name,
@@ -86,6 +90,9 @@ s_full (alerts_t *self, stint_bytes_t group, const char *name)
     if (!*limit || disk)
         return;
     alert_t *alert = alert_add (self, "full", ALERT_WAITS, name);
+    alert->waiters = 1;  //  At least the client that was refused
+    alert_blame (alert, "no_worker", name);
+    alert_set (&alert->reason, limit);
     if (strncmp (limit, "max_", 4) != 0) {
         alert_say (alert,
                    "the broker refuses tasks of \"%s\": it has as many as its %s allows",
@@ -96,6 +103,7 @@ s_full (alerts_t *self, stint_bytes_t group, const char *name)
         strcmp (limit, "max_bytes") == 0 ? STINT_UNIT_SIZE : STINT_UNIT_COUNT;
     uint64_t value = answer_number (group, limit);
     value = value < INT64_MAX / 2 ? value : INT64_MAX / 2;
+    alert->number = 2 * value;
     stint_units_format (unit, (int64_t) value, most);
     stint_units_format (unit, 2 * (int64_t) value, more);
     alert_say (alert, "group \"%s\" is full and refuses tasks: its %s is %s", name, limit,
@@ -207,6 +215,9 @@ s_late (alerts_t *self, stint_bytes_t group, const char *name, uint64_t oldest)
     alert_t *alert = alert_add (self, "late", ALERT_WAITS, name);
     alert->count = s_in_line (group);
     alert->since_ms = oldest;
+    alert->growth = alert_growth (alert->count, oldest);
+    if (answer_number (group, "running") == 1)
+        alert_blame (alert, "slow", name);
     alert_say (alert,
                "%s of \"%s\" wait%s, the first one for %s: %" PRIu64 " of %" PRIu64
                " slots of its workers are in use",
@@ -244,6 +255,8 @@ s_waiting (alerts_t *self, stint_bytes_t group, const char *name, uint64_t uptim
     alert_t *alert = alert_add (self, served ? "needs" : "no_worker", ALERT_WAITS, name);
     alert->count = ready;
     alert->since_ms = since;
+    alert->growth = alert_growth (ready, oldest);
+    alert->waiters = answer_number (group, "blocked");
     alert_say (alert, "%s of \"%s\" wait%s: %s", alert_tasks (ready, tasks), name,
                ready == 1 ? "s" : "", stint_cause_words (STINT_CAUSE_NO_WORKER));
     alert_advise_against (alert, "", "no_worker", name);
@@ -282,6 +295,21 @@ s_find_gate (stint_bytes_t map, const char *name)
     return (stint_bytes_t){NULL, 0};
 }
 
+//  Notes the last worker of a group. If no worker is left, its machine is the cause.
+
+static void
+s_take_last (alert_t *alert, stint_bytes_t gate)
+{
+    char raw [NAME_SIZE];
+    char name [NAME_SIZE];
+    answer_text (gate, "last", raw, sizeof raw);
+    text_first_line (stint_bytes_of (raw), sizeof name, name, sizeof name);
+    alert_set (&alert->worker, name);
+    name [alert_machine (name)] = 0;
+    if (*name && answer_number (gate, "connected") == 0)
+        alert_blame (alert, "worker_gone", name);
+}
+
 //  A worker that has left only a moment ago may restart, so it is no alert yet.
 
 void
@@ -300,11 +328,12 @@ alert_complete (alert_t *alert, stint_bytes_t map)
         alert->since_ms = since;
     answer_text (gate, "text", text, sizeof text);
     if (strcmp (alert->kind, "needs") != 0) {
+        s_take_last (alert, gate);
         alert_say (alert, "%s of \"%s\" wait%s: %s", alert_tasks (alert->count, tasks),
                    alert->subject, alert->count == 1 ? "s" : "", text);
         return;
     }
-    alert->count = 0;
+    alert->count = alert->growth = 0;
     alert_say (alert, "tasks of \"%s\" wait: %s", alert->subject, text);
     alert_advise (alert, "", "%s", alert_gate_advice (gate, alert->subject, advice));
 }

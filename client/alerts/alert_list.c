@@ -3,23 +3,22 @@
 
 #include "alert_list.h"
 
-#include <assert.h>
 #include <inttypes.h>
 #include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "json.h"
 #include "pages.h"
 #include "stint_cause.h"
 #include "stint_memory.h"
 #include "text.h"
 
-static void
-s_replace (char **text, const char *by)
+void
+alert_set (char **member, const char *text)
 {
-    free (*text);
-    *text = stint_copy (by);
+    char *copy = stint_copy (text);
+    free (*member);
+    *member = copy;
 }
 
 //  The kinds of alerts.
@@ -28,30 +27,36 @@ typedef struct {
     const char *name;
     bool durable;  //  Known as soon as the broker has started
     bool lasts;    //  The sentence says how long the alert has lasted
+    bool grouped;  //  The subject is a group, or GROUP/BATCH
 } s_kind_t;
 
-static const s_kind_t s_kinds [] = {{.name = ""},
-                                    {.name = "dead", .durable = true},
-                                    {.name = "schedule"},
-                                    {.name = "schedule_paused", .durable = true},
-                                    {.name = "batch_aborted", .durable = true},
-                                    {.name = "batch_open", .durable = true},
-                                    {.name = "batch_paused", .durable = true},
-                                    {.name = "disk_full"},
-                                    {.name = "broker_gone", .durable = true},
-                                    {.name = "standby", .lasts = true},
-                                    {.name = "full"},
-                                    {.name = "no_worker"},
-                                    {.name = "needs"},
-                                    {.name = "late"},
-                                    {.name = "held_back"},
-                                    {.name = "paused", .durable = true},
-                                    {.name = "draining", .durable = true},
-                                    {.name = "put_off"},
-                                    {.name = "unanswered", .durable = true},
-                                    {.name = "denied"},
-                                    {.name = "renamed"},
-                                    {.name = "unable", .lasts = true}};
+static const s_kind_t s_kinds [] = {
+    {.name = ""},
+    {.name = "dead", .durable = true, .grouped = true},
+    {.name = "schedule"},
+    {.name = "schedule_paused", .durable = true},
+    {.name = "batch_aborted", .durable = true, .grouped = true},
+    {.name = "batch_open", .durable = true, .grouped = true},
+    {.name = "batch_paused", .durable = true, .grouped = true},
+    {.name = "disk_full"},
+    {.name = "broker_gone", .durable = true},
+    {.name = "standby", .lasts = true},
+    {.name = "full", .grouped = true},
+    {.name = "no_worker", .grouped = true},
+    {.name = "worker_gone"},
+    {.name = "needs", .grouped = true},
+    {.name = "late", .grouped = true},
+    {.name = "slow", .grouped = true},
+    {.name = "lock"},
+    {.name = "held_back"},
+    {.name = "paused", .durable = true, .grouped = true},
+    {.name = "draining", .durable = true, .grouped = true},
+    {.name = "put_off", .grouped = true},
+    {.name = "unanswered", .durable = true, .grouped = true},
+    {.name = "denied", .grouped = true},
+    {.name = "renamed", .grouped = true},
+    {.name = "unable", .lasts = true},
+};
 
 //  Returns the kind with which an id begins, or the first one, which has no name.
 
@@ -78,15 +83,32 @@ alert_is_durable (const alert_t *self)
     return s_find_kind (self->kind)->durable;
 }
 
-void
-alert_free (alert_t *self)
+static void
+s_free_members (alert_t *self)
 {
+    for (size_t at = 0; at < self->action_count; at++)
+        free (self->actions [at].command);
     free (self->id);
     free (self->subject);
+    free (self->group);
+    free (self->worker);
     free (self->reason);
     free (self->example);
     free (self->text);
     free (self->advice);
+    free (self->cause);
+    free (self->seen);
+    free (self->maintenance);
+    free (self->note);
+}
+
+void
+alert_free (alert_t *self)
+{
+    for (size_t at = 0; at < self->part_count; at++)
+        s_free_members (&self->parts [at]);
+    free (self->parts);
+    s_free_members (self);
 }
 
 void
@@ -94,7 +116,7 @@ alerts_begin (alerts_t *self)
 {
     for (size_t at = 0; at < self->count; at++)
         alert_free (&self->list [at]);
-    self->count = 0;
+    self->count = self->indexed = 0;
     self->disk = self->young = self->hides = false;
     self->unread = NULL;
 }
@@ -114,21 +136,48 @@ alerts_clear (alerts_t *self)
 {
     alerts_begin (self);
     free (self->list);
+    free (self->marks);
     self->list = NULL;
+    self->marks = NULL;
+    self->mark_count = 0;
+}
+
+#define SUBJECT_SIZE 256  //  Size of a subject, with its final null
+#define ID_SIZE 320       //  Size of an id without a hash, with its final null
+
+//  Writes a subject without control characters, and the id of its alert.
+
+static void
+s_name (const char *kind, const char *subject, char clean [SUBJECT_SIZE], char id [ID_SIZE])
+{
+    text_first_line (stint_bytes_of (subject), SUBJECT_SIZE, clean, SUBJECT_SIZE);
+    snprintf (id, ID_SIZE, "%s%s%s", kind, *clean ? ":" : "", clean);
+}
+
+void
+alert_blame (alert_t *self, const char *kind, const char *subject)
+{
+    char clean [SUBJECT_SIZE];
+    char id [ID_SIZE];
+    s_name (kind, subject, clean, id);
+    alert_set (&self->cause, id);
 }
 
 alert_t *
 alert_add (alerts_t *self, const char *kind, int severity, const char *subject)
 {
-    char clean [256];
-    char id [320];
+    char clean [SUBJECT_SIZE];
+    char id [ID_SIZE];
+    s_name (kind, subject, clean, id);
     self->list = stint_grow (self->list, self->count, sizeof *self->list);
-    text_first_line (stint_bytes_of (subject), sizeof clean, clean, sizeof clean);
-    snprintf (id, sizeof id, "%s%s%s", kind, *clean ? ":" : "", clean);
     alert_t *alert = &self->list [self->count++];
     *alert = (alert_t){.kind = kind, .severity = severity, .action = ""};
     alert->id = stint_copy (id);
     alert->subject = stint_copy (clean);
+    alert->group =
+        stint_copy_part (clean, s_find_kind (kind)->grouped ? strcspn (clean, "/") : 0);
+    alert->worker = stint_copy ("");
+    alert->cause = stint_copy ("");
     alert->reason = stint_copy ("");
     alert->example = stint_copy ("");
     alert->text = stint_copy ("");
@@ -149,33 +198,66 @@ alerts_ask (alerts_t *self, stint_client_t *client, const char *name, alert_row_
 
 //  The hash is FNV-1a with 32 bits (RFC 9923).
 
-void
-alert_tell_apart (alert_t *self, const char *text)
+static uint32_t
+s_hash (const char *text)
 {
-    char id [340];
     uint32_t hash = 2166136261u;
     for (; *text; text++)
         hash = (hash ^ (uint8_t) *text) * 16777619u;
-    snprintf (id, sizeof id, "%s:%08" PRIx32, self->id, hash);
-    s_replace (&self->id, id);
+    return hash;
 }
 
 void
-alert_name (alert_t *self, const char *id)
+alert_tell_apart (alert_t *self, const char *text)
 {
-    s_replace (&self->id, id);
+    char id [ID_SIZE + 20];
+    snprintf (id, sizeof id, "%s:%08" PRIx32, self->id, s_hash (text));
+    alert_set (&self->id, id);
 }
 
-void
-alert_reason (alert_t *self, const char *reason)
+char *
+alert_key (const char *id, char key [ALERT_KEY_SIZE])
 {
-    s_replace (&self->reason, reason);
+    if (snprintf (key, ALERT_KEY_SIZE, "%s", id) < ALERT_KEY_SIZE)
+        return key;
+    size_t size = ALERT_KEY_SIZE - 10;
+    while (size > 0 && ((uint8_t) id [size] & 0xc0) == 0x80)  //  Inside a character
+        size--;
+    snprintf (key + size, 10, ":%08" PRIx32, s_hash (id));
+    return key;
 }
 
-void
-alert_show (alert_t *self, const char *example)
+static bool
+s_is_named (const alert_t *alert, const char *word)
 {
-    s_replace (&self->example, example);
+    char key [ALERT_KEY_SIZE];
+    const char *names [] = {alert->id, alert_key (alert->id, key), alert->subject,
+                            alert->group, alert->worker};
+    for (size_t at = 0; at < sizeof names / sizeof names [0] && *word; at++) {
+        if (strcmp (names [at], word) == 0)
+            return true;
+    }
+    return false;
+}
+
+bool
+alert_concerns (const alert_t *self, const char *word)
+{
+    for (size_t at = 0; at < self->part_count; at++) {
+        if (s_is_named (&self->parts [at], word))
+            return true;
+    }
+    return s_is_named (self, word);
+}
+
+bool
+alert_includes (const alert_t *self, const char *id)
+{
+    for (size_t at = 0; at < self->part_count; at++) {
+        if (strcmp (self->parts [at].id, id) == 0)
+            return true;
+    }
+    return strcmp (self->id, id) == 0;
 }
 
 void
@@ -191,7 +273,7 @@ alert_last (alert_t *self, uint64_t since_ms)
         return;
     snprintf (text, sizeof text, "%.*s%s%s", (int) (at - self->text), self->text,
               text_span ((int64_t) since_ms, after), at + strlen (before));
-    s_replace (&self->text, text);
+    alert_set (&self->text, text);
 }
 
 void
@@ -203,7 +285,7 @@ alert_say (alert_t *self, const char *format, ...)
     va_start (arguments, format);
     vsnprintf (raw, sizeof raw, format, arguments);
     va_end (arguments);
-    s_replace (&self->text,
+    alert_set (&self->text,
                text_first_line (stint_bytes_of (raw), sizeof clean, clean, sizeof clean));
 }
 
@@ -216,7 +298,7 @@ alert_advise (alert_t *self, const char *action, const char *format, ...)
     int size = vsnprintf (command, sizeof command, format, arguments);
     va_end (arguments);
     self->action = action;
-    s_replace (&self->advice, size < (int) sizeof command ? command : "");
+    alert_set (&self->advice, size < (int) sizeof command ? command : "");
 }
 
 void
@@ -226,17 +308,6 @@ alert_advise_against (alert_t *self, const char *action, const char *name,
     stint_words_t words = {.size = 0};
     stint_cause_advise (&words, name, subject);
     alert_advise (self, action, "%s", words.text);
-}
-
-char *
-alert_help (const alert_t *self, char text [ALERT_HELP_SIZE])
-{
-    bool shown = *self->example && self->count > 1;
-    snprintf (text, ALERT_HELP_SIZE, "%s%s%s%s%s%s", *self->advice ? "         try: " : "",
-              self->advice, *self->advice ? "\n" : "",
-              shown ? "         the last one: " : "", shown ? self->example : "",
-              shown ? "\n" : "");
-    return text;
 }
 
 //  Returns true if a word means itself in a shell.
@@ -288,83 +359,69 @@ alert_tasks (uint64_t count, char text [48])
     return text;
 }
 
-static int
-s_compare (const void *left, const void *right)
-{
-    const alert_t *one = left;
-    const alert_t *other = right;
-    if (one->severity != other->severity)
-        return other->severity - one->severity;
-    if (one->turn != other->turn)
-        return one->turn < other->turn ? -1 : 1;
-    return strcmp (one->id, other->id);
-}
-
-//  Gives turns to sorted alerts. Those of one kind and severity follow each other, because
-//  the ids begin with the kind.
-
-static void
-s_take_turns (alerts_t *self)
-{
-    uint32_t count = 0;
-    for (size_t at = 0; at < self->count; at++) {
-        alert_t *alert = &self->list [at];
-        bool same = at > 0 && alert->severity == alert [-1].severity
-                    && strcmp (alert->kind, alert [-1].kind) == 0;
-        count = same ? count + 1 : 0;
-        alert->turn = count / ALERT_TURN;
-    }
-}
-
 void
-alerts_sort (alerts_t *self)
+alerts_prune (alerts_t *self)
 {
     size_t kept = 0;
     for (size_t at = 0; at < self->count; at++) {
-        self->list [at].turn = 0;
         if (self->list [at].severity == ALERT_NONE)
             alert_free (&self->list [at]);
         else
             self->list [kept++] = self->list [at];
     }
     self->count = kept;
-    if (self->count < 2)
-        return;
-    qsort (self->list, self->count, sizeof *self->list, s_compare);
-    s_take_turns (self);
-    qsort (self->list, self->count, sizeof *self->list, s_compare);
+    self->indexed = 0;
 }
 
-const char *
-alert_word (int severity)
+static int
+s_compare_groups (const void *left, const void *right)
 {
-    static const char *const words [] = {"stopped", "waits", "FAILS"};
-    assert (severity >= ALERT_STOPPED && severity <= ALERT_FAILS);
-    return words [severity];
+    return strcmp (((const alert_t *) left)->group, ((const alert_t *) right)->group);
 }
 
 void
-alert_print_members (FILE *file, const alert_t *alert, const char *since)
+alerts_index (alerts_t *self)
 {
-    json_put_string (file, "\"id\":", alert->id);
-    json_put_string (file, ",\"kind\":", alert->kind);
-    fprintf (file, ",\"severity\":%d", alert->severity);
-    json_put_string (file, ",\"subject\":", alert->subject);
-    json_put_string (file, ",\"reason\":", alert->reason);
-    json_put_string (file, ",\"example\":", alert->example);
-    fprintf (file, ",\"count\":%" PRIu64 ",\"task\":%" PRIu64 ",", alert->count,
-             alert->task);
-    json_put_long (file, "number", alert->number);
-    fprintf (file, ",\"%s\":%" PRIu64, since, alert->since_ms);
-    json_put_string (file, ",\"text\":", alert->text);
-    json_put_string (file, ",\"advice\":", alert->advice);
-    json_put_string (file, ",\"action\":", alert->action);
+    alerts_prune (self);
+    if (self->count > 1)
+        qsort (self->list, self->count, sizeof *self->list, s_compare_groups);
+    self->indexed = self->count;
 }
 
-void
-alert_print_json (FILE *file, const alert_t *alert)
+alert_t *
+alerts_of_group (alerts_t *self, const char *group, size_t *count)
 {
-    putc ('{', file);
-    alert_print_members (file, alert, "since");
-    putc ('}', file);
+    size_t first = 0;
+    for (size_t end = self->indexed; first < end;) {
+        size_t middle = (first + end) / 2;
+        if (strcmp (self->list [middle].group, group) < 0)
+            first = middle + 1;
+        else
+            end = middle;
+    }
+    *count = 0;
+    while (first + *count < self->indexed
+           && strcmp (self->list [first + *count].group, group) == 0)
+        ++*count;
+    return *count > 0 ? &self->list [first] : NULL;
+}
+
+const alert_t **
+alerts_single (const alerts_t *self)
+{
+    size_t count = self->count;
+    for (size_t at = 0; at < self->count; at++)
+        count += self->list [at].part_count;
+    const alert_t **list = stint_make (count + 1, sizeof (const alert_t *));
+    count = 0;
+    for (size_t at = 0; at < self->count; at++) {
+        const alert_t *line = &self->list [at];
+        if (!line->extra)
+            list [count++] = line;
+        for (size_t part = 0; part < line->part_count; part++) {
+            if (!line->parts [part].extra)
+                list [count++] = &line->parts [part];
+        }
+    }
+    return list;
 }

@@ -7,9 +7,7 @@
 #include "alert.h"
 
 #define ALERT_TEXT_SIZE 1024  //  Size of a sentence or a command, with its final null
-#define ALERT_HELP_SIZE (2 * ALERT_TEXT_SIZE)  //  Size of the lines below a sentence
-#define ALERT_NONE -1  //  Severity of an alert that alerts_sort deletes
-#define ALERT_TURN 5   //  Alerts of one kind that go before those of other kinds
+#define ALERT_NONE -1         //  Severity of an alert that alerts_prune deletes
 
 //  Adds an alert with the id "KIND:SUBJECT", and empty texts. `kind` is borrowed for ever;
 //  the subject is copied, without control characters. The result is valid until the next
@@ -26,10 +24,23 @@ stint_status_t alerts_ask (alerts_t *self, stint_client_t *client, const char *n
 //  Adds ":HASH" of a text to the id, for a subject with several alerts of one kind.
 void alert_tell_apart (alert_t *self, const char *text);
 
-//  Replace the id, the reason, and the example of a reason. Copy the text.
-void alert_name (alert_t *self, const char *id);
-void alert_reason (alert_t *self, const char *reason);
-void alert_show (alert_t *self, const char *example);
+//  Replaces a text of an alert, such as &alert->reason, by a copy of another one.
+void alert_set (char **member, const char *text);
+
+//  Says that an alert follows from the one of this kind and subject, if there is such a
+//  one.
+void alert_blame (alert_t *self, const char *kind, const char *subject);
+
+//  Writes the key by which marks name the alert with this id: the id, or if that is too
+//  long, its beginning and its hash. Returns `key`.
+char *alert_key (const char *id, char key [ALERT_KEY_SIZE]);
+
+//  Returns true if a word is the id, key, subject, group or worker of the alert or of one
+//  of its parts.
+bool alert_concerns (const alert_t *self, const char *word);
+
+//  Returns true if the id is that of the alert or of one of its parts.
+bool alert_includes (const alert_t *self, const char *id);
 
 //  Returns the kind with which an id begins, valid for ever, or "" if it is not known.
 const char *alert_kind (const char *id);
@@ -57,26 +68,21 @@ void alert_advise (alert_t *self, const char *action, const char *format, ...)
 void alert_advise_against (alert_t *self, const char *action, const char *name,
                            const char *subject);
 
-//  Writes the lines below the sentence of an alert: the command that helps, and the last
-//  error if the sentence has no names. Returns `text`.
-char *alert_help (const alert_t *self, char text [ALERT_HELP_SIZE]);
-
 //  Quotes a word for a shell, unless it is plain: it's becomes 'it'\''s'. Control
 //  characters are written as $'\n', which bash, zsh and POSIX shells since 2024 know.
 //  Returns `text`, which has ALERT_TEXT_SIZE bytes; a word that does not fit becomes "".
 char *alert_quote (const char *word, char text [ALERT_TEXT_SIZE]);
 
-//  Writes the names and values of alert_print_json, without braces. `since` is the name of
-//  since_ms: the commands of stint write durations with their unit.
-void alert_print_members (FILE *file, const alert_t *alert, const char *since);
-
 //  Writes "1 task" or "12 tasks". Returns `text`, which has 48 bytes.
 char *alert_tasks (uint64_t count, char text [48]);
 
-//  Deletes the alerts with the severity ALERT_NONE, and puts the highest severity first.
-//  With the same severity, the first ALERT_TURN of each kind go first, then the next ones,
-//  so that no kind hides another from a reader who sees only the first alerts. Otherwise
-//  the ids decide.
-void alerts_sort (alerts_t *self);
+//  Deletes the alerts with the severity ALERT_NONE.
+void alerts_prune (alerts_t *self);
+
+//  alerts_index sorts the alerts by their groups. Afterwards alerts_of_group returns those
+//  of a group, and sets their number; it does not find alerts that were added since. The
+//  result is valid until the next call of alert_add.
+void alerts_index (alerts_t *self);
+alert_t *alerts_of_group (alerts_t *self, const char *group, size_t *count);
 
 #endif

@@ -7,8 +7,12 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "alert_action.h"
 #include "alert_dead.h"
+#include "alert_fold.h"
 #include "alert_group.h"
+#include "alert_marks.h"
+#include "alert_order.h"
 #include "alert_row.h"
 #include "answer.h"
 #include "pages.h"
@@ -144,23 +148,8 @@ s_fail (alerts_t *self, stint_client_t *client, stint_status_t status)
     const char *why = stint_client_error (client);
     alert_t *alert = alert_add (self, "broker_gone", ALERT_FAILS, "");
     alert_say (alert, "%s", *why ? why : stint_strerror (status));
+    alerts_mark (self, alerts_now (self));
     return status;
-}
-
-//  Adds the options of the caller to the advised commands, so that they reach this broker.
-
-static void
-s_add_options (alerts_t *self)
-{
-    for (size_t at = 0; at < self->count && self->options; at++) {
-        char advice [ALERT_TEXT_SIZE];
-        alert_t *alert = &self->list [at];
-        size_t program = strcspn (alert->advice, " ");
-        snprintf (advice, sizeof advice, "%s", alert->advice);
-        if (program > 0)
-            alert_advise (alert, alert->action, "%.*s%s%s", (int) program, advice,
-                          self->options, advice + program);
-    }
 }
 
 stint_status_t
@@ -174,12 +163,17 @@ alerts_end (alerts_t *self, stint_client_t *client)
     stint_status_t status = alerts_examine (self, client);
     if (status == STINT_OK)
         status = alerts_take_failures (self, client);
+    alerts_index (self);
     for (size_t at = 0; at < sizeof lists / sizeof lists [0] && status == STINT_OK; at++)
         status = alerts_ask (self, client, lists [at].name, lists [at].take);
+    if (status == STINT_OK)
+        status = alerts_read_marks (self, client);
     if (status != STINT_OK)
         return s_fail (self, client, status);
-    s_add_options (self);
+    alerts_fold (self);
+    alerts_mark (self, alerts_now (self));
     alerts_sort (self);
+    alerts_offer (self);
     return STINT_OK;
 }
 

@@ -8,21 +8,44 @@
 
 #include "answer.h"
 #include "stint_cause.h"
+#include "stint_pack.h"
 #include "text.h"
 
 #define NAME_SIZE 80    //  Size of a name, with its final null
 #define OPEN_MS 600000  //  Pause between two tasks of a batch that is not sealed
 
-//  Deletes the alert about the dead tasks with one reason if it is only about this task.
+//  Returns the alert about dead tasks of a group that is sure to include this task, or
+//  null.
+
+static alert_t *
+s_find_dead (alerts_t *self, const char *group, uint64_t task)
+{
+    size_t count, found = 0;
+    alert_t *alerts = alerts_of_group (self, group, &count), *only = NULL;
+    for (size_t at = 0; at < count; at++) {
+        if (strcmp (alerts [at].kind, "dead") != 0)
+            continue;
+        only = &alerts [at];
+        found++;
+        if (task > 0 && only->task == task)
+            return only;
+    }
+    return found == 1 ? only : NULL;
+}
+
+//  Makes the alert of a schedule a part of that about its dead task, which has the reason,
+//  and lasts while the next task of the schedule runs.
 
 static void
-s_forget_task (alerts_t *self, uint64_t task)
+s_join_dead (alerts_t *self, alert_t *alert)
 {
-    for (size_t at = 0; at < self->count; at++) {
-        alert_t *alert = &self->list [at];
-        if (alert->task == task && alert->count == 1 && strcmp (alert->kind, "dead") == 0)
-            alert->severity = ALERT_NONE;
-    }
+    alert_t *dead = s_find_dead (self, alert->group, alert->task);
+    if (!dead)
+        return;
+    alert_set (&alert->cause, dead->id);
+    dead->extra = dead->count == 1;
+    if (strncmp (dead->text, "schedule ", 9) != 0)
+        alert_say (dead, "schedule \"%s\" fails: %s", alert->subject, dead->text);
 }
 
 //  Reports the last run of a schedule that has failed.
@@ -33,8 +56,7 @@ s_take_run (alerts_t *self, stint_bytes_t row, const char *name)
     char span [TEXT_NUMBER_SIZE];
     uint64_t task = answer_number (row, "task");
     bool dead = answer_is (row, "state", "dead");
-    if (dead)
-        s_forget_task (self, task);
+    char group [NAME_SIZE];
     alert_t *alert = alert_add (self, "schedule", dead ? ALERT_FAILS : ALERT_WAITS, name);
     alert->count = 1;
     alert->task = task;
@@ -45,6 +67,9 @@ s_take_run (alerts_t *self, stint_bytes_t row, const char *name)
                name, task, dead ? "dead" : "cancelled",
                text_span ((int64_t) alert->since_ms, span));
     alert_advise (alert, "retry", "stint retry %" PRIu64, task);
+    alert_set (&alert->group, answer_text (row, "group", group, sizeof group));
+    if (dead)
+        s_join_dead (self, alert);
 }
 
 void
@@ -81,7 +106,7 @@ s_take_paused_batch (alerts_t *self, stint_bytes_t row, const char *word)
     alert_t *alert = alert_add (self, "batch_paused", ALERT_STOPPED, word);
     alert->number = answer_number (row, "batch");
     alert->since_ms = answer_number (row, "paused_at");
-    alert_reason (alert, reason);
+    alert_set (&alert->reason, reason);
     stint_words_t words = {.size = 0};
     stint_cause_stopped (&words, by, alert->since_ms, reason);
     alert_say (alert, "batch \"%s\" %s%s", word,
@@ -110,6 +135,31 @@ s_take_open_batch (alerts_t *self, stint_bytes_t row, const char *word)
     alert_advise (alert, "", "stint batch seal %s", word);
 }
 
+//  Counts the tasks that wait for a batch at the alerts of its group.
+
+static void
+s_add_waiters (alerts_t *self, const char *group, uint64_t waiters)
+{
+    size_t count;
+    alert_t *alerts = alerts_of_group (self, group, &count);
+    for (size_t at = 0; at < count; at++)
+        alerts [at].waiters += waiters;
+}
+
+//  Makes the alert about dead tasks a part of that about the batch that they have aborted,
+//  if all of them belong to it.
+
+static void
+s_join_batch (alerts_t *self, alert_t *alert, uint64_t count)
+{
+    alert_t *dead = s_find_dead (self, alert->group, 0);
+    if (!dead || dead->count != count)
+        return;
+    alert_set (&dead->cause, alert->id);
+    if (*dead->reason)
+        alert_say (alert, "%s: %s", alert->text, dead->reason);
+}
+
 //  Reports batches that are paused or were left open, and batches that were aborted because
 //  too many of their tasks had failed, until these tasks are retried or deleted.
 
@@ -124,6 +174,8 @@ alert_batch (alerts_t *self, stint_bytes_t row)
     uint64_t ended = answer_number (row, "done") + dead + cancelled;
     snprintf (word, sizeof word, "%s/%s", answer_text (row, "group", group, sizeof group),
               answer_text (row, "name", name, sizeof name));
+    if (ended < answer_number (row, "pushed"))
+        s_add_waiters (self, group, answer_number (row, "waiters"));
     if (answer_number (row, "paused") > 0 && ended < answer_number (row, "pushed"))
         s_take_paused_batch (self, row, word);
     if (answer_number (row, "sealed") == 0 && ended == answer_number (row, "pushed")
@@ -141,6 +193,7 @@ alert_batch (alerts_t *self, stint_bytes_t row)
                " were cancelled",
                word, dead, cancelled);
     alert_advise (alert, "retry", "stint batch retry %s", word);
+    s_join_batch (self, alert, dead);
 }
 
 //  Advises to drain a worker, whose name a shell may have to quote.
@@ -149,10 +202,31 @@ static void
 s_advise_drain (alert_t *alert, const char *name)
 {
     char word [ALERT_TEXT_SIZE];
+    alert_set (&alert->worker, alert->subject);
     if (*name && *name != '-')
         alert_advise (alert, "drain", "stint worker drain %s", alert_quote (name, word));
     else
         alert_advise (alert, "drain", "stint worker drain %" PRIu64, alert->number);
+}
+
+//  Names a worker as the cause why no worker takes the tasks of its groups.
+
+static void
+s_blame_worker (alerts_t *self, stint_bytes_t row, const char *name)
+{
+    stint_bytes_t groups = answer_elements (row, "groups");
+    for (stint_bytes_t packed; answer_next (&groups, &packed);) {
+        char group [NAME_SIZE];
+        size_t count;
+        stint_reader_t reader = stint_reader_of (packed);
+        stint_bytes_t text = stint_read_bytes (&reader);
+        snprintf (group, sizeof group, "%.*s", (int) text.size, (const char *) text.data);
+        alert_t *alerts = alerts_of_group (self, group, &count);
+        for (size_t at = 0; at < count; at++) {
+            if (strcmp (alerts [at].kind, "no_worker") == 0)
+                alert_blame (&alerts [at], "unable", name);
+        }
+    }
 }
 
 //  Reports a worker whose program cannot be run, for example because it is missing on that
@@ -169,7 +243,7 @@ s_take_unable (alerts_t *self, stint_bytes_t row, const char *name)
     alert_t *alert = alert_add (self, "unable", ALERT_WAITS, name);
     alert->number = answer_number (row, "worker");
     alert->since_ms = since;
-    alert_reason (alert, answer_text (row, "unable", why, sizeof why));
+    alert_set (&alert->reason, answer_text (row, "unable", why, sizeof why));
     text_span ((int64_t) since, span);
     if (answer_number (row, "pool") > 0)
         alert_say (alert, "pool %s has not been able to start workers for %s%s%s", name,
@@ -178,6 +252,7 @@ s_take_unable (alerts_t *self, stint_bytes_t row, const char *name)
         alert_say (alert, "worker %s %s, for %s%s%s", name,
                    stint_cause_words (STINT_CAUSE_UNABLE), span, *why ? ": " : "", why);
     s_advise_drain (alert, name);
+    s_blame_worker (self, row, name);
 }
 
 void

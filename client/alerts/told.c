@@ -239,7 +239,7 @@ s_load_row (told_t *self, alerts_t *alerts, char *words [WORDS], int64_t now, in
     self->rows = rows;
     alert_t *alert = alert_add (alerts, kind, severity, words [4]);
     if (began > 0 || strcmp (kind, "dead") != 0)
-        alert_name (alert, words [3]);
+        alert_set (&alert->id, words [3]);
     alert_say (alert, "%s", words [5]);
     alert->count = strtoull (words [1], NULL, 10);
     rows [self->count++] = (told_row_t){.alert = *alert,

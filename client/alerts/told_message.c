@@ -6,22 +6,23 @@
 #include <assert.h>
 #include <stdlib.h>
 
-#include "alert_list.h"
+#include "alert_order.h"
+#include "alert_print.h"
 #include "json.h"
 
 #define ENTRY_SIZE                                                                         \
     (ALERT_HELP_SIZE + ALERT_TEXT_SIZE + 40)  //  Size of the lines about one alert
 #define MORE_SIZE 40                          //  Size of the line "and 12 more"
 
-//  Returns the place of a row in a message, the lowest first. alerts_sort explains the
-//  turns.
+//  Returns true if a row goes behind another one: ended alerts are the last.
 
-static uint64_t
-s_rank (const told_row_t *row)
+static bool
+s_follows (const told_row_t *row, const told_row_t *other)
 {
-    int order =
-        row->event == TOLD_ENDED ? ALERT_FAILS + 1 : ALERT_FAILS - row->alert.severity;
-    return (uint64_t) order << 32 | row->alert.turn;
+    bool ended = row->event == TOLD_ENDED;
+    return ended != (other->event == TOLD_ENDED)
+               ? ended
+               : alert_compare (&row->alert, &other->alert) > 0;
 }
 
 //  Inserts a row into the sorted list of the message, which has only the first TOLD_LISTED.
@@ -31,7 +32,7 @@ s_insert (told_message_t *self, const told_row_t *row)
 {
     size_t at = self->count < TOLD_LISTED ? self->count : TOLD_LISTED;
     self->count++;
-    for (; at > 0 && s_rank (self->rows [at - 1]) > s_rank (row); at--) {
+    for (; at > 0 && s_follows (self->rows [at - 1], row); at--) {
         if (at < TOLD_LISTED)
             self->rows [at] = self->rows [at - 1];
     }
@@ -101,7 +102,7 @@ told_message_print_json (const told_message_t *self, FILE *file, const char *bro
     for (size_t at = 0; at < self->count && at < TOLD_LISTED; at++) {
         fprintf (file, "%s{\"event\":\"%s\",", at > 0 ? "," : "",
                  told_event_name (self->rows [at]->event));
-        alert_print_members (file, &self->rows [at]->alert, "since_ms");
+        alert_print_members (file, &self->rows [at]->alert, "since_ms", true);
         putc ('}', file);
     }
     fputs ("]}\n", file);

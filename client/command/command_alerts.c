@@ -2,8 +2,11 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 #include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
 
-#include "alert_list.h"
+#include "alert_order.h"
+#include "alert_print.h"
 #include "command_call.h"
 #include "command_options.h"
 #include "command_table.h"
@@ -20,33 +23,73 @@ static const struct {
                      [ALERT_FAILS] = {"\033[31m", COMMAND_FAILS}};
 
 static void
-s_print (const command_call_t *call, const alert_t *alert)
+s_print (const command_call_t *call, const alert_t *alert, const char *label)
 {
     char help [ALERT_HELP_SIZE];
-    if (call->json) {
-        putchar ('{');
-        alert_print_members (stdout, alert, "since_ms");
-        puts ("}");
-        return;
-    }
-    const char *color = call->colored ? s_severities [alert->severity].color : "";
-    printf ("%s%-7s%s  %s\n%s", color, alert_word (alert->severity),
-            *color ? "\033[0m" : "", alert->text, alert_help (alert, help));
+    bool colored = call->colored && !alert_is_quiet (alert);
+    const char *color = colored ? s_severities [alert->severity].color : "";
+    printf ("%s%-7s%s  %s\n%s", color, label, *color ? "\033[0m" : "", alert->text,
+            alert_help (alert, help));
 }
 
-//  Prints what the list does not show, or that it is complete and empty.
+//  Prints a line, and its parts if the user has asked for this one.
 
 static void
-s_print_rest (const command_call_t *call, const alerts_t *alerts, size_t shown)
+s_print_line (const command_call_t *call, const alert_t *line)
 {
-    if (call->json)
-        return;
+    s_print (call, line, alert_label (line));
+    for (size_t at = 0; at < line->part_count && call->count > 0; at++)
+        s_print (call, &line->parts [at], "      -");
+}
+
+static void
+s_print_json (const alerts_t *alerts)
+{
+    const alert_t **list = alerts_single (alerts);
+    for (size_t at = 0; list [at]; at++) {
+        putchar ('{');
+        alert_print_members (stdout, list [at], "since_ms", false);
+        puts ("}");
+    }
+    free (list);
+}
+
+static void
+s_print_text (const command_call_t *call, const alerts_t *alerts)
+{
+    size_t shown = alerts->count < SHOWN_MAX ? alerts->count : SHOWN_MAX;
+    for (size_t at = 0; at < shown; at++)
+        s_print_line (call, &alerts->list [at]);
     if (alerts->count > shown)
         printf ("and %zu more: stint alerts --json\n", alerts->count - shown);
     if (alerts->count > 0 && alerts->unread)
         printf ("not all %s were looked at, because there are too many\n", alerts->unread);
-    if (alerts->count == 0 && !call->quiet)
+    if (alerts->count > 0 || call->quiet)
+        return;
+    if (call->count > 0 && !alerts->unread)
+        printf ("no alert concerns \"%s\"\n", call->words [0]);
+    else
         puts (alerts_all_clear (alerts));
+}
+
+//  Deletes the lines that the user has not asked for. With --quiet, as for cron, these are
+//  also the lines that nobody has to look at. Returns the exit code.
+
+static int
+s_select (const command_call_t *call, alerts_t *alerts)
+{
+    int worst = ALERT_STOPPED;
+    for (size_t at = 0; at < alerts->count; at++) {
+        alert_t *line = &alerts->list [at];
+        bool asked = call->count == 0 || alert_concerns (line, call->words [0])
+                     || strcmp (line->kind, "broker_gone") == 0;
+        if (asked && !line->maintenance && line->severity > worst)
+            worst = line->severity;
+        if (!asked || (call->quiet && !call->json && alert_is_quiet (line)))
+            line->severity = ALERT_NONE;
+    }
+    alerts_prune (alerts);
+    return s_severities [worst].code;
 }
 
 static int
@@ -56,13 +99,15 @@ s_on_alerts (command_call_t *call)
     alerts_t alerts = {.late_ms = (uint64_t) call->watch_for.late_ms};
     alerts.options = command_same_broker (options, sizeof options);
     stint_status_t status = alerts_read (&alerts, call->client);
-    if (status == STINT_ERR_DENIED || status == STINT_ERR_PROTOCOL)
+    if (status == STINT_ERR_DENIED || status == STINT_ERR_PROTOCOL) {
+        alerts_clear (&alerts);
         return command_code (call, status);
-    size_t shown = call->json || alerts.count < SHOWN_MAX ? alerts.count : SHOWN_MAX;
-    for (size_t at = 0; at < shown; at++)
-        s_print (call, &alerts.list [at]);
-    s_print_rest (call, &alerts, shown);
-    int code = alerts.count > 0 ? s_severities [alerts.list [0].severity].code : COMMAND_OK;
+    }
+    int code = s_select (call, &alerts);
+    if (call->json)
+        s_print_json (&alerts);
+    else
+        s_print_text (call, &alerts);
     alerts_clear (&alerts);
     return command_finish (code);
 }
@@ -77,7 +122,9 @@ static const command_option_t s_options [] = {
 };
 
 static const char s_alerts_text [] =
-    "The worst comes first, with commands that help. Replace words in capitals.\n"
+    "Each cause is one line, with commands that help. The most urgent one comes first.\n"
+    "Replace words in capitals. With the NAME of an alert, a group, a worker, a schedule\n"
+    "or a lock, it prints only the lines about that, and opens them.\n"
     "\n"
     "    FAILS    work fails or is refused: dead tasks, a full disk, a lost broker\n"
     "    waits    work waits, as in a group without workers\n"
@@ -91,6 +138,8 @@ static const char s_alerts_text [] =
 
 const command_t command_alerts = {
     .name = "alerts",
+    .arguments = "[NAME]",
+    .words_max = 1,
     .summary = "print what needs a person, and a command that helps",
     .text = s_alerts_text,
     .options = {s_options},

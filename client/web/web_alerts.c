@@ -10,23 +10,6 @@
 
 #define LISTED 50  //  Most alerts that visitors get
 
-//  Finds the group that an alert concerns: its subject, or the beginning of the subject
-//  "group/batch". The subjects of some kinds are names of other things.
-
-static void
-s_group (const alert_t *alert, char group [STINT_GROUP_MAX + 1])
-{
-    static const char *const others [] = {"schedule", "schedule_paused", "standby",
-                                          "unable",   "held_back",       "disk_full"};
-    size_t size = strcspn (alert->subject, "/");
-    for (size_t at = 0; at < sizeof others / sizeof others [0]; at++) {
-        if (strcmp (alert->kind, others [at]) == 0)
-            size = 0;
-    }
-    snprintf (group, STINT_GROUP_MAX + 1, "%.*s", size <= STINT_GROUP_MAX ? (int) size : 0,
-              alert->subject);
-}
-
 static int
 s_compare (const void *one, const void *other)
 {
@@ -40,15 +23,22 @@ s_compare (const void *one, const void *other)
 static void
 s_add_up (web_alerts_t *self, const alerts_t *alerts)
 {
-    self->rows = stint_make (alerts->count + 1, sizeof *self->rows);
-    for (size_t at = 0; at < alerts->count; at++) {
-        const alert_t *alert = &alerts->list [at];
-        self->rows [at].kind = alert->kind;
-        self->rows [at].tasks = alert->count > 0 ? alert->count : 1;
-        s_group (alert, self->rows [at].group);
+    const alert_t **list = alerts_single (alerts);
+    size_t count = 0;
+    while (list [count])
+        count++;
+    self->rows = stint_make (count + 1, sizeof *self->rows);
+    for (size_t at = 0; at < count; at++) {
+        web_alert_t *row = &self->rows [at];
+        row->kind = list [at]->kind;
+        row->tasks = list [at]->count > 0 ? list [at]->count : 1;
+        //  Metrics count all failed schedules together
+        if (strcmp (row->kind, "schedule") != 0)
+            snprintf (row->group, sizeof row->group, "%s", list [at]->group);
     }
-    qsort (self->rows, alerts->count, sizeof *self->rows, s_compare);
-    for (size_t at = 0; at < alerts->count; at++) {
+    free (list);
+    qsort (self->rows, count, sizeof *self->rows, s_compare);
+    for (size_t at = 0; at < count; at++) {
         web_alert_t *last = self->rows + self->rows_count;
         if (self->rows_count > 0 && s_compare (last - 1, &self->rows [at]) == 0)
             last [-1].tasks += self->rows [at].tasks;

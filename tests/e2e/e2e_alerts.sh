@@ -153,32 +153,37 @@ heed '"mail" are dead.*/y' 's/stint retry/stint drop/'
 break_again mail
 
 #  One cause is one alert, whatever the names of the files
-begin docs stint-worker docs --slots 4 --exec "[ -e '$home/mended' ] || { read -r file; echo \"\$file: no right\" >&2; exit 65; }"
+begin docs stint-worker docs --slots 4 --exec "[ -e '$home/mended' ] || { read -r file; echo \"\$file: no right\" >&2; exit 77; }"
 for name in a b c d e f; do echo "/srv/docs/$name.pdf"; done | stint -q map docs > /dev/null 2>&1
 says "^ *try: stint -b $STINT_BROKER retry --group docs --reason '" stint -b "$STINT_BROKER" alerts ||
     fail "the command is for another broker: $(cat "$home/said")"
-expect '^FAILS +6 tasks of "docs" are dead: exit 65: \*: no right \(last '
-grep -qE '^ +the last one: exit 65: /srv/docs/[a-f].pdf: no right$' "$home/alerts" || fail "no example: $(cat "$home/alerts")"
-says 'would drop 1 task of' stint drop --group docs --reason 'exit 65: /srv/docs/b.pdf: no right' --dry-run ||
+expect '^FAILS +6 tasks of "docs" are dead: exit 77: \*: no right \(last '
+grep -qE '^ +the last one: exit 77: /srv/docs/[a-f].pdf: no right$' "$home/alerts" || fail "no example: $(cat "$home/alerts")"
+says 'would drop 1 task of' stint drop --group docs --reason 'exit 77: /srv/docs/b.pdf: no right' --dry-run ||
     fail "a whole line selects other tasks: $(cat "$home/said")"
 touch "$home/mended"
 heed '"docs" are dead'
 break_again docs
 
 #  A group with many reasons has one alert
-begin moods stint-worker moods --exec "[ -e '$home/mended' ] || { read -r mood; echo \"too \$mood\" >&2; exit 65; }"
+begin moods stint-worker moods --exec "[ -e '$home/mended' ] || { read -r mood; echo \"too \$mood\" >&2; exit 78; }"
 printf '%s\n' sad glad sad mad bad odd | stint -q map moods > /dev/null 2>&1
-expect '^FAILS +6 tasks of "moods" are dead for 5 reasons, .* the most frequent one: exit 65: too sad$'
-[ "$(grep -c moods "$home/alerts")" = 2 ] || fail "more than one alert: $(cat "$home/alerts")"
+expect '^FAILS +6 tasks of "moods" are dead for 5 reasons; the most frequent one: exit 78: too sad$'
+[ "$(grep -c '^[^ ].*moods' "$home/alerts")" = 1 ] || fail "more than one alert: $(cat "$home/alerts")"
+eval "$(sed -n 's/^ *open: //p' "$home/alerts")" > "$home/opened"
+[ "$(grep -c '^ *-  [12] tasks\? of "moods" .* dead: exit 78: too' "$home/opened")" = 5 ] ||
+    fail "the line does not open: $(cat "$home/opened")"
 touch "$home/mended"
 heed '"moods" are dead'
 break_again moods
 
 #  A schedule whose last task is dead
 stint -q schedule set nightly mail '@every 1s' 3 > /dev/null || fail 'no schedule'
-expect '^FAILS +the last task of schedule "nightly", [0-9]+, is dead'
+expect '^FAILS +schedule "nightly" fails: [0-9]+ tasks? of "mail" (is|are) dead: exit 1: it'
+await 20 'the line opens' says '-  the last task of schedule "nightly", [0-9]*, is dead' stint alerts nightly
 touch "$home/mended"
-heed 'schedule "nightly"'
+heed 'schedule "nightly" fails'
+await 20 'the tasks of the schedule succeed' ended '^FAILS'
 stint -q schedule pause nightly || fail 'no pause of a schedule'
 expect '^stopped +schedule "nightly" is paused and pushes no tasks$'
 heed '^stopped +schedule "nightly"'
@@ -239,8 +244,8 @@ heed 'of "render"' 's/COMMAND/cat/'
 
 #  A program that cannot be run on the machine of its worker. The worker tries it again and
 #  again, so it is neither gone nor idle for long
-expect '^waits +worker broken one cannot run its program, for .*: exit 127: .*missing: not found$'
-says 'of "broken" waits: worker broken one serves the group and cannot run its program' stint alerts ||
+expect '^waits +worker broken one cannot run its program, for .*: exit 127: .*missing: not found; 1 task of "broken" waits$'
+says '-  1 task of "broken" waits: worker broken one serves the group and cannot run its program' stint alerts broken ||
     fail "no alert for the group: $(cat "$home/said")"
 heed '^waits +worker broken one'
 stint -q cancel --group broken || fail 'no cancel'

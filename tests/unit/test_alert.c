@@ -7,6 +7,7 @@
 
 #include "alert_dead.h"
 #include "alert_group.h"
+#include "alert_order.h"
 #include "alert_row.h"
 #include "stint_pack.h"
 
@@ -223,9 +224,9 @@ Test (alert, a_kind_with_many_alerts_does_not_hide_others)
     alert_add (&s_alerts, "disk_full", ALERT_FAILS, "");
     alert_add (&s_alerts, "full", ALERT_WAITS, "a");
     alerts_sort (&s_alerts);
-    cr_expect_str_eq (s_alerts.list [ALERT_TURN - 1].kind, "dead");
-    cr_expect_str_eq (s_alerts.list [ALERT_TURN].kind, "disk_full");
-    cr_expect_str_eq (s_alerts.list [501].kind, "full");
+    cr_expect_str_eq (s_alerts.list [0].kind, "disk_full");
+    cr_expect_str_eq (s_alerts.list [ALERT_TURN].kind, "dead");
+    cr_expect_str_eq (s_alerts.list [ALERT_TURN + 1].kind, "full");
 }
 
 Test (alert, an_all_clear_says_what_it_is_about)
