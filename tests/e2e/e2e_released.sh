@@ -62,6 +62,21 @@ exchange ()
     [ "$code" -eq 0 ] || fail "the worker of $group ended with $code"
 }
 
+#  Tries tasks over HTTP with the broker of a release. Such a broker would give any token all
+#  rights, so stint-web must accept none.
+try_http ()
+{
+    local api=http://127.0.0.1:$((port + 2))/api curl=(curl -s --retry 9 --retry-connrefused) receipt
+    begin web stint-web --broker "ipc://$home/$1.sock" --listen "127.0.0.1:$((port + 2))" \
+        --token-file "$home/token"
+    says '"state":"ready"' "${curl[@]}" -H 'X-Stint: 1' -d one "$api/push/http?wait=10ms" || fail 'push'
+    receipt=$("${curl[@]}" -H 'X-Stint: 1' -d '' -o /dev/null -w '%header{stint-receipt}' "$api/take/http")
+    must '' "${curl[@]}" -H 'X-Stint: 1' -d ONE "$api/done/$receipt"
+    says 'too old to check tokens' curl -s -H "Authorization: Bearer stint_$(printf %064d 1)" \
+        -d two "$api/push/http" || fail "the broker of $1 takes any token"
+    kill "$last" && end 10 "$last"
+}
+
 #  Tries the programs of a release with the present broker, and the other way round, over a
 #  local socket and over tcp.
 try_programs ()
@@ -83,6 +98,7 @@ try_programs ()
         await 10 "the broker of $release answers" answers
         exchange "old-broker-$release-${STINT_BROKER%%:*}" "$bin" "$bin"
     done
+    try_http "$release"
     kill "$broker" && end 10 "$broker"
     STINT_BROKER=$before
 }
