@@ -1,6 +1,8 @@
 //  core_lock: the command LOCK: take, keep, put, release and break locks
 //  SPDX-License-Identifier: MPL-2.0
 
+#include <string.h>
+
 #include "apply.h"
 #include "core_events.h"
 #include "grant.h"
@@ -48,13 +50,34 @@ s_read (const stint_message_t *message, record_t *record)
     return NULL;
 }
 
+//  Returns the name of a holder. The name of its key replaces the name that it has sent,
+//  but keeps a last word such as "web1/4711", which is the machine and the process.
+
+static stint_bytes_t
+s_holder (const core_t *core, stint_bytes_t said, uint8_t name [STINT_GROUP_MAX])
+{
+    static const char on [] = {' ', 'o', 'n', ' '};
+    stint_bytes_t who = permission_who (core, said);
+    size_t size = 0;
+    bool place = false;
+    for (; size < said.size && said.data [said.size - 1 - size] != ' '; size++)
+        place |= said.data [said.size - 1 - size] == '/';
+    if (!core->asker || !place || who.size + sizeof on + size > STINT_GROUP_MAX)
+        return who;
+    memcpy (name, who.data, who.size);
+    memcpy (name + who.size, on, sizeof on);
+    memcpy (name + who.size + sizeof on, said.data + said.size - size, size);
+    return (stint_bytes_t){name, who.size + sizeof on + size};
+}
+
 static void
 s_take (core_t *core, int64_t now, uint32_t session, const stint_message_t *message,
         effects_t *out)
 {
     record_t record = {.kind = RECORD_LOCK, .at = now};
     const char *fault = s_read (message, &record);
-    record.by = permission_who (core, record.by);
+    uint8_t name [STINT_GROUP_MAX];
+    record.by = s_holder (core, record.by, name);
     locks_t *locks = &core->locks;
     uint32_t lock = locks_find (locks, message->name);
     uint32_t slot = lock ? locks_locker (locks, lock, message->worker) : 0;

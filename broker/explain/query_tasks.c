@@ -5,6 +5,7 @@
 
 #include "group_prefers.h"
 #include "permission.h"
+#include "room.h"
 #include "scope.h"
 #include "task_meta.h"
 #include "word.h"
@@ -143,7 +144,8 @@ query_task (core_t *core, uint32_t slot, const task_past_row_t *past, int64_t no
     stint_write_map (out, 14u + (prefers ? 1 : 0) + terms_count (&terms)
                               + (meta.size > 0 ? 1 : 0) + (note ? 3 : 0) + (waiter ? 4 : 0)
                               + (task->blame ? 1 : 0) + (past ? 1 : 0) + (tally ? 1 : 0)
-                              + (steps ? 1 : 0) + (running ? 2 : 0));
+                              + (steps ? 1 : 0) + (running ? 2 : 0)
+                              + (task_ended (task->state) ? 1 : 0));
     query_number (out, "task", task->id);
     query_text (out, "group", row_group (core, task->group)->name);
     query_text (out, "state", stint_state_name ((stint_state_t) task->state));
@@ -160,6 +162,10 @@ query_task (core_t *core, uint32_t slot, const task_past_row_t *past, int64_t no
     query_number (out, "payload", task->payload.size - task->meta);
     query_number (out, "result", task->result.size);
     query_number (out, "pushed", query_span (task->at, now));
+    if (task_ended (task->state)) {
+        int64_t ended = room_ended_at (core, task);
+        query_number (out, "ended", query_span (ended < task->at ? task->at : ended, now));
+    }
     bool later = (task->state == STINT_DELAYED || task->state == STINT_BLOCKED)
                  && task->until < STEPS_NEVER;
     query_number (out, "until", later ? query_span (now, task->until) : 0);

@@ -7,6 +7,7 @@
 
 #include <errno.h>
 #include <inttypes.h>
+#include <limits.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdio.h>
@@ -34,9 +35,10 @@
 #define GRACE_MS 5000   //  Longest time for the end of the command when the lock is lost
 
 typedef struct {
-    command_call_t *call;  //  The parsed command line
-    stint_lock_t lock;     //  The lock
-    uint64_t token;        //  Token of the lock, kept after the lock is lost
+    command_call_t *call;                //  The parsed command line
+    stint_lock_t lock;                   //  The lock
+    char holder [COMMAND_USER_MAX + 1];  //  Name of the holder: "ann on web1/4711"
+    uint64_t token;                      //  Token of the lock, kept after the lock is lost
     sigset_t before;       //  Signals that were blocked when this program started
     int interrupted;       //  Signal that ended the wait for the lock; 0: none
     lock_keeper_t keeper;  //  Runs the command
@@ -291,6 +293,21 @@ s_start (s_hold_t *self)
                                    strerror (error));
 }
 
+//  Adds the machine and the process to a login name, so that a person can find the holder.
+//  The name in $STINT_USER stays as it is, and so does one that leaves no room.
+
+static void
+s_name_holder (s_hold_t *self)
+{
+    char host [HOST_NAME_MAX + 1] = "";
+    const char *named = getenv ("STINT_USER");
+    gethostname (host, sizeof host - 1);
+    int size = snprintf (self->holder, sizeof self->holder, "%s on %.*s/%d", self->lock.by,
+                         (int) strcspn (host, "."), host, (int) getpid ());
+    if (!(named && *named) && size < (int) sizeof self->holder)
+        self->lock.by = self->holder;
+}
+
 int
 command_hold (command_call_t *call)
 {
@@ -300,6 +317,7 @@ command_hold (command_call_t *call)
     self.lock.delay_ms = call->delay_ms > 0 ? call->delay_ms : DELAY_MS;
     if (!command_user (&self.lock.by))
         return COMMAND_INPUT;
+    s_name_holder (&self);
     s_tie (&self);
     s_watch (&self);
     int code = s_take (&self);

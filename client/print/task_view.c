@@ -35,6 +35,7 @@ task_view_put_json (FILE *file, stint_bytes_t task, stint_bytes_t error,
     //  a payload, begin at the second element
     static const json_name_t names [] = {{"payload", NULL},
                                          {"pushed", "pushed_ms"},
+                                         {"ended", "ended_ms"},
                                          {"until", "until_ms"},
                                          {"prefers_until", "prefers_until_ms"},
                                          {"noted", "noted_ms"},

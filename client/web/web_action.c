@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "stint_group_settings.h"
 #include "stint_text.h"
 #include "stint_wire.h"
 
@@ -27,6 +28,10 @@ enum {
     MEMBER_MESSAGE = 2048,
     MEMBER_UNIQUE = 4096,
     MEMBER_VALUE = 8192,
+    MEMBER_SETTING = 1 << 14,
+    MEMBER_TO = 1 << 15,
+    MEMBER_LOCK = 1 << 16,
+    MEMBER_TOKEN = 1 << 17,
     MEMBERS_MANY = MEMBER_GROUP | MEMBER_STATE | MEMBER_BATCH,
     MEMBERS_DEAD = MEMBERS_MANY | MEMBER_REASON
 };
@@ -55,9 +60,40 @@ static const struct {
     {"resume", WEB_DO_RESUME, MEMBER_SCHEDULE, 0},
     {"drain", WEB_DO_DRAIN, MEMBER_WORKER, 0},
     {"send", WEB_DO_SEND, MEMBER_TASK | MEMBER_MESSAGE, MEMBER_VALUE | MEMBER_UNIQUE},
+    {"set", WEB_DO_SET, MEMBER_GROUP | MEMBER_SETTING | MEMBER_TO, 0},
+    {"break", WEB_DO_BREAK, MEMBER_LOCK | MEMBER_TOKEN, 0},
+    {"push", WEB_DO_PUSH, MEMBER_GROUP, MEMBER_VALUE},
 };
 
 #define ACTIONS (sizeof s_actions / sizeof s_actions [0])
+
+//  The settings of a group that have a value.
+
+#define SETTING(name, kind, least, most, largest, preset, zero, column, example, purpose)  \
+    {#name, STINT_UNIT_##kind, least, most, example},
+#define NO_SETTING(...)
+
+typedef struct {
+    const char *name;     //  Name in the protocol
+    stint_unit_t unit;    //  Unit in which users write the value
+    int64_t least;        //  Smallest value, apart from 0
+    int64_t most;         //  Largest value
+    const char *example;  //  Example of a value
+} s_setting_t;
+
+static const s_setting_t s_settings [] = {STINT_GROUP_SETTINGS (SETTING, NO_SETTING)};
+
+//  Returns the setting with this name, or null. The name may be null.
+
+static const s_setting_t *
+s_find_setting (const char *name)
+{
+    for (size_t at = 0; name && at < sizeof s_settings / sizeof s_settings [0]; at++) {
+        if (strcmp (name, s_settings [at].name) == 0)
+            return &s_settings [at];
+    }
+    return NULL;
+}
 
 static bool
 s_wrong (char problem [WEB_PROBLEM_MAX], const char *name, const char *what)
@@ -130,6 +166,12 @@ s_read_text (web_action_t *self, unsigned member, const json_t *value)
         return s_read_name (value, member == MEMBER_FROM ? self->from : self->step);
     if (member == MEMBER_MESSAGE)
         return s_read_name (value, self->message);
+    if (member == MEMBER_LOCK)
+        return s_read_name (value, self->lock);
+    if (member == MEMBER_SETTING)
+        return s_find_setting (json_string_value (value));
+    if (member == MEMBER_TO)
+        return s_read_line (value, self->to, sizeof self->to);
     if (member == MEMBER_UNIQUE)
         return s_read_line (value, self->unique, sizeof self->unique);
     if (member == MEMBER_VALUE)
@@ -164,6 +206,10 @@ s_read_member (web_action_t *self, const char *name, const json_t *value,
         {"message", MEMBER_MESSAGE, NULL, "the name of a message"},
         {"unique", MEMBER_UNIQUE, NULL, "a line of at most 64 bytes"},
         {"value", MEMBER_VALUE, NULL, "a text of at most 4096 bytes"},
+        {"setting", MEMBER_SETTING, NULL, "a setting of groups, such as max_running"},
+        {"to", MEMBER_TO, NULL, "a short text, such as \"100/s\""},
+        {"lock", MEMBER_LOCK, NULL, "the name of a lock"},
+        {"token", MEMBER_TOKEN, &self->token, "the token of a holder"},
         {"task", MEMBER_TASK, &self->task, "the number of a task"},
         {"batch", MEMBER_BATCH, &self->batch, "the number of a batch"},
         {"worker", MEMBER_WORKER, &self->worker, "the number of a worker"},
@@ -195,6 +241,12 @@ s_needs (web_do_t what, unsigned members)
 {
     if (what == WEB_DO_DRAIN)
         return "worker";
+    if (what == WEB_DO_SET)
+        return "group, a setting and \"to\"";
+    if (what == WEB_DO_BREAK)
+        return "lock and a token";
+    if (what == WEB_DO_PUSH)
+        return "group";
     if (what == WEB_DO_SEND)
         return "task and a message";
     if (what == WEB_DO_PAUSE || what == WEB_DO_RESUME)
@@ -219,11 +271,32 @@ s_find (web_action_t *self, const char *word, unsigned members,
             return true;
     }
     if (!self->what)
-        return s_wrong (problem, "do",
-                        "one of retry, drop, cancel, pause, resume, drain and send");
+        return s_wrong (
+            problem, "do",
+            "one of retry, drop, cancel, pause, resume, drain, send, set, break and push");
     snprintf (problem, WEB_PROBLEM_MAX,
               "\"%s\" does not go with these members, or lacks one: it needs a %s",
               web_action_word (self->what), s_needs (self->what, members));
+    return false;
+}
+
+//  Reads the new value of a setting as `stint group set` does.
+
+static bool
+s_read_setting (web_action_t *self, const s_setting_t *setting,
+                char problem [WEB_PROBLEM_MAX])
+{
+    char least [STINT_UNITS_SIZE], most [STINT_UNITS_SIZE];
+    int64_t value;
+    if (stint_units_parse (setting->unit, self->to, &value) && value <= setting->most
+        && (value >= setting->least || value == 0)) {
+        self->setting = (stint_setting_t){setting->name, value};
+        return true;
+    }
+    snprintf (problem, WEB_PROBLEM_MAX,
+              "%s is from %s to %s, as in %s, or 0 for the default of the broker",
+              setting->name, stint_units_format (setting->unit, setting->least, least),
+              stint_units_format (setting->unit, setting->most, most), setting->example);
     return false;
 }
 
@@ -243,7 +316,10 @@ s_read_object (web_action_t *self, json_t *object, char problem [WEB_PROBLEM_MAX
     if (self->by_reason && self->state && self->state != STINT_DEAD)
         return s_wrong (problem, "state", "dead, and only dead tasks have a reason");
     const char *word = json_string_value (json_object_get (object, "do"));
-    return s_find (self, word ? word : "", members, problem);
+    const s_setting_t *setting =
+        s_find_setting (json_string_value (json_object_get (object, "setting")));
+    return s_find (self, word ? word : "", members, problem)
+           && (!setting || s_read_setting (self, setting, problem));
 }
 
 bool

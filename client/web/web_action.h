@@ -8,12 +8,17 @@
 //      {"do":"pause","group":"mail","why":"the server is down"}
 //      {"do":"resume","group":"mail"}                        or "batch", or "schedule"
 //      {"do":"drain","worker":"17446744073709551615"}
+//      {"do":"set","group":"mail","setting":"rate","to":"100/s"}
+//      {"do":"break","lock":"deploy","token":"1099511627777"}
+//      {"do":"push","group":"mail","value":"a payload"}
 //
 //  Numbers can be texts, because JavaScript loses digits of numbers above 2^53.
 
 #ifndef CLIENT_WEB_ACTION_H
 #define CLIENT_WEB_ACTION_H
 
+#include "stint_client.h"
+#include "stint_units.h"
 #include "web_want.h"
 
 #define WEB_BODY_MAX 8192   //  Longest text of an action in bytes
@@ -30,7 +35,10 @@ typedef enum {
     WEB_DO_RESUME = 16,
     WEB_DO_DRAIN = 32,
     WEB_DO_SEND = 64,
-    WEB_DO_ALL = 127
+    WEB_DO_SET = 128,
+    WEB_DO_BREAK = 256,
+    WEB_DO_PUSH = 512,
+    WEB_DO_ALL = 1023
 } web_do_t;
 
 typedef struct {
@@ -41,15 +49,19 @@ typedef struct {
     char reason [WEB_FIND_MAX + 1];       //  The reason, as in the query "failures"
     char why [WEB_WHY_MAX + 1];           //  Why a group is paused; "": not given
     stint_state_t state;                  //  Only tasks in this state; 0: all
-    uint64_t task;                        //  Only this task; 0: tasks of a group
+    uint64_t task;                        //  Only this task, or the pushed one; 0: none
     uint64_t batch;                       //  Batch; 0: none
     uint64_t worker;                      //  Worker to drain; 0: none
     char from [STINT_GROUP_MAX + 1];      //  Step from which a task is retried; "": none
     char step [STINT_GROUP_MAX + 1];      //  Step that gets `value` as its result; "": none
     char message [STINT_GROUP_MAX + 1];   //  Name of the message with `value`; "": none
     char unique [STINT_GROUP_MAX + 1];    //  Unique key of the message; "": none
-    char value [WEB_VALUE_MAX + 1];       //  The result or message
-    char by [STINT_GROUP_MAX + 1];        //  Visitor who wants it, set by the caller
+    char value [WEB_VALUE_MAX + 1];       //  The result, message or payload
+    stint_setting_t setting;     //  Setting of the group with its new value; no name: none
+    char to [STINT_UNITS_SIZE];  //  This value, as the visitor has written it
+    char lock [STINT_GROUP_MAX + 1];  //  Lock to break; "": none
+    uint64_t token;                   //  Token of the holder that loses the lock
+    char by [STINT_GROUP_MAX + 1];    //  Visitor who wants it, set by the caller
     uint64_t after;  //  Set by web_change_do: tasks up to this number are done
     uint64_t last;   //  Likewise: tasks above this number were pushed later
 } web_action_t;

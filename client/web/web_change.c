@@ -7,6 +7,7 @@
 
 #include "answer.h"
 #include "stint_client_admin.h"
+#include "stint_client_lock.h"
 #include "stint_client_schedule.h"
 #include "stint_client_sets.h"
 #include "stint_client_step.h"
@@ -32,22 +33,19 @@ s_kind (web_do_t what)
                                  : STINT_CHANGE_CANCEL;
 }
 
-//  Finds the highest number of a task, so that tasks that are pushed later stay as they
-//  are.
-
-static stint_status_t
-s_find_last (stint_client_t *client, web_action_t *action)
+stint_status_t
+web_change_find_last (stint_client_t *client, const char *group, uint64_t *last)
 {
     stint_bytes_t answer;
     stint_query_t query = {
-        .what = "tasks", .group = action->group, .after = UINT64_MAX >> 1, .limit = 1};
+        .what = "tasks", .group = group, .after = UINT64_MAX >> 1, .limit = 1};
     stint_status_t status = stint_client_query (client, &query, &answer);
-    if (status == STINT_OK)
-        action->last = answer_number (answer, "last");
+    *last = status == STINT_OK ? answer_number (answer, "last") : 0;
     return status;
 }
 
-//  Changes one task, or the next part of the tasks of a group.
+//  Changes one task, or the next part of the tasks of a group. Tasks that are pushed
+//  meanwhile stay as they are.
 
 static stint_status_t
 s_change_tasks (stint_client_t *client, web_action_t *action, uint64_t *count)
@@ -60,7 +58,7 @@ s_change_tasks (stint_client_t *client, web_action_t *action, uint64_t *count)
                                    .after = action->after};
     stint_status_t status = STINT_OK;
     if (!action->task && action->last == 0)
-        status = s_find_last (client, action);
+        status = web_change_find_last (client, action->group, &action->last);
     if (status == STINT_OK && action->by_reason && action->after == 0)
         status = web_change_can_select (client);
     if (status == STINT_OK)
@@ -161,6 +159,14 @@ web_change_do (FILE *file, stint_client_t *client, web_action_t *action, uint64_
         status = s_hold (client, action);
     else if (action->what == WEB_DO_DRAIN)
         status = stint_client_worker_drain (client, NULL, action->worker, &count);
+    else if (action->what == WEB_DO_SET)
+        status = stint_client_group_set_by (client, action->group, &action->setting, 1,
+                                            action->by, NULL);
+    else if (action->what == WEB_DO_BREAK)
+        status = stint_client_break (client, action->lock, action->token, &count);
+    else if (action->what == WEB_DO_PUSH)
+        status = stint_client_push (client, action->group, stint_bytes_of (action->value),
+                                    &action->task);
     else if (action->what == WEB_DO_SEND)
         status = s_send (client, action, &count);
     else if (*action->from || *action->step)
@@ -171,7 +177,9 @@ web_change_do (FILE *file, stint_client_t *client, web_action_t *action, uint64_
     }
     if (status == STINT_OK || status == STINT_ERR_PENDING)
         *changed += count;
-    if (status == STINT_OK)
+    if (status == STINT_OK && action->what == WEB_DO_PUSH)
+        fprintf (file, "{\"changed\":1,\"task\":%" PRIu64 "}", action->task);
+    else if (status == STINT_OK)
         fprintf (file, "{\"changed\":%" PRIu64 "}", *changed);
     return status;
 }

@@ -79,7 +79,8 @@ static unsigned
 s_may (const stint_key_t *key)
 {
     stint_key_groups_t groups = stint_key_groups (key);
-    unsigned may = *groups.push ? WEB_DO_RETRY | WEB_DO_CANCEL | WEB_DO_SEND : 0;
+    unsigned may =
+        *groups.push ? WEB_DO_RETRY | WEB_DO_CANCEL | WEB_DO_SEND | WEB_DO_PUSH : 0;
     if (*groups.manage)
         may |= WEB_DO_ALL;
     return may;

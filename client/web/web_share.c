@@ -45,12 +45,13 @@ s_destroy (web_share_t *self)
 }
 
 //  Sends a question or an action to the keeper. What asks a worker has a keeper of its own,
-//  because a worker may take long to answer.
+//  because a worker may take long to answer. So may a search.
 
 static void
 s_ask (web_server_t *server, web_share_t *self, const web_action_t *action)
 {
-    bool peeks = self->want.view == WEB_VIEW_OUTPUT || self->want.view == WEB_VIEW_ERRORS;
+    bool peeks = self->want.view == WEB_VIEW_OUTPUT || self->want.view == WEB_VIEW_ERRORS
+                 || self->want.view == WEB_VIEW_SEARCH;
     web_ask_t *ask = web_ask_new (action ? WEB_ASK_ACTION : WEB_ASK_VIEW);
     ask->want = self->want;
     if (action)
@@ -101,6 +102,9 @@ s_log (const web_share_t *self, const web_ask_t *ask)
                   {"do", web_action_word (action->what)},
                   {"group", action->group},
                   {"schedule", action->schedule},
+                  {"lock", action->lock},
+                  {"setting", action->setting.name ? action->setting.name : ""},
+                  {"to", action->to},
                   {"from_step", action->from},
                   {"step", action->step},
                   {"message", action->message},
@@ -109,8 +113,10 @@ s_log (const web_share_t *self, const web_ask_t *ask)
     const struct {
         const char *name;
         uint64_t number;
-    } numbers [] = {
-        {"task", action->task}, {"batch", action->batch}, {"worker", action->worker}};
+    } numbers [] = {{"task", action->task},
+                    {"batch", action->batch},
+                    {"worker", action->worker},
+                    {"token", action->token}};
     stint_field_t
         fields [sizeof texts / sizeof texts [0] + sizeof numbers / sizeof numbers [0] + 3];
     size_t count = 0;

@@ -16,6 +16,7 @@
 #include "stint_memory.h"
 #include "stint_text.h"
 #include "web_change.h"
+#include "web_tasks.h"
 
 #define PAGES_MAX 10                    //  Most answers that are read for one list
 #define BODY_SHOWN ((size_t) 64 << 10)  //  Most bytes of a payload that are shown
@@ -79,8 +80,19 @@ s_matches (stint_bytes_t row, const char *const names [3], const char *find)
     return found;
 }
 
-//  Writes {"rows":[...],"count":N}. If the list is too long to be read as a whole, the
-//  object has "more":true, and `count` is the number of rows that were looked at.
+//  Returns true if a worker, batch or schedule fails, or if clients wait for a lock.
+
+static bool
+s_is_troubled (stint_bytes_t row)
+{
+    return answer_number (row, "held_back") > 0 || answer_has_number (row, "unable_for")
+           || answer_number (row, "dead") > 0 || answer_is (row, "state", "dead")
+           || answer_number (row, "waiting") > 0;
+}
+
+//  Writes {"rows":[...],"count":N}, for WEB_SORT_DEAD with the troubled rows first. If the
+//  list is too long to be read as a whole, the object has "more":true, and `count` is the
+//  number of rows that were looked at.
 
 static stint_status_t
 s_any_list (FILE *file, stint_client_t *client, const web_want_t *want)
@@ -92,19 +104,28 @@ s_any_list (FILE *file, stint_client_t *client, const web_want_t *want)
         .client = client,
         .query = {.what = s_lists [at].list, .group = *want->group ? want->group : NULL},
         .most = PAGES_MAX};
-    uint64_t count = 0;
-    uint32_t written = 0;
-    fputs ("{\"rows\":[", file);
+    stint_writer_t rows = {.data = NULL}, later = {.data = NULL};
     for (stint_bytes_t row; pages_row (&pages, &row);) {
-        if (!s_matches (row, s_lists [at].names, want->find) || count++ < want->from
-            || written == want->count)
+        bool first = want->sort == WEB_SORT_DEAD && s_is_troubled (row);
+        if (s_matches (row, s_lists [at].names, want->find))
+            stint_write_raw (first ? &rows : &later, row);
+    }
+    if (later.size > 0)
+        stint_write_raw (&rows, stint_writer_bytes (&later));
+    uint64_t count = 0;
+    fputs ("{\"rows\":[", file);
+    for (stint_bytes_t row, left = stint_writer_bytes (&rows); answer_next (&left, &row);
+         count++) {
+        if (count < want->from || count - want->from >= want->count)
             continue;
-        if (written++ > 0)
+        if (count > want->from)
             putc (',', file);
         json_put_packed (file, row, NULL);
     }
     fprintf (file, "],\"count\":%" PRIu64 ",\"more\":%s}", count,
              pages.ended ? "false" : "true");
+    stint_writer_clear (&rows);
+    stint_writer_clear (&later);
     return pages.status;
 }
 
@@ -120,33 +141,21 @@ s_cluster (FILE *file, stint_client_t *client, const web_want_t *want)
     return status;
 }
 
-//  Writes tasks, in the order of their numbers. The broker stops looking after many tasks,
-//  so an answer can have fewer rows than wanted, although there are more.
+//  Writes the row of one lock, with its holders and the clients that wait.
 
 static stint_status_t
-s_tasks (FILE *file, stint_client_t *client, const web_want_t *want)
+s_lock (FILE *file, stint_client_t *client, const web_want_t *want)
 {
-    stint_status_t status = *want->reason ? web_change_can_select (client) : STINT_OK;
-    if (status != STINT_OK)
+    static const json_name_t names [] = {{"value", NULL}, {NULL, NULL}};
+    stint_bytes_t answer;
+    stint_query_t query = {.what = "locks", .name = want->group};
+    stint_status_t status = stint_client_query (client, &query, &answer);
+    if (status != STINT_OK && status != STINT_ERR_NOT_FOUND)
         return status;
-    pages_t pages = {.client = client,
-                     .query = {.what = "tasks",
-                               .group = *want->group ? want->group : NULL,
-                               .batch = want->batch,
-                               .state = want->state,
-                               .after = want->after,
-                               .limit = want->count},
-                     .reason = *want->reason ? want->reason : NULL,
-                     .most = PAGES_MAX};
-    fputs ("{\"rows\":[", file);
-    for (stint_bytes_t row; pages.query.limit > 0 && pages_row (&pages, &row);) {
-        if (pages.query.limit-- < want->count)
-            putc (',', file);
-        json_put_packed (file, row, NULL);
-    }
-    fprintf (file, "],\"after\":%" PRIu64 ",\"more\":%s}", pages.query.after,
-             pages.ended ? "false" : "true");
-    return pages.status;
+    fputs ("{\"lock\":", file);  //  null while nobody holds it
+    json_put_packed (file, answer_first (answer, "locks"), names);
+    putc ('}', file);
+    return STINT_OK;
 }
 
 //  ---------------------------------------------------------------------------------
@@ -393,12 +402,13 @@ s_view (FILE *file, stint_client_t *client, const web_want_t *want)
 {
     typedef stint_status_t (view_fn) (FILE *, stint_client_t *, const web_want_t *);
     static view_fn *const views [WEB_VIEWS] = {
-        [WEB_VIEW_GROUP] = s_group,    [WEB_VIEW_WORKERS] = s_any_list,
-        [WEB_VIEW_WORKER] = s_worker,  [WEB_VIEW_BATCHES] = s_any_list,
-        [WEB_VIEW_BATCH] = s_batch,    [WEB_VIEW_SCHEDULES] = s_any_list,
-        [WEB_VIEW_LOCKS] = s_any_list, [WEB_VIEW_CLUSTER] = s_cluster,
-        [WEB_VIEW_TASKS] = s_tasks,    [WEB_VIEW_TASK] = s_task,
-        [WEB_VIEW_OUTPUT] = s_output,  [WEB_VIEW_ERRORS] = s_output};
+        [WEB_VIEW_GROUP] = s_group,        [WEB_VIEW_WORKERS] = s_any_list,
+        [WEB_VIEW_WORKER] = s_worker,      [WEB_VIEW_BATCHES] = s_any_list,
+        [WEB_VIEW_BATCH] = s_batch,        [WEB_VIEW_SCHEDULES] = s_any_list,
+        [WEB_VIEW_LOCKS] = s_any_list,     [WEB_VIEW_CLUSTER] = s_cluster,
+        [WEB_VIEW_TASKS] = web_tasks_list, [WEB_VIEW_SEARCH] = web_tasks_search,
+        [WEB_VIEW_LOCK] = s_lock,          [WEB_VIEW_TASK] = s_task,
+        [WEB_VIEW_OUTPUT] = s_output,      [WEB_VIEW_ERRORS] = s_output};
     assert (views [want->view]);
     return views [want->view](file, client, want);
 }

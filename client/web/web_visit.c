@@ -9,6 +9,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "json.h"
 #include "stint_memory.h"
 #include "web_metrics.h"
 #include "web_reply.h"
@@ -267,6 +268,11 @@ s_act (web_visit_t *self)
         return web_visit_fail (self, WEB_STATUS_DENIED,
                                "visitors of this stint-web may not do that",
                                "stint-web without --read-only, or with another key");
+    //  A task runs a program on a worker. The token of the page has never allowed that.
+    if (action.what == WEB_DO_PUSH && !*s_user (self))
+        return web_visit_fail (self, WEB_STATUS_DENIED,
+                               "the token of the page does not allow to push tasks",
+                               "man stint-http: push with the token of a key");
     snprintf (action.by, sizeof action.by, "%s", self->who);
     return web_share_visit (self, &action);
 }
@@ -288,6 +294,10 @@ s_answer_now (web_visit_t *self)
         web_board_print_groups (board, &self->want, file);
     else if (self->want.view == WEB_VIEW_HISTORY)
         web_board_print_history (board, &self->want, file);
+    else if (self->want.view == WEB_VIEW_VISITOR) {
+        json_put_string (file, "{\"user\":", s_user (self));
+        putc ('}', file);
+    }
     else if (self->want.view == WEB_VIEW_METRICS)
         web_metrics_print (board, server->now, file);
     else if (self->want.view == WEB_VIEW_LIVEZ)

@@ -13,7 +13,7 @@
 
 typedef enum {
     PART_NONE,   //  Nothing
-    PART_NAME,   //  The name of a group
+    PART_NAME,   //  The name of a group or a lock
     PART_NUMBER  //  The number of a task, a batch or a worker
 } part_t;
 
@@ -34,6 +34,9 @@ static const struct {
     {"batch", PART_NUMBER, NULL, WEB_VIEW_BATCH},
     {"schedules", PART_NONE, NULL, WEB_VIEW_SCHEDULES},
     {"locks", PART_NONE, NULL, WEB_VIEW_LOCKS},
+    {"locks", PART_NAME, NULL, WEB_VIEW_LOCK},
+    {"search", PART_NONE, NULL, WEB_VIEW_SEARCH},
+    {"visitor", PART_NONE, NULL, WEB_VIEW_VISITOR},
     {"cluster", PART_NONE, NULL, WEB_VIEW_CLUSTER},
     {"tasks", PART_NONE, NULL, WEB_VIEW_TASKS},
     {"task", PART_NUMBER, NULL, WEB_VIEW_TASK},
@@ -100,7 +103,8 @@ s_read_view (web_want_t *self, const char *path)
         if (!stint_text_is (word, s_views [at].word) || !stint_text_is (rest, third))
             continue;
         self->view = s_views [at].view;
-        return !*path && s_read_part (self, s_views [at].part, part);
+        if (!*path && s_read_part (self, s_views [at].part, part))
+            return true;
     }
     return false;
 }
@@ -184,8 +188,10 @@ web_want_value (web_want_t *self, const char *name, const char *value,
     const struct {
         const char *name;
         uint64_t *number;
-    } numbers [] = {
-        {"batch", &self->batch}, {"after", &self->after}, {"from", &self->from}};
+    } numbers [] = {{"batch", &self->batch},
+                    {"after", &self->after},
+                    {"from", &self->from},
+                    {"bodies", &self->bodies}};
     if (!value || !*value)
         return true;
     for (size_t at = 0; at < sizeof numbers / sizeof numbers [0]; at++) {
@@ -222,5 +228,6 @@ web_want_same (const web_want_t *one, const web_want_t *other)
            && strcmp (one->reason, other->reason) == 0 && one->state == other->state
            && one->sort == other->sort && one->batch == other->batch
            && one->after == other->after && one->from == other->from
-           && one->count == other->count && one->points == other->points;
+           && one->bodies == other->bodies && one->count == other->count
+           && one->points == other->points;
 }

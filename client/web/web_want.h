@@ -30,6 +30,7 @@ typedef enum {
     WEB_VIEW_EVENTS,
     WEB_VIEW_HISTORY,
     WEB_VIEW_GROUPS,
+    WEB_VIEW_VISITOR,
     WEB_VIEW_DO,
     WEB_VIEW_ASKED,
     WEB_VIEW_GROUP,
@@ -39,7 +40,9 @@ typedef enum {
     WEB_VIEW_BATCH,
     WEB_VIEW_SCHEDULES,
     WEB_VIEW_LOCKS,
+    WEB_VIEW_LOCK,
     WEB_VIEW_CLUSTER,
+    WEB_VIEW_SEARCH,
     WEB_VIEW_TASKS,
     WEB_VIEW_TASK,
     WEB_VIEW_OUTPUT,
@@ -61,7 +64,7 @@ typedef enum {
 typedef struct {
     web_view_t view;                   //  What the URL names
     uint64_t number;                   //  Task, batch or worker in the path; 0: none
-    char group [STINT_GROUP_MAX + 1];  //  Group in the path or in the query; "": none
+    char group [STINT_GROUP_MAX + 1];  //  Group or lock in the path or query; "": none
     char find [WEB_FIND_MAX + 1];      //  Part of the names to list; "": all
     char reason [WEB_FIND_MAX + 1];    //  Reason of dead tasks; "": any
     stint_state_t state;               //  State of the tasks; 0: any
@@ -69,6 +72,7 @@ typedef struct {
     uint64_t batch;                    //  Batch of the tasks; 0: any
     uint64_t after;                    //  Last task of the previous part of the list
     uint64_t from;                     //  First row, or first octet of an output
+    uint64_t bodies;                   //  Not 0: tasks come with parts of their bodies
     uint32_t count;                    //  Most rows
     uint32_t points;                   //  Elements of the history; 0: not given
 } web_want_t;

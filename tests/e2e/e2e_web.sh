@@ -169,6 +169,16 @@ get "?token=${token%.*}" -H 'Host: stint.example'
 [ "$status" = 303 ] || fail "a link of an earlier version does not lead to the page: $status"
 expect 200 totals api/overview -H 'Host: stint.example' -b "$home/jar"
 expect 401 token api/overview -H 'Host: stint.example' -b "stint_web_${url##*:}=$token"
+#  The token of the page changes a setting, but pushes no task
+guest=(-H 'Host: stint.example' -H 'X-Stint: 1' -H 'Content-Type: application/json')
+expect 200 '{"user":""}' api/visitor "${guest[@]}" -b "$home/jar"
+expect 403 'does not allow to push' api/do "${guest[@]}" -b "$home/jar" -d '{"do":"push","group":"x"}'
+expect 403 'does not allow to push' api/do "${guest[@]}" -H "Authorization: Bearer $token" \
+    -d '{"do":"push","group":"x"}'
+expect 200 '"changed":1' api/do "${guest[@]}" -b "$home/jar" \
+    -d '{"do":"set","group":"bad","setting":"weight","to":"2"}'
+grep -q 'who=token .*do=set group=bad setting=weight to=2 ' "$home/web.log" ||
+    fail "the log has no change of a setting: $(tail -1 "$home/web.log")"
 cookie=$(sed -n 's/.*stint_web_[0-9]*\t//p' "$home/jar")
 expect 401 token api/overview -H 'Host: stint.example' -H "Authorization: Bearer $cookie"
 [ "$(id -u)" -ne 0 ] || ! id nobody > /dev/null 2>&1 || {
@@ -180,6 +190,8 @@ web reader --read-only --open-metrics --groups 1
 reader=$last
 expect 200 '"may":[]' api/overview
 act 403 'may not' '{"do":"retry","group":"bad"}'
+act 403 'may not' '{"do":"push","group":"bad"}'
+act 403 'may not' '{"do":"set","group":"bad","setting":"weight","to":"2"}'
 expect 200 stint_up metrics -H 'Host: evil.example'
 expect 401 token api/overview -H 'Host: stint.example' -H "Authorization: Bearer $token"
 expect 401 token api/overview -H 'Host: stint.example' -b "stint_web_${url##*:}=$cookie"
@@ -195,10 +207,13 @@ act 403 'may not' '{"do":"pause","group":"mail"}'
 act 403 'may not' '{"do":"send","task":1,"message":"ok"}'
 viewer=$url
 web mailer --key-file "$home/mailer.key"
-expect 200 '"may":["retry","cancel","send"]' api/overview
+expect 200 '"may":["retry","cancel","send","push"]' api/overview
 act 404 'no such task' '{"do":"send","task":2,"message":"ok"}'
 act 404 'no such task' '{"do":"retry","task":2,"step":"pay","value":""}'
 act 403 'may not' '{"do":"pause","group":"mail"}'
+act 403 'may not' '{"do":"set","group":"mail","setting":"weight","to":"2"}'
+act 403 'may not' '{"do":"break","lock":"crane","token":1}'
+act 403 'the broker refused it' '{"do":"push","group":"other"}'
 act 403 'the broker refused it' '{"do":"retry","group":"bad","state":"dead"}'
 url=$keyless
 

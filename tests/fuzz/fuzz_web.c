@@ -36,6 +36,8 @@ s_try_action (stint_bytes_t bytes)
     must (!*action.from + !*action.step + !*action.message >= 2, "two changes of steps");
     must (!(*action.from | *action.step | *action.message) || action.task > 0,
           "a step of no task");
+    must ((action.what == WEB_DO_SET) == (action.setting.name != NULL), "no setting");
+    must (action.what != WEB_DO_BREAK || action.token > 0, "all holders lose a lock");
     must (stint_text_is_utf8 (stint_bytes_of (action.value)), "a wrong value");
 }
 

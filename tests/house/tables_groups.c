@@ -22,8 +22,7 @@ typedef enum {
 
 typedef enum {
     SPELL_PROTOCOL,  //  As in stint group set
-    SPELL_NODE,      //  As maxTasks
-    SPELL_JSON       //  Rates are numbers of tasks an hour
+    SPELL_NODE       //  As maxTasks
 } s_spelling_t;
 
 #define ROW(name, kind, ...) {#name, SETTING_##kind},
@@ -37,13 +36,12 @@ static const struct {
 //  Writes the name of a setting. max_attempts is `attempts` in Node, as for tasks.
 
 static void
-s_spell (const char *from, s_kind_t kind, s_spelling_t spelling, char name [NAME_SIZE])
+s_spell (const char *from, s_spelling_t spelling, char name [NAME_SIZE])
 {
     if (spelling == SPELL_NODE && strcmp (from, "max_attempts") == 0)
         from = "attempts";
     if (spelling != SPELL_NODE) {
-        bool hourly = spelling == SPELL_JSON && kind == SETTING_RATE;
-        snprintf (name, NAME_SIZE, "%s%s", from, hourly ? "_hourly" : "");
+        snprintf (name, NAME_SIZE, "%s", from);
         return;
     }
     for (; *from; from++)
@@ -62,7 +60,7 @@ s_put (FILE *out, const char *begin, unsigned kinds, s_spelling_t spelling, cons
     for (size_t at = 0; at < sizeof s_settings / sizeof s_settings [0]; at++) {
         if (!(s_settings [at].kind & kinds))
             continue;
-        s_spell (s_settings [at].name, s_settings [at].kind, spelling, name);
+        s_spell (s_settings [at].name, spelling, name);
         size_t size = strlen (name) + 4;
         column = column + size > WIDTH ? 3 + size : column + size;
         fprintf (out, "%s\"%s\",", column == 3 + size ? "\n    " : " ", name);
@@ -87,9 +85,16 @@ table_group_names_node (FILE *out)
     s_put (out, "export const GROUP_SPANS = [", SETTING_DURATION, SPELL_PROTOCOL, "\n];\n");
 }
 
+#define PAGE_ROW(name, kind, least, most, largest, preset, zero, column, example, purpose) \
+    [column] = {#name, #kind, example, purpose},
+
 void
 table_group_names_page (FILE *out)
 {
-    s_put (out, "const SETTINGS = [", ~(unsigned) SETTING_DURATION, SPELL_JSON, "\n];\n");
-    s_put (out, "const SPANS = [", SETTING_DURATION, SPELL_JSON, "\n];\n");
+    static const char *const rows [][4] = {STINT_GROUP_SETTINGS (PAGE_ROW, NO_ROW)};
+    fputs ("const SETTINGS = [\n", out);
+    for (size_t at = 0; at < sizeof rows / sizeof rows [0]; at++)
+        fprintf (out, "    [\"%s\", \"%s\", \"%s\",\n        \"%s\"],\n", rows [at][0],
+                 rows [at][1], rows [at][2], rows [at][3]);
+    fputs ("];\n", out);
 }

@@ -13,8 +13,10 @@ import asyncio
 import json
 import os
 import pathlib
+import re
 import shlex
 import signal
+import socket
 import subprocess
 import unittest
 
@@ -29,7 +31,8 @@ EVIL = ("<img src=x onerror='hacked=1'><script>hacked=2</script>"
 NO_DIALOG = "return !document.querySelector('dialog')"
 FAULTS = """axe.run({ resultTypes: ["violations"], selectors: false, preload: false })
     .then(({ violations }) => violations.map(({ id, nodes }) => [id, nodes[0].html]))"""
-VIEWS = ["", "groups", "workers", "batches", "schedules", "locks", "cluster", "nothing/like/this"]
+VIEWS = ["", "groups", "workers", "batches", "schedules", "locks", "cluster", "nothing/like/this",
+         "lock/deploy", "search?find=e"]
 
 
 def command(*words):
@@ -86,7 +89,7 @@ class Page(unittest.TestCase):
         self.sees(".alert", "refused: row #")
         pathlib.Path(os.environ["FIXED"]).touch()
         self.click(".alert.failing button", "Try again")
-        self.sees("dialog", "Try again")
+        self.sees("dialog", "Try 2 dead tasks of group mail again?")
         self.click("dialog button", "Try again")
         self.sees("#notice", "2 tasks will run again.")
         until("they succeed", lambda: all(command("show", task)[0]["state"] == "done"
@@ -101,6 +104,7 @@ class Page(unittest.TestCase):
         self.click("td a, th a", "exit 1: refused: green #")
         self.sees("h1", "Dead tasks")
         self.click("main button", "Delete all")
+        self.sees("dialog", "Delete 1 dead task of group mail?")
         self.click("dialog button", "Delete all")
         self.sees("#notice", "1 task deleted.")
         self.assertEqual(command("show", kept)[0]["state"], "dead")
@@ -136,6 +140,12 @@ class Page(unittest.TestCase):
         for address, text in (("workers?find=nobody", "There are no such workers."),
                               ("groups?find=nobody", "No group has this in its name."),
                               ("tasks?group=report&state=dead", "There are no such tasks."),
+                              ("schedules?find=nobody", "There are no such schedules."),
+                              ("batches?find=nobody", "There are no such batches."),
+                              ("locks?find=nobody", "There are no such locks."),
+                              ("lock/nobody", "Nobody holds this lock."),
+                              ("search?find=no+body", "No group, worker, batch, schedule or lock"),
+                              ("search?find=no+body", "No task that was looked at has this text."),
                               ("cluster", "This is a single broker.")):
             self.visit(address)
             self.sees("main p", text)
@@ -169,6 +179,101 @@ class Page(unittest.TestCase):
         until("the task runs", lambda: command("show", waits)[0]["state"] == "done")
         self.browser.wait("the alert is gone", "return !document.querySelector('.alert.stopped')")
 
+    def start(self, *words):
+        """Starts a program, which ends with the test."""
+        program = subprocess.Popen(words, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+        self.addCleanup(program.wait)
+        self.addCleanup(program.terminate)
+        return program
+
+    def test_a_rate_is_changed(self):
+        command("group", "set", "limited", "rate=5/m")
+        self.visit("group/limited")
+        self.click("summary", "Limits, rates and other settings")
+        self.sees("td", "5/m")
+        for value, answer in (("fast", "Not done: rate is from 1/h to"),
+                              ("100/s", "rate of limited is changed.")):
+            self.assertEqual(group("limited")["rate_hourly"], 300)
+            self.click("[aria-label='Change rate']", "Change")
+            self.sees("dialog", "Change rate of group limited?")
+            self.browser.press(*value, "Enter")
+            self.sees("#notice", answer)
+        self.assertEqual(group("limited")["rate_hourly"], 360000)
+        self.sees("td", "100/s")
+        self.browser.log()  # has the refusal
+        self.check_view("settings")
+
+    def test_a_lock_is_taken_from_its_holder_only(self):
+        holder = self.start("stint", "lock", "crane", "--", "sleep", "1000")
+        name = f" on {socket.gethostname().split('.')[0]}/{holder.pid}"
+        self.visit("locks")
+        self.sees("td", name)
+        waiter = self.start("stint", "lock", "crane", "--", "sleep", "1000")
+        self.click("th a", "crane")
+        self.sees("table[aria-label=Waiting]", f"/{waiter.pid}")
+        self.browser.run("window.late = breakButton('crane', answers.lock.lock.holders[0])")
+        self.click("main button", "Break lock")
+        self.sees("dialog", name)
+        self.click("dialog button", "Break lock")
+        self.sees("#notice", "The lock crane is broken.")
+        self.sees("table[aria-label=Holders]", f"/{waiter.pid}")
+        self.assertNotEqual(holder.wait(60), 0)
+        self.browser.run("late.click()")  # a second person, who still sees the first holder
+        self.click("dialog button", "Break lock")
+        self.sees("#notice", "Not done: ")
+        self.assertIsNone(waiter.poll())
+
+    def test_a_test_task_is_pushed_by_a_local_user_only(self):
+        self.visit("group/report")
+        self.click("main button", "Test task")
+        self.browser.press(*"ping 7", "Enter")
+        self.sees("pre[aria-label=Result]", "ping 7")
+        self.visit("group/report")
+        self.browser.run("visitor = { user: '' }; draw(true)")
+        self.sees("main p", "A test task cannot be pushed with the token of this page")
+        self.assertNotIn("Test task", self.browser.run("return main.firstChild.textContent"))
+
+    def test_a_search_finds_names_and_texts_of_tasks(self):
+        pathlib.Path(os.environ["FIXED"]).unlink(missing_ok=True)
+        self.fail_in_mail("\u00e4" * 400 + " invoice 77123 " + "\u00e4" * 400)
+        with stint.Client() as client:
+            self.addCleanup(command, "cancel", client.push("later", "x" * 200000))
+        task = command("push", "later", "x", "--delay", "1h", "--meta", "shop=north")[0]["task"]
+        self.addCleanup(command, "cancel", task)
+        for text, place, found in (
+                ("invoice", "Tasks", "payload: \u2026" + "\u00e4" * 14 + " invoice 77123"),
+                ("shop=north", "Tasks", "metadata: shop=north"), ("refused", "Tasks", "error: "),
+                ("nightl", "Schedules", "nightly"), ("deplo", "Locks", "deploy"),
+                ("repor", "Groups", "report"), ("repor", "Workers", "report"),
+                ("repor", "Batches", "100")):
+            self.visit()
+            self.browser.press("/", *text, "Enter")
+            self.sees(f"table[aria-label={place}]", found)
+        self.sees("main p", "of them, a part was not read.")
+        self.browser.press("/", *"77123", "Enter")
+        self.click("main a", "Search for 77123 in names and in the last tasks")
+        self.sees("td", "invoice 77123")
+        self.assertNotIn("\ufffd", self.browser.run("return main.textContent"))
+
+    def test_a_telephone_shows_what_fails_first(self):
+        pathlib.Path(os.environ["FIXED"]).unlink(missing_ok=True)
+        command("schedule", "set", "zebra", "mail", "@every 1s", "stripes")
+        self.addCleanup(command, "schedule", "remove", "zebra")
+        until("a run has failed", lambda: any(
+            row["state"] == "dead" for row in command("schedule")))
+        command("schedule", "pause", "zebra")
+        self.start("stint-worker", "zoo", "--exec", "/no/such/program")
+        command("push", "zoo", "x")
+        self.addCleanup(command, "group", "purge", "zoo")
+        self.browser.look(400, "light")
+        for address, row, pattern in (
+                ("schedules", "first", r"zebra\s+dead, "),
+                ("workers", "first", r"cannot run its program"),
+                ("tasks?group=mail&state=dead", "last", r"dead, .*\s+.*refused: stripes\s+stripes")):
+            self.visit(address)
+            shown = f"return document.querySelector('tbody tr:{row}-child')?.innerText ?? ''"
+            until(pattern, lambda: re.search(pattern, self.browser.run(shown)))
+
     def test_a_worker_is_drained(self):
         [worker] = [row for row in command("worker") if "drained" in row["groups"]]
         self.visit("worker/" + worker["worker_text"])
@@ -191,6 +296,10 @@ class Page(unittest.TestCase):
         self.sees("h1", f"Task {task}")
         self.sees("pre", "first line")
         self.sees("dd", "customer=42")
+        self.sees("dl div", "Has run for")
+        self.assertEqual(self.browser.run("""return taskTable([{ ...answers.task.task, ran: 61000,
+            usual: 2000, processor: 250, memory: 3e6 }]).querySelector("td").textContent"""),
+                         "running for 1 min, usually 2 s250 % of a core, 3.0 MB")
         self.assertIn("Trace" + trace, self.browser.run(
             "return [...document.querySelectorAll('dl div')].map((row) => row.textContent)"))
         self.click("main button", "Cancel task")
@@ -206,7 +315,8 @@ class Page(unittest.TestCase):
         shown = EVIL.replace("\u202e", "[U+202E]")
         self.visit(f"task/{task}")
         self.sees("pre", shown)
-        for address in "", "group/mail", f"tasks?group=mail&reason={EVIL}", f"group/{EVIL}":
+        for address in "", "group/mail", f"tasks?group=mail&reason={EVIL}", f"group/{EVIL}", \
+                f"search?find={EVIL}", "tasks?group=mail":
             self.visit(address)
             self.assertFalse(self.browser.run("return window.hacked || document.images.length"))
         self.assertNotIn("Security", "".join(self.browser.log()))
@@ -224,7 +334,7 @@ class Page(unittest.TestCase):
         until("it succeeds", lambda: command("show", task)[0]["state"] == "done")
         self.assertEqual(command("result", task)[0]["result"], result)
 
-    def look_at_steps(self, name):
+    def check_view(self, name):
         self.browser.run(AXE)
         self.look_at(name, 400, "dark")
         self.look_at(name, 1400, "light")
@@ -242,15 +352,15 @@ class Page(unittest.TestCase):
                      "bird (message, not taken yet)"):
             self.sees("table[aria-label=Steps] td", text)
         self.assertFalse(self.browser.run("return window.hacked || document.images.length"))
-        self.look_at_steps("steps")
+        self.check_view("steps")
         self.visit("tasks?group=shell")
         self.sees("td", "delayed, waits for a message")
         self.visit("group/shell")
         self.sees("li", '1 task waits in step "boss"')
-        self.look_at_steps("steps-of-group")
+        self.check_view("steps-of-group")
         self.click("li a", f"task {task}")
         self.click("main button", "Send message")
-        self.look_at_steps("steps-dialog")
+        self.check_view("steps-dialog")
         self.browser.run("window.second = sendButton(arguments[0], answers.task.gates[0])", task)
         self.browser.press(*"yes", "Enter")
         self.sees("#notice", "has got the message")
@@ -270,7 +380,7 @@ class Page(unittest.TestCase):
         self.browser.press("Enter")
         self.sees("#notice", "The result is recorded.")
         self.sees("dd", "3 of 3 tasks of batch")
-        self.look_at_steps("steps-children")
+        self.check_view("steps-children")
         self.click("td a", "its children")
         self.sees("h1", f"Batch {task}.all")
 
@@ -291,7 +401,7 @@ class Page(unittest.TestCase):
         program = "stint step pay --at-most-once -- sh -c '[ $STINT_ATTEMPT = 2 ] && printf again'"
         task = self.run_program(program, "dead")
         self.sees("td", "begun, without a result")
-        self.look_at_steps("steps-unknown")
+        self.check_view("steps-unknown")
         self.click("main button", "It has happened")
         self.browser.press(*"paid", "Enter")
         self.ends_with(task, "paid")

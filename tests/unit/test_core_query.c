@@ -391,7 +391,7 @@ Test (core_query, a_running_task_says_how_far_it_is)
     rig_deaf (s_rig);
     s_ask_task (2);
     s_take_answer ();
-    cr_assert_eq (s_pairs, 14);
+    cr_assert_eq (s_pairs, 15);
 }
 
 Test (core_query, a_delayed_task_says_until_when)

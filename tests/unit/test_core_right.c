@@ -422,6 +422,34 @@ Test (core_right, a_lock_is_free_when_its_holder_has_lost_the_right_to_it)
     cr_expect_eq (s_rig->core->locks.lockers.count, 0);
 }
 
+Test (core_right, a_holder_has_the_name_of_its_key_with_its_machine_and_process)
+{
+    static const char *const names [][3] = {
+        {"a", "bob", "ann"},
+        {"b", "bob on web1/47", "ann on web1/47"},
+        {"c", "web1/47", "ann on web1/47"},
+        {"d", "a-name-of-a-machine-that-leaves-no-room-for-the-name-of-a-key/47", "ann"}};
+    uint32_t ann = s_open (s_right ("*", "", ""));
+    const locks_t *locks = &s_rig->core->locks;
+    for (uint64_t index = 0; index < 4; index++) {
+        rig_begin (s_rig, STP_LOCK, 5);
+        rig_number (s_rig, 'r', 1 + index);
+        rig_text (s_rig, 'o', "take");
+        rig_text (s_rig, 'n', names [index][0]);
+        rig_number (s_rig, 'w', 9);
+        stint_wire_field (&s_rig->header, 'f');
+        stint_write_map (&s_rig->header, 1);
+        stint_write_text (&s_rig->header, "by");
+        stint_write_text (&s_rig->header, names [index][1]);
+        rig_send (s_rig, ann);
+        rig_turn (s_rig);
+        EXPECT (ann, "ACCEPTED");
+        uint32_t lock = locks_find (locks, stint_bytes_of (names [index][0]));
+        cr_expect_str_eq (locks->lockers.pool [locks_locker (locks, lock, 9)].by,
+                          names [index][2]);
+    }
+}
+
 Test (core_right, a_revoked_key_is_put_out_before_it_says_anything)
 {
     right_t *right = s_right ("*", "*", "*");

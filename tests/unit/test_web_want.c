@@ -162,6 +162,15 @@ Test (web_action, everything_else_is_refused)
         "{\"do\":\"retry\",\"task\":1,\"step\":\"pay\"}",
         "{\"do\":\"retry\",\"task\":1,\"value\":\"5\"}",
         "{\"do\":\"retry\",\"task\":1,\"from\":\"a\",\"step\":\"b\",\"value\":\"5\"}",
+        "{\"do\":\"set\",\"group\":\"a\",\"setting\":\"weight\"}",
+        "{\"do\":\"set\",\"group\":\"a\",\"setting\":\"paused\",\"to\":\"1\"}",
+        "{\"do\":\"set\",\"group\":\"a\",\"setting\":7,\"to\":\"1\"}",
+        "{\"do\":\"set\",\"group\":\"a\",\"setting\":\"weight\",\"to\":\"-1\"}",
+        "{\"do\":\"set\",\"group\":\"a\",\"setting\":\"weight\",\"to\":\"1001\"}",
+        "{\"do\":\"set\",\"group\":\"a\",\"setting\":\"goal\",\"to\":\"30\"}",
+        "{\"do\":\"break\",\"lock\":\"crane\"}",
+        "{\"do\":\"break\",\"lock\":\"crane\",\"token\":0}",
+        "{\"do\":\"push\",\"value\":\"x\"}",
     };
     for (size_t at = 0; at < sizeof bad / sizeof bad [0]; at++) {
         *s_problem = 0;

@@ -1,0 +1,237 @@
+//  web_tasks: lists of tasks with parts of their payloads, and the search in the last tasks
+//  SPDX-License-Identifier: MPL-2.0
+
+#include "web_tasks.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+#include "answer.h"
+#include "json.h"
+#include "pages.h"
+#include "stint_clock.h"
+#include "stint_pack.h"
+#include "stint_reason.h"
+#include "web_change.h"
+
+#define PAGES_MAX 10                        //  Most answers that are read for one list
+#define SEARCHED 1000                       //  A search covers so many numbers of tasks
+#define BODY_MAX ((uint64_t) 128 << 10)     //  Larger bodies are not read
+#define LIST_BYTES ((uint64_t) 1 << 20)     //  Bytes of bodies that a list reads
+#define LIST_MS 200                         //  Time in which it reads them
+#define SEARCH_BYTES ((uint64_t) 16 << 20)  //  The same for a search
+#define SEARCH_MS 2000
+#define EXCERPT_BYTES 120  //  Longest part of a body in a row
+#define BEFORE_BYTES 30    //  Of these, bytes before the text that was found
+#define META_MAX 1100      //  Size of one entry of metadata as NAME=VALUE
+
+//  Reads bodies while a budget lasts.
+
+typedef struct {
+    stint_client_t *client;  //  Sends the requests
+    uint64_t bytes;          //  Bytes that may still be read
+    int64_t until;           //  No request begins after this time
+    bool skipped;            //  A body was not read; the caller resets it
+} s_reader_t;
+
+//  Returns the payload of the task in a row, or its error or result, which is valid until
+//  the next call of the client. Returns no bytes if the body is empty or was not read.
+
+static stint_bytes_t
+s_read (s_reader_t *self, stint_bytes_t row, bool payload)
+{
+    stint_result_t read = {.result = {NULL, 0}};
+    uint64_t size = answer_number (row, payload ? "payload" : "result");
+    if (size == 0 || (payload && answer_is (row, "state", "done")))
+        return read.result;
+    if (size > BODY_MAX || size > self->bytes || stint_clock_ms () >= self->until
+        || stint_client_read (self->client, answer_number (row, "task"), payload, &read)
+               != STINT_OK) {
+        self->skipped = true;
+        return (stint_bytes_t){NULL, 0};
+    }
+    self->bytes -= size;
+    return read.result;
+}
+
+//  Writes ,"NAME":"..." with the bytes of a body from an offset on. Marks what is left out,
+//  and cuts no character in two.
+
+static void
+s_put_excerpt (FILE *file, const char *name, stint_bytes_t body, size_t from)
+{
+    char text [EXCERPT_BYTES + 2 * sizeof "\u2026"];
+    size_t end = body.size - from > EXCERPT_BYTES ? from + EXCERPT_BYTES : body.size;
+    for (int step = 0; step < 3 && from > 0 && (body.data [from] & 0xc0) == 0x80; step++)
+        from += from + 1 < end;
+    for (int step = 0; step < 3 && end < body.size && (body.data [end] & 0xc0) == 0x80;
+         step++)
+        end--;
+    size_t size = (size_t) snprintf (text, sizeof text, "%s", from > 0 ? "\u2026" : "");
+    memcpy (text + size, body.data + from, end - from);
+    size += end - from;
+    size += (size_t) snprintf (text + size, sizeof text - size, "%s",
+                               end < body.size ? "\u2026" : "");
+    fprintf (file, ",\"%s\":", name);
+    json_put_text (file, (stint_bytes_t){(const uint8_t *) text, size});
+}
+
+//  ---------------------------------------------------------------------------------
+//  Lists
+
+static void
+s_put_bodies (FILE *file, s_reader_t *reader, stint_bytes_t row)
+{
+    char line [STINT_REASON_MAX + 1];
+    stint_bytes_t body = s_read (reader, row, true);
+    if (body.size > 0)
+        s_put_excerpt (file, "payload_text", body, 0);
+    bool done = answer_is (row, "state", "done");
+    body = s_read (reader, row, false);
+    if (body.size > 0 && !done) {
+        stint_reason_line (body, line);
+        body = stint_bytes_of (line);
+    }
+    if (body.size > 0)
+        s_put_excerpt (file, done ? "result_text" : "error_text", body, 0);
+}
+
+//  Copies rows, since the reading of a body ends the life of their answer.
+
+static void
+s_collect (pages_t *pages, stint_writer_t *rows)
+{
+    for (stint_bytes_t row; pages->query.limit > 0 && pages_row (pages, &row);) {
+        pages->query.limit--;
+        stint_write_raw (rows, row);
+    }
+}
+
+stint_status_t
+web_tasks_list (FILE *file, stint_client_t *client, const web_want_t *want)
+{
+    stint_status_t status = *want->reason ? web_change_can_select (client) : STINT_OK;
+    if (status != STINT_OK)
+        return status;
+    stint_writer_t rows = {.data = NULL};
+    pages_t pages = {.client = client,
+                     .query = {.what = "tasks",
+                               .group = *want->group ? want->group : NULL,
+                               .batch = want->batch,
+                               .state = want->state,
+                               .after = want->after,
+                               .limit = want->count},
+                     .reason = *want->reason ? want->reason : NULL,
+                     .most = PAGES_MAX};
+    s_collect (&pages, &rows);
+    s_reader_t reader = {client, LIST_BYTES, stint_clock_ms () + LIST_MS, false};
+    const char *before = "{";
+    fputs ("{\"rows\":[", file);
+    stint_bytes_t left = stint_writer_bytes (&rows);
+    for (stint_bytes_t row; pages.status == STINT_OK && answer_next (&left, &row);) {
+        fputs (before, file);
+        before = ",{";
+        json_put_entries (file, row, NULL);
+        if (want->bodies)
+            s_put_bodies (file, &reader, row);
+        putc ('}', file);
+    }
+    fprintf (file, "],\"after\":%" PRIu64 ",\"more\":%s}", pages.query.after,
+             pages.ended ? "false" : "true");
+    stint_writer_clear (&rows);
+    return pages.status;
+}
+
+//  ---------------------------------------------------------------------------------
+//  Search
+
+typedef struct {
+    FILE *file;         //  Takes the rows
+    const char *find;   //  Text to find
+    s_reader_t reader;  //  Reads the bodies
+    uint32_t count;     //  Rows that were written
+} s_search_t;
+
+//  Writes the row of a task and returns true, if a part of the task has the text.
+
+static bool
+s_look_in (s_search_t *self, stint_bytes_t row, const char *part, stint_bytes_t body)
+{
+    const uint8_t *found =
+        body.size > 0 ? memmem (body.data, body.size, self->find, strlen (self->find))
+                      : NULL;
+    if (!found)
+        return false;
+    size_t at = (size_t) (found - body.data);
+    fputs (self->count++ > 0 ? ",{" : "{", self->file);
+    json_put_entries (self->file, row, NULL);
+    json_put_string (self->file, ",\"found\":", part);
+    s_put_excerpt (self->file, "excerpt", body, at > BEFORE_BYTES ? at - BEFORE_BYTES : 0);
+    putc ('}', self->file);
+    return true;
+}
+
+static bool
+s_look_in_meta (s_search_t *self, stint_bytes_t row)
+{
+    char entry [META_MAX];
+    stint_bytes_t meta = answer_value (row, "meta");
+    stint_reader_t reader = stint_reader_of (meta);
+    for (uint32_t left = meta.size > 0 ? stint_read_map (&reader) : 0; left > 0; left--) {
+        stint_bytes_t name = stint_read_bytes (&reader);
+        stint_bytes_t value = stint_read_bytes (&reader);
+        if (reader.bad)
+            return false;
+        snprintf (entry, sizeof entry, "%.*s=%.*s", (int) name.size,
+                  (const char *) name.data, (int) value.size, (const char *) value.data);
+        if (s_look_in (self, row, "metadata", stint_bytes_of (entry)))
+            return true;
+    }
+    return false;
+}
+
+//  Returns false if the task may have the text in a body that was not read.
+
+static bool
+s_look_at (s_search_t *self, stint_bytes_t row)
+{
+    const char *outcome = answer_is (row, "state", "done") ? "result" : "error";
+    self->reader.skipped = false;
+    return s_look_in_meta (self, row)
+           || s_look_in (self, row, "payload", s_read (&self->reader, row, true))
+           || s_look_in (self, row, outcome, s_read (&self->reader, row, false))
+           || !self->reader.skipped;
+}
+
+stint_status_t
+web_tasks_search (FILE *file, stint_client_t *client, const web_want_t *want)
+{
+    uint64_t last;
+    const char *group = *want->group ? want->group : NULL;
+    stint_status_t status = web_change_find_last (client, group, &last);
+    if (status != STINT_OK)
+        return status;
+    stint_writer_t copies = {.data = NULL};
+    pages_t pages = {.client = client,
+                     .query = {.what = "tasks",
+                               .group = group,
+                               .after = last > SEARCHED ? last - SEARCHED : 0,
+                               .limit = SEARCHED},
+                     .most = PAGES_MAX};
+    s_collect (&pages, &copies);
+    stint_bytes_t rows [SEARCHED], left = stint_writer_bytes (&copies);
+    uint32_t count = 0, looked = 0, unread = 0;
+    while (pages.status == STINT_OK && count < SEARCHED
+           && answer_next (&left, &rows [count]))
+        count++;
+    s_search_t self = {
+        file, want->find, {client, SEARCH_BYTES, stint_clock_ms () + SEARCH_MS, false}, 0};
+    fputs ("{\"rows\":[", file);
+    while (looked < count && self.count < want->count)
+        unread += !s_look_at (&self, rows [count - ++looked]);
+    bool more = last > SEARCHED || looked < count || pages.query.after < last;
+    fprintf (file, "],\"looked\":%" PRIu32 ",\"unread\":%" PRIu32 ",\"more\":%s}", looked,
+             unread, more ? "true" : "false");
+    stint_writer_clear (&copies);
+    return pages.status;
+}
