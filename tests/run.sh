@@ -116,7 +116,7 @@ part ()
         e2e_cli)  # starts hundreds of short processes, whose leaks are harmless
             leaks=detect_leaks=0 run_beside "$1" "$asan" bash "tests/e2e/$1.sh"
             ;;
-        e2e_stop | e2e_examples | e2e_http)  # these scripts stop every process properly
+        e2e_stop | e2e_examples | e2e_http | e2e_sqs)  # these scripts stop every process properly
             CC="${CC:-cc} -fsanitize=address,undefined" run_beside "$1" "$asan" bash "tests/e2e/$1.sh"
             ;;
         *) run_beside "$1" "$release" bash "tests/e2e/$1.sh" ;;
@@ -125,7 +125,7 @@ part ()
 
 #  In the order of their start; scripts that are not named here are short
 parts=(units sim mutants e2e_{overload,sessions,packages,ways,page,python,cli,chaos,web,room,mapreduce_edges}
-    tsan leak_test house_test e2e_{stop,steps_kill,node,mapreduce_out,pool,alerts,map,remote,door,crash,faults} fuzz)
+    tsan leak_test house_test e2e_{stop,steps_kill,node,mapreduce_out,pool,alerts,map,remote,door,sqs,crash,faults} fuzz)
 mapfile -t parts < <(printf '%s\n' "${parts[@]}" "$(cd tests/e2e && printf '%s\n' e2e_*.sh | sed 's/\.sh$//')" |
     awk -v some="${E2E:-}" 'index ($0, some) && !begun [$0]++')
 for name in "${parts[@]}"; do part "$name"; done

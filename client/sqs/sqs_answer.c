@@ -93,7 +93,7 @@ sqs_answer_begin (sqs_answer_t *self, const char *action, bool has_result)
     if (self->json)
         ADD (self, "{");
     else
-        ADD (self, XML_HEAD "<", action, "Response" XML_SPACE);
+        ADD (self, XML_HEAD, "<", action, "Response", XML_SPACE);
     if (!self->json && has_result)
         ADD (self, "<", action, "Result>");
 }
@@ -185,7 +185,7 @@ s_write_fault (sqs_answer_t *self, const sqs_fault_t *fault, const char *request
     if (self->json)
         ADD (self, "{\"__type\":\"com.amazonaws.sqs#", row->name, "\",\"message\":");
     else
-        ADD (self, XML_HEAD "<ErrorResponse" XML_SPACE "<Error><Type>",
+        ADD (self, XML_HEAD, "<ErrorResponse", XML_SPACE, "<Error><Type>",
              row->status < 500 ? "Sender" : "Receiver", "</Type><Code>", row->code,
              "</Code><Message>");
     s_escape (self, stint_bytes_of (fault->text));

@@ -2,20 +2,20 @@
 //  SPDX-License-Identifier: MPL-2.0
 //
 //  The broker does not remove a group that a worker serves, or that has reserved unique
-//  keys. The record of the queue then says that it is deleted, and the door tries once more
-//  when the keys of a FIFO queue have expired.
+//  keys. The record of the queue then says that it is deleted, and the door tries twice
+//  more: when its own workers have left, and when the keys of a FIFO queue have expired.
 
 #include "sqs_action.h"
 #include "sqs_limits.h"
 
-#define LEAVE_MS 10  //  Time between two tries, in which the workers of the door leave
-#define TRIES 5      //  Tries to remove the group before the call is answered
-#define LATER_MS (SQS_REPEAT_MS + 10000)  //  Time until the last try
+#define LEAVE_MS 10  //  Time in which the workers of the door usually leave
+
+//  Times before the further tries to remove a group, for which no client waits.
+static const int64_t s_pauses_ms [] = {1000, SQS_REPEAT_MS + 10000};
 
 typedef struct {
-    int tries;     //  Failed tries
+    size_t tries;  //  Failed tries
     bool removed;  //  The group is gone
-    bool later;    //  This is the last try, for which no client waits
 } removal_t;
 
 //  Cancels or deletes the tasks of the group above a number. The index is the command.
@@ -56,16 +56,19 @@ s_request (sqs_call_t *call, const char *operation)
     return client;
 }
 
-static sqs_step_fn s_lock, s_remove_group;
+static sqs_step_fn s_lock;
 
 static void
 s_try_later (const sqs_call_t *call)
 {
+    size_t tries = ((const removal_t *) call->state)->tries;
+    if (tries == sizeof s_pauses_ms / sizeof s_pauses_ms [0])
+        return;
     sqs_call_t *later = sqs_call_new (call->service, call->account);
     removal_t *self = sqs_call_state (later, sizeof *self, NULL);
-    self->later = true;
+    self->tries = tries + 1;
     memcpy (later->queue.name, call->queue.name, sizeof later->queue.name);
-    sqs_call_pause (later, LATER_MS);
+    sqs_call_pause (later, s_pauses_ms [tries]);
     sqs_call_run (later, s_lock);
 }
 
@@ -87,16 +90,17 @@ s_mark (sqs_call_t *call)
 static void
 s_conclude (sqs_call_t *call)
 {
-    removal_t *self = call->state;
-    if (self->removed && !call->found.foreign)
-        sqs_lookup_store (call, NULL);
-    if (self->removed || self->later)
-        return;
-    if (++self->tries < TRIES)
-        sqs_call_pause (call, LEAVE_MS);
-    else
+    const removal_t *self = call->state;
+    if (self->removed) {
+        if (!call->found.foreign)
+            sqs_lookup_store (call, NULL);
+    }
+    else if (self->tries > 0)
+        s_try_later (call);
+    else {
         sqs_lookup (call, SQS_LOOKUP_FRESH);
-    call->next = self->tries < TRIES ? s_remove_group : s_mark;
+        call->next = s_mark;
+    }
 }
 
 static void
@@ -131,6 +135,7 @@ s_cancel (sqs_call_t *call)
         proxy_leave (account->proxy, call->queue.name);
         account->due = 0;
     }
+    sqs_call_pause (call, LEAVE_MS);
     s_ask_tasks (call, STP_CANCEL, 0);
     call->next = s_drop;
 }
@@ -141,8 +146,8 @@ static void
 s_check_right (sqs_call_t *call)
 {
     const removal_t *self = call->state;
-    if (self->later) {
-        call->next = call->queue.exists || !call->found.grouped ? NULL : s_remove_group;
+    if (self->tries > 0) {
+        call->next = call->queue.exists ? NULL : s_remove_group;
         return;
     }
     s_request (call, "set");
@@ -154,7 +159,7 @@ static void
 s_read_again (sqs_call_t *call)
 {
     const removal_t *self = call->state;
-    sqs_lookup (call, SQS_LOOKUP_FRESH | (self->later ? SQS_LOOKUP_MAYBE : 0));
+    sqs_lookup (call, SQS_LOOKUP_FRESH | (self->tries > 0 ? SQS_LOOKUP_MAYBE : 0));
     call->next = s_check_right;
 }
 

@@ -26,6 +26,7 @@ s_add (sqs_service_t *self, const char *file, const char *address, char *problem
     proxy_t *proxy = proxy_new (&settings, problem, size);
     if (!proxy)
         return false;
+    assert (self->accounts && self->count < SQS_KEYS_MAX);
     sqs_account_t *account = &self->accounts [self->count++];
     account->proxy = proxy;
     account->known = stint_make (SQS_KNOWN, sizeof *account->known);

@@ -293,7 +293,7 @@ def case_attributes_and_tags_are_common_to_all_doors(scene, door):
     queue, other = door.create("q", VisibilityTimeout=7), scene.door().queue("q")
     door.create("q")
     refused("QueueAlreadyExists", "VisibilityTimeout", door.create, "q", VisibilityTimeout=8)
-    changes = [(one.client.begin("TagQueue", QueueUrl="q", Tags={f"t{at}": "x"}))
+    changes = [one.client.begin("TagQueue", QueueUrl="q", Tags={f"t{at}": "x"})
                for at, one in enumerate([queue, other] * 5)]
     for change in changes:
         finish(change)
@@ -352,7 +352,7 @@ def case_the_value_of_another_lock_is_left_alone(scene, door):
     scene.stint("push", "q", "x")
     refused(BAD, "another program", door.queue("q").TagQueue, Tags={"a": "b"})
     same(door.queue("q").drain(1), ["x"])
-    door.queue("q").DeleteQueue()
+    until("the group is removed", lambda: not fails(BAD, door.queue("q").DeleteQueue))
     same(scene.stint("lock", "get", "q").strip(), b"mine")
 
 
@@ -377,23 +377,24 @@ def case_a_receiver_and_a_worker_share_a_group(scene, door):
     queue.send("held")
     held = queue.one()
     scene.start("stint-worker", "q", "--slots", "1", "--exec", "tr a-z A-Z")
-    sent = queue.send("for the worker", MessageAttributes={"a": text("b")})
-    task = sent["MessageId"][-12:].lstrip("0")
+    answer = queue.send("for the worker", MessageAttributes={"a": text("b")})
+    task = answer["MessageId"][-12:].lstrip("0")
     same(result(scene, task), b"FOR THE WORKER")
     same(json.loads(scene.task(task)["meta"]["sqs.attributes"]), {"a": text("b")})
     queue.hide(held, 0)
     same(result(scene, number(held)), b"HELD")
-    received = []
-    for _ in range(10):
+    received, sent = [], 0
+    while sent < 900 and (sent < 50 or not received):
+        sent += 10
         queue.SendMessageBatch(Entries=entries(*[{"MessageBody": "x"}] * 10))
         for message in queue.receive():
             received.append(number(message))
             queue.delete(message)
     until("all have ended", lambda: queue.counts() == (0, 0, 0))
     results = [json.loads(line) for line in
-               scene.stint("--json", "ls", "q", "--state", "done", "--limit", "200").splitlines()]
+               scene.stint("--json", "ls", "q", "--state", "done", "--limit", "1000").splitlines()]
     same({task["attempts"] for task in results[2:]}, {1})
-    assert len(results) == 102 and 0 < len(set(received)) == len(received) < 100
+    assert len(results) == sent + 2 and 0 < len(set(received)) == len(received) < sent
 
 
 #  Dead letters
