@@ -7,14 +7,25 @@
 #include <strings.h>
 
 #include "sqs_limits.h"
+#include "stint_text.h"
 
 #define NAME_MAX_BYTES 256  //  Longest name or type
 #define DIGITS "0123456789"
 
+//  Amazon's manual names only letters of ASCII, but SQS also takes U+00C0 to U+017F.
+
 static bool
 s_is_name (const char *name)
 {
-    return sqs_text_is_word (name, SQS_LETTERS ".", NAME_MAX_BYTES) && *name != '.'
+    uint32_t code;
+    stint_bytes_t rest = stint_bytes_of (name);
+    while (rest.size > 0) {
+        rest = stint_text_skip (rest, stint_text_take (rest, &code));
+        if (code < 0x80 ? !strchr (SQS_LETTERS ".", (int) code)
+                        : code < 0xc0 || code > 0x17f)
+            return false;
+    }
+    return *name && strlen (name) <= NAME_MAX_BYTES && *name != '.'
            && name [strlen (name) - 1] != '.' && !strstr (name, "..")
            && strncasecmp (name, "AWS.", 4) != 0 && strncasecmp (name, "Amazon.", 7) != 0;
 }

@@ -66,6 +66,7 @@ struct sqs_call {
     int fd;                         //  Socket of the client; -1: none
     char base [SQS_BASE_SIZE];      //  Scheme and host by which the client reaches the door
     char region [SQS_REGION_SIZE];  //  Region that the client names
+    const char *trace;              //  Header X-Amzn-Trace-Id, or null; borrowed
     sqs_queue_t queue;              //  The queue of the call
     sqs_found_t found;              //  More about it
     sqs_answer_t answer;            //  The answer so far

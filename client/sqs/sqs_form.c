@@ -197,11 +197,8 @@ sqs_form_parse (stint_bytes_t form, sqs_fault_t *fault)
     stint_writer_clear (&plain);
     s_collect (self, fault);
     json_t *entries = json_object_get (self, "Entries");
-    if (json_is_string (entries))
-        json_object_del (self, "Entries");
-    else
-        for (size_t at = 0; at < json_array_size (entries); at++)
-            s_collect (json_array_get (entries, at), fault);
+    for (size_t at = 0; at < json_array_size (entries); at++)
+        s_collect (json_array_get (entries, at), fault);
     if (!fault->error)
         return self;
     json_decref (self);

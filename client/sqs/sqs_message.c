@@ -62,6 +62,12 @@ s_read_id (const json_t *request, const char *name, sqs_fault_t *fault)
     return stint_bytes_of (id ? id : "");
 }
 
+bool
+sqs_message_is_trace (const char *text)
+{
+    return sqs_text_is_word (text, ID_LETTERS " ", TRACE_MAX);
+}
+
 static stint_bytes_t
 s_read_trace (const json_t *request, sqs_fault_t *fault)
 {
@@ -72,7 +78,7 @@ s_read_trace (const json_t *request, sqs_fault_t *fault)
     const char *text = sqs_request_text (trace, "StringValue", fault);
     if (json_object_size (given) > 0
         && (json_object_size (given) > 1 || !type || strcmp (type, "String") != 0 || !text
-            || !sqs_text_is_word (text, ID_LETTERS " ", TRACE_MAX)))
+            || !sqs_message_is_trace (text)))
         sqs_fail (fault, SQS_BAD_VALUE,
                   "The only message system attribute is " TRACE
                   ", a String of 1 to %d characters of ASCII.",
@@ -104,7 +110,7 @@ s_check_kind (sqs_message_t *self, const sqs_queue_t *queue, sqs_fault_t *fault)
         sqs_fail (fault, SQS_BAD_VALUE,
                   "A message of a FIFO queue needs a MessageDeduplicationId, unless the "
                   "queue has ContentBasedDeduplication.");
-    if (deduplication->size == 0)
+    else if (deduplication->size == 0)
         *deduplication = stint_bytes_of (sqs_text_sha256 (self->body, self->sum));
     self->delay_s = -1;
 }

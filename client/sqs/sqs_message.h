@@ -46,6 +46,9 @@ typedef struct {
 bool sqs_message_read (sqs_message_t *self, const json_t *request, const sqs_queue_t *queue,
                        sqs_fault_t *fault);
 
+//  Returns true if a text can be the AWSTraceHeader of a message.
+bool sqs_message_is_trace (const char *text);
+
 //  Computes MD5OfMessageSystemAttributes. Returns it, or null if there are none.
 const char *sqs_message_system_md5 (const sqs_message_t *self, char digits [SQS_MD5_SIZE]);
 

@@ -275,7 +275,9 @@ sqs_move_cancel (sqs_call_t *call)
                            (uint64_t) json_integer_value (json_object_get (report, MOVED)));
         return;
     }
-    sqs_fail (&call->fault, SQS_NO_RESOURCE,
+    sqs_fail (&call->fault,
+              handle && strlen (handle) == SQS_UUID_SIZE - 1 ? SQS_NO_RESOURCE
+                                                             : SQS_BAD_VALUE,
               "No running move task of this key has that TaskHandle. ListMessageMoveTasks "
               "shows them.");
 }

@@ -291,7 +291,7 @@ sqs_queue_record (int64_t created)
 json_t *
 sqs_queue_parse (const char *name, stint_bytes_t value)
 {
-    static const char *const numbers [] = {"created", "modified", "deleted"};
+    static const char *const numbers [] = {"created", "modified", "purged", "deleted"};
     sqs_fault_t fault = {SQS_FINE, ""};
     json_t *found = sqs_request_parse (value, &fault);
     json_t *record = sqs_queue_record (0);
@@ -325,6 +325,7 @@ sqs_queue_read (sqs_queue_t *self, const json_t *record)
     self->by_content = strcmp (s_value (record, "ContentBasedDeduplication"), "true") == 0;
     self->by_group = strcmp (s_value (record, "DeduplicationScope"), "queue") != 0;
     self->created = s_time (record, "created");
+    self->purged = s_time (record, "purged");
     self->delay_s = strtoll (s_value (record, "DelaySeconds"), NULL, 10);
     self->size_max = strtoll (s_value (record, "MaximumMessageSize"), NULL, 10);
     self->retention_s = strtoll (s_value (record, "MessageRetentionPeriod"), NULL, 10);

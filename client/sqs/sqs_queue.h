@@ -7,6 +7,8 @@
 //
 //      {"sqs": 1, "created": MS, "modified": MS, "attributes": {NAME: TEXT}, "tags": {...}}
 //
+//  The record of a FIFO queue that was purged also has "purged": MS.
+//
 //  A group without a record is a queue with the default attributes. The record of a deleted
 //  queue whose group could not be removed has "deleted": the number of tasks that had been
 //  pushed to the group. With the next push, the group is a queue again.
@@ -25,18 +27,19 @@
 //  What calls for messages need to know about a queue.
 
 typedef struct {
-    char name [SQS_NAME_SIZE];          //  Name of the queue and its group
-    bool exists;                        //  The group exists, and the queue is not deleted
-    bool fifo;                          //  The name ends in ".fifo"
-    bool by_content;                    //  ContentBasedDeduplication
-    bool by_group;                      //  DeduplicationScope is messageGroup
-    uint64_t created;                   //  Time of CreateQueue in ms since 1970, or 0
-    int64_t delay_s;                    //  DelaySeconds
-    int64_t size_max;                   //  MaximumMessageSize
-    int64_t retention_s;                //  MessageRetentionPeriod
-    int64_t wait_s;                     //  ReceiveMessageWaitTimeSeconds
-    int64_t hidden_s;                   //  VisibilityTimeout
-    int64_t receives_max;               //  maxReceiveCount of RedrivePolicy; 0: no policy
+    char name [SQS_NAME_SIZE];  //  Name of the queue and its group
+    bool exists;                //  The group exists, and the queue is not deleted
+    bool fifo;                  //  The name ends in ".fifo"
+    bool by_content;            //  ContentBasedDeduplication
+    bool by_group;              //  DeduplicationScope is messageGroup
+    uint64_t created;           //  Time of CreateQueue in ms since 1970, or 0
+    uint64_t purged;            //  Time of the last PurgeQueue of a FIFO queue, or 0
+    int64_t delay_s;            //  DelaySeconds
+    int64_t size_max;           //  MaximumMessageSize
+    int64_t retention_s;        //  MessageRetentionPeriod
+    int64_t wait_s;             //  ReceiveMessageWaitTimeSeconds
+    int64_t hidden_s;           //  VisibilityTimeout
+    int64_t receives_max;       //  maxReceiveCount of RedrivePolicy; 0: no policy
     char dead_letters [SQS_NAME_SIZE];  //  Queue that RedrivePolicy names, or ""
 } sqs_queue_t;
 

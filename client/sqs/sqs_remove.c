@@ -38,10 +38,37 @@ s_on_tasks (sqs_call_t *call, const sqs_heard_t *heard)
         s_ask_tasks (call, (stp_command_t) heard->index, heard->message->id);
 }
 
+//  A FIFO queue also forgets its deduplication ids: see sqs_send.c.
+
+static void
+s_note_purge (sqs_call_t *call)
+{
+    int64_t wall = sqs_wall_ms (), before = (int64_t) call->queue.purged;
+    json_object_set_new (call->found.record, "purged",
+                         json_integer (wall == before ? wall + 1 : wall));
+    sqs_lookup_store (call, call->found.record);
+}
+
+static void
+s_read_purged (sqs_call_t *call)
+{
+    sqs_lookup (call, SQS_LOOKUP_FRESH);
+    call->next = s_note_purge;
+}
+
+static void
+s_lock_purged (sqs_call_t *call)
+{
+    sqs_lookup_lock (call);
+    call->next = s_read_purged;
+}
+
 void
 sqs_remove_messages (sqs_call_t *call)
 {
     s_ask_tasks (call, STP_CANCEL, 0);
+    if (call->queue.fifo && !call->found.foreign)
+        call->next = s_lock_purged;
 }
 
 //  ---------------------------------------------------------------------------------

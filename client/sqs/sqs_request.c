@@ -66,8 +66,10 @@ sqs_request_value (const json_t *self, const char *name, json_type type, sqs_fau
         return NULL;
     if (json_typeof (value) == type)
         return value;
-    //  PHP writes an empty map as a list
-    if (type == JSON_OBJECT && json_is_array (value) && json_array_size (value) == 0)
+    //  A form has an empty list or map as an empty text, and PHP an empty map as a list
+    if (type != JSON_STRING
+        && (json_is_string (value) ? json_string_length (value) == 0
+                                   : json_is_array (value) && json_array_size (value) == 0))
         return NULL;
     sqs_fail (fault, SQS_BAD_VALUE, "%s must be %s.", name,
               type == JSON_STRING  ? "a text"

@@ -30,6 +30,7 @@ typedef struct {
     stage_t stage;                  //  How far it has come
     char unique [SQS_SHA256_SIZE];  //  Its unique key in a FIFO queue
     uint64_t id;                    //  Number of its task
+    bool traced;                    //  The sender has given the system attribute for traces
 } sent_t;
 
 typedef struct {
@@ -59,7 +60,7 @@ s_write (sqs_call_t *call, size_t index)
     sqs_answer_text (answer, "MD5OfMessageAttributes",
                      sqs_attribute_md5 (message->attributes, text));
     sqs_answer_text (answer, "MD5OfMessageSystemAttributes",
-                     sqs_message_system_md5 (message, text));
+                     sent->traced ? sqs_message_system_md5 (message, text) : NULL);
     if (call->queue.fifo)
         sqs_answer_text (answer, "SequenceNumber", sqs_receipt_sequence (sent->id, text));
 }
@@ -135,15 +136,15 @@ s_before (const send_t *self, size_t index)
     return -1;
 }
 
-//  Returns the text for the first unique key of a message. It has the time of the queue's
-//  creation, because reserved keys outlast DeleteQueue.
+//  Returns the text for the first unique key of a message. It has the times of the queue's
+//  creation and purge, because reserved keys outlast DeleteQueue and PurgeQueue.
 
 static char *
 s_first_key (const sqs_queue_t *queue, const sqs_message_t *message)
 {
     stint_bytes_t group = message->notes [SQS_NOTE_GROUP];
     stint_bytes_t id = message->notes [SQS_NOTE_DEDUPLICATION];
-    return stint_format ("%" PRIu64 " %.*s %.*s", queue->created,
+    return stint_format ("%" PRIu64 " %" PRIu64 " %.*s %.*s", queue->created, queue->purged,
                          queue->by_group ? (int) group.size : 0, (const char *) group.data,
                          (int) id.size, (const char *) id.data);
 }
@@ -204,6 +205,29 @@ s_on_one (sqs_call_t *call, const sqs_heard_t *heard)
 //  ---------------------------------------------------------------------------------
 //  The calls
 
+//  Reads an entry. SQS refuses a whole batch if an entry lacks an id that its queue needs.
+
+static void
+s_read (sqs_call_t *call, size_t index)
+{
+    send_t *self = call->state;
+    sqs_entry_t *entry = &self->batch.entries [index];
+    sent_t *sent = &self->sent [index];
+    stint_bytes_t *notes = sent->message.notes;
+    if (sqs_message_read (&sent->message, entry->request, &call->queue, &entry->fault))
+        sent->stage = WAITING;
+    else if (entry->id && call->queue.fifo
+             && (notes [SQS_NOTE_GROUP].size == 0
+                 || notes [SQS_NOTE_DEDUPLICATION].size == 0))
+        sqs_fail (&call->fault, SQS_BAD_VALUE, "Entry \"%s\": %s", entry->id,
+                  entry->fault.text);
+    notes [SQS_NOTE_SENT] = stint_bytes_of (self->now);
+    notes [SQS_NOTE_SENDER] = stint_bytes_of (call->account->name);
+    sent->traced = notes [SQS_NOTE_TRACE].size > 0;
+    if (!sent->traced && call->trace && sqs_message_is_trace (call->trace))
+        notes [SQS_NOTE_TRACE] = stint_bytes_of (call->trace);
+}
+
 static void
 s_send (sqs_call_t *call, bool many)
 {
@@ -213,14 +237,11 @@ s_send (sqs_call_t *call, bool many)
         return;
     snprintf (self->now, sizeof self->now, "%" PRId64, sqs_wall_ms ());
     for (size_t at = 0; at < self->batch.count; at++) {
-        sqs_entry_t *entry = &self->batch.entries [at];
-        sqs_message_t *message = &self->sent [at].message;
-        if (sqs_message_read (message, entry->request, &call->queue, &entry->fault))
-            self->sent [at].stage = WAITING;
-        message->notes [SQS_NOTE_SENT] = stint_bytes_of (self->now);
-        message->notes [SQS_NOTE_SENDER] = stint_bytes_of (call->account->name);
-        size += message->size;
+        s_read (call, at);
+        size += self->sent [at].message.size;
     }
+    if (call->fault.error)
+        return;
     call->next = s_answer;
     if (many && size > SQS_MESSAGE_MAX)
         sqs_fail (&call->fault, SQS_BATCH_LONG,

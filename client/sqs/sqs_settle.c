@@ -13,6 +13,7 @@
 typedef struct {
     sqs_batch_t batch;                       //  The entries
     sqs_receipt_t receipts [SQS_BATCH_MAX];  //  Their handles
+    int64_t hidden_s [SQS_BATCH_MAX];        //  Their new visibility time-outs
     const char *element;                     //  Name of a successful entry in XML
 } settle_t;
 
@@ -29,6 +30,32 @@ s_attempt (const sqs_call_t *call, size_t index)
     return (proxy_attempt_t){call->queue.name, receipt->id, receipt->fence};
 }
 
+//  Returns true if the answer to a query describes an unfinished task of the queue. If it
+//  does not, the message is deleted, or the entry has an error.
+
+static bool
+s_is_left (sqs_call_t *call, const sqs_heard_t *heard)
+{
+    stint_bytes_t task = heard->fields;
+    return heard->status != STINT_ERR_NOT_FOUND
+           && sqs_heard_well (heard, s_fault (call, heard->index))
+           && answer_is (task, "group", call->queue.name)
+           && !answer_is (task, "state", "done") && !answer_is (task, "state", "dead")
+           && !answer_is (task, "state", "cancelled");
+}
+
+//  Handles the proxy's answer. If it does not hold the attempt, `late` gets the task.
+
+static void
+s_conclude (sqs_call_t *call, const sqs_heard_t *heard, sqs_heard_fn *late)
+{
+    stint_query_t query = {.what = "task", .task = s_attempt (call, heard->index).id};
+    if (heard->status == STINT_ERR_NOT_FOUND)
+        sqs_call_query (call, &query, late, heard->index);
+    else
+        sqs_heard_well (heard, s_fault (call, heard->index));
+}
+
 //  ---------------------------------------------------------------------------------
 //  DeleteMessage
 
@@ -43,16 +70,12 @@ s_on_cancel (sqs_call_t *call, const sqs_heard_t *heard)
 }
 
 static void
-s_on_late (sqs_call_t *call, const sqs_heard_t *heard)
+s_on_late_delete (sqs_call_t *call, const sqs_heard_t *heard)
 {
-    stint_bytes_t task = heard->fields;
     proxy_attempt_t attempt = s_attempt (call, heard->index);
-    if (heard->status == STINT_ERR_NOT_FOUND
-        || !sqs_heard_well (heard, s_fault (call, heard->index))
-        || !answer_is (task, "group", attempt.group) || answer_is (task, "state", "done")
-        || answer_is (task, "state", "dead") || answer_is (task, "state", "cancelled"))
+    if (!s_is_left (call, heard))
         return;
-    if (answer_number (task, "fence") == attempt.fence) {
+    if (answer_number (heard->fields, "fence") == attempt.fence) {
         stint_client_value (sqs_call_request (call, STP_CANCEL), 'i', attempt.id);
         sqs_call_ask (call, s_on_cancel, heard->index);
     }
@@ -65,11 +88,7 @@ s_on_late (sqs_call_t *call, const sqs_heard_t *heard)
 static void
 s_on_delete (sqs_call_t *call, const sqs_heard_t *heard)
 {
-    stint_query_t query = {.what = "task", .task = s_attempt (call, heard->index).id};
-    if (heard->status == STINT_ERR_NOT_FOUND)
-        sqs_call_query (call, &query, s_on_late, heard->index);
-    else
-        sqs_heard_well (heard, s_fault (call, heard->index));
+    s_conclude (call, heard, s_on_late_delete);
 }
 
 static void
@@ -82,26 +101,35 @@ s_delete (sqs_call_t *call, size_t index)
 //  ChangeMessageVisibility
 
 static void
+s_on_late_hide (sqs_call_t *call, const sqs_heard_t *heard)
+{
+    const settle_t *self = call->state;
+    sqs_fault_t *fault = s_fault (call, heard->index);
+    if (!s_is_left (call, heard))
+        sqs_fail (fault, SQS_BAD_VALUE, "The message of this ReceiptHandle was deleted.");
+    else if (self->hidden_s [heard->index] > 0
+             || !answer_is (heard->fields, "state", "ready"))
+        sqs_fail (fault, SQS_NOT_IN_FLIGHT,
+                  "The message is not in flight with this handle: its visibility time-out "
+                  "has ended, or another door or key has received it.");
+}
+
+static void
 s_on_hide (sqs_call_t *call, const sqs_heard_t *heard)
 {
-    sqs_fault_t *fault = s_fault (call, heard->index);
-    if (heard->status == STINT_ERR_NOT_FOUND)
-        sqs_fail (
-            fault, SQS_NOT_IN_FLIGHT,
-            "The message is not in flight: it was deleted, its visibility time-out has "
-            "ended, or another door or key has received it.");
-    sqs_heard_well (heard, fault);
+    s_conclude (call, heard, s_on_late_hide);
 }
 
 static void
 s_hide (sqs_call_t *call, size_t index)
 {
-    const settle_t *self = call->state;
+    settle_t *self = call->state;
     sqs_fault_t *fault = s_fault (call, index);
     int64_t hidden_s =
         sqs_request_number (self->batch.entries [index].request, "VisibilityTimeout", 0,
                             SQS_HIDDEN_MAX_S, -1, fault);
     uint64_t end_s = (uint64_t) (sqs_wall_ms () / 1000 + hidden_s);
+    self->hidden_s [index] = hidden_s;
     if (hidden_s < 0)
         sqs_fail (fault, SQS_MISSING,
                   "The request must contain the parameter VisibilityTimeout.");

@@ -190,6 +190,7 @@ s_call (visit_t *self)
         service->settings.certificate || (scheme && strcmp (scheme, "https") == 0);
     sqs_call_t *call = sqs_call_new (service, self->account);
     call->fd = self->line->fd;
+    call->trace = sqs_head_find (&self->head, "X-Amzn-Trace-Id");
     call->owner = self;
     call->done = s_on_done;
     snprintf (call->base, sizeof call->base, "%s://%s", secure ? "https" : "http",

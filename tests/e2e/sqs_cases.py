@@ -81,7 +81,7 @@ def case_boto3_sends_receives_and_deletes(scene, door):
     same(url, f"{door.url}/000000000000/mail")
     same(client.list_queue_tags(QueueUrl=url)["Tags"], {"team": "<blue> & red"})
     body = "<a href=\"x\">é \U0001f600\r\n\t&amp; + %41 \\</a>"
-    attributes = {"size": text("7", "Number.int"),
+    attributes = {"größe": text("7", "Number.int"),
                   "mark": {"DataType": "Binary", "BinaryValue": b"\0\1\xff"}}
     sent = client.send_message(QueueUrl=url, MessageBody=body, MessageAttributes=attributes)
     same(sent["MD5OfMessageBody"], hashlib.md5(body.encode()).hexdigest())
@@ -117,6 +117,7 @@ def case_forms_are_answered_in_xml(scene, door):
          [("SendMessageBatchResultEntry", "m9", None), ("SendMessageBatchResultEntry", "m10", None),
           ("BatchResultErrorEntry", "m1", "InvalidMessageContents")])
     query = "/123/q?Action=ReceiveMessage&WaitTimeSeconds=20&MessageAttributeName.1=All"
+    query += "&AttributeNames="
     message = door.form(b"", query).find("ReceiveMessageResult/Message")
     same(message.findtext("Body"), "9\r<")
     same(message.findtext("MessageAttribute/Value/StringValue"), "b")
@@ -148,6 +149,7 @@ def case_a_message_is_hidden_until_its_time_out(scene, door):
     assert time.monotonic() - began >= 1.99
     for _ in range(2):
         queue.delete(fourth)
+    refused(BAD, "was deleted", queue.hide, fourth, 0)
     same(queue.counts(), (0, 0, 0))
 
 
@@ -165,6 +167,8 @@ def case_a_message_returns_more_often_than_a_task(scene, door):
         message = queue.one(VisibilityTimeout=0)
         same(message.Attributes["ApproximateReceiveCount"], str(count))
     until("the message is visible", lambda: queue.counts() == (1, 0, 0))
+    queue.hide(message, 0)
+    refused("MessageNotInflight", "has ended", queue.hide, message, 1)
     queue.delete(message)
     same((queue.counts(), scene.task(number(message))["state"]), ((0, 0, 0), "cancelled"))
 
@@ -181,6 +185,14 @@ def case_delays_and_retention(scene, door):
     same(scene.task(1)["deadline_ms"], (900 + 800) * 1000)
     queue.PurgeQueue()
     same(queue.counts(), (0, 0, 0))
+
+
+def case_a_message_keeps_its_trace(scene, door):
+    queue = door.create("q")
+    queue.send("x", MessageSystemAttributes={"AWSTraceHeader": text("Root=1")})
+    body = b"Action=SendMessage&QueueUrl=q&MessageBody=x"
+    door.post(body, door.sign(body, {"X-Amzn-Trace-Id": "Root=2"}))
+    same([queue.one().Attributes["AWSTraceHeader"] for _ in "12"], ["Root=1", "Root=2"])
 
 
 def case_a_poll_waits_as_long_as_its_queue_says(scene, door):
@@ -215,7 +227,7 @@ def case_entries_of_a_batch_fail_one_by_one(scene, door):
     answer = queue.ChangeMessageVisibilityBatch(
         Entries=entries(*[dict(handle, VisibilityTimeout=0) for handle in handles]))
     same((answer["Successful"], answer["Failed"][0]["Code"]),
-         ([{"Id": "e1"}], "AWS.SimpleQueueService.MessageNotInflight"))
+         ([{"Id": "e1"}], BAD))
     same(queue.drain(1), ["c"])
 
 
@@ -270,6 +282,9 @@ def case_a_duplicate_is_dropped(scene, door):
     for body, group in (("four", "a"), ("five", "b"), ("six", "b")):
         send(body, group)
     same(queue.counts(), (2, 0, 0))
+    queue.PurgeQueue()
+    send("seven", "a")
+    same(queue.drain(1), ["seven"])
 
 
 def case_a_deduplication_id_is_free_after_five_minutes(scene, door):
@@ -581,6 +596,8 @@ def case_each_bad_parameter_has_its_error(scene, door):
         (fifo.SendMessage, one, missing, "MessageGroupId"),
         (fifo.SendMessage, dict(one, MessageGroupId="g"), BAD, "MessageDeduplicationId"),
         (fifo.SendMessage, dict(one, MessageGroupId="g", DelaySeconds=1), BAD, "DelaySeconds"),
+        (fifo.SendMessageBatch, {"Entries": entries(
+            dict(one, MessageGroupId="g", MessageDeduplicationId="a"), one)}, BAD, "e1"),
         (queue.SendMessageBatch, {"Entries": []}, "EmptyBatchRequest", ""),
         (queue.SendMessageBatch, {"Entries": entries(*[one] * 11)},
          "TooManyEntriesInBatchRequest", "11"),
