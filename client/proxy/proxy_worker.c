@@ -92,10 +92,8 @@ s_expire (proxy_worker_t *self, int64_t now)
 {
     while (proxy_held_count (self->held) > 0 && self->end_count < STINT_LIST_MAX) {
         proxy_hold_t *hold = proxy_held_at (self->held, 0);
-        if (now < hold->until) {
-            self->due = stint_clock_earlier (self->due, hold->until);
+        if (now < hold->until)
             return;
-        }
         s_end_alone (self, hold, STINT_RETRY, self->at_once,
                      hold->until == hold->limit_at
                          ? "the attempt has reached its time limit"
@@ -234,6 +232,8 @@ s_look_at_waits (proxy_worker_t *self, int64_t now)
         next = TAILQ_NEXT (wait, link);
         s_serve (self, wait, now);
     }
+    //  A task that a take gets now expires in a later turn, so its function can keep it
+    s_expire (self, now);
     self->pinging = false;
     for (wait = TAILQ_FIRST (&self->takes); wait; wait = next) {
         next = TAILQ_NEXT (wait, link);
@@ -276,7 +276,8 @@ proxy_worker_turn (proxy_worker_t *self)
     if (self->over)
         return;
     s_look_at_waits (self, now);
-    s_expire (self, now);
+    if (proxy_held_count (self->held) > 0 && self->end_count < STINT_LIST_MAX)
+        self->due = stint_clock_earlier (self->due, proxy_held_at (self->held, 0)->until);
     if (now >= self->spare_until || self->greeting != dealer->greeting)
         proxy_spare_return (self);
     if (self->spare)
