@@ -417,7 +417,7 @@ compare: scenes
 VERSION = $(shell sed -n 's/^\#define STINT_VERSION "\(.*\)"/\1/p' common/stint.h)
 HEADERS := common/stint.h $(addprefix client/library/stint_,client.h client_admin.h \
                client_tasks.h client_sets.h client_schedule.h client_lock.h client_key.h \
-               client_meta.h client_pieces.h client_step.h client_loop.h terms.h) \
+               client_meta.h client_pieces.h client_step.h client_loop.h client_marks.h terms.h) \
            $(addprefix worker/library/stint_,worker.h worker_key.h worker_meta.h)
 MAN1 := $(wildcard client/*.1 worker/*.1)
 MAN3 := $(patsubst %,$(B)/man/%.3,$(notdir $(HEADERS)))

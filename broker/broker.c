@@ -15,6 +15,7 @@
 #include "fetch.h"
 #include "gather.h"
 #include "headroom.h"
+#include "history_tell.h"
 #include "host.h"
 #include "libc.h"
 #include "listen_all.h"
@@ -121,6 +122,13 @@ s_make_groups (broker_t *self)
     }
 }
 
+static void
+s_note_key (void *argument, const right_t *right, const char *what, const char *by)
+{
+    broker_t *self = argument;
+    history_key (self->core, stint_clock_now (&self->clock), right, what, by);
+}
+
 static int
 s_start (broker_t *self, char *error, size_t error_size)
 {
@@ -155,6 +163,11 @@ s_start (broker_t *self, char *error, size_t error_size)
         options->limits.sessions, options->limits.liveness});
     self->source = (store_source_t){self->engine, self->store, self->journal};
     core_set_fetch (self->core, store_fetch_from, &self->source);
+    cluster_tell_records (options->store.cluster, self->core);
+    history_started (self->core, self->now,
+                     options->store.cluster ? cluster_leader (options->store.cluster)
+                                            : NULL);
+    auth_watch (self->entrants.keys, s_note_key, self);
     s_make_groups (self);
     self->now = stint_clock_now (&self->clock);  //  A long start is no stall
     return 0;
@@ -221,6 +234,7 @@ broker_totals (const broker_t *self)
 void
 broker_set_defaults (broker_t *self, const record_settings_t *defaults)
 {
+    history_defaults (self->core, stint_clock_now (&self->clock), defaults);
     core_set_defaults (self->core, defaults);
 }
 
@@ -397,6 +411,7 @@ s_read_clock (broker_t *self)
         stint_log (STINT_LOG_WARNING, "broker.stalled",
                    stint_field_duration ("for", stall));
         core_forgive (self->core, stall);
+        history_stalled (self->core, now, stall);
     }
     own_clock_tell (self->core, now, &clocks);
 }
@@ -417,10 +432,9 @@ static void
 s_ask_cluster (broker_t *self)
 {
     cluster_t *cluster = self->options.store.cluster;
-    const char *oldest;
     if (!cluster)
         return;
-    core_tell_records (self->core, cluster_records (cluster, &oldest), oldest);
+    cluster_tell_records (cluster, self->core);
     cluster_keep_room (cluster, disk_reserve (self->core));
     cluster_share_keys (cluster, self->core, self->now);
     if (auth_heed (self->entrants.keys, core_access (self->core)))
@@ -526,6 +540,7 @@ s_close (broker_t *self)
 {
     const store_engine_t *engine = self->engine;
     self->now = stint_clock_now (&self->clock);
+    history_stopped (self->core, self->now);
     core_stop (self->core, self->now, &self->effects);
     outbox_take (self->outbox, &self->effects);
     core_seal (self->core, self->now);

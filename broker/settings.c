@@ -5,6 +5,7 @@
 
 #include "auth_keys.h"
 #include "discovery.h"
+#include "event.h"
 #include "group_note.h"
 #include "listen.h"
 #include "stint_endpoint.h"
@@ -283,6 +284,7 @@ s_limits (const stint_config_t *config, bool ephemeral)
         .sessions = (uint32_t) s_number (config, "limits/sessions"),
         .notes = NOTES,
         .pasts = PASTS,
+        .events = EVENTS_MAX,
         .heartbeat_ms = (uint32_t) s_number (config, "broker/heartbeat"),
         .liveness = (uint32_t) s_number (config, "broker/liveness"),
         .heartbeats_max = (uint32_t) s_number (config, "broker/heartbeats"),

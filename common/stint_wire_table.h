@@ -32,6 +32,7 @@
     COMMAND (CLUSTER, 0x0C, NONE, "ron", "let another broker of the cluster lead")         \
     COMMAND (BACKUP, 0x0D, NONE, "row", "read the store of the broker")                    \
     COMMAND (STEP, 0x0E, PAYLOAD, "roin", "read or record a step of a running task")       \
+    COMMAND (MARK, 0x0F, NONE, "ro", "set or remove a mark, or report an alert")           \
     COMMAND (READY, 0x21, ATTEMPT, "rwhc", "register, with attempts that still run")       \
     COMMAND (CREDIT, 0x22, NONE, "c", "set the number of tasks that it will hold")         \
     COMMAND (RESULT, 0x23, RESULT, "rt", "results of attempts")                            \
@@ -64,8 +65,8 @@
     NUMBER (s, sequence, "sequence number of the first task of a push (section 4)")        \
     NUMBER (b, batch, "batch")                                                             \
     TEXT (n, name,                                                                         \
-          "name of a batch, schedule, lock or worker; in GROUP the name of the user who "  \
-          "changes the group; in BYE the endpoint of the leader; in CLUSTER the address "  \
+          "name of a batch, schedule, lock or worker; in GROUP and MARK the name of the "  \
+          "user; in BYE the endpoint of the leader; in CLUSTER the address "               \
           "of a broker; in STEP and RETRY the name of a step")                             \
     NUMBER (w, worker,                                                                     \
             "identity of a worker, or of a client that uses locks: a random number other " \

@@ -1,6 +1,7 @@
 //  apply_check: finds records that the broker never writes, so that recovery refuses them
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "apply_history.h"
 #include "apply_step.h"
 
 #include "batch_alias.h"
@@ -136,6 +137,44 @@ s_check_push (const core_t *core, const record_t *record)
     return NULL;
 }
 
+//  Checks what only some kinds of records have.
+
+static const char *
+s_check_kind (const core_t *core, const record_t *record)
+{
+    if (record->kind == RECORD_ACCESS)
+        return access_check (record);
+    if (record->kind >= RECORD_EVENT && record->kind <= RECORD_PERIOD)
+        return apply_history_check (record);
+    if (record->kind == RECORD_STEP || record->kind == RECORD_STEPS_GONE)
+        return apply_step_check (record);
+    if (record->kind == RECORD_PUSHED)
+        return s_check_push (core, record);
+    if (record->kind == RECORD_UNIQUE || record->kind == RECORD_UNIQUE_GONE)
+        return s_check_unique (record);
+    if (record->kind == RECORD_GROUP)
+        return s_check_group (core, record);
+    if (record->kind == RECORD_RATE)
+        return s_check_rate (record);
+    if (record->kind == RECORD_BATCH || record->kind == RECORD_KEPT_BATCH
+        || record->kind == RECORD_BATCH_ALIAS)
+        return s_check_batch (core, record);
+    if (record->kind == RECORD_BATCH_ENDED && record->state != STINT_DONE
+        && record->state != STINT_DEAD)
+        return "it has an invalid end of a batch";
+    if (record->kind == RECORD_TIMETABLE || record->kind == RECORD_TIMETABLE_RUN
+        || record->kind == RECORD_TIMETABLE_META)
+        return apply_timetable_check (core, record);
+    if (record->kind == RECORD_LOCK || record->kind == RECORD_LOCK_GONE
+        || record->kind == RECORD_LOCK_VALUE)
+        return apply_lock_check (core, record);
+    if (record->kind == RECORD_DONE || record->kind == RECORD_CANCELLED)
+        return s_check_end (core, record);
+    if (record->kind == RECORD_RETRIED)
+        return s_check_retry (core, record);
+    return NULL;
+}
+
 const char *
 apply_check (const core_t *core, const record_t *record)
 {
@@ -168,33 +207,5 @@ apply_check (const core_t *core, const record_t *record)
             || (record->kind == RECORD_BODY_META && !follows))
             return "it has a task with invalid metadata";
     }
-    if (record->kind == RECORD_ACCESS)
-        return access_check (record);
-    if (record->kind == RECORD_STEP || record->kind == RECORD_STEPS_GONE)
-        return apply_step_check (record);
-    if (record->kind == RECORD_PUSHED)
-        return s_check_push (core, record);
-    if (record->kind == RECORD_UNIQUE || record->kind == RECORD_UNIQUE_GONE)
-        return s_check_unique (record);
-    if (record->kind == RECORD_GROUP)
-        return s_check_group (core, record);
-    if (record->kind == RECORD_RATE)
-        return s_check_rate (record);
-    if (record->kind == RECORD_BATCH || record->kind == RECORD_KEPT_BATCH
-        || record->kind == RECORD_BATCH_ALIAS)
-        return s_check_batch (core, record);
-    if (record->kind == RECORD_BATCH_ENDED && record->state != STINT_DONE
-        && record->state != STINT_DEAD)
-        return "it has an invalid end of a batch";
-    if (record->kind == RECORD_TIMETABLE || record->kind == RECORD_TIMETABLE_RUN
-        || record->kind == RECORD_TIMETABLE_META)
-        return apply_timetable_check (core, record);
-    if (record->kind == RECORD_LOCK || record->kind == RECORD_LOCK_GONE
-        || record->kind == RECORD_LOCK_VALUE)
-        return apply_lock_check (core, record);
-    if (record->kind == RECORD_DONE || record->kind == RECORD_CANCELLED)
-        return s_check_end (core, record);
-    if (record->kind == RECORD_RETRIED)
-        return s_check_retry (core, record);
-    return NULL;
+    return s_check_kind (core, record);
 }

@@ -4,6 +4,7 @@
 #include "apply_table.h"
 
 #include "apply_depend.h"
+#include "apply_history.h"
 #include "apply_step.h"
 #include "batch_alias.h"
 #include "group_rates.h"
@@ -41,6 +42,7 @@ s_on_group (core_t *core, const record_t *record)
     groups_name (&core->groups, slot, record->name);
     group_t *group = row_group (core, slot);
     group_note_set (&group->note, record->at, record->by, record->result);
+    period_counts_t open = periods_counts (&core->history.periods, &core->groups, slot);
     group->pushed = record->pushed;
     group->finished = record->done;
     group->failed = record->dead;
@@ -48,6 +50,7 @@ s_on_group (core_t *core, const record_t *record)
     group->lost = record->lost;
     group->cancellations = record->cancelled;
     group->reactivated = record->again;
+    periods_rebase (&core->history.periods, &core->groups, slot, &open);
     group->bucket.at = record->until;
     group->bucket.level = record->level;
     apply_keep_record (core, &group->kept);
@@ -70,6 +73,7 @@ s_on_group_gone (core_t *core, const record_t *record)
     if (group->batches.count > 0)
         return "it removes a group that has batches";
     apply_drop_record (core, &group->kept);
+    periods_lose_group (&core->history.periods, &core->groups, slot);
     groups_remove (&core->groups, slot);
     return NULL;
 }
@@ -365,6 +369,9 @@ static apply_fn *const s_kinds [RECORD_NEWEST + 1] = {
     [RECORD_STEP] = apply_step,
     [RECORD_STEPS_GONE] = apply_steps_gone,
     [RECORD_WAITING] = apply_waiting,
+    [RECORD_EVENT] = apply_event,
+    [RECORD_MARK] = apply_mark,
+    [RECORD_PERIOD] = apply_period,
 };
 
 const char *

@@ -55,6 +55,9 @@ stint_bytes_t cluster_describe (cluster_t *self);
 //  can read no newer ones, valid until the next call.
 uint64_t cluster_records (const cluster_t *self, const char **oldest);
 
+//  Tells that to a core. Does nothing for a null cluster.
+void cluster_tell_records (const cluster_t *self, core_t *core);
+
 //  Returns null when this leader can carry out an operation of the command CLUSTER (see
 //  PROTOCOL.md) on the broker with this address. Otherwise returns the reason.
 const char *cluster_refusal (const cluster_t *self, stint_bytes_t operation,

@@ -296,3 +296,11 @@ cluster_records (const cluster_t *self, const char **oldest)
 {
     return members_records (replica_members (self->replica), oldest);
 }
+
+void
+cluster_tell_records (const cluster_t *self, core_t *core)
+{
+    const char *oldest = NULL;
+    uint64_t newest = self ? cluster_records (self, &oldest) : 0;
+    core_tell_records (core, newest, oldest);
+}

@@ -5,6 +5,7 @@
 
 #include "apply.h"
 #include "apply_body.h"
+#include "apply_history.h"
 #include "apply_step.h"
 #include "breaker.h"
 #include "budget.h"
@@ -16,6 +17,7 @@
 #include "group_prefers.h"
 #include "group_rates.h"
 #include "heartbeat.h"
+#include "history_tell.h"
 #include "lease.h"
 #include "pause.h"
 #include "permission.h"
@@ -71,6 +73,7 @@ core_new (const state_limits_t *limits, uint64_t seed)
     task_past_init (&self->runs, limits->pasts, 0);
     revoke_init (&self->revoked, limits->pasts, salt);
     watch_pool_init (&self->watches, limits->sessions);
+    history_init (self);
     return self;
 }
 
@@ -87,6 +90,7 @@ core_destroy (core_t **self_p)
     roster_pool_clear (&self->roster.workers);
     timetable_clear (&self->timetable);
     access_clear (&self->access);
+    history_clear (self);
     locks_clear (&self->locks);
     uniques_clear (&self->uniques);
     depends_clear (&self->depends);
@@ -129,10 +133,14 @@ core_set_group (core_t *self, const char *name, const record_settings_t *setting
     else if (room_for_group (self, self->started_at, 0))
         record.group = groups_next (&self->groups);
     record_settings_merge (&record.settings, settings);
-    const record_settings_t *known = &row_group (self, found)->settings;
-    bool same = found && record_settings_equal (&record.settings, known);
-    if (record.group && !same)
-        apply_now (self, &record);
+    const record_settings_t known = row_group (self, found)->settings;
+    const history_note_t note = {.groups = record.name,
+                                 .by = stint_bytes_of ("configuration")};
+    if (!record.group || (found && record_settings_equal (&record.settings, &known)))
+        return;
+    apply_now (self, &record);
+    history_settings (self, self->started_at, &note, found ? &known : NULL,
+                      &record.settings, (stint_bytes_t){NULL, 0});
 }
 
 journal_t *
@@ -173,6 +181,7 @@ core_replay (core_t *self, uint64_t number, stint_bytes_t block)
     stint_reader_t reader = stint_reader_of (
         (stint_bytes_t){block.data + JOURNAL_HEADER, block.size - JOURNAL_HEADER});
     self->replayed_until = header.time;
+    apply_period_block (self, header.time);
     record_t record;
     int more;
     while ((more = record_read (&record, &reader)) == 1) {
@@ -228,6 +237,7 @@ core_recovered (core_t *self, int64_t now, uint64_t epoch)
     uint64_t lives = epoch - self->epoch - (self->closed || self->epoch == 0 ? 1 : 0);
     self->next_id += lives * CORE_ID_AHEAD;
     self->replaying = false;
+    self->history.crashed = !self->closed && self->epoch > 0;
     apply_lost_steps (self);
     self->bodies.count = 0;
     self->epoch = epoch;
@@ -356,7 +366,7 @@ s_expire (core_t *self, int64_t now, effects_t *out)
 }
 
 static void
-s_strike_off_missing (core_t *self)
+s_strike_off_missing (core_t *self, int64_t now)
 {
     for (uint32_t slot = 1; self->roster.awaited > 0; slot++) {
         const roster_entry_t *entry = &self->roster.workers.pool [slot];
@@ -364,6 +374,7 @@ s_strike_off_missing (core_t *self)
             continue;
         roster_back (&self->roster, slot);
         if (entry->sessions == 0) {
+            history_missing (self, now, entry->id);
             apply_now (self, &(record_t){.kind = RECORD_WORKER_GONE, .id = entry->id});
         }
     }
@@ -378,6 +389,7 @@ s_lose_orphan (core_t *self, int64_t now, uint32_t slot)
 {
     static const stint_bytes_t text = {
         (const uint8_t *) "the worker did not come back after the broker's restart", 55};
+    history_orphan (self, now, slot);
     lease_lose (self, now, slot, row_task (self, slot)->blame, text);
 }
 
@@ -400,7 +412,7 @@ s_give_up (core_t *self, int64_t now)
         else
             lease_return (self, self->orphans.head);
     }
-    s_strike_off_missing (self);
+    s_strike_off_missing (self, now);
     return false;
 }
 
@@ -420,6 +432,8 @@ core_run (core_t *self, int64_t now, effects_t *out)
 {
     journal_mark (self->journal, now, self->next_id, self->batches.next_id);
     bool more = groups_prefers_run (&self->groups, self->tasks.tasks.pool, now);
+    if (now >= self->history.look_at)
+        history_run (self, now);
     more |= session_take_back (self, now);
     more |= heartbeat_pace (self, now, out);
     more |= heartbeat_miss (self, now, out);
@@ -524,6 +538,7 @@ core_stop (core_t *self, int64_t now, effects_t *out)
                                  .id = self->next_id,
                                  .at = now,
                                  .further = self->doubted_id});
+    self->history.stopped = true;
     for (uint32_t slot = self->sessions.heard.head; slot && effects_room (out) > 0;
          slot = row_session (self, slot)->heard_node.next)
         effects_add (out, STP_BYE, slot);

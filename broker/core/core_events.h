@@ -17,7 +17,7 @@ core_on_fn core_hear;
 //  selected tasks of a group, and core_on_backup reads the store for a client.
 core_on_fn core_on_push, core_on_batch, core_on_collect, core_on_many, core_on_query;
 core_on_fn core_on_schedule, core_on_lock, core_on_group, core_on_worker, core_on_cluster;
-core_on_fn core_on_backup, core_on_step;
+core_on_fn core_on_backup, core_on_step, core_on_mark;
 
 //  Handles a QUERY for the payload or result of a task, which is answered with an OUTCOME.
 //  Returns false for any other query.

@@ -4,6 +4,7 @@
 #include "apply.h"
 #include "core_events.h"
 #include "dependency.h"
+#include "history_tell.h"
 #include "permission.h"
 #include "room.h"
 #include "word.h"
@@ -77,7 +78,12 @@ s_set_group (core_t *core, int64_t now, const stint_message_t *message, effects_
     else {
         if (stops)
             s_note (core, now, message, found, &record);
+        const record_settings_t before = row_group (core, found)->settings;
+        const history_note_t note = {.groups = message->group,
+                                     .by = permission_who (core, message->name)};
         apply_now (core, &record);
+        history_settings (core, now, &note, found ? &before : NULL, &record.settings,
+                          message->text);
         row_group (core, record.group)->full.at = 0;
         effects_accept (out);
     }

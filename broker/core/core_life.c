@@ -12,6 +12,7 @@
 #include "core_access.h"
 #include "core_events.h"
 #include "grant.h"
+#include "history_note.h"
 #include "lease.h"
 #include "own_clock.h"
 
@@ -83,6 +84,8 @@ core_begin_life (core_t *self, int64_t now)
     s_forget_workers (self);
     core_forget_access (self);
     s_mark_batches (self);
+    history_note (self, now, &(history_note_t){.kind = EVENT_RESTORED},
+                  (const char *) text.data);
     assert (self->clock.kept.block);
     own_clock_keep (self, UINT64_MAX);
 }

@@ -5,6 +5,7 @@
 
 #include "breaker.h"
 #include "grant.h"
+#include "history_tell.h"
 #include "permission.h"
 #include "session_end.h"
 
@@ -47,7 +48,9 @@ core_cut_off (core_t *self, uint32_t session)
 {
     session_t *lost = row_session (self, session);
     if (!grant_cut_off (self, session) && lost->held.count == 0) {
-        news_lost (self, session);
+        if (news_lost (self,
+                       session))  //  The table of preferences has the time of the turn
+            history_worker (self, self->groups.prefers.now, EVENT_LOST, session);
         session_end (self, session);
     }
     else if (!lost->gone) {

@@ -15,6 +15,7 @@ s_newest (const stint_message_t *message)
 {
     return message->command == STP_SCHEDULE ? RECORD_TIMETABLE_RUN
            : message->command == STP_STEP   ? RECORD_WAITING
+           : message->command == STP_MARK   ? RECORD_PERIOD
            : message->command == STP_LOCK   ? RECORD_LOCK_VALUE
                                             : RECORD_GROUP;
 }

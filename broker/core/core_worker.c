@@ -4,6 +4,7 @@
 #include "apply.h"
 #include "breaker.h"
 #include "core_events.h"
+#include "history_tell.h"
 #include "hold.h"
 #include "lease.h"
 #include "permission.h"
@@ -159,6 +160,7 @@ s_become_worker (core_t *core, uint32_t slot, const stint_message_t *message)
         apply_now (core, &(record_t){.kind = RECORD_WORKER,
                                      .id = message->worker,
                                      .name = message->name});
+        history_worker (core, session->heard_at, EVENT_CAME, slot);
     }
     roster_entry_t *entry =
         &core->roster.workers.pool [roster_find (&core->roster, message->worker)];

@@ -125,10 +125,8 @@ disk_refuse (const core_t *core, const stint_message_t *message, effects_t *out)
     return lacks != NULL;
 }
 
-//  Returns true when the disk has hardly any room for the results of running tasks.
-
-static bool
-s_is_low (const core_t *core)
+bool
+disk_is_low (const core_t *core)
 {
     return core->disk.full && s_room (core) < disk_reserve (core) / 4;
 }
@@ -136,7 +134,7 @@ s_is_low (const core_t *core)
 bool
 disk_may_start (const core_t *core)
 {
-    if (!s_is_low (core))
+    if (!disk_is_low (core))
         return true;
     for (uint32_t slot = 1; slot <= core->groups.groups.used; slot++) {
         if (row_group (core, slot)->counts [STINT_RUNNING] > 0)

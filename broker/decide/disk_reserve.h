@@ -47,6 +47,9 @@ void disk_miss (core_t *core, bool missing);
 //  Returns true when the free space is below the reserve.
 bool disk_is_short (const core_t *core);
 
+//  Returns true when the disk has hardly any room for the results of running tasks.
+bool disk_is_low (const core_t *core);
+
 //  Returns true when all pushes are refused, because of the free space or a missing store.
 bool disk_is_full (const core_t *core);
 

@@ -3,6 +3,7 @@
 
 #include "heartbeat.h"
 
+#include "history_tell.h"
 #include "rights_review.h"
 #include "scale.h"
 #include "session_end.h"
@@ -27,7 +28,8 @@ heartbeat_miss (core_t *self, int64_t now, effects_t *out)
             || heartbeat_patience (self, sessions_gone_at (&self->sessions, slot)) > now
             || effects_room (out) == 0)
             return false;
-        news_lost (self, slot);
+        if (news_lost (self, slot))
+            history_worker (self, now, EVENT_LOST, slot);
         session_end (self, slot);
         effects_add (out, STP_BYE, slot);
     }

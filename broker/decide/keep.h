@@ -22,7 +22,10 @@ void keep_describe (const core_t *core, uint32_t task, record_t *record);
     ROW (RECORD_LOCK, locks, kept, lockers, locks_describe)                                \
     ROW (RECORD_LOCK_VALUE, locks, values, locks, locks_describe_value)                    \
     ROW (RECORD_UNIQUE, uniques, kept, keys, uniques_describe)                             \
-    ROW (RECORD_ACCESS, access, kept, rows, access_describe)
+    ROW (RECORD_ACCESS, access, kept, rows, access_describe)                               \
+    ROW (RECORD_EVENT, history.events, kept, rows, events_describe)                        \
+    ROW (RECORD_MARK, history.marks, kept, rows, marks_describe)                           \
+    ROW (RECORD_PERIOD, history.periods, kept, rows, periods_describe)
 
 //  Writes the full records of groups, batches, schedules and other items that are not tasks
 //  again, if their last full record lies in this block or an older one.

@@ -10,6 +10,7 @@
 #include "children.h"
 #include "clean_up.h"
 #include "dependency.h"
+#include "history_tell.h"
 #include "hold.h"
 #include "keep.h"
 #include "revoke.h"
@@ -206,6 +207,16 @@ s_die (core_t *core, int64_t now, const task_t *task, record_t *record)
     unique_key_keep (core, now, task, record->result.size);
 }
 
+static void
+s_end_failed (core_t *core, int64_t now, const task_t *task, record_t *record,
+              stint_bytes_t text)
+{
+    uint32_t session = task->holder;
+    s_end (core, now, task, record);
+    if (record->state == STINT_DEAD)
+        history_dead (core, now, record, session, text);
+}
+
 void
 lease_fail (core_t *core, int64_t now, uint32_t slot, lease_end_t end, uint64_t delay_ms,
             stint_bytes_t text)
@@ -232,7 +243,7 @@ lease_fail (core_t *core, int64_t now, uint32_t slot, lease_end_t end, uint64_t 
         record.state = STINT_DELAYED;
         record.until = now + wait;
     }
-    s_end (core, now, task, &record);
+    s_end_failed (core, now, task, &record, text);
 }
 
 void
@@ -249,7 +260,7 @@ lease_lose (core_t *core, int64_t now, uint32_t slot, uint32_t blame, stint_byte
         s_die (core, now, task, &record);
     s_log (core, now, task, TASK_PAST_LOST);
     core->totals.lost++;
-    s_end (core, now, task, &record);
+    s_end_failed (core, now, task, &record, text);
 }
 
 void

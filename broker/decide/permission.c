@@ -60,6 +60,7 @@ s_kind (const core_t *core, const stint_message_t *message)
         case STP_WORKER:
         case STP_CLUSTER:
         case STP_BACKUP:
+        case STP_MARK:
             return RIGHT_MANAGE;
         case STP_STEP:
             return scope_is_program (message) ? RIGHT_SERVE : RIGHT_PUSH;
@@ -163,6 +164,10 @@ s_fault_of (const core_t *core, const right_t *right, const stint_message_t *mes
         return right_has (right, kind, stint_bytes_of ("*"))
                    ? NULL
                    : "the key may not back up the store: it takes a right to manage *";
+    if (message->command == STP_MARK && message->group.size == 0)
+        return right_has (right, kind, stint_bytes_of ("*"))
+                   ? NULL
+                   : "the key may not mark the whole broker: it takes a right to manage *";
     if (message->command == STP_LOCK)
         return s_covers (right, kind, message->name)
                    ? NULL

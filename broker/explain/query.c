@@ -8,6 +8,7 @@
 #include "fields_lists.h"
 #include "fields_status.h"
 #include "permission.h"
+#include "query_history.h"
 #include "query_inside.h"
 #include "room.h"
 #include "scale.h"
@@ -377,6 +378,8 @@ query_answer (core_t *core, int64_t now, const stint_message_t *message)
 {
     uint32_t group = 0;
     core->state.size = 0;
+    if (query_history (core, now, message))
+        return NULL;
     if (message->group.size > 0 && !(group = groups_find (&core->groups, message->group)))
         return "unknown";
     if (word_is (message->operation, "ping"))

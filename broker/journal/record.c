@@ -7,7 +7,8 @@
 #include <string.h>
 
 #define FIRST_NEWEST RECORD_MEMBERS  //  Last kind that version 0.1.0 can read
-#define RECORD_MAX 768  //  Bytes of a record without its names, payloads and items
+#define RECORD_MAX 768     //  Bytes of a record without its names, payloads and items
+#define NO_TASK INT64_MAX  //  Number of the task in a record that wraps another one
 
 //  The members that each kind of record stores, in the order of the journal. Each letter
 //  stands for a member of record_t.
@@ -58,6 +59,9 @@ static const struct {
     [RECORD_STEP] = {"STEP", "ifqnsctuboNWP", 'i'},
     [RECORD_STEPS_GONE] = {"STEPS_GONE", "inN", 'i'},
     [RECORD_WAITING] = {"WAITING", "iftu", 'i'},
+    [RECORD_EVENT] = {"EVENT", "icqstuAlpkPNWR", 'i'},
+    [RECORD_MARK] = {"MARK", "stuPNWR", 0},
+    [RECORD_PERIOD] = {"PERIOD", "stuP", 0},
 };
 
 #define KINDS (sizeof s_kinds / sizeof s_kinds [0])
@@ -66,6 +70,14 @@ const char *
 record_name (record_kind_t kind)
 {
     return (size_t) kind < KINDS && s_kinds [kind].name ? s_kinds [kind].name : "?";
+}
+
+//  Returns true for a kind that is written so that older versions skip it.
+
+static bool
+s_is_wrapped (uint64_t kind)
+{
+    return kind >= RECORD_EVENT && kind <= RECORD_PERIOD;
 }
 
 //  Offsets of the members of record_t that are one number or time, by letter.
@@ -223,7 +235,8 @@ s_bound (const record_t *self)
     if (self->kind == RECORD_GROUP || self->kind == RECORD_RATE
         || self->kind == RECORD_TIMETABLE || self->kind == RECORD_TIMETABLE_META
         || self->kind == RECORD_FAILED || self->kind == RECORD_KEPT_TASK
-        || self->kind == RECORD_LOCK || self->kind == RECORD_STEP)
+        || self->kind == RECORD_LOCK || self->kind == RECORD_STEP
+        || s_is_wrapped (self->kind))
         size += self->by.size + self->zone.size + self->rule.size + self->past.size;
     if (self->kind > FIRST_NEWEST)
         size += self->meta.size;
@@ -274,14 +287,19 @@ record_write (record_t *self, journal_t *journal)
     const char *layout = s_kinds [self->kind].layout;
     stint_writer_t *out = journal_begin (journal, s_bound (self));
     uint32_t count = s_count (self, layout);
-    stint_write_array (out, count + 1);
+    bool wrapped = s_is_wrapped (self->kind);
+    stint_write_array (out, count + (wrapped ? 3 : 1));
+    if (wrapped) {
+        stint_write_number (out, RECORD_DROPPED);
+        stint_write_number (out, NO_TASK);
+    }
     stint_write_number (out, self->kind);
     if (self->kind == RECORD_DONE && self->at >= 0 && self->until >= 0)
         s_write_done (out, self);
     else
         for (uint32_t index = 0; index < count; index++)
             s_write_value (out, self, layout [index]);
-    if (self->kind > FIRST_NEWEST)
+    if (self->kind > FIRST_NEWEST && !wrapped)
         journal_set_newer (journal);
     journal_end (journal);
 }
@@ -383,6 +401,21 @@ s_read_value (stint_reader_t *reader, record_t *self, char letter)
         s_read_list (reader, self, letter);
 }
 
+//  Returns the kind of the record that a RECORD_DROPPED wraps, and moves to its members.
+//  Returns RECORD_DROPPED if it wraps none that this version knows.
+
+static uint64_t
+s_unwrap (stint_reader_t *reader, uint32_t *values)
+{
+    stint_reader_t inner = *reader;
+    uint64_t kind = stint_read_number (&inner) == NO_TASK ? stint_read_number (&inner) : 0;
+    if (inner.bad || !s_is_wrapped (kind))
+        return RECORD_DROPPED;
+    *reader = inner;
+    *values -= 2;
+    return kind;
+}
+
 int
 record_read (record_t *self, stint_reader_t *reader)
 {
@@ -395,6 +428,8 @@ record_read (record_t *self, stint_reader_t *reader)
     uint64_t kind = stint_read_number (reader);
     if (kind >= KINDS || !s_kinds [kind].name)
         return -1;
+    if (kind == RECORD_DROPPED && values > 2)
+        kind = s_unwrap (reader, &values);
     self->kind = (record_kind_t) kind;
     const char *layout = s_kinds [kind].layout;
     for (values--; values > 0 && !reader->bad; values--) {

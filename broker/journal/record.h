@@ -5,6 +5,9 @@
 //  random choice as its result. Each record is a msgpack array that begins with its kind.
 //  Missing elements at its end are read as zero, so that new versions can add some.
 //
+//  The records of the history must not keep an older version from opening a store. So they
+//  are written as further elements of a RECORD_DROPPED of a task that never exists.
+//
 //  A record about a task or other item that does not exist has no effect: the full item may
 //  follow in a KEPT record, because the block of its push was copied forward and trimmed.
 //  Only DONE and CANCELLED create a missing task again, because the end of a task releases

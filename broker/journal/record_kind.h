@@ -47,9 +47,12 @@ typedef enum {
     RECORD_ACCESS,          //  A key that all brokers of a cluster accept: see access.h
     RECORD_STEP,            //  The program of a task has recorded something: see step.h
     RECORD_STEPS_GONE,      //  Steps of a task were deleted
-    RECORD_WAITING          //  Steps of a task wait, and it is started again at this time
+    RECORD_WAITING,         //  Steps of a task wait, and it is started again at this time
+    RECORD_EVENT,           //  A full event, which may replace another one: see event.h
+    RECORD_MARK,            //  A mark was set, or removed: see mark.h
+    RECORD_PERIOD           //  How many tasks ended in a period: see period.h
 } record_kind_t;
-#define RECORD_NEWEST RECORD_WAITING  //  Last kind that this version can read
+#define RECORD_NEWEST RECORD_PERIOD  //  Last kind that this version can read
 
 //  Returns the name of a kind of records, or "?" when it is unknown.
 const char *record_name (record_kind_t kind);

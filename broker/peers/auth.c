@@ -3,7 +3,6 @@
 
 #include "auth.h"
 
-#include "auth_keys.h"
 #include "stint_log.h"
 #include "zap.h"
 
@@ -198,6 +197,13 @@ auth_reload (auth_t *self)
     }
     if (!auth_keys_read (self->keys, error, sizeof error))
         stint_log (STINT_LOG_ERROR, "keys.kept", stint_field_text ("why", error));
+}
+
+void
+auth_watch (auth_t *self, auth_keys_fn *watch, void *argument)
+{
+    if (self)
+        auth_keys_watch (self->keys, watch, argument);
 }
 
 bool

@@ -13,8 +13,7 @@
 #ifndef BROKER_AUTH_H
 #define BROKER_AUTH_H
 
-#include "access.h"
-#include "right.h"
+#include "auth_keys.h"
 #include "stint_key.h"
 
 #include <zmq.h>
@@ -55,6 +54,9 @@ uint32_t auth_answer (auth_t *self);
 //  from then on, also on open connections. When a key file is damaged, the broker keeps the
 //  key that it has read before. Does nothing for a null object.
 void auth_reload (auth_t *self);
+
+//  Lets a function hear of each later change of a key. Does nothing for a null object.
+void auth_watch (auth_t *self, auth_keys_fn *watch, void *argument);
 
 //  Refuses the keys that the brokers of a cluster have revoked. Returns true when this
 //  table has changed since the last call: then call auth_reload. Borrows the table.

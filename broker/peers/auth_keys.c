@@ -48,6 +48,8 @@ struct auth_keys {
     size_t half_count;  //  Number of valid halves
     uint64_t round;     //  Number of scans so far
     const access_t *access;  //  Keys of the cluster; null: none
+    auth_keys_fn *watch;     //  Hears of changes; or null
+    void *argument;          //  First argument of `watch`
 };
 
 auth_keys_t *
@@ -136,8 +138,10 @@ s_allow (right_t *right, const stint_key_t *key)
 }
 
 static void
-s_tell (const right_t *right, const char *what)
+s_tell (const auth_keys_t *self, const right_t *right, const char *what, const char *by)
 {
+    if (self->watch)
+        self->watch (self->argument, right, what, by);
     stint_log (STINT_LOG_INFO, "key.changed", stint_field_text ("key", right->name),
                stint_field_text ("what", what),
                stint_field_text ("push", right->groups [RIGHT_PUSH]),
@@ -243,10 +247,10 @@ s_read_file (auth_keys_t *self, const char *name)
     row->right.changed = true;
     s_take_halves (self, row, (const char *const [2]){key.public_key, key.former_key});
     if (!was_there)
-        s_tell (&row->right, "let in");
+        s_tell (self, &row->right, "let in", "");
     else if (memcmp (was.groups, row->right.groups, sizeof was.groups) != 0
              || was.own != row->right.own)
-        s_tell (&row->right, "other rights");
+        s_tell (self, &row->right, "other rights", "");
 }
 
 static void
@@ -258,7 +262,7 @@ s_revoke_missing (auth_keys_t *self)
             continue;
         row->right.refused = "the key was revoked";
         row->right.changed = true;
-        s_tell (&row->right, "revoked");
+        s_tell (self, &row->right, "revoked", "");
     }
 }
 
@@ -276,8 +280,15 @@ s_revoke_shared (const auth_keys_t *self)
             continue;
         row->right.refused = "the key was revoked";
         row->right.changed = true;
-        s_tell (&row->right, "revoked");
+        s_tell (self, &row->right, "revoked", "");
     }
+}
+
+void
+auth_keys_watch (auth_keys_t *self, auth_keys_fn *watch, void *argument)
+{
+    self->watch = watch;
+    self->argument = argument;
 }
 
 void

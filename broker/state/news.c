@@ -39,19 +39,20 @@ news_dead (core_t *self, const task_t *task, const record_t *record)
         stint_meta_tell (task_meta (self, task), news->meta, sizeof news->meta);
 }
 
-void
+bool
 news_lost (core_t *self, uint32_t session)
 {
     const session_t *lost = row_session (self, session);
     uint32_t entry = lost->worker ? roster_find (&self->roster, lost->worker) : 0;
     if (!entry || self->roster.workers.pool [entry].session != session || lost->gone)
-        return;
+        return false;
     self->totals.lost_workers++;
     news_t *news = s_add (self);
     if (!news)
-        return;
+        return true;
     news->count = lost->held.count;
     memcpy (news->worker, lost->name, sizeof news->worker);
+    return true;
 }
 
 const news_t *

@@ -9,6 +9,7 @@
 #include "core_parts.h"
 #include "depend.h"
 #include "group_lanes.h"
+#include "history_tables.h"
 #include "lock.h"
 #include "lock_times.h"
 #include "news.h"
@@ -61,6 +62,7 @@ struct core {
     clocks_known_t clock;
     access_t access;  //  Keys of clients that all brokers of a cluster accept
     bodies_t bodies;
+    history_t history;
     uint64_t next_id;  //  Next task number
     bool closed;       //  The journal ends with RECORD_CLOSED
 

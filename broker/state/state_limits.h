@@ -22,6 +22,7 @@ typedef struct {
     uint32_t sessions;           //  Most connected peers
     uint32_t notes;              //  Most running attempts whose progress is stored
     uint32_t pasts;              //  Most tasks whose failed attempts are stored
+    uint32_t events;             //  Most events; 0: the core has no history and no marks
     uint32_t heartbeat_ms;       //  Time between two heartbeats
     uint32_t liveness;           //  Heartbeats that a peer may miss
     uint32_t heartbeats_max;     //  Most heartbeats a second in each direction; 0: no limit

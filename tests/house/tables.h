@@ -34,6 +34,7 @@
     TABLE (broker_options_manual)                                                          \
     TABLE (broker_settings_manual)                                                         \
     TABLE (door_options_manual)                                                            \
+    TABLE (events_protocol)                                                                \
     TABLE (exits_stint)                                                                    \
     TABLE (fields_protocol)                                                                \
     TABLE (group_names_node)                                                               \

@@ -89,3 +89,15 @@ table_group_settings_protocol (FILE *out)
     fputs ("| name | unit | most | default | meaning |\n|---|---|---|---|---|\n", out);
     STINT_GROUP_SETTINGS (PRINT_SETTING, PRINT_SWITCH)
 }
+
+#define EVENT_LINE(kind, name, burst, readers, meaning)                                    \
+    fprintf (out, "| `%s` | %s | %d | %s |\n", #name, meaning, burst, s_readers_##readers);
+
+void
+table_events_protocol (FILE *out)
+{
+    static const char s_readers_ANY [] = "all", s_readers_TASKS [] = "tasks",
+                                    s_readers_MANAGERS [] = "managers";
+    fputs ("| kind | meaning | burst | readers |\n|---|---|---|---|\n", out);
+    EVENT_KINDS (EVENT_LINE)
+}

@@ -311,6 +311,7 @@ s_on_message (stint_line_t *self, stint_message_t *message)
         case STP_SCHEDULE:
         case STP_LOCK:
         case STP_STEP:
+        case STP_MARK:
         case STP_READY:
         case STP_CREDIT:
         case STP_RESULT:

@@ -5,12 +5,12 @@
 export const [PUSH, BATCH, COLLECT, CANCEL] = [0x01, 0x02, 0x03, 0x04];
 export const [GROUP, QUERY, RETRY, DROP] = [0x05, 0x06, 0x07, 0x08];
 export const [WORKER, SCHEDULE, LOCK, CLUSTER] = [0x09, 0x0a, 0x0b, 0x0c];
-export const [BACKUP, STEP, READY, CREDIT] = [0x0d, 0x0e, 0x21, 0x22];
-export const [RESULT, RETURN, PROGRESS, WRITTEN] = [0x23, 0x24, 0x25, 0x26];
-export const [HEARTBEAT, BYE, MEMORY, DIRECT] = [0x41, 0x42, 0x43, 0x44];
-export const [ACCEPTED, TASK, OUTCOME, STATE] = [0x61, 0x62, 0x63, 0x64];
-export const [REVOKE, STALE, FULL, ERROR] = [0x65, 0x66, 0x67, 0x68];
-export const [DRAIN, PEEK] = [0x69, 0x6a];
+export const [BACKUP, STEP, MARK, READY] = [0x0d, 0x0e, 0x0f, 0x21];
+export const [CREDIT, RESULT, RETURN, PROGRESS] = [0x22, 0x23, 0x24, 0x25];
+export const [WRITTEN, HEARTBEAT, BYE, MEMORY] = [0x26, 0x41, 0x42, 0x43];
+export const [DIRECT, ACCEPTED, TASK, OUTCOME] = [0x44, 0x61, 0x62, 0x63];
+export const [STATE, REVOKE, STALE, FULL] = [0x64, 0x65, 0x66, 0x67];
+export const [ERROR, DRAIN, PEEK] = [0x68, 0x69, 0x6a];
 
 //  States of a task, by number
 export const STATES = ["",
