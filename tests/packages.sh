@@ -62,6 +62,12 @@ test      openapi-specification package openapi-specification
 test      python3-pip      python   pip
 test      python3-pytest   python   pytest
 test      python3-boto3    python   boto3
+test      python3-pycurl   python   pycurl
+test      awscli           package  awscli
+test      npm              program  npm
+test      php-xml          package  php-xml
+test      php-symfony-amazon-sqs-messenger package php-symfony-amazon-sqs-messenger
+test      php-symfony-event-dispatcher package php-symfony-event-dispatcher
 test      python3-celery   python   celery
 test      python3-joblib   python   joblib
 test      python3-cloudpickle python cloudpickle
