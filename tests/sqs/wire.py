@@ -191,7 +191,6 @@ class Calls:
         self.assertEqual(self.ask("SetQueueAttributes", Attributes={"RedrivePolicy": policy}), {})
         return url, arn
 
-
     def make_dead_letter(self, url):
         """Receives the only message too often, so that it moves to the queue with this URL."""
         self.receive(1, VisibilityTimeout=0)
