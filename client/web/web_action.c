@@ -32,6 +32,11 @@ enum {
     MEMBER_TO = 1 << 15,
     MEMBER_LOCK = 1 << 16,
     MEMBER_TOKEN = 1 << 17,
+    MEMBER_KIND = 1 << 18,
+    MEMBER_ALERT = 1 << 19,
+    MEMBER_NAME = 1 << 20,
+    MEMBER_BEGIN = 1 << 21,
+    MEMBER_UNTIL = 1 << 22,
     MEMBERS_MANY = MEMBER_GROUP | MEMBER_STATE | MEMBER_BATCH,
     MEMBERS_DEAD = MEMBERS_MANY | MEMBER_REASON
 };
@@ -63,6 +68,9 @@ static const struct {
     {"set", WEB_DO_SET, MEMBER_GROUP | MEMBER_SETTING | MEMBER_TO, 0},
     {"break", WEB_DO_BREAK, MEMBER_LOCK | MEMBER_TOKEN, 0},
     {"push", WEB_DO_PUSH, MEMBER_GROUP, MEMBER_VALUE},
+    {"mark", WEB_DO_MARK, MEMBER_KIND,
+     MEMBER_GROUP | MEMBER_ALERT | MEMBER_WHY | MEMBER_NAME | MEMBER_BEGIN | MEMBER_UNTIL},
+    {"unmark", WEB_DO_UNMARK, MEMBER_KIND, MEMBER_GROUP | MEMBER_ALERT},
 };
 
 #define ACTIONS (sizeof s_actions / sizeof s_actions [0])
@@ -172,6 +180,14 @@ s_read_text (web_action_t *self, unsigned member, const json_t *value)
         return s_find_setting (json_string_value (value));
     if (member == MEMBER_TO)
         return s_read_line (value, self->to, sizeof self->to);
+    if (member == MEMBER_KIND)
+        return s_read_line (value, self->kind, sizeof self->kind)
+               && (strcmp (self->kind, "seen") == 0 || strcmp (self->kind, "note") == 0
+                   || strcmp (self->kind, "maintenance") == 0);
+    if (member == MEMBER_ALERT)
+        return s_read_line (value, self->alert, sizeof self->alert);
+    if (member == MEMBER_NAME)
+        return s_read_line (value, self->name, sizeof self->name);
     if (member == MEMBER_UNIQUE)
         return s_read_line (value, self->unique, sizeof self->unique);
     if (member == MEMBER_VALUE)
@@ -210,6 +226,11 @@ s_read_member (web_action_t *self, const char *name, const json_t *value,
         {"to", MEMBER_TO, NULL, "a short text, such as \"100/s\""},
         {"lock", MEMBER_LOCK, NULL, "the name of a lock"},
         {"token", MEMBER_TOKEN, &self->token, "the token of a holder"},
+        {"kind", MEMBER_KIND, NULL, "one of seen, note and maintenance"},
+        {"alert", MEMBER_ALERT, NULL, "a line of at most 128 bytes"},
+        {"name", MEMBER_NAME, NULL, "a line of at most 64 bytes"},
+        {"begin", MEMBER_BEGIN, &self->begin, "a time in milliseconds since 1970"},
+        {"until", MEMBER_UNTIL, &self->until, "a time in milliseconds since 1970"},
         {"task", MEMBER_TASK, &self->task, "the number of a task"},
         {"batch", MEMBER_BATCH, &self->batch, "the number of a batch"},
         {"worker", MEMBER_WORKER, &self->worker, "the number of a worker"},
@@ -245,6 +266,8 @@ s_needs (web_do_t what, unsigned members)
         return "group, a setting and \"to\"";
     if (what == WEB_DO_BREAK)
         return "lock and a token";
+    if (what == WEB_DO_MARK || what == WEB_DO_UNMARK)
+        return "kind";
     if (what == WEB_DO_PUSH)
         return "group";
     if (what == WEB_DO_SEND)
@@ -271,9 +294,9 @@ s_find (web_action_t *self, const char *word, unsigned members,
             return true;
     }
     if (!self->what)
-        return s_wrong (
-            problem, "do",
-            "one of retry, drop, cancel, pause, resume, drain, send, set, break and push");
+        return s_wrong (problem, "do",
+                        "one of retry, drop, cancel, pause, resume, drain, send, set, "
+                        "break, push, mark and unmark");
     snprintf (problem, WEB_PROBLEM_MAX,
               "\"%s\" does not go with these members, or lacks one: it needs a %s",
               web_action_word (self->what), s_needs (self->what, members));

@@ -11,6 +11,7 @@
 //      {"do":"set","group":"mail","setting":"rate","to":"100/s"}
 //      {"do":"break","lock":"deploy","token":"1099511627777"}
 //      {"do":"push","group":"mail","value":"a payload"}
+//      {"do":"mark","kind":"note","group":"mail","why":"ask Ann"}    also unmark
 //
 //  Numbers can be texts, because JavaScript loses digits of numbers above 2^53.
 
@@ -23,6 +24,7 @@
 
 #define WEB_BODY_MAX 8192   //  Longest text of an action in bytes
 #define WEB_VALUE_MAX 4096  //  Longest message or result of a step in bytes
+#define WEB_ALERT_MAX 128   //  Longest key of an alert in bytes
 #define WEB_WHY_MAX 256     //  Longest reason for a pause in bytes
 
 //  The values are bits of a set, see web_action_may.
@@ -38,7 +40,9 @@ typedef enum {
     WEB_DO_SET = 128,
     WEB_DO_BREAK = 256,
     WEB_DO_PUSH = 512,
-    WEB_DO_ALL = 1023
+    WEB_DO_MARK = 1024,
+    WEB_DO_UNMARK = 2048,
+    WEB_DO_ALL = 4095
 } web_do_t;
 
 typedef struct {
@@ -47,7 +51,7 @@ typedef struct {
     char schedule [STINT_GROUP_MAX + 1];  //  Schedule; "": none
     bool by_reason;                       //  Only dead tasks with this reason
     char reason [WEB_FIND_MAX + 1];       //  The reason, as in the query "failures"
-    char why [WEB_WHY_MAX + 1];           //  Why a group is paused; "": not given
+    char why [WEB_WHY_MAX + 1];           //  Why a group is paused, or text of a mark
     stint_state_t state;                  //  Only tasks in this state; 0: all
     uint64_t task;                        //  Only this task, or the pushed one; 0: none
     uint64_t batch;                       //  Batch; 0: none
@@ -61,6 +65,11 @@ typedef struct {
     char to [STINT_UNITS_SIZE];  //  This value, as the visitor has written it
     char lock [STINT_GROUP_MAX + 1];  //  Lock to break; "": none
     uint64_t token;                   //  Token of the holder that loses the lock
+    char kind [16];                   //  Kind of a mark; "": none
+    char alert [WEB_ALERT_MAX + 1];   //  Its alert, as in stint_mark_t; "": none
+    char name [STINT_GROUP_MAX + 1];  //  Its author; "": the visitor in `by`
+    uint64_t begin;                   //  Its beginning in ms since 1970; 0: now
+    uint64_t until;                   //  Its end; 0: the default of the broker
     char by [STINT_GROUP_MAX + 1];    //  Visitor who wants it, set by the caller
     uint64_t after;  //  Set by web_change_do: tasks up to this number are done
     uint64_t last;   //  Likewise: tasks above this number were pushed later

@@ -64,6 +64,9 @@ web_alerts_new (const alerts_t *alerts)
     putc (']', file);
     fclose (file);
     self->count = (uint32_t) alerts->count;
+    for (size_t at = 0; at < alerts->count; at++)
+        self->unseen += !alerts->list [at].seen && !alerts->list [at].maintenance;
+    self->marked = alerts->marked;
     self->clear = alerts_all_clear (alerts);
     s_add_up (self, alerts);
     return self;

@@ -18,6 +18,8 @@ typedef struct {
 typedef struct {
     char *json;           //  The first alerts, a list in JSON; see alert_print_json
     uint32_t count;       //  Number of all alerts; the list can be shorter
+    uint32_t unseen;      //  Of these, alerts that are neither seen nor planned
+    bool marked;          //  The broker is new enough to keep marks
     const char *clear;    //  What an empty list means; see alerts_all_clear
     web_alert_t *rows;    //  All alerts by kind and group, in this order
     uint32_t rows_count;  //  Number of rows

@@ -127,6 +127,8 @@ s_put_alerts (const web_board_t *self, int64_t now, FILE *file)
         fprintf (file, ",\"alerts\":%s,\"alert_count\":%" PRIu32 ",\"clear\":\"%s\"",
                  alerts ? alerts->json : "[]", alerts ? alerts->count : 0,
                  alerts ? alerts->clear : "");
+        fprintf (file, ",\"unseen_count\":%" PRIu32 ",\"marks\":%s",
+                 alerts ? alerts->unseen : 0, alerts && alerts->marked ? "true" : "false");
         return;
     }
     char text [WEB_PROBLEM_MAX + 64];
@@ -241,8 +243,14 @@ web_board_print_groups (const web_board_t *self, const web_want_t *want, FILE *f
 void
 web_board_print_history (const web_board_t *self, const web_want_t *want, FILE *file)
 {
-    web_history_print (self->history, WEB_ALL, want->points ? want->points : WEB_STEPS,
-                       file);
+    const web_group_t *group =
+        self->snapshot ? web_snapshot_find (self->snapshot, want->group) : NULL;
+    if (*want->group && !group)
+        fputs ("{}", file);
+    else
+        web_history_print (self->history,
+                           group ? (uint32_t) (group - self->snapshot->groups) : WEB_ALL,
+                           want->points ? want->points : WEB_STEPS, file);
 }
 
 bool

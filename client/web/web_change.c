@@ -8,6 +8,7 @@
 #include "answer.h"
 #include "stint_client_admin.h"
 #include "stint_client_lock.h"
+#include "stint_client_marks.h"
 #include "stint_client_schedule.h"
 #include "stint_client_sets.h"
 #include "stint_client_step.h"
@@ -150,6 +151,26 @@ s_hold (stint_client_t *client, const web_action_t *action)
                                       action->why);
 }
 
+//  ---------------------------------------------------------------------------------
+//  Marks
+
+static stint_status_t
+s_mark (stint_client_t *client, const web_action_t *action)
+{
+    stint_mark_t mark = {
+        .kind = action->kind,
+        .alert = *action->alert ? action->alert : NULL,
+        .group = *action->group ? action->group : NULL,
+        .text = *action->why ? action->why : NULL,
+        .by = *action->name ? action->name : action->by,
+        .from = action->begin < INT64_MAX ? (int64_t) action->begin : INT64_MAX,
+        .until = action->until < INT64_MAX ? (int64_t) action->until : INT64_MAX};
+    return action->what == WEB_DO_MARK ? stint_client_mark_set (client, &mark)
+                                       : stint_client_mark_remove (client, &mark);
+}
+
+//  ---------------------------------------------------------------------------------
+
 stint_status_t
 web_change_do (FILE *file, stint_client_t *client, web_action_t *action, uint64_t *changed)
 {
@@ -159,6 +180,8 @@ web_change_do (FILE *file, stint_client_t *client, web_action_t *action, uint64_
         status = s_hold (client, action);
     else if (action->what == WEB_DO_DRAIN)
         status = stint_client_worker_drain (client, NULL, action->worker, &count);
+    else if (*action->kind)
+        status = s_mark (client, action);
     else if (action->what == WEB_DO_SET)
         status = stint_client_group_set_by (client, action->group, &action->setting, 1,
                                             action->by, NULL);

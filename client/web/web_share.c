@@ -105,6 +105,9 @@ s_log (const web_share_t *self, const web_ask_t *ask)
                   {"lock", action->lock},
                   {"setting", action->setting.name ? action->setting.name : ""},
                   {"to", action->to},
+                  {"kind", action->kind},
+                  {"alert", action->alert},
+                  {"name", action->name},
                   {"from_step", action->from},
                   {"step", action->step},
                   {"message", action->message},
@@ -113,10 +116,9 @@ s_log (const web_share_t *self, const web_ask_t *ask)
     const struct {
         const char *name;
         uint64_t number;
-    } numbers [] = {{"task", action->task},
-                    {"batch", action->batch},
-                    {"worker", action->worker},
-                    {"token", action->token}};
+    } numbers [] = {{"task", action->task},     {"batch", action->batch},
+                    {"worker", action->worker}, {"token", action->token},
+                    {"begin", action->begin},   {"until", action->until}};
     stint_field_t
         fields [sizeof texts / sizeof texts [0] + sizeof numbers / sizeof numbers [0] + 3];
     size_t count = 0;

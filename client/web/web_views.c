@@ -187,6 +187,31 @@ s_query_newer (stint_client_t *client, const stint_query_t *query, stint_bytes_t
     return STINT_OK;
 }
 
+//  Writes an answer about the past, or the marks, as the broker gives it. An older broker
+//  has none of them: the object is then empty.
+
+static stint_status_t
+s_past (FILE *file, stint_client_t *client, const web_want_t *want)
+{
+    static const char *const queries [WEB_VIEWS] = {[WEB_VIEW_TIMELINE] = "events",
+                                                    [WEB_VIEW_LOST] = "lost",
+                                                    [WEB_VIEW_RATES] = "rates",
+                                                    [WEB_VIEW_MARKS] = "marks"};
+    stint_bytes_t answer;
+    stint_query_t query = {.what = queries [want->view],
+                           .group = *want->group ? want->group : NULL,
+                           .name = *want->worker ? want->worker : NULL,
+                           .task = want->task,
+                           .after = want->after,
+                           .limit = want->count};
+    stint_status_t status = s_query_newer (client, &query, &answer);
+    putc ('{', file);
+    if (status == STINT_OK && answer.size > 0)
+        json_put_entries (file, answer, NULL);
+    putc ('}', file);
+    return status;
+}
+
 static stint_status_t
 s_group (FILE *file, stint_client_t *client, const web_want_t *want)
 {
@@ -407,7 +432,9 @@ s_view (FILE *file, stint_client_t *client, const web_want_t *want)
         [WEB_VIEW_BATCH] = s_batch,        [WEB_VIEW_SCHEDULES] = s_any_list,
         [WEB_VIEW_LOCKS] = s_any_list,     [WEB_VIEW_CLUSTER] = s_cluster,
         [WEB_VIEW_TASKS] = web_tasks_list, [WEB_VIEW_SEARCH] = web_tasks_search,
-        [WEB_VIEW_LOCK] = s_lock,          [WEB_VIEW_TASK] = s_task,
+        [WEB_VIEW_LOCK] = s_lock,          [WEB_VIEW_TIMELINE] = s_past,
+        [WEB_VIEW_LOST] = s_past,          [WEB_VIEW_RATES] = s_past,
+        [WEB_VIEW_MARKS] = s_past,         [WEB_VIEW_TASK] = s_task,
         [WEB_VIEW_OUTPUT] = s_output,      [WEB_VIEW_ERRORS] = s_output};
     assert (views [want->view]);
     return views [want->view](file, client, want);

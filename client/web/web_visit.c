@@ -296,7 +296,7 @@ s_answer_now (web_visit_t *self)
         web_board_print_history (board, &self->want, file);
     else if (self->want.view == WEB_VIEW_VISITOR) {
         json_put_string (file, "{\"user\":", s_user (self));
-        putc ('}', file);
+        fprintf (file, ",\"keyed\":%s}", server->settings.api.key_file ? "true" : "false");
     }
     else if (self->want.view == WEB_VIEW_METRICS)
         web_metrics_print (board, server->now, file);

@@ -36,6 +36,10 @@ static const struct {
     {"locks", PART_NONE, NULL, WEB_VIEW_LOCKS},
     {"locks", PART_NAME, NULL, WEB_VIEW_LOCK},
     {"search", PART_NONE, NULL, WEB_VIEW_SEARCH},
+    {"timeline", PART_NONE, NULL, WEB_VIEW_TIMELINE},
+    {"lost", PART_NONE, NULL, WEB_VIEW_LOST},
+    {"rates", PART_NONE, NULL, WEB_VIEW_RATES},
+    {"marks", PART_NONE, NULL, WEB_VIEW_MARKS},
     {"visitor", PART_NONE, NULL, WEB_VIEW_VISITOR},
     {"cluster", PART_NONE, NULL, WEB_VIEW_CLUSTER},
     {"tasks", PART_NONE, NULL, WEB_VIEW_TASKS},
@@ -191,7 +195,8 @@ web_want_value (web_want_t *self, const char *name, const char *value,
     } numbers [] = {{"batch", &self->batch},
                     {"after", &self->after},
                     {"from", &self->from},
-                    {"bodies", &self->bodies}};
+                    {"bodies", &self->bodies},
+                    {"task", &self->task}};
     if (!value || !*value)
         return true;
     for (size_t at = 0; at < sizeof numbers / sizeof numbers [0]; at++) {
@@ -200,13 +205,17 @@ web_want_value (web_want_t *self, const char *name, const char *value,
                    || s_wrong (problem, name, "a whole number");
     }
     if (strcmp (name, "count") == 0)
-        return s_read_count (&self->count, name, value, WEB_ROWS_MAX, problem);
+        return s_read_count (
+            &self->count, name, value,
+            self->view == WEB_VIEW_TIMELINE ? WEB_EVENTS_MAX : WEB_ROWS_MAX, problem);
     if (strcmp (name, "points") == 0)
         return s_read_count (&self->points, name, value, WEB_POINTS_MAX, problem);
     if (strcmp (name, "sort") == 0)
         return s_read_sort (&self->sort, value, problem);
     if (strcmp (name, "find") == 0)
         return s_read_text (self->find, name, value, problem);
+    if (strcmp (name, "worker") == 0)
+        return s_read_text (self->worker, name, value, problem);
     if (strcmp (name, "reason") == 0)
         return s_read_text (self->reason, name, value, problem);
     if (strcmp (name, "state") == 0)
@@ -228,6 +237,7 @@ web_want_same (const web_want_t *one, const web_want_t *other)
            && strcmp (one->reason, other->reason) == 0 && one->state == other->state
            && one->sort == other->sort && one->batch == other->batch
            && one->after == other->after && one->from == other->from
+           && strcmp (one->worker, other->worker) == 0 && one->task == other->task
            && one->bodies == other->bodies && one->count == other->count
            && one->points == other->points;
 }

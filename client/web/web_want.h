@@ -12,6 +12,7 @@
 #include "stint_stp.h"
 
 #define WEB_ROWS_MAX 200      //  Most rows of a list
+#define WEB_EVENTS_MAX 1000   //  Most rows of the timeline
 #define WEB_ROWS 50           //  Rows of a list unless the visitor asks for more or less
 #define WEB_POINTS_MAX 120    //  Most elements of a history
 #define WEB_FIND_MAX 128      //  Longest text to search for, and longest reason
@@ -43,6 +44,10 @@ typedef enum {
     WEB_VIEW_LOCK,
     WEB_VIEW_CLUSTER,
     WEB_VIEW_SEARCH,
+    WEB_VIEW_TIMELINE,
+    WEB_VIEW_LOST,
+    WEB_VIEW_RATES,
+    WEB_VIEW_MARKS,
     WEB_VIEW_TASKS,
     WEB_VIEW_TASK,
     WEB_VIEW_OUTPUT,
@@ -67,6 +72,8 @@ typedef struct {
     char group [STINT_GROUP_MAX + 1];  //  Group or lock in the path or query; "": none
     char find [WEB_FIND_MAX + 1];      //  Part of the names to list; "": all
     char reason [WEB_FIND_MAX + 1];    //  Reason of dead tasks; "": any
+    char worker [WEB_FIND_MAX + 1];    //  Name of the worker of events; "": any
+    uint64_t task;                     //  Task of events; 0: any
     stint_state_t state;               //  State of the tasks; 0: any
     web_sort_t sort;                   //  Order of groups
     uint64_t batch;                    //  Batch of the tasks; 0: any

@@ -171,7 +171,7 @@ expect 200 totals api/overview -H 'Host: stint.example' -b "$home/jar"
 expect 401 token api/overview -H 'Host: stint.example' -b "stint_web_${url##*:}=$token"
 #  The token of the page changes a setting, but pushes no task
 guest=(-H 'Host: stint.example' -H 'X-Stint: 1' -H 'Content-Type: application/json')
-expect 200 '{"user":""}' api/visitor "${guest[@]}" -b "$home/jar"
+expect 200 '{"user":"",' api/visitor "${guest[@]}" -b "$home/jar"
 expect 403 'does not allow to push' api/do "${guest[@]}" -b "$home/jar" -d '{"do":"push","group":"x"}'
 expect 403 'does not allow to push' api/do "${guest[@]}" -H "Authorization: Bearer $token" \
     -d '{"do":"push","group":"x"}'
@@ -191,6 +191,7 @@ reader=$last
 expect 200 '"may":[]' api/overview
 act 403 'may not' '{"do":"retry","group":"bad"}'
 act 403 'may not' '{"do":"push","group":"bad"}'
+act 403 'may not' '{"do":"mark","kind":"note","group":"bad","why":"x"}'
 act 403 'may not' '{"do":"set","group":"bad","setting":"weight","to":"2"}'
 expect 200 stint_up metrics -H 'Host: evil.example'
 expect 401 token api/overview -H 'Host: stint.example' -H "Authorization: Bearer $token"

@@ -18,6 +18,7 @@ import shlex
 import signal
 import socket
 import subprocess
+import time
 import unittest
 
 import stint
@@ -32,7 +33,7 @@ NO_DIALOG = "return !document.querySelector('dialog')"
 FAULTS = """axe.run({ resultTypes: ["violations"], selectors: false, preload: false })
     .then(({ violations }) => violations.map(({ id, nodes }) => [id, nodes[0].html]))"""
 VIEWS = ["", "groups", "workers", "batches", "schedules", "locks", "cluster", "nothing/like/this",
-         "lock/deploy", "search?find=e"]
+         "lock/deploy", "search?find=e", "events", "events?group=mail"]
 
 
 def command(*words):
@@ -89,7 +90,7 @@ class Page(unittest.TestCase):
         self.sees(".alert", "refused: row #")
         pathlib.Path(os.environ["FIXED"]).touch()
         self.click(".alert.failing button", "Try again")
-        self.sees("dialog", "Try 2 dead tasks of group mail again?")
+        self.sees("dialog", 'Run 2 tasks of "mail" again?')
         self.click("dialog button", "Try again")
         self.sees("#notice", "2 tasks will run again.")
         until("they succeed", lambda: all(command("show", task)[0]["state"] == "done"
@@ -175,6 +176,8 @@ class Page(unittest.TestCase):
         self.visit()
         self.sees(".alert.stopped", "report")
         self.click(".alert.stopped button", "Resume")
+        self.sees("dialog", 'Resume group "report"')
+        self.click("dialog button", "Resume")
         self.sees("#notice", "report continues.")
         until("the task runs", lambda: command("show", waits)[0]["state"] == "done")
         self.browser.wait("the alert is gone", "return !document.querySelector('.alert.stopped')")
@@ -222,6 +225,11 @@ class Page(unittest.TestCase):
         self.click("dialog button", "Break lock")
         self.sees("#notice", "Not done: ")
         self.assertIsNone(waiter.poll())
+        #  The alert of a long lock takes minutes to come
+        self.browser.run("""alertButton({ action: "break", label: "break", question: "break?" }, {
+            kind: "lock", subject: "crane", number_text: answers.lock.lock.token_text }).click()""")
+        self.click("dialog button", "Break")
+        self.assertNotEqual(waiter.wait(60), 0)
 
     def test_a_test_task_is_pushed_by_a_local_user_only(self):
         self.visit("group/report")
@@ -274,6 +282,122 @@ class Page(unittest.TestCase):
             shown = f"return document.querySelector('tbody tr:{row}-child')?.innerText ?? ''"
             until(pattern, lambda: re.search(pattern, self.browser.run(shown)))
 
+    def press_in_alert(self, text, label, question):
+        """Presses a button of the first alert with a text, and confirms its question."""
+        self.browser.click(self.browser.wait(f"{label} of {text}", """
+            const alert = [...document.querySelectorAll(arguments[0])]
+                .find((node) => node.querySelector(".text").textContent.includes(arguments[1]));
+            return [...alert?.children[1].children ?? []]
+                .find((node) => node.textContent === arguments[2])""", ".alert", text, label))
+        if question:
+            self.sees("dialog", question)
+            self.click("dialog button", label)
+
+    def test_many_reasons_are_one_line_with_the_buttons_that_help(self):
+        self.start("stint-worker", "photos", "--exec", 'echo "not $(cat)" >&2; exit 65')
+        self.addCleanup(command, "group", "purge", "photos")
+        for word in "red", "green", "blue", "white", "black", "grey":
+            last = command("push", "photos", word)[0]["task"]
+        self.visit()
+        self.click("summary", "Show the 6 reasons")
+        self.assertEqual(self.browser.run("""return [...document.querySelectorAll("section > ul > li")]
+            .filter((line) => line.textContent.includes("photos"))
+            .map((line) => [...line.children[1].children].map((one) => one.textContent))"""),
+                         [["Show the input", "Delete", "Try again after a fix", "I am on it"]])
+        self.check_view("parts")
+        self.browser.click(self.browser.run("""return [...document.querySelectorAll("details .alert")]
+            .find((part) => part.textContent.includes("not red")).querySelector("button")"""))
+        self.sees("dialog", 'Delete 1 task of "photos" for good?')
+        self.click("dialog button", "Delete")
+        self.sees("#notice", "1 task deleted.")
+        self.press_in_alert('5 tasks of "photos"', "Show the input", None)
+        self.sees("pre[aria-label=Error]", "exit 65")
+        self.visit()
+        self.press_in_alert('5 tasks of "photos"', "Delete", 'Delete 5 tasks of "photos"')
+        self.sees("#notice", "5 tasks deleted.")
+        self.assertNotIn(last, [row["task"] for row in command("ls")])
+
+    def test_a_limit_is_raised_and_a_task_cancelled_from_their_alerts(self):
+        command("group", "set", "tight", "max_tasks=1", "put_off_max=1s", "backoff=200ms")
+        self.start("stint-worker", "tight", "--exec", "exit 75")
+        task = command("push", "tight", "x")[0]["task"]
+        self.start("sh", "-c", "until stint push tight --delay 1h y; do sleep 0.2; done")
+        self.visit()
+        self.press_in_alert('"tight" is full', "Raise the limit", 'Set max_tasks of "tight" to 2?')
+        until("the push succeeds", lambda: group("tight")["pushed"] == 2)
+        self.press_in_alert("put off", "Cancel the task", f'Cancel task {task} of "tight"?')
+        until("it is cancelled", lambda: command("show", task)[0]["state"] == "cancelled")
+
+    def save_mark(self, text, **times):
+        """Fills in the dialog of a mark."""
+        self.sees("dialog", "Your name")
+        self.browser.run("""for (const [name, value] of Object.entries(arguments[0]))
+            document.querySelector(`dialog [name=${name}]`).value = value""",
+                         {"why": text, "name": "Ann", **times})
+        self.click("dialog button", "Save")
+        self.sees("#notice", "Your colleagues see it now.")
+
+    def test_an_alert_is_seen_and_handed_back(self):
+        command("group", "pause", "ferry")
+        self.addCleanup(command, "group", "resume", "ferry")
+        command("push", "ferry", "x")
+        self.addCleanup(command, "group", "purge", "ferry")
+        self.visit()
+        self.press_in_alert('"ferry"', "I am on it", None)
+        self.check_view("seen-dialog")
+        end = time.strftime("%Y-%m-%dT09:00", time.localtime(time.time() + 2 * 86400))
+        self.save_mark(EVIL.replace("\u202e", ""), until=end)
+        self.sees(".alert.known", f"Seen by Ann until {end.replace('T', ' ')}: <img")
+        self.assertTrue(self.browser.run("""return !document.images.length
+            && unseen(seen) === seen.alert_count - 1 && seen.alerts.at(-1).group === "ferry" """))
+        self.press_in_alert('"ferry"', "Hand back", None)
+        self.browser.wait("nobody has seen it", "return !document.querySelector('.alert.known')")
+
+    def test_a_note_and_maintenance_are_shown_with_the_alert(self):
+        command("group", "set", "bridge", "weight=2")
+        self.addCleanup(command, "group", "purge", "bridge")
+        self.visit("group/bridge")
+        self.click("main button", "Note")
+        self.save_mark("ask the harbour")
+        self.sees("li", "Note on group bridge by Ann: ask the harbour")
+        self.click("main button", "Plan maintenance")
+        self.save_mark("new paint")
+        self.sees("li", "Maintenance of group bridge by Ann until")
+        self.check_view("marks")
+        command("group", "pause", "bridge")
+        self.addCleanup(command, "group", "resume", "bridge")
+        command("push", "bridge", "x")
+        self.visit()
+        self.sees(".alert.known", ": new paintNote by Ann: ask the harbour")
+        self.visit("events?group=bridge")
+        for left in 1, 0:
+            self.click("li button", "Remove")
+            self.browser.wait("it is removed", "return answers.marks.marks.filter("
+                              "({ by }) => by === 'Ann').length === arguments[0]", left)
+
+    def test_a_lost_worker_stays_listed_and_is_an_event(self):
+        worker = self.start("stint-worker", "mine", "--name", "<b>pit", "--exec", "exec sleep 30")
+        task = command("push", "mine", "x")[0]["task"]
+        self.addCleanup(command, "cancel", task)
+        until("it runs", lambda: command("show", task)[0]["state"] == "running")
+        worker.kill()
+        self.visit("workers")
+        self.sees("table[aria-label='Lost workers'] tr", f"mine {task}")
+        self.check_view("lost")
+        self.click("th a", "<b>pit")
+        self.sees("h1", "What happened to worker <b>pit")
+        self.sees("tbody tr:first-child", "1 attempt lost")
+        for address in f"task/{task}", "group/mine", f"events?task={task}", "events":
+            self.visit(address)
+            self.sees("table[aria-label=Events]", "<b>pit")
+        totals = self.browser.run("""return [...document.querySelectorAll("svg.tall")]
+            .map((chart) => chart.getAttribute("aria-label"))""")
+        self.assertRegex(" ".join(totals), r"^Last hour: .* Last day: (\d{3}) .* Last month: \1 ")
+        self.visit("events?worker=nobody")
+        self.sees("main p", "The broker has recorded no such event.")
+        self.assertIn("too old to keep a history", self.browser.run(
+            "return happened({ timeline: {} }, { query: {} })[0].textContent"))
+
     def test_a_worker_is_drained(self):
         [worker] = [row for row in command("worker") if "drained" in row["groups"]]
         self.visit("worker/" + worker["worker_text"])
@@ -316,7 +440,7 @@ class Page(unittest.TestCase):
         self.visit(f"task/{task}")
         self.sees("pre", shown)
         for address in "", "group/mail", f"tasks?group=mail&reason={EVIL}", f"group/{EVIL}", \
-                f"search?find={EVIL}", "tasks?group=mail":
+                f"search?find={EVIL}", "tasks?group=mail", "events", f"events?worker={EVIL}":
             self.visit(address)
             self.assertFalse(self.browser.run("return window.hacked || document.images.length"))
         self.assertNotIn("Security", "".join(self.browser.log()))
