@@ -125,7 +125,7 @@ part ()
 
 #  In the order of their start; scripts that are not named here are short
 parts=(units sim mutants e2e_{overload,sessions,packages,ways,sqs_clients,page,python,cli,chaos,web,room,mapreduce_edges}
-    tsan leak_test house_test e2e_{stop,steps_kill,node,mapreduce_out,pool,alerts,map,remote,door,sqs,crash,faults} fuzz)
+    tsan leak_test house_test e2e_{stop,steps_kill,node,mapreduce_out,pool,alerts,hour,map,remote,door,sqs,crash,faults} fuzz)
 mapfile -t parts < <(printf '%s\n' "${parts[@]}" "$(cd tests/e2e && printf '%s\n' e2e_*.sh | sed 's/\.sh$//')" |
     awk -v some="${E2E:-}" 'index ($0, some) && !begun [$0]++')
 for name in "${parts[@]}"; do part "$name"; done

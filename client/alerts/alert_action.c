@@ -72,14 +72,13 @@ s_offer_dead (alert_t *alert)
 //  groups. Offers none if they would not serve all.
 
 static void
-s_offer_workers (alert_t *alert)
+s_offer_workers (alert_t *alert, const char *label)
 {
     char groups [STINT_GROUPS_MAX * (STINT_GROUP_MAX + 1) + 1];
-    const char *label = "start a worker";
     size_t left = 0, count = 0, size = 0;
     for (size_t at = 0; at < alert->part_count; at++)
         left += s_is (&alert->parts [at], "no_worker");
-    if (left > (ALERT_ACTIONS - 1 - alert->action_count) * STINT_GROUPS_MAX)
+    if (left > (size_t) (ALERT_ACTIONS - 2) * STINT_GROUPS_MAX)
         return;
     for (size_t at = 0; left > 0; at++) {
         if (!s_is (&alert->parts [at], "no_worker"))
@@ -138,15 +137,17 @@ static void
 s_offer_all (alert_t *alert, const char *options)
 {
     char word [ALERT_TEXT_SIZE];
+    if (s_is (alert, "worker_gone"))
+        s_offer_workers (alert, "start a worker");
+    //  Draining the last worker of a group would not make its tasks run
+    if (s_is (alert, "unable"))
+        s_offer_workers (alert, "install the program there, or start a worker");
     if (s_is (alert, "dead"))
         s_offer_dead (alert);
     else
         s_offer_advice (alert);
     if ((s_is (alert, "put_off") || s_is (alert, "slow")) && alert->task > 0)
         s_offer (alert, "cancel", "cancel the task", "stint cancel %" PRIu64, alert->task);
-    //  Groups that have never had a common worker need different programs
-    if (!s_is (alert, "no_worker"))
-        s_offer_workers (alert);
     if (alert->part_count > 1)
         s_offer (alert, "open", "open", "stint alerts %s", alert_quote (alert->id, word));
     if (!*alert->advice && alert->action_count > 0)

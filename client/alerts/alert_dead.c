@@ -11,7 +11,7 @@
 #include "answer.h"
 #include "text.h"
 
-#define GROWS_MS 300000  //  A reason grows for so long after its last task has died
+#define GROWS_MS 60000   //  A reason grows for so long after its last task has died
 #define NAME_SIZE 80     //  Size of the name of a group, with its final null
 #define REASON_SIZE 280  //  Size of a reason, or of an example, with its final null
 

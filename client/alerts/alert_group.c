@@ -9,6 +9,7 @@
 #include "alert_dead.h"
 #include "alert_fold.h"
 #include "alert_gate.h"
+#include "alert_long.h"
 #include "alert_order.h"
 #include "answer.h"
 #include "stint_cause.h"
@@ -272,6 +273,7 @@ alert_group (alerts_t *self, stint_bytes_t group, uint64_t uptime_ms)
     s_full (self, group, name);
     s_stopped (self, group, name);
     s_waiting (self, group, name, uptime_ms);
+    alert_slow (self, group, name);
     s_put_off (self, group, name);
     s_unanswered (self, group, name);
     s_denied (self, group, name);

@@ -8,6 +8,7 @@
 
 #include "alert_fold.h"
 #include "answer.h"
+#include "stint_client_marks.h"
 #include "stint_clock.h"
 #include "stint_memory.h"
 #include "text.h"
@@ -47,8 +48,7 @@ stint_status_t
 alerts_read_marks (alerts_t *self, stint_client_t *client)
 {
     stint_bytes_t answer;
-    stint_status_t status =
-        stint_client_query (client, &(stint_query_t){.what = "marks"}, &answer);
+    stint_status_t status = stint_client_marks (client, NULL, &answer);
     if (status == STINT_OK)
         alerts_take_marks (self, answer);
     if (status != STINT_ERR_INVALID)
@@ -73,6 +73,15 @@ alerts_find_mark (const alerts_t *self, const char *kind, const char *key)
             return mark;
     }
     return NULL;
+}
+
+stint_status_t
+alert_mark_remove (stint_client_t *client, const alert_mark_t *mark)
+{
+    stint_mark_t same = {.kind = mark->kind,
+                         .alert = *mark->alert ? mark->alert : NULL,
+                         .group = *mark->group ? mark->group : NULL};
+    return stint_client_mark_remove (client, &same);
 }
 
 //  ---------------------------------------------------------------------------------
@@ -126,6 +135,9 @@ static bool
 s_has_seen (const alert_mark_t *mark, const alert_t *alert, int64_t now)
 {
     char key [ALERT_KEY_SIZE];
+    //  The author of the mark may have no right to manage another group
+    if (*mark->group && strcmp (mark->group, alert->group) != 0)
+        return false;
     if (alert_is_durable (alert) && alert->since_ms > 0
         && now - (int64_t) alert->since_ms > mark->from + EARLY_MS)
         return false;

@@ -7,6 +7,10 @@
 #include "alert_list.h"
 
 #define ALERT_WORKER "worker:"  //  Begins `alert` of the maintenance of a worker
+#define ALERT_SEEN_MS 14400000  //  Default duration of the mark "seen"
+
+//  Why nothing can be marked if `marked` is false
+#define ALERT_UNMARKED "the broker is too old to keep marks: upgrade it"
 
 //  Replaces the marks of the list by those of the broker. A broker that is too old to have
 //  any is no error: `marked` is false then.
@@ -25,6 +29,9 @@ const alert_mark_t *alerts_find_mark (const alerts_t *self, const char *kind,
 //  Sets `seen`, `maintenance` and `note` of all lines and parts, as they are at a time of
 //  day.
 void alerts_mark (alerts_t *self, int64_t now);
+
+//  Removes a mark at the broker.
+stint_status_t alert_mark_remove (stint_client_t *client, const alert_mark_t *mark);
 
 //  Writes `seen by ann, until 09:00: "I restart it"`, or the like for the other kinds.
 //  Returns `text`.

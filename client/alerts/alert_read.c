@@ -11,6 +11,7 @@
 #include "alert_dead.h"
 #include "alert_fold.h"
 #include "alert_group.h"
+#include "alert_long.h"
 #include "alert_marks.h"
 #include "alert_order.h"
 #include "alert_row.h"
@@ -158,14 +159,18 @@ alerts_end (alerts_t *self, stint_client_t *client)
     static const struct {
         const char *name;
         alert_row_fn *take;
-    } lists [] = {
-        {"schedules", alert_schedule}, {"batches", alert_batch}, {"workers", alert_worker}};
+    } lists [] = {{"schedules", alert_schedule},
+                  {"batches", alert_batch},
+                  {"workers", alert_worker},
+                  {"locks", alert_lock}};
     stint_status_t status = alerts_examine (self, client);
     if (status == STINT_OK)
         status = alerts_take_failures (self, client);
     alerts_index (self);
     for (size_t at = 0; at < sizeof lists / sizeof lists [0] && status == STINT_OK; at++)
         status = alerts_ask (self, client, lists [at].name, lists [at].take);
+    if (status == STINT_OK)
+        status = alerts_examine_long (self, client);
     if (status == STINT_OK)
         status = alerts_read_marks (self, client);
     if (status != STINT_OK)

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "alert_dead.h"
+#include "alert_order.h"
 #include "stint_memory.h"
 
 #define UNKNOWN -1                 //  Severity of an alert that nobody was told of
@@ -70,6 +71,45 @@ s_may_last (const told_row_t *row, bool gone, bool young)
     return known && !row->missed && (gone || (young && !alert_is_durable (&row->alert)));
 }
 
+//  Returns true if two lines tell of the same trouble, at least in a part.
+
+static bool
+s_overlap (const alert_t *one, const alert_t *other)
+{
+    for (size_t at = 0; at < one->part_count; at++) {
+        if (alert_includes (other, one->parts [at].id))
+            return true;
+    }
+    return alert_includes (other, one->id) || strcmp (other->cause, one->id) == 0;
+}
+
+//  Passes on what people know of a line that has just left the list to the lines that have
+//  taken over its parts, so that it neither ends nor begins again.
+
+static void
+s_hand_over (told_row_t *rows, size_t count, told_row_t *old)
+{
+    bool replaced = false;
+    for (size_t at = 0; at < count; at++) {
+        told_row_t *row = &rows [at];
+        if (row->missed || !s_overlap (&old->alert, &row->alert))
+            continue;
+        replaced = true;
+        if (row->severity != UNKNOWN || row->event != TOLD_NOTHING) {
+            row->count += old->count;
+            continue;
+        }
+        alert_t alert = row->alert;
+        *row = *old;
+        row->alert = alert;
+        row->missed = 0;
+    }
+    if (!replaced)
+        return;
+    old->severity = UNKNOWN;
+    old->event = TOLD_NOTHING;
+}
+
 //  Keeps alerts about dead tasks that are in the list in another form: the reasons of a
 //  group are one alert if there are many.
 
@@ -77,7 +117,8 @@ static void
 s_keep_covered (told_row_t *rows, size_t count, int64_t now)
 {
     for (size_t at = 0; at < count; at++) {
-        for (size_t by = 0; by < count && rows [at].missed == now; by++) {
+        for (size_t by = 0;
+             by < count && rows [at].missed == now && rows [at].severity != UNKNOWN; by++) {
             if (!rows [by].missed && alert_covers (&rows [by].alert, &rows [at].alert))
                 rows [at].missed = 0;
         }
@@ -127,6 +168,10 @@ told_take (told_t *self, alerts_t *alerts, int64_t now)
         old += order <= 0;
         new += order >= 0;
     }
+    for (size_t at = 0; at < kept; at++) {
+        if (rows [at].missed && rows [at].missed == now)
+            s_hand_over (rows, kept, &rows [at]);
+    }
     s_keep_covered (rows, kept, now);
     free (self->rows);
     self->rows = rows;
@@ -145,13 +190,15 @@ s_event (const told_t *self, const told_row_t *row, int64_t now)
     bool known = row->severity != UNKNOWN;
     if (row->missed)
         return known && now - row->missed >= self->hold_ms ? TOLD_ENDED : TOLD_NOTHING;
+    if (row->alert.maintenance)
+        return TOLD_NOTHING;
     if (!known)
         return now - row->seen >= self->hold_ms ? TOLD_BEGAN : TOLD_NOTHING;
     if (row->alert.severity > row->severity
         || (row->count > 0 && row->alert.count / WORSE >= row->count))
         return TOLD_WORSE;
-    return self->repeat_ms > 0 && now - row->told >= self->repeat_ms ? TOLD_STILL
-                                                                     : TOLD_NOTHING;
+    bool due = row->hushed || (self->repeat_ms > 0 && now - row->told >= self->repeat_ms);
+    return due && !row->alert.seen ? TOLD_STILL : TOLD_NOTHING;
 }
 
 size_t
@@ -160,6 +207,12 @@ told_collect (told_t *self, int64_t now)
     size_t count = 0;
     for (size_t at = 0; at < self->count; at++) {
         told_row_t *row = &self->rows [at];
+        //  A person who has seen an alert knows of it
+        if (row->alert.seen && !row->missed && row->severity == UNKNOWN) {
+            row->severity = row->alert.severity;
+            row->count = row->alert.count;
+        }
+        row->hushed |= alert_is_quiet (&row->alert);
         row->event = s_event (self, row, now);
         row->said_severity = row->alert.severity;
         row->said_count = row->alert.count;
@@ -179,6 +232,7 @@ told_confirm (told_t *self, int64_t now)
         row->severity = ended ? UNKNOWN : row->said_severity;
         row->count = row->said_count;
         row->told = now;
+        row->hushed = false;
         row->seen = ended ? now : row->seen;
         row->event = TOLD_NOTHING;
     }

@@ -32,6 +32,7 @@ typedef struct {
     int severity;        //  Severity that people know of; -1: they do not know of the alert
     uint64_t count;      //  Number of tasks that people know of
     int64_t told;        //  When people were told
+    bool hushed;         //  It was seen or explained by maintenance since people were told
     told_event_t event;  //  The change in the present message
     int said_severity;   //  Severity in the present message
     uint64_t said_count;  //  Number of tasks in the present message
@@ -49,10 +50,13 @@ typedef struct {
 //  Takes the alerts out of a list of alerts_read, and leaves the list empty. Alerts that
 //  people know of remain as they were if the list does not show whether they have ended:
 //  the broker is gone, or has just started and does not know them yet. What people know
-//  about the beginning of an alert remains, too.
+//  about the beginning of an alert remains, too. A line that replaces others, because
+//  their common cause has shown, is known if they were.
 void told_take (told_t *self, alerts_t *alerts, int64_t now);
 
 //  Sets the event of each row for a new message. Returns the number of rows with an event.
+//  An alert that somebody has seen is told only if it gets worse or ends, and one that
+//  maintenance explains only if it ends. Both are told when their mark has expired.
 size_t told_collect (told_t *self, int64_t now);
 
 //  Records that people have received the message.

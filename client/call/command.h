@@ -114,6 +114,7 @@ typedef struct {
     bool results;            //  export: --results
     bool forget_steps;       //  export: --without-steps
     watch_wish_t watch_for;  //  alerts, notify, top: all options of these commands
+    mark_wish_t mark;        //  seen, note, maintenance: all options of these commands
 
     char **words;  //  Arguments after the name of the command
     int count;     //  Number of these arguments

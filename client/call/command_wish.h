@@ -58,8 +58,17 @@ typedef struct {
     int64_t gap_ms;       //  notify: --gap
     int64_t every_ms;     //  notify, top: --every
     bool all;             //  notify: --all
+    bool once;            //  notify: --once
     const char *sort;     //  top: --sort
 } watch_wish_t;
+
+//  Options of seen, note and maintenance.
+
+typedef struct {
+    const char *from;   //  maintenance: --from
+    const char *until;  //  --until
+    bool remove;        //  --remove
+} mark_wish_t;
 
 //  Options of step and retry.
 

@@ -289,7 +289,7 @@ command_print_help (const command_t *command)
               "Pushes tasks to a broker and fetches their results. Without a command it\n"
               "prints the status of the broker.\n");
         for (const command_t *const *row = command_table (); *row; row++)
-            printf ("  %-10s  %s\n", (*row)->name, (*row)->summary);
+            printf ("  %-11s  %s\n", (*row)->name, (*row)->summary);
     }
     puts ("\nOptions of all commands:");
     s_print_options (options_common, command ? command->timeout : NULL);

@@ -15,7 +15,8 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "alert_list.h"
+#include "alert_marks.h"
+#include "alert_report.h"
 #include "command_call.h"
 #include "command_options.h"
 #include "command_table.h"
@@ -23,24 +24,27 @@
 #include "stint_memory.h"
 #include "told_message.h"
 
-#define EVERY_MS 5000     //  Default of --every
-#define HOLD_MS 10000     //  Default of --hold
-#define GAP_MS 60000      //  Default of --gap
-#define AGAIN_MS 10000    //  Longest pause after the first failure of the command
-#define PAUSE_MAX 300000  //  Longest pause after any failure
-#define LIMIT_MS 60000    //  Longest duration of the command
-#define KILL_MS 5000      //  Time from SIGTERM to SIGKILL
+#define EVERY_MS 5000      //  Default of --every
+#define HOLD_MS 10000      //  Default of --hold
+#define GAP_MS 60000       //  Default of --gap
+#define REPEAT_MS 3600000  //  Default of --repeat
+#define AGAIN_MS 10000     //  Longest pause after the first failure of the command
+#define PAUSE_MAX 300000   //  Longest pause after any failure
+#define LIMIT_MS 60000     //  Longest duration of the command
+#define KILL_MS 5000       //  Time from SIGTERM to SIGKILL
 
 typedef struct {
-    command_call_t *call;  //  The parsed command line
-    alerts_t alerts;       //  Alerts of the last query
-    told_t told;           //  Alerts that people know of
-    sigset_t before;       //  Signals that were blocked when this program started
-    pid_t pid;             //  The running command; 0: none
-    int64_t started;       //  When it was started
-    int64_t next_query;    //  Time of the next query
-    int64_t next_call;     //  Earliest time of the next command
-    int64_t pause_ms;      //  Pause after the last command; 0: it has succeeded
+    command_call_t *call;   //  The parsed command line
+    alerts_t alerts;        //  Alerts of the last query
+    told_t told;            //  Alerts that people know of
+    alert_report_t report;  //  What the history of the broker lacks
+    bool warned;            //  The user knows that the broker keeps no marks
+    sigset_t before;        //  Signals that were blocked when this program started
+    pid_t pid;              //  The running command; 0: none
+    int64_t started;        //  When it was started
+    int64_t next_query;     //  Time of the next query
+    int64_t next_call;      //  Earliest time of the next command
+    int64_t pause_ms;       //  Pause after the last command; 0: it has succeeded
 } s_notify_t;
 
 //  ---------------------------------------------------------------------------------
@@ -256,17 +260,35 @@ s_wait (const s_notify_t *self)
     return sigtimedwait (&signals, NULL, &time) != SIGINT;
 }
 
+//  Reads the alerts. Nobody can stop repetitions at a broker that keeps no marks, so there
+//  are none by default.
+
+static void
+s_look (s_notify_t *self)
+{
+    const watch_wish_t *wish = &self->call->watch_for;
+    bool answered = alerts_read (&self->alerts, self->call->client) == STINT_OK;
+    if (answered)
+        alerts_report (&self->report, &self->alerts, self->call->client);
+    if (answered && !self->alerts.marked && !self->warned) {
+        self->warned = true;
+        command_notice (self->call, "nobody can mark an alert as seen, and none gets into "
+                                    "the history; " ALERT_UNMARKED);
+    }
+    if (wish->repeat_ms == 0 && !wish->once)
+        self->told.repeat_ms = self->alerts.marked ? REPEAT_MS : 0;
+    told_take (&self->told, &self->alerts, stint_clock_ms ());
+    self->next_query = stint_clock_ms () + wish->every_ms;
+}
+
 static int
 s_run (s_notify_t *self)
 {
     int code = COMMAND_OK;
     for (bool runs = true; runs && code == COMMAND_OK; runs = runs && s_wait (self)) {
         s_reap (self);
-        if (stint_clock_ms () >= self->next_query) {
-            alerts_read (&self->alerts, self->call->client);
-            told_take (&self->told, &self->alerts, stint_clock_ms ());
-            self->next_query = stint_clock_ms () + self->call->watch_for.every_ms;
-        }
+        if (stint_clock_ms () >= self->next_query)
+            s_look (self);
         code = s_tell (self);
     }
     //  Give a running command the time to end, so that its alerts are not told again
@@ -293,6 +315,9 @@ static int
 s_on_notify (command_call_t *call)
 {
     watch_wish_t *wish = &call->watch_for;
+    if (wish->once && wish->repeat_ms > 0)
+        return command_fail (COMMAND_USAGE, "leave out one of them",
+                             "notify: --once contradicts --repeat");
     s_set_defaults (wish);
     s_notify_t self = {.call = call, .alerts = {.late_ms = (uint64_t) wish->late_ms}};
     self.told.hold_ms = wish->hold_ms;
@@ -324,7 +349,8 @@ static const command_option_t s_options [] = {
     OPTION_TIME ("gap", 0, watch_for.gap_ms, INT64_MAX / 4,
                  "time between two calls; changes meanwhile are one call (default 1m)"),
     OPTION_TIME ("repeat", 0, watch_for.repeat_ms, INT64_MAX / 4,
-                 "tell persisting alerts again after this time (default: never)"),
+                 "tell again what nobody has seen, after this time (default 1h)"),
+    OPTION_SWITCH ("once", 0, watch_for.once, "do not tell again what nobody has seen"),
     OPTION_TIME ("every", 0, watch_for.every_ms, INT64_MAX / 4,
                  "ask the broker at this interval (default 5s)"),
     OPTION_TIME ("late", 0, watch_for.late_ms, INT64_MAX / 4,
@@ -339,7 +365,8 @@ static const char s_notify_text [] =
     "Runs until it is stopped, and calls COMMAND when an alert of stint alerts begins,\n"
     "gets worse or ends. A broker that does not answer is an alert, too. Changes that\n"
     "come together are one call. A call that fails or takes more than a minute is\n"
-    "repeated.\n"
+    "repeated. Alerts are told again until somebody runs stint seen; those that\n"
+    "stint maintenance explains are not told.\n"
     "\n"
     "    $STINT_ALERT_TEXT      one line about the worst change\n"
     "    $STINT_ALERT_DETAILS   all changes, with commands that help\n"

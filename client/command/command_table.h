@@ -28,6 +28,9 @@
     DO (status)                                                                            \
     DO (alerts)                                                                            \
     DO (notify)                                                                            \
+    DO (seen)                                                                              \
+    DO (note)                                                                              \
+    DO (maintenance)                                                                       \
     DO (top)                                                                               \
     DO (ls)                                                                                \
     DO (show)                                                                              \

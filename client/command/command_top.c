@@ -240,6 +240,18 @@ s_answer (s_top_t *self, int key)
     self->next = 0;
 }
 
+//  Returns true if a key selects an action of an alert that only shows something.
+
+static bool
+s_opens (const top_state_t *state, int key)
+{
+    const alert_t *alert = top_state_alert (state);
+    if (!alert || key < '1' || key >= '1' + (int) alert->action_count)
+        return false;
+    const char *name = alert->actions [key - '1'].name;
+    return strcmp (name, "open") == 0 || strcmp (name, "input") == 0;
+}
+
 static void
 s_press (s_top_t *self, int key)
 {
@@ -263,7 +275,7 @@ s_press (s_top_t *self, int key)
         s_show_view (state, (top_view_t) (view - views));
     else if (key == '\t')
         s_show_view (state, (top_view_t) ((state->view + 1) % TOP_VIEWS));
-    else if (key == '\n' || key == '\r')
+    else if (key == '\n' || key == '\r' || s_opens (state, key))
         top_page_write (state, self->call->client, top_screen_width (self->screen));
     else if (key == '/')
         state->filtering = true;
@@ -418,7 +430,8 @@ static const char s_top_text [] =
     "    s, S           sort by the next column; turn the order round\n"
     "    /              show only names with this text; escape shows all\n"
     "    r p d u        retry dead tasks, pause, drain, resume; asks first\n"
-    "    x              do what the selected alert advises; asks first\n";
+    "    1 to 4, x      an action of the selected alert, or the advised one; asks first\n"
+    "    o              \"on it\": mark the selected alert as seen, for 4 hours\n";
 
 const command_t command_top = {
     .name = "top",

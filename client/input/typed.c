@@ -10,6 +10,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 
 #include "span.h"
 #include "stint_memory.h"
@@ -129,4 +130,45 @@ typed_tasks (char *const *words, int *count)
     free (texts);
     *count = (int) found;
     return tasks;
+}
+
+//  Reads a date and a time of day, or only a time of day, into parts of the local time.
+
+static bool
+s_read_moment (const char *text, const char *format, struct tm *parts)
+{
+    struct tm read = *parts;
+    const char *end = strptime (text, format, &read);
+    if (!end || *end)
+        return false;
+    *parts = read;
+    parts->tm_sec = 0;
+    parts->tm_isdst = -1;
+    return true;
+}
+
+bool
+typed_moment (const char *text, int64_t after, int64_t *at)
+{
+    int64_t ms;
+    struct tm parts;
+    time_t seconds = (time_t) (after / 1000);
+    if (stint_units_parse_duration (text, &ms))
+        return !__builtin_add_overflow (after, ms, at);
+    if (!localtime_r (&seconds, &parts))
+        return false;
+    if (s_read_moment (text, "%Y-%m-%d %H:%M", &parts)
+        || s_read_moment (text, "%Y-%m-%dT%H:%M", &parts)) {
+        int day = parts.tm_mday;
+        *at = (int64_t) mktime (&parts) * 1000;
+        return parts.tm_mday == day;  //  Not the 30th of February
+    }
+    if (!s_read_moment (text, "%H:%M", &parts))
+        return false;
+    struct tm tomorrow = parts;
+    tomorrow.tm_mday++;
+    *at = (int64_t) mktime (&parts) * 1000;
+    if (*at <= after)
+        *at = (int64_t) mktime (&tomorrow) * 1000;
+    return true;
 }

@@ -4,7 +4,9 @@
 #ifndef CLIENT_TYPED_H
 #define CLIENT_TYPED_H
 
+#include <stdbool.h>
 #include <stddef.h>
+#include <stdint.h>
 
 #define TYPED_ZONE_SIZE 8  //  Size of a converted time zone
 
@@ -18,6 +20,11 @@ const char *typed_zone (const char *text, char zone [TYPED_ZONE_SIZE]);
 //  second number has no unit. Returns null if the interval is valid, and for all other
 //  schedules.
 const char *typed_bad_span (const char *line);
+
+//  Converts a moment to ms since 1970: "9:00" is the next such time of day after `after`,
+//  "2h" is so long after it, and "2027-01-31 9:00" is itself, all in the local time zone.
+//  Returns false for other texts.
+bool typed_moment (const char *text, int64_t after, int64_t *at);
 
 //  Expands words such as "17,18" and "20-22" to words with one task number each. Words that
 //  are not numbers remain unchanged. Sets *count to the number of returned words. The

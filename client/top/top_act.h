@@ -12,23 +12,29 @@ typedef enum {
     TOP_RETRY,
     TOP_PAUSE,
     TOP_DRAIN,
-    TOP_RESUME
+    TOP_RESUME,
+    TOP_DROP,
+    TOP_CANCEL,
+    TOP_RAISE,
+    TOP_BREAK,
+    TOP_SEE
 } top_verb_t;
 
-//  An action on a group, a batch, a schedule, a worker or a task.
+//  An action on a group, a batch, a schedule, a worker, a task, a lock or an alert.
 
 typedef struct {
     top_verb_t verb;     //  What to do; TOP_NO_ACT: nothing
     char group [80];     //  The group; "": none
     char batch [80];     //  Name of the batch in this group; "": the whole group
     char schedule [80];  //  The schedule; "": none
-    char reason [280];   //  Retry only the tasks that have failed for this reason; "": all
-    uint64_t number;     //  Number of the batch, the worker or the task
+    char reason [280];   //  Only tasks that have failed for this reason; the setting; or ""
+    char name [280];     //  The lock, or the key of the alert
+    uint64_t number;  //  Number of the batch, the worker or the task; token, value or end
 } top_act_t;
 
-//  Prepares the action of a key ('r', 'p', 'd', 'u' or 'x') for the selected row, and
-//  writes a question to state->question. If the row has no such action, writes a message
-//  instead, and returns TOP_NO_ACT as the verb.
+//  Prepares the action of a key ('r', 'p', 'd', 'u'; for an alert 'x', 'o' or a digit) for
+//  the selected row, and writes a question to state->question. If the row has no such
+//  action, writes a message instead, and returns TOP_NO_ACT as the verb.
 top_act_t top_act_ask (top_state_t *state, int key);
 
 //  Does it, and writes to state->message what has changed. `by` is the user for the broker.

@@ -7,6 +7,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "alert_order.h"
+#include "alert_print.h"
 #include "text.h"
 #include "top_screen.h"
 
@@ -88,12 +90,17 @@ static void
 s_draw_alert (const top_paper_t *paper, const alert_t *alert, bool selected)
 {
     char line [LINE_SIZE];
+    const char *by = alert->maintenance ? alert->maintenance->by
+                     : alert->seen      ? alert->seen->by
+                                        : "";
     const char *color = selected                         ? TOP_REVERSE
+                        : alert_is_quiet (alert)         ? ""
                         : alert->severity == ALERT_FAILS ? TOP_RED
                         : alert->severity == ALERT_WAITS ? TOP_YELLOW
                                                          : "";
-    snprintf (line, sizeof line, "%s%-7s%s  %s", color, alert_word (alert->severity),
-              *color && !selected ? TOP_PLAIN : "", alert->text);
+    snprintf (line, sizeof line, "%s%-7s%s  %s%s%s%s", color, alert_label (alert),
+              *color && !selected ? TOP_PLAIN : "", *by ? "by " : "", by, *by ? ": " : "",
+              alert->text);
     paper->add (paper->context, line);
 }
 
@@ -254,21 +261,28 @@ s_draw_table (top_state_t *state, const top_paper_t *paper, size_t room)
                     paper->height > 0 && at == state->selected, paper);
 }
 
-//  Draws the list of alerts, and the advice of the selected one below it.
+//  Draws the list of alerts, and the actions of the selected one below it, with their keys.
 
 static void
 s_draw_list (top_state_t *state, const top_paper_t *paper, size_t room)
 {
     const alerts_t *alerts = &state->alerts;
+    const alert_t *chosen = top_state_alert (state);
+    size_t actions = chosen ? chosen->action_count : 0;
+    actions = actions < room ? actions : room - 1;
+    room -= actions;
     s_scroll (state, room);
     if (alerts->count == 0)
         paper->add (paper->context, alerts_all_clear (alerts));
     for (size_t at = state->first; at < alerts->count && at < state->first + room; at++) {
-        char line [LINE_SIZE];
-        s_draw_alert (paper, &alerts->list [at], at == state->selected);
-        snprintf (line, sizeof line, "         try: %s", alerts->list [at].advice);
-        if (at == state->selected)
-            paper->add (paper->context, *alerts->list [at].advice ? line : "");
+        const alert_t *alert = &alerts->list [at];
+        s_draw_alert (paper, alert, alert == chosen);
+        for (size_t key = 0; key < actions && alert == chosen; key++) {
+            char line [LINE_SIZE];
+            snprintf (line, sizeof line, "      %zu  %s: %s", key + 1,
+                      alert->actions [key].label, alert->actions [key].command);
+            paper->add (paper->context, line);
+        }
     }
 }
 
@@ -299,7 +313,7 @@ s_draw_end (const top_state_t *state, const top_paper_t *paper)
         [TOP_GROUPS] = "enter look  r retry  p pause  d drain  u resume",
         [TOP_WORKERS] = "enter look  d drain",
         [TOP_BATCHES] = "enter look  r retry  p pause  u resume",
-        [TOP_ALERTS] = "enter look  x do what it advises"};
+        [TOP_ALERTS] = "enter open  1-4 act  o on it"};
     char line [LINE_SIZE];
     if (*state->question)
         snprintf (line, sizeof line, TOP_BOLD "%s  y/n", state->question);
@@ -337,7 +351,7 @@ top_draw (top_state_t *state, const top_paper_t *paper)
     if (state->page)
         s_draw_page (state, paper, room);
     else if (room > 0 && state->view == TOP_ALERTS)
-        s_draw_list (state, paper, room - 1);
+        s_draw_list (state, paper, room);
     else if (room > 0)
         s_draw_table (state, paper, room - 1);
     s_draw_end (state, paper);

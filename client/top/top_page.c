@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "alert_print.h"
 #include "answer.h"
 #include "stint_client_tasks.h"
 #include "stint_memory.h"
@@ -145,15 +146,16 @@ s_add_tasks (s_page_t *self, stint_query_t query, uint64_t worker)
     }
 }
 
-//  Adds the error of a dead task.
+//  Adds the beginning of the payload of a task, or of its error.
 
 static void
-s_add_error (s_page_t *self, uint64_t task)
+s_add_body (s_page_t *self, uint64_t task, bool payload)
 {
     stint_result_t result;
-    if (stint_client_read (self->client, task, false, &result) != STINT_OK)
+    if (stint_client_read (self->client, task, payload, &result) != STINT_OK
+        || result.result.size == 0)
         return;
-    s_add (self, "\ntask %" PRIu64 ":", task);
+    s_add (self, "\n%stask %" PRIu64 ":", payload ? "input of " : "", task);
     for (int at = 0; at < ERROR_LINES && result.result.size > 0; at++) {
         char line [1040];
         s_add (self, "%s", text_next_line (&result.result, line, sizeof line));
@@ -164,13 +166,28 @@ s_add_error (s_page_t *self, uint64_t task)
 //  Pages
 
 static void
+s_add_help (s_page_t *self, const alert_t *alert)
+{
+    char help [ALERT_HELP_SIZE];
+    char *rest = alert_help (alert, help);
+    for (char *line; (line = strsep (&rest, "\n")) && *line;)
+        s_add (self, "  %s", line + strspn (line, " "));
+}
+
+static void
 s_write_alert (s_page_t *self, const alert_t *alert)
 {
-    s_add (self, "%s\n", alert->text);
-    if (*alert->advice)
-        s_add (self, "try: %s", alert->advice);
-    if (alert->task > 0)
-        s_add_error (self, alert->task);
+    s_add (self, "%s", alert->text);
+    s_add_help (self, alert);
+    for (size_t at = 0; at < alert->part_count && at < ALERT_PARTS_SHOWN; at++) {
+        s_add (self, "%s%s", at == 0 ? "\n" : "", alert->parts [at].text);
+        s_add_help (self, &alert->parts [at]);
+    }
+    if (alert->task == 0)
+        return;
+    s_add_body (self, alert->task, false);
+    if (alert->action_count > 0 && strcmp (alert->actions [0].name, "input") == 0)
+        s_add_body (self, alert->task, true);
 }
 
 static void

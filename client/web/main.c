@@ -191,8 +191,8 @@ s_open (const web_options_t *options, program_t *self)
     if (!peeks)
         return STINT_PROGRAM_DENIED;
     self->mail = web_mail_new ();
-    self->keeper = web_keeper_new (looks, self->mail, true);
-    self->peeker = web_keeper_new (peeks, self->mail, false);
+    self->keeper = web_keeper_new (looks, self->mail, true, !options->read_only);
+    self->peeker = web_keeper_new (peeks, self->mail, false, false);
     return STINT_PROGRAM_GO_ON;
 }
 

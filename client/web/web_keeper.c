@@ -11,7 +11,7 @@
 #include <stdlib.h>
 #include <time.h>
 
-#include "alert.h"
+#include "alert_report.h"
 #include "answer.h"
 #include "pages.h"
 #include "stint_clock.h"
@@ -47,6 +47,8 @@ struct web_keeper {
     int64_t look_at;         //  When to look at the broker next
     int64_t look_ms;         //  How long that usually takes
     alerts_t alerts;         //  What needs a person
+    bool reports;            //  Alerts are reported to the history of the broker
+    alert_report_t report;   //  What the history of the broker lacks of that
     int64_t alert_at;        //  When to look for them next
     int64_t alert_ms;        //  How long that usually takes
     int64_t histogram_at;    //  When to ask for histograms next
@@ -116,6 +118,8 @@ s_ask_rest (web_keeper_t *self, web_ask_t *ask)
     if (status != STINT_OK)
         return status;
     ask->alerts = web_alerts_new (&self->alerts);
+    if (self->reports)
+        alerts_report (&self->report, &self->alerts, self->client);
     int64_t now = stint_clock_ms ();
     self->alert_at = now + web_keeper_wait (&self->alert_ms, now - began, ALERTS_MS);
     return STINT_OK;
@@ -256,13 +260,14 @@ s_run (void *argument)
 //  The thread of the visitors
 
 web_keeper_t *
-web_keeper_new (stint_client_t *client, web_mail_t *out, bool looks)
+web_keeper_new (stint_client_t *client, web_mail_t *out, bool looks, bool reports)
 {
     web_keeper_t *self = stint_make (1, sizeof *self);
     self->in = web_mail_new ();
     self->out = out;
     self->client = client;
     self->looks = looks;
+    self->reports = reports;
     sigset_t all, before;
     sigfillset (&all);
     pthread_sigmask (SIG_SETMASK, &all, &before);

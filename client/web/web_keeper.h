@@ -17,7 +17,9 @@ typedef struct web_keeper web_keeper_t;
 //  Starts the thread, which takes the client and destroys it. Messages for the visitors go
 //  into `out`, which must live as long as the thread. If `looks` is false, the thread only
 //  answers questions, and connects to the broker when the first one comes.
-web_keeper_t *web_keeper_new (stint_client_t *client, web_mail_t *out, bool looks);
+//  With `reports`, it tells the broker when alerts begin and end.
+web_keeper_t *web_keeper_new (stint_client_t *client, web_mail_t *out, bool looks,
+                              bool reports);
 
 //  Returns the mailbox for questions, which the keeper owns.
 web_mail_t *web_keeper_mail (web_keeper_t *self);

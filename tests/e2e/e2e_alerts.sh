@@ -247,7 +247,8 @@ heed 'of "render"' 's/COMMAND/cat/'
 expect '^waits +worker broken one cannot run its program, for .*: exit 127: .*missing: not found; 1 task of "broken" waits$'
 says '-  1 task of "broken" waits: worker broken one serves the group and cannot run its program' stint alerts broken ||
     fail "no alert for the group: $(cat "$home/said")"
-heed '^waits +worker broken one'
+eval "$(sed -n 's/^ *drain the worker: //p' "$home/alerts")" 2> "$home/heeded" || fail "no drain: $(cat "$home/heeded")"
+await 20 'the worker is no alert' ended '^waits +worker broken one'
 stint -q cancel --group broken || fail 'no cancel'
 await 10 'all is well' ended '^(waits|FAILS|stopped)'
 

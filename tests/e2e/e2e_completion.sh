@@ -58,7 +58,7 @@ candidates ':files' stint map mail ''
 candidates ':folders' stint map mail --out ''
 candidates ':programs' stint run ''
 candidates ':programs' stint lock door -- ''
-candidates 'map mapreduce' stint help ma
+candidates 'map mapreduce maintenance' stint help ma
 candidates '-' stint push mail ''
 candidates '' stint nonsense ''
 

@@ -99,6 +99,13 @@ try_programs ()
         exchange "old-broker-$release-${STINT_BROKER%%:*}" "$bin" "$bin"
     done
     try_http "$release"
+    says '^nothing needs a person' stint alerts || fail "alerts at $release: $(cat "$home/said")"
+    if ! stint -q seen 2> /dev/null; then
+        says 'too old to keep marks: upgrade it' stint note mail x || fail "a note at $release: $(cat "$home/said")"
+        begin notify stint notify
+        await 10 'notify says what it cannot do' grep -q 'nobody can mark an alert as seen' "$home/notify.log"
+        murder "$last"
+    fi
     kill "$broker" && end 10 "$broker"
     STINT_BROKER=$before
 }

@@ -23,6 +23,20 @@ begin late stint-broker --ephemeral --listen "ipc://$home/late.sock"
 stint -b "ipc://$home/late.sock" --timeout 20s -q group drain closed || fail 'no group that drains'
 stint -b "ipc://$home/late.sock" schedule set nightly closed '@every 1s' > /dev/null || fail 'no schedule'
 
+#  A third broker, with alerts that keys can mend
+acts=ipc://$home/acts.sock
+begin acts stint-broker --ephemeral --listen "$acts"
+begin photos stint-worker -b "$acts" photos --exec 'exit 65'
+begin later stint-worker -b "$acts" later --exec 'exit 75'
+stint -b "$acts" --timeout 20s -q push photos cat.txt --wait > /dev/null 2>&1
+stint -b "$acts" -q group set small max_tasks=1 || fail 'no group'
+stint -b "$acts" -q push small x --delay 1h > /dev/null || fail 'no push'
+begin refused stint -b "$acts" push small x --delay 1h
+await 20 'the group is full' says ' is full' stint -b "$acts" alerts
+murder "$last"
+stint -b "$acts" -q group set later put_off_max=1s backoff=10ms || fail 'no group'
+stint -b "$acts" -q push later x > /dev/null || fail 'no push'
+
 #  Without a terminal it prints one frame
 stint top > "$home/frame" || fail "it fails without a terminal: $(cat "$home/frame")"
 grep -q '^mail  *0  *-  *0  *3 ' "$home/frame" || fail "no row of the group: $(cat "$home/frame")"
@@ -77,7 +91,7 @@ screen.expect(r"^mail +0 +- +0 +3 ")
 screen.expect(r"^enter look .* q quit$")
 assert all(len(line) <= 80 for line in screen.lines.values()), screen.text()
 screen.press(b"/mail\n", r"only: mail")
-screen.press(b"r", r"^retry the dead tasks of mail\?  y/n")
+screen.press(b"r", r"^retry 3 dead tasks of mail\?  y/n")
 screen.press(b"n", r"^enter look")
 screen.press(b"p", r"^start no more tasks of mail\?  y/n")
 screen.press(b"y", r"^pause: mail")
@@ -91,6 +105,12 @@ screen.press(b"\x1b", r"^w 1 ")
 screen.press(b"d", r"^finish the running tasks and end w 1\?")
 screen.press(b"y", r"^drain: the worker was told")
 screen.press(b"a", r"^FAILS .*mail")
+screen.press(b"o", r"^tell others that you take care of dead:mail:\w+ until \d\d:\d\d\?  y/n")
+screen.press(b"y", r"^seen +by .*: 3 tasks of .mail. are dead")
+screen.press(b"\n", r"^  seen by .*, until ")
+screen.press(b"\x1b", r"^ +1  try again: stint retry")
+screen.press(b"x", r'^run 3 tasks of "mail" again\?  y/n')
+screen.press(b"n", r"^enter open")
 screen.press(b"g\x1b[15~\x1b[F", r"^enter look")  # F5 is no key of it
 
 #  The program stands still, so that no line of the old size comes after the change
@@ -108,9 +128,26 @@ screen.end(0)
 #  The advice for a schedule is about the schedule, not about a worker
 screen = Screen(24, 80, STINT_BROKER=os.environ["STINT_BROKER"].replace("broker.sock", "late.sock"))
 screen.expect(r'^waits +schedule "nightly" has missed a run')
-screen.press(b"a", r"^ +try: stint schedule resume nightly")
-screen.press(b"x", r"^stint schedule resume nightly  y/n")
+screen.press(b"a", r"^ +1  resume: stint schedule resume nightly")
+screen.press(b"x", r'^resume schedule "nightly"\?  y/n')
 screen.press(b"y", r"^resume: nightly")
+os.write(screen.ours, b"q")
+screen.end(0)
+
+#  The keys of alerts: a wrong input is shown and deleted, a limit raised, a task cancelled
+acts = os.environ["STINT_BROKER"].replace("broker.sock", "acts.sock")
+screen = Screen(24, 80, STINT_BROKER=acts)
+screen.expect(r"put off again")
+screen.press(b"a", r"^ +2  delete: stint drop")
+screen.press(b"1", r"^input of task 1:")
+screen.expect(r"^cat.txt")
+screen.press(b"\x1b", r"^ +2  delete: stint drop")
+screen.press(b"2", r'^delete 1 task of "photos" for good\?  y/n')
+screen.press(b"y", r"^ +1  raise the limit")
+screen.press(b"1", r'^set max_tasks of "small" to 2\?  y/n')
+screen.press(b"y", r"^ +2  cancel the task")
+screen.press(b"2", r'^cancel task 3 of "later"\?  y/n')
+screen.press(b"y", r"^nothing needs a person")
 os.write(screen.ours, b"q")
 screen.end(0)
 

@@ -4,7 +4,7 @@
 #
 #  Usage, behind scene.sh and with a broker that runs:   . tests/e2e/hour.sh; hour_begin; hour_await
 #
-#  The programs of the groups "backup" and "license" succeed once $home/mended exists.
+#  The program of the group "backup" succeeds once $home/mended exists.
 
 #  $home and $last are set by scene.sh, and the shells of workers expand their own lines.
 # shellcheck disable=SC2154,SC2016
@@ -70,7 +70,7 @@ hour_put_off ()
 {
     stint -q group set license put_off_max=1s backoff=200ms || fail 'no group'
     begin license stint-worker license --name cad-1 \
-        --exec "[ -e '$home/mended' ] || { echo 'no license is free' >&2; exit 75; }"
+        --exec 'echo "no license is free" >&2; exit 75'
     hour_push license bridge.dwg
 }
 

@@ -163,6 +163,24 @@ Test (alert, a_message_that_does_not_come_is_an_alert_after_that_time_too)
     cr_expect_str_eq (s_alerts.list [0].advice, "stint explain g");
 }
 
+//  Returns the alerts of a group whose longest task has run for so long.
+
+static const char *
+s_look_slow (uint64_t ran, uint64_t usual, uint64_t most, uint64_t count)
+{
+    return LOOK (UINT64_MAX, {"longest_task", 7}, {"longest_ran", ran}, {"usual", usual},
+                 {"usual_most", most}, {"usual_count", count});
+}
+
+Test (alert, a_task_is_slow_only_far_beyond_all_that_its_group_knows)
+{
+    cr_expect_str_eq (s_look_slow (60000, 1000, 2000, 5), "1 slow:g");
+    cr_expect_str_eq (s_look_slow (60000, 1000, 2000, 4), "");
+    cr_expect_str_eq (s_look_slow (60000, 6000, 6000, 5), "");
+    cr_expect_str_eq (s_look_slow (60000, 1000, 30000, 5), "");
+    cr_expect_str_eq (s_look_slow (ALERT_WAIT_MS - 1, 1, 1, 5), "");
+}
+
 Test (alert, ended_tasks_do_not_fill_a_group)
 {
     cr_expect_str_eq (LOOK (UINT64_MAX, {"max_tasks", 5}, {"delayed", 4}, {"done", 9}), "");

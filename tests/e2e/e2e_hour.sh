@@ -1,0 +1,115 @@
+#!/bin/bash
+#  Nine causes of trouble at once: each is one line, is mended from there, and is told once.
+#  SPDX-License-Identifier: MPL-2.0
+#
+#    STINT_BIN    directory of the programs                           (.build/release)
+#
+#  The person on call reads only the first five lines, and types only the commands below them.
+
+set -uo pipefail
+cd "$(dirname "$0")/../.." || exit
+. tests/e2e/scene.sh e2e_hour
+. tests/e2e/hour.sh
+
+#  The line of each cause, and the labels of the commands that mend it
+declare -A line=(
+    [files]='200 tasks of "photos" are dead: exit 65: \*: not a JPEG file'
+    [worker]='worker app-7 is gone: 360 tasks of 18 groups wait'
+    [schedule]='schedule "nightly" fails: .* dead: exit 1: rsync: No space left on device'
+    [program]='worker office-2 cannot run its program, .*: not found; 3 tasks of "convert" wait'
+    [limit]='group "reminders" is full and refuses tasks: its max_tasks is 5'
+    [lock]='lock "deploy" has been held by carol for .*; usual is .*; 1 client waits'
+    [put_off]='1 task of "license" has been put off again and again .*: no license is free'
+    [stuck]='task [0-9]+ of "thumbs" may be stuck: worker thumb-1 has had it for .*; usual is '
+    [pause]='group "reports" is paused by bob, .*"moving the database"; 12 tasks wait')
+declare -A mend=([files]='delete' [worker]='try|and one more' [schedule]='try'
+    [program]='install the program there, or start a worker|drain the worker' [limit]='try' [lock]='try' [put_off]='cancel the task'
+    [stuck]='cancel the task' [pause]='try')
+
+#  Reads the alerts, and succeeds if they have one line for each cause that is left, and no other.
+is_one_line_each ()
+{
+    local cause
+    stint alerts > "$home/alerts.log"
+    grep -E '^(FAILS|waits|stopped) ' "$home/alerts.log" > "$home/lines"
+    [ "$(wc -l < "$home/lines")" = ${#line[@]} ] || return
+    for cause in "${!line[@]}"; do
+        [ "$(grep -cE "^[a-zA-Z]+ +${line[$cause]}" "$home/lines")" = 1 ] || return
+    done
+}
+
+#  Prints the commands with some labels below the line of a cause: commands CAUSE LABELS
+commands ()
+{
+    sed -nE "/^[a-zA-Z]+ +${line[$1]}/,/^[^ ]/s/^ +($2): //p" "$home/alerts.log"
+}
+
+heed ()
+{
+    local command
+    [ -n "$(commands "$1" "${mend[$1]}")" ] || fail "no command for the cause $1"
+    [ "$1" != schedule ] || touch "$home/mended"  # there is space again
+    while read -r command; do
+        case $command in
+            stint-worker*) begin advised bash -c "exec ${command/COMMAND/cat}" ;;
+            *) eval "$command" > "$home/heeded" 2>&1 < /dev/null || fail "$command: $(cat "$home/heeded")" ;;
+        esac
+    done < <(commands "$1" "${mend[$1]}")
+}
+
+#  Succeeds if a number of lines of a log match: has_lines LOG NUMBER PATTERN
+has_lines ()
+{
+    [ "$(grep -cE -- "$3" "$home/$1.log")" = "$2" ]
+}
+
+begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER"
+await 20 'the broker answers' answers
+
+#  These last as long as the others, and are no trouble: a leader that has often changed, a
+#  lock and a task of which nothing is known, and a task that reports its progress
+for _ in {1..10}; do stint lock leader -- true || fail 'no lock'; done
+begin leader stint lock leader -- sh -c 'stint lock put leader me; exec sleep 3600'
+begin first stint lock first -- sleep 3600
+#  shellcheck disable=SC2016  # the worker's shell expands it
+begin calm stint-worker busy --exec 'read -r time; echo progress 1 >&3; exec sleep "$time"'
+printf '0\n%.0s' {1..10} | stint -q map busy > /dev/null || fail 'no map'
+hour_push busy 3600
+begin new stint-worker unknown --exec 'exec sleep 3600'
+hour_push unknown 1
+
+hour_begin
+hour_await
+await 20 'each cause is one line' is_one_line_each
+head -n 2 "$home/lines" | grep -cE "${line[files]}|${line[worker]}" | grep -q 2 ||
+    fail 'the causes with the most tasks are not the first'
+eval "$(commands files 'show the input')" | grep -q /srv/photos/ || fail 'the input is not shown'
+[ -z "$(commands files try)" ] || fail 'the first advice for a wrong input is to try again'
+[ "$(eval "$(commands worker open)" | grep -c '^ *-  20 tasks of .* wait: no worker')" = 18 ] ||
+    fail 'the line of the worker does not open'
+[ "$(stint --json alerts | grep -c '^{"id":"no_worker:[a-z]*",.*"cause":"worker_gone:app-7"')" = 18 ] ||
+    fail 'programs do not get an alert for each group'
+
+#  Two programs watch, and the history has each beginning once; a pause is none
+for name in notify second; do
+    begin "$name" stint notify --all --every 200ms --hold 1ms --gap 1ms
+done
+await 20 'nine causes are told' has_lines notify 9 '^(FAILS|waits|stopped) '
+
+order=()
+while [ ${#line[@]} -gt 0 ]; do
+    mended=()
+    for cause in "${!line[@]}"; do
+        ! head -n 5 "$home/lines" | grep -qE "${line[$cause]}" || mended+=("$cause")
+    done
+    for cause in "${mended[@]}"; do heed "$cause"; done
+    for cause in "${mended[@]}"; do unset "line[$cause]"; done
+    order+=("${#mended[@]}")
+    await 20 "only the other causes are left after ${mended[*]}" is_one_line_each
+done
+
+says '^nothing needs a person' stint alerts || fail "something is left: $(cat "$home/said")"
+[ "$code" = 0 ] || fail "alerts ends with $code"
+has_lines notify 9 '^(FAILS|waits|stopped) ' || fail 'a cause was told twice'
+
+echo "9 causes are 9 lines, told once, and mended from the first five in rounds of ${order[*]}"
