@@ -17,7 +17,8 @@ s_admit_local (const sqs_head_t *head, bool trusted, sqs_fault_t *fault)
     if (!trusted)
         return sqs_fail (
             fault, SQS_DENIED,
-            "A door without keys serves only its own user on this machine. " KEYS);
+            "A door without keys serves only its own user, and this connection "
+            "is that of another one, or is closed already. " KEYS);
     if (!web_access_is_local_host (sqs_head_find (head, "Host")))
         return sqs_fail (fault, SQS_DENIED,
                          "A door without keys answers only as localhost, 127.0.0.1 or "

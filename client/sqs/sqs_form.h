@@ -1,8 +1,8 @@
 //  sqs_form: reads a request in the query protocol
 //  SPDX-License-Identifier: MPL-2.0
 //
-//  The query protocol sends a form, and writes lists and maps as names with numbers. The
-//  form
+//  The query protocol sends a form, and writes lists and maps as names with numbers.
+//  For example, the form
 //
 //      AttributeName.1=All&Tag.1.Key=team&Tag.1.Value=blue
 //

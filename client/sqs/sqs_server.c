@@ -17,7 +17,7 @@
 
 #define PROGRAM "stint-door"
 #define CONNECTIONS 16384u               //  Most connections
-#define HEADERS_MAX ((size_t) 32 << 10)  //  Memory of a connection, for its headers
+#define HEADERS_MAX ((size_t) 16 << 10)  //  Memory of a connection, for its headers
 #define SILENCE_S 300u                   //  Longest time without an octet
 #define STRANGER_MS 30000  //  Time for the first accepted request of a connection
 

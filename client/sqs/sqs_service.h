@@ -31,7 +31,7 @@ typedef struct {
 //  A queue as the broker has described it.
 
 typedef struct {
-    sqs_queue_t queue;  //  The queue, which exists
+    sqs_queue_t queue;  //  The queue
     int64_t asked_at;   //  When the door asked for it
     uint64_t changes;   //  The service's `changes` at that time
 } sqs_known_t;
@@ -76,7 +76,7 @@ void sqs_service_stop (sqs_service_t *self);
 //  Returns the account with an access key id, or null.
 sqs_account_t *sqs_service_find (const sqs_service_t *self, stint_bytes_t name);
 
-//  Lets the proxies work that have something to do.
+//  Runs a turn of each proxy that has something to do.
 void sqs_service_turn (sqs_service_t *self);
 
 //  Returns the latest time of the next turn.

@@ -461,6 +461,35 @@ def case_a_dead_letter_that_is_moved_twice_arrives_once(scene, door):
     same(dead.one().Attributes["MessageGroupId"], "g")
 
 
+def case_kills_during_moves_neither_lose_nor_double(scene, door):
+    work, dead = redriven(door, 1, VisibilityTimeout=0)
+    bodies = [str(at) for at in range(1000)]
+    for at in range(0, len(bodies), 10):
+        work.SendMessageBatch(Entries=entries(*[{"MessageBody": x} for x in bodies[at:at + 10]]))
+    for kills_door in (True, False, True):
+        before = dead.counts()[0]
+        while dead.counts()[0] == before < len(bodies):
+            work.receive()
+        polls = [door.begin("ReceiveMessage", QueueUrl=work.url, MaxNumberOfMessages=10)
+                 for _ in range(10)]
+        finish(polls[0])
+        if kills_door:
+            kill(door.process)
+            door = scene.door()
+        else:
+            scene.restart_broker()
+        for poll in polls:
+            poll.close()
+        work, dead = door.queue("work"), door.queue("dead")
+    until("all are moved", lambda: [work.receive() for _ in range(10)]
+          and work.counts() == (0, 0, 0), 120)
+    same(dead.counts(), (len(bodies), 0, 0))
+    found = []
+    while len(found) < len(bodies):
+        found += [message.Body for message in dead.receive(wait=20, VisibilityTimeout=600)]
+    same(sorted(found, key=int), bodies)
+
+
 def case_a_message_stays_without_a_queue_for_dead_letters(scene, door):
     work, dead = redriven(door, 1)
     dead.DeleteQueue()
