@@ -42,6 +42,7 @@ s_meet (told_row_t *row, const told_row_t *old, alert_t *alert, int64_t now)
     if (row->missed && row->severity == UNKNOWN)
         row->seen = now;
     row->missed = 0;
+    row->listed = true;
     if (row->severity == UNKNOWN || row->began == 0)
         row->began = alert->since_ms > 0 ? now - (int64_t) alert->since_ms : row->seen;
     else if (alert->since_ms > 0)
@@ -87,12 +88,14 @@ s_overlap (const alert_t *one, const alert_t *other)
 //  taken over its parts, so that it neither ends nor begins again.
 
 static void
-s_hand_over (told_row_t *rows, size_t count, told_row_t *old)
+s_hand_over (told_row_t *rows, size_t count, told_row_t *old, int64_t now)
 {
+    if (old->listed || (old->missed && old->missed != now))
+        return;
     bool replaced = false;
     for (size_t at = 0; at < count; at++) {
         told_row_t *row = &rows [at];
-        if (row->missed || !s_overlap (&old->alert, &row->alert))
+        if (!row->listed || !s_overlap (&old->alert, &row->alert))
             continue;
         replaced = true;
         if (row->severity != UNKNOWN || row->event != TOLD_NOTHING) {
@@ -103,9 +106,11 @@ s_hand_over (told_row_t *rows, size_t count, told_row_t *old)
         *row = *old;
         row->alert = alert;
         row->missed = 0;
+        row->listed = true;
     }
     if (!replaced)
         return;
+    old->missed = now;
     old->severity = UNKNOWN;
     old->event = TOLD_NOTHING;
 }
@@ -154,6 +159,8 @@ told_take (told_t *self, alerts_t *alerts, int64_t now)
     size_t old = 0, new = 0, kept = 0;
     while (old < self->count || new < count) {
         told_row_t *row = &self->rows [old];
+        if (old < self->count)
+            row->listed = false;
         int order = old == self->count ? 1
                     : new == count     ? -1
                                        : strcmp (row->alert.id, alerts->list [new].id);
@@ -168,10 +175,8 @@ told_take (told_t *self, alerts_t *alerts, int64_t now)
         old += order <= 0;
         new += order >= 0;
     }
-    for (size_t at = 0; at < kept; at++) {
-        if (rows [at].missed && rows [at].missed == now)
-            s_hand_over (rows, kept, &rows [at]);
-    }
+    for (size_t at = 0; at < kept; at++)
+        s_hand_over (rows, kept, &rows [at], now);
     s_keep_covered (rows, kept, now);
     free (self->rows);
     self->rows = rows;

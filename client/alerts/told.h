@@ -29,6 +29,7 @@ typedef struct {
     int64_t seen;        //  When it was first in the list
     int64_t began;       //  When it began, as people were told
     int64_t missed;      //  When it ended; 0: it persists
+    bool listed;         //  It was in the last list
     int severity;        //  Severity that people know of; -1: they do not know of the alert
     uint64_t count;      //  Number of tasks that people know of
     int64_t told;        //  When people were told

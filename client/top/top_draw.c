@@ -276,8 +276,8 @@ s_draw_list (top_state_t *state, const top_paper_t *paper, size_t room)
         paper->add (paper->context, alerts_all_clear (alerts));
     for (size_t at = state->first; at < alerts->count && at < state->first + room; at++) {
         const alert_t *alert = &alerts->list [at];
-        s_draw_alert (paper, alert, alert == chosen);
-        for (size_t key = 0; key < actions && alert == chosen; key++) {
+        s_draw_alert (paper, alert, at == state->selected);
+        for (size_t key = 0; key < actions && at == state->selected; key++) {
             char line [LINE_SIZE];
             snprintf (line, sizeof line, "      %zu  %s: %s", key + 1,
                       alert->actions [key].label, alert->actions [key].command);

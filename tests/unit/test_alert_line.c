@@ -285,6 +285,18 @@ Test (alert_line, a_cause_is_told_once_while_its_line_grows_and_shrinks)
     told_clear (&told);
 }
 
+Test (alert_line, a_broker_that_has_forgotten_the_worker_tells_nothing_new)
+{
+    told_t told = {.least = ALERT_WAITS};
+    cr_expect_str_eq (s_tell (&told, "ab", 1), "began worker_gone:w;");
+    s_add ("no_worker", "a", 10);
+    s_add ("no_worker", "b", 10);
+    s_alerts.young = true;
+    cr_expect_str_eq (s_tell (&told, "", 2), "");
+    cr_expect_str_eq (s_tell (&told, "", 3), "ended no_worker:a;ended no_worker:b;");
+    told_clear (&told);
+}
+
 Test (alert_line, an_alert_that_was_seen_is_told_if_it_gets_worse_or_the_mark_is_gone)
 {
     told_t told = {.least = ALERT_WAITS};
