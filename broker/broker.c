@@ -123,10 +123,11 @@ s_make_groups (broker_t *self)
 }
 
 static void
-s_note_key (void *argument, const right_t *right, const char *what, const char *by)
+s_note_key (void *argument, const char *name, const right_t *right, const char *what,
+            const char *by)
 {
     broker_t *self = argument;
-    history_key (self->core, stint_clock_now (&self->clock), right, what, by);
+    history_key (self->core, stint_clock_now (&self->clock), name, right, what, by);
 }
 
 static int

@@ -67,6 +67,10 @@ stint_status_t stint_key_load (stint_key_t *self, const char *file, char *error,
 stint_status_t stint_key_save (const stint_key_t *self, const char *file, char *error,
                                size_t error_size);
 
+//  The file in a folder of keys that says who is about to change a key, for the history of
+//  the broker: the name of the key, a blank, and the name of the user.
+#define STINT_KEY_AUTHOR ".author"
+
 //  Writes a key to a stream in the format of key files. stint_key_text returns this text,
 //  which the caller frees. stint_key_replace replaces a file atomically with such a text;
 //  only its owner may read it. Returns 0 or an errno.

@@ -72,13 +72,13 @@ history_stalled (core_t *core, int64_t now, int64_t stall_ms)
 }
 
 void
-history_key (core_t *core, int64_t now, const right_t *right, const char *what,
-             const char *by)
+history_key (core_t *core, int64_t now, const char *name, const right_t *right,
+             const char *what, const char *by)
 {
     static const char *const verbs [RIGHT_KINDS] = {"; push ", "; serve ", "; manage ",
                                                     "; see "};
     stint_words_t words = {.size = 0};
-    s_add_after (&words, "key ", stint_bytes_of (right->name));
+    s_add_after (&words, "key ", stint_bytes_of (name));
     s_add_after (&words, ": ", stint_bytes_of (what));
     for (size_t kind = 0; kind < RIGHT_KINDS && !right->refused; kind++)
         s_add_after (&words, verbs [kind], stint_bytes_of (right->groups [kind]));

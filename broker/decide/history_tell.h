@@ -19,8 +19,8 @@ void history_stopped (core_t *core, int64_t now);
 void history_stalled (core_t *core, int64_t now, int64_t stall_ms);
 
 //  A key has changed: `what` says how, as in "revoked".
-void history_key (core_t *core, int64_t now, const right_t *right, const char *what,
-                  const char *by);
+void history_key (core_t *core, int64_t now, const char *name, const right_t *right,
+                  const char *what, const char *by);
 
 //  The worker of a session came, left or was lost, as the kind says.
 void history_worker (core_t *core, int64_t now, event_kind_t kind, uint32_t session);

@@ -17,6 +17,9 @@
 #include <unistd.h>
 #include <zmq.h>
 
+#define AUTHOR_SIZE (2 * RIGHT_NAME_MAX + 2)  //  Bytes of the note about an author
+#define AUTHOR_SECONDS 2  //  Most time between that note and the change of its key
+
 //  The public half of a valid key pair.
 
 typedef struct {
@@ -137,11 +140,37 @@ s_allow (right_t *right, const stint_key_t *key)
     right->refused = NULL;
 }
 
-static void
-s_tell (const auth_keys_t *self, const right_t *right, const char *what, const char *by)
+//  Returns the user who has changed a key, from the note that `stint key` leaves just
+//  before. A change by other means has none, and returns "". `text` receives the note.
+
+static const char *
+s_author (const auth_keys_t *self, const char *name, char text [AUTHOR_SIZE])
 {
+    char path [PATH_MAX];
+    struct stat note, changed;
+    snprintf (path, sizeof path, "%s/%s" AUTH_KEYS_ENDING, self->folder, name);
+    if (stat (path, &changed) != 0 && stat (self->folder, &changed) != 0)
+        return "";
+    snprintf (path, sizeof path, "%s/" STINT_KEY_AUTHOR, self->folder);
+    FILE *file = fopen (path, "re");
+    if (!file)
+        return "";
+    size_t size = strlen (name);
+    bool fits = fstat (fileno (file), &note) == 0 && fgets (text, AUTHOR_SIZE, file)
+                && changed.st_ctim.tv_sec - note.st_ctim.tv_sec <= AUTHOR_SECONDS
+                && strncmp (text, name, size) == 0 && text [size] == ' ';
+    fclose (file);
+    return fits ? text + size + 1 : "";
+}
+
+static void
+s_tell (const auth_keys_t *self, const s_row_t *row, const char *what)
+{
+    const right_t *right = &row->right;
+    char note [AUTHOR_SIZE];
     if (self->watch)
-        self->watch (self->argument, right, what, by);
+        self->watch (self->argument, row->name, right, what,
+                     s_author (self, row->name, note));
     stint_log (STINT_LOG_INFO, "key.changed", stint_field_text ("key", right->name),
                stint_field_text ("what", what),
                stint_field_text ("push", right->groups [RIGHT_PUSH]),
@@ -245,12 +274,15 @@ s_read_file (auth_keys_t *self, const char *name)
     right_t was = row->right;
     s_allow (&row->right, &key);
     row->right.changed = true;
+    bool renewed = strcmp (row->halves [0], key.public_key) != 0;
     s_take_halves (self, row, (const char *const [2]){key.public_key, key.former_key});
     if (!was_there)
-        s_tell (self, &row->right, "let in", "");
+        s_tell (self, row, "let in");
     else if (memcmp (was.groups, row->right.groups, sizeof was.groups) != 0
              || was.own != row->right.own)
-        s_tell (self, &row->right, "other rights", "");
+        s_tell (self, row, "other rights");
+    else if (renewed)
+        s_tell (self, row, "new pair");
 }
 
 static void
@@ -262,7 +294,7 @@ s_revoke_missing (auth_keys_t *self)
             continue;
         row->right.refused = "the key was revoked";
         row->right.changed = true;
-        s_tell (self, &row->right, "revoked", "");
+        s_tell (self, row, "revoked");
     }
 }
 
@@ -280,7 +312,7 @@ s_revoke_shared (const auth_keys_t *self)
             continue;
         row->right.refused = "the key was revoked";
         row->right.changed = true;
-        s_tell (self, &row->right, "revoked", "");
+        s_tell (self, row, "revoked");
     }
 }
 

@@ -32,10 +32,10 @@ void auth_keys_destroy (auth_keys_t **self_p);
 //  nothing changed, when the folder cannot be read or other users may write to it.
 bool auth_keys_read (auth_keys_t *self, char *error, size_t error_size);
 
-//  Hears that a key was "let in", has "other rights" or was "revoked". `by` is the user who
-//  has done that, or empty.
-typedef void (auth_keys_fn) (void *argument, const right_t *right, const char *what,
-                             const char *by);
+//  Hears that a key was "let in", has "other rights" or a "new pair", or was "revoked".
+//  `by` is the user who has done that, or empty.
+typedef void (auth_keys_fn) (void *argument, const char *name, const right_t *right,
+                             const char *what, const char *by);
 
 //  Makes auth_keys_read call a function for each change.
 void auth_keys_watch (auth_keys_t *self, auth_keys_fn *watch, void *argument);

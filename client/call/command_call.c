@@ -155,8 +155,8 @@ command_pushed (const command_call_t *call, const char *group, stint_status_t st
                          *text ? text : stint_strerror (status));
 }
 
-static const char *
-s_find_user (void)
+const char *
+command_find_user (void)
 {
     const char *named = getenv ("STINT_USER");
     if (named && *named)
@@ -168,7 +168,7 @@ s_find_user (void)
 bool
 command_user (const char **name)
 {
-    *name = s_find_user ();
+    *name = command_find_user ();
     if (strlen (*name) <= COMMAND_USER_MAX && stint_text_is_utf8 (stint_bytes_of (*name)))
         return true;
     command_fail (COMMAND_INPUT, "as in: STINT_USER=ann",

@@ -67,6 +67,9 @@ void command_notice (const command_call_t *call, const char *format, ...)
 //  Sets *name to $STINT_USER, the login name, or "", valid until the next call. Returns
 //  false, after an error message, if the broker would refuse the name.
 bool command_user (const char **name);
+
+//  Returns the same name without checking it.
+const char *command_find_user (void);
 #define COMMAND_USER_MAX STINT_GROUP_MAX  //  Limit in bytes for a name
 
 //  Returns the separator of fields that --separator names: a tab for "tab" and "\t", else

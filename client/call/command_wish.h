@@ -60,6 +60,9 @@ typedef struct {
     bool all;             //  notify: --all
     bool once;            //  notify: --once
     const char *sort;     //  top: --sort
+    const char *worker;   //  events: --worker
+    int64_t task;         //  events: --task
+    int64_t since_ms;     //  events: --since
 } watch_wish_t;
 
 //  Options of seen, note and maintenance.

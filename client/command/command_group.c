@@ -117,13 +117,14 @@ s_no_setting (void)
                          "group set: which setting? there are %s", names);
 }
 
-//  Changes settings of the group in the first argument. `by` is the user to record, or
-//  null.
+//  Changes settings of the group in the first argument. The broker records the user.
 
 static int
-s_change_by (command_call_t *call, const stint_setting_t *settings, size_t count,
-             const char *by)
+s_change_by (command_call_t *call, const stint_setting_t *settings, size_t count)
 {
+    const char *by;
+    if (!command_user (&by))
+        return COMMAND_INPUT;
     return command_code (call, stint_client_group_set_by (call->client, call->words [1],
                                                           settings, count, by, call->why));
 }
@@ -154,7 +155,7 @@ s_set (command_call_t *call)
         settings [place] = setting;
         count = place == count ? count + 1 : count;
     }
-    return s_change_by (call, settings, count, NULL);
+    return s_change_by (call, settings, count);
 }
 
 //  Pauses a group, which then starts no more tasks, or drains it: then it accepts no more.
@@ -162,19 +163,15 @@ s_set (command_call_t *call)
 static int
 s_stop (command_call_t *call)
 {
-    const char *user;
     bool pauses = strcmp (call->words [0], "pause") == 0;
-    if (!command_user (&user))
-        return COMMAND_INPUT;
-    return s_change_by (call, &(stint_setting_t){pauses ? "paused" : "draining", 1}, 1,
-                        user);
+    return s_change_by (call, &(stint_setting_t){pauses ? "paused" : "draining", 1}, 1);
 }
 
 static int
 s_resume (command_call_t *call)
 {
     static const stint_setting_t settings [] = {{"paused", 0}, {"draining", 0}};
-    return s_change_by (call, settings, 2, NULL);
+    return s_change_by (call, settings, 2);
 }
 
 static int

@@ -32,6 +32,7 @@
     DO (note)                                                                              \
     DO (maintenance)                                                                       \
     DO (top)                                                                               \
+    DO (events)                                                                            \
     DO (ls)                                                                                \
     DO (show)                                                                              \
     DO (explain)                                                                           \

@@ -13,6 +13,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "command_call.h"
 #include "stint_folder.h"
 #include "stint_memory.h"
 #include "stint_wire.h"
@@ -115,10 +116,26 @@ key_folder_load (key_folder_t *self, const char *name, key_kind_t kind, stint_ke
     return status;
 }
 
+//  Tells the broker which user changes a key. If that fails, its event has no author.
+
+static void
+s_sign (const key_folder_t *self, const char *name, key_kind_t kind)
+{
+    char path [PATH_MAX + sizeof STINT_KEY_AUTHOR], text [2 * STINT_KEY_NAME_MAX + 2];
+    if (kind != KEY_VALID || strcmp (name, "broker") == 0)
+        return;
+    snprintf (path, sizeof path, "%s/" STINT_KEY_AUTHOR, self->path);
+    snprintf (text, sizeof text, "%s %s", name, command_find_user ());
+    s_be_owner (self);
+    stint_key_replace (path, stint_bytes_of (text));
+    s_be_ourselves ();
+}
+
 stint_status_t
 key_folder_save (key_folder_t *self, const stint_key_t *key, key_kind_t kind)
 {
     char path [PATH_MAX];
+    s_sign (self, key->name, kind);
     s_be_owner (self);
     stint_status_t status = stint_key_save (key, s_file (self, key->name, kind, path),
                                             self->error, sizeof self->error);
@@ -131,6 +148,7 @@ key_folder_move (const key_folder_t *self, const char *name, key_kind_t from, ke
 {
     char path [PATH_MAX];
     char other [PATH_MAX];
+    s_sign (self, name, from);
     return rename (s_file (self, name, from, path), s_file (self, name, to, other)) == 0
                ? stint_folder_sync (self->path)
                : errno;

@@ -205,7 +205,7 @@ s_change_group (const top_act_t *act, stint_client_t *client, const char *by)
     static const stint_setting_t resumed [] = {{"paused", 0}, {"draining", 0}};
     const stint_setting_t stopped = {act->verb == TOP_PAUSE ? "paused" : "draining", 1};
     return act->verb == TOP_RESUME
-               ? stint_client_group_set (client, act->group, resumed, 2)
+               ? stint_client_group_set_by (client, act->group, resumed, 2, by, NULL)
                : stint_client_group_set_by (client, act->group, &stopped, 1, by, NULL);
 }
 

@@ -107,6 +107,14 @@ try_programs ()
         murder "$last"
     fi
     kill "$broker" && end 10 "$broker"
+    #  The history that the present broker adds to a store does not prevent a way back
+    STINT_BROKER=ipc://$home/$release.sock
+    for broker in "$bin" "$old"; do
+        begin "back-$release" "$broker/stint-broker" --store "$home/$release/store" \
+            --listen "$STINT_BROKER"
+        await 10 "$broker opens the store of $release" answers
+        kill "$last" && end 10 "$last"
+    done
     STINT_BROKER=$before
 }
 

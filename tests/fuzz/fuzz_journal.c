@@ -135,6 +135,7 @@ fuzz_journal (const uint8_t *data, size_t size)
     limits.producers = 3;
     limits.sessions = 4;
     limits.pasts = 16;
+    limits.events = 4;
     limits.block = 100;
     rig_t *rig = rig_new (&limits);
     core_destroy (&rig->core);

@@ -8,6 +8,7 @@
 //  the end the tables of the core are checked, and two replays of the journal must both
 //  give the same state.
 
+#include "draw_mark.h"
 #include "draw_step.h"
 #include "fuzz.h"
 
@@ -513,7 +514,7 @@ s_step (s_play_t *self)
     else if (what < 248)
         s_operate (self);
     else if (s_is_there (self, session)) {
-        draw_step (self->rig, self->chance);
+        (self->step [6] % 4 == 3 ? draw_mark : draw_step) (self->rig, self->chance);
         rig_send (self->rig, session);
     }
     //  Most steps are followed by a turn, and some by another message
@@ -551,6 +552,7 @@ fuzz_session (const uint8_t *data, size_t size)
     limits.producers = 3;
     limits.sessions = 8;
     limits.pasts = 16;
+    limits.events = 4;
     limits.waiting_max = 30000;
     limits.memory_max = 20000;
     limits.block = 100;  //  Makes most pushes too large for one record

@@ -550,7 +550,8 @@ const char *
 core_audit_fault (const core_t *core)
 {
     const task_t *tasks = core->tasks.tasks.pool;
-    uint64_t live = s_records (core) * JOURNAL_OVERHEAD + core_audit_steps_live (core);
+    uint64_t live = s_records (core) * JOURNAL_OVERHEAD + core_audit_steps_live (core)
+                    + core_audit_history_live (core);
     uint32_t count = 0;
     for (uint32_t task = 1; task <= core->tasks.tasks.used; task++) {
         if (!tasks [task].id)
@@ -576,6 +577,7 @@ core_audit_fault (const core_t *core)
     PASS (core_audit_prefers (core));
     PASS (core_audit_locks (core));
     PASS (core_audit_steps (core));
+    PASS (core_audit_history (core));
     PASS (core_audit_rights (core));
     PASS (s_audit_kinds (core));
     PASS (s_audit_keys (core));

@@ -45,6 +45,13 @@ uint64_t core_audit_steps_live (const core_t *core);
 uint64_t core_audit_steps_bytes (const core_t *core, uint32_t group);
 uint64_t core_digest_steps (const core_t *core);
 
+//  Checks the history. The other functions return how many bytes of the journal it keeps, a
+//  hash of its durable part, and the part of that hash that is due to events.
+const char *core_audit_history (const core_t *core);
+uint64_t core_audit_history_live (const core_t *core);
+uint64_t core_digest_history (const core_t *core);
+uint64_t core_digest_events (const core_t *core);
+
 //  Returns a hash of the durable state, which is equal after a replay of the journal.
 uint64_t core_digest (const core_t *core);
 

@@ -313,6 +313,6 @@ core_digest (const core_t *self)
     digest += s_producers (&self->producers) + s_roster (&self->roster);
     digest += s_schedules (&self->timetable) + s_locks (&self->locks);
     digest += s_clock (&self->clock) + stint_index_mix (self->life.fence);
-    digest += core_digest_steps (self);
+    digest += core_digest_steps (self) + core_digest_history (self);
     return digest + s_uniques (&self->uniques) + s_depends (&self->depends);
 }

@@ -11,11 +11,12 @@ extern const sim_part_t sim_step_part;
 extern const sim_part_t sim_children_part;
 extern const sim_part_t sim_clean_up_part;
 extern const sim_part_t sim_upgrade_part;
+extern const sim_part_t sim_history_part;
 extern const sim_cluster_part_t sim_advice_part;
 
 static const sim_part_t *const s_parts [] = {
-    &sim_schedule_part, &sim_times_part,   &sim_step_part, &sim_children_part,
-    &sim_clean_up_part, &sim_upgrade_part, NULL,
+    &sim_schedule_part, &sim_times_part,   &sim_step_part,    &sim_children_part,
+    &sim_clean_up_part, &sim_upgrade_part, &sim_history_part, NULL,
 };
 
 static const sim_cluster_part_t *const s_cluster_parts [] = {

@@ -8,13 +8,20 @@
 
 #include <string.h>
 
+//  Leaves the events out, because a push that a limit refuses is one.
+
+static uint64_t
+s_digest (const sim_t *self)
+{
+    return core_digest (self->broker.core) - core_digest_events (self->broker.core);
+}
+
 sim_refused_t
 sim_refused_before (const sim_t *self)
 {
     bool looks = self->plan.digests
                  || stint_index_mix (self->world_events + self->plan.seed) % 16 == 0;
-    return (sim_refused_t){looks ? core_digest (self->broker.core) : 0,
-                           self->broker.effects.count};
+    return (sim_refused_t){looks ? s_digest (self) : 0, self->broker.effects.count};
 }
 
 //  Returns the reply with which the core has refused a message, or null. If the core has
@@ -57,7 +64,7 @@ sim_refused_look (sim_t *self, const sim_refused_t *before, const sim_message_t 
     if (!full && self->past.task && strcmp (refusal->code, "begun") == 0)
         return;
     sim_seen (self, RARE_REFUSED_ALL);
-    sim_check (self, before->digest == core_digest (self->broker.core), "S28",
+    sim_check (self, before->digest == s_digest (self), "S28",
                "%s is refused with \"%s\", and has changed something",
                stint_wire_name (message->command), refusal->text);
 }

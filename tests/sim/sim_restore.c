@@ -6,6 +6,7 @@
 #include "sim_backup.h"
 #include "sim_clock.h"
 #include "sim_depend.h"
+#include "sim_part.h"
 #include "sim_standby.h"
 #include "sim_step.h"
 #include "sim_terms.h"
@@ -141,6 +142,7 @@ s_revive (sim_t *self)
     const char *fault = core_recovered (core, broker->now, disk->epoch);
     sim_check (self, !fault, "S14", "a backup is refused: %s", fault);
     sim_clock_tell (self);
+    sim_upgrade_tell (self, core);
     core_begin_life (core, broker->now);
     core_stop (core, broker->now, &broker->effects);
     core_seal (core, broker->now);

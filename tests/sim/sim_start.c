@@ -3,6 +3,7 @@
 
 #include "sim_backup.h"
 #include "sim_clock.h"
+#include "sim_part.h"
 #include "sim_restore.h"
 #include "sim_right.h"
 #include "sim_room.h"
@@ -152,6 +153,7 @@ sim_broker_start (sim_t *self)
     sim_clock_start (self);
     const char *fault = core_recovered (broker->core, broker->now, self->disk.epoch);
     sim_check (self, !fault, "S14", "the recovery was refused: %s", fault);
+    sim_upgrade_tell (self, broker->core);
     sim_clock_tell (self);
     sim_room_before (self, NULL);  //  Creating the group may evict another one
     if (self->plan.seed % 2 == 0)

@@ -22,19 +22,17 @@ s_begin (sim_t *self)
     s_looked = 0;
 }
 
-static void
-s_tell (sim_t *self)
+void
+sim_upgrade_tell (const sim_t *self, core_t *core)
 {
     if (self->plan.standby)
-        core_tell_records (self->broker.core, s_old ? OLD_NEWEST : RECORD_NEWEST,
-                           "tcp://old:5571");
+        core_tell_records (core, s_old ? OLD_NEWEST : RECORD_NEWEST, "tcp://old:5571");
 }
 
 static void
 s_recovered (sim_t *self)
 {
     s_looked = s_looked < self->disk.durable ? s_looked : self->disk.durable;
-    s_tell (self);
 }
 
 static void
@@ -64,7 +62,7 @@ s_runs (sim_t *self)
         return;
     s_old = false;
     sim_story (self, "broker", 0, "hears that the last broker was upgraded");
-    s_tell (self);
+    sim_upgrade_tell (self, self->broker.core);
 }
 
 //  A program must not fail because of the older broker. A person is told why a request is

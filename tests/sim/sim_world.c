@@ -227,6 +227,7 @@ sim_draw (sim_plan_t *plan, uint64_t seed)
     plan->sleeps = sim_random (&chance, 16) == 0;
     plan->digests = sim_random (&chance, 8) == 0;
     plan->limits.pasts = plan->limits.tasks;
+    plan->limits.events = seed % 3 == 0 ? 4 : 24;
     plan->limits.notes = (uint32_t) PICK (&chance, 2, 8, 256, 256);
     if (sim_random (&chance, 16) == 0)
         s_draw_long_life (plan);

@@ -1,0 +1,132 @@
+#!/bin/bash
+#  A night with three faults, read afterwards with stint events; keys, and a cluster.
+#  SPDX-License-Identifier: MPL-2.0
+#
+#  The faults: a worker is killed with its task, the broker is killed, and a program fails
+#  while its group is full.
+
+. tests/e2e/scene.sh e2e_events
+export STINT_KEYS=$home/keys STINT_USER=ann
+unset STINT_KEY_FILE
+
+start_broker ()
+{
+    begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER" --heartbeat 500ms
+    broker=$last
+    await 10 'the broker answers' answers
+}
+
+#  Succeeds if stint events prints a pattern: tells PATTERN [OPTION...]
+tells ()
+{
+    says "$1" stint events "${@:2}"
+}
+
+#  Fails unless the last output has these patterns in this order.
+in_order ()
+{
+    local pattern line=0 found
+    for pattern in "$@"; do
+        found=$(tail -n +$((line + 1)) "$home/said" | grep -n -m 1 -- "$pattern") ||
+            fail "no \"$pattern\" after line $line of: $(cat "$home/said")"
+        line=$((line + ${found%%:*}))
+    done
+}
+
+#  Prints the sum of a count over the periods of the last day.
+rate ()
+{
+    stint --json events | grep '"kind":"rates"' | grep -o "\"$1\":[0-9]*" |
+        awk -F : '{ sum += $2 } END { print sum }'
+}
+
+stint -q key init || fail 'key init'
+start_broker
+tells 'no such events in the last' --worker alpha || fail "$(cat "$home/said")"
+stint -q group set mail max_tasks=3 || fail 'group set'
+begin sorter stint-worker sort --name sorter --exec cat
+seq 20 | stint -q map sort > /dev/null || fail 'map'
+kill "$last" && end 10 "$last"
+
+#  The first fault. The program ends when the pipe is closed, with the test.
+mkfifo "$home/never"
+exec {never}<> "$home/never"
+begin alpha stint-worker mail --name alpha --exec "cat '$home/never'" {never}>&-
+task=$(stint push mail letter) || fail 'push'
+await 10 'the task runs' says '"state":"running"' stint --json show "$task"
+murder "$last"
+await 10 'the worker is lost' tells 'alpha was lost'
+STINT_USER=bob stint -q group pause mail --reason 'alpha is gone' || fail 'pause'
+
+#  The second fault
+murder "$broker"
+start_broker
+
+#  The third fault
+stint -q group resume mail || fail 'resume'
+stint push mail second > /dev/null && stint push mail third > /dev/null || fail 'push'
+stint --timeout 300ms push mail fourth 2> /dev/null && fail 'a full group accepts a task'
+begin beta stint-worker mail --name beta --exec 'echo no stamp >&2; exit 65'
+await 20 'three tasks are dead' says '"dead":3' stint --json status
+kill "$last" && end 10 "$last"
+kill "$broker" && end 10 "$broker"
+start_broker
+
+#  The morning after
+stint events > "$home/said" || fail 'stint events'
+cp "$home/said" "$home/night.log"
+in_order ' the broker started$' \
+    'mail: the group was created: max_tasks to 3, by ann$' \
+    'sort: worker sorter came$' 'sort: worker sorter left$' \
+    "mail: worker alpha was lost with task $task (1 attempt lost)$" \
+    'mail: the group was paused: alpha is gone, by bob$' \
+    'the broker started after a crash, .* after the last write$' \
+    'mail: the group was resumed, by ann$' \
+    'mail: .*max_tasks.* ([0-9]* push\(es\)\? refused)$' \
+    "mail: task [0-9]* is dead: exit 65: no stamp$" \
+    'the broker was stopped$' 'the broker started, .* after the stop$'
+in_order '^-- [0-9:]* to [0-9:]*: [0-9]* tasks\? done'
+[ "$(rate 'done') $(rate dead) $(rate lost)" = '20 3 1' ] || fail "$(stint --json events)"
+
+tells 'after a crash' mail && ! grep -q 'sort\|done' "$home/said" || fail "$(cat "$home/said")"
+[ "$(stint events --worker alpha | grep -c '^  ')" -eq 2 ] || fail 'events of a worker'
+tells 'alpha was lost' --task "$task" && ! grep -q 'sorter' "$home/said" || fail 'of a task'
+in_order 'was paused' 'after a crash' "task $task is dead"
+tells '^-- .* done' --since 30d || fail 'the rates of a month'
+tells 'no such events' --since 1ms sort || fail '--since'
+tells '"kind":"worker_lost".*"worker_name":"alpha".*"lost":1.*"worker_text":"' --json || fail 'JSON'
+
+#  Changes of keys have their author, and --follow goes on over a restart
+begin follow stint events --follow
+follower=$last
+stint -q key new eye --role viewer -o "$home/eye.key" || fail 'key new'
+await 10 'the new key is told' grep -q 'key eye: let in; see \*, by ann$' "$home/follow.log"
+tells 'alpha was lost' -k "$home/eye.key" && ! grep -q 'key eye' "$home/said" || fail 'a viewer'
+STINT_USER=bob stint -q key revoke eye || fail 'key revoke'
+await 10 'the revoked key is told' grep -q 'key eye: revoked, by bob$' "$home/follow.log"
+stint -q group set mail weight=2 || fail 'group set'
+murder "$broker"
+start_broker
+stint -q group set mail weight=3 || fail 'group set'
+await 10 'the follower goes on' grep -q 'weight from 2 to 3, by ann$' "$home/follow.log"
+[ "$(count_log follow 'alpha was lost')" -eq 1 ] || fail 'the follower repeats an event'
+murder "$follower"
+murder "$broker"
+
+#  The next leader of a cluster has the events of the last one
+export STINT_BROKER=ipc://$home/broker.1,ipc://$home/broker.2,ipc://$home/broker.3
+brokers=()
+for index in 1 2 3; do
+    begin "broker.$index" stint-broker --store "$home/store.$index" --heartbeat 250ms \
+        --listen "ipc://$home/broker.$index" \
+        --cluster "ipc://$home/link.1,ipc://$home/link.2,ipc://$home/link.3"
+    brokers[index]=$last
+done
+await 20 'one broker may be lost' says '"spare":1' stint --json cluster
+stint -q group pause mail --reason 'the first leader' || fail 'pause'
+await 10 'the leader logs the pause' says 'broker' grep -l command=GROUP "$home"/broker.?.log
+murder "${brokers[$(sed 's/.*\.\(.\)\.log$/\1/' "$home/said")]}"
+await 20 'another broker leads' tells 'the first leader'
+in_order 'began to lead$' 'the first leader, by ann$' 'began to lead, .* after the last write$'
+
+echo "e2e_events: $(grep -c '^  ' "$home/night.log") events of a night with three faults are in order"
