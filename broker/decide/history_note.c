@@ -22,7 +22,7 @@ static const uint8_t s_bursts [] = {EVENT_KINDS (BURST)};
 void
 history_init (core_t *core)
 {
-    history_t *self = &core->history;
+    history_tables_t *self = &core->history;
     uint32_t events = core->limits.events;
     events_init (&self->events, events);
     mark_pool_init (&self->marks.rows,
@@ -101,7 +101,7 @@ s_folding (const events_t *events, const history_note_t *note, int64_t wall)
 bool
 history_folds (core_t *core, int64_t now, const history_note_t *note)
 {
-    history_t *self = &core->history;
+    history_tables_t *self = &core->history;
     int64_t wall = history_wall (core, now);
     event_t *event = s_folding (&self->events, note, wall);
     if (!event)
@@ -243,7 +243,7 @@ s_close_period (core_t *core, int64_t at)
 void
 history_run (core_t *core, int64_t now)
 {
-    history_t *self = &core->history;
+    history_tables_t *self = &core->history;
     int64_t at = apply_period_time (core, now);
     int64_t left = PERIOD_MS - at % PERIOD_MS;
     self->look_at = now + (left < LOOK_MS ? left : LOOK_MS);

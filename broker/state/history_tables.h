@@ -19,6 +19,6 @@ typedef struct {
     int64_t look_at;  //  When history_run has anything to do
     bool crashed;     //  The last broker of this store did not stop regularly
     bool stopped;     //  This broker has written its last record
-} history_t;
+} history_tables_t;
 
 #endif

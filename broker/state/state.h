@@ -62,7 +62,7 @@ struct core {
     clocks_known_t clock;
     access_t access;  //  Keys of clients that all brokers of a cluster accept
     bodies_t bodies;
-    history_t history;
+    history_tables_t history;
     uint64_t next_id;  //  Next task number
     bool closed;       //  The journal ends with RECORD_CLOSED
 
