@@ -99,7 +99,7 @@ try_programs ()
         exchange "old-broker-$release-${STINT_BROKER%%:*}" "$bin" "$bin"
     done
     try_http "$release"
-    says '^nothing needs a person' stint alerts || fail "alerts at $release: $(cat "$home/said")"
+    says '^stopped .* is paused' stint alerts || fail "alerts at $release: $(cat "$home/said")"
     if ! stint -q seen 2> /dev/null; then
         says 'too old to keep marks: upgrade it' stint note mail x || fail "a note at $release: $(cat "$home/said")"
         begin notify stint notify
