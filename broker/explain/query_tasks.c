@@ -125,6 +125,15 @@ query_runs (core_t *core, const stint_message_t *message, int64_t now)
     return NULL;
 }
 
+static void
+s_ended (core_t *core, const task_t *task, int64_t now)
+{
+    if (!task_ended (task->state))
+        return;
+    int64_t at = room_ended_at (core, task);
+    query_number (&core->state, "ended", query_span (at < task->at ? task->at : at, now));
+}
+
 //  Writes the full state of a task, and its failed attempts if given.
 
 void
@@ -162,10 +171,6 @@ query_task (core_t *core, uint32_t slot, const task_past_row_t *past, int64_t no
     query_number (out, "payload", task->payload.size - task->meta);
     query_number (out, "result", task->result.size);
     query_number (out, "pushed", query_span (task->at, now));
-    if (task_ended (task->state)) {
-        int64_t ended = room_ended_at (core, task);
-        query_number (out, "ended", query_span (ended < task->at ? task->at : ended, now));
-    }
     bool later = (task->state == STINT_DELAYED || task->state == STINT_BLOCKED)
                  && task->until < STEPS_NEVER;
     query_number (out, "until", later ? query_span (now, task->until) : 0);
@@ -184,6 +189,7 @@ query_task (core_t *core, uint32_t slot, const task_past_row_t *past, int64_t no
     s_waits (out, &core->depends, waiter);
     s_note (out, note, now);
     s_past (out, past, now);
+    s_ended (core, task, now);
 }
 
 typedef struct {

@@ -146,7 +146,8 @@ s_hold (stint_client_t *client, const web_action_t *action)
         return stint_client_schedule_do (client, action->schedule,
                                          web_action_word (action->what));
     if (action->what == WEB_DO_RESUME)
-        return stint_client_group_set (client, action->group, resume, 2);
+        return stint_client_group_set_by (client, action->group, resume, 2, action->by,
+                                          NULL);
     return stint_client_group_set_by (client, action->group, pause, 1, action->by,
                                       action->why);
 }

@@ -7,7 +7,8 @@
 #    SPAN         seconds of each measurement                     (20)
 #    PYTHON       a Python with zmq and msgpack                   (python3)
 #
-#  Each page has an event stream and asks for its groups and their history every two seconds.
+#  Each page has an event stream and asks for its view every two seconds: six for the overview,
+#  and one each for the events, a list of tasks, a group and the workers.
 #  The metrics are read every second. Prints processor time as a part of one core, also that
 #  of the broker while nobody watches. Other programs on the machine do not change it much.
 
@@ -29,14 +30,15 @@ share ()
     printf -v share '%d.%03d' $((($2 - $1) / span / 10000)) $((($2 - $1) / span % 10000 / 10))
 }
 
-#  Opens one page: page URL
+#  Opens one page: page URL ADDRESS...
 page ()
 {
+    local addresses=("${@:2}")
     curl -sN "$1/api/events" > /dev/null &
     trap 'kill $! 2> /dev/null' EXIT
     trap exit TERM
     while :; do
-        curl -s "$1/api/groups?sort=rate&count=20&points=30" "$1/api/history" > /dev/null
+        curl -s "${addresses[@]/#/$1/api/}" > /dev/null
         nap 2000
     done
 }
@@ -67,9 +69,13 @@ for number in range ($groups): client.push (f'group-{number}', b'x')" || fail "n
     await 10 "stint-web starts" grep -q 'http://127' "$home/web.log"
     url=$(sed -n 's|.*\(http://127[^/]*\)/.*|\1|p' "$home/web.log")
     pages=()
-    for _ in 1 2 3 4 5 6 7 8 9 10; do
-        page "$url" & pages+=($!)
+    for _ in 1 2 3 4 5 6; do
+        page "$url" 'groups?sort=rate&count=20&points=30' history & pages+=($!)
     done
+    page "$url" 'timeline?count=100' rates marks history & pages+=($!)
+    page "$url" 'tasks?count=50&bodies=1' & pages+=($!)
+    page "$url" group/group-0 {marks,timeline}'?group=group-0&count=5' & pages+=($!)
+    page "$url" 'workers?count=100&sort=dead' 'lost?count=100' & pages+=($!)
     scrape "$url" & pages+=($!)
     nap 5000
     from=$(worked "$broker") from_web=$(worked "$web")

@@ -215,6 +215,13 @@ act 403 'may not' '{"do":"pause","group":"mail"}'
 act 403 'may not' '{"do":"set","group":"mail","setting":"weight","to":"2"}'
 act 403 'may not' '{"do":"break","lock":"crane","token":1}'
 act 403 'the broker refused it' '{"do":"push","group":"other"}'
+act 403 'may not' '{"do":"unmark","kind":"note","group":"mail"}'
+for address in timeline 'timeline?task=1' lost rates marks 'marks?group=mail'; do
+    expect 200 '"now":' "api/$address"
+done
+act 200 '"task":' '{"do":"push","group":"mail","value":"order 17"}'
+expect 200 '"found":"payload"' 'api/search?find=order'
+expect 200 '"rows":[]' 'api/search?find=no+file'  # the error of a task in another group
 act 403 'the broker refused it' '{"do":"retry","group":"bad","state":"dead"}'
 url=$keyless
 
