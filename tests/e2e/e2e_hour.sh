@@ -60,7 +60,13 @@ heed ()
 #  Succeeds if a number of lines of a log match: has_lines LOG NUMBER PATTERN
 has_lines ()
 {
-    [ "$(grep -cE -- "$3" "$home/$1.log")" = "$2" ]
+    [[ $(grep -cE -- "$3" "$home/$1.log") =~ ^$2$ ]]
+}
+
+#  Succeeds if the history has so many events of a kind: has_events NUMBER KIND
+has_events ()
+{
+    stint --json events --since 1h > "$home/events.log" && has_lines events "$1" "\"kind\":\"$2\""
 }
 
 begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER"
@@ -95,6 +101,7 @@ for name in notify second; do
     begin "$name" stint notify --all --every 200ms --hold 1ms --gap 1ms
 done
 await 20 'nine causes are told' has_lines notify 9 '^(FAILS|waits|stopped) '
+await 20 'eight alerts have begun' has_events 8 alert_began
 
 order=()
 while [ ${#line[@]} -gt 0 ]; do
@@ -111,5 +118,8 @@ done
 says '^nothing needs a person' stint alerts || fail "something is left: $(cat "$home/said")"
 [ "$code" = 0 ] || fail "alerts ends with $code"
 has_lines notify 9 '^(FAILS|waits|stopped) ' || fail 'a cause was told twice'
+has_events 8 alert_began || fail 'an alert has begun twice'
+#  So soon after its start, the broker is sure only of dead tasks and pauses
+await 20 'the ends of dead tasks are in the history' has_events '[2-8]' alert_ended
 
 echo "9 causes are 9 lines, told once, and mended from the first five in rounds of ${order[*]}"

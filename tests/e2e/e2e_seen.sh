@@ -56,6 +56,18 @@ start_broker
 begin worker stint-worker mail,clock,shop --exec 'cat >&2; exit 77'
 kill_task mail 'no route'
 
+#  stint-web alone reports the beginning of an alert
+take_ports
+begin web stint-web --listen "127.0.0.1:$port" --token-file "$home/token"
+web=$last
+has_begun ()
+{
+    curl -fsS -o /dev/null "http://127.0.0.1:$port/api/overview" 2> /dev/null
+    says '1 task of "mail" is dead' stint events
+}
+await 20 'the history has the alert' has_begun
+murder "$web"
+
 #  Mistakes change nothing
 sees 65 'no alert concerns "male"' stint seen male
 sees 64 '"25:00" is no time of day, date or duration' stint seen mail --until 25:00
