@@ -1,15 +1,15 @@
 //  bench_sqs: measures a server of SQS on 127.0.0.1, in the JSON protocol
 //  SPDX-License-Identifier: MPL-2.0
 //
-//  usage: bench_sqs PORT SECONDS CONNECTIONS BATCH   messages a second: sent, and received
-//                                                    and deleted
-//         bench_sqs PORT SECONDS                     microseconds from a send to its
-//                                                    receipt: by a long poll that waits,
-//                                                    and by a call after the send
+//  usage: bench_sqs PORT SECONDS [CONNECTIONS BATCH]
+//
+//  With CONNECTIONS, prints the messages sent in a second, those received and deleted in a
+//  second, and the number of messages that arrived twice. Without, prints the microseconds
+//  from a send to its receipt, by a long poll that waits and by a call after the send.
 //
 //  Each connection has one call open. Throughput is measured in cycles that fill a new
 //  queue and empty it, because some servers become slow with a long queue. Each message
-//  must arrive exactly once. The signature is not valid, so the server must not check it.
+//  must arrive. The signature is not valid, so the server must not check it.
 
 #include <poll.h>
 #include <stdio.h>
@@ -31,12 +31,13 @@ typedef struct {
 } line_t;
 
 typedef struct {
-    uint16_t port;                   //  Of the server
-    uint32_t count;                  //  Number of lines in use
-    uint32_t batch;                  //  Messages in a call; 1: the calls without Batch
-    uint32_t sent;                   //  Messages of this cycle, numbered from 0
-    uint32_t promised;               //  Messages received, or wanted by open calls
-    bool seen [BACKLOG + 10];        //  Each message that has been received
+    uint16_t port;             //  Of the server
+    uint32_t count;            //  Number of lines in use
+    uint32_t batch;            //  Messages in a call; 1: the calls without Batch
+    uint32_t sent;             //  Messages of this cycle, numbered from 0
+    uint32_t promised;         //  Messages received, or wanted by open calls
+    uint32_t repeated;         //  Messages that arrived again although they were hidden
+    bool seen [BACKLOG + 10];  //  Each message that has been received
     line_t lines [CONNECTIONS_MAX];  //  Connections
     char queue [256];                //  URL of the queue
     char answer [TEXT_MAX];          //  Body of the last answer
@@ -158,31 +159,37 @@ s_receive (load_t *self, line_t *line, uint32_t wanted)
     self->promised += wanted;
 }
 
-//  Checks the messages in self->answer, and deletes them.
+//  Checks the messages in self->answer, and deletes those that are new.
 
 static void
 s_delete (load_t *self, line_t *line)
 {
     bool many = self->batch > 1;
     uint32_t count = 0;
-    const char *handle = self->answer;
+    const char *handle = self->answer, *body = s_find (self->answer, "\"Body\"");
+    if (body == NULL)
+        bench_fail ("a message is missing");
     fprintf (self->request, "\"QueueUrl\":\"%s\"%s", self->queue,
              many ? ",\"Entries\":[" : "");
-    for (const char *body = self->answer; (body = s_find (body, "\"Body\"")); count++) {
+    for (; body != NULL; body = s_find (body, "\"Body\"")) {
         unsigned long number = strtoul (body, NULL, 10);
         handle = s_find (handle, "\"ReceiptHandle\"");
-        if (number >= self->sent || self->seen [number] || handle == NULL)
-            bench_fail ("a wrong or repeated message: %s", self->answer);
+        if (number >= self->sent || handle == NULL)
+            bench_fail ("a wrong message: %s", self->answer);
+        self->repeated += self->seen [number];
+        if (self->seen [number])
+            continue;
         self->seen [number] = true;
         if (many)
             fprintf (self->request, "%s{\"Id\":\"%u\"", count ? "," : "", count);
         fprintf (self->request, ",\"ReceiptHandle\":\"%.*s\"%s",
                  (int) strcspn (handle, "\""), handle, many ? "}" : "");
+        count++;
     }
-    if (count == 0)
-        bench_fail ("a message is missing");
     fputs (many ? "]" : "", self->request);
-    s_call (self, line, many ? "DeleteMessageBatch" : "DeleteMessage");
+    if (count > 0)
+        s_call (self, line, many ? "DeleteMessageBatch" : "DeleteMessage");
+    rewind (self->request);
     self->promised -= line->wanted - count;
     line->wanted = 0;
 }
@@ -192,7 +199,7 @@ s_delete (load_t *self, line_t *line)
 static bool
 s_turn (load_t *self)
 {
-    struct pollfd items [CONNECTIONS_MAX];
+    struct pollfd items [CONNECTIONS_MAX] = {0};
     bool open = false;
     for (uint32_t index = 0; index < self->count; index++) {
         const line_t *line = &self->lines [index];
@@ -252,7 +259,7 @@ s_throughput (load_t *self, double seconds)
         receiving += s_now () - middle;
         messages += self->sent;
     }
-    printf ("%.0f %.0f\n", messages / sending, messages / receiving);
+    printf ("%.0f %.0f %u\n", messages / sending, messages / receiving, self->repeated);
 }
 
 static int
@@ -285,8 +292,10 @@ s_latency (load_t *self, double seconds, bool waiting)
         s_answer (self, receiver);
         samples [self->sent - 1] = (s_now () - start) * 1e6;
         s_delete (self, receiver);
-        while (s_turn (self))
-            continue;
+        if (sender->busy)
+            s_answer (self, sender);
+        if (receiver->busy)
+            s_answer (self, receiver);
     } while (self->sent < SAMPLES && s_now () < until);
     qsort (samples, self->sent, sizeof *samples, s_compare);
     return samples [self->sent / 2];
@@ -300,9 +309,8 @@ s_create_queue (load_t *self)
     s_call (self, self->lines, "CreateQueue");
     s_answer (self, self->lines);
     const char *url = s_find (self->answer, "\"QueueUrl\"");
-    if (url == NULL)
+    if (url == NULL || sscanf (url, "%255[^\"]", self->queue) != 1)
         bench_fail ("no queue: %s", self->answer);
-    snprintf (self->queue, sizeof self->queue, "%.*s", (int) strcspn (url, "\""), url);
 }
 
 int

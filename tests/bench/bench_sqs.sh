@@ -9,7 +9,8 @@
 #    ROUNDS       measurements of each figure                  (3)
 #    SPAN         seconds of each measurement                  (1.5)
 #
-#  Prints a table of medians. The servers take turns, after a first run of each that warms it up.
+#  Prints a table of medians; 32 x 10 means 32 connections and 10 messages in a call.
+#  The servers take turns, after a first run of each that warms it up.
 #  bench_sqs.c describes the load; `make .build/release/bench_sqs` builds it.
 
 # tests/e2e/scene.sh assigns variables that are used here.
@@ -69,3 +70,4 @@ for load in "${loads[@]::4}"; do
 done
 row 'us from a send to a waiting receiver' '' 1
 row 'us for a send and then a receive' '' 2
+row 'messages that arrived twice, 32 x 10' '32 10' 3
