@@ -8,22 +8,12 @@
 #include "session_prefers.h"
 #include "word.h"
 
-//  Returns the slot of what a task needs from its worker (--needs), or 0 when it needs
-//  nothing.
-
-static uint32_t
-s_need (const core_t *core, uint32_t task)
-{
-    uint32_t kind = row_task (core, task)->kind;
-    return kind ? core->groups.kinds.kinds.pool [kind].need : 0;
-}
-
 //  Subtracts what a task needs from what its worker still offers, or adds it again.
 
 static void
 s_count_need (core_t *core, uint32_t task, uint32_t session, bool held)
 {
-    uint32_t need = s_need (core, task);
+    uint32_t need = groups_need (&core->groups, row_task (core, task));
     if (need)
         sessions_count_need (&core->sessions, &core->groups, session, need, held);
 }
@@ -74,7 +64,8 @@ hold_offer (core_t *core, uint32_t session, stint_bytes_t text)
     const char *fault =
         sessions_offer (&core->sessions, session, text, core->groups.needs.salt);
     for (uint32_t held = fault ? 0 : holder->held.head; held; held = tasks [held].node.next)
-        offers_count (offers, &needs [s_need (core, held)].need, true);
+        offers_count (offers, &needs [groups_need (&core->groups, &tasks [held])].need,
+                      true);
     if (holder->offers)
         breaker_release (&core->sessions, &core->groups, session);
     sessions_meet (&core->sessions, &core->groups, session);

@@ -7,6 +7,7 @@
 #include "apply_body.h"
 #include "apply_history.h"
 #include "apply_step.h"
+#include "backfill.h"
 #include "breaker.h"
 #include "budget.h"
 #include "charge.h"
@@ -466,7 +467,8 @@ core_run (core_t *self, int64_t now, effects_t *out)
     breaker_sweep (&self->sessions, &self->groups, now);
     if (s_may_start (self) && !expiring) {  //  Expired tasks must not begin
         more |= quarantine_run (self, now, out);
-        more |= schedule_run (self, now, out);
+        more |= backfill_reserve (self, now, out);
+        more |= schedule_run (self, now, out) || backfill_fill (self, now, out);
     }
     more |= quarantine_sweep (self, now);
     more |= core_tell (self, out);
@@ -518,6 +520,8 @@ core_deadline (const core_t *self)
     deadline = stint_clock_earlier (deadline, groups_wake_at (&self->groups));
     deadline = stint_clock_earlier (deadline, groups_prefers_at (&self->groups));
     deadline = stint_clock_earlier (deadline, quarantine_at (self));
+    if (s_may_start (self))
+        deadline = stint_clock_earlier (deadline, backfill_at (self));
     deadline = stint_clock_earlier (deadline, breaker_at (&self->sessions, &self->groups));
     if (self->tasks.tasks.count > 0 || self->producers.producers.count > 0
         || self->groups.lanes.kept.count > 0)

@@ -55,6 +55,9 @@ s_count_run (const core_t *core, int64_t now, const task_t *task)
     group_t *group = row_group (core, task->group);
     demand_end (&group->demand, task->until, now);
     histogram_add (&group->ran, &histogram_of_tasks, now - task->until);
+    uint32_t need = groups_need (&core->groups, task);
+    if (need)
+        usual_add (&row_need (core, need)->usual, now - task->until);
 }
 
 void

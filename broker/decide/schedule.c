@@ -253,10 +253,8 @@ s_list_preferring (core_t *core, int64_t now, s_source_t from, uint32_t worker,
         groups->lanes.lanes.pool [from.lane].turn = ++groups->lanes.turns;
 }
 
-//  Returns the time limit of an attempt in milliseconds; 0: none.
-
-static uint64_t
-s_time_limit (const groups_t *groups, const task_t *task)
+uint64_t
+schedule_time_limit (const groups_t *groups, const task_t *task)
 {
     uint64_t own = kinds_terms (&groups->kinds, task->kind)->time_limit;
     return own ? own : GROUPS_SETTING (groups, task->group, time_limit);
@@ -292,7 +290,7 @@ s_tell (const core_t *core, uint32_t slot, uint32_t session, bool durable, effec
     reply->id = task->id;
     reply->fence = task->fence;
     reply->attempts = task->attempts;
-    reply->limit_ms = s_time_limit (&core->groups, task);
+    reply->limit_ms = schedule_time_limit (&core->groups, task);
     reply->state = (uint16_t) core->groups.kinds.kinds.pool [task->kind].need;
     reply->place = task->payload;
     if (task->meta > 0) {

@@ -50,6 +50,9 @@ void explain_held_back (explain_t *self);
 void explain_needs (explain_t *self);
 void explain_suspect (explain_t *self);
 
+//  Reports which worker is reserved for a need whose tasks are overtaken, or will be.
+void explain_reservation (explain_t *self, uint32_t need);
+
 //  Reports that a task waits for a worker that it prefers; for a group, how many tasks do.
 void explain_prefers (explain_t *self);
 

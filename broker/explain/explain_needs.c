@@ -3,6 +3,7 @@
 
 #include "explain_inside.h"
 #include "quarantine.h"
+#include "session_needs.h"
 
 #include <string.h>
 
@@ -14,6 +15,7 @@ typedef struct {
     uint32_t offered;  //  Bit for each word that some worker offers
     uint32_t workers;  //  Workers that offer all words
     bool free;         //  A worker with all words can take the task now
+    uint32_t kept;     //  A worker that could, but is reserved for other needs; 0: none
     uint32_t lacking [STINT_NEED_WORDS_MAX];  //  For each word: workers with too little
                                               //  left
     uint64_t taken [STINT_NEED_WORDS_MAX];    //  For each amount: taken from all workers
@@ -31,13 +33,18 @@ s_may_take (const core_t *core, uint32_t slot)
 }
 
 static void
-s_add_worker (const explain_t *self, const stint_need_t *need, uint32_t session,
-              s_sum_t *sum)
+s_add_worker (const explain_t *self, uint32_t slot, uint32_t session, s_sum_t *sum)
 {
+    const core_t *core = self->core;
+    const stint_need_t *need = &row_need (core, slot)->need;
     const offers_t *offers = &self->core->sessions.offers [session];
     bool all = offers_room (offers, need, true) > 0;
     sum->workers += all;
-    sum->free |= s_may_take (self->core, session) && offers_room (offers, need, false) > 0;
+    bool fits = s_may_take (core, session) && offers_room (offers, need, false) > 0;
+    if (fits && sessions_need_room (&core->sessions, &core->groups, session, slot, false))
+        sum->free = true;
+    else if (fits)
+        sum->kept = session;
     for (uint32_t word = 0; word < need->count; word++) {
         stint_need_t one = {.count = 1, .words = {need->words [word]}};
         uint32_t found = offers_find (offers, &need->words [word]);
@@ -51,7 +58,7 @@ s_add_worker (const explain_t *self, const stint_need_t *need, uint32_t session,
 }
 
 static s_sum_t
-s_sum (const explain_t *self, const stint_need_t *need)
+s_sum (const explain_t *self, uint32_t need)
 {
     s_sum_t sum = {.offered = 0};
     const session_t *pool = self->core->sessions.sessions.pool;
@@ -125,22 +132,38 @@ s_say_busy (explain_t *self, const need_row_t *row, const s_sum_t *sum)
     explain_add (self, " in use");
 }
 
+//  Names a worker that has enough free, but is reserved.
+
+static void
+s_say_kept (explain_t *self, const need_row_t *row, uint32_t session)
+{
+    const char *name = row_session (self->core, session)->name;
+    explain_add (self, "worker ");
+    explain_add (self, *name ? name : "?");
+    explain_add (self, " is reserved for a larger task, which tasks that need ");
+    explain_add (self, row->text);
+    explain_add (self, " could delay");
+}
+
 //  When no worker can take a task because of what the task needs, reports why.
 
 static void
 s_need (explain_t *self, uint32_t need)
 {
     const need_row_t *row = &self->core->groups.needs.rows.pool [need];
-    s_sum_t sum = s_sum (self, &row->need);
+    s_sum_t sum = s_sum (self, need);
     if (row->workers > 0 || sum.free)
         return;
     if (sum.workers == 0)
         s_say_missing (self, row, &sum);
+    else if (sum.kept)
+        s_say_kept (self, row, sum.kept);
     else
         s_say_busy (self, row, &sum);
     explain_gate (self, "needs", 2);
     explain_text (self, "needs", row->text);
     explain_number (self, "workers", sum.workers);
+    explain_reservation (self, need);
 }
 
 void

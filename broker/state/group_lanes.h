@@ -34,6 +34,13 @@ groups_lane (const groups_t *self, const task_t *task)
                       : self->groups.pool [task->group].lanes.own [TERMS_PRIORITY - 1];
 }
 
+//  Returns the slot of what a task needs from its worker (--needs); 0: nothing.
+static inline uint32_t
+groups_need (const groups_t *self, const task_t *task)
+{
+    return task->kind ? self->kinds.kinds.pool [task->kind].need : 0;
+}
+
 //  Returns the order (--order) that a task belongs to, or null.
 static inline order_t *
 groups_order (const groups_t *self, const task_t *task)

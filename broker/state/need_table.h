@@ -11,7 +11,9 @@
 
 #include "lane.h"
 #include "offers.h"
+#include "reservation.h"
 #include "stint_table.h"
+#include "usual.h"
 
 #define NEEDS_MAX 256  //  Most different needs of all groups
 #define NEEDS_IDLE 16  //  Most needs without tasks that are kept for reuse
@@ -32,6 +34,8 @@ typedef struct {
     stint_node_t met_node;   //  Link in the list of a group's needs that can be served
     stint_node_t idle_node;  //  Link in the list of needs without tasks
     uint32_t link;           //  Next free slot
+    usual_t usual;  //  How long the last attempts with this need ran, with any outcome
+    overtaken_t overtaken;  //  Wait of its tasks while smaller ones go first
 } need_row_t;
 
 STINT_LIST_DEFINE (need_list, need_row_t, group_node);
@@ -50,6 +54,10 @@ typedef struct {
     uint32_t unseen;     //  Sessions not yet checked against a new need
     uint32_t hand;       //  Session that was checked last
     uint64_t salt;       //  Salt of the hashes
+    bool overtaken;      //  Some need may be overtaken
+    int64_t look_at;     //  When reservations are considered next
+    uint32_t reserved;   //  Number of reservations
+    reservation_t reservations [NEEDS_MAX];  //  Workers that are reserved for needs
 } needs_t;
 
 //  Reserves room for the needs of `groups` groups, and for `sessions` sessions that may

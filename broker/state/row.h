@@ -18,6 +18,18 @@ row_group (const core_t *core, uint64_t slot)
     return &core->groups.groups.pool [slot];
 }
 
+static inline lane_t *
+row_lane (const core_t *core, uint64_t slot)
+{
+    return &core->groups.lanes.lanes.pool [slot];
+}
+
+static inline need_row_t *
+row_need (const core_t *core, uint64_t slot)
+{
+    return &core->groups.needs.rows.pool [slot];
+}
+
 static inline batch_t *
 row_batch (const core_t *core, uint64_t slot)
 {

@@ -37,6 +37,52 @@ sessions_offer (sessions_t *self, uint32_t slot, stint_bytes_t text, uint64_t sa
     return NULL;
 }
 
+uint32_t
+sessions_next_need (const sessions_t *self, const groups_t *groups, uint32_t slot,
+                    uint32_t need)
+{
+    const need_row_t *row = &groups->needs.rows.pool [need];
+    if (need && row->group_node.next)
+        return row->group_node.next;
+    const subscription_t *own = sessions_subscriptions (self, slot);
+    bool behind = need == 0;
+    for (uint32_t index = 0; index < self->sessions.pool [slot].groups; index++) {
+        if (behind && groups->needs.lists [own [index].group].head)
+            return groups->needs.lists [own [index].group].head;
+        behind |= own [index].group == row->group;
+    }
+    return 0;
+}
+
+static void
+s_note_worker (overtaken_t *self, uint32_t slot)
+{
+    for (uint32_t index = 0; index < OVERTAKEN_WORKERS; index++) {
+        if (self->workers [index] == slot)
+            return;
+    }
+    self->workers [self->count++ % OVERTAKEN_WORKERS] = slot;
+}
+
+//  Ends the wait of the need of a task that starts, and notes the needs that it overtakes.
+
+static void
+s_note_start (const sessions_t *self, groups_t *groups, uint32_t slot, uint32_t started)
+{
+    need_row_t *rows = groups->needs.rows.pool;
+    if (rows [started].overtaken.count > 0)
+        rows [started].overtaken = (overtaken_t){.count = 0};
+    for (uint32_t need = sessions_next_need (self, groups, slot, 0); need;
+         need = sessions_next_need (self, groups, slot, need)) {
+        if (need == started || rows [need].ready == 0
+            || !offers_overtake (&self->offers [slot], &rows [started].need,
+                                 &rows [need].need))
+            continue;
+        s_note_worker (&rows [need].overtaken, slot);
+        groups->needs.overtaken = true;
+    }
+}
+
 void
 sessions_count_need (sessions_t *self, groups_t *groups, uint32_t slot, uint32_t need,
                      bool held)
@@ -46,6 +92,8 @@ sessions_count_need (sessions_t *self, groups_t *groups, uint32_t slot, uint32_t
         return;
     bool takes =
         offers_count (&self->offers [slot], &groups->needs.rows.pool [need].need, held);
+    if (takes && held)
+        s_note_start (self, groups, slot, need);
     if (takes && session->waiting)
         sessions_meet (self, groups, slot);
     if (takes && !held)
@@ -60,7 +108,22 @@ sessions_need_room (const sessions_t *self, const groups_t *groups, uint32_t slo
         return UINT64_MAX;
     if (!self->sessions.pool [slot].offers)
         return 0;
-    return offers_room (&self->offers [slot], &groups->needs.rows.pool [need].need, ever);
+    const offers_t *offers = &self->offers [slot];
+    if (offers->kept_for && offers->kept_for != need && !ever)
+        return offers_room_beside (offers, &groups->needs.rows.pool [need].need);
+    return offers_room (offers, &groups->needs.rows.pool [need].need, ever);
+}
+
+void
+sessions_keep (sessions_t *self, groups_t *groups, uint32_t slot, uint32_t need)
+{
+    self->offers [slot].kept_for = need;
+    offers_keep (&self->offers [slot], &groups->needs.rows.pool [need].need);
+    if (!self->sessions.pool [slot].offers || !self->sessions.pool [slot].waiting)
+        return;
+    sessions_meet (self, groups, slot);
+    if (!need)
+        sessions_renew_offers (self, groups, slot);
 }
 
 bool

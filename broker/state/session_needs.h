@@ -21,9 +21,18 @@ void sessions_count_need (sessions_t *self, groups_t *groups, uint32_t slot, uin
                           bool held);
 
 //  Returns how many more tasks with certain --needs a worker can take, as far as its
-//  --offers limit them. With `ever`, the result is that of a worker without tasks.
+//  --offers limit them, and a reservation for other needs. With `ever`, the result is that
+//  of a worker without tasks and reservation.
 uint64_t sessions_need_room (const sessions_t *self, const groups_t *groups, uint32_t slot,
                              uint32_t need, bool ever);
+
+//  Reserves the amounts of a need at a worker; need 0 ends the reservation.
+void sessions_keep (sessions_t *self, groups_t *groups, uint32_t slot, uint32_t need);
+
+//  Returns the need that follows another one among the needs of a worker's groups, or the
+//  first one after 0. Returns 0 after the last one.
+uint32_t sessions_next_need (const sessions_t *self, const groups_t *groups, uint32_t slot,
+                             uint32_t need);
 
 //  For --needs that no task had before, finds the workers that offer enough, checking some
 //  workers at a time. Returns true when more workers have to be checked.

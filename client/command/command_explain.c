@@ -211,13 +211,10 @@ s_print (command_call_t *call, stint_bytes_t map, bool task)
 static int
 s_on_explain (command_call_t *call)
 {
-    static const json_name_t names [] = {{"pushed", "pushed_ms"},
-                                         {"start", "start_ms"},
-                                         {"since", "since_ms"},
-                                         {"until", "until_ms"},
-                                         {"kept", "kept_ms"},
-                                         {"for", "for_ms"},
-                                         {NULL, NULL}};
+    static const json_name_t names [] = {{"pushed", "pushed_ms"},     {"start", "start_ms"},
+                                         {"expected", "expected_ms"}, {"since", "since_ms"},
+                                         {"until", "until_ms"},       {"kept", "kept_ms"},
+                                         {"for", "for_ms"},           {NULL, NULL}};
     stint_query_t query = {.what = "explain"};
     const char *word = call->words [0];
     bool task = strspn (word, "0123456789") == strlen (word);

@@ -348,6 +348,10 @@ s_audit_offers (const core_t *core, uint32_t slot)
     }
     for (uint32_t word = 0; word < offers.all.count; word++)
         AUDIT (offers.taken [word] == 0);
+    uint32_t listed = 0;
+    for (uint32_t index = 0; index < core->groups.needs.reserved; index++)
+        listed += core->groups.needs.reservations [index].session == slot;
+    AUDIT (listed <= 1 && (listed || !offers.kept_for));
     return NULL;
 }
 

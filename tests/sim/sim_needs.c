@@ -67,6 +67,8 @@ sim_needs_of_worker (const sim_t *self, uint64_t worker)
     //  Every second worker offers nothing but its machine
     uint64_t chance = stint_index_mix (worker);
     uint64_t offers = self->calm ? OFFERS - 1 : chance % 2 ? 0 : chance / 2 % OFFERS;
+    if (self->plan.scarce && !self->calm)
+        offers = 2;
     return (uint8_t) (offers + (chance >> 32) % HOSTS * OFFERS);
 }
 
@@ -106,7 +108,9 @@ s_fits (sim_t *self, uint32_t session, uint8_t needs, bool among)
 bool
 sim_needs_room (sim_t *self, uint32_t session, uint8_t needs)
 {
-    return s_fits (self, session, needs, false);
+    const s_words_t *need = &s_needs [needs];
+    bool reserved = self->broker.core->sessions.offers [session].kept_for > 0;
+    return s_fits (self, session, needs, false) && !(reserved && (need->gpu || need->mem));
 }
 
 void
@@ -130,4 +134,6 @@ sim_needs_run (sim_t *self)
         if (row->levels && !row->workers && groups->groups.pool [row->group].waiting.count)
             sim_seen (self, RARE_NEEDS);
     }
+    if (groups->needs.reserved > 0)
+        sim_seen (self, RARE_RESERVED);
 }

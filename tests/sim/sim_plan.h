@@ -68,6 +68,7 @@ typedef struct {
     uint32_t programs;             //  Percentage of attempts that begin with a step
     uint32_t events;               //  Number of events until all faults end
     bool atomic;                   //  A commit survives a crash completely or not at all
+    bool scarce;                   //  Tasks with terms need one or two GPUs
     bool sleeps;                   //  The whole cluster may be suspended for an hour
     bool digests;                  //  Record the digest at each seal
     bool cluster;                  //  Simulate only a cluster: see sim_cluster.h

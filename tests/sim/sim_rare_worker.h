@@ -15,6 +15,8 @@
     X (RARE_REVOKED_RESULT, "result came after its revoke")                                \
     X (RARE_NOTE_SHOWN, "progress of a running attempt was shown")                         \
     X (RARE_OUTPUT_SHOWN, "output of a running program was shown")                         \
+    X (RARE_RESERVED, "worker was reserved for a task that smaller ones overtook")         \
+    X (RARE_FLOOD, "large tasks started in a flood of small ones")                         \
     X (RARE_PREFERRED, "task went to a worker that it prefers")                            \
     X (RARE_PREFERRED_LATE, "task waited in vain for a worker that it prefers")            \
     X (RARE_PREFERS_ASIDE, "task left its queue to wait for such a worker")                \

@@ -43,6 +43,11 @@ sim_terms_draw (const sim_t *self, uint64_t *chance, uint64_t delay)
     }
     if (sim_random (chance, 3) == 0)
         terms.needs = (uint8_t) sim_random (chance, SIM_NEEDS);
+    if (self->plan.scarce) {
+        terms.needs = sim_random (chance, 6) ? 1 : 2;
+        terms.priority = sim_random (chance, 8) ? 0 : terms.priority;
+        terms.order = 0;
+    }
     if (sim_random (chance, 3) == 0) {
         terms.prefers = (uint8_t) sim_random (chance, SIM_PREFERS);
         if (terms.prefers && sim_random (chance, 2))

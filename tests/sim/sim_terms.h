@@ -61,7 +61,8 @@ int64_t sim_scale_idle (uint64_t worker);
 void sim_scale_ready (sim_t *self, const sim_message_t *message, uint32_t session);
 void sim_scale_spared (sim_t *self, const reply_t *reply);
 
-//  Returns true if the worker of a session has enough unreserved resources for a task.
+//  Returns true if the worker of a session has enough free for a task, and no reservation
+//  that may keep the task from it.
 bool sim_needs_room (sim_t *self, uint32_t session, uint8_t needs);
 
 //  Retry budgets (sim_budget.c).

@@ -4,6 +4,7 @@
 #include "sim_access.h"
 #include "sim_cluster.h"
 #include "sim_depend.h"
+#include "sim_flood.h"
 #include "sim_part.h"
 #include "sim_peer.h"
 #include "sim_restore.h"
@@ -197,6 +198,27 @@ s_draw_programs (sim_plan_t *plan, uint64_t *chance)
         plan->act_us [actor] = actor < plan->clients ? 12000 * plan->clients : 2000000;
 }
 
+//  Changes the parameters of a simulation so that tasks compete for the GPUs of few
+//  workers, which live long enough to be reserved for the tasks that need two.
+
+static void
+s_draw_scarce (sim_plan_t *plan, uint64_t *chance)
+{
+    record_settings_t drawn = plan->limits.defaults;
+    s_draw_long_life (plan);
+    plan->scarce = true;
+    plan->terms = 90;
+    plan->workers = 1 + (uint32_t) sim_random (chance, 3);
+    plan->work_us = (uint32_t) PICK (chance, 30000, 100000);
+    plan->events = 6000;
+    plan->limits.defaults.max_tasks = 100000;
+    plan->limits.defaults.key_running = plan->limits.defaults.key_running ? 3 : 0;
+    plan->limits.defaults.rate = drawn.rate;
+    plan->limits.defaults.max_running = drawn.max_running;
+    plan->faults [SIM_CRASH] = sim_random (chance, 2);
+    plan->act_us [SIM_CRASH] = 5000000;
+}
+
 void
 sim_draw (sim_plan_t *plan, uint64_t seed)
 {
@@ -237,6 +259,8 @@ sim_draw (sim_plan_t *plan, uint64_t seed)
         !plan->cluster && sim_random (&chance, plan->standby ? 3 : 8) == 0;
     if (!plan->cluster && sim_random (&chance, 6) == 0)
         s_draw_programs (plan, &chance);
+    else if (!plan->cluster && sim_random (&chance, 16) == 0)
+        s_draw_scarce (plan, &chance);
     plan->act_us [SIM_RESTORE] = plan->act_us [0] / plan->clients * 25;
 }
 
@@ -407,14 +431,17 @@ sim_live (sim_t *self, const sim_plan_t *plan)
     s_begin (self, plan);
     self->promise = NULL;
     if (setjmp (self->out) == 0) {
-        if (plan->cluster && plan->seed % 16 == 3)
+        bool floods = plan->seed % SIM_FLOOD_SEEDS == SIM_FLOOD_REST;
+        if (floods)
+            sim_flood_live (self, plan->seed);
+        else if (plan->cluster && plan->seed % 16 == 3)
             sim_access_live (self, plan->seed);
         else if (plan->cluster)
             sim_cluster_live (self, plan->seed);
-        while (!plan->cluster && self->world_events < plan->events
+        while (!plan->cluster && !floods && self->world_events < plan->events
                && (!self->events_max || self->world_events < self->events_max))
             s_step (self);
-        if (!plan->cluster && !self->events_max)
+        if (!plan->cluster && !floods && !self->events_max)
             s_end (self);
         core_destroy (&self->broker.core);
     }
