@@ -92,6 +92,7 @@ place_unlink (core_t *core, uint32_t slot)
         case STINT_RUNNING:
             hold_take (core, slot);
             task_notes_forget (&core->notes, task->id);
+            task_uses_forget (&core->uses, task->id);
             s_count_running (core, task, false);
             break;
         case STINT_BLOCKED:

@@ -360,6 +360,28 @@ core_on_return (core_t *core, int64_t now, stint_message_t *message, effects_t *
     }
 }
 
+//  Stores the elements of a list `usage`, up to the first one that is malformed.
+
+static void
+s_note_usage (core_t *core, uint32_t session, stint_reader_t *reader)
+{
+    for (uint32_t left = stint_read_array (reader); left > 0 && !reader->bad; left--) {
+        uint64_t values [4] = {0};
+        uint32_t count = stint_read_array (reader);
+        for (uint32_t index = 0; index < count; index++) {
+            if (index < 4)
+                values [index] = stint_read_number (reader);
+            else
+                stint_read_skip (reader);
+        }
+        stint_item_t item = {.id = values [0], .fence = values [1]};
+        if (!reader->bad && s_attempt (core, session, &item))
+            task_uses_put (&core->uses, &(task_use_t){.id = item.id,
+                                                      .processor = values [2],
+                                                      .memory_bytes = values [3]});
+    }
+}
+
 //  Stores the progress of running attempts. Ignores progress reports of outdated attempts,
 //  without an answer.
 
@@ -378,5 +400,13 @@ core_on_progress (core_t *core, int64_t now, stint_message_t *message, effects_t
     while (stint_wire_next (message, &item)) {
         if (s_attempt (core, session, &item))
             task_notes_put (&core->notes, now, &item);
+    }
+    stint_reader_t reader = stint_reader_of (message->fields);
+    uint32_t pairs = message->fields.size > 0 ? stint_read_map (&reader) : 0;
+    for (; pairs > 0 && !reader.bad; pairs--) {
+        if (word_is (stint_read_bytes (&reader), "usage"))
+            s_note_usage (core, session, &reader);
+        else
+            stint_read_skip (&reader);
     }
 }

@@ -50,11 +50,16 @@ s_note (stint_writer_t *out, const task_note_t *note, int64_t now)
     query_number (out, "noted", query_span (note->at, now));
 }
 
-//  Writes how long a task has run, and how long the tasks of its group usually do.
+//  Writes how long a task has run, how long the tasks of its group usually do, and the
+//  report about its program in the slot `use`, if any.
 
 static void
-s_times (core_t *core, const task_t *task, int64_t now)
+s_running (core_t *core, const task_t *task, uint32_t use, int64_t now)
 {
+    if (use) {
+        query_number (&core->state, "processor", core->uses.pool [use].processor);
+        query_number (&core->state, "memory", core->uses.pool [use].memory_bytes);
+    }
     query_number (&core->state, "ran", query_span (task->until, now));
     query_number (&core->state, "usual",
                   usual_mean (&row_group (core, task->group)->usual));
@@ -143,6 +148,7 @@ query_task (core_t *core, uint32_t slot, const task_past_row_t *past, int64_t no
     const task_t *task = row_task (core, slot);
     const task_note_t *note = task_notes_find (&core->notes, task->id);
     bool running = task->state == STINT_RUNNING && task->holder;
+    uint32_t use = running ? task_uses_slot (&core->uses, task->id) : 0;
     const terms_t terms = groups_terms (&core->groups, task);
     uint32_t waiter = task->waits ? depends_find (&core->depends, task->id) : 0;
     stint_bytes_t meta = task_meta (core, task);
@@ -153,7 +159,7 @@ query_task (core_t *core, uint32_t slot, const task_past_row_t *past, int64_t no
     stint_write_map (out, 14u + (prefers ? 1 : 0) + terms_count (&terms)
                               + (meta.size > 0 ? 1 : 0) + (note ? 3 : 0) + (waiter ? 4 : 0)
                               + (task->blame ? 1 : 0) + (past ? 1 : 0) + (tally ? 1 : 0)
-                              + (steps ? 1 : 0) + (running ? 2 : 0)
+                              + (steps ? 1 : 0) + (running ? 2 : 0) + (use ? 2 : 0)
                               + (task_ended (task->state) ? 1 : 0));
     query_number (out, "task", task->id);
     query_text (out, "group", row_group (core, task->group)->name);
@@ -178,7 +184,7 @@ query_task (core_t *core, uint32_t slot, const task_past_row_t *past, int64_t no
         query_text (out, "waits", query_wait_word (tally->kind));
     query_text (out, "worker", running ? row_session (core, task->holder)->name : "");
     if (running)
-        s_times (core, task, now);
+        s_running (core, task, use, now);
     query_terms (&terms, out);
     if (prefers)
         query_number (out, "prefers_until", query_span (now, prefers));

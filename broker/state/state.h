@@ -24,6 +24,7 @@
 #include "task.h"
 #include "task_note.h"
 #include "task_past.h"
+#include "task_use.h"
 #include "timetable.h"
 #include "unique.h"
 
@@ -101,6 +102,7 @@ struct core {
     uint32_t sweep_group;  //  Group at which the next search begins
     int64_t suspects_at;   //  Last check of suspects that wait too long
     task_notes_t notes;    //  Progress of running attempts
+    task_uses_t uses;      //  Processor and memory of running attempts
     uint64_t aborted;      //  Batch that is being aborted
     uint64_t aborted_to;   //  Tasks of that batch up to this number were checked
     watch_pool_t watches;  //  Clients that wait for single tasks

@@ -24,6 +24,8 @@
 #define INPUT_SHOWN 40  //  Characters of a payload in a list of dead tasks
 #define ERROR_SHOWN 80  //  Characters of an error in a list of dead tasks
 
+#define COLUMNS ">TASK GROUP STATE ?WAITS >ATTEMPTS ?>PROGRESS >AGE >PAYLOAD >RESULT WORKER"
+
 static void
 s_add_task (table_t *table, const command_call_t *call, stint_bytes_t task)
 {
@@ -46,10 +48,26 @@ s_add_task (table_t *table, const command_call_t *call, stint_bytes_t task)
     list_text (table, task, "worker");
 }
 
+//  Adds how long a task has run, how long its like usually do, and what its program uses.
+
+static void
+s_add_running (table_t *table, stint_bytes_t task)
+{
+    char text [TEXT_NUMBER_SIZE];
+    bool measured = answer_has_number (task, "memory");
+    int64_t ran = (int64_t) answer_number (task, "ran");
+    int64_t usual = (int64_t) answer_number (task, "usual");
+    table_add (table, answer_has_number (task, "ran") ? text_span (ran, text) : "-");
+    table_add (table, usual > 0 ? text_span (usual, text) : "-");
+    snprintf (text, sizeof text, "%" PRIu64 " %%", answer_number (task, "processor"));
+    table_add (table, measured ? text : "-");
+    table_add (table, measured ? text_size (answer_number (task, "memory"), text) : "-");
+}
+
 //  Prints the tasks of one answer, or adds them to the table. Returns their number.
 
 static uint32_t
-s_take_tasks (const command_call_t *call, stint_bytes_t map, table_t *table)
+s_take_tasks (const command_call_t *call, stint_bytes_t map, bool running, table_t *table)
 {
     const stint_bytes_t none = {NULL, 0};
     stint_bytes_t tasks = answer_elements (map, "tasks");
@@ -58,6 +76,8 @@ s_take_tasks (const command_call_t *call, stint_bytes_t map, table_t *table)
             task_view_put_json (stdout, task, none, none);
         else
             s_add_task (table, call, task);
+        if (running && !call->json)
+            s_add_running (table, task);
     }
     return answer_count (map, "tasks");
 }
@@ -77,7 +97,7 @@ s_collect (command_call_t *call, stint_query_t *query, table_t *table, bool *mor
         code = command_query (call, query, &map);
         if (code != COMMAND_OK)
             break;
-        uint32_t count = s_take_tasks (call, map, table);
+        uint32_t count = s_take_tasks (call, map, query->state == STINT_RUNNING, table);
         query->limit -= count < query->limit ? count : query->limit;
         *more = answer_continues (map, &query->after);
     }
@@ -119,9 +139,7 @@ s_list_dead (command_call_t *call, stint_query_t *query)
         stint_write_raw (place, task);
     }
     int code = command_queried (call, query, pages.status);
-    table_t *table =
-        table_new (">TASK GROUP STATE ?WAITS >ATTEMPTS ?>PROGRESS >AGE >PAYLOAD "
-                   ">RESULT WORKER INPUT ERROR");
+    table_t *table = table_new (COLUMNS " INPUT ERROR");
     uint64_t shown = count < room ? count : room;
     for (uint64_t at = 0; at < shown && code == COMMAND_OK; at++) {
         stint_bytes_t task = stint_writer_bytes (&last [(count - 1 - at) % room]);
@@ -158,7 +176,7 @@ s_on_ls (command_call_t *call)
 
     bool more;
     table_t *table = table_new (
-        ">TASK GROUP STATE ?WAITS >ATTEMPTS ?>PROGRESS >AGE >PAYLOAD >RESULT WORKER");
+        query.state == STINT_RUNNING ? COLUMNS " >RAN ?>USUAL ?>CPU ?>MEMORY" : COLUMNS);
     code = s_collect (call, &query, table, &more);
     list_end (call, &table);
     code = command_finish (code);

@@ -132,6 +132,25 @@ s_print_progress (stint_bytes_t task)
             text_span ((int64_t) answer_number (task, "noted"), span));
 }
 
+//  Prints how long a task has run, and what its program uses.
+
+static void
+s_print_running (stint_bytes_t task)
+{
+    char text [TEXT_NUMBER_SIZE];
+    int64_t usual = (int64_t) answer_number (task, "usual");
+    if (!answer_has_number (task, "ran"))
+        return;
+    printf ("%-10s%s", "ran", text_span ((int64_t) answer_number (task, "ran"), text));
+    if (usual > 0)
+        printf ("; usually %s", text_span (usual, text));
+    putchar ('\n');
+    if (answer_has_number (task, "memory"))
+        printf ("%-10s%" PRIu64 " %% of a processor, %s\n", "uses",
+                answer_number (task, "processor"),
+                text_size (answer_number (task, "memory"), text));
+}
+
 //  Prints the dependencies of a task: "tasks 17 18, batch resize/photos; if all end well;
 //  1 left".
 
@@ -217,6 +236,7 @@ s_print_task (command_call_t *call, stint_bytes_t task)
         s_print_ready (task);
     if (*answer_text (task, "worker", text, sizeof text))
         s_print_line ("worker", text);
+    s_print_running (task);
     s_print_progress (task);
     printf ("%-10s%s ago\n", "pushed",
             text_span ((int64_t) answer_number (task, "pushed"), span));

@@ -497,6 +497,11 @@ s_audit_notes (const core_t *core)
         count++;
     }
     AUDIT (count == notes->notes.count && count == notes->notes.keys.count);
+    for (uint32_t slot = 1; slot <= core->uses.used; slot++) {
+        uint64_t id = core->uses.pool [slot].id;
+        AUDIT (!id
+               || row_task (core, tasks_find (&core->tasks, id))->state == STINT_RUNNING);
+    }
     return NULL;
 }
 

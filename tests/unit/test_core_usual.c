@@ -92,6 +92,43 @@ Test (core_usual, a_group_names_the_task_that_has_run_longest_at_any_worker)
     cr_expect_eq (answer_number (s_first ("groups"), "longest_ran"), 150);
 }
 
+//  Sends a PROGRESS with a list `usage` of one element, which ends in a text.
+
+static void
+s_report (uint32_t worker, const uint64_t *values, uint32_t count)
+{
+    rig_begin (s_rig, STP_PROGRESS, 2);
+    stint_wire_field (&s_rig->header, 'f');
+    stint_write_map (&s_rig->header, 1);
+    stint_write_text (&s_rig->header, "usage");
+    stint_write_array (&s_rig->header, 1);
+    stint_write_array (&s_rig->header, count + 1);
+    for (uint32_t index = 0; index < count; index++)
+        stint_write_number (&s_rig->header, values [index]);
+    stint_write_text (&s_rig->header, "more");
+    rig_list (s_rig);
+    rig_send (s_rig, worker);
+}
+
+Test (core_usual, only_the_holder_reports_what_an_attempt_uses_and_only_until_its_end)
+{
+    uint32_t worker = rig_worker (s_rig, 1, 1), other = rig_worker (s_rig, 2, 0);
+    uint64_t fence = s_start (worker, 1);
+    s_report (other, (uint64_t []){1, fence, 250, 4096}, 4);
+    s_report (worker, (uint64_t []){1, fence + 1, 250, 4096}, 4);
+    s_report (worker, (uint64_t []){1, fence, 250}, 3);
+    cr_expect_not (answer_has_number (s_task (1), "memory"));
+    s_report (worker, (uint64_t []){1, fence, 250, 4096}, 4);
+    cr_expect_eq (answer_number (s_task (1), "processor"), 250);
+    cr_expect_eq (answer_number (s_task (1), "memory"), 4096);
+    cr_expect_not (answer_has_number (s_task (1), "progress"));
+
+    rig_result (s_rig, worker, 1, fence, 2, "", 1);
+    rig_pass (s_rig, 50);
+    rig_given (s_rig, worker, 1);
+    cr_expect_not (answer_has_number (s_task (1), "memory"));
+}
+
 //  Sends LOCK, and returns the token in the answer.
 
 static uint64_t

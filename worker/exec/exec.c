@@ -202,6 +202,12 @@ exec_destroy (exec_t **self_p)
     *self_p = NULL;
 }
 
+const slot_t *
+exec_slots (const exec_t *self)
+{
+    return self->slots;
+}
+
 uint32_t
 exec_free (const exec_t *self)
 {

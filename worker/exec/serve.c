@@ -11,6 +11,7 @@
 #include "stint_reason.h"
 #include "stint_worker_meta.h"
 #include "stint_worker_peek.h"
+#include "usage.h"
 #include <assert.h>
 #include <stdlib.h>
 #include <string.h>
@@ -50,6 +51,7 @@ struct serve {
     int64_t looked;             //  When cancelled attempts were last checked
     bool look;                  //  Check for cancelled attempts again
     spared_t *spared;           //  Failures that the end of the worker may have caused
+    usage_t *usage;             //  Measures the programs; null if none run
     reach_t reach;              //  Logs when the broker does not answer
     bool member;                //  The worker belongs to a pool, which logs such events
 };
@@ -64,6 +66,7 @@ serve_new (stint_worker_t *worker, const runner_t *runner, uint32_t slots, bool 
     self->slots = slots;
     self->waiting_room = serve_capacity (slots, 0);
     self->spared = spared_new (slots);
+    self->usage = runner->programs ? usage_new (worker, runner->programs, slots) : NULL;
     self->running = stint_make (slots, sizeof (stint_attempt_t *));
     self->waiting = stint_make (self->waiting_room, sizeof (stint_attempt_t *));
     self->mean_ms = -1;
@@ -110,6 +113,7 @@ serve_destroy (serve_t **self_p)
         return;
     s_return_waiting (self);
     spared_destroy (&self->spared);
+    usage_destroy (&self->usage);
     for (uint32_t index = 0; index < self->running_count; index++)
         stint_attempt_return (&self->running [index]);
     free (self->running);
@@ -464,6 +468,8 @@ serve_turn (serve_t *self, int64_t now)
             s_on_outcome (self, &outcome, now);
         spared_turn (self->spared, now);
         s_hear_progress (self);
+        if (self->usage)
+            usage_turn (self->usage, now);
         s_look_for_silence (self, now);
         s_end_pause (self, now);
         s_look (self, now);
@@ -486,6 +492,8 @@ serve_deadline (const serve_t *self)
         deadline = stint_clock_earlier (deadline, self->taken + TAKE_MS);
     deadline = stint_clock_earlier (deadline, self->reach.deadline);
     deadline = stint_clock_earlier (deadline, spared_deadline (self->spared));
+    if (self->usage && self->running_count)
+        deadline = stint_clock_earlier (deadline, usage_deadline (self->usage));
     if (self->paused)
         deadline = stint_clock_earlier (deadline, self->pause_until);
     if (self->look && self->running_count + self->waiting_count)

@@ -95,6 +95,9 @@ typedef struct slot {
     int status;  //  Exit status from waitpid
 } slot_t;
 
+//  Returns the slots of an exec, which are valid as long as the exec.
+const slot_t *exec_slots (const exec_t *self);
+
 //  Initializes an empty slot.
 void slot_init (slot_t *self, const slot_home_t *home, uint64_t number);
 

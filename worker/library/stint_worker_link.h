@@ -94,6 +94,10 @@ bool stint_line_fill (stint_line_t *self, zmq_msg_t *frame, stint_bytes_t result
 //  Returns tasks to the broker.
 void stint_line_return (stint_line_t *self, const stint_refs_t *refs);
 
+//  Sends a packed map as `f` of a PROGRESS without elements, if the broker knows the
+//  worker.
+void stint_line_usage (stint_line_t *self, stint_bytes_t fields);
+
 //  Sends output of a program to the broker. `number` is the number of the attempt.
 void stint_line_written (stint_line_t *self, const stint_peek_t *peek, uint32_t number,
                          uint64_t from, stint_bytes_t bytes);

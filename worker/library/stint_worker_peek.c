@@ -32,6 +32,14 @@ stint_worker_next_peek (stint_worker_t *self, stint_peek_t *peek, stint_attempt_
 }
 
 void
+stint_worker_tell_usage (stint_worker_t *self, stint_bytes_t fields)
+{
+    pthread_mutex_lock (&self->lock);
+    stint_line_usage (self->line, fields);
+    pthread_mutex_unlock (&self->lock);
+}
+
+void
 stint_worker_answer_peek (stint_worker_t *self, const stint_peek_t *peek,
                           const stint_attempt_t *attempt, uint64_t from,
                           stint_bytes_t bytes)

@@ -1,8 +1,8 @@
 //  stint_worker_peek: what only stint-worker tells its broker
 //  SPDX-License-Identifier: MPL-2.0
 //
-//  It answers requests for the output of running programs, and says why it can run none. If
-//  a request is not answered in time, the broker drops it.
+//  It answers requests for the output of running programs, says what they use, and why it
+//  can run none. If a request is not answered in time, the broker drops it.
 
 #ifndef STINT_WORKER_PEEK_H
 #define STINT_WORKER_PEEK_H
@@ -38,6 +38,9 @@ bool stint_worker_next_peek (stint_worker_t *self, stint_peek_t *peek,
 void stint_worker_answer_peek (stint_worker_t *self, const stint_peek_t *peek,
                                const stint_attempt_t *attempt, uint64_t from,
                                stint_bytes_t bytes);
+
+//  Sends a packed map as `f` of PROGRESS, if the worker is connected. Borrows the map.
+void stint_worker_tell_usage (stint_worker_t *self, stint_bytes_t fields);
 
 //  Tells the broker why the worker can run no task at present, for example because a
 //  program is missing; empty: it can again. People see this in alerts. Uses the first line,

@@ -145,6 +145,18 @@ stint_link_send_progress (stint_line_t *self)
 }
 
 void
+stint_line_usage (stint_line_t *self, stint_bytes_t fields)
+{
+    if (!self->dealer || !self->ready)
+        return;
+    stint_wire_begin (&self->writer, STP_PROGRESS, 2);
+    stint_wire_field (&self->writer, 'f');
+    stint_write_raw (&self->writer, fields);
+    s_write_refs (self, STP_PROGRESS, NULL, 0, 0);
+    s_send (self);
+}
+
+void
 stint_line_written (stint_line_t *self, const stint_peek_t *peek, uint32_t number,
                     uint64_t from, stint_bytes_t bytes)
 {

@@ -1,0 +1,55 @@
+#!/bin/bash
+#  Tests that stint shows the time, the processor and the memory of running tasks.
+#  SPDX-License-Identifier: MPL-2.0
+#
+#    STINT_BIN    directory of the programs                   (.build/release)
+
+set -uo pipefail
+cd "$(dirname "$0")/../.." || exit
+. tests/e2e/scene.sh e2e_usage
+
+#  Prints a number of a task: of TASK NAME
+of ()
+{
+    stint --json show "$1" | number "$2"
+}
+
+#  Succeeds when a number of a task is within limits: is_within TASK NAME LEAST MOST
+is_within ()
+{
+    local value
+    value=$(of "$1" "$2")
+    [ -n "$value" ] && [ "$value" -ge "$3" ] && [ "$value" -le "$4" ]
+}
+
+begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER"
+export GO=$home/go
+#  A grandchild of the program has 64 MiB, and waits; the program itself computes
+cat > "$home/program" << 'END'
+read -r kind
+case $kind in
+    large) (head -c 64M /dev/zero | tail -c 64M | until [ -e "$GO" ]; do sleep 0.5; done) ;;
+    busy) until [ -e "$GO" ]; do :; done ;;
+esac
+END
+begin worker stint-worker oven --slots 2 -- sh "$home/program"
+await 20 'the broker' answers
+stint push oven --wait quick || fail 'a quick task has failed'
+large=$(stint push oven large)
+busy=$(stint push oven busy)
+
+await 20 'the memory of a grandchild' is_within "$large" memory $((64 << 20)) $((200 << 20))
+await 20 'a program that computes' is_within "$busy" processor 3 110
+await 20 'a program that waits' is_within "$large" processor 0 1
+is_within "$busy" memory 1 $((32 << 20)) || fail "$(stint show "$busy")"
+is_within "$busy" ran_ms 3000 600000 || fail "$(stint show "$busy")"
+[ -z "$(of "$busy" progress)" ] || fail 'a measurement counts as progress'
+says '^ran  *[0-9].*; usually [0-9]' stint show "$large" || fail "$(stint show "$large")"
+says '^uses  *[0-9]* % of a processor, [0-9.]* MB' stint show "$large" || fail "$(stint show "$large")"
+says 'RAN  *USUAL  *CPU  *MEMORY' stint ls --state running || fail "$(stint ls --state running)"
+
+: > "$GO"
+stint result "$busy" --timeout 60s > /dev/null || fail 'the task has not ended'
+[ -z "$(of "$busy" memory)" ] || fail 'a task that has ended uses memory'
+
+echo 'e2e_usage: ok'

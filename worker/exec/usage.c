@@ -1,0 +1,164 @@
+//  usage: measures the processor time and the memory of running programs
+//  SPDX-License-Identifier: MPL-2.0
+
+#include "usage.h"
+
+#include "slot.h"
+#include "stint_children.h"
+#include "stint_memory.h"
+#include "stint_pack.h"
+#include "stint_worker_peek.h"
+
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#define TURN_MS 1000        //  Time between two turns
+#define TURN_PROCESSES 256  //  A turn ends with the program in which so many were read
+#define PROCESSES_MAX 1024  //  Most processes of a program that are read
+
+//  Fields of /proc/PID/stat, numbered as in proc(5). The processor times are those of the
+//  process, and of the children that it has waited for.
+
+#define FIELD_STATE 3
+#define FIELD_FIRST_TIME 14
+#define FIELD_LAST_TIME 17
+#define FIELD_RESIDENT 24
+
+//  A measurement of a program and its descendants.
+
+typedef struct {
+    uint64_t fence;      //  Fence of the attempt
+    int64_t at;          //  Time of the measurement
+    uint64_t ticks;      //  Processor time so far, in clock ticks
+    uint64_t pages;      //  Resident memory
+    uint32_t processes;  //  Number of processes
+} s_sample_t;
+
+struct usage {
+    stint_worker_t *worker;  //  Receives the reports
+    const slot_t *slots;     //  Slots of the programs
+    s_sample_t *samples;     //  Last measurement of each slot
+    uint32_t count;          //  Number of slots
+    uint32_t next;           //  Slot at which the next turn begins
+    int64_t turn_at;         //  When the next turn is due
+    stint_writer_t report;   //  The report of a turn
+};
+
+usage_t *
+usage_new (stint_worker_t *worker, const exec_t *programs, uint32_t slots)
+{
+    usage_t *self = stint_make (1, sizeof *self);
+    self->worker = worker;
+    self->slots = exec_slots (programs);
+    self->samples = stint_make (slots, sizeof *self->samples);
+    self->count = slots;
+    return self;
+}
+
+void
+usage_destroy (usage_t **self_p)
+{
+    usage_t *self = *self_p;
+    if (!self)
+        return;
+    stint_writer_clear (&self->report);
+    free (self->samples);
+    free (self);
+    *self_p = NULL;
+}
+
+//  Adds a process to a measurement, unless the process has ended.
+
+static void
+s_add_process (s_sample_t *sample, pid_t pid)
+{
+    char text [1024];
+    snprintf (text, sizeof text, "/proc/%d/stat", (int) pid);
+    FILE *file = fopen (text, "re");
+    if (!file)
+        return;
+    text [fread (text, 1, sizeof text - 1, file)] = 0;
+    fclose (file);
+    const char *field = strrchr (text, ')');  //  The name may contain blanks and brackets
+    for (int number = FIELD_STATE; field && (field = strchr (field + 1, ' ')); number++) {
+        if (number >= FIELD_FIRST_TIME && number <= FIELD_LAST_TIME)
+            sample->ticks += strtoull (field, NULL, 10);
+        else if (number == FIELD_RESIDENT)
+            sample->pages += strtoull (field, NULL, 10);
+    }
+}
+
+//  Measures a program. A parent is read before its children, so that the time of a child
+//  that ends meanwhile does not count twice.
+
+static s_sample_t
+s_measure (const slot_t *slot, int64_t now)
+{
+    pid_t pids [PROCESSES_MAX] = {slot->pid};
+    s_sample_t sample = {.fence = slot->task.fence, .at = now, .processes = 1};
+    for (uint32_t index = 0; index < sample.processes; index++) {
+        s_add_process (&sample, pids [index]);
+        char *children = stint_children_list (pids [index]);
+        char *rest = children;
+        for (long child;
+             sample.processes < PROCESSES_MAX && (child = strtol (rest, &rest, 10)) > 0;)
+            pids [sample.processes++] = (pid_t) child;
+        free (children);
+    }
+    return sample;
+}
+
+//  Adds what a program has used between two measurements to the report.
+
+static void
+s_report (usage_t *self, const slot_t *slot, const s_sample_t *before,
+          const s_sample_t *sample)
+{
+    uint64_t ticks = sample->ticks > before->ticks ? sample->ticks - before->ticks : 0;
+    uint64_t used_ms = ticks * 1000 / (uint64_t) sysconf (_SC_CLK_TCK);
+    uint64_t span_ms = (uint64_t) (sample->at - before->at);
+    stint_write_array (&self->report, 4);
+    stint_write_number (&self->report, slot->task.id);
+    stint_write_number (&self->report, slot->task.fence);
+    stint_write_number (&self->report, (used_ms * 100 + span_ms / 2) / span_ms);
+    stint_write_number (&self->report, sample->pages * (uint64_t) sysconf (_SC_PAGESIZE));
+}
+
+void
+usage_turn (usage_t *self, int64_t now)
+{
+    if (now < self->turn_at)
+        return;
+    self->turn_at = now + TURN_MS;
+    self->report.size = 0;
+    stint_write_map (&self->report, 1);
+    stint_write_text (&self->report, "usage");
+    size_t list = stint_write_array_open (&self->report);
+    uint32_t reported = 0, processes = 0;
+    for (uint32_t left = self->count; left > 0 && processes < TURN_PROCESSES; left--) {
+        const slot_t *slot = &self->slots [self->next];
+        s_sample_t *last = &self->samples [self->next];
+        self->next = (self->next + 1) % self->count;
+        bool first = last->fence != slot->task.fence;
+        s_sample_t before = first ? (s_sample_t){.at = slot->started} : *last;
+        if (slot->state != SLOT_BUSY || !slot->pid || slot->ended
+            || now - before.at < USAGE_MS)
+            continue;
+        *last = s_measure (slot, now);
+        processes += last->processes;
+        if (first && slot->answers > 0)
+            continue;
+        s_report (self, slot, &before, last);
+        reported++;
+    }
+    stint_write_array_close (&self->report, list, reported);
+    if (reported > 0)
+        stint_worker_tell_usage (self->worker, stint_writer_bytes (&self->report));
+}
+
+int64_t
+usage_deadline (const usage_t *self)
+{
+    return self->turn_at;
+}
