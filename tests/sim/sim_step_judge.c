@@ -354,7 +354,7 @@ s_after_retry (sim_t *self, const sim_message_t *message)
     known->decided = s_life (self);
     known->undecided = false;
     for (uint32_t index = 0; index < known->post_count; index++) {
-        if (known->posts [index].taker)
+        if (known->posts [index].taker || known->posts [index].unsure)
             known->posts [index].unique = 0;
     }
     sim_seen (self, RARE_STEP_FROM);
