@@ -82,18 +82,18 @@ s_put_excerpt (FILE *file, const char *name, stint_bytes_t body, size_t from)
 static void
 s_put_bodies (FILE *file, s_reader_t *reader, stint_bytes_t row)
 {
-    char line [STINT_REASON_MAX + 1];
     stint_bytes_t body = s_read (reader, row, true);
     if (body.size > 0)
         s_put_excerpt (file, "payload_text", body, 0);
     bool done = answer_is (row, "state", "done");
     body = s_read (reader, row, false);
-    if (body.size > 0 && !done) {
+    if (body.size > 0 && done)
+        s_put_excerpt (file, "result_text", body, 0);
+    else if (body.size > 0) {
+        char line [STINT_REASON_MAX + 1];
         stint_reason_line (body, line);
-        body = stint_bytes_of (line);
+        s_put_excerpt (file, "error_text", stint_bytes_of (line), 0);
     }
-    if (body.size > 0)
-        s_put_excerpt (file, done ? "result_text" : "error_text", body, 0);
 }
 
 //  Copies rows, since the reading of a body ends the life of their answer.

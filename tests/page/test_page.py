@@ -63,6 +63,11 @@ class Page(unittest.TestCase):
         self.browser.open(f"{PAGE}#/{address}")
         self.sees("main h1", "")
 
+    def go(self, address):
+        """Goes to another view of the open page, which is faster than a visit."""
+        self.browser.run("location.hash = arguments[0]", f"#/{address}")
+        self.browser.wait(f"the view {address}", "return drawn.address === location.hash")
+
     def sees(self, place, text):
         """Waits until a part of the page has a text."""
         self.browser.wait(f"{place} has {text!r}", """
@@ -163,6 +168,16 @@ class Page(unittest.TestCase):
                          "Nothing was found, but1 worker connected, 0 tasks running, "
                          "0 tasks ready.")
 
+    def test_seen_alerts_do_not_count_and_an_incomplete_command_is_no_button(self):
+        self.visit()
+        self.assertEqual(self.browser.run("""events.close();
+            seen = { ...seen, alert_count: 1, unseen_count: 0, alerts: [{ kind: "late", text: "t",
+                seen: { by: "Ann", until: seen.at },
+                actions: [{ action: "raise", label: "raise", command: "rate=N/s" }] }] };
+            return [...attention().querySelectorAll("h1, code, button")]
+                .map((node) => node.textContent)"""),
+                         ["Everything is seen or planned", "rate=N/s", "Copy", "Hand back"])
+
     def test_a_group_is_paused_and_resumed(self):
         command("push", "report", "x")
         self.visit("group/report")
@@ -248,15 +263,17 @@ class Page(unittest.TestCase):
             self.addCleanup(command, "cancel", client.push("later", "x" * 200000))
         task = command("push", "later", "x", "--delay", "1h", "--meta", "shop=north")[0]["task"]
         self.addCleanup(command, "cancel", task)
+        self.visit()
         for text, place, found in (
                 ("invoice", "Tasks", "payload: \u2026" + "\u00e4" * 14 + " invoice 77123"),
                 ("shop=north", "Tasks", "metadata: shop=north"), ("refused", "Tasks", "error: "),
                 ("nightl", "Schedules", "nightly"), ("deplo", "Locks", "deploy"),
                 ("repor", "Groups", "report"), ("repor", "Workers", "report"),
                 ("repor", "Batches", "100")):
-            self.visit()
-            self.browser.press("/", *text, "Enter")
+            self.go(f"search?find={text}")
             self.sees(f"table[aria-label={place}]", found)
+        self.go("")
+        self.browser.press("/", *"shop=", "Enter")
         self.sees("main p", "of them, a part was not read.")
         self.browser.press("/", *"77123", "Enter")
         self.click("main a", "Search for 77123 in names and in the last tasks")
@@ -274,12 +291,14 @@ class Page(unittest.TestCase):
         command("push", "zoo", "x")
         self.addCleanup(command, "group", "purge", "zoo")
         self.browser.look(400, "light")
-        for address, row, pattern in (
-                ("schedules", "first", r"zebra\s+dead, "),
-                ("workers", "first", r"cannot run its program"),
-                ("tasks?group=mail&state=dead", "last", r"dead, .*\s+.*refused: stripes\s+stripes")):
+        for address, table, row, pattern in (
+                ("schedules", "Schedules", "first", r"zebra\s+dead, "),
+                ("workers", "Workers", "first", r"cannot run its program"),
+                ("tasks?group=mail&state=dead", "Tasks", "last",
+                 r"dead, .*\s+.*refused: stripes\s+stripes")):
             self.visit(address)
-            shown = f"return document.querySelector('tbody tr:{row}-child')?.innerText ?? ''"
+            shown = (f"return document.querySelector('[aria-label={table}] tbody tr:{row}-child')"
+                     "?.innerText ?? ''")
             until(pattern, lambda: re.search(pattern, self.browser.run(shown)))
 
     def press_in_alert(self, text, label, question):
@@ -300,12 +319,14 @@ class Page(unittest.TestCase):
             last = command("push", "photos", word)[0]["task"]
         self.visit()
         self.click("summary", "Show the 6 reasons")
-        self.assertEqual(self.browser.run("""return [...document.querySelectorAll("section > ul > li")]
+        self.assertEqual(self.browser.run("""
+            return [...document.querySelectorAll("section > ul > li")]
             .filter((line) => line.textContent.includes("photos"))
             .map((line) => [...line.children[1].children].map((one) => one.textContent))"""),
                          [["Show the input", "Delete", "Try again after a fix", "I am on it"]])
         self.check_view("parts")
-        self.browser.click(self.browser.run("""return [...document.querySelectorAll("details .alert")]
+        self.browser.click(self.browser.run("""
+            return [...document.querySelectorAll("details .alert")]
             .find((part) => part.textContent.includes("not red")).querySelector("button")"""))
         self.sees("dialog", 'Delete 1 task of "photos" for good?')
         self.click("dialog button", "Delete")
@@ -363,13 +384,14 @@ class Page(unittest.TestCase):
         self.click("main button", "Plan maintenance")
         self.save_mark("new paint")
         self.sees("li", "Maintenance of group bridge by Ann until")
+        self.browser.log()  # a new group is not found at once
         self.check_view("marks")
         command("group", "pause", "bridge")
         self.addCleanup(command, "group", "resume", "bridge")
         command("push", "bridge", "x")
         self.visit()
         self.sees(".alert.known", ": new paintNote by Ann: ask the harbour")
-        self.visit("events?group=bridge")
+        self.go("events?group=bridge")
         for left in 1, 0:
             self.click("li button", "Remove")
             self.browser.wait("it is removed", "return answers.marks.marks.filter("
@@ -388,12 +410,12 @@ class Page(unittest.TestCase):
         self.sees("h1", "What happened to worker <b>pit")
         self.sees("tbody tr:first-child", "1 attempt lost")
         for address in f"task/{task}", "group/mine", f"events?task={task}", "events":
-            self.visit(address)
+            self.go(address)
             self.sees("table[aria-label=Events]", "<b>pit")
         totals = self.browser.run("""return [...document.querySelectorAll("svg.tall")]
             .map((chart) => chart.getAttribute("aria-label"))""")
         self.assertRegex(" ".join(totals), r"^Last hour: .* Last day: (\d{3}) .* Last month: \1 ")
-        self.visit("events?worker=nobody")
+        self.go("events?worker=nobody")
         self.sees("main p", "The broker has recorded no such event.")
         self.assertIn("too old to keep a history", self.browser.run(
             "return happened({ timeline: {} }, { query: {} })[0].textContent"))
@@ -688,8 +710,7 @@ class Page(unittest.TestCase):
         for at, view in enumerate(views):
             name = view.split("?")[0].replace("/", "-") or "overview"
             schemes = ["light", "dark"]
-            self.browser.run("location.hash = arguments[0]", f"#/{view}")
-            self.browser.wait(f"the view {name}", "return drawn.address === location.hash")
+            self.go(view)
             self.look_at(name, 1400, schemes[at % 2])
             self.look_at(name, 400, schemes[1 - at % 2])
 
