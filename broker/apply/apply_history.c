@@ -95,7 +95,7 @@ int64_t
 apply_period_time (const core_t *core, int64_t now)
 {
     int64_t ahead = core->clock.clocks.wall - core->clock.at;
-    return now > -ahead && now < INT64_MAX / 2 ? now + ahead : 0;
+    return now > -ahead && now < INT64_MAX / 2 - ahead ? now + ahead : 0;
 }
 
 void

@@ -25,6 +25,8 @@ core_size (const state_limits_t *limits)
                      + STINT_GROUPS_MAX * (sizeof (subscription_t) + sizeof (breaker_t));
     return (limits->tasks + (size_t) STINT_LIST_MAX) * task + limits->sessions * session
            + limits->locks * (sizeof (lock_t) + sizeof (locker_t) + 2 * INDEX)
-           + limits->groups * (sizeof (group_t) + sizeof (reason_t) + sizeof (stint_list_t))
+           + limits->groups
+                 * (sizeof (group_t) + sizeof (reason_t) + sizeof (stint_list_t)
+                    + sizeof (period_counts_t))
            + limits->batches * sizeof (batch_t) + limits->producers * sizeof (producer_t);
 }

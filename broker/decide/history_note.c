@@ -141,6 +141,8 @@ history_note (core_t *core, int64_t now, const history_note_t *note, const char 
         return;
     //  A number that follows the time is not given out again after a crash or a restore
     uint64_t last = count > 0 ? events_at (events, count - 1)->number : 0;
+    if (last == INT64_MAX)  //  A journal of another program has used up the numbers
+        return;
     record_t record = {.kind = RECORD_EVENT, .state = note->kind, .pushed = 1};
     record.id = (uint64_t) now > last ? (uint64_t) now : last + 1;
     if (count >= history_share (core, events->rows.capacity))

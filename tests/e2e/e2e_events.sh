@@ -22,6 +22,14 @@ tells ()
     says "$1" stint events "${@:2}"
 }
 
+#  Fails unless it prints one pattern and not another: tells_only PATTERN OTHER [OPTION...]
+tells_only ()
+{
+    if ! tells "$1" "${@:3}" || grep -q -- "$2" "$home/said"; then
+        fail "stint events ${*:3}: $(cat "$home/said")"
+    fi
+}
+
 #  Fails unless the last output has these patterns in this order.
 in_order ()
 {
@@ -64,7 +72,7 @@ start_broker
 
 #  The third fault
 stint -q group resume mail || fail 'resume'
-stint push mail second > /dev/null && stint push mail third > /dev/null || fail 'push'
+for word in second third; do stint push mail $word > /dev/null || fail 'push'; done
 stint --timeout 300ms push mail fourth 2> /dev/null && fail 'a full group accepts a task'
 begin beta stint-worker mail --name beta --exec 'echo no stamp >&2; exit 65'
 await 20 'three tasks are dead' says '"dead":3' stint --json status
@@ -88,9 +96,9 @@ in_order ' the broker started$' \
 in_order '^-- [0-9:]* to [0-9:]*: [0-9]* tasks\? done'
 [ "$(rate 'done') $(rate dead) $(rate lost)" = '20 3 1' ] || fail "$(stint --json events)"
 
-tells 'after a crash' mail && ! grep -q 'sort\|done' "$home/said" || fail "$(cat "$home/said")"
+tells_only 'after a crash' 'sort\|done' mail
 [ "$(stint events --worker alpha | grep -c '^  ')" -eq 2 ] || fail 'events of a worker'
-tells 'alpha was lost' --task "$task" && ! grep -q 'sorter' "$home/said" || fail 'of a task'
+tells_only 'alpha was lost' sorter --task "$task"
 in_order 'was paused' 'after a crash' "task $task is dead"
 tells '^-- .* done' --since 30d || fail 'the rates of a month'
 tells 'no such events' --since 1ms sort || fail '--since'
@@ -101,7 +109,7 @@ begin follow stint events --follow
 follower=$last
 stint -q key new eye --role viewer -o "$home/eye.key" || fail 'key new'
 await 10 'the new key is told' grep -q 'key eye: let in; see \*, by ann$' "$home/follow.log"
-tells 'alpha was lost' -k "$home/eye.key" && ! grep -q 'key eye' "$home/said" || fail 'a viewer'
+tells_only 'alpha was lost' 'key eye' -k "$home/eye.key"
 STINT_USER=bob stint -q key revoke eye || fail 'key revoke'
 await 10 'the revoked key is told' grep -q 'key eye: revoked, by bob$' "$home/follow.log"
 stint -q group set mail weight=2 || fail 'group set'
