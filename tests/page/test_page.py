@@ -189,7 +189,7 @@ class Page(unittest.TestCase):
         waits = command("push", "report", "x")[0]["task"]
         self.assertEqual(command("explain", waits)[0]["gates"][0]["gate"], "paused")
         self.visit()
-        self.sees(".alert.stopped", "report")
+        self.sees(".alert.stopped .main", "Show the group")
         self.click(".alert.stopped button", "Resume")
         self.sees("dialog", 'Resume group "report"')
         self.click("dialog button", "Resume")
