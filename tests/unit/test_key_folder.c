@@ -26,8 +26,9 @@ static void
 s_tear_down (void)
 {
     char path [160];
-    for (char **name = (char *[]){"beta.key", "beta.revoked", "alpha.key", NULL}; *name;
-         name++) {
+    for (char **name =
+             (char *[]){"beta.key", "beta.revoked", "alpha.key", STINT_KEY_AUTHOR, NULL};
+         *name; name++) {
         snprintf (path, sizeof path, "%s/%s", s_keys, *name);
         unlink (path);
     }
