@@ -89,7 +89,7 @@ s_offer_workers (alert_t *alert, const char *label)
         if (--left > 0 && ++count < STINT_GROUPS_MAX)
             continue;
         s_offer (alert, "", label, "stint-worker %s --exec COMMAND", groups);
-        label = "and one more";
+        label = "and one for the other groups";
         count = size = 0;
     }
 }
@@ -138,7 +138,7 @@ s_offer_all (alert_t *alert, const char *options)
 {
     char word [ALERT_TEXT_SIZE];
     if (s_is (alert, "worker_gone"))
-        s_offer_workers (alert, "start a worker");
+        s_offer_workers (alert, "start the lost worker again, or another one");
     //  Draining the last worker of a group would not make its tasks run
     if (s_is (alert, "unable"))
         s_offer_workers (alert, "install the program there, or start a worker");

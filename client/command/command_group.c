@@ -60,7 +60,7 @@ s_bad_value (size_t setting, const char *word)
     stint_units_format (unit, s_settings [setting].maximum, most);
     const char *value = strchr (word, '=');
     if (unit == STINT_UNIT_DURATION && value
-        && stint_units_guess_duration (value + 1, meant))
+        && stint_units_guess_duration (value + 1, meant) && strcmp (meant, value + 1) != 0)
         snprintf (hint, sizeof hint, "did you mean %s=%s?", s_settings [setting].name,
                   meant);
     else

@@ -22,7 +22,7 @@ declare -A line=(
     [put_off]='1 task of "license" has been put off again and again .*: no license is free'
     [stuck]='task [0-9]+ of "thumbs" may be stuck: worker thumb-1 has had it for .*; usual is '
     [pause]='group "reports" is paused by bob, .*"moving the database"; 12 tasks wait')
-declare -A mend=([files]='delete' [worker]='try|and one more' [schedule]='try'
+declare -A mend=([files]='delete' [worker]='try|and one for the other groups' [schedule]='try'
     [program]='install the program there, or start a worker|drain the worker' [limit]='try' [lock]='try' [put_off]='cancel the task'
     [stuck]='cancel the task' [pause]='try')
 

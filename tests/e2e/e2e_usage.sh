@@ -23,13 +23,15 @@ is_within ()
 }
 
 begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER"
-export GO=$home/go
-#  A grandchild of the program has 64 MiB, and waits; the program itself computes
+export HOLD=$home/hold
+: > "$HOLD"
+#  A grandchild of the program has 64 MiB, and waits; the program itself computes. Both end
+#  without the file, so also after a failure of this script
 cat > "$home/program" << 'END'
 read -r kind
 case $kind in
-    large) (head -c 64M /dev/zero | tail -c 64M | until [ -e "$GO" ]; do sleep 0.5; done) ;;
-    busy) until [ -e "$GO" ]; do :; done ;;
+    large) (head -c 64M /dev/zero | tail -c 64M | while [ -e "$HOLD" ]; do sleep 0.5; done) ;;
+    busy) while [ -e "$HOLD" ]; do :; done ;;
 esac
 END
 begin worker stint-worker oven --slots 2 -- sh "$home/program"
@@ -48,7 +50,7 @@ says '^ran  *[0-9].*; usually [0-9]' stint show "$large" || fail "$(stint show "
 says '^uses  *[0-9]* % of a processor, [0-9.]* MB' stint show "$large" || fail "$(stint show "$large")"
 says 'RAN  *USUAL  *CPU  *MEMORY' stint ls --state running || fail "$(stint ls --state running)"
 
-: > "$GO"
+rm "$HOLD"
 stint result "$busy" --timeout 60s > /dev/null || fail 'the task has not ended'
 [ -z "$(of "$busy" memory)" ] || fail 'a task that has ended uses memory'
 

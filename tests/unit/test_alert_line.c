@@ -131,7 +131,7 @@ Test (alert_line, one_reason_in_many_groups_is_one_line_if_it_has_words)
 Test (alert_line, many_groups_without_a_known_worker_are_one_line)
 {
     for (char name [] = "a"; *name <= 'e'; ++*name)
-        s_add ("no_worker", name, (uint64_t) (*name - 'a' + 1));
+        s_add ("no_worker", name, (uint64_t) *name - 'a' + 1);
     cr_assert_str_eq (s_lines (), "no_worker+5");
     cr_expect_str_eq (s_alerts.list [0].text,
                       "5 groups have no worker, and 15 tasks wait: e, d, c and 2 more");
