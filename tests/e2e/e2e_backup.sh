@@ -40,7 +40,7 @@ restore ()
 #  Prints the metadata of tasks, the reasons of dead tasks, and the counters of a group.
 past ()
 {
-    stint --json ls broken | sed 's/.*\("task":[0-9]*\).*\("state":"[a-z]*"\).*"meta"/\1 \2 "meta"/'
+    stint --json ls broken | sed 's/.*\("task":[0-9]*\).*\("state":"[a-z]*"\).*\("meta":{[^}]*}\).*/\1 \2 \3/'
     stint --json failures | sed 's/,"first_ms.*//'
     stint --json group list | sed -n '/"broken"/s/.*\("pushed":.*"reactivated":[0-9]*\).*/\1/p'
 }

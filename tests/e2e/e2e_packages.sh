@@ -86,6 +86,8 @@ mount -t overlay none -o "lowerdir=$disk,upperdir=$mounted/upper,workdir=$mounte
 cp tests/e2e/packages_{inside.sh,container.py} examples/container/* "$share/"
 #  apt would read long lists of packages, and man-db all manual pages
 rm -rf "$mounted/root/var/lib/apt/lists" "$mounted/root/var/lib/man-db/auto-update"
+#  The copy must not have what root has run of stint on this machine
+rm -rf "$mounted/root/var/lib/stint"
 cat > "$mounted/root/etc/systemd/system/stint-test.service" << 'END'
 [Unit]
 Wants=dbus.socket

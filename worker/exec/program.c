@@ -39,9 +39,11 @@
 //  KEEP saves the output of a program to a file and prints the name of the file. The file
 //  gets its final name only when it is complete and on disk. The shell survives SIGTERM, so
 //  that it can remove an incomplete file, and then ends in the same way as the program.
+//  mktemp ignores the signal, which could otherwise end it before it has named its file.
 #define KEEP                                                                               \
     "trap stopped=1 TERM; folder=$1; shift; "                                              \
-    "part=$(mktemp \"$folder/part-$STINT_GROUP-$STINT_TASK_ID-XXXXXX\")" FAIL              \
+    "part=$(trap '' TERM; "                                                                \
+    "mktemp \"$folder/part-$STINT_GROUP-$STINT_TASK_ID-XXXXXX\")" FAIL                     \
     "file=$folder/${part##*/part-}; [ ! $stopped ] && (" START ") > \"$part\"; code=$?; "  \
     "if [ $code$stopped = 0 ]; then "                                                      \
     "chmod \"$(umask -S),a-x\" \"$part\" && mv \"$part\" \"$file\" "                       \
