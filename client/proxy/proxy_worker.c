@@ -128,21 +128,29 @@ proxy_worker_return (proxy_worker_t *self, uint64_t id, uint64_t fence)
     self->return_count++;
 }
 
+//  The answer to a query does not wait for the disk. The end of an attempt that has
+//  succeeded is therefore sent again: the broker accepts it when the first one is durable.
+
 static void
 s_on_check (const stint_answer_t *answer, void *argument)
 {
     proxy_wait_t *end = argument;
+    proxy_worker_t *self = end->worker;
     stint_bytes_t task = answer->message ? answer->message->fields : stint_bytes_of ("");
     end->call = NULL;
-    if (answer->status != STINT_OK && answer->status != STINT_ERR_NOT_FOUND)
-        proxy_wait_tell (end, answer->status, answer->error);
-    else if (answer->status == STINT_OK && answer_is (task, "state", "done")
-             && answer_is (task, "group", end->worker->group)
-             && answer_number (task, "fence") == end->item.fence)
-        proxy_wait_tell (end, STINT_OK, "");
-    else
+    if (answer->status == STINT_OK && answer_is (task, "state", "done")
+        && answer_is (task, "group", self->group)
+        && answer_number (task, "fence") == end->item.fence) {
+        TAILQ_REMOVE (&self->checks, end, link);
+        s_add_end (self, end, NULL);
+        self->due = 0;
+        return;
+    }
+    if (answer->status == STINT_OK || answer->status == STINT_ERR_NOT_FOUND)
         proxy_wait_tell (end, STINT_ERR_NOT_FOUND, NULL);
-    proxy_wait_remove (end, &end->worker->checks);
+    else
+        proxy_wait_tell (end, answer->status, answer->error);
+    proxy_wait_remove (end, &self->checks);
 }
 
 //  Asks whether the attempt of an end has succeeded: its peer has then missed the answer.

@@ -8,6 +8,7 @@
 
 #include "answer.h"
 #include "broker_scene.h"
+#include "fake_broker.h"
 #include "proxy.h"
 #include "stint_client_tasks.h"
 #include "stint_clock.h"
@@ -304,4 +305,45 @@ Test (proxy, held_tasks_do_not_count_for_the_bytes_that_may_be_on_their_way)
     for (; taken < 12; taken++)
         cr_assert_eq (s_take (1, LONG_MS, PATIENCE_MS).attempt, 1);
     cr_assert (answer_is (s_task (1), "state", "running"));
+}
+
+//  ---------------------------------------------------------------------------------
+//  A result that the broker has, but not on its disk
+
+static void
+s_have_a_result_in_memory (fake_t *fake)
+{
+    fake_expect (fake, STP_QUERY);
+    fake_error (fake, fake->last.request, "unknown", "the worker holds no tasks");
+    fake_expect (fake, STP_QUERY);
+    stint_wire_begin (&fake->out, STP_STATE, 2);
+    stint_wire_number (&fake->out, 'r', fake->last.request);
+    stint_wire_field (&fake->out, 'f');
+    stint_write_map (&fake->out, 3);
+    const char *const texts [] = {"state", "done", "group", "bread", "fence"};
+    for (size_t at = 0; at < sizeof texts / sizeof texts [0]; at++)
+        stint_write_text (&fake->out, texts [at]);
+    stint_write_number (&fake->out, 9);
+    fake_send_out (fake);
+    fake_expect (fake, STP_READY);
+    fake_expect (fake, STP_CREDIT);
+    fake_expect (fake, STP_RESULT);
+    fake_accept (fake, fake->last.request, 0, 0);
+    fake_wait (fake);
+}
+
+Test (proxy_faults,
+      a_repeated_result_is_confirmed_only_by_an_answer_that_waits_for_the_disk)
+{
+    fake_t fake;
+    char problem [128];
+    fake_start (&fake, s_have_a_result_in_memory);
+    s_proxy = proxy_new (&(proxy_settings_t){fake.endpoint, NULL, "test", "here", true},
+                         problem, sizeof problem);
+    cr_assert_eq (s_end ((proxy_attempt_t){"bread", 1, 9}, 0, stint_bytes_of ("")),
+                  STINT_OK);
+    fake_go (&fake);
+    fake_join (&fake);
+    proxy_destroy (&s_proxy);
+    fake_stop (&fake);
 }
