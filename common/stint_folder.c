@@ -1,7 +1,8 @@
-//  stint_folder: makes changes in a directory durable, and removes whole directories
+//  stint_folder: creates and removes directories, and makes changes in them durable
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "stint_folder.h"
+#include "stint_memory.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -37,4 +38,18 @@ stint_folder_remove (const char *path)
     }
     if (tree)
         fts_close (tree);
+}
+
+int
+stint_folder_make_above (const char *file)
+{
+    char *path = stint_copy (file);
+    int why = 0;
+    for (char *slash = path; !why && *slash && (slash = strchr (slash + 1, '/'));) {
+        *slash = '\0';
+        why = mkdir (path, 0700) == 0 || errno == EEXIST ? 0 : errno;
+        *slash = '/';
+    }
+    free (path);
+    return why;
 }

@@ -11,6 +11,9 @@
 
 #include "stint.h"
 
+#include <string.h>
+#include <strings.h>
+
 typedef enum {
     STINT_TEXT_UNKNOWN,       //  More bytes are needed
     STINT_TEXT_PLAIN,         //  UTF-8, ASCII, or an unknown encoding
@@ -76,6 +79,29 @@ void stint_text_copy_line (char *to, size_t size, stint_bytes_t text);
 
 //  Returns true when the bytes are well-formed UTF-8.
 bool stint_text_is_utf8 (stint_bytes_t bytes);
+
+//  Returns true when two secrets of this size are equal. The time does not depend on where
+//  they differ.
+
+static inline bool
+stint_text_same_secret (const char *one, const char *other, size_t size)
+{
+    unsigned char differs = 0;
+    for (size_t at = 0; at < size; at++)
+        differs |= (unsigned char) (one [at] ^ other [at]);
+    return differs == 0;
+}
+
+//  Returns the value in a line of HTTP if that is a header with this name, or else null.
+
+static inline const char *
+stint_text_header (const char *line, const char *name)
+{
+    size_t size = strlen (name);
+    if (strncasecmp (line, name, size) != 0 || line [size] != ':')
+        return NULL;
+    return line + size + 1 + strspn (line + size + 1, " \t");
+}
 
 //  Returns the value of a hexadecimal digit in either case, or -1.
 static inline int

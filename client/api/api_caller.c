@@ -12,26 +12,17 @@
 #include "api_visit.h"
 #include "stint_clock.h"
 #include "stint_memory.h"
+#include "stint_text.h"
 
 #define IDLE_MS 60000  //  A caller without requests, tasks and locks is dropped after this
-
-//  Compares tokens in a time that does not depend on where they differ.
-
-static bool
-s_is_equal (const char *one, const char *other)
-{
-    unsigned char differs = 0;
-    for (size_t at = 0; at < STINT_KEY_TOKEN_SIZE; at++)
-        differs |= (unsigned char) (one [at] ^ other [at]);
-    return differs == 0;
-}
 
 api_caller_t *
 api_caller_find (api_t *api, const char *token)
 {
     api_caller_t *self;
     LIST_FOREACH (self, &api->callers, link)
-    if (*token ? s_is_equal (self->token, token) : !*self->token)
+    if (*token ? stint_text_same_secret (self->token, token, sizeof self->token)
+               : !*self->token)
         return self;
     return NULL;
 }

@@ -12,8 +12,6 @@
 static bool
 s_admit_local (const sqs_head_t *head, bool trusted, sqs_fault_t *fault)
 {
-    static const char *const proxies [] = {"Forwarded", "X-Forwarded-For", "X-Real-IP",
-                                           "Via"};
     if (!trusted)
         return sqs_fail (
             fault, SQS_DENIED,
@@ -23,12 +21,12 @@ s_admit_local (const sqs_head_t *head, bool trusted, sqs_fault_t *fault)
         return sqs_fail (fault, SQS_DENIED,
                          "A door without keys answers only as localhost, 127.0.0.1 or "
                          "[::1]. " KEYS);
-    for (size_t at = 0; at < sizeof proxies / sizeof proxies [0]; at++)
-        if (sqs_head_find (head, proxies [at]))
+    for (const char *const *name = web_access_proxy_headers; *name; name++)
+        if (sqs_head_find (head, *name))
             return sqs_fail (fault, SQS_DENIED,
                              "A door without keys refuses requests that come through a "
                              "proxy, as the header %s shows. " KEYS,
-                             proxies [at]);
+                             *name);
     return true;
 }
 

@@ -9,6 +9,7 @@
 #include "sqs_batch.h"
 #include "sqs_receipt.h"
 #include "stint_text.h"
+#include "task_view.h"
 
 typedef struct {
     sqs_batch_t batch;                       //  The entries
@@ -39,9 +40,7 @@ s_is_left (sqs_call_t *call, const sqs_heard_t *heard)
     stint_bytes_t task = heard->fields;
     return heard->status != STINT_ERR_NOT_FOUND
            && sqs_heard_well (heard, s_fault (call, heard->index))
-           && answer_is (task, "group", call->queue.name)
-           && !answer_is (task, "state", "done") && !answer_is (task, "state", "dead")
-           && !answer_is (task, "state", "cancelled");
+           && answer_is (task, "group", call->queue.name) && !task_view_ended (task);
 }
 
 //  Handles the proxy's answer. If it does not hold the attempt, `late` gets the task.

@@ -15,7 +15,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "stint_folder.h"
 #include "stint_key.h"
+#include "stint_text.h"
 
 #define SECRET_OCTETS 32  //  Random octets of a secret
 #define MARK_SIZE 9       //  Size of the mark in a token: a dot and 8 digits
@@ -25,6 +27,9 @@ static const char s_letters [] =
 
 //  ---------------------------------------------------------------------------------
 //  Headers
+
+const char *const web_access_proxy_headers [] = {"Forwarded", "X-Forwarded-For",
+                                                 "X-Real-IP", "Via", NULL};
 
 bool
 web_access_is_local_host (const char *host)
@@ -51,23 +56,12 @@ web_access_is_local_host (const char *host)
            || (inet_pton (AF_INET, name, &four) == 1 && ntohl (four.s_addr) >> 24 == 127);
 }
 
-//  Compares texts in the same time for each text of the same size.
-
-static bool
-s_is_equal (const char *one, const char *other, size_t size)
-{
-    unsigned char differs = 0;
-    for (size_t at = 0; at < size; at++)
-        differs |= (unsigned char) (one [at] ^ other [at]);
-    return differs == 0;
-}
-
 bool
 web_access_is_token (const char *text, const char token [WEB_TOKEN_SIZE])
 {
     size_t size = strlen (text);
     return *token && (size == strlen (token) || size == WEB_SECRET_SIZE)
-           && s_is_equal (text, token, size);
+           && stint_text_same_secret (text, token, size);
 }
 
 bool
@@ -86,7 +80,8 @@ web_access_has_cookie (const char *cookies, const char *name, const char *value)
         cookies += strspn (cookies, "; ");
         size_t size = strcspn (cookies, ";");
         if (size == length + 1 + wanted && strncmp (cookies, name, length) == 0
-            && cookies [length] == '=' && s_is_equal (cookies + length + 1, value, wanted))
+            && cookies [length] == '='
+            && stint_text_same_secret (cookies + length + 1, value, wanted))
             return true;
         cookies += size;
     }
@@ -164,22 +159,6 @@ s_read_token (const char *file, char token [WEB_TOKEN_SIZE], char *problem, size
     return true;
 }
 
-//  Creates the folders above a file, for this user alone.
-
-static void
-s_make_folders (const char *file)
-{
-    char path [4096];
-    if (strlen (file) >= sizeof path)
-        return;
-    for (const char *slash = strchr (file + 1, '/'); slash;
-         slash = strchr (slash + 1, '/')) {
-        memcpy (path, file, (size_t) (slash - file));
-        path [slash - file] = 0;
-        mkdir (path, 0700);
-    }
-}
-
 bool
 web_access_load_token (const char *file, const char *page, char token [WEB_TOKEN_SIZE],
                        bool *renewed, char *problem, size_t size)
@@ -200,7 +179,7 @@ web_access_load_token (const char *file, const char *page, char token [WEB_TOKEN
         s_make_secret (token);
     snprintf (mark, MARK_SIZE + 1, ".%.8s", digits);
     snprintf (line, sizeof line, "%s\n", token);
-    s_make_folders (file);
+    stint_folder_make_above (file);
     int code = stint_key_replace (file, stint_bytes_of (line));
     *renewed = marked && code == 0;
     return code == 0 || (known && !marked)

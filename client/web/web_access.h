@@ -29,6 +29,9 @@
 #define WEB_NAME_SIZE 24    //  Size of the name of the cookie
 #define WEB_COOKIE_SIZE 41  //  Size of its value
 
+//  Headers that show that a proxy has passed a request on. The list ends with null.
+extern const char *const web_access_proxy_headers [];
+
 //  Returns true if the header Host names this machine itself: localhost or a loopback
 //  address, with any port. `host` may be null.
 bool web_access_is_local_host (const char *host);

@@ -81,8 +81,10 @@ s_local_user (web_line_t *line)
 static bool
 s_is_passed_on (const web_visit_t *self)
 {
-    return s_header (self, "Forwarded") || s_header (self, "X-Forwarded-For")
-           || s_header (self, "X-Real-IP") || s_header (self, "Via");
+    for (const char *const *name = web_access_proxy_headers; *name; name++)
+        if (s_header (self, *name))
+            return true;
+    return false;
 }
 
 static bool

@@ -29,17 +29,6 @@ s_is_success (const post_answer_t *self)
 //  ---------------------------------------------------------------------------------
 //  Reading
 
-//  Returns the value of a header with the given name, or null.
-
-static const char *
-s_value (const char *line, const char *name)
-{
-    size_t size = strlen (name);
-    if (strncasecmp (line, name, size) != 0 || line [size] != ':')
-        return NULL;
-    return line + size + 1 + strspn (line + size + 1, " ");
-}
-
 //  Returns the number in a text of digits, INT64_MAX if it is larger, or -1 for another
 //  text.
 
@@ -72,16 +61,16 @@ static void
 s_read_header (post_answer_t *self, const char *line, int64_t wall_s)
 {
     const char *value;
-    if ((value = s_value (line, "Retry-After"))) {
+    if ((value = stint_text_header (line, "Retry-After"))) {
         int64_t delay_s = s_number (value);
         delay_s = delay_s < 0 ? s_until_date (value, wall_s) : delay_s;
         delay_s = delay_s < POST_ANSWER_DELAY_MAX_S ? delay_s : POST_ANSWER_DELAY_MAX_S;
         self->postpones = delay_s >= 0;
         self->delay_ms = self->postpones ? delay_s * 1000 : 0;
     }
-    else if ((value = s_value (line, "Location")))
+    else if ((value = stint_text_header (line, "Location")))
         snprintf (self->location, sizeof self->location, "%s", value);
-    else if ((value = s_value (line, "Content-Length")))
+    else if ((value = stint_text_header (line, "Content-Length")))
         self->too_long =
             s_is_success (self) && s_number (value) > (int64_t) self->result_max;
 }

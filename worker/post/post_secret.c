@@ -81,20 +81,6 @@ s_write (int file)
                                                                                     : 0;
 }
 
-//  Creates the directories of an absolute path. Returns 0 or an errno.
-
-static int
-s_make_folders (char *path)
-{
-    int why = 0;
-    for (char *slash = path; !why && (slash = strchr (slash + 1, '/'));) {
-        *slash = '\0';
-        why = mkdir (path, 0700) == 0 || errno == EEXIST ? 0 : errno;
-        *slash = '/';
-    }
-    return why;
-}
-
 //  The file gets its name when it is complete, and `link` replaces no file.
 
 int
@@ -104,7 +90,7 @@ post_secret_make (const char *path)
     if (access (path, F_OK) == 0)
         return 0;
     char *fresh = stint_format ("%s.XXXXXX", path);
-    int why = s_make_folders (fresh);
+    int why = stint_folder_make_above (fresh);
     int file = why ? -1 : mkostemp (fresh, O_CLOEXEC);
     if (!why)
         why = file < 0 ? errno : s_write (file);

@@ -4,6 +4,7 @@
 #include "share_server.h"
 #include "data_library.h"
 #include "stint_memory.h"
+#include "stint_text.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -155,12 +156,10 @@ s_send (const share_server_t *self, struct MHD_Connection *connection, const cha
 static const char *
 s_behind_secret (const share_server_t *self, const char *address)
 {
-    unsigned differs = 0;
     if (strlen (address) < SHARE_SECRET + 2 || address [SHARE_SECRET + 1] != '/')
         return NULL;
-    for (size_t at = 0; at < SHARE_SECRET; at++)
-        differs |= (unsigned) (address [at + 1] ^ self->folder->secret [at]);
-    return differs ? NULL : address + SHARE_SECRET + 2;
+    bool right = stint_text_same_secret (address + 1, self->folder->secret, SHARE_SECRET);
+    return right ? address + SHARE_SECRET + 2 : NULL;
 }
 
 static enum MHD_Result

@@ -7,6 +7,7 @@
 #include "stint.h"
 #include "stint_clock.h"
 #include "stint_memory.h"
+#include "stint_text.h"
 
 #include <assert.h>
 #include <ctype.h>
@@ -82,30 +83,19 @@ s_on_body (char *bytes, size_t one, size_t size, void *argument)
     return size;
 }
 
-//  Returns the value of a header with the given name, or null.
-
-static const char *
-s_value (const char *line, const char *name)
-{
-    size_t size = strlen (name);
-    if (strncasecmp (line, name, size) != 0 || line [size] != ':')
-        return NULL;
-    return line + size + 1 + strspn (line + size + 1, " \t");
-}
-
 static void
 s_read_header (remote_answer_t *answer, const char *line)
 {
     const char *value;
-    if ((value = s_value (line, "ETag"))) {
+    if ((value = stint_text_header (line, "ETag"))) {
         snprintf (answer->version, sizeof answer->version, "%s", value);
         answer->strong = *value == '"' && strlen (value) < sizeof answer->version;
     }
-    else if ((value = s_value (line, "Last-Modified")) && !answer->version [0])
+    else if ((value = stint_text_header (line, "Last-Modified")) && !answer->version [0])
         snprintf (answer->version, sizeof answer->version, "%s", value);
-    else if ((value = s_value (line, "x-amz-bucket-region")))
+    else if ((value = stint_text_header (line, "x-amz-bucket-region")))
         snprintf (answer->region, sizeof answer->region, "%s", value);
-    else if ((value = s_value (line, "Content-Range"))) {
+    else if ((value = stint_text_header (line, "Content-Range"))) {
         const char *total = strchr (value, '/');
         if (strncasecmp (value, "bytes ", 6) == 0 && isdigit ((unsigned char) value [6]))
             answer->first = strtoll (value + 6, NULL, 10);
