@@ -48,8 +48,8 @@ core_cut_off (core_t *self, uint32_t session)
 {
     session_t *lost = row_session (self, session);
     if (!grant_cut_off (self, session) && lost->held.count == 0) {
-        if (news_lost (self,
-                       session))  //  The table of preferences has the time of the turn
+        //  The table of preferences has the time of the turn
+        if (news_lost (self, session))
             history_worker (self, self->groups.prefers.now, EVENT_LOST, session);
         session_end (self, session);
     }

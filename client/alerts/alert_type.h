@@ -26,7 +26,7 @@ typedef struct {
     char *command;      //  The same for a shell. The user replaces words in capitals
 } alert_action_t;
 
-//  What a person has told the broker: see stint_client_marks.h.
+//  A mark that a person has set at the broker: see stint_client_marks.h.
 
 typedef struct {
     char kind [16];               //  "seen", "note", "maintenance" or "alert"; "": no mark

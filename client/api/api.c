@@ -30,7 +30,9 @@ api_stop (api_t *self)
 {
     api_visit_t *visit;
     LIST_FOREACH (visit, &self->visits, link)
-    api_visit_abandon (visit);
+    {
+        api_visit_abandon (visit);
+    }
 }
 
 void

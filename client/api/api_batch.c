@@ -286,4 +286,5 @@ const api_route_t api_batch_routes [] = {
      {{200, API_EVENTS, "the events"}},
      s_follow,
      false},
-    {.method = NULL}};
+    {.method = NULL},
+};

@@ -21,9 +21,11 @@ api_caller_find (api_t *api, const char *token)
 {
     api_caller_t *self;
     LIST_FOREACH (self, &api->callers, link)
-    if (*token ? stint_text_same_secret (self->token, token, sizeof self->token)
-               : !*self->token)
-        return self;
+    {
+        if (*token ? stint_text_same_secret (self->token, token, sizeof self->token)
+                   : !*self->token)
+            return self;
+    }
     return NULL;
 }
 
@@ -138,8 +140,10 @@ s_on_ping (const stint_answer_t *answer, void *argument)
     self->proved = told.status == STINT_OK;
     api_visit_t *visit;
     LIST_FOREACH (visit, &self->api->visits, link)
-    if (visit->caller == self)
-        api_visit_proved (visit, &told);
+    {
+        if (visit->caller == self)
+            api_visit_proved (visit, &told);
+    }
 }
 
 void

@@ -91,4 +91,5 @@ const api_route_t api_change_routes [] = {
      "cancels all unfinished tasks of a group or batch", CHANGED, s_cancel, true},
     {"POST", "retry-all/{group}", API_HAS (BATCH), NULL,
      "runs all dead tasks of a group or batch again", CHANGED, s_retry, true},
-    {.method = NULL}};
+    {.method = NULL},
+};

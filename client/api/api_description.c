@@ -159,12 +159,14 @@ s_describe (api_visit_t *self)
     api_reply (self, MHD_HTTP_OK, api_response (&text, API_JSON));
 }
 
-const api_route_t api_description_routes [] = {{"GET",
-                                                "openapi.json",
-                                                0,
-                                                NULL,
-                                                "describes these calls in OpenAPI 3.0",
-                                                {{200, API_JSON, "the description"}},
-                                                s_describe,
-                                                false},
-                                               {.method = NULL}};
+const api_route_t api_description_routes [] = {
+    {"GET",
+     "openapi.json",
+     0,
+     NULL,
+     "describes these calls in OpenAPI 3.0",
+     {{200, API_JSON, "the description"}},
+     s_describe,
+     false},
+    {.method = NULL},
+};

@@ -49,8 +49,10 @@ s_find (const api_caller_t *caller, const char *name, uint64_t token)
 {
     api_lock_t *self;
     LIST_FOREACH (self, &caller->locks, link)
-    if (self->token == token && strcmp (self->name, name) == 0)
-        return self;
+    {
+        if (self->token == token && strcmp (self->name, name) == 0)
+            return self;
+    }
     return NULL;
 }
 
@@ -261,44 +263,46 @@ s_get (api_visit_t *self)
                NULL);
 }
 
-const api_route_t api_lock_routes [] = {{"POST",
-                                         "lock/{lock}",
-                                         API_HAS (WAIT) | API_HAS (LEASE) | API_HAS (MOST),
-                                         NULL,
-                                         "takes a lock; 409: others hold it",
-                                         {{200, API_PLAIN, "the token of this holder"}},
-                                         s_take,
-                                         false},
-                                        {"POST",
-                                         "keep-lock/{lock}/{token}",
-                                         0,
-                                         NULL,
-                                         "renews the lease of a lock",
-                                         {{204, NULL, "the token still holds the lock"}},
-                                         s_keep,
-                                         false},
-                                        {"POST",
-                                         "unlock/{lock}/{token}",
-                                         0,
-                                         NULL,
-                                         "releases a lock",
-                                         {{204, NULL, "the lock is released"}},
-                                         s_unlock,
-                                         false},
-                                        {"POST",
-                                         "value/{lock}/{token}",
-                                         0,
-                                         API_BYTES,
-                                         "writes the body as the value of a held lock",
-                                         {{204, NULL, "the value is durable"}},
-                                         s_put,
-                                         false},
-                                        {"GET",
-                                         "value/{lock}",
-                                         0,
-                                         NULL,
-                                         "returns the value of a lock",
-                                         {{200, API_BYTES, "the value"}},
-                                         s_get,
-                                         false},
-                                        {.method = NULL}};
+const api_route_t api_lock_routes [] = {
+    {"POST",
+     "lock/{lock}",
+     API_HAS (WAIT) | API_HAS (LEASE) | API_HAS (MOST),
+     NULL,
+     "takes a lock; 409: others hold it",
+     {{200, API_PLAIN, "the token of this holder"}},
+     s_take,
+     false},
+    {"POST",
+     "keep-lock/{lock}/{token}",
+     0,
+     NULL,
+     "renews the lease of a lock",
+     {{204, NULL, "the token still holds the lock"}},
+     s_keep,
+     false},
+    {"POST",
+     "unlock/{lock}/{token}",
+     0,
+     NULL,
+     "releases a lock",
+     {{204, NULL, "the lock is released"}},
+     s_unlock,
+     false},
+    {"POST",
+     "value/{lock}/{token}",
+     0,
+     API_BYTES,
+     "writes the body as the value of a held lock",
+     {{204, NULL, "the value is durable"}},
+     s_put,
+     false},
+    {"GET",
+     "value/{lock}",
+     0,
+     NULL,
+     "returns the value of a lock",
+     {{200, API_BYTES, "the value"}},
+     s_get,
+     false},
+    {.method = NULL},
+};

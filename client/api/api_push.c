@@ -364,4 +364,5 @@ const api_route_t api_push_routes [] = {
      {{202, API_JSON, "all tasks are durable: their numbers"}},
      s_push_lines,
      false},
-    {.method = NULL}};
+    {.method = NULL},
+};

@@ -258,4 +258,5 @@ const api_route_t api_result_routes [] = {
      {{200, API_EVENTS, "the events"}},
      s_follow,
      false},
-    {.method = NULL}};
+    {.method = NULL},
+};

@@ -98,7 +98,7 @@ bool api_is_push (const api_route_t *route);
 
 #define API_REPEAT "Idempotency-Key"
 
-//  What an URL asks for.
+//  The call and the parameters that an URL names.
 
 typedef struct {
     const api_route_t *route;          //  The call

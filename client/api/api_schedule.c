@@ -92,4 +92,5 @@ const api_route_t api_schedule_routes [] = {
      true},
     {"POST", "schedule/{schedule}/remove", 0, NULL, "removes a schedule", DURABLE, s_change,
      true},
-    {.method = NULL}};
+    {.method = NULL},
+};

@@ -20,7 +20,7 @@ api_header (const api_visit_t *self, const char *name)
 }
 
 //  ---------------------------------------------------------------------------------
-//  Who is it?
+//  Recognizing the caller
 
 //  Returns the token of a request; "" if it has none; null if it has something else. A
 //  proxy may leave a header with another scheme.

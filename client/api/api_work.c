@@ -230,4 +230,5 @@ const api_route_t api_work_routes [] = {
      {{204, NULL, "the task waits"}},
      s_later,
      false},
-    {.method = NULL}};
+    {.method = NULL},
+};

@@ -24,7 +24,7 @@
 typedef int (s_mark_fn) (command_call_t *call, alerts_t *alerts);
 
 //  ---------------------------------------------------------------------------------
-//  What the three commands share
+//  Functions for all of seen, note and maintenance
 
 static void
 s_print_json (const alert_mark_t *mark)

@@ -5,7 +5,7 @@
 #include "stint_memory.h"
 #include "stint_text.h"
 
-//  What the caller of a start function has asked for.
+//  The function and the task of a started call.
 
 typedef struct {
     stint_client_fn *done;  //  The caller's function

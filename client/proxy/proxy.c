@@ -168,7 +168,7 @@ proxy_turn (proxy_t *self)
 }
 
 //  ---------------------------------------------------------------------------------
-//  What peers ask for
+//  Takes, keeps and ends
 
 //  Returns the worker of a group, or null. Its next turn is due at once.
 

@@ -20,7 +20,9 @@ s_on_loss (proxy_worker_t *self, stint_message_t *message)
     while (stint_wire_next (message, &item)) {
         proxy_held_remove (self->held, proxy_held_find (self->held, item.id, item.fence));
         TAILQ_FOREACH (end, &self->ends, link)
-        end->stale |= end->item.id == item.id && end->item.fence == item.fence;
+        {
+            end->stale |= end->item.id == item.id && end->item.fence == item.fence;
+        }
     }
 }
 

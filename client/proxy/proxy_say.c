@@ -46,7 +46,9 @@ s_capacity (const proxy_worker_t *self)
     uint64_t capacity = proxy_held_count (self->held);
     const proxy_wait_t *take;
     TAILQ_FOREACH (take, &self->takes, link)
-    capacity += take->done ? take->count : 0;
+    {
+        capacity += take->done ? take->count : 0;
+    }
     return capacity < PROXY_HELD_MAX ? (uint32_t) capacity : PROXY_HELD_MAX;
 }
 
@@ -208,7 +210,9 @@ s_start_over (proxy_worker_t *self)
     self->greeting = self->dealer.greeting;
     self->query = self->ready = self->ping = 0;
     TAILQ_FOREACH (end, &self->ends, link)
-    end->request = 0;
+    {
+        end->request = 0;
+    }
 }
 
 void

@@ -111,7 +111,9 @@ proxy_worker_leave (proxy_worker_t *self)
     s_fail_list (&self->takes, NULL);
     s_fail_list (&self->checks, NULL);
     TAILQ_FOREACH (end, &self->ends, link)
-    end->done = NULL;
+    {
+        end->done = NULL;
+    }
     while (proxy_held_count (self->held) > 0) {
         proxy_hold_t *hold = proxy_held_at (self->held, 0);
         s_end_alone (self, hold, STINT_LATER, hold->until > now ? hold->until - now : 1,
@@ -169,8 +171,10 @@ s_is_ending (const proxy_worker_t *self, uint64_t id)
 {
     const proxy_wait_t *end;
     TAILQ_FOREACH (end, &self->ends, link)
-    if (end->item.id == id)
-        return true;
+    {
+        if (end->item.id == id)
+            return true;
+    }
     return false;
 }
 

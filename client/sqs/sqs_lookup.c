@@ -110,7 +110,7 @@ s_request (sqs_call_t *call, const char *operation)
     return client;
 }
 
-//  Nobody waits for the release: the lock also ends with the connection.
+//  The call does not wait for the release, because the lock also ends with the connection.
 
 static void
 s_release (sqs_call_t *call)

@@ -24,7 +24,7 @@
 #define SQS_NAME_SIZE (STINT_GROUP_MAX + 1)  //  Size of the name of a queue, with its null
 #define SQS_ARN_SIZE 128                     //  Size of an ARN, with its null
 
-//  What calls for messages need to know about a queue.
+//  The attributes of a queue that calls for messages use.
 
 typedef struct {
     char name [SQS_NAME_SIZE];  //  Name of the queue and its group

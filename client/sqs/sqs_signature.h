@@ -25,7 +25,7 @@ typedef struct {
     const char *value;  //  Its value
 } sqs_header_t;
 
-//  What precedes the body of a request. Everything is borrowed.
+//  The method, the target and the headers of a request. Everything is borrowed.
 
 typedef struct {
     const char *method;           //  Method of HTTP

@@ -21,7 +21,7 @@ typedef struct sqs_line {
     bool trusted;                 //  The client may use a door without keys
 } sqs_line_t;
 
-//  What the requests of a server share.
+//  The state that all requests of a server share.
 
 typedef struct {
     sqs_service_t service;              //  Keys and calls

@@ -1,4 +1,4 @@
-#  What stint-door does for clients of SQS. Each case has a broker and a door of its own.
+#  Tests of stint-door with clients of SQS. Each case has a broker and a door of its own.
 #  SPDX-License-Identifier: MPL-2.0
 #
 #  e2e_sqs.sh runs this file.

@@ -2,7 +2,7 @@
 //  SPDX-License-Identifier: MPL-2.0
 //
 //  An input is "METHOD PATH?NAME=VALUE&NAME=VALUE", and after a line end a line of JSON.
-//  What is accepted must be within the limits of the tables; what is refused must have a
+//  An accepted request must be within the limits of the tables; a refused one must have a
 //  reason of one line.
 
 #include <stdlib.h>

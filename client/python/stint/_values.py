@@ -204,7 +204,7 @@ class Payload(bytes):
     def inputs(self) -> Any:
         """Returns a Result for each task that this one has waited for, as `stint inputs` does.
 
-        Those of the option after come first, in the order of their numbers, and then those of
+        Results of the tasks in after come first, in the order of their numbers, then results of
         after_batch. In a handler that is a coroutine function, await it.
 
         >>> def total(payload):
