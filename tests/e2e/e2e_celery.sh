@@ -124,9 +124,9 @@ says pong app inspect ping -d celery@second -t 9 || fail 'no answer to a remote 
 
 #  Two processes prefetch 8 messages, and one more 4 further ones.
 await 10 'the worker holds 8 messages' says '"capacity":8,' stint --json worker
-app control -d celery@second pool_grow 1 > "$home/grow.log" || fail 'pool_grow'
+app control -d celery@second -t 9 pool_grow 1 > "$home/grow.log" || fail 'pool_grow'
 await 10 'the worker holds 12 messages' says '"capacity":12,' stint --json worker
-app control -d celery@second pool_shrink 2 > "$home/shrink.log" || fail 'pool_shrink'
+app control -d celery@second -t 9 pool_shrink 2 > "$home/shrink.log" || fail 'pool_shrink'
 await 10 'the worker holds 4 messages' says '"capacity":4,' stint --json worker
 stop_worker
 await 10 'everything has ended' status_is tasks 0

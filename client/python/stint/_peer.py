@@ -283,7 +283,9 @@ class Peer:
                     self._share_more(self._share.offer())
                 self._take(command, fields, frames)
             except zmq.Again:
-                break
+                #  Receiving may have consumed the event of a new connection.
+                if self.ready or not self._socket.poll(0, zmq.POLLIN | zmq.POLLOUT):
+                    break
             except ConnectionError:
                 self._end()
             except ValueError as error:  # it may have been an answer: ask again for all

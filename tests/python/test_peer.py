@@ -1,0 +1,53 @@
+"""The connection to the broker: it is used as soon as it exists."""
+#  SPDX-License-Identifier: MPL-2.0
+import asyncio
+import unittest
+import unittest.mock
+
+import scene
+import zmq
+from stint import _address, _peer
+
+
+class Patient(_peer.Peer):
+    """A peer without a timer that could make up for a lost event."""
+
+    def __init__(self):
+        super().__init__(_address.Address(None, None))
+        self.beat = self.patience = 3600
+        self.answered = asyncio.Event()
+
+    def begin(self):
+        pass
+
+    def hear(self, command, fields, frames):
+        self.answered.set()
+
+
+class Peer(scene.Scene):
+
+    def test_a_connection_that_is_made_during_a_read_is_used_at_once(self):
+        poll, looks = zmq.Socket.poll, []
+
+        def look_too_early(socket, timeout, flags):
+            """Reports no connection the first time, and returns when its event is consumed."""
+            looks.append(poll(socket, timeout if looks else 60_000, flags))
+            return looks[-1] if len(looks) > 1 else 0
+
+        async def connect():
+            peer = Patient()
+            life = asyncio.create_task(peer.live())
+            try:
+                await asyncio.wait_for(peer.answered.wait(), 30)
+            finally:
+                life.cancel()
+                await asyncio.wait({life})
+
+        self.client.status()  # this client is connected, and polls no more
+        with unittest.mock.patch.object(zmq.Socket, "poll", look_too_early):
+            asyncio.run(connect())
+        self.assertEqual(looks[0], zmq.POLLOUT)
+
+
+if __name__ == "__main__":
+    unittest.main()
