@@ -24,6 +24,21 @@ start_broker ()
     brokers[$1]=$last
 }
 
+#  Stops a broker in order. The newest blocks of a killed broker may be only in stint.wal, and
+#  its next start would write them to data.mdb again, without the damage.
+stop_broker ()
+{
+    kill "${brokers[$1]}"
+    end 20 "${brokers[$1]}"
+    [ "$code" = 0 ] || fail "broker $1 has exited with $code"
+}
+
+#  Succeeds if a line has reached the file of LMDB: has_line BROKER LINE
+has_line ()
+{
+    grep -qsa "line $2 " "$home/store.$1/data.mdb"
+}
+
 #  Changes a byte in each copy of a line in a store: damage BROKER LINE
 damage ()
 {
@@ -86,7 +101,7 @@ await 20 'all brokers have the tasks' is_whole
 #  A broker that is not the leader finds damage at its start
 find_leader || fail 'no leader'
 one=$((leader % 3 + 1))
-murder "${brokers[$one]}"
+stop_broker $one
 damage $one 10007
 start_broker $one
 expect_healed $one 'block [0-9]* is damaged: its checksum is wrong'
@@ -94,7 +109,7 @@ expect_healed $one 'block [0-9]* is damaged: its checksum is wrong'
 #  It is killed at any moment of that
 for ((kill = 0; kill < ${KILLS:-5}; kill++)); do
     murder "${brokers[$one]}"
-    ! grep -qa 'line 10008 ' "$home/store.$one/data.mdb" 2> /dev/null || damage $one 10008
+    ! has_line $one 10008 || damage $one 10008
     start_broker $one
     chance 1500
     nap "$drawn"
@@ -113,6 +128,7 @@ await 60 'all brokers vote and have all blocks' is_whole
 find_leader || fail 'no leader'
 one=$((leader % 3 + 1))
 before=$(grep -c cluster.renewed "$home/broker.$one.log")
+await 10 "the file of broker $one has the line" has_line $one 10009
 damage $one 10009
 await 30 "broker $one leads" let_lead $one
 begin worker stint-worker upper --slots 4 --lines --coproc 'sed -u s/line/LINE/'
@@ -124,7 +140,7 @@ await 60 'all brokers vote and have all blocks' is_whole
 ! has_ended "${brokers[$one]}" || fail "broker $one has ended"
 
 #  Two damaged stores of three: nothing is deleted, and the third one can go on alone
-for index in 1 2 3; do murder "${brokers[$index]}"; done
+for index in 1 2 3; do stop_broker $index; done
 for index in 1 2; do
     damage $index 10010
     before=$(grep -c store.damaged "$home/broker.$index.log")
@@ -135,7 +151,7 @@ start_broker 3
 nap 3000
 for index in 1 2 3; do
     murder "${brokers[$index]}"
-    grep -qa 'line 10011 ' "$home/store.$index/data.mdb" || fail "broker $index has no blocks"
+    has_line $index 10011 || fail "broker $index has no blocks"
 done
 begin alone stint-broker --leave-cluster --store "$home/store.3" --listen "ipc://$home/broker.3"
 stint -q --timeout 60s map upper --batch words < "$home/input" > "$home/output" ||
