@@ -68,10 +68,33 @@ s_on_cancel (sqs_call_t *call, const sqs_heard_t *heard)
         sqs_heard_well (heard, s_fault (call, heard->index));
 }
 
+//  A key that may not cancel tasks has no cancel of its own to wait for.
+
+static void
+s_on_confirm (sqs_call_t *call, const sqs_heard_t *heard)
+{
+    if (heard->status != STINT_ERR_DENIED)
+        s_on_cancel (call, heard);
+}
+
+//  Waits until the cancel of a task is durable, which a query does not tell. A CANCEL that
+//  selects only cancelled tasks changes nothing, and its answer waits for the disk.
+
+static void
+s_confirm_cancel (sqs_call_t *call, size_t index)
+{
+    stint_client_t *client = sqs_call_request (call, STP_CANCEL);
+    stint_client_value (client, 'i', s_attempt (call, index).id);
+    stint_client_value (client, 'x', STINT_CANCELLED);
+    sqs_call_ask (call, s_on_confirm, index);
+}
+
 static void
 s_on_late_delete (sqs_call_t *call, const sqs_heard_t *heard)
 {
     proxy_attempt_t attempt = s_attempt (call, heard->index);
+    if (answer_is (heard->fields, "state", "cancelled"))
+        s_confirm_cancel (call, heard->index);
     if (!s_is_left (call, heard))
         return;
     if (answer_number (heard->fields, "fence") == attempt.fence) {

@@ -135,7 +135,7 @@ s_call_counts (const char *call)
     return s_settings.calls [0] == 0 || strstr (s_settings.calls, sought);
 }
 
-//  Counts a call. Counts a call. Returns true and sets errno if this call must fail.
+//  Counts a call. Returns true and sets errno if this call must fail.
 
 static bool
 s_fails (const char *call, int file, const void *address)

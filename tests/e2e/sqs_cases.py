@@ -541,6 +541,21 @@ def case_calls_outlast_a_killed_broker(scene, door):
     same(scene.task(number(held))["state"], "done")
 
 
+def case_a_repeated_late_delete_waits_for_the_disk(scene, door):
+    """The broker accepts a CANCEL only when it is durable; it answers a query at once."""
+    def cancels():
+        return len(re.findall("command=CANCEL .* result=accepted", said(scene.broker)))
+
+    queue = door.create("q", VisibilityTimeout=1)
+    queue.send("late")
+    late = queue.one()
+    until("the message is visible again", lambda: queue.counts() == (1, 0, 0))
+    for _ in range(2):
+        queue.delete(late)
+    same(scene.task(number(late))["state"], "cancelled")
+    until("each delete has sent a CANCEL", lambda: cancels() == 2)
+
+
 def case_a_missing_broker_is_an_error_that_clients_repeat(scene, door):
     queue = door.create("q")
     kill(scene.broker)
@@ -775,6 +790,11 @@ def case_the_broker_checks_the_rights_of_each_key(scene, door):
     message = mailer.queue("mail").one()
     mailer.queue("mail").delete(message)
     same((message.Body, door.queue("mail").counts()), ("hello", (0, 0, 0)))
+    shop.queue("mail").send("unwanted")
+    message = mailer.queue("mail").one()
+    scene.stint("cancel", str(number(message)))
+    for _ in range(2):
+        mailer.queue("mail").delete(message)
     scene.stint("key", "revoke", "shop")
     until("the revoked key is refused", lambda: fails("AccessDenied", shop.queue("mail").send, "x"))
 
