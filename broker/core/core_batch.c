@@ -305,9 +305,19 @@ s_is_chosen (const core_t *core, const s_choice_t *choice, uint32_t slot)
            && (choice->state ? task->state == choice->state : !task_ended (task->state));
 }
 
+//  Returns true when an element with these bytes must wait for the disk.
+
+static bool
+s_waits (const core_t *core, journal_place_t place)
+{
+    reply_t reply = {.command = STP_OUTCOME, .durable = true, .place = place};
+    return effects_waits (&reply, core->journal, 0);
+}
+
 //  Sends results or payloads in the order of task numbers, as many as time and room allow.
 //  An empty element at the end tells the client up to which task number the broker has
-//  looked, and whether more remain.
+//  looked, and whether more remain. The answer must be one message, so either all elements
+//  wait for the disk behind the first, or it ends before the first that would wait.
 
 static void
 s_read_chosen (core_t *core, const stint_message_t *message, const s_choice_t *choice,
@@ -317,9 +327,10 @@ s_read_chosen (core_t *core, const stint_message_t *message, const s_choice_t *c
     uint64_t after = message->after < end ? message->after : end - 1;
     const batch_t *batch = row_batch (core, choice->batch);
     uint64_t id = batch_skip (batch, &core->tasks, after + 1, end);
-    uint64_t newest = 0;
+    uint64_t last = 0;  //  Block of the last element
     size_t rows = 0;
     size_t bytes = 0;
+    bool waits = false;
     for (int count = 0;
          id < end && count < READ_LOOKS && rows < READ_MAX && bytes < READ_BYTES; count++) {
         uint32_t slot = tasks_find (&core->tasks, id);
@@ -327,19 +338,26 @@ s_read_chosen (core_t *core, const stint_message_t *message, const s_choice_t *c
         id = batch_skip (batch, &core->tasks, id + 1, end);
         if (!s_is_chosen (core, choice, slot))
             continue;
+        journal_place_t place = choice->batch ? task->result : task_payload (task);
+        if (!waits && s_waits (core, place)) {
+            if (rows > 0) {
+                id = task->id;
+                break;
+            }
+            waits = true;
+        }
         reply_t *reply = effects_answer (out, STP_OUTCOME);
         s_outcome (task, reply);
-        if (!choice->batch)
-            reply->place = task_payload (task);
-        newest = reply->place.block > newest ? reply->place.block : newest;
-        bytes += reply->place.size;
+        reply->place = place;
+        last = place.block;
+        bytes += place.size;
         rows++;
     }
     reply_t *reply = effects_answer (out, STP_OUTCOME);
     reply->id = id - 1;
     reply->number = id < end;
-    reply->durable = newest > 0;  //  Send the end after the results
-    reply->place.block = newest;
+    reply->durable = rows > 0;  //  Send the end with the results
+    reply->place.block = last;
 }
 
 //  Answers a QUERY for the results of a batch, or for the payloads of a group.

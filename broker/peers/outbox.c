@@ -443,12 +443,15 @@ s_most (const reply_t *reply)
     return marked ? STINT_LIST_MAX / 4 : STINT_LIST_MAX;
 }
 
+//  The empty element that ends the answer to a query joins a message of any size.
+
 static bool
 s_fits (const s_parcel_t *parcel, const reply_t *reply, uint64_t peer, uint64_t gate)
 {
+    bool ends = reply->command == STP_OUTCOME && !reply->batch && !reply->state;
     return parcel->peer == peer && s_is_like (parcel, reply) && parcel->gate == gate
            && parcel->count < s_most (reply) && parcel->frame_count < STINT_FRAMES_MAX - 1
-           && parcel->header.size + parcel->bytes < OUTBOX_MESSAGE;
+           && (ends || parcel->header.size + parcel->bytes < OUTBOX_MESSAGE);
 }
 
 //  Adds one reply to the message that is being packed for a session.

@@ -49,6 +49,17 @@ scenario("a batch is pushed, sealed, repaired and read as one", async () => {
     await stop(worker);
 });
 
+scenario("large results of a batch all arrive", async () => {
+    const worker = startNode(`await serve("fill", (size) => "x".repeat(Number(String(size))));`);
+    const sizes = [1, 600_000, 2, 600_001];
+    const batch = await client.batch("fill", "large", { keep: true });
+    await batch.pushAll(sizes.map(String));
+    await batch.seal();
+    await batch.wait({ timeout: "60s" });
+    assert.deepEqual((await collect(batch.results())).map((one) => String(one).length), sizes);
+    await stop(worker);
+});
+
 scenario("a group has limits, and says why its tasks do not run", async () => {
     const group = client.group("mail");
     await group.set({ rate: "10/s", attempts: 3, timeLimit: "1m" });

@@ -16,6 +16,7 @@ import unittest.mock
 import scene
 import shop
 import stint
+from stint import _maps, _wire
 from shop import add, app, echo, fail, total
 
 HERE = pathlib.Path(__file__).resolve().parent
@@ -223,6 +224,20 @@ class InPython(Anywhere, Served):
         self.assertTrue(handle.cancel())
         scene.until(10, "it is stopped", lambda: f"task {handle.task} is stopped"
                     in (self.home / "log").read_text(errors="replace"))
+
+    def test_large_results_of_a_batch_all_arrive(self):
+        values = ["a", "b" * 600_000, "c", "d" * 600_000]
+        echo.options(batch="large").push_many([(value,) for value in values])
+        app.seal("large")
+        self.assertEqual([len(str(one)) // 1000 for one in app.results("large", **LIMIT)],
+                         [0, 600, 0, 600])
+
+        async def first_message(session, batch):
+            answer, _ = await session.ask(_wire.QUERY, o="results", b=batch)
+            return [_maps.make_result([*item[:3]], ()).state for item in answer["t"]]
+
+        batch = self.client.batch.show("large")["batch"]
+        self.assertEqual(self.client._run(first_message, batch), ["done", "done", ""])
 
     def test_a_deleted_result_is_not_left_out_silently(self):
         first, _ = add.options(batch="gap").push_many([(1, 2), (3, 4)])

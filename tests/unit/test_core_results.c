@@ -150,6 +150,26 @@ Test (core_results, they_are_told_only_when_they_are_durable_and_so_is_their_end
     s_looked (5, false);
 }
 
+//  The outbox would send the replies that wait for the disk as a second message.
+
+Test (core_results, an_answer_ends_before_the_first_result_that_must_wait)
+{
+    s_do (1, 0, "a loaf");
+    s_do (4, 0, "a bun");
+    s_rig->keeps_up = false;
+    s_do (2, 0, "a roll");
+    s_ask (1, 0);
+    s_result (1, STINT_DONE, "a loaf");
+    s_looked (1, true);
+    s_ask (1, 1);
+    cr_assert_null (rig_hear (s_rig, s_client, STP_OUTCOME));
+    rig_seal (s_rig);
+    rig_commit (s_rig, s_rig->sealed);
+    s_result (2, STINT_DONE, "a roll");
+    s_result (4, STINT_DONE, "a bun");
+    s_looked (5, false);
+}
+
 Test (core_results, very_many_come_a_part_at_a_time)
 {
     s_push (1, 6, 1200);

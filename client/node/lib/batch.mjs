@@ -16,7 +16,10 @@ const ANSWER = 1000; //  Milliseconds that the last of these queries has at leas
 export async function* readResults(ask, b) {
     for (let [a, more] = [0, 1]; more; ) {
         const [{ t }, frames] = await ask(QUERY, { o: "results", b, a });
-        [a, more] = t.pop();
+        //  The last element has no state, but that of a broker of 0.1.0 can be a result
+        const [task, place, state] = t.at(-1);
+        [a, more] = [task, place || state];
+        if (!state) t.pop();
         for (const item of t) yield unpackResult(frames, item);
     }
 }

@@ -189,11 +189,12 @@ async def body(session: Session, kind: str, task: int) -> Result:
 async def results(session: Session, batch: int) -> list[Result]:
     """Returns the results of the tasks of a batch that have ended, in the order of the tasks."""
     found: list[Result] = []
-    page = Result(place=1)  # the last element of an answer says where the next one begins
-    while page.place:
-        answer, frames = await session.ask(wire.QUERY, o="results", b=batch, a=page.task)
-        *some, page = [make_result(item, frames) for item in answer["t"]]
-        found += some
+    last = Result(place=1)  # the last element of an answer says where the next one begins
+    while last.place or last.state:  # that of a broker of 0.1.0 can be a result
+        answer, frames = await session.ask(wire.QUERY, o="results", b=batch, a=last.task)
+        elements = [make_result(item, frames) for item in answer["t"]]
+        found += [element for element in elements if element.state]
+        last = elements[-1]
     return found
 
 
