@@ -178,6 +178,27 @@ class Page(unittest.TestCase):
                 .map((node) => node.textContent)"""),
                          ["Everything is seen or planned", "rate=N/s", "Copy", "Hand back"])
 
+    def test_the_placeholder_in_the_commands_for_workers_is_explained_once(self):
+        self.visit()
+        lines = ["stint-worker a,b --exec COMMAND", "stint-worker c --exec COMMAND"]
+        self.assertEqual(self.browser.run("""
+            const actions = arguments[0].map((command) => ({ action: "", label: "try", command }));
+            return [...showAlert({ kind: "lost", text: "t", actions }, true)
+                .querySelectorAll("code, .command + p")].map((node) => node.textContent)""", lines),
+                         [*lines, "Replace COMMAND with the program for these tasks, on a machine "
+                                  "that has it."])
+
+    def test_no_button_of_an_alert_acts_before_its_question_is_answered(self):
+        self.visit()
+        actions = ["retry", "drop", "cancel", "resume", "drain", "break", "raise"]
+        self.assertEqual(self.browser.run("""events.close();
+            const asked = [];
+            ask = async (question) => { asked.push(question.yes.toLowerCase()); };
+            for (const action of arguments[0])
+                alertButton({ action, label: action, question: "?", command: "c" },
+                    { kind: action === "raise" ? "full" : "dead", subject: "g", number: 1 }).click();
+            return asked""", actions), actions)
+
     def test_a_group_is_paused_and_resumed(self):
         command("push", "report", "x")
         self.visit("group/report")
