@@ -541,6 +541,54 @@ def case_calls_outlast_a_killed_broker(scene, door):
     same(scene.task(number(held))["state"], "done")
 
 
+def patiently(function, *arguments, **parameters):
+    """Repeats a call while the door answers with 503, as clients of SQS do."""
+    for _ in range(5):
+        try:
+            return function(*arguments, **parameters)
+        except Refused as error:
+            same(error.status, 503)
+    return function(*arguments, **parameters)
+
+
+def case_a_fifo_queue_keeps_its_order_while_leaders_are_killed(scene, _):
+    scene.start_cluster()
+    queue = scene.door().create("q.fifo", FifoQueue=True, VisibilityTimeout=600)
+    sent, received, enough = {name: [] for name in "abcd"}, {name: [] for name in "abcd"}, []
+
+    def send(name):
+        while not enough:
+            body = f"{name}{len(sent[name])}"
+            patiently(queue.send, body, MessageGroupId=name, MessageDeduplicationId=body)
+            sent[name].append(body)
+
+    def receive():
+        while len(enough) < 2:
+            for message in patiently(queue.receive, wait=1):
+                received[message.Body[0]].append(message.Body)
+                patiently(queue.delete, message)
+
+    def progress():
+        goal = sum(map(len, received.values())) + 100
+        until("messages arrive", lambda: sum(map(len, received.values())) >= goal, 90)
+
+    with concurrent.futures.ThreadPoolExecutor(8) as pool:
+        senders = [pool.submit(send, name) for name in sent]
+        receivers = [pool.submit(receive) for _ in sent]
+        try:
+            for _ in range(3):
+                progress()
+                scene.replace_leader()
+            enough.append("sent")
+            concurrent.futures.wait(senders)
+            until("the queue is empty", lambda: queue.counts() == (0, 0, 0), 90)
+        finally:
+            enough += "sent", "received"
+            for client in senders + receivers:
+                client.result()
+    same(received, sent)
+
+
 def case_a_repeated_late_delete_waits_for_the_disk(scene, door):
     """The broker accepts a CANCEL only when it is durable; it answers a query at once."""
     def cancels():

@@ -69,6 +69,7 @@ class Scene:
                                 STINT_KEYS=f"{self.home}/broker-keys")
         self.processes = []
         self.broker = None
+        self.members = {}  # brokers of a cluster, by address
 
     def start(self, *command):
         log = os.path.join(self.home, f"{len(self.processes)}-{command[0]}.log")
@@ -102,6 +103,32 @@ class Scene:
     def restart_broker(self, *wrapper):
         kill(self.broker)
         self.start_broker(*wrapper)
+
+    def start_cluster(self):
+        """Has further commands and doors use a new cluster of three brokers."""
+        addresses = [f"ipc://{self.home}/member.{number}" for number in range(3)]
+        self.environment["STINT_BROKER"] = ",".join(addresses)
+        for address in addresses:
+            self.start_member(address)
+        self.await_spare()
+
+    def start_member(self, address):
+        addresses = self.environment["STINT_BROKER"].split(",")
+        self.members[address] = self.start(
+            "stint-broker", "--cluster", ",".join(f"{each}.link" for each in addresses),
+            "--store", f"{address.removeprefix('ipc://')}.store", "--listen", address)
+
+    def await_spare(self):
+        until("the cluster can lose a broker",
+              lambda: b'"spare":1' in self.run("stint", "--json", "cluster").stdout, 90)
+
+    def replace_leader(self):
+        """Kills the leader, and starts it again when another broker leads."""
+        leader = self.stint("ping").split()[0].decode()
+        kill(self.members[leader])
+        until("another broker leads", lambda: self.run("stint", "ping").returncode == 0, 90)
+        self.start_member(leader)
+        self.await_spare()
 
     def door(self, *options, port=0):
         process = self.start("stint-door", "--listen-sqs", f"127.0.0.1:{port}", *options)
