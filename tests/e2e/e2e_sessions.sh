@@ -199,7 +199,7 @@ understood ()
     text=$(timeout 0.5 "$@" 2>&1 > /dev/null)
     case $? in
         64 | 78) ;;
-        65) [[ ! $text =~ (there is no|no such|no worker|no alert|no dead|not there|runs alone) ]] || return 0 ;;
+        65) [[ ! $text =~ (there is no|no such|does not exist|no worker|no alert|no dead|not there|runs alone) ]] || return 0 ;;
         *) return 0 ;;
     esac
     echo "$*: $text" >> "$home/refused"

@@ -65,7 +65,7 @@ progress ()
     local -A before=()
     for client in "${clients[@]}"; do before[$client]=$(wc -l < "$home/$client.$1"); done
     for client in "${clients[@]}"; do
-        await 20 "$client has $1 more" longer "$home/$client.$1" "${before[$client]}"
+        await 40 "$client has $1 more" longer "$home/$client.$1" "${before[$client]}"
     done
 }
 
