@@ -1,11 +1,10 @@
 //  command: types that the commands of the program stint share
 //  SPDX-License-Identifier: MPL-2.0
 //
-//  Each command has a file command_NAME.c. Each file command_NAME.c ends in the row of the
-//  command for the table of commands: its name, help, options, and the function that runs
-//  it. Commands print results to standard output, and messages to standard error. An error
-//  message is one line, "stint: what, where", followed by an indented line with a command
-//  that may help.
+//  Each command has a file command_NAME.c, which ends in its row for the table of commands:
+//  its name, help, options, and the function that runs it. Commands print results to
+//  standard output, and messages to standard error. An error message is one line, "stint:
+//  what, where", followed by an indented line with a command that may help.
 
 #ifndef CLIENT_COMMAND_H
 #define CLIENT_COMMAND_H
@@ -121,6 +120,7 @@ typedef struct {
 
     stint_endpoint_t endpoint;  //  Endpoint of the broker, and the source of this endpoint
     stint_client_t *client;     //  Null until command_connect
+    int keeper;                 //  Pipe that breaks when the broker of --local ends; or 0
     bool terminal;              //  Standard output is a terminal
     bool colored;               //  Standard output may have colours
 } command_call_t;

@@ -5,11 +5,13 @@
 
 #include <errno.h>
 #include <inttypes.h>
+#include <poll.h>
 #include <pwd.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
+#include <sys/resource.h>
 #include <unistd.h>
 
 #include "stint_client_key.h"
@@ -108,11 +110,33 @@ s_code (stint_status_t status)
     return codes [-status];
 }
 
+bool
+command_local_ended (const command_call_t *call)
+{
+    struct pollfd item = {.fd = call->keeper};
+    return call->keeper > 0 && poll (&item, 1, 0) > 0;
+}
+
+int
+command_check_local (const command_call_t *call)
+{
+    struct rlimit space;
+    if (!command_local_ended (call))
+        return COMMAND_OK;
+    bool limited = getrlimit (RLIMIT_AS, &space) == 0 && space.rlim_cur != RLIM_INFINITY;
+    return command_fail (COMMAND_UNREACHABLE,
+                         limited ? "they may need more address space: raise ulimit -v"
+                                 : NULL,
+                         "the broker or the worker of --local has ended");
+}
+
 int
 command_code (const command_call_t *call, stint_status_t status)
 {
     if (status == STINT_OK)
         return COMMAND_OK;
+    if (command_local_ended (call))
+        return command_check_local (call);
     const char *text = stint_client_error (call->client);
     char hint [STINT_HINT_MAX + 96];
     const char *remedy = stint_client_hint (call->client);

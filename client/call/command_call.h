@@ -46,6 +46,13 @@ char *command_same_broker (char *text, size_t size);
 //  a semicolon.
 void command_put_hint (FILE *file, const char *hint);
 
+//  Returns true if the broker or the worker of --local has ended. They have told the reason
+//  on standard error, and do not come back.
+bool command_local_ended (const command_call_t *call);
+
+//  Returns COMMAND_OK, or another exit code after an error message if they have ended.
+int command_check_local (const command_call_t *call);
+
 //  Returns the exit code for the status of a call of the library, after an error message if
 //  it has failed.
 int command_code (const command_call_t *call, stint_status_t status);

@@ -26,7 +26,8 @@
 bool
 command_patient (const command_call_t *call, stint_status_t status, int64_t *away)
 {
-    if (status != STINT_ERR_TIMEOUT && status != STINT_ERR_UNREACHABLE)
+    if ((status != STINT_ERR_TIMEOUT && status != STINT_ERR_UNREACHABLE)
+        || command_local_ended (call))
         return false;
 
     int64_t now = stint_clock_ms ();

@@ -68,7 +68,7 @@ s_run (map_t *self)
         if (feed == FEED_STOP || self->code != COMMAND_OK)
             return;
 
-        self->code = map_local_check (self->local);
+        self->code = command_check_local (self->call);
         bool more = map_fetch_old (self) || feed == FEED_MORE;
         int wait_ms = more ? 0 : feed == FEED_LATER ? TRICKLE_MS : FETCH_MS;
         bool expects = map_fetch (self, wait_ms);

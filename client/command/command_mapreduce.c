@@ -104,6 +104,7 @@ s_start_local (reduce_t *self)
     self->group = inner.words [0];
     code = map_local_start (self->local, &inner, nothing, nothing);
     call->broker = inner.broker;
+    call->keeper = inner.keeper;
     return code;
 }
 

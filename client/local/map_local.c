@@ -186,6 +186,7 @@ s_keep (map_local_t *self, int end)
     s_await_socket (self, broker);
     pid_t worker = s_start_worker (self);
     s_wait (end, broker, worker);
+    close (end);  //  The map then knows why its broker does not answer
     if (broker > 0)
         kill (broker, SIGKILL);
     if (worker > 0 && kill (worker, SIGKILL) == 0)
@@ -385,10 +386,11 @@ s_make_directory (map_local_t *self)
 //  Waits until the broker listens.
 
 static int
-s_await_broker (const map_local_t *self)
+s_await_broker (const map_local_t *self, const command_call_t *call)
 {
     while (!s_is_there (self)) {
-        int code = command_interrupted () ? COMMAND_INTERRUPTED : map_local_check (self);
+        int code =
+            command_interrupted () ? COMMAND_INTERRUPTED : command_check_local (call);
         if (code != COMMAND_OK)
             return code;
         poll (NULL, 0, LOOK_MS);
@@ -399,7 +401,7 @@ s_await_broker (const map_local_t *self)
 //  Creates the directory and starts the keeper, which starts the broker and the worker.
 
 static int
-s_begin (map_local_t *self)
+s_begin (map_local_t *self, command_call_t *call)
 {
     int ends [2];
     if (!s_make_directory (self))
@@ -419,22 +421,8 @@ s_begin (map_local_t *self)
         s_keep (self, ends [0]);
     }
     close (ends [0]);
-    self->pipe = ends [1];
-    return s_await_broker (self);
-}
-
-int
-map_local_check (const map_local_t *self)
-{
-    struct pollfd item = {.fd = self ? self->pipe : -1};
-    struct rlimit space;
-    if (poll (&item, 1, 0) <= 0)
-        return COMMAND_OK;
-    bool limited = getrlimit (RLIMIT_AS, &space) == 0 && space.rlim_cur != RLIM_INFINITY;
-    return command_fail (COMMAND_UNREACHABLE,
-                         limited ? "they may need more address space: raise ulimit -v"
-                                 : NULL,
-                         "the broker or the worker of --local has ended");
+    call->keeper = self->pipe = ends [1];
+    return s_await_broker (self, call);
 }
 
 bool
@@ -525,7 +513,7 @@ map_local_start (map_local_t *self, command_call_t *call, stint_bytes_t header,
         command [at] = fields_to_numbers (fields, given [at]);
     fields_destroy (&fields);
     self->command = command;
-    int code = s_begin (self);
+    int code = s_begin (self, call);
     call->broker = self->endpoint;
     for (size_t at = 0; at < count; at++)
         free (command [at]);

@@ -39,16 +39,12 @@ bool map_local_names (const map_local_t *self);
 //  field names that the arguments contain.
 bool map_local_accepts (void *self, stint_bytes_t header);
 
-//  Starts the broker and the worker of --local, and sets the broker of the call. `header`
-//  has the names of the fields. If `header` is empty, the function uses the row `first` to
-//  detect that --header is missing. Both `header` and `first` may be empty. Has the same
-//  return values as map_local_new.
+//  Starts the broker and the worker of --local, and sets `broker` and `keeper` of the call.
+//  `header` has the names of the fields. If `header` is empty, the function uses the row
+//  `first` to detect that --header is missing. Both `header` and `first` may be empty. Has
+//  the same return values as map_local_new.
 int map_local_start (map_local_t *self, command_call_t *call, stint_bytes_t header,
                      stint_bytes_t first);
-
-//  Returns COMMAND_OK while the broker and the worker run, or another exit code after an
-//  error message. They have told the reason on standard error. `self` may be null.
-int map_local_check (const map_local_t *self);
 
 //  Ends the broker and the worker, if started, and sets the caller's pointer to null.
 void map_local_destroy (map_local_t **self_p);

@@ -548,7 +548,7 @@ reduce_run (reduce_t *self)
     s_show (self, self->moved_at);
     while (self->code == COMMAND_OK && !command_interrupted ()
            && !reduce_work_finished (self->work)) {
-        self->code = map_local_check (self->local);
+        self->code = command_check_local (self->call);
         if (self->code == COMMAND_OK)
             s_push (self);
         if (self->code == COMMAND_OK)

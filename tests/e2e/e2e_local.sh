@@ -105,6 +105,23 @@ export TMPDIR=$short
 
 #  A map whose worker cannot start, or is killed, ends
 (ulimit -n 64; run 69 -- echo {} ::: 1 2) || exit
+
+#  The same when the worker ends before the broker has answered the map for the first time
+mkdir "$home/late"
+cp "$bin/stint" "$bin/stint-worker" "$home/late"
+cat > "$home/late/stint-broker" <<END
+#!/bin/sh
+touch "\${3#ipc://}"; sleep 0.3; rm "\${3#ipc://}"
+exec "$bin/stint-broker" "\$@"
+END
+chmod +x "$home/late/stint-broker"
+(ulimit -n 64; PATH=$home/late:$PATH run 69 -- echo {} ::: 1 2) || exit
+ended='^stint: the broker or the worker of --local has ended$'
+grep -q "$ended" "$home/talk" || fail "a map with a late broker says: $(cat "$home/talk")"
+
+#  The same for a mapreduce that waits for its first step, which checks the place of --out
+(ulimit -n 64; says "$ended" timeout 50 stint mapreduce --local --map cat --reduce cat \
+    --out "$home/parts" "$home/in" && [ "$code" = 69 ]) || fail "mapreduce says: $(cat "$home/said")"
 rm -f "$home/began"
 begin killed stint map --local -- sh -c 'echo > "$0"; exec sleep 300.25' "$home/began" ::: 1
 map=$last
