@@ -141,7 +141,8 @@ usage_turn (usage_t *self, int64_t now)
         s_sample_t *last = &self->samples [self->next];
         self->next = (self->next + 1) % self->count;
         bool first = last->fence != slot->task.fence;
-        s_sample_t before = first ? (s_sample_t){.at = slot->started} : *last;
+        const s_sample_t start = {.at = slot->started};
+        s_sample_t before = first ? start : *last;
         if (slot->state != SLOT_BUSY || !slot->pid || slot->ended
             || now - before.at < USAGE_MS)
             continue;
