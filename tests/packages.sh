@@ -38,7 +38,10 @@ build     libexpat1-dev    module   expat
 html      mandoc           program  mandoc
 demo      procps           program  ps
 test      procps           program  ps
+test      jq               program  jq
+test      build-essential  package  build-essential
 test      debhelper        program  dh
+test      fakeroot         program  fakeroot
 test      lintian          program  lintian
 test      mandoc           program  mandoc
 test      man-db           program  man
