@@ -120,7 +120,7 @@ await 20 'the delay is told' grep -q 'no task of this map runs now: next start i
 begin unable stint map text --needs gpu=1 "$home/first"
 await 20 'the missing gpu is told' grep -q 'runs now: no connected worker offers gpu=1' "$home/unable.log"
 : > "$home/bar"
-begin shown script -qec "stint map text --needs gpu=1 '$home/first'" "$home/bar"
+begin shown env TERM=xterm script -qec "stint map text --needs gpu=1 '$home/first'" "$home/bar"
 await 20 'the progress display tells it' grep -q '0 running  no connected worker' "$home/bar"
 
 echo "a map: files at once, no mixed results, and no work for nobody; $SECONDS s"

@@ -191,7 +191,8 @@ drain_ends ()
     start_broker --heartbeat 1s --drain 60s
     await 20 'the worker is back' status_is workers 1
     kill -TERM "$broker"
-    await 10 'it drains' log_count_is 'broker.draining running=1' 2
+    #  Two signals count as one while the first is pending
+    await 10 'it drains' log_count_is 'broker.draining running=1 at_most=1m' 1
     kill -TERM "$broker"
     end 10 "$broker"
     [ "$code" -eq 0 ] || fail "exit code $code after the second SIGTERM"
