@@ -75,7 +75,7 @@ int
 known_batch_id (command_call_t *call, const char *group, uint64_t *number)
 {
     char word [BATCH_WORD_SIZE];
-    stint_bytes_t batch;
+    stint_bytes_t batch = {NULL, 0};
     snprintf (word, sizeof word, "%s%s%s", group ? group : "", group ? "/" : "",
               call->batch);
     int code = known_batch_find (call, word, &batch);

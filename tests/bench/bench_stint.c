@@ -143,7 +143,7 @@ s_work (const bench_t *bench, uint32_t index)
 
 //  Adds the options of a broker in a cluster, with a store of its own.
 
-static size_t
+static void
 s_add_cluster (const bench_t *bench, const char **words)
 {
     static char list [BENCH_ENDPOINT], store [BENCH_HOME_MAX + 8];
@@ -160,7 +160,6 @@ s_add_cluster (const bench_t *bench, const char **words)
     words [1] = list;
     words [2] = "--store";
     words [3] = store;
-    return 4;
 }
 
 static void
@@ -174,7 +173,7 @@ s_serve (const bench_t *bench)
     if (bench->port && !bench->key)  //  With a key, the broker's own is in $STINT_KEYS
         words [count++] = "--insecure";
     if (bench->nodes > 1)
-        count += s_add_cluster (bench, words + count);
+        s_add_cluster (bench, words + count);
     else if (bench->store) {
         words [count++] = "--store";
         words [count++] = bench->store;
