@@ -648,10 +648,13 @@ class Page(unittest.TestCase):
         os.kill(int(os.environ["WEB"]), signal.SIGSTOP)
         try:
             self.sees("#stale:not([hidden])", "stint-web does not answer. These figures are ")
-            self.sees("#heard", "The figures are not renewed")
+            self.sees("[role=status]", "The figures are not renewed")
         finally:
             os.kill(int(os.environ["WEB"]), signal.SIGCONT)
-        self.sees("#heard", "The figures are renewed again")
+        self.sees("[role=status]", "The figures are renewed again")
+        self.browser.run("take({ ...seen, unseen_count: 99 })")  # further news must not replace it
+        self.assertIn("The figures are renewed again", self.browser.run(
+            "return [...document.querySelectorAll('[role=status]')].map((one) => one.textContent)"))
         self.assertTrue(self.browser.run("return document.querySelector('#stale').hidden"))
 
     def test_figures_are_renewed_without_the_event_stream(self):
