@@ -128,7 +128,8 @@ def garbage(endpoint, seed=b"1"):
         socket.close(linger=1000)
     socket = connect(zmq.DEALER, endpoint)
     socket.send_multipart([b"", b"MDPC01", b"mmi.none"] + [b"x"] * 1000)
-    socket.close(linger=1000)
+    socket.close(linger=PATIENCE_MS)
+    zmq.Context.instance().term()  # when all messages are sent
 
 
 def main():

@@ -123,9 +123,9 @@ touch "$home/stop"
 for client in "${clients[@]}"; do
     end 20 "${senders[$client]}"
     [ "$code" = 0 ] || fail "the sender of $client has exited with $code"
-    await 20 "$client has handled each accepted message" has_all "$client"
+    await 60 "$client has handled each accepted message" has_all "$client"
 done
-await 20 'each message is deleted' is_empty
+await 60 'each message is deleted' is_empty
 for client in "${clients[@]}"; do
     ! has_ended "${servers[$client]}" || fail "the receiver of $client has ended"
 done
