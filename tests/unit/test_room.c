@@ -222,8 +222,8 @@ Test (room, groups_without_settings_make_room_for_others)
 {
     char name [] = "user-0";
     rig_set (s_rig, s_client, "salt", "max_tasks", 7);
-    for (char letter = 'a'; letter < 'z'; letter++) {
-        name [5] = letter;
+    for (int letter = 'a'; letter < 'z'; letter++) {
+        name [5] = (char) letter;
         cr_assert (s_push_and_leave ((uint64_t) letter, name), "%s", name);
         rig_ask (s_rig, s_client, STP_CANCEL, "i", s_rig->core->next_id - 1, 0, 0);
         rig_pass (s_rig, ROOM_FRESH_MS);
