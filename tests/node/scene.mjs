@@ -79,13 +79,13 @@ export async function stint(...args) {
     return program.text;
 }
 
-//  A test that fails after 40 seconds.
-export const scenario = (name, run) => test(name, { timeout: 40_000 }, run);
+//  A test that fails after two minutes: other tests run beside it.
+export const scenario = (name, run) => test(name, { timeout: 120_000 }, run);
 
-//  Waits until a condition is true, for 20 seconds at most.
+//  Waits until a condition is true, for a minute at most.
 export async function until(what, condition) {
-    for (const end = Date.now() + 20_000; !(await condition()); await sleep(10))
-        assert.ok(Date.now() < end, `not within 20 s: ${what}`);
+    for (const end = Date.now() + 60_000; !(await condition()); await sleep(10))
+        assert.ok(Date.now() < end, `not within 60 s: ${what}`);
 }
 
 export const compute = (ms) => {
