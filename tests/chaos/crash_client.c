@@ -21,6 +21,7 @@
 
 #define CHUNK 64           //  Tasks pushed between two checks for results
 #define PATIENCE_MS 60000  //  Longest time without a result
+#define FLUSH_MS 1000      //  Longest wait for acceptance without a check for results
 #define AHEAD 65536        //  Additional entries in seen and numbers
 
 typedef struct {
@@ -117,8 +118,6 @@ s_push (s_client_t *self)
                         stint_strerror (status), stint_client_error (self->client));
         self->pushed++;
     }
-    if (self->flush && stint_batch_flush (self->batch) != STINT_OK)
-        crash_fail ("flush: %s", stint_client_error (self->client));
 }
 
 //  Checks a result: its task was pushed and had no result before, and the data is correct.
@@ -180,6 +179,23 @@ s_pull (s_client_t *self)
         s_tell (self, now);
 }
 
+//  Waits until all pushed tasks are accepted. Fetches results meanwhile, because a full
+//  store may get room only when they are deleted.
+
+static void
+s_flush (s_client_t *self)
+{
+    stint_status_t status;
+    stint_client_set_timeout (self->client, FLUSH_MS);
+    while ((status = stint_batch_flush (self->batch)) != STINT_OK) {
+        if (status != STINT_ERR_FULL && status != STINT_ERR_TIMEOUT
+            && status != STINT_ERR_UNREACHABLE)
+            crash_fail ("flush: %s", stint_client_error (self->client));
+        s_pull (self);
+    }
+    stint_client_set_timeout (self->client, PATIENCE_MS);
+}
+
 static void
 s_open (s_client_t *self, char **argv)
 {
@@ -215,6 +231,8 @@ main (int argc, char **argv)
     while (s_has_more (&self) || self.taken < self.pushed) {
         if (s_has_more (&self) && self.pushed - self.taken < self.window)
             s_push (&self);
+        if (self.flush)
+            s_flush (&self);
         s_pull (&self);
     }
     stint_result_t result;

@@ -55,6 +55,11 @@ shows ()
     get "$1" && grep -qF -- "$2" "$home/answer"
 }
 
+is_ready ()
+{
+    get readyz && [ "$status" = 200 ]
+}
+
 #  ---- Every address
 
 export STINT_KEYS=$home/keys
@@ -316,7 +321,7 @@ expect 504 error "api/task/$number/errors?from=1"
 await 10 'the page says so' shows api/overview '"kind":"broker_gone"'
 shows metrics 'stint_up 0' || fail 'the metrics call a broker that hangs up'
 kill -CONT "$broker"
-await 10 'the broker answers stint-web' shows readyz ok
+await 10 'the broker answers stint-web' is_ready
 expect 200 '"rows"' 'api/workers?count=77'
 await 10 'the action was carried out or not, as was said' shows api/group/mail "$paused"
 expect 200 '"text"' "api/task/$number/errors?from=1"

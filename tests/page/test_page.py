@@ -194,9 +194,11 @@ class Page(unittest.TestCase):
         self.assertEqual(self.browser.run("""events.close();
             const asked = [];
             ask = async (question) => { asked.push(question.yes.toLowerCase()); };
-            for (const action of arguments[0])
+            for (const action of arguments[0]) {
+                const kind = action === "raise" ? "full" : "dead";
                 alertButton({ action, label: action, question: "?", command: "c" },
-                    { kind: action === "raise" ? "full" : "dead", subject: "g", number: 1 }).click();
+                    { kind, subject: "g", number: 1 }).click();
+            }
             return asked""", actions), actions)
 
     def test_a_group_is_paused_and_resumed(self):
