@@ -152,15 +152,13 @@ steps     python3-zmq      python   zmq
 steps     python3-msgpack  python   msgpack
 '
 
-#  Servers are in directories that may be missing in a user's $PATH.
-PATH=$PATH:/usr/sbin
-
-#  Debian's modules are visible only to Debian's Python, which may not be the first in
-#  $PATH.
 has_module ()
-{
-    "$1" -c "import importlib.util as u, sys; sys.exit(not u.find_spec('$2'))"
-}
+(
+    . tests/tools.sh
+    "$PYTHON" -c "import importlib.util as u, sys; sys.exit(not u.find_spec('$1'))"
+)
+
+PATH=$PATH:/usr/sbin
 
 #  Prints the missing packages of the sets "$@".
 missing ()
@@ -175,7 +173,7 @@ missing ()
             header) [ -e "/usr/include/$name" ] ;;
             runtime) [ -e "$(clang -print-runtime-dir)/libclang_rt.$name-$(uname -m).a" ] ;;
             node) NODE_PATH=/usr/share/nodejs node -e "require ('$name')" ;;
-            python) has_module /usr/bin/python3 "$name" || has_module python3 "$name" ;;
+            python) has_module "$name" ;;
         esac > /dev/null 2>&1 || echo "$package"
     done | sort -u
 }

@@ -36,11 +36,7 @@ began=$SECONDS
 : > "$release/units.log"
 rm -f "$release"/*.failed
 
-PYTHON=${PYTHON:-python3}
-if [ -x /usr/bin/python3 ] && ! "$PYTHON" -c 'import zmq, msgpack, asyncssh' 2> /dev/null; then
-    PYTHON=/usr/bin/python3
-fi
-export PYTHON
+. tests/tools.sh
 
 #  Prints 16 lines of a log: those around the first failed check, or the last ones.
 excerpt ()

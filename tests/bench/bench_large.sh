@@ -65,12 +65,12 @@ join_sort ()
 
 count_dask ()
 {
-    /usr/bin/python3 tests/peers/large_dask.py count "$folder" "$1" 2> /dev/null
+    "$PYTHON" tests/peers/large_dask.py count "$folder" "$1" 2> /dev/null
 }
 
 join_dask ()
 {
-    /usr/bin/python3 tests/peers/large_dask.py join "$folder" "$1" 2> /dev/null && cat "$1".* > "$1"
+    "$PYTHON" tests/peers/large_dask.py join "$folder" "$1" 2> /dev/null && cat "$1".* > "$1"
     rm -f "$1".*
 }
 

@@ -7,7 +7,6 @@
 #    STINT_BIN    directory of the programs                  (.build/release)
 #    BENCH_DIR    directory for the store, on a real disk    (.build)
 #    TASKS        tasks for the quickest of them             (50000)
-#    PYTHON       a Python with zmq, msgpack and the other queues
 #
 #  Prints a line of JSON for each queue, payload size and number of worker processes. Each
 #  task returns its payload. stint syncs each task and each result to the disk. Redis, which
@@ -21,7 +20,7 @@ sh tests/packages.sh test scripts || exit 69
 . tests/e2e/scene.sh bench_scripts
 store=$(mktemp -d "${BENCH_DIR:-$PWD/.build}/bench-XXXXXX") || exit 74
 trap 'clean_up; rm -rf "$store"' EXIT
-python=${PYTHON:-python3} tasks=${TASKS:-50000}
+tasks=${TASKS:-50000}
 export PYTHONPATH=$PWD/tests/peers:$PWD/client/python
 export BENCH_REDIS=$home/redis.sock BENCH_MODULES=$PWD/.build/bullmq BENCH_STINT=$PWD/client/node/stint.mjs
 workers=()
@@ -70,17 +69,17 @@ await 20 'redis listens' test -S "$BENCH_REDIS"
 await 20 'the broker answers' answers
 
 for processes in 1 4; do
-    work $processes "$python" tests/peers/bench_scripts.py worker
-    measure "$tasks" "$python" tests/peers/bench_scripts.py stint
+    work $processes "$PYTHON" tests/peers/bench_scripts.py worker
+    measure "$tasks" "$PYTHON" tests/peers/bench_scripts.py stint
     stop_work
 
-    work 1 "$python" -m celery -A bench_scripts worker --concurrency $processes --loglevel error
-    measure $((tasks / 10)) "$python" tests/peers/bench_scripts.py celery
+    work 1 "$PYTHON" -m celery -A bench_scripts worker --concurrency $processes --loglevel error
+    measure $((tasks / 10)) "$PYTHON" tests/peers/bench_scripts.py celery
     stop_work
 
-    work $processes "$python" -m rq.cli worker --quiet --worker-class rq.SimpleWorker \
+    work $processes "$PYTHON" -m rq.cli worker --quiet --worker-class rq.SimpleWorker \
         --url "unix://$BENCH_REDIS"
-    measure $((tasks / 10)) "$python" tests/peers/bench_scripts.py rq
+    measure $((tasks / 10)) "$PYTHON" tests/peers/bench_scripts.py rq
     stop_work
 
     work $processes node tests/peers/bench_scripts.mjs stint worker
@@ -91,5 +90,5 @@ for processes in 1 4; do
     measure $((tasks / 5)) node tests/peers/bench_scripts.mjs bullmq
     stop_work
 
-    BENCH_WORKERS=$processes measure $((tasks / 10)) "$python" tests/peers/bench_scripts.py dask
+    BENCH_WORKERS=$processes measure $((tasks / 10)) "$PYTHON" tests/peers/bench_scripts.py dask
 done

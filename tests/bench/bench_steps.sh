@@ -8,7 +8,6 @@
 #    BENCH_DIR    directory for both stores, on a real disk   (.build)
 #    ROUNDS       measurements of each row                    (3)
 #    SYSTEMS      some of those in bench_steps.py             (all)
-#    PYTHON       a Python with the modules that it imports   (/usr/bin/python3)
 #
 #  Prints a line of JSON for each measurement; processor_us is the processor time of the whole
 #  machine for one step. PostgreSQL has its default settings, and only a socket in its own folder.
@@ -22,7 +21,6 @@ sh tests/packages.sh steps || exit 69
 store=$(mktemp -d "${BENCH_DIR:-$PWD/.build}/bench-XXXXXX") || exit 74
 trap 'clean_up; rm -rf "$store"' EXIT
 [ $# -gt 0 ] || set -- 1x1 1x64 64x1
-python=${PYTHON:-/usr/bin/python3}
 export PYTHONPATH=$PWD/client/python PGHOST=$store/postgres PGUSER=postgres PGDATABASE=postgres
 export BENCH_STORE=$store
 
@@ -47,7 +45,7 @@ for size in "$@"; do
     for ((round = 0; round < ${ROUNDS:-3}; round++)); do
         for system in ${SYSTEMS:-stint insert select sqlalchemy disk}; do
             [ "$system" != disk ] || [ "$size" = 1x1 ] || continue
-            timeout 100 "$python" tests/bench/bench_steps.py "$system" "${size%x*}" "${size#*x}" 3 \
+            timeout 100 "$PYTHON" tests/bench/bench_steps.py "$system" "${size%x*}" "${size#*x}" 3 \
                 2> "$home/why" || fail "$system with $size: $(tail -n 3 "$home/why")"
         done
     done

@@ -5,7 +5,6 @@
 #    STINT_BIN    directory of the programs                       (.build/release)
 #    GROUPS_LIST  numbers of groups to measure                    (5 1000 10000)
 #    SPAN         seconds of each measurement                     (20)
-#    PYTHON       a Python with zmq and msgpack                   (python3)
 #
 #  Each page has an event stream and asks for its view every two seconds: six for the overview,
 #  and one each for the events, a list of tasks, a group and the workers.
@@ -56,7 +55,7 @@ for groups in ${GROUPS_LIST:-5 1000 10000}; do
     begin broker stint-broker --ephemeral --listen "$STINT_BROKER"
     broker=$last
     await 10 "the broker answers" answers
-    PYTHONPATH=client/python "${PYTHON:-python3}" -c "
+    PYTHONPATH=client/python "$PYTHON" -c "
 import stint
 client = stint.Client ('$STINT_BROKER')
 for number in range ($groups): client.push (f'group-{number}', b'x')" || fail "no tasks"

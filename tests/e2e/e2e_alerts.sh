@@ -3,12 +3,10 @@
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs                           (.build/release)
-#    PYTHON       a Python for the server that a web hook calls       (python3)
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_alerts
-python=${PYTHON:-python3}
 
 #  Succeeds if a line of stint alerts matches: alerted PATTERN
 alerted ()
@@ -305,7 +303,7 @@ server = http.server.HTTPServer (("127.0.0.1", 0), Hook)
 print (server.server_port, flush=True)
 server.serve_forever ()
 END
-begin hook "$python" "$home/hook.py" "$home"
+begin hook "$PYTHON" "$home/hook.py" "$home"
 await 20 'the server runs' test -s "$home/hook.log"
 url=http://127.0.0.1:$(head -n 1 "$home/hook.log")/hook
 

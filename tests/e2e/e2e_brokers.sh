@@ -3,7 +3,6 @@
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs       (.build/release)
-#    PYTHON       a Python with zmq and msgpack          (python3)
 #    LINES        tasks for each client                     (1500)
 #
 #  The broker is killed and started again with the same store at the other endpoint.
@@ -14,7 +13,7 @@
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_brokers
-python=${PYTHON:-python3} lines=${LINES:-1500}
+lines=${LINES:-1500}
 export PYTHONPATH=$PWD/examples PYTHONDONTWRITEBYTECODE=1 NODE_NO_WARNINGS=1
 places=("ipc://$home/one" "ipc://$home/two")
 export STINT_BROKER=ipc://$home/standby.sock,${places[0]},ipc://$home/dead,${places[1]}
@@ -72,13 +71,13 @@ have_results ()
 }
 
 printf %s "${places[0]}" > "$home/leader"
-begin standby "$python" "$home/standby" "ipc://$home/standby.sock" "$home/leader"
+begin standby "$PYTHON" "$home/standby" "ipc://$home/standby.sock" "$home/leader"
 start_broker 0
 seq "$lines" | sed 's/^/line /' > "$home/lines"
 seq "$lines" | sed 's/^/LINE /' > "$home/expected"
 begin shell_worker stint-worker shell --slots 2 --lines --coproc -- \
     sed -u 's/line/LINE/'
-STINT_BROKER=ipc://$home/standby.sock begin python_worker "$python" "$home/python_worker"
+STINT_BROKER=ipc://$home/standby.sock begin python_worker "$PYTHON" "$home/python_worker"
 STINT_BROKER=ipc://$home/standby.sock begin node_worker node "$home/node_worker.mjs"
 
 #  A command holds a lock during the whole test. It ends when the test removes a file.
@@ -92,7 +91,7 @@ declare -A clients
 touch "$home"/{shell,python,node}.log
 begin shell stint -q --timeout 30s map shell "$home/lines"
 clients[shell]=$last
-begin python sh -c "exec '$python' '$home/python_client' < '$home/lines'"
+begin python sh -c "exec '$PYTHON' '$home/python_client' < '$home/lines'"
 clients[python]=$last
 begin node sh -c "exec node '$home/node_client.mjs' < '$home/lines'"
 clients[node]=$last

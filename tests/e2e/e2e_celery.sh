@@ -3,15 +3,14 @@
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs                              (.build/release)
-#    PYTHON       a Python with zmq, msgpack and celery, and for Redis with redis  (python3)
 #
 #  Without a Redis server, the results on stint are still compared with the expected ones.
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
-python=${PYTHON:-python3} worker='' broker='' kills=0 also=', and on Redis'
-if ! "$python" -c 'import celery, zmq, msgpack' 2> /dev/null; then
-    echo "skipped: $python has no celery, zmq or msgpack"
+worker='' broker='' kills=0 also=', and on Redis'
+if ! "$PYTHON" -c 'import celery, zmq, msgpack' 2> /dev/null; then
+    echo "skipped: $PYTHON has no celery, zmq or msgpack"
     exit 0
 fi
 . tests/e2e/scene.sh e2e_celery
@@ -26,13 +25,13 @@ start_broker ()
 #  Runs a command of Celery for the app: app COMMAND...
 app ()
 {
-    timeout 30 "$python" -m celery -A celery_app "$@"
+    timeout 30 "$PYTHON" -m celery -A celery_app "$@"
 }
 
 #  Starts a worker for the broker at the URL $BROKER: start_worker NAME
 start_worker ()
 {
-    begin "$1" "$python" -m celery -A celery_app worker -n "$1" -c 2 -l info \
+    begin "$1" "$PYTHON" -m celery -A celery_app worker -n "$1" -c 2 -l info \
         --without-gossip --without-mingle
     worker=$last
     await 20 "the worker $1 is ready" grep -qs ' ready\.$' "$home/$1.log"
@@ -65,7 +64,7 @@ begun ()
     [ -e "$RESULTS/log" ] && [ "$(grep -c 'slow 3 begins' "$RESULTS/log")" -ge "$1" ]
 }
 
-"$python" tests/python/celery_transport.py > "$home/transport.log" 2>&1 || fail 'the transport'
+"$PYTHON" tests/python/celery_transport.py > "$home/transport.log" 2>&1 || fail 'the transport'
 
 cat > "$home/wanted" <<'END'
 tasks: [0, 1, 4, 9, 16, 25, 36, 49, 64, 81]
@@ -77,12 +76,12 @@ chord: 8555
 countdown is kept: True
 END
 
-if command -v redis-server > /dev/null && "$python" -c 'import redis' 2> /dev/null; then
+if command -v redis-server > /dev/null && "$PYTHON" -c 'import redis' 2> /dev/null; then
     begin redis redis-server --port 0 --unixsocket "$home/redis.sock" --dir "$home" --save ''
     await 10 'Redis listens' test -S "$home/redis.sock"
     use redis "redis+socket://$home/redis.sock"
     start_worker on-redis
-    begin redis-app "$python" tests/python/celery_app.py
+    begin redis-app "$PYTHON" tests/python/celery_app.py
     end 60 "$last"
     compare redis-app
     murder "$worker"
@@ -93,7 +92,7 @@ fi
 use stint "stint.celery:Transport+$STINT_BROKER"
 start_broker
 start_worker first
-begin stint-app "$python" tests/python/celery_app.py
+begin stint-app "$PYTHON" tests/python/celery_app.py
 while ! has_ended "$last"; do
     chance 1000
     nap $((500 + drawn))

@@ -3,13 +3,12 @@
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs       (.build/release)
-#    PYTHON       a Python with zmq and msgpack          (python3)
 #    LINES        tasks for each client           (1200; 500 take a second)
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_clients
-python=${PYTHON:-python3} lines=${LINES:-1200} broker='' workers=()
+lines=${LINES:-1200} broker='' workers=()
 export PYTHONPATH=$PWD/examples PYTHONDONTWRITEBYTECODE=1 NODE_NO_WARNINGS=1
 
 #  Each group is used by programs in its own language. A client prints the result of a task
@@ -164,10 +163,10 @@ END
 command_of ()
 {
     case $1 in
-        sync | async) command=("$python" "$home/$1_$2") ;;
+        sync | async) command=("$PYTHON" "$home/$1_$2") ;;
         node) command=(node "$home/node_$2.mjs") ;;
         shell) command=(sh "$home/shell_$2") ;;
-        bare) command=("$python" "examples/$2.py" "$STINT_BROKER" bare) ;;
+        bare) command=("$PYTHON" "examples/$2.py" "$STINT_BROKER" bare) ;;
     esac
 }
 
@@ -278,7 +277,7 @@ share_locks ()
 #  Starts a fake broker whose first answer announces one field less than it contains.
 misread ()
 {
-    "$python" - "$home/misread.sock" <<'END' &
+    "$PYTHON" - "$home/misread.sock" <<'END' &
 import msgpack, sys, zmq
 router = zmq.Context().socket(zmq.ROUTER)
 router.bind(f"ipc://{sys.argv[1]}")
@@ -294,7 +293,7 @@ router.close(1000)
 END
     local pid=$!
     alive[$pid]=1
-    "$python" -c 'import stint, sys; print(stint.Client(sys.argv[1]).wait(5).decode())' \
+    "$PYTHON" -c 'import stint, sys; print(stint.Client(sys.argv[1]).wait(5).decode())' \
         "ipc://$home/misread.sock" && node --input-type=module -e "
 import { Client } from '$PWD/examples/stint.mjs';
 console.log(String(await new Client('ipc://$home/misread.sock').wait(5)));"

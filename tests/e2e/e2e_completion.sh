@@ -103,7 +103,7 @@ text=$(HOME=$home fish "$home/name.fish" 2> "$home/fish.log" | cut -f1)
 [ ! -e "$home/ran" ] || fail 'a command in the name of a worker ran'
 
 #  zsh completes only on a terminal: the script types a tab, and prints the line that results.
-"${PYTHON:-python3}" - "$home" "$name" << 'END' > "$home/zsh.log" 2>&1 || fail 'zsh does not complete "stint pu", or the name of a worker'
+"$PYTHON" - "$home" "$name" << 'END' > "$home/zsh.log" 2>&1 || fail 'zsh does not complete "stint pu", or the name of a worker'
 import os, pty, select, sys, time
 
 process, terminal = pty.fork()

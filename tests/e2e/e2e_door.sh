@@ -3,7 +3,6 @@
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs               (.build/release)
-#    PYTHON       Python with the package zmq             (/usr/bin/python3)
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -11,7 +10,7 @@ cd "$(dirname "$0")/../.." || exit
 front=ipc://$home/front.sock
 back=ipc://$home/back.sock
 
-peer () { "${PYTHON:-/usr/bin/python3}" -u tests/e2e/door_peers.py "$@"; }
+peer () { "$PYTHON" -u tests/e2e/door_peers.py "$@"; }
 start_broker () { begin broker stint-broker --listen "$STINT_BROKER" --store "$home/store"; }
 start_door () { begin door stint-door --listen "$front" --listen-pirates "$back"; }
 
@@ -20,7 +19,7 @@ start_worker ()
 {
     local log=$1
     shift
-    begin "$log" "${PYTHON:-/usr/bin/python3}" -u tests/e2e/door_peers.py "$@"
+    begin "$log" "$PYTHON" -u tests/e2e/door_peers.py "$@"
 }
 
 #  Expects the reply of a client: expect WHAT REPLY ARGUMENT...
@@ -111,7 +110,7 @@ await 10 'the worker is refused' logs few 'worker.refused.*--groups' 1
 #  Other users of this machine, which only root can be
 as_nobody ()
 {
-    setpriv --reuid 65534 --regid 65534 --clear-groups "${PYTHON:-/usr/bin/python3}" - "$@" \
+    setpriv --reuid 65534 --regid 65534 --clear-groups "$PYTHON" - "$@" \
         < tests/e2e/door_peers.py
 }
 if [ "$(id -u)" -eq 0 ]; then

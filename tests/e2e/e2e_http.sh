@@ -3,7 +3,6 @@
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs                       (.build/release)
-#    PYTHON       a Python with jsonschema                        (python3)
 #    HTTP_SECONDS how long brokers and servers are killed         (4)
 #    ONLY         only tests with this in their names             (optional)
 
@@ -12,14 +11,12 @@ cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_http stint-web
 export PYTHONPATH=$PWD/tests/http PYTHONDONTWRITEBYTECODE=1 STINT_BIN=$bin
 
-python=${PYTHON:-python3}
-"$python" -c 'import jsonschema' 2> /dev/null || python=/usr/bin/python3
 
 #  The parts run at the same time, because the tests of faults mostly wait.
 parts=(test_calls test_refusals test_faults.{Restarts,Silence,Absence,Cluster,Kills})
 pids=() count=0
 for part in "${parts[@]}"; do
-    begin "$part" "$python" -m unittest ${ONLY:+-k "$ONLY"} "$part"
+    begin "$part" "$PYTHON" -m unittest ${ONLY:+-k "$ONLY"} "$part"
     pids+=("$last")
 done
 for at in "${!parts[@]}"; do

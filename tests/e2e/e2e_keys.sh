@@ -3,7 +3,6 @@
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs               (.build/release)
-#    PYTHON       a Python with zmq and msgpack           (python3)
 #
 #  The second machine is a network namespace in a user namespace, so that no root
 #  privileges are needed. The second machine shares the disk with the broker's machine,
@@ -21,7 +20,7 @@ if [ "${1:-}" != inside ]; then
 fi
 . tests/e2e/scene.sh e2e_keys
 export STINT_KEYS=$home/keys
-there=$home/there python=${PYTHON:-python3}
+there=$home/there
 mkdir "$there"
 
 there_is ()
@@ -122,7 +121,7 @@ const client = new Client();
 console.log(String(await client.wait(await client.push("thumbs", "x".repeat(100000)))).length);
 END
 export PYTHONPATH=$PWD/examples PYTHONDONTWRITEBYTECODE=1
-[ "$(on_beta env STINT_KEY_FILE=beta.key timeout 20 "$python" client.py)" = PYTHON0 ] ||
+[ "$(on_beta env STINT_KEY_FILE=beta.key timeout 20 "$PYTHON" client.py)" = PYTHON0 ] ||
     fail 'Python does not come in with the key'
 [ "$(on_beta env NODE_PATH=/usr/share/nodejs STINT_KEY_FILE=beta.key timeout 20 node client.mjs)" = 100002 ] ||
     fail 'Node does not come in with the key'

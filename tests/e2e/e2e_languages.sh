@@ -4,7 +4,6 @@
 #
 #    SECONDS_EACH how long the clients push tasks                     (12)
 #    STINT_BIN    directory of the programs                           (.build/release)
-#    PYTHON       a Python with zmq and msgpack                       (python3)
 #    SEED         repeats the choices of an earlier run
 #
 #  Each task says what its handler does: it returns text, raises, returns a number, blocks the
@@ -15,7 +14,7 @@
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_languages
-python=${PYTHON:-python3} seconds=${SECONDS_EACH:-12}
+seconds=${SECONDS_EACH:-12}
 export PYTHONPATH=$PWD/client/python STINT_MODULE=$PWD/client/node/stint.mjs
 ways=(threads processes async node)
 workers=() clients=() kills=0 checked=0
@@ -33,7 +32,7 @@ start_worker ()
     if [ "$way" = node ]; then
         begin worker node tests/chaos/any_worker.mjs node 8
     else
-        begin worker "$python" tests/chaos/any_worker.py "$way" 8 "$way"
+        begin worker "$PYTHON" tests/chaos/any_worker.py "$way" 8 "$way"
     fi
     workers[$1]=$last
 }
@@ -63,7 +62,7 @@ start_broker
 for index in "${!ways[@]}"; do start_worker "$index"; done
 await 20 'the broker answers' answers
 for index in 1 2; do
-    begin "client.python$index" "$python" tests/chaos/any_client.py "$seed$index" "$seconds" "${ways[@]}"
+    begin "client.python$index" "$PYTHON" tests/chaos/any_client.py "$seed$index" "$seconds" "${ways[@]}"
     clients+=("$last")
     begin "client.node$index" node tests/chaos/any_client.mjs "$seed$index" "$seconds" "${ways[@]}"
     clients+=("$last")

@@ -3,7 +3,6 @@
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs               (.build/release)
-#    PYTHON       Python with zmq and msgpack             (/usr/bin/python3)
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -11,7 +10,6 @@ cd "$(dirname "$0")/../.." || exit
 export STINT_KEYS=$home/keys PYTHONDONTWRITEBYTECODE=1
 unset STINT_KEY_FILE
 mkdir "$home/clients"
-python=${PYTHON:-/usr/bin/python3}
 
 #  Expects an exit code, and a line of output: must CODE PATTERN COMMAND...
 must ()
@@ -57,15 +55,15 @@ console.log(await client.push("mail", "hello"));
 await client.close();
 END
 export PYTHONPATH=$OLDPWD/client/python
-must 0 '' "$python" push.py ann.key
-must 1 'may not push' "$python" push.py eye.key
+must 0 '' "$PYTHON" push.py ann.key
+must 1 'may not push' "$PYTHON" push.py eye.key
 must 0 '' node push.mjs ann.key
 must 1 'may not push' node push.mjs eye.key
 
 #  Programs that hand on their rights
 begin door stint-door -k ann.key --listen "ipc://$home/door.sock" --listen-pirates none
 await 10 'the door finds the broker' logs broker.found
-"$python" "$OLDPWD/tests/e2e/door_peers.py" "ipc://$home/door.sock" leave other 1
+"$PYTHON" "$OLDPWD/tests/e2e/door_peers.py" "ipc://$home/door.sock" leave other 1
 await 10 'the door may not push' logs 'may not push'
 
 take_ports

@@ -3,7 +3,6 @@
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs                       (.build/release)
-#    PYTHON       a Python with asyncssh, for the ssh server      (python3)
 #
 #  A machine is a network namespace with its own process namespace, in a user namespace, so
 #  that no root privileges are needed. The machines share only the disk, and each has a
@@ -20,7 +19,6 @@ if [ "${1:-}" != inside ]; then
     exec "${apart[@]}" bash "$0" inside
 fi
 . tests/e2e/scene.sh e2e_machines
-python=${PYTHON:-python3}
 
 cat > "$home/sshd.py" <<'END'
 import asyncio, asyncssh, sys
@@ -87,7 +85,7 @@ has_done ()
 }
 
 begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER"
-begin sshd "$python" -W ignore "$home/sshd.py" "$home"
+begin sshd "$PYTHON" -W ignore "$home/sshd.py" "$home"
 make_machine beta 1
 make_machine gamma 2
 await 20 'both machines work' have_workers beta gamma

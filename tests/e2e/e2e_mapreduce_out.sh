@@ -3,7 +3,6 @@
 #  pieces that end anywhere. SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs                 (.build/release)
-#    PYTHON       any Python 3                              (python3)
 
 # tests/e2e/scene.sh assigns variables that are used here; programs of steps expand their own ones.
 # shellcheck disable=SC2154,SC2016
@@ -16,7 +15,7 @@ export AWS_ACCESS_KEY_ID=AK AWS_SECRET_ACCESS_KEY=SK AWS_REGION=here HADOOP_USER
 unset AWS_PROFILE AWS_SESSION_TOKEN AWS_ENDPOINT_URL_S3 HADOOP_TOKEN
 mkdir -p "$TMPDIR" "$root/data/orders" "$root/data/text"
 tab=$'\t'
-begin server "${PYTHON:-python3}" tests/e2e/remote_server.py "$root" --key AK:SK --user ann
+begin server "$PYTHON" tests/e2e/remote_server.py "$root" --key AK:SK --user ann
 await 10 'the server starts' grep -qs web= "$home/server.log"
 read -r _ s3 hdfs _ < "$home/server.log"
 export AWS_ENDPOINT_URL=${s3#s3=}

@@ -3,13 +3,12 @@
 #  import in between. SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs                   (.build/release)
-#    PYTHON       a Python, which compares the tasks          (python3)
 #    TASKS        simple tasks among them                     (20000)
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_move
-python=${PYTHON:-python3} tasks=${TASKS:-20000}
+tasks=${TASKS:-20000}
 old=ipc://$home/old new=ipc://$home/new
 
 old () { stint -q -b "$old" --timeout 20s "$@"; }
@@ -80,7 +79,7 @@ has 'were imported before' stint -b "$new" import "$home/tasks"
 new export --settings > "$home/again" || fail 'no second export'
 
 #  Both files have the same tasks: numbers become payloads, and times may have passed
-"$python" - "$home/tasks" "$home/again" << 'END_OF_PYTHON' || fail 'the tasks are not the same'
+"$PYTHON" - "$home/tasks" "$home/again" << 'END_OF_PYTHON' || fail 'the tasks are not the same'
 import json, sys
 
 def read(name):
@@ -174,7 +173,7 @@ has 'were imported before' stint -b "$new" import "$home/schedules"
 await 20 'the schedule runs at the new broker' ran new 3
 new --json schedule list > "$home/later"
 old --json schedule list > "$home/earlier"
-"$python" - "$home/first" "$home/earlier" "$home/later" << 'END_OF_PYTHON' || fail "schedules: $(cat "$home/later")"
+"$PYTHON" - "$home/first" "$home/earlier" "$home/later" << 'END_OF_PYTHON' || fail "schedules: $(cat "$home/later")"
 import json, sys
 
 first, before, after = ({row["schedule"]: row for row in map(json.loads, open(name))}

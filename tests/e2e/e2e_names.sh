@@ -3,7 +3,6 @@
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs  (.build/release)
-#    PYTHON       interpreter with pyzmq     (python3)
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -39,7 +38,7 @@ is_whole ()
 }
 await 20 'three brokers are a cluster' is_whole
 stint -q push --delay 1d bread six > /dev/null || fail 'a push fails'
-"${PYTHON:-python3}" - > "$home/python.log" 2>&1 <<'END' || fail "Python: $(tail -n 1 "$home/python.log")"
+"$PYTHON" - > "$home/python.log" 2>&1 <<'END' || fail "Python: $(tail -n 1 "$home/python.log")"
 import sys
 sys.path.insert(0, "client/python")
 import stint

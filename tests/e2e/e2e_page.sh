@@ -3,14 +3,12 @@
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs                       (.build/release)
-#    PYTHON       a Python with zmq and msgpack                   (python3)
 #    ONLY         only tests with this in their names             (optional)
 #    PICTURES     a folder for pictures of all views              (optional)
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_page stint-web
-python=${PYTHON:-python3}
 unset STINT_KEY_FILE
 export PYTHONPATH=$PWD/client/python PYTHONDONTWRITEBYTECODE=1 FIXED=$home/fixed
 
@@ -35,7 +33,7 @@ number_of ()
 
 page_answers ()
 {
-    "$python" -c 'import sys, urllib.request
+    "$PYTHON" -c 'import sys, urllib.request
 urllib.request.urlopen(sys.argv[1], timeout=2)' "${PAGE}readyz" 2> /dev/null
 }
 
@@ -70,7 +68,7 @@ seq 1 100 | stint -q map report > "$home/mapped" || fail 'map fails'
 await 10 'stint-web answers' page_answers
 find_axe "$npm"
 
-"$python" tests/page/test_page.py --verbose ${ONLY:+-k "$ONLY"} > "$home/tests.log" 2>&1 ||
+"$PYTHON" tests/page/test_page.py --verbose ${ONLY:+-k "$ONLY"} > "$home/tests.log" 2>&1 ||
     fail 'a test of the page'
 took=$(grep -o 'the first view took .*' "$home/tests.log")
 count=$(sed -n 's/^Ran \([0-9]*\) .*/\1/p' "$home/tests.log")

@@ -3,7 +3,6 @@
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs                           (.build/release)
-#    PYTHON       any Python 3                                        (python3)
 
 # tests/e2e/scene.sh assigns variables that are used here.
 # shellcheck disable=SC2154
@@ -19,7 +18,7 @@ url=http://127.0.0.1:$port/jobs
 #  Starts an application: serve LOG PORT [CERTIFICATE KEY]
 serve ()
 {
-    begin "$1" "${PYTHON:-python3}" tests/e2e/post_server.py "$2" "$secret" "${@:3}"
+    begin "$1" "$PYTHON" tests/e2e/post_server.py "$2" "$secret" "${@:3}"
     await 10 "$1 starts" grep -qs ready "$home/$1.log"
 }
 
@@ -83,7 +82,7 @@ for line in 'webhook-id: task_5' 'Stint-Task: 5' 'Stint-Attempt: 1' "traceparent
     'Content-Type: application/octet-stream'; do
     grep -qxF "$line" "$home/said" || fail "no header $line: $(cat "$home/said")"
 done
-sed -n 's/^Stint-Meta: //p' "$home/said" | "${PYTHON:-python3}" -c '
+sed -n 's/^Stint-Meta: //p' "$home/said" | "$PYTHON" -c '
 import json, sys
 sys.exit(json.load(sys.stdin)["name"] != "Zo\xeb \"x\": \U0001f600")' || fail 'Stint-Meta'
 

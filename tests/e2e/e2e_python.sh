@@ -3,13 +3,12 @@
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs       (.build/release)
-#    PYTHON       a Python with zmq and msgpack          (python3)
 #    ONLY         only tests with this in their names   (optional)
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_python
-python=${PYTHON:-python3} root=$PWD
+root=$PWD
 unset PYTHONPATH STINT_KEY_FILE
 export PYTHONDONTWRITEBYTECODE=1 PIP_DISABLE_PIP_VERSION_CHECK=1 PIP_NO_CACHE_DIR=1 STINT_BIN=$bin
 
@@ -17,7 +16,7 @@ export PYTHONDONTWRITEBYTECODE=1 PIP_DISABLE_PIP_VERSION_CHECK=1 PIP_NO_CACHE_DI
 #  last commit; from the other sources the files must be those of the checkout.
 install ()
 {
-    (cd "$home" && "$python" -m pip --python "$run" install --no-index --force-reinstall \
+    (cd "$home" && "$PYTHON" -m pip --python "$run" install --no-index --force-reinstall \
         --no-deps "$1") > "$home/pip.log" 2>&1 || fail "pip install $1"
     (cd "$home" && "$run" -c 'import stint, sys
 assert stint.__file__.startswith(sys.prefix), stint.__file__') || fail "import after $1"
@@ -26,20 +25,20 @@ assert stint.__file__.startswith(sys.prefix), stint.__file__') || fail "import a
         fail "other files after $1"
 }
 
-if ! "$python" -m pip --version > /dev/null 2>&1; then
+if ! "$PYTHON" -m pip --version > /dev/null 2>&1; then
     echo 'skipped the installation: there is no pip' >&2
     export PYTHONPATH=$root/client/python
-    run=$python
+    run=$PYTHON
 else
     #  The environment sees zmq and msgpack of the system, and has no pip of its own.
-    "$python" -m venv --without-pip --system-site-packages "$home/installed" ||
+    "$PYTHON" -m venv --without-pip --system-site-packages "$home/installed" ||
         fail 'no environment'
     run=$home/installed/bin/python
     if git rev-parse HEAD > /dev/null 2>&1; then
         install "git+file://$root#subdirectory=client/python"
     fi
     install "$root/client/python"
-    "$python" - "$home" > "$home/build.log" 2>&1 <<'END' || fail 'the archive of the sources is not built'
+    "$PYTHON" - "$home" > "$home/build.log" 2>&1 <<'END' || fail 'the archive of the sources is not built'
 import sys
 sys.path.insert(0, "client/python")
 import backend

@@ -3,7 +3,6 @@
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs               (.build/release)
-#    PYTHON       Python with zmq and msgpack             (/usr/bin/python3)
 #    FULL         yes: try the programs of each release with the present ones, and not only
 #                 those of the last release
 #
@@ -153,11 +152,11 @@ for release in $releases; do
 
     python=$old/client/python node=$old/client/node/stint.mjs
     [ -d "$python" ] || python=$old/examples node=$old/examples/stint.mjs
-    begin python env PYTHONPATH="$python" "${PYTHON:-/usr/bin/python3}" -c "import stint
+    begin python env PYTHONPATH="$python" "$PYTHON" -c "import stint
 stint.serve('node-$release', lambda payload: payload.upper())"
     begin node node --input-type=module -e "import { serve } from '$node';
 await serve('python-$release', async (payload) => String(payload).toUpperCase ());"
-    must HELLO env PYTHONPATH="$python" "${PYTHON:-/usr/bin/python3}" -c "import stint
+    must HELLO env PYTHONPATH="$python" "$PYTHON" -c "import stint
 client = stint.Client()
 print(client.wait(client.push('python-$release', 'hello')).decode())"
     must HELLO node --input-type=module -e "import { Client } from '$node';

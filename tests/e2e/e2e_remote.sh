@@ -3,7 +3,6 @@
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs                           (.build/release)
-#    PYTHON       any Python 3                                        (python3)
 #    SEED         repeats the choices of an earlier run
 
 # tests/e2e/scene.sh assigns variables that are used here.
@@ -23,7 +22,7 @@ seq "$seed" $((seed + 400000)) > "$root/b/numbers"
 echo strange > "$root/b/deep/a b+c%20ü&=?#"
 : > "$root/b/empty"
 echo secret > "$root/private/file"
-begin server "${PYTHON:-python3}" tests/e2e/remote_server.py "$root" --key AK:SK/with+signs \
+begin server "$PYTHON" tests/e2e/remote_server.py "$root" --key AK:SK/with+signs \
     --session TOKEN= --login ann:hush --user ann --delegation TICKET --page 2 --block 1000000
 await 10 'the server starts' grep -qs web= "$home/server.log"
 read -r web s3 hdfs _ < "$home/server.log"
@@ -223,7 +222,7 @@ STINT_REMOTE_STALL=1s stint-data read "0+* bytes $web/b/sparse" | { nap 1200; cm
 openssl req -x509 -newkey rsa:2048 -nodes -days 2 -subj /CN=test -addext subjectAltName=IP:127.0.0.1 \
     -keyout "$home/key.pem" -out "$home/certificate.pem" 2> "$home/said" || fail "$(cat "$home/said")"
 cat "$home/key.pem" "$home/certificate.pem" > "$home/tls.pem"
-begin tls "${PYTHON:-python3}" tests/e2e/remote_server.py "$root" --tls "$home/tls.pem" --gateway
+begin tls "$PYTHON" tests/e2e/remote_server.py "$root" --tls "$home/tls.pem" --gateway
 await 10 'the server with TLS starts' grep -qs web= "$home/tls.log"
 read -r safe safe_s3 safe_hdfs _ < "$home/tls.log"
 safe=${safe#web=} safe_s3=${safe_s3#s3=} safe_hdfs=${safe_hdfs#hdfs=}

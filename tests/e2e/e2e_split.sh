@@ -3,7 +3,6 @@
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs        (.build/release)
-#    PYTHON       a Python with zmq and msgpack           (python3)
 #    SEED         repeats the lines of the files
 
 set -uo pipefail
@@ -102,8 +101,7 @@ same 'sizes of pieces' "$(tr '\n' ' ' < "$home/pieces")" '0+59768832 59768832+65
 stint batch cancel "$run" > "$home/out" 2>&1
 
 #  A worker lists files that only the workers see, at a server or not.
-python=${PYTHON:-python3}
-begin server "$python" tests/e2e/remote_server.py "$data"
+begin server "$PYTHON" tests/e2e/remote_server.py "$data"
 await 10 'the server is ready' grep -q web= "$home/server.log"
 read -r web _ < "$home/server.log"
 begin worker stint-worker web --slots 2 --data "${web#web=}/lines" --exec cat

@@ -3,7 +3,6 @@
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs                   (.build/release)
-#    PYTHON       Python with the package boto3               (/usr/bin/python3)
 #    ONLY         only the cases whose names contain this     (optional)
 
 set -uo pipefail
@@ -11,4 +10,4 @@ cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_sqs stint-door
 
 SCENE_HOME=$home AWS_EC2_METADATA_DISABLED=true AWS_CONFIG_FILE=$home/none \
-    AWS_SHARED_CREDENTIALS_FILE=$home/none "${PYTHON:-/usr/bin/python3}" -B tests/e2e/sqs_cases.py
+    AWS_SHARED_CREDENTIALS_FILE=$home/none "$PYTHON" -B tests/e2e/sqs_cases.py

@@ -3,7 +3,6 @@
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs                   (.build/release)
-#    PYTHON       a Python with boto3, celery and pycurl      (/usr/bin/python3)
 #    KILLS        kills of the broker, at least 2             (2)
 #    ONLY         some of boto3 aws celery symfony node       (all)
 #
@@ -42,10 +41,10 @@ install_packages ()
 start ()
 {
     case $1-$2 in
-        boto3-*) begin "$1-$2" "$python" tests/sqs/with_boto3.py "$2" ;;
+        boto3-*) begin "$1-$2" "$PYTHON" tests/sqs/with_boto3.py "$2" ;;
         aws-*) begin "$1-$2" bash tests/sqs/with_aws.sh "$2" ;;
-        celery-send) begin "$1-$2" "$python" -c 'import with_celery; with_celery.send()' ;;
-        celery-serve) begin "$1-$2" "$python" -m celery -A with_celery worker --pool solo -Q celery ;;
+        celery-send) begin "$1-$2" "$PYTHON" -c 'import with_celery; with_celery.send()' ;;
+        celery-serve) begin "$1-$2" "$PYTHON" -m celery -A with_celery worker --pool solo -Q celery ;;
         symfony-*) begin "$1-$2" /usr/bin/php tests/sqs/with_symfony.php "$2" ;;
         node-*) begin "$1-$2" node tests/sqs/with_node.js "$2" ;;
         *) fail "no client $1" ;;

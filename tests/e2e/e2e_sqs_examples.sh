@@ -3,7 +3,6 @@
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs                   (.build/release)
-#    PYTHON       a Python with botocore                      (/usr/bin/python3)
 #    ONLY         only tests with this in their names         (all)
 
 # tests/e2e/scene.sh and tests/sqs/door.sh assign variables that are used here.
@@ -13,6 +12,6 @@ cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_sqs_examples stint-door
 . tests/sqs/door.sh
 
-"$python" -m unittest discover -s tests/sqs -k "${ONLY:-test}" > "$home/tests" 2>&1 ||
+"$PYTHON" -m unittest discover -s tests/sqs -k "${ONLY:-test}" > "$home/tests" 2>&1 ||
     { cat "$home/tests"; fail 'another answer than that of SQS'; }
 echo "$(sed -n 's/^Ran \([0-9]*\).*/\1/p' "$home/tests") tests of answers$(grep -o ', with [0-9]* examples.*' "$home/tests")"

@@ -3,7 +3,6 @@
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN      directory of the programs                  (.build/release)
-#    PYTHON         a Python with zmq and msgpack              (python3)
 #    BROKERS        1, or 3 for a cluster                      (both, one after the other)
 #    STEPS_SECONDS  time of the kills, for each of both        (6)
 #
@@ -18,7 +17,7 @@ if [ -z "${BROKERS:-}" ]; then
     BROKERS=3 exec bash tests/e2e/e2e_steps_kill.sh
 fi
 . tests/e2e/scene.sh e2e_steps_kill
-root=$PWD python=${PYTHON:-python3} seconds=${STEPS_SECONDS:-6}
+root=$PWD seconds=${STEPS_SECONDS:-6}
 export STINT_BIN=$bin DAY_MS=400 PYTHONDONTWRITEBYTECODE=1 root
 export PYTHONPATH=$root/client/python:$root/examples/steps
 brokers=() workers=() cluster=() broker_kills=0 worker_kills=0
@@ -46,8 +45,8 @@ start_worker ()
             "$root/examples/steps/${STEPS_TASK%%.*}.sh" "$STEPS_TASK"'
     case $1 in
         0 | 1) begin shell stint-worker shell --slots 4 --exec "$script" ;;
-        2) begin python "$python" "$root/tests/chaos/steps_world.py" threads ;;
-        3) begin python "$python" "$root/tests/chaos/steps_world.py" processes ;;
+        2) begin python "$PYTHON" "$root/tests/chaos/steps_world.py" threads ;;
+        3) begin python "$PYTHON" "$root/tests/chaos/steps_world.py" processes ;;
         4) begin page stint-worker page --slots 3 -- ./page {} ;;
     esac
     workers[$1]=$last
@@ -98,7 +97,7 @@ for group in 'shell max_attempts=1000' 'python max_attempts=1000' 'page max_atte
 done
 for index in 0 1 2 3 4; do start_worker $index; done
 await 20 'the workers are there' says '"workers":5,' stint --json status
-begin client "$python" "$root/tests/chaos/steps_client.py" "$seed" "$seconds"
+begin client "$PYTHON" "$root/tests/chaos/steps_client.py" "$seed" "$seconds"
 client=$last
 
 until=$((SECONDS + seconds))
@@ -115,6 +114,6 @@ end 100 "$client"
 await 20 'the programs of killed workers have ended' flock -n programs true
 stint --timeout 60s --json status > status.json || fail 'stint status'
 ! grep -qE '"(ready|delayed|running|blocked)":[1-9]' status.json || fail 'children have not ended'
-verdict=$("$python" "$root/tests/chaos/steps_judge.py" logs 2>&1) || fail "$verdict"
+verdict=$("$PYTHON" "$root/tests/chaos/steps_judge.py" logs 2>&1) || fail "$verdict"
 echo "$scene: ok: $verdict; $worker_kills kills of workers, $broker_kills kills of brokers" \
     "(BROKERS=$BROKERS SEED=$seed)"

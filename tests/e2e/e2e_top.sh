@@ -3,12 +3,10 @@
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs                      (.build/release)
-#    PYTHON       a Python, which makes the pseudo terminal      (python3)
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_top
-python=${PYTHON:-python3}
 
 begin broker stint-broker --ephemeral --listen "$STINT_BROKER"
 stint --timeout 20s -q ping > /dev/null || fail 'no broker comes up'
@@ -160,7 +158,7 @@ for act, code in ((lambda one: os.write(one.ours, b"\x03"), 130),
     act(screen)
     screen.end(code)
 END
-timeout 120 "$python" "$home/terminal.py" > "$home/terminal.log" 2>&1 || fail "$(cat "$home/terminal.log")"
+timeout 120 "$PYTHON" "$home/terminal.py" > "$home/terminal.log" 2>&1 || fail "$(cat "$home/terminal.log")"
 await 10 'the drained worker has ended' has_ended "$worker"
 
 echo 'keys do what they say after a question, frames fit, and the terminal is restored'

@@ -11,6 +11,8 @@
 #  Sets $bin, $home (a directory that is removed at the end) and $STINT_BROKER (a socket in
 #  it). Only processes started by `begin` are killed.
 
+. tests/tools.sh
+
 scene=$1
 shift
 bin=${STINT_BIN:-$PWD/.build/release}

@@ -4,7 +4,7 @@
 #
 #  Usage, after tests/e2e/scene.sh:   . tests/sqs/door.sh
 #
-#  Sets $SQS (the address of the door), $broker (a process) and $python (a Python with boto3).
+#  Sets $SQS (the address of the door), $broker (a process) and $PYTHON (a Python with boto3).
 
 # tests/e2e/scene.sh assigns variables that are used here, and other scripts read those set here.
 # shellcheck disable=SC2154,SC2034
@@ -16,7 +16,6 @@ start_broker ()
     await 10 'the broker answers' answers
 }
 
-python=${PYTHON:-/usr/bin/python3}
 take_ports
 
 #  No client may find the user's account at AWS, or ask another host for one.

@@ -3,7 +3,6 @@
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs                        (.build/release)
-#    PYTHON       a Python with the libraries and pytest           (python3)
 #    SOURCES      has kombu/ and celery/, the sources of the installed versions, because
 #                 their packages lack the tests                    (.build/suites)
 #    ONLY         one of futures, joblib, kombu, celery            (all)
@@ -14,7 +13,7 @@
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh suites
-python=${PYTHON:-python3} sources=$(realpath "${SOURCES:-.build/suites}") done=() skipped=()
+sources=$(realpath "${SOURCES:-.build/suites}") done=() skipped=()
 export STINT_BIN=$bin PYTHONDONTWRITEBYTECODE=1 C_FORCE_ROOT=1
 export PYTHONPATH=$PWD/client/python:$PWD/tests/suites
 
@@ -43,18 +42,18 @@ suite ()
 #  Prints the path of an installed module: path MODULE
 path ()
 {
-    "$python" -c 'import importlib.util as util, sys; print(util.find_spec(sys.argv[1]).origin)' "$1" 2> /dev/null
+    "$PYTHON" -c 'import importlib.util as util, sys; print(util.find_spec(sys.argv[1]).origin)' "$1" 2> /dev/null
 }
 
 of_futures ()
 {
-    run futures "$python" tests/suites/futures.py
+    run futures "$PYTHON" tests/suites/futures.py
     [ "$code" = 0 ]
 }
 
 pytest ()
 {
-    run "$1" "$python" -m pytest -p no:cacheprovider "${@:2}"
+    run "$1" "$PYTHON" -m pytest -p no:cacheprovider "${@:2}"
     [ "$code" = 0 ]
 }
 
@@ -71,7 +70,7 @@ celery_on ()
     TEST_BROKER=$2 TEST_BACKEND=redis://127.0.0.1/0 REDIS_HOST=127.0.0.1 PYTHONPATH+=:$home/tests \
         run "$1" unshare -rnpf --kill-child --mount-proc sh -c 'ip link set lo up
             redis-server --bind 127.0.0.1 --save "" --dir "$0" > /dev/null &
-            cd "$0/tests" && "$@"' "$home" "$python" -m pytest -v -c /dev/null --rootdir . -o python_classes='test_*' \
+            cd "$0/tests" && "$@"' "$home" "$PYTHON" -m pytest -v -c /dev/null --rootdir . -o python_classes='test_*' \
         -p no:cacheprovider -p celery.contrib.pytest -p celery_on_stint \
         --ignore t/integration/test_security.py -k 'not errback' t/integration
     grep -oE '^t/.* PASSED' "$log" | sort > "$home/$1.passed"
