@@ -2,7 +2,10 @@
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    make                build the programs and the library into .build/release
-#    make test           run the tests of continuous integration
+#    make test           run the unit tests, the simulator and the main scripts; E2E=name
+#    make test-all       run all tiers: test, test-system, test-clients, test-sanitize,
+#                        test-mutants, test-source and test-packages
+#    make test-fresh     run make demo and make test on minimal Debian systems, as root
 #    make lint           run linters and type checkers on new files in any language
 #    make check          check format, warnings (gcc, clang), clang-tidy, cppcheck, source rules
 #    make sim            simulate clusters from random seeds; SEED=n, SIM_SECONDS=n
@@ -21,13 +24,14 @@
 #    make coverage       measure the branch coverage of the pure files
 #    make valgrind       run broker, worker and client under valgrind
 #    make format         format the sources with .clang-format
-#    make layers         check which files include and call which; also: purity lengths guards banned planted promises
+#    make layers         check which files include and call which; also: purity lengths guards banned planted
 #    make tables         write what documents and packages repeat of the tables in C
 #    make clean          remove .build
 #
 #  MODE=debug, asan, tsan or coverage builds into .build/$(MODE) instead. CC=clang works too.
 #  V=1 prints the commands. CPPFLAGS, CFLAGS and LDFLAGS are added to the project's own flags.
-#  Missing Debian packages are listed and then installed, with sudo if necessary.
+#  Missing Debian packages are listed and then installed, with sudo if necessary;
+#  PACKAGES= installs nothing.
 
 MODE ?= release
 B ?= .build/$(MODE)
@@ -75,6 +79,14 @@ COMPILE = -std=c11 -g -fPIC -fvisibility=hidden -D_GNU_SOURCE -Icommon $(WARNING
           $(MODE_$(MODE)) $(LIB_CFLAGS) $(CPPFLAGS) $(CFLAGS)
 LINK = $(filter -fsanitize=% --coverage,$(MODE_$(MODE))) -pthread -Wl,--as-needed \
        -Wl,-z,relro -Wl,-z,now -Wl,-z,noexecstack $(CFLAGS) $(LDFLAGS)
+
+#  The unit tests take longer to optimize than to run.
+$(B)/tests/unit/test_%.o: MODE_release := -O0 -g1
+$(B)/tests/unit/test_%.o: MODE_asan += -O0
+
+#  Objects depend on a checksum of this section without its comments, not on the whole Makefile.
+FLAGS_STAMP := $(B)/flags.$(firstword $(shell \
+    sed -n '/^MSGPACK/,/^FLAGS_STAMP/ { /^[ $$A-Za-z]/p; }' Makefile | cksum))
 
 #  ---------------------------------------------------------------------------------
 #  Files to build. Patterns find them, so a new file needs no line here. The folder of the
@@ -234,38 +246,63 @@ $(B)/worker/%.o $(B)/worker/%.tidy: COMPILE += $(call rooms,worker)
 ALL := $(foreach top,common broker client worker tests,$(call inside,$(top)))
 $(T)/%.o $(T)/%.tidy: COMPILE += $(ALL)
 
-$(B)/%.o: %.c Makefile | packages
+$(FLAGS_STAMP):
+	@mkdir -p $(@D) && rm -f $(@D)/flags.* && touch $@
+
+$(B)/%.o: %.c $(FLAGS_STAMP) | packages
 	@mkdir -p $(@D) && echo "  cc    $<"
 	$(Q)$(CC) $(COMPILE) -MMD -MP -c -o $@ $<
 
 -include $(wildcard $(B)/*/*.d $(B)/*/*/*.d $(B)/*/*/*/*.d)
 
 #  ---------------------------------------------------------------------------------
-#  Debian packages: those that what was asked for needs. Nothing is missing: 10 ms.
+#  Debian packages: only those that the goals need. Test scripts name their own.
 
-GOALS := $(or $(MAKECMDGOALS),all)
-PACKAGES := build $(if $(filter demo test,$(GOALS)),demo) \
-            $(if $(filter test %coverage check %/check objects warnings tidy,$(GOALS)),test) \
-            $(if $(filter check warnings tidy format%,$(GOALS)),check) \
-            $(if $(filter deb,$(GOALS)),deb) \
-            $(if $(filter html,$(GOALS)),html) \
-            $(if $(filter fuzz fuzz-coverage fuzzers test proof,$(GOALS)),fuzz) \
-            $(if $(filter valgrind,$(GOALS)),valgrind) \
-            $(if $(filter compare proof,$(GOALS)),compare)
+GOALS := $(patsubst test,test-main,$(or $(MAKECMDGOALS),all))
+TIERS := main system clients sanitize mutants source packages
+TIER_GOALS := $(TIERS:%=test-%) test-all
+CHOSEN_TIERS := $(patsubst test-%,%,$(filter $(TIER_GOALS),$(GOALS)))
+for_goals = $(if $(filter $2,$(GOALS)),$1)
+PACKAGES := build raft $(filter demo deb html valgrind,$(GOALS)) \
+            $(call for_goals,test,$(TIER_GOALS) soak proof) \
+            $(call for_goals,unit,test-main test-system test-sanitize test-all %coverage check \
+                                  %/check objects warnings tidy lint proof) \
+            $(call for_goals,check,check warnings tidy cppcheck format%) \
+            $(call for_goals,fuzz,fuzz fuzzers test-sanitize test-all proof) \
+            $(call for_goals,compare,compare proof)
+RUN_TESTS = tests/run.sh --build $(B) --only '$(value E2E)'
 
 packages:
 	@sh tests/packages.sh $(PACKAGES)
+ifneq ($(and $(PACKAGES),$(CHOSEN_TIERS)),)
+	@names=$$($(RUN_TESTS) --packages $(CHOSEN_TIERS)) && sh tests/packages.sh $$names
+endif
 
 #  ---------------------------------------------------------------------------------
 #  Tests
 
-HOUSE := layers lengths guards banned purity planted promises tables-check
+HOUSE := layers lengths guards banned purity planted tables-check
 
-test: scenes $(B)/sim $(HOUSE)
+#  A tier builds its programs, and then runs the scripts that name it; see tests/run.py.
+test: test-main
+test-main test-all: all $(B)/check $(B)/sim
+test-system test-all: scenes $(B)/check
+test-clients: scenes
+test-sanitize test-all: sanitized
+test-mutants: $(B)/sim
+test-source test-all: all $(B)/tables
+test-packages: all
+
+$(TIER_GOALS): test-%:
+	@$(RUN_TESTS) $(if $(JOBS),--jobs $(JOBS)) $*
+
+sanitized: | packages
 	@$(MAKE) MODE=asan B=.build/asan all .build/asan/check
 	@$(MAKE) MODE=tsan B=.build/tsan watched
 	@$(MAKE) MODE=fuzz B=.build/fuzz CC=clang fuzzers
-	@$(PLANT) TSAN=.build/tsan FUZZERS=.build/fuzz tests/run.sh $(B) .build/asan
+
+test-fresh:
+	@tests/house/fresh.sh $(SYSTEMS)
 
 check: $(HOUSE) format-check warnings tidy cppcheck
 	@echo 'check: ok'
@@ -296,11 +333,6 @@ mutants: $(B)/sim
 #  The lines of code that the planted bugs replace still exist.
 planted: | packages
 	@$(PLANT) tests/sim/mutants.sh $(B) --none
-
-#  Sentences that state a fact about the state of the product have a test each.
-promises:
-	@awk -f tests/house/promises.awk $(wildcard tests/promises/*.table) \
-	    $(filter-out tests/%,$(SOURCES))
 
 purity: $(PURE)
 	@sh tests/house/purity.sh $(B)/pure.ro $^
@@ -391,25 +423,25 @@ valgrind:
 #  Shows
 
 demo: all
-	@STINT_BIN=$(abspath $(B)) bash examples/demo.sh
+	@STINT_BIN="$$(realpath $(B))" bash examples/demo.sh
 
 bench: all $(BENCHES) $(PEERS_TOO) $(B)/crash_fill $(B)/soak_workers $(B)/soak_handshake \
        $(B)/count_alloc.so
-	@STINT_BIN=$(abspath $(B)) bash tests/bench/bench.sh
+	@STINT_BIN="$$(realpath $(B))" bash tests/bench/bench.sh
 
 #  The shell's own SECONDS is another one, so it gets a name, and scripts do not inherit it.
 unexport SECONDS
 
 soak: scenes
-	@SOAK_SECONDS=$(or $(SECONDS),600) STINT_BIN=$(abspath $(B)) bash tests/chaos/soak.sh
+	@SOAK_SECONDS=$(or $(SECONDS),600) STINT_BIN="$$(realpath $(B))" bash tests/chaos/soak.sh
 
 #  Everything that tries to lose a task, for an hour or SECONDS=n; ends with a table.
 proof: scenes $(B)/sim $(B)/check
 	@$(MAKE) MODE=fuzz B=.build/fuzz CC=clang fuzzers
-	@PROOF_SECONDS=$(or $(SECONDS),3600) STINT_BIN=$(abspath $(B)) bash tests/chaos/proof.sh
+	@PROOF_SECONDS=$(or $(SECONDS),3600) STINT_BIN="$$(realpath $(B))" bash tests/chaos/proof.sh
 
 compare: scenes
-	@STINT_BIN=$(abspath $(B)) bash tests/chaos/compare_beanstalkd.sh
+	@STINT_BIN="$$(realpath $(B))" bash tests/chaos/compare_beanstalkd.sh
 
 #  ---------------------------------------------------------------------------------
 #  Installation
@@ -424,9 +456,12 @@ MAN3 := $(patsubst %,$(B)/man/%.3,$(notdir $(HEADERS)))
 MAN7 := $(wildcard client/*.7 worker/*.7 broker/*.7)
 MAN8 := $(wildcard broker/*.8)
 SHARE := client/web/rules.yml client/web/grafana.json
-TO := $(DESTDIR)$(PREFIX)
 LIBDIR ?= $(PREFIX)/lib
-LIB := $(DESTDIR)$(LIBDIR)
+
+#  Escapes the spaces in a path for the shell.
+escape = $(subst $() ,\ ,$1)
+TO := $(call escape,$(DESTDIR)$(PREFIX))
+LIB := $(call escape,$(DESTDIR)$(LIBDIR))
 
 #  Each public header is the source of a manual page, which has the date of stint(1).
 all: $(MAN3)
@@ -437,9 +472,10 @@ $(B)/man/%.3: % common/manual.awk client/stint.1
 
 #  Shells look for a file named after the program that they complete.
 ZSH_FOLDER ?= $(PREFIX)/share/zsh/site-functions
+ZSH := $(call escape,$(DESTDIR)$(ZSH_FOLDER))
 BASH := $(TO)/share/bash-completion/completions
 FISH := $(TO)/share/fish/vendor_completions.d
-COMPLETIONS := $(addprefix $(BASH)/,$(notdir $(PROGRAMS))) $(DESTDIR)$(ZSH_FOLDER)/_stint \
+COMPLETIONS := $(addprefix $(BASH)/,$(notdir $(PROGRAMS))) $(ZSH)/_stint \
                $(patsubst %,$(FISH)/%.fish,$(notdir $(PROGRAMS)))
 
 #  The dynamic linker looks for libraries in a cache, which root renews. What a package is
@@ -456,7 +492,8 @@ install: all
 	ln -sf libstint.so.0 $(LIB)/libstint.so
 	install -d $(LIB)/pkgconfig
 	sed -e 's|@PREFIX@|$(PREFIX)|' -e 's|@LIBDIR@|$(LIBDIR)|' -e 's|@VERSION@|$(VERSION)|' \
-	    -e 's|@MSGPACK@|$(MSGPACK)|' common/stint.pc.in > $(LIB)/pkgconfig/stint.pc
+	    -e 's|@MSGPACK@|$(MSGPACK)|' -e '/^[a-z]*=/s/ /\\ /g' \
+	    common/stint.pc.in > $(LIB)/pkgconfig/stint.pc
 	$(if $(MAN1),install -D -m 644 -t $(TO)/share/man/man1 $(MAN1))
 	install -D -m 644 -t $(TO)/share/man/man3 $(MAN3)
 	for page in $(notdir $(MAN3)); do \
@@ -466,8 +503,8 @@ install: all
 	done
 	$(if $(MAN7),install -D -m 644 -t $(TO)/share/man/man7 $(MAN7))
 	$(if $(MAN8),install -D -m 644 -t $(TO)/share/man/man8 $(MAN8))
-	install -d $(BASH) $(FISH) $(DESTDIR)$(ZSH_FOLDER)
-	$(B)/stint completion zsh > $(DESTDIR)$(ZSH_FOLDER)/_stint
+	install -d $(BASH) $(FISH) $(ZSH)
+	$(B)/stint completion zsh > $(ZSH)/_stint
 	for name in $(notdir $(PROGRAMS)); do \
 	    $(B)/stint completion bash > $(BASH)/$$name || exit; \
 	    $(B)/stint completion fish > $(FISH)/$$name.fish || exit; \
@@ -500,6 +537,7 @@ help:
 
 .DEFAULT_GOAL := all
 .DELETE_ON_ERROR:
-.PHONY: all scenes watched packages test check $(HOUSE) tables calls format format-check lint warnings objects \
+.PHONY: all scenes watched packages test $(TIER_GOALS) test-fresh sanitized check $(HOUSE) \
+        tables calls format format-check lint warnings objects \
         tidy tidied cppcheck coverage sim mutants fuzz fuzzers fuzz-coverage tsan valgrind demo bench soak proof \
         compare install uninstall deb html clean help

@@ -2,14 +2,17 @@
 #  Installs the missing Debian packages for the given purposes.
 #  SPDX-License-Identifier: MPL-2.0
 #
-#  usage: tests/packages.sh SET...   sets: build demo test check fuzz valgrind compare peers
-#                                          deb html system bench scripts steps http lint-c lint-shell lint-python lint-script
+#  usage: tests/packages.sh NAME...      a set of the table below, or a Debian package
 #
 #  Each line of the table has a set, a Debian package, and something that the package
 #  provides: one of the given pkg-config modules, a module of at least a version, a
-#  program, a header, a Python or Node module, or a part of clang's runtime. A package is
-#  missing if this cannot be found, so software that was installed without a package
-#  counts, too. Only the kind "package" asks dpkg, for packages that must be Debian's own.
+#  program, a header, a file, a Python or Node module, or a part of clang's runtime. A package
+#  is missing if this cannot be found, so software that was installed without a package
+#  counts, too. For the kind "package", and for a package without a line, dpkg decides.
+#  Test scripts name their packages themselves; these have the set "-".
+#
+#  Outside Debian, the script only lists what is missing. A missing libraft is no error,
+#  because the broker can be built without it.
 
 set -eu
 
@@ -23,7 +26,7 @@ build     libmsgpack-dev   module   msgpack,msgpack-c
 build     liblmdb-dev      module   lmdb
 build     libxxhash-dev    module   libxxhash
 build     libsodium-dev    module   libsodium
-build     libraft-dev      atleast  raft=0.22
+raft      libraft-dev      atleast  raft=0.22
 build     libmicrohttpd-dev module libmicrohttpd
 build     libjansson-dev   module   jansson
 build     nettle-dev       module   nettle
@@ -38,73 +41,48 @@ build     libexpat1-dev    module   expat
 html      mandoc           program  mandoc
 demo      procps           program  ps
 test      procps           program  ps
-test      jq               program  jq
-test      build-essential  package  build-essential
-test      debhelper        program  dh
-test      fakeroot         program  fakeroot
-test      lintian          program  lintian
-test      mandoc           program  mandoc
-test      man-db           program  man
-test      systemd-container program systemd-nspawn
-test      zsh              program  zsh
-test      fish             program  fish
-test      g++              program  g++
-test      clang            program  clang++
-test      libcriterion-dev module   criterion
-test      python3          program  python3
-test      python3-yaml     package  python3-yaml
-test      python3-zmq      python   zmq
-test      python3-msgpack  python   msgpack
-test      nodejs           program  node
-test      node-tweetnacl   node     tweetnacl
-test      node-typescript  program  tsc
-test      esbuild          program  esbuild
-test      python3-asyncssh python   asyncssh
-test      python3-jsonschema python jsonschema
-test      openapi-specification package openapi-specification
-test      python3-pip      python   pip
-test      python3-pytest   python   pytest
-test      python3-boto3    python   boto3
-test      python3-pycurl   python   pycurl
-test      awscli           package  awscli
-test      npm              program  npm
-test      php-xml          package  php-xml
-test      php-symfony-amazon-sqs-messenger package php-symfony-amazon-sqs-messenger
-test      php-symfony-event-dispatcher package php-symfony-event-dispatcher
-test      python3-celery   python   celery
-test      python3-joblib   python   joblib
-test      python3-cloudpickle python cloudpickle
-test      openssh-client   program  ssh
-test      iproute2         program  ip
-test      curl             program  curl
-test      openssl          program  openssl
-test      bzip2            program  bzip2
-test      xz-utils         program  xz
-test      zstd             program  zstd
-test      tabix            program  bgzip
-test      prometheus       program  promtool
-test      chromium         program  chromium
-test      chromium-driver  program  chromedriver
-test      golang-go        program  /usr/bin/go
-test      ruby             program  /usr/bin/ruby
-test      ruby-ffi-rzmq    package  ruby-ffi-rzmq
-test      ruby-msgpack     package  ruby-msgpack
-test      php-cli          program  /usr/bin/php
-test      php-sqlite3      package  php-sqlite3
-test      php-curl         package  php-curl
-test      php-zmq          package  php-zmq
-test      php-msgpack      package  php-msgpack
-test      default-jdk-headless package default-jdk-headless
-test      libjeromq-java   package  libjeromq-java
-test      libmsgpack-java  package  libmsgpack-java
-test      perl             package  perl
-test      libzmq-ffi-perl  package  libzmq-ffi-perl
-test      libdata-messagepack-perl package libdata-messagepack-perl
-test      lua5.4           program  /usr/bin/lua5.4
-test      lua-socket       package  lua-socket
-test      cargo            program  /usr/bin/cargo
-test      librust-zmq-dev  package  librust-zmq-dev
-test      librust-rmp-dev  package  librust-rmp-dev
+test      python3          python   dataclasses
+unit      libcriterion-dev module   criterion
+unit      tzdata           file     /usr/share/zoneinfo/Europe/Berlin
+-         jq               program  jq
+-         lintian          program  lintian
+-         man-db           program  man
+-         systemd-container program systemd-nspawn
+-         zsh              program  zsh
+-         fish             program  fish
+-         g++              program  g++
+-         python3-zmq      python   zmq
+-         python3-msgpack  python   msgpack
+-         nodejs           program  node
+-         node-tweetnacl   node     tweetnacl
+-         node-typescript  program  tsc
+-         esbuild          program  esbuild
+-         python3-asyncssh python   asyncssh
+-         python3-jsonschema python jsonschema
+-         python3-pip      python   pip
+-         python3-pytest   python   pytest
+-         python3-boto3    python   boto3
+-         python3-pycurl   python   pycurl
+-         npm              program  npm
+-         python3-celery   python   celery
+-         python3-joblib   python   joblib
+-         python3-cloudpickle python cloudpickle
+-         openssh-client   program  ssh
+-         iproute2         program  ip
+-         curl             program  curl
+-         openssl          program  openssl
+-         bzip2            program  bzip2
+-         xz-utils         program  xz
+-         zstd             program  zstd
+-         tabix            program  bgzip
+-         prometheus       program  promtool
+-         chromium         program  chromium
+-         chromium-driver  program  chromedriver
+-         golang-go        program  /usr/bin/go
+-         ruby             program  /usr/bin/ruby
+-         php-cli          program  /usr/bin/php
+-         lua5.4           program  /usr/bin/lua5.4
+-         cargo            program  /usr/bin/cargo
 check     clang            program  clang
 check     clang-format     program  clang-format
 check     clang-tidy       program  clang-tidy
@@ -118,7 +96,7 @@ lint-script node-v8-compile-cache node v8-compile-cache
 lint-script node-typescript program tsc
 fuzz      clang            program  clang
 fuzz      libclang-rt-dev  runtime  fuzzer
-system    mmdebstrap       program  mmdebstrap
+-         mmdebstrap       program  mmdebstrap
 deb       build-essential  package  build-essential
 deb       debhelper        program  dh
 deb       dpkg-dev         program  dpkg-buildpackage
@@ -152,112 +130,133 @@ steps     python3-zmq      python   zmq
 steps     python3-msgpack  python   msgpack
 '
 
-has_module ()
-(
-    . tests/tools.sh
-    "$PYTHON" -c "import importlib.util as u, sys; sys.exit(not u.find_spec('$1'))"
-)
+#  Succeeds if this machine has something: has KIND NAME
+has ()
+{
+    case $1 in
+        module) pkg-config --exists "${2%,*}" || pkg-config --exists "${2#*,}" ;;
+        atleast) pkg-config --atleast-version="${2#*=}" "${2%=*}" ;;
+        program) (PATH=$PATH:/usr/sbin && command -v "$2") ;;
+        package) ! is_debian || dpkg-query -W -f '${Status}' "$2" | grep -q ' installed$' ;;
+        header) ${CC:-cc} ${CPPFLAGS:-} -E -include "$2" - < /dev/null ;;
+        file) [ -e "$2" ] ;;
+        runtime) [ -e "$(clang -print-runtime-dir)/libclang_rt.$2-$(uname -m).a" ] ;;
+        node) (. tests/tools.sh && NODE_PATH=/usr/share/nodejs node -e "require ('$2')") ;;
+        python) (. tests/tools.sh &&
+            "$PYTHON" -c "import importlib.util as u, sys; sys.exit(not u.find_spec('$2'))") ;;
+    esac > /dev/null 2>&1
+}
 
-PATH=$PATH:/usr/sbin
+is_debian ()
+{
+    command -v apt-get > /dev/null
+}
 
-#  Prints the missing packages of the sets "$@".
+#  Prints PACKAGE KIND NAME for each missing package: missing NAME...
 missing ()
 {
-    echo "$table" | while read -r set package kind name; do
-        case " $* " in *" $set "*) ;; *) continue ;; esac
-        case $kind in
-            module) pkg-config --exists "${name%,*}" || pkg-config --exists "${name#*,}" ;;
-            atleast) pkg-config --atleast-version="${name#*=}" "${name%=*}" ;;
-            program) command -v "$name" ;;
-            package) dpkg-query -W -f '${Status}' "$name" | grep -q ' installed$' ;;
-            header) [ -e "/usr/include/$name" ] ;;
-            runtime) [ -e "$(clang -print-runtime-dir)/libclang_rt.$name-$(uname -m).a" ] ;;
-            node) NODE_PATH=/usr/share/nodejs node -e "require ('$name')" ;;
-            python) has_module "$name" ;;
-        esac > /dev/null 2>&1 || echo "$package"
-    done | sort -u
+    echo "$table" | awk -v names="$*" '
+        BEGIN { for (at = split (names, list); at > 0; at--) rows [list [at]] = 0 }
+        $1 in rows { rows [$1]++; print $2, $3, $4 }
+        $2 in rows { rows [$2]++; print $2, $3, $4 }
+        END { for (name in rows) if (!rows [name]) print name, "package", name }' |
+        sort -u | while read -r package kind name; do
+            has "$kind" "$name" || echo "$package $kind $name"
+        done
 }
 
-wanted=$(missing "$@" | tr '\n' ' ')
-[ -n "$wanted" ] || exit 0
-
-if ! command -v apt-get > /dev/null; then
-    echo "stint: missing, by their Debian names: $wanted"
-    echo 'stint: there is no apt-get here; install what provides them and run make again'
-    exit 1
-fi
-
-#  Reports that packages cannot be installed, with the command to type instead.
-not_root ()
+#  Lists the missing packages and ends the script, with 0 if only libraft is missing:
+#  give_up ADVICE
+give_up ()
 {
-    echo "stint: missing, and $1; as root: apt-get update && apt-get install $wanted"
+    echo 'stint: missing, by their Debian names:'
+    echo "$absent" | awk '{ sub (/module|atleast/, "pkg-config", $2); sub (/=/, " >= ", $3)
+                            printf "    %-24s %s %s\n", $1, $2, $3 }'
+    echo "stint: $1"
+    [ -n "$wanted" ] || exit 0
     exit 1
 }
 
-#  sudo reads a password from the terminal, not from standard input.
-root=''
-if [ "$(id -u)" -ne 0 ]; then
-    command -v sudo > /dev/null || not_root 'neither root nor sudo to install it'
-    root='sudo'
-    if ! (: < /dev/tty) 2> /dev/null; then
-        root='sudo -n'
-        sudo -n true 2> /dev/null || not_root 'no terminal where sudo could ask for a password'
-    fi
-fi
-
-log=$(mktemp "${TMPDIR:-/tmp}/stint-packages-XXXXXX")
-trap 'rm -f "$log"' EXIT
+#  Sets $absent to the lines of `missing`, and $wanted to their packages without libraft. Ends the
+#  script if nothing is missing: look NAME...
+look ()
+{
+    absent=$(missing "$@")
+    [ -n "$absent" ] || exit 0
+    wanted=$(echo "$absent" | awk '$1 != "libraft-dev" { printf "%s ", $1 }')
+}
 
 #  Runs apt-get, with output only if it fails. RUNLEVEL=1 prevents services from being
 #  started.
 apt ()
 {
-    $root env DEBIAN_FRONTEND=noninteractive RUNLEVEL=1 apt-get -qq -y \
-        -o Dpkg::Use-Pty=0 -o DPkg::Lock::Timeout=300 "$@" < /dev/null > "$log" 2>&1 ||
-        { cat "$log" >&2; return 1; }
+    $root env DEBIAN_FRONTEND=noninteractive RUNLEVEL=1 apt-get -qq -y -o Acquire::Retries=3 \
+        -o APT::Install-Recommends=0 -o APT::Get::Remove=0 -o Dpkg::Use-Pty=0 \
+        -o DPkg::Lock::Timeout=300 "$@" < /dev/null > "$work/log" 2>&1 ||
+        { cat "$work/log" >&2; return 1; }
 }
 
 #  Prints the address of the package server for a release of Debian: mirror RELEASE
 mirror ()
 {
-    apt-get indextargets --format '$(RELEASE) $(COMPONENT) $(REPO_URI)' |
+    apt-get indextargets --format '$(CODENAME) $(COMPONENT) $(REPO_URI)' |
         sed -n "s/^$1 main //p" | head -n 1
 }
 
-#  Lets apt install libraft-dev from Debian's backports if the normal version is too old for
-#  the broker, as in Debian 12. apt uses backports only with the option -t, set in $from.
-add_backports ()
+#  Succeeds if apt would install a libraft that is new enough: offers_raft APT_OPTION...
+offers_raft ()
 {
-    release=$(. /etc/os-release && echo "${VERSION_CODENAME:-}")
-    from=
-    have=$(apt-cache policy libraft-dev | sed -n 's/^ *Candidate: //p')
-    if [ -z "$release" ] || ! dpkg --compare-versions "$have" lt 0.22; then return 0; fi
-    from="-t $release-backports"
-    [ -z "$(mirror "$release-backports")" ] || return 0
-    line="deb $(mirror "$release") $release-backports main"
-    file=/etc/apt/sources.list.d/stint-backports.list
-    echo "stint: Debian's own libraft-dev is too old; adding to $file: $line"
-    echo "$line" | $root tee "$file" > /dev/null
-    apt update
+    version=$(apt-get "$@" -s install libraft-dev 2> /dev/null |
+        sed -n 's/^Inst libraft-dev [^(]*(\([^ ]*\).*/\1/p')
+    dpkg --compare-versions "${version:-0}" ge "$(echo "$table" | sed -n 's/.* raft=//p')"
 }
 
-echo "stint: installing Debian packages, which may take minutes: $wanted"
-apt update || echo 'stint: could not update the lists; trying the old ones'
-case " $wanted" in
-    *' libraft-dev '*)
-        add_backports
-        #  The shell must split $from into the two words of an option, so it is not
-        #  quoted.
-        apt install --no-install-recommends $from libraft-dev || {
-            echo 'stint: could not install libraft-dev 0.22 or newer'
-            exit 1
-        }
-        ;;
-esac
-#  The shell must split $wanted into package names, so it is not quoted.
-apt install --no-install-recommends $wanted || {
-    echo "stint: could not install: $wanted"
-    exit 1
+#  Installs libraft, from backports if the normal version is too old, as in Debian 12. apt gets
+#  temporary copies of its sources and package lists for that, so its own stay as they are.
+install_raft ()
+{
+    if ! offers_raft; then
+        release=$(. /etc/os-release && echo "${VERSION_CODENAME:-}")
+        echo "stint: looking for libraft-dev in $release-backports"
+        if [ -z "$(mirror "$release-backports")" ]; then
+            mkdir -p "$work/lists/partial"
+            cp -p /var/lib/apt/lists/*_* "$work/lists" 2> /dev/null || true
+            echo "deb $(mirror "$release") $release-backports main" > "$work/sources.list"
+            [ ! -e /etc/apt/sources.list ] || cat /etc/apt/sources.list >> "$work/sources.list"
+            set -- -o "Dir::Etc::SourceList=$work/sources.list" -o "Dir::State::Lists=$work/lists" \
+                -o Dir::Cache::pkgcache= -o Dir::Cache::srcpkgcache=
+            apt "$@" update || true
+        fi
+        set -- "$@" -t "$release-backports"
+        offers_raft "$@" || return 0
+    fi
+    apt "$@" install libraft-dev || true
 }
-still=$(missing "$@" | tr '\n' ' ')
-[ -z "$still" ] || { echo "stint: still missing after the installation: $still"; exit 1; }
+
+look "$@"
+is_debian || give_up 'there is no apt-get here; install these and run make again'
+
+#  sudo reads a password from the terminal, not from standard input.
+root=''
+if [ "$(id -u)" -ne 0 ]; then
+    advice="as root: sh tests/packages.sh $*"
+    command -v sudo > /dev/null || give_up "neither root nor sudo to install them; $advice"
+    root='sudo'
+    if ! (: < /dev/tty) 2> /dev/null; then
+        root='sudo -n'
+        sudo -n true 2> /dev/null || give_up "no terminal where sudo could ask for a password; $advice"
+    fi
+fi
+
+work=$(mktemp -d "${TMPDIR:-/tmp}/stint-packages-XXXXXX")
+trap '$root rm -rf "$work"' EXIT
+trap 'exit 130' INT TERM
+chmod 755 "$work"
+
+echo "stint: installing Debian packages, which may take minutes:$(echo "$absent" | awk '{ printf " %s", $1 }')"
+apt update || echo 'stint: could not update the lists; trying the old ones'
+#  The shell must split $wanted into package names, so it is not quoted.
+[ -z "$wanted" ] || apt install $wanted || give_up 'apt-get could not install them'
+case $(missing "$@") in *libraft-dev*) install_raft ;; esac
+look "$@"
+give_up "apt-get did not provide them${PYTHON:+; Python modules must be installed for $PYTHON}"

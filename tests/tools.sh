@@ -1,5 +1,5 @@
 #!/bin/sh
-#  Chooses the interpreters and compilers for the tests, on a machine that has several.
+#  Chooses the interpreters and compilers for the tests, and the limit that detects hangs.
 #  SPDX-License-Identifier: MPL-2.0
 #
 #  usage: . tests/tools.sh
@@ -20,3 +20,6 @@ case $PYTHON in /*) ;; */*) PYTHON=$PWD/$PYTHON ;; esac
 case $PYTHON in /*) PATH=${PYTHON%/*}:$PATH ;; esac
 export PYTHON PATH="$PATH:/usr/sbin" PYTHONNOUSERSITE=1 PYTHONDONTWRITEBYTECODE=1
 unset PYTHONHOME PYTHONPATH
+
+#  Seconds after which a test that waits for something fails.
+export TEST_TIMEOUT="${TEST_TIMEOUT:-180}"

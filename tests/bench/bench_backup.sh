@@ -25,7 +25,7 @@ take ()
 
 begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER"
 broker=$last
-await 20 'the broker answers' answers
+await 'the broker answers' answers
 seq -f '%064.0f' "$tasks" | stint -q map load --detach > "$home/out" || fail 'no tasks'
 for _ in 1 2 3; do take backup stint backup "$home/copy"; done
 take check stint backup --check "$home/copy"
@@ -34,6 +34,6 @@ take export bash -c "stint export load > $home/lines"
 STINT_BROKER=ipc://$home/other.sock
 begin other stint-broker --store "$home/other" --listen "$STINT_BROKER"
 broker=$last
-await 20 'the other broker answers' answers
+await 'the other broker answers' answers
 take import stint import "$home/lines"
 echo "$tasks tasks, $(stat -c %s "$home/copy") bytes in the backup"

@@ -83,32 +83,32 @@ show_brokers ()
 }
 
 for index in 1 2 3; do start_broker $index; done
-await 20 'three brokers are a cluster' is_whole
+await 'three brokers are a cluster' is_whole
 time_it crash_fill "$STINT_BROKER" waiting "$tasks" 64
 echo "$tasks tasks pushed in $took ms"
 show_brokers
 
 for ((kill = 1; kill <= kills; kill++)); do
-    await 120 'each broker has all tasks' is_whole
+    await 'each broker has all tasks' is_whole
     find_leader
     murder "${brokers[$leader]}"
     time_it stint --timeout 60s -q push other task > /dev/null
     echo "next task accepted $took ms after the leader was killed"
     start_broker "$leader"
 done
-await 120 'each broker has all tasks' is_whole
+await 'each broker has all tasks' is_whole
 
 find_leader
 lost=$((leader % 3 + 1))
 begin worker crash_worker "$STINT_BROKER" crash 256 "$home/starts"
 begin client crash_client "$STINT_BROKER" crash 100000000 "$seed" "$home/progress" "$home/ends" 2048 on
-await 20 'results arrive' test -s "$home/progress"
+await 'results arrive' test -s "$home/progress"
 murder "${brokers[$lost]}"
 rm -r "${store:?}/$lost"
 read -r before _ < "$home/progress"
 whole=$(times_whole)
 start_broker "$lost"
-time_it await 300 'the empty broker has all tasks and votes' is_whole_again
+time_it await 'the empty broker has all tasks and votes' is_whole_again
 read -r after _ < "$home/progress"
 echo "an empty broker votes after $took ms, while $((after - before)) further tasks were pushed"
 stint --json status | sed 's/.*"group":"waiting"\([^}]*\)}.*/\1/' > "$home/status"

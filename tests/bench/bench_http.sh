@@ -63,10 +63,10 @@ start ()
     begin web stint-web --listen "127.0.0.1:$port"
     begin redis redis-server --bind 127.0.0.1 --port $((port + 1)) --dir "$store" --save '' \
         --appendonly yes --appendfsync always --auto-aof-rewrite-percentage 0
-    await 20 'Redis answers' says PONG redis-cli -p $((port + 1)) ping
+    await 'Redis answers' says PONG redis-cli -p $((port + 1)) ping
     begin webdis webdis "$home/webdis.json"
-    await 20 'webdis answers' says PONG curl -s "http://127.0.0.1:$((port + 2))/PING"
-    await 20 'stint-web answers' says ok curl -s "http://127.0.0.1:$port/readyz"
+    await 'webdis answers' says PONG curl -s "http://127.0.0.1:$((port + 2))/PING"
+    await 'stint-web answers' says ok curl -s "http://127.0.0.1:$port/readyz"
 }
 
 for ((round = 1; round <= ${ROUNDS:-3}; round++)); do

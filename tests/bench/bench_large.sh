@@ -14,7 +14,8 @@
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
-sh tests/packages.sh test scripts || exit 69
+. tests/tools.sh
+sh tests/packages.sh test scripts python3-zmq python3-msgpack || exit 69
 size=${1:-1G}
 shift
 folder=${BENCH_DIR:-$PWD/.build}/large-$size

@@ -28,13 +28,13 @@ peers=(stint)
 declare -A places=([stint]=$STINT_BROKER [redis]=$home/redis.sock)
 
 begin broker stint-broker --store "$store/stint" --listen "$STINT_BROKER"
-await 20 'the broker answers' answers
+await 'the broker answers' answers
 if [ "${PEERS:-}" = yes ] && command -v redis-server > /dev/null; then
     mkdir "$store/redis"
     begin redis redis-server --port 0 --unixsocket "${places[redis]}" --dir "$store/redis" \
         --appendonly yes --appendfsync always --save ''
     peers+=(redis)
-    await 20 'redis listens' test -S "${places[redis]}"
+    await 'redis listens' test -S "${places[redis]}"
 fi
 listens ()
 {
@@ -50,7 +50,7 @@ if [ "${PEERS:-}" = yes ] && command -v etcd > /dev/null; then
         --initial-advertise-peer-urls "http://127.0.0.1:$((places[etcd] + 1))" \
         --initial-cluster "default=http://127.0.0.1:$((places[etcd] + 1))"
     peers+=(etcd)
-    await 20 'etcd listens' listens "${places[etcd]}"
+    await 'etcd listens' listens "${places[etcd]}"
 fi
 
 for ((round = 1; round <= rounds; round++)); do

@@ -78,7 +78,7 @@ workers ()
     echo 0 > "$home/progress"
     begin crowd soak_workers "$STINT_BROKER" crowd "$count" "$home/progress" idle
     crowd=$last
-    await 60 "$count workers are there" crowd_is "$count"
+    await "$count workers are there" crowd_is "$count"
     nap 1500
     processor "$broker"
     spent=$used
@@ -92,9 +92,9 @@ workers ()
     murder "$broker"
     clock
     began=$now
-    await 5 'the workers have noticed' crowd_is 0
+    await 'the workers have noticed' crowd_is 0
     start_broker --store "$store/store"
-    await 60 'all workers are back' crowd_is "$count"
+    await 'all workers are back' crowd_is "$count"
     clock
     tell workers "$count" idle $((spent / idle / 10)).$((spent / idle % 10)) \
         back "$(in_seconds $((now - began)))"
@@ -188,7 +188,7 @@ map ()
     for at in 1 2; do
         begin "map$at" stint-worker map --log warning -- true {}
     done
-    await 20 'the workers are there' total_is workers 2
+    await 'the workers are there' total_is workers 2
     for ((round = 0; round < rounds; round++)); do
         lines stint stint map map
         lines xargs xargs -P2 -n1 true

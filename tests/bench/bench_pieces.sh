@@ -32,7 +32,7 @@ for case in "$@"; do
     peak=([client]=0 [broker]=0 [worker]=0)
     begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER"
     broker=$last
-    await 20 'the broker answers' answers
+    await 'the broker answers' answers
     begin worker stint-worker commands --slots 2 --coproc tests/bench/empty_steps.py
     worker=$last
     truncate -s "$((${case%/*} * 65536))" "$home/in"
@@ -47,7 +47,7 @@ for case in "$@"; do
         nap 20
     done
     took=$((${EPOCHREALTIME/./} - from))
-    end 10 "$client"
+    end "$client"
     [ "$code" = 0 ] || fail "mapreduce ends with $code"
     printf '{"pieces":%d,"partitions":%d,"seconds":%d.%02d,"client":%d,"broker":%d,"worker":%d}\n' \
         "${case%/*}" "${case#*/}" $((took / 1000000)) $((took / 10000 % 100)) \

@@ -21,8 +21,8 @@ begin application node -e '
         request.on("data", part => parts.push(part));
         request.on("end", () => answer.end(Buffer.concat(parts)));
     }).listen(process.argv[1], "127.0.0.1", () => console.log("ready"))' "$port"
-await 10 'the broker starts' answers
-await 10 'the application starts' grep -qs ready "$home/application.log"
+await 'the broker starts' answers
+await 'the application starts' grep -qs ready "$home/application.log"
 
 for slots in 1 16; do
     begin worker stint-worker "slots-$slots" --slots $slots --post "http://127.0.0.1:$port/"

@@ -73,7 +73,7 @@ start_broker ()
 stop_broker ()
 {
     kill -TERM "$broker"
-    end 60 "$broker"
+    end "$broker"
     [ "$code" -eq 0 ] || fail "the broker ended with exit code $code"
     rm -rf "$store/store"
 }

@@ -16,7 +16,7 @@
 # shellcheck disable=SC2154
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
-sh tests/packages.sh test scripts || exit 69
+sh tests/packages.sh test scripts python3-zmq python3-msgpack || exit 69
 . tests/e2e/scene.sh bench_scripts
 store=$(mktemp -d "${BENCH_DIR:-$PWD/.build}/bench-XXXXXX") || exit 74
 trap 'clean_up; rm -rf "$store"' EXIT
@@ -42,7 +42,7 @@ stop_work ()
     local pid
     for pid in "${workers[@]}"; do
         kill -TERM "$pid"
-        end 30 "$pid"
+        end "$pid"
     done
     workers=()
 }
@@ -65,8 +65,8 @@ if [ ! -d "$BENCH_MODULES/node_modules/ioredis" ]; then
 fi
 begin redis redis-server --port 0 --unixsocket "$BENCH_REDIS" --save '' --dir "$home"
 begin broker stint-broker --store "$store/stint" --listen "$STINT_BROKER"
-await 20 'redis listens' test -S "$BENCH_REDIS"
-await 20 'the broker answers' answers
+await 'redis listens' test -S "$BENCH_REDIS"
+await 'the broker answers' answers
 
 for processes in 1 4; do
     work $processes "$PYTHON" tests/peers/bench_scripts.py worker

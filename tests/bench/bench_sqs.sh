@@ -27,7 +27,7 @@ start ()
 {
     export STINT_BROKER=ipc://$home/$1.sock
     begin "$1" stint-broker --listen "$STINT_BROKER" "${@:3}"
-    await 20 'the broker answers' answers
+    await 'the broker answers' answers
     begin "$1-door" stint-door --listen-sqs "127.0.0.1:$2"
 }
 

@@ -38,8 +38,8 @@ programs=$(find /usr/lib/postgresql -name initdb -printf '%h\n' | sort -V | tail
 begin postgres "${user[@]}" "$programs/postgres" -D "$PGHOST/data" -k "$PGHOST" \
     -c listen_addresses=
 begin broker stint-broker --store "$store/stint" --listen "$STINT_BROKER"
-await 20 'the broker answers' answers
-await 20 'PostgreSQL answers' "$programs/pg_isready" -q
+await 'the broker answers' answers
+await 'PostgreSQL answers' "$programs/pg_isready" -q
 
 for size in "$@"; do
     for ((round = 0; round < ${ROUNDS:-3}; round++)); do

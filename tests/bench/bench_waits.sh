@@ -19,7 +19,7 @@ start_broker ()
     local began=${EPOCHREALTIME/./}
     begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER"
     broker=$last
-    await 60 'the broker is ready' grep -q broker.ready "$home/broker.log"
+    await 'the broker is ready' grep -q broker.ready "$home/broker.log"
     took=$(((${EPOCHREALTIME/./} - began) / 1000))
     mv "$home/broker.log" "$home/before.log"
 }
@@ -33,7 +33,7 @@ serve ()
         pids+=("$last")
     done
     for pid in "${pids[@]}"; do
-        end 600 "$pid"
+        end "$pid"
         [ "$code" -eq 0 ] || fail 'a worker has failed'
     done
 }

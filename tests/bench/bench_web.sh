@@ -54,7 +54,7 @@ printf '%-8s %12s %12s %12s\n' groups 'broker alone' 'broker' 'stint-web'
 for groups in ${GROUPS_LIST:-5 1000 10000}; do
     begin broker stint-broker --ephemeral --listen "$STINT_BROKER"
     broker=$last
-    await 10 "the broker answers" answers
+    await "the broker answers" answers
     PYTHONPATH=client/python "$PYTHON" -c "
 import stint
 client = stint.Client ('$STINT_BROKER')
@@ -65,7 +65,7 @@ for number in range ($groups): client.push (f'group-{number}', b'x')" || fail "n
     alone=$share
     begin web stint-web --listen 127.0.0.1:0
     web=$last
-    await 10 "stint-web starts" grep -q 'http://127' "$home/web.log"
+    await "stint-web starts" grep -q 'http://127' "$home/web.log"
     url=$(sed -n 's|.*\(http://127[^/]*\)/.*|\1|p' "$home/web.log")
     pages=()
     for _ in 1 2 3 4 5 6; do

@@ -40,7 +40,7 @@ make_machine ()
 {
     begin "machine.$1" unshare -n sleep infinity
     machines[$1]=$last
-    await 5 "machine $1 is there" there_is "$1"
+    await "machine $1 is there" there_is "$1"
     on "$1" ip link set lo up
     for net in 1 2; do
         {
@@ -145,7 +145,7 @@ mind_brokers ()
     local index
     for index in "${BROKERS[@]}"; do
         if [ -n "${brokers[$index]}" ] && has_ended "${brokers[$index]}"; then
-            end 1 "${brokers[$index]}"
+            end "${brokers[$index]}"
             [ "$index.$code" = "$disk.74" ] || fail "broker $index ended with exit code $code"
             brokers[index]=
         fi
@@ -155,7 +155,7 @@ mind_brokers ()
 start_brokers ()
 {
     for index in "${BROKERS[@]}"; do start_broker "$index"; done
-    await 20 'three brokers are a cluster' is_whole
+    await 'three brokers are a cluster' is_whole
 }
 
 #  Starts a worker, and the client that pushes tasks until it is told to end. Further workers
@@ -165,11 +165,11 @@ start_load ()
     local key=()
     [ ! -e "$home/worker.key" ] || key=(env STINT_KEY_FILE="$home/worker.key")
     begin worker "${key[@]}" crash_worker "$STINT_BROKER" crash 32 "$home/starts"
-    await 20 'the worker is there' status_is workers 1
+    await 'the worker is there' status_is workers 1
     begin client crash_client "$STINT_BROKER" crash 1000 "$seed" "$home/progress" \
         "$home/ends" 2048 on
     client=$last
-    await 20 'the first results arrive' has_come_to 500
+    await 'the first results arrive' has_come_to 500
 }
 
 #  Reads the progress of the client.
@@ -208,7 +208,7 @@ end_load ()
 {
     check_accepted
     kill -TERM "$client"
-    end 90 "$client"
+    end "$client"
     [ "$code" -eq 0 ] || fail "$(tail -n 1 "$home/client.log")"
     read -r pushed _ taken < "$home/progress"
     verdict=$(crash_check "$home/starts" "$home/ends" "$pushed") || fail "$verdict"
@@ -235,7 +235,7 @@ push ()
 accept_again ()
 {
     local since=${EPOCHREALTIME/./}
-    await 30 "a task is accepted: $1" push
+    await "a task is accepted: $1" push
     printf '%d\t%s\t%s\n' $(((${EPOCHREALTIME/./} - since) / 1000)) "$1" \
         "$(date -u +%T.%3N -d "@${since::-6}.${since: -6}")" >> "$home/times"
 }
@@ -277,7 +277,7 @@ lose_power ()
         images+=("$last")
     done
     for image in "${images[@]}"; do
-        end 60 "$image"
+        end "$image"
         [ "$code" -eq 0 ] || fail "no image of a store: $(cat "$home"/outage.*.log)"
     done
     for index in "$@"; do rm "$home/records/$index"; done
@@ -348,7 +348,7 @@ fault_empty ()
     rm -rf "${stores[$broker]:?}"/* "$home/records/$broker"
     start_broker "$broker"
     accept_again "empty disk, $role"
-    await 30 'the broker with an empty store has a vote' is_whole
+    await 'the broker with an empty store has a vote' is_whole
 }
 
 fault_power ()
@@ -379,7 +379,7 @@ fault_all_empty ()
     rm -rf "${stores[$broker]:?}"/* "$home/records/$broker"
     for index in "${BROKERS[@]}"; do start_broker "$index"; done
     accept_again 'kill -9, all brokers, and an empty disk'
-    await 30 'the broker with an empty store has a vote' is_whole
+    await 'the broker with an empty store has a vote' is_whole
 }
 
 #  Stops the leader, and kills the next one when the first runs again.
@@ -409,7 +409,7 @@ fault_handover ()
     kill_broker "$broker"
     accept_again 'kill -9 during a handover'
     start_broker "$broker"
-    end 20 "$order"
+    end "$order"
 }
 
 #  Ends a broker properly, which lets another one lead first.
@@ -421,7 +421,7 @@ fault_term ()
     brokers[broker]=
     kill -TERM "$pid"
     accept_again "SIGTERM, $role"
-    end 20 "$pid"
+    end "$pid"
     #  143: it had just started, and did not handle signals yet
     [ "$code" -eq 0 ] || [ "$code" -eq 143 ] || fail "broker $broker ended with exit code $code"
     start_broker "$broker"
@@ -442,7 +442,7 @@ fault_full ()
     until disk_is_full || [ "${EPOCHREALTIME/./}" -gt "$until" ]; do nap 20; done
     accept_again "full disk, $role"
     has_come_to 0
-    await 30 'results arrive while a disk is full' has_come_to $((taken + 300))
+    await 'results arrive while a disk is full' has_come_to $((taken + 300))
     rm "$home/disk/others"
 }
 
@@ -463,7 +463,7 @@ fault_cut ()
     for each in "${@:2}"; do "${each% *}" "$broker" "${each#* }"; done
     accept_again "$name, $role"
     has_come_to 0
-    await 30 "further results arrive: $name" has_come_to $((taken + 300))
+    await "further results arrive: $name" has_come_to $((taken + 300))
     heal "$broker"
 }
 
@@ -478,7 +478,7 @@ harm ()
     done
     "fault_$1" "${@:2}"
     has_come_to 0
-    await 60 "further results arrive after $1" has_come_to $((taken + 300))
+    await "further results arrive after $1" has_come_to $((taken + 300))
 }
 
 #  Does random faults: harm_at_random COUNT KIND...

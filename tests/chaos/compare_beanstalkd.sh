@@ -66,7 +66,7 @@ start_beanstalkd ()
     chance 10000
     port=$((20000 + drawn))
     "$@" beanstalkd -l 127.0.0.1 -p $port -b "$home/binlog" -f0
-    await 10 'beanstalkd answers' dial
+    await 'beanstalkd answers' dial
 }
 
 #  Pushes all jobs to beanstalkd, with their numbers as bodies, and writes the numbers of
@@ -151,24 +151,24 @@ run_stint ()
     local pusher
     writes=0
     with_fault "$home/store" stint stint-broker --store "$home/store" --listen "$STINT_BROKER"
-    await 20 'the broker answers' answers
+    await 'the broker answers' answers
     count_start "$home/store"
     with_fault "$home/store" stint stint-broker --store "$home/store" --listen "$STINT_BROKER"
     broker=$last
-    await 20 'the broker answers' answers
+    await 'the broker answers' answers
     begin push crash_push "$STINT_BROKER" compare "$tasks" "$home/accepted"
     pusher=$last
-    end 120 "$broker"
+    end "$broker"
     ours_code=$code
     ours_first=$(wc -l < "$home/accepted")
     #  The same client continues with the restarted broker
     begin stint stint-broker --store "$home/store" --listen "$STINT_BROKER"
     broker=$last
-    end 120 "$pusher"
+    end "$pusher"
     [ "$code" -eq 0 ] || fail "$(tail -n 1 "$home/push.log")"
     murder "$broker"
     begin stint stint-broker --store "$home/store" --listen "$STINT_BROKER"
-    await 20 'the broker answers' answers
+    await 'the broker answers' answers
     list_all
     murder "$last"
     ours_accepted=$(wc -l < "$home/accepted")

@@ -49,7 +49,7 @@ start_broker ()
     begin "$log" bash -c '[ -z "$1" ] || ulimit $1; shift; exec stint-broker "$@"' _ "$limits" \
         --store "$home/store" --listen "$STINT_BROKER" "$@"
     broker=$last
-    await 30 'the broker answers' answers
+    await 'the broker answers' answers
 }
 
 #  Succeeds if a number of the broker's status, outside its groups, has the given value:
@@ -67,7 +67,7 @@ start_handlers ()
         begin handler soak_handler "$STINT_BROKER" "$group" "$capacity" "$milliseconds"
         handlers+=("$last")
     done
-    await 20 'the workers are there' total_is workers "$count"
+    await 'the workers are there' total_is workers "$count"
 }
 
 #  Stops all processes that a part of the test has started.
@@ -79,7 +79,7 @@ clear_stage ()
     done
     handlers=()
     kill -TERM "$broker"
-    end 20 "$broker"
+    end "$broker"
     [ "$code" -eq 0 ] || fail "the broker ended with exit code $code"
     rm -rf "$home/store"
 }
@@ -154,10 +154,10 @@ overload ()
     start_handlers overload 8 2 4
     begin load soak_load "$STINT_BROKER" overload 1000 3 $measure $offer $rounds
     sample $(((measure + offer + 30) * rounds + 30)) "$last" "$home/overload.samples"
-    end 5 "$last"
+    end "$last"
     [ "$code" -eq 0 ] || fail "$(tail -n 1 "$home/load.log")"
     take load "$(tail -n 1 "$home/load.log")"
-    await 20 'nothing is left in the broker' total_is tasks 0
+    await 'nothing is left in the broker' total_is tasks 0
     report "$load_capacity tasks/s; then offered $load_offered/s for $((offer * rounds)) s: done\
  $load_goodput/s, $load_refused refused with $load_full FULL, accepted ones took p50 $load_p50,\
  p99 $load_p99 ms (the group holds $limit), $load_backlog left were done in $load_drain ms,\
@@ -197,10 +197,10 @@ slow ()
     begin hoarder soak_hostile hoarder "$STINT_BROKER" hoard 4000
     hoarder=$last
     sample 120 "$load" "$home/slow.samples"
-    end 5 "$load"
+    end "$load"
     [ "$code" -eq 0 ] || fail "$(tail -n 1 "$home/slow.load.log")"
     take slow "$(tail -n 1 "$home/slow.load.log")"
-    await 30 'the hoarder is through' grep -qs outcomes "$home/hoarder.log"
+    await 'the hoarder is through' grep -qs outcomes "$home/hoarder.log"
     report "4 of 8 workers stopped: $slow_goodput of $slow_capacity tasks/s, none lost; a deaf\
  client $(tail -n 1 "$home/deaf.log"); a hoarder: $(tail -n 1 "$home/hoarder.log"); at most $((most / 1024))\
  MiB with $budget for payloads"
@@ -221,13 +221,13 @@ asker ()
     before=$((found / 1024))
     [ $short = 1 ] || count=30000
     begin asker soak_hostile asker "$STINT_BROKER" deaf $count
-    await 60 'the asker is through' grep -qs . "$home/asker.log"
-    await 60 'the answers are there' stands_still
-    await 20 'the broker answers' answers
+    await 'the asker is through' grep -qs . "$home/asker.log"
+    await 'the answers are there' stands_still
+    await 'the broker answers' answers
     memory "$broker" RssAnon
     peak=$((found / 1024))
     murder "$last"
-    [ $short = 1 ] || await 30 'the memory is given back' gives_back $((before + 80))
+    [ $short = 1 ] || await 'the memory is given back' gives_back $((before + 80))
     memory "$broker" RssAnon
     report "$count questions for 1000 tasks each, no answer read: $peak MiB\
 $([ $short = 1 ] || echo ", and $((found / 1024)) MiB when it had gone")"
@@ -271,7 +271,7 @@ workers ()
     echo 0 > "$home/progress"
     begin crowd soak_workers "$STINT_BROKER" crowd "$count" "$home/progress"
     crowd=$last
-    await 60 "$count workers are there" all_are_there
+    await "$count workers are there" all_are_there
     clock
     first=$((now - began))
     nap 1000
@@ -286,13 +286,13 @@ workers ()
     murder "$broker"
     clock
     began=$now
-    await 5 'the workers have noticed' all_are_gone
+    await 'the workers have noticed' all_are_gone
     start_broker workers ''
-    await 60 'all workers are back' all_are_there
+    await 'all workers are back' all_are_there
     clock
     back=$((now - began))
     has_ended "$crowd" && fail "$(tail -n 1 "$home/crowd.log")"
-    await 20 'the restarted broker counts them' total_is workers "$count"
+    await 'the restarted broker counts them' total_is workers "$count"
     report "$count connected in $first ms: round trip p50 $p50 ms, p99 $p99 ms,\
  $(((found - base) / 1024)) MiB, $((spent / 10)).$((spent % 10)) % of a core for heartbeats; the\
  broker killed: all back in $back ms"
@@ -329,21 +329,21 @@ files ()
     start_handlers files 1 4 0
     begin idle soak_hostile idle "$endpoint" x "$count"
     idle=$last
-    await 20 'the broker says that it is crowded' log_says files broker.crowded 1
+    await 'the broker says that it is crowded' log_says files broker.crowded 1
     clock
     after=$now
-    await 60 'a new client is served' served files
+    await 'a new client is served' served files
     clock
     after=$((now - after))
     murder "$idle"
-    await 20 'the broker has room again' log_says files broker.roomy 1
+    await 'the broker has room again' log_says files broker.roomy 1
     begin greeted soak_hostile greeted "$endpoint" x "$count"
     greeted=$last
-    await 20 'the broker is crowded again' log_says files broker.crowded 2
+    await 'the broker is crowded again' log_says files broker.crowded 2
     murder "$greeted"
     clock
     left=$now
-    await 20 'a new client is served' served files
+    await 'a new client is served' served files
     clock
     left=$((now - left))
     report "$count silent tcp connections, $room open files: the log says so, a new client was\
@@ -389,13 +389,13 @@ endless ()
     talk endless 2000
     cut=$(sed 's/[^0-9]//g' "$home/endless.log" | tail -n 1)
     grep -q 'cut off' "$home/endless.log" || fail 'the endless message was not cut off'
-    await 20 'the broker answers' answers
+    await 'the broker answers' answers
     memory "$broker" RssAnon
     rest=$((found / 1024))
     murder "$hostile"
 
     talk crumbs 30000
-    end 20 "$broker"
+    end "$broker"
     [ "$code" -eq 134 ] || fail "the broker ended with exit code $code, not by SIGABRT"
     murder "$hostile"
     start_broker endless.broker "-d $limit"

@@ -3,6 +3,8 @@
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs                           (.build/release)
+#
+#  Tier: system
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -26,7 +28,7 @@ ended ()
 expect ()
 {
     local worst=0
-    await 40 "an alert: $1" alerted "$1"
+    await "an alert: $1" alerted "$1"
     ! grep -q '^waits' "$home/alerts" || worst=1
     ! grep -q '^FAILS' "$home/alerts" || worst=2
     [ "$code" = "$worst" ] || fail "alerts ends with $code, not $worst: $(cat "$home/alerts")"
@@ -43,7 +45,7 @@ heed ()
         stint-worker*) begin advised bash -c "exec $advice" ;;
         *) eval "$advice" > "$home/heeded" 2>&1 || fail "$advice: $(cat "$home/heeded")" ;;
     esac
-    await 20 "the alert ends after: $advice" ended "$1"
+    await "the alert ends after: $advice" ended "$1"
 }
 
 #  Succeeds if no task of a group is ready or runs: is_idle GROUP
@@ -56,7 +58,7 @@ is_idle ()
 #  Lets the programs of a group fail again, after the tasks that were retried: break_again GROUP
 break_again ()
 {
-    await 20 "the retried tasks of $1 end" is_idle "$1"
+    await "the retried tasks of $1 end" is_idle "$1"
     rm "$home/mended"
 }
 
@@ -66,7 +68,7 @@ for index in 1 2 3; do
     begin "member.$index" stint-broker --store "$home/store.$index" --cluster "$list" \
         --listen "ipc://$home/member.$index" --heartbeat 250ms
     member=$last
-    await 20 "broker $index has its address" test -S "$home/link.$index"
+    await "broker $index has its address" test -S "$home/link.$index"
 done
 
 begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER"
@@ -86,7 +88,7 @@ stint -q push broken 1 > /dev/null || fail 'no push'
 begin scan stint-worker scan --exec 'sleep 99'
 scan=$last
 stint -q push scan page-1 > /dev/null || fail 'no push'
-await 20 'a worker scans' says running stint ls scan
+await 'a worker scans' says running stint ls scan
 murder "$scan"
 alerted 'deserted|render|broken|scan' && [ $SECONDS -lt $early ] && fail "an alert after a moment: $(cat "$home/alerts")"
 
@@ -96,7 +98,7 @@ is_whole ()
 {
     [ "$(stint -b "$members" cluster 2> /dev/null | grep -cE '(leader|standby) +yes')" = 3 ]
 }
-await 20 'three brokers are a cluster' is_whole
+await 'three brokers are a cluster' is_whole
 says '^nothing needs a person' stint -b "$members" alerts || fail "a new cluster: $(cat "$home/said")"
 murder "$member"
 
@@ -178,10 +180,10 @@ break_again moods
 #  A schedule whose last task is dead
 stint -q schedule set nightly mail '@every 1s' 3 > /dev/null || fail 'no schedule'
 expect '^FAILS +schedule "nightly" fails: [0-9]+ tasks? of "mail" (is|are) dead: exit 1: it'
-await 20 'the line opens' says '-  the last task of schedule "nightly", [0-9]*, is dead' stint alerts nightly
+await 'the line opens' says '-  the last task of schedule "nightly", [0-9]*, is dead' stint alerts nightly
 touch "$home/mended"
 heed 'schedule "nightly" fails'
-await 20 'the tasks of the schedule succeed' ended '^FAILS'
+await 'the tasks of the schedule succeed' ended '^FAILS'
 stint -q schedule pause nightly || fail 'no pause of a schedule'
 expect '^stopped +schedule "nightly" is paused and pushes no tasks$'
 heed '^stopped +schedule "nightly"'
@@ -207,7 +209,7 @@ race=$last
 expect '^waits +worker bad one is held back for failing more than the others'
 heed 'worker bad one'
 kill "$race"
-end 20 "$race"
+end "$race"
 stint -q cancel --group race || fail 'no cancel'
 
 #  A program that puts its task off again and again. The advice shows the task
@@ -228,11 +230,11 @@ heed 'of "scan"' 's/COMMAND/cat/'
 #  shellcheck disable=SC2016  # the worker's shell expands it
 begin busy stint-worker busy --exec 'read -r seconds; sleep "$seconds"'
 for seconds in 99 0; do stint -q push busy $seconds > /dev/null || fail 'no push'; done
-await 20 'a task is late' says '^waits *1 task of "busy" waits, the first one for .*: 1 of 1 slots of its workers are in use$' \
+await 'a task is late' says '^waits *1 task of "busy" waits, the first one for .*: 1 of 1 slots of its workers are in use$' \
     stint alerts --late 1s
 alerted busy && fail "a backlog is an alert: $(cat "$home/alerts")"
 begin advised bash -c "exec $(sed -n '/busy/{n;s/.*try: //p}' "$home/said" | sed 's/COMMAND/cat/')"
-await 20 'the late task has ended' says '^[0-9].*busy' stint ls --state 'done' busy
+await 'the late task has ended' says '^[0-9].*busy' stint ls --state 'done' busy
 
 #  Tasks that no worker takes
 expect '^waits +1 task of "deserted" waits: no worker serves the group$'
@@ -246,12 +248,12 @@ expect '^waits +worker broken one cannot run its program, for .*: exit 127: .*mi
 says '-  1 task of "broken" waits: worker broken one serves the group and cannot run its program' stint alerts broken ||
     fail "no alert for the group: $(cat "$home/said")"
 eval "$(sed -n 's/^ *drain the worker: //p' "$home/alerts")" 2> "$home/heeded" || fail "no drain: $(cat "$home/heeded")"
-await 20 'the worker is no alert' ended '^waits +worker broken one'
+await 'the worker is no alert' ended '^waits +worker broken one'
 stint -q cancel --group broken || fail 'no cancel'
-await 10 'all is well' ended '^(waits|FAILS|stopped)'
+await 'all is well' ended '^(waits|FAILS|stopped)'
 
 #  A broker of the cluster is gone, and one more must not be lost
-await 20 'an alert about the third broker' says 'link.3 has been gone for' stint -b "$members" alerts
+await 'an alert about the third broker' says 'link.3 has been gone for' stint -b "$members" alerts
 [ "$code" = 2 ] || fail "a cluster without a spare broker is $code: $(cat "$home/said")"
 
 #  Pushes a task, and succeeds if the disk is full: is_filled
@@ -267,8 +269,8 @@ if mkdir "$home/disk" && mount -t tmpfs -o size=24m tmpfs "$home/disk" 2> /dev/n
     begin small stint-broker --store "$home/disk/store" --listen "ipc://$home/small.sock"
     small=$last
     head -c 1000000 /dev/urandom > "$home/payload"
-    await 20 'the disk is scarce' says '^waits .* has only .*MB left' stint -b "ipc://$home/small.sock" alerts
-    await 40 'the disk is full' is_filled
+    await 'the disk is scarce' says '^waits .* has only .*MB left' stint -b "ipc://$home/small.sock" alerts
+    await 'the disk is full' is_filled
     murder "$small"
     umount "$mounted" && mounted=
 fi
@@ -277,8 +279,8 @@ fi
 printf 'store\n    size_max = 16M\n' > "$home/limit.zpl"
 begin limit stint-broker --config "$home/limit.zpl" --store "$home/limit" --listen "ipc://$home/limit.sock"
 head -c 1000000 /dev/zero > "$home/payload"
-await 10 'the broker answers' says answered stint -b "ipc://$home/limit.sock" ping
-await 40 'the store is full' says 'store/size_max allows' \
+await 'the broker answers' says answered stint -b "ipc://$home/limit.sock" ping
+await 'the store is full' says 'store/size_max allows' \
     stint -q -b "ipc://$home/limit.sock" push other --file "$home/payload"
 grep -q "delete tasks: stint .*drop.*the broker's configuration" "$home/said" || fail "no advice: $(cat "$home/said")"
 says '^\(waits\|FAILS\) *the store has 9[0-9] % of the bytes' stint -b "ipc://$home/limit.sock" alerts ||
@@ -304,7 +306,7 @@ print (server.server_port, flush=True)
 server.serve_forever ()
 END
 begin hook "$PYTHON" "$home/hook.py" "$home"
-await 20 'the server runs' test -s "$home/hook.log"
+await 'the server runs' test -s "$home/hook.log"
 url=http://127.0.0.1:$(head -n 1 "$home/hook.log")/hook
 
 #  The program `mail` of the manual, which keeps its message
@@ -329,7 +331,7 @@ has_lines ()
 
 start_notify
 stint -q push mail 2 > /dev/null
-await 20 'a mail about the dead task' has_lines mailed 1 '^-s 1 task of "mail" is dead'
+await 'a mail about the dead task' has_lines mailed 1 '^-s 1 task of "mail" is dead'
 has_lines notify.log 1 'the command has failed with exit code 22; it is tried again in' ||
     fail "the refused call is not in the log: $(cat "$home/notify.log")"
 has_lines hooked 1 '^\{"text":"1 task of .*"event":"began","id":"dead:mail:' || fail "hook: $(cat "$home/hooked")"
@@ -337,22 +339,22 @@ has_lines hooked 1 '^\{"text":"1 task of .*"event":"began","id":"dead:mail:' || 
 stint -q group set tight max_tasks=1 || fail 'no group'
 stint -q push tight 1 > /dev/null || fail 'no push'
 stint -q push tight 2 > /dev/null 2>&1 && fail 'a full group accepts a task'
-await 20 'a mail about the full group' has_lines mailed 1 '^-s group "tight" is full'
+await 'a mail about the full group' has_lines mailed 1 '^-s group "tight" is full'
 
 #  It is not told again after a restart, and a broker that is gone is an alert, too. The new
 #  broker does not know that a group has refused tasks, but the trouble has not ended
 kill "$notify"
-end 20 "$notify"
+end "$notify"
 [ "$code" = 0 ] || fail "notify was stopped and ends with $code"
 start_notify
 murder "$broker"
 says '^FAILS  *cannot reach the broker' stint --timeout 1s alerts || fail "no broker: $(cat "$home/said")"
 [ "$code" = 2 ] || fail "alerts without a broker ends with $code"
-await 20 'a mail about the broker' has_lines mailed 1 '^-s .*the broker at'
+await 'a mail about the broker' has_lines mailed 1 '^-s .*the broker at'
 begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER"
-await 20 'a mail that the broker is back' has_lines mailed 1 '^-s ended: .*the broker at'
+await 'a mail that the broker is back' has_lines mailed 1 '^-s ended: .*the broker at'
 stint -q drop --group mail || fail 'no drop'
-await 20 'a mail that the dead task is gone' has_lines mailed 1 '^-s ended: 1 task of "mail" is dead'
+await 'a mail that the dead task is gone' has_lines mailed 1 '^-s ended: 1 task of "mail" is dead'
 has_lines mailed 5 '^-s ' || fail "a mail too many: $(cat "$home/mailed")"
 has_lines mailed 0 '^ended .*tight' || fail "a trouble has ended that has not: $(cat "$home/mailed")"
 

@@ -6,6 +6,8 @@
 #
 #  The other machine is another home with folders of its own. Everything that was acknowledged
 #  before the backup began has to be there; workers and locks from before are refused.
+#
+#  Tier: system
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -19,7 +21,7 @@ start ()
     shift
     begin broker env XDG_STATE_HOME="$place" stint-broker --listen "$STINT_BROKER" \
         --heartbeat 250ms "$@"
-    await 20 'the broker answers' answers
+    await 'the broker answers' answers
 }
 
 #  Fails unless a command ends with an exit code and prints a line: must CODE PATTERN COMMAND...
@@ -89,7 +91,7 @@ accepted ()
 {
     [ "$(cat "$home"/acked.* 2> /dev/null | wc -l)" -gt "$1" ]
 }
-await 60 'clients push' accepted 20
+await 'clients push' accepted 20
 #  Half of the flood comes through a pipe without an end, so that the import still runs when
 #  the broker is lost. The program that writes into the pipe must not be a reader of it, too:
 #  it would not end when the import does
@@ -97,7 +99,7 @@ mkfifo "$home/feed"
 exec {feed}<> "$home/feed"
 head -n 100000 "$home/flood" > "$home/feed" {feed}>&- &
 begin flood stint import "$home/feed"
-await 20 'the flood begins' says ' ready ' stint ls flood --limit 1
+await 'the flood begins' says ' ready ' stint ls flood --limit 1
 
 #  Over tcp, only a key that may manage everything can do it
 remote=(env -u STINT_BROKER)
@@ -121,9 +123,9 @@ END
 chmod +x "$home/job"
 begin late stint-worker slow --exec "$home/job"
 late=$last
-await 20 'the task runs' test -s "$home/fences"
+await 'the task runs' test -s "$home/fences"
 begin holder stint lock oven -- bash -c "echo \$STINT_TOKEN > $home/token; read line < $home/gate"
-await 20 'the lock is taken' test -s "$home/token"
+await 'the lock is taken' test -s "$home/token"
 read -r token < "$home/token"
 newest=$(stint push load last) || fail 'no push'
 for pid in "${!alive[@]}"; do [ "$pid" = "$late" ] || murder "$pid"; done
@@ -165,7 +167,7 @@ runs_again ()
 {
     [ "$(wc -l < "$home/fences")" -gt 1 ]
 }
-await 30 'the task runs again' runs_again
+await 'the task runs again' runs_again
 echo > "$home/gate"
 { read -r first && read -r second; } < "$home/fences"
 [ "$second" -gt "$first" ] || fail "fence $second comes after $first"

@@ -3,6 +3,8 @@
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs                   (.build/release)
+#
+#  Tier: main
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -61,7 +63,7 @@ run 0 result "$merge"
 
 #  The client has exited, and the broker is killed before the first task runs
 kill "$counter"
-end 10 "$counter"
+end "$counter"
 run 0 map count "$home/files" --batch later --then merge --else oops --finally merge --detach
 [ "$(cat "$home/out")" = count/later ] || fail "no name of the batch: $(cat "$home/out")"
 mapfile -t followers < <(sed -n 's/^stint: task \([0-9]*\) of group.*/\1/p' "$home/talk")
@@ -199,9 +201,9 @@ begin map env --default-signal=INT stint map odd "$home/pipe" --batch cut --then
 map=$last
 printf '7\n8\n' >&4
 pushed () { [ "$(stint --json batch show cut 2> /dev/null | number 'done')" = 2 ]; }
-await 20 'both tasks are done' pushed
+await 'both tasks are done' pushed
 kill -INT "$map"
-end 20 "$map"
+end "$map"
 [ "$code" -eq 130 ] || fail "Ctrl-C ends a map with $code"
 grep -q 'cancel: stint batch cancel odd/cut' "$home/map.log" ||
     fail "$(cat "$home/map.log")"
@@ -216,21 +218,21 @@ run 0 group set kept keep_results=10m
 begin kept env --default-signal=INT stint map kept "$home/numbers" --batch early
 map=$last
 pushed () { [ "$(stint --json batch show early 2> /dev/null | number pushed)" = 8 ]; }
-await 20 'the map has pushed' pushed
+await 'the map has pushed' pushed
 kill -INT "$map"
-end 20 "$map"
+end "$map"
 grep -q 'continue: repeat the command, at most 10m after the batch is complete$' "$home/kept.log" ||
     fail "until when? $(cat "$home/kept.log")"
 export RAN=$home/ran
 begin runs stint-worker kept --exec 'echo >> "$RAN"; cat'
 ran () { [ "$(cat "$RAN" 2> /dev/null | wc -l)" = 8 ]; }
-await 20 'the tasks have run' ran
+await 'the tasks have run' ran
 run 0 map kept "$home/numbers" --batch early
 cmp "$home/numbers" "$home/out" || fail 'the continued map has other results'
 [ "$(wc -l < "$RAN")" = 8 ] || fail 'a continued map runs tasks again'
 run 0 group set kept keep_results=1s
 gone () { [ -z "$(stint -q ls --batch early)" ]; }
-await 30 'the results are deleted' gone
+await 'the results are deleted' gone
 run 0 map kept "$home/numbers" --batch early
 says 'the results of an earlier batch kept/early were deleted: all tasks of this map run'
 [ "$(wc -l < "$RAN")" = 16 ] || fail 'a map whose results were deleted does not run again'
@@ -240,24 +242,24 @@ seq 30 > "$home/thirty"
 "$bin/stint" map twice "$home/thirty" --batch same > "$home/one" 2> "$home/one.log" &
 alive[$!]=1 one=$!
 pushed () { [ "$(stint --json batch show same 2> /dev/null | number pushed)" = 30 ]; }
-await 20 'the first map has pushed' pushed
+await 'the first map has pushed' pushed
 "$bin/stint" map twice "$home/thirty" --batch same > "$home/two" 2> "$home/two.log" &
 alive[$!]=1 two=$!
-await 20 'the second map goes on' grep -q 'batch twice/same continues: it has 30 tasks' "$home/two.log"
+await 'the second map goes on' grep -q 'batch twice/same continues: it has 30 tasks' "$home/two.log"
 begin twice stint-worker twice --slots 4 --exec cat
 for map in "$one" "$two"; do
-    end 30 "$map"
+    end "$map"
     [ "$code" -eq 0 ] || fail "one of two maps ends with $code: $(cat "$home/one.log" "$home/two.log")"
 done
 cmp "$home/thirty" "$home/one" && cmp "$home/thirty" "$home/two" || fail 'two maps differ'
-await 20 'what was pushed is told' pushed
+await 'what was pushed is told' pushed
 
 #  A map with --detach is killed and repeated: it continues, even with a different input
 exec 5<> "$home/pipe"
 begin detached stint map nobody "$home/pipe" --batch left --detach
 seq 20 >&5
 pushed () { [ "$(stint --json batch show left 2> /dev/null | number pushed)" = 20 ]; }
-await 20 'what there is was pushed' pushed
+await 'what there is was pushed' pushed
 murder "$last"
 run 65 map nobody "$home/numbers" --batch left --detach --max-failures 3 < /dev/null
 says 'line 2 of .* differs from the original input'
@@ -306,7 +308,7 @@ clean=$(stint push steps clean --after "$load")
 publish=$(stint push steps publish --after "$clean")
 report=$(stint push steps report --after "$publish" --when any)
 run 1 wait "$load"
-await 20 'the chain is cancelled' is dead "$report"
+await 'the chain is cancelled' is dead "$report"
 run 65 retry "$publish"
 says "cannot retry task $publish: .* it waits for task $load, which did not end well: retry that one"
 is cancelled "$publish" || fail 'a retry in vain changes the task'

@@ -14,6 +14,8 @@
 #  after its dependencies. The tasks that follow the batch on success and in any case must
 #  have run after all tasks of the batch, and the task that follows on failure must be
 #  cancelled.
+#
+#  Tier: system
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -63,7 +65,7 @@ plan ()
 echo "SEED=$seed"
 mkdir "$home/history"
 start_broker
-await 20 'the broker answers' answers
+await 'the broker answers' answers
 begin worker crash_worker "$STINT_BROKER" sets 64 "$home/history"
 workers=("$last")
 begin worker crash_worker "$STINT_BROKER" sets 64 "$home/history"
@@ -77,20 +79,20 @@ for ((at = 0; at < KILLS / 3; at++)); do  #  Most tasks are pushed in this time
 done
 plan > "$home/plan"
 while read -r -u 3 threshold; do
-    await 90 "$threshold tasks are done" has_come_to "$threshold"
+    await "$threshold tasks are done" has_come_to "$threshold"
     chance 40
     nap "$drawn"
     kill_broker
 done 3< "$home/plan"
-await 90 'all tasks are done' has_come_to "$tasks"
-end 60 "$pusher"
+await 'all tasks are done' has_come_to "$tasks"
+end "$pusher"
 [ "$code" -eq 0 ] || fail "$(tail -n 1 "$home/pushed.log")"
 mapfile -t followers < "$home/pushed.log"
 stint --timeout 60s -q wait "${followers[@]:0:2}" || fail 'what follows did not end well'
 stint --timeout 60s -q wait "${followers[2]}" 2> /dev/null && fail 'what follows a failure ran'
 for pid in "${workers[@]}"; do
     kill -TERM "$pid"
-    end 20 "$pid"
+    end "$pid"
     [ "$code" -eq 0 ] || fail "a worker ended with exit code $code"
 done
 
@@ -104,7 +106,7 @@ for when in before after; do
     [ "$(status tasks)" -eq $((tasks + 3)) ] || fail "the broker has $(status tasks) tasks"
     murder "$broker"
     start_broker
-    await 20 'the broker is back' answers
+    await 'the broker is back' answers
 done
 line=$(crash_order "$STINT_BROKER" "$(number batch < "$home/batch")" "$tasks" "$seed" \
     "$home/history" "${followers[@]}" 2>&1) || fail "$line"

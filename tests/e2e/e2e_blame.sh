@@ -3,6 +3,8 @@
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs                   (.build/release)
+#
+#  Tier: system
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -20,7 +22,7 @@ serve ()
 is_over ()
 {
     if has_ended "$worker"; then
-        end 1 "$worker"
+        end "$worker"
         workers=$((workers + 1))
         #  A restart of the broker must not forget the suspects
         if [ "$workers" = 3 ]; then
@@ -58,8 +60,8 @@ innocent 50 poison
 workers=1
 begin worker crash_killer "$STINT_BROKER" poison 101
 worker=$last
-await 60 'the killer is dead' is_over "$killer"
-await 20 'all others are done' all_done poison 100
+await 'the killer is dead' is_over "$killer"
+await 'all others are done' all_done poison 100
 [ "$(count poison '"failures":0')" = 101 ] || fail 'somebody was charged with a failure'
 [ "$(count poison '"kills":')" = 1 ] || fail 'somebody else was charged'
 stint show "$killer" | grep -q 'alone on it, 3 times so far' || fail "$(stint show "$killer")"
@@ -73,8 +75,8 @@ innocent 20 pool
 killer=$(stint push pool kill)
 innocent 20 pool
 is_dead () { stint --json show "$1" | grep -q '"state":"dead"'; }
-await 60 'the program that kills is dead' is_dead "$killer"
-await 20 'all other programs are done' all_done pool 40
+await 'the program that kills is dead' is_dead "$killer"
+await 'all other programs are done' all_done pool 40
 [ "$(count pool '"kills":')" = 1 ] || fail 'another program was charged'
 
 echo "e2e_blame: ok: 2 tasks died of $((workers - 1)) and 2 lost workers, 140 beside them did not"

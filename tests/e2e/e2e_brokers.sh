@@ -9,6 +9,8 @@
 #  Clients and workers see this as a cluster whose leader changes. The list also has a
 #  standby, which is a script that names the leader, and an endpoint at which no broker
 #  ever listens. The workers in Python and Node know only the standby.
+#
+#  Tier: system
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -55,7 +57,7 @@ start_broker ()
     printf %s "${places[$1]}" > "$home/leader"
     begin broker stint-broker --store "$home/store" --listen "${places[$1]}"
     broker=$last
-    await 30 'the broker answers' answers
+    await 'the broker answers' answers
     [ "$(stint ping | cut -d ' ' -f 1)" = "${places[$1]}" ] || fail 'another broker answers'
 }
 
@@ -85,7 +87,7 @@ touch "$home/held"
 begin lock stint lock hall -- \
     sh -c "touch '$home/began'; while [ -e '$home/held' ]; do sleep 0.1; done; echo kept"
 lock=$last
-await 20 'the lock is held' test -e "$home/began"
+await 'the lock is held' test -e "$home/began"
 
 declare -A clients
 touch "$home"/{shell,python,node}.log
@@ -96,17 +98,17 @@ clients[python]=$last
 begin node sh -c "exec node '$home/node_client.mjs' < '$home/lines'"
 clients[node]=$last
 for change in 1 2 3; do
-    await 60 "results before change $change" have_results $((lines * change / 5))
+    await "results before change $change" have_results $((lines * change / 5))
     murder "$broker"
     start_broker $((change % 2))
 done
 for group in shell python node; do
-    end 120 "${clients[$group]}"
+    end "${clients[$group]}"
     [ "$code" = 0 ] || fail "the $group client has exited with $code"
     cmp -s "$home/expected" "$home/$group.log" || fail "the $group client has other results"
 done
 rm "$home/held"
-end 20 "$lock"
+end "$lock"
 [ "$code $(cat "$home/lock.log")" = '0 kept' ] || fail "the lock was lost: $code"
 [ "$(status evicted_tasks)" = 0 ] || fail 'the broker has deleted tasks'
 echo "e2e_brokers: ok: 3 clients and 3 workers followed 3 changes of the broker"

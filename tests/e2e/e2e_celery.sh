@@ -5,6 +5,8 @@
 #    STINT_BIN    directory of the programs                              (.build/release)
 #
 #  Without a Redis server, the results on stint are still compared with the expected ones.
+#
+#  Tier: clients
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -34,14 +36,14 @@ start_worker ()
     begin "$1" "$PYTHON" -m celery -A celery_app worker -n "$1" -c 2 -l info \
         --without-gossip --without-mingle
     worker=$last
-    await 20 "the worker $1 is ready" grep -qs ' ready\.$' "$home/$1.log"
+    await "the worker $1 is ready" grep -qs ' ready\.$' "$home/$1.log"
 }
 
 #  Ends the worker, which finishes its tasks.
 stop_worker ()
 {
     kill "$worker"
-    end 20 "$worker"
+    end "$worker"
     [ "$code" = 0 ] || fail "the worker has exited with $code"
 }
 
@@ -78,11 +80,11 @@ END
 
 if command -v redis-server > /dev/null && "$PYTHON" -c 'import redis' 2> /dev/null; then
     begin redis redis-server --port 0 --unixsocket "$home/redis.sock" --dir "$home" --save ''
-    await 10 'Redis listens' test -S "$home/redis.sock"
+    await 'Redis listens' test -S "$home/redis.sock"
     use redis "redis+socket://$home/redis.sock"
     start_worker on-redis
     begin redis-app "$PYTHON" tests/python/celery_app.py
-    end 60 "$last"
+    end "$last"
     compare redis-app
     murder "$worker"
 else
@@ -100,34 +102,34 @@ while ! has_ended "$last"; do
     kills=$((kills + 1))
     program=$last
     start_broker
-    await 20 'the broker answers' answers
+    await 'the broker answers' answers
     last=$program
     [ $kills -lt 30 ] || fail 'the app does not end'
 done
-end 10 "$last"
+end "$last"
 compare stint-app
 
 #  A worker that is killed has not acknowledged its task, so another one runs it again.
 task=$(app call celery_app.slow --args='[3]')
-await 20 'the task begins' begun 1
+await 'the task begins' begun 1
 murder "$worker"
 start_worker second
-await 20 'the task begins again' begun 2
+await 'the task begins again' begun 2
 says '^3$' app result "$task" || fail 'no result of the task that was run again'
 
 #  A countdown waits in the broker, and not in the memory of a worker.
 app call celery_app.stamp --countdown 600 > "$home/call.log"
-await 10 'the task is delayed' says delayed stint ls celery
+await 'the task is delayed' says delayed stint ls celery
 says 'Purged 1 message' app purge -f || fail 'the delayed task was not purged'
 says pong app inspect ping -d celery@second -t 9 || fail 'no answer to a remote command'
 
 #  Two processes prefetch 8 messages, and one more 4 further ones.
-await 10 'the worker holds 8 messages' says '"capacity":8,' stint --json worker
+await 'the worker holds 8 messages' says '"capacity":8,' stint --json worker
 app control -d celery@second -t 9 pool_grow 1 > "$home/grow.log" || fail 'pool_grow'
-await 10 'the worker holds 12 messages' says '"capacity":12,' stint --json worker
+await 'the worker holds 12 messages' says '"capacity":12,' stint --json worker
 app control -d celery@second -t 9 pool_shrink 2 > "$home/shrink.log" || fail 'pool_shrink'
-await 10 'the worker holds 4 messages' says '"capacity":4,' stint --json worker
+await 'the worker holds 4 messages' says '"capacity":4,' stint --json worker
 stop_worker
-await 10 'everything has ended' status_is tasks 0
+await 'everything has ended' status_is tasks 0
 echo "$(wc -l < "$home/wanted") kinds of tasks of Celery: same results over $kills kills of the" \
     "broker$also"

@@ -14,6 +14,9 @@
 #  checker like Jepsen's total-queue (judge.h). After all faults, no accepted task may be
 #  lost or recorded twice, and no task may exist that was not pushed. The test prints a
 #  table of all faults, and exits with 1 if a task was lost.
+#
+#  Tier: system
+#  Start: first
 
 # Programs print numbers that become variables.
 # shellcheck disable=SC2154
@@ -105,11 +108,11 @@ begin_part ()
     rm -rf "$home/$part.history"
     mkdir -p "$home/$part.history" "$home/$part.store"
     start_broker
-    await 20 'the broker answers' answers
+    await 'the broker answers' answers
     for ((slot = 0; slot < WORKERS; slot++)); do start_worker $slot; done
     for ((slot = 0; slot < CLIENTS; slot++)); do start_client $slot; done
     #  A fault of the first moment may last as long as the part
-    await 20 'a task is accepted' has_tasks
+    await 'a task is accepted' has_tasks
 }
 
 has_tasks ()
@@ -130,13 +133,13 @@ end_part ()
     local line name names all=0
     : > "$home/$part.history/.stop"
     for pid in "${clients[@]}"; do
-        end 90 "$pid"
+        end "$pid"
         [ "$code" -eq 0 ] || fail "$part: a client ended with $code: $(tail -n 2 "$home/client.log")"
     done
-    await 20 "$part: nothing is left in the broker" nothing_is_left
+    await "$part: nothing is left in the broker" nothing_is_left
     for pid in "${workers[@]}"; do murder "$pid"; done
     kill -TERM "$broker"
-    end 20 "$broker"
+    end "$broker"
     [ "$code" -eq 0 ] || fail "$part: the broker ended with exit code $code"
     line=$(chaos_check "$home/$part.history")
     code=$?
@@ -221,9 +224,9 @@ part_kill ()
         # Sometimes the broker is not killed until it has answered, so that it makes
         # progress even if its start takes long on this machine.
         if [ $((acts % 15)) -eq 0 ]; then
-            await 20 'the broker answers' answers
+            await 'the broker answers' answers
             before=$(size_of_histories)
-            await 20 'the clients get on' histories_grow "$before"
+            await 'the clients get on' histories_grow "$before"
             nap 300
         fi
     done
@@ -408,21 +411,21 @@ part_full ()
     mounted=$home/full.store
     window=1000000
     start_broker
-    await 20 'the broker answers' answers
+    await 'the broker answers' answers
     start_clients
     while :; do
-        await 30 'the disk is full' disk_is_full
+        await 'the disk is full' disk_is_full
         count 'disk full, then larger'
         if [ $SECONDS -ge $until ] || [ $size -ge 200 ]; then break; fi
         if ((size % 4 == 0)); then
             murder "$broker"
             start_broker
-            await 20 'the broker answers on the full disk' answers
+            await 'the broker answers on the full disk' answers
         fi
         pushed=$(status pushed)
         size=$((size + 2))
         mount -o remount,size=${size}m "$mounted" || fail 'the tmpfs cannot be made larger'
-        await 20 'the broker takes pushes again' status_grows pushed "$pushed"
+        await 'the broker takes pushes again' status_grows pushed "$pushed"
     done
     mount -o remount,size=512m "$mounted"
     for ((slot = 0; slot < WORKERS; slot++)); do start_worker $slot; done
@@ -458,11 +461,11 @@ part_limit ()
         for pid in "${workers[@]}"; do murder "$pid"; done
         held=
         nap 300
-        await 20 'the store is full' quiet
+        await 'the store is full' quiet
         pushed=$(status pushed)
         count 'store at its size limit'
         for ((slot = 0; slot < WORKERS; slot++)); do start_worker $slot; done
-        await 20 'the broker takes pushes again' status_grows pushed "$pushed"
+        await 'the broker takes pushes again' status_grows pushed "$pushed"
         nap 300
         has_ended "$broker" && fail 'limit: the broker has ended'
         [ $SECONDS -lt $until ] || break
@@ -538,7 +541,7 @@ record ()
         head -c 20 "$home/$part.disk" >> "$home/$part.disk"
         start_recorded "$2"
     done
-    end 90 "${clients[0]}"
+    end "${clients[0]}"
     [ "$code" -eq 0 ] || fail "$part: the client ended with $code"
     murder "$broker"
     murder "${workers[0]}"
@@ -593,13 +596,13 @@ part_rot ()
     start_client 0
     nap 700
     murder "${workers[0]}"
-    await 20 'the store is quiet' quiet
+    await 'the store is quiet' quiet
     # The last block of the store must also contain an acknowledged task, so that damage
     # to any block can be detected.
     life=$((life + 1))
     begin client chaos_client "$STINT_BROKER" chaos rot $((life << 32)) 1 "$seed" \
         "$home/rot.history"
-    await 20 'one more task' status_is tasks $((held + 1))
+    await 'one more task' status_is tasks $((held + 1))
     nap 200
     murder "$last"
     murder "$broker"

@@ -4,6 +4,9 @@
 #
 #    STINT_BIN    directory of the programs                   (.build/release)
 #    PYTHON       any Python 3, to read the JSON              (python3)
+#
+#  Tier: main sanitize
+#  Start: first
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit

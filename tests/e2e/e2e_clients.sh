@@ -4,6 +4,8 @@
 #
 #    STINT_BIN    directory of the programs       (.build/release)
 #    LINES        tasks for each client           (1200; 500 take a second)
+#
+#  Tier: clients
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -257,13 +259,13 @@ share_locks ()
         begin "$group.locker" env -C "$home" "${command[@]}"
         clients[$group]=$last
     done
-    await 20 'they add' have_added
+    await 'they add' have_added
     murder "$broker"
     start_broker
     for group in sync async node; do
-        await 40 "$group has a value" is_here "$group"
+        await "$group has a value" is_here "$group"
         stint -q lock break "$group" || fail "$group holds no lock"
-        end 10 "${clients[$group]}"
+        end "${clients[$group]}"
         grep -Eqx '(the lock was broken by another client|the lock is not held under .*) here' "$home/$group.locker.log" ||
             fail "the lock of $group does not end as it should"
     done
@@ -297,7 +299,7 @@ END
         "ipc://$home/misread.sock" && node --input-type=module -e "
 import { Client } from '$PWD/examples/stint.mjs';
 console.log(String(await new Client('ipc://$home/misread.sock').wait(5)));"
-    end 10 "$pid"
+    end "$pid"
 }
 
 for program in client worker; do
@@ -306,7 +308,7 @@ done
 declare -A clients=()
 [ "$(misread 2> "$home/misread.log")" = $'right\nright' ] || fail 'an unreadable answer is not asked for again'
 start_broker
-await 10 'the broker answers' answers
+await 'the broker answers' answers
 for group in "${groups[@]}"; do
     stint -q group set "$group" rate=500/s burst=5 || fail "no rate for $group"
 done
@@ -317,14 +319,14 @@ murder "$broker"
 start_workers
 start_clients
 start_broker
-await 30 'all have results' have_results
+await 'all have results' have_results
 for worker in "${workers[@]}"; do murder "$worker"; done
 start_workers
-await 30 'all workers are back' have_workers
+await 'all workers are back' have_workers
 murder "$broker"
 start_broker
 for group in "${groups[@]}"; do
-    end 60 "${clients[$group]}"
+    end "${clients[$group]}"
     [ "$code" -eq 0 ] || fail "the client of $group ended with exit code $code"
     cmp "$home/$group.out" "$home/$group.right" || fail "the client of $group prints something else"
 done
@@ -337,7 +339,7 @@ done
 share_locks
 kill -TERM "${workers[@]:0:4}"
 for worker in "${workers[@]:0:4}"; do
-    end 10 "$worker"
+    end "$worker"
 done
 echo "${groups[*]}: everything came back, over the death of the broker and of all workers;" \
     'locks are one for all'

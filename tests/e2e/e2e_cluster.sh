@@ -12,6 +12,8 @@
 #  result, and after each fault the cluster must accept a task again. The times until then
 #  are printed by kind of fault. tests/e2e/e2e_cluster_net.sh has faults of the network and of
 #  the disk.
+#
+#  Tier: system
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -41,12 +43,12 @@ grep -q 'the cluster has no leader, which needs more than half' "$home/alone.log
     fail "a push does not say that there is no majority: $(cat "$home/alone.log")"
 start_broker 1
 start_broker 2
-await 30 'all brokers run again' can_lose_one
+await 'all brokers run again' can_lose_one
 
 #  Each broker ends properly, also the last one, which has no majority
 for index in "${BROKERS[@]}"; do
     kill -TERM "${brokers[$index]}"
-    end 20 "${brokers[$index]}"
+    end "${brokers[$index]}"
     [ "$code" -eq 0 ] || fail "exit code $code of broker $index"
 done
 print_verdict

@@ -12,6 +12,8 @@
 #  user namespace, so that no root privileges are needed. Each task must have exactly one
 #  correct result, and during each fault the cluster must accept a task again. The times
 #  until then are printed by kind of fault.
+#
+#  Tier: system
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -44,5 +46,5 @@ kill_broker 3
 export STINT_KEYS=$home/other
 stint -q key init --address "$STINT_BROKER" || fail 'no other broker key'
 start_broker 3
-await 20 'the log names the other broker key' grep -q 'another broker key' "$home/broker.3.log"
+await 'the log names the other broker key' grep -q 'another broker key' "$home/broker.3.log"
 print_verdict

@@ -1,16 +1,18 @@
 #!/bin/bash
 #  Tests the completion of command lines: every command and option, names from the broker, and
 #  the scripts for bash, zsh and fish. SPDX-License-Identifier: MPL-2.0
+#
+#  Tier: system
 
 set -u
 . tests/e2e/scene.sh e2e_completion
 begin broker stint-broker --ephemeral --listen "$STINT_BROKER"
-await 10 'the broker answers' answers
+await 'the broker answers' answers
 stint push mail hello > /dev/null || fail 'push'
 stint push maps hello --batch weekly > /dev/null || fail 'push to a batch'
 stint -q schedule set nightly mail '@every 1h' > /dev/null || fail 'schedule'
 begin lock stint lock door -- timeout 60 tail -f /dev/null
-await 10 'the lock is held' says door stint lock list
+await 'the lock is held' says door stint lock list
 
 #  Expects these candidates for the last word: candidates TEXT WORD...
 candidates ()
@@ -85,7 +87,7 @@ text=$(HOME=$home fish -c 'stint completion fish | source
 #  shellcheck disable=SC2016  # no shell may expand it
 name='w $(touch '$home'/ran) `id` "a" \b'
 begin named stint-worker mail --name "$name" --exec cat
-await 10 'the worker is known' says touch stint worker list
+await 'the worker is known' says touch stint worker list
 cat > "$home/name.bash" << 'END'
 source <(stint completion bash)
 COMP_WORDS=(stint worker drain w) COMP_CWORD=3; _stint stint 2> /dev/null

@@ -13,6 +13,8 @@
 #  have exactly one correct result. Second part: only the broker is killed. Running tasks
 #  must continue at their workers, so no accepted task may run again. A quarter of the
 #  broker's kills happen during a recovery.
+#
+#  Tier: system
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -60,7 +62,7 @@ ask_state ()
     local lines
     lines=$(count_log "$part.broker" broker.state)
     kill -USR1 "$broker" || fail 'the broker has ended by itself'
-    await 10 'the broker writes its state' state_lines "$lines"
+    await 'the broker writes its state' state_lines "$lines"
 }
 
 #  Prints the sum of a counter over all restarts of the broker: total NAME
@@ -84,7 +86,7 @@ kill_broker ()
         broker_kills=$((broker_kills + 1))
         start_broker
     fi
-    await 20 'the broker is back' answers
+    await 'the broker is back' answers
 }
 
 kill_worker ()
@@ -109,20 +111,20 @@ plan ()
 finish ()
 {
     kill -TERM "$client"
-    end 90 "$client"
+    end "$client"
     [ "$code" -eq 0 ] || fail "part $part: $(tail -n 1 "$home/$part.client.log")"
     read_progress
     tasks=$pushed all=$((all + pushed))
-    await 20 'nothing is left in the broker' status_is tasks 0
+    await 'nothing is left in the broker' status_is tasks 0
     ask_state
     for pid in "${workers[@]}"; do
         kill -TERM "$pid"
-        end 20 "$pid"
+        end "$pid"
         [ "$code" -eq 0 ] || fail "a worker ended with exit code $code"
     done
     workers=()
     kill -TERM "$broker"
-    end 20 "$broker"
+    end "$broker"
     [ "$code" -eq 0 ] || fail "the broker ended with exit code $code"
 }
 
@@ -152,13 +154,13 @@ run ()
     for ((slot = 0; slot < WORKERS; slot++)); do
         start_worker $slot
     done
-    await 20 'all workers are there' status_is workers $WORKERS
+    await 'all workers are there' status_is workers $WORKERS
     begin "$part.client" crash_client "$STINT_BROKER" crash "$2" "$seed" \
         "$home/$part.progress" "$home/$part.ends" 8192 on
     client=$last
     plan "$2" "$3" "$4" > "$home/$part.plan"
     while read -r -u 3 threshold act; do
-        await 90 "there are $threshold results" has_come_to "$threshold"
+        await "there are $threshold results" has_come_to "$threshold"
         chance 40
         nap "$drawn"
         $act

@@ -6,6 +6,8 @@
 #
 #  These are the steps of MOST BROKERS ARE LOST in stint-operations(7). After each of them
 #  every accepted task must be there once.
+#
+#  Tier: system
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -27,13 +29,13 @@ start_broker ()
     begin "broker.$index" stint-broker --store "$home/store.$index" --heartbeat 250ms \
         --listen "ipc://$home/broker.$index" "$@"
     brokers[index]=$last
-    [ "$1" != --cluster ] || await 20 "broker $index has its address" test -S "$home/link.$index"
+    [ "$1" != --cluster ] || await "broker $index has its address" test -S "$home/link.$index"
 }
 
 stop_broker ()
 {
     kill -TERM "${brokers[$1]}"
-    end 20 "${brokers[$1]}"
+    end "${brokers[$1]}"
     [ "$code" -eq 0 ] || fail "broker $1 ends with $code"
 }
 
@@ -74,12 +76,12 @@ forget ()
 
 #  A new cluster waits for all brokers of its list, and says for which
 start_broker 1
-await 20 'a broker names those that it waits for' tells 1 "waiting for $link.2, $link.3; a new"
+await 'a broker names those that it waits for' tells 1 "waiting for $link.2, $link.3; a new"
 says "has not begun: waiting for $link.2, $link.3" stint --timeout 2s cluster ||
     fail "stint cluster does not say who is missing: $(cat "$home/said")"
 start_broker 2
 start_broker 3
-await 20 'three brokers are a cluster' is_whole
+await 'three brokers are a cluster' is_whole
 push one two
 
 #  A client that knows only one broker finds the leader, whichever that is
@@ -92,11 +94,11 @@ done
 for index in 1 2 3; do murder "${brokers[$index]}"; done
 start_broker 3
 start_broker 1 --cluster "$link.3,$link.1,$link.2"
-await 20 'the cluster goes on with two brokers' has one two
+await 'the cluster goes on with two brokers' has one two
 says "if one more broker is lost, no task is accepted.*$link.2 does not answer" stint cluster ||
     fail "stint cluster says: $(cat "$home/said")"
 start_broker 2
-await 20 'all three are back' is_whole
+await 'all three are back' is_whole
 
 #  Two are lost for ever, and one of them comes back later with its old store
 for index in 1 2 3; do murder "${brokers[$index]}"; done
@@ -109,14 +111,14 @@ stop_broker 3
 start_broker 3
 start_broker 1
 start_broker 2
-await 20 'the survivor keeps its store' tells 3 \
+await 'the survivor keeps its store' tells 3 \
     "the store of $link.1 is older, and has no task that this one lacks: start that broker with"
-await 20 'the other one learns that its store is older' tells 1 \
+await 'the other one learns that its store is older' tells 1 \
     "the store of $link.3 is newer, and has all tasks of this one: start this broker with an empty"
 murder "${brokers[1]}"
 rm -r "$home/store.1"
 start_broker 1
-await 20 'the cluster has three brokers again' is_whole
+await 'the cluster has three brokers again' is_whole
 has one two three || fail "after the loss of two brokers there are: $(cat "$home/there")"
 
 #  One goes on alone although the others were only away. Both sides accept tasks
@@ -129,36 +131,36 @@ start_broker 1
 start_broker 2
 push majority
 start_broker 3
-await 20 'the broker that was alone says what only it has' tells 3 'those from number '
+await 'the broker that was alone says what only it has' tells 3 'those from number '
 number=$(grep -o 'those from number [0-9]*' "$home/broker.3.log" | tail -n 1 | grep -o '[0-9]*$')
 murder "${brokers[3]}"
 start_broker 3 --leave-cluster
-await 20 'the broker serves its tasks' eval "stint -b ipc://$home/broker.3 --timeout 1s -q ping > /dev/null 2>&1"
+await 'the broker serves its tasks' eval "stint -b ipc://$home/broker.3 --timeout 1s -q ping > /dev/null 2>&1"
 stint -b "ipc://$home/broker.3" export | jq -c "select (.task >= $number)" > "$home/saved"
 stop_broker 3
 rm -r "$home/store.3"
 start_broker 3
 stint -q import "$home/saved" || fail 'the saved tasks cannot be imported'
-await 20 'all three are a cluster' is_whole
+await 'all three are a cluster' is_whole
 has one two three alone majority || fail "after both sides went on there are: $(cat "$home/there")"
 
 #  An empty broker whose list lacks the others does not begin a cluster without their tasks
 murder "${brokers[2]}"
 rm -r "$home/store.2"
-await 20 'the others miss it' says 'if one more broker is lost' stint --timeout 2s cluster
+await 'the others miss it' says 'if one more broker is lost' stint --timeout 2s cluster
 start_broker 2 --cluster "$link.2"
-await 20 'a broker with an empty disk finds its cluster' is_whole
+await 'a broker with an empty disk finds its cluster' is_whole
 has one two three alone majority || fail "after the loss of a disk there are: $(cat "$home/there")"
 
 #  The files of a standby are deleted while it runs: it cannot take over until it has a store again
 standby=3
 says "^$link.3 *leader" stint cluster && standby=1
 rm "$home/store.$standby"/stint.store "$home/store.$standby"/data.mdb
-await 20 'a deleted store is noticed' says "$link.$standby runs, but the files of its store were deleted: restart" stint cluster
+await 'a deleted store is noticed' says "$link.$standby runs, but the files of its store were deleted: restart" stint cluster
 says 'if one more broker is lost' stint cluster || fail "stint cluster says: $(cat "$home/said")"
 stop_broker $standby
 start_broker $standby
-await 20 'a broker whose store was deleted copies it again' is_whole
+await 'a broker whose store was deleted copies it again' is_whole
 has one two three alone majority || fail "after a store was deleted there are: $(cat "$home/there")"
 
 echo "a cluster lost most of its brokers in five ways, and no task; $SECONDS s"

@@ -3,6 +3,8 @@
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs               (.build/release)
+#
+#  Tier: clients
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -43,7 +45,7 @@ start_broker
 broker=$last
 start_door
 door=$last
-await 10 'the door finds the broker' logs door broker.found 1
+await 'the door finds the broker' logs door broker.found 1
 
 echo precious > "$home/notes"
 says 'not a socket' stint-door --listen "ipc://$home/notes" --listen-pirates none || fail 'the address of a file'
@@ -53,13 +55,13 @@ says 'not a socket' stint-door --listen "ipc://$home/notes" --listen-pirates non
 start_worker worker "$front" mdp-worker echo
 worker=$last
 start_worker pirate "$back" pirate-worker
-await 10 'both workers are ready' logs door worker.ready 2
+await 'both workers are ready' logs door worker.ready 2
 expect 'one frame' hello "$front" mdp-client echo hello
 expect 'several frames' '3||1' "$front" mdp-client echo 1 '' 3
 expect 'a service with another name' 404 "$front" mdp-client mmi.service a/b
 expect 'a lazy pirate' 17 "$front" req-client 17
 expect 'several frames for a pirate worker' '1||3' "$front" req-client 1 '' 3
-await 10 'the broker knows the worker' says 200 peer "$front" mdp-client mmi.service echo
+await 'the broker knows the worker' says 200 peer "$front" mdp-client mmi.service echo
 expect 'an unknown question' 501 "$front" mdp-client mmi.workers echo
 expect 'many requests before the first reply' all "$front" flood echo 3000
 
@@ -81,7 +83,7 @@ begin both stint-worker both --slots 2 --exec "cd $home && bash both"
 export IDENTITY=6B8B-327B
 start_worker twin "$front" mdp-worker twin
 twin=$last
-await 10 'the worker is ready' logs door 'ready group=twin' 1
+await 'the worker is ready' logs door 'ready group=twin' 1
 peer "$front" mdp-client both one > "$home/first" 2>&1 &
 client=$!
 expect 'the second client' two "$front" mdp-client both two
@@ -90,7 +92,7 @@ wait "$client"
 expect 'a client with the routing id of its worker' hello "$front" mdp-client twin hello
 murder "$twin"
 start_worker twin "$front" mdp-worker twin
-await 10 'the worker is back' logs door 'ready group=twin' 2
+await 'the worker is back' logs door 'ready group=twin' 2
 expect 'a worker that came back' hello "$front" mdp-client twin hello
 unset IDENTITY
 
@@ -103,9 +105,9 @@ expect 'a group of the list' hello "$few" mdp-client echo hello
 expect 'a group that the list describes' HELLO "$few" mdp-client upper hello
 expect 'a group that is not in the list' 404 "$few" mdp-client mmi.service both
 peer "$few" leave both 1
-await 10 'the request is refused' logs few 'request.dropped group=both why="--groups' 1
+await 'the request is refused' logs few 'request.dropped group=both why="--groups' 1
 start_worker barred "$few" mdp-worker both
-await 10 'the worker is refused' logs few 'worker.refused.*--groups' 1
+await 'the worker is refused' logs few 'worker.refused.*--groups' 1
 
 #  Other users of this machine, which only root can be
 as_nobody ()
@@ -116,7 +118,7 @@ as_nobody ()
 if [ "$(id -u)" -eq 0 ]; then
     as_nobody "$few" mdp-client echo hello > "$home/nobody" 2>&1 &
     nobody=$!
-    await 10 'another user is refused' logs few 'peer.refused user=65534' 1
+    await 'another user is refused' logs few 'peer.refused user=65534' 1
     murder "$last_few"
     begin few stint-door --listen "$few" --listen-pirates none --all-users
     wait "$nobody"
@@ -127,10 +129,10 @@ fi
 begin shape stint-worker shape --exec 'head -n 1'
 expect 'several frames for a worker of stint' 'zmq-frames 5 3' "$front" mdp-client shape hello you
 peer "$front" leave orders/new 1
-await 10 'the log names the group' logs door 'service.renamed service=orders/new group=orders-new-' 1
+await 'the log names the group' logs door 'service.renamed service=orders/new group=orders-new-' 1
 peer "$front" leave turns 2
 peer "$front" leave turns 1
-await 10 'all requests are tasks' says '^turns *0 *3' stint status
+await 'all requests are tasks' says '^turns *0 *3' stint status
 [ "$(stint --json ls turns | grep -o '"key":"[^"]*"' | sort | uniq -c | awk '{print $1}' | sort | xargs)" = '1 2' ] ||
     fail 'the clients do not take turns'
 
@@ -150,9 +152,9 @@ start_worker stuck "$front" stuck-worker frail
 stuck=$last
 peer "$front" mdp-client frail hello > "$home/frail" 2>&1 &
 client=$!
-await 10 'the first worker has the task' logs stuck request 1
+await 'the first worker has the task' logs stuck request 1
 start_worker second "$front" mdp-worker frail
-await 10 'the second worker is ready' logs door 'ready group=frail' 2
+await 'the second worker is ready' logs door 'ready group=frail' 2
 murder "$stuck"
 wait "$client"
 [ "$(cat "$home/frail")" = hello ] || fail "after the loss of a worker: $(cat "$home/frail")"
@@ -162,7 +164,7 @@ stint -q group set slow time_limit=500ms || fail 'group set'
 start_worker hangs "$front" stuck-worker slow
 peer "$front" mdp-client slow hello > "$home/slow" 2>&1 &
 client=$!
-await 10 'the first worker has the task' logs hangs request 1
+await 'the first worker has the task' logs hangs request 1
 start_worker quick "$front" mdp-worker slow
 wait "$client"
 [ "$(cat "$home/slow")" = hello ] || fail "after a worker that hangs: $(cat "$home/slow")"
@@ -170,18 +172,18 @@ wait "$client"
 #  A request that makes each worker crash is dead after 5 attempts
 peer "$front" leave bad 1
 for _ in 1 2 3 4 5; do peer "$front" frail-worker bad > /dev/null; done
-await 10 'the request is dead' says 'bad *1 .*worker behind stint-door was lost' stint failures bad
+await 'the request is dead' says 'bad *1 .*worker behind stint-door was lost' stint failures bad
 
 #  Requests that no worker has started are cancelled, and a second door has the same groups
 begin second stint-door --listen "ipc://$home/second.sock" --listen-pirates none --expires 200ms
 peer "ipc://$home/second.sock" leave idle 1
-await 10 'the request is cancelled' says 'idle *cancelled' stint ls idle
+await 'the request is cancelled' says 'idle *cancelled' stint ls idle
 expect 'a worker behind another door' hello "ipc://$home/second.sock" mdp-client echo hello
 
 #  The broker is killed with a request in its queue
 peer "$front" mdp-client late hello > "$home/late" 2>&1 &
 client=$!
-await 10 'the task is at the broker' says '^late *0 *1' stint status
+await 'the task is at the broker' says '^late *0 *1' stint status
 murder "$broker"
 start_worker late "$front" mdp-worker late
 start_broker
@@ -192,7 +194,7 @@ wait "$client"
 peer "$front" garbage "$seed" || fail 'garbage'
 peer "$back" garbage "$seed" || fail 'garbage'
 expect 'after messages without meaning' hello "$front" mdp-client echo hello
-await 10 'the log of the door mentions them' logs door peer.foreign 1
+await 'the log of the door mentions them' logs door peer.foreign 1
 murder "$door"
 start_door
 door=$last
@@ -201,10 +203,10 @@ expect 'after a restart of the door' hello "$front" mdp-client echo hello
 #  A peer of the guide at the address of the broker, and then messages without meaning, of
 #  which the log has only the first ones
 peer "$STINT_BROKER" leave echo 1
-await 10 'the log of the broker has a hint' logs broker 'MDP, as a client.*stint-door' 1
+await 'the log of the broker has a hint' logs broker 'MDP, as a client.*stint-door' 1
 peer "$STINT_BROKER" garbage "$seed"
-await 10 'the broker answers' answers
-kill "$door" && end 10 "$door"
+await 'the broker answers' answers
+kill "$door" && end "$door"
 [ "$code" -eq 0 ] || fail "the door ended with $code"
 kill -0 "$worker" || fail 'the first worker has ended'
 

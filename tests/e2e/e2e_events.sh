@@ -4,6 +4,8 @@
 #
 #  The faults: a worker is killed with its task, the broker is killed, and a program fails
 #  while its group is full.
+#
+#  Tier: system
 
 . tests/e2e/scene.sh e2e_events
 export STINT_KEYS=$home/keys STINT_USER=ann
@@ -13,7 +15,7 @@ start_broker ()
 {
     begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER" --heartbeat 500ms
     broker=$last
-    await 10 'the broker answers' answers
+    await 'the broker answers' answers
 }
 
 #  Succeeds if stint events prints a pattern: tells PATTERN [OPTION...]
@@ -54,16 +56,16 @@ tells 'no such events in the last' --worker alpha || fail "$(cat "$home/said")"
 stint -q group set mail max_tasks=3 || fail 'group set'
 begin sorter stint-worker sort --name sorter --exec cat
 seq 20 | stint -q map sort > /dev/null || fail 'map'
-kill "$last" && end 10 "$last"
+kill "$last" && end "$last"
 
 #  The first fault. The program ends when the pipe is closed, with the test.
 mkfifo "$home/never"
 exec {never}<> "$home/never"
 begin alpha stint-worker mail --name alpha --exec "cat '$home/never'" {never}>&-
 task=$(stint push mail letter) || fail 'push'
-await 10 'the task runs' says '"state":"running"' stint --json show "$task"
+await 'the task runs' says '"state":"running"' stint --json show "$task"
 murder "$last"
-await 10 'the worker is lost' tells 'alpha was lost'
+await 'the worker is lost' tells 'alpha was lost'
 STINT_USER=bob stint -q group pause mail --reason 'alpha is gone' || fail 'pause'
 
 #  The second fault
@@ -75,9 +77,9 @@ stint -q group resume mail || fail 'resume'
 for word in second third; do stint push mail $word > /dev/null || fail 'push'; done
 stint --timeout 300ms push mail fourth 2> /dev/null && fail 'a full group accepts a task'
 begin beta stint-worker mail --name beta --exec 'echo no stamp >&2; exit 65'
-await 20 'three tasks are dead' says '"dead":3' stint --json status
-kill "$last" && end 10 "$last"
-kill "$broker" && end 10 "$broker"
+await 'three tasks are dead' says '"dead":3' stint --json status
+kill "$last" && end "$last"
+kill "$broker" && end "$broker"
 start_broker
 
 #  The morning after
@@ -108,15 +110,15 @@ tells '"kind":"worker_lost".*"worker_name":"alpha".*"lost":1.*"worker_text":"' -
 begin follow stint events --follow
 follower=$last
 stint -q key new eye --role viewer -o "$home/eye.key" || fail 'key new'
-await 10 'the new key is told' grep -q 'key eye: let in; see \*, by ann$' "$home/follow.log"
+await 'the new key is told' grep -q 'key eye: let in; see \*, by ann$' "$home/follow.log"
 tells_only 'alpha was lost' 'key eye' -k "$home/eye.key"
 STINT_USER=bob stint -q key revoke eye || fail 'key revoke'
-await 10 'the revoked key is told' grep -q 'key eye: revoked, by bob$' "$home/follow.log"
+await 'the revoked key is told' grep -q 'key eye: revoked, by bob$' "$home/follow.log"
 stint -q group set mail weight=2 || fail 'group set'
 murder "$broker"
 start_broker
 stint -q group set mail weight=3 || fail 'group set'
-await 10 'the follower goes on' grep -q 'weight from 2 to 3, by ann$' "$home/follow.log"
+await 'the follower goes on' grep -q 'weight from 2 to 3, by ann$' "$home/follow.log"
 [ "$(count_log follow 'alpha was lost')" -eq 1 ] || fail 'the follower repeats an event'
 murder "$follower"
 murder "$broker"
@@ -130,11 +132,11 @@ for index in 1 2 3; do
         --cluster "ipc://$home/link.1,ipc://$home/link.2,ipc://$home/link.3"
     brokers[index]=$last
 done
-await 20 'one broker may be lost' says '"spare":1' stint --json cluster
+await 'one broker may be lost' says '"spare":1' stint --json cluster
 stint -q group pause mail --reason 'the first leader' || fail 'pause'
-await 10 'the leader logs the pause' says 'broker' grep -l command=GROUP "$home"/broker.?.log
+await 'the leader logs the pause' says 'broker' grep -l command=GROUP "$home"/broker.?.log
 murder "${brokers[$(sed 's/.*\.\(.\)\.log$/\1/' "$home/said")]}"
-await 20 'another broker leads' tells 'the first leader'
+await 'another broker leads' tells 'the first leader'
 in_order 'began to lead$' 'the first leader, by ann$' 'began to lead, .* after the last write$'
 
 echo "e2e_events: $(grep -c '^  ' "$home/night.log") events of a night with three faults are in order"

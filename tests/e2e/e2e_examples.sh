@@ -4,6 +4,8 @@
 #
 #    STINT_BIN    directory of the programs and the library  (.build/release)
 #    PYTHON       any Python 3                               (python3)
+#
+#  Tier: sanitize
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit

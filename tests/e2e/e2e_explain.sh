@@ -3,12 +3,14 @@
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs                   (.build/release)
+#
+#  Tier: main
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_explain
 begin broker stint-broker --ephemeral --listen "$STINT_BROKER"
-await 20 'the broker answers' answers
+await 'the broker answers' answers
 advised=0
 
 #  Succeeds if explain names this gate, and sets $advice to the command that it advises.
@@ -26,10 +28,10 @@ is_done () { stint --json show "$1" 2> /dev/null | grep -q '"state":"done"'; }
 #  end of the task: follow TASK GATE [SED]
 follow ()
 {
-    await 20 "explain names $2 for task $1" is_held "$1" "$2"
+    await "explain names $2 for task $1" is_held "$1" "$2"
     advice=$(sed "${3:-}" <<< "$advice")
     begin advised bash -c "exec $advice"
-    await 20 "\"$advice\" helps against $2" is_done "$1"
+    await "\"$advice\" helps against $2" is_done "$1"
     advised=$((advised + 1))
 }
 
@@ -73,17 +75,17 @@ begin plain stint-worker far --exec cat
 begin map stint map far --split 1k "$home/lines"
 map=$last
 is_listed () { task=$(stint -q --json ls far 2> /dev/null | number task) && [ -n "$task" ]; }
-await 20 'the map has pushed' is_listed
-await 20 'explain names the need for files' is_held "$task" needs
+await 'the map has pushed' is_listed
+await 'explain names the need for files' is_held "$task" needs
 advice=${advice/FOLDER/"$home"}
 begin reader bash -c "exec ${advice/COMMAND/cat}"
-end 20 "$map"
+end "$map"
 [ "$code" -eq 0 ] || fail "\"$advice\" does not help: the map ended with $code"
 
 #  A program that puts off its task is asked for its reason
 begin later stint-worker later --exec 'echo "no licence" >&2; exit 75'
 task=$(stint push later x)
-await 20 'the task is put off' is_held later put_off
+await 'the task is put off' is_held later put_off
 says 'no licence' bash -c "$advice" || fail "\"$advice\" does not say why: $(cat "$home/said")"
 
 echo "$((advised + 2)) reasons why tasks wait, each ended by the command that explain advises"

@@ -13,6 +13,8 @@
 #
 #  In the second part a small tmpfs stays full. The broker must continue, refuse tasks until
 #  workers have made room, survive a kill, and complete each task exactly once.
+#
+#  Tier: system
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -79,7 +81,7 @@ client_is_quiet ()
 expect_death ()
 {
     local log=$home/broker.$lives.log lines
-    end 20 "$broker"
+    end "$broker"
     [ "$code" -eq 74 ] || fail "$1: the broker ended with exit code $code"
     lines=$(grep -vc -e ' info ' -e ' warning ' "$log")
     [ "$lines" -eq 1 ] || fail "$1: $lines lines of error: $(cat "$log")"
@@ -90,18 +92,18 @@ expect_death ()
 expect_recovery ()
 {
     local held
-    await 5 'the client is quiet' client_is_quiet
+    await 'the client is quiet' client_is_quiet
     kill -STOP "$client"
     read_progress
     start_broker
-    await 20 'the broker is up again' is_ready_or_dead
+    await 'the broker is up again' is_ready_or_dead
     log_has broker.ready || fail "$1: the broker does not start: $(cat "$home/broker.$lives.log")"
     held=$(sed -n 's/.*broker.ready.* tasks=\([0-9]*\).*/\1/p' "$home/broker.$lives.log")
     [ "$held" -ge $((accepted - taken)) ] ||
         fail "$1: $accepted accepted, $taken collected, but $held held"
     kill -CONT "$client"
     [ ${#workers[@]} -gt 0 ] || start_workers
-    end 70 "$client"
+    end "$client"
     [ "$code" -eq 0 ] || fail "$1: $(tail -n 1 "$home/client.log")"
     client=''
     printf '%-44s accepted %5d  held %5d\n' "$1" "$accepted" "$held"
@@ -116,7 +118,7 @@ clear_stage ()
     done
     workers=()
     kill -TERM "$broker"
-    end 20 "$broker"
+    end "$broker"
     [ "$code" -eq 0 ] || fail "the broker ended with exit code $code"
     rm -rf "${store:?}"/*
 }
@@ -131,7 +133,7 @@ fault ()
     start_broker LD_PRELOAD="$bin/io_fault.so" IO_FAULT_PATH="$store" IO_FAULT_CALL="$1" \
         IO_FAULT_NTH="$2" IO_FAULT_ERRNO="$3" IO_FAULT_FOREVER="$4" \
         IO_FAULT_COUNT="$home/count"
-    await 20 "$name: the broker starts" is_ready_or_dead
+    await "$name: the broker starts" is_ready_or_dead
     start_client $TASKS
     [ "$5" = 0 ] || start_workers
     expect_death "$name"
@@ -153,10 +155,10 @@ count ()
     start_broker LD_PRELOAD="$bin/io_fault.so" IO_FAULT_PATH="$store" IO_FAULT_CALL="$1" \
         IO_FAULT_COUNT="$home/count"
     start_client $TASKS
-    await 20 'all tasks are accepted' all_accepted
+    await 'all tasks are accepted' all_accepted
     pushing=$(cat "$home/count")
     start_workers
-    end 60 "$client"
+    end "$client"
     [ "$code" -eq 0 ] || fail "without a fault: $(tail -n 1 "$home/client.log")"
     working=$(cat "$home/count")
     echo "$1: $pushing calls to accept $TASKS tasks, $working to end them"
@@ -188,17 +190,17 @@ fill_disk ()
     mounted=$home/disk
     mkdir "$store"
     start_broker
-    await 20 'the broker starts' is_ready_or_dead
+    await 'the broker starts' is_ready_or_dead
     head -c 32M /dev/zero > "$home/disk/others" 2> /dev/null
     start_client $MANY
-    await 60 'the disk is full' disk_is_full
+    await 'the disk is full' disk_is_full
     read_progress
     start_workers
     nap 1000
     murder "$broker"
     start_broker
-    await 20 'the broker is up again on the full disk' is_ready_or_dead
-    end 120 "$client"
+    await 'the broker is up again on the full disk' is_ready_or_dead
+    end "$client"
     [ "$code" -eq 0 ] || fail "full disk: $(tail -n 1 "$home/client.log")"
     client=''
     clear_stage

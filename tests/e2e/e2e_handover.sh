@@ -3,6 +3,8 @@
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs  (.build/release)
+#
+#  Tier: main
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -25,7 +27,7 @@ can_lose ()
 }
 
 begin alone stint-broker --ephemeral --listen "$alone"
-await 20 'the single broker answers' answers
+await 'the single broker answers' answers
 says 'this broker runs alone' stint cluster || fail "$(cat "$home/said")"
 [ $code -eq 0 ] || fail "stint cluster ends with $code at a single broker"
 says 'runs alone' stint cluster handover || fail "$(cat "$home/said")"
@@ -33,7 +35,7 @@ says 'runs alone' stint cluster handover || fail "$(cat "$home/said")"
 
 export STINT_BROKER=ipc://$home/broker.1,ipc://$home/broker.2,ipc://$home/broker.3
 for index in 1 2 3; do start_broker $index; done
-await 20 'one of three brokers may be lost' can_lose 1
+await 'one of three brokers may be lost' can_lose 1
 says 'survives the loss of 1 more broker' stint cluster || fail "$(cat "$home/said")"
 says 'cluster of 3, all well' stint status || fail "$(cat "$home/said")"
 says 'no broker of the cluster has this address' stint cluster handover ipc:///nowhere ||
@@ -56,7 +58,7 @@ for index in 1 2 3 1; do
 done
 seq -f 'line %.0f' 2000 >&$lines
 exec {lines}>&-
-end 60 "$map"
+end "$map"
 [ $code -eq 0 ] || fail "the map ends with $code"
 for _ in 1 2 3 4 5; do seq -f 'LINE %.0f' 2000; done | cmp - "$home/output" ||
     fail 'a result is missing or wrong'
@@ -66,11 +68,11 @@ says ' leads' stint cluster handover || fail "$(cat "$home/said")"
 leader=$(stint ping)
 leader=${leader%% *}
 murder "${brokers[${leader##*.}]}"
-await 20 'the broker is missed' says '2 of 3 brokers run' stint status
+await 'the broker is missed' says '2 of 3 brokers run' stint status
 says 'if one more broker is lost' stint cluster || fail "$(cat "$home/said")"
 gone=$(sed -n 's/ *gone .*//p' "$home/said")
 says 'does not run' stint cluster handover "$gone" || fail "$(cat "$home/said")"
 start_broker "${leader##*.}"
-await 20 'the broker is back' can_lose 1
+await 'the broker is back' can_lose 1
 
 echo "stint cluster, and five changes of the leader without a lost or doubled result; $SECONDS s"

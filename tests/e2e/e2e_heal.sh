@@ -8,6 +8,8 @@
 #
 #  Each line of the input is a task. No damaged line may reach a worker, the cluster goes on,
 #  and in the end each task has its correct result.
+#
+#  Tier: system
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -29,7 +31,7 @@ start_broker ()
 stop_broker ()
 {
     kill "${brokers[$1]}"
-    end 20 "${brokers[$1]}"
+    end "${brokers[$1]}"
     [ "$code" = 0 ] || fail "broker $1 has exited with $code"
 }
 
@@ -81,22 +83,22 @@ let_lead ()
 
 expect_healed ()
 {
-    await 30 "broker $1 finds the damage" logged "$1" 'store.damaged.*'"$2"
-    await 60 "broker $1 gets other blocks" logged "$1" cluster.renewed
-    await 60 'all brokers vote and have all blocks' is_whole
+    await "broker $1 finds the damage" logged "$1" 'store.damaged.*'"$2"
+    await "broker $1 gets other blocks" logged "$1" cluster.renewed
+    await 'all brokers vote and have all blocks' is_whole
 }
 
 echo "SEED=$seed"
 #  A new broker takes the first free address, so number 1 gets the first one
 for index in 1 2 3; do
     start_broker $index
-    await 20 "broker $index has its address" test -S "$home/link.$index"
+    await "broker $index has its address" test -S "$home/link.$index"
 done
-await 20 'three brokers are a cluster' is_whole
+await 'three brokers are a cluster' is_whole
 for ((line = 10001; line <= 10000 + LINES; line++)); do echo "line $line of the input"; done \
     > "$home/input"
 stint -q map upper --batch words --detach < "$home/input" > /dev/null || fail 'no tasks were pushed'
-await 20 'all brokers have the tasks' is_whole
+await 'all brokers have the tasks' is_whole
 
 #  A broker that is not the leader finds damage at its start
 find_leader || fail 'no leader'
@@ -114,29 +116,29 @@ for ((kill = 0; kill < ${KILLS:-5}; kill++)); do
     chance 1500
     nap "$drawn"
 done
-await 60 'all brokers vote and have all blocks' is_whole
+await 'all brokers vote and have all blocks' is_whole
 
 #  The file with its vote is damaged
 before=$(grep -c cluster.renewed "$home/broker.$one.log")
 murder "${brokers[$one]}"
 printf '#' | dd of="$home/store.$one/stint.cluster" bs=1 seek=60 conv=notrunc status=none
 start_broker $one
-await 60 "broker $one gets other blocks" logged $one cluster.renewed
-await 60 'all brokers vote and have all blocks' is_whole
+await "broker $one gets other blocks" logged $one cluster.renewed
+await 'all brokers vote and have all blocks' is_whole
 
 #  A new leader reads a payload for a worker, and finds it damaged. The process goes on
 find_leader || fail 'no leader'
 one=$((leader % 3 + 1))
 before=$(grep -c cluster.renewed "$home/broker.$one.log")
-await 10 "the file of broker $one has the line" has_line $one 10009
+await "the file of broker $one has the line" has_line $one 10009
 damage $one 10009
-await 30 "broker $one leads" let_lead $one
+await "broker $one leads" let_lead $one
 begin worker stint-worker upper --slots 4 --lines --coproc 'sed -u s/line/LINE/'
 stint -q --timeout 60s map upper --batch words < "$home/input" > "$home/output" ||
     fail 'a task has failed'
 sed s/line/LINE/ "$home/input" | cmp - "$home/output" || fail 'a result is wrong'
-await 60 "broker $one gets other blocks" logged $one cluster.renewed
-await 60 'all brokers vote and have all blocks' is_whole
+await "broker $one gets other blocks" logged $one cluster.renewed
+await 'all brokers vote and have all blocks' is_whole
 ! has_ended "${brokers[$one]}" || fail "broker $one has ended"
 
 #  Two damaged stores of three: nothing is deleted, and the third one can go on alone
@@ -145,7 +147,7 @@ for index in 1 2; do
     damage $index 10010
     before=$(grep -c store.damaged "$home/broker.$index.log")
     start_broker $index
-    await 30 "broker $index finds the damage" logged $index store.damaged
+    await "broker $index finds the damage" logged $index store.damaged
 done
 start_broker 3
 nap 3000

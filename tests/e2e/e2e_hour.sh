@@ -5,6 +5,8 @@
 #    STINT_BIN    directory of the programs                           (.build/release)
 #
 #  The person on call reads only the first five lines, and types only the commands below them.
+#
+#  Tier: system
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -70,7 +72,7 @@ has_events ()
 }
 
 begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER"
-await 20 'the broker answers' answers
+await 'the broker answers' answers
 
 #  These last as long as the others, and are no trouble: a leader that has often changed, a
 #  lock and a task of which nothing is known, and a task that reports its progress
@@ -86,7 +88,7 @@ hour_push unknown 1
 
 hour_begin
 hour_await
-await 20 'each cause is one line' is_one_line_each
+await 'each cause is one line' is_one_line_each
 head -n 2 "$home/lines" | grep -cE "${line[files]}|${line[worker]}" | grep -q 2 ||
     fail 'the causes with the most tasks are not the first'
 eval "$(commands files 'show the input')" | grep -q /srv/photos/ || fail 'the input is not shown'
@@ -100,8 +102,8 @@ eval "$(commands files 'show the input')" | grep -q /srv/photos/ || fail 'the in
 for name in notify second; do
     begin "$name" stint notify --all --every 200ms --hold 1ms --gap 1ms
 done
-await 20 'nine causes are told' has_lines notify 9 '^(FAILS|waits|stopped) '
-await 20 'eight alerts have begun' has_events 8 alert_began
+await 'nine causes are told' has_lines notify 9 '^(FAILS|waits|stopped) '
+await 'eight alerts have begun' has_events 8 alert_began
 
 order=()
 while [ ${#line[@]} -gt 0 ]; do
@@ -112,7 +114,7 @@ while [ ${#line[@]} -gt 0 ]; do
     for cause in "${mended[@]}"; do heed "$cause"; done
     for cause in "${mended[@]}"; do unset "line[$cause]"; done
     order+=("${#mended[@]}")
-    await 20 "only the other causes are left after ${mended[*]}" is_one_line_each
+    await "only the other causes are left after ${mended[*]}" is_one_line_each
 done
 
 says '^nothing needs a person' stint alerts || fail "something is left: $(cat "$home/said")"
@@ -120,6 +122,6 @@ says '^nothing needs a person' stint alerts || fail "something is left: $(cat "$
 has_lines notify 9 '^(FAILS|waits|stopped) ' || fail 'a cause was told twice'
 has_events 8 alert_began || fail 'an alert has begun twice'
 #  So soon after its start, the broker is sure only of dead tasks and pauses
-await 20 'the ends of dead tasks are in the history' has_events '[2-8]' alert_ended
+await 'the ends of dead tasks are in the history' has_events '[2-8]' alert_ended
 
 echo "9 causes are 9 lines, told once, and mended from the first five in rounds of ${order[*]}"

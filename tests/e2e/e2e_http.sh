@@ -5,6 +5,8 @@
 #    STINT_BIN    directory of the programs                       (.build/release)
 #    HTTP_SECONDS how long brokers and servers are killed         (4)
 #    ONLY         only tests with this in their names             (optional)
+#
+#  Tier: sanitize
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -20,7 +22,7 @@ for part in "${parts[@]}"; do
     pids+=("$last")
 done
 for at in "${!parts[@]}"; do
-    end $((100 + ${HTTP_SECONDS:-0})) "${pids[at]}"
+    TEST_TIMEOUT=$((TEST_TIMEOUT + ${HTTP_SECONDS:-0})) end "${pids[at]}"
     log=$home/${parts[at]}.log
     [ "$code" = 0 ] || { cat "$log"; echo "e2e_http: FAILED: ${parts[at]}"; exit 1; }
     count=$((count + $(sed -n 's/^Ran \([0-9]*\) .*/\1/p' "$log")))

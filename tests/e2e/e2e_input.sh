@@ -3,6 +3,8 @@
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs                   (.build/release)
+#
+#  Tier: main
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit

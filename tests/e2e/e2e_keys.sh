@@ -7,6 +7,8 @@
 #  The second machine is a network namespace in a user namespace, so that no root
 #  privileges are needed. The second machine shares the disk with the broker's machine,
 #  but uses only the folder to which the key file is copied.
+#
+#  Tier: system
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -63,7 +65,7 @@ refused ()
 printf '127.0.0.1 localhost\nfd00::1 six\n' > "$home/hosts"
 begin beta unshare -n -u sleep 600
 beta=$last
-await 5 'the other machine is there' there_is
+await 'the other machine is there' there_is
 ip link set lo up &&
     ip link add name beta type veth peer name eth0 netns "$beta" &&
     ip address add 10.0.1.1/24 dev beta && ip link set beta up &&
@@ -77,7 +79,7 @@ give hands --role worker --serve 'thumbs,etl-*'
 give boss --role operator
 begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER" --listen 'tcp://*:5570'
 broker=$last
-await 10 'the broker answers' answers
+await 'the broker answers' answers
 
 #  With only the key file, pushing, working and locking succeed
 on_beta stint -k beta.key ping > /dev/null || fail 'beta cannot reach the broker'
@@ -107,7 +109,7 @@ six=$!
 alive[$six]=1
 [ "$(stint push far6 hello --wait --timeout 20s)" = hello ] || fail 'no worker comes over IPv6'
 kill -TERM "$six"
-end 10 "$six"
+end "$six"
 
 #  Clients in other languages can use the key file, too
 cat > "$there/client.py" <<'END'
@@ -154,12 +156,12 @@ refused 77 'does not know this key (beta, ' stint -k former.key lock nightly -- 
 #  A revoked key is refused, and its worker reconnects when the key is accepted again
 stint -q key revoke hands || fail 'the key is not revoked'
 refused 77 'does not know this key (hands, ' stint -k hands.key ping
-await 10 'the worker says why it is refused' grep -q 'broker.unreachable' "$home/worker.log"
+await 'the worker says why it is refused' grep -q 'broker.unreachable' "$home/worker.log"
 mv "$STINT_KEYS/hands.revoked" "$STINT_KEYS/hands.key"
 [ "$(on_beta stint -k beta.key push thumbs again --wait --timeout 20s)" = AGAIN0 ] ||
     fail 'the worker did not come back'
 kill -TERM "$worker"
-end 10 "$worker"
+end "$worker"
 
 #  The key of the broker itself is renewed: each machine changes to the new one when it wants
 renewed=$home/renewed.key
@@ -169,7 +171,7 @@ restart ()
 {
     begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER" --listen "tcp://*:$1"
     broker=$last
-    await 10 'the broker answers again' answers
+    await 'the broker answers again' answers
 }
 restart 5570
 on_beta stint -k beta.key ping > /dev/null || fail 'an old key file is refused during the renewal'
@@ -189,7 +191,7 @@ sed 's/\x00accept4\x00/\x00nobody4\x00/g; s/\x00accept\x00/\x00nobody\x00/g' "$b
     > "$home/bin/stint-broker"
 chmod +x "$home/bin/stint-broker"
 begin plain "$home/bin/stint-broker" --store "$home/plain" --listen 'tcp://*:5571'
-await 10 'a plain port is told' grep -q 'port.plain' "$home/plain.log"
+await 'a plain port is told' grep -q 'port.plain' "$home/plain.log"
 on_beta stint -b tcp://10.0.1.1:5571 -k renewed.key ping > /dev/null ||
     fail 'beta cannot reach a broker with a plain port'
 echo 'a second machine with a key pushes, works and locks; without one it hears why not'

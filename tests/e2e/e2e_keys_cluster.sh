@@ -3,6 +3,8 @@
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs  (.build/release)
+#
+#  Tier: system
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -31,7 +33,7 @@ start_broker ()
     begin "broker.$1" stint-broker --store "$home/store.$1" --keys "$home/keys.$1" \
         --heartbeat 250ms --cluster "$list" --listen "tcp://127.0.0.1:$((port + 10 + $1))"
     brokers[$1]=$last
-    await 20 "broker $1 has an address" has_address "$1"
+    await "broker $1 has an address" has_address "$1"
 }
 has_address () { grep -q 'cluster\.' "$home/broker.$1.log" 2> /dev/null; }
 
@@ -68,24 +70,24 @@ on 1 -q init --address "$doors" || fail 'no broker key'
 on 1 -q new admin --role operator -o "$home/admin" || fail 'no admin'
 cp -a "$home/keys.1" "$home/keys.2" && cp -a "$home/keys.1" "$home/keys.3"
 for index in 1 2 3; do start_broker $index; done
-await 30 'the cluster has a leader' find_leader
-await 20 'all brokers know the first key' grep -q '^valid' "$home/keys.$other/cluster.news"
+await 'the cluster has a leader' find_leader
+await 'all brokers know the first key' grep -q '^valid' "$home/keys.$other/cluster.news"
 
 #  A new key, a change of its rights, and its end hold everywhere, on whichever machine they
 #  are made
 on "$other" new thief --push open -o "$home/thief" || fail 'no key'
 pushes thief open || fail "the leader does not know a key of another machine: $(cat "$home/out")"
-await 10 'all machines have the key' all thief valid
+await 'all machines have the key' all thief valid
 sed -i 's/push = .*/push = "closed"/' "$home/keys.$other/thief.key"
 touch -d '1960-01-01' "$home/keys.$other/thief.key"
-await 10 'the leader has the other rights' refused thief open 'may not push'
+await 'the leader has the other rights' refused thief open 'may not push'
 pushes thief closed || fail 'the new right is missing'
 begin worker stint-worker closed -k "$home/admin" --exec 'sleep 0.2'
 on "$other" new hands --serve idle -o "$home/hands" || fail 'no key'
 begin hands stint-worker idle -k "$home/hands" --exec cat
-await 20 'a worker has connected with a key' serves idle 1
+await 'a worker has connected with a key' serves idle 1
 on "$other" revoke hands || fail 'the key is not revoked'
-await 10 'its connection ends at the leader' serves idle 0
+await 'its connection ends at the leader' serves idle 0
 on "$other" revoke thief || fail 'the key is not revoked'
 says 'all 3 brokers now refuse "thief" and close its connections'
 refused thief closed 'does not know this key|revoked' || fail "a revoked key: $(cat "$home/out")"
@@ -93,12 +95,12 @@ all thief revoked || fail 'a machine has the revoked key'
 
 #  A file from before does not make the key valid again
 for index in 1 2 3; do mv "$home/keys.$index/thief.revoked" "$home/keys.$index/thief.key"; done
-await 10 'the files are taken back' all thief revoked
+await 'the files are taken back' all thief revoked
 refused thief closed 'does not know this key|revoked' || fail "an old file: $(cat "$home/out")"
 
 #  A broker that was off learns of the change when it is back
 on "$leader" new late --push open -o "$home/late" || fail 'no key'
-await 10 'all machines have the key' all late valid
+await 'all machines have the key' all late valid
 murder "${brokers[$other]}"
 on "$leader" revoke late || fail 'the key is not revoked without one broker'
 says 'brokers that do not know it yet: tcp://127.0.0.1:'
@@ -113,8 +115,8 @@ on "$other" revoke admin
 says '"admin" is revoked on this machine only'
 mv "$home/keys.$other/admin.revoked" "$home/keys.$other/admin.key"
 start_broker "$other"
-await 20 'the broker learns of the revoked key' all late revoked
-await 20 'and all others of the new one' all alone valid
+await 'the broker learns of the revoked key' all late revoked
+await 'and all others of the new one' all alone valid
 all admin valid || fail 'a key was lost'
 #  A broker that cannot write to its folder says so, and refuses a revoked key all the same
 if [ "$(id -u)" != 0 ]; then

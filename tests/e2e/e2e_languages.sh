@@ -8,6 +8,8 @@
 #
 #  Each task says what its handler does: it returns text, raises, returns a number, blocks the
 #  interpreter, or forks. Each client checks that each of its tasks ends as it should, once.
+#
+#  Tier: clients
 
 # tests/e2e/scene.sh assigns variables that are used here.
 # shellcheck disable=SC2154
@@ -60,7 +62,7 @@ all_ended ()
 
 start_broker
 for index in "${!ways[@]}"; do start_worker "$index"; done
-await 20 'the broker answers' answers
+await 'the broker answers' answers
 for index in 1 2; do
     begin "client.python$index" "$PYTHON" tests/chaos/any_client.py "$seed$index" "$seconds" "${ways[@]}"
     clients+=("$last")
@@ -72,9 +74,9 @@ while [ $SECONDS -lt "$seconds" ]; do
     nap $((1000 + drawn))
     kill_one
 done
-await 150 'all clients end' all_ended
+await 'all clients end' all_ended
 for client in "${clients[@]}"; do
-    end 1 "$client"
+    end "$client"
     [ "$code" -eq 0 ] || fail "a client has found a mistake"
 done
 for log in "$home"/client.*.log; do

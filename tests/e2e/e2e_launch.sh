@@ -6,6 +6,8 @@
 #
 #  The shell command of this test starts the worker in the background on the same machine,
 #  and exits.
+#
+#  Tier: system
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -38,7 +40,7 @@ start_pool ()
 stop_pool ()
 {
     kill -TERM "$pool"
-    end 20 "$pool"
+    end "$pool"
     [ "$code" -eq 0 ] || fail "the pool ended with exit code $code"
 }
 
@@ -62,8 +64,8 @@ bursts ()
     for number in 1 2; do
         seq 24 | stint map burst > "$home/out" 2> "$home/map.log" || fail "burst $number"
         seq 24 | cmp -s - "$home/out" || fail "results of burst $number"
-        await 20 'all workers have left' status_is workers 0
-        await 20 'the pool knows it' says bursts '-> 0 workers (left)' "$number"
+        await 'all workers have left' status_is workers 0
+        await 'the pool knows it' says bursts '-> 0 workers (left)' "$number"
     done
     says bursts '-> 4 workers' || fail 'there never were four workers'
     [ "$(status lost)$(status retried)" = 00 ] || fail 'a task was ended'
@@ -76,15 +78,15 @@ bursts ()
 successor ()
 {
     start_pool first "$here" --min 2
-    await 20 'both workers are there' status_is workers 2
+    await 'both workers are there' status_is workers 2
     : > "$home/none"
     murder "$pool"
     start_pool second "echo \$STINT_WORKER >> $home/none" --min 2
-    await 20 'the first pool is gone' says broker worker.lost
+    await 'the first pool is gone' says broker worker.lost
     #  Both workers, the pool and its client, and stint status
-    await 20 'the second pool is there' status_is sessions 5
+    await 'the second pool is there' status_is sessions 5
     stop_pool
-    await 20 'they have left' have_ended
+    await 'they have left' have_ended
     [ ! -s "$home/none" ] || fail "the second pool has launched $(cat "$home/none")"
     echo 'ok: a pool takes over what one of its name has left, and ends it'
 }
@@ -95,16 +97,16 @@ explains () { stint explain burst | grep -q "$1"; }
 nobody ()
 {
     start_pool fails 'echo "no such host" >&2; exit 7' --min 1
-    await 20 'it is said' says fails 'far/1 could not be launched, exit 7; .* in 1s'
-    await 20 'clients are told' explains 'the pool far cannot start any: exit 7: no such host'
+    await 'it is said' says fails 'far/1 could not be launched, exit 7; .* in 1s'
+    await 'clients are told' explains 'the pool far cannot start any: exit 7: no such host'
     stop_pool
     start_pool waits "echo \$\$ >> $launched; exec sleep 1000" --min 1 --launch-limit 1s
-    await 20 'it is given up' says waits 'far/1 has not connected within 1s; .* in 1s'
-    await 20 'its line is ended' have_ended
+    await 'it is given up' says waits 'far/1 has not connected within 1s; .* in 1s'
+    await 'its line is ended' have_ended
     kill -TERM "$pool"
     kill -INT "$pool"
-    end 20 "$pool"
-    await 20 'no line is left' have_ended
+    end "$pool"
+    await 'no line is left' have_ended
     echo 'ok: who cannot be launched, and who does not come, is tried again later'
 }
 
@@ -112,7 +114,7 @@ nobody ()
 # shellcheck disable=SC2016
 here='sh -c "exec $STINT_LAUNCH" & echo $! >> '$launched
 begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER"
-await 20 'the broker answers' answers
+await 'the broker answers' answers
 bursts
 successor
 nobody

@@ -3,6 +3,8 @@
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs               (.build/release)
+#
+#  Tier: system
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -80,33 +82,33 @@ fails ()
     stint push stay "$payload" --attempts 1 --wait "$@" > "$home/out" 2>&1 &&
         fail "$payload: it ended well"
     grep -q -- "$words" "$home/out" || fail "$payload: no '$words' in: $(cat "$home/out")"
-    await 10 "nothing is left of '$payload'" are_gone
+    await "nothing is left of '$payload'" are_gone
     echo "ok: $words: nothing is left"
 }
 
 begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER"
-await 20 'the broker answers' answers
+await 'the broker answers' answers
 start_worker stay --memory-limit 200M -- "$home/stay" '{}'
 
 task=$(stint push stay cancelled) || fail 'push'
-await 10 'all of the program is there' are_there
+await 'all of the program is there' are_there
 stint -q cancel "$task" || fail 'cancel'
-await 10 'nothing is left of a cancelled task' are_gone
+await 'nothing is left of a cancelled task' are_gone
 echo 'ok: cancelled: nothing is left'
 
 fails 'time limit of 0.5 s' late --time-limit 500ms
 fails 'memory exhausted' memory
 
 [ "$(stint push stay leave --wait)" = 'left 4' ] || fail 'it did not end well'
-await 10 'nothing is left of a program that ended well' are_gone
+await 'nothing is left of a program that ended well' are_gone
 echo 'ok: ended well: nothing is left'
 
 stint push stay stopped > /dev/null || fail 'push'
-await 10 'all of the program is there' are_there
+await 'all of the program is there' are_there
 kill -TERM "$worker"
-await 10 'it says what the next one does' grep -q 'a second signal ends them' "$home/worker.log"
+await 'it says what the next one does' grep -q 'a second signal ends them' "$home/worker.log"
 kill -TERM "$worker"
-end 10 "$worker"
+end "$worker"
 are_gone || fail "$found processes are left of a worker that has ended"
 echo 'ok: its worker is stopped: nothing is left'
 
@@ -119,14 +121,14 @@ have_gone ()
 
 start_worker killed --min 1 --max 1 -- "$home/stay" '{}'
 task=$(stint push killed worker) || fail 'push'
-await 10 'all of the program is there' are_there
+await 'all of the program is there' are_there
 mapfile -t left < <(list_left)
 read -r member _ < "/proc/$worker/task/$worker/children"
 kill -9 "$member"
-await 10 'nothing is left of a killed worker' have_gone "${left[@]}"
+await 'nothing is left of a killed worker' have_gone "${left[@]}"
 stint -q cancel "$task" || fail 'cancel'
 kill -TERM "$worker"
-end 10 "$worker"
+end "$worker"
 are_gone || fail "$found processes are left of a pool that has ended"
 echo 'ok: its worker is killed: nothing is left'
 #  Systemd and containers send SIGTERM to all processes at once, in any order.
@@ -146,7 +148,7 @@ has_program ()
 task=$(stint push together x) || fail 'push'
 for first in program worker; do
     start_worker together --exec 'exec sleep 1000'
-    await 10 'the program is there' has_program
+    await 'the program is there' has_program
     if [ $first = program ]; then
         kill -TERM "$program"
         nap 100
@@ -154,8 +156,8 @@ for first in program worker; do
     else
         kill -TERM "$worker" "$program"
     fi
-    end 10 "$worker"
-    await 10 "the task is free, and no attempt was used up: the $first was told first" is_free
+    end "$worker"
+    await "the task is free, and no attempt was used up: the $first was told first" is_free
 done
 echo 'ok: SIGTERM to the worker and its programs costs no attempt'
 echo "6 ends of a program that starts $most processes: none is left"

@@ -3,6 +3,8 @@
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs                 (.build/release)
+#
+#  Tier: main
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -125,12 +127,12 @@ grep -q "$ended" "$home/talk" || fail "a map with a late broker says: $(cat "$ho
 rm -f "$home/began"
 begin killed stint map --local -- sh -c 'echo > "$0"; exec sleep 300.25' "$home/began" ::: 1
 map=$last
-await 20 'a program runs' test -e "$home/began"
+await 'a program runs' test -e "$home/began"
 keeper=$(pgrep -P "$map")
 kill -9 "$(pgrep -P "$keeper" stint-worker)"
-end 20 "$map"
+end "$map"
 [ "$code" -eq 69 ] || fail "a map without its worker ended with $code"
-await 20 'nothing is left behind a killed worker' is_clean
+await 'nothing is left behind a killed worker' is_clean
 
 #  Ctrl-C and SIGKILL also end the programs
 for signal in INT KILL; do
@@ -138,10 +140,10 @@ for signal in INT KILL; do
     begin map env --default-signal=INT stint map --local -- \
         sh -c 'echo > "$0"; exec sleep 300.25' "$home/began" ::: 1 2
     map=$last
-    await 20 'a program runs' test -e "$home/began"
+    await 'a program runs' test -e "$home/began"
     kill -"$signal" "$map"
-    end 20 "$map"
-    await 20 "nothing is left behind SIG$signal" is_clean
+    end "$map"
+    await "nothing is left behind SIG$signal" is_clean
     ! pgrep -f 'sleep 300.25' > /dev/null || fail "a program outlives SIG$signal"
 done
 echo "map --local: as xargs, once each, and nothing is left behind Ctrl-C and SIGKILL; $SECONDS s"

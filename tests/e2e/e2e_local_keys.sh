@@ -3,6 +3,8 @@
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs               (.build/release)
+#
+#  Tier: system
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -25,7 +27,7 @@ logs () { grep -qs -- "$1" "$home/door.log"; }
 
 #  The broker starts without keys, and notices the first ones
 begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER"
-await 10 'the broker answers' answers
+await 'the broker answers' answers
 stint -q key init || fail 'key init'
 cd "$home/clients" || exit
 stint -q key new eye --role viewer -o eye.key || fail 'key new eye'
@@ -62,19 +64,19 @@ must 1 'may not push' node push.mjs eye.key
 
 #  Programs that hand on their rights
 begin door stint-door -k ann.key --listen "ipc://$home/door.sock" --listen-pirates none
-await 10 'the door finds the broker' logs broker.found
+await 'the door finds the broker' logs broker.found
 "$PYTHON" "$OLDPWD/tests/e2e/door_peers.py" "ipc://$home/door.sock" leave other 1
-await 10 'the door may not push' logs 'may not push'
+await 'the door may not push' logs 'may not push'
 
 take_ports
 begin web stint-web -k eye.key --token-file "$home/token" -l "127.0.0.1:$port"
-await 10 'the page answers' curl -fs -o /dev/null "http://127.0.0.1:$port/"
+await 'the page answers' curl -fs -o /dev/null "http://127.0.0.1:$port/"
 curl -s -H 'X-Stint: 1' -H 'Content-Type: application/json' -d '{"do": "pause", "group": "mail"}' \
     "http://127.0.0.1:$port/api/do" > "$home/said"
 stint status --json | grep -q '"paused":1' && fail "a viewer's page pauses: $(cat "$home/said")"
 
 #  A revoked key, and one of another broker
 stint -q key revoke ann || fail 'key revoke'
-await 10 'the revoked key is refused' says 'does not know this key' stint -k ann.key push mail hello
+await 'the revoked key is refused' says 'does not know this key' stint -k ann.key push mail hello
 must 77 'leave out -k' stint -k ann.key push mail hello
 echo "$scene: ok: keys limit the rights of stint, workers, doors, pages, Python and Node over ipc"

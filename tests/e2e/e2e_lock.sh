@@ -3,6 +3,8 @@
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs                   (.build/release)
+#
+#  Tier: system
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -41,7 +43,7 @@ for _ in 1 2 3 4; do
     adders+=("$last")
 done
 for adder in "${adders[@]}"; do
-    end 20 "$adder"
+    end "$adder"
     [ "$code" -eq 0 ] || fail "an adder ends with $code"
 done
 [ "$(cat "$FILE")" = 20 ] || fail "20 were added, and the sum is $(cat "$FILE")"
@@ -62,26 +64,26 @@ gives 65 lock seats -c 2 -- stint lock seats -c 2 -- stint lock seats -c 2 -- tr
 #  Other clients wait for the lock, or give up at once; a lock survives a kill of the broker
 STINT_USER=ann begin holder stint lock crane -- sh -c 'sleep 60 & wait'
 holder=$last
-await 10 'ann has the crane' there_are 1 held crane
+await 'ann has the crane' there_are 1 held crane
 gives 75 lock crane --no-wait -- true
 grep -q 'the lock "crane" is held by ann, for ' "$home/talk" || fail "not who: $(cat "$home/talk")"
 for time in 100ms 1ms; do gives 75 lock crane --wait "$time" -- true; done
 murder "$broker"
 begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER"
-await 20 'the broker is back' answers
-await 10 'ann is back' eval 'stint lock show crane 2> /dev/null | grep -q "^holds .* ann$"'
+await 'the broker is back' answers
+await 'ann is back' eval 'stint lock show crane 2> /dev/null | grep -q "^holds .* ann$"'
 gives 75 lock crane --wait 100ms -- true
 
 #  A suspended holder misses its heartbeats and loses the lock to another; it is told later
 begin next stint lock crane -- true
 next=$last
-await 10 'one waits' there_are 1 waiting crane
+await 'one waits' there_are 1 waiting crane
 kill -STOP "$holder"
 gives 0 lock break crane
-end 10 "$next"
+end "$next"
 [ "$code" -eq 0 ] || fail "the next holder ends with $code"
 kill -CONT "$holder"
-end 20 "$holder"
+end "$holder"
 [ "$code" -eq 125 ] || fail "who has lost its lock ends with $code"
 grep -q 'the lock "crane" is lost' "$home/holder.log" || fail 'it does not say so'
 
@@ -109,26 +111,26 @@ have_come ()
 # shellcheck disable=SC2016
 begin first examples/lock/lead.sh one:1 sh -c 'echo "$$" > "$0"; exec sleep 60' "$home/pid"
 first=$last
-await 10 'the first leads' is_led_by one:1
+await 'the first leads' is_led_by one:1
 begin second examples/lock/lead.sh two:2 sleep 60
-await 10 'the second waits' there_are 1 waiting leader
+await 'the second waits' there_are 1 waiting leader
 kill "$(cat "$home/pid")"
-await 10 'the second leads' is_led_by two:2
-end 10 "$first"
+await 'the second leads' is_led_by two:2
+end "$first"
 for party in 1 2 3 4 5; do
     begin party examples/lock/meet.sh steps 3
     parties[party]=$last
-    await 10 "$party have come" have_come "$party"
+    await "$party have come" have_come "$party"
 done
-for party in 1 2 3; do end 10 "${parties[party]}"; done
+for party in 1 2 3; do end "${parties[party]}"; done
 has_ended "${parties[4]}" && fail 'the fourth did not wait for the sixth'
 examples/lock/meet.sh steps 3 || fail 'the sixth waits'
-for party in 4 5; do end 10 "${parties[party]}"; done
+for party in 4 5; do end "${parties[party]}"; done
 
 #  A killed holder keeps its place for the delay
 begin killed stint lock dock --delay 500ms -- sleep 60
 killed=$last
-await 10 'the dock is held' there_are 1 held dock
+await 'the dock is held' there_are 1 held dock
 murder "$killed"
 gives 0 lock dock --wait 15s -- true
 gives 65 lock show dock
@@ -147,11 +149,11 @@ leaves_nothing ()
 {
     begin yard "${@:3}"
     holder=$last
-    await 10 'the work has begun' [ -s "$1" ]
+    await 'the work has begun' [ -s "$1" ]
     kill "-$2" "$holder"
     # shellcheck disable=SC2016
     gives 1 lock yard --wait 20s -- sh -c 'kill -0 "$(cat "$0")" 2> /dev/null' "$1"
-    end 10 "$holder"
+    end "$holder"
 }
 
 for signal in TERM HUP INT KILL; do
@@ -175,14 +177,14 @@ holds_in_a_task ()
     begin worker stint-worker hold --exec "exec stint lock ship --delay 60s -- sh -c 'sleep 60 & wait'"
     worker=$last
     task=$(stint push "$@" hold x) || fail 'no task'
-    await 10 'the task holds the lock' there_are 1 held ship
+    await 'the task holds the lock' there_are 1 held ship
 }
 
 is_next ()
 {
     gives 0 lock ship --wait 15s -- true
     kill -TERM "$worker" 2> /dev/null
-    end 10 "$worker"
+    end "$worker"
 }
 
 holds_in_a_task

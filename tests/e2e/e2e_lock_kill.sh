@@ -10,6 +10,8 @@
 #  lower than the last one, so that a holder which was suspended and has lost the lock
 #  cannot write any more. Tokens must increase from one holder to the next, and two
 #  clients must never be told at once that they hold a lock.
+#
+#  Tier: system
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -93,7 +95,7 @@ count ()
 mkdir "${locks[@]/#/$home/}"
 start_broker
 for place in 0 1 2 3 4 5; do start_holder $place; done
-for lock in "${locks[@]}"; do await 20 "$lock is held" has_lines "$home/$lock/held" 10; done
+for lock in "${locks[@]}"; do await "$lock is held" has_lines "$home/$lock/held" 10; done
 #  Continues until enough faults have occurred, and the register has refused a holder that
 #  had lost its lock.
 while [ $((murders + stops + deaths)) -lt "$kills" ] || [ "$(count refused)" -eq 0 ]; do
@@ -106,7 +108,7 @@ done
 let_go_on all
 for lock in "${locks[@]}"; do
     lines=$(wc -l < "$home/$lock/held")
-    await 20 "$lock is held again" has_lines "$home/$lock/held" $((lines + 10))
+    await "$lock is held again" has_lines "$home/$lock/held" $((lines + 10))
 done
 for pid in "${holders[@]}"; do murder "$pid"; done
 for lock in "${locks[@]}"; do judge "$lock"; done

@@ -13,6 +13,8 @@
 #  A machine is a network namespace with its own process namespace, in a user namespace, so
 #  that no root privileges are needed. A lost machine is silent: its network is down and its
 #  processes are stopped. The machines share only the folder with the input.
+#
+#  Tier: system
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -54,7 +56,7 @@ start_machine ()
     begin "machine$number" unshare -n sleep infinity
     machines[$number]=$last
     inside=(nsenter -t "$last" -n)
-    await 5 "machine $number is there" there_is "$number"
+    await "machine $number is there" there_is "$number"
     {
         ip link add "${links[$number]}" type veth peer name eth0 netns "$last" &&
             ip link set "${links[$number]}" master net0 up &&
@@ -108,10 +110,10 @@ lose_during ()
     stint mapreduce --out "$home/result" "$@" > "$home/names" 2> "$home/talk" &
     driver=$!
     alive[$driver]=1
-    await 3000 "$file has $lines lines" has_lines "$file" "$lines"
+    await "$file has $lines lines" has_lines "$file" "$lines"
     lost=${EPOCHREALTIME/./}
     lose_machine "$number"
-    end 3000 "$driver"
+    end "$driver"
     [ "$code" = 0 ] || fail "a lost machine ends the run: $code $(cat "$home/talk")"
     times+=" $(((${EPOCHREALTIME/./} - begun) / 1000000))"
     after+=" $(((${EPOCHREALTIME/./} - lost) / 1000000))"
@@ -119,7 +121,7 @@ lose_during ()
         fail "wrong lines after machine $number was lost: $(cat "$home/talk")"
     rm -r "$home/result"
     replace_machine "$number"
-    await 20 'the machine is replaced' has_workers 2
+    await 'the machine is replaced' has_workers 2
 }
 
 python3 examples/large/make_data.py "$home/in" "$size" "$seed" > "$home/made" || fail 'no input'
@@ -142,10 +144,10 @@ join -t "$tab" <(cat "$home"/in/orders/* | sort -S 256M -t "$tab" -k 1,1) \
 
 started=0 times='' after=''
 begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER" "${notice[@]}"
-await 20 'the broker answers' answers
+await 'the broker answers' answers
 start_machine 1
 start_machine 2
-await 20 'there are two workers' has_workers 2
+await 'there are two workers' has_workers 2
 
 bytes=$(cat "$home"/in/text/* | wc -c)
 split=$((bytes / 20 + 1))  # 20 pieces or more, and less than 64 MB

@@ -7,6 +7,8 @@
 #  A machine is a network namespace with its own process namespace, in a user namespace, so
 #  that no root privileges are needed. The machines share only the disk, and each has a
 #  network link to the broker's machine.
+#
+#  Tier: system
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -48,7 +50,7 @@ make_machine ()
 {
     begin "$1" unshare -n -u sleep 600
     machines[$1]=$last
-    await 5 "$1 is there" there_is "$1"
+    await "$1 is there" there_is "$1"
     ip link add name "$1" type veth peer name eth0 netns "${machines[$1]}" &&
         ip address add "10.0.$2.1/24" dev "$1" && ip link set "$1" up &&
         on "$1" hostname "$1" && on "$1" ip address add "10.0.$2.2/24" dev eth0 &&
@@ -88,26 +90,26 @@ begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER"
 begin sshd "$PYTHON" -W ignore "$home/sshd.py" "$home"
 make_machine beta 1
 make_machine gamma 2
-await 20 'both machines work' have_workers beta gamma
+await 'both machines work' have_workers beta gamma
 
 touch "$home/out"
 stint map --unordered far <(seq 400) > "$home/out" 2> "$home/map.log" &
 map=$!
 alive[$map]=1
-await 10 'beta has done some' has_done beta 20
+await 'beta has done some' has_done beta 20
 ip link set beta down
-await 10 'beta is missed' have_workers gamma
+await 'beta is missed' have_workers gamma
 done_before=$(grep -c 'beta$' "$home/out")
 ip link set beta up
-await 20 'beta is back' have_workers beta gamma
-await 10 'beta has done more' has_done beta $((done_before + 20))
-end 120 "$map"
+await 'beta is back' have_workers beta gamma
+await 'beta has done more' has_done beta $((done_before + 20))
+end "$map"
 [ "$code" -eq 0 ] || fail "the map ended with exit code $code"
 cut -d ' ' -f 1 "$home/out" | sort -n | cmp - <(seq 400) || fail 'the results are not right'
 
 kill -TERM "${workers[beta]}"
-end 10 "${workers[beta]}"
+end "${workers[beta]}"
 [ "$code" -eq 0 ] || fail "the worker on beta ended with exit code $code"
-await 5 'beta has left' have_workers gamma
+await 'beta has left' have_workers gamma
 [ "$(find "$home" -name 'stint-ssh-*' | wc -l)" = 1 ] || fail 'beta has not cleaned up'
 echo "400 tasks on two machines, one of them cut off: $(grep -c 'beta$' "$home/out") and $(grep -c 'gamma$' "$home/out")"

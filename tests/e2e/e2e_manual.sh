@@ -3,6 +3,8 @@
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs and the library  (.build/release)
+#
+#  Tier: system
 
 # tests/e2e/scene.sh assigns variables that are used here.
 # shellcheck disable=SC2154

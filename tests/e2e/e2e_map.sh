@@ -10,6 +10,8 @@
 #  The output must always be that of xargs, byte for byte, and no task may start again after
 #  its result was recorded. The broker reports the attempt of each result, and the programs
 #  record all attempts that they start.
+#
+#  Tier: main
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -86,7 +88,7 @@ echo "SEED=$seed"
 start_broker
 start_worker 0
 start_worker 1
-await 20 'the broker answers' answers
+await 'the broker answers' answers
 while [ "$kills" -lt "$KILLS" ]; do
     rounds=$((rounds + 1))
     for ((at = 0; at < lines; at++)); do echo "round $rounds line $at $RANDOM"; done > "$home/in"
@@ -98,7 +100,7 @@ while [ "$kills" -lt "$KILLS" ]; do
         nap "$drawn"
         if [ "$kills" -lt "$KILLS" ] && ! has_ended "$map"; then kill_some; fi
     done
-    end 60 "$map"
+    end "$map"
     [ "$code" -eq 0 ] || fail "the map ended with $code: $(tail -n 3 "$home/map.log")"
     cmp "$home/wanted" "$home/out" || fail 'the output is not that of xargs'
     check_runs > "$home/again" || fail "$(head -n 3 "$home/again")"
@@ -106,7 +108,7 @@ while [ "$kills" -lt "$KILLS" ]; do
 
     #  Another repetition must print the same output, and start no task
     start_map
-    end 60 "$map"
+    end "$map"
     cmp "$home/wanted" "$home/out" || fail 'the output of a map that was over is another one'
     check_runs > "$home/again" || fail "$(head -n 3 "$home/again")"
     stint -q batch drop upper/album > "$home/dropped" 2>&1 || fail "$(cat "$home/dropped")"
@@ -119,14 +121,14 @@ stint -q group pause upper
 stint map upper --batch pair < "$home/in" > "$home/first" 2> "$home/first.log" &
 first=$!
 alive[$first]=1
-await 20 'the first map has pushed' has_pushed 60
+await 'the first map has pushed' has_pushed 60
 stint map upper --batch pair --window 2 < "$home/in" > "$home/second" 2> "$home/second.log" &
 second=$!
 alive[$second]=1
-await 20 'the second map continues' grep -q continues "$home/second.log"
+await 'the second map continues' grep -q continues "$home/second.log"
 stint -q group resume upper
 for map in "$first" "$second"; do
-    end 20 "$map"
+    end "$map"
     [ "$code" -eq 0 ] || fail "one of two maps ended with $code"
 done
 cat "$home/first" "$home/second" | cmp - <(cat "$home/in" "$home/in") ||

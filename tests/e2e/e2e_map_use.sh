@@ -3,6 +3,8 @@
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs                 (.build/release)
+#
+#  Tier: main
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -30,7 +32,7 @@ has_results ()
 }
 
 begin broker stint-broker --ephemeral --listen "$STINT_BROKER" --heartbeat 250ms
-await 20 'the broker answers' answers
+await 'the broker answers' answers
 #  The programs expand their own variables.
 #  shellcheck disable=SC2016
 begin worker stint-worker text --slots 2 --exec \
@@ -42,10 +44,10 @@ begin worker stint-worker text --slots 2 --exec \
 stint map text --window 10 --out "$home/early" "$home/list" 2> "$home/talk" &
 alive[$!]=1
 map=$!
-await 20 'the files of the other tasks' has_results "$home/early" 30
+await 'the files of the other tasks' has_results "$home/early" 30
 run 0 stint -q status
 touch "$home/go"
-end 20 "$map"
+end "$map"
 [ "$code" -eq 0 ] || fail "map --out ended with $code: $(cat "$home/talk")"
 cat "$home/early"/{1..31} | cmp - "$home/list" || fail 'the files are not the results'
 
@@ -97,11 +99,11 @@ rm "$home/go"
     head -n 1 > "$home/out"
 [ "$(cat "$home/out" "$home/code")" = $'one\n74' ] || fail "map | head: $(cat "$home/code")"
 talks '^stint: stopped, as nobody reads the results; cancelled tasks: [4-5]$'
-await 20 'no task is left' status_is ready 0
+await 'no task is left' status_is ready 0
 stint map text --batch kept 2> "$home/talk" <<< $'one\ntwo\nlate\nlate\nlate\nlate' | head -n 1 > "$home/out"
 talks 'cancel: stint batch cancel text/kept$'
 touch "$home/go"
-await 20 'the tasks of a batch with a name go on' \
+await 'the tasks of a batch with a name go on' \
     says '"done":6,.*"cancelled":0' stint --json batch show text/kept
 
 #  -j limits the tasks of a map without --local, too.
@@ -116,11 +118,11 @@ run 64 stint map --local --needs gpu=1 -- cat ::: 1
 
 #  A map tells what its tasks wait for.
 begin delayed stint map text --delay 1h "$home/first"
-await 20 'the delay is told' grep -q 'no task of this map runs now: next start in 59 min' "$home/delayed.log"
+await 'the delay is told' grep -q 'no task of this map runs now: next start in 59 min' "$home/delayed.log"
 begin unable stint map text --needs gpu=1 "$home/first"
-await 20 'the missing gpu is told' grep -q 'runs now: no connected worker offers gpu=1' "$home/unable.log"
+await 'the missing gpu is told' grep -q 'runs now: no connected worker offers gpu=1' "$home/unable.log"
 : > "$home/bar"
 begin shown env TERM=xterm script -qec "stint map text --needs gpu=1 '$home/first'" "$home/bar"
-await 20 'the progress display tells it' grep -q '0 running  no connected worker' "$home/bar"
+await 'the progress display tells it' grep -q '0 running  no connected worker' "$home/bar"
 
 echo "a map: files at once, no mixed results, and no work for nobody; $SECONDS s"

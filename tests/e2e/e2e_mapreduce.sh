@@ -4,6 +4,8 @@
 #
 #    STINT_BIN    directory of the programs                 (.build/release)
 #    SEED         repeats the words of the input
+#
+#  Tier: main
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -60,11 +62,11 @@ start_worker ()
     workers[$1]=$last
 }
 begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER" --heartbeat 250ms
-await 20 'the broker answers' answers
+await 'the broker answers' answers
 start_worker 1
 start_worker 2
 has_workers () { [ "$(stint --json group list 2> /dev/null | number workers)" = "$1" ]; }
-await 20 'there are two workers' has_workers 2
+await 'there are two workers' has_workers 2
 has_lines () { [ -e "$1" ] && [ "$(wc -l < "$1")" -ge "$2" ]; }
 
 #  One of them is killed between the two steps: only its pieces run again
@@ -73,12 +75,12 @@ wait_for_go="echo >> '$home/reduces'; until [ -e '$home/go' ]; do sleep 0.01; do
 stint mapreduce "${run[@]}" --reduce "$wait_for_go" "$home/in" > "$home/counts" 2> "$home/talk" &
 driver=$!
 alive[$driver]=1
-await 30 'the second step runs' has_lines "$home/reduces" 4
+await 'the second step runs' has_lines "$home/reduces" 4
 pieces=$(wc -l < "$home/maps")
 murder "${workers[2]}"
 rm -r "$home"/shelf2/stint-*
 touch "$home/go"
-end 60 "$driver"
+end "$driver"
 [ "$code" = 0 ] || fail "a lost worker ends the run: $code $(cat "$home/talk")"
 awk '{ print $2 "\t" $1 }' "$home/counts" > "$home/out"
 same "$home/words" 'the words are wrong after a worker was lost'
@@ -93,7 +95,7 @@ rm "$home/maps"
 stint mapreduce --batch words "${run[@]}" --count "$home/in" > /dev/null 2>&1 &
 driver=$!
 alive[$driver]=1
-await 30 'some pieces have ended' has_lines "$home/maps" 5
+await 'some pieces have ended' has_lines "$home/maps" 5
 murder "$driver"
 run 0 --batch words "${run[@]}" --count "$home/in"
 same "$home/words" 'the words are wrong after the command was killed'

@@ -3,6 +3,9 @@
 #  broker, and many small files. SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs                 (.build/release)
+#
+#  Tier: system
+#  Start: first
 
 # Programs of steps expand their own variables.
 # shellcheck disable=SC2016
@@ -35,13 +38,13 @@ grep -q 'a record contains a line break' "$home/talk" || fail "no reason: $(cat 
 
 #  A step that is tried again later says so at once
 begin later stint mapreduce --local --map 'echo no room; echo no room >&2; exit 75' "$home/unix"
-await 30 'the user is told of another attempt' grep -qs 'no room; trying again' "$home/later.log"
+await 'the user is told of another attempt' grep -qs 'no room; trying again' "$home/later.log"
 kill -INT "$last"
-end 30 "$last"
+end "$last"
 begin silent stint mapreduce --local --map 'cat > /dev/null; exit 75' "$home/unix"
-await 30 'the user is told the exit code' grep -qs 'exit code 75; trying again' "$home/silent.log"
+await 'the user is told the exit code' grep -qs 'exit code 75; trying again' "$home/silent.log"
 kill -INT "$last"
-end 30 "$last"
+end "$last"
 
 #  ---------------------------------------------------------------------------------
 #  Files of lost runs
@@ -58,7 +61,7 @@ exec {lock}<&-
 
 begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER"
 broker=$last
-await 20 'the broker answers' answers
+await 'the broker answers' answers
 begin worker stint-worker commands --slots 2 --exec 'stint execute'
 worker=$last
 
@@ -71,7 +74,7 @@ start_run ()
     begin run stint mapreduce --shuffle "$place" --split 50k --partitions 3 \
         --map 'read -r first; [ "$first" -lt 50000 ] || exec sleep 1000; cat' "$@" "$home/in"
     run=$last
-    await 30 'there are temporary files' has_files "$files"
+    await 'there are temporary files' has_files "$files"
 }
 has_files () { [ "$(find "$place" -type f | wc -l)" -ge "$1" ]; }
 is_clean () { [ -z "$(ls "$place")" ] && status_is ready 0 && status_is running 0; }
@@ -79,7 +82,7 @@ is_clean () { [ -z "$(ls "$place")" ] && status_is ready 0 && status_is running 
 #  The guard of a killed run cancels its tasks and deletes its files
 start_run 6
 murder "$run"
-await 30 'the files of a killed run are deleted, and its tasks cancelled' is_clean
+await 'the files of a killed run are deleted, and its tasks cancelled' is_clean
 
 #  So does one whose broker is away: it waits for the broker, and keeps no file of its caller open
 start_run 6 --timeout 3s
@@ -89,13 +92,13 @@ has_closed ()
     local files=("/proc/$guard/fd"/*)
     [ ${#files[@]} = 3 ]
 }
-await 10 'the guard has only its own files' has_closed
+await 'the guard has only its own files' has_closed
 murder "$broker"
 murder "$run"
 stint --timeout 7s -q ping 2> /dev/null && fail 'the broker is not away'
 begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER"
 broker=$last
-await 30 'the guard cleans up when the broker is back' is_clean
+await 'the guard cleans up when the broker is back' is_clean
 
 #  With --batch, the files remain for the next run
 start_run 6 --batch words
@@ -118,7 +121,7 @@ runs=("$place"/*)
 [[ ${#runs[@]} = 1 && ${runs[0]} = */stint-words-* ]] || fail "not only one run is left: ${runs[*]}"
 stint cancel --group commands > /dev/null 2>&1
 kill "$worker"
-end 30 "$worker"
+end "$worker"
 
 #  ---------------------------------------------------------------------------------
 #  Results that are too large for the broker, from a worker whose files only workers can read
@@ -144,16 +147,16 @@ stint mapreduce --quiet --partitions 1 --key 0 --reduce "echo >> '$home/reduces'
     until [ -e '$home/go' ]; do sleep 0.1; done; cat" "$home/in" > "$home/out" &
 run=$!
 alive[$run]=1
-await 60 'the second step runs' test -e "$home/reduces"
+await 'the second step runs' test -e "$home/reduces"
 kill -STOP "$run"
 touch "$home/go"
-await 60 'the second step ends' status_is running 0
+await 'the second step ends' status_is running 0
 murder "$worker"
 begin worker stint-worker commands --slots 2 --share 127.0.0.1:0 --share-dir "$home/shelf2" \
     --exec 'stint execute'
 worker=$last
 kill -CONT "$run"
-end 120 "$run"
+end "$run"
 [ "$code" = 0 ] || fail "a lost result ends the run: $code"
 sort "$home/in" | cmp - "$home/out" || fail 'the result of a large input is wrong'
 [ "$(wc -l < "$home/reduces")" -ge 2 ] || fail 'the result was not lost'
@@ -169,15 +172,15 @@ interrupt ()
     begin run stint mapreduce --partitions 1 --key 0 --reduce "echo >> '$home/reduces'
         until [ -e '$home/go' ]; do sleep 0.1; done; cat" "$@" "$home/in"
     run=$last
-    await 60 'the second step runs' test -e "$home/reduces"
+    await 'the second step runs' test -e "$home/reduces"
     stint group pause commands > /dev/null || fail 'the group cannot be paused'
     touch "$home/go"
-    await 60 'a task that fetches the result waits' status_is ready 1
+    await 'a task that fetches the result waits' status_is ready 1
     : > "$home/run.log"
     kill -INT "$run"
-    await 20 'the command says what it has done' grep -q stint: "$home/run.log"
+    await 'the command says what it has done' grep -q stint: "$home/run.log"
     stint group resume commands > /dev/null || fail 'the group cannot be resumed'
-    end 30 "$run"
+    end "$run"
     [ "$code" = 130 ] || fail "Ctrl-C ends the run with $code"
     ! grep -q 'continues at the broker' "$home/run.log" || fail "not true: $(cat "$home/run.log")"
 }

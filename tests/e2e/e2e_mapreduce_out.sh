@@ -3,6 +3,8 @@
 #  pieces that end anywhere. SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs                 (.build/release)
+#
+#  Tier: system
 
 # tests/e2e/scene.sh assigns variables that are used here; programs of steps expand their own ones.
 # shellcheck disable=SC2154,SC2016
@@ -16,7 +18,7 @@ unset AWS_PROFILE AWS_SESSION_TOKEN AWS_ENDPOINT_URL_S3 HADOOP_TOKEN
 mkdir -p "$TMPDIR" "$root/data/orders" "$root/data/text"
 tab=$'\t'
 begin server "$PYTHON" tests/e2e/remote_server.py "$root" --key AK:SK --user ann
-await 10 'the server starts' grep -qs web= "$home/server.log"
+await 'the server starts' grep -qs web= "$home/server.log"
 read -r _ s3 hdfs _ < "$home/server.log"
 export AWS_ENDPOINT_URL=${s3#s3=}
 hdfs=${hdfs#hdfs=}
@@ -90,7 +92,7 @@ none 'the options were checked'
 
 begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER"
 broker=$last
-await 20 'the broker answers' answers
+await 'the broker answers' answers
 mkdir -m 755 "$home/shelf"
 begin worker stint-worker commands --slots 2 --share 127.0.0.1:0 --share-dir "$home/shelf" \
     --exec 'stint execute'
@@ -147,7 +149,7 @@ tr '\0' ' ' < "/proc/$reader/cmdline" > "$home/line"
 grep -q 'read 0+\* bytes http' "$home/line" || fail "another process: $(cat "$home/line")"
 ! grep -qF "${url##*/}" "$home/line" || fail "all users see the secret: $(cat "$home/line")"
 exec {end}<&-
-end 10 "$reader"
+end "$reader"
 rm -r "$home/shelf/stint-own"
 
 #  Another command does not belong to the batch, and changes nothing there
@@ -179,13 +181,13 @@ twice=(stint mapreduce --batch twice --partitions 1 --key 0 "$home/many" --map
     "echo >> '$home/twice'; until [ -e '$home/go' ]; do sleep 0.1; done; cat")
 begin first "${twice[@]}"
 first=$last
-await 20 'the first command runs' test -s "$home/twice"
+await 'the first command runs' test -s "$home/twice"
 begin second "${twice[@]}"
-await 20 'the second one continues' grep -qs 'batch commands/twice continues' "$home/second.log"
+await 'the second one continues' grep -qs 'batch commands/twice continues' "$home/second.log"
 touch "$home/go"
-end 30 "$last"
+end "$last"
 [ "$code" = 0 ] || fail "the second command ends with $code"
-end 30 "$first"
+end "$first"
 [ "$code" = 75 ] || fail "the first command ends with $code"
 grep -q 'another command continues batch commands/twice' "$home/first.log" || fail 'it does not say why'
 run 0 '' "${twice[@]:2}"
@@ -224,29 +226,29 @@ run 1 'it was removed after this command had listed the input' --local -j 1 "${r
 begin paused stint mapreduce --split 20 --map "read -r first; [ \"\$first\" -lt 5 ] || exec sleep 1000" \
     "$home/many"
 paused=$last
-await 20 'a step has ended' has_run
+await 'a step has ended' has_run
 stint group pause commands > /dev/null || fail 'the group cannot be paused'
 kill -INT "$paused"
-end 60 "$paused"
+end "$paused"
 grep -q 'cancelled the tasks of this run' "$home/paused.log" || fail "not told: $(cat "$home/paused.log")"
 grep -q 'the next free worker deletes the temporary files in http://127.0.0.1:[0-9]*$' "$home/paused.log" ||
     fail "not told, or with a secret: $(cat "$home/paused.log")"
 stint group resume commands > /dev/null || fail 'the group cannot be resumed'
-await 20 'the files are deleted' has_no_run
+await 'the files are deleted' has_no_run
 
 #  After Ctrl-C without a broker, nothing is cancelled yet; the advice does it when the broker is back
 begin left stint mapreduce --timeout 1s --map "touch '$home/left'; exec sleep 1000" "$home/many"
 left=$last
-await 20 'a step runs' test -e "$home/left"
+await 'a step runs' test -e "$home/left"
 murder "$broker"
 kill -INT "$left"
-end 60 "$left"
+end "$left"
 cp "$home/left.log" "$home/talk"
 grep -q 'the broker has not cancelled the tasks' "$home/talk" || fail "what was cancelled? $(cat "$home/talk")"
 begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER"
-await 20 'the broker is back' answers
+await 'the broker is back' answers
 follow 'cancel them'
-await 30 'the task is cancelled' status_is running 0
+await 'the task is cancelled' status_is running 0
 
 #  ---------------------------------------------------------------------------------
 #  What the programs see

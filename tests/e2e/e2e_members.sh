@@ -3,6 +3,8 @@
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs  (.build/release)
+#
+#  Tier: system
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -28,7 +30,7 @@ start_broker ()
     begin "broker.$index" stint-broker --store "$home/store.$index" --heartbeat 250ms \
         --listen "ipc://$home/broker.$index" --cluster "$(places link "$@")" 9>&-
     brokers[index]=$last
-    await 20 "broker $index has its address" test -S "$home/link.$index"
+    await "broker $index has its address" test -S "$home/link.$index"
 }
 
 #  Fails unless a command ends with an exit code and prints a line: must CODE PATTERN COMMAND...
@@ -60,7 +62,7 @@ link=ipc://$home/link
 export STINT_BROKER
 STINT_BROKER=$(places broker 1 2 3 4 5)
 for index in 1 2 3; do start_broker $index 1 2 3; done
-await 20 'three brokers are a cluster' members 1 2 3
+await 'three brokers are a cluster' members 1 2 3
 
 #  A command that is impossible is refused with the reason
 must 65 'no broker runs there' stint cluster add "$link.4"
@@ -68,10 +70,10 @@ must 65 'already a member' stint cluster add "$link.2"
 must 65 'no broker of the cluster has this address' stint cluster remove "$link.4"
 begin stranger stint-broker --store "$home/store.6" --listen "ipc://$home/broker.6"
 stranger=$last
-await 20 'the single broker answers' stint -q -b "ipc://$home/broker.6" ping > /dev/null
+await 'the single broker answers' stint -q -b "ipc://$home/broker.6" ping > /dev/null
 stint -q -b "ipc://$home/broker.6" push other task > /dev/null || fail 'a push fails'
 kill -TERM "$stranger"
-end 20 "$stranger"
+end "$stranger"
 start_broker 6 1 2 3 6
 must 65 'tasks of its own' stint cluster add "$link.6"
 murder "${brokers[6]}"
@@ -96,7 +98,7 @@ must 0 "link.4 is a member" stint cluster add "$link.4"
 feed
 start_broker 5 1 2 3 5
 must 0 "link.5 is a member" stint cluster add "$link.5"
-await 20 'five brokers are a cluster' members 1 2 3 4 5
+await 'five brokers are a cluster' members 1 2 3 4 5
 
 #  Two are removed, one of them the leader. Both end, and do not come back by themselves
 feed
@@ -111,7 +113,7 @@ murder "${brokers[$second]}"
 must 0 "link.$second is no longer a member" stint cluster remove "$link.$second"
 start_broker "$second" 1 2 3
 for index in "$first" "$second"; do
-    end 20 "${brokers[$index]}"
+    end "${brokers[$index]}"
     [ "$code" -eq 0 ] || fail "removed broker $index ends with $code"
     grep -q 'cluster.removed' "$home/broker.$index.log" || fail "broker $index does not say why"
 done
@@ -119,7 +121,7 @@ rest=()
 for index in 1 2 3 4 5; do
     [ $index -eq "$first" ] || [ $index -eq "$second" ] || rest+=("$index")
 done
-await 20 'three brokers are left' members "${rest[@]}"
+await 'three brokers are left' members "${rest[@]}"
 
 #  All restart with the first list, which lacks members and names removed brokers
 feed
@@ -130,10 +132,10 @@ for index in "${rest[@]}"; do
         *) start_broker "$index" 1 2 3 ;;
     esac
 done
-await 30 'the cluster is back' members "${rest[@]}"
+await 'the cluster is back' members "${rest[@]}"
 feed
 exec 9>&-
-end 90 "$map"
+end "$map"
 [ "$code" -eq 0 ] || fail "the map ends with $code"
 for ((part = 0; part < parts; part++)); do seq -f 'LINE %.0f' 2000; done |
     cmp - "$home/output" || fail 'a result is missing or wrong'
@@ -152,7 +154,7 @@ gone ()
 {
     says "link.${others[0]} *gone" stint cluster
 }
-await 20 'a broker is gone' gone
+await 'a broker is gone' gone
 must 0 'no longer a member' stint cluster remove "$link.${others[1]}"
 must 65 'too few of the other brokers run' stint cluster remove "$link.${others[2]}"
 must 0 'no longer a member' stint cluster remove "$link.${others[0]}"
@@ -166,10 +168,10 @@ rm -r "$home"/store.*
 export STINT_BROKER=ipc://$home/broker.7
 begin single stint-broker --store "$home/store.7" --listen "$STINT_BROKER"
 single=$last
-await 20 'the single broker answers' stint -q ping > /dev/null
+await 'the single broker answers' stint -q ping > /dev/null
 stint -q push --delay 1d other moves > /dev/null || fail 'a push fails'
 kill -TERM "$single"
-end 20 "$single"
+end "$single"
 start_broker 7 7
 start_broker 8 7 8
 STINT_BROKER=$(places broker 7 8)

@@ -8,6 +8,8 @@
 #  The broker may use as much memory as its setting for payloads allows, plus 128 bytes
 #  per task, plus 64 MiB. Only its private memory counts: mapped pages of the store's file
 #  (column `mapped`) belong to the cache of the kernel, which reuses them when needed.
+#
+#  Tier: system
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -57,11 +59,11 @@ has_finished ()
 
 printf '%-28s %8s %8s %8s %8s\n' "$TASKS tasks of 1 KiB" 'own MiB' limit mapped ms
 start_broker
-await 20 'the broker answers' answers
+await 'the broker answers' answers
 began=$(now)
 begin fill crash_fill "$STINT_BROKER" many $TASKS 1024
-await 300 'all is pushed' watch "$last"
-end 5 "$last"
+await 'all is pushed' watch "$last"
+end "$last"
 [ "$code" -eq 0 ] || fail "$(cat "$home/fill.log")"
 status_is tasks $TASKS || fail "the broker holds $(status tasks) tasks"
 watch '' true
@@ -70,7 +72,7 @@ report 'pushed' $(($(now) - began))
 murder "$broker"
 began=$(now)
 start_broker
-await 60 'the broker is back' answers
+await 'the broker is back' answers
 took=$(($(now) - began))
 status_is tasks $TASKS || fail "the broker holds $(status tasks) tasks after its restart"
 watch '' true
@@ -80,7 +82,7 @@ report 'killed and started again' $took
 began=$(now)
 begin worker crash_worker "$STINT_BROKER" many 256 "$home/starts"
 begin worker crash_worker "$STINT_BROKER" many 256 "$home/starts"
-await 120 'a part of the tasks has ended' watch '' has_finished $((TASKS / 10))
+await 'a part of the tasks has ended' watch '' has_finished $((TASKS / 10))
 report 'a tenth of it done' $(($(now) - began))
 echo "$TASKS pending tasks of 1 KiB in ${BUDGET} MiB, 128 bytes each and 64 MiB;" \
     "served again $took ms after a kill"

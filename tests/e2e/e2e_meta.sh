@@ -3,6 +3,8 @@
 #  broker into the program of a worker, and back to the user. SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs                   (.build/release)
+#
+#  Tier: main
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -17,7 +19,7 @@ start ()
 {
     begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER"
     broker=$last
-    await 20 'the broker answers' answers
+    await 'the broker answers' answers
 }
 
 #  Expects a text in the output of a command: has TEXT COMMAND...
@@ -59,8 +61,8 @@ has 'customer=42' stint show "$task"
 has '"meta":{"customer":"42"' stint ls env --json
 begin refuser stint-worker late --exec 'exit 65'
 stint --timeout 20s wait "$follower" 2> /dev/null && fail 'the task has not failed'
-await 10 'the broker logs the trace' grep -q "task.dead.*id=$follower .*$trace" "$home/broker.log"
-await 10 'the worker logs the trace' grep -q "task.failed.*$trace" "$home/refuser.log"
+await 'the broker logs the trace' grep -q "task.dead.*id=$follower .*$trace" "$home/broker.log"
+await 'the worker logs the trace' grep -q "task.failed.*$trace" "$home/refuser.log"
 
 #  A resident program gets the metadata if it asks for it
 cat > "$home/resident" << 'END'
@@ -100,7 +102,7 @@ start_member ()
     begin "broker.$1" stint-broker --store "$home/store.$1" --listen "ipc://$home/broker.$1" \
         --cluster "$list" --heartbeat 250ms
     member=$last
-    await 20 "broker $1 has its address" test -S "$home/link.$1"
+    await "broker $1 has its address" test -S "$home/link.$1"
 }
 
 is_whole ()
@@ -116,7 +118,7 @@ leads ()
 }
 
 for number in 1 2 3; do start_member $number; done
-await 30 'all brokers vote' is_whole
+await 'all brokers vote' is_whole
 begin baker stint-worker bread --exec cat
 ended=$(stint push bread --meta shop=ann rye) || fail 'the cluster takes no metadata'
 stint --timeout 20s wait "$ended" || fail "task $ended has failed"
@@ -124,8 +126,8 @@ waiting=$(stint push cake --meta shop=bob plum) || fail 'the cluster takes no me
 murder "$member"
 rm -r "$home/store.3" "$home/link.3"
 start_member 3
-await 30 'the empty broker has all blocks' is_whole
-await 30 'it leads' leads
+await 'the empty broker has all blocks' is_whole
+await 'it leads' leads
 has 'shop=ann' stint --timeout 20s show "$ended"
 has 'shop=bob' stint --timeout 20s show "$waiting"
 

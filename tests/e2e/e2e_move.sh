@@ -4,6 +4,8 @@
 #
 #    STINT_BIN    directory of the programs                   (.build/release)
 #    TASKS        simple tasks among them                     (20000)
+#
+#  Tier: system
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -30,7 +32,7 @@ both_answer () { old ping && new ping; } > /dev/null 2>&1
 
 begin old stint-broker --store "$home/store.old" --listen "$old"
 begin new stint-broker --store "$home/store.new" --listen "$new"
-await 20 'both brokers answer' both_answer
+await 'both brokers answer' both_answer
 
 #  One task of each kind. Some wait for tasks of groups that are exported after their own
 old group set mail max_attempts=3 backoff=500ms rate=10/s || fail 'no settings'
@@ -68,7 +70,7 @@ import_part ()
     exec {feed}<> "$home/pipe"
     begin import stint -b "$new" import "$home/pipe"
     head -n "$1" "$home/tasks" >&"$feed"
-    await 20 "the new broker $2" "$2"
+    await "the new broker $2" "$2"
     murder "$last"
     exec {feed}>&-
 }
@@ -115,7 +117,7 @@ END_OF_PYTHON
 #  They run in their order at the new broker
 begin worker stint-worker mail,zoo,attic -b "$new" --slots 3 --offers gpu=1 --exec cat
 none_waits () { [ -z "$(new ls zoo --state blocked --json; new ls attic --state blocked --json)" ]; }
-await 20 'tasks that waited can run' none_waits
+await 'tasks that waited can run' none_waits
 
 #  Results are for other programs
 stint -b "$new" --timeout 20s wait 1 > /dev/null || fail 'the first task has failed'
@@ -149,10 +151,10 @@ new push tight first > /dev/null || fail 'the group is full too early'
 echo '{"group":"tight","payload":"second","unique":"x"}' > "$home/second"
 since=${EPOCHREALTIME/./}
 begin import stint -b "$new" import "$home/second"
-await 20 'the broker refuses a task' refused
+await 'the broker refuses a task' refused
 [ "$found" -le $(((${EPOCHREALTIME/./} - since) / 20000 + 1)) ] || fail "$found attempts at once"
 new group set tight max_tasks=2 || fail 'the limit stays'
-end 20 "$last"
+end "$last"
 [ "$code" = 0 ] || fail "a group that was full: exit $code"
 
 #  A schedule goes on at the new broker: each of its times is served once, by one of both. A
@@ -164,13 +166,13 @@ old schedule set idle beat @hourly > /dev/null || fail 'no schedule'
 old schedule pause idle || fail 'the schedule is not paused'
 old schedule set live loud @daily > /dev/null || fail 'no schedule'
 ran () { [ "$("$1" --json schedule list | grep '"pulse"' | number runs)" -ge "$2" ]; }
-await 20 'the schedule runs at the old broker' ran old 2
+await 'the schedule runs at the old broker' ran old 2
 old group drain beat || fail 'the group does not drain'
 stint -b "$old" export beat loud --settings > "$home/schedules" 2> "$home/said" || fail 'no export of schedules'
 grep -q '1 schedule can still run here, such as live' "$home/said" || fail "no warning: $(cat "$home/said")"
 has 'created 4 schedules' stint -b "$new" import "$home/schedules"
 has 'were imported before' stint -b "$new" import "$home/schedules"
-await 20 'the schedule runs at the new broker' ran new 3
+await 'the schedule runs at the new broker' ran new 3
 new --json schedule list > "$home/later"
 old --json schedule list > "$home/earlier"
 "$PYTHON" - "$home/first" "$home/earlier" "$home/later" << 'END_OF_PYTHON' || fail "schedules: $(cat "$home/later")"
@@ -206,6 +208,6 @@ push mail missed
 push bulk --after "$task" late
 cat <&"$feed" > "$home/live"
 grep -q '"payload":"late"' "$home/live" && fail 'a task waits for one that is not in the file'
-await 10 'the export tells what is missing' grep -q '1 task waits for .* left out' "$home/said"
+await 'the export tells what is missing' grep -q '1 task waits for .* left out' "$home/said"
 
 echo "e2e_move: ok: $((tasks + 13)) tasks"

@@ -3,6 +3,8 @@
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs  (.build/release)
+#
+#  Tier: system
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -29,14 +31,14 @@ port=5570
 for host in six-a six-b six-c; do
     begin "$host" stint-broker --store "$home/$host" --keys "$home/keys" --cluster "$list" \
         --listen "tcp://$host:$port"
-    await 20 "$host has its address" grep -q cluster.forming "$home/$host.log"
+    await "$host has its address" grep -q cluster.forming "$home/$host.log"
     port=$((port + 100))
 done
 is_whole ()
 {
     says 'survives the loss of 1 more broker$' stint --timeout 2s cluster
 }
-await 20 'three brokers are a cluster' is_whole
+await 'three brokers are a cluster' is_whole
 stint -q push --delay 1d bread six > /dev/null || fail 'a push fails'
 "$PYTHON" - > "$home/python.log" 2>&1 <<'END' || fail "Python: $(tail -n 1 "$home/python.log")"
 import sys

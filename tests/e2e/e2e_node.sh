@@ -7,6 +7,9 @@
 #    STINT_BIN    directory of the programs       (.build/release)
 #    NODE         the Node to test                (node)
 #    TYPES        directory with the types of Node        (/usr/share/nodejs/@types, of Debian)
+#
+#  Tier: clients
+#  Start: first
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -85,7 +88,7 @@ run_examples ()
         fail 'a shell cannot push a call'
     kill -TERM "${workers[@]}"
     for worker in "${workers[@]}"; do
-        end 10 "$worker"
+        end "$worker"
         [ "$code" = 0 ] || fail "a worker ends with exit code $code"
     done
 }
@@ -204,7 +207,7 @@ address=tcp://127.0.0.1:$port
 stint -q key init --address "$address" || fail 'the broker gets no key'
 stint -q key new beta --role operator > "$home/beta.key" || fail 'there is no key'
 begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER" --listen "$address"
-await 10 'the broker answers' answers
+await 'the broker answers' answers
 run_examples "$home/folder"
 (
     unset STINT_BROKER
@@ -227,7 +230,7 @@ for file in tests/node/*.test.mjs; do
 done
 count=0
 for file in "${!tests[@]}"; do
-    end 100 "${tests[$file]}"
+    end "${tests[$file]}"
     log=$home/$(basename "$file").log
     [ "$code" = 0 ] || fail "$file: $(grep -A 20 '^not ok' "$log")"
     count=$((count + $(grep -c '^ok' "$log")))

@@ -3,6 +3,9 @@
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs               (.build/release)
+#
+#  Tier: system
+#  Start: alone
 
 cd "$(dirname "$0")/../.." || exit
 SOAK_NAME=e2e_overload SOAK_SECONDS=20 exec bash tests/chaos/soak.sh

@@ -8,6 +8,8 @@
 #  The machine is a container that boots systemd. Its disk is an overlay over that of this
 #  system, kept in memory, and it has no network. This needs root; other users get only the
 #  checks before that.
+#
+#  Tier: packages
 
 set -u
 . tests/e2e/scene.sh e2e_packages
@@ -62,7 +64,7 @@ done
 
 disk=/
 if [ "${FULL:-}" = yes ]; then
-    sh tests/packages.sh system || fail 'mmdebstrap is missing'
+    sh tests/packages.sh mmdebstrap || fail 'mmdebstrap is missing'
     #  A new Debian with the packages of this list is used for a week.
     needed=systemd-sysv,dbus,python3-yaml,$(sed -n 's/^Inst \([^ ]*\).*/\1/p' "$home/apt.log" | grep -v stint | paste -sd,)
     disk=$PWD/.build/debian/$(cksum <<< "$needed" | cut -d ' ' -f 1)

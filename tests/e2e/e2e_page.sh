@@ -5,6 +5,9 @@
 #    STINT_BIN    directory of the programs                       (.build/release)
 #    ONLY         only tests with this in their names             (optional)
 #    PICTURES     a folder for pictures of all views              (optional)
+#
+#  Tier: clients
+#  Start: first
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -18,7 +21,7 @@ find_axe ()
 {
     checked='accessibility not checked: npm cannot get axe-core'
     if [ -n "$1" ]; then
-        end 70 "$1"
+        end "$1"
         [ "$code" = 0 ] && mv "$home/node_modules/axe-core" "$axe" || return
     fi
     export AXE=$axe/axe.min.js
@@ -48,7 +51,7 @@ axe=$PWD/.build/axe-core npm=
 printf 'limits\n    groups = 20000\n' > "$home/broker.zpl"
 begin broker stint-broker --config "$home/broker.zpl" --store "$home/store" --listen "$STINT_BROKER"
 export BROKER=$last
-await 10 'the broker answers' answers
+await 'the broker answers' answers
 take_ports
 export PAGE=http://127.0.0.1:$port/
 begin web stint-web --listen "127.0.0.1:$port" --token-file "$home/token"
@@ -65,7 +68,7 @@ begin lock stint lock deploy -- sleep 1000
 stint -q group set mail max_attempts=1 || fail 'no group is made'
 stint -q schedule set nightly report '0 3 * * *' > "$home/schedule" || fail 'no schedule is set'
 seq 1 100 | stint -q map report > "$home/mapped" || fail 'map fails'
-await 10 'stint-web answers' page_answers
+await 'stint-web answers' page_answers
 find_axe "$npm"
 
 "$PYTHON" tests/page/test_page.py --verbose ${ONLY:+-k "$ONLY"} > "$home/tests.log" 2>&1 ||

@@ -1,6 +1,8 @@
 #!/bin/bash
 #  Reads files in pieces with stint-data, as the usual programs have written them, and compares
 #  the pieces with the whole. SPDX-License-Identifier: MPL-2.0
+#
+#  Tier: system
 
 set -uo pipefail
 . tests/e2e/scene.sh e2e_pieces stint-data

@@ -4,6 +4,8 @@
 #
 #    STINT_BIN    directory of the programs               (.build/release)
 #    BURSTS       number of bursts, each of up to 100 tasks  (2)
+#
+#  Tier: main
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -13,7 +15,7 @@ bursts=${BURSTS:-2} pool='' first_most=0
 start_broker ()
 {
     begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER"
-    await 20 'the broker answers' answers
+    await 'the broker answers' answers
 }
 
 #  Prints how many workers the pool has, according to its last message "stint-worker:
@@ -52,7 +54,7 @@ burst ()
     [ "$first" -le "$first_most" ] || first_most=$first
     nap 500
     stint map burst < "$home/out" > /dev/null 2> "$home/map.log" || fail "burst $1, again"
-    await 30 'the pool is empty' members_are 0
+    await 'the pool is empty' members_are 0
     echo "ok: burst $1: $((2 * count)) tasks, the first began after $first ms"
 }
 
@@ -64,15 +66,15 @@ scale ()
         'date +%s%N >> '"$home"'/begun; read -r task; sleep 0.2; echo "$task";
          echo "$STINT_WORKER" >> '"$home"'/names'
     pool=$last
-    await 20 'the pool is there' status_is sessions 2
+    await 'the pool is there' status_is sessions 2
     for ((number = 1; number <= bursts; number++)); do burst $number; done
     grep -q -- '-> 8 workers' "$home/pool.log" || fail 'the pool never had eight workers'
     grep -qx 'pool/8' "$home/names" || fail 'workers of the pool have other names'
-    await 5 'no task has lost its worker' status_is lost 0
-    await 5 'no task was tried again' status_is retried 0
+    await 'no task has lost its worker' status_is lost 0
+    await 'no task was tried again' status_is retried 0
     [ "$(turns)" -le $((2 * bursts)) ] || fail "the pool turned round $(turns) times"
     kill -TERM "$pool"
-    end 10 "$pool"
+    end "$pool"
     [ "$code" -eq 0 ] || fail "the pool ended with exit code $code"
 }
 

@@ -3,6 +3,8 @@
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs                           (.build/release)
+#
+#  Tier: system
 
 # tests/e2e/scene.sh assigns variables that are used here.
 # shellcheck disable=SC2154
@@ -19,14 +21,14 @@ url=http://127.0.0.1:$port/jobs
 serve ()
 {
     begin "$1" "$PYTHON" tests/e2e/post_server.py "$2" "$secret" "${@:3}"
-    await 10 "$1 starts" grep -qs ready "$home/$1.log"
+    await "$1 starts" grep -qs ready "$home/$1.log"
 }
 
 #  Starts a worker whose log is named after its group: work GROUP OPTION...
 work ()
 {
     begin "$1" stint-worker "$@"
-    await 10 "the worker of $1 starts" grep -qs 'signed with' "$home/$1.log"
+    await "the worker of $1 starts" grep -qs 'signed with' "$home/$1.log"
 }
 
 #  A task ends with an exit code of stint and an output: ends CODE PATTERN GROUP PAYLOAD OPTION...
@@ -51,7 +53,7 @@ arrived ()
 }
 
 begin broker stint-broker --ephemeral --listen "$STINT_BROKER"
-await 10 'the broker starts' answers
+await 'the broker starts' answers
 serve app "$port"
 
 # The first worker creates a secret, and ignores the variables for proxies.
@@ -138,11 +140,11 @@ ends 1 'result is longer than' jobs '[{"raw":"HTTP/1.0 200 OK\r\n\r\n","size":67
 
 # The time limit and stint cancel close the connection.
 ends 1 'time limit of 1 s' jobs '[{"hang":1}]' --time-limit 1s --attempts 1
-await 10 'the late request ends' grep -q closed "$home/app.log"
+await 'the late request ends' grep -q closed "$home/app.log"
 task=$(stint push jobs '[{"hang":1}]')
-await 10 'the task arrives' arrived "$task"
+await 'the task arrives' arrived "$task"
 stint -q cancel "$task" || fail 'cancel'
-await 10 'the cancelled request ends' grep -q "closed task=$task$" "$home/app.log"
+await 'the cancelled request ends' grep -q "closed task=$task$" "$home/app.log"
 
 # A task whose time limit is shorter than a probe fails, and does not stop the worker.
 ends 1 'time limit of 0.001 s' jobs '[{"hang":1}]' --time-limit 1ms
@@ -151,29 +153,29 @@ ends 1 'time limit of 0.001 s' jobs '[{"hang":1}]' --time-limit 1ms
 for way in signal drain; do
     work $way --name $way --post "$url"
     task=$(stint push $way "[{\"gate\":\"$home/$way.open\",\"body\":\"finished\"}]" --attempts 1)
-    await 10 'the task arrives' arrived "$task"
+    await 'the task arrives' arrived "$task"
     if [ $way = signal ]; then kill "$last"; else stint -q worker drain $way; fi
-    await 10 'the worker drains' grep -q 'still running\|worker.draining' "$home/$way.log"
+    await 'the worker drains' grep -q 'still running\|worker.draining' "$home/$way.log"
     : > "$home/$way.open"
-    end 10 "$last"
+    end "$last"
     [ "$code $(stint result --timeout 30s "$task")" = '0 finished' ] || fail "$way: exit code $code"
 done
 
 # A second signal returns the task, and the attempt does not count.
 work twice --post "$url"
 task=$(stint push twice '[{"hang":1},{"body":"again"}]' --attempts 1)
-await 10 'the task arrives' arrived "$task"
+await 'the task arrives' arrived "$task"
 kill "$last"
-await 10 'the worker drains' grep -q 'still running' "$home/twice.log"
+await 'the worker drains' grep -q 'still running' "$home/twice.log"
 kill "$last"
-end 10 "$last"
+end "$last"
 begin twice stint-worker twice --post "$url"
 says again stint result --timeout 30s "$task" || fail "second signal: $(cat "$home/said")"
 
 # An application that cannot be reached costs no attempt.
 work down --slots 4 --post "http://127.0.0.1:$((port + 1))/jobs?token=hush"
 seq 50 | stint -q map down --attempts 1 --detach --batch down > /dev/null || fail 'push'
-await 10 'the broker knows why' says "cannot reach http://127.0.0.1:$((port + 1))/jobs" \
+await 'the broker knows why' says "cannot reach http://127.0.0.1:$((port + 1))/jobs" \
     stint explain down
 ! grep -q hush "$home/down.log" "$home/said" || fail 'the query is shown'
 serve late $((port + 1))
@@ -184,7 +186,7 @@ seq 50 | stint -q map down --attempts 1 --batch down | cmp - <(seq 50) ||
 : > "$secret.down"
 work proxied --slots 4 --post "$url/proxied"
 seq 50 | stint -q map proxied --attempts 2 --backoff 10ms --detach --batch proxied > /dev/null
-await 10 'the worker pauses' grep -q 'worker.paused.*is down: HTTP 502' "$home/proxied.log"
+await 'the worker pauses' grep -q 'worker.paused.*is down: HTTP 502' "$home/proxied.log"
 [ "$(count_log app '^POST /jobs/proxied')" -le 4 ] || fail 'tasks are sent to a proxy alone'
 rm "$secret.down"
 seq 50 | stint -q map proxied --attempts 2 --backoff 10ms --batch proxied | cmp - <(seq 50) ||
@@ -196,7 +198,7 @@ openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj 
 serve tls $((port + 2)) "$home/tls.pem" "$home/tls.key"
 work unknown --post "https://127.0.0.1:$((port + 2))/"
 stint -q push unknown hello > /dev/null
-await 10 'the certificate is refused' grep -q 'worker.paused.*certificate' "$home/unknown.log"
+await 'the certificate is refused' grep -q 'worker.paused.*certificate' "$home/unknown.log"
 ! grep -q POST "$home/tls.log" || fail 'a task was sent to an unknown server'
 CURL_CA_BUNDLE=$home/tls.pem work known --post "https://127.0.0.1:$((port + 2))/"
 ends 0 hello known hello
@@ -207,6 +209,6 @@ XDG_CONFIG_HOME=$home/none work pool --max 2 --post "$url" --post-secret-file "$
     --post-type application/json
 ends 0 '^Content-Type: application/json$' pool '[{"show":1}]'
 kill "$last"
-end 10 "$last"
+end "$last"
 
 echo "e2e_post: ok: $(count_log app ^POST) requests, $SECONDS s"

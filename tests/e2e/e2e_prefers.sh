@@ -3,6 +3,8 @@
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs                   (.build/release)
+#
+#  Tier: system
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -32,7 +34,7 @@ program='read -r text; [ "$text" != hold ] || until [ -e "$GO" ]; do sleep 0.05;
 for host in ares hera zeus; do
     STINT_HOST=$host HOST_HERE=$host begin worker stint-worker count --exec "$program"
 done
-await 20 'three workers' all_are_there
+await 'three workers' all_are_there
 
 #  Tasks go to the machine that they name, or to one of several
 for host in hera ares zeus hera; do
@@ -48,12 +50,12 @@ found=$(echo x | stint push -w count --prefers host=mars --prefers-for 1h --time
 
 #  A task waits for a busy worker, says so, does not hold up others, and then takes any
 echo hold | stint push -q count --needs host=hera - > /dev/null
-await 20 'hera is busy' hera_is_busy
+await 'hera is busy' hera_is_busy
 long=$(echo x | stint push count --prefers host=hera --prefers-for 1h -)
 found=$(echo x | stint push -w count --timeout 10s -)
 [ "$found" != hera ] || fail 'hera did two things'
 #  hera first returns tasks that it had taken ahead
-await 20 'the task waits for hera' waits_for_hera "$long"
+await 'the task waits for hera' waits_for_hera "$long"
 stint show "$long" | grep -q 'any worker gets it' || fail "$(stint show "$long")"
 stint ls count --json | grep -q '"prefers_until_ms":' || fail "$(stint ls count --json)"
 found=$(echo x | stint push -w count --prefers host=hera --prefers-for 300ms --timeout 10s -)

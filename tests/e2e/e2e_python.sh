@@ -4,6 +4,9 @@
 #
 #    STINT_BIN    directory of the programs       (.build/release)
 #    ONLY         only tests with this in their names   (optional)
+#
+#  Tier: clients
+#  Start: first
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -56,7 +59,7 @@ for file in tests/python/test_*.py; do
     tests[$file]=$last
 done
 for file in "${!tests[@]}"; do
-    end 300 "${tests[$file]}"
+    end "${tests[$file]}"
     [ "$code" -eq 0 ] || failed+=" $file"
 done
 [ -z "$failed" ] || fail "tests in$failed"

@@ -9,6 +9,9 @@
 #  The interface of the library is checked without the sources of the releases. The rest needs
 #  the history of the repository. The programs of a release are built once, without
 #  optimization, which takes 20 s on two processors.
+#
+#  Tier: clients
+#  Start: first
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -57,7 +60,7 @@ exchange ()
     must held "$clients/stint" lock crane -- echo held
     "$clients/stint" -q group pause "$group" || fail "$group: pause"
     "$clients/stint" status | grep -q "$group" || fail "$group: status"
-    kill "$last" && end 10 "$last"
+    kill "$last" && end "$last"
     [ "$code" -eq 0 ] || fail "the worker of $group ended with $code"
 }
 
@@ -73,7 +76,7 @@ try_http ()
     must '' "${curl[@]}" -H 'X-Stint: 1' -d ONE "$api/done/$receipt"
     says 'too old to check tokens' curl -s -H "Authorization: Bearer stint_$(printf %064d 1)" \
         -d two "$api/push/http" || fail "the broker of $1 takes any token"
-    kill "$last" && end 10 "$last"
+    kill "$last" && end "$last"
 }
 
 #  Tries the programs of a release with the present broker, and the other way round, over a
@@ -94,7 +97,7 @@ try_programs ()
         exchange "old-workers-$release-${STINT_BROKER%%:*}" "$old" "$bin"
     done
     for STINT_BROKER in "ipc://$home/$release.sock" "tcp://127.0.0.1:$((port + 1))"; do
-        await 10 "the broker of $release answers" answers
+        await "the broker of $release answers" answers
         exchange "old-broker-$release-${STINT_BROKER%%:*}" "$bin" "$bin"
     done
     try_http "$release"
@@ -102,17 +105,17 @@ try_programs ()
     if ! stint -q seen 2> /dev/null; then
         says 'too old to keep marks: upgrade it' stint note mail x || fail "a note at $release: $(cat "$home/said")"
         begin notify stint notify
-        await 10 'notify says what it cannot do' grep -q 'nobody can mark an alert as seen' "$home/notify.log"
+        await 'notify says what it cannot do' grep -q 'nobody can mark an alert as seen' "$home/notify.log"
         murder "$last"
     fi
-    kill "$broker" && end 10 "$broker"
+    kill "$broker" && end "$broker"
     #  The history that the present broker adds to a store does not prevent a way back
     STINT_BROKER=ipc://$home/$release.sock
     for broker in "$bin" "$old"; do
         begin "back-$release" "$broker/stint-broker" --store "$home/$release/store" \
             --listen "$STINT_BROKER"
-        await 10 "$broker opens the store of $release" answers
-        kill "$last" && end 10 "$last"
+        await "$broker opens the store of $release" answers
+        kill "$last" && end "$last"
     done
     STINT_BROKER=$before
 }
@@ -135,7 +138,7 @@ fits "$home/gone.c" && fail 'a function of the library may disappear'
 take_ports
 begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER" --insecure \
     --listen "tcp://127.0.0.1:$port"
-await 10 'the broker answers' answers
+await 'the broker answers' answers
 
 #  Programs of each release with the present broker, and C programs with the present library
 tried='no release, because the history is missing'

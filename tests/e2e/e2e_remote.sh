@@ -4,6 +4,8 @@
 #
 #    STINT_BIN    directory of the programs                           (.build/release)
 #    SEED         repeats the choices of an earlier run
+#
+#  Tier: system
 
 # tests/e2e/scene.sh assigns variables that are used here.
 # shellcheck disable=SC2154
@@ -24,7 +26,7 @@ echo strange > "$root/b/deep/a b+c%20ü&=?#"
 echo secret > "$root/private/file"
 begin server "$PYTHON" tests/e2e/remote_server.py "$root" --key AK:SK/with+signs \
     --session TOKEN= --login ann:hush --user ann --delegation TICKET --page 2 --block 1000000
-await 10 'the server starts' grep -qs web= "$home/server.log"
+await 'the server starts' grep -qs web= "$home/server.log"
 read -r web s3 hdfs _ < "$home/server.log"
 web=${web#web=} hdfs=${hdfs#hdfs=}
 export AWS_ENDPOINT_URL=${s3#s3=}
@@ -223,7 +225,7 @@ openssl req -x509 -newkey rsa:2048 -nodes -days 2 -subj /CN=test -addext subject
     -keyout "$home/key.pem" -out "$home/certificate.pem" 2> "$home/said" || fail "$(cat "$home/said")"
 cat "$home/key.pem" "$home/certificate.pem" > "$home/tls.pem"
 begin tls "$PYTHON" tests/e2e/remote_server.py "$root" --tls "$home/tls.pem" --gateway
-await 10 'the server with TLS starts' grep -qs web= "$home/tls.log"
+await 'the server with TLS starts' grep -qs web= "$home/tls.log"
 read -r safe safe_s3 safe_hdfs _ < "$home/tls.log"
 safe=${safe#web=} safe_s3=${safe_s3#s3=} safe_hdfs=${safe_hdfs#hdfs=}
 refused 66 'certificate' stint-data read "0+* bytes $safe/b/numbers"
@@ -280,7 +282,7 @@ stalls ()
     compgen -G "$root/.uploads/*/1" > "$home/got" &&
         [ -n "$(find "$root/.uploads" -maxdepth 1 -type f)" ]
 }
-await 10 'the second part arrives' stalls
+await 'the second part arrives' stalls
 stint-data put "$home/large" s3://b/new/x || fail 'a second upload fails'
 [ -e "$(cat "$home/got")" ] || fail 'an upload has aborted another one'
 

@@ -3,6 +3,8 @@
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs                   (.build/release)
+#
+#  Tier: system
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -24,19 +26,19 @@ begin run stint run -g nobody ls
 begin map stint map nobody tests/e2e/scene.sh
 map=$last
 for name in push run map; do
-    await 20 "$name tells that there is no worker" grep -q 'group "nobody" waits: no worker serves the group' "$home/$name.log"
+    await "$name tells that there is no worker" grep -q 'group "nobody" waits: no worker serves the group' "$home/$name.log"
 done
 has_ended "$push" && fail 'it does not wait any more'
 
 #  A worker is there, but its program is not
 begin broken stint-worker broken --name 'broken one' --exec "$home/missing"
 begin unable stint map broken tests/e2e/scene.sh
-await 20 'map tells that the program is missing' \
+await 'map tells that the program is missing' \
     grep -q 'group "broken" waits: worker broken one .* cannot run its program: .*missing' "$home/unable.log"
 
 #  An interrupted map names its batch, and the commands to continue
 kill -INT "$map"
-end 20 "$map"
+end "$map"
 told map.log 'tasks continue at the broker$'
 told map.log 'cancel: stint batch cancel nobody/batch-[0-9a-f]+$'
 stint -q group set odd max_attempts=1 || fail 'no group'

@@ -7,6 +7,8 @@
 #
 #  The last line has the use of the worker from the push of the large task to its start, by
 #  the clocks of the programs. It is a measurement: a loaded machine lowers it.
+#
+#  Tier: system
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -32,14 +34,14 @@ export TIMES=$home/times
 #  shellcheck disable=SC2016
 begin worker stint-worker oven --name alpha --slots $slots --offers cpu=$slots -- bash -c \
     'read -r kind span; began=$EPOCHREALTIME; sleep "$span"; echo "$kind $began $EPOCHREALTIME" >> "$TIMES"'
-await 20 'the broker' answers
+await 'the broker' answers
 
 #  The first tasks have different times, so that the others do not end together
 LC_ALL=C awk -v small="${SMALL:-0.3}" -v slots=$slots 'BEGIN {
         for (n = 1; n <= 5000; n++)
             printf "small %.3f\n", small * (n <= slots ? n / slots : 0.9 + n * 37 % 21 / 100)
     }' | stint map -q oven --needs cpu=1 --detach > /dev/null || fail 'the flood was refused'
-await 60 'small tasks have run' has_run $((3 * slots))
+await 'small tasks have run' has_run $((3 * slots))
 
 #  When the machine stalls, all small tasks end together, and the large one needs no reservation
 round=0
@@ -48,10 +50,10 @@ until grep -q 'worker alpha \(is\|will be\) reserved for it.*; it should start i
     [ $((++round)) -le 10 ] || fail "explain has not told the start: $(sort -u "$home/explained")"
     pushed=$EPOCHREALTIME
     large=$(stint push oven --needs cpu=$slots 'large 0')
-    await 60 'the large task starts' large_has_started
+    await 'the large task starts' large_has_started
 done
 ran=$(wc -l < "$TIMES")
-await 60 'small tasks go on' has_run $((ran + slots))
+await 'small tasks go on' has_run $((ran + slots))
 stint --json status | grep -q '"ready":[1-9]' || fail 'the flood was over'
 
 #  No small task ran beside the large one

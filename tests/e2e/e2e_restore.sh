@@ -3,6 +3,8 @@
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs  (.build/release)
+#
+#  Tier: main
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -23,9 +25,9 @@ found ()
         begin "$1.$index" stint-broker --store "$home/$1.$index" --heartbeat 250ms \
             --listen "ipc://$home/broker.$index" --cluster "$(places link)"
         brokers[$index]=$last
-        await 20 "broker $index has its address" test -S "$home/link.$index"
+        await "broker $index has its address" test -S "$home/link.$index"
     done
-    await 30 'three brokers are a cluster' is_whole
+    await 'three brokers are a cluster' is_whole
 }
 
 is_whole ()
@@ -52,7 +54,7 @@ stint-broker --store "$home/new.2" --restore "$home/copy" > "$home/out" || fail 
 found new
 has 300 'the new cluster'
 stint -q cluster handover > "$home/out" 2>&1 || fail "no handover: $(cat "$home/out")"
-await 30 'another broker leads' is_whole
+await 'another broker leads' is_whole
 has 300 'the next leader'
 [ "$(stint push mail new)" -gt 301 ] || fail 'a number is given out twice'
 stint -q backup "$home/copy.2" || fail 'no backup of the new cluster'
@@ -76,9 +78,9 @@ refuses 'has 301 tasks'
 stint-broker --store "$home/single" --restore - < "$home/copy.2" > "$home/out" || fail 'no restore'
 STINT_BROKER=ipc://$home/single.sock
 begin single stint-broker --store "$home/single" --listen "$STINT_BROKER"
-await 20 'the single broker answers' answers
+await 'the single broker answers' answers
 has 301 'the single broker'
 begin worker stint-worker mail --exec cat
-await 60 'all tasks are done' status_is 'done' 301
+await 'all tasks are done' status_is 'done' 301
 
 echo "e2e_restore: ok, 300 tasks of a cluster restored into another and into a single broker"

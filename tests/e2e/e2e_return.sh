@@ -5,6 +5,8 @@
 #    STINT_BIN    directory of the programs               (.build/release)
 #    WORKERS      size of the pool                        (20; 100 in make proof)
 #    KILLS        kills of the broker                     (3; 20 in make proof)
+#
+#  Tier: system
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -25,7 +27,7 @@ start_pool ()
     begin pool stint-worker crowd --min "$workers" --max "$workers" --exec \
         'read -r task; sleep 1; while [ -e "$HOLD" ]; do sleep 0.1; done; echo "$task"'
     pool=$last
-    await 60 'all workers are there' status_is workers "$workers"
+    await 'all workers are there' status_is workers "$workers"
 }
 
 #  Succeeds when the given number of workers have completed a task since the last start of
@@ -54,9 +56,9 @@ kill_broker ()
     murder "$broker"
     since=${EPOCHREALTIME/./}
     start_broker
-    await 20 'all workers are back' status_is workers "$workers"
+    await 'all workers are back' status_is workers "$workers"
     spent=$(((${EPOCHREALTIME/./} - since) / 1000))
-    await 20 'each worker has ended a task' have_worked "$workers"
+    await 'each worker has ended a task' have_worked "$workers"
     sum=$((sum + spent))
     [ "$spent" -le "$longest" ] || longest=$spent
     echo "ok: kill $1: all back after $spent ms, and at work"
@@ -73,7 +75,7 @@ load ()
 
 end_load ()
 {
-    end 120 "$map"
+    end "$map"
     [ "$code" -eq 0 ] || fail "map ended with exit code $code"
     cmp -s "$home/in" "$home/out" || fail 'the results are not what went in'
     [ "$(status lost)$(status retried)" = 00 ] || fail 'an attempt was lost'
@@ -82,7 +84,7 @@ end_load ()
 come_back ()
 {
     load $((workers * kills * 4))
-    await 20 'each worker has ended a task' have_worked "$workers"
+    await 'each worker has ended a task' have_worked "$workers"
     for ((number = 1; number <= kills; number++)); do kill_broker $number; done
     end_load
 }
@@ -95,16 +97,16 @@ kill_pool ()
     [ "${#orphans[@]}" -eq "$workers" ] || fail "the pool has ${#orphans[@]} workers"
     touch "$HOLD"
     load "$workers"
-    await 20 'tasks run' status_is running "$workers"
+    await 'tasks run' status_is running "$workers"
     murder "$pool"
     rm "$HOLD"
     end_load
-    await 20 'the workers of a pool that was killed end' have_ended "${orphans[@]}"
+    await 'the workers of a pool that was killed end' have_ended "${orphans[@]}"
     echo "ok: $workers workers ended what they ran when their pool was killed, and left"
 }
 
 start_broker
-await 20 'the broker answers' answers
+await 'the broker answers' answers
 start_pool
 come_back
 kill_pool

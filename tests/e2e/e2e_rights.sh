@@ -3,6 +3,8 @@
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs               (.build/release)
+#
+#  Tier: main
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -36,7 +38,7 @@ stint -q key new shop --push mail -o "$home/shop.key" || fail 'no key'
 begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER" \
     --listen "tcp://127.0.0.1:$port"
 broker=$last
-await 10 'the broker answers' answers
+await 'the broker answers' answers
 
 for payload in 1 2 3; do
     stint push mail "$payload" > "$home/out" || fail 'no push'
@@ -54,9 +56,9 @@ stint -q key new hands --role worker --serve 'open,secret' -o "$home/hands.key" 
 begin worker env -u STINT_BROKER stint-worker open,secret -k "$home/hands.key" --exec cat
 [ "$(stint push open plans --wait --timeout 10s)" = plans ] || fail 'the worker does nothing'
 sed -i 's/serve = .*/serve = "open"/' "$STINT_KEYS/hands.key"
-await 10 'the worker is put out' status_is workers 0
+await 'the worker is put out' status_is workers 0
 stint push secret plans > "$home/out" || fail 'no push'
-await 10 'the worker says why' grep -q 'may not serve' "$home/worker.log"
+await 'the worker says why' grep -q 'may not serve' "$home/worker.log"
 has secret ready 1
 sed -i 's/serve = .*/serve = "open,secret"/' "$STINT_KEYS/hands.key"
 [ "$(stint wait --timeout 20s "$(cat "$home/out")" && stint result "$(cat "$home/out")")" = plans ] ||
@@ -89,7 +91,7 @@ key ann 65 result "$theirs"
 murder "$broker"
 begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER" \
     --listen "tcp://127.0.0.1:$port"
-await 10 'the broker answers again' answers
+await 'the broker answers again' answers
 key eve 0 result "$theirs"
 [ "$(cat "$home/out")" = SECRET ] || fail 'the result is lost to the key that has pushed the task'
 #  The scope of a key can change while it is in use
@@ -98,7 +100,7 @@ may_show ()
 {
     env -u STINT_BROKER STINT_KEY_FILE="$home/ann.key" "$bin/stint" show "$theirs" > "$home/out" 2>&1
 }
-await 10 'the key has the tasks of others' may_show
+await 'the key has the tasks of others' may_show
 key ann 0 show "$own"
 
 #  The last change of a key file holds: a key whose last group was removed may do nothing, and
@@ -116,15 +118,15 @@ grep -q "\"wide\" may push to all groups; name them with --push" "$home/talk" ||
     fail "it is not said that the key may push everywhere: $(cat "$home/talk")"
 may_push wide anywhere || fail 'a key for all groups may not push'
 sed -i '/push =/d' "$STINT_KEYS/ann.key" "$STINT_KEYS/wide.key"
-await 10 'a key without its last group may not push' may_not_push ann notes
-await 10 'a key without all groups may not push' may_not_push wide anywhere
+await 'a key without its last group may not push' may_not_push ann notes
+await 'a key without all groups may not push' may_not_push wide anywhere
 sed -i 's/push = .*/push = ""/' "$STINT_KEYS/desk.key"
-await 10 'an empty list is no group' may_not_push desk notes
+await 'an empty list is no group' may_not_push desk notes
 
 #  A key file of version 0.1.0 without groups keeps its meaning, and is marked; when its last
 #  list is removed while the broker runs, it gets empty lists
 sed -i '/push =\|serve =\|manage =/d; s/scope = .*/scope = "all"/' "$STINT_KEYS/desk.key"
-await 10 'the file gets empty lists' grep -q 'push = " "' "$STINT_KEYS/desk.key"
+await 'the file gets empty lists' grep -q 'push = " "' "$STINT_KEYS/desk.key"
 may_not_push desk notes || fail 'without any list the key has all groups'
 sed '/push =\|serve =\|manage =/d' "$STINT_KEYS/desk.key" > "$home/old" &&
     stint -q key revoke desk && mv "$home/old" "$STINT_KEYS/old.key"

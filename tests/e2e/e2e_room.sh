@@ -6,6 +6,9 @@
 #
 #  A leader whose disk is full lets another broker lead, so every task is accepted. It stores
 #  all blocks again once its disk has room. Only when all disks are full are tasks refused.
+#
+#  Tier: system
+#  Start: first
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -20,7 +23,7 @@ start_broker ()
     begin "broker.$1" stint-broker --store "$2/store.$1" --listen "ipc://$home/broker.$1" \
         --cluster "$list" --heartbeat 250ms
     brokers[$1]=$last
-    await 20 "broker $1 has its address" test -S "$home/link.$1"
+    await "broker $1 has its address" test -S "$home/link.$1"
 }
 
 look ()
@@ -68,13 +71,13 @@ head -c 1000000 /dev/urandom > "$home/payload"
 #  The first broker of the list leads at first
 start_broker 1 "$mounted"
 for index in 2 3; do start_broker $index "$home"; done
-await 20 'three brokers are a cluster' is_whole
+await 'three brokers are a cluster' is_whole
 grep -q '"leader":"[^"]*link.1"' "$home/view" || fail 'the broker on the small disk does not lead'
 for ((task = 0; task < 50; task++)); do
     push 20s || fail "task $task was refused: $(cat "$home/push.log")"
 done
 [ "$(yields)" = 1 ] || fail "$(yields) changes of the leader because of one full disk"
-await 10 'the cluster shows the full disk' is_full 1
+await 'the cluster shows the full disk' is_full 1
 
 #  A broker with a full disk cannot take over, and everything says so
 reason="$home/link.1 has a full disk"
@@ -92,17 +95,17 @@ is_told_why ()
 {
     ! push 2s && grep -q 'too many disks of its cluster' "$home/push.log"
 }
-await 20 'a push is told that the disks are full' is_told_why
+await 'a push is told that the disks are full' is_told_why
 says "^too few brokers can store new tasks.*$reason" stint cluster ||
     fail "stint cluster says: $(cat "$home/said")"
 rm "$mounted/rest"
 start_broker "$spare" "$home"
 ! has_ended "${brokers[1]}" || fail 'the broker with the full disk has ended'
 resize 400
-await 60 'the broker has all blocks once its disk has room' is_whole
+await 'the broker has all blocks once its disk has room' is_whole
 for index in 1 2 3; do
     kill -TERM "${brokers[$index]}"
-    end 20 "${brokers[$index]}"
+    end "${brokers[$index]}"
     [ "$code" -eq 0 ] || fail "exit code $code of broker $index"
 done
 
@@ -110,7 +113,7 @@ done
 rm -r "$mounted"/store.* "$home"/store.*
 resize 80
 for index in 1 2 3; do start_broker $index "$mounted"; done
-await 20 'three brokers are a cluster' is_whole
+await 'three brokers are a cluster' is_whole
 before=$(yields)
 task=0 refused=0
 #  A first refusal may come just before a broker leads that has room for a few more tasks
@@ -132,7 +135,7 @@ for index in 1 2 3; do
     ! has_ended "${brokers[$index]}" || fail "broker $index has ended"
 done
 resize 400
-await 30 'tasks are accepted again' push 2s
-await 30 'all brokers have all blocks' is_whole
+await 'tasks are accepted again' push 2s
+await 'all brokers have all blocks' is_whole
 echo "a full disk of three refused no task, three full disks refused them after $task;" \
     "$changes changes of the leader between them; $SECONDS s"

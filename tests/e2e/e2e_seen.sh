@@ -3,6 +3,8 @@
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs                           (.build/release)
+#
+#  Tier: system
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -27,7 +29,7 @@ told ()
 #  Waits until notify has looked at the alerts again: it repeats the dead task of "clock".
 look_again ()
 {
-    await 20 'notify repeats an alert' told $(($(count_log notify '^FAILS.*"clock"') + 3)) '^FAILS.*"clock"'
+    await 'notify repeats an alert' told $(($(count_log notify '^FAILS.*"clock"') + 3)) '^FAILS.*"clock"'
 }
 
 #  Lets a task die with an error: kill_task GROUP ERROR
@@ -42,14 +44,14 @@ fill ()
     stint -q group set "$1" max_tasks=1 || fail 'no group'
     stint -q push "$1" x --delay 1h > /dev/null || fail 'no push'
     begin refused stint push "$1" x --delay 1h
-    await 20 "$1 is full" says ' is full' stint alerts "$1"
+    await "$1 is full" says ' is full' stint alerts "$1"
 }
 
 start_broker ()
 {
     begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER"
     broker=$last
-    await 20 'the broker answers' answers
+    await 'the broker answers' answers
 }
 
 start_broker
@@ -65,7 +67,7 @@ has_begun ()
     curl -fsS -o /dev/null "http://127.0.0.1:$port/api/overview" 2> /dev/null
     says '1 task of "mail" is dead' stint events
 }
-await 20 'the history has the alert' has_begun
+await 'the history has the alert' has_begun
 murder "$web"
 
 #  Mistakes change nothing
@@ -86,7 +88,7 @@ stint -q drop --group mail --reason 'exit 77: bad address' || fail 'no drop'
 #  An alert is repeated until somebody has seen it, and again when that has expired
 kill_task clock tick
 begin notify stint notify --every 50ms --hold 1ms --gap 1ms --repeat 100ms --timeout 1s
-await 20 'notify repeats what nobody has seen' told 2 '^FAILS.*"mail"'
+await 'notify repeats what nobody has seen' told 2 '^FAILS.*"mail"'
 sees 0 'seen: 1 task of "mail" is dead.*, until .*09:00$' stint seen mail 'I call the <provider>' --until 9:00
 sees 0 'seen: ' stint seen mail 'I call the <provider>' --until 13h
 sees 2 '^seen  *1 task of "mail" is dead' stint alerts
@@ -100,13 +102,13 @@ count=$(count_log notify '"mail"')
 look_again
 [ "$(count_log notify '"mail"')" = "$count" ] || fail 'notify repeats what somebody has seen'
 stint -q seen mail --until 1s || fail 'no mark'
-await 20 'notify tells it when the mark has expired' told $((count + 1)) '"mail"'
+await 'notify tells it when the mark has expired' told $((count + 1)) '"mail"'
 
 #  The mark ends with its alert
 stint -q seen mail || fail 'no mark'
 stint -q drop --group mail || fail 'no drop'
-await 20 'the mark is gone' says 'there is no such mark' stint seen
-await 20 'notify tells the end' told 1 '^ended.*"mail"'
+await 'the mark is gone' says 'there is no such mark' stint seen
+await 'notify tells the end' told 1 '^ended.*"mail"'
 
 #  Maintenance silences what it explains: no other group, no dead task, and nothing before it
 sees 0 'maintenance: shop, until ' stint maintenance group shop 'new database'
@@ -121,12 +123,12 @@ for pattern in '^waits .*"later" is full' '^waits .*"other" is full' \
     grep -q "$pattern" "$home/said" || fail "no $pattern in: $(cat "$home/said")"
 done
 sees 0 '^planned ' stint alerts full:shop
-await 20 'notify tells what is not explained' told 1 '^waits.*"other" is full'
+await 'notify tells what is not explained' told 1 '^waits.*"other" is full'
 told 1 '^ *note by ann' || fail 'the note is not told'
 look_again
 told 1 '"shop" is full' && fail 'notify tells what maintenance explains'
 stint -q maintenance group shop --remove || fail 'the maintenance remains'
-await 20 'notify tells what is left after the maintenance' told 1 '"shop" is full'
+await 'notify tells what is left after the maintenance' told 1 '"shop" is full'
 
 #  notify remembers the maintenance of a broker while that is gone. Marks are durable
 stint -q maintenance broker 'new disk' || fail 'no maintenance'
@@ -141,6 +143,6 @@ sees 0 '^{"kind":"maintenance","alert":"","group":"","by":"ann","text":"new disk
 stint -q maintenance broker --remove || fail 'the maintenance remains'
 look_again
 murder "$broker"
-await 20 'notify tells of a broker that is gone' told 1 'the broker at'
+await 'notify tells of a broker that is gone' told 1 'the broker at'
 
 echo 'seen alerts are not repeated, notes are shown, and maintenance silences only what it explains'

@@ -22,6 +22,9 @@
 #
 #  A block without a session and without a reason is an error. The commands in the EXAMPLES
 #  of stint(1) only need valid arguments.
+#
+#  Tier: clients
+#  Start: first
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -81,7 +84,7 @@ done
 #  Waits for the server if a command has started stint-web.
 await_web ()
 {
-    [ "$1" != 'stint-web &' ] || await 10 'stint-web answers' curl -sfo /dev/null "http://$STINT_WEB_LISTEN/livez"
+    [ "$1" != 'stint-web &' ] || await 'stint-web answers' curl -sfo /dev/null "http://$STINT_WEB_LISTEN/livez"
 }
 
 #  Runs a command of a session, and compares its output with the expected output in
@@ -131,7 +134,7 @@ begin_session ()
     sessions=$((sessions + 1))
     [ "${1#stint-broker}" = "$1" ] || return 0
     begin broker stint-broker
-    await 10 'the broker answers' answers
+    await 'the broker answers' answers
 }
 
 #  Stops all processes. Workers exit without completing their tasks at the second signal.
@@ -142,7 +145,7 @@ end_session ()
         for pid in "${!alive[@]}"; do kill "$pid" 2> /dev/null; done
         nap 50
     done
-    for pid in "${!alive[@]}"; do end 20 "$pid"; done
+    for pid in "${!alive[@]}"; do end "$pid"; done
     cd "$root" || exit
 }
 

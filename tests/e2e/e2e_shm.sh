@@ -8,6 +8,8 @@
 #  Every result is compared. A process that may not create files of 128 MiB (ulimit -f) has
 #  no shared memory, and must work through the socket. If the script runs as root, it also
 #  starts broker, worker and client as three different users.
+#
+#  Tier: system
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -71,7 +73,7 @@ for file in "$home/many" "$home/few"; do
 done
 
 start_broker
-await 20 'the broker answers' answers
+await 'the broker answers' answers
 start_worker
 first=$last
 map_lines "$home/few"
@@ -81,19 +83,19 @@ shares "$first" || fail 'the worker has no shared memory'
 stint --timeout 60s map large --batch all "$home/many" > "$home/got" 2> "$home/map.log" &
 map=$!
 alive[$map]=1
-await 20 'some tasks are done' has_finished 40
+await 'some tasks are done' has_finished 40
 murder "$first"
 start_worker
 second=$last
-await 30 'more tasks are done' has_finished 70
+await 'more tasks are done' has_finished 70
 murder "$broker"
 start_broker
-end 60 "$map"
+end "$map"
 [ "$code" -eq 0 ] || fail "the map has ended with $code"
 cmp "$home/got" "$home/many.upper" || fail 'wrong results after the kills'
 
 murder "$second"
-await 20 'the broker returns the memory of lost peers' shares_none "$broker"
+await 'the broker returns the memory of lost peers' shares_none "$broker"
 
 (
     ulimit -f 100000
@@ -140,19 +142,19 @@ else
     export STINT_BROKER=ipc://$shared/broker.sock
     mkdir "$shared" && chown daemon: "$shared" && chmod 711 "$home" || exit
     start_shared_broker
-    await 20 'the broker of another user answers' answers
+    await 'the broker of another user answers' answers
     begin worker setpriv --reuid=bin --regid=bin --groups=daemon -- \
         "$bin/stint-worker" large --slots 4 --exec 'tr a-z A-Z'
     fourth=$last
     map_as_sys "$home/few"
-    await 20 'the broker shares memory with another user' shares "$broker"
-    await 20 'the worker of another user has shared memory' shares "$fourth"
+    await 'the broker shares memory with another user' shares "$broker"
+    await 'the worker of another user has shared memory' shares "$fourth"
 
     #  The next broker replaces both sockets
     murder "$broker"
     start_shared_broker
     map_as_sys "$home/few"
-    await 20 'the second broker shares memory with another user' shares "$broker"
+    await 'the second broker shares memory with another user' shares "$broker"
 fi
 
 echo "e2e_shm: ok: 180 payloads of 4 to 400 KiB, 2 workers and a broker killed; $users (SEED=$seed)"

@@ -3,6 +3,8 @@
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs               (.build/release)
+#
+#  Tier: system
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -10,7 +12,7 @@ cd "$(dirname "$0")/../.." || exit
 checks=0
 
 begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER"
-await 20 'the broker answers' answers
+await 'the broker answers' answers
 begin worker stint-worker commands --exec 'stint execute'
 
 #  Succeeds when a group has the given number of tasks in a state: are GROUP STATE COUNT
@@ -24,22 +26,22 @@ are ()
 for signal in INT TERM HUP; do
     begin run env --default-signal="$signal" stint run sh -c 'echo > "$0"; exec sleep 1000' "$home/$signal"
     run=$last
-    await 10 'the command has begun' [ -e "$home/$signal" ]
+    await 'the command has begun' [ -e "$home/$signal" ]
     kill "-$signal" "$run"
-    end 10 "$run"
+    end "$run"
     [ "$code" -eq $((128 + $(kill -l "$signal"))) ] || fail "SIG$signal ends stint run with $code"
     checks=$((checks + 1))
-    await 10 "its command has ended by SIG$signal" are commands cancelled "$checks"
+    await "its command has ended by SIG$signal" are commands cancelled "$checks"
 done
 echo "ok: stint run ends its command by Ctrl-C, SIGTERM and SIGHUP"
 
 #  If the parent process ignores a signal, stint must ignore it, too, as nohup requires.
 begin hold env --ignore-signal=HUP stint push slow x --wait
 push=$last
-await 10 'a task waits' are slow ready 1
+await 'a task waits' are slow ready 1
 kill -HUP "$push"
 kill -TERM "$push"
-end 10 "$push"
+end "$push"
 [ "$code" -eq 143 ] || fail "SIGTERM ends stint push --wait with $code, and SIGHUP was ignored"
 
 begin nohup env --ignore-signal=HUP stint-worker nohup --exec cat
@@ -52,7 +54,7 @@ echo 'ok: programs that nohup has started ignore SIGHUP'
 #  When a terminal is closed, the kernel sends SIGHUP only to the leader of its session. The
 #  command under a lock must end, too.
 begin terminal script -qec "exec stint lock tty -- sh -c 'echo > $home/tty; exec sleep 1000'" /dev/null
-await 10 'the command has the lock' [ -e "$home/tty" ]
+await 'the command has the lock' [ -e "$home/tty" ]
 murder "$last"
 stint lock tty --wait 8s -- true || fail 'the lock is held without a terminal'
 echo 'ok: a closed terminal ends the command under a lock'
@@ -73,9 +75,9 @@ for command in "push slow x --wait" "map slow $home/list" "run --group slow true
     # shellcheck disable=SC2086
     begin box unshare --user --map-root-user --pid --fork --kill-child stint $command
     box=$last
-    await 10 "$command: it waits" waits
+    await "$command: it waits" waits
     kill -TERM "$first"
-    end 10 "$box"
+    end "$box"
     checks=$((checks + 1))
 done
 echo "$checks commands that wait, ended by a signal: none is left"

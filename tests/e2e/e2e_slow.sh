@@ -7,6 +7,8 @@
 #  The network connection transfers one megabyte per second, and a client, worker or
 #  broker counts as lost after 1.2 seconds of silence. Heartbeats wait until the data sent
 #  before them has been transferred.
+#
+#  Tier: system
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -20,8 +22,8 @@ chaos_proxy $((port + 1)) "$port" < "$home/tells" > "$home/hears" 2> "$home/prox
 alive[$!]=1
 exec {tells}> "$home/tells"
 echo "rate 1000000" >&$tells
-await 5 'the line is slow' grep -q ok "$home/hears"
-await 5 'the broker answers' answers
+await 'the line is slow' grep -q ok "$home/hears"
+await 'the broker answers' answers
 far=tcp://127.0.0.1:$((port + 1))
 head -c 3000000 /dev/urandom > "$home/photo"
 
@@ -35,9 +37,9 @@ one=$!
 stint -b "$far" --timeout 60s push near --wait -f "$home/photo" > "$home/from_client" &
 alive[$!]=1
 other=$!
-end 60 "$one"
+end "$one"
 [ "$code" = 0 ] || fail "a worker beyond a slow line: exit code $code"
-end 60 "$other"
+end "$other"
 [ "$code" = 0 ] || fail "a client beyond a slow line: exit code $code"
 for way in worker client; do
     cmp "$home/photo" "$home/from_$way" || fail "the $way has another result"

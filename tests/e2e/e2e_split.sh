@@ -4,6 +4,8 @@
 #
 #    STINT_BIN    directory of the programs        (.build/release)
 #    SEED         repeats the lines of the files
+#
+#  Tier: system
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -55,7 +57,7 @@ ln -s ../database/secret "$data/link"
 size=$(wc -c < "$data/lines")
 
 begin broker stint-broker --ephemeral --listen "$STINT_BROKER" --heartbeat 250ms
-await 10 'the broker answers' answers
+await 'the broker answers' answers
 begin worker stint-worker count --slots 2 --data "$data" -- wc -lc
 begin worker stint-worker cat --slots 2 --data "$data" --exec cat
 #  The program expands its own variables.
@@ -102,7 +104,7 @@ stint batch cancel "$run" > "$home/out" 2>&1
 
 #  A worker lists files that only the workers see, at a server or not.
 begin server "$PYTHON" tests/e2e/remote_server.py "$data"
-await 10 'the server is ready' grep -q web= "$home/server.log"
+await 'the server is ready' grep -q web= "$home/server.log"
 read -r web _ < "$home/server.log"
 begin worker stint-worker web --slots 2 --data "${web#web=}/lines" --exec cat
 same 'a URL' "$(stint map web --split 400k "${web#web=}/lines" | cksum)" "$(cksum < "$data/lines")"
@@ -117,11 +119,11 @@ slow=$last
 stint map slow --batch all --split 400k "$data/lines" > "$home/out" 2> "$home/map.log" &
 map=$!
 alive[$map]=1
-await 10 'programs run' test -s "$home/runs"
+await 'programs run' test -s "$home/runs"
 murder "$slow"
 touch "$home/go"
 begin slow stint-worker slow --slots 2 --data "$data" --exec "echo >> $home/runs; wc -l"
-end 20 "$map"
+end "$map"
 same 'exit code after a killed worker' "$code" 0
 same 'after a killed worker' "$(sum < "$home/out")" 20000
 runs=$(wc -l < "$home/runs")
@@ -162,7 +164,7 @@ steal "$data/lines" 'only a stint-worker with --data' plain
 fails 64 '--data is for programs that do one task' \
     stint-worker cat --data "$data" --coproc cat
 begin map stint -q map plain --split 1M "$data/lines"
-await 10 'the group has no worker for pieces' \
+await 'the group has no worker for pieces' \
     sh -c "stint explain plain | grep -q 'stint-worker plain --data FOLDER'"
 
 echo "the pieces of $((${#packed[@]} + 7)) files are the files; 11 tasks read no other file"

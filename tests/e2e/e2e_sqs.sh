@@ -4,6 +4,8 @@
 #
 #    STINT_BIN    directory of the programs                   (.build/release)
 #    ONLY         only the cases whose names contain this     (optional)
+#
+#  Tier: sanitize
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit

@@ -14,6 +14,9 @@
 #             attempt at every fifth message fails, and is repeated in the client's usual way.
 #
 #  No process of a client is started twice: each must survive the kills by its own means.
+#
+#  Tier: clients
+#  Start: first
 
 # tests/e2e/scene.sh and tests/sqs/door.sh assign variables that are used here.
 # shellcheck disable=SC2154
@@ -33,7 +36,7 @@ install_packages ()
 {
     [ ! -e "$modules" ] || return 0
     begin npm timeout 100 npm install --no-audit --no-fund --ignore-scripts --prefix "$home/npm" "${packages[@]}"
-    end 110 "$last"
+    end "$last"
     [ "$code" = 0 ] && mkdir -p .build && mv -T "$home/npm" "$modules"
 }
 
@@ -64,7 +67,7 @@ progress ()
     local -A before=()
     for client in "${clients[@]}"; do before[$client]=$(wc -l < "$home/$client.$1"); done
     for client in "${clients[@]}"; do
-        await 40 "$client has $1 more" longer "$home/$client.$1" "${before[$client]}"
+        await "$client has $1 more" longer "$home/$client.$1" "${before[$client]}"
     done
 }
 
@@ -116,15 +119,15 @@ for ((kills = 1; kills < ${KILLS:-2}; kills++)); do
 done
 
 for client in "${clients[@]}"; do
-    await 20 "$client has sent a message that fails" grep -q '^[0-9]*[05] ' "$home/$client.accepted"
+    await "$client has sent a message that fails" grep -q '^[0-9]*[05] ' "$home/$client.accepted"
 done
 touch "$home/stop"
 for client in "${clients[@]}"; do
-    end 20 "${senders[$client]}"
+    end "${senders[$client]}"
     [ "$code" = 0 ] || fail "the sender of $client has exited with $code"
-    await 60 "$client has handled each accepted message" has_all "$client"
+    await "$client has handled each accepted message" has_all "$client"
 done
-await 60 'each message is deleted' is_empty
+await 'each message is deleted' is_empty
 for client in "${clients[@]}"; do
     ! has_ended "${servers[$client]}" || fail "the receiver of $client has ended"
 done

@@ -4,6 +4,8 @@
 #
 #    STINT_BIN    directory of the programs                   (.build/release)
 #    ONLY         only tests with this in their names         (all)
+#
+#  Tier: clients
 
 # tests/e2e/scene.sh and tests/sqs/door.sh assign variables that are used here.
 # shellcheck disable=SC2154

@@ -3,6 +3,8 @@
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs                   (.build/release)
+#
+#  Tier: main
 
 # The programs of the tasks expand their own variables.
 # shellcheck disable=SC2016
@@ -50,7 +52,7 @@ gives ()
 }
 
 begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER"
-await 10 'the broker answers' answers
+await 'the broker answers' answers
 start_worker
 
 #  ---------------------------------------------------------------------------------
@@ -192,9 +194,9 @@ stint step long -- sh -c 'touch "$home/long"; exec sleep 60' || touch "$home/on"
 touch "$home/on"
 END
 task=$(stint push shell --file "$home/program") || fail 'stint push'
-await 10 'the step runs' [ -e "$home/long" ]
+await 'the step runs' [ -e "$home/long" ]
 gives 0 cancel "$task"
-await 10 'the program has ended' has_ended "$(cat "$home/pid")"
+await 'the program has ended' has_ended "$(cat "$home/pid")"
 [ ! -e "$home/on" ] || fail 'a cancelled program went on'
 
 #  ---------------------------------------------------------------------------------
@@ -247,8 +249,8 @@ waiting ()
 {
     cat > "$home/program"
     task=$(stint push shell --file "$home/program") || fail 'stint push'
-    await 10 "task $task waits: $1" says "$1" stint show "$task"
-    await 10 "task $task is delayed" says '^state     delayed' stint show "$task"
+    await "task $task waits: $1" says "$1" stint show "$task"
+    await "task $task is delayed" says '^state     delayed' stint show "$task"
 }
 
 ends well <<< 'echo x >> "$home/pauses"; stint step pause --delay 300ms; echo over'
@@ -263,7 +265,7 @@ END
 gives 0 send "$task" approval yes --unique first
 gives 0 send "$task" approval no --unique first
 has err "task $task has got the message \"first\" already"
-await 10 'the second wait begins' says 'cook, waits for the message' stint show "$task"
+await 'the second wait begins' says 'cook, waits for the message' stint show "$task"
 printf 'soup' | stint send "$task" approval - || fail 'stint send'
 gives 0 wait "$task"
 gives 0 result "$task"
@@ -280,7 +282,7 @@ stint step right --message go > "$home/right" &
 wait
 paste -d, "$home/left" "$home/right"
 END
-await 10 'both wait' says 'left, waits, .* left' stint show "$task"
+await 'both wait' says 'left, waits, .* left' stint show "$task"
 gives 0 send "$task" go 2
 gives 0 retry "$task" --step left=1
 gives 0 wait "$task"
@@ -324,7 +326,7 @@ seq 3000 > "$home/numbers"
 echo 'stint step all --map page < "$home/numbers" | tail -n 1' > "$home/program"
 stint -q group pause page || fail 'pause'
 task=$(stint push shell --file "$home/program") || fail 'stint push'
-await 10 'children are pushed' says '"ready":[1-9]' stint --json status
+await 'children are pushed' says '"ready":[1-9]' stint --json status
 murder "${workers[0]}"
 workers=()
 start_worker
@@ -372,7 +374,7 @@ wait
 END
 stint push shell --file "$home/program" --else 'shell test -e "$home/booked" || exit 65' > "$home/out"
 { read -r task; read -r clean_up; } < "$home/out"
-await 10 'the program runs' [ -e "$home/books" ]
+await 'the program runs' [ -e "$home/books" ]
 gives 0 cancel "$task"
 gives 0 --timeout 9s wait "$clean_up"
 gives 65 retry "$task"

@@ -8,6 +8,8 @@
 #
 #  The programs run as they are. tests/chaos/steps_world.* stand for the services that they call,
 #  steps_client.py pushes their tasks, and steps_judge.py checks the logs of both.
+#
+#  Tier: system
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -80,7 +82,7 @@ kill_brokers ()
         start_broker "$index"
         broker_kills=$((broker_kills + 1))
     done
-    await 30 'a broker answers again' answers
+    await 'a broker answers again' answers
 }
 
 cd "$home" || exit
@@ -90,13 +92,13 @@ for name in stint ask book charge fetch finished free load mail page report subm
     ln -s "$root/tests/chaos/steps_world.sh" $name
 done
 for ((index = 0; index < BROKERS; index++)); do start_broker $index; done
-await 20 'a broker answers' answers
+await 'a broker answers' answers
 for group in 'shell max_attempts=1000' 'python max_attempts=1000' 'page max_attempts=2'; do
     # shellcheck disable=SC2086
     stint -q --timeout 60s group set $group backoff=10ms backoff_max=100ms || fail "group $group"
 done
 for index in 0 1 2 3 4; do start_worker $index; done
-await 20 'the workers are there' says '"workers":5,' stint --json status
+await 'the workers are there' says '"workers":5,' stint --json status
 begin client "$PYTHON" "$root/tests/chaos/steps_client.py" "$seed" "$seconds"
 client=$last
 
@@ -109,9 +111,9 @@ while [ $SECONDS -lt $until ] || [ $broker_kills -eq 0 ] || [ $worker_kills -lt 
     if [ "$drawn" -eq 0 ]; then kill_brokers; else kill_worker; fi
 done
 touch enough
-end 100 "$client"
+end "$client"
 [ "$code" -eq 0 ] || fail "the client: $(tail -n 5 client.log)"
-await 20 'the programs of killed workers have ended' flock -n programs true
+await 'the programs of killed workers have ended' flock -n programs true
 stint --timeout 60s --json status > status.json || fail 'stint status'
 ! grep -qE '"(ready|delayed|running|blocked)":[1-9]' status.json || fail 'children have not ended'
 verdict=$("$PYTHON" "$root/tests/chaos/steps_judge.py" logs 2>&1) || fail "$verdict"

@@ -3,6 +3,9 @@
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs               (.build/release)
+#
+#  Tier: main sanitize
+#  Start: first
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -22,13 +25,13 @@ start_broker ()
 {
     begin broker stint-broker --store "$store" --listen "$STINT_BROKER" --heartbeat 200ms "$@"
     broker=$last
-    await 20 'the broker answers' answers
+    await 'the broker answers' answers
 }
 
 stop_broker ()
 {
     kill -TERM "$broker"
-    end 20 "$broker"
+    end "$broker"
     [ "$code" -eq 0 ] || fail "the broker ended with exit code $code"
     [ ! -e "${STINT_BROKER#ipc://}" ] || fail 'its socket file is still there'
 }
@@ -102,21 +105,21 @@ late_worker ()
     start_worker first late
     first=$worker
     task=$(stint push slow payload) || fail 'push'
-    await 10 'the first worker has begun' has_begun first 1
+    await 'the first worker has begun' has_begun first 1
     kill -STOP "$first"
-    await 10 'the lease ends' status_is lost 1
+    await 'the lease ends' status_is lost 1
     start_worker second none
     second=$worker
     [ "$(stint wait "$task" > /dev/null && stint result "$task")" = second ] ||
         fail "the second worker's result is '$(stint result "$task")'"
     open_gate late
     kill -CONT "$first"
-    await 20 'the late result is counted as stale' status_is_at_least stale 1
+    await 'the late result is counted as stale' status_is_at_least stale 1
     [ "$(stint result "$task")" = second ] || fail 'the late result has replaced the other'
     stint --json show "$task" | grep -q '"attempts":2' || fail "not two attempts"
     for pid in "$first" "$second"; do
         kill -TERM "$pid"
-        end 10 "$pid"
+        end "$pid"
         [ "$code" -eq 0 ] || fail "a worker ended with exit code $code"
     done
     stop_broker
@@ -134,12 +137,12 @@ stalled_broker ()
     close_gate stall
     start_worker third stall
     task=$(stint push slow payload) || fail 'push'
-    await 10 'the worker has begun' has_begun third $((before + 1))
+    await 'the worker has begun' has_begun third $((before + 1))
     kill -STOP "$broker"
     nap 1500
     kill -CONT "$broker"
-    await 10 'the broker answers again' answers
-    await 10 'the worker is there again' status_is workers 1
+    await 'the broker answers again' answers
+    await 'the worker is there again' status_is workers 1
     open_gate stall
     stint wait "$task" > /dev/null || fail 'the task does not end'
     [ "$(count_log_file "$home/began" third)" -eq $((before + 1)) ] || fail 'the task ran twice'
@@ -160,13 +163,13 @@ drain ()
     began=$(count_log_file "$home/began" fourth)
     start_worker fourth drain
     task=$(stint push slow payload) || fail 'push'
-    await 10 'the worker has begun' has_begun fourth $((began + 1))
+    await 'the worker has begun' has_begun fourth $((began + 1))
     kill -TERM "$broker"
-    await 10 'the broker says that it drains' log_count_is 'broker.draining running=1' 1
+    await 'the broker says that it drains' log_count_is 'broker.draining running=1' 1
     stint --timeout 3s push slow more > "$home/refused" 2>&1 && fail 'a push during the drain'
     has_ended "$broker" && fail 'the broker did not wait for the running task'
     open_gate drain
-    end 10 "$broker"
+    end "$broker"
     [ "$code" -eq 0 ] || fail "the drained broker ended with exit code $code"
     start_broker
     [ "$(stint result "$task")" = fourth ] || fail 'the result of the drain is not there'
@@ -184,20 +187,20 @@ drain_ends ()
     start_broker --heartbeat 1s --drain 300ms
     start_worker fifth forever
     task=$(stint push slow payload) || fail 'push'
-    await 10 'the worker has begun' has_begun fifth $((began + 1))
+    await 'the worker has begun' has_begun fifth $((began + 1))
     kill -TERM "$broker"
-    end 10 "$broker"
+    end "$broker"
     [ "$code" -eq 0 ] || fail "exit code $code when the drain was over"
     start_broker --heartbeat 1s --drain 60s
-    await 20 'the worker is back' status_is workers 1
+    await 'the worker is back' status_is workers 1
     kill -TERM "$broker"
     #  Two signals count as one while the first is pending
-    await 10 'it drains' log_count_is 'broker.draining running=1 at_most=1m' 1
+    await 'it drains' log_count_is 'broker.draining running=1 at_most=1m' 1
     kill -TERM "$broker"
-    end 10 "$broker"
+    end "$broker"
     [ "$code" -eq 0 ] || fail "exit code $code after the second SIGTERM"
     start_broker --heartbeat 1s
-    await 20 'the worker is back' status_is workers 1
+    await 'the worker is back' status_is workers 1
     open_gate forever
     stint wait "$task" > /dev/null || fail 'the task does not end'
     [ "$(count_log_file "$home/began" fifth)" -eq $((began + 1)) ] ||
@@ -222,7 +225,7 @@ reload ()
     start_broker --config "$home/broker.zpl"
     write_config 7 info 3
     kill -HUP "$broker"
-    await 10 'a reload' log_count_is config.reloaded 1
+    await 'a reload' log_count_is config.reloaded 1
     stint push reload x > /dev/null || fail 'push'
     stint --json status | grep -q '"max_attempts":7' || fail 'the reload changed nothing'
     for wrong in 'many info 3' '9 loud 3' '9 info 4'; do
@@ -230,7 +233,7 @@ reload ()
         # shellcheck disable=SC2086
         write_config $wrong
         kill -HUP "$broker"
-        await 10 "'$wrong' is refused" log_count_is config.kept $((before + 1))
+        await "'$wrong' is refused" log_count_is config.kept $((before + 1))
         stint --json status | grep -q '"max_attempts":7' || fail "'$wrong' was taken in part"
     done
     log_count_is 'config.needs_restart path=broker/liveness running=3 file=4' 1 ||
@@ -240,7 +243,7 @@ reload ()
         fail 'the change that was made is not in the log'
     write_config 3 info 3
     kill -HUP "$broker"
-    await 10 'the way back' log_count_is config.reloaded 2
+    await 'the way back' log_count_is config.reloaded 2
     log_count_is 'path=group_defaults/max_attempts before=7 after=3' 1 ||
         fail 'the way back is not in the log'
     stop_broker
@@ -271,13 +274,13 @@ two_brokers ()
     answers || fail 'the first broker does not answer any more'
     begin tcp stint-broker --ephemeral --insecure --listen 'tcp://127.0.0.1:*'
     local tcp=$last port wrong
-    await 10 'a broker on tcp' grep -qs broker.ready "$home/tcp.log"
+    await 'a broker on tcp' grep -qs broker.ready "$home/tcp.log"
     port=$(sed -n 's/.*broker.ready.*tcp:[^ ]*:\([0-9]*\) .*/\1/p' "$home/tcp.log")
     refuse 69 "127.0.0.1:$port" stint-broker --ephemeral --insecure \
         --listen "tcp://127.0.0.1:$port"
     stint -b "tcp://127.0.0.1:$port" -q ping || fail 'the broker on tcp does not answer'
     kill -TERM "$tcp"
-    end 10 "$tcp"
+    end "$tcp"
     stop_broker
 }
 
@@ -338,20 +341,20 @@ missing_store ()
     start_broker
     stint push keep x > /dev/null || fail 'push'
     mv "$store" "$home/moved"
-    await 10 'a push is refused' says 'store was deleted or moved' stint --timeout 1s push keep y
+    await 'a push is refused' says 'store was deleted or moved' stint --timeout 1s push keep y
     [ "$code" -eq 75 ] || fail "a push to a moved store ends with $code"
     for command in status alerts 'explain keep'; do
         read -ra words <<< "$command"
         says 'store was deleted or moved' stint "${words[@]}" || fail "stint $command does not say so"
     done
     mv "$home/moved" "$store"
-    await 10 'the store is back' stint --timeout 1s push keep y
+    await 'the store is back' stint --timeout 1s push keep y
     rm -r "$store"
-    await 10 'the broker knows' log_count_is store.missing 2
+    await 'the broker knows' log_count_is store.missing 2
     count=$(status tasks)
     stint -q backup "$home/saved" || fail 'backup'
     kill -TERM "$broker"
-    end 20 "$broker"
+    end "$broker"
     [ "$code" -eq 74 ] || fail "a broker that has lost $count tasks ends with $code"
     stint-broker --store "$store" --restore "$home/saved" > /dev/null || fail 'restore'
     start_broker

@@ -3,6 +3,8 @@
 #  a user. SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs                   (.build/release)
+#
+#  Tier: system
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -19,7 +21,7 @@ there_are ()
 #  Waits until the broker has the expected tasks, that is, until there_are succeeds.
 soon ()
 {
-    await 20 "$1 tasks of $3 are $2" there_are "$@"
+    await "$1 tasks of $3 are $2" there_are "$@"
 }
 
 #  Expects the given text as the joined output of a group's tasks: wrote TEXT
@@ -124,7 +126,7 @@ for number in 1 2 3; do stint push -q cart --order 7 "$number" > /dev/null; done
 soon 3 done cart
 wrote 123
 kill "$worker"
-end 10 "$worker"
+end "$worker"
 for number in 4 5 6; do stint push -q cart --order 7 "$number" > /dev/null; done
 soon 2 blocked cart
 stint status | grep -qE '^GROUP +DELAYED +BLOCKED ' || fail 'status does not tell of them'
@@ -248,7 +250,7 @@ stint push once-only --unique post --unique-for 100ms e > /dev/null
 soon 2 done once-only
 wrote e
 free_again () { stint -q push once-only --unique post --unique-then refuse f > /dev/null 2>&1; }
-await 20 'the key is free again' free_again
+await 'the key is free again' free_again
 
 #  Errors
 refused 'out of range: from 1 to 9' row --priority 10 x

@@ -3,6 +3,8 @@
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs                      (.build/release)
+#
+#  Tier: system
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -30,7 +32,7 @@ stint -b "$acts" --timeout 20s -q push photos cat.txt --wait > /dev/null 2>&1
 stint -b "$acts" -q group set small max_tasks=1 || fail 'no group'
 stint -b "$acts" -q push small x --delay 1h > /dev/null || fail 'no push'
 begin refused stint -b "$acts" push small x --delay 1h
-await 20 'the group is full' says ' is full' stint -b "$acts" alerts
+await 'the group is full' says ' is full' stint -b "$acts" alerts
 murder "$last"
 stint -b "$acts" -q group set later put_off_max=1s backoff=10ms || fail 'no group'
 stint -b "$acts" -q push later x > /dev/null || fail 'no push'
@@ -159,6 +161,6 @@ for act, code in ((lambda one: os.write(one.ours, b"\x03"), 130),
     screen.end(code)
 END
 timeout 120 "$PYTHON" "$home/terminal.py" > "$home/terminal.log" 2>&1 || fail "$(cat "$home/terminal.log")"
-await 10 'the drained worker has ended' has_ended "$worker"
+await 'the drained worker has ended' has_ended "$worker"
 
 echo 'keys do what they say after a question, frames fit, and the terminal is restored'

@@ -3,6 +3,8 @@
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs                   (.build/release)
+#
+#  Tier: system
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -35,14 +37,14 @@ case $kind in
 esac
 END
 begin worker stint-worker oven --slots 2 -- sh "$home/program"
-await 20 'the broker' answers
+await 'the broker' answers
 stint push oven --wait quick || fail 'a quick task has failed'
 large=$(stint push oven large)
 busy=$(stint push oven busy)
 
-await 20 'the memory of a grandchild' is_within "$large" memory $((64 << 20)) $((200 << 20))
-await 20 'a program that computes' is_within "$busy" processor 3 110
-await 20 'a program that waits' is_within "$large" processor 0 1
+await 'the memory of a grandchild' is_within "$large" memory $((64 << 20)) $((200 << 20))
+await 'a program that computes' is_within "$busy" processor 3 110
+await 'a program that waits' is_within "$large" processor 0 1
 is_within "$busy" memory 1 $((32 << 20)) || fail "$(stint show "$busy")"
 is_within "$busy" ran_ms 3000 600000 || fail "$(stint show "$busy")"
 [ -z "$(of "$busy" progress)" ] || fail 'a measurement counts as progress'

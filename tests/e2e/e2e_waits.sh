@@ -3,6 +3,8 @@
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs                   (.build/release)
+#
+#  Tier: system
 
 # The programs of the tasks expand their own variables.
 # shellcheck disable=SC2016
@@ -15,7 +17,7 @@ export home STINT_KEYS=$home/keys
 #  Waits until a line of a command's output matches: sees PATTERN COMMAND...
 sees ()
 {
-    await 10 "${*:2} says: $1" says "$@"
+    await "${*:2} says: $1" says "$@"
 }
 
 #  Fails if a line of a command's output matches: never PATTERN COMMAND...
@@ -44,7 +46,7 @@ stint -q key init > /dev/null || fail 'no key is made'
 (umask 077 && stint -q key new eye --role viewer > "$home/eye.key") || fail 'no key is made'
 (umask 077 && stint -q key new server --serve shell > "$home/server.key") || fail 'no key is made'
 begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER" --keys "$STINT_KEYS"
-await 20 'the broker answers' answers
+await 'the broker answers' answers
 stint -q group set shell put_off_max=1s
 begin worker stint-worker shell --slots 8 --exec 'bash -s'
 

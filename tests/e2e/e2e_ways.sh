@@ -9,6 +9,9 @@
 #  A language is a folder of examples/languages and a section of that page. The section has
 #  commands that build the examples, and a table with a worker and a client for each way. The
 #  commands run in a copy of the folder, in which ports and paths are those of this script.
+#
+#  Tier: clients
+#  Start: first
 
 # tests/e2e/scene.sh assigns variables that are used here.
 # shellcheck disable=SC2154
@@ -29,7 +32,7 @@ try_all ()
         scripts[${file##*/}]=$last
     done
     for language in "${!scripts[@]}"; do
-        end 180 "${scripts[$language]}"
+        end "${scripts[$language]}"
         [ "$code" -eq 0 ] || { cat "$home/$language.log"; failed+=" $language"; }
     done
     [ -z "$failed" ] || { echo "e2e_ways: FAILED:$failed"; exit 1; }
@@ -112,8 +115,8 @@ start_servers ()
         begin "$program" bash -c "exec ${servers[$program]}"
         pids[$program]=$last
     done
-    await 20 'the broker answers' answers
-    [ "$way" != HTTP ] || await 20 'stint-web answers' curl -so /dev/null "$STINT_WEB_LISTEN/livez"
+    await 'the broker answers' answers
+    [ "$way" != HTTP ] || await 'stint-web answers' curl -so /dev/null "$STINT_WEB_LISTEN/livez"
 }
 
 kill_servers ()
@@ -175,11 +178,11 @@ check_restart ()
     kill -STOP "$working"
     begin waiting bash -c "exec $push > $home/waited"
     waiting=$last
-    await 30 "$worker gets a task" is_handed_out
+    await "$worker gets a task" is_handed_out
     kill_servers
     kill -CONT "$working"
     start_servers
-    end 30 "$waiting"
+    end "$waiting"
     [ "$(cat "$home/waited")" = HELLO ] || fail "$worker: no result after a restart"
 }
 
@@ -218,7 +221,7 @@ for row in "${rows[@]}"; do
     [[ $worker = stint-worker* ]] || check_restart
     [ "$way" = door ] || check_failure
     kill "$working"
-    end 20 "$working"
+    end "$working"
     kill_servers
     [ "$way" != HTTP ] || check_refusal
     #  A failure behind the door is silence. The next rows run while the client waits.
@@ -231,6 +234,6 @@ for row in "${rows[@]}"; do
 done
 if [ -n "$unanswered" ]; then
     way=door
-    end 30 "$unanswered"
+    end "$unanswered"
     has_failed "$code" "$home/unanswered" "$home/unanswered.log" 'no reply'
 fi

@@ -6,6 +6,9 @@
 #
 #  After a slow answer, stint-web asks the broker again only after 30 seconds. So whatever
 #  depends on new figures has 60 seconds.
+#
+#  Tier: system
+#  Start: first
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -19,7 +22,7 @@ web ()
     local log=$1
     shift
     begin "$log" stint-web --listen 127.0.0.1:0 "$@"
-    await 10 "stint-web starts" grep -q 'http://127' "$home/$log.log"
+    await "stint-web starts" grep -q 'http://127' "$home/$log.log"
     url=$(sed -n 's|.*\(http://127[^/]*\)/.*|\1|p' "$home/$log.log" | head -n 1)
 }
 
@@ -69,7 +72,7 @@ stint -q key new mailer --push mail > "$home/mailer.key" || fail 'no key is made
 chmod 600 "$home"/*.key
 begin broker stint-broker --listen "$STINT_BROKER" --store "$home/store" --keys "$STINT_KEYS"
 broker=$last
-await 10 "the broker answers" answers
+await "the broker answers" answers
 web web
 first=$last
 stint push mail "<script>alert ('1')</script>" > /dev/null
@@ -81,13 +84,13 @@ begin good stint-worker slow --name alpha --exec \
     'echo "äöü"; echo problem >&2; exec timeout 300 head -n 1 '"$home/gate"' > /dev/null'
 mkfifo "$home/gate"
 stint push slow x > /dev/null
-await 10 "a task runs, and one is dead" eval 'stint ls --state running slow | grep -q alpha &&
+await "a task runs, and one is dead" eval 'stint ls --state running slow | grep -q alpha &&
     stint ls --state dead bad | grep -q dead'
 worker=$(stint --json worker list | sed -n 's/.*"worker_text":"\([0-9]*\)".*/\1/p' | tail -n 1)
 number=$(stint --json ls --state running slow | number task)
-await 60 'stint-web has the tasks' shows api/overview '"totals":{"ready":1,"delayed":1,"blocked":0,"running":1'
-await 20 'the output is there' shows "api/task/$number/output" '"text":"äöü\n","next":7,"running":true'
-await 20 'the errors are there' shows "api/task/$number/errors" '"text":"problem\n"'
+await 'stint-web has the tasks' shows api/overview '"totals":{"ready":1,"delayed":1,"blocked":0,"running":1'
+await 'the output is there' shows "api/task/$number/output" '"text":"äöü\n","next":7,"running":true'
+await 'the errors are there' shows "api/task/$number/errors" '"text":"problem\n"'
 count=0
 for address in api/overview 'api/groups?sort=rate&points=30' api/history api/group/mail api/workers \
     "api/worker/$worker" api/batches api/schedules api/locks api/cluster 'api/tasks?state=dead' \
@@ -102,7 +105,7 @@ def unique (pairs):
     return dict (pairs)
 for name in sys.argv [1:]: json.load (open (name), object_pairs_hook = unique)' \
     "$home"/*.json || fail "an answer is not JSON, or has a name twice"
-await 60 'the dead task is an alert' shows api/overview '"kind":"dead"'
+await 'the dead task is an alert' shows api/overview '"kind":"dead"'
 expect 200 '"group":"bad"' 'api/groups?find=ba'
 expect 200 '"count":1}' 'api/groups?find=ba'
 expect 200 '"gate":"no_worker"' api/group/mail
@@ -153,9 +156,9 @@ act 200 '"changed":1' "{\"do\":\"drain\",\"worker\":\"$worker\"}"
 act 200 '"changed":1' '{"do":"send","task":2,"message":"ok","value":"hunter2","unique":"a"}'
 act 200 '"changed":0' '{"do":"send","task":2,"message":"ok","value":"hunter2","unique":"a"}'
 act 404 'no step of this name' '{"do":"retry","task":2,"from":"pay"}'
-await 5 'the log has the message' grep -q 'do=send message=ok task=2 ' "$home/web.log"
+await 'the log has the message' grep -q 'do=send message=ok task=2 ' "$home/web.log"
 ! grep -q hunter2 "$home/web.log" || fail 'the log has the value of a message'
-await 5 "the log has the actions" grep -q 'web.action who=.* do=drain worker=' "$home/web.log"
+await "the log has the actions" grep -q 'web.action who=.* do=drain worker=' "$home/web.log"
 
 #  ---- Who may do it
 
@@ -202,12 +205,12 @@ expect 200 stint_up metrics -H 'Host: evil.example'
 expect 401 token api/overview -H 'Host: stint.example' -H "Authorization: Bearer $token"
 expect 401 token api/overview -H 'Host: stint.example' -b "stint_web_${url##*:}=$cookie"
 expect 401 token api/overview -H 'Host: evil.example'
-await 60 "other groups are added up" shows metrics 'stint_tasks{group="_other",state="ready"}'
+await "other groups are added up" shows metrics 'stint_tasks{group="_other",state="ready"}'
 
 #  The page has the rights of its key, also over ipc, where a client needs none
 keyless=$url
 web viewer --key-file "$home/eye.key"
-await 20 'a viewer sees the tasks' shows api/overview '"dead":1'
+await 'a viewer sees the tasks' shows api/overview '"dead":1'
 expect 200 '"may":[]' api/overview
 act 403 'may not' '{"do":"pause","group":"mail"}'
 act 403 'may not' '{"do":"send","task":1,"message":"ok"}'
@@ -232,11 +235,11 @@ url=$keyless
 
 #  One address sends too much: others get answers, and it gets them again later
 many=(-H 'X-Forwarded-For: 10.0.0.9')
-await 60 'too many requests are refused' says '^429 1$' curl -sZ --parallel-max 50 "${many[@]}" \
+await 'too many requests are refused' says '^429 1$' curl -sZ --parallel-max 50 "${many[@]}" \
     -o /dev/null -w '%{http_code} %header{retry-after}\n' "$url/livez#[1-2000]"
 expect 200 ok livez
 is_answered () { get livez "${many[@]}" && [ "$status" = 200 ]; }
-await 10 'the address gets answers again' is_answered
+await 'the address gets answers again' is_answered
 
 #  Sends 900 requests at once through a proxy, and expects answers: rush URL OPTION-OF-CURL...
 rush ()
@@ -259,7 +262,7 @@ if unshare -rn true 2> /dev/null; then
     begin far unshare -rn sh -c 'ip link set lo up && ip address add 10.9.9.9 dev lo &&
         exec stint-web --listen 10.9.9.9:7119'
     far=(nsenter --target "$last" --user --preserve-credentials --net)
-    await 10 'stint-web starts' grep -qs 'http://10.9.9.9' "$home/far.log"
+    await 'stint-web starts' grep -qs 'http://10.9.9.9' "$home/far.log"
     token=$(cat "$home/stint/web-token")
     for address in 10.0.0.7 10.0.0.8; do
         rush http://10.9.9.9:7119 -H "Authorization: Bearer $token" -H "X-Forwarded-For: $address"
@@ -276,7 +279,7 @@ visitor.request ("GET", "/livez")
 assert visitor.getresponse ().status == 200
 END
 kill "$reader"
-end 10 "$reader"
+end "$reader"
 [ "$code" = 0 ] || fail "stint-web ended with $code"
 #  Ends with an exit code and an explanation: refuses CODE TEXT VARIABLE=VALUE... OPTION...
 refuses ()
@@ -295,7 +298,7 @@ refuses 78 'STINT_BROKER' STINT_BROKER=foo stint-web
 #  A revoked key: the broker answers, so it is not called silent
 url=$viewer
 stint -q key revoke eye 2> "$home/said" || fail "$(cat "$home/said")"
-await 20 'the page says that its key is refused' shows api/overview 'The broker refuses stint-web: '
+await 'the page says that its key is refused' shows api/overview 'The broker refuses stint-web: '
 expect 503 'refuses stint-web' readyz
 url=$(sed -n 's|.*\(http://127[^/]*\)/.*|\1|p' "$home/web.log" | head -n 1)
 
@@ -305,7 +308,7 @@ fi
 
 #  ---- The broker stands still, and goes on. Each answer is right from then on
 
-await 60 'the page sees the tasks' shows api/overview '"kind":"dead"'
+await 'the page sees the tasks' shows api/overview '"kind":"dead"'
 kill -STOP "$broker"
 get api/do "${json[@]}" -d '{"do":"pause","group":"mail","why":"the broker hangs"}'
 #  504: the broker has got the action, and may carry it out later; 503: it has not
@@ -318,12 +321,12 @@ fi
 expect 503 error 'api/workers?count=77'
 expect 503 error 'api/group/mail'
 expect 504 error "api/task/$number/errors?from=1"
-await 10 'the page says so' shows api/overview '"kind":"broker_gone"'
+await 'the page says so' shows api/overview '"kind":"broker_gone"'
 shows metrics 'stint_up 0' || fail 'the metrics call a broker that hangs up'
 kill -CONT "$broker"
-await 10 'the broker answers stint-web' is_ready
+await 'the broker answers stint-web' is_ready
 expect 200 '"rows"' 'api/workers?count=77'
-await 10 'the action was carried out or not, as was said' shows api/group/mail "$paused"
+await 'the action was carried out or not, as was said' shows api/group/mail "$paused"
 expect 200 '"text"' "api/task/$number/errors?from=1"
 expect 200 '"stale":0' api/overview
 expect 200 '"kind":"dead"' api/overview
@@ -332,16 +335,16 @@ act 200 '"changed":1' '{"do":"resume","group":"mail"}'
 
 #  ---- The broker is killed, and comes back
 
-await 60 "there are metrics" shows metrics 'stint_tasks_pushed_total{group="bad"} 1'
+await "there are metrics" shows metrics 'stint_tasks_pushed_total{group="bad"} 1'
 murder "$broker"
-await 60 "the page says so" shows api/overview '"kind":"broker_gone"'
+await "the page says so" shows api/overview '"kind":"broker_gone"'
 expect 503 'no answer for' readyz
 expect 200 ok livez
 expect 503 error api/tasks
 shows api/overview '"stale":0' && fail "the figures are not old"
 expect 200 'stint_up 0' metrics
 begin broker stint-broker --listen "$STINT_BROKER" --store "$home/store"
-await 60 "the page has new figures" shows api/overview '"stale":0'
+await "the page has new figures" shows api/overview '"stale":0'
 expect 200 ok readyz
 expect 200 'stint_tasks_pushed_total{group="bad"} 1' metrics
 
@@ -357,7 +360,7 @@ fi
 #  The program of the worker reads this, and ends
 timeout 5 tee "$home/gate" <<< '' > /dev/null || fail 'the program of the worker is gone'
 kill "$first"
-end 10 "$first"
+end "$first"
 
 trap '' HUP
 web nohup

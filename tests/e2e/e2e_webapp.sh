@@ -5,6 +5,8 @@
 #    STINT_BIN    directory of the programs                           (.build/release)
 #    KILLS        kills of each of the three                          (3)
 #    SEED         repeats the choices of an earlier run
+#
+#  Tier: clients
 
 # tests/e2e/scene.sh assigns variables that are used here.
 # shellcheck disable=SC2154
@@ -53,11 +55,11 @@ has_results ()
 }
 
 for part in broker application worker; do start $part; done
-await 10 'the broker starts' answers
-await 10 'the worker starts' grep -qs 'signed with' "$home/worker.log"
+await 'the broker starts' answers
+await 'the worker starts' grep -qs 'signed with' "$home/worker.log"
 
 # A user signs up, a wrong address is final, and a stranger cannot run a job.
-await 10 'a user signs up' sign_up ann@example.com
+await 'a user signs up' sign_up ann@example.com
 [ "$(cat "$home/task")" = 'task 1' ] || fail "sign up: $(cat "$home/task")"
 stint wait 1 > /dev/null || fail 'the job fails'
 [ "$(visit "$site/outbox")" = '1 ann@example.com' ] || fail "outbox: $(visit "$site/outbox")"
@@ -75,7 +77,7 @@ stint -q group set mail backoff=50ms max_attempts=$((3 * kills + 1)) || fail 'gr
 for ((round = 0; round < kills; round++)); do
     for part in application worker broker; do
         address=visitor-$round-$part@example.com
-        await 20 'a user signs up' sign_up "$address"
+        await 'a user signs up' sign_up "$address"
         echo "$(cut -d ' ' -f 2 "$home/task") $address" >> "$home/expected"
         chance 40
         goal=$(($(wc -l < "$home/expected") + drawn))
@@ -85,10 +87,10 @@ for ((round = 0; round < kills; round++)); do
         users=$((users + 100))
         batches+=("$round-$part")
         sed 's/^/- /' "$home/addresses" >> "$home/expected"
-        await 30 'jobs run' outbox_has "$goal"
+        await 'jobs run' outbox_has "$goal"
         murder "${pids[$part]}"
         start $part
-        [ $part != broker ] || await 10 'the broker starts again' answers
+        [ $part != broker ] || await 'the broker starts again' answers
     done
 done
 
@@ -96,11 +98,11 @@ done
 jobs=$(wc -l < "$home/expected")
 mapfile -t tasks < <(grep -o '^[0-9]*' "$home/expected")
 stint -q wait --timeout 120s "${tasks[@]}" > /dev/null || fail 'the task of a visitor fails'
-await 40 "$jobs jobs are recorded" outbox_has "$jobs"
+await "$jobs jobs are recorded" outbox_has "$jobs"
 visit "$site/outbox" > "$home/outbox"
 diff <(cut -d ' ' -f 2 "$home/expected" | sort) <(cut -d ' ' -f 2 "$home/outbox" | sort) ||
     fail 'the outbox has not each address once'
 ! grep -v '^-' "$home/expected" | grep -vxFf "$home/outbox" || fail 'other numbers of tasks'
-await 20 'each task has its result' has_results
+await 'each task has its result' has_results
 echo "e2e_webapp: ok: $jobs jobs recorded once, over $kills kills each of the application," \
     "the worker and the broker; $(count_log worker task.failed) attempts failed"

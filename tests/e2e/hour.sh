@@ -30,9 +30,9 @@ hour_lose_worker ()
     local group first
     for first in 0 9; do
         begin app stint-worker "$(IFS=,; echo "${hour_groups[*]:first:9}")" --name app-7 --exec cat
-        await 20 'the worker of 18 groups connects' says app-7 stint worker list
+        await 'the worker of 18 groups connects' says app-7 stint worker list
         murder "$last"
-        await 20 'the worker is lost' hour_lacks app-7
+        await 'the worker is lost' hour_lacks app-7
     done
     for group in "${hour_groups[@]}"; do hour_push "$group" {1..20}; done
 }
@@ -90,7 +90,7 @@ hour_hold_lock ()
 {
     for _ in {1..10}; do stint lock deploy -- true || fail 'no lock'; done
     begin holder env STINT_USER=carol stint lock deploy --delay 1ms -- sleep 3600
-    await 20 'the lock is held' says carol stint lock list
+    await 'the lock is held' says carol stint lock list
     begin waiter stint lock deploy -- true
 }
 
@@ -118,7 +118,7 @@ hour_begin ()
 #  Waits until the last of the causes has been there for long enough to be an alert.
 hour_await ()
 {
-    await 40 'the last group has no worker' hour_is_late
+    await 'the last group has no worker' hour_is_late
 }
 
 hour_is_late ()

@@ -18,7 +18,7 @@ start ()
 {
     begin broker stint-broker --store "$home/store" --keys "$home/keys" --listen "$STINT_BROKER"
     broker=$last
-    await 10 'the broker answers' stint --timeout 1s ping
+    await 'the broker answers' stint --timeout 1s ping
 }
 
 push ()
@@ -67,7 +67,7 @@ kill -TERM "$broker"
 wait "$broker" || true
 start
 begin lock stint lock oven --count 2 --delay 1h -- sleep 600
-await 10 'the lock is held' stint lock show oven
+await 'the lock is held' stint lock show oven
 push bread late --attempts 3                                              # next: delayed retry
 push reports again                                                        # ready, no worker
 stint --json ls > ls.json

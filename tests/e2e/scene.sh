@@ -1,12 +1,13 @@
 #!/bin/bash
-#  Functions for all tests/e2e/e2e_*.sh: a temporary directory, processes and waiting.
+#  Functions for all test scripts: a temporary directory, processes, brokers and waiting.
 #  SPDX-License-Identifier: MPL-2.0
 #
 #  Usage, from the root of the tree:   . tests/e2e/scene.sh NAME PROGRAM...
 #
-#    STINT_BIN    directory of the programs  (.build/release)
-#    SEED         repeats the random choices of a run
-#    KEEP         1: keep the directory of the run
+#    STINT_BIN     directory of the programs               (.build/release)
+#    SEED          seed of the random choices              (1)
+#    TEST_TIMEOUT  seconds after which a wait has hung     (see tests/tools.sh)
+#    KEEP          1: keep the directory of the run
 #
 #  Sets $bin, $home (a directory that is removed at the end) and $STINT_BROKER (a socket in
 #  it). Only processes started by `begin` are killed.
@@ -20,13 +21,17 @@ PATH=$bin:$PATH
 for program in stint stint-broker stint-worker "$@"; do
     [ -e "$bin/$program" ] || { echo "$scene: no $bin/$program; make scenes" >&2; exit 1; }
 done
-home=$(mktemp -d "/tmp/stint-${scene#e2e_}-XXXXXX") || exit
+home=$(mktemp -d "${TMPDIR:-/tmp}/${scene#e2e_}-XXXX") || exit
 export STINT_BROKER=ipc://$home/broker.sock
 export LC_ALL=C
 declare -A alive=()                   # running processes started by begin, by pid
+declare -A watched=()                 # logs of the processes that must not fail, by pid
 last=                                 # pid of the last process
-seed=${SEED:-$(od -An -N2 -tu2 /dev/urandom)}
-seed=${seed// /}
+brokers=()                            # pids of the brokers, by their numbers
+broker_options=()                     # options for each broker
+broker_wrapper=()                     # command that runs a broker, such as env NAME=VALUE
+port_locks=()                         # files that reserve TCP ports
+seed=${SEED:-1}
 RANDOM=$seed
 exec {silent}<> <(:)                   # a pipe without a writer
 
@@ -42,6 +47,7 @@ clean_up ()
     #  Wait only for the killed processes; others may never end
     [ ${#alive[@]} -eq 0 ] || wait "${!alive[@]}" 2> /dev/null
     [ -z "${mounted:-}" ] || umount "$mounted"
+    rm -f "${port_locks[@]}"
     if [ "${KEEP:-0}" = 1 ]; then echo "kept: $home"; else rm -rf "$home"; fi
 }
 trap clean_up EXIT
@@ -54,9 +60,22 @@ fail ()
     stint --timeout 1s --json status 2> /dev/null
     stint --timeout 1s --json ls 2> /dev/null | head -n 5
     local logs
-    mapfile -t logs < <(ls -t "$home"/*.log)
-    tail -n 20 "${logs[@]:0:5}"
+    mapfile -t logs < <(ls -t "$home"/*.log 2> /dev/null)
+    [ ${#logs[@]} -eq 0 ] || tail -n 20 "${logs[@]:0:5}"
     exit 1
+}
+
+#  Reports a check that cannot run on this machine; the script continues: skip_check REASON
+skip_check ()
+{
+    echo "SKIP: $*"
+}
+
+#  Ends a script that cannot run on this machine: skip REASON
+skip ()
+{
+    skip_check "$@"
+    exit 77
 }
 
 #  Waits for some milliseconds. Tests may use this only between two checks of a condition,
@@ -68,15 +87,38 @@ nap ()
     read -rt "$rest" -u "$silent" || true  # also with set -e
 }
 
-#  Repeats a command until it succeeds: await SECONDS WHAT COMMAND... The seconds are those
-#  of an idle machine. Three times as many may pass, because other tests run beside this one.
+#  Repeats a command until it succeeds: await WHAT COMMAND... Fails at once if a watched
+#  process fails, and otherwise after TEST_TIMEOUT.
 await ()
 {
-    local seconds=$(($1 * 3)) what=$2 until=$((${EPOCHREALTIME/./} + $1 * 3000000))
+    await_from '' "$@"
+}
+
+#  Like await, for a condition that one process must bring about before it ends:
+#  await_from PID WHAT COMMAND...
+await_from ()
+{
+    local await_pid=$1 await_what=$2 await_until=$((SECONDS + TEST_TIMEOUT)) await_error=''
     shift 2
+    #  The command runs once more after an error, because it may have become true meanwhile
     until "$@"; do
-        [ "${EPOCHREALTIME/./}" -lt "$until" ] || fail "not within $seconds s: $what"
+        [ -z "$await_error" ] || fail "$await_error: $await_what"
         nap 10
+        [ "$SECONDS" -lt "$await_until" ] || await_error="not within $TEST_TIMEOUT s"
+        [ -z "$await_pid" ] || ! has_ended "$await_pid" || await_error="process $await_pid ended before"
+        check_watched
+    done
+}
+
+#  Sets $await_error if a watched process has failed. A subshell cannot read exit codes.
+check_watched ()
+{
+    local pid
+    [ "$BASHPID" = $$ ] || return 0
+    for pid in "${!watched[@]}"; do
+        if [ -n "${alive[$pid]:-}" ] && has_ended "$pid"; then
+            wait "$pid" 2> /dev/null || await_error="${watched[$pid]} exited with $? before"
+        fi
     done
 }
 
@@ -90,17 +132,75 @@ begin ()
     alive[$last]=1
 }
 
+#  Like begin, for a server or a worker. Until `end`, `murder` or `unwatch` is called for the
+#  process, each wait fails if the process has failed: begin_watched LOG COMMAND...
+begin_watched ()
+{
+    begin "$@"
+    watched[$last]=$1
+}
+
+#  Allows processes to fail: unwatch PID...
+unwatch ()
+{
+    local pid
+    for pid; do unset "watched[$pid]"; done
+}
+
+#  Starts a watched broker without waiting for it, and sets $broker to its pid:
+#  launch_broker [NUMBER] [OPTION...]. Unless an option says otherwise, the broker listens at
+#  $STINT_BROKER, and has $home/store and $home/broker.log. One of several brokers has a number:
+#  it listens at $home/broker.NUMBER, has store.NUMBER and broker.NUMBER.log, and an entry in
+#  $brokers. $broker_log replaces the name of the log.
+#  shellcheck disable=SC2034
+launch_broker ()
+{
+    local number='' option previous='' store listen
+    [[ ${1:-} != [0-9]* ]] || { number=$1; shift; }
+    broker_endpoint=${number:+ipc://$home/broker.$number}
+    : "${broker_endpoint:=$STINT_BROKER}"
+    store=(--store "$home/store${number:+.$number}") listen=(--listen "$broker_endpoint")
+    set -- "${broker_options[@]}" "$@"
+    for option; do
+        [[ $option != --store && $option != --ephemeral ]] || store=()
+        [ "$previous" != --listen ] || listen=() broker_endpoint=$option
+        previous=$option
+    done
+    begin_watched "${broker_log:-broker${number:+.$number}}" "${broker_wrapper[@]}" \
+        stint-broker "${store[@]}" "${listen[@]}" "$@"
+    broker=$last
+    [ -z "$number" ] || brokers[number]=$last
+}
+
+#  Like launch_broker, and waits until the broker answers.
+start_broker ()
+{
+    launch_broker "$@"
+    STINT_BROKER=$broker_endpoint await_from "$broker" 'the broker answers' answers
+}
+
+#  Starts a watched stint-worker, and sets $worker to its pid: start_worker GROUP OPTION...
+#  shellcheck disable=SC2034
+start_worker ()
+{
+    begin_watched worker stint-worker "$@"
+    worker=$last
+}
+
 #  Sets $port to the first of twenty TCP ports that no other script uses meanwhile: a lock on
 #  a file belongs to the script and its processes. The ports are below 32768, because the
 #  kernel assigns ports from there on to other connections.
 take_ports ()
 {
-    local number=$$ lock
+    local number=$$ lock file
     while :; do
-        port=$((20000 + number % 600 * 20))
-        { exec {lock}> "/tmp/stint-ports-$port"; } 2> /dev/null && flock -n "$lock" && return
-        number=$((number + 1))
+        port=$((20000 + number++ % 600 * 20))
+        file=/tmp/stint-ports-$port
+        #  The previous holder may have removed the file after it was opened here
+        { exec {lock}> "$file"; } 2> /dev/null && flock -n "$lock" &&
+            [ "$file" -ef "/dev/fd/$lock" ] && break
     done
+    port_locks+=("$file")
 }
 
 #  Kills a process with SIGKILL.
@@ -108,18 +208,19 @@ murder ()
 {
     kill -9 "$1" || fail "process $1 has ended by itself"
     wait "$1" 2> /dev/null
-    unset "alive[$1]"
+    unset "alive[$1]" "watched[$1]"
 }
 
-#  Waits for the end of a process, and sets $code to its exit code: end SECONDS PID
+#  Waits for the end of a process, and sets $code to its exit code: end PID
 end ()
 {
-    await "$1" "process $2 ends" has_ended "$2"
-    wait "$2" 2> /dev/null
+    unwatch "$1"
+    await "process $1 ends" has_ended "$1"
+    wait "$1" 2> /dev/null
     # Read by the scripts that source this file.
     # shellcheck disable=SC2034
     code=$?
-    unset "alive[$2]"
+    unset "alive[$1]"
 }
 
 has_ended ()
@@ -161,7 +262,7 @@ chance ()
     drawn=$(((RANDOM << 15 | RANDOM) % $1))
 }
 
-#  Succeeds when the broker answers.
+#  Succeeds if the broker answers at once; only for use with await.
 answers ()
 {
     stint --timeout 1s -q ping > /dev/null 2>&1
@@ -185,10 +286,10 @@ says ()
     grep -q -- "$pattern" "$home/said"
 }
 
-#  Prints a number of the broker's status, or nothing if it does not answer: status NAME
+#  Prints a number of the broker's status: status NAME
 status ()
 {
-    stint --timeout 2s --json status 2> /dev/null | number "$1"
+    stint --timeout "${TEST_TIMEOUT}s" --json status 2> /dev/null | number "$1"
 }
 
 #  Succeeds if a field of the broker's status has the given value: status_is NAME NUMBER

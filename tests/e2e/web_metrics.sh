@@ -25,18 +25,18 @@ END
 begin prometheus prometheus --config.file="$home/prometheus.yml" --storage.tsdb.path="$home/tsdb" \
     --web.listen-address=127.0.0.1:0
 listens () { grep -qs 'msg="Listening on"' "$home/prometheus.log"; }
-await 30 'Prometheus starts' listens
+await 'Prometheus starts' listens
 prometheus=http://$(sed -n 's/.*msg="Listening on".*address=//p' "$home/prometheus.log")
-await 60 "Prometheus reads the metrics" has stint_tasks
+await "Prometheus reads the metrics" has stint_tasks
 
 #  The first task of a new group dies. Its counters may begin at 1, but the alert does begin
 begin newborn stint-worker newborn --exec 'exit 64'
 stint push newborn x > /dev/null || fail 'a task is refused'
 alerts () { promtool query instant "$prometheus" 'ALERTS{alertstate="firing"}' 2> /dev/null; }
 is_told () { alerts | grep -q 'StintTasksDead.*group="newborn"'; }
-await 60 'Prometheus alerts of the first dead task of a group' is_told
+await 'Prometheus alerts of the first dead task of a group' is_told
 stint -q drop --group newborn --state dead || fail 'the dead task stays'
-await 60 'the metrics have no alert of it' eval '! shows metrics "kind=\"dead\",group=\"newborn\""'
+await 'the metrics have no alert of it' eval '! shows metrics "kind=\"dead\",group=\"newborn\""'
 
 #  Every name in the dashboard and the alerts is a metric. Those of a cluster are in the unit
 #  tests, because this broker is alone.
@@ -44,7 +44,7 @@ metrics=0
 names=$(cat client/web/grafana.json client/web/rules.yml | grep -o 'stint_[a-z_]*[a-z]' |
     sed 's/_bucket$//' | sort -u | grep -v '^stint_cluster_')
 for name in $names; do
-    await 60 "there is a metric $name" has "$name"
+    await "there is a metric $name" has "$name"
     metrics=$((metrics + 1))
 done
 

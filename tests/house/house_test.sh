@@ -7,6 +7,8 @@
 #  Faults are planted in a copy of the sources and of the objects in $STINT_BIN
 #  (.build/release), so that the work tree stays unchanged and only the planted file is
 #  compiled again.
+#
+#  Tier: source
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit

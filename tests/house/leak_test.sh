@@ -5,6 +5,8 @@
 #  usage: tests/house/leak_test.sh BUILD        such as .build/asan
 #
 #  The faults are planted in a copy of the sources, so that the work tree stays unchanged.
+#
+#  Tier: sanitize
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit

@@ -13,7 +13,7 @@ start_broker ()
 {
     begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER"
     broker=$last
-    await 10 'the broker answers' answers
+    await 'the broker answers' answers
 }
 
 take_ports
@@ -32,4 +32,4 @@ mkdir "$home/door"
 token=$(stint key new clients --role operator --http -o "$home/door/clients.key" 2> "$home/key.log") || fail 'no key'
 export AWS_ACCESS_KEY_ID=clients AWS_SECRET_ACCESS_KEY=$token
 begin door stint-door --listen-sqs "127.0.0.1:$port" --sqs-keys "$home/door"
-await 10 'the door listens' curl -so /dev/null "$SQS"
+await 'the door listens' curl -so /dev/null "$SQS"

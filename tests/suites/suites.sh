@@ -22,7 +22,7 @@ run ()
 {
     log=$home/$1.log
     begin "$@"
-    end 900 "$last"
+    end "$last"
 }
 
 #  Runs the tests of a library, if a file with them exists: suite NAME FILE COMMAND...
