@@ -20,6 +20,8 @@ typedef struct {
     uint32_t need;          //  TASK: slot of what all elements need; 0: nothing
     uint64_t batch;         //  OUTCOME: batch of all elements; 0: an answer to a request
     uint64_t request;       //  OUTCOME without a batch: request of all elements
+    uint64_t task;          //  OUTCOME without a batch: task of the last element
+    bool ended;             //  OUTCOME without a batch: the last element ends an answer
     uint64_t cursor;        //  OUTCOME of a batch: cursor of the last element
     uint64_t again;         //  OUTCOME of a batch: ended tasks that were retried
     uint64_t gate;          //  Block that must be durable first
@@ -412,6 +414,14 @@ s_open (outbox_t *self, s_parcel_t *parcel, const reply_t *reply, uint64_t peer)
     parcel->where = stint_wire_list (out);
 }
 
+//  Returns true for the empty element that ends the answer to a query for several tasks.
+
+static bool
+s_ends_answer (const reply_t *reply)
+{
+    return reply->command == STP_OUTCOME && !reply->batch && !reply->state;
+}
+
 //  Returns true when a reply has the same fields as the message that is being packed, so
 //  that the reply can join its list. The numbers of batch and request are compared
 //  separately, because a batch and a request may have the same number.
@@ -427,8 +437,10 @@ s_is_like (const s_parcel_t *parcel, const reply_t *reply)
         return true;
     if (parcel->batch != reply->batch)
         return false;
+    //  The tasks of one answer ascend. A repeated request gets a message of its own.
     if (!reply->batch)
-        return parcel->request == reply->request;
+        return parcel->request == reply->request && !parcel->ended
+               && (reply->id > parcel->task || s_ends_answer (reply));
     //  The cursor after the list is for all of its elements
     return parcel->again == reply->again && parcel->cursor + 1 == reply->cursor;
 }
@@ -448,7 +460,7 @@ s_most (const reply_t *reply)
 static bool
 s_fits (const s_parcel_t *parcel, const reply_t *reply, uint64_t peer, uint64_t gate)
 {
-    bool ends = reply->command == STP_OUTCOME && !reply->batch && !reply->state;
+    bool ends = s_ends_answer (reply);
     return parcel->peer == peer && s_is_like (parcel, reply) && parcel->gate == gate
            && parcel->count < s_most (reply) && parcel->frame_count < STINT_FRAMES_MAX - 1
            && (ends || parcel->header.size + parcel->bytes < OUTBOX_MESSAGE);
@@ -489,6 +501,8 @@ s_add (outbox_t *self, const reply_t *reply, uint64_t peer, uint64_t gate)
     stint_wire_put (&parcel->header, (stp_command_t) reply->command, &item);
     parcel->count++;
     parcel->cursor = reply->cursor;
+    parcel->task = reply->id;
+    parcel->ended = s_ends_answer (reply);
 
     bool *listed = waits ? &box->listed_later : &box->listed_now;
     if (!*listed) {

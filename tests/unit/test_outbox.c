@@ -273,3 +273,28 @@ Test (outbox, outcomes_that_begin_anew_are_another_message)
     s_hears (1, STP_OUTCOME, 9);
     s_hears (1, STP_OUTCOME, 1);
 }
+
+//  A client repeats a query whose answer is late, and the broker reads both in one turn.
+
+Test (outbox, the_answers_to_a_repeated_query_are_two_messages)
+{
+    journal_place_t place = s_write ();
+    s_say_answer (1, 5, 7, place);
+    s_say_answer (1, 5, 7, place);
+    s_seal ();
+    s_release (1);
+    s_hears (1, STP_OUTCOME, 7);
+    s_hears (1, STP_OUTCOME, 7);
+}
+
+Test (outbox, no_result_follows_the_element_that_ends_an_answer)
+{
+    journal_place_t place = s_write ();
+    s_seal ();
+    s_release (1);
+    effects_add (s_effects, STP_OUTCOME, 1)->request = 5;
+    s_say_answer (1, 5, 7, place);
+    s_release (1);
+    s_hears (1, STP_OUTCOME, 0);
+    s_hears (1, STP_OUTCOME, 7);
+}
