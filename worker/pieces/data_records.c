@@ -328,8 +328,8 @@ s_read_records (s_reader_t *self, const data_format_t *format)
     while (more && status == DATA_FLOW_PART) {
         status = data_flow_next (flow, &part);
         if (status == DATA_FLOW_PART)
-            more = (self->at > 0 || piece->from > 0
-                    || ((!format || data_format_check (self->input, part.bytes, part.size))
+            more = (self->at > 0 || piece->from > 0 || !format
+                    || (data_format_check (self->input, part.bytes, part.size)
                         && s_check_text (self, part.bytes, part.size)))
                    && s_take_part (self, part)
                    && (format || part.behind || s_pour (self, flow, until));
