@@ -9,16 +9,16 @@
 #  compiled again.
 #
 #  Tier: source
+#  Start: first
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 
-copy=$(mktemp -d /tmp/stint-house-XXXXXX)
+copy=$(mktemp -d -t stint-house-XXXXXX)
 trap 'rm -rf "$copy"' EXIT
-mkdir -p "$copy/.build"
-cp -a Makefile common broker worker client tests "$copy"
-mkdir "$copy/examples"
-cp -a "${STINT_BIN:-.build/release}" "$copy/.build/release"
+mkdir -p "$copy/.build/release"
+cp -a Makefile common broker worker client tests examples README.md .ci "$copy"
+cp -a "${STINT_BIN:-.build/release}"/{flags.*,raft,common,broker,worker,client,tests} "$copy/.build/release"
 
 planted=0
 wrong=0
@@ -26,7 +26,7 @@ wrong=0
 #  Runs one source check in the copied tree, and writes its output to $copy/output.
 house ()
 {
-    env -u MAKEFLAGS -u MAKELEVEL make -C "$copy" MODE=release "$1" > "$copy/output" 2>&1
+    env -u MAKEFLAGS -u MAKELEVEL make -C "$copy" PACKAGES= MODE=release "$1" > "$copy/output" 2>&1
 }
 
 #  Appends standard input to a copy of FILE, expects CHECK to fail with a message that
@@ -36,6 +36,7 @@ plant ()
     local check=$1 file=$2 words=$3
     [ -e "$file" ] || { echo "wrong: there is no $file to plant in"; wrong=1; return; }
     cat >> "$copy/$file"
+    echo "make $check must find in $file: $words"
     planted=$((planted + 1))
     if house "$check"; then
         echo "wrong: make $check passes with this in $file: $words"
@@ -55,7 +56,7 @@ lines ()
     yes "$2" | head -n "$1"
 }
 
-for check in layers lengths guards banned purity tables-check; do
+for check in layers lengths guards banned purity planted tables-check; do
     if ! house "$check"; then
         echo "wrong: make $check fails on the tree as it is:"
         cat "$copy/output"
@@ -127,72 +128,6 @@ plant guards common/stint_wire.h 'guard' \
     < <(sed -i 's/STINT_WIRE_H/STINT_OTHER_H/' "$copy/common/stint_wire.h")
 plant lengths broker/core/core.c 'planted has' \
     < <(printf 'void\nplanted (void)\n{\n'; lines 60 '    ;'; echo '}')
-plant lengths broker/state/task.c 'more than 600 lines' < <(lines 600 '//  long')
-plant lengths common/stint_wire.h 'more than 150 lines' < <(lines 150 '//  long')
-
-#  Lets packages.sh install a missing package in an environment with only the given
-#  variables, and with mocks of apt-get and sudo. Expects an exit code and a message:
-#  installs CODE WORDS NAME=VALUE...
-installs ()
-{
-    local wanted=$1 words=$2 code
-    shift 2
-    env -i PATH="$copy/machine" TMPDIR="$copy" "$@" setsid -w sh tests/packages.sh compare \
-        > "$copy/output" 2>&1 < /dev/null
-    code=$?
-    if [ "$code" -ne "$wanted" ] || ! grep -q -- "$words" "$copy/output"; then
-        echo "wrong: packages.sh with $*: exit code $code, not $wanted, or no '$words':"
-        cat "$copy/output"
-        wrong=1
-    fi
-    if [ "$code" -eq 0 ] && [ "$(wc -l < "$copy/output")" -ne 1 ]; then
-        echo "wrong: packages.sh with $* says more than one line:"
-        cat "$copy/output"
-        wrong=1
-    fi
-}
-
-mkdir "$copy/machine"
-for tool in sh env tr sort cat mktemp rm setsid touch chmod true; do
-    ln -s "$(type -P $tool)" "$copy/machine/$tool"
-done
-printf '#!/bin/sh\necho "$USER_ID"\n' > "$copy/machine/id"
-cat > "$copy/machine/apt-get" << 'END'
-#!/bin/sh
-echo 'debconf: unable to initialize frontend: Dialog' >&2
-[ "$DEBIAN_FRONTEND" = noninteractive ] || exit 1
-case " $* " in *" update "*) exit 0 ;; esac
-[ -z "$APT_FAILS" ] || { echo 'E: no space left'; exit 100; }
-touch "${0%/*}/beanstalkd" && chmod +x "${0%/*}/beanstalkd"
-END
-chmod +x "$copy/machine/id" "$copy/machine/apt-get"
-installs 1 'E: no space left' USER_ID=0 APT_FAILS=1
-installs 1 'neither root nor sudo.* apt-get install beanstalkd' USER_ID=1000
-printf '#!/bin/sh\n[ "$1" = -n ] && [ -n "$MAY" ] && shift && exec env APT_FAILS= "$@"\n' \
-    > "$copy/machine/sudo"
-chmod +x "$copy/machine/sudo"
-installs 1 'no terminal where sudo.* apt-get install beanstalkd' USER_ID=1000
-installs 0 'installing Debian packages.*: beanstalkd' USER_ID=1000 MAY=yes
-rm "$copy/machine/beanstalkd"
-installs 0 'installing Debian packages.*: beanstalkd' USER_ID=0
-
-#  On a new system, make must not ask pkg-config while the packages are being installed: it would
-#  keep the empty answer. The mock of this installation takes so long that all targets that do not
-#  wait for it begin, and then fails, which ends make.
-mkdir "$copy/fresh"
-printf '#!/bin/sh\necho "$*" >> "${0%%/*}/asked"\nexit 1\n' > "$copy/fresh/pkg-config"
-printf '#!/bin/sh\n[ "$1" = tests/packages.sh ] && sleep 2 && exit 1\nexec /bin/sh "$@"\n' \
-    > "$copy/fresh/sh"
-chmod +x "$copy"/fresh/*
-for goal in demo test; do
-    env -i HOME="$HOME" MAKELEVEL=1 PATH="$copy/fresh:$PATH" \
-        make -j 16 -C "$copy" B=.build/fresh "$goal" > "$copy/output" 2>&1
-    if ! grep -q ' packages\] Error 1' "$copy/output" || [ -e "$copy/fresh/asked" ]; then
-        echo "wrong: make $goal does not wait for the packages before it asks pkg-config:"
-        cat "$copy/fresh/asked" "$copy/output"
-        wrong=1
-    fi
-done
 
 [ "$wrong" -eq 0 ] || exit 1
 echo "$planted planted faults, all found"

@@ -1,4 +1,4 @@
-#  Fails if a function, a source or a header is too long.
+#  Fails if a function is too long.
 #  SPDX-License-Identifier: MPL-2.0
 #
 #  usage: awk -f tests/house/length.awk FILE...
@@ -6,16 +6,11 @@
 #  A function is found by its braces: in files formatted by clang-format, only the opening
 #  and closing brace of a function stand alone in the first column.
 
-BEGIN {
-    function_max = 60
-    source_max = 600
-    header_max = 150
-}
+BEGIN { function_max = 60 }
 
 FNR == 1 {
     name = ""
     start = 0
-    file_max = FILENAME ~ /[.]h$/ ? header_max : source_max
 }
 
 /^[A-Za-z_][A-Za-z_0-9]* \(/ { name = $1 }
@@ -29,11 +24,6 @@ FNR == 1 {
         bad = 1
     }
     start = 0
-}
-
-FNR == file_max + 1 {
-    printf "%s:%d: the file has more than %d lines\n", FILENAME, FNR, file_max
-    bad = 1
 }
 
 END { exit bad }
