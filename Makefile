@@ -3,8 +3,9 @@
 #
 #    make                build the programs and the library into .build/release
 #    make test           run the unit tests, the simulator and the main scripts; E2E=name
-#    make test-all       run all tiers: test, test-system, test-clients, test-sanitize,
+#    make test-long      run the other tiers: test-system, test-clients, test-sanitize,
 #                        test-mutants, test-source and test-packages
+#    make test-all       run both
 #    make test-fresh     run make demo and make test on minimal Debian systems, as root
 #    make lint           run linters and type checkers on new files in any language
 #    make check          check format, warnings (gcc, clang), clang-tidy, cppcheck, source rules
@@ -31,7 +32,7 @@
 #  MODE=debug, asan, tsan or coverage builds into .build/$(MODE) instead. CC=clang works too.
 #  V=1 prints the commands. CPPFLAGS, CFLAGS and LDFLAGS are added to the project's own flags.
 #  Missing Debian packages are listed and then installed, with sudo if necessary;
-#  PACKAGES= installs nothing.
+#  PACKAGES= installs nothing. RAFT=no builds a single broker, without libraft.
 
 MODE ?= release
 B ?= .build/$(MODE)
@@ -50,7 +51,7 @@ endif
 #  msgpack-c goes by another name from its version 6 on.
 
 MSGPACK = $(shell pkg-config --exists msgpack-c && echo msgpack-c || echo msgpack)
-LIBRARIES = libczmq libzmq $(MSGPACK) lmdb libxxhash libsodium raft
+LIBRARIES = libczmq libzmq $(MSGPACK) lmdb libxxhash libsodium $(if $(filter yes,$(file < $(B)/raft)),raft)
 once = $(eval $1 := $(shell $2))$($1)
 LIB_CFLAGS = $(call once,LIB_CFLAGS,pkg-config --cflags $(LIBRARIES))
 LIB_LIBS = $(call once,LIB_LIBS,pkg-config --libs $(LIBRARIES) $(RAFT_STATIC))
@@ -249,33 +250,53 @@ $(T)/%.o $(T)/%.tidy: COMPILE += $(ALL)
 $(FLAGS_STAMP):
 	@mkdir -p $(@D) && rm -f $(@D)/flags.* && touch $@
 
-$(B)/%.o: %.c $(FLAGS_STAMP) | packages
+SOURCE = $<
+$(B)/%.o: %.c $(FLAGS_STAMP) | $(B)/raft
 	@mkdir -p $(@D) && echo "  cc    $<"
-	$(Q)$(CC) $(COMPILE) -MMD -MP -c -o $@ $<
+	$(Q)$(CC) $(COMPILE) -MMD -MP -c -o $@ $(SOURCE)
+
+#  This file says whether the build uses libraft, "yes" or "no". Only RAFT=no turns a yes into a
+#  no, so that a build does not lose its clusters under sudo, with another PKG_CONFIG_PATH.
+$(B)/raft: packages
+	@mkdir -p $(@D); old=$$(cat $@ 2> /dev/null); new=no; \
+	case $(RAFT),$$old in no,*) ;; static,* | *,yes) new=yes ;; \
+	    *) ! sh tests/packages.sh --check raft || new=yes ;; esac; \
+	[ $$new = yes ] || echo 'stint: building without libraft: a single broker, which refuses --cluster'; \
+	[ $$new = "$$old" ] || echo $$new > $@
+
+#  The answer comes after make has chosen the objects, so those of the other answer are empty.
+WITH_RAFT := $(patsubst %,$(B)/broker/cluster/raft/replica%,.o _raft.o _send.o _vote.o)
+WITHOUT_RAFT := $(B)/broker/cluster/raft/replica_absent.o
+source_if_raft = $(if $(filter $1,$(file < $(B)/raft)),$<,-w -x c - < /dev/null)
+$(WITH_RAFT): SOURCE = $(call source_if_raft,yes)
+$(WITHOUT_RAFT): SOURCE = $(call source_if_raft,no)
+$(WITH_RAFT) $(WITHOUT_RAFT): $(B)/raft
 
 -include $(wildcard $(B)/*/*.d $(B)/*/*/*.d $(B)/*/*/*/*.d)
 
 #  ---------------------------------------------------------------------------------
 #  Debian packages: only those that the goals need. Test scripts name their own.
 
-GOALS := $(patsubst test,test-main,$(or $(MAKECMDGOALS),all))
-TIERS := main system clients sanitize mutants source packages
-TIER_GOALS := $(TIERS:%=test-%) test-all
-CHOSEN_TIERS := $(patsubst test-%,%,$(filter $(TIER_GOALS),$(GOALS)))
-for_goals = $(if $(filter $2,$(GOALS)),$1)
-PACKAGES := build raft $(filter demo deb html valgrind,$(GOALS)) \
-            $(call for_goals,test,$(TIER_GOALS) soak proof) \
-            $(call for_goals,unit,test-main test-system test-sanitize test-all %coverage check \
-                                  %/check objects warnings tidy lint proof) \
+GOALS := $(or $(MAKECMDGOALS),all)
+TIERS_test := main
+TIERS_test-long := system clients sanitize mutants source packages
+TIERS_test-all := $(TIERS_test) $(TIERS_test-long)
+TEST_GOALS := test test-long test-all $(TIERS_test-all:%=test-%)
+TIERS := $(foreach goal,$(filter $(TEST_GOALS),$(GOALS)),$(or $(TIERS_$(goal)),$(goal:test-%=%)))
+for_goals = $(if $(filter $2,$(GOALS) $(TIERS:%=test-%)),$1)
+PACKAGES := build $(if $(filter no,$(RAFT)),,raft) $(filter demo deb html valgrind,$(GOALS)) \
+            $(call for_goals,test,$(TEST_GOALS) soak proof) \
+            $(call for_goals,unit,test-main test-system test-sanitize %coverage check %/check \
+                                  objects warnings tidy lint proof) \
             $(call for_goals,check,check warnings tidy cppcheck format%) \
-            $(call for_goals,fuzz,fuzz fuzzers test-sanitize test-all proof) \
+            $(call for_goals,fuzz,fuzz fuzzers test-sanitize proof) \
             $(call for_goals,compare,compare proof)
 RUN_TESTS = tests/run.sh --build $(B) --only '$(value E2E)'
 
 packages:
 	@sh tests/packages.sh $(PACKAGES)
-ifneq ($(and $(PACKAGES),$(CHOSEN_TIERS)),)
-	@names=$$($(RUN_TESTS) --packages $(CHOSEN_TIERS)) && sh tests/packages.sh $$names
+ifneq ($(and $(PACKAGES),$(TIERS)),)
+	@names=$$($(RUN_TESTS) --packages $(TIERS)) && sh tests/packages.sh $$names
 endif
 
 #  ---------------------------------------------------------------------------------
@@ -283,18 +304,19 @@ endif
 
 HOUSE := layers lengths guards banned purity planted tables-check
 
-#  A tier builds its programs, and then runs the scripts that name it; see tests/run.py.
-test: test-main
-test-main test-all: all $(B)/check $(B)/sim
-test-system test-all: scenes $(B)/check
-test-clients: scenes
-test-sanitize test-all: sanitized
-test-mutants: $(B)/sim
-test-source test-all: all $(B)/tables
-test-packages: all
+#  The programs of each tier. All tiers of the goals share one run of tests/run.py.
+BUILD_main := all $(B)/check $(B)/sim
+BUILD_system := scenes $(B)/check
+BUILD_clients := scenes
+BUILD_sanitize := sanitized
+BUILD_mutants := $(B)/sim
+BUILD_source := all $(B)/tables
+BUILD_packages := all
 
-$(TIER_GOALS): test-%:
-	@$(RUN_TESTS) $(if $(JOBS),--jobs $(JOBS)) $*
+$(TEST_GOALS): run-tiers ; @:
+
+run-tiers: $(foreach tier,$(TIERS),$(BUILD_$(tier)))
+	@$(RUN_TESTS) $(if $(JOBS),--jobs $(JOBS)) $(TIERS)
 
 sanitized: | packages
 	@$(MAKE) MODE=asan B=.build/asan all .build/asan/check
@@ -314,15 +336,13 @@ layers lengths guards banned:
 layers: calls
 
 calls: $(patsubst %.c,$(B)/%.o,$(filter-out tests/%,$(SOURCES)))
-	@nm -A $^ | awk -v order='$(ORDER)' -f tests/house/calls.awk
+	@nm --quiet -A $^ | awk -v order='$(ORDER)' -f tests/house/calls.awk
 
 guards: C_FILES += $(SCRIPTS)
 
-#  A cluster from each of many seeds, with every fault, as much of it as tests/sim/sim.sh says;
-#  and the proof that this finds bugs: each planted one, of which MUTANT=name names one, has
-#  to be caught.
+#  The simulator with new seeds, and the planted bugs that it must detect.
 sim: $(B)/sim
-	@tests/sim/sim.sh $(B)
+	@$(B)/sim $(if $(SEED),--seed $(SEED)) --seconds $(or $(SIM_SECONDS),20)
 
 PLANT = CC='$(CC)' COMPILE='$(COMPILE) $(ALL)' LINK='$(LINK)' LIBS='$(LIB_LIBS)' \
         OBJECTS='$(SIM) $(PURE)'
@@ -331,7 +351,7 @@ mutants: $(B)/sim
 	@$(PLANT) tests/sim/mutants.sh $(B) $(MUTANT)
 
 #  The lines of code that the planted bugs replace still exist.
-planted: | packages
+planted: | $(B)/raft
 	@$(PLANT) tests/sim/mutants.sh $(B) --none
 
 purity: $(PURE)
@@ -350,7 +370,7 @@ tables tables-check: $(B)/tables
 	@$(B)/tables $(if $(filter tables,$@),write,check) $(TABLED) && echo '$@: ok'
 
 #  The usual linters, on new files only; make check looks at all files in C.
-lint: | packages
+lint: | $(B)/raft
 	@COMPILE='$(COMPILE) $(ALL)' tests/house/lint.sh
 
 #  Both compilers, each in a folder of its own, with every warning an error.
@@ -537,7 +557,7 @@ help:
 
 .DEFAULT_GOAL := all
 .DELETE_ON_ERROR:
-.PHONY: all scenes watched packages test $(TIER_GOALS) test-fresh sanitized check $(HOUSE) \
+.PHONY: all scenes watched packages $(TEST_GOALS) run-tiers test-fresh sanitized check $(HOUSE) \
         tables calls format format-check lint warnings objects \
         tidy tidied cppcheck coverage sim mutants fuzz fuzzers fuzz-coverage tsan valgrind demo bench soak proof \
         compare install uninstall deb html clean help

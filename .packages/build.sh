@@ -37,7 +37,7 @@ END
 
 if [ -n "${OBJECTS:-}" ]; then
     mkdir -p "$source/.build/release"
-    cp -p "$OBJECTS"/flags.* "$source/.build/release/"
+    cp -p "$OBJECTS"/flags.* "$OBJECTS/raft" "$source/.build/release/"
     for folder in broker worker client common; do
         cp -rp "$OBJECTS/$folder" "$source/.build/release/"
     done

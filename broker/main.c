@@ -7,6 +7,7 @@
 #include "host.h"
 #include "listen.h"
 #include "listen_share.h"
+#include "replica.h"
 #include "restore.h"
 #include "service.h"
 #include "settings.h"
@@ -87,6 +88,11 @@ s_load (int argc, char **argv)
                                     "a group's name is 1 to 64 letters, digits, '.', '_' "
                                     "and '-', not beginning with '.' or '-'");
     }
+    if (stint_config_text (config, "broker/cluster") && !replica_available)
+        stint_config_add_fault (
+            config, "broker/cluster",
+            "this broker was built without libraft, so it cannot join a "
+            "cluster; install libraft and run make again");
     if (stint_config_text (config, "broker/cluster")
         && stint_config_boolean (config, "ephemeral"))
         stint_config_add_fault (

@@ -2,13 +2,16 @@
 #  Installs the missing Debian packages for the given purposes.
 #  SPDX-License-Identifier: MPL-2.0
 #
-#  usage: tests/packages.sh NAME...      a set of the table below, or a Debian package
+#  usage: tests/packages.sh [--check] NAME...    a set of the table below, or a Debian package
+#
+#  With --check, the script installs nothing, and fails if something is missing.
 #
 #  Each line of the table has a set, a Debian package, and something that the package
 #  provides: one of the given pkg-config modules, a module of at least a version, a
 #  program, a header, a file, a Python or Node module, or a part of clang's runtime. A package
 #  is missing if this cannot be found, so software that was installed without a package
-#  counts, too. For the kind "package", and for a package without a line, dpkg decides.
+#  counts, too. For the kind "package", and for a package without a line, dpkg decides. On
+#  Debian, a "language" must be Debian's own, which finds the packaged modules (see tools.sh).
 #  Test scripts name their packages themselves; these have the set "-".
 #
 #  Outside Debian, the script only lists what is missing. A missing libraft is no error,
@@ -78,19 +81,19 @@ unit      tzdata           file     /usr/share/zoneinfo/Europe/Berlin
 -         prometheus       program  promtool
 -         chromium         program  chromium
 -         chromium-driver  program  chromedriver
--         golang-go        program  /usr/bin/go
--         ruby             program  /usr/bin/ruby
--         php-cli          program  /usr/bin/php
--         lua5.4           program  /usr/bin/lua5.4
--         cargo            program  /usr/bin/cargo
+-         golang-go        language go
+-         ruby             language ruby
+-         php-cli          language php
+-         lua5.4           language lua5.4
+-         cargo            language cargo
 check     clang            program  clang
 check     clang-format     program  clang-format
 check     clang-tidy       program  clang-tidy
 check     cppcheck         program  cppcheck
 lint-c      clang-tidy     program  clang-tidy
 lint-shell  shellcheck     program  shellcheck
-lint-python flake8         program  flake8
-lint-python mypy           program  mypy
+lint-python flake8         python   flake8
+lint-python mypy           python   mypy
 lint-script eslint         program  eslint
 lint-script node-v8-compile-cache node v8-compile-cache
 lint-script node-typescript program tsc
@@ -137,6 +140,7 @@ has ()
         module) pkg-config --exists "${2%,*}" || pkg-config --exists "${2#*,}" ;;
         atleast) pkg-config --atleast-version="${2#*=}" "${2%=*}" ;;
         program) (PATH=$PATH:/usr/sbin && command -v "$2") ;;
+        language) if is_debian; then [ -x "/usr/bin/$2" ]; else command -v "$2"; fi ;;
         package) ! is_debian || dpkg-query -W -f '${Status}' "$2" | grep -q ' installed$' ;;
         header) ${CC:-cc} ${CPPFLAGS:-} -E -include "$2" - < /dev/null ;;
         file) [ -e "$2" ] ;;
@@ -233,6 +237,11 @@ install_raft ()
     apt "$@" install libraft-dev || true
 }
 
+if [ "${1:-}" = --check ]; then
+    shift
+    [ -z "$(missing "$@")" ]
+    exit
+fi
 look "$@"
 is_debian || give_up 'there is no apt-get here; install these and run make again'
 

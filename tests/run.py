@@ -5,7 +5,7 @@
 A test is a shell script in a folder of tests/ whose first comment has these lines:
 
     #  Tier: main sanitize      the tiers that run it; sanitize uses the build with ASan
-    #  Needs: curl root         packages of tests/packages.sh, and abilities of the machine
+    #  Needs: curl root         Debian packages, and abilities of the machine; may be repeated
     #  Start: first             optional; first: a long script; alone: no other runs beside it
 
 A script passes with exit code 0, unless a sanitizer has reported an error. It prints
@@ -20,7 +20,6 @@ import contextlib
 import functools
 import os
 import re
-import resource
 import signal
 import subprocess
 import sys
@@ -34,6 +33,7 @@ STARTS = ("alone", "first", "any")
 EXIT_SKIPPED = 77
 
 #  Each need that is not a package: a command that tests for it, and the reason of a skip.
+#  $1 is the folder of the build.
 ABILITIES = {
     "root": ('[ "$(id -u)" = 0 ]', "needs root"),
     "namespaces": ("unshare -n true || unshare -rn true", "needs network namespaces"),
@@ -41,7 +41,7 @@ ABILITIES = {
                "needs mount namespaces"),
     "history": ('[ -e .git ] && [ "$(git rev-parse --is-shallow-repository)" = false ]',
                 "needs a clone with the whole git history"),
-    "cluster": ("pkg-config --atleast-version=0.22 raft", "needs a build with libraft"),
+    "cluster": ('grep -q yes "$1/raft"', "needs a build with libraft"),
     "registry": ("npm view --fetch-retries=1 tweetnacl version", "needs the npm registry"),
 }
 
@@ -77,14 +77,15 @@ class Totals:
 def read_tests(path: Path) -> list[Test]:
     """Returns a test for each tier that the first comment of a script names."""
     comment = path.read_text().partition("\n\n")[0]
-    header = dict(re.findall(r"^#  (Tier|Needs|Start): (.*)", comment, re.M))
+    header = dict(re.findall(r"^#  (Tier|Start): (.*)", comment, re.M))
+    needs = " ".join(re.findall(r"^#  Needs: (.*)", comment, re.M)).split()
     tiers, start = header.get("Tier", "").split(), header.get("Start", "any")
     if not set(tiers) <= set(TIERS) or (not tiers and re.search("^e2e_|_test$", path.stem)):
         sys.exit(f"{path}: the first comment needs a line '#  Tier: ' with one of {TIERS}")
     if start not in STARTS:
         sys.exit(f"{path}: the line '#  Start: ' must have one of {STARTS}")
-    return [Test(path.stem if tier == tiers[0] else f"{path.stem}.{tier}", path, tier,
-                 header.get("Needs", "").split(), start) for tier in tiers]
+    return [Test(path.stem if tier == tiers[0] else f"{path.stem}.{tier}", path, tier, needs, start)
+            for tier in tiers]
 
 
 def select(tiers: list[str], pattern: str) -> list[Test]:
@@ -99,9 +100,9 @@ def select(tiers: list[str], pattern: str) -> list[Test]:
 
 
 @functools.cache
-def lacks(need: str) -> bool:
+def lacks(need: str, build: Path) -> bool:
     return need in ABILITIES and subprocess.run(
-        ABILITIES[need][0], shell=True, capture_output=True).returncode != 0
+        ["sh", "-c", ABILITIES[need][0], "sh", build], capture_output=True).returncode != 0
 
 
 def reset_signals() -> None:
@@ -160,12 +161,12 @@ class Run:
             values["SANITIZE_FLAGS"] = "-fsanitize=address,undefined"
         return values
 
-    def poll(self, silent_s: float) -> resource.struct_rusage | None:
-        """Returns the resources that the script has used, if it has ended."""
+    def poll(self, silent_s: float) -> float | None:
+        """Returns the CPU seconds that the script has used, if it has ended."""
         pid, status, usage = os.wait4(self.process.pid, os.WNOHANG)
         if pid:
             self.process.returncode = os.waitstatus_to_exitcode(status)
-            return usage
+            return float(usage.ru_utime + usage.ru_stime)
         if (size := self.log.stat().st_size) != self.log_size:
             self.log_size, self.heard = size, time.monotonic()
         elif time.monotonic() > self.heard + silent_s:
@@ -180,15 +181,16 @@ class Run:
         return [line for text in reports if re.search("ERROR: |SUMMARY: |runtime error: ", text)
                 for line in text.splitlines()]
 
-    def report(self, usage: resource.struct_rusage, totals: Totals) -> None:
+    def report(self, cpu_s: float, totals: Totals) -> None:
         """Prints the result of a script that has ended, and adds it to the totals."""
         lines = self.log.read_text(errors="replace").splitlines() or [""]
         skips = [f"{self.test.name}: {line[6:]}" for line in lines if line.startswith("SKIP: ")]
         counts = re.search(r"(\d+) passed, (\d+) failed, (\d+) skipped$", lines[-1])
         passed, failed, skipped = map(int, counts.groups()) if counts else (0, 0, 0)
         code, errors = self.process.returncode, self.sanitizer_errors()
+        empty = counts and passed + skipped == 0
         word, text = "ok", lines[-1]
-        if self.hung or errors or failed or code not in (0, EXIT_SKIPPED):
+        if self.hung or errors or failed or empty or code not in (0, EXIT_SKIPPED):
             cause = "hung" if self.hung else "sanitizer report" if errors else f"exit code {code}"
             details = "".join(f"\n    {line[:400]}" for line in excerpt(lines) + errors[:60])
             word, text, failed = "FAILED", f"{cause}, see {self.log}{details}", max(failed, 1)
@@ -201,7 +203,7 @@ class Run:
         totals.failed += failed
         totals.skips += skips + [f"{self.test.name}: see {self.log}"] * (skipped - len(skips))
         print(f"{word:7} {self.test.name:22} {time.monotonic() - self.began:4.0f} s, "
-              f"CPU {usage.ru_utime + usage.ru_stime:4.0f} s  {text}", flush=True)
+              f"CPU {cpu_s:4.0f} s  {text}", flush=True)
 
     def clean_up(self) -> None:
         """Ends the script and the processes that it has left, and removes its files."""
@@ -230,17 +232,17 @@ def run_all(tests: list[Test], options: argparse.Namespace, totals: Totals) -> N
         while len(running) >= limit:
             time.sleep(0.05)
             for run in list(running):
-                if usage := run.poll(silent_s):
-                    run.report(usage, totals)
+                if (cpu_s := run.poll(silent_s)) is not None:
+                    run.report(cpu_s, totals)
                     run.clean_up()
                     running.remove(run)
 
     try:
         for test in tests:
-            if reasons := [ABILITIES[need][1] for need in test.needs if lacks(need)]:
+            build = options.asan if test.tier == "sanitize" else options.build
+            if reasons := [ABILITIES[need][1] for need in test.needs if lacks(need, build)]:
                 totals.skips.append(f"{test.name}: {', '.join(reasons)}")
                 continue
-            build = options.asan if test.tier == "sanitize" else options.build
             running.append(Run(test, build, logs))
             wait_for_fewer_than(1 if test.start == "alone" else max(options.jobs, 1))
         wait_for_fewer_than(1)
@@ -253,7 +255,7 @@ def read_options() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__,
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("tiers", nargs="+", choices=(*TIERS, "all"))
-    parser.add_argument("--only", default="", type=re.compile, metavar="REGEX",
+    parser.add_argument("--only", default="", metavar="REGEX",
                         help="run only the scripts with a matching name")
     parser.add_argument("--jobs", type=int, default=2 * len(os.sched_getaffinity(0)),
                         help="scripts at a time (two for each processor: most of them wait)")
@@ -261,12 +263,17 @@ def read_options() -> argparse.Namespace:
     parser.add_argument("--asan", type=Path, default=".build/asan")
     parser.add_argument("--packages", action="store_true",
                         help="print the packages that the tests need, and run nothing")
-    return parser.parse_args()
+    options = parser.parse_args()
+    try:
+        re.compile(options.only)
+    except re.error as error:
+        parser.error(f"'{options.only}' is not a regular expression: {error}")
+    return options
 
 
 def main() -> int:
     options = read_options()
-    tests = select(list(TIERS) if "all" in options.tiers else options.tiers, options.only.pattern)
+    tests = select(list(TIERS) if "all" in options.tiers else options.tiers, options.only)
     if options.packages:
         print(*sorted({need for test in tests for need in test.needs} - set(ABILITIES)))
         return 0

@@ -30,6 +30,9 @@
 
 typedef struct replica replica_t;
 
+//  False in a build without libraft, in which each function of this header aborts.
+extern const bool replica_available;
+
 typedef enum {
     REPLICA_FOLLOWER,  //  Has a leader, or looks for one
     REPLICA_ELECTED,   //  Leader, but no block of its own term is committed yet

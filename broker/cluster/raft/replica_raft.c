@@ -3,12 +3,16 @@
 
 #include "replica_raft.h"
 
+#include "replica.h"
+
 #include "journal_form.h"
 #include "journal_size.h"
 #include "record_members.h"
 #include "stint_memory.h"
 
 #include <stdlib.h>
+
+const bool replica_available = true;
 
 #define VERSION 2  //  Of the messages of libraft 0.22 that have one
 
