@@ -5,6 +5,7 @@
 #  usage: tests/chaos/proof.sh                  needs the trees built by make proof
 #
 #    PROOF_SECONDS  approximate duration (3600); below 600 it takes longer
+#    SEED           repeats the random choices of a run (a new one)
 #    STINT_BIN      directory of the programs          (.build/release)
 #    FUZZERS        directory of the fuzz targets      (.build/fuzz)
 #
@@ -141,9 +142,10 @@ write_table ()
     cat $logs/table.md
 }
 
-export STINT_BIN=$bin
+export STINT_BIN=$bin SEED=${SEED:-$((RANDOM * 32768 + RANDOM + 1))}
+echo "proof: SEED=$SEED"
 kills=$((total / 18 > 20 ? total / 18 : 20))
-part simulator env SIM_SECONDS=$((total * 25 / 100)) bash tests/sim/sim.sh "$bin"
+part simulator "$bin/sim" --seed "$SEED" --seconds $((total * 25 / 100))
 part mutants make --no-print-directory mutants
 part replay env STORIES=$((total * 5)) "$bin/check" --filter 'replay/*'
 part crash env TASKS=$((kills * 10000)) BROKER_KILLS=$kills WORKER_KILLS=$((kills * 5)) bash tests/e2e/e2e_crash.sh

@@ -18,6 +18,7 @@
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
+. tests/tools.sh
 
 build=$1
 each=${SECONDS_EACH:-20}
@@ -52,18 +53,18 @@ choose ()
 start ()
 {
     local name=$1 corpus=("$build/corpus/$1" "tests/fuzz/corpus/$1")
-    local limits=(-max_total_time="$each")
+    local limits=(-max_total_time="$each" -timeout=10)
     mkdir -p "$build/corpus/$name"
     rm -f "$build/$name"-{crash,oom,leak,timeout}-*
     if [ "${REPEATABLE:-}" = yes ]; then
         #  Without -use_cmp=0 the inputs would depend on addresses in memory
-        limits=(-runs="${inputs[$name]:-1000}" -use_cmp=0)
+        limits=(-runs="${inputs[$name]:-1000}" -use_cmp=0 -reload=0 -timeout="$TEST_TIMEOUT")
         corpus=("$build/corpus-new/$name" "$build/corpus-chosen/$name")
         choose "$name" "${corpus[1]}"
     fi
     (
         "$build/fuzz_$name" "${limits[@]}" -max_len="${longest[$name]:-1024}" \
-            -rss_limit_mb=1024 -malloc_limit_mb=512 -timeout=10 -print_final_stats=1 -seed="$seed" ${more[$name]:-} \
+            -rss_limit_mb=1024 -malloc_limit_mb=512 -print_final_stats=1 -seed="$seed" ${more[$name]:-} \
             -artifact_prefix="$build/$name-" "${corpus[@]}" > "$build/$name.log" 2>&1 < /dev/null
         echo $? > "$build/$name.status"
     ) &
@@ -91,6 +92,7 @@ for program in "$build"/fuzz_*; do
     name=${program##*/fuzz_}
     case $name in *.*) continue ;; *"${FUZZ:-}"*) targets+=("$name") ;; esac
 done
+[ ${#targets[@]} -gt 0 ] || { echo "fuzz: FAILED: no target matches ${FUZZ:-}"; exit 1; }
 
 length="$each s"
 [ "${REPEATABLE:-}" = yes ] && length='a fixed number of inputs'
@@ -101,6 +103,7 @@ for name in "${targets[@]}"; do
         wait "${running[0]}"
         running=("${running[@]:1}")
     fi
+    echo "fuzz: starting $name"
     start "$name"
 done
 wait

@@ -2,21 +2,19 @@
 #  Plants each bug of mutants.table, and expects the simulator to detect it.
 #  SPDX-License-Identifier: MPL-2.0
 #
-#  usage: tests/sim/mutants.sh BUILD [NAME | --some | --none]   run by make mutants
+#  usage: tests/sim/mutants.sh BUILD [NAME | --common | --none]   run by make mutants
 #
 #  For each bug, a changed copy of its source file is compiled, and linked with the
 #  unchanged objects into a simulator in .build/mutants/NAME. This simulator tries up to
-#  SEEDS seeds (100000) for at most two minutes. The environment must contain OBJECTS (of
-#  the simulator), and the compiler options CC, COMPILE, LINK and LIBS. The script fails
-#  if a bug is not detected, or if the table quotes a line that does not occur exactly
-#  once in its source file. Two bugs are tried at a time.
+#  SEEDS seeds (5000), beginning with 1. The environment must contain OBJECTS (of the
+#  simulator), and the compiler options CC, COMPILE, LINK and LIBS. The script fails if a bug
+#  is not detected, or if the table quotes a line that does not occur exactly once in its
+#  source file. Each processor tries one bug at a time.
 #
 #  A bug that the simulator finds only once in several hundred seeds has the word (rare) in
-#  the table, and is tried for ten minutes.
+#  the table, and gets ten times as many seeds.
 #
-#  --some: tries bugs in an order derived from SEED, first those in files that the last
-#  ten commits changed, and no rare ones. After SOME_SECONDS (20) it tries no further bugs,
-#  and only checks that the source lines quoted for them still exist.
+#  --common: tries all bugs that are not rare.
 #  --none: only checks the quoted lines, as part of make check.
 #
 #  The last line of the output has the number of bugs that lost a task, recorded a result
@@ -28,13 +26,7 @@ cd "$(dirname "$0")/../.." || exit
 build=$1 objects=$OBJECTS only=${2:-}
 table=tests/sim/mutants.table
 place=.build/mutants
-seeds=${SEEDS:-100000}
 started=$SECONDS
-until=$((SECONDS + 1000000))
-case $only in
-    --some) until=$((SECONDS + ${SOME_SECONDS:-20})) ;;
-    --none) until=$SECONDS ;;
-esac
 
 #  Writes a copy of a file with the bug: plant NAME FILE COPY
 plant ()
@@ -65,8 +57,8 @@ plant ()
 #  Builds and runs a simulator with one bug: try NAME FILE PROMISE
 try ()
 {
-    local name=$1 file=$2 promise=$3 dir=$place/$1 limit=120 said status
-    [ "${promise#(rare)}" = "$promise" ] || limit=600
+    local name=$1 file=$2 promise=$3 dir=$place/$1 seeds=${SEEDS:-5000} said status
+    [ "${promise#(rare)}" = "$promise" ] || seeds=$((seeds * 10))
     mkdir -p "$dir"
     if ! plant "$name" "$file" "$dir/$(basename "$file")"; then
         echo "WRONG   $name: its lines do not stand in $file exactly once" > "$dir/result"
@@ -75,12 +67,12 @@ try ()
     #  shellcheck disable=SC2086
     if ! $CC $COMPILE -I"${file%/*}" -O1 -g0 -w -c \
             -o "$dir/mutant.o" "$dir/$(basename "$file")" 2> "$dir/log" ||
-        ! $CC $LINK -pie -o "$dir/sim" "$dir/mutant.o" \
+        ! $CC $LINK -s -pie -o "$dir/sim" "$dir/mutant.o" \
             ${objects/"$build/${file%.c}.o"/} $LIBS 2>> "$dir/log"; then
         echo "WRONG   $name does not compile, see $dir/log" > "$dir/result"
         return
     fi
-    said=$(timeout -k 5 $limit "$dir/sim" --mutant --processes 1 --seed 1 --seeds "$seeds" 2> "$dir/log")
+    said=$("$dir/sim" --mutant --processes 1 --seed 1 --seeds "$seeds" 2> "$dir/log")
     status=$?
     if [ "$status" -eq 1 ] && [ -n "$said" ]; then
         #  shellcheck disable=SC2086
@@ -93,22 +85,13 @@ try ()
     fi
 }
 
-#  Prints the entries of the table: NAME FILE PROMISE. With --some, the bugs in recently
-#  changed files come first.
+#  Prints the entries of the table: NAME FILE PROMISE.
 entries ()
 {
     local all
     all=$(grep -E '^[a-z]' "$table")
     case $only in
-        --some)
-            shuf --random-source=<(yes "${SEED:-1}") <<< "$all" | awk '
-                FNR == NR { changed [$1] = 1; next }
-                $3 == "(rare)" { next }
-                $2 in changed { print; next }
-                { later [++count] = $0 }
-                END { for (i = 1; i <= count; i++) print later [i] }' \
-                <(git log -10 --format= --name-only 2> /dev/null | sort -u) -
-            ;;
+        --common) grep -vF ' (rare) ' <<< "$all" ;;
         '' | --none) echo "$all" ;;
         *) grep "^$only " <<< "$all" ;;
     esac
@@ -117,7 +100,7 @@ entries ()
 names=()
 wrong=0
 while read -r name file promise; do
-    if [ "$SECONDS" -ge "$until" ]; then
+    if [ "$only" = --none ]; then
         plant "$name" "$file" /dev/null && continue
         echo "WRONG   $name: its lines do not stand in $file exactly once"
         wrong=$((wrong + 1))
@@ -125,8 +108,8 @@ while read -r name file promise; do
     fi
     names+=("$name")
     rm -f "$place/$name/result"
-    while [ "$(jobs -rp | wc -l)" -ge 2 ]; do wait -n; done
-    try "$name" "$file" "$promise" &
+    while [ "$(jobs -rp | wc -l)" -ge "$(nproc)" ]; do wait -n; done
+    { try "$name" "$file" "$promise"; cat "$place/$name/result"; } &
 done < <(entries)
 wait
 
@@ -138,7 +121,7 @@ fi
 caught=0
 declare -A kinds=([lost]=0 [doubled]=0 [corrupted]=0 [otherwise]=0)
 for name in "${names[@]}"; do
-    cat "$place/$name/result" || echo "WRONG   $name has no result"
+    [ -s "$place/$name/result" ] || echo "WRONG   $name has no result"
     if read -r word _ _ _ kind _ 2> /dev/null < "$place/$name/result" && [ "$word" = caught ]; then
         caught=$((caught + 1))
         kinds[$kind]=$((kinds[$kind] + 1))

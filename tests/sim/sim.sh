@@ -1,16 +1,17 @@
 #!/bin/bash
-#  Runs the simulator.
+#  Runs the simulator with the fixed seeds of seeds.table.
 #  SPDX-License-Identifier: MPL-2.0
 #
-#  usage: tests/sim/sim.sh BUILD                               such as .build/release
-#
-#    SEED            first seed, to repeat a run               (random)
-#    SIM_SECONDS     duration                                  (20)
-#
-#  The last line of the output has the number of simulated events, and of lost, duplicated
-#  and corrupted tasks.
+#  Tier: main
+#  Needs: cluster
 
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 
-exec "$1/sim" ${SEED:+--seed "$SEED"} --seconds "${SIM_SECONDS:-20}"
+total=0
+while read -r first count _; do
+    "${STINT_BIN:-.build/release}/sim" --processes 1 --seed "$first" --seeds "$count"
+    total=$((total + count))
+done < <(grep '^[0-9]' tests/sim/seeds.table)
+[ "$total" -gt 0 ] || { echo 'sim: FAILED: seeds.table has no seeds'; exit 1; }
+echo "$total simulated worlds, no guarantee broken"

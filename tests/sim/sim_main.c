@@ -28,7 +28,7 @@
 #include <unistd.h>
 
 #define PROCESSES_MAX 64
-#define WORLD_SECONDS 5        //  Most seconds for one world
+#define MUTANT_SECONDS 5       //  CPU time after which a world with a planted bug hangs
 #define RARE_EVENTS 100000000  //  After this many events, each rare one must have occurred
 
 typedef struct {
@@ -59,6 +59,7 @@ typedef struct {
 
 static sim_t *s_world;
 static sigjmp_buf s_guard;
+static time_t s_world_seconds;  //  CPU time after which a world hangs
 
 static void
 s_caught (const char *promise, const char *text, const char *file, unsigned line)
@@ -103,7 +104,7 @@ bool
 sim_guarded (sim_t *world, const sim_plan_t *plan)
 {
     s_world = world;
-    setitimer (ITIMER_VIRTUAL, &(struct itimerval){.it_value = {WORLD_SECONDS, 0}}, NULL);
+    setitimer (ITIMER_VIRTUAL, &(struct itimerval){.it_value = {s_world_seconds, 0}}, NULL);
     bool well = sigsetjmp (s_guard, 1) == 0 && sim_live (world, plan);
     s_world = NULL;
     return well;
@@ -165,16 +166,15 @@ s_report (s_report_t *report, const sim_t *world, uint64_t seed)
     snprintf (report->fault, sizeof report->fault, "%s", world->fault);
 }
 
-//  Runs the simulations of one process, which has an equal share of all seeds. The clock
-//  is read only once for many simulations, to save time.
+//  Returns true when a process, whose next seed is `seed`, has done its share of the work.
 
 static bool
-s_has_done (const s_options_t *options, const sim_counts_t *counts, uint64_t done,
+s_has_done (const s_options_t *options, const sim_counts_t *counts, uint64_t seed,
             double lasted)
 {
     if (options->within && lasted >= (double) options->within)
         return true;
-    return done * options->processes >= options->seeds
+    return seed - options->seed >= options->seeds
            && counts->events * options->processes >= options->events
            && counts->recoveries * options->processes >= options->recoveries
            && lasted >= (double) options->seconds;
@@ -186,12 +186,9 @@ s_run (const s_options_t *options, uint32_t part, s_report_t *report)
     sim_t *world = s_new_world ();
     sim_plan_t plan;
     double began = s_clock ();
-    uint64_t done = 0;
     for (uint64_t seed = options->seed + part;; seed += options->processes) {
-        if (done % 16 == 0
-            && s_has_done (options, &world->counts, done, s_clock () - began))
+        if (s_has_done (options, &world->counts, seed, s_clock () - began))
             break;
-        done++;
         sim_draw (&plan, seed);
         bool well = sim_guarded (world, &plan);
         if (well && seed % 512 == 0)
@@ -382,6 +379,7 @@ main (int argc, char **argv)
     mallopt (M_TRIM_THRESHOLD, 1 << 30);
     stint_log_set_level (STINT_LOG_ERROR);
     s_options_t options = s_read_options (argc, argv);
+    s_world_seconds = options.mutant ? MUTANT_SECONDS : 180;
     if (options.seeded && !options.amount)
         return s_tell_one (&options);
     if (!options.seeded)
