@@ -27,11 +27,9 @@ export STINT_BROKER=ipc://$home/broker.1,ipc://$home/broker.2,ipc://$home/broker
 export STINT_LIMITS_TASKS=$((tasks + 4000000)) STINT_GROUP_DEFAULTS_MAX_TASKS=$((tasks + 4000000))
 brokers=()
 
-start_broker ()
+launch_member ()
 {
-    begin "broker.$1" stint-broker --store "$store/$1" --listen "ipc://$home/broker.$1" \
-        --cluster "$links"
-    brokers[$1]=$last
+    launch_broker "$1" --store "$store/$1" --cluster "$links"
 }
 
 #  Succeeds if all three brokers have all blocks and vote.
@@ -82,7 +80,7 @@ show_brokers ()
     done
 }
 
-for index in 1 2 3; do start_broker $index; done
+for index in 1 2 3; do launch_member $index; done
 await 'three brokers are a cluster' is_whole
 time_it crash_fill "$STINT_BROKER" waiting "$tasks" 64
 echo "$tasks tasks pushed in $took ms"
@@ -94,7 +92,7 @@ for ((kill = 1; kill <= kills; kill++)); do
     murder "${brokers[$leader]}"
     time_it stint --timeout 60s -q push other task > /dev/null
     echo "next task accepted $took ms after the leader was killed"
-    start_broker "$leader"
+    launch_member "$leader"
 done
 await 'each broker has all tasks' is_whole
 
@@ -107,8 +105,8 @@ murder "${brokers[$lost]}"
 rm -r "${store:?}/$lost"
 read -r before _ < "$home/progress"
 whole=$(times_whole)
-start_broker "$lost"
-time_it await 'the empty broker has all tasks and votes' is_whole_again
+launch_member "$lost"
+TEST_TIMEOUT=900 time_it await 'the empty broker has all tasks and votes' is_whole_again
 read -r after _ < "$home/progress"
 echo "an empty broker votes after $took ms, while $((after - before)) further tasks were pushed"
 stint --json status | sed 's/.*"group":"waiting"\([^}]*\)}.*/\1/' > "$home/status"

@@ -20,7 +20,7 @@ fill ()
 backlog ()
 {
     local size base held=0 began
-    start_broker --store "$store/store"
+    start_large --store "$store/store"
     flow
     memory "$broker" RssAnon
     base=$found
@@ -36,7 +36,7 @@ backlog ()
     murder "$broker"
     clock
     began=$now
-    start_broker --store "$store/store"
+    start_large --store "$store/store"
     clock
     tell recovery "$held" seconds "$(in_seconds $((now - began)))"
     stint --json status | sed 's/.*"group":"waiting"//' > "$home/status"
@@ -45,7 +45,7 @@ backlog ()
 
     #  The waiting tasks count as in flight; the measurement without them must not sync less
     #  often
-    start_broker --store "$store/store"
+    start_large --store "$store/store"
     flow
     nap 1000
     for size in "${sizes[@]}"; do
@@ -73,7 +73,7 @@ workers ()
         return
     fi
     say "$count idle workers"
-    start_broker --store "$store/store"
+    start_large --store "$store/store"
     flow
     echo 0 > "$home/progress"
     begin crowd soak_workers "$STINT_BROKER" crowd "$count" "$home/progress" idle
@@ -93,7 +93,7 @@ workers ()
     clock
     began=$now
     await 'the workers have noticed' crowd_is 0
-    start_broker --store "$store/store"
+    start_large --store "$store/store"
     await 'all workers are back' crowd_is "$count"
     clock
     tell workers "$count" idle $((spent / idle / 10)).$((spent / idle % 10)) \
@@ -108,7 +108,7 @@ workers ()
 groups ()
 {
     local count
-    start_broker --store "$store/store"
+    start_large --store "$store/store"
     flow
     for count in "${tribes[@]}"; do
         say "$count groups"
@@ -128,7 +128,7 @@ groups ()
 limit ()
 {
     local round set seconds=0.5
-    start_broker --ephemeral
+    start_large --ephemeral
     flow
     for ((round = 0; round < 5 * rounds; round++)); do
         for set in $((round % 2)) $((1 - round % 2)); do
@@ -161,7 +161,7 @@ keyed ()
             tell keyed "$set" rate "$(number rate <<< "$line")" cpu "${cpu%%,*}"
         done
     done
-    start_broker --ephemeral --listen "tcp://127.0.0.1:$port"
+    start_large --ephemeral --listen "tcp://127.0.0.1:$port"
     line=$(soak_handshake whole "$key" 500 < /dev/null) || fail 'no handshakes'
     line=${line##*: }
     tell handshakes 500 rate "${line%% *}"
@@ -184,7 +184,7 @@ lines ()
 map ()
 {
     local round at
-    start_broker --store "$store/store"
+    start_large --store "$store/store"
     for at in 1 2; do
         begin "map$at" stint-worker map --log warning -- true {}
     done
@@ -206,7 +206,7 @@ ping ()
 {
     local count began
     say 'stint ping'
-    start_broker --store "$store/store"
+    start_large --store "$store/store"
     for ((count = 0; count < 40; count++)); do
         clock
         began=$now

@@ -59,14 +59,13 @@ tell ()
     echo '}'
 }
 
-#  Starts a broker: start_broker --ephemeral, or start_broker --store DIR. The limits of
+#  Starts a broker: start_large --ephemeral, or start_large --store DIR. The limits of
 #  this broker are high enough for all measurements.
-start_broker ()
+start_large ()
 {
     STINT_LIMITS_GROUPS=$((tribes[-1] + 100)) STINT_LIMITS_TASKS=$((sizes[-1] + 4000000)) \
         STINT_GROUP_DEFAULTS_MAX_TASKS=$((sizes[-1] + 4000000)) \
-        begin broker stint-broker --log warning --listen "$STINT_BROKER" "$@"
-    broker=$last
+        launch_broker --log warning --listen "$STINT_BROKER" "$@"
     bench_scale --socket "$socket" --answer || fail 'the broker does not answer'
 }
 

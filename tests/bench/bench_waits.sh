@@ -14,11 +14,10 @@ tasks=${TASKS:-1000000}
 messages=$((tasks / 100))
 
 #  Starts the broker, and sets $took to the milliseconds until it answers.
-start_broker ()
+time_start ()
 {
     local began=${EPOCHREALTIME/./}
-    begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER"
-    broker=$last
+    launch_broker
     await 'the broker is ready' grep -q broker.ready "$home/broker.log"
     took=$(((${EPOCHREALTIME/./} - began) / 1000))
     mv "$home/broker.log" "$home/before.log"
@@ -33,7 +32,7 @@ serve ()
         pids+=("$last")
     done
     for pid in "${pids[@]}"; do
-        end "$pid"
+        TEST_TIMEOUT=1800 end "$pid"
         [ "$code" -eq 0 ] || fail 'a worker has failed'
     done
 }
@@ -43,7 +42,7 @@ expect ()
     says "\"$1\":$2," stint --json status || fail "not $2 tasks are $1"
 }
 
-start_broker
+time_start
 stint -q group set orders max_tasks="$tasks" || fail 'no group'
 seq -f '%064.0f' "$tasks" | stint -q map orders --detach > "$home/out" || fail 'no tasks'
 began=$SECONDS
@@ -54,7 +53,7 @@ echo "$tasks tasks wait after $((SECONDS - began)) s: $((found / 1024)) MiB of m
     "$(du -sm "$home/store" | cut -f1) MiB of disk"
 
 murder "$broker"
-start_broker
+time_start
 expect delayed "$tasks"
 memory "$broker" RssAnon
 echo "recovery after kill -9: $took ms, $((found / 1024)) MiB of memory"

@@ -10,6 +10,7 @@
 #  checks before that.
 #
 #  Tier: packages
+#  Needs: cluster deb lintian man-db mount systemd-container python3-yaml python3-zmq python3-msgpack
 
 set -u
 . tests/e2e/scene.sh e2e_packages
@@ -41,13 +42,16 @@ if apt-cache show libczmq4 > /dev/null 2>&1; then
         -o APT::Default-Release= "$share"/*.deb > "$home/apt.log" 2>&1 ||
         fail 'the dependencies cannot be installed in a new Debian'
     ! grep '^Inst .*bpo' "$home/apt.log" || fail 'a package depends on backports'
+else
+    skip_check 'the dependencies of the packages need the lists of apt-get update'
 fi
 
 #  ---------------------------------------------------------------------------------
 #  A machine of its own
 
-if [ "$(id -u)" -ne 0 ]; then
-    echo "$count packages are well; only root can install them on a machine of its own"
+if ! unshare --mount --net true 2> /dev/null; then
+    skip_check 'the installation of the packages needs root, with mounts and namespaces'
+    echo "$count packages built and checked"
     exit 0
 fi
 
@@ -90,7 +94,7 @@ cp tests/e2e/packages_{inside.sh,container.py} examples/container/* "$share/"
 rm -rf "$mounted/root/var/lib/apt/lists" "$mounted/root/var/lib/man-db/auto-update"
 #  The copy must not have what root has run of stint on this machine
 rm -rf "$mounted/root/var/lib/stint"
-cat > "$mounted/root/etc/systemd/system/stint-test.service" << 'END'
+cat > "$mounted/root/etc/systemd/system/stint-test.service" << END
 [Unit]
 Wants=dbus.socket
 After=dbus.socket
@@ -98,11 +102,12 @@ SuccessAction=exit
 FailureAction=exit
 [Service]
 Type=oneshot
+Environment=TEST_TIMEOUT=$TEST_TIMEOUT
 ExecStart=/bin/bash /stint/packages_inside.sh /stint
 StandardOutput=file:/stint/output
 StandardError=inherit
 END
-timeout -k 10 400 systemd-nspawn --quiet --register=no --keep-unit --directory="$mounted/root" \
+timeout -k 10 $((4 * TEST_TIMEOUT)) systemd-nspawn --quiet --register=no --keep-unit --directory="$mounted/root" \
     --private-network --bind="$share:/stint" --boot systemd.unit=stint-test.service \
     > "$home/boot.log" 2>&1 < /dev/null
 umount "$mounted/root"

@@ -11,6 +11,7 @@
 #  optimization, which takes 20 s on two processors.
 #
 #  Tier: clients
+#  Needs: cluster git curl nodejs python3-zmq python3-msgpack
 #  Start: first
 
 set -uo pipefail
@@ -18,7 +19,6 @@ cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_released
 releases='3cea581 793f34e4'
 unset STINT_KEY_FILE
-export PYTHONDONTWRITEBYTECODE=1
 
 #  Compiles with the present library: compile ARGUMENT...
 compile ()
@@ -40,7 +40,7 @@ must ()
 {
     local wanted=$1 got
     shift
-    got=$(timeout 30 "$@" 2>&1)
+    got=$(timeout "$TEST_TIMEOUT" "$@" 2>&1)
     [ "$got" = "$wanted" ] || fail "$*: \"$got\" instead of \"$wanted\""
 }
 
@@ -48,18 +48,18 @@ must ()
 #  exchange GROUP WORKERS CLIENTS
 exchange ()
 {
-    local group=$1 clients=$3 lines large
-    begin "$group" "$2/stint-worker" "$group" --exec 'tr a-z A-Z'
-    must HELLO "$clients/stint" push "$group" hello --wait
+    local group=$1 client=("$3/stint" --timeout "${TEST_TIMEOUT}s") lines large
+    begin_watched "$group" "$2/stint-worker" "$group" --exec 'tr a-z A-Z'
+    must HELLO "${client[@]}" push "$group" hello --wait
     #  After some messages, local programs use a direct connection, and shared memory for
     #  large payloads
     lines=$(seq -f 'LINE %g' 50)
-    must "$lines" "$clients/stint" map "$group" <<< "${lines,,}"
+    must "$lines" "${client[@]}" map "$group" <<< "${lines,,}"
     printf -v large '%0100000d' 0
-    must "A$large" "$clients/stint" push "$group" - --wait <<< "a$large"
-    must held "$clients/stint" lock crane -- echo held
-    "$clients/stint" -q group pause "$group" || fail "$group: pause"
-    "$clients/stint" status | grep -q "$group" || fail "$group: status"
+    must "A$large" "${client[@]}" push "$group" - --wait <<< "a$large"
+    must held "${client[@]}" lock crane -- echo held
+    "${client[@]}" -q group pause "$group" || fail "$group: pause"
+    says "$group" "${client[@]}" status || fail "$group: status"
     kill "$last" && end "$last"
     [ "$code" -eq 0 ] || fail "the worker of $group ended with $code"
 }
@@ -69,7 +69,7 @@ exchange ()
 try_http ()
 {
     local api=http://127.0.0.1:$((port + 2))/api curl=(curl -s --retry 9 --retry-connrefused) receipt
-    begin web stint-web --broker "ipc://$home/$1.sock" --listen "127.0.0.1:$((port + 2))" \
+    begin_watched web stint-web --broker "ipc://$home/$1.sock" --listen "127.0.0.1:$((port + 2))" \
         --token-file "$home/token"
     says '"state":"ready"' "${curl[@]}" -H 'X-Stint: 1' -d one "$api/push/http?wait=10ms" || fail 'push'
     receipt=$("${curl[@]}" -H 'X-Stint: 1' -d '' -o /dev/null -w '%header{stint-receipt}' "$api/take/http")
@@ -86,10 +86,10 @@ try_programs ()
     local release=$1 old=.build/released/$1 broker before=$STINT_BROKER
     mkdir -p "$old"
     [ -e "$old/Makefile" ] || git archive "$release" | tar -x -C "$old"
-    env -u MAKELEVEL -u MAKEFLAGS make -C "$old" MODE=debug CFLAGS=-g0 \
+    env -u MAKELEVEL -u MAKEFLAGS make -C "$old" PACKAGES= MODE=debug CFLAGS=-g0 \
         .build/debug/stint{,-worker,-broker} > "$home/make.log" 2>&1 || fail "$release cannot be built"
     old=$PWD/$old/.build/debug
-    begin "broker-$release" "$old/stint-broker" --store "$home/$release/store" --insecure \
+    begin_watched "broker-$release" "$old/stint-broker" --store "$home/$release/store" --insecure \
         --listen "ipc://$home/$release.sock" --listen "tcp://127.0.0.1:$((port + 1))"
     broker=$last
     for STINT_BROKER in "$before" "tcp://127.0.0.1:$port"; do
@@ -104,7 +104,7 @@ try_programs ()
     says '^stopped .* is paused' stint alerts || fail "alerts at $release: $(cat "$home/said")"
     if ! stint -q seen 2> /dev/null; then
         says 'too old to keep marks: upgrade it' stint note mail x || fail "a note at $release: $(cat "$home/said")"
-        begin notify stint notify
+        begin_watched notify stint notify
         await 'notify says what it cannot do' grep -q 'nobody can mark an alert as seen' "$home/notify.log"
         murder "$last"
     fi
@@ -112,7 +112,7 @@ try_programs ()
     #  The history that the present broker adds to a store does not prevent a way back
     STINT_BROKER=ipc://$home/$release.sock
     for broker in "$bin" "$old"; do
-        begin "back-$release" "$broker/stint-broker" --store "$home/$release/store" \
+        begin_watched "back-$release" "$broker/stint-broker" --store "$home/$release/store" \
             --listen "$STINT_BROKER"
         await "$broker opens the store of $release" answers
         kill "$last" && end "$last"
@@ -136,15 +136,14 @@ sed 's/(stint_client_new,/(stint_client_old,/' "$file" > "$home/gone.c"
 fits "$home/gone.c" && fail 'a function of the library may disappear'
 
 take_ports
-begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER" --insecure \
-    --listen "tcp://127.0.0.1:$port"
-await 'the broker answers' answers
+start_broker --insecure --listen "tcp://127.0.0.1:$port" --listen "$STINT_BROKER"
 
 #  Programs of each release with the present broker, and C programs with the present library
-tried='no release, because the history is missing'
+tried=''
 for release in $releases; do
-    git cat-file -e "$release^{commit}" 2> /dev/null || continue
-    tried=$releases
+    git cat-file -e "$release^{commit}" 2> /dev/null ||
+        { skip_check "the programs of $release need the git history"; continue; }
+    tried+=" $release"
     old=$home/$release
     mkdir -p "$old/include"
     git archive "$release" | tar -x -C "$old" || fail "git archive $release"
@@ -155,9 +154,9 @@ for release in $releases; do
 
     python=$old/client/python node=$old/client/node/stint.mjs
     [ -d "$python" ] || python=$old/examples node=$old/examples/stint.mjs
-    begin python env PYTHONPATH="$python" "$PYTHON" -c "import stint
+    begin_watched python env PYTHONPATH="$python" "$PYTHON" -c "import stint
 stint.serve('node-$release', lambda payload: payload.upper())"
-    begin node node --input-type=module -e "import { serve } from '$node';
+    begin_watched node node --input-type=module -e "import { serve } from '$node';
 await serve('python-$release', async (payload) => String(payload).toUpperCase ());"
     must HELLO env PYTHONPATH="$python" "$PYTHON" -c "import stint
 client = stint.Client()
@@ -170,4 +169,4 @@ process.exit();"
     yes | "${releases##* }") try_programs "$release" ;;
     esac
 done
-echo "$scene: ok: the interface of the library, and programs of $tried"
+echo "$scene: ok: the interface of the library${tried:+, and programs of$tried}"

@@ -22,6 +22,7 @@ import urllib.request
 import yaml
 
 PLACE = "/pods"  # the volumes of all pods
+TIMEOUT = int(os.environ["TEST_TIMEOUT"])
 
 
 def run(*command, **options):
@@ -34,11 +35,11 @@ def run(*command, **options):
 
 
 def until(what, check):
-    """Waits for at most 20 seconds until a check returns something."""
-    end = time.monotonic() + 20
+    """Waits until a check returns something."""
+    end = time.monotonic() + TIMEOUT
     while not (result := check()):
         if time.monotonic() > end:
-            sys.exit(f"not within 20 s: {what}")
+            sys.exit(f"not within {TIMEOUT} s: {what}")
         time.sleep(0.05)
     return result
 
@@ -123,7 +124,7 @@ class Container:
 def fetch(port, path):
     """Returns a page of this machine, or nothing."""
     try:
-        with urllib.request.urlopen(f"http://127.0.0.1:{port}{path}", timeout=5) as answer:
+        with urllib.request.urlopen(f"http://127.0.0.1:{port}{path}", timeout=TIMEOUT) as answer:
             return answer.read().decode()
     except OSError:
         return None
@@ -217,7 +218,7 @@ def check_cluster(cluster):
         if "template" in part["spec"]:
             cluster.start(part)
     key = f"{PLACE}/made/ann.key"
-    result = run("stint", "-q", "-k", key, "push", "--wait", "upper", "hello", timeout=20)
+    result = run("stint", "-q", "-k", key, "push", "--wait", "upper", "hello", timeout=TIMEOUT)
     if result != "HELLO":
         sys.exit(f"the worker of kubernetes.yaml answers {result!r}")
     until("the metric for autoscalers",

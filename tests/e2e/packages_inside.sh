@@ -26,11 +26,11 @@ step () { echo "$SECONDS s: $*"; }
 #  Runs a command as another user, with a new set of groups: as USER COMMAND...
 as () { local user=$1; shift; runuser -u "$user" -- env -u XDG_RUNTIME_DIR "$@"; }
 
-#  Waits for at most 20 seconds until a command succeeds: until_true COMMAND...
+#  Waits until a command succeeds: until_true COMMAND...
 until_true ()
 {
-    local end=$((SECONDS + 20))
-    until "$@"; do [ $SECONDS -lt $end ] || return 1; read -rt 0.1 < /dev/zero || true; done
+    local end=$((SECONDS + TEST_TIMEOUT))
+    until "$@"; do [ $SECONDS -lt $end ] || return 1; sleep 0.1; done
 }
 
 #  Runs apt-get, which must succeed without a warning: packages WHAT ARGUMENT...
@@ -114,7 +114,7 @@ printf '[Service]\nUser=ann\n' > /etc/systemd/system/stint-worker@far.service.d/
 chown ann /etc/stint/workers/far.key
 systemctl daemon-reload
 systemctl restart stint-worker@far || fail 'the worker of ann does not start'
-expect 'task with a key' "$(as ann timeout 20 stint -q push --wait far x 2>&1)" $'ann\n/home/ann'
+expect 'task with a key' "$(as ann timeout "$TEST_TIMEOUT" stint -q push --wait far x 2>&1)" $'ann\n/home/ann'
 expect 'owner of the other workers' "$(stat -c %U /var/lib/stint-worker)" stint-worker
 systemctl stop stint-worker@far
 
@@ -125,7 +125,7 @@ fetch ()
 {
     exec {page}<> /dev/tcp/127.0.0.1/7119 || return
     printf 'GET %s HTTP/1.0\r\nHost: localhost\r\n%s\r\n' "$1" "${2:-}" >&"$page"
-    timeout 5 cat <&"$page"
+    timeout "$TEST_TIMEOUT" cat <&"$page"
     exec {page}>&-
 }
 has () { fetch "$1" 2> /dev/null | grep -q "$2"; }
@@ -150,7 +150,7 @@ until_true sh -c 'journalctl -u stint-worker@none |
     fail 'the log does not say how to create the file of a worker'
 text=$(as bob env XDG_CONFIG_HOME=/etc stint-broker --check-config 2>&1) && fail 'bob may read the keys'
 case $text in *'/etc/stint/keys belongs to stint; run the broker as that user'*) ;; *) fail "bob is told: $text" ;; esac
-text=$(as bob env XDG_STATE_HOME=/var/lib timeout 10 stint-broker 2>&1) && fail 'bob may use the store'
+text=$(as bob env XDG_STATE_HOME=/var/lib timeout "$TEST_TIMEOUT" stint-broker 2>&1) && fail 'bob may use the store'
 case $text in *'/var/lib/stint belongs to stint; run the broker as that user'*) ;; *) fail "bob is told: $text" ;; esac
 cp /etc/stint/broker.zpl "$folder/broker.zpl"
 printf 'broker\n    drain = soon\n' > /etc/stint/broker.zpl
@@ -176,6 +176,11 @@ kill -STOP "$before"
 until_true sh -c "p=\$(systemctl show -P MainPID stint-broker); [ \$p != 0 ] && [ \$p != $before ] &&
     systemctl is-active -q stint-broker" || fail 'the watchdog does not restart the broker'
 expect 'push after the watchdog' "$(as ann stint -q push --wait example again 2>&1)" AGAIN
+#  The short watchdog would also end a broker that is only slow
+: > /run/systemd/system/stint-broker.service.d/test.conf
+systemctl daemon-reload
+systemctl reset-failed stint-broker
+systemctl restart stint-broker || fail 'no restart with the usual watchdog'
 
 #  The alert is told after 10 seconds, over the restarts of the broker.
 told () { journalctl -u stint-notify | grep -q "$1"; }

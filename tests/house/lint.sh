@@ -18,6 +18,7 @@
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
+. tests/tools.sh
 
 BASE=023133ee6f7e
 failed=''
@@ -27,8 +28,9 @@ export NODE_PATH=/usr/share/nodejs
 
 if [ $# -eq 0 ]; then
     if ! git merge-base --is-ancestor $BASE HEAD 2> /dev/null; then
-        echo "lint: ok: nothing looked at, the history of this clone does not reach back to $BASE"
-        exit 0
+        echo "lint: skipped: only a clone whose history reaches back to $BASE shows which files are new"
+        echo '0 passed, 0 failed, 1 skipped'
+        case ${CI:-} in '' | 0 | false) exit 0 ;; *) exit 1 ;; esac
     fi
     mapfile -t files < <(git diff --name-only --diff-filter=A -M30% $BASE)
     set -- "${files[@]}"
@@ -70,7 +72,7 @@ mapfile -t c < <(these '\.c$' "$@")
 mapfile -t shell < <(these '\.sh$|^\.ci/run$' "$@")
 mapfile -t python < <(these '\.py$' "$@")
 mapfile -t script < <(these '\.(m?js|ts)$' "$@")
-mapfile -t typed_python < <(these '\.py$' "$@" | grep -v '^tests/')
+mapfile -t typed_python < <(these '\.py$' "$@" | grep -v '^tests/.*/')
 mapfile -t typed_script < <(these '\.ts$' "$@" | grep -v '^tests/')
 look lint-c tidy -- "${c[@]}"
 look lint-shell shellcheck -x -- "${shell[@]}"

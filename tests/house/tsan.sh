@@ -2,7 +2,7 @@
 #  Runs the multithreaded parts, and whole programs that are killed, under ThreadSanitizer.
 #  SPDX-License-Identifier: MPL-2.0
 #
-#  usage: tests/house/tsan.sh BUILD             such as .build/tsan
+#  usage: tests/house/tsan.sh [BUILD]           (.build/tsan)
 #
 #    TASKS    tasks in each part of e2e_crash.sh    (optional, 10000)
 #
@@ -11,12 +11,14 @@
 #  memory between threads. Memory accesses inside these libraries are therefore ignored
 #  (ignore_noninstrumented_modules); no other report is suppressed. A planted race first
 #  proves that races in stint itself are still detected.
+#
+#  Tier: sanitize
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 
-build=$(cd "$1" && pwd) || exit
-home=$(mktemp -d /tmp/stint-tsan-XXXXXX) || exit
+build=$(cd "${1:-.build/tsan}" && pwd) || exit
+home=$(mktemp -d -t stint-tsan-XXXXXX) || exit
 trap 'rm -rf "$home"' EXIT
 began=$SECONDS
 

@@ -194,7 +194,7 @@ s_run_client (void *argument)
         must (status == STINT_OK, "%s", stint_client_error (client));
     }
     for (int task = 0; task < TASKS; task++) {
-        stint_status_t status = stint_batch_next (batch, 30000, &result);
+        stint_status_t status = stint_batch_next (batch, -1, &result);
         must (status == STINT_OK, "%s", stint_client_error (client));
         must (result.state == STINT_DONE, "a task does not succeed");
     }

@@ -30,36 +30,25 @@ export STINT_BIN=$wrapped
 #  Valgrind has less address space than a store may reserve by default.
 export STINT_STORE_SIZE_MAX=4G
 
-#  Starts a broker, and waits until it answers requests.
-start_broker ()
-{
-    "$STINT_BIN/stint-broker" --store "$place/store" --listen "$STINT_BROKER" &
-    broker=$!
-    "$STINT_BIN/stint" --timeout 60s ping
-}
-
 #  Runs a broker with a durable store, a worker, and `stint map` with 200 lines, during
 #  which the broker is killed and restarted. Then runs every command of the client once,
 #  and stops all programs with SIGTERM.
 short_run ()
 {
-    local place broker worker mapper status=0
-    place=$(mktemp -d /tmp/stint-valgrind-XXXXXX)
-    export STINT_BROKER=ipc://$place/broker
-    start_broker || status=1
-    "$STINT_BIN/stint-worker" upper --slots 2 --exec 'tr a-z A-Z' &
-    worker=$!
-    seq -f 'line %g' 200 | "$STINT_BIN/stint" map upper > "$place/got" &
+    local mapper status=0
+    . tests/e2e/scene.sh valgrind
+    start_broker
+    start_worker upper --slots 2 --exec 'tr a-z A-Z'
+    seq -f 'line %g' 200 | stint map upper > "$home/got" &
     mapper=$!
-    until [ -s "$place/got" ] || ! kill -0 "$mapper"; do read -rt 0.1 <> <(:); done
-    kill -9 "$broker"
-    start_broker || status=1
+    await_from "$mapper" 'the first result' test -s "$home/got"
+    murder "$broker"
+    start_broker
     wait "$mapper" || status=1
-    seq -f 'LINE %g' 200 | cmp - "$place/got" || status=1
+    seq -f 'LINE %g' 200 | cmp - "$home/got" || status=1
     every_command || status=1
     kill -TERM "$worker" && wait "$worker" || status=1
     kill -TERM "$broker" && wait "$broker" || status=1
-    rm -rf "$place"
     return "$status"
 }
 
