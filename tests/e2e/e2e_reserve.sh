@@ -3,71 +3,55 @@
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs                   (.build/release)
-#    SMALL        seconds of a small task, give or take 10 %  (0.3)
 #
-#  The last line has the use of the worker from the push of the large task to its start, by
-#  the clocks of the programs. It is a measurement: a loaded machine lowers it.
+#  The script ends the oldest small task at each step of the simulated clock, so each takes 1 s.
 #
 #  Tier: system
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_reserve
+. tests/e2e/clock.sh
 
 slots=8
+ended=0
 
-has_run ()
+has_started () { [ -p "$home/gate.$1" ]; }
+next_has_started () { has_started $((ended + 1)) || has_started large; }
+
+step ()
 {
-    [ "$(wc -l < "$TIMES")" -ge "$1" ]
+    pass_time $((1000 / slots))
+    ended=$((ended + 1))
+    echo > "$home/gate.$ended"
+    await "small task $ended ends" says "\"done\":$ended," stint --json status
+    await 'another task runs' next_has_started
 }
 
-#  Succeeds when the large task has started. Notes what the broker says until then.
-large_has_started ()
-{
+simulate_clock
+start_broker
+start_worker oven --name alpha --slots $slots --offers cpu=$slots \
+    --exec "gate=$home/gate.\$(cat); mkfifo \$gate; cat \$gate"
+seq 500 | stint map -q oven --needs cpu=1 --detach > /dev/null || fail 'the flood was refused'
+for task in $(seq $slots); do await "small task $task starts" has_started "$task"; done
+while [ $ended -lt $((3 * slots)) ]; do step; done
+
+large=$(stint push oven --needs cpu=$slots large) || fail 'no push'
+started=$((ended + slots))
+until has_started large; do
     stint explain "$large" >> "$home/explained"
-    [ "$(grep -c '^large' "$TIMES")" -ge "$round" ]
-}
-
-begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER"
-export TIMES=$home/times
-: > "$TIMES"
-#  shellcheck disable=SC2016
-begin worker stint-worker oven --name alpha --slots $slots --offers cpu=$slots -- bash -c \
-    'read -r kind span; began=$EPOCHREALTIME; sleep "$span"; echo "$kind $began $EPOCHREALTIME" >> "$TIMES"'
-await 'the broker' answers
-
-#  The first tasks have different times, so that the others do not end together
-LC_ALL=C awk -v small="${SMALL:-0.3}" -v slots=$slots 'BEGIN {
-        for (n = 1; n <= 5000; n++)
-            printf "small %.3f\n", small * (n <= slots ? n / slots : 0.9 + n * 37 % 21 / 100)
-    }' | stint map -q oven --needs cpu=1 --detach > /dev/null || fail 'the flood was refused'
-await 'small tasks have run' has_run $((3 * slots))
-
-#  When the machine stalls, all small tasks end together, and the large one needs no reservation
-round=0
-: > "$home/explained"
-until grep -q 'worker alpha \(is\|will be\) reserved for it.*; it should start in about' "$home/explained"; do
-    [ $((++round)) -le 10 ] || fail "explain has not told the start: $(sort -u "$home/explained")"
-    pushed=$EPOCHREALTIME
-    large=$(stint push oven --needs cpu=$slots 'large 0')
-    await 'the large task starts' large_has_started
+    step
 done
-ran=$(wc -l < "$TIMES")
-await 'small tasks go on' has_run $((ran + slots))
-stint --json status | grep -q '"ready":[1-9]' || fail 'the flood was over'
+for tense in 'will be' is; do
+    grep -q "worker alpha $tense reserved for it.*; it should start in about" "$home/explained" ||
+        fail "explain has not told the start: $(sort -u "$home/explained")"
+done
 
-#  No small task ran beside the large one
-result=$(tr , . < "$TIMES" | LC_ALL=C awk -v pushed="${pushed/,/.}" -v slots=$slots '
-    $1 == "large" { start = $2; end = $3; next }
-    { began [NR] = $2; ended [NR] = $3 }
-    END {
-        for (n in began) {
-            if (began [n] < end && ended [n] > start) exit 1
-            if (began [n] > start || ended [n] < pushed) continue
-            used += ended [n] - (began [n] > pushed ? began [n] : pushed)
-            count += began [n] > pushed
-        }
-        printf "it started after %.1f s and %d small ones; the slots were used to %.1f %%",
-            start - pushed, count, 100 * used / slots / (start - pushed)
-    }') || fail "small tasks ran beside the large one: $(cat "$TIMES")"
-echo "e2e_reserve: ok: $result"
+#  Small tasks ran while the large one waited, none runs beside it, and they go on after it
+[ $((ended - started)) -ge $slots ] || fail "only $((ended - started)) small tasks went first"
+pass_time 1000
+says '"running":1,' stint --json status || fail 'small tasks run beside the large one'
+grep -q '"ready":[1-9]' "$home/said" || fail 'the flood was over'
+echo > "$home/gate.large"
+await 'small tasks go on' has_started $((ended + slots))
+echo "e2e_reserve: ok: the large task started after $((ended - started)) small ones"
