@@ -9,13 +9,7 @@
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_blame crash_killer
-
-serve ()
-{
-    begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER" --heartbeat 200ms
-    broker=$last
-    stint --timeout 20s -q ping > /dev/null || fail 'no broker comes up'
-}
+. tests/e2e/clock.sh
 
 #  Succeeds when the task has ended. Until then, restarts the worker each time the task
 #  has killed it.
@@ -23,11 +17,13 @@ is_over ()
 {
     if has_ended "$worker"; then
         end "$worker"
+        miss_heartbeats
         workers=$((workers + 1))
         #  A restart of the broker must not forget the suspects
         if [ "$workers" = 3 ]; then
+            stint -q push other > /dev/null || fail 'no push'  # makes the loss durable, too
             murder "$broker"
-            serve
+            start_broker "${mortal[@]}"
         fi
         begin worker crash_killer "$STINT_BROKER" poison 101
         worker=$last
@@ -53,7 +49,8 @@ all_done ()
 }
 
 #  A handler crashes on one of more than a hundred tasks
-serve
+simulate_clock
+start_broker "${mortal[@]}"
 innocent 50 poison
 killer=$(stint push poison kill)
 innocent 50 poison
@@ -67,9 +64,13 @@ await 'all others are done' all_done poison 100
 stint show "$killer" | grep -q 'alone on it, 3 times so far' || fail "$(stint show "$killer")"
 [ "$workers" -le 6 ] || fail "it took $workers workers"
 
-#  A program kills stint-worker, and the pool starts another one
+#  A program kills stint-worker, and the pool starts another one; on the real clock
+murder "$worker"
+murder "$broker"
+broker_wrapper=() broker_options=()
+start_broker --store "$home/second"
 stint group set pool max_kills=1 || fail 'max_kills is not known'
-begin pool stint-worker pool --slots 8 --min 1 --max 1 --exec 'read -r text
+begin_watched pool stint-worker pool --slots 8 --min 1 --max 1 --exec 'read -r text
     if [ "$text" = kill ]; then kill -9 $PPID; fi'
 innocent 20 pool
 killer=$(stint push pool kill)

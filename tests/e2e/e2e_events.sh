@@ -6,17 +6,12 @@
 #  while its group is full.
 #
 #  Tier: system
+#  Needs: cluster
 
 . tests/e2e/scene.sh e2e_events
+. tests/e2e/clock.sh
 export STINT_KEYS=$home/keys STINT_USER=ann
 unset STINT_KEY_FILE
-
-start_broker ()
-{
-    begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER" --heartbeat 500ms
-    broker=$last
-    await 'the broker answers' answers
-}
 
 #  Succeeds if stint events prints a pattern: tells PATTERN [OPTION...]
 tells ()
@@ -51,38 +46,47 @@ rate ()
 }
 
 stint -q key init || fail 'key init'
-start_broker
+#  The night has a simulated clock, so that only the killed worker is lost
+simulated clock in the past, so that only the killed worker is lost
+simulate_clock
+move_clock $((-(clock_ms % 600000) - 600000))  # within one period of the rates
+start_broker "${mortal[@]}"
 tells 'no such events in the last' --worker alpha || fail "$(cat "$home/said")"
 stint -q group set mail max_tasks=3 || fail 'group set'
-begin sorter stint-worker sort --name sorter --exec cat
+begin_watched sorter stint-worker sort --name sorter --exec cat
 seq 20 | stint -q map sort > /dev/null || fail 'map'
+pass_time 400  # the broker delays the acknowledgement of results
 kill "$last" && end "$last"
 
 #  The first fault. The program ends when the pipe is closed, with the test.
 mkfifo "$home/never"
 exec {never}<> "$home/never"
-begin alpha stint-worker mail --name alpha --exec "cat '$home/never'" {never}>&-
+begin_watched alpha stint-worker mail --name alpha --exec "cat '$home/never'" {never}>&-
 task=$(stint push mail letter) || fail 'push'
 await 'the task runs' says '"state":"running"' stint --json show "$task"
 murder "$last"
+miss_heartbeats
 await 'the worker is lost' tells 'alpha was lost'
 STINT_USER=bob stint -q group pause mail --reason 'alpha is gone' || fail 'pause'
 
 #  The second fault
 murder "$broker"
+move_clock 1000
 start_broker
 
 #  The third fault
 stint -q group resume mail || fail 'resume'
 for word in second third; do stint push mail $word > /dev/null || fail 'push'; done
-stint --timeout 300ms push mail fourth 2> /dev/null && fail 'a full group accepts a task'
-begin beta stint-worker mail --name beta --exec 'echo no stamp >&2; exit 65'
+overflows max_tasks mail fourth
+begin_watched beta stint-worker mail --name beta --exec 'echo no stamp >&2; exit 65'
 await 'three tasks are dead' says '"dead":3' stint --json status
 kill "$last" && end "$last"
 kill "$broker" && end "$broker"
+move_clock 1000
 start_broker
 
 #  The morning after
+pass_time 400
 stint events > "$home/said" || fail 'stint events'
 cp "$home/said" "$home/night.log"
 in_order ' the broker started$' \
@@ -107,7 +111,7 @@ tells 'no such events' --since 1ms sort || fail '--since'
 tells '"kind":"worker_lost".*"worker_name":"alpha".*"lost":1.*"worker_text":"' --json || fail 'JSON'
 
 #  Changes of keys have their author, and --follow goes on over a restart
-begin follow stint events --follow
+begin_watched follow stint events --follow
 follower=$last
 stint -q key new eye --role viewer -o "$home/eye.key" || fail 'key new'
 await 'the new key is told' grep -q 'key eye: let in; see \*, by ann$' "$home/follow.log"
@@ -116,6 +120,7 @@ STINT_USER=bob stint -q key revoke eye || fail 'key revoke'
 await 'the revoked key is told' grep -q 'key eye: revoked, by bob$' "$home/follow.log"
 stint -q group set mail weight=2 || fail 'group set'
 murder "$broker"
+move_clock 1000
 start_broker
 stint -q group set mail weight=3 || fail 'group set'
 await 'the follower goes on' grep -q 'weight from 2 to 3, by ann$' "$home/follow.log"
@@ -124,18 +129,17 @@ murder "$follower"
 murder "$broker"
 
 #  The next leader of a cluster has the events of the last one
+broker_wrapper=()
 export STINT_BROKER=ipc://$home/broker.1,ipc://$home/broker.2,ipc://$home/broker.3
-brokers=()
 for index in 1 2 3; do
-    begin "broker.$index" stint-broker --store "$home/store.$index" --heartbeat 250ms \
-        --listen "ipc://$home/broker.$index" \
-        --cluster "ipc://$home/link.1,ipc://$home/link.2,ipc://$home/link.3"
-    brokers[index]=$last
+    launch_broker $index --cluster "ipc://$home/link.1,ipc://$home/link.2,ipc://$home/link.3"
 done
 await 'one broker may be lost' says '"spare":1' stint --json cluster
 stint -q group pause mail --reason 'the first leader' || fail 'pause'
 await 'the leader logs the pause' says 'broker' grep -l command=GROUP "$home"/broker.?.log
-murder "${brokers[$(sed 's/.*\.\(.\)\.log$/\1/' "$home/said")]}"
+leader=$(stint ping) || fail 'no leader'
+leader=${leader%% *}
+murder "${brokers[${leader##*.}]}"
 await 'another broker leads' tells 'the first leader'
 in_order 'began to lead$' 'the first leader, by ann$' 'began to lead, .* after the last write$'
 

@@ -11,6 +11,7 @@
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_hour
+. tests/e2e/clock.sh
 . tests/e2e/hour.sh
 
 #  The line of each cause, and the labels of the commands that mend it
@@ -53,7 +54,9 @@ heed ()
     [ "$1" != schedule ] || touch "$home/mended"  # there is space again
     while read -r command; do
         case $command in
-            stint-worker*) begin advised bash -c "exec ${command/COMMAND/cat}" ;;
+            stint-worker*)
+                begin_watched advised bash -c "exec ${command/COMMAND/cat} --name advised-\$\$"
+                await 'the advised worker connects' says "^advised-$last " stint worker list ;;
             *) eval "$command" > "$home/heeded" 2>&1 < /dev/null || fail "$command: $(cat "$home/heeded")" ;;
         esac
     done < <(commands "$1" "${mend[$1]}")
@@ -71,8 +74,8 @@ has_events ()
     stint --json events --since 1h > "$home/events.log" && has_lines events "$1" "\"kind\":\"$2\""
 }
 
-begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER"
-await 'the broker answers' answers
+simulate_clock
+start_broker --heartbeat 2s  # it notices a killed worker when it sends one
 
 #  These last as long as the others, and are no trouble: a leader that has often changed, a
 #  lock and a task of which nothing is known, and a task that reports its progress
@@ -80,13 +83,22 @@ for _ in {1..10}; do stint lock leader -- true || fail 'no lock'; done
 begin leader stint lock leader -- sh -c 'stint lock put leader me; exec sleep 3600'
 begin first stint lock first -- sleep 3600
 #  shellcheck disable=SC2016  # the worker's shell expands it
-begin calm stint-worker busy --exec 'read -r time; echo progress 1 >&3; exec sleep "$time"'
+begin_watched calm stint-worker busy --exec 'read -r time; echo progress 1 >&3; exec sleep "$time"'
 printf '0\n%.0s' {1..10} | stint -q map busy > /dev/null || fail 'no map'
 hour_push busy 3600
-begin new stint-worker unknown --exec 'exec sleep 3600'
+begin_watched new stint-worker unknown --exec 'exec sleep 3600'
 hour_push unknown 1
+for group in busy unknown; do
+    await "the task of $group runs" says '"task"' stint --json ls $group --state running
+done
+await 'the leader leads' says '^me$' stint lock get leader
+await 'the lock is held' says '^holds' stint lock show first
 
 hour_begin
+for runs in 1 2 3 4; do
+    pass_time 10000
+    await "run $runs of the schedule fails" says "^backup  *$runs " stint failures backup
+done
 hour_await
 await 'each cause is one line' is_one_line_each
 head -n 2 "$home/lines" | grep -cE "${line[files]}|${line[worker]}" | grep -q 2 ||
@@ -100,7 +112,7 @@ eval "$(commands files 'show the input')" | grep -q /srv/photos/ || fail 'the in
 
 #  Two programs watch, and the history has each beginning once; a pause is none
 for name in notify second; do
-    begin "$name" stint notify --all --every 200ms --hold 1ms --gap 1ms
+    begin_watched "$name" stint notify --all --every 200ms --hold 1ms --gap 1ms
 done
 await 'nine causes are told' has_lines notify 9 '^(FAILS|waits|stopped) '
 await 'eight alerts have begun' has_events 8 alert_began

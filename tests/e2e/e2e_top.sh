@@ -9,33 +9,36 @@
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_top
+. tests/e2e/clock.sh
 
-begin broker stint-broker --ephemeral --listen "$STINT_BROKER"
-stint --timeout 20s -q ping > /dev/null || fail 'no broker comes up'
+#  On the simulated clock, no alert begins or ends between a frame and the next key
+simulate_clock
+start_broker --ephemeral
 stint -q group set mail max_attempts=1 || fail 'no group'
-begin worker stint-worker mail --name "w 1" --exec 'exit 1'
-worker=$last
+start_worker mail --name "w 1" --exec 'exit 1'
 seq 3 | stint -q map mail > /dev/null 2>&1
 for name in alpha beta gamma; do stint -q push "$name" x > /dev/null || fail 'no push'; done
 
 #  Another broker, where the only work that waits is a schedule whose runs are missed
-begin late stint-broker --ephemeral --listen "ipc://$home/late.sock"
-stint -b "ipc://$home/late.sock" --timeout 20s -q group drain closed || fail 'no group that drains'
+broker_log=late start_broker --ephemeral --listen "ipc://$home/late.sock"
+stint -b "ipc://$home/late.sock" -q group drain closed || fail 'no group that drains'
 stint -b "ipc://$home/late.sock" schedule set nightly closed '@every 1s' > /dev/null || fail 'no schedule'
 
 #  A third broker, with alerts that keys can mend
 acts=ipc://$home/acts.sock
-begin acts stint-broker --ephemeral --listen "$acts"
-begin photos stint-worker -b "$acts" photos --exec 'exit 65'
-begin later stint-worker -b "$acts" later --exec 'exit 75'
-stint -b "$acts" --timeout 20s -q push photos cat.txt --wait > /dev/null 2>&1
+broker_log=acts start_broker --ephemeral --listen "$acts"
+begin_watched photos stint-worker -b "$acts" photos --exec 'exit 65'
+begin_watched later stint-worker -b "$acts" later --exec 'exit 75'
+stint -b "$acts" -q push photos cat.txt --wait > /dev/null 2>&1
 stint -b "$acts" -q group set small max_tasks=1 || fail 'no group'
 stint -b "$acts" -q push small x --delay 1h > /dev/null || fail 'no push'
-begin refused stint -b "$acts" push small x --delay 1h
-await 'the group is full' says ' is full' stint -b "$acts" alerts
-murder "$last"
+STINT_BROKER=$acts overflows max_tasks small x --delay 1h
 stint -b "$acts" -q group set later put_off_max=1s backoff=10ms || fail 'no group'
 stint -b "$acts" -q push later x > /dev/null || fail 'no push'
+await 'the task is put off' says '^state  *delayed' stint -b "$acts" show 3
+STINT_BROKER=$acts pass_time 2500
+await 'the task is put off again' says 'put off again' stint -b "$acts" alerts
+await 'a run is missed' ticking says 'has missed a run' stint -b "ipc://$home/late.sock" alerts
 
 #  Without a terminal it prints one frame
 stint top > "$home/frame" || fail "it fails without a terminal: $(cat "$home/frame")"
@@ -65,25 +68,28 @@ class Screen:
             self.raw += os.read(self.ours, 65536)
             seconds = 0
         for row, text in re.findall(rb"\x1b\[(\d+);1H((?:(?!\x1b\[\d+;1H).)*)", self.raw, re.S):
-            self.lines[int(row)] = re.sub(r"\x1b\[[?\d;]*[a-zA-Z]", "", text.decode())
+            self.lines[int(row)] = re.sub(r"\x1b\[[?\d;]*[a-zA-Z]", "", text.decode(errors="ignore"))
 
     def text(self):
         return "\n".join(self.lines[row] for row in sorted(self.lines))
 
-    def expect(self, pattern):
-        until = time.monotonic() + 20
-        while not re.search(pattern, self.text(), re.M):
-            assert time.monotonic() < until, "no %r in:\n%s" % (pattern, self.text())
+    def wait(self, what, condition):
+        until = time.monotonic() + float(os.environ["TEST_TIMEOUT"])
+        while not condition():
+            assert time.monotonic() < until, "no %r in:\n%s" % (what, self.text())
             self.read(0.1)
+
+    def expect(self, pattern):
+        self.wait(pattern, lambda: re.search(pattern, self.text(), re.M))
 
     def press(self, keys, pattern):
         os.write(self.ours, keys)
         self.expect(pattern)
 
     def end(self, code):
-        assert self.program.wait(20) == code, "exit code %s" % self.program.returncode
-        self.read(0.1)
-        assert self.raw.endswith(b"\x1b[?1049l"), "the alternate screen remains"
+        self.wait("end of the alternate screen", lambda: self.raw.endswith(b"\x1b[?1049l"))
+        self.wait("exit", lambda: self.program.poll() is not None)
+        assert self.program.returncode == code, "exit code %s" % self.program.returncode
         assert termios.tcgetattr(self.theirs) == self.before, "the terminal is not as before"
 
 screen = Screen(24, 80)
@@ -113,13 +119,11 @@ screen.press(b"x", r'^run 3 tasks of "mail" again\?  y/n')
 screen.press(b"n", r"^enter open")
 screen.press(b"g\x1b[15~\x1b[F", r"^enter look")  # F5 is no key of it
 
-#  The program stands still, so that no line of the old size comes after the change
-screen.program.send_signal(signal.SIGSTOP)
-os.waitid(os.P_PID, screen.program.pid, os.WSTOPPED | os.WNOWAIT)
-screen.read(0)
-screen.lines, screen.raw = {}, b""
+#  Frames of the old size may still come; the first of the new size begins with a short line
 screen.resize(10, 30)
-screen.program.send_signal(signal.SIGCONT)
+screen.wait("narrow frame", lambda: 0 < len(screen.lines[1]) <= 30 and
+            b"\x1b[10;1H" in screen.raw.rpartition(b"\x1b[1;1H")[2])
+screen.lines, screen.raw = {}, screen.raw[screen.raw.rindex(b"\x1b[1;1H"):]
 screen.expect(r"^GROUP +READY")
 assert max(screen.lines) == 10 and all(len(line) <= 30 for line in screen.lines.values())
 os.write(screen.ours, b"q")
@@ -160,7 +164,7 @@ for act, code in ((lambda one: os.write(one.ours, b"\x03"), 130),
     act(screen)
     screen.end(code)
 END
-timeout 120 "$PYTHON" "$home/terminal.py" > "$home/terminal.log" 2>&1 || fail "$(cat "$home/terminal.log")"
+"$PYTHON" "$home/terminal.py" > "$home/terminal.log" 2>&1 || fail "$(cat "$home/terminal.log")"
 await 'the drained worker has ended' has_ended "$worker"
 
 echo 'keys do what they say after a question, frames fit, and the terminal is restored'

@@ -20,6 +20,7 @@ hour_push ()
 
 hour_lacks ()
 {
+    [ -z "${clock_ms:-}" ] || pass_time 400  # with the simulated clock of clock.sh
     ! says "^$1 " stint worker list
 }
 
@@ -29,7 +30,7 @@ hour_lose_worker ()
 {
     local group first
     for first in 0 9; do
-        begin app stint-worker "$(IFS=,; echo "${hour_groups[*]:first:9}")" --name app-7 --exec cat
+        begin_watched app stint-worker "$(IFS=,; echo "${hour_groups[*]:first:9}")" --name app-7 --exec cat
         await 'the worker of 18 groups connects' says app-7 stint worker list
         murder "$last"
         await 'the worker is lost' hour_lacks app-7
@@ -40,28 +41,29 @@ hour_lose_worker ()
 #  A program refuses 200 files, each with its name in the error.
 hour_fail_files ()
 {
-    begin photos stint-worker photos --name photo-1 --slots 4 \
+    begin_watched photos stint-worker photos --name photo-1 --slots 4 \
         --exec 'read -r file; echo "$file: not a JPEG file" >&2; exit 65'
     hour_push photos /srv/photos/{a..j}{a..t}.jpg
 }
 
 hour_miss_program ()
 {
-    begin convert stint-worker convert --name office-2 --exec /opt/missing/convert
+    begin_watched convert stint-worker convert --name office-2 --exec /opt/missing/convert
     hour_push convert offer.odt letter.odt minutes.odt
+    await 'the program is missed' says 'cannot run its program' stint explain convert
 }
 
 hour_pause_group ()
 {
     STINT_USER=bob stint -q group pause reports --reason 'moving the database' || fail 'no pause'
-    begin reports stint-worker reports --name report-1 --exec cat
+    begin_watched reports stint-worker reports --name report-1 --exec cat
     hour_push reports {1..12}
 }
 
 hour_fail_schedule ()
 {
     stint -q group set backup max_attempts=1 || fail 'no group'
-    begin backup stint-worker backup --name vault-1 \
+    begin_watched backup stint-worker backup --name vault-1 \
         --exec "[ -e '$home/mended' ] || { echo 'rsync: No space left on device' >&2; exit 1; }"
     stint -q schedule set nightly backup '@every 10s' /home > /dev/null || fail 'no schedule'
 }
@@ -69,9 +71,10 @@ hour_fail_schedule ()
 hour_put_off ()
 {
     stint -q group set license put_off_max=1s backoff=200ms || fail 'no group'
-    begin license stint-worker license --name cad-1 \
+    begin_watched license stint-worker license --name cad-1 \
         --exec 'echo "no license is free" >&2; exit 75'
     hour_push license bridge.dwg
+    await 'the task is put off' says '"task"' stint --json ls license --state delayed
 }
 
 #  A group has as many tasks for later as it may have, and a program waits with one more.
@@ -89,7 +92,7 @@ hour_fill_group ()
 hour_hold_lock ()
 {
     for _ in {1..10}; do stint lock deploy -- true || fail 'no lock'; done
-    begin holder env STINT_USER=carol stint lock deploy --delay 1ms -- sleep 3600
+    begin holder env STINT_USER=carol stint lock deploy --delay 1h -- sleep 3600
     await 'the lock is held' says carol stint lock list
     begin waiter stint lock deploy -- true
 }
@@ -97,9 +100,10 @@ hour_hold_lock ()
 #  One task hangs in a group whose tasks take a moment.
 hour_stick_task ()
 {
-    begin thumbs stint-worker thumbs --name thumb-1 --slots 2 --exec 'read -r time; exec sleep "$time"'
+    begin_watched thumbs stint-worker thumbs --name thumb-1 --slots 2 --exec 'read -r time; exec sleep "$time"'
     printf '0\n%.0s' {1..30} | stint -q map thumbs > /dev/null || fail 'no map'
     hour_push thumbs 3600
+    await 'the task hangs' says '"task"' stint --json ls thumbs --state running
 }
 
 hour_begin ()
