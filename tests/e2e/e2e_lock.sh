@@ -9,10 +9,9 @@
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_lock
+. tests/e2e/clock.sh
 
-begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER"
-broker=$last
-stint --timeout 20s -q ping > /dev/null || fail 'no broker comes up'
+start_broker
 export FILE=$home/file
 
 #  Expects the given number of holders or waiting clients: there_are COUNT held|waiting LOCK
@@ -62,15 +61,14 @@ gives 0 lock seats -c 2 -- stint lock seats -c 2 -- true
 gives 65 lock seats -c 2 -- stint lock seats -c 2 -- stint lock seats -c 2 -- true
 
 #  Other clients wait for the lock, or give up at once; a lock survives a kill of the broker
-STINT_USER=ann begin holder stint lock crane -- sh -c 'sleep 60 & wait'
+STINT_USER=ann begin holder stint lock crane --delay 1h -- sh -c 'sleep 3600 & wait'
 holder=$last
 await 'ann has the crane' there_are 1 held crane
 gives 75 lock crane --no-wait -- true
 grep -q 'the lock "crane" is held by ann, for ' "$home/talk" || fail "not who: $(cat "$home/talk")"
 for time in 100ms 1ms; do gives 75 lock crane --wait "$time" -- true; done
 murder "$broker"
-begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER"
-await 'the broker is back' answers
+start_broker
 await 'ann is back' eval 'stint lock show crane 2> /dev/null | grep -q "^holds .* ann$"'
 gives 75 lock crane --wait 100ms -- true
 
@@ -109,11 +107,12 @@ have_come ()
 }
 
 # shellcheck disable=SC2016
-begin first examples/lock/lead.sh one:1 sh -c 'echo "$$" > "$0"; exec sleep 60' "$home/pid"
+begin first examples/lock/lead.sh one:1 sh -c 'echo "$$" > "$0"; exec sleep 3600' "$home/pid"
 first=$last
 await 'the first leads' is_led_by one:1
-begin second examples/lock/lead.sh two:2 sleep 60
+begin second examples/lock/lead.sh two:2 sleep 3600
 await 'the second waits' there_are 1 waiting leader
+await 'the service of the first runs' test -s "$home/pid"
 kill "$(cat "$home/pid")"
 await 'the second leads' is_led_by two:2
 end "$first"
@@ -127,62 +126,69 @@ has_ended "${parties[4]}" && fail 'the fourth did not wait for the sixth'
 examples/lock/meet.sh steps 3 || fail 'the sixth waits'
 for party in 4 5; do end "${parties[party]}"; done
 
-#  A killed holder keeps its place for the delay
-begin killed stint lock dock --delay 500ms -- sleep 60
+#  A killed holder keeps its place for the delay. Only this second broker misses heartbeats soon
+strict=ipc://$home/broker.2
+start_broker 2 --liveness 3
+begin killed stint -b "$strict" lock dock --delay 500ms -- sleep 3600
 killed=$last
-await 'the dock is held' there_are 1 held dock
+STINT_BROKER=$strict await 'the dock is held' there_are 1 held dock
 murder "$killed"
-gives 0 lock dock --wait 15s -- true
-gives 65 lock show dock
+gives 0 -b "$strict" lock dock --wait "${TEST_TIMEOUT}s" -- true
+gives 65 -b "$strict" lock show dock
 
 #  However a holder is ended, all of its work ends before the next holder begins: also a process
 #  in a session of its own that ignores SIGTERM
 cat > "$home/work" << 'END'
 #!/bin/sh
-setsid sh -c 'trap "" TERM HUP INT; echo $$ > "$0"; exec sleep 60' "$1" &
+setsid sh -c 'trap "" TERM HUP INT; echo $$ > "$0"; exec sleep 3600' "$1" &
 wait
 END
 chmod +x "$home/work"
 
-#  Ends a holder, and looks for its work under the lock: leaves_nothing PID_FILE SIGNAL HOLDER...
-leaves_nothing ()
+#  Ends a holder, and starts a client that looks for its work under the lock:
+#  end_holder LOCK SIGNAL HOLDER...
+declare -A holders=() successors=()
+end_holder ()
 {
     begin yard "${@:3}"
-    holder=$last
-    await 'the work has begun' [ -s "$1" ]
-    kill "-$2" "$holder"
+    holders[$1]=$last
+    await_from "$last" 'the work has begun' [ -s "$home/$1" ]
+    kill "-$2" "$last"
     # shellcheck disable=SC2016
-    gives 1 lock yard --wait 20s -- sh -c 'kill -0 "$(cat "$0")" 2> /dev/null' "$1"
-    end "$holder"
+    begin yard stint lock "$1" -- sh -c '! kill -0 "$(cat "$0")" 2> /dev/null' "$home/$1"
+    successors[$1]=$last
 }
 
-for signal in TERM HUP INT KILL; do
-    file=$home/$signal
+#  The work gets SIGKILL after a quarter of the delay, at most 5 s. Only the successor of a killed
+#  holder waits for the delay. The results are checked at the end of the script
+STINT_BROKER=$strict end_holder KILL KILL stint lock KILL --delay 8s -- "$home/work" "$home/KILL"
+for signal in TERM HUP INT; do
     #  The shell lets programs in the background ignore SIGINT
-    leaves_nothing "$file" $signal env --default-signal=INT \
-        stint lock yard --delay 4s -- "$home/work" "$file"
+    end_holder $signal $signal env --default-signal=INT \
+        stint lock $signal --delay 1h -- "$home/work" "$home/$signal"
 done
-leaves_nothing "$home/terminal" KILL \
-    script -qec "exec stint lock yard -- $home/work $home/terminal" /dev/null
+end_holder terminal KILL \
+    script -qec "exec stint lock terminal --delay 1h -- $home/work $home/terminal" /dev/null
 
 #  But a command that ends by itself may leave a daemon behind
 # shellcheck disable=SC2016
-gives 0 lock yard -- sh -c 'setsid sleep 60 > /dev/null 2>&1 & echo $! > "$0"' "$home/daemon"
+gives 0 lock yard -- sh -c 'setsid sleep 3600 > /dev/null 2>&1 & echo $! > "$0"' "$home/daemon"
 kill "$(cat "$home/daemon")" || fail 'a daemon that was started under a lock is gone'
 
 #  In a worker's program the lock ends with the attempt, for whatever reason that ends, and
 #  others need not wait for the delay
 holds_in_a_task ()
 {
-    begin worker stint-worker hold --exec "exec stint lock ship --delay 60s -- sh -c 'sleep 60 & wait'"
-    worker=$last
+    rm -f "$home/held"
+    start_worker hold --exec "[ -e $home/held ] ||
+        exec stint lock ship --delay 1h -- sh -c 'sleep 3600 & touch $home/held; wait'"
     task=$(stint push "$@" hold x) || fail 'no task'
-    await 'the task holds the lock' there_are 1 held ship
+    await 'the task holds the lock' test -e "$home/held"
 }
 
 is_next ()
 {
-    gives 0 lock ship --wait 15s -- true
+    gives 0 lock ship --wait "${TEST_TIMEOUT}s" -- true
     kill -TERM "$worker" 2> /dev/null
     end "$worker"
 }
@@ -190,11 +196,19 @@ is_next ()
 holds_in_a_task
 gives 0 cancel "$task"
 is_next
-holds_in_a_task --time-limit 3s --attempts 1
+holds_in_a_task --time-limit 3s --attempts 100 --backoff 1ms  # a slow attempt may not reach the lock
+gives 0 wait "$task"
 is_next
+STINT_BROKER=$strict
 holds_in_a_task
 murder "$worker"
-gives 0 lock ship --wait 15s -- true
+gives 0 lock ship --wait "${TEST_TIMEOUT}s" -- true
 STINT_TASK_ID=$task STINT_FENCE=5 gives 125 lock ship -- true
 grep -q 'the attempt that the lock "ship" is for has ended' "$home/talk" || fail "not why: $(cat "$home/talk")"
+
+for lock in "${!successors[@]}"; do
+    end "${successors[$lock]}"
+    [ "$code" = 0 ] || fail "the next holder after $lock ends with $code; 1: work was left"
+    end "${holders[$lock]}"
+done
 echo 'e2e_lock: ok'

@@ -9,6 +9,7 @@
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_prefers
+. tests/e2e/clock.sh
 
 all_are_there ()
 {
@@ -26,48 +27,48 @@ waits_for_hera ()
     stint explain "$1" | grep -q 'waits for a worker that offers host=hera'
 }
 
-begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER"
+start_broker
 export GO=$home/go
 #  Each program prints the name of its machine; "hold" keeps its worker busy
 #  shellcheck disable=SC2016
 program='read -r text; [ "$text" != hold ] || until [ -e "$GO" ]; do sleep 0.05; done; echo "$HOST_HERE"'
 for host in ares hera zeus; do
-    STINT_HOST=$host HOST_HERE=$host begin worker stint-worker count --exec "$program"
+    STINT_HOST=$host HOST_HERE=$host start_worker count --exec "$program"
 done
 await 'three workers' all_are_there
 
 #  Tasks go to the machine that they name, or to one of several
 for host in hera ares zeus hera; do
-    found=$(echo x | stint push -w count --prefers "host=$host" -)
+    found=$(echo x | stint push -w count --prefers "host=$host" --prefers-for 1h -)
     [ "$found" = "$host" ] || fail "a task that prefers $host ran on $found"
 done
-found=$(seq 20 | stint map count --prefers 'host=ares host=zeus' --prefers-for 20s | sort -u | xargs)
+found=$(seq 20 | stint map count --prefers 'host=ares host=zeus' --prefers-for 1h | sort -u | xargs)
 [ "$found" = 'ares zeus' ] || fail "tasks that prefer ares or zeus ran on $found"
 
 #  A task does not wait for a machine that is not connected
-found=$(echo x | stint push -w count --prefers host=mars --prefers-for 1h --timeout 10s -)
+found=$(echo x | stint push -w count --prefers host=mars --prefers-for 1h -)
 [ -n "$found" ] || fail 'a task waited for a machine that is not there'
 
 #  A task waits for a busy worker, says so, does not hold up others, and then takes any
 echo hold | stint push -q count --needs host=hera - > /dev/null
 await 'hera is busy' hera_is_busy
 long=$(echo x | stint push count --prefers host=hera --prefers-for 1h -)
-found=$(echo x | stint push -w count --timeout 10s -)
-[ "$found" != hera ] || fail 'hera did two things'
+found=$(echo x | stint push -w count -)
+[[ $found = ares || $found = zeus ]] || fail 'hera did two things'
 #  hera first returns tasks that it had taken ahead
 await 'the task waits for hera' waits_for_hera "$long"
 stint show "$long" | grep -q 'any worker gets it' || fail "$(stint show "$long")"
 stint ls count --json | grep -q '"prefers_until_ms":' || fail "$(stint ls count --json)"
-found=$(echo x | stint push -w count --prefers host=hera --prefers-for 300ms --timeout 10s -)
-[ "$found" != hera ] || fail 'a task ran on hera, which was busy'
-found=$(echo x | stint push -w count --prefers host=hera --prefers-for 0s --timeout 10s -)
-[ "$found" != hera ] || fail 'a task ran on hera, which was busy'
+found=$(echo x | stint push -w count --prefers host=hera --prefers-for 300ms -)
+[[ $found = ares || $found = zeus ]] || fail 'a task ran on hera, which was busy'
+found=$(echo x | stint push -w count --prefers host=hera --prefers-for 0s -)
+[[ $found = ares || $found = zeus ]] || fail 'a task ran on hera, which was busy'
 
-#  The preference survives a copy of the tasks, and a restart of the broker
+#  The preference survives a copy of the tasks
 stint export count > "$home/tasks" 2> /dev/null
 grep -q '"prefers":"host=hera","prefers_for_ms":3600000' "$home/tasks" || fail "$(cat "$home/tasks")"
 : > "$GO"
-[ "$(stint result "$long" --timeout 10s)" = hera ] || fail 'the task did not get its worker'
+[ "$(stint result "$long")" = hera ] || fail 'the task did not get its worker'
 
 #  Bad input is refused
 for words in 'host=' 'a b c d e f g h i' '=x' 'host=a|host=b'; do

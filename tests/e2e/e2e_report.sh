@@ -9,6 +9,7 @@
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_report
+. tests/e2e/clock.sh
 
 #  Expects a matching line in a log: told FILE PATTERN
 told ()
@@ -16,11 +17,10 @@ told ()
     grep -qE -- "$2" "$home/$1" || fail "nobody says $2 in: $(cat "$home/$1")"
 }
 
-begin broker stint-broker --ephemeral --listen "$STINT_BROKER"
-stint --timeout 20s -q ping > /dev/null || fail 'no broker comes up'
+start_broker --ephemeral
 
 #  No worker serves the group: waiting commands must say so, and continue to wait
-begin push stint push nobody x --wait
+begin push "$bin/stint" push nobody x --wait
 push=$last
 begin run stint run -g nobody ls
 begin map stint map nobody tests/e2e/scene.sh
@@ -31,7 +31,7 @@ done
 has_ended "$push" && fail 'it does not wait any more'
 
 #  A worker is there, but its program is not
-begin broken stint-worker broken --name 'broken one' --exec "$home/missing"
+begin_watched broken stint-worker broken --name 'broken one' --exec "$home/missing"
 begin unable stint map broken tests/e2e/scene.sh
 await 'map tells that the program is missing' \
     grep -q 'group "broken" waits: worker broken one .* cannot run its program: .*missing' "$home/unable.log"
@@ -56,7 +56,8 @@ read -r number
     exit 1
 } >&2
 END
-begin odd stint-worker odd --slots 4 --exec "sh '$home/odd'"
+begin_watched odd stint-worker odd --slots 4 --exec "sh '$home/odd'"
+await 'the worker connects' says odd stint worker list
 seq 100 | stint map odd --batch numbers > "$home/out" 2> "$home/talk"
 [ "$(wc -l < "$home/out")" = 49 ] || fail "not a line for each result: $(wc -l < "$home/out")"
 told talk '51 of 100 tasks failed'

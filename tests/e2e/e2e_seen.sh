@@ -5,10 +5,12 @@
 #    STINT_BIN    directory of the programs                           (.build/release)
 #
 #  Tier: system
+#  Needs: curl
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_seen stint-web
+. tests/e2e/clock.sh
 export STINT_USER=ann TZ=UTC
 
 #  Expects a line in the output of a command, and its exit code: sees CODE PATTERN COMMAND...
@@ -47,20 +49,13 @@ fill ()
     await "$1 is full" says ' is full' stint alerts "$1"
 }
 
-start_broker ()
-{
-    begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER"
-    broker=$last
-    await 'the broker answers' answers
-}
-
 start_broker
-begin worker stint-worker mail,clock,shop --exec 'cat >&2; exit 77'
+start_worker mail,clock,shop --exec 'cat >&2; exit 77'
 kill_task mail 'no route'
 
 #  stint-web alone reports the beginning of an alert
 take_ports
-begin web stint-web --listen "127.0.0.1:$port" --token-file "$home/token"
+begin_watched web stint-web --listen "127.0.0.1:$port" --token-file "$home/token"
 web=$last
 has_begun ()
 {
@@ -87,7 +82,8 @@ stint -q drop --group mail --reason 'exit 77: bad address' || fail 'no drop'
 
 #  An alert is repeated until somebody has seen it, and again when that has expired
 kill_task clock tick
-begin notify stint notify --every 50ms --hold 1ms --gap 1ms --repeat 100ms --timeout 1s
+begin_watched notify stint notify --every 50ms --hold 1ms --gap 1ms --repeat 100ms
+notify=$last
 await 'notify repeats what nobody has seen' told 2 '^FAILS.*"mail"'
 sees 0 'seen: 1 task of "mail" is dead.*, until .*09:00$' stint seen mail 'I call the <provider>' --until 9:00
 sees 0 'seen: ' stint seen mail 'I call the <provider>' --until 13h
@@ -132,17 +128,25 @@ await 'notify tells what is left after the maintenance' told 1 '"shop" is full'
 
 #  notify remembers the maintenance of a broker while that is gone. Marks are durable
 stint -q maintenance broker 'new disk' || fail 'no maintenance'
-look_again
+murder "$notify"
+rm "$home/notify.log"
+begin_watched notify stint notify --every 50ms --hold 1ms --gap 1ms --repeat 100ms --timeout 1s
+await 'notify has read the marks' grep -qs '^FAILS.*"clock"' "$home/notify.log"
+gone='^FAILS.*the broker at'
+count=$(count_log notify "$gone")  # its first queries may have timed out
 murder "$broker"
-for _ in 1 2 3; do stint --timeout 1s -q ping > /dev/null 2>&1; done  # as long as notify needs
-start_broker
 look_again
-told 1 'the broker at' && fail 'notify tells of a broker in maintenance'
+start_broker
+kill_task mail 'no route'
+await 'notify reaches the new broker' told 1 '^FAILS.*"mail"'
+told $((count + 1)) "$gone" && fail 'notify tells of a broker in maintenance'
 sees 0 '^shop  *ann .*ask Bob first$' stint note shop
 sees 0 '^{"kind":"maintenance","alert":"","group":"","by":"ann","text":"new disk"' stint --json maintenance
 stint -q maintenance broker --remove || fail 'the maintenance remains'
-look_again
+kill_task mail 'bad address'
+await 'notify has read the marks again' told 1 'bad address'
+count=$(count_log notify "$gone")
 murder "$broker"
-await 'notify tells of a broker that is gone' told 1 'the broker at'
+await 'notify tells of a broker that is gone' told $((count + 1)) "$gone"
 
 echo 'seen alerts are not repeated, notes are shown, and maintenance silences only what it explains'

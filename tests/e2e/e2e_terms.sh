@@ -9,6 +9,7 @@
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_terms
+. tests/e2e/clock.sh
 
 #  Succeeds when a group has the given number of tasks in a state: there_are COUNT STATE
 #  GROUP
@@ -44,9 +45,7 @@ refused ()
     grep -qE -- "$pattern" "$home/talk" || fail "stint push $*: $(cat "$home/talk")"
 }
 
-begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER"
-broker=$last
-stint --timeout 20s -q ping > /dev/null || fail 'no broker comes up'
+start_broker
 : > "$home/written"
 export WRITTEN=$home/written
 write='read -r text; echo "$text" >> "$WRITTEN"'
@@ -55,20 +54,20 @@ write='read -r text; echo "$text" >> "$WRITTEN"'
 for letter in a b c; do stint push -q row "$letter" > /dev/null; done
 stint push -q row --priority 9 d > /dev/null
 stint push -q row --priority 1 e > /dev/null
-begin worker stint-worker row --exec "$write"
+start_worker row --exec "$write"
 soon 5 done row
 wrote dabce
 for number in 1 2 3 4 5 6; do stint push -q turns --key ann "$number" > /dev/null; done
 stint push -q turns --key bob x > /dev/null
 stint push -q turns --key bob y > /dev/null
-begin worker stint-worker turns --exec "$write"
+start_worker turns --exec "$write"
 soon 8 done turns
 wrote 1x2y3456
 
 #  At most two tasks of a key run at once
 stint group set few key_running=2 || fail 'key_running is not known'
 printf 'a\nb\nc\n' > "$home/lines"
-begin worker stint-worker few --slots 4 --exec 'cat > /dev/null; until [ -e "$WRITTEN.go" ]; do :; done'
+start_worker few --slots 4 --exec 'cat > /dev/null; until [ -e "$WRITTEN.go" ]; do sleep 0.05; done'
 for number in 1 2 3 4; do stint push -q few --key ann "$number" > /dev/null; done
 soon 2 running few
 stint push -q few --key bob 5 > /dev/null
@@ -79,16 +78,12 @@ soon 5 done few
 
 #  A key has a limited number of unfinished tasks
 stint group set few key_tasks=2 key_bytes=1k || fail 'key_tasks is not known'
-kill "$last" && wait "$last"
+kill "$worker" && end "$worker"
 stint push -q few --key ann 6 > /dev/null && stint push -q few --key ann 7 > /dev/null || fail 'two are full'
-stint push few --key ann 8 2> "$home/talk" && fail 'a third task of a key was taken'
-grep -q 'key "ann" has 2 tasks that have not ended, and the group.s key_tasks is 2' "$home/talk" ||
-    fail "$(cat "$home/talk")"
-grep -q 'more: stint group set GROUP key_tasks=N' "$home/talk" || fail "$(cat "$home/talk")"
+overflows 'key "ann" has 2 tasks that have not ended, and the group.s key_tasks is 2' few --key ann 8
+grep -q 'more: stint group set GROUP key_tasks=N' "$home/said" || fail "$(cat "$home/said")"
 stint explain few | grep -q 'key_tasks is 2: it can push no more for now' || fail "$(stint explain few)"
-head -c 2000 /dev/zero | stint push few --key bob - 2> "$home/talk" && fail 'too many bytes were taken'
-grep -q 'has 2000 bytes in one push, and the group.s key_bytes is 1024' "$home/talk" ||
-    fail "$(cat "$home/talk")"
+overflows 'has 2000 bytes in one push, and the group.s key_bytes is 1024' few --key bob "$(printf %02000d 0)"
 
 #  Rate limits, also after a restart of the broker
 stint group set paced rate=30/m burst=2 key_rate=1/m || fail 'rate is not known'
@@ -98,11 +93,12 @@ stint group list --json | grep -q '"rate_hourly":1800,"burst":2,"key_rate_hourly
     fail "$(stint group list --json)"
 stint group set paced rate=5 2> "$home/talk" && fail 'a rate without a unit was taken'
 grep -q 'rate is a rate from 1/h to 1000000/s' "$home/talk" || fail "$(cat "$home/talk")"
-begin worker stint-worker paced --slots 4 --exec 'cat > /dev/null'
-worker=$last
+stint group set paced rate=1/h key_rate=1/h || fail 'the rates are not changed'
+start_worker paced --slots 4 --exec 'cat > /dev/null'
 for number in 1 2 3; do stint push -q paced "$number" > /dev/null; done
 soon 2 done paced
 stint explain paced | grep -q 'rate: the next token comes in' || fail "$(stint explain paced)"
+stint group set paced rate=5/s || fail 'the rate is not raised'
 soon 3 done paced
 stint push -q paced --key ann 4 > /dev/null
 soon 4 done paced
@@ -110,18 +106,16 @@ stint push -q paced --key ann 5 > /dev/null
 stint explain "$(stint -q ls paced --state ready | awk 'NR == 2 { print $1 }')" |
     grep -q 'key_rate of key "ann": the next token comes in' || fail 'key_rate is not told'
 murder "$broker"
-begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER"
-broker=$last
+start_broker
 soon 1 ready paced
 stint group set paced key_rate=0
 soon 5 done paced
 
 #  Tasks of an order run one after another, despite a failure and a restart of the broker
 stint group set cart backoff=50ms
-begin worker stint-worker cart --slots 4 --exec \
+start_worker cart --slots 4 --exec \
     'read -r text; [ "$text" != 2 ] || [ "$STINT_ATTEMPT" -gt 1 ] || exit 1
      echo "$text" >> "$WRITTEN"'
-worker=$last
 for number in 1 2 3; do stint push -q cart --order 7 "$number" > /dev/null; done
 soon 3 done cart
 wrote 123
@@ -131,24 +125,23 @@ for number in 4 5 6; do stint push -q cart --order 7 "$number" > /dev/null; done
 soon 2 blocked cart
 stint status | grep -qE '^GROUP +DELAYED +BLOCKED ' || fail 'status does not tell of them'
 murder "$broker"
-begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER"
-broker=$last
+start_broker
 soon 2 blocked cart
 stint show "$(stint -q ls cart --state blocked | awk 'NR == 2 { print $1 }')" > "$home/out"
 grep -qE '^order +7$' "$home/out" || fail "show does not tell the order: $(cat "$home/out")"
-begin worker stint-worker cart --slots 4 --exec "$write"
+start_worker cart --slots 4 --exec "$write"
 soon 6 done cart
 wrote 456
 
 #  A task runs at a worker that satisfies its needs; running tasks share the offered amounts
 task=$(stint push render --needs 'gpu=1 zone=eu' 1)
-begin worker stint-worker render --slots 4 --exec 'cat'
-begin worker stint-worker render --slots 4 --offers 'gpu=2 zone=asia' --exec 'cat'
+start_worker render --slots 4 --exec 'cat'
+start_worker render --slots 4 --offers 'gpu=2 zone=asia' --exec 'cat'
 stint push -q render 2 > /dev/null
 soon 1 done render
-stint explain "$task" | grep -q 'no connected worker offers zone=eu' || fail "$(stint explain "$task")"
+await 'only the zone is missing' says 'no connected worker offers zone=eu' stint explain "$task"
 rm "$WRITTEN.go"
-begin worker stint-worker render --slots 4 --offers 'gpu=2 zone=eu' --exec \
+start_worker render --slots 4 --offers 'gpu=2 zone=eu' --exec \
     'cat > /dev/null; until [ -e "$WRITTEN.go" ]; do sleep 0.05; done'
 for number in 3 4; do task=$(stint push render --needs 'gpu=1 zone=eu' "$number"); done
 soon 2 running render
@@ -163,13 +156,13 @@ grep -q 'have each name once' "$home/talk" || fail "$(cat "$home/talk")"
 
 #  Limits of attempts and of time
 stint push -q once --attempts 1 x > /dev/null
-begin worker stint-worker once --exec 'exit 1'
+start_worker once --exec 'exit 1'
 soon 1 dead once
 stint push -q late --expires 50ms x > /dev/null
 soon 1 cancelled late
 stint wait "$(stint -q ls late | awk 'NR == 2 { print $1 }')" 2> "$home/talk"
 grep -q 'it expired before a worker was free for it' "$home/talk" || fail 'no word of its end'
-begin worker stint-worker slow --exec 'sleep 600'
+start_worker slow --exec 'sleep 3600'
 stint push -q slow --deadline 300ms x > /dev/null
 soon 1 cancelled slow
 stint push -q slow --time-limit 100ms --attempts 1 y > /dev/null
@@ -182,16 +175,19 @@ grep -q 'time limit of 0.1 s' "$home/talk" || fail "not its limit: $(cat "$home/
 STINT_USER=ann stint schedule set pulse beat '@every 1s' x > "$home/out" || fail 'not scheduled'
 grep -qE '^pulse runs next at [0-9-]+ [0-9:]+ UTC, in ' "$home/out" \
     || fail "schedule does not tell the next run: $(cat "$home/out")"
-soon 2 ready beat
+runs () { stint --json schedule | number runs; }
+has_run () { [ "$(runs)" -ge "$1" ]; }
+await 'the schedule runs twice' has_run 2
 stint schedule pause pulse || fail 'it is not paused'
 murder "$broker"
-begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER"
-broker=$last
-stint --timeout 20s -q ping > /dev/null || fail 'no broker comes up'
-soon "$(stint --json schedule | sed 's/.*"runs":\([0-9]*\).*/\1/')" ready beat
+start_broker
+before=$(runs)
+soon "$before" ready beat
 stint schedule | grep -qE '^pulse +beat +@every 1s +UTC +paused .* ann$' || fail 'not listed'
 stint schedule resume pulse > /dev/null
-soon "$(($(stint --json schedule | sed 's/.*"runs":\([0-9]*\).*/\1/') + 1))" ready beat
+await 'the schedule runs again' has_run $((before + 1))
+stint schedule pause pulse || fail 'it is not paused'
+soon "$(runs)" ready beat
 stint schedule remove pulse || fail 'it is not removed'
 refuses ()
 {
@@ -212,8 +208,8 @@ part () { printf 'TZif2' && head -c 39 /dev/zero; }
 { part && part && printf '\nCET-1CEST,M3.5.0,M10.5.0/3\n'; } > "$TZDIR/Europe/Berlin"
 refuses 'time zone "Berlin": the tz database of this machine has no such zone' '@daily' \
     --zone Berlin
-stint schedule set dawn beat '30 2 * * *' --zone Europe/Berlin > "$home/out" || fail 'no dawn'
-grep -qE '^dawn runs next at [0-9-]+ 02:30:00 Europe/Berlin, in ' "$home/out" \
+stint schedule set dawn beat '30 4 * * *' --zone Europe/Berlin > "$home/out" || fail 'no dawn'
+grep -qE '^dawn runs next at [0-9-]+ 04:30:00 Europe/Berlin, in ' "$home/out" \
     || fail "not by the clock of Berlin: $(cat "$home/out")"
 stint --json schedule | grep -qF '"rule":"CET-1CEST,M3.5.0,M10.5.0/3"' || fail 'no rule'
 stint schedule remove dawn || fail 'it is not removed'
@@ -239,12 +235,12 @@ stint retry "$first" 2> "$home/talk"
 [ $? -eq 75 ] || fail 'a task whose key is taken is retried'
 grep -qF "cannot retry task $first: task $second has its unique key" "$home/talk" \
     || fail "no word of task $second: $(cat "$home/talk")"
-begin worker stint-worker once-only --exec "$write"
+start_worker once-only --exec "$write"
 soon 1 done once-only
 wrote c
 murder "$broker"
-begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER"
-[ "$(stint --timeout 20s push once-only --unique mail d)" = "$second" ] \
+start_broker
+[ "$(stint push once-only --unique mail d)" = "$second" ] \
     || fail 'a kept key was free'
 stint push once-only --unique post --unique-for 100ms e > /dev/null
 soon 2 done once-only

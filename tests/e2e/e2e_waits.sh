@@ -12,6 +12,7 @@
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_waits
+. tests/e2e/clock.sh
 export home STINT_KEYS=$home/keys
 
 #  Waits until a line of a command's output matches: sees PATTERN COMMAND...
@@ -38,17 +39,16 @@ follow ()
 #  Expects that the task succeeds with this result.
 ends_with ()
 {
-    stint --timeout 60s wait "$task" > "$home/said" 2>&1 || fail "task $task: $(cat "$home/said")"
+    stint wait "$task" > "$home/said" 2>&1 || fail "task $task: $(cat "$home/said")"
     [ "$(stint result "$task")" = "$1" ] || fail "task $task has the result $(stint result "$task")"
 }
 
 stint -q key init > /dev/null || fail 'no key is made'
 (umask 077 && stint -q key new eye --role viewer > "$home/eye.key") || fail 'no key is made'
 (umask 077 && stint -q key new server --serve shell > "$home/server.key") || fail 'no key is made'
-begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER" --keys "$STINT_KEYS"
-await 'the broker answers' answers
+start_broker --keys "$STINT_KEYS"
 stint -q group set shell put_off_max=1s
-begin worker stint-worker shell --slots 8 --exec 'bash -s'
+start_worker shell --slots 8 --exec 'bash -s'
 
 #  A time and a message with a limit, which are no alert
 limited=$(stint push shell 'stint step nap --delay 3d & stint step ok --message go --within 2d; wait')
@@ -139,7 +139,7 @@ never renamed stint alerts
 
 #  A program whose key may not record steps
 stint -q group set shell put_off_max=1h
-begin cat stint-worker copy --exec cat
+begin_watched cat stint-worker copy --exec cat
 for key in eye server; do
     task=$(stint push shell --backoff 50ms "[ -e \$home/$key ] || export STINT_KEY_FILE=\$home/$key.key
         stint step first -- true; echo paid | stint step pay --map copy")
