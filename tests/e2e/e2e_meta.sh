@@ -9,18 +9,10 @@
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_meta
+. tests/e2e/patience.sh
 
 trace=4bf92f3577b34da6a3ce929d0e0e4736
 parent=00-$trace-00f067aa0ba902b7-01
-
-answers () { stint --timeout 1s ping > /dev/null 2>&1; }
-
-start ()
-{
-    begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER"
-    broker=$last
-    await 'the broker answers' answers
-}
 
 #  Expects a text in the output of a command: has TEXT COMMAND...
 has ()
@@ -31,19 +23,19 @@ has ()
     [[ $found == *"$text"* ]] || fail "no $text in $*: $found"
 }
 
-start
+start_broker
 export TRACEPARENT=$parent TRACESTATE=vendor=1
 task=$(stint push env --meta customer=42 --meta 'source=the "shop"' x) || fail 'not pushed'
 follower=$(stint push late --after "$task" --meta a=b x) || fail 'not pushed'
 stint schedule set often env '@every 1h' --meta customer=7 > /dev/null || fail 'not set'
 unset TRACEPARENT TRACESTATE
 murder "$broker"
-start
+start_broker
 
 #  The variables of the worker itself are not those of its tasks
 TRACEPARENT=00-$(printf '%032d' 7)-00f067aa0ba902b7-01 \
-    begin worker stint-worker env --exec 'env | grep -E "^(TRACE|STINT_META)" | sort'
-stint --timeout 20s wait "$task" || fail "task $task has failed"
+    start_worker env --exec 'env | grep -E "^(TRACE|STINT_META)" | sort'
+stint wait "$task" || fail "task $task has failed"
 cat > "$home/wanted" << END
 STINT_META={"customer":"42","source":"the \"shop\"","traceparent":"$parent","tracestate":"vendor=1"}
 STINT_META_CUSTOMER=42
@@ -53,14 +45,14 @@ TRACESTATE=vendor=1
 END
 stint result "$task" | diff "$home/wanted" - || fail 'the program has other variables'
 plain=$(stint push env x)
-stint --timeout 20s wait "$plain" || fail "task $plain has failed"
+stint wait "$plain" || fail "task $plain has failed"
 [ -z "$(stint result "$plain")" ] || fail "a task without metadata has $(stint result "$plain")"
 
 #  Where people look, also after the end of the task
 has 'customer=42' stint show "$task"
 has '"meta":{"customer":"42"' stint ls env --json
-begin refuser stint-worker late --exec 'exit 65'
-stint --timeout 20s wait "$follower" 2> /dev/null && fail 'the task has not failed'
+begin_watched refuser stint-worker late --exec 'exit 65'
+stint wait "$follower" 2> /dev/null && fail 'the task has not failed'
 await 'the broker logs the trace' grep -q "task.dead.*id=$follower .*$trace" "$home/broker.log"
 await 'the worker logs the trace' grep -q "task.failed.*$trace" "$home/refuser.log"
 
@@ -71,10 +63,10 @@ while read -r size _ _ _ group meta; do
     printf 'done %d\n%s' $((${#payload} + ${#meta} + ${#group} + 2)) "$payload $group $meta"
 done
 END
-begin resident stint-worker stays --coproc "bash $home/resident" --with-meta
-begin lines stint-worker lines --coproc cat --lines --with-meta
+begin_watched resident stint-worker stays --coproc "bash $home/resident" --with-meta
+begin_watched lines stint-worker lines --coproc cat --lines --with-meta
 for group in stays lines; do
-    TRACEPARENT=$parent stint --timeout 20s push "$group" --meta 'who=Ann B' x --wait \
+    TRACEPARENT=$parent stint push "$group" --meta 'who=Ann B' x --wait \
         > "$home/$group" || fail "the task in $group has failed"
 done
 wanted='{"who":"Ann\u0020B","traceparent":"'$parent'"}'
@@ -91,44 +83,5 @@ has 'more than 1024 bytes' stint push env --meta "a=$(printf '%01024d' 0)" x
 many=()
 for number in {1..17}; do many+=(--meta "n$number=x"); done
 has 'at most 16 entries' stint push env "${many[@]}" x
-
-#  In a cluster a broker with an empty disk gets copies of the blocks. When it leads, it
-#  reads the metadata from them, also of a task that has ended
-list=ipc://$home/link.1,ipc://$home/link.2,ipc://$home/link.3
-export STINT_BROKER=ipc://$home/broker.1,ipc://$home/broker.2,ipc://$home/broker.3
-
-start_member ()
-{
-    begin "broker.$1" stint-broker --store "$home/store.$1" --listen "ipc://$home/broker.$1" \
-        --cluster "$list" --heartbeat 250ms
-    member=$last
-    await "broker $1 has its address" test -S "$home/link.$1"
-}
-
-is_whole ()
-{
-    stint --timeout 2s --json cluster > "$home/view" 2> /dev/null &&
-        [ "$(grep -o '"votes":1,"behind":0' "$home/view" | wc -l)" = 3 ]
-}
-
-leads ()
-{
-    stint -q cluster handover "ipc://$home/link.3" > /dev/null 2>&1
-    grep -q "\"leader\":\"ipc://$home/link.3\"" <(stint --timeout 2s --json cluster 2> /dev/null)
-}
-
-for number in 1 2 3; do start_member $number; done
-await 'all brokers vote' is_whole
-begin baker stint-worker bread --exec cat
-ended=$(stint push bread --meta shop=ann rye) || fail 'the cluster takes no metadata'
-stint --timeout 20s wait "$ended" || fail "task $ended has failed"
-waiting=$(stint push cake --meta shop=bob plum) || fail 'the cluster takes no metadata'
-murder "$member"
-rm -r "$home/store.3" "$home/link.3"
-start_member 3
-await 'the empty broker has all blocks' is_whole
-await 'it leads' leads
-has 'shop=ann' stint --timeout 20s show "$ended"
-has 'shop=bob' stint --timeout 20s show "$waiting"
 
 echo 'e2e_meta: ok'

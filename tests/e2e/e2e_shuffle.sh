@@ -146,13 +146,13 @@ refuses 65 'another --key' stint-data reduce --key 2
 
 #  --- lost and damaged parts are named, and nothing else is printed
 first=$(head -n 1 "$home/parts" | cut -d ' ' -f 4-)
-printf x | dd of="$first" bs=1 seek=100 conv=notrunc status=none
+printf damaged | dd of="$first" bs=1 seek=100 conv=notrunc status=none
 rm "$(tail -n 1 "$home/parts" | cut -d ' ' -f 4-)"
 stint-data reduce < "$home/parts" > "$home/lost" 2> "$home/why"
 [ $? = 80 ] || fail 'a lost part is not reported'
 cut -d ' ' -f 4- "$home/parts" | sed 's/^/lost /' | cmp - "$home/lost" || fail "$(cat "$home/lost")"
 
-#  --- a place where all users can write: a folder or a link of another user is not used
+#  --- a place where all users can write: a link is not used; see also e2e_shuffle_owner.sh
 mkdir -m 1777 "$home/open" && mkdir "$home/other"
 run=$home/open/stint-words-7-9f0c2a11
 store () { stint-data map --piece "0+* lines $home/left" --store "$run" --name m0.0; }
@@ -161,10 +161,6 @@ store > /dev/null || fail 'nothing can be stored where all can write'
 rm -r "$run"
 ln -s "$home/other" "$run"
 refuses 64 'belongs to another user' store
-if [ "$(id -u)" = 0 ]; then
-    rm "$run" && mkdir -m 777 "$run" && chown nobody "$run"
-    refuses 64 'belongs to another user' store
-fi
 [ -z "$(find "$home/other" "$run/" -type f)" ] || fail 'a file was stored in the folder of another user'
 
 #  --- a full disk, which a limit for the size of files stands for
