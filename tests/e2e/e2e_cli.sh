@@ -3,7 +3,6 @@
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs                   (.build/release)
-#    PYTHON       any Python 3, to read the JSON              (python3)
 #
 #  Tier: main sanitize
 #  Start: first
@@ -11,66 +10,24 @@
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 version=$(sed -n 's/^#define STINT_VERSION "\(.*\)"/\1/p' common/stint.h)
-bin=${STINT_BIN:-$PWD/.build/release}
-python=${PYTHON:-python3}
-home=$(mktemp -d /tmp/stint-cli-XXXXXX) || exit
-export STINT_BROKER=ipc://$home/broker.sock
+. tests/e2e/scene.sh e2e_cli
+. tests/e2e/patience.sh
 unset NO_COLOR XDG_RUNTIME_DIR
-broker=''
-workers=''
+#  A search for leaks takes too long for hundreds of short processes
+export ASAN_OPTIONS=${ASAN_OPTIONS:-}:detect_leaks=0
 checks=0
-exec {silent}<> <(:)  # a pipe that nobody writes to
-
-clean_up ()
-{
-    exec 2> /dev/null  # hides messages of the shell about killed processes
-    for pid in $workers $broker; do
-        kill -9 "$pid" 2> /dev/null
-    done
-    wait 2> /dev/null
-    rm -rf "$home"
-}
-trap clean_up EXIT
-
-fail ()
-{
-    echo "e2e_cli: FAILED: $*"
-    tail -n 20 "$home"/*.log "$home/out" "$home/err" "$home/talk" 2> /dev/null
-    exit 1
-}
-
-#  Lets 20 ms pass before a condition is looked at again.
-nap ()
-{
-    read -rt 0.02 -u "$silent"
-    return 0
-}
-
-#  Starts a broker with the given arguments, or else with a store.
-start_broker ()
-{
-    "$bin/stint-broker" "${@:---store=$home/store}" --listen "$STINT_BROKER" \
-        >> "$home/broker.log" 2>&1 &
-    broker=$!
-    "$bin/stint" --timeout 20s ping > "$home/out" 2> "$home/err" || fail 'no broker comes up'
-}
-
-start_worker ()
-{
-    "$bin/stint-worker" "$@" >> "$home/worker.log" 2>&1 &
-    workers="$workers $!"
-}
+span='[0-9.]+ (m?s|min( [0-9]+ s)?)'
 
 #  Runs stint, and checks its exit code. Output goes to $home/out, and messages to
-#  $home/err. A call may take up to 60 seconds: run CODE ARGUMENT...
+#  $home/err: run CODE ARGUMENT...
 run ()
 {
     local wanted=$1 code
     shift
-    timeout 60 "$bin/stint" "$@" > "$home/out" 2> "$home/err"
+    timeout "$TEST_TIMEOUT" stint "$@" > "$home/out" 2> "$home/err"
     code=$?
     checks=$((checks + 1))
-    [ "$code" -eq "$wanted" ] || fail "stint $*: exit code $code, not $wanted"
+    [ "$code" -eq "$wanted" ] || fail "stint $*: exit code $code, not $wanted: $(< "$home/err")"
 }
 
 #  Expects exactly the given lines on standard output or standard error of the last
@@ -80,23 +37,24 @@ says ()
     local file=$home/$1
     shift
     checks=$((checks + 1))
+    drop_delay_notices "$home/err"
     [ $# -eq 0 ] || printf '%s\n' "$@" > "$home/right"
     [ $# -gt 0 ] || : > "$home/right"
-    cmp -s "$home/right" "$file" || fail "wanted: $(cat "$home/right")"
+    cmp -s "$home/right" "$file" || fail "wanted: $(cat "$home/right"), not: $(< "$file")"
 }
 
 #  Expects a matching line in the output or the messages: has out|err PATTERN
 has ()
 {
     checks=$((checks + 1))
-    grep -qE -- "$2" "$home/$1" || fail "nothing like $2"
+    grep -qE -- "$2" "$home/$1" || fail "nothing like $2 in: $(< "$home/$1")"
 }
 
 #  Expects each line of the output or the messages to be JSON: is_json [out|err]
 is_json ()
 {
     checks=$((checks + 1))
-    "$python" -c 'import json, sys
+    "$PYTHON" -c 'import json, sys
 lines = sys.stdin.read().splitlines()
 assert lines
 [json.loads (line) for line in lines]' < "$home/${1:-out}" || fail 'that is not JSON'
@@ -106,11 +64,29 @@ assert lines
 #  ARGUMENT...
 fails_in_json ()
 {
-    local code=$1
     run "$@"
+    is_json_error "$1"
+}
+
+is_json_error ()
+{
+    local code=$1
     is_json err
     has err "^\{\"error\":\".+\",\"code\":$code\}\$"
     [ "$(wc -l < "$home/err")" -eq 1 ] || fail 'more than one line of error'
+}
+
+#  Succeeds if stint prints a matching line: shows PATTERN ARGUMENT...
+shows () { stint "${@:2}" > "$home/shown" && grep -qE -- "$1" "$home/shown"; }
+
+#  Succeeds if a group has this many tasks in a state: holds GROUP STATE COUNT
+holds () { [ "$(stint --json ls "$1" --state "$2" | wc -l)" -eq "$3" ]; }
+
+#  Waits for a process, and checks its exit code: ends_with CODE PID WHAT
+ends_with ()
+{
+    end "$2"
+    [ "$code" -eq "$1" ] || fail "$3: exit code $code, not $1: $(cat "$home/err" "$home/talk")"
 }
 
 #  ---------------------------------------------------------------------------------
@@ -138,7 +114,7 @@ for command in $commands; do
 done
 
 # Keys of a broker on this machine
-export STINT_KEYS=$home/keys
+take_ports
 run 65 key
 has err "^stint: there are no keys of a broker in $home/keys$"
 has err '^       .*stint key init'
@@ -182,24 +158,24 @@ run 65 key revoke beta
 run 0 key show beta
 has out '^state +revoked$'
 run 65 key show nobody
-run 69 --timeout 300ms -b tcp://127.0.0.1:9 -k "$home/beta.key" ping
-run 77 -b tcp://127.0.0.1:9 -k "$home/nonesuch.key" ping
+run 69 --timeout 50ms -b "tcp://127.0.0.1:$port" -k "$home/beta.key" ping
+run 77 -b "tcp://127.0.0.1:$port" -k "$home/nonesuch.key" ping
 has err 'nonesuch\.key: No such file'
 chmod 644 "$home/beta.key"
-run 77 -b tcp://127.0.0.1:9 -k "$home/beta.key" ping
+run 77 -b "tcp://127.0.0.1:$port" -k "$home/beta.key" ping
 has err 'chmod 600'
-unset STINT_KEYS
+rm -r "$STINT_KEYS"
 
-started=$EPOCHREALTIME
-run 69 --timeout 300ms ping
-took=$(((${EPOCHREALTIME/./} - ${started/./}) / 1000))
-[ "$took" -lt 3000 ] || fail "that took $took ms"
+# --timeout replaces the default of 5 s. The end of this script checks how long the ping has tried.
+begin longer stint --timeout 6s -b "ipc://$home/none.sock" ping
+longer=$last
+run_briefly 69 'start a broker' ping
 has err "^stint: cannot reach the broker at $STINT_BROKER"
 has err '^       start a broker: stint-broker .*from: \$STINT_BROKER'
 says out
 printf 'one\n' > "$home/one"
-run 69 --timeout 300ms map upper "$home/one"
-run 69 --timeout 300ms
+run 69 --timeout 50ms map upper "$home/one"
+run 69 --timeout 50ms
 run 64 -b nowhere ping
 has err '^stint: "nowhere" \(from -b\) is not an endpoint$'
 
@@ -240,7 +216,7 @@ fails_in_json 64 psuh upper --json
 fails_in_json 64 --json map upper --window 0
 fails_in_json 64 group set resize backof=5s --json
 fails_in_json 65 show one --json
-fails_in_json 69 --json --timeout 300ms ping
+fails_in_json 69 --json --timeout 50ms ping
 says out
 run 64 push upper -- --json more  # after --, --json is an argument
 has err '^stint: push: "more" is one argument too many$'
@@ -251,7 +227,8 @@ has err '^stint: push: "more" is one argument too many$'
 start_broker
 start_worker upper --slots 4 --exec 'tr a-z A-Z'
 start_worker picky --slots 2 --exec \
-    'read -r line; case $line in bad*) echo "no such page: $line" >&2; exit 65;; esac; echo "$line"'
+    'read -r line; case $line in bad*) echo "no such page: $line" >&2; exit 65;;
+     endless) while [ -d '"$home"' ]; do sleep 0.1; done;; esac; echo "$line"'
 
 run 0 ping
 has out "^$STINT_BROKER answered in [0-9]+\.[0-9]{2} ms$"
@@ -275,11 +252,11 @@ run 0 push --wait upper hello
 [ "$(cat "$home/out")" = HELLO ] || fail 'wrong result'
 
 # Payloads and results may contain any bytes, also zeros and line ends.
-head -c 100000 /dev/urandom > "$home/bytes"
+seeded_bytes 100000 > "$home/bytes"
 start_worker bytes -- cat
 run 0 push bytes --wait --file "$home/bytes"
 cmp "$home/out" "$home/bytes" || fail 'other bytes came back'
-timeout 60 "$bin/stint" push bytes --wait - < "$home/bytes" | cmp - "$home/bytes" ||
+stint push bytes --wait - < "$home/bytes" | cmp - "$home/bytes" ||
     fail 'other bytes came back'
 
 run 1 push picky --wait 'bad one'
@@ -307,23 +284,20 @@ has err "cannot cancel task $task"
 
 run 0 push nobody one
 waiting=$(cat "$home/out")
-run 124 wait "$waiting" --timeout 600ms
-has err "^stint: task $waiting has not ended yet$"
+run_briefly 124 "^stint: task $waiting has not ended yet$" wait "$waiting"
 has err "^       wait for it: stint wait $waiting$"
-run 124 result "$waiting" --timeout 600ms
-has err "^stint: task $waiting has not ended yet$"
+run_briefly 124 "^stint: task $waiting has not ended yet$" result "$waiting"
 run 0 push nobody two
 other=$(cat "$home/out")
-run 124 wait "$waiting" "$task" "$dead" "$other" --timeout 600ms
+run_briefly 124 "^stint: tasks $waiting $other have not ended yet$" \
+    wait "$waiting" "$task" "$dead" "$other"
 has err "^stint: task $dead is dead after 1 attempt:$"
-has err "^stint: tasks $waiting $other have not ended yet$"
 has err "^       wait for them: stint wait $waiting $other$"
-run 124 wait "$waiting" "$task" "$other" --timeout 600ms --json
+run_briefly 124 "tasks $waiting $other have" wait "$waiting" "$task" "$other" --json
 has out "^\{\"task\":$task,\"state\":\"done\""
 says err "{\"error\":\"tasks $waiting $other have not ended yet\",\"code\":124}"
-run 124 push --wait nobody three --timeout 600ms
-has err '^stint: task [0-9]+ has not ended yet$'
-run 0 cancel "$other" "$((other + 1))"
+run_briefly 124 '^stint: task [0-9]+ has not ended yet$' push --wait nobody three
+run 0 cancel "$other" "$(sed -n 's/.*: stint wait //p' "$home/err")"
 run 0 ls nobody
 has out "^ *$waiting +nobody +ready "
 run 0 cancel "$waiting"
@@ -346,17 +320,12 @@ has err "^       reasons: stint -b $STINT_BROKER failures upper\$"
 
 # A worker says when {} is not what it seems to be.
 start_worker places --exec 'echo {}'
-places=$!
+await 'a warning of {}' grep -q '{} is not replaced in a SHELL line' "$home/worker.log"
+murder "$worker"
 start_worker places -- sh -c 'wc {}'
-places="$places $!"
-tries=0
-until grep -q '{} is not replaced in a SHELL line' "$home/worker.log" &&
-    grep -q '{} is in the program text of sh, so payloads can contain commands' "$home/worker.log"; do
-    [ $((tries += 1)) -lt 500 ] || fail 'no worker warns of {}'
-    nap
-done
-# shellcheck disable=SC2086  # two processes
-kill $places && wait $places
+await 'a warning of {} for sh' \
+    grep -q '{} is in the program text of sh, so payloads can contain commands' "$home/worker.log"
+murder "$worker"
 
 run 65 drop "$waiting"
 has err "^stint: cannot drop task $waiting: .*has not ended"
@@ -387,6 +356,7 @@ has out '^[0-9]+$'
 has err '^stint: would retry 1 task of picky$'
 run 0 retry --group picky --error-like 'bad t' --json
 says out '{"group":"picky","retried":2}'
+await 'both are dead again' holds picky dead 4
 run 0 drop --group picky --error-like 'bad t' --quiet
 says err
 run 0 push nobody one
@@ -409,7 +379,7 @@ printf 'one\ntwo\n' > "$home/in"
 run 0 map upper "$home/in"
 says out ONE TWO
 says err
-printf 'one\ntwo\n' | timeout 60 "$bin/stint" map upper > "$home/out" 2> "$home/err" ||
+printf 'one\ntwo\n' | stint map upper > "$home/out" 2> "$home/err" ||
     fail 'map of a pipe'
 says out ONE TWO
 # A resident program does many small tasks in one process.
@@ -463,7 +433,7 @@ says out
 [ "$(cd "$home/results" && ls)" = $'1\n2' ] || fail 'wrong files'
 [ "$(cat "$home/results/2")" = b ] || fail 'wrong file'
 run 74 map upper --files a --out "$home/in"
-timeout 60 "$bin/stint" map upper --files a > /dev/full 2> "$home/err"
+stint map upper --files a > /dev/full 2> "$home/err"
 [ $? -eq 74 ] || fail 'a full disk was not told'
 has err '^stint: cannot write to standard output: No space left'
 
@@ -487,25 +457,23 @@ says out good fine
 run 64 map picky --halt soon,fail=1 --detach "$home/in"
 
 # A map prints results while its input is still open.
+shows_lines () { [ "$(wc -l < "$home/live")" -ge "$1" ]; }
 mkfifo "$home/fifo"
-timeout 60 "$bin/stint" map upper > "$home/live" 2> "$home/err" < "$home/fifo" &
-mapper=$!
+stint map upper > "$home/live" 2> "$home/err" < "$home/fifo" &
+alive[$!]=1 mapper=$!
 exec 9> "$home/fifo"
 echo first >&9
-for ((tries = 0; tries < 2000; tries++)); do
-    [ ! -s "$home/live" ] || break
-    nap
-done
+await_from "$mapper" 'the first result' shows_lines 1
 [ "$(cat "$home/live")" = FIRST ] || fail 'no result before the end of the input'
 echo second >&9
 exec 9>&-
-wait "$mapper" || fail 'map of a pipe that was slow'
+ends_with 0 "$mapper" 'map of a pipe that was slow'
 [ "$(cat "$home/live")" = $'FIRST\nSECOND' ] || fail 'wrong results'
 
 # If the reader of its output closes the pipe early, the other tasks are cancelled.
-seq 1 5000 > "$home/in"
+{ echo endless; seq 1 5000; } > "$home/in"
 {
-    timeout 60 "$bin/stint" map bytes --window 100 "$home/in" 2> "$home/err"
+    stint map picky --unordered --window 100 "$home/in" 2> "$home/err"
     echo $? > "$home/code"
 } | head -n 1 > "$home/out"
 says out 1
@@ -514,33 +482,29 @@ says out 1
 has err '^stint: stopped, as nobody reads the results; cancelled tasks: [0-9]+$'
 
 # After Ctrl-C, a map reports which tasks continue to run.
-env --default-signal=INT timeout 60 "$bin/stint" map nobody --files a b c \
+env --default-signal=INT stint map nobody --files a b c \
     > "$home/out" 2> "$home/err" &
-mapper=$!
-until "$bin/stint" -q ls nobody --state ready | awk 'END { exit NR != 4 }'; do
-    kill -0 "$mapper" || fail 'map has ended'
-    nap
-done
+alive[$!]=1 mapper=$!
+await_from "$mapper" 'the map has pushed' holds nobody ready 3
 kill -INT "$mapper"
-wait "$mapper"
-[ $? -eq 130 ] || [ $? -eq 124 ] || fail 'another exit code after Ctrl-C'
+ends_with 130 "$mapper" 'another exit code after Ctrl-C'
 has err '^stint: stopped; 3 tasks continue at the broker$'
 
 # On a terminal a map shows its progress.
-if command -v script > /dev/null; then
-    seq 1 200 > "$home/in"
-    TERM=xterm script -qec "'$bin/stint' map lines '$home/in' > /dev/null" /dev/null \
-        < /dev/null > "$home/out"
-    has out 'lines  \[#+\]  100 %  200/200  0 running  [0-9.]+ '
-    TERM=xterm script -qec "'$bin/stint' -q map lines '$home/in' > /dev/null" /dev/null \
-        < /dev/null > "$home/out"
-    says out
-fi
+seq 1 200 > "$home/in"
+TERM=xterm script -qec "stint map lines '$home/in' > /dev/null" /dev/null \
+    < /dev/null > "$home/out"
+has out 'lines  \[#+\]  100 %  200/200  0 running  [0-9.]+ '
+TERM=xterm script -qec "stint -q map lines '$home/in' > /dev/null" /dev/null \
+    < /dev/null > "$home/out"
+says out
 
 #  ---------------------------------------------------------------------------------
 #  Commands
 
-start_worker commands --exec "'$bin/stint' execute"
+begin unserved stint run -g empty true
+unserved=$last
+start_worker commands --exec "stint execute"
 run 7 run sh -c 'echo out; echo err >&2; exit 7' --json
 says out out
 says err err
@@ -548,17 +512,17 @@ run 7 run --json -- sh -c 'echo out; echo err >&2; exit 7'
 has out '^\{"task":[0-9]+,"exit":7,"output":"out\\n","error":"err\\n"\}$'
 run 0 run printf '%s|' 'a b' '' '$(id)'
 [ "$(cat "$home/out")" = 'a b||$(id)|' ] || fail 'not the words'
-[ "$(printf 'a\nb\n' | "$bin/stint" run --stdin tr a-z A-Z)" = $'A\nB' ] || fail 'not its input'
-[ -z "$(echo a | "$bin/stint" run cat)" ] || fail 'an input that was not given'
-run 127 run no-such-program
-has err '^stint: cannot run no-such-program: No such file'
+[ "$(printf 'a\nb\n' | stint run --stdin tr a-z A-Z)" = $'A\nB' ] || fail 'not its input'
+[ -z "$(echo a | stint run cat)" ] || fail 'an input that was not given'
+run 127 run ./no-such-program
+has err '^stint: cannot run ./no-such-program: No such file'
 run 143 run sh -c 'kill $$'
 
 #  A command has the folder and the variables of its client. Where the worker has no such
 #  folder, it must not find the files of another one.
 mkdir "$home/here"
 touch "$home/here/build" "$home/here/keep"
-there () { (cd "$home/here" && "$bin/stint" run "$@") > "$home/out" 2> "$home/err"; }
+there () { (cd "$home/here" && stint run "$@") > "$home/out" 2> "$home/err"; }
 there rm build || fail "run in its folder: $(cat "$home/err")"
 [ ! -e "$home/here/build" ] || fail 'run has removed a file of another folder'
 MODE='a b' there sh -c 'echo "${MODE-none} $PWD"'
@@ -569,48 +533,48 @@ MODE=a OTHER=b there --env OTHER,HOME sh -c 'echo "${MODE-none} $OTHER"'
 says out 'none b'
 ! there --dir "$home/nowhere" pwd || fail 'run --dir of a folder that is not there'
 has err "cannot use the folder $home/nowhere: No such file or directory$"
-(cd "$home/here" && rm -r "$home/here" && "$bin/stint" run ls) > "$home/out" 2> "$home/err"
+(cd "$home/here" && rm -r "$home/here" && "$bin/stint" --timeout "${TEST_TIMEOUT}s" run ls) \
+    > "$home/out" 2> "$home/err"
 has err "^stint: the worker on .* cannot use the folder $home/here: No such file or directory$"
 has err '^ +the command runs in an empty one, .*; in the worker.s own: stint run --dir \. '
 [ ! -s "$home/out" ] || fail 'run lists the files of another folder'
-run 1 run -g empty --expires 3s true
-has err '^stint: group "empty" waits: no worker serves the group$'
+run 1 run -g empty --expires 100ms true
 run 65 run -g upper true
 has err "^ +start a worker for commands: stint-worker upper --exec 'stint execute'$"
 
 #  The output of a command arrives before it ends, and so do its logs.
 until_there='until [ -e "$0" ]; do sleep 0.05; done'
-"$bin/stint" run sh -c "echo first; $until_there; echo second" "$home/second" > "$home/lines" &
-runner=$!
-until [ -s "$home/lines" ]; do kill -0 $runner || fail 'run has ended'; nap; done
+stint run sh -c "echo first; $until_there; echo second" "$home/second" > "$home/lines" &
+alive[$!]=1 runner=$!
+await_from "$runner" 'the first output' test -s "$home/lines"
 [ "$(cat "$home/lines")" = first ] || fail 'not the first line'
 touch "$home/second"
-wait $runner || fail 'run of a command that takes its time'
+ends_with 0 "$runner" 'run of a command that takes its time'
 [ "$(cat "$home/lines")" = $'first\nsecond' ] || fail 'not both lines'
 start_worker talker --exec "echo begun >&2; set '$home/went'; until [ -e \"\$1\" ]; do sleep 0.05; done; exit 65"
 run 0 push talker x
 talk=$(cat "$home/out")
-"$bin/stint" logs -f "$talk" > "$home/logs" 2> /dev/null &
-follower=$!
-until [ -s "$home/logs" ]; do kill -0 $follower || fail 'logs -f has ended'; nap; done
-run 0 logs "$talk"
+stint logs -f "$talk" > "$home/logs" 2> /dev/null &
+alive[$!]=1 follower=$!
+await_from "$follower" 'the first output' test -s "$home/logs"
+run_briefly 0 begun logs "$talk"
 says out begun
-run 0 logs "$talk" --json
+run_briefly 0 begun logs "$talk" --json
 says out "{\"task\":$talk,\"attempt\":1,\"from\":0,\"error\":\"begun\\n\"}"
 touch "$home/went"
-wait $follower
-[ $? -eq 1 ] || fail 'logs -f of a task that failed'
-run 1 logs "$talk"
-has err '^       exit 65: begun$'
-run 65 logs 999999
+ends_with 1 "$follower" 'logs -f of a task that failed'
+run_briefly 1 '^       exit 65: begun$' logs "$talk"
+run_briefly 65 'there is no task' logs 999999
 
-env --default-signal=INT "$bin/stint" run sh -c 'echo > "$0"; exec sleep 300.75' "$home/began" &
-runner=$!
-until [ -e "$home/began" ]; do kill -0 $runner || fail 'run has ended'; nap; done
+env --default-signal=INT stint run sh -c 'echo $$ > "$0"; exec sleep infinity' "$home/began" &
+alive[$!]=1 runner=$!
+await_from "$runner" 'the first output' test -s "$home/began"
 kill -INT $runner
-wait $runner
-[ $? -eq 130 ] || fail 'another exit code after Ctrl-C'
-while pgrep -f 'sleep 300.75' > /dev/null; do nap; done
+ends_with 130 "$runner" 'another exit code after Ctrl-C'
+await 'Ctrl-C ends the command' has_ended "$(< "$home/began")"
+await_from "$unserved" 'run reports the missing worker' \
+    grep -qx 'stint: group "empty" waits: no worker serves the group' "$home/unserved.log"
+murder "$unserved"
 
 #  ---------------------------------------------------------------------------------
 #  Groups, and all commands that print JSON
@@ -620,17 +584,13 @@ run 0 group list
 has out '^small +0 +2 +1M +[0-9]+ +5s +[0-9a-z]+ +2h +1 +3 +10000 +1s +1d$'
 run 0 push small a
 run 0 push small b
-last=$(cat "$home/out")
-run 75 push small c --timeout 300ms
-has err '^stint: no room for a task of group "small": '
-"$bin/stint" push small c --timeout 60s > "$home/live" 2> "$home/talk" &
-pusher=$!
-until grep -q 'waiting for room in group "small" for up to ' "$home/talk"; do
-    kill -0 $pusher || fail 'push does not wait for room'
-    nap
-done
-run 0 cancel "$last"
-wait $pusher || fail 'push fails, although there is room'
+second=$(cat "$home/out")
+run_briefly 75 '^stint: no room for a task of group "small": ' push small c
+stint push small c > "$home/live" 2> "$home/talk" &
+alive[$!]=1 pusher=$!
+await_from "$pusher" 'push waits' grep -qs 'waiting for room in group "small" for up to ' "$home/talk"
+run 0 cancel "$second"
+ends_with 0 "$pusher" 'push fails, although there is room'
 has live '^[0-9]+$'
 run 65 group remove small
 run 65 group remove nothing
@@ -641,14 +601,14 @@ run 0 group set gone max_tasks=0
 run 0 group list
 has out '^gone +0 +4000000 .* 1000 '
 run 0 group remove gone
-run 0
-has out "^stint-broker $version  up .*  store .*  6 workers\$"
-has out '^GROUP +DELAYED +READY +OLDEST +RUNNING +DONE +DEAD '
-has out '^small +0 +2 '
-cp "$home/out" "$home/alone"
-run 0 status
-[ "$(wc -l < "$home/out")" -eq "$(wc -l < "$home/alone")" ] || fail 'stint is not stint status'
-has out '^upper '
+await 'the killed workers are gone' shows '  6 workers$' status
+for command in '' status; do
+    run 0 $command
+    has out "^stint-broker $version  up .*  store .*  6 workers\$"
+    has out '^GROUP +DELAYED +READY +OLDEST +RUNNING +DONE +DEAD '
+    has out '^small +0 +2 '
+    has out '^upper '
+done
 run 0 --color always status
 grep -q "$(printf '\033\\[1m')GROUP" "$home/out" || fail 'no colour'
 for line in 'status' 'ls' 'ls small' "show $dead" 'group list' 'ping' 'version' \
@@ -664,7 +624,8 @@ run 1 result "$dead" --json
 is_json
 fails_in_json 65 show 999999 --json
 fails_in_json 65 cancel "$task" --json
-fails_in_json 75 push small c --json --timeout 300ms
+run_briefly 75 'no room' push small c --json
+is_json_error 75
 run 0 push upper x --json
 has out '^\{"task":[0-9]+\}$'
 run 0 show "$dead" --json
@@ -684,11 +645,10 @@ has out '^later +0 .* 1 +3 +3 +10000 +1s +1d +paused( by .*)?$'
 run 0 push later x
 held=$(cat "$home/out")
 start_worker later --slots 2 --exec cat
-timeout 30 sh -c "until '$bin/stint' status | grep -q '^later[*] .* 1\( *0\)*\$'; do sleep 0.02; done" ||
-    fail 'the worker of a paused group is not there'
+await 'the worker of a paused group is there' shows '^later[*] .* 1( *0)*$' status
 run 0 status
 has out '^later\* +0 +1 '
-run 124 wait "$held" --timeout 300ms
+run_briefly 124 'has not ended yet' wait "$held"
 run 0 group resume later
 run 0 wait "$held"
 run 0 group list
@@ -696,13 +656,12 @@ has out '^later .* 3 +3 +10000 +1s +1d$'
 
 # The author and the reason of a pause are stored, and survive a restart.
 STINT_USER=ann run 0 group pause later --reason 'moving disks'
-kill -9 "$broker"
-wait "$broker" 2> /dev/null
+murder "$broker"
 start_broker
 run 0 group list
 has out '^later .* paused by ann: "moving disks"$'
 run 0 status
-has out '^\*later, for [0-9.]+ m?s: paused by ann: "moving disks"$'
+has out '^\*later, for '"$span"': paused by ann: "moving disks"$'
 run 0 group list --json
 has out '"paused_by":"ann","paused_reason":"moving disks","paused_at_ms":[0-9]+\}$'
 run 65 group pause later --reason "$(printf 'two\nlines')"
@@ -742,11 +701,11 @@ says out "$(sed -n 1p "$home/out")" '  no worker serves the group' \
     '  1 task is ahead of it in the queue' \
     '  the group is not paused; 0 running' \
     'try: stint-worker silent --exec COMMAND'
-has out "^task $((held + 1)) \"silent\" ready, pushed [0-9.]+ m?s ago, attempt 1 of [0-9]+\$"
+has out "^task $((held + 1)) \"silent\" ready, pushed $span ago, attempt 1 of [0-9]+\$"
 STINT_USER=ann run 0 group pause silent --reason 'moving disks'
 run 0 explain silent
 has out '^group "silent": 2 ready, 0 delayed, 0 blocked, 0 running$'
-has out '^  the group is paused by ann, for [0-9.]+ m?s: "moving disks"$'
+has out '^  the group is paused by ann, for '"$span"': "moving disks"$'
 has out '^try: stint group resume silent$'
 run 0 explain "$held" --json
 is_json
@@ -763,17 +722,18 @@ run 65 explain nothing
 run 64 explain
 
 # A drained worker completes its tasks, and exits.
-start_worker leaving --name leaver --slots 1 --exec "until [ -e $home/go ]; do sleep 0.02; done; cat"
-leaver=${workers##* }
+start_worker leaving --name leaver --slots 1 --exec \
+    "touch $home/busy; until [ -e $home/go ]; do sleep 0.02; done; cat"
+leaver=$worker
 run 0 push leaving x
 held=$(cat "$home/out")
 run 0 push leaving y
-timeout 30 sh -c "until '$bin/stint' worker | grep -qE '^leaver .* busy$'; do sleep 0.02; done" ||
-    fail 'the worker is not listed as busy'
-timeout 60 "$bin/stint" worker drain leaver --wait --json > "$home/live" 2> "$home/talk" &
-drainer=$!
-timeout 30 sh -c "until '$bin/stint' worker | grep -qE '^leaver .* draining$'; do sleep 0.02; done" ||
-    fail 'the worker is not listed as draining'
+await 'the program runs' test -e "$home/busy"
+run 0 worker
+has out '^leaver .* busy$'
+stint worker drain leaver --wait --json > "$home/live" 2> "$home/talk" &
+alive[$!]=1 drainer=$!
+await_from "$drainer" 'the worker is listed as draining' shows '^leaver .* draining$' worker
 run 0 worker drain leaver
 run 0 worker list
 has out '^leaver +[0-9]+ +leaving +1 .* draining$'
@@ -783,14 +743,14 @@ has out '"name":"leaver",.*"draining":1,"held_back":0,"until_ms":0\}$'
 run 0 explain "$held"
 has out 'attempt 1 is at worker leaver, for '
 : > "$home/go"
-wait "$drainer" || fail "drain --wait: exit code $?"
+ends_with 0 "$drainer" 'drain --wait'
 [ "$(cat "$home/live")" = '{"workers":1}' ] || fail 'other words of drain --wait'
-wait "$leaver" || fail "a worker that drained: exit code $?"
+ends_with 0 "$leaver" 'a worker that drained'
 run 0 result "$held"
 run 0 ls leaving --state ready
 has out "^ *$((held + 1)) "
 run 0 explain "$((held + 1))"
-has out '^  no worker serves the group; the last one, leaver, was heard [0-9.]+ m?s ago$'
+has out '^  no worker serves the group; the last one, leaver, was heard '"$span"' ago$'
 run 65 worker drain leaver
 has err '^stint: no worker "leaver" is connected$'
 run 64 worker drain
@@ -798,11 +758,10 @@ run 64 worker stop leaver
 run 64 worker list --wait
 
 start_worker leaving --name pool --min 2 --max 2 --exec cat
-leaver=${workers##* }
-timeout 30 sh -c "until '$bin/stint' worker | grep -q '^pool/2 '; do sleep 0.02; done" ||
-    fail 'the pool is not there'
+leaver=$worker
+for name in pool pool/1 pool/2; do await "$name is there" is_connected $name; done
 run 0 worker drain pool --wait
-wait "$leaver" || fail "a pool that drained: exit code $?"
+ends_with 0 "$leaver" 'a pool that drained'
 
 # A map continues even if the group's limit is smaller than a push.
 run 0 group set narrow max_tasks=5
@@ -816,10 +775,10 @@ mkfifo "$home/turn"
 start_worker pages --exec "echo nonsense >&3; echo progress 40.5 page 4 of 10 >&3; cat $home/turn"
 run 0 push pages book
 book=$(cat "$home/out")
-timeout 30 sh -c "until '$bin/stint' show $book | grep -q ^progress; do sleep 0.02; done" ||
-    fail 'no progress is shown'
+await 'progress is shown' shows ^progress show "$book"
+await 'a warning of nonsense' grep -q progress_ignored "$home/worker.log"
 run 0 show "$book"
-has out '^progress  40\.5 % \(page 4 of 10\), [0-9.]+ m?s ago$'
+has out '^progress  40\.5 % \(page 4 of 10\), '"$span"' ago$'
 run 0 show "$book" --json
 is_json
 has out '"progress":405,"note":"page 4 of 10","noted_ms":[0-9]+[,}]'
@@ -837,39 +796,33 @@ checks=$((checks + 1))
 #  ---------------------------------------------------------------------------------
 #  A broker that is killed during a map
 
-start_worker slow --slots 2 --exec 'sleep 0.03; cat'
+# The last task ends only after the kills.
+start_worker slow --slots 2 --exec 'read -r n; sleep 0.005
+    until [ "$n" != 300 ] || [ -e '"$home"'/killed ]; do sleep 0.02; done; echo "$n"'
 seq 1 300 > "$home/in"
-timeout 120 "$bin/stint" map slow "$home/in" > "$home/live" 2> "$home/err" &
-mapper=$!
+stint map slow "$home/in" > "$home/live" 2> "$home/err" &
+alive[$!]=1 mapper=$!
 for ((deaths = 1; deaths <= 3; deaths++)); do
-    until [ "$(wc -l < "$home/live")" -ge $((deaths * 60)) ]; do
-        kill -0 "$mapper" || fail 'map has ended'
-        nap
-    done
-    kill -9 "$broker" || fail 'the broker has died by itself'
-    wait "$broker" 2> /dev/null
+    await_from "$mapper" 'more results' shows_lines $((deaths * 60))
+    murder "$broker"
     start_broker
 done
-wait "$mapper" || fail "map over the death of the broker: exit code $?"
+touch "$home/killed"
+ends_with 0 "$mapper" 'map over the death of the broker'
 cmp "$home/live" "$home/in" || fail 'results are lost or doubled'
 
 # A broker without a store does not know the tasks after a restart.
-kill -9 "$broker"
-wait "$broker" 2> /dev/null
+murder "$broker"
 start_broker --ephemeral
-timeout 60 "$bin/stint" map nobody --files a b > "$home/live" 2> "$home/talk" &
-mapper=$!
-until "$bin/stint" -q ls nobody --state ready 2> /dev/null | awk 'END { exit NR != 3 }'; do
-    kill -0 "$mapper" || fail 'map has ended'
-    nap
-done
-kill -9 "$broker"
-wait "$broker" 2> /dev/null
+: > "$home/live"
+stint map picky --unordered --files endless good > "$home/live" 2> "$home/talk" &
+alive[$!]=1 mapper=$!
+await_from "$mapper" 'the map knows that its tasks are accepted' shows_lines 1
+murder "$broker"
 start_broker --ephemeral
-wait "$mapper"
-[ $? -eq 65 ] || fail 'map of a batch that is gone has another exit code'
+ends_with 65 "$mapper" 'map of a batch that is gone has another exit code'
 has talk '^stint: batch batch-[0-9a-f]+: no such batch$'
-says live
+says live good
 
 # A schedule tells its next runs, and when it may surprise.
 TZ=Europe/Berlin run 0 schedule set half small '30 */5 * * *'
@@ -881,14 +834,14 @@ run 64 schedule set never small '*/90 * * * *'
 has err "^ +as in: '@every 90m'$"
 
 # The hint of a client without a broker starts one that this client finds.
-kill -9 "$broker"
-wait "$broker" 2> /dev/null
-run 69 ping --timeout 200ms
-has err 'start a broker: stint-broker  '
-"$bin/stint-broker" --ephemeral >> "$home/broker.log" 2>&1 &
-broker=$!
-run 0 ping --timeout 20s
-run 69 -b "ipc://$home/other.sock" ping --timeout 200ms
-has err "start a broker: stint-broker --listen ipc://$home/other.sock  "
+murder "$broker"
+run_briefly 69 'start a broker: stint-broker  ' ping
+begin_watched hinted stint-broker --ephemeral  # start_broker would add --listen
+await 'the client finds this broker' answers
+run_briefly 69 "start a broker: stint-broker --listen ipc://$home/other.sock  " \
+    -b "ipc://$home/other.sock" ping
+
+ends_with 69 "$longer" 'a ping without a broker'
+has longer.log 'tried for ([6-9]|[0-9]{2,}) s'
 
 echo "e2e_cli: ok: $checks checks"

@@ -8,30 +8,10 @@
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
-bin=${STINT_BIN:-$PWD/.build/release}
-home=$(mktemp -d /tmp/stint-input-XXXXXX) || exit
-export STINT_BROKER=ipc://$home/broker.sock
+. tests/e2e/scene.sh e2e_input
+. tests/e2e/patience.sh
 unset XDG_RUNTIME_DIR
-processes=''
 checks=0
-
-clean_up ()
-{
-    exec 2> /dev/null  # hides messages of the shell about killed processes
-    for pid in $processes; do
-        kill -9 "$pid" 2> /dev/null
-    done
-    wait 2> /dev/null
-    rm -rf "$home"
-}
-trap clean_up EXIT
-
-fail ()
-{
-    echo "e2e_input: FAILED: $*"
-    tail -n 20 "$home"/*.log "$home/out" "$home/err" 2> /dev/null
-    exit 1
-}
 
 #  Runs stint and checks its exit code. Output goes to $home/out, and messages to $home/err:
 #  run CODE ARGUMENT...
@@ -39,23 +19,20 @@ run ()
 {
     local wanted=$1 code
     shift
-    timeout 30 "$bin/stint" "$@" > "$home/out" 2> "$home/err"
+    timeout "$TEST_TIMEOUT" stint "$@" > "$home/out" 2> "$home/err"
     code=$?
     checks=$((checks + 1))
-    [ "$code" -eq "$wanted" ] || fail "stint $*: exit code $code, not $wanted"
+    [ "$code" -eq "$wanted" ] || fail "stint $*: exit code $code, not $wanted: $(< "$home/err")"
 }
 
 #  Expects a matching line in the output or the messages: has out|err PATTERN
 has ()
 {
     checks=$((checks + 1))
-    grep -qE -- "$2" "$home/$1" || fail "nothing like $2"
+    grep -qE -- "$2" "$home/$1" || fail "nothing like $2 in: $(< "$home/$1")"
 }
 
-"$bin/stint-broker" --store "$home/store" --listen "$STINT_BROKER" \
-    > "$home/broker.log" 2>&1 &
-processes=$!
-run 0 --timeout 20s ping
+start_broker
 
 #  ---------------------------------------------------------------------------------
 #  Lists of tasks and batches
@@ -92,33 +69,30 @@ payload ()
     [ "$(< "$home/payload")" = "$1" ] || fail "a payload is $(< "$home/payload"), not $1"
 }
 
-{ sleep 1.2; echo slow; } | "$bin/stint" push odd > "$home/number" || fail 'push behind |'
+{ sleep 1.2; echo slow; } | stint push odd > "$home/number" || fail 'push behind |'
 payload slow
-"$bin/stint" push odd < "$home/number" > "$home/next" || fail 'push behind <'
+stint push odd < "$home/number" > "$home/next" || fail 'push behind <'
 mv "$home/next" "$home/number"
 payload "$(($(< "$home/number") - 1))"
-"$bin/stint" push odd < /dev/null > "$home/number" || fail 'push without input'
+stint push odd < /dev/null > "$home/number" || fail 'push without input'
 payload ''
 
 #  push must not read the input of a script's loop, and must not wait for an open pipe
 count=0
 while read -r _; do
-    timeout 10 "$bin/stint" push odd > "$home/number" || fail 'push in a loop'
+    timeout "$TEST_TIMEOUT" stint push odd > "$home/number" || fail 'push in a loop'
     count=$((count + 1))
 done < <(printf 'one\ntwo\nthree\n')
 payload ''
 [ "$count" -eq 3 ] || fail 'push has read what the loop was to read'
 mkfifo "$home/pipe"
 exec 9<> "$home/pipe"
-timeout 10 "$bin/stint" push odd < "$home/pipe" > "$home/number" || fail 'push waits'
+timeout "$TEST_TIMEOUT" stint push odd < "$home/pipe" > "$home/number" || fail 'push waits'
 payload ''
-"$bin/stint" push odd < "$home/pipe" > "$home/number" &
-waiting=$!
-for ((turn = 0; turn < 100; turn++)); do
-    kill -0 "$waiting" 2> /dev/null || break
-    sleep 0.1
-done
-kill "$waiting" 2> /dev/null && fail 'push waits for a pipe that nobody closes'
+stint push odd < "$home/pipe" > "$home/number" &
+alive[$!]=1
+end $!
+[ "$code" -eq 0 ] || fail "push with a pipe that nobody closes: exit code $code"
 exec 9>&-
 payload ''
 checks=$((checks + 8))
@@ -131,7 +105,7 @@ checks=$((checks + 8))
 same_table ()
 {
     checks=$((checks + 1))
-    env -u STINT_BROKER "$bin/stint" map --local --csv --header "$@" \
+    env -u STINT_BROKER stint map --local --csv --header "$@" \
         -- echo '{file} at {size}' < "$home/table" > "$home/out" 2> "$home/err" ||
         fail "a table was refused: $(head -c 99 "$home/table")"
     [ "$(< "$home/out")" = $'cat.jpg at 50,5\nb c.jpg at 7' ] ||
@@ -179,7 +153,7 @@ run 65 array odd 8-10,000
 #  The commands in a log of failed tasks can be run again, or fail again
 long=$(printf 'exit 3 # %0300d' 0)
 checks=$((checks + 2))
-env -u STINT_BROKER "$bin/stint" map --local -q -0 --joblog "$home/runs" -- sh -c {} \
+env -u STINT_BROKER stint map --local -q -0 --joblog "$home/runs" -- sh -c {} \
     < <(printf '%s\0exit 4\n\0' "$long") 2> "$home/err"
 [ "$(sed -n 2p "$home/runs" | cut -f 9)" = "$long" ] || fail 'the log has another command'
 [ "$(sed -n 3p "$home/runs" | cut -f 9 | cut -c 1-7)" = 'false #' ] || fail 'half a command'
