@@ -9,6 +9,7 @@
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_batch
+. tests/e2e/patience.sh
 
 #  Expects the given exit code of stint; writes its output to $home/out and $home/talk: run
 #  CODE ARGUMENT...
@@ -39,21 +40,14 @@ is ()
     stint --json show "$2" 2> /dev/null | grep -q "\"state\":\"$1\""
 }
 
-start_broker ()
-{
-    begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER"
-    broker=$last
-    stint --timeout 20s -q ping > /dev/null || fail 'no broker comes up'
-}
-
 #  Map and reduce: one task for each file, and one that reads all their results
 start_broker
 printf 'a rose is a rose\n' > "$home/one.txt"
 printf 'is a rose\n' > "$home/two.txt"
 printf 'a word\n' > "$home/three.txt"
-begin count stint-worker count --slots 2 --exec 'read -r file; tr " " "\n" < "$file"'
+begin_watched count stint-worker count --slots 2 --exec 'read -r file; tr " " "\n" < "$file"'
 counter=$last
-begin merge stint-worker merge --exec 'stint inputs | sort | uniq -c | sort -rn | head -n 2'
+begin_watched merge stint-worker merge --exec 'stint inputs | sort | uniq -c | sort -rn | head -n 2'
 ls "$home"/*.txt > "$home/files"
 run 0 map count "$home/files" --batch words --then 'merge all'
 says 'task [0-9]+ of group "merge" runs if all succeed'
@@ -72,12 +66,11 @@ run 0 show "${followers[0]}"
 has '^after +count/later if all end well, 1 not over yet$'
 run 0 explain "${followers[0]}"
 has 'it waits for batch'
-run 124 batch wait later --timeout 1s
-says '0 of 3 tasks of count/later have ended, and it is sealed'
+run_briefly 124 '0 of 3 tasks of count/later have ended, and it is sealed' batch wait later
 murder "$broker"
 start_broker
 is blocked "${followers[0]}" || fail 'it does not wait any more'
-begin count stint-worker count --exec 'read -r file; tr " " "\n" < "$file"'
+begin_watched count stint-worker count --exec 'read -r file; tr " " "\n" < "$file"'
 run 0 batch wait later
 run 0 wait "${followers[0]}" "${followers[2]}"
 run 1 wait "${followers[1]}"
@@ -105,8 +98,8 @@ says '3 of 3 results are gone: they were collected'
 #  Some tasks fail: tasks that require success are cancelled, others run, and a retry works
 export BAD=$home/bad
 echo 2 > "$BAD"
-begin odd stint-worker odd --exec 'read -r text; [ "$text" != "$(cat "$BAD")" ] && echo "$text"'
-begin told stint-worker told --exec 'stint inputs --json | grep -c dead; true'
+begin_watched odd stint-worker odd --exec 'read -r text; [ "$text" != "$(cat "$BAD")" ] && echo "$text"'
+begin_watched told stint-worker told --exec 'stint inputs --json | grep -c dead; true'
 stint group set odd max_attempts=1
 printf '1\n2\n3\n' > "$home/numbers"
 run 1 map odd "$home/numbers" --batch some --then told --else told
@@ -224,7 +217,7 @@ end "$map"
 grep -q 'continue: repeat the command, at most 10m after the batch is complete$' "$home/kept.log" ||
     fail "until when? $(cat "$home/kept.log")"
 export RAN=$home/ran
-begin runs stint-worker kept --exec 'echo >> "$RAN"; cat'
+begin_watched runs stint-worker kept --exec 'echo >> "$RAN"; cat'
 ran () { [ "$(cat "$RAN" 2> /dev/null | wc -l)" = 8 ]; }
 await 'the tasks have run' ran
 run 0 map kept "$home/numbers" --batch early
@@ -233,20 +226,21 @@ cmp "$home/numbers" "$home/out" || fail 'the continued map has other results'
 run 0 group set kept keep_results=1s
 gone () { [ -z "$(stint -q ls --batch early)" ]; }
 await 'the results are deleted' gone
+run 0 group set kept keep_results=10m
 run 0 map kept "$home/numbers" --batch early
 says 'the results of an earlier batch kept/early were deleted: all tasks of this map run'
 [ "$(wc -l < "$RAN")" = 16 ] || fail 'a map whose results were deleted does not run again'
 
 #  The same command runs twice at once: each task exists once, and both print all results
 seq 30 > "$home/thirty"
-"$bin/stint" map twice "$home/thirty" --batch same > "$home/one" 2> "$home/one.log" &
+stint map twice "$home/thirty" --batch same > "$home/one" 2> "$home/one.log" &
 alive[$!]=1 one=$!
 pushed () { [ "$(stint --json batch show same 2> /dev/null | number pushed)" = 30 ]; }
 await 'the first map has pushed' pushed
-"$bin/stint" map twice "$home/thirty" --batch same > "$home/two" 2> "$home/two.log" &
+stint map twice "$home/thirty" --batch same > "$home/two" 2> "$home/two.log" &
 alive[$!]=1 two=$!
-await 'the second map goes on' grep -q 'batch twice/same continues: it has 30 tasks' "$home/two.log"
-begin twice stint-worker twice --slots 4 --exec cat
+await 'the second map goes on' grep -qs 'batch twice/same continues: it has 30 tasks' "$home/two.log"
+begin_watched twice stint-worker twice --slots 4 --exec cat
 for map in "$one" "$two"; do
     end "$map"
     [ "$code" -eq 0 ] || fail "one of two maps ends with $code: $(cat "$home/one.log" "$home/two.log")"
@@ -301,7 +295,7 @@ run 0 group set told max_bytes=0
 
 #  A chain breaks: a retry of a later task names the one to retry, and the command of stint alerts
 #  repairs the whole chain
-begin steps stint-worker steps --exec 'read -r step; [ -e "$RAN" ] || exit 65; echo "$step"'
+begin_watched steps stint-worker steps --exec 'read -r step; [ -e "$RAN" ] || exit 65; echo "$step"'
 rm "$RAN"
 load=$(stint push steps load)
 clean=$(stint push steps clean --after "$load")

@@ -9,15 +9,16 @@
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_explain
-begin broker stint-broker --ephemeral --listen "$STINT_BROKER"
-await 'the broker answers' answers
+. tests/e2e/patience.sh
+start_broker --ephemeral
 advised=0
+
+has_gate () { stint --json explain "$1" 2> /dev/null | grep -q "\"gate\":\"$2\""; }
 
 #  Succeeds if explain names this gate, and sets $advice to the command that it advises.
 is_held ()
 {
-    stint explain "$1" > "$home/said" 2>&1
-    stint --json explain "$1" 2> /dev/null | grep -q "\"gate\":\"$2\"" || return
+    has_gate "$@" && stint explain "$1" > "$home/said" 2>&1 && has_gate "$@" || return
     advice=$(sed -n 's/^try: //p' "$home/said" | head -n 1)
     [ -n "$advice" ]
 }
@@ -30,13 +31,13 @@ follow ()
 {
     await "explain names $2 for task $1" is_held "$1" "$2"
     advice=$(sed "${3:-}" <<< "$advice")
-    begin advised bash -c "exec $advice"
+    begin_watched advised bash -c "exec $advice"
     await "\"$advice\" helps against $2" is_done "$1"
     advised=$((advised + 1))
 }
 
-#  A program that runs until it is let go
-program="sh -c 'read -r wait; until [ -e \$wait ]; do sleep 0.05; done'"
+#  A program that runs until it is let go. It is never so quick that its worker prefetches tasks.
+program="sh -c 'read -r wait; sleep 0.06; until [ -e \$wait ]; do sleep 0.05; done'"
 
 task=$(stint push mail x)
 follow "$task" no_worker 's/COMMAND/cat/'
@@ -48,7 +49,8 @@ stint -q batch pause mail/held
 task=$(stint push mail x --batch held)
 follow "$task" batch_paused
 
-begin slow stint-worker slow --slots 2 --exec "$program"
+begin_watched slow stint-worker slow --name slow --slots 2 --exec "$program"
+await 'the worker is there' is_connected slow
 stint -q group set slow max_running=1
 stint push slow "$home/go" > /dev/null
 task=$(stint push slow /)
@@ -60,31 +62,32 @@ follow "$task" full "s|COMMAND|true|"
 touch "$home/go"
 
 stint -q group set mail rate=1/h burst=1
-stint push mail x > /dev/null
+stint push mail x --wait > /dev/null
 task=$(stint push mail x)
 follow "$task" rate 's/=N/=100/g'
 stint -q group set mail key_rate=1/h key_burst=1
-stint push mail x --key ann > /dev/null
+stint push mail x --key ann --wait > /dev/null
 task=$(stint push mail x --key ann)
 follow "$task" key_rate 's/=N/=100/g'
 
 task=$(stint push mail x --needs gpu=1)
 follow "$task" needs 's/COMMAND/cat/'
 seq 100 > "$home/lines"
-begin plain stint-worker far --exec cat
+begin_watched plain stint-worker far --name plain --exec cat
+await 'the worker is there' is_connected plain
 begin map stint map far --split 1k "$home/lines"
 map=$last
 is_listed () { task=$(stint -q --json ls far 2> /dev/null | number task) && [ -n "$task" ]; }
 await 'the map has pushed' is_listed
 await 'explain names the need for files' is_held "$task" needs
 advice=${advice/FOLDER/"$home"}
-begin reader bash -c "exec ${advice/COMMAND/cat}"
+begin_watched reader bash -c "exec ${advice/COMMAND/cat}"
 end "$map"
 [ "$code" -eq 0 ] || fail "\"$advice\" does not help: the map ended with $code"
 
 #  A program that puts off its task is asked for its reason
-begin later stint-worker later --exec 'echo "no licence" >&2; exit 75'
-task=$(stint push later x)
+begin_watched later stint-worker later --exec 'echo "no licence" >&2; exit 75'
+task=$(stint push later x --backoff 200ms)
 await 'the task is put off' is_held later put_off
 says 'no licence' bash -c "$advice" || fail "\"$advice\" does not say why: $(cat "$home/said")"
 

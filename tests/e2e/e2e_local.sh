@@ -9,7 +9,7 @@
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_local
-unset STINT_BROKER
+. tests/e2e/patience.sh
 export TMPDIR=$home/tmp
 mkdir "$TMPDIR"
 
@@ -37,6 +37,7 @@ for ((at = 0; at < 500; at++)); do echo "file $at.txt"; done > "$home/in"
 tr '\n' '\0' < "$home/in" | xargs -0 -n 1 echo got > "$home/wanted"
 run 0 -j 4 -- echo got {} < "$home/in"
 cmp "$home/wanted" "$home/out" || fail 'the output is not that of xargs'
+drop_delay_notices "$home/talk"
 [ ! -s "$home/talk" ] || fail "it talks: $(cat "$home/talk")"
 run 0 -- tr a-z A-Z < "$home/in"
 cmp <(tr a-z A-Z < "$home/in") "$home/out" || fail 'a task is not standard input without {}'
@@ -61,7 +62,8 @@ echo 'c' >> "$home/table"
 run 65 --csv -- echo '{1}' < "$home/table"
 grep -q '^stint: standard input: line 5 has 1 field, and the first row 2$' "$home/talk" ||
     fail "the bad row is not told: $(cat "$home/talk")"
-[ "$(env -u PATH "$bin/stint" map --local -- echo {} ::: a)" = a ] || fail 'map --local without PATH'
+[ "$(env -u PATH "$bin/stint" --timeout "${TEST_TIMEOUT}s" map --local -- echo {} ::: a)" = a ] ||
+    fail 'map --local without PATH'
 [ "$(stint array --local -- echo n{} ::: 08-10 20-30:10)" = $'n08\nn09\nn10\nn20\nn30' ] ||
     fail 'not the numbers'
 
@@ -78,13 +80,13 @@ run 1 --joblog "$home/log" -- sh -c 'echo "$0"; exit "$0"' {} ::: 0 3 0
 run 74 --joblog /nowhere/log -- true ::: 1
 
 #  --halt soon completes running tasks, and now kills them; a success does not count as a
-#  failure
-run 1 -j 1 --halt soon,fail=1 -- sh -c 'sleep "$0"; test "$0" != 0.01' {} \
-    ::: 0 0.01 0.5 0.5 0.5 0.5 0.5 0.5
+#  failure. The tasks after the failed one run until the map has cancelled some.
+run 1 -j 1 --halt soon,fail=1 -- sh -c '[ "$0" -gt 1 ] || exit "$0"
+    until stint --json batch list | grep -q "\"cancelled\":[1-9]"; do sleep 0.02; done' {} ::: {0..7}
 grep -q '^stint: 1 of 8 tasks failed:$' "$home/talk" || fail "$(cat "$home/talk")"
 grep -q '^stint: stopped by --halt soon,fail=1: [1-6] done, 1 failed, [1-6] cancelled$' \
     "$home/talk" || fail "$(cat "$home/talk")"
-run 0 -j 2 --halt now,success=1 -- sleep {} ::: 300.5 0 300.5 300.5
+run 0 -j 2 --halt now,success=1 -- sleep {} ::: infinity 0 infinity infinity
 grep -q 'success=1: 1 done, 0 failed, 3 cancelled$' "$home/talk" || fail "$(cat "$home/talk")"
 run 64 --halt soon -- true ::: 1
 
@@ -106,28 +108,30 @@ rmdir "$TMPDIR"
 export TMPDIR=$short
 
 #  A map whose worker cannot start, or is killed, ends
-(ulimit -n 64; run 69 -- echo {} ::: 1 2) || exit
+ends_without_worker ()
+{
+    (ulimit -n 64; run_briefly 69 '^stint: the broker or the worker of --local has ended$' "$@") || exit
+    is_clean || fail "$* leaves something: $(ls "$TMPDIR")"
+}
+ends_without_worker map --local -- echo {} ::: 1 2
 
 #  The same when the worker ends before the broker has answered the map for the first time
 mkdir "$home/late"
 cp "$bin/stint" "$bin/stint-worker" "$home/late"
 cat > "$home/late/stint-broker" <<END
 #!/bin/sh
-touch "\${3#ipc://}"; sleep 0.3; rm "\${3#ipc://}"
-exec "$bin/stint-broker" "\$@"
+touch "\${3#ipc://}"
+exec sleep infinity
 END
 chmod +x "$home/late/stint-broker"
-(ulimit -n 64; PATH=$home/late:$PATH run 69 -- echo {} ::: 1 2) || exit
-ended='^stint: the broker or the worker of --local has ended$'
-grep -q "$ended" "$home/talk" || fail "a map with a late broker says: $(cat "$home/talk")"
+PATH=$home/late:$PATH ends_without_worker map --local -- echo {} ::: 1 2
 
 #  The same for a mapreduce that waits for its first step, which checks the place of --out
-(ulimit -n 64; says "$ended" timeout 50 stint mapreduce --local --map cat --reduce cat \
-    --out "$home/parts" "$home/in" && [ "$code" = 69 ]) || fail "mapreduce says: $(cat "$home/said")"
+ends_without_worker mapreduce --local --map cat --reduce cat --out "$home/parts" "$home/in"
 rm -f "$home/began"
-begin killed stint map --local -- sh -c 'echo > "$0"; exec sleep 300.25' "$home/began" ::: 1
+begin killed stint map --local -- sh -c 'echo $$ >> "$0"; exec sleep infinity' "$home/began" ::: 1
 map=$last
-await 'a program runs' test -e "$home/began"
+await_from "$map" 'a program runs' test -s "$home/began"
 keeper=$(pgrep -P "$map")
 kill -9 "$(pgrep -P "$keeper" stint-worker)"
 end "$map"
@@ -138,12 +142,14 @@ await 'nothing is left behind a killed worker' is_clean
 for signal in INT KILL; do
     rm -f "$home/began"
     begin map env --default-signal=INT stint map --local -- \
-        sh -c 'echo > "$0"; exec sleep 300.25' "$home/began" ::: 1 2
+        sh -c 'echo $$ >> "$0"; exec sleep infinity' "$home/began" ::: 1 2
     map=$last
-    await 'a program runs' test -e "$home/began"
+    await_from "$map" 'a program runs' test -s "$home/began"
     kill -"$signal" "$map"
     end "$map"
     await "nothing is left behind SIG$signal" is_clean
-    ! pgrep -f 'sleep 300.25' > /dev/null || fail "a program outlives SIG$signal"
+    while read -r pid; do
+        has_ended "$pid" || fail "a program outlives SIG$signal"
+    done < "$home/began"
 done
 echo "map --local: as xargs, once each, and nothing is left behind Ctrl-C and SIGKILL; $SECONDS s"

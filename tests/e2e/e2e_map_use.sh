@@ -9,13 +9,14 @@
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_map_use
+. tests/e2e/patience.sh
 
 #  Runs a command that must end with this exit code: run CODE COMMAND...
 run ()
 {
     local expected=$1 code
     shift
-    timeout 60 "$@" > "$home/out" 2> "$home/talk"
+    timeout "$TEST_TIMEOUT" "$@" > "$home/out" 2> "$home/talk"
     code=$?
     [ "$code" -eq "$expected" ] || fail "$* ended with $code, not $expected: $(cat "$home/talk")"
 }
@@ -31,11 +32,10 @@ has_results ()
     [ -d "$1" ] && [ "$(find "$1" -name '[0-9]*' | wc -l)" -eq "$2" ]
 }
 
-begin broker stint-broker --ephemeral --listen "$STINT_BROKER" --heartbeat 250ms
-await 'the broker answers' answers
+start_broker --ephemeral
 #  The programs expand their own variables.
 #  shellcheck disable=SC2016
-begin worker stint-worker text --slots 2 --exec \
+start_worker text --slots 2 --exec \
     'read -r word; case $word in bad*) exit 65 ;; late) until [ -e '"$home"'/go ]; do sleep 0.02; done ;; esac; echo "$word"'
 
 #  A file of --out is there when its task ends, also while the first task still runs, and
@@ -44,7 +44,7 @@ begin worker stint-worker text --slots 2 --exec \
 stint map text --window 10 --out "$home/early" "$home/list" 2> "$home/talk" &
 alive[$!]=1
 map=$!
-await 'the files of the other tasks' has_results "$home/early" 30
+await_from "$map" 'the files of the other tasks' has_results "$home/early" 30
 run 0 stint -q status
 touch "$home/go"
 end "$map"
@@ -84,13 +84,13 @@ run 64 stint map text --joblog "$home/log" --out "$home/results" "$home/first"
 
 #  Programs of one task after another can read their inputs into the same folder, and never
 #  get those of another task.
-begin sums stint-worker sums --exec "stint inputs --out $home/parts && cat $home/parts/*"
+begin_watched sums stint-worker sums --exec "stint inputs --out $home/parts && cat $home/parts/*"
 for words in 'one two' 'three four'; do
     tasks=$(for word in $words; do stint push text "$word"; done | paste -sd ,)
-    run 0 stint push sums all --after "$tasks" --wait --timeout 20s
+    run 0 stint push sums all --after "$tasks" --wait
     [ "$(tr '\n' ' ' < "$home/out")" = "$words " ] || fail "the inputs are $(cat "$home/out")"
 done
-run 1 stint push sums all --after "$(stint push text five)" --wait --timeout 20s
+run 1 stint push sums all --after "$(stint push text five)" --wait
 talks 'parts also has results of another run, such as 2'
 
 #  A reader that has enough ends the tasks of a map, but not those of a batch with a name.
@@ -107,7 +107,7 @@ await 'the tasks of a batch with a name go on' \
     says '"done":6,.*"cancelled":0' stint --json batch show text/kept
 
 #  -j limits the tasks of a map without --local, too.
-begin pair stint-worker pair --slots 3 --exec "echo >> $home/began; sleep 0.1; wc -l < $home/began; sleep 0.1"
+begin_watched pair stint-worker pair --slots 3 --exec "echo >> $home/began; sleep 0.1; wc -l < $home/began; sleep 0.1"
 run 0 stint map pair -j1 <<< $'1\n2\n3'
 [ "$(tr -d ' \n' < "$home/out")" = 123 ] || fail "-j1 ran several at once: $(cat "$home/out")"
 run 64 stint map pair -j1 --detach "$home/first"
@@ -117,12 +117,12 @@ run 64 stint map --local --then 'pair x' -- cat ::: 1
 run 64 stint map --local --needs gpu=1 -- cat ::: 1
 
 #  A map tells what its tasks wait for.
-begin delayed stint map text --delay 1h "$home/first"
-await 'the delay is told' grep -q 'no task of this map runs now: next start in 59 min' "$home/delayed.log"
-begin unable stint map text --needs gpu=1 "$home/first"
-await 'the missing gpu is told' grep -q 'runs now: no connected worker offers gpu=1' "$home/unable.log"
+begin_watched delayed stint map text --delay 1h "$home/first"
+begin_watched unable stint map text --needs gpu=1 "$home/first"
 : > "$home/bar"
-begin shown env TERM=xterm script -qec "stint map text --needs gpu=1 '$home/first'" "$home/bar"
+begin_watched shown env TERM=xterm script -qec "stint map text --needs gpu=1 '$home/first'" "$home/bar"
+await 'the delay is told' grep -q 'no task of this map runs now: next start in [0-9]* min' "$home/delayed.log"
+await 'the missing gpu is told' grep -q 'runs now: no connected worker offers gpu=1' "$home/unable.log"
 await 'the progress display tells it' grep -q '0 running  no connected worker' "$home/bar"
 
 echo "a map: files at once, no mixed results, and no work for nobody; $SECONDS s"

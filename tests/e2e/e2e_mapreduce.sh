@@ -6,10 +6,12 @@
 #    SEED         repeats the words of the input
 #
 #  Tier: main
+#  Start: first
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_mapreduce stint-data
+. tests/e2e/patience.sh
 export TMPDIR=$home/tmp
 mkdir "$TMPDIR" "$home/in"
 tab=$'\t'
@@ -19,7 +21,7 @@ run ()
 {
     local expected=$1 code
     shift
-    timeout 60 stint mapreduce "$@" > "$home/out" 2> "$home/talk"
+    timeout "$TEST_TIMEOUT" stint mapreduce "$@" > "$home/out" 2> "$home/talk"
     code=$?
     [ "$code" -eq "$expected" ] ||
         fail "mapreduce $* ended with $code, not $expected: $(cat "$home/talk")"
@@ -55,27 +57,28 @@ run 64 --local --count --sum "$home/orders"
 [ -z "$(ls "$TMPDIR")" ] || fail "something is left: $(ls "$TMPDIR")"
 
 #  Two workers that serve their files to each other
-start_worker ()
+start_sharing ()
 {
-    begin "worker$1" stint-worker commands --slots 2 --share 127.0.0.1:0 \
+    start_worker commands --name "worker$1" --slots 2 --share 127.0.0.1:0 \
         --share-dir "$home/shelf$1" --exec 'stint execute'
-    workers[$1]=$last
+    workers[$1]=$worker
+    await "worker $1 is there" is_connected "worker$1"
 }
-begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER" --heartbeat 250ms
-await 'the broker answers' answers
-start_worker 1
-start_worker 2
-has_workers () { [ "$(stint --json group list 2> /dev/null | number workers)" = "$1" ]; }
-await 'there are two workers' has_workers 2
+start_broker --liveness 8  # the tasks of the killed worker wait for this lease
+start_sharing 1
+start_sharing 2
 has_lines () { [ -e "$1" ] && [ "$(wc -l < "$1")" -ge "$2" ]; }
 
-#  One of them is killed between the two steps: only its pieces run again
-run=("${split[@]}" --map "echo >> '$home/maps'; tr ' ' '\n'")
+#  One of them is killed between the two steps: only its pieces run again.
+#  The first pieces wait until all four slots are busy, so that both workers have files.
+begun="\$(wc -l < '$home/maps')"
+run=("${split[@]}" --map "echo >> '$home/maps'
+    until [ $begun -ge 4 ]; do sleep 0.01; done; tr ' ' '\n'")
 wait_for_go="echo >> '$home/reduces'; until [ -e '$home/go' ]; do sleep 0.01; done; uniq -c"
 stint mapreduce "${run[@]}" --reduce "$wait_for_go" "$home/in" > "$home/counts" 2> "$home/talk" &
 driver=$!
 alive[$driver]=1
-await 'the second step runs' has_lines "$home/reduces" 4
+await_from "$driver" 'the second step runs' has_lines "$home/reduces" 4
 pieces=$(wc -l < "$home/maps")
 murder "${workers[2]}"
 rm -r "$home"/shelf2/stint-*
@@ -88,15 +91,19 @@ again=$(($(wc -l < "$home/maps") - pieces))
 [[ $again -gt 0 && $again -lt $pieces ]] || fail "$again of $pieces pieces ran again"
 grep -q "^stint: a machine with parts is gone: $again of $pieces pieces run again$" "$home/talk" ||
     fail "the loss is not told: $(cat "$home/talk")"
-start_worker 2
+start_sharing 2
 
-#  A killed command is repeated: what has ended does not run again
-rm "$home/maps"
+#  A killed command is repeated: what has ended does not run again. The last pieces wait for the kill.
+rm "$home/maps" "$home/go"
+run=("${split[@]}" --map "echo >> '$home/maps'
+    until [ $begun -lt $pieces ] || [ -e '$home/go' ]; do sleep 0.01; done; tr ' ' '\n'")
+most_are_done () { [[ $(stint --json batch show words 2>&1 | number 'done') -ge $((pieces - 4)) ]]; }
 stint mapreduce --batch words "${run[@]}" --count "$home/in" > /dev/null 2>&1 &
 driver=$!
 alive[$driver]=1
-await 'some pieces have ended' has_lines "$home/maps" 5
+await_from "$driver" 'some pieces have ended' most_are_done
 murder "$driver"
+touch "$home/go"
 run 0 --batch words "${run[@]}" --count "$home/in"
 same "$home/words" 'the words are wrong after the command was killed'
 ran=$(wc -l < "$home/maps")
@@ -111,6 +118,6 @@ run 0 --count --out "$home/result" --map "tr ' ' '\n'" "$home/in"
 xargs cat < "$home/out" > "$home/counts" && mv "$home/counts" "$home/out"
 same "$home/words" 'the files of --out have something else'
 run 64 --count --out "$home/result" "$home/in"
-left=$(find "$home/shelf1" "$home/shelf2" -name 'stint-*')
-[ -z "$left" ] || fail "something is left: $left"
+is_clean () { [ -z "$(find "$home/shelf1" "$home/shelf2" -name 'stint-*')" ]; }
+await 'the workers have deleted their files' is_clean
 echo "mapreduce: as sort, uniq and join; $again of $pieces pieces again after a lost worker; $SECONDS s"

@@ -10,13 +10,8 @@
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_pool
-bursts=${BURSTS:-2} pool='' first_most=0
-
-start_broker ()
-{
-    begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER"
-    await 'the broker answers' answers
-}
+. tests/e2e/patience.sh
+bursts=${BURSTS:-2} pool=''
 
 #  Prints how many workers the pool has, according to its last message "stint-worker:
 #  pool: 2 -> 4 workers (...)".
@@ -38,40 +33,43 @@ turns ()
              END { print turns + 0 }'
 }
 
-#  Pushes tasks to a pool without workers, some of them a second later, and waits until it
-#  has no workers again.
-burst ()
+has_lines () { [ "$(wc -l < "$1")" -ge "$2" ]; }
+
+#  Starts a map of numbers, and holds its programs until some of them run at once. Each program
+#  adds its worker to $home/names: map_at_once GROUP TASKS PROGRAMS
+map_at_once ()
 {
-    local count pushed begun first
-    chance 40
-    count=$((40 + drawn))
-    : > "$home/begun"
-    pushed=$(date +%s%N)
-    seq "$count" | stint map burst > "$home/out" 2> "$home/map.log" || fail "burst $1"
-    seq "$count" | cmp -s - "$home/out" || fail "results of burst $1"
-    begun=$(head -n 1 "$home/begun")
-    first=$(((begun - pushed) / 1000000))
-    [ "$first" -le "$first_most" ] || first_most=$first
-    nap 500
-    stint map burst < "$home/out" > /dev/null 2> "$home/map.log" || fail "burst $1, again"
-    await 'the pool is empty' members_are 0
-    echo "ok: burst $1: $((2 * count)) tasks, the first began after $first ms"
+    local map
+    : > "$home/names"
+    seq "$2" > "$home/in"
+    flock "$gate"
+    stint map "$1" "$home/in" > "$home/out" 2> "$home/map.log" &
+    alive[$!]=1 map=$!
+    await_from "$map" "$3 programs run at once" has_lines "$home/names" "$3"
+    flock -u "$gate"
+    end "$map"
+    [ "$code" -eq 0 ] && cmp "$home/in" "$home/out" || fail "the map of $1, exit code $code"
 }
+exec {gate}> "$home/gate"
+gated="echo \$STINT_WORKER >> $home/names; exec flock -s $home/gate cat"
 
 scale ()
 {
-    # The shell that a worker starts for each task expands the quoted text.
-    # shellcheck disable=SC2016
-    begin pool stint-worker burst --name pool --max 8 --idle 5s --exec \
-        'date +%s%N >> '"$home"'/begun; read -r task; sleep 0.2; echo "$task";
-         echo "$STINT_WORKER" >> '"$home"'/names'
+    #  With this goal the demand falls steadily within a burst, however long the tasks take
+    stint -q group set burst goal=1ms || fail 'group set'
+    begin_watched pool stint-worker burst --name pool --max 8 --idle 1s --exec "$gated"
     pool=$last
-    await 'the pool is there' status_is sessions 2
-    for ((number = 1; number <= bursts; number++)); do burst $number; done
+    await 'the pool is there' is_connected pool
+    for ((number = 1; number <= bursts; number++)); do
+        chance 40
+        map_at_once burst $((40 + drawn)) 8
+        [ "$(sort -u "$home/names" | xargs)" = "$(echo pool/{1..8})" ] ||
+            fail "the workers of burst $number: $(sort -u "$home/names")"
+        await 'the pool is empty' members_are 0
+    done
     grep -q -- '-> 8 workers' "$home/pool.log" || fail 'the pool never had eight workers'
-    grep -qx 'pool/8' "$home/names" || fail 'workers of the pool have other names'
-    await 'no task has lost its worker' status_is lost 0
-    await 'no task was tried again' status_is retried 0
+    says '"lost":0' stint --json status && ! grep -E '"(lost|retried)":[1-9]' "$home/said" ||
+        fail 'a task has lost its worker, or was tried again'
     [ "$(turns)" -le $((2 * bursts)) ] || fail "the pool turned round $(turns) times"
     kill -TERM "$pool"
     end "$pool"
@@ -85,10 +83,11 @@ share ()
     # shellcheck disable=SC2016
     local program='read -r _; echo "$CUDA_VISIBLE_DEVICES" >> '"$home"'/$STINT_GROUP
         while [ "$(sort -u '"$home"'/$STINT_GROUP | wc -l)" -lt 2 ]; do sleep 0.1; done'
-    CUDA_VISIBLE_DEVICES=5,7 begin gpu stint-worker render --slots 4 --offers gpu=2 --exec "$program"
-    begin gpu stint-worker film --max 2 --offers gpu=1 --exec "$program"
+    CUDA_VISIBLE_DEVICES=5,7 begin_watched gpu stint-worker render --slots 4 --offers gpu=2 --exec "$program"
+    begin_watched gpu stint-worker film --max 2 --idle 1h --offers gpu=1 --exec "$program"
     for group in render film; do
-        seq 2 | timeout 60 stint map "$group" --needs gpu=1 > /dev/null || fail "$group: two tasks have one GPU"
+        seq 2 | timeout "$TEST_TIMEOUT" stint map "$group" --needs gpu=1 > /dev/null ||
+            fail "$group: two tasks have one GPU"
     done
     [ "$(sort "$home/render" | xargs)" = '5 7' ] || fail "devices: $(xargs < "$home/render")"
     [ "$(sort "$home/film" | xargs)" = '0 1' ] || fail "devices of a pool: $(xargs < "$home/film")"
@@ -101,14 +100,15 @@ few_files ()
     local room
     room=$(ulimit -n 512; stint-worker many --slots 400 -- cat 2>&1 | sed -n 's/.* \([0-9]*\) slots have room.*/\1/p')
     [ "${room:-0}" -gt 50 ] || fail "room for \"$room\" slots with 512 files"
-    begin many bash -c "ulimit -n 512; exec stint-worker many --slots $room -- sh -c 'sleep 1; echo \$1' sh {}"
-    seq "$room" | timeout 60 stint map many | cmp -s - <(seq "$room") || fail "$room slots do not work"
+    begin_watched many prlimit --nofile=512 stint-worker many --slots "$room" --exec "$gated"
+    map_at_once many "$room" "$room"
     echo "ok: $room slots with 512 open files"
 }
 
-start_broker
-scale
+start_broker --heartbeat 500ms
 share
+scale
 few_files
-echo "$bursts bursts: 0 tasks ended, $(turns) changes of direction, first task after" \
-    "at most $first_most ms"
+#  The pool of the group film has had no task during the bursts
+! grep drained "$home/gpu.log" || fail 'a pool shrinks before its idle time is over'
+echo "$bursts bursts from 0 to 8 workers and back: no task lost, $(turns) changes of direction"

@@ -9,7 +9,7 @@
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_rights
-export STINT_KEYS=$home/keys
+. tests/e2e/patience.sh
 
 #  Runs stint with the client key NAME, and expects the given exit code: key NAME CODE
 #  ARGUMENT...
@@ -17,7 +17,7 @@ key ()
 {
     local name=$1 expected=$2 code
     shift 2
-    env -u STINT_BROKER STINT_KEY_FILE="$home/$name.key" "$bin/stint" "$@" \
+    env -u STINT_BROKER STINT_KEY_FILE="$home/$name.key" stint "$@" \
         > "$home/out" 2> "$home/talk"
     code=$?
     [ "$code" -eq "$expected" ] ||
@@ -32,13 +32,17 @@ has ()
     [ "$count" -eq "$3" ] || fail "$count tasks of $1 are $2, not $3"
 }
 
+#  Makes a key, and waits for a turn of the broker, which then reads it: new_key NAME OPTION...
+new_key ()
+{
+    stint key new "$@" -o "$home/$1.key" 2> "$home/talk" || fail "no key $1: $(cat "$home/talk")"
+    stint ping > /dev/null || fail 'ping'
+}
+
 take_ports
 stint -q key init --address "tcp://127.0.0.1:$port" || fail 'the broker gets no key'
 stint -q key new shop --push mail -o "$home/shop.key" || fail 'no key'
-begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER" \
-    --listen "tcp://127.0.0.1:$port"
-broker=$last
-await 'the broker answers' answers
+start_broker --listen "tcp://127.0.0.1:$port" --listen "$STINT_BROKER"
 
 for payload in 1 2 3; do
     stint push mail "$payload" > "$home/out" || fail 'no push'
@@ -52,22 +56,22 @@ stint -q group purge mail || fail 'no purge'
 has mail ready 0
 #  A worker whose key loses a group gets no further tasks, reports the reason, and returns
 #  later
-stint -q key new hands --role worker --serve 'open,secret' -o "$home/hands.key" || fail 'no key'
-begin worker env -u STINT_BROKER stint-worker open,secret -k "$home/hands.key" --exec cat
-[ "$(stint push open plans --wait --timeout 10s)" = plans ] || fail 'the worker does nothing'
+new_key hands --role worker --serve 'open,secret'
+begin_watched worker env -u STINT_BROKER stint-worker open,secret -k "$home/hands.key" --exec cat
+[ "$(stint push open plans --wait)" = plans ] || fail 'the worker does nothing'
 sed -i 's/serve = .*/serve = "open"/' "$STINT_KEYS/hands.key"
 await 'the worker is put out' status_is workers 0
 stint push secret plans > "$home/out" || fail 'no push'
 await 'the worker says why' grep -q 'may not serve' "$home/worker.log"
 has secret ready 1
 sed -i 's/serve = .*/serve = "open,secret"/' "$STINT_KEYS/hands.key"
-[ "$(stint wait --timeout 20s "$(cat "$home/out")" && stint result "$(cat "$home/out")")" = plans ] ||
+[ "$(stint wait "$(cat "$home/out")" && stint result "$(cat "$home/out")")" = plans ] ||
     fail 'the worker did not come back'
 #  A key that may only push sees its own tasks; tasks of other keys seem not to exist
 for name in ann eve; do
-    stint -q key new $name --push notes -o "$home/$name.key" || fail 'no key'
+    new_key $name --push notes
 done
-stint -q key new desk --push notes --scope all -o "$home/desk.key" || fail 'no key'
+new_key desk --push notes --scope all
 key eve 0 push notes secret
 theirs=$(cat "$home/out")
 key ann 0 push notes mine
@@ -85,20 +89,18 @@ has notes ready 1
 key eve 0 push notes photo --batch album
 key ann 77 push notes photo --batch album
 key desk 0 show "$theirs"
-begin clerk env stint-worker notes --exec 'tr a-z A-Z'
-key eve 0 wait "$theirs" --timeout 20s
+begin_watched clerk stint-worker notes --exec 'tr a-z A-Z'
+key eve 0 wait "$theirs"
 key ann 65 result "$theirs"
 murder "$broker"
-begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER" \
-    --listen "tcp://127.0.0.1:$port"
-await 'the broker answers again' answers
+start_broker --listen "tcp://127.0.0.1:$port" --listen "$STINT_BROKER"
 key eve 0 result "$theirs"
 [ "$(cat "$home/out")" = SECRET ] || fail 'the result is lost to the key that has pushed the task'
 #  The scope of a key can change while it is in use
 sed -i 's/scope = .*/scope = "all"/' "$STINT_KEYS/ann.key"
 may_show ()
 {
-    env -u STINT_BROKER STINT_KEY_FILE="$home/ann.key" "$bin/stint" show "$theirs" > "$home/out" 2>&1
+    env -u STINT_BROKER STINT_KEY_FILE="$home/ann.key" stint show "$theirs" > "$home/out" 2>&1
 }
 await 'the key has the tasks of others' may_show
 key ann 0 show "$own"
@@ -107,13 +109,13 @@ key ann 0 show "$own"
 #  neither may one with an empty list, also after a restart
 may_push ()
 {
-    env -u STINT_BROKER STINT_KEY_FILE="$home/$1.key" "$bin/stint" push "$2" x > "$home/out" 2>&1
+    env -u STINT_BROKER STINT_KEY_FILE="$home/$1.key" stint push "$2" x > "$home/out" 2>&1
 }
 may_not_push ()
 {
     ! may_push "$1" "$2" && grep -q 'may not push' "$home/out"
 }
-stint key new wide -o "$home/wide.key" 2> "$home/talk" || fail 'no key'
+new_key wide
 grep -q "\"wide\" may push to all groups; name them with --push" "$home/talk" ||
     fail "it is not said that the key may push everywhere: $(cat "$home/talk")"
 may_push wide anywhere || fail 'a key for all groups may not push'
@@ -137,17 +139,17 @@ key eve 0 push notes heritage
 theirs=$(cat "$home/out")
 rm "$home/eve.key"
 stint -q key revoke eve || fail 'the key is not revoked'
-stint -q key new eve --push notes -o "$home/eve.key" || fail 'the name is not free again'
+new_key eve --push notes
 key eve 65 show "$theirs"
 key eve 0 push notes mine
 own=$(cat "$home/out")
 key eve 0 show "$own"
 
 #  A viewer sees all tasks with their payloads, and changes nothing
-stint -q key new wall --role viewer -o "$home/wall.key" || fail 'no key'
+new_key wall --role viewer
 key wall 0 show "$theirs"
 key wall 0 status
-stint -q key new board --see notes -o "$home/board.key" || fail 'no key'
+new_key board --see notes
 grep -q 'role = "viewer"' "$home/board.key" || fail "no viewer: $(cat "$home/board.key")"
 for command in "cancel $theirs" "drop $theirs" 'push notes no' 'group pause notes' 'lock notes true'; do
     #  shellcheck disable=SC2086

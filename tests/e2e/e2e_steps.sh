@@ -5,6 +5,8 @@
 #    STINT_BIN    directory of the programs                   (.build/release)
 #
 #  Tier: main
+#  Needs: tzdata
+#  Start: first
 
 # The programs of the tasks expand their own variables.
 # shellcheck disable=SC2016
@@ -12,13 +14,14 @@
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_steps
+. tests/e2e/patience.sh
 export home
+export far_month=$((($(date +%-m) + 5) % 12 + 1))
 
-#  Tasks of the group "shell" are programs for bash
-start_worker ()
+#  Starts a worker whose tasks are programs for bash: start_shell GROUP
+start_shell ()
 {
-    begin worker stint-worker shell --slots 2 --grace 2s --exec 'bash -s'
-    workers+=("$last")
+    PATH=$bin:$PATH start_worker "$1" --slots 2 --grace 1h --exec 'bash -s'
 }
 
 #  Pushes a program and waits for the end of its task. Its output is in $home/out, its error in
@@ -29,7 +32,7 @@ ends ()
     shift
     cat > "$home/program"
     task=$(stint push shell --file "$home/program" --backoff 1ms "$@") || fail 'stint push'
-    stint --timeout 60s wait "$task" > "$home/out" 2>&1
+    stint wait "$task" > "$home/out" 2>&1
     stint result "$task" > "$home/out" 2> "$home/err"
     got=$(stint --json show "$task" | sed -n 's/.*"state":"\([a-z]*\)".*/\1/p')
     [ "$got" = "$state" ] || fail "task $task is $got, not $state: $(cat "$home/program" "$home/err")"
@@ -51,9 +54,24 @@ gives ()
     [ "$code" -eq "$right" ] || fail "stint $*: exit code $code, not $right: $(cat "$home/err")"
 }
 
-begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER"
-await 'the broker answers' answers
-start_worker
+start_broker
+
+#  A cancelled program that runs for longer than REVOKE_MS. The test of clean-ups below ends it.
+start_shell hotel
+cat > "$home/program" << 'END'
+stint step room -- sh -c 'echo room >> "$home/rooms"'
+[ ! -e "$home/booked" ] || exit 0
+trap 'until [ -e "$home/may_end" ]; do sleep 0.2; done; touch "$home/booked"; exit 1' TERM
+sh -c 'touch "$home/books"; exec sleep infinity' &
+wait
+END
+gives 0 push hotel --file "$home/program" --else 'hotel test -e "$home/booked" || exit 65'
+{ read -r booking; read -r clean_up; } < "$home/out"
+await 'the program runs' [ -e "$home/books" ]
+gives 0 cancel "$booking"
+begin timer sleep 11
+timer=$last
+start_shell shell
 
 #  ---------------------------------------------------------------------------------
 #  Recorded steps do not run again, in whatever construct they are
@@ -85,7 +103,7 @@ has out '^input$'
 [ "$(wc -l < "$home/effects")" -eq 9 ] || fail "not all steps have run: $(cat "$home/effects")"
 
 #  Results of any bytes and sizes come back as they were
-head -c 10000000 /dev/urandom > "$home/large"
+seeded_bytes 10000000 > "$home/large"
 ends well << 'END'
 set -e
 first () { [ "$STINT_ATTEMPT" = 1 ] && "$@"; }
@@ -133,7 +151,7 @@ fails | cat
 cat <(fails)
 f () { local x=$(fails); on; }; f
 fails & wait
-fails & sleep 60 & wait
+fails & sleep infinity & wait
 trap on TERM EXIT HUP; fails
 if fails; then on; else on; fi
 ! fails
@@ -141,18 +159,26 @@ echo $(fails)
 for i in 1 2; do fails; on; done
 set -m; fails || on
 setsid -w bash -c 'stint step bad -- sh -c "echo no such card >&2; exit 65"' || on
-timeout 60 bash -c 'stint step bad -- sh -c "echo no such card >&2; exit 65"' || on
+timeout 1h bash -c 'stint step bad -- sh -c "echo no such card >&2; exit 65"' || on
 END
 [ ! -e "$home/on" ] || fail "a program went on: $(cat "$home/on")"
+
+#  Waits until a failed step begins to end the program; client/local/task_program.c has the lock
+cat > "$home/await_end.py" << 'END'
+import fcntl, struct, time
+lock = struct.pack("hhqqi4x", fcntl.F_RDLCK, 0, 0, 1, 0)
+while struct.unpack_from("h", fcntl.fcntl(3, fcntl.F_GETLK, lock))[0] == fcntl.F_UNLCK:
+    time.sleep(0.01)
+END
 
 #  Before that, other steps end, and no new one begins
 ends dead << 'END'
 wait_for () { until [ -e "$home/$1" ]; do sleep 0.01; done; }
 export -f wait_for
-stint step slow -- bash -c 'touch "$home/slow"; wait_for bad; sleep 0.4; echo slow' &
-{ wait_for bad; sleep 0.2; stint step new -- touch "$home/on"; } &
+stint step slow -- bash -c 'touch "$home/slow"; wait_for ending; sleep 0.2; echo slow' &
+{ "$PYTHON" "$home/await_end.py"; touch "$home/ending"; stint step new -- touch "$home/on"; } &
 wait_for slow
-stint step outer -- bash -c 'stint step bad -- bash -c "touch \"$home/bad\"; exit 65" || touch "$home/on"'
+stint step outer -- bash -c 'stint step bad -- bash -c "exit 65" || touch "$home/on"'
 END
 gives 0 --json show "$task"
 has out '"name":"slow"'
@@ -163,8 +189,10 @@ ends dead <<< '{ echo 1; stint step bad -- sh -c "sleep 0.2; exit 65"; } | stint
 gives 0 --json show "$task"
 ! grep -q '"name":"sum"' "$home/out" || fail 'a step has recorded a part of its input'
 ends dead <<< 'stint step list -- seq 99999 | while read -r n; do stint step "n-$n" -- sh -c "exit 65"; done'
+#  The output overfills a pipe, so the step has noticed the end of its input when seq ends
 ends dead << 'END'
-echo 1 | stint step piped --stdin -- sh -c 'cat; sleep 0.2; touch "$home/piped"; sleep 0.4' &
+echo 1 | stint step piped --stdin -- sh -c 'cat; seq 200000; touch "$home/piped"
+    "$PYTHON" "$home/await_end.py"; sleep 0.2' &
 until [ -e "$home/piped" ]; do sleep 0.01; done
 stint step bad -- sh -c 'exit 65'
 END
@@ -178,8 +206,8 @@ ends dead <<< 'stint step --nonsense one -- echo 1 || echo on > "$home/on"'
 ends dead <<< 'stint step "a b" -- echo 1 || echo on > "$home/on"'
 ends dead <<< 'stint step large -- head -c 70000000 /dev/zero || echo on > "$home/on"'
 has err 'has run, but its output has more than 64 MiB'
-ends dead --attempts 1 <<< 'stint step one -- no-such-program || echo on > "$home/on"'
-has err 'exit 127: stint: cannot run no-such-program'
+ends dead --attempts 1 <<< 'stint step one -- ./no-such-program || echo on > "$home/on"'
+has err 'exit 127: stint: cannot run ./no-such-program'
 ends dead --attempts 1 <<< 'exec 3>&-; stint step one -- false || echo on > "$home/on"'
 has err 'signal 9'
 #  Standard error has no reader, as after the death of the worker
@@ -190,7 +218,7 @@ ends dead --attempts 1 <<< 'exec 2> >(:); wait $!; stint step one -- none || ech
 cat > "$home/program" << 'END'
 trap 'touch "$home/on"' TERM EXIT
 echo $$ > "$home/pid"
-stint step long -- sh -c 'touch "$home/long"; exec sleep 60' || touch "$home/on"
+stint step long -- sh -c 'touch "$home/long"; exec sleep infinity' || touch "$home/on"
 touch "$home/on"
 END
 task=$(stint push shell --file "$home/program") || fail 'stint push'
@@ -275,15 +303,20 @@ gives 65 send "$task" approval late
 ends well <<< 'stint step boss --message approval --within 100ms --default late'
 has out '^late$'
 
-#  Two waits at the same time, and a person who ends one
+#  Two waits at the same time, and a person who ends one. The first wait would end the program
+#  after 100 ms, so a step runs until both have begun.
 waiting 'right, waits' << 'END'
-stint step left --at '0 9 1 1 *' --zone Europe/Berlin > "$home/left" &
+stint step hold -- sh -c 'touch "$home/holds"
+    until [ "$(stint show "$STINT_TASK_ID" | grep -cE "(left|right), waits")" = 2 ]; do sleep 0.02; done' &
+until [ -e "$home/holds" ]; do sleep 0.01; done
+stint step left --at "0 9 1 $far_month *" --zone Europe/Berlin > "$home/left" &
 stint step right --message go > "$home/right" &
 wait
 paste -d, "$home/left" "$home/right"
 END
 await 'both wait' says 'left, waits, .* left' stint show "$task"
 gives 0 send "$task" go 2
+await 'one wait remains' says '^state     delayed' stint show "$task"
 gives 0 retry "$task" --step left=1
 gives 0 wait "$task"
 gives 0 result "$task"
@@ -301,7 +334,7 @@ echo "$line" >> "$home/children"
 [ "$line" != bad ] || [ -e "$home/mended" ] || { echo 'no such page' >&2; exit 65; }
 echo "page $line"
 END
-begin page stint-worker page --slots 3 --exec 'bash "$home/page"'
+begin_watched page stint-worker page --slots 3 --exec 'bash "$home/page"'
 ends well <<< 'printf "%s\n" a "b c" "" | stint step pages --map page > "$home/pages"; cat "$home/pages"'
 [ "$(cat "$home/out")" = $'page a\npage b c\npage ' ] || fail "children: $(cat "$home/out")"
 ends well <<< 'stint step none --map page < /dev/null; echo none'
@@ -320,23 +353,6 @@ gives 0 result "$task"
 [ "$(cat "$home/out")" = $'page one\npage bad\npage two' ] || fail "after a retry: $(cat "$home/out")"
 [ "$(sort "$home/children" | paste -sd' ')" = 'bad bad one two' ] || fail "which ran: $(cat "$home/children")"
 
-#  All lines are pushed once, although the worker of the parent is killed meanwhile
-: > "$home/children"
-seq 3000 > "$home/numbers"
-echo 'stint step all --map page < "$home/numbers" | tail -n 1' > "$home/program"
-stint -q group pause page || fail 'pause'
-task=$(stint push shell --file "$home/program") || fail 'stint push'
-await 'children are pushed' says '"ready":[1-9]' stint --json status
-murder "${workers[0]}"
-workers=()
-start_worker
-stint -q group resume page || fail 'resume'
-stint --timeout 120s wait "$task" > /dev/null || fail 'a parent with 3000 children'
-gives 0 result "$task"
-has out '^page 3000$'
-[ "$(sort -n "$home/children" | uniq | wc -l)" -eq 3000 ] || fail 'not all lines were tasks'
-[ ! -e "$home/on" ] || fail 'a program went on without its children'
-
 #  One slot serves parents, their children and theirs, in a group that the parents fill
 cat > "$home/tree" << 'END'
 read -r n
@@ -346,8 +362,8 @@ echo $((${halves/$'\n'/+}))
 END
 gives 0 group set tree max_tasks=3
 for _ in 1 2 3; do task=$(stint push tree 2) || fail 'stint push'; done
-begin tree stint-worker tree --exec 'bash "$home/tree"'
-gives 0 --timeout 60s wait "$task"
+PATH=$bin:$PATH begin_watched tree stint-worker tree --exec 'bash "$home/tree"'
+gives 0 wait "$task"
 gives 0 result "$task"
 has out '^4$'
 
@@ -364,32 +380,25 @@ has out '^page try$'
 #  ---------------------------------------------------------------------------------
 #  A clean-up begins when the cancelled program has ended, and the task does not simply go on
 
-cat > "$home/program" << 'END'
-stint step room -- "$home/effect" room
-[ ! -e "$home/booked" ] || exit 0
-trap 'sleep 0.5; touch "$home/booked"; exit 1' TERM
-sleep 60 &
-touch "$home/books"
-wait
-END
-stint push shell --file "$home/program" --else 'shell test -e "$home/booked" || exit 65' > "$home/out"
-{ read -r task; read -r clean_up; } < "$home/out"
-await 'the program runs' [ -e "$home/books" ]
-gives 0 cancel "$task"
-gives 0 --timeout 9s wait "$clean_up"
+task=$booking
+await 'the broker would have given up a worker that confirms nothing' has_ended "$timer"
+gives 0 show "$clean_up"
+has out '^state +blocked'
+touch "$home/may_end"
+gives 0 wait "$clean_up"
 gives 65 retry "$task"
 has err "task $clean_up cleans up after it, .* keep all with --from else-$clean_up"
 
 #  An export cannot move steps, and says so
-gives 65 export shell --state cancelled
+gives 65 export hotel --state cancelled
 has err '1 task with steps or messages, which an import cannot create'
 ! grep -q "\"task\":$task," "$home/out" || fail 'a task was exported without its steps'
-gives 0 export shell --state cancelled --without-steps
+gives 0 export hotel --state cancelled --without-steps
 has out "\"task\":$task,"
 
 gives 0 retry "$task" --from "else-$clean_up"
 gives 0 wait "$task"
-[ "$(grep -c '^room$' "$home/effects")" -eq 1 ] || fail 'a step that was kept has run again'
+[ "$(grep -c '^room$' "$home/rooms")" -eq 1 ] || fail 'a step that was kept has run again'
 
 #  A message finds its task by the unique key
 task=$(stint push shell 'stint step boss --message approval' --unique order/4711) || fail 'stint push'
@@ -398,6 +407,25 @@ gives 0 send shell/order/4711 approval yes
 gives 0 wait "$task"
 gives 0 result "$task"
 has out '^yes$'
+
+#  All lines are pushed once, although the worker of the parent is killed meanwhile. Its task
+#  waits for the end of the lease, so this test has a broker with a short one.
+start_broker 2 --heartbeat 500ms --liveness 4
+STINT_BROKER=$broker_endpoint
+start_shell shell
+: > "$home/children"
+seq 3000 > "$home/numbers"
+echo 'stint step all --map many < "$home/numbers" | tail -n 1' > "$home/program"
+task=$(stint push shell --file "$home/program") || fail 'stint push'
+await 'children are pushed' says '"state":"ready"' stint --json ls many
+murder "$worker"
+start_shell shell
+start_worker many --lines --coproc 'while read -r n; do echo "$n" >> "$home/children"; echo "page $n"; done'
+stint wait "$task" > /dev/null || fail 'a parent with 3000 children'
+gives 0 result "$task"
+has out '^page 3000$'
+[ "$(sort -n "$home/children" | uniq | wc -l)" -eq 3000 ] || fail 'not all lines were tasks'
+[ ! -e "$home/on" ] || fail 'a program went on without its children'
 
 #  By hand: with a task 0 without a broker, and not without a task
 STINT_BROKER=ipc://$home/none STINT_TASK_ID=0 gives 0 step one -- echo hello

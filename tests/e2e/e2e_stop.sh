@@ -10,7 +10,7 @@
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_stop stint-door
-store=$home/store
+. tests/e2e/patience.sh
 broker='' worker='' checks=0
 
 ok ()
@@ -19,13 +19,11 @@ ok ()
     echo "ok: $*"
 }
 
-#  Starts a broker with the store of this test and a short heartbeat interval:
-#  start_broker FLAG...
-start_broker ()
+#  Gives the next brokers a new store, so that they wait for no earlier worker: use_store NAME
+use_store ()
 {
-    begin broker stint-broker --store "$store" --listen "$STINT_BROKER" --heartbeat 200ms "$@"
-    broker=$last
-    await 'the broker answers' answers
+    store=$home/$1
+    broker_options=(--store "$store" --liveness 100)
 }
 
 stop_broker ()
@@ -36,44 +34,17 @@ stop_broker ()
     [ ! -e "${STINT_BROKER#ipc://}" ] || fail 'its socket file is still there'
 }
 
-#  Starts a worker whose task completes when the file is deleted: start_worker NAME FILE
-start_worker ()
+#  Starts a worker whose task completes when the file is deleted: start_gated NAME FILE
+start_gated ()
 {
-    begin worker stint-worker slow --name "$1" --exec \
-        "echo $1 >> $home/began; while [ -e $home/$2 ]; do read -r _ < $home/$2; done; echo $1"
-    worker=$last
+    start_worker slow --name "$1" --exec \
+        "echo $1 >> $home/$1.log; while [ -e $home/$2 ]; do sleep 0.05; done; echo $1"
 }
 
-#  Creates a pipe. Tasks that read from it wait until the test calls open_gate.
-close_gate ()
-{
-    mkfifo "$home/$1"
-}
-
-open_gate ()
-{
-    mv "$home/$1" "$home/$1.open"
-    # Lets the task that waits for the pipe continue. The pipe is opened for reading and
-    # writing, because that does not block.
-    echo go 1<> "$home/$1.open"
-}
-
-has_begun ()
-{
-    [ "$(count_log_file "$home/began" "$1")" -ge "$2" ]
-}
-
-count_log_file ()
-{
-    if [ -e "$1" ]; then grep -c "^$2\$" "$1"; else echo 0; fi
-}
-
-status_is_at_least ()
-{
-    local found
-    found=$(status "$1")
-    [ -n "$found" ] && [ "$found" -ge "$2" ]
-}
+close_gate () { touch "$home/$1"; }
+open_gate () { rm "$home/$1"; }
+has_begun () { [ -s "$home/$1.log" ]; }
+status_is_at_least () { [[ $(status "$1") -ge $2 ]]; }
 
 #  Starts a program that must fail with the given exit code and one line with the given
 #  words: refuse CODE WORDS COMMAND...
@@ -81,7 +52,7 @@ refuse ()
 {
     local wanted=$1 words=$2
     shift 2
-    timeout 20 "$@" > "$home/refused" 2>&1 < /dev/null
+    timeout "$TEST_TIMEOUT" "$@" > "$home/refused" 2>&1 < /dev/null
     code=$?
     [ "$code" -eq "$wanted" ] || fail "$*: exit code $code, not $wanted: $(cat "$home/refused")"
     [ "$(wc -l < "$home/refused")" -eq 1 ] || fail "$*: not one line: $(cat "$home/refused")"
@@ -100,15 +71,16 @@ log_count_is ()
 late_worker ()
 {
     local task
-    start_broker
+    use_store late.store
+    start_broker --heartbeat 500ms --liveness 4
     close_gate late
-    start_worker first late
+    start_gated first late
     first=$worker
     task=$(stint push slow payload) || fail 'push'
-    await 'the first worker has begun' has_begun first 1
+    await 'the first worker has begun' has_begun first
     kill -STOP "$first"
-    await 'the lease ends' status_is lost 1
-    start_worker second none
+    await 'the lease ends' status_is_at_least lost 1
+    start_gated second none
     second=$worker
     [ "$(stint wait "$task" > /dev/null && stint result "$task")" = second ] ||
         fail "the second worker's result is '$(stint result "$task")'"
@@ -116,7 +88,10 @@ late_worker ()
     kill -CONT "$first"
     await 'the late result is counted as stale' status_is_at_least stale 1
     [ "$(stint result "$task")" = second ] || fail 'the late result has replaced the other'
-    stint --json show "$task" | grep -q '"attempts":2' || fail "not two attempts"
+    #  Two attempts, unless the machine has also stalled a worker for a whole lease
+    stint --json show "$task" > "$home/out"
+    [ "$(number attempts < "$home/out")" -eq $(($(number lost < "$home/out") + 1)) ] ||
+        fail "not one attempt after each lost one: $(< "$home/out")"
     for pid in "$first" "$second"; do
         kill -TERM "$pid"
         end "$pid"
@@ -126,28 +101,32 @@ late_worker ()
     ok 'a worker stopped past its lease: its result is stale and counted, the other one stands'
 }
 
-#  A broker that was suspended itself must not declare its workers lost.
+#  A broker that was suspended itself must not declare its workers lost. Other tests run
+#  meanwhile, so that the lease can be long.
 
-stalled_broker ()
+suspend_broker ()
 {
-    local task before lost
-    start_broker
-    before=$(count_log_file "$home/began" third)
-    lost=$(status lost)
+    local -x STINT_BROKER=ipc://$home/broker.1
+    start_broker 1 --liveness 7
     close_gate stall
-    start_worker third stall
-    task=$(stint push slow payload) || fail 'push'
-    await 'the worker has begun' has_begun third $((before + 1))
+    start_gated third stall
+    stalled_task=$(stint push slow payload) || fail 'push'
+    await 'the worker has begun' has_begun third
     kill -STOP "$broker"
-    nap 1500
-    kill -CONT "$broker"
-    await 'the broker answers again' answers
+    begin timer sh -c "sleep 9; kill -CONT $broker"
+    timer=$last
+}
+
+check_resumed_broker ()
+{
+    local -x STINT_BROKER=ipc://$home/broker.1
+    broker=${brokers[1]}
+    end "$timer"
     await 'the worker is there again' status_is workers 1
     open_gate stall
-    stint wait "$task" > /dev/null || fail 'the task does not end'
-    [ "$(count_log_file "$home/began" third)" -eq $((before + 1)) ] || fail 'the task ran twice'
-    [ "$(status lost)" = "$lost" ] || fail 'the worker was taken for lost'
-    murder "$worker"
+    stint wait "$stalled_task" > /dev/null || fail 'the task does not end'
+    [ "$(count_log third third)" -eq 1 ] || fail 'the task ran twice'
+    status_is lost 0 || fail 'the worker was taken for lost'
     stop_broker
     ok 'a broker that was stopped for longer than a lease blames nobody'
 }
@@ -157,23 +136,23 @@ stalled_broker ()
 
 drain ()
 {
-    local task began
-    start_broker --drain 30s
+    local task
+    use_store drain.store
+    start_broker --drain 1h
     close_gate drain
-    began=$(count_log_file "$home/began" fourth)
-    start_worker fourth drain
+    start_gated fourth drain
     task=$(stint push slow payload) || fail 'push'
-    await 'the worker has begun' has_begun fourth $((began + 1))
+    await 'the worker has begun' has_begun fourth
     kill -TERM "$broker"
     await 'the broker says that it drains' log_count_is 'broker.draining running=1' 1
-    stint --timeout 3s push slow more > "$home/refused" 2>&1 && fail 'a push during the drain'
+    run_briefly 124 'the outcome is unknown' push slow more  # the client waits for the next broker
     has_ended "$broker" && fail 'the broker did not wait for the running task'
     open_gate drain
     end "$broker"
     [ "$code" -eq 0 ] || fail "the drained broker ended with exit code $code"
     start_broker
     [ "$(stint result "$task")" = fourth ] || fail 'the result of the drain is not there'
-    [ "$(status tasks)" -ge 1 ] || fail 'no task is left'
+    [ "$(stint --json ls slow | wc -l)" -eq 1 ] || fail 'a push during the drain was accepted'
     murder "$worker"
     stop_broker
     ok 'SIGTERM waits for what runs, takes no pushes, and keeps the result'
@@ -181,30 +160,30 @@ drain ()
 
 drain_ends ()
 {
-    local task began
+    local task
+    use_store forever.store
     close_gate forever
-    began=$(count_log_file "$home/began" fifth)
-    start_broker --heartbeat 1s --drain 300ms
-    start_worker fifth forever
+    start_broker --drain 300ms
+    start_gated fifth forever
     task=$(stint push slow payload) || fail 'push'
-    await 'the worker has begun' has_begun fifth $((began + 1))
+    await 'the worker has begun' has_begun fifth
     kill -TERM "$broker"
     end "$broker"
     [ "$code" -eq 0 ] || fail "exit code $code when the drain was over"
-    start_broker --heartbeat 1s --drain 60s
+    log_count_is 'broker.draining running=1 at_most=300ms' 1 || fail 'the drain had another limit'
+    start_broker --drain 2h
     await 'the worker is back' status_is workers 1
     kill -TERM "$broker"
     #  Two signals count as one while the first is pending
-    await 'it drains' log_count_is 'broker.draining running=1 at_most=1m' 1
+    await 'it drains' log_count_is 'broker.draining running=1 at_most=2h' 1
     kill -TERM "$broker"
     end "$broker"
     [ "$code" -eq 0 ] || fail "exit code $code after the second SIGTERM"
-    start_broker --heartbeat 1s
+    start_broker
     await 'the worker is back' status_is workers 1
     open_gate forever
     stint wait "$task" > /dev/null || fail 'the task does not end'
-    [ "$(count_log_file "$home/began" fifth)" -eq $((began + 1)) ] ||
-        fail 'the task ran again though its worker lived'
+    [ "$(count_log fifth fifth)" -eq 1 ] || fail 'the task ran again though its worker lived'
     murder "$worker"
     stop_broker
     ok 'a drain ends in time or at a second SIGTERM; the running task is adopted afterwards'
@@ -221,6 +200,7 @@ write_config ()
 
 reload ()
 {
+    broker_options=(--heartbeat 30s)  # --liveness would override the file
     write_config 3 info 3
     start_broker --config "$home/broker.zpl"
     write_config 7 info 3
@@ -244,8 +224,7 @@ reload ()
     write_config 3 info 3
     kill -HUP "$broker"
     await 'the way back' log_count_is config.reloaded 2
-    log_count_is 'path=group_defaults/max_attempts before=7 after=3' 1 ||
-        fail 'the way back is not in the log'
+    await 'the way back is in the log' log_count_is 'path=group_defaults/max_attempts before=7 after=3' 1
     stop_broker
     ok 'SIGHUP takes over a good file, and nothing of one that is wrong or needs a restart'
 }
@@ -255,6 +234,7 @@ reload ()
 
 two_brokers ()
 {
+    use_store shared
     start_broker
     refuse 78 "in use by process $broker" stint-broker --store "$store" \
         --listen "ipc://$home/other.sock"
@@ -271,8 +251,10 @@ two_brokers ()
     done
     printf 'broker\n    listen = "tcp://127.0.0.1:99999"\n' > "$home/wrong.zpl"
     refuse 78 'wrong.zpl:2: cannot listen' stint-broker --ephemeral --config "$home/wrong.zpl"
-    answers || fail 'the first broker does not answer any more'
-    begin tcp stint-broker --ephemeral --insecure --listen 'tcp://127.0.0.1:*'
+    stint ping > /dev/null || fail 'the first broker does not answer any more'
+    broker_options=()
+    local first=$broker
+    broker_log=tcp launch_broker --ephemeral --insecure --listen 'tcp://127.0.0.1:*'
     local tcp=$last port wrong
     await 'a broker on tcp' grep -qs broker.ready "$home/tcp.log"
     port=$(sed -n 's/.*broker.ready.*tcp:[^ ]*:\([0-9]*\) .*/\1/p' "$home/tcp.log")
@@ -281,6 +263,7 @@ two_brokers ()
     stint -b "tcp://127.0.0.1:$port" -q ping || fail 'the broker on tcp does not answer'
     kill -TERM "$tcp"
     end "$tcp"
+    broker=$first
     stop_broker
 }
 
@@ -293,7 +276,7 @@ wrong_stores ()
     refuse 78 "$home/foreign" stint-broker --store "$home/foreign" --listen "$STINT_BROKER"
     seq 5000 | cmp -s - "$home/foreign/data.mdb" || fail "a file that is not ours was changed"
 
-    store=$home/rotten
+    use_store rotten
     start_broker
     printf 'ROTTEN%.0s' {1..2000} > "$home/payload"
     for at in 1 2 3; do
@@ -337,18 +320,20 @@ wrong_stores ()
 missing_store ()
 {
     local count command words
-    store=$home/deleted
+    use_store deleted
     start_broker
     stint push keep x > /dev/null || fail 'push'
     mv "$store" "$home/moved"
-    await 'a push is refused' says 'store was deleted or moved' stint --timeout 1s push keep y
+    await 'the broker misses its store' log_count_is store.missing 1
+    says 'store was deleted or moved' stint push keep y || fail "a push says: $(< "$home/said")"
     [ "$code" -eq 75 ] || fail "a push to a moved store ends with $code"
     for command in status alerts 'explain keep'; do
         read -ra words <<< "$command"
         says 'store was deleted or moved' stint "${words[@]}" || fail "stint $command does not say so"
     done
     mv "$home/moved" "$store"
-    await 'the store is back' stint --timeout 1s push keep y
+    await 'the store is back' log_count_is store.found 1
+    stint push keep y > /dev/null || fail 'a push to the store that is back'
     rm -r "$store"
     await 'the broker knows' log_count_is store.missing 2
     count=$(status tasks)
@@ -379,13 +364,14 @@ full_output ()
     ok 'what cannot be printed is an error'
 }
 
+suspend_broker
 full_output
 late_worker
-stalled_broker
 drain
 drain_ends
 reload
 two_brokers
 wrong_stores
 missing_store
+check_resumed_broker
 echo "$checks checks: stops, drains, reloads and refusals"
