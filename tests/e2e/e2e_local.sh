@@ -6,6 +6,9 @@
 #
 #  Tier: main
 
+#  The programs of the tasks expand their own variables, and the locale is C.
+#  shellcheck disable=SC2016,SC2018,SC2019
+
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_local
@@ -101,7 +104,7 @@ grep -q '^stint: only 38 of 100 programs run at once, as ulimit -n is 256$' "$ho
     fail "few files: $(cat "$home/talk")"
 (ulimit -v 4000000; run 0 -- echo {} ::: 1 2) || exit
 short=$TMPDIR
-export TMPDIR=$short/$(printf 'a-branch-with-a-long-name-%.0s' 1 2 3 4)
+TMPDIR=$short/$(printf 'a-branch-with-a-long-name-%.0s' 1 2 3 4)
 mkdir "$TMPDIR"
 run 0 -- echo {} ::: 1 2
 rmdir "$TMPDIR"

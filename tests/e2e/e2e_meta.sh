@@ -23,14 +23,14 @@ has ()
     [[ $found == *"$text"* ]] || fail "no $text in $*: $found"
 }
 
-start_broker
+start_broker --store "$home/store"
 export TRACEPARENT=$parent TRACESTATE=vendor=1
 task=$(stint push env --meta customer=42 --meta 'source=the "shop"' x) || fail 'not pushed'
 follower=$(stint push late --after "$task" --meta a=b x) || fail 'not pushed'
 stint schedule set often env '@every 1h' --meta customer=7 > /dev/null || fail 'not set'
 unset TRACEPARENT TRACESTATE
 murder "$broker"
-start_broker
+start_broker --store "$home/store"
 
 #  The variables of the worker itself are not those of its tasks
 TRACEPARENT=00-$(printf '%032d' 7)-00f067aa0ba902b7-01 \

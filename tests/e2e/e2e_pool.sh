@@ -48,7 +48,8 @@ map_at_once ()
     await_from "$map" "$3 programs run at once" has_lines "$home/names" "$3"
     flock -u "$gate"
     end "$map"
-    [ "$code" -eq 0 ] && cmp "$home/in" "$home/out" || fail "the map of $1, exit code $code"
+    [ "$code" -eq 0 ] || fail "the map of $1, exit code $code"
+    cmp "$home/in" "$home/out" || fail "the results of $1"
 }
 exec {gate}> "$home/gate"
 gated="echo \$STINT_WORKER >> $home/names; exec flock -s $home/gate cat"
@@ -68,7 +69,8 @@ scale ()
         await 'the pool is empty' members_are 0
     done
     grep -q -- '-> 8 workers' "$home/pool.log" || fail 'the pool never had eight workers'
-    says '"lost":0' stint --json status && ! grep -E '"(lost|retried)":[1-9]' "$home/said" ||
+    says '"lost":0' stint --json status || fail 'no status'
+    ! grep -E '"(lost|retried)":[1-9]' "$home/said" ||
         fail 'a task has lost its worker, or was tried again'
     [ "$(turns)" -le $((2 * bursts)) ] || fail "the pool turned round $(turns) times"
     kill -TERM "$pool"
