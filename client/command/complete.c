@@ -16,7 +16,7 @@
 #include "top_table.h"
 
 #define ROWS_MAX 64        //  Most options of a command
-#define TIMEOUT_MS 500     //  Longest wait for names from the broker
+#define TIMEOUT_MS 500     //  Default time-out for names from the broker
 #define LINE_MAX_SIZE 512  //  Longest line of another program's help
 
 //  The command line up to the word that is completed.
@@ -83,7 +83,8 @@ s_offer_names (const s_line_t *self, const char *command)
     const size_t count = sizeof lists / sizeof lists [0];
     while (at < count && strcmp (lists [at].command, command) != 0)
         at++;
-    self->call->timeout_ms = TIMEOUT_MS;
+    if (self->call->timeout_ms == 0)
+        self->call->timeout_ms = TIMEOUT_MS;
     if (at == count || !s_can_ask (self->call))
         return;
     pages_t pages = {.client = self->call->client, .query = {.what = lists [at].list}};

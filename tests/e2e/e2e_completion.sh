@@ -3,15 +3,16 @@
 #  the scripts for bash, zsh and fish. SPDX-License-Identifier: MPL-2.0
 #
 #  Tier: system
+#  Needs: fish zsh
 
 set -u
 . tests/e2e/scene.sh e2e_completion
-begin broker stint-broker --ephemeral --listen "$STINT_BROKER"
-await 'the broker answers' answers
+. tests/e2e/patient.sh
+start_broker --ephemeral
 stint push mail hello > /dev/null || fail 'push'
 stint push maps hello --batch weekly > /dev/null || fail 'push to a batch'
 stint -q schedule set nightly mail '@every 1h' > /dev/null || fail 'schedule'
-begin lock stint lock door -- timeout 60 tail -f /dev/null
+begin_watched lock stint lock door -- sleep infinity
 await 'the lock is held' says door stint lock list
 
 #  Expects these candidates for the last word: candidates TEXT WORD...
@@ -65,8 +66,17 @@ candidates '-' stint push mail ''
 candidates '' stint nonsense ''
 
 #  Completion does not wait for a broker that is not there.
-candidates '' stint -b "ipc://$home/none" push m
-[ ! -s "$home/words.log" ] || fail "completion without a broker: $(cat "$home/words.log")"
+got=$(timeout "$TEST_TIMEOUT" stint --timeout 1h completion words stint -b "ipc://$home/none" push m 2>&1)
+[ "$?$got" = 0 ] || fail "completion without a broker: $got"
+
+#  It gives up on a silent broker, but not before an explicit --timeout.
+kill -STOP "$broker"
+begin waits stint completion words stint push mai
+got=$(timeout "$TEST_TIMEOUT" "$bin/stint" completion words stint push mai)
+[ "$?$got" = 0 ] || fail "completion with a silent broker: $got"
+nap 200  # longer than the default time-out, together with the command above
+kill -CONT "$broker"
+await_from "$last" 'completion obeys --timeout' grep -qs '^mail' "$home/waits.log"
 
 #  The scripts work in their shells.
 cat > "$home/try.bash" << 'END'
@@ -86,7 +96,7 @@ text=$(HOME=$home fish -c 'stint completion fish | source
 #  Names are inserted as text, whatever a worker calls itself.
 #  shellcheck disable=SC2016  # no shell may expand it
 name='w $(touch '$home'/ran) `id` "a" \b'
-begin named stint-worker mail --name "$name" --exec cat
+begin_watched named stint-worker mail --name "$name" --exec cat
 await 'the worker is known' says touch stint worker list
 cat > "$home/name.bash" << 'END'
 source <(stint completion bash)
@@ -115,7 +125,7 @@ if process == 0:
 
 
 def expect(text: bytes) -> None:
-    got, end = b"", time.monotonic() + 60
+    got, end = b"", time.monotonic() + float(os.environ["TEST_TIMEOUT"])
     while text not in got:
         if not select.select([terminal], [], [], max(0, end - time.monotonic()))[0]:
             sys.exit(f"no {text!r} in {got!r}")
