@@ -19,6 +19,7 @@
 #define AWAY_MS 200        //  Interval between two attempts to reach the broker
 #define CHUNK_MS 1000      //  Longest call of the library: Ctrl-C is noticed after it
 #define STALL_MS 2000      //  After this time, explain why a task has not started
+#define BUSY_MS 30000      //  Time until the next such query if one had no answer
 #define PACE 1000          //  Bytes that at least a millisecond of the default time moves
 #define PAUSE_FIRST_MS 50  //  Pause before the second try; doubles each time
 #define PAUSE_LAST_MS 1000
@@ -84,8 +85,10 @@ s_look_at_wait (command_call_t *call, uint64_t id)
     map_group_t group = {.workers = 0};
     stint_query_t query = {.what = "task", .task = id};
     int64_t again = stint_clock_ms () + STALL_MS;
+    //  The answer may be queued behind a large result on a slow line. A result that arrives
+    //  during a query is discarded and transferred again, so the next query comes late.
     if (stint_client_query (call->client, &query, &task) != STINT_OK)
-        return again;
+        return stint_clock_ms () + BUSY_MS;
     char state [16];
     answer_text (task, "state", state, sizeof state);
     answer_text (task, "group", name, sizeof name);
