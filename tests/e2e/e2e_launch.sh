@@ -12,8 +12,10 @@
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_launch
+. tests/e2e/patient.sh
 launched=$home/launched  # file with the process numbers of started workers
 : > "$launched"
+export HOLD=$home/hold  # while this file exists, no task ends
 
 #  Kills the workers by their process numbers, because they are not child processes of
 #  this script.
@@ -32,8 +34,8 @@ start_pool ()
     shift 2
     # The shell that a worker starts for each task expands the quoted text.
     # shellcheck disable=SC2016
-    begin "$log" stint-worker burst --name far --max 4 --launch "$line" "$@" \
-        --exec 'read -r task; sleep 0.2; echo "$task"'
+    begin_watched "$log" stint-worker burst --name far --max 4 --launch "$line" "$@" \
+        --exec 'read -r task; while sleep 0.2; [ -e "$HOLD" ]; do :; done; echo "$task"'
     pool=$last
 }
 
@@ -44,7 +46,7 @@ stop_pool ()
     [ "$code" -eq 0 ] || fail "the pool ended with exit code $code"
 }
 
-says ()
+logged ()
 {
     local count
     count=$(count_log "$1" "$2")
@@ -60,14 +62,19 @@ have_ended ()
 bursts ()
 {
     local number
-    start_pool bursts "$here" --idle 1s
+    start_pool bursts "$here" --idle 2s
     for number in 1 2; do
-        seq 24 | stint map burst > "$home/out" 2> "$home/map.log" || fail "burst $number"
-        seq 24 | cmp -s - "$home/out" || fail "results of burst $number"
+        touch "$HOLD"
+        begin "map$number" stint -q map burst <(seq 24)
+        await_from "$last" 'four workers have tasks' status_is running 4
+        rm "$HOLD"
+        end "$last"
+        [ "$code" = 0 ] || fail "burst $number"
+        seq 24 | cmp -s - "$home/map$number.log" || fail "results of burst $number"
         await 'all workers have left' status_is workers 0
-        await 'the pool knows it' says bursts '-> 0 workers (left)' "$number"
+        await 'the pool knows it' logged bursts '-> 0 workers (left)' "$number"
     done
-    says bursts '-> 4 workers' || fail 'there never were four workers'
+    logged bursts '-> 4 workers' || fail 'there never were four workers'
     [ "$(status lost)$(status retried)" = 00 ] || fail 'a task was ended'
     stop_pool
     echo 'ok: two bursts: none, four workers, and none, and no task was ended'
@@ -82,7 +89,7 @@ successor ()
     : > "$home/none"
     murder "$pool"
     start_pool second "echo \$STINT_WORKER >> $home/none" --min 2
-    await 'the first pool is gone' says broker worker.lost
+    await 'the first pool is gone' logged broker worker.lost
     #  Both workers, the pool and its client, and stint status
     await 'the second pool is there' status_is sessions 5
     stop_pool
@@ -91,17 +98,17 @@ successor ()
     echo 'ok: a pool takes over what one of its name has left, and ends it'
 }
 
-explains () { stint explain burst | grep -q "$1"; }
+explains () { says "$1" stint explain burst; }
 
 #  Tests pools whose workers never start, because the start command fails or does nothing.
 nobody ()
 {
     start_pool fails 'echo "no such host" >&2; exit 7' --min 1
-    await 'it is said' says fails 'far/1 could not be launched, exit 7; .* in 1s'
+    await 'it is said' logged fails 'far/1 could not be launched, exit 7; .* in 1s'
     await 'clients are told' explains 'the pool far cannot start any: exit 7: no such host'
     stop_pool
     start_pool waits "echo \$\$ >> $launched; exec sleep 1000" --min 1 --launch-limit 1s
-    await 'it is given up' says waits 'far/1 has not connected within 1s; .* in 1s'
+    await 'it is given up' logged waits 'far/1 has not connected within 1s; .* in 1s'
     await 'its line is ended' have_ended
     kill -TERM "$pool"
     kill -INT "$pool"
@@ -113,9 +120,9 @@ nobody ()
 # The shell that runs the command expands the quoted text.
 # shellcheck disable=SC2016
 here='sh -c "exec $STINT_LAUNCH" & echo $! >> '$launched
-begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER"
-await 'the broker answers' answers
+start_broker
 bursts
 successor
 nobody
 echo "$(wc -l < "$launched") lines ran, nothing is left"
+trap clean_up EXIT  # other processes may have these numbers by now

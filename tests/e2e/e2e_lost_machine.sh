@@ -15,24 +15,28 @@
 #  processes are stopped. The machines share only the folder with the input.
 #
 #  Tier: system
+#  Needs: namespaces mounts iproute2
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 if [ "${1:-}" != inside ]; then
     apart=(unshare -rnpf --kill-child --mount-proc)
     if ! "${apart[@]}" true 2> /dev/null; then
-        echo 'skipped: this machine does not let us make network namespaces'
-        exit 0
+        echo 'SKIP: needs user, network and process namespaces'
+        exit 77
     fi
     exec "${apart[@]}" bash "$0" inside "${1:-}"
 fi
 size=${2:-3M}
-notice=()
+notice=(--liveness 3)
 if [ -z "$2" ]; then
-    notice=(--heartbeat 250ms)
+    notice=(--heartbeat 250ms --liveness 8)
     export STINT_REMOTE_STALL=1s
+else
+    export TEST_TIMEOUT=${TEST_TIMEOUT:-3000}
 fi
 . tests/e2e/scene.sh e2e_lost_machine stint-data
+. tests/e2e/patient.sh
 tab=$'\t'
 
 #  ---------------------------------------------------------------------------------
@@ -53,17 +57,18 @@ start_machine ()
 {
     local number=$1 inside
     links[$number]=link$number.$((++started))
-    begin "machine$number" unshare -n sleep infinity
+    begin_watched "machine$number" unshare -n sleep infinity
     machines[$number]=$last
     inside=(nsenter -t "$last" -n)
     await "machine $number is there" there_is "$number"
+    #  A replacement has the same MAC address, so that the other machine's ARP cache stays valid
     {
-        ip link add "${links[$number]}" type veth peer name eth0 netns "$last" &&
+        ip link add "${links[$number]}" type veth peer name eth0 address "2:0:0:0:0:$number" netns "$last" &&
             ip link set "${links[$number]}" master net0 up &&
             "${inside[@]}" ip address add "10.0.0.$number/24" dev eth0 &&
             "${inside[@]}" ip link set eth0 up && "${inside[@]}" ip link set lo up
     } || fail "no network for machine $number"
-    begin "worker$number" "${inside[@]}" stint-worker commands --slots 2 \
+    begin_watched "worker$number" "${inside[@]}" stint-worker commands --slots 2 \
         --share "10.0.0.$number:7120" --share-dir "$home/shelf$number" --exec 'stint execute'
     workers[$number]=$last
 }
@@ -81,8 +86,8 @@ signal_machine ()
 
 lose_machine ()
 {
-    ip link set "${links[$1]}" down || fail "machine $1 has no network"
     signal_machine STOP "$1"
+    ip link set "${links[$1]}" down || fail "machine $1 has no network"
 }
 
 #  Replaces a lost machine by a new one without its files.
@@ -107,12 +112,14 @@ lose_during ()
     local number=$1 file=$2 lines=$3 wanted=$4 begun=${EPOCHREALTIME/./} lost
     shift 4
     rm -f "$home/maps" "$home/reduces"
+    touch "$file.hold$lines"
     stint mapreduce --out "$home/result" "$@" > "$home/names" 2> "$home/talk" &
     driver=$!
     alive[$driver]=1
-    await "$file has $lines lines" has_lines "$file" "$lines"
+    await_from "$driver" "$file has $lines lines" has_lines "$file" "$lines"
     lost=${EPOCHREALTIME/./}
     lose_machine "$number"
+    rm "$file.hold$lines"
     end "$driver"
     [ "$code" = 0 ] || fail "a lost machine ends the run: $code $(cat "$home/talk")"
     times+=" $(((${EPOCHREALTIME/./} - begun) / 1000000))"
@@ -124,7 +131,16 @@ lose_during ()
     await 'the machine is replaced' has_workers 2
 }
 
-python3 examples/large/make_data.py "$home/in" "$size" "$seed" > "$home/made" || fail 'no input'
+#  Each step appends a line to a file. From line N on, steps wait while FILE.holdN exists, so that
+#  the run cannot end before the machine is lost.
+cat > "$home/step" << 'END'
+echo >> "$1"
+for hold in "$1".hold*; do
+    while [ -e "$hold" ] && [ "$(wc -l < "$1")" -ge "${hold##*.hold}" ]; do sleep 0.1; done
+done
+END
+
+"$PYTHON" examples/large/make_data.py "$home/in" "$size" "$seed" > "$home/made" || fail 'no input'
 
 #  The expected counts: each file by itself, because sorting 10 GB at once takes an hour.
 count_words ()
@@ -143,8 +159,7 @@ join -t "$tab" <(cat "$home"/in/orders/* | sort -S 256M -t "$tab" -k 1,1) \
     <(sort -t "$tab" -k 1,1 "$home/in/customers.tsv") | sort -S 256M > "$home/joined"
 
 started=0 times='' after=''
-begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER" "${notice[@]}"
-await 'the broker answers' answers
+start_broker "${notice[@]}"
 start_machine 1
 start_machine 2
 await 'there are two workers' has_workers 2
@@ -153,10 +168,10 @@ bytes=$(cat "$home"/in/text/* | wc -c)
 split=$((bytes / 20 + 1))  # 20 pieces or more, and less than 64 MB
 [ "$split" -lt 64000000 ] || split=64000000
 pieces=$((bytes / split))
-words=(--split "$split" --partitions 8 --map "echo >> '$home/maps'; tr -cs a-z '\n'" --count)
+words=(--split "$split" --partitions 8 --map "sh $home/step $home/maps; tr -cs a-z '\n'" --count)
 lose_during 1 "$home/maps" $((pieces / 2)) "$home/words" "${words[@]}" "$home/in/text"
 lose_during 2 "$home/maps" "$pieces" "$home/words" "${words[@]}" "$home/in/text"
 lose_during 1 "$home/reduces" 2 "$home/joined" --partitions 8 \
-    --reduce "echo >> '$home/reduces'; join -t '$tab' {1} {2}" \
+    --reduce "sh $home/step $home/reduces; join -t '$tab' {1} {2}" \
     "$home/in/orders" ::: "$home/in/customers.tsv"
 echo "lost machines: $size three times as sort, uniq and join; s in all:$times, after the loss:$after"

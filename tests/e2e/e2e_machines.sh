@@ -9,18 +9,20 @@
 #  network link to the broker's machine.
 #
 #  Tier: system
+#  Needs: namespaces mounts iproute2 openssh-client python3-asyncssh
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 if [ "${1:-}" != inside ]; then
     apart=(unshare -rnpf --kill-child --mount-proc)
     if ! "${apart[@]}" true 2> /dev/null; then
-        echo 'skipped: this machine does not let us make network namespaces'
-        exit 0
+        echo 'SKIP: needs user, network and process namespaces'
+        exit 77
     fi
     exec "${apart[@]}" bash "$0" inside
 fi
 . tests/e2e/scene.sh e2e_machines
+. tests/e2e/patient.sh
 
 cat > "$home/sshd.py" <<'END'
 import asyncio, asyncssh, sys
@@ -44,20 +46,26 @@ printf '%s\n' 'Host *' 'Port 2222' "IdentityFile $home/key" 'StrictHostKeyChecki
 export STINT_SSH="ssh -F $home/ssh -o ServerAliveInterval=1" STINT_SOCKET=$home/broker.sock
 export TMPDIR=$home
 
+#  A machine ends a task only when it has a file for that hundred, such as beta.0 for 1 to 99.
+cat > "$home/program" << 'END'
+read -r task
+until [ -e "$TMPDIR/$HOSTNAME.$((task / 100))" ]; do sleep 0.1; done
+echo "$task $HOSTNAME"
+END
+
 #  Creates a machine, with a network link and a worker: make_machine NAME NUMBER
 declare -A machines=() workers=()
 make_machine ()
 {
-    begin "$1" unshare -n -u sleep 600
+    begin_watched "$1" unshare -n -u sleep infinity
     machines[$1]=$last
     await "$1 is there" there_is "$1"
     ip link add name "$1" type veth peer name eth0 netns "${machines[$1]}" &&
         ip address add "10.0.$2.1/24" dev "$1" && ip link set "$1" up &&
         on "$1" hostname "$1" && on "$1" ip address add "10.0.$2.2/24" dev eth0 &&
         on "$1" ip link set eth0 up || fail "no machine $1"
-    # shellcheck disable=SC2016  # the worker's shell expands it
-    begin "$1" nsenter -t "${machines[$1]}" -n -u bash examples/over_ssh.sh "10.0.$2.1" \
-        stint-worker far --slots 2 --exec 'read -r task; sleep 0.05; echo "$task $(hostname)"'
+    begin_watched "$1" nsenter -t "${machines[$1]}" -n -u bash examples/over_ssh.sh "10.0.$2.1" \
+        stint-worker far --slots 2 -- bash "$home/program"
     workers[$1]=$last
 }
 
@@ -76,7 +84,7 @@ there_is ()
 #  Succeeds when exactly the workers of the given machines are connected to the broker.
 have_workers ()
 {
-    [ "$(stint --timeout 1s --json worker list 2> /dev/null |
+    [ "$(stint --json worker list 2> /dev/null |
         sed -n 's/.*"name":"\([a-z]*\).*/\1/p' | sort | tr '\n' ' ')" = "$* " ]
 }
 
@@ -86,23 +94,27 @@ has_done ()
     [ "$(grep -c "$1\$" "$home/out")" -ge "$2" ]
 }
 
-begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER"
-begin sshd "$PYTHON" -W ignore "$home/sshd.py" "$home"
+start_broker --liveness 4
+begin_watched sshd "$PYTHON" -W ignore "$home/sshd.py" "$home"
 make_machine beta 1
 make_machine gamma 2
 await 'both machines work' have_workers beta gamma
 
-touch "$home/out"
+touch "$home/out" "$home/beta.0"
 stint map --unordered far <(seq 400) > "$home/out" 2> "$home/map.log" &
 map=$!
 alive[$map]=1
-await 'beta has done some' has_done beta 20
+await_from "$map" 'beta has done some' has_done beta 20
 ip link set beta down
+touch "$home"/gamma.{0,1}
 await 'beta is missed' have_workers gamma
+await_from "$map" 'gamma takes over' has_done gamma 20
 done_before=$(grep -c 'beta$' "$home/out")
 ip link set beta up
+touch "$home"/beta.{1..4}
 await 'beta is back' have_workers beta gamma
-await 'beta has done more' has_done beta $((done_before + 20))
+await_from "$map" 'beta has done more' has_done beta $((done_before + 20))
+touch "$home"/gamma.{2..4}
 end "$map"
 [ "$code" -eq 0 ] || fail "the map ended with exit code $code"
 cut -d ' ' -f 1 "$home/out" | sort -n | cmp - <(seq 400) || fail 'the results are not right'
