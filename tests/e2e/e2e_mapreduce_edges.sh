@@ -12,7 +12,8 @@
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_mapreduce_edges stint-data
-export TMPDIR=$home/tmp
+. tests/e2e/patient.sh
+export TMPDIR=$home/tmp STUCK=$home/stuck
 place=$home/shuffle
 tab=$'\t'
 mkdir "$TMPDIR" "$place"
@@ -38,11 +39,11 @@ grep -q 'a record contains a line break' "$home/talk" || fail "no reason: $(cat 
 
 #  A step that is tried again later says so at once
 begin later stint mapreduce --local --map 'echo no room; echo no room >&2; exit 75' "$home/unix"
-await 'the user is told of another attempt' grep -qs 'no room; trying again' "$home/later.log"
+await_from "$last" 'the user is told of another attempt' grep -qs 'no room; trying again' "$home/later.log"
 kill -INT "$last"
 end "$last"
 begin silent stint mapreduce --local --map 'cat > /dev/null; exit 75' "$home/unix"
-await 'the user is told the exit code' grep -qs 'exit code 75; trying again' "$home/silent.log"
+await_from "$last" 'the user is told the exit code' grep -qs 'exit code 75; trying again' "$home/silent.log"
 kill -INT "$last"
 end "$last"
 
@@ -59,11 +60,8 @@ stint mapreduce --quiet --local "$home/in" > "$home/out" || fail "exit $?"
 [ -e "$TMPDIR/stint-shuffle-live/m0.0" ] || fail 'a live run has lost its files'
 exec {lock}<&-
 
-begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER"
-broker=$last
-await 'the broker answers' answers
-begin worker stint-worker commands --slots 2 --exec 'stint execute'
-worker=$last
+start_broker
+start_worker commands --slots 2 --exec 'stint execute'
 
 #  Starts a run of which 6 pieces end, and all others wait until they are killed. Returns when
 #  there are as many files: start_run FILES ARGUMENT...
@@ -71,13 +69,19 @@ start_run ()
 {
     local files=$1
     shift
+    : > "$STUCK"
     begin run stint mapreduce --shuffle "$place" --split 50k --partitions 3 \
-        --map 'read -r first; [ "$first" -lt 50000 ] || exec sleep 1000; cat' "$@" "$home/in"
+        --map 'read -r first; [ "$first" -lt 50000 ] || { echo >> "$STUCK"; exec sleep 1000; }; cat' \
+        "$@" "$home/in"
     run=$last
-    await 'there are temporary files' has_files "$files"
+    await_from "$run" 'there are temporary files' has_files "$files"
+    await_from "$run" 'no slot writes files any more' are_stuck
+    guard=$(pgrep -P "$run") || fail 'there is no guard'
 }
+are_stuck () { [ "$(wc -l < "$STUCK")" -ge 2 ]; }
+has_no_runs () { [ -z "$(find "$1" -name 'stint-*')" ]; }
 has_files () { [ "$(find "$place" -type f | wc -l)" -ge "$1" ]; }
-is_clean () { [ -z "$(ls "$place")" ] && status_is ready 0 && status_is running 0; }
+is_clean () { has_ended "$guard" && [ -z "$(ls "$place")" ] && status_is ready 0 && status_is running 0; }
 
 #  The guard of a killed run cancels its tasks and deletes its files
 start_run 6
@@ -86,7 +90,6 @@ await 'the files of a killed run are deleted, and its tasks cancelled' is_clean
 
 #  So does one whose broker is away: it waits for the broker, and keeps no file of its caller open
 start_run 6 --timeout 3s
-guard=$(pgrep -P "$run") || fail 'there is no guard'
 has_closed ()
 {
     local files=("/proc/$guard/fd"/*)
@@ -96,8 +99,7 @@ await 'the guard has only its own files' has_closed
 murder "$broker"
 murder "$run"
 stint --timeout 7s -q ping 2> /dev/null && fail 'the broker is not away'
-begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER"
-broker=$last
+start_broker
 await 'the guard cleans up when the broker is back' is_clean
 
 #  With --batch, the files remain for the next run
@@ -108,7 +110,6 @@ stint batch cancel commands/words > /dev/null || fail 'the batch cannot be cance
 
 #  The machine of the command fails: a task at the broker deletes the files a day later
 start_run 12
-guard=$(pgrep -P "$run") || fail 'there is no guard'
 kill -STOP "$guard"
 murder "$run"
 kill -9 "$guard"
@@ -126,7 +127,7 @@ end "$worker"
 #  ---------------------------------------------------------------------------------
 #  Results that are too large for the broker, from a worker whose files only workers can read
 
-begin worker stint-worker commands --slots 2 --share 127.0.0.1:0 --share-dir "$home/shelf" \
+start_worker commands --slots 2 --share 127.0.0.1:0 --share-dir "$home/shelf" \
     --exec 'stint execute'
 
 #  A small input with a large output: it is noticed when the broker refuses the result
@@ -139,30 +140,28 @@ sort "$home/in" | cmp - "$home/input" || fail 'the input of the large result is 
 
 #  A large input: its output is a file from the beginning. The worker is lost with this file before
 #  it is fetched.
-left=$(find "$home/shelf" -name 'stint-*')
-[ -z "$left" ] || fail "something is left: $left"
-worker=$last
-head -c 16M /dev/urandom | base64 > "$home/in"
+await 'the temporary files are deleted' has_no_runs "$home/shelf"
+"$PYTHON" -c "import random, sys; sys.stdout.buffer.write(random.Random($seed).randbytes(16 << 20))" |
+    base64 > "$home/in"
 stint mapreduce --quiet --partitions 1 --key 0 --reduce "echo >> '$home/reduces'
     until [ -e '$home/go' ]; do sleep 0.1; done; cat" "$home/in" > "$home/out" &
 run=$!
 alive[$run]=1
-await 'the second step runs' test -e "$home/reduces"
+await_from "$run" 'the second step runs' test -e "$home/reduces"
 kill -STOP "$run"
 touch "$home/go"
 await 'the second step ends' status_is running 0
 murder "$worker"
-begin worker stint-worker commands --slots 2 --share 127.0.0.1:0 --share-dir "$home/shelf2" \
+await 'the broker gives the killed worker no more tasks' status_is workers 0
+start_worker commands --slots 2 --share 127.0.0.1:0 --share-dir "$home/shelf2" \
     --exec 'stint execute'
-worker=$last
 kill -CONT "$run"
 end "$run"
 [ "$code" = 0 ] || fail "a lost result ends the run: $code"
 sort "$home/in" | cmp - "$home/out" || fail 'the result of a large input is wrong'
 [ "$(wc -l < "$home/reduces")" -ge 2 ] || fail 'the result was not lost'
 [ "$(status failed)" = 1 ] || fail 'a task has failed, although its input is large'
-left=$(find "$home/shelf2" -name 'stint-*')
-[ -z "$left" ] || fail "something is left: $left"
+await 'the temporary files are deleted' has_no_runs "$home/shelf2"
 
 #  Ctrl-C while the result is fetched: the message tells what has become of the tasks, and how to go
 #  on. A paused group keeps the fetch waiting: interrupt ARGUMENT...
@@ -172,13 +171,13 @@ interrupt ()
     begin run stint mapreduce --partitions 1 --key 0 --reduce "echo >> '$home/reduces'
         until [ -e '$home/go' ]; do sleep 0.1; done; cat" "$@" "$home/in"
     run=$last
-    await 'the second step runs' test -e "$home/reduces"
+    await_from "$run" 'the second step runs' test -e "$home/reduces"
     stint group pause commands > /dev/null || fail 'the group cannot be paused'
     touch "$home/go"
-    await 'a task that fetches the result waits' status_is ready 1
+    await_from "$run" 'a task that fetches the result waits' status_is ready 1
     : > "$home/run.log"
     kill -INT "$run"
-    await 'the command says what it has done' grep -q stint: "$home/run.log"
+    await_from "$run" 'the command says what it has done' grep -q 'cancelled\|continue' "$home/run.log"
     stint group resume commands > /dev/null || fail 'the group cannot be resumed'
     end "$run"
     [ "$code" = 130 ] || fail "Ctrl-C ends the run with $code"
@@ -214,7 +213,8 @@ stint mapreduce --map 'if grep 121; then echo no piece >&2; exit 64; fi' "$home/
 grep -q "map failed: $(grep -lx 121 "$home"/small/*) (exit code 64" "$home/talk" ||
     fail "the failing file is not named: $(cat "$home/talk")"
 ! grep -q older "$home/talk" || fail "an error of the program is taken for that of an older worker"
-murder "$worker"
+kill "$worker"
+end "$worker"
 
 #  An older worker refuses such a task: each file then has its own
 cat > "$home/older" << 'end'
@@ -231,7 +231,7 @@ fi
 } | stint execute
 end
 chmod +x "$home/older"
-begin worker stint-worker commands --slots 2 --share 127.0.0.1:0 --share-dir "$home/shelf" \
+start_worker commands --slots 2 --share 127.0.0.1:0 --share-dir "$home/shelf" \
     --exec "$home/older"
 stint mapreduce --count "$home/small" > "$home/out" 2> "$home/talk" || fail "older worker: exit $?"
 sort "$home/out" | cmp - "$home/wanted" || fail 'wrong numbers from an older worker'

@@ -5,21 +5,23 @@
 #    STINT_BIN    directory of the programs                 (.build/release)
 #
 #  Tier: system
+#  Needs: curl mount
 
 # tests/e2e/scene.sh assigns variables that are used here; programs of steps expand their own ones.
 # shellcheck disable=SC2154,SC2016
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_mapreduce_out stint-data
+. tests/e2e/patient.sh
 root=$home/root
 export TMPDIR=$home/tmp HOME=$home STINT_REMOTE_TRIES=3 AWS_EC2_METADATA_DISABLED=true no_proxy=127.0.0.1
 export AWS_ACCESS_KEY_ID=AK AWS_SECRET_ACCESS_KEY=SK AWS_REGION=here HADOOP_USER_NAME=ann
 unset AWS_PROFILE AWS_SESSION_TOKEN AWS_ENDPOINT_URL_S3 HADOOP_TOKEN
 mkdir -p "$TMPDIR" "$root/data/orders" "$root/data/text"
 tab=$'\t'
-begin server "$PYTHON" tests/e2e/remote_server.py "$root" --key AK:SK --user ann
+begin_watched server "$PYTHON" tests/e2e/remote_server.py "$root" --key AK:SK --user ann
 await 'the server starts' grep -qs web= "$home/server.log"
-read -r _ s3 hdfs _ < "$home/server.log"
+read -r web s3 hdfs _ < "$home/server.log"
 export AWS_ENDPOINT_URL=${s3#s3=}
 hdfs=${hdfs#hdfs=}
 seq 20 | tee "$root/data/many" > "$home/many"
@@ -31,13 +33,14 @@ run ()
 {
     local wanted=$1 text=$2 code
     shift 2
-    timeout 60 stint mapreduce "$@" > "$home/out" 2> "$home/talk"
+    timeout "$TEST_TIMEOUT" stint mapreduce "$@" > "$home/out" 2> "$home/talk"
     code=$?
     [ $code = "$wanted" ] || fail "mapreduce $*: exit $code, not $wanted: $(cat "$home/talk")"
     [[ $(cat "$home/talk") = *"$text"* ]] || fail "mapreduce $*: no \"$text\": $(cat "$home/talk")"
 }
 
 has_run () { [ -n "$(find "$home/shelf" -path '*/stint-batch-*/m*')" ]; }
+is_empty () { [ -z "$(ls "$1")" ]; }
 has_no_run () { [ -z "$(find "$home/shelf" -name 'stint-batch-*')" ]; }
 
 #  Runs the commands that the last message advises: follow WORDS
@@ -62,7 +65,7 @@ for place in "$home/result" s3://data/result "$hdfs/data/hdfs"; do
     none "results in $place were refused"
     stint -q mapreduce --local --key 0 "$place/" | sort -n | cmp - "$home/many" || fail "wrong: $place"
 done
-for place in /proc/none s3://none/result http://127.0.0.1:1/x; do
+for place in /proc/none s3://none/result "${web#web=}/x"; do
     run 74 "--out $place: this machine cannot write there" --local --map "$map" --out "$place" "$home/few"
     none "it was found that nothing can be written to $place"
 done
@@ -71,6 +74,8 @@ if mkdir "$home/disk" && mount -t tmpfs -o size=64k stint "$home/disk" 2> /dev/n
     head -c 1M /dev/zero > "$home/disk/others" 2> /dev/null
     run 74 'No space left' --local --map "$map" --out "$home/disk/result" "$home/few"
     none 'the full disk was noticed'
+else
+    skip_check 'a full disk needs the right to mount a tmpfs'
 fi
 
 #  A place in the input would be read by the next run
@@ -90,11 +95,9 @@ none 'the options were checked'
 #  ---------------------------------------------------------------------------------
 #  Runs that are repeated, on a worker
 
-begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER"
-broker=$last
-await 'the broker answers' answers
+start_broker
 mkdir -m 755 "$home/shelf"
-begin worker stint-worker commands --slots 2 --share 127.0.0.1:0 --share-dir "$home/shelf" \
+start_worker commands --slots 2 --share 127.0.0.1:0 --share-dir "$home/shelf" \
     --exec 'stint execute'
 run 74 '--out /proc/none: a worker cannot write there' --map "$map" --out /proc/none "$home/few"
 none 'the worker had tried to write'
@@ -124,6 +127,7 @@ run 65 'batch commands/kept has ended, but a part of its results was deleted' "$
 mv "$home/part-00001" "$mine"
 
 #  The temporary files are for this user, and for workers that know their address
+await 'the files of earlier runs are deleted' is_empty "$home/shelf"
 run 0 '' --reduce "stat -c %a '$home'/shelf/stint-* '$home/shelf/.secret'" "$home/few"
 [ "$(tr '\n' ' ' < "$home/out")" = '700 600 ' ] || fail "others can read them: $(cat "$home/out")"
 url=$(stint run sh -c 'echo "$STINT_SHARE_URL"')
@@ -181,9 +185,10 @@ twice=(stint mapreduce --batch twice --partitions 1 --key 0 "$home/many" --map
     "echo >> '$home/twice'; until [ -e '$home/go' ]; do sleep 0.1; done; cat")
 begin first "${twice[@]}"
 first=$last
-await 'the first command runs' test -s "$home/twice"
+await_from "$first" 'the first command runs' test -s "$home/twice"
 begin second "${twice[@]}"
 await 'the second one continues' grep -qs 'batch commands/twice continues' "$home/second.log"
+await_from "$last" 'it has taken over the step' awk 'END { exit NR < 2 }' "$home/twice"
 touch "$home/go"
 end "$last"
 [ "$code" = 0 ] || fail "the second command ends with $code"
@@ -207,12 +212,13 @@ seq 300 399 > "$home/old"
 run 65 'its input has changed' --batch swap "${swap[@]}"
 
 #  The advice about wrong workers and missing input helps
-stint-worker others --exec cat 2> "$home/others.log" & alive[$!]=1
+start_worker others --exec cat
 run 65 'the workers of group "others" do not run commands' --group others "$home/few"
 advice=$(sed -n 's/^ *start a worker for commands: //p' "$home/talk")
 [ "$advice" = "stint-worker others --exec 'stint execute'" ] || fail "no advice: $(cat "$home/talk")"
-murder "$!"
-eval "begin others $advice"
+kill "$worker"
+end "$worker"
+eval "begin_watched others $advice"
 others=$last
 run 1 'there is no place for the output of --map' --group others "$home/few"
 grep -q 'name a folder that all workers see: --shuffle DIR' "$home/talk" || fail "$(cat "$home/talk")"
@@ -226,7 +232,14 @@ run 1 'it was removed after this command had listed the input' --local -j 1 "${r
 begin paused stint mapreduce --split 20 --map "read -r first; [ \"\$first\" -lt 5 ] || exec sleep 1000" \
     "$home/many"
 paused=$last
-await 'a step has ended' has_run
+#  The command learns the address of the files from a result, and passes it on to its guard
+knows_address ()
+{
+    local guard
+    guard=$(pgrep -P "$paused") && [ "$(sed -n 's/^rchar: //p' "/proc/$guard/io")" -gt ${#url} ]
+}
+await_from "$paused" 'a step has ended' has_run
+await_from "$paused" 'the command has its result' knows_address
 stint group pause commands > /dev/null || fail 'the group cannot be paused'
 kill -INT "$paused"
 end "$paused"
@@ -237,16 +250,15 @@ stint group resume commands > /dev/null || fail 'the group cannot be resumed'
 await 'the files are deleted' has_no_run
 
 #  After Ctrl-C without a broker, nothing is cancelled yet; the advice does it when the broker is back
-begin left stint mapreduce --timeout 1s --map "touch '$home/left'; exec sleep 1000" "$home/many"
+begin left stint mapreduce --timeout 3s --map "touch '$home/left'; exec sleep 1000" "$home/many"
 left=$last
-await 'a step runs' test -e "$home/left"
+await_from "$left" 'a step runs' test -e "$home/left"
 murder "$broker"
 kill -INT "$left"
 end "$left"
 cp "$home/left.log" "$home/talk"
 grep -q 'the broker has not cancelled the tasks' "$home/talk" || fail "what was cancelled? $(cat "$home/talk")"
-begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER"
-await 'the broker is back' answers
+start_broker
 follow 'cancel them'
 await 'the task is cancelled' status_is running 0
 
@@ -262,7 +274,7 @@ found=$(env LC_ALL=en_US.UTF-8 stint -q mapreduce --local --reduce 'echo $LC_COL
 printf 'a\t1\t70\na\t2\t80\n' > "$home/fields"
 run 0 '' --local --sum "$home/fields"
 [ "$(cat "$home/out")" = "a${tab}150" ] || fail "the sum is $(cat "$home/out")"
-stint help mapreduce | grep -q 'add up the last field' || fail 'the help names another field'
+says 'add up the last field' stint help mapreduce || fail 'the help names another field'
 
 #  It knows the file of its piece, as an index of words by file needs it; the other programs have none
 mkdir "$home/texts"

@@ -3,6 +3,7 @@
 #  the pieces with the whole. SPDX-License-Identifier: MPL-2.0
 #
 #  Tier: system
+#  Needs: bzip2 tabix xz-utils zstd
 
 set -uo pipefail
 . tests/e2e/scene.sh e2e_pieces stint-data
@@ -63,7 +64,6 @@ check text text 5 50 --split $size --records bytes
 pack ()
 {
     local least=$1 most=$2 file=$3
-    command -v "$4" > /dev/null || { echo "$scene: skipped: there is no $4"; return; }
     "${@:4}" < text > "$file" || fail "$4"
     check "$file" text "$least" "$most" --split "$size"
 }
@@ -73,14 +73,11 @@ pack 3 50 text.bz2 bzip2 -1 -c
 pack 3 50 text.xz xz -0 --block-size=200KiB -c
 pack 1 1 text.xz xz -0 -c
 pack 1 1 text.zst zstd -q -1 -c
-if [ -e text.zst ]; then
-    split -n 9 text part- && zstd -q part-?? && cat part-??.zst > parts.zst
-    check parts.zst text 3 50 --split $size
-fi
+split -n 9 text part- && zstd -q part-?? && cat part-??.zst > parts.zst
+check parts.zst text 3 50 --split $size
 
 #  Damaged and short files are errors that say where, and no task is tried again for them.
 for file in text.gz text.bgz text.bz2 text.xz text.zst; do
-    [ -e "$file" ] || continue
     head -c 300000 "$file" > short
     stint-data read "0+* lines $home/short" > together 2> error.log
     expect $? 65 'cut short' "$file, cut short"
@@ -178,6 +175,7 @@ refused 65 'has changed since it was split' read "${versions[1]}"
 unset STINT_PIECE_VERSIONS
 
 #  A file that is overwritten while it is read is an error, not a mixture
+touch -d yesterday text  # two writes within a tick of the kernel have the same time
 stint-data read "0+* lines $home/text" 2> error.log |
     { head -c 1 > together; printf x | dd of=text conv=notrunc status=none; cat > together; }
 expect "${PIPESTATUS[0]}" 75 'has changed while it was read' 'an overwritten file'

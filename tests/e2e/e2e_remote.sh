@@ -6,6 +6,7 @@
 #    SEED         repeats the choices of an earlier run
 #
 #  Tier: system
+#  Needs: curl openssl
 
 # tests/e2e/scene.sh assigns variables that are used here.
 # shellcheck disable=SC2154
@@ -13,7 +14,7 @@ set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_remote stint-data
 root=$home/root
-export HOME=$home STINT_REMOTE_TRIES=10 STINT_REMOTE_STALL=10s
+export HOME=$home STINT_REMOTE_TRIES=10 STINT_REMOTE_STALL=${TEST_TIMEOUT}s
 export AWS_ACCESS_KEY_ID=AK AWS_SECRET_ACCESS_KEY=SK/with+signs AWS_SESSION_TOKEN=TOKEN=
 export HADOOP_USER_NAME=ann
 unset AWS_PROFILE AWS_DEFAULT_PROFILE AWS_REGION AWS_DEFAULT_REGION AWS_ENDPOINT_URL_S3 AWS_CA_BUNDLE
@@ -24,7 +25,7 @@ seq "$seed" $((seed + 400000)) > "$root/b/numbers"
 echo strange > "$root/b/deep/a b+c%20ü&=?#"
 : > "$root/b/empty"
 echo secret > "$root/private/file"
-begin server "$PYTHON" tests/e2e/remote_server.py "$root" --key AK:SK/with+signs \
+begin_watched server "$PYTHON" tests/e2e/remote_server.py "$root" --key AK:SK/with+signs \
     --session TOKEN= --login ann:hush --user ann --delegation TICKET --page 2 --block 1000000
 await 'the server starts' grep -qs web= "$home/server.log"
 read -r web s3 hdfs _ < "$home/server.log"
@@ -75,15 +76,17 @@ count ()
 #  No kind of failure changes what is read: ordeal SERVICE LOCATION
 ordeal ()
 {
-    local kind
-    local -x STINT_REMOTE_STALL=300ms
+    local kind limit
+    RANDOM=$((seed + ${#1}))  # bash gives a subshell a random seed
     same "$2" 0 "$size"
     [ "$(stint-data read "0+* bytes ${2%/*}/empty" | wc -c)" -eq 0 ] || fail "$2: empty"
     for kind in cut stall short drop 500 503; do
         chance 1000000
         fault "$1" $kind times=$((1 + drawn % 2)) after=$drawn
-        chance "$size"
-        same "$2" "$drawn" $((size - drawn))
+        chance $((size - 2000000))  # the piece is long enough for both faults
+        limit=$STINT_REMOTE_STALL
+        [ $kind != stall ] || limit=300ms
+        STINT_REMOTE_STALL=$limit same "$2" "$drawn" $((size - drawn))
     done
 }
 ordeal web "$web/b/numbers" & first=$!
@@ -187,7 +190,7 @@ AWS_REGION=eu-north-1 same s3://b/numbers 3 33
 #  Redirects end, and lead only to web servers.
 fault web loop times=20
 refused 66 'redirects more than 10 times' stint-data read "0+* bytes $web/b/numbers"
-fault web "to" times=1 "to=file:///etc/hostname"
+fault web "to" times=1 "to=file://$root/private/file"
 refused 66 'something else than http' stint-data read "0+* bytes $web/b/numbers"
 
 #  They do not lead a worker out of its roots. No message contains a signature.
@@ -216,15 +219,21 @@ refused 66 'more than 64 MiB: save it first' stint-data read "0+9 bytes $web/b/s
 fault web early times=2
 same "$web/b/numbers" 1000 2000000
 
-#  A slow reader is no stall of the server.
-STINT_REMOTE_STALL=1s stint-data read "0+* bytes $web/b/sparse" | { nap 1200; cmp - "$root/b/sparse"; } || fail 'slow reader'
-[ "$(count_log server 'GET /b/sparse 206')" -eq 2 ] || fail 'a slow reader has lost the connection'
+#  A slow reader is no stall of the server. It runs beside the following checks.
+read_slowly ()
+{
+    STINT_REMOTE_STALL=5s stint-data read "0+* bytes $web/b/sparse" |
+        { head -c 1; touch "$home/reads"; nap 5500; cat; } | cmp - "$root/b/sparse"
+}
+begin slow read_slowly
+slow=$last
+await_from "$slow" 'the slow reader has begun' test -e "$home/reads"
 
 #  Certificates are checked, and nothing leads from https to http.
 openssl req -x509 -newkey rsa:2048 -nodes -days 2 -subj /CN=test -addext subjectAltName=IP:127.0.0.1 \
     -keyout "$home/key.pem" -out "$home/certificate.pem" 2> "$home/said" || fail "$(cat "$home/said")"
 cat "$home/key.pem" "$home/certificate.pem" > "$home/tls.pem"
-begin tls "$PYTHON" tests/e2e/remote_server.py "$root" --tls "$home/tls.pem" --gateway
+begin_watched tls "$PYTHON" tests/e2e/remote_server.py "$root" --tls "$home/tls.pem" --gateway
 await 'the server with TLS starts' grep -qs web= "$home/tls.log"
 read -r safe safe_s3 safe_hdfs _ < "$home/tls.log"
 safe=${safe#web=} safe_s3=${safe_s3#s3=} safe_hdfs=${safe_hdfs#hdfs=}
@@ -250,7 +259,7 @@ refused 66 'certificate' stint-data read "0+* bytes $safe/b/numbers"
     fault web 403 match=127.0.0.1:
     refused 66 'the proxy does not connect .*403.*see https_proxy' stint-data read "0+9 bytes $safe/b/numbers"
     http_proxy=$web same "$web/b/numbers" 500 2000
-    https_proxy=http://127.0.0.1:1 no_proxy=127.0.0.1 same "$safe/b/numbers" 500 2000
+    https_proxy=http://${hdfs#*//} no_proxy=127.0.0.1 same "$safe/b/numbers" 500 2000
     unset CURL_CA_BUNDLE
     AWS_CA_BUNDLE=$home/certificate.pem same s3://b/numbers 500 2000
 ) || exit
@@ -261,7 +270,7 @@ for target in "s3://b/new/a b+c%20ü" "$hdfs/b/new/a b+ü" "$root/b/new/x"; do
     file=${target##*/}
     for source in "$root/b/numbers" "$home/large"; do
         case $target in s3*) fault s3 503 ;; webhdfs*) fault data drop ;; esac
-        STINT_REMOTE_STALL=10s stint-data put "$source" "$target" || fail "put $source $target"
+        stint-data put "$source" "$target" || fail "put $source $target"
         cmp "$source" "$root/b/new/$file" || fail "$target: the content is wrong"
         [[ $target != s3* ]] || curl -sI "$web/b/new/a%20b+c%2520%C3%BC" > "$home/got"
         [[ $target != s3* ]] || grep -q '^Content-Type: application/octet-stream' "$home/got" ||
@@ -276,13 +285,13 @@ refused 66 'this is a directory' stint-data put "$home/large" "$hdfs/b/new"
 
 #  Two uploads for the same file leave each other alone.
 fault s3 stall match=partNumber=2
-STINT_REMOTE_STALL=1m begin put stint-data put "$home/large" s3://b/new/x
+STINT_REMOTE_STALL=1h begin put stint-data put "$home/large" s3://b/new/x
 stalls ()
 {
     compgen -G "$root/.uploads/*/1" > "$home/got" &&
         [ -n "$(find "$root/.uploads" -maxdepth 1 -type f)" ]
 }
-await 'the second part arrives' stalls
+await_from "$last" 'the second part arrives' stalls
 stint-data put "$home/large" s3://b/new/x || fail 'a second upload fails'
 [ -e "$(cat "$home/got")" ] || fail 'an upload has aborted another one'
 
@@ -292,6 +301,12 @@ murder "$last"
 touch -d '25 hours ago' "$root"/.uploads/*/key
 fault s3 403 match=partNumber=2
 refused 66 'Injected' stint-data put "$home/large" s3://b/new/x
-[ -z "$(ls -A "$root/.uploads")" ] || fail 'parts are left'
+#  The server deletes its file for the stalled part when it notices the kill
+has_no_parts () { [ -z "$(ls -A "$root/.uploads")" ]; }
+await 'no parts are left' has_no_parts
+
+end "$slow"
+[ "$code" = 0 ] || fail 'slow reader'
+[ "$(count_log server 'GET /b/sparse 206')" -eq 2 ] || fail 'a slow reader has lost the connection'
 
 echo "18 failures of 3 kinds of servers, no wrong byte; SEED=$seed; $SECONDS s"

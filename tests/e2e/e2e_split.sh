@@ -6,10 +6,12 @@
 #    SEED         repeats the lines of the files
 #
 #  Tier: system
+#  Needs: bzip2
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_split stint-data
+. tests/e2e/patient.sh
 data=$home/data
 mkdir "$data" "$home/database" "$data/many"
 
@@ -47,8 +49,8 @@ awk 'BEGIN {
 }' > "$data/rows.csv"
 tr '\n' '\0' < "$data/lines" > "$data/nulls"
 gzip -k "$data/lines"
-packed=(lines.gz)
-! command -v bzip2 > "$home/bzip2" || { bzip2 -k "$data/lines" && packed+=(lines.bz2); }
+bzip2 -k "$data/lines"
+packed=(lines.gz lines.bz2)
 head -n 3000 "$data/lines" > "$data/many/a"
 tail -n +3001 "$data/lines" > "$data/many/b"
 echo no > "$data/many/_SUCCESS"
@@ -56,15 +58,14 @@ echo secret > "$home/database/secret"
 ln -s ../database/secret "$data/link"
 size=$(wc -c < "$data/lines")
 
-begin broker stint-broker --ephemeral --listen "$STINT_BROKER" --heartbeat 250ms
-await 'the broker answers' answers
-begin worker stint-worker count --slots 2 --data "$data" -- wc -lc
-begin worker stint-worker cat --slots 2 --data "$data" --exec cat
+start_broker --ephemeral
+start_worker count --slots 2 --data "$data" -- wc -lc
+start_worker cat --slots 2 --data "$data" --exec cat
 #  The program expands its own variables.
 #  shellcheck disable=SC2016
-begin worker stint-worker one --slots 2 --data "$data" --memory-limit 1G --dir tmp -- \
+start_worker one --slots 2 --data "$data" --memory-limit 1G --dir tmp -- \
     sh -c 'echo "$1 $(head -n 1 | wc -l) $(ls | wc -l)"' one '{/}'
-begin worker stint-worker plain --exec cat
+start_worker plain --exec cat
 
 #  The pieces together are the whole, in order.
 for file in lines "${packed[@]}" many; do
@@ -103,10 +104,10 @@ same 'sizes of pieces' "$(tr '\n' ' ' < "$home/pieces")" '0+59768832 59768832+65
 stint batch cancel "$run" > "$home/out" 2>&1
 
 #  A worker lists files that only the workers see, at a server or not.
-begin server "$PYTHON" tests/e2e/remote_server.py "$data"
-await 'the server is ready' grep -q web= "$home/server.log"
+begin_watched server "$PYTHON" tests/e2e/remote_server.py "$data"
+await 'the server is ready' grep -qs web= "$home/server.log"
 read -r web _ < "$home/server.log"
-begin worker stint-worker web --slots 2 --data "${web#web=}/lines" --exec cat
+start_worker web --slots 2 --data "${web#web=}/lines" --exec cat
 same 'a URL' "$(stint map web --split 400k "${web#web=}/lines" | cksum)" "$(cksum < "$data/lines")"
 same 'files that only workers see' "$(stint map cat --at-worker --split 400k "$data/many" | cksum)" \
     "$(cksum < "$data/lines")"
@@ -114,21 +115,26 @@ fails 65 'not under a --data ROOT' stint map web --split 1M "${web#web=}/many/a"
 fails 65 'not under a --data ROOT' stint map cat --at-worker --split 1M "$home/database"
 
 #  A worker that is killed loses no piece, and a repeated command runs no piece again.
-begin slow stint-worker slow --slots 2 --data "$data" --exec 'echo >> '"$home/runs; nap=\$(cat | wc -l); [ -e $home/go ] || sleep 60; echo \$nap"
+#  Only this broker has short heartbeats.
+usual=$STINT_BROKER STINT_BROKER=ipc://$home/broker.2
+start_broker 2 --ephemeral --heartbeat 250ms --liveness 8
+begin_watched slow stint-worker slow --slots 2 --data "$data" \
+    --exec "cat > $home/hold; while [ -e $home/hold ] && [ ! -e $home/go ]; do sleep 0.1; done"
 slow=$last
 stint map slow --batch all --split 400k "$data/lines" > "$home/out" 2> "$home/map.log" &
 map=$!
 alive[$map]=1
-await 'programs run' test -s "$home/runs"
+await_from "$map" 'programs run' test -e "$home/hold"
 murder "$slow"
 touch "$home/go"
-begin slow stint-worker slow --slots 2 --data "$data" --exec "echo >> $home/runs; wc -l"
+begin_watched slow stint-worker slow --slots 2 --data "$data" --exec "echo >> $home/runs; wc -l"
 end "$map"
 same 'exit code after a killed worker' "$code" 0
 same 'after a killed worker' "$(sum < "$home/out")" 20000
 runs=$(wc -l < "$home/runs")
 same 'repeated' "$(stint -q map slow --batch all --split 400k "$data/lines" | sum)" 20000
 same 'programs of the repeated map' "$(wc -l < "$home/runs")" "$runs"
+STINT_BROKER=$usual
 
 #  Errors: files that changed, and wrong options.
 cp "$data/lines" "$data/short"
@@ -137,7 +143,8 @@ stint map cat --split 300k --detach --batch short "$data/short" > /dev/null || f
 truncate -s 1000 "$data/short"
 stint group resume cat > /dev/null
 stint batch wait cat/short > /dev/null 2>&1
-stint ls cat --batch short --state dead | grep -q . || fail 'a file that has shrunk gives no error'
+says '"state":"dead"' stint --json ls cat --batch short --state dead ||
+    fail 'a file that has shrunk gives no error'
 
 #  A file that is replaced between two pieces is an error, not a mixture of both.
 seq 100000 > "$data/two"
@@ -151,7 +158,7 @@ fails 65 'as in: stint map --local --split 64M' stint map --local --split 64M "$
 #  A worker gives its programs no other file, whoever pushes the task.
 steal ()
 {
-    fails 1 "$2" stint push "$3" --wait --timeout 10s --meta stint.piece=read "0+* lines $1"
+    fails 1 "$2" stint push "$3" --wait --meta stint.piece=read "0+* lines $1"
 }
 for path in "$home/database/secret" "$data/link" "$data/../database/secret" \
     "file://$home/database/secret" /proc/self/environ; do
@@ -159,7 +166,7 @@ for path in "$home/database/secret" "$data/link" "$data/../database/secret" \
 done
 steal "$home/database/missing" 'not under a --data ROOT' cat
 steal "$data/missing" 'No such file' cat
-steal "http://127.0.0.1:1$data/lines" 'not under a --data ROOT' cat
+steal "${web#web=}$data/lines" 'not under a --data ROOT' cat
 steal "$data/lines" 'only a stint-worker with --data' plain
 fails 64 '--data is for programs that do one task' \
     stint-worker cat --data "$data" --coproc cat

@@ -110,8 +110,9 @@ class Service(BaseHTTPRequestHandler):
 
     def log_request(self, code='-', size='-'):
         kind = self.headers.get('Authorization', '-').split(' ')[0]
-        print(self.service, self.command, self.path, int(code), self.headers.get('Range', '-'),
-              kind, flush=True)
+        with lock:  # print writes each word separately
+            print(self.service, self.command, self.path, int(code), self.headers.get('Range', '-'),
+                  kind, flush=True)
 
     def skip(self):
         """Reads the rest of the request, so that the connection can be used again."""
