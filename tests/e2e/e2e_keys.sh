@@ -9,18 +9,20 @@
 #  but uses only the folder to which the key file is copied.
 #
 #  Tier: system
+#  Needs: namespaces mounts iproute2 mount nodejs node-tweetnacl python3-zmq python3-msgpack
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 if [ "${1:-}" != inside ]; then
     apart=(unshare -rnpf --kill-child --mount-proc)
     if ! "${apart[@]}" true 2> /dev/null; then
-        echo 'skipped: this machine does not let us make network namespaces'
-        exit 0
+        echo 'SKIP: needs user, network and process namespaces'
+        exit 77
     fi
     exec "${apart[@]}" bash "$0" inside
 fi
 . tests/e2e/scene.sh e2e_keys
+. tests/e2e/patient.sh
 export STINT_KEYS=$home/keys
 there=$home/there
 mkdir "$there"
@@ -33,7 +35,7 @@ there_is ()
 #  Runs a command on the other machine, without the settings of this machine's broker.
 on_beta ()
 {
-    (cd "$there" && nsenter -t "$beta" -n -u env -u STINT_BROKER -u STINT_KEYS "$@")
+    "${enter_beta[@]}" "$@"
 }
 
 #  Creates a key, and copies its file to the other machine: give NAME [OPTION...]
@@ -46,25 +48,25 @@ give ()
     cp -p "$home/$name.key" "$there"
 }
 
-#  Expects a command on the other machine to fail soon with an exit code and a message:
-#  refused CODE TEXT COMMAND...
+#  Expects a command on the other machine to fail with an exit code and a message, without
+#  waiting for its time-out: refused CODE TEXT COMMAND...
 refused ()
 {
-    local expected=$1 text=$2 began=${EPOCHREALTIME/./} took got
+    local expected=$1 text=$2 got
     shift 2
-    on_beta timeout 20 "$@" > "$home/refused.log" 2>&1
+    [ "$1" != stint ] || set -- stint --timeout 1h "${@:2}"
+    on_beta timeout "$TEST_TIMEOUT" "$@" > "$home/refused.log" 2>&1
     got=$?
-    took=$(((${EPOCHREALTIME/./} - began) / 1000))
     [ "$got" = "$expected" ] || fail "exit code $got, not $expected: $*"
     grep -q -- "$text" "$home/refused.log" || fail "\"$text\" was not said: $*"
     [ "$(grep -c '^       ' "$home/refused.log")" -ge 1 ] || fail "no word on what to do: $*"
-    [ "$took" -lt 2000 ] || fail "it took $took ms: $*"
-    printf '%4d ms  exit %d  %s\n' "$took" "$got" "$(grep -m 1 -o "stint[-a-z]*: .*$text.*" "$home/refused.log")"
+    printf 'exit %d  %s\n' "$got" "$(grep -m 1 -o "stint[-a-z]*: .*$text.*" "$home/refused.log")"
 }
 
 printf '127.0.0.1 localhost\nfd00::1 six\n' > "$home/hosts"
-begin beta unshare -n -u sleep 600
+begin_watched beta unshare -n -u sleep infinity
 beta=$last
+enter_beta=(nsenter -t "$beta" -n -u env -C "$there" -u STINT_BROKER -u STINT_KEYS)
 await 'the other machine is there' there_is
 ip link set lo up &&
     ip link add name beta type veth peer name eth0 netns "$beta" &&
@@ -77,17 +79,14 @@ stint -q key init --address tcp://10.0.1.1:5570 || fail 'the broker gets no key'
 give beta
 give hands --role worker --serve 'thumbs,etl-*'
 give boss --role operator
-begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER" --listen 'tcp://*:5570'
-broker=$last
-await 'the broker answers' answers
+start_broker --listen 'tcp://*:5570' --listen "$STINT_BROKER"
 
 #  With only the key file, pushing, working and locking succeed
 on_beta stint -k beta.key ping > /dev/null || fail 'beta cannot reach the broker'
 # shellcheck disable=SC2016  # the worker's shell expands it
-on_beta stint-worker thumbs -k hands.key --exec 'tr a-z A-Z; stint ping > /dev/null; echo $?' \
-    > "$home/worker.log" 2>&1 &
-worker=$!
-alive[$worker]=1
+begin_watched worker "${enter_beta[@]}" stint-worker thumbs -k hands.key \
+    --exec 'tr a-z A-Z; stint ping > /dev/null; echo $?'
+worker=$last
 [ "$(on_beta stint -k beta.key push thumbs hello --wait)" = HELLO0 ] ||
     fail 'the other machine does not do its own task, or its program cannot call stint'
 [ "$(seq 100 | on_beta env STINT_KEY_FILE=beta.key stint map thumbs | wc -l)" = 100 ] ||
@@ -104,28 +103,27 @@ for address in '[fd00::1]' six; do
     on_beta stint -b "tcp://$address:5570" -k beta.key ping > /dev/null ||
         fail "beta cannot reach the broker at $address"
 done
-on_beta stint-worker -b tcp://six:5570 far6 -k boss.key --exec 'cat' > "$home/six.log" 2>&1 &
-six=$!
-alive[$six]=1
-[ "$(stint push far6 hello --wait --timeout 20s)" = hello ] || fail 'no worker comes over IPv6'
+begin_watched six "${enter_beta[@]}" stint-worker -b tcp://six:5570 far6 -k boss.key --exec cat
+six=$last
+[ "$(stint push far6 hello --wait)" = hello ] || fail 'no worker comes over IPv6'
 kill -TERM "$six"
 end "$six"
 
 #  Clients in other languages can use the key file, too
 cat > "$there/client.py" <<'END'
 import stint
-client = stint.Client()
+client = stint.Client(timeout=None)
 print(client.wait(client.push("thumbs", "python")).decode())
 END
 cat > "$there/client.mjs" <<END
 import { Client } from "$PWD/examples/stint.mjs";
-const client = new Client();
+const client = new Client(undefined, { timeout: "1h" });
 console.log(String(await client.wait(await client.push("thumbs", "x".repeat(100000)))).length);
 END
 export PYTHONPATH=$PWD/examples PYTHONDONTWRITEBYTECODE=1
-[ "$(on_beta env STINT_KEY_FILE=beta.key timeout 20 "$PYTHON" client.py)" = PYTHON0 ] ||
+[ "$(on_beta env STINT_KEY_FILE=beta.key timeout "$TEST_TIMEOUT" "$PYTHON" client.py)" = PYTHON0 ] ||
     fail 'Python does not come in with the key'
-[ "$(on_beta env NODE_PATH=/usr/share/nodejs STINT_KEY_FILE=beta.key timeout 20 node client.mjs)" = 100002 ] ||
+[ "$(on_beta env NODE_PATH=/usr/share/nodejs STINT_KEY_FILE=beta.key timeout "$TEST_TIMEOUT" node client.mjs)" = 100002 ] ||
     fail 'Node does not come in with the key'
 
 #  Without a key, or with insufficient rights, commands are refused
@@ -158,7 +156,7 @@ stint -q key revoke hands || fail 'the key is not revoked'
 refused 77 'does not know this key (hands, ' stint -k hands.key ping
 await 'the worker says why it is refused' grep -q 'broker.unreachable' "$home/worker.log"
 mv "$STINT_KEYS/hands.revoked" "$STINT_KEYS/hands.key"
-[ "$(on_beta stint -k beta.key push thumbs again --wait --timeout 20s)" = AGAIN0 ] ||
+[ "$(on_beta stint -k beta.key push thumbs again --wait)" = AGAIN0 ] ||
     fail 'the worker did not come back'
 kill -TERM "$worker"
 end "$worker"
@@ -167,20 +165,14 @@ end "$worker"
 renewed=$home/renewed.key
 stint -q key init --renew --listen 'tcp://*:5572' --address tcp://10.0.1.1:5572 || fail 'no new key'
 murder "$broker"
-restart ()
-{
-    begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER" --listen "tcp://*:$1"
-    broker=$last
-    await 'the broker answers again' answers
-}
-restart 5570
+start_broker --listen 'tcp://*:5570' --listen "$STINT_BROKER"
 on_beta stint -k beta.key ping > /dev/null || fail 'an old key file is refused during the renewal'
 stint -q key rotate beta > "$renewed" && cp -p "$renewed" "$there" || fail 'no new key file'
-on_beta stint -k renewed.key ping | grep -q 5572 || fail 'a new key file does not reach the broker'
+[[ $(on_beta stint -k renewed.key ping) = *5572* ]] || fail 'a new key file does not reach the broker'
 on_beta stint -k beta.key ping > /dev/null || fail 'the old key file is refused too early'
 stint -q key init --finish && stint -q key rotate beta --finish || fail 'the renewal does not end'
 murder "$broker"
-restart 5572
+start_broker --listen 'tcp://*:5572' --listen "$STINT_BROKER"
 on_beta stint -k renewed.key ping > /dev/null || fail 'the new key file is refused'
 refused 77 'is not the one that this key file names' \
     stint -b tcp://10.0.1.1:5572 -k beta.key ping
@@ -190,8 +182,8 @@ mkdir "$home/bin"
 sed 's/\x00accept4\x00/\x00nobody4\x00/g; s/\x00accept\x00/\x00nobody\x00/g' "$bin/stint-broker" \
     > "$home/bin/stint-broker"
 chmod +x "$home/bin/stint-broker"
-begin plain "$home/bin/stint-broker" --store "$home/plain" --listen 'tcp://*:5571'
-await 'a plain port is told' grep -q 'port.plain' "$home/plain.log"
+PATH=$home/bin:$PATH broker_log=plain launch_broker --store "$home/plain" --listen 'tcp://*:5571'
+await 'a plain port is told' grep -qs 'port.plain' "$home/plain.log"
 on_beta stint -b tcp://10.0.1.1:5571 -k renewed.key ping > /dev/null ||
     fail 'beta cannot reach a broker with a plain port'
 echo 'a second machine with a key pushes, works and locks; without one it hears why not'

@@ -9,6 +9,7 @@
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_leave
+. tests/e2e/patient.sh
 most=0
 
 #  The test program starts several processes that ignore SIGTERM and keep the program's
@@ -67,10 +68,10 @@ are_gone ()
     [ "$found" -eq 0 ] && [ -z "$children" ]
 }
 
-start_worker ()
+#  Starts a worker whose programs list_left finds: start_marked GROUP OPTION...
+start_marked ()
 {
-    begin worker stint-worker "$1" --name "$home" --grace 300ms "${@:2}"
-    worker=$last
+    start_worker "$1" --name "$home" --grace 300ms "${@:2}"
 }
 
 #  Expects a task to fail with the given message, and to leave no process: fails WORDS
@@ -86,9 +87,8 @@ fails ()
     echo "ok: $words: nothing is left"
 }
 
-begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER"
-await 'the broker answers' answers
-start_worker stay --memory-limit 200M -- "$home/stay" '{}'
+start_broker
+start_marked stay --memory-limit 200M -- "$home/stay" '{}'
 
 task=$(stint push stay cancelled) || fail 'push'
 await 'all of the program is there' are_there
@@ -119,7 +119,7 @@ have_gone ()
     for process in "$@"; do has_ended "${process//[!0-9]/}" || return 1; done
 }
 
-start_worker killed --min 1 --max 1 -- "$home/stay" '{}'
+start_marked killed --min 1 --max 1 -- "$home/stay" '{}'
 task=$(stint push killed worker) || fail 'push'
 await 'all of the program is there' are_there
 mapfile -t left < <(list_left)
@@ -134,8 +134,7 @@ echo 'ok: its worker is killed: nothing is left'
 #  Systemd and containers send SIGTERM to all processes at once, in any order.
 is_free ()
 {
-    [ "$(stint --json show "$task" | number failures)" = 0 ] &&
-        stint --json show "$task" | grep -q '"state":"ready"'
+    says '"state":"ready"' stint --json show "$task" && [ "$(number failures < "$home/said")" = 0 ]
 }
 
 has_program ()
@@ -147,11 +146,12 @@ has_program ()
 
 task=$(stint push together x) || fail 'push'
 for first in program worker; do
-    start_worker together --exec 'exec sleep 1000'
+    start_marked together --exec 'exec sleep 1000'
     await 'the program is there' has_program
     if [ $first = program ]; then
         kill -TERM "$program"
-        nap 100
+        #  Starts no process: the worker waits only a second for its own signal
+        await 'the worker has reaped the program' test ! -e "/proc/$program"
         kill -TERM "$worker"
     else
         kill -TERM "$worker" "$program"

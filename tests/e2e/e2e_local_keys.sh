@@ -5,10 +5,12 @@
 #    STINT_BIN    directory of the programs               (.build/release)
 #
 #  Tier: system
+#  Needs: curl nodejs node-tweetnacl python3-zmq python3-msgpack
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_local_keys stint-door stint-web
+. tests/e2e/patient.sh
 export STINT_KEYS=$home/keys PYTHONDONTWRITEBYTECODE=1
 unset STINT_KEY_FILE
 mkdir "$home/clients"
@@ -18,7 +20,7 @@ must ()
 {
     local wanted=$1 pattern=$2
     shift 2
-    says "$pattern" timeout 20 "$@" || fail "$*: no \"$pattern\" in: $(cat "$home/said")"
+    says "$pattern" timeout "$TEST_TIMEOUT" "$@" || fail "$*: no \"$pattern\" in: $(cat "$home/said")"
     [ "$code" -eq "$wanted" ] || fail "$*: exit code $code instead of $wanted"
 }
 
@@ -26,8 +28,7 @@ must ()
 logs () { grep -qs -- "$1" "$home/door.log"; }
 
 #  The broker starts without keys, and notices the first ones
-begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER"
-await 'the broker answers' answers
+start_broker
 stint -q key init || fail 'key init'
 cd "$home/clients" || exit
 stint -q key new eye --role viewer -o eye.key || fail 'key new eye'
@@ -46,13 +47,13 @@ cat > push.py << 'END'
 import sys
 import stint
 try:
-    print(stint.Client(key_file=sys.argv[1]).push("mail", "hello"))
+    print(stint.Client(key_file=sys.argv[1], timeout=None).push("mail", "hello"))
 except stint.Refused as error:
     sys.exit(str(error))
 END
 cat > push.mjs << END
 import { Client } from "$OLDPWD/client/node/stint.mjs";
-const client = new Client(undefined, { keyFile: process.argv[2] });
+const client = new Client(undefined, { keyFile: process.argv[2], timeout: "1h" });
 console.log(await client.push("mail", "hello"));
 await client.close();
 END
@@ -63,17 +64,19 @@ must 0 '' node push.mjs ann.key
 must 1 'may not push' node push.mjs eye.key
 
 #  Programs that hand on their rights
-begin door stint-door -k ann.key --listen "ipc://$home/door.sock" --listen-pirates none
+begin_watched door stint-door -k ann.key --listen "ipc://$home/door.sock" --listen-pirates none
 await 'the door finds the broker' logs broker.found
 "$PYTHON" "$OLDPWD/tests/e2e/door_peers.py" "ipc://$home/door.sock" leave other 1
 await 'the door may not push' logs 'may not push'
 
 take_ports
-begin web stint-web -k eye.key --token-file "$home/token" -l "127.0.0.1:$port"
+begin_watched web stint-web -k eye.key --token-file "$home/token" -l "127.0.0.1:$port"
 await 'the page answers' curl -fs -o /dev/null "http://127.0.0.1:$port/"
 curl -s -H 'X-Stint: 1' -H 'Content-Type: application/json' -d '{"do": "pause", "group": "mail"}' \
     "http://127.0.0.1:$port/api/do" > "$home/said"
-stint status --json | grep -q '"paused":1' && fail "a viewer's page pauses: $(cat "$home/said")"
+grep -q 'may not do that' "$home/said" || fail "a viewer's page answers: $(cat "$home/said")"
+must 0 '"paused":0' stint status --json
+! grep -q '"paused":1' "$home/said" || fail "a viewer's page pauses: $(cat "$home/said")"
 
 #  A revoked key, and one of another broker
 stint -q key revoke ann || fail 'key revoke'

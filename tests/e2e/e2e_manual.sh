@@ -5,19 +5,20 @@
 #    STINT_BIN    directory of the programs and the library  (.build/release)
 #
 #  Tier: system
+#  Needs: mandoc man-db
 
 # tests/e2e/scene.sh assigns variables that are used here.
 # shellcheck disable=SC2154
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_manual libstint.so
-prefix=$home/prefix
+prefix="$home/my prefix"
 export MANPATH=$prefix/share/man
 
 run_make ()
 {
-    env -u MAKEFLAGS -u MAKELEVEL make -s "$1" B="$bin" PREFIX="$prefix" LDCONFIG=: \
-        > "$home/make.log" 2>&1 || fail "make $1"
+    env -u MAKEFLAGS -u MAKELEVEL make -s "$1" B="$(realpath --relative-to=. "$bin")" \
+        PREFIX="$prefix" LDCONFIG=: PACKAGES= > "$home/make.log" 2>&1 || fail "make $1"
 }
 
 words ()

@@ -14,17 +14,12 @@
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_memory crash_fill crash_worker
+. tests/e2e/patient.sh
 TASKS=100000 BUDGET=16
 if [ "${FULL:-0}" = 1 ]; then TASKS=1000000 BUDGET=256; fi
 limit=$((BUDGET * 1024 + TASKS * 128 / 1024 + 64 * 1024))
-broker='' most=0
-
-start_broker ()
-{
-    begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER" \
-        --memory "${BUDGET}M"
-    broker=$last
-}
+broker_options+=(--memory "${BUDGET}M")
+most=0
 
 #  Records the highest memory use of the broker until the process PID has ended, or until
 #  COMMAND succeeds: watch PID, or watch '' COMMAND...
@@ -59,7 +54,6 @@ has_finished ()
 
 printf '%-28s %8s %8s %8s %8s\n' "$TASKS tasks of 1 KiB" 'own MiB' limit mapped ms
 start_broker
-await 'the broker answers' answers
 began=$(now)
 begin fill crash_fill "$STINT_BROKER" many $TASKS 1024
 await 'all is pushed' watch "$last"
@@ -72,17 +66,17 @@ report 'pushed' $(($(now) - began))
 murder "$broker"
 began=$(now)
 start_broker
-await 'the broker is back' answers
 took=$(($(now) - began))
 status_is tasks $TASKS || fail "the broker holds $(status tasks) tasks after its restart"
 watch '' true
 report 'killed and started again' $took
-[ "$took" -le 3000 ] || fail "it took $took ms until the broker served again, not 3000"
+processor "$broker"
+[ "$used" -le 3000 ] || fail "the restart took $used ms of CPU time, more than 3000"
 
 began=$(now)
-begin worker crash_worker "$STINT_BROKER" many 256 "$home/starts"
-begin worker crash_worker "$STINT_BROKER" many 256 "$home/starts"
+begin_watched worker crash_worker "$STINT_BROKER" many 256 "$home/starts"
+begin_watched worker crash_worker "$STINT_BROKER" many 256 "$home/starts"
 await 'a part of the tasks has ended' watch '' has_finished $((TASKS / 10))
 report 'a tenth of it done' $(($(now) - began))
 echo "$TASKS pending tasks of 1 KiB in ${BUDGET} MiB, 128 bytes each and 64 MiB;" \
-    "served again $took ms after a kill"
+    "served again $took ms after a kill, with $used ms of CPU time"

@@ -10,11 +10,12 @@
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_move
+. tests/e2e/patient.sh
 tasks=${TASKS:-20000}
 old=ipc://$home/old new=ipc://$home/new
 
-old () { stint -q -b "$old" --timeout 20s "$@"; }
-new () { stint -q -b "$new" --timeout 20s "$@"; }
+old () { stint -q -b "$old" "$@"; }
+new () { stint -q -b "$new" "$@"; }
 
 #  Expects a text in the output of a command: has TEXT COMMAND...
 has ()
@@ -28,11 +29,8 @@ has ()
 #  Pushes a task to the old broker, and sets $task to its number.
 push () { task=$(old push "$@") || fail "not pushed: $*"; }
 
-both_answer () { old ping && new ping; } > /dev/null 2>&1
-
-begin old stint-broker --store "$home/store.old" --listen "$old"
-begin new stint-broker --store "$home/store.new" --listen "$new"
-await 'both brokers answer' both_answer
+start_broker 1 --listen "$old"
+start_broker 2 --listen "$new"
 
 #  One task of each kind. Some wait for tasks of groups that are exported after their own
 old group set mail max_attempts=3 backoff=500ms rate=10/s || fail 'no settings'
@@ -70,7 +68,7 @@ import_part ()
     exec {feed}<> "$home/pipe"
     begin import stint -b "$new" import "$home/pipe"
     head -n "$1" "$home/tasks" >&"$feed"
-    await "the new broker $2" "$2"
+    await_from "$last" "the new broker $2" "$2"
     murder "$last"
     exec {feed}>&-
 }
@@ -115,12 +113,12 @@ sys.exit(before != after)
 END_OF_PYTHON
 
 #  They run in their order at the new broker
-begin worker stint-worker mail,zoo,attic -b "$new" --slots 3 --offers gpu=1 --exec cat
+start_worker mail,zoo,attic -b "$new" --slots 3 --offers gpu=1 --exec cat
 none_waits () { [ -z "$(new ls zoo --state blocked --json; new ls attic --state blocked --json)" ]; }
 await 'tasks that waited can run' none_waits
 
 #  Results are for other programs
-stint -b "$new" --timeout 20s wait 1 > /dev/null || fail 'the first task has failed'
+stint -b "$new" wait 1 > /dev/null || fail 'the first task has failed'
 has '"state":"done","result":"first"' new export mail --results
 has 'left out' stint -b "$old" import <(new export mail --results)
 
@@ -151,7 +149,7 @@ new push tight first > /dev/null || fail 'the group is full too early'
 echo '{"group":"tight","payload":"second","unique":"x"}' > "$home/second"
 since=${EPOCHREALTIME/./}
 begin import stint -b "$new" import "$home/second"
-await 'the broker refuses a task' refused
+await_from "$last" 'the broker refuses a task' refused
 [ "$found" -le $(((${EPOCHREALTIME/./} - since) / 20000 + 1)) ] || fail "$found attempts at once"
 new group set tight max_tasks=2 || fail 'the limit stays'
 end "$last"
@@ -161,7 +159,8 @@ end "$last"
 #  schedule that can still run at the old one is paused at the new one
 old --json schedule set pulse beat '@every 1s' 'tick "1"' --missed all --priority 7 --meta from=old \
     > "$home/first" || fail 'no schedule'
-old schedule set nightly beat '30 2 * * *' --zone +02:00 --missed once > /dev/null || fail 'no schedule'
+hour=$(date -ud '14 hours' +%-H)  # half a day from now, in the zone of the schedule
+old schedule set nightly beat "30 $hour * * *" --zone +02:00 --missed once > /dev/null || fail 'no schedule'
 old schedule set idle beat @hourly > /dev/null || fail 'no schedule'
 old schedule pause idle || fail 'the schedule is not paused'
 old schedule set live loud @daily > /dev/null || fail 'no schedule'
@@ -182,7 +181,7 @@ first, before, after = ({row["schedule"]: row for row in map(json.loads, open(na
                         for name in sys.argv[1:])
 apart = after["pulse"]["next_at"] - first["pulse"]["next_at"]
 times = round(apart / 1000)
-runs = before["pulse"]["runs"] + after["pulse"]["runs"]
+runs = before["pulse"]["runs"] + after["pulse"]["runs"] - first["pulse"]["runs"]
 print(apart, "ms apart", times, "times", runs, "runs")
 same = ("group", "line", "zone", "missed", "by")
 sys.exit(runs != times or not after["live"]["paused"] or not after["idle"]["paused"]

@@ -5,12 +5,14 @@
 #    STINT_BIN    directory of the programs                           (.build/release)
 #
 #  Tier: system
+#  Needs: openssl
 
 # tests/e2e/scene.sh assigns variables that are used here.
 # shellcheck disable=SC2154
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_post
+. tests/e2e/patient.sh
 export XDG_CONFIG_HOME=$home/config
 unset CURL_CA_BUNDLE TRACEPARENT TRACESTATE
 secret=$home/config/stint/post-secret
@@ -20,21 +22,21 @@ url=http://127.0.0.1:$port/jobs
 #  Starts an application: serve LOG PORT [CERTIFICATE KEY]
 serve ()
 {
-    begin "$1" "$PYTHON" tests/e2e/post_server.py "$2" "$secret" "${@:3}"
+    begin_watched "$1" "$PYTHON" tests/e2e/post_server.py "$2" "$secret" "${@:3}"
     await "$1 starts" grep -qs ready "$home/$1.log"
 }
 
 #  Starts a worker whose log is named after its group: work GROUP OPTION...
 work ()
 {
-    begin "$1" stint-worker "$@"
+    begin_watched "$1" stint-worker "$@"
     await "the worker of $1 starts" grep -qs 'signed with' "$home/$1.log"
 }
 
 #  A task ends with an exit code of stint and an output: ends CODE PATTERN GROUP PAYLOAD OPTION...
 ends ()
 {
-    says "$2" stint push --wait --timeout 60s --backoff 10ms --attempts 2 "${@:3}" &&
+    says "$2" stint push --wait --backoff 10ms --attempts 2 "${@:3}" &&
         [ "$code" -eq "$1" ] && return
     fail "$4: exit code $code, and not $1 with \"$2\": $(head -c 1000 "$home/said")"
 }
@@ -52,8 +54,7 @@ arrived ()
     grep -q "^POST.* task=$1 " "$home/app.log"
 }
 
-begin broker stint-broker --ephemeral --listen "$STINT_BROKER"
-await 'the broker starts' answers
+start_broker --ephemeral
 serve app "$port"
 
 # The first worker creates a secret, and ignores the variables for proxies.
@@ -61,7 +62,7 @@ http_proxy=http://127.0.0.1:$((port + 9)) work jobs --slots 8 --post "$url"
 [ "$(stat -c %a "$secret")" = 600 ] || fail 'other users can read the secret'
 grep -qF "secret in $secret" "$home/jobs.log" || fail 'the worker does not name the secret'
 grep -q libcurl "/proc/$last/maps" || fail 'the worker has no libcurl'
-begin plain stint-worker plain --exec cat
+begin_watched plain stint-worker plain --exec cat
 ends 0 hello plain hello
 ! grep -q libcurl "/proc/$last/maps" || fail 'a worker without --post loads libcurl'
 
@@ -73,7 +74,8 @@ says "cannot read the secret in $home/none" stint-worker jobs --post "$url" \
 
 # Any bytes arrive, signed, and come back.
 for size in 0 1 67108864; do
-    head -c $size /dev/urandom > "$home/payload"
+    "$PYTHON" -c "import random, sys; sys.stdout.buffer.write(random.Random($seed).randbytes($size))" \
+        > "$home/payload"
     stint push jobs --file "$home/payload" --wait | cmp - "$home/payload" || fail "$size bytes"
 done
 
@@ -89,11 +91,13 @@ import json, sys
 sys.exit(json.load(sys.stdin)["name"] != "Zo\xeb \"x\": \U0001f600")' || fail 'Stint-Meta'
 
 # The slots send requests at the same time, over connections that are kept.
-seq 8 | sed 's/.*/[{"meet":8,"body":"met"}]/' | stint map jobs --timeout 30s > "$home/out"
+seq 8 | sed 's/.*/[{"meet":8,"body":"met"}]/' | stint map jobs > "$home/out"
 [ "$(grep -o met "$home/out" | wc -l)" = 8 ] || fail "eight at once: $(cat "$home/out")"
+began=$SECONDS
 seq 1000 | stint map jobs | cmp - <(seq 1000) || fail 'many tasks'
 connections=$(tail -n 1000 "$home/app.log" | grep -o 'port=.*' | sort -u | wc -l)
-[ "$connections" -le 50 ] || fail "1000 requests use $connections connections"
+# A slot replaces a connection that was idle for a second, as in a stall.
+[ "$connections" -le $((42 + 8 * (SECONDS - began))) ] || fail "1000 requests use $connections connections"
 
 # The status decides about the task.
 ends 0 '^made$' jobs '[{"status":201,"body":"made"}]'
@@ -158,7 +162,7 @@ for way in signal drain; do
     await 'the worker drains' grep -q 'still running\|worker.draining' "$home/$way.log"
     : > "$home/$way.open"
     end "$last"
-    [ "$code $(stint result --timeout 30s "$task")" = '0 finished' ] || fail "$way: exit code $code"
+    [ "$code $(stint result "$task")" = '0 finished' ] || fail "$way: exit code $code"
 done
 
 # A second signal returns the task, and the attempt does not count.
@@ -169,8 +173,8 @@ kill "$last"
 await 'the worker drains' grep -q 'still running' "$home/twice.log"
 kill "$last"
 end "$last"
-begin twice stint-worker twice --post "$url"
-says again stint result --timeout 30s "$task" || fail "second signal: $(cat "$home/said")"
+begin_watched twice stint-worker twice --post "$url"
+says again stint result "$task" || fail "second signal: $(cat "$home/said")"
 
 # An application that cannot be reached costs no attempt.
 work down --slots 4 --post "http://127.0.0.1:$((port + 1))/jobs?token=hush"

@@ -14,18 +14,8 @@
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_shm
-broker=''
-
-start_broker ()
-{
-    begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER"
-    broker=$last
-}
-
-start_worker ()
-{
-    begin worker stint-worker large --slots 4 --exec 'tr a-z A-Z'
-}
+. tests/e2e/patient.sh
+large=(large --slots 4 --exec 'tr a-z A-Z')
 
 #  Succeeds if a process has a shared memory: shares PID
 shares ()
@@ -48,7 +38,7 @@ has_finished ()
 #  Maps the lines of a file, and compares the results: map_lines FILE
 map_lines ()
 {
-    stint --timeout 60s map large < "$1" > "$home/got" 2> "$home/map.log" ||
+    stint map large < "$1" > "$home/got" 2> "$home/map.log" ||
         fail "the map of $1 has failed"
     cmp "$home/got" "$1.upper" || fail "wrong results for $1"
 }
@@ -72,24 +62,23 @@ for file in "$home/many" "$home/few"; do
     tr '[:lower:]' '[:upper:]' < "$file" > "$file.upper"
 done
 
-start_broker
-await 'the broker answers' answers
-start_worker
+start_broker --liveness 4
+start_worker "${large[@]}"
 first=$last
 map_lines "$home/few"
-shares "$broker" || fail 'the broker has no shared memory'
-shares "$first" || fail 'the worker has no shared memory'
+await 'the broker has shared memory' shares "$broker"
+await 'the worker has shared memory' shares "$first"
 
-stint --timeout 60s map large --batch all "$home/many" > "$home/got" 2> "$home/map.log" &
+stint map large --batch all "$home/many" > "$home/got" 2> "$home/map.log" &
 map=$!
 alive[$map]=1
 await 'some tasks are done' has_finished 40
 murder "$first"
-start_worker
+start_worker "${large[@]}"
 second=$last
 await 'more tasks are done' has_finished 70
 murder "$broker"
-start_broker
+start_broker --liveness 4
 end "$map"
 [ "$code" -eq 0 ] || fail "the map has ended with $code"
 cmp "$home/got" "$home/many.upper" || fail 'wrong results after the kills'
@@ -97,12 +86,7 @@ cmp "$home/got" "$home/many.upper" || fail 'wrong results after the kills'
 murder "$second"
 await 'the broker returns the memory of lost peers' shares_none "$broker"
 
-(
-    ulimit -f 100000
-    exec "$bin/stint-worker" large --slots 4 --exec 'tr a-z A-Z'
-) < /dev/null >> "$home/worker.log" 2>&1 &
-last=$!
-alive[$last]=1
+begin_watched worker prlimit --fsize=102400000 stint-worker "${large[@]}"
 third=$last
 (ulimit -f 100000 && map_lines "$home/few") || exit 1
 shares_none "$third" || fail 'the limit of the worker had no effect'
@@ -117,34 +101,29 @@ as ()
     setpriv --reuid="$1" --regid="$1" --groups=daemon -- "${@:2}"
 }
 
-start_shared_broker ()
-{
-    begin broker setpriv --reuid=daemon --regid=daemon --clear-groups -- "$bin/stint-broker" \
-        --store "$shared/store" --listen "$STINT_BROKER" --socket-group daemon
-    broker=$last
-}
-
 #  Maps the lines of a file as the user sys, and compares the results.
 map_as_sys ()
 {
-    as sys "$bin/stint" --timeout 60s map large < "$1" > "$home/got" 2> "$home/map.log" ||
+    as sys stint --timeout "${TEST_TIMEOUT}s" map large < "$1" > "$home/got" 2> "$home/map.log" ||
         fail "the map of $1 as another user has failed"
     cmp "$home/got" "$1.upper" || fail "wrong results for $1 as another user"
 }
 
 if [ "$(id -u)" -ne 0 ]; then
-    users='not tried with different users, because this user is not root'
-elif ! as sys test -x "$bin/stint"; then
-    users="not tried with different users, who may not read $bin"
+    users=''
+    skip_check 'shared memory between different users needs root'
 else
-    users='60 more between three users'
+    users='; 60 more between three users'
+    #  These users may not be able to read the tree
+    install -D -t "$home/bin" "$bin"/stint{,-broker,-worker} && cd "$home" || exit
+    PATH=$home/bin:$PATH
     shared=$home/stint
     export STINT_BROKER=ipc://$shared/broker.sock
     mkdir "$shared" && chown daemon: "$shared" && chmod 711 "$home" || exit
-    start_shared_broker
-    await 'the broker of another user answers' answers
-    begin worker setpriv --reuid=bin --regid=bin --groups=daemon -- \
-        "$bin/stint-worker" large --slots 4 --exec 'tr a-z A-Z'
+    broker_wrapper=(setpriv --reuid=daemon --regid=daemon --clear-groups --)
+    broker_options+=(--store "$shared/store" --socket-group daemon)
+    start_broker
+    begin_watched worker setpriv --reuid=bin --regid=bin --groups=daemon -- stint-worker "${large[@]}"
     fourth=$last
     map_as_sys "$home/few"
     await 'the broker shares memory with another user' shares "$broker"
@@ -152,9 +131,9 @@ else
 
     #  The next broker replaces both sockets
     murder "$broker"
-    start_shared_broker
+    start_broker
     map_as_sys "$home/few"
     await 'the second broker shares memory with another user' shares "$broker"
 fi
 
-echo "e2e_shm: ok: 180 payloads of 4 to 400 KiB, 2 workers and a broker killed; $users (SEED=$seed)"
+echo "e2e_shm: ok: 180 payloads of 4 to 400 KiB, 2 workers and a broker killed$users (SEED=$seed)"

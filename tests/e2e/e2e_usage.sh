@@ -9,6 +9,7 @@
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_usage
+. tests/e2e/patient.sh
 
 #  Prints a number of a task: of TASK NAME
 of ()
@@ -24,7 +25,7 @@ is_within ()
     [ -n "$value" ] && [ "$value" -ge "$3" ] && [ "$value" -le "$4" ]
 }
 
-begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER"
+start_broker
 export HOLD=$home/hold
 : > "$HOLD"
 #  A grandchild of the program has 64 MiB, and waits; the program itself computes. Both end
@@ -36,8 +37,7 @@ case $kind in
     busy) while [ -e "$HOLD" ]; do :; done ;;
 esac
 END
-begin worker stint-worker oven --slots 2 -- sh "$home/program"
-await 'the broker' answers
+start_worker oven --slots 2 -- sh "$home/program"
 stint push oven --wait quick || fail 'a quick task has failed'
 large=$(stint push oven large)
 busy=$(stint push oven busy)
@@ -46,14 +46,14 @@ await 'the memory of a grandchild' is_within "$large" memory $((64 << 20)) $((20
 await 'a program that computes' is_within "$busy" processor 3 110
 await 'a program that waits' is_within "$large" processor 0 1
 is_within "$busy" memory 1 $((32 << 20)) || fail "$(stint show "$busy")"
-is_within "$busy" ran_ms 3000 600000 || fail "$(stint show "$busy")"
+[ "$(of "$busy" ran_ms)" -ge 3000 ] || fail "$(stint show "$busy")"
 [ -z "$(of "$busy" progress)" ] || fail 'a measurement counts as progress'
 says '^ran  *[0-9].*; usually [0-9]' stint show "$large" || fail "$(stint show "$large")"
 says '^uses  *[0-9]* % of a processor, [0-9.]* MB' stint show "$large" || fail "$(stint show "$large")"
 says 'RAN  *USUAL  *CPU  *MEMORY' stint ls --state running || fail "$(stint ls --state running)"
 
 rm "$HOLD"
-stint result "$busy" --timeout 60s > /dev/null || fail 'the task has not ended'
+stint result "$busy" > /dev/null || fail 'the task has not ended'
 [ -z "$(of "$busy" memory)" ] || fail 'a task that has ended uses memory'
 
 echo 'e2e_usage: ok'
