@@ -2,6 +2,7 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "broker_scene.h"
+#include "check.h"
 
 #include <criterion/criterion.h>
 #include <stdio.h>
@@ -31,7 +32,7 @@ void
 scene_prepare (scene_t *self)
 {
     memset (self, 0, sizeof *self);
-    snprintf (self->folder, sizeof self->folder, "/tmp/stint-broker-XXXXXX");
+    snprintf (self->folder, sizeof self->folder, "%s/XXXXXX", check_folder ());
     cr_assert (mkdtemp (self->folder));
     snprintf (self->endpoint, sizeof self->endpoint, "ipc://%s/socket", self->folder);
     self->endpoints [0] = self->endpoint;

@@ -7,13 +7,13 @@
 #define TESTS_BROKER_SCENE_H
 
 #include "broker.h"
+#include "check.h"
 #include "stint_wire.h"
 
 #include <pthread.h>
 #include <zmq.h>
 
-#define PATIENCE_MS 20000  //  Longest wait for something that must happen
-#define SILENCE_MS 300     //  Time to wait for something that must not happen
+#define SILENCE_MS 300  //  Time to wait for something that must not happen
 
 //  A broker without a store, and the socket of a well-behaved peer.
 

@@ -3,6 +3,7 @@
 
 #include "cluster_fixture.h"
 
+#include "check.h"
 #include "core_fixture.h"
 #include "fetch.h"
 #include "recover.h"
@@ -35,7 +36,7 @@ void
 trio_begin (void)
 {
     trio.limits = rig_limits ();
-    snprintf (trio.folder, sizeof trio.folder, "/tmp/stint-trio-XXXXXX");
+    snprintf (trio.folder, sizeof trio.folder, "%s/XXXXXX", check_folder ());
     cr_assert (mkdtemp (trio.folder));
     snprintf (trio.list, sizeof trio.list, "ipc://%s/1,ipc://%s/2,ipc://%s/3", trio.folder,
               trio.folder, trio.folder);
@@ -125,7 +126,7 @@ trio_step (void)
 trio_broker_t *
 trio_await_leader (void)
 {
-    int64_t until = stint_clock_ms () + TRIO_MS;
+    int64_t until = stint_clock_ms () + PATIENCE_MS;
     while (stint_clock_ms () < until) {
         trio_step ();
         for (int index = 0; index < TRIO; index++) {
@@ -163,7 +164,7 @@ void
 trio_write_all (trio_broker_t *self)
 {
     core_seal (self->core, stint_clock_now (&self->clock));
-    int64_t until = stint_clock_ms () + TRIO_MS;
+    int64_t until = stint_clock_ms () + PATIENCE_MS;
     uint64_t last = journal_gate (core_journal (self->core));
     for (int index = 0; index < TRIO; index++) {
         while (&trio.brokers [index] != trio.paused
@@ -204,7 +205,7 @@ trio_check (const trio_broker_t *self, uint64_t value)
 trio_broker_t *
 trio_replace (trio_broker_t *self)
 {
-    int64_t until = stint_clock_ms () + TRIO_MS;
+    int64_t until = stint_clock_ms () + PATIENCE_MS;
     trio_broker_t *next = &trio.brokers [(self - trio.brokers + 1) % TRIO];
     const discovery_t *discovery = &next->cluster->discovery;
     stint_bytes_t address = stint_bytes_of (discovery->list [discovery->own]);
@@ -234,7 +235,7 @@ trio_address (const trio_broker_t *self)
 trio_broker_t *
 trio_await_votes (const trio_broker_t *leader)
 {
-    int64_t until = stint_clock_ms () + TRIO_MS;
+    int64_t until = stint_clock_ms () + PATIENCE_MS;
     while (members_voters (replica_members (leader->cluster->replica)) < TRIO) {
         cr_assert_lt (stint_clock_ms (), until, "a broker does not vote");
         trio_step ();

@@ -7,7 +7,6 @@
 #include "cluster_inside.h"
 
 #define TRIO 3           //  Brokers
-#define TRIO_MS 30000    //  Longest wait for the cluster
 #define TRIO_WRITTEN 40  //  Blocks that each leader writes
 
 //  A broker. The fixture does the part of broker.c: it passes the blocks of the core to the

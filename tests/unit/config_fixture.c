@@ -2,12 +2,13 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "config_fixture.h"
+#include "check.h"
 
 #include <criterion/criterion.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
+
 #include <unistd.h>
 
 static const stint_option_t s_table [] = {
@@ -96,7 +97,7 @@ static const stint_option_t s_table [] = {
 #define ROWS (sizeof s_table / sizeof s_table [0])
 
 //  Each test runs in its own process, so it has its own file.
-static char s_file [] = "/tmp/test_config.XXXXXX";
+static char s_file [48];
 static bool s_file_made;
 
 stint_config_t *
@@ -114,8 +115,10 @@ fixture_file (void)
 void
 fixture_load_bytes (stint_config_t *self, const void *text, size_t size)
 {
-    if (!s_file_made)
+    if (!s_file_made) {
+        snprintf (s_file, sizeof s_file, "%s/XXXXXX", check_folder ());
         close (mkstemp (s_file));
+    }
     s_file_made = true;
     FILE *file = fopen (s_file, "w");
     cr_assert (file);
@@ -187,11 +190,7 @@ static uint64_t s_state;
 void
 fixture_seed (void)
 {
-    struct timespec now;
-    clock_gettime (CLOCK_REALTIME, &now);
-    const char *given = getenv ("SEED");
-    s_state = given ? strtoull (given, NULL, 10) : (uint64_t) now.tv_nsec;
-    printf ("test_config: SEED=%" PRIu64 "\n", s_state);
+    s_state = check_seed ();
 }
 
 uint64_t

@@ -4,6 +4,7 @@
 #ifndef CONFIG_FIXTURE_H
 #define CONFIG_FIXTURE_H
 
+#include "check.h"
 #include "stint_config.h"
 
 #define FIXTURE_TOLD_MAX 1024  //  Bytes that fixture_on_change may fill
@@ -38,10 +39,10 @@ char *fixture_printed (const stint_config_t *config,
 //  Appends a line about a changed option to the text that `argument` points to.
 stint_config_change_fn fixture_on_change;
 
-//  Seeds the random numbers, and prints the seed; SEED=n repeats a run.
+//  Seeds the random numbers from check_seed.
 void fixture_seed (void);
 
-//  Returns the seed that repeats the following random numbers.
+//  Returns the state of the random numbers, for the message of a failure.
 uint64_t fixture_seed_now (void);
 
 //  Returns a random number that is less than the limit.

@@ -2,6 +2,7 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "exec_fixture.h"
+#include "check.h"
 #include <criterion/criterion.h>
 #include <fcntl.h>
 #include <poll.h>
@@ -12,15 +13,14 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#define PATIENCE_MS 20000  //  Longest wait for an event, on a busy machine
-
-static char s_folder [] = "/tmp/stint-test-exec-XXXXXX";
+static char s_folder [48];
 static char s_fifo [64];    //  Path in $STINT_TEST_FIFO, for the programs
 static int s_from_program;  //  Read end of the FIFO
 
 void
 exec_fixture_set_up (void)
 {
+    snprintf (s_folder, sizeof s_folder, "%s/XXXXXX", check_folder ());
     cr_assert (mkdtemp (s_folder));
     snprintf (s_fifo, sizeof s_fifo, "%s/fifo", s_folder);
     cr_assert (mkfifo (s_fifo, 0600) == 0);

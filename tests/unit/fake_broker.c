@@ -2,14 +2,13 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "fake_broker.h"
+#include "check.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
 #include <unistd.h>
-
-#define PATIENCE_MS 10000
 
 void
 fake_check (bool condition, const char *text, int line)
@@ -72,7 +71,7 @@ void
 fake_start (fake_t *self, fake_fn *script)
 {
     memset (self, 0, sizeof *self);
-    snprintf (self->folder, sizeof self->folder, "/tmp/stint-client-XXXXXX");
+    snprintf (self->folder, sizeof self->folder, "%s/XXXXXX", check_folder ());
     fake_assert (mkdtemp (self->folder) != NULL);
     snprintf (self->endpoint, sizeof self->endpoint, "ipc://%s/broker", self->folder);
     self->context = zmq_ctx_new ();

@@ -2,6 +2,7 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "gate.h"
+#include "check.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -62,7 +63,7 @@ gate_open (gate_t *self)
 {
     fake_t *fake = &self->fake;
     int one = 1;
-    int patience = 10000;
+    int patience = PATIENCE_MS;
     size_t size = sizeof fake->endpoint;
     fake->socket = zmq_socket (fake->context, ZMQ_ROUTER);
     zmq_setsockopt (fake->socket, ZMQ_RCVTIMEO, &patience, sizeof patience);

@@ -2,6 +2,7 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "puppet.h"
+#include "check.h"
 
 #include <criterion/criterion.h>
 #include <czmq.h>
@@ -73,7 +74,7 @@ puppet_open (puppet_t *self)
     int none = 0;
     zmq_setsockopt (self->router, ZMQ_ROUTER_MANDATORY, &one, sizeof one);
     zmq_setsockopt (self->router, ZMQ_LINGER, &none, sizeof none);
-    int64_t until = zclock_mono () + PUPPET_WAIT_MS;
+    int64_t until = zclock_mono () + PATIENCE_MS;
     while (zmq_bind (self->router, self->endpoint) != 0)
         cr_assert (zclock_mono () < until, "cannot bind %s", self->endpoint);
 }
@@ -109,7 +110,7 @@ s_read (puppet_t *self, int64_t until)
 static stint_message_t *
 s_expect (puppet_t *self, stp_command_t command, bool strict)
 {
-    int64_t until = zclock_mono () + PUPPET_WAIT_MS;
+    int64_t until = zclock_mono () + PATIENCE_MS;
     while (s_read (self, until)) {
         stp_command_t heard = self->message.command;
         if (heard == command)

@@ -10,8 +10,7 @@
 
 #include "stint_wire.h"
 
-#define PUPPET_WAIT_MS 10000  //  Longest wait for a message
-#define PUPPET_FRAMES 64      //  Most frames of a message
+#define PUPPET_FRAMES 64  //  Most frames of a message
 
 typedef struct puppet puppet_t;
 

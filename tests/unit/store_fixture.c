@@ -2,6 +2,7 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "store_fixture.h"
+#include "check.h"
 
 #include <assert.h>
 #include <ftw.h>
@@ -9,13 +10,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/random.h>
 #include <unistd.h>
 
 //  The fixture uses `assert`, because a forked child process must not use the assertions
 //  of Criterion.
-
-#define S_PATIENCE_MS 60000  //  Longest wait for a commit, on a busy machine
 
 //  Returns the next random number of the generator SplitMix64 by Sebastiano Vigna.
 
@@ -28,30 +26,15 @@ store_fixture_random (uint64_t *state)
     return z ^ z >> 31;
 }
 
-static uint64_t
-s_seed (void)
-{
-    const char *text = getenv ("SEED");
-    uint64_t seed = 0;
-    if (text)
-        seed = strtoull (text, NULL, 10);
-    else if (getrandom (&seed, sizeof seed, 0) != sizeof seed)
-        abort ();
-    fprintf (stderr, "SEED=%llu\n", (unsigned long long) seed);
-    return seed;
-}
-
 store_fixture_t *
 store_fixture_new (const store_engine_t *engine)
 {
     store_fixture_t *self = calloc (1, sizeof *self);
     assert (self);
     self->engine = engine;
-    self->seed = s_seed ();
+    self->seed = check_seed ();
     self->size_max = 20000;
-    const char *parent = getenv ("TMPDIR");
-    int size =
-        asprintf (&self->directory, "%s/stint_store_XXXXXX", parent ? parent : "/tmp");
+    int size = asprintf (&self->directory, "%s/stint_store_XXXXXX", getenv ("TMPDIR"));
     assert (size > 0 && mkdtemp (self->directory));
     self->options = (store_options_t){.engine = engine,
                                       .directory = self->directory,
@@ -167,7 +150,7 @@ store_fixture_wait (store_fixture_t *self, uint64_t number)
         if (self->engine->failed (self->store))
             return false;
         struct pollfd fd = {self->engine->notify_fd (self->store), POLLIN, 0};
-        int ready = poll (&fd, 1, S_PATIENCE_MS);
+        int ready = poll (&fd, 1, PATIENCE_MS);
         assert (ready == 1);
         self->engine->acknowledge (self->store);
     }

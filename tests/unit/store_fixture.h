@@ -2,12 +2,13 @@
 //  SPDX-License-Identifier: MPL-2.0
 //
 //  The contents of a test block are derived from a seed and the number of the block, so
-//  that any process can verify them. The seed is $SEED or a random number, and is
-//  printed. A failed check aborts the process.
+//  that any process can verify them. The seed comes from check_seed.
+//  A failed check aborts the process.
 
 #ifndef TESTS_STORE_FIXTURE_H
 #define TESTS_STORE_FIXTURE_H
 
+#include "check.h"
 #include "store.h"
 
 typedef struct {

@@ -3,6 +3,7 @@
 
 #include "auth_keys.h"
 #include "broker_scene.h"
+#include "check.h"
 #include "listen.h"
 #include "stint_key.h"
 
@@ -76,7 +77,7 @@ s_end (void)
     scene_clear (&s_scene);
 }
 
-TestSuite (auth, .init = s_begin, .fini = s_end, .timeout = 60);
+TestSuite (auth, .init = s_begin, .fini = s_end);
 
 //  Connects a client to the broker over TCP, with or without a key.
 

@@ -2,6 +2,7 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "broker_scene.h"
+#include "check.h"
 #include "stint_client_key.h"
 #include "stint_key.h"
 
@@ -62,7 +63,7 @@ s_end (void)
     scene_clear (&s_scene);
 }
 
-TestSuite (auth_raw, .init = s_begin, .fini = s_end, .timeout = 60);
+TestSuite (auth_raw, .init = s_begin, .fini = s_end);
 
 //  Connects to the broker's port without libzmq.
 

@@ -2,6 +2,7 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "broker_scene.h"
+#include "check.h"
 #include "listen.h"
 #include "stint_shm_pass.h"
 
@@ -196,14 +197,12 @@ Test (broker, its_socket_file_goes_with_it_and_no_other_does)
 
 //  Only root can create a folder for another user.
 
-Test (broker, a_folder_of_another_user_is_named_with_its_owner)
+Test (root_broker, a_folder_of_another_user_is_named_with_its_owner)
 {
-    if (geteuid () != 0)
-        return;
     scene_t scene;
     scene_prepare (&scene);
     char error [512], folder [64], endpoint [128];
-    snprintf (folder, sizeof folder, "/tmp/stint-of-another-%ld", (long) getpid ());
+    snprintf (folder, sizeof folder, "%s/of-another", check_folder ());
     snprintf (endpoint, sizeof endpoint, "ipc://%s/broker.sock", folder);
     cr_assert_eq (mkdir (folder, 0700), 0);
     cr_assert_eq (chown (folder, 4000000123, 0), 0);
@@ -211,11 +210,16 @@ Test (broker, a_folder_of_another_user_is_named_with_its_owner)
     cr_expect (strstr (error, folder) && strstr (error, "4000000123")
                    && strstr (error, "XDG_RUNTIME_DIR") && strstr (error, "--listen"),
                "%s", error);
-    cr_assert_eq (chown (folder, 0, 0), 0);
-    cr_assert_eq (chmod (folder, 0777), 0);
-    cr_expect_eq (scene_try (&scene, endpoint, false, error, sizeof error), 78);
+}
+
+Test (broker, a_folder_that_others_may_write_to_is_refused)
+{
+    scene_t scene;
+    scene_prepare (&scene);
+    char error [512];
+    cr_assert_eq (chmod (scene.folder, 0777), 0);
+    cr_expect_eq (scene_try (&scene, scene.endpoint, false, error, sizeof error), 78);
     cr_expect (strstr (error, "others may write to"), "%s", error);
-    rmdir (folder);
     scene_clear (&scene);
 }
 

@@ -2,6 +2,7 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "broker_scene.h"
+#include "check.h"
 
 #include <criterion/criterion.h>
 #include <errno.h>
@@ -286,16 +287,6 @@ s_random (uint64_t *state)
     return *state;
 }
 
-static uint64_t
-s_seed (void)
-{
-    const char *text = getenv ("SEED");
-    uint64_t seed = text ? strtoull (text, NULL, 10) : (uint64_t) getpid () << 20 | 1;
-    seed += seed == 0;
-    fprintf (stderr, "SEED=%llu\n", (unsigned long long) seed);
-    return seed;
-}
-
 //  Sends valid messages in which random octets were changed, removed or added.
 
 Test (broker_hostile, messages_that_were_changed_by_chance_do_no_harm)
@@ -312,7 +303,7 @@ Test (broker_hostile, messages_that_were_changed_by_chance_do_no_harm)
         "STP\1\44\201\241t\221\222\1\2",
         "STP\1\102\200",
     };
-    uint64_t state = s_seed ();
+    uint64_t state = check_seed ();
     scene_t scene;
     scene_begin (&scene);
     void *peers [4];

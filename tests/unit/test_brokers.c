@@ -9,8 +9,6 @@
 
 #define THREE "tcp://a:1,tcp://b:1,tcp://c:1"
 
-TestSuite (brokers, .timeout = 20);
-
 //  Checks that a list of brokers has the given endpoints, which are separated by "|".
 
 static void

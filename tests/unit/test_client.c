@@ -1,6 +1,7 @@
 //  test_client: every call of the client, against a fake broker
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "check.h"
 #include "fake_broker.h"
 #include "stint_client_self.h"
 #include "stint_client_tasks.h"
@@ -45,7 +46,7 @@ static void
 s_expect_end (pid_t pid)
 {
     struct pollfd item = {.fd = pidfd_open (pid, 0), .events = POLLIN};
-    int ended = poll (&item, 1, 5000);
+    int ended = poll (&item, 1, PATIENCE_MS);
     int status = -1;
     kill (pid, SIGKILL);
     waitpid (pid, &status, 0);
@@ -310,7 +311,7 @@ Test (client, what_is_out_of_range_is_not_sent)
     stint_query_t query = {.what = "tasks", .group = "a b"};
     stint_bytes_t state;
     uint64_t id;
-    stint_client_t *client = stint_client_new ("ipc:///tmp/stint-nobody");
+    stint_client_t *client = stint_client_new ("ipc:///nonesuch/broker");
     cr_assert_eq (stint_client_push (client, "-x", s_text ("a"), &id), STINT_ERR_INVALID);
     cr_assert_not_null (strstr (stint_client_error (client), "\"-x\" is not a name"));
     cr_assert_eq (stint_client_push (client, "x", huge, &id), STINT_ERR_INVALID);
@@ -335,7 +336,7 @@ Test (client, an_endpoint_that_is_none_is_named)
 
 Test (client, the_signals_of_the_process_are_left_alone)
 {
-    stint_client_t *client = stint_client_new ("ipc:///tmp/stint-nobody");
+    stint_client_t *client = stint_client_new ("ipc:///nonesuch/broker");
     struct sigaction action;
     sigaction (SIGTERM, NULL, &action);
     cr_assert_eq (action.sa_handler, SIG_DFL);

@@ -32,7 +32,7 @@ s_set_up (void)
               port [1]);
 }
 
-TestSuite (client_brokers, .init = s_set_up, .timeout = 30);
+TestSuite (client_brokers, .init = s_set_up);
 
 static int64_t
 s_now (void)

@@ -67,7 +67,7 @@ s_expect_answer (stint_client_t *client)
     cr_expect_str_eq (stint_client_hint (client), "");
 }
 
-Test (client_key, who_has_a_key_comes_in, .timeout = 30)
+Test (client_key, who_has_a_key_comes_in)
 {
     gate_t gate;
     gate_start (&gate, s_answer);
@@ -77,8 +77,7 @@ Test (client_key, who_has_a_key_comes_in, .timeout = 30)
     gate_stop (&gate);
 }
 
-Test (client_key, a_key_that_is_not_known_is_said_at_once_and_counts_when_it_was_added,
-      .timeout = 30)
+Test (client_key, a_key_that_is_not_known_is_said_at_once_and_counts_when_it_was_added)
 {
     gate_t gate;
     gate_start (&gate, s_answer);
@@ -96,8 +95,7 @@ Test (client_key, a_key_that_is_not_known_is_said_at_once_and_counts_when_it_was
     gate_stop (&gate);
 }
 
-Test (client_key, a_key_file_that_was_replaced_counts_from_the_next_connection,
-      .timeout = 30)
+Test (client_key, a_key_file_that_was_replaced_counts_from_the_next_connection)
 {
     gate_t gate;
     gate_start (&gate, s_answer);
@@ -113,7 +111,7 @@ Test (client_key, a_key_file_that_was_replaced_counts_from_the_next_connection,
     gate_stop (&gate);
 }
 
-Test (client_key, another_broker_than_the_key_file_names_is_told, .timeout = 30)
+Test (client_key, another_broker_than_the_key_file_names_is_told)
 {
     gate_t gate;
     gate_start (&gate, s_answer);
@@ -130,7 +128,7 @@ Test (client_key, another_broker_than_the_key_file_names_is_told, .timeout = 30)
     gate_stop (&gate);
 }
 
-Test (client_key, a_broker_that_wants_a_key_says_so_and_gets_one, .timeout = 30)
+Test (client_key, a_broker_that_wants_a_key_says_so_and_gets_one)
 {
     gate_t gate;
     gate_start (&gate, s_answer);
@@ -154,7 +152,7 @@ s_hear_nothing (fake_t *fake)
     fake_assert (zmq_recv (fake->socket, &byte, 1, 0) < 0);
 }
 
-Test (client_key, a_broker_without_keys_hears_nothing_from_who_has_one, .timeout = 30)
+Test (client_key, a_broker_without_keys_hears_nothing_from_who_has_one)
 {
     gate_t gate;
     gate_start (&gate, NULL);
@@ -176,7 +174,7 @@ s_deny (fake_t *fake)
     fake_error (fake, fake->last.request, "denied", "this key may not manage \"etl\"");
 }
 
-Test (client_key, a_right_that_is_missing_is_told_with_the_brokers_words, .timeout = 30)
+Test (client_key, a_right_that_is_missing_is_told_with_the_brokers_words)
 {
     gate_t gate;
     gate_start (&gate, s_deny);
@@ -187,7 +185,7 @@ Test (client_key, a_right_that_is_missing_is_told_with_the_brokers_words, .timeo
     gate_stop (&gate);
 }
 
-Test (client_key, over_ipc_no_key_is_used, .timeout = 30)
+Test (client_key, over_ipc_no_key_is_used)
 {
     gate_t gate;
     fake_t fake;
@@ -201,7 +199,7 @@ Test (client_key, over_ipc_no_key_is_used, .timeout = 30)
     gate_stop (&gate);
 }
 
-Test (client_key, a_file_that_is_no_key_changes_nothing, .timeout = 30)
+Test (client_key, a_file_that_is_no_key_changes_nothing)
 {
     gate_t gate;
     gate_start (&gate, s_answer);
@@ -213,7 +211,7 @@ Test (client_key, a_file_that_is_no_key_changes_nothing, .timeout = 30)
     gate_stop (&gate);
 }
 
-Test (client_key, the_file_that_the_broker_keeps_is_none_to_connect_with, .timeout = 30)
+Test (client_key, the_file_that_the_broker_keeps_is_none_to_connect_with)
 {
     gate_t gate;
     gate_start (&gate, NULL);
@@ -226,7 +224,7 @@ Test (client_key, the_file_that_the_broker_keeps_is_none_to_connect_with, .timeo
     gate_stop (&gate);
 }
 
-Test (client_key, without_descriptors_a_call_ends_in_time_and_says_so, .timeout = 60)
+Test (client_key, without_descriptors_a_call_ends_in_time_and_says_so)
 {
     struct rlimit limit;
     getrlimit (RLIMIT_NOFILE, &limit);
@@ -307,7 +305,7 @@ s_expect_stranger (const char *greeting, const char *answer, const char *file)
     close (self.listener);
 }
 
-Test (client_key, what_is_no_broker_is_named_so, .timeout = 60)
+Test (client_key, what_is_no_broker_is_named_so)
 {
     gate_t gate;
     gate_start (&gate, NULL);
@@ -326,7 +324,7 @@ Test (client_key, what_is_no_broker_is_named_so, .timeout = 60)
 
 //  A proxy whose broker is still starting closes each connection.
 
-Test (client_key, who_closes_each_connection_is_tried_again, .timeout = 60)
+Test (client_key, who_closes_each_connection_is_tried_again)
 {
     s_expect_stranger (NULL, "", NULL);
 }

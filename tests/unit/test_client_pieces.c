@@ -2,6 +2,7 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "broker_scene.h"
+#include "check.h"
 #include "stint_client_meta.h"
 #include "stint_client_pieces.h"
 #include "stint_client_sets.h"
@@ -20,7 +21,7 @@ static char s_folder [64];
 static void
 s_set_up (void)
 {
-    snprintf (s_folder, sizeof s_folder, "/tmp/stint-unit-XXXXXX");
+    snprintf (s_folder, sizeof s_folder, "%s/XXXXXX", check_folder ());
     cr_assert_not_null (mkdtemp (s_folder));
 }
 

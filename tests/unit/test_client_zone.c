@@ -1,6 +1,7 @@
 //  test_client_zone: the rules of named time zones, and missing ones
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "check.h"
 #include "stint_client_zone.h"
 
 #include <criterion/criterion.h>
@@ -110,7 +111,8 @@ Test (client_zone, a_file_that_is_cut_is_refused)
 Test (client_zone, what_is_not_there_is_told_with_what_to_do)
 {
     char rule [STINT_ZONE_MAX + 1];
-    char path [] = "/tmp/stint-zone-XXXXXX";
+    char path [48];
+    snprintf (path, sizeof path, "%s/XXXXXX", check_folder ());
     cr_assert (mkdtemp (path));
     setenv ("TZDIR", path, 1);
     const char *none = stint_client_zone_find ("Europe/Berlin", NOW, rule);

@@ -2,6 +2,7 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "apply.h"
+#include "check.h"
 #include "cluster_fixture.h"
 #include "hard_state_file.h"
 #include "store_fixture.h"
@@ -13,7 +14,7 @@
 #include <sys/mman.h>
 #include <sys/stat.h>
 
-TestSuite (cluster, .init = trio_begin, .fini = trio_end, .timeout = 120);
+TestSuite (cluster, .init = trio_begin, .fini = trio_end, .description = CHECK_LONG);
 
 //  A leader names blocks to be trimmed that its next core still has to apply. They must
 //  stay until then, also when the time to trim comes first.
@@ -49,7 +50,7 @@ Test (cluster, replaced_leader_asks_for_no_trimmed_block)
     }
     trio_write_all (first);
     journal_set_slack (core_journal (first->core), 1000);
-    int64_t until = stint_clock_ms () + TRIO_MS;
+    int64_t until = stint_clock_ms () + PATIENCE_MS;
     const cluster_disk_t *disk = first->cluster->disk;
     while (disk->hard_state.last_included + 1 < disk->last) {
         cr_assert_lt (stint_clock_ms (), until, "more than one block stays");
@@ -160,7 +161,7 @@ static void
 s_await_newer_founder (const trio_broker_t *self)
 {
     const hard_state_t *hard_state = &self->cluster->disk->hard_state;
-    int64_t until = stint_clock_ms () + TRIO_MS;
+    int64_t until = stint_clock_ms () + PATIENCE_MS;
     for (; hard_state->cluster == 0 && stint_clock_ms () < until; poll (NULL, 0, 1))
         trio_step ();
     cr_assert_eq (hard_state->members.count, 1);
@@ -218,7 +219,7 @@ Test (cluster, standby_names_the_brokers_that_it_misses)
         if (!broker->store)
             self = broker;
     }
-    int64_t until = stint_clock_ms () + TRIO_MS;
+    int64_t until = stint_clock_ms () + PATIENCE_MS;
     while (replica_members (self->cluster->replica)->count < TRIO
            || !cluster_leader (self->cluster)) {
         cr_assert_lt (stint_clock_ms (), until);
@@ -232,7 +233,7 @@ Test (cluster, standby_names_the_brokers_that_it_misses)
         if (broker != self)
             cluster_destroy (&broker->cluster);
     }
-    until = stint_clock_ms () + TRIO_MS;
+    until = stint_clock_ms () + PATIENCE_MS;
     const char *before = " does not answer; ipc://";
     while (!strstr (cluster_standby_reason (self->cluster), before)
            && stint_clock_ms () < until) {

@@ -1,6 +1,7 @@
 //  test_cluster_bind: two brokers that start at the same moment and want the same address
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "check.h"
 #include "cluster_link.h"
 
 #include <criterion/criterion.h>
@@ -63,9 +64,10 @@ s_race (const char *address)
     return taken;
 }
 
-Test (cluster_bind, one_of_two_brokers_gets_an_address, .timeout = 60)
+Test (cluster_bind, one_of_two_brokers_gets_an_address)
 {
-    char folder [64] = "/tmp/stint-bind-XXXXXX", address [128];
+    char folder [48], address [128];
+    snprintf (folder, sizeof folder, "%s/XXXXXX", check_folder ());
     cr_assert (mkdtemp (folder));
     snprintf (address, sizeof address, "ipc://%s/link", folder);
     for (int round = 0; round < ROUNDS; round++)

@@ -1,6 +1,7 @@
 //  test_cluster_change: members that move, lag behind, are removed, or lose their store
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "check.h"
 #include "cluster_fixture.h"
 #include "cluster_view.h"
 
@@ -10,7 +11,7 @@
 #include <string.h>
 #include <unistd.h>
 
-TestSuite (cluster_change, .init = trio_begin, .fini = trio_end, .timeout = 120);
+TestSuite (cluster_change, .init = trio_begin, .fini = trio_end, .description = CHECK_LONG);
 
 Test (cluster_change, brokers_with_new_addresses_go_on)
 {
@@ -28,7 +29,7 @@ Test (cluster_change, brokers_with_new_addresses_go_on)
         trio_open (&trio.brokers [index], (uint64_t) index + 100);
     leader = trio_await_leader ();
     trio_check (leader, 1000 + TRIO_WRITTEN - 1);
-    int64_t until = stint_clock_ms () + TRIO_MS;
+    int64_t until = stint_clock_ms () + PATIENCE_MS;
     for (int index = 0; index < TRIO; index++) {
         const trio_broker_t *self = &trio.brokers [index];
         uint64_t id = self->cluster->disk->hard_state.id;
@@ -86,7 +87,7 @@ Test (cluster_change, broker_is_removed_only_if_the_others_have_most_blocks)
     trio_broker_t *other = trio_await_votes (leader);
     stint_bytes_t address = stint_bytes_of (trio_address (other));
     //  The others tell only with their next hellos that they hear the leader
-    int64_t until = stint_clock_ms () + TRIO_MS;
+    int64_t until = stint_clock_ms () + PATIENCE_MS;
     while (cluster_refusal (leader->cluster, removal, address) && stint_clock_ms () < until)
         trio_step ();
     cr_assert_null (cluster_refusal (leader->cluster, removal, address));
@@ -217,7 +218,7 @@ Test (cluster_change, lost_blocks_come_from_members_that_are_not_on_the_list)
     trio_broker_t *leader = trio_await_leader ();
     trio_broker_t *self = trio_await_votes (leader);
     trio_write (leader, 1000);
-    int64_t until = stint_clock_ms () + TRIO_MS;
+    int64_t until = stint_clock_ms () + PATIENCE_MS;
     while (self->cluster->disk->hard_state.members.count < TRIO) {
         cr_assert_lt (stint_clock_ms (), until, "the change of the members stays");
         trio_step ();
@@ -241,7 +242,7 @@ Test (cluster_change, next_leader_knows_that_the_disk_of_the_last_one_is_full)
         false};  //  Has heard it; a standby has other needs, and says so soon
     trio_await_votes (leader);
     cluster_keep_room (leader->cluster, UINT64_C (1) << 40);
-    int64_t until = stint_clock_ms () + TRIO_MS;
+    int64_t until = stint_clock_ms () + PATIENCE_MS;
     while (!next || !told [next - trio.brokers]) {
         cr_assert_lt (stint_clock_ms (), until, "%s",
                       next ? "the next leader does not know it"

@@ -1,6 +1,7 @@
 //  test_cluster_disk: the blocks that a broker of a cluster keeps in memory
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "check.h"
 #include "cluster_disk.h"
 
 #include "journal_form.h"
@@ -76,7 +77,7 @@ Test (cluster_disk, notification_stays_until_the_next_turn)
     store_t *store = s_disk->store;
     struct pollfd item = {store_lmdb.notify_fd (store), POLLIN, 0};
     s_begin_append (1, 1000);
-    cr_assert_eq (poll (&item, 1, 10000), 1);
+    cr_assert_eq (poll (&item, 1, PATIENCE_MS), 1);
     cr_assert_leq (cluster_disk_stored (s_disk), 1);
     cr_assert_eq (poll (&item, 1, 0), 1);
     store_lmdb.acknowledge (store);

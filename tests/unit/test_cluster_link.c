@@ -1,6 +1,7 @@
 //  test_cluster_link: messages between the brokers of a cluster
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "check.h"
 #include "cluster_link.h"
 #include "stint_clock.h"
 #include "stint_shm_pass.h"
@@ -14,9 +15,8 @@
 #include <unistd.h>
 #include <zmq.h>
 
-#define PATIENCE_MS 20000  //  Longest wait for a message
-#define SILENCE_MS 300     //  How long a message must not arrive
-#define ROUNDS 300         //  Messages of each kind
+#define SILENCE_MS 300  //  How long a message must not arrive
+#define ROUNDS 300      //  Messages of each kind
 
 static char s_folder [64];
 static char s_names [3][128];  //  Addresses
@@ -26,7 +26,7 @@ static stint_key_t s_key;
 static void
 s_begin (void)
 {
-    snprintf (s_folder, sizeof s_folder, "/tmp/stint-link-XXXXXX");
+    snprintf (s_folder, sizeof s_folder, "%s/XXXXXX", check_folder ());
     cr_assert (mkdtemp (s_folder));
     for (int index = 0; index < 3; index++)
         snprintf (s_names [index], sizeof s_names [0], "ipc://%s/%d", s_folder, index);
@@ -41,7 +41,7 @@ s_end (void)
     cr_expect_eq (rmdir (s_folder), 0, "libzmq removes its sockets");
 }
 
-TestSuite (cluster_link, .init = s_begin, .fini = s_end, .timeout = 60);
+TestSuite (cluster_link, .init = s_begin, .fini = s_end);
 
 //  Gives the brokers addresses with free TCP ports on the loopback interface.
 

@@ -1,6 +1,7 @@
 //  test_cluster_stuck: a leader whose disk does not answer
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "check.h"
 #include "cluster_fixture.h"
 #include "store_wal.h"
 
@@ -11,7 +12,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-TestSuite (cluster_stuck, .init = trio_begin, .fini = trio_end, .timeout = 120);
+TestSuite (cluster_stuck, .init = trio_begin, .fini = trio_end, .description = CHECK_LONG);
 
 #define BLOCKS (WAL_SIZE / 4096 + 1)  //  More than the log of a store takes
 
@@ -51,7 +52,7 @@ Test (cluster_stuck, leader_whose_disk_does_not_answer_lets_another_broker_lead)
         core_set_group (leader->core, "bread", &settings);
         core_seal (leader->core, stint_clock_now (&leader->clock));
     }
-    int64_t until = stint_clock_ms () + TRIO_MS;
+    int64_t until = stint_clock_ms () + PATIENCE_MS;
     trio.paused = leader;
     while (!cluster_engine.failed (leader->store)) {
         trio_step ();

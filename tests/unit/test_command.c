@@ -43,8 +43,6 @@ s_expect_command (const char *name, int count)
 }
 
 //  Each test needs its own process, because Criterion redirects standard error only once.
-TestSuite (command, .timeout = 60);
-
 Test (command, alone_it_is_no_command)
 {
     cr_assert_eq (s_parse ("stint"), COMMAND_OK);

@@ -10,9 +10,6 @@
 //  -------------------------------------------------------------------------------------
 //  Values
 
-//  Each test runs in its own process, because it sets environment variables.
-TestSuite (config, .timeout = 60);
-
 Test (config, everything_has_its_default_before_anything_is_loaded)
 {
     stint_config_t *config = fixture_new ();

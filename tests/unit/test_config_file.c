@@ -1,6 +1,7 @@
 //  test_config_file: reading a ZPL file, and reporting all its faults
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "check.h"
 #include "config_fixture.h"
 
 #include <criterion/criterion.h>
@@ -179,7 +180,8 @@ Test (config_file, a_file_that_cannot_be_read_is_a_fault_only_when_it_must_be_th
     cr_expect_eq (stint_config_faults (config), 0);
     stint_config_load_file (config, "/nowhere/broker.zpl", true);
     stint_config_load_file (config, "/tmp", false);
-    char name [] = "/tmp/test_config_pipe.XXXXXX";
+    char name [48];
+    snprintf (name, sizeof name, "%s/XXXXXX", check_folder ());
     cr_assert (mkdtemp (name));
     char pipe_name [64];
     snprintf (pipe_name, sizeof pipe_name, "%s/pipe", name);

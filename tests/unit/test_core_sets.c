@@ -294,8 +294,7 @@ Test (core_sets, a_batch_that_is_waited_for_is_not_forgotten)
 //  ---------------------------------------------------------------------------------
 //  Large numbers
 
-Test (core_sets, very_many_that_wait_for_one_batch_are_let_go_a_part_at_a_time,
-      .timeout = 60)
+Test (core_sets, very_many_that_wait_for_one_batch_are_let_go_a_part_at_a_time)
 {
     state_limits_t limits = rig_limits ();
     after_client_t me;

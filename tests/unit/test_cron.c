@@ -1,6 +1,7 @@
 //  test_cron: schedules in cron format, and the times of their runs
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "check.h"
 #include "cron.h"
 
 #include <criterion/criterion.h>
@@ -363,11 +364,7 @@ s_draw_zone (cron_t *cron)
 
 Test (cron, random_lines_run_when_a_walk_of_minutes_says)
 {
-    struct timespec now;
-    clock_gettime (CLOCK_REALTIME, &now);
-    const char *given = getenv ("SEED");
-    uint64_t seed = given ? strtoull (given, NULL, 10) : (uint64_t) now.tv_nsec;
-    printf ("test_cron: SEED=%" PRIu64 "\n", seed);
+    uint64_t seed = check_seed ();
     s_state = seed;
     for (int count = 0; count < 600; count++) {
         const field_t fields [] = {s_draw (0, 59), s_draw (0, 23), s_draw (1, 31),

@@ -1,6 +1,7 @@
 //  test_data_file: lists and stores files of this machine
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "check.h"
 #include "data_source.h"
 #include "store_fixture.h"
 
@@ -18,7 +19,7 @@ static char s_fault [DATA_FAULT_SIZE];
 static void
 s_set_up (void)
 {
-    snprintf (s_folder, sizeof s_folder, "/tmp/stint-unit-XXXXXX");
+    snprintf (s_folder, sizeof s_folder, "%s/XXXXXX", check_folder ());
     cr_assert_not_null (mkdtemp (s_folder));
 }
 
@@ -119,7 +120,8 @@ Test (data_file, a_temporary_file_gets_a_name_and_others_are_copied)
 
 Test (data_file, a_file_of_another_file_system_is_copied)
 {
-    char path [] = "/dev/shm/stint-unit-XXXXXX";
+    char path [48];
+    snprintf (path, sizeof path, "%s/XXXXXX", check_memory_folder ());
     int file = mkstemp (path);
     cr_assert_geq (file, 0);
     cr_assert_eq (write (file, "shared", 6), 6);

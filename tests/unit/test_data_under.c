@@ -1,6 +1,7 @@
 //  test_data_under: which files a task can name, whatever it tries
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "check.h"
 #include "data_source.h"
 #include "data_under.h"
 #include "store_fixture.h"
@@ -38,7 +39,7 @@ s_write (const char *path)
 static void
 s_set_up (void)
 {
-    snprintf (s_folder, sizeof s_folder, "/tmp/stint-unit-XXXXXX");
+    snprintf (s_folder, sizeof s_folder, "%s/XXXXXX", check_folder ());
     cr_assert_not_null (mkdtemp (s_folder));
     cr_assert_eq (mkdir (s_at ("data"), 0700), 0);
     cr_assert_eq (mkdir (s_at ("database"), 0700), 0);

@@ -7,6 +7,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "check.h"
 #include "door_outbox.h"
 #include "door_socket.h"
 
@@ -14,7 +15,7 @@
 #define SIZE ((size_t) 1 << 20)
 
 static void *s_context, *s_router, *s_client;
-static char s_folder [] = "/tmp/stint-outbox-XXXXXX";
+static char s_folder [48];
 static char s_endpoint [64];
 
 //  Connects a client, whose routing id is "client", to a ROUTER.
@@ -24,6 +25,7 @@ s_open (void)
 {
     char error [100];
     const int one = 1, none = 0;
+    snprintf (s_folder, sizeof s_folder, "%s/XXXXXX", check_folder ());
     cr_assert (mkdtemp (s_folder));
     snprintf (s_endpoint, sizeof s_endpoint, "ipc://%s/s", s_folder);
     s_context = door_socket_context (1);
@@ -36,7 +38,7 @@ s_open (void)
     cr_assert_eq (zmq_connect (s_client, s_endpoint), 0);
     cr_assert_eq (zmq_send (s_client, "", 0, 0), 0);
     zmq_pollitem_t item = {s_router, 0, ZMQ_POLLIN, 0};
-    cr_assert_eq (zmq_poll (&item, 1, 10000), 1);
+    cr_assert_eq (zmq_poll (&item, 1, PATIENCE_MS), 1);
 }
 
 static void
@@ -84,7 +86,7 @@ s_expect (door_outbox_t *outbox, size_t size, int byte)
     zmq_msg_close (&frame);
 }
 
-Test (door_outbox, large_replies_wait_in_order_and_not_in_the_socket, .timeout = 30)
+Test (door_outbox, large_replies_wait_in_order_and_not_in_the_socket)
 {
     s_open ();
     door_outbox_t *outbox = door_outbox_new ((void *[2]){s_router, NULL});

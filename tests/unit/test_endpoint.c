@@ -1,22 +1,26 @@
 //  Tests of stint_endpoint: finding the broker, and invalid endpoints
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "check.h"
 #include "stint_endpoint.h"
 #include <criterion/criterion.h>
 #include <errno.h>
+#include <sched.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mount.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/un.h>
 #include <unistd.h>
 
-static char s_runtime [] = "/tmp/stint-test-endpoint-XXXXXX";
+static char s_runtime [48];
 
 static void
 s_set_up (void)
 {
+    snprintf (s_runtime, sizeof s_runtime, "%s/XXXXXX", check_folder ());
     cr_assert (mkdtemp (s_runtime));
     setenv ("XDG_RUNTIME_DIR", s_runtime, 1);
     unsetenv ("STINT_BROKER");
@@ -33,7 +37,7 @@ s_tear_down (void)
     rmdir (s_runtime);
 }
 
-TestSuite (endpoint, .init = s_set_up, .fini = s_tear_down, .timeout = 20);
+TestSuite (endpoint, .init = s_set_up, .fini = s_tear_down);
 
 //  Returns the default endpoint in the test's runtime folder. The text is valid until the
 //  next call.
@@ -128,12 +132,22 @@ Test (endpoint, without_a_runtime_folder_it_is_the_systems_or_the_users_own)
     cr_assert_str_eq (endpoint.address, expected, "no socket has so long a path");
 }
 
-//  Only root can act as another user.
+//  Gives the test an empty /tmp and /run, because the default endpoints have fixed paths.
 
-Test (endpoint, a_folder_of_another_user_is_not_waited_at)
+static void
+s_hide_folders (void)
 {
-    if (geteuid () != 0)
-        return;
+    cr_assert_eq (unshare (CLONE_NEWNS), 0);
+    cr_assert_eq (mount ("none", "/", NULL, MS_REC | MS_PRIVATE, NULL), 0);
+    cr_assert_eq (mount ("tmpfs", "/tmp", "tmpfs", 0, NULL), 0);
+    cr_assert_eq (mount ("tmpfs", "/run", "tmpfs", 0, "mode=755"), 0);
+    unsetenv ("STINT_BROKER");
+}
+
+TestSuite (root_endpoint, .init = s_hide_folders);
+
+Test (root_endpoint, a_folder_of_another_user_is_not_waited_at)
+{
     unsetenv ("XDG_RUNTIME_DIR");
     const char *folder = "/tmp/stint-4000000123";
     mkdir (folder, 0755);
@@ -147,10 +161,8 @@ Test (endpoint, a_folder_of_another_user_is_not_waited_at)
     cr_assert (rmdir (folder) == 0, "it was not made");
 }
 
-Test (endpoint, programs_of_cron_find_the_broker_of_the_users_session)
+Test (root_endpoint, programs_of_cron_find_the_broker_of_the_users_session)
 {
-    if (geteuid () != 0)
-        return;
     const char *path = "/run/user/4000000124/stint/broker.sock";
     struct sockaddr_un address = {.sun_family = AF_UNIX};
     snprintf (address.sun_path, sizeof address.sun_path, "%s", path);
@@ -164,9 +176,6 @@ Test (endpoint, programs_of_cron_find_the_broker_of_the_users_session)
     s_expect (NULL, "ipc:///run/user/4000000124/stint/broker.sock", "found");
     cr_assert (seteuid (0) == 0);
     close (file);
-    unlink (path);
-    rmdir ("/run/user/4000000124/stint");
-    rmdir ("/run/user/4000000124");
 }
 
 Test (endpoint, what_is_no_endpoint_is_refused_and_named)

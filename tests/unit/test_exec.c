@@ -4,6 +4,7 @@
 //  The test passes simulated times to exec, so that time limits end without waiting.
 //  Programs report their process number or their start through a FIFO.
 
+#include "check.h"
 #include "exec_fixture.h"
 #include <criterion/criterion.h>
 #include <dirent.h>
@@ -18,8 +19,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-TestSuite (exec, .init = exec_fixture_set_up, .fini = exec_fixture_tear_down,
-           .timeout = 60);
+TestSuite (exec, .init = exec_fixture_set_up, .fini = exec_fixture_tear_down);
 
 static exec_t *
 s_shell (const char *line, uint32_t slots)
@@ -497,7 +497,8 @@ Test (exec, a_program_has_a_session_of_its_own_and_so_no_terminal)
 
 Test (exec, a_folder_that_is_made_again_is_used_again)
 {
-    char folder [] = "/tmp/stint-test-here-XXXXXX";
+    char folder [48];
+    snprintf (folder, sizeof folder, "%s/XXXXXX", check_folder ());
     cr_assert (mkdtemp (folder) && chdir (folder) == 0);
     exec_t *exec = s_shell ("pwd", 1);
     cr_assert (rmdir (folder) == 0);

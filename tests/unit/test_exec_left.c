@@ -9,8 +9,7 @@
 #include <stdio.h>
 #include <string.h>
 
-TestSuite (exec_left, .init = exec_fixture_set_up, .fini = exec_fixture_tear_down,
-           .timeout = 60);
+TestSuite (exec_left, .init = exec_fixture_set_up, .fini = exec_fixture_tear_down);
 
 //  Starts a program with bash, at the time 0.
 

@@ -1,6 +1,7 @@
 //  Tests of exec: reading the output of a running program
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "check.h"
 #include "exec.h"
 #include <criterion/criterion.h>
 #include <poll.h>
@@ -18,7 +19,7 @@ Test (exec_written, what_a_program_has_written_can_be_seen_while_it_runs)
     exec_start (exec, exec, &task, 0);
     while (seen.size == 0) {
         struct pollfd item = {.fd = exec_fd (exec), .events = POLLIN};
-        cr_assert_eq (poll (&item, 1, 20000), 1, "it writes nothing");
+        cr_assert_eq (poll (&item, 1, PATIENCE_MS), 1, "it writes nothing");
         cr_assert (!exec_next (exec, 0, &outcome));
         from = 19999;
         seen = exec_written (exec, exec, true, 10, &from);

@@ -1,6 +1,7 @@
 //  Tests of folder: temporary directories of programs, which are removed afterwards
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "check.h"
 #include "exec.h"
 #include "folder.h"
 #include <criterion/criterion.h>
@@ -14,13 +15,12 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#define PATIENCE_MS 20000  //  Longest wait for an event, on a busy machine
-
-static char s_home [] = "/tmp/stint-test-folder-XXXXXX";
+static char s_home [48];
 
 static void
 s_set_up (void)
 {
+    snprintf (s_home, sizeof s_home, "%s/XXXXXX", check_folder ());
     cr_assert (mkdtemp (s_home));
     setenv ("TMPDIR", s_home, 1);
 }
@@ -31,7 +31,7 @@ s_tear_down (void)
     cr_assert_eq (rmdir (s_home), 0, "something is left");
 }
 
-TestSuite (folder, .init = s_set_up, .fini = s_tear_down, .timeout = 60);
+TestSuite (folder, .init = s_set_up, .fini = s_tear_down);
 
 static int
 s_count (const char *path)

@@ -1,6 +1,7 @@
 //  test_handshakes: the order of handshakes when very many clients connect
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "check.h"
 #include "handshakes.h"
 
 #include <arpa/inet.h>
@@ -15,7 +16,6 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#define PATIENCE_MS 20000
 #define CROWD (3 * HANDSHAKES_BURST)
 
 static handshakes_t *s_handshakes;
@@ -41,7 +41,7 @@ s_end (void)
     handshakes_destroy (&s_handshakes);
 }
 
-TestSuite (handshakes, .init = s_begin, .fini = s_end, .timeout = 60);
+TestSuite (handshakes, .init = s_begin, .fini = s_end);
 
 //  Connects from 127.0.0.LAST.
 
@@ -230,6 +230,18 @@ Test (handshakes, when_too_many_wait_the_oldest_of_the_longest_line_has_to_go)
     cr_expect (s_is_closed (s_crowd [0]));
 }
 
+static bool
+s_has_ipv6 (void)
+{
+    struct sockaddr_in6 name = {.sin6_family = AF_INET6, .sin6_addr = in6addr_loopback};
+    int file = socket (AF_INET6, SOCK_STREAM, 0);
+    if (file < 0)
+        return false;
+    bool bound = bind (file, (struct sockaddr *) &name, sizeof name) == 0;
+    close (file);
+    return bound;
+}
+
 Test (handshakes, it_listens_where_it_is_told_to)
 {
     const char *endpoints [] = {"tcp://*:*", "tcp://[::1]:*", "tcp://localhost:*"};
@@ -238,6 +250,10 @@ Test (handshakes, it_listens_where_it_is_told_to)
     const char *why;
     for (int index = 0; index < 3; index++) {
         handshakes_t *handshakes = handshakes_new (endpoints [index], 5, bound, &why);
+        if (strchr (endpoints [index], '[') && !s_has_ipv6 ()) {
+            cr_expect_null (handshakes, "it listens at %s instead", bound);
+            continue;
+        }
         cr_assert (handshakes, "%s: %s", endpoints [index], why ? why : strerror (errno));
         cr_expect (strncmp (bound, starts [index], strlen (starts [index])) == 0, "%s",
                    bound);

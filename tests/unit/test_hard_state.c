@@ -1,6 +1,7 @@
 //  test_hard_state: the file with a broker's vote and its place in the cluster
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "check.h"
 #include "hard_state_file.h"
 
 #include <criterion/criterion.h>
@@ -19,7 +20,7 @@ static former_t s_left;            //  Cluster that the store has left
 static void
 s_begin (void)
 {
-    snprintf (s_folder, sizeof s_folder, "/tmp/stint-state-XXXXXX");
+    snprintf (s_folder, sizeof s_folder, "%s/XXXXXX", check_folder ());
     cr_assert (mkdtemp (s_folder));
     snprintf (s_path, sizeof s_path, "%s/stint.cluster", s_folder);
     s_hard_state = (hard_state_t){3, 4, 500, 6, 70, 8, 9, {.count = 0}, "tcp://a:5571"};

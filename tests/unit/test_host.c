@@ -97,9 +97,9 @@ Test (host, tables_for_millions_of_tasks_take_address_space_and_no_memory)
 //  therefore returns none of the freed memory to the system by itself. Builds with a
 //  sanitizer have another allocator.
 
+#ifndef __SANITIZE_ADDRESS__
 Test (host, memory_that_is_free_for_a_while_is_given_back)
 {
-#ifndef __SANITIZE_ADDRESS__
     enum {
         BLOCKS = 4000,
         SIZE = 60000
@@ -121,7 +121,5 @@ Test (host, memory_that_is_free_for_a_while_is_given_back)
     host_look (&host, now);
     cr_assert_lt (s_memory (), 50000, "%lu KiB", s_memory ());
     free (blocks [BLOCKS - 1]);
-#else
-    (void) s_memory;
-#endif
 }
+#endif

@@ -8,6 +8,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "check.h"
 #include "input.h"
 
 static char s_folder [64];
@@ -16,7 +17,7 @@ static char s_names [2][96];
 static void
 s_begin (void)
 {
-    snprintf (s_folder, sizeof s_folder, "/tmp/stint-test-input-XXXXXX");
+    snprintf (s_folder, sizeof s_folder, "%s/XXXXXX", check_folder ());
     cr_assert (mkdtemp (s_folder));
     for (size_t at = 0; at < 2; at++)
         snprintf (s_names [at], sizeof s_names [at], "%s/%zu", s_folder, at);

@@ -1,6 +1,7 @@
 //  Tests of judge and history: the checker of the chaos tests must detect errors itself
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "check.h"
 #include "history.h"
 #include "judge.h"
 
@@ -156,7 +157,8 @@ s_remove (const char *directory)
 
 Test (history, lines_survive_the_death_of_their_process)
 {
-    char directory [] = "/tmp/stint_history_XXXXXX";
+    char directory [48];
+    snprintf (directory, sizeof directory, "%s/XXXXXX", check_folder ());
     int pipes [2];
     cr_assert (mkdtemp (directory) && pipe (pipes) == 0);
     pid_t child = fork ();

@@ -1,6 +1,7 @@
 //  Tests of stint_key: key files that are written and read, and invalid ones
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "check.h"
 #include "stint_key.h"
 
 #include <criterion/criterion.h>
@@ -10,12 +11,13 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-static char s_folder [] = "/tmp/stint-test-key-XXXXXX";
+static char s_folder [48];
 static char s_file [128];
 
 static void
 s_set_up (void)
 {
+    snprintf (s_folder, sizeof s_folder, "%s/XXXXXX", check_folder ());
     cr_assert (mkdtemp (s_folder));
     snprintf (s_file, sizeof s_file, "%s/beta.key", s_folder);
 }
@@ -27,7 +29,7 @@ s_tear_down (void)
     cr_expect (rmdir (s_folder) == 0, "nothing else is left in the folder");
 }
 
-TestSuite (key, .init = s_set_up, .fini = s_tear_down, .timeout = 20);
+TestSuite (key, .init = s_set_up, .fini = s_tear_down);
 
 static void
 s_write (const char *text)

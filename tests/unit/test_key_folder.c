@@ -1,6 +1,7 @@
 //  Tests of key_folder: adding, removing and finding keys in the broker's folder
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "check.h"
 #include "key_folder.h"
 
 #include <criterion/criterion.h>
@@ -11,12 +12,13 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-static char s_home [] = "/tmp/stint-test-folder-XXXXXX";
+static char s_home [48];
 static char s_keys [128];
 
 static void
 s_set_up (void)
 {
+    snprintf (s_home, sizeof s_home, "%s/XXXXXX", check_folder ());
     cr_assert (mkdtemp (s_home));
     snprintf (s_keys, sizeof s_keys, "%s/some/keys", s_home);
     setenv ("STINT_KEYS", s_keys, 1);
@@ -38,7 +40,7 @@ s_tear_down (void)
     cr_expect (rmdir (s_home) == 0, "nothing else is left in the folder");
 }
 
-TestSuite (key_folder, .init = s_set_up, .fini = s_tear_down, .timeout = 20);
+TestSuite (key_folder, .init = s_set_up, .fini = s_tear_down);
 
 static void
 s_save (key_folder_t *folder, const char *name)
@@ -91,13 +93,13 @@ Test (key_folder, a_key_that_is_revoked_is_found_among_those_only)
     s_expect_names (&folder, KEY_VALID, "");
 }
 
-Test (key_folder, what_root_writes_belongs_to_whom_the_folder_belongs_to)
+TestSuite (root_key_folder, .init = s_set_up, .fini = s_tear_down);
+
+Test (root_key_folder, what_root_writes_belongs_to_whom_the_folder_belongs_to)
 {
     key_folder_t folder;
     struct stat known;
     char path [160];
-    if (geteuid () != 0)
-        cr_skip ("only root can");
     cr_assert_eq (chmod (s_home, 0755), 0);
     cr_assert_eq (key_folder_open (&folder, true), STINT_OK);
     cr_assert_eq (chown (s_keys, 65534, 65534), 0);

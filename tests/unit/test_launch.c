@@ -1,6 +1,7 @@
 //  Tests of pools that start workers with a command, so that only the broker can count them
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "check.h"
 #include "pool.h"
 #include <criterion/criterion.h>
 #include <poll.h>
@@ -9,8 +10,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#define PATIENCE_MS 20000  //  Longest wait for an event, on a busy machine
-#define LIMIT_MS 60000     //  Time in which a started worker must connect
+#define LIMIT_MS 60000  //  Time in which a started worker must connect
 
 static char *s_said;  //  Output of the pool
 static size_t s_size;
@@ -29,7 +29,7 @@ s_tear_down (void)
     free (s_said);
 }
 
-TestSuite (launch, .init = s_set_up, .fini = s_tear_down, .timeout = 60);
+TestSuite (launch, .init = s_set_up, .fini = s_tear_down);
 
 static pool_t *
 s_pool (uint32_t most, const char *line)
@@ -76,7 +76,8 @@ s_expect_said (const char *expected)
 
 Test (launch, the_line_finds_the_workers_own_command_line_and_its_name)
 {
-    char name [] = "/tmp/stint-test-launch-XXXXXX";
+    char name [48];
+    snprintf (name, sizeof name, "%s/XXXXXX", check_folder ());
     char text [256] = "";
     int file = mkstemp (name);
     setenv ("STINT_TEST_FILE", name, 1);

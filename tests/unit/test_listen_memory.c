@@ -3,6 +3,7 @@
 //
 //  Peer and broker are both in this process.
 
+#include "check.h"
 #include "listen_memory.h"
 
 #include "stint_shm_link.h"
@@ -25,7 +26,7 @@ static void
 s_begin (void)
 {
     const char *why = "";
-    snprintf (s_folder, sizeof s_folder, "/tmp/stint-memory-XXXXXX");
+    snprintf (s_folder, sizeof s_folder, "%s/XXXXXX", check_folder ());
     cr_assert (mkdtemp (s_folder));
     snprintf (s_path, sizeof s_path, "%s/broker.sock", s_folder);
     snprintf (s_second, sizeof s_second, "%s%s", s_path, STINT_SHM_PASS_END);
@@ -45,7 +46,7 @@ s_end (void)
     rmdir (s_folder);
 }
 
-TestSuite (listen_memory, .init = s_begin, .fini = s_end, .timeout = 20);
+TestSuite (listen_memory, .init = s_begin, .fini = s_end);
 
 static int
 s_find (uint64_t token)

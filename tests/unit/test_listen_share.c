@@ -1,6 +1,7 @@
 //  Tests of listen_share: which files a group gets, and which endpoints cannot be shared
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "check.h"
 #include "listen_share.h"
 #include <criterion/criterion.h>
 #include <fcntl.h>
@@ -10,8 +11,6 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-TestSuite (listen_share, .timeout = 20);
-
 //  Shares a file in a new folder with this user's group. Returns the permissions that the
 //  folder has afterwards.
 
@@ -20,7 +19,7 @@ s_share_in (const char *pattern)
 {
     char folder [64], path [80], group [16], error [512] = "";
     struct stat state;
-    snprintf (folder, sizeof folder, "%s", pattern);
+    snprintf (folder, sizeof folder, "%s/%s", check_folder (), pattern);
     snprintf (group, sizeof group, "%u", (unsigned) getgid ());
     cr_assert (mkdtemp (folder));
     snprintf (path, sizeof path, "%s/broker.sock", folder);
@@ -36,8 +35,8 @@ s_share_in (const char *pattern)
 
 Test (listen_share, a_group_gets_the_socket_and_a_folder_of_the_broker_only)
 {
-    cr_assert (s_share_in ("/tmp/stint-share-XXXXXX") == 0750);
-    cr_assert (s_share_in ("/tmp/share-XXXXXX") == 0700);
+    cr_assert (s_share_in ("stint-share-XXXXXX") == 0750);
+    cr_assert (s_share_in ("share-XXXXXX") == 0700);
 }
 
 Test (listen_share, a_missing_group_and_an_abstract_socket_are_refused)

@@ -1,6 +1,7 @@
 //  test_log: each event is one valid line, whatever its fields contain
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "check.h"
 #include "stint_log.h"
 
 #include <criterion/criterion.h>
@@ -31,7 +32,8 @@ static caught_t
 s_catch (void)
 {
     caught_t self = {.file = -1, .stderr_before = dup (STDERR_FILENO)};
-    char name [] = "/tmp/test_log.XXXXXX";
+    char name [48];
+    snprintf (name, sizeof name, "%s/XXXXXX", check_folder ());
     self.file = mkstemp (name);
     cr_assert (self.file != -1 && unlink (name) == 0);
     cr_assert_eq (fcntl (self.file, F_SETFL, O_APPEND), 0);
@@ -72,9 +74,6 @@ s_line (stint_log_level_t level, const char *event, const stint_field_t *fields)
         cr_expect_str_eq (line, expected);                                                 \
         free (line);                                                                       \
     } while (0)
-
-//  Each test runs in its own process, because the log has global state.
-TestSuite (log, .timeout = 60);
 
 Test (log, an_event_is_one_line_with_time_level_name_and_fields)
 {
@@ -452,13 +451,9 @@ s_unescape (const char *text, uint8_t *bytes)
 
 Test (log, any_bytes_leave_as_one_line_and_can_be_read_back)
 {
-    struct timespec clock;
-    clock_gettime (CLOCK_REALTIME, &clock);
-    const char *given = getenv ("SEED");
-    unsigned short state [3] = {1, 2, 3};
-    uint64_t seed = given ? strtoull (given, NULL, 10) : (uint64_t) clock.tv_nsec;
+    unsigned short state [3];
+    uint64_t seed = check_seed ();
     memcpy (state, &seed, sizeof state);
-    printf ("test_log: SEED=%" PRIu64 "\n", seed);
     stint_log_set_level (STINT_LOG_DEBUG);
 
     for (int round = 0; round < 3000; round++) {

@@ -1,14 +1,13 @@
 //  test_monitor: the monitor names the cause of each failure to connect
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "check.h"
 #include "stint_monitor.h"
 
 #include <criterion/criterion.h>
 #include <czmq.h>
 #include <sys/stat.h>
 #include <sys/un.h>
-
-#define WAIT_MS 10000
 
 //  A DEALER socket that is monitored while it connects, with or without keys.
 
@@ -57,7 +56,7 @@ s_disconnect (s_peer_t *self)
 static void
 s_wait (s_peer_t *self, stint_link_t link)
 {
-    int64_t until = zclock_mono () + WAIT_MS;
+    int64_t until = zclock_mono () + PATIENCE_MS;
     while (stint_monitor_poll (self->monitor) != link) {
         cr_assert (zclock_mono () < until, "%s", stint_monitor_cause (self->monitor));
         zmq_pollitem_t item = {stint_monitor_socket (self->monitor), 0, ZMQ_POLLIN, 0};
@@ -120,7 +119,7 @@ Test (monitor, a_socket_that_a_dead_broker_left_refuses)
 {
     char path [64];
     char endpoint [80];
-    snprintf (path, sizeof path, "/tmp/stint-monitor-%d", (int) getpid ());
+    snprintf (path, sizeof path, "%s/monitor", check_folder ());
     snprintf (endpoint, sizeof endpoint, "ipc://%s", path);
     struct sockaddr_un address = {.sun_family = AF_UNIX};
     snprintf (address.sun_path, sizeof address.sun_path, "%s", path);
@@ -128,12 +127,11 @@ Test (monitor, a_socket_that_a_dead_broker_left_refuses)
     cr_assert_eq (bind (handle, (struct sockaddr *) &address, sizeof address), 0);
     close (handle);
     s_expect_failure (endpoint, STINT_ERR_UNREACHABLE, "connection refused");
-    if (geteuid () == 0) {
-        cr_assert_eq (chmod (path, 0), 0);
-        cr_assert_eq (seteuid (65534), 0);
-        s_expect_failure (endpoint, STINT_ERR_UNREACHABLE, "permission denied");
-        cr_assert_eq (seteuid (0), 0);
-    }
+    bool root = geteuid () == 0;
+    cr_assert_eq (chmod (path, 0), 0);
+    cr_assert (!root || seteuid (65534) == 0);
+    s_expect_failure (endpoint, STINT_ERR_UNREACHABLE, "permission denied");
+    cr_assert (!root || seteuid (0) == 0);
     unlink (path);
 }
 
@@ -150,7 +148,7 @@ Test (monitor, a_try_that_takes_long_has_a_cause_too)
     char endpoint [64];
     snprintf (endpoint, sizeof endpoint, "tcp://127.0.0.1:%u", ntohs (address.sin_port));
     s_peer_t peer = s_connect (endpoint, NULL, NULL);
-    int64_t until = zclock_mono () + WAIT_MS;
+    int64_t until = zclock_mono () + PATIENCE_MS;
     do {
         cr_assert_eq (stint_monitor_poll (peer.monitor), STINT_LINK_TRYING);
         cr_assert (zclock_mono () < until);
@@ -177,7 +175,7 @@ s_serve (s_server_t *self)
     zsys_handler_set (NULL);
     self->server = zcert_new ();
     self->other = zcert_new ();
-    snprintf (self->folder, sizeof self->folder, "/tmp/stint-keys-%d", (int) getpid ());
+    snprintf (self->folder, sizeof self->folder, "%s/keys", check_folder ());
     mkdir (self->folder, 0700);
     self->auth = zactor_new (zauth, NULL);
     zstr_sendx (self->auth, "CURVE", self->folder, NULL);

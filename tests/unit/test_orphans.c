@@ -5,6 +5,7 @@
 //  own, ignores SIGTERM, and keeps the pipes open. The result of the program is the
 //  process number of this orphan.
 
+#include "check.h"
 #include "exec.h"
 #include <criterion/criterion.h>
 #include <errno.h>
@@ -17,12 +18,9 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#define PATIENCE_MS 20000  //  Longest wait for an event, on a busy machine
 #define LEAVE(how)                                                                         \
     "(" how " setsid sh -c 'trap \"\" TERM; echo $$; exec sleep 1000 >&2' &)"              \
     " | { read -r pid; echo $pid; };"
-
-TestSuite (orphans, .timeout = 60);
 
 static exec_t *
 s_exec (const char *line, uint32_t slots)
@@ -115,7 +113,8 @@ Test (orphans, who_has_lost_the_environment_goes_too)
 
 Test (orphans, what_a_running_program_has_started_is_left_alone)
 {
-    char name [] = "/tmp/stint-test-orphans-XXXXXX";
+    char name [48];
+    snprintf (name, sizeof name, "%s/XXXXXX", check_folder ());
     int file = mkstemp (name);
     cr_assert_geq (file, 0);
     setenv ("STINT_TEST_FILE", name, 1);

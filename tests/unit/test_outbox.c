@@ -1,13 +1,12 @@
 //  test_outbox: the order of messages that wait for different blocks
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "check.h"
 #include "core_fixture.h"
 #include "outbox.h"
 
 #include <criterion/criterion.h>
 #include <stdlib.h>
-
-#define PATIENCE_MS 10000
 
 static core_t *s_core;
 static journal_t *s_journal;

@@ -1,6 +1,7 @@
 //  test_pack: the msgpack reader and writer, compared with msgpack-c, and malicious data
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "check.h"
 #include "stint_pack.h"
 
 #include <criterion/criterion.h>
@@ -8,7 +9,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/random.h>
 
 #define ITEMS 100000
 
@@ -19,22 +19,6 @@ s_octets (const char *octets, size_t size)
 }
 
 #define BYTES(literal) s_octets (literal, sizeof literal - 1)
-
-//  Returns the seed of a linear congruential generator (Knuth, MMIX), which is $SEED or
-//  random, and prints it.
-
-static uint64_t
-s_seed (void)
-{
-    uint64_t seed = 0;
-    const char *text = getenv ("SEED");
-    if (text)
-        seed = strtoull (text, NULL, 10);
-    else
-        cr_assert_eq (getrandom (&seed, sizeof seed, 0), (ssize_t) sizeof seed);
-    cr_log_info ("SEED=%llu", (unsigned long long) seed);
-    return seed;
-}
 
 static uint64_t
 s_chance (uint64_t *state)
@@ -284,7 +268,7 @@ s_msgpack_valid (stint_bytes_t bytes)
 
 Test (pack, agrees_with_msgpack_c_on_random_bytes)
 {
-    uint64_t seed = s_seed ();
+    uint64_t seed = check_seed ();
     stint_writer_t writer = {NULL, 0, 0};
     unsigned valid = 0;
     for (int round = 0; round < 200000; round++) {

@@ -8,6 +8,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "check.h"
 #include "stint_path.h"
 
 static void
@@ -48,7 +49,8 @@ Test (path, a_home_that_nobody_knows_is_told)
 
 Test (path, what_is_there_under_its_own_name_is_found)
 {
-    char folder [] = "/tmp/stint-path-XXXXXX";
+    char folder [48];
+    snprintf (folder, sizeof folder, "%s/XXXXXX", check_folder ());
     cr_assert (mkdtemp (folder));
     cr_assert_eq (chdir (folder), 0);
     cr_assert_eq (mkdir ("~", 0700), 0);

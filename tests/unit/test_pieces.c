@@ -4,6 +4,7 @@
 //  In place of stint-data these tests run echo, so that the result of a task is the command
 //  line.
 
+#include "check.h"
 #include "exec.h"
 #include "stint_meta.h"
 
@@ -36,7 +37,7 @@ s_expect (exec_settings_t settings, const char *use, const char *payload, verdic
     exec_start (exec, exec, &task, 0);
     while (!exec_next (exec, 0, &outcome)) {
         struct pollfd item = {.fd = exec_fd (exec), .events = POLLIN};
-        cr_assert_eq (poll (&item, 1, 20000), 1);
+        cr_assert_eq (poll (&item, 1, PATIENCE_MS), 1);
     }
     stint_bytes_t text = verdict == VERDICT_DONE ? outcome.result : outcome.text;
     cr_expect_eq (outcome.verdict, verdict);

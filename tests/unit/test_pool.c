@@ -1,6 +1,7 @@
 //  Tests of pool: a pool with real processes, in simulated time
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "check.h"
 #include "pool.h"
 #include <criterion/criterion.h>
 #include <fcntl.h>
@@ -12,17 +13,16 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#define PATIENCE_MS 20000  //  Longest wait for an event, on a busy machine
-
 //  The workers of this pool are shell commands that report to the test, and end when the
 //  test fails.
 
-static char s_folder [] = "/tmp/stint-test-pool-XXXXXX";
+static char s_folder [48];
 static char s_fifo [64];
 
 static void
 s_set_up (void)
 {
+    snprintf (s_folder, sizeof s_folder, "%s/XXXXXX", check_folder ());
     cr_assert (mkdtemp (s_folder));
     snprintf (s_fifo, sizeof s_fifo, "%s/fifo", s_folder);
     cr_assert (mkfifo (s_fifo, 0600) == 0);
@@ -36,7 +36,7 @@ s_tear_down (void)
     rmdir (s_folder);
 }
 
-TestSuite (pool, .init = s_set_up, .fini = s_tear_down, .timeout = 60);
+TestSuite (pool, .init = s_set_up, .fini = s_tear_down);
 
 static pool_t *
 s_pool (grow_limits_t limits, const char *line, FILE *report)

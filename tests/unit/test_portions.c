@@ -1,6 +1,7 @@
 //  Tests of portions: each program gets units of its own, and finds them in its environment
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "check.h"
 #include "environment.h"
 #include "exec.h"
 #include <criterion/criterion.h>
@@ -10,8 +11,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
-
-#define PATIENCE_MS 20000  //  Longest wait for an event, on a busy machine
 
 static const stint_portion_t s_none;
 
@@ -23,7 +22,7 @@ s_set_up (void)
     unsetenv ("ZE_AFFINITY_MASK");
 }
 
-TestSuite (portions, .init = s_set_up, .timeout = 60);
+TestSuite (portions, .init = s_set_up);
 
 //  Checks a variable for a program that needs something, while another one has the units
 //  that `other` needs.

@@ -1,12 +1,14 @@
 //  Tests of post_request and post_secret: headers, signatures, and the file of the secret
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "check.h"
 #include "post_request.h"
 #include "stint_folder.h"
 #include "stint_memory.h"
 
 #include <criterion/criterion.h>
 #include <errno.h>
+#include <stdio.h>
 #include <sys/stat.h>
 
 #define SECRET "MDEyMzQ1Njc4OWFiY2RlZmdoaWprbG1u"  //  24 bytes
@@ -66,7 +68,8 @@ s_expect_fault (const char *path, const char *words)
 
 Test (post_request, a_secret_is_created_once_and_kept_from_other_users)
 {
-    char folder [] = "/tmp/stint-post-XXXXXX";
+    char folder [48];
+    snprintf (folder, sizeof folder, "%s/XXXXXX", check_folder ());
     post_secret_t first, second;
     cr_assert (mkdtemp (folder));
     setenv ("XDG_CONFIG_HOME", folder, 1);

@@ -1,6 +1,7 @@
 //  Tests of program: resource limits and output files
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "check.h"
 #include "exec.h"
 #include <criterion/criterion.h>
 #include <dirent.h>
@@ -11,8 +12,6 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
-
-#define PATIENCE_MS 20000  //  Longest wait for an event, on a busy machine
 
 //  Runs a program with the payload "x y", and compares its output.
 
@@ -36,8 +35,6 @@ s_expect (exec_settings_t settings, verdict_t verdict, const char *expected)
     cr_assert_eq (memcmp (said.data, expected, said.size), 0);
     exec_destroy (&exec);
 }
-
-TestSuite (program, .timeout = 60);
 
 Test (program, each_limit_is_set_by_itself_and_both_together)
 {
@@ -119,7 +116,7 @@ Test (program, a_worker_whose_own_program_is_not_there_blames_no_task)
     cr_assert_eq (s_judge (settings), VERDICT_UNRUNNABLE);
 }
 
-static char s_folder [] = "/tmp/stint-test-program-XXXXXX";
+static char s_folder [48];
 
 static int
 s_count_files (void)
@@ -162,6 +159,7 @@ Test (program, a_result_of_any_length_can_be_kept_in_a_file)
     exec_t *exec;
     char path [128];
     struct stat found;
+    snprintf (s_folder, sizeof s_folder, "%s/XXXXXX", check_folder ());
     cr_assert (mkdtemp (s_folder));
     umask (027);
     exec_outcome_t outcome = s_keep (&exec, "cat; head -c 5000000 /dev/zero");
@@ -191,6 +189,7 @@ Test (program, nothing_is_kept_of_one_that_fails)
                  {"echo part; kill -9 $$", VERDICT_RETRY, "signal 9 (Killed)"},
                  {"echo part; exit 255", VERDICT_RETRY, "exit 255"},
                  {"echo part; sleep 600 # cancel", VERDICT_CANCELLED, "cancelled"}};
+    snprintf (s_folder, sizeof s_folder, "%s/XXXXXX", check_folder ());
     cr_assert (mkdtemp (s_folder));
     for (size_t index = 0; index < sizeof ends / sizeof ends [0]; index++) {
         exec_t *exec;

@@ -1,6 +1,7 @@
 //  test_progress_lines: progress reports of programs, as single lines and from real
 //  processes SPDX-License-Identifier: MPL-2.0
 
+#include "check.h"
 #include "exec.h"
 #include "progress_lines.h"
 
@@ -9,8 +10,6 @@
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
-
-#define PATIENCE_MS 20000  //  Longest wait for an event, on a busy machine
 
 static progress_lines_t s_lines;
 

@@ -1,19 +1,16 @@
 //  Tests of reach: when a worker reports that its broker does not answer
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "check.h"
 #include "reach.h"
 #include "stint_worker_key.h"
 #include <criterion/criterion.h>
-
-#define PATIENCE_MS 10000
-
-TestSuite (reach, .timeout = 60);
 
 //  A script may start the worker first.
 
 Test (reach, a_broker_that_is_being_started_is_not_reported)
 {
-    stint_worker_t *worker = stint_worker_new ("ipc:///tmp/stint-test-no-broker");
+    stint_worker_t *worker = stint_worker_new ("ipc:///nonesuch/broker");
     cr_assert_eq (stint_worker_serve (worker, "g"), STINT_OK);
     reach_t reach = reach_new ();
     for (int count = 0; !*stint_worker_hint (worker); count++) {

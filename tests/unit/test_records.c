@@ -1,6 +1,7 @@
 //  test_records: the records of pieces, for all kinds of records and compressions
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "check.h"
 #include "data_records.h"
 #include "data_source.h"
 #include "packed_fixture.h"
@@ -158,18 +159,9 @@ s_check_pieces (const s_kind_t *kind, const packed_file_t *content,
     cr_assert_eq (at, content->size, "the last records from %zu on are in no piece", at);
 }
 
-static uint64_t
-s_seed (void)
-{
-    const char *given = getenv ("SEED");
-    uint64_t seed = given ? strtoull (given, NULL, 10) : (unsigned) getpid ();
-    fprintf (stderr, "test_records: SEED=%" PRIu64 "\n", seed);
-    return seed;
-}
-
 Test (records, each_record_of_a_random_file_is_in_one_piece)
 {
-    uint64_t seed = s_seed ();
+    uint64_t seed = check_seed ();
     for (size_t run = 0; run < 400; run++) {
         const s_kind_t *kind = &s_kinds [run % KINDS];
         packed_t format = (packed_t) packed_random (&seed, PACKED_COUNT);
@@ -191,7 +183,7 @@ Test (records, each_record_of_a_random_file_is_in_one_piece)
 
 Test (records, blocks_of_bzip2_begin_at_any_bit)
 {
-    uint64_t seed = s_seed ();
+    uint64_t seed = check_seed ();
     static const s_kind_t kind = {"lines", "\n", "abcdefghijklmnopqrstuvwxyz 0123456789\n"};
     packed_file_t content = s_write_content (&kind, 450000, &seed);
     packed_file_t packed = {0};

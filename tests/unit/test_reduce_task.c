@@ -7,8 +7,6 @@
 
 #include "reduce_task.h"
 
-TestSuite (reduce_task);
-
 Test (reduce_task, an_answer_has_the_step_and_a_place_that_others_reach)
 {
     reduce_answer_t answer = {.whole = false};

@@ -1,6 +1,7 @@
 //  test_remote_key: the credentials of a machine for S3 servers
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "check.h"
 #include "remote_key.h"
 #include "store_fixture.h"
 
@@ -36,7 +37,7 @@ s_set_up (void)
     for (size_t at = 0; at < sizeof names / sizeof *names; at++)
         unsetenv (names [at]);
     char folder [80];
-    snprintf (s_home, sizeof s_home, "/tmp/stint-unit-XXXXXX");
+    snprintf (s_home, sizeof s_home, "%s/XXXXXX", check_folder ());
     cr_assert_not_null (mkdtemp (s_home));
     snprintf (folder, sizeof folder, "%s/.aws", s_home);
     mkdir (folder, 0700);

@@ -6,8 +6,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/random.h>
 
+#include "check.h"
 #include "reorder.h"
 
 #define GAMES 200
@@ -189,13 +189,7 @@ s_play (uint64_t seed, bool ordered)
 
 Test (reorder, by_chance_every_task_comes_out_once)
 {
-    const char *text = getenv ("SEED");
-    uint64_t seed = 0;
-    if (text)
-        seed = strtoull (text, NULL, 10);
-    else
-        cr_assert_eq (getrandom (&seed, sizeof seed, 0), (ssize_t) sizeof seed);
-    cr_log_info ("SEED=%" PRIu64, seed);
+    uint64_t seed = check_seed ();
     for (uint64_t game = 1; game <= GAMES; game++)
         s_play (seed + game * UINT64_C (11400714819323198485), game % 2);
 }

@@ -1,6 +1,7 @@
 //  test_replay: a replay of the journal restores the live state, whatever has happened
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "check.h"
 #include "core_story.h"
 
 #include <criterion/criterion.h>
@@ -54,7 +55,7 @@ s_tell_half (uint64_t half)
         cr_assert (crashes > count && adoptions > count / 4);
 }
 
-TestSuite (replay, .fini = s_name_seed, .timeout = 3600);
+TestSuite (replay, .fini = s_name_seed, .description = CHECK_LONG);
 
 Test (replay, gives_the_live_state_after_each_crash)
 {

@@ -4,6 +4,7 @@
 //  tests/released/VERSION/backup is a backup by a released version, which every later
 //  version must restore. tests/e2e/released.sh makes it.
 
+#include "check.h"
 #include "core_fixture.h"
 #include "restore.h"
 #include "store_fixture.h"
@@ -27,7 +28,7 @@ static restore_t s_restore;
 static void
 s_begin (void)
 {
-    snprintf (s_folder, sizeof s_folder, "/tmp/stint-restore-XXXXXX");
+    snprintf (s_folder, sizeof s_folder, "%s/XXXXXX", check_folder ());
     cr_assert (mkdtemp (s_folder));
     snprintf (s_store, sizeof s_store, "%s/store", s_folder);
 }

@@ -1,6 +1,7 @@
 //  Tests of script: scripts that exist and cannot be started
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "check.h"
 #include "exec.h"
 #include "script.h"
 #include <criterion/criterion.h>
@@ -10,9 +11,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#define PATIENCE_MS 20000  //  Longest wait for an event, on a busy machine
-
-static char s_path [] = "/tmp/stint-test-script-XXXXXX";
+static char s_path [48];
 
 static void
 s_write (const char *text)
@@ -24,6 +23,7 @@ s_write (const char *text)
 static void
 s_set_up (void)
 {
+    snprintf (s_path, sizeof s_path, "%s/XXXXXX", check_folder ());
     int file = mkstemp (s_path);
     cr_assert (file >= 0 && fchmod (file, 0700) == 0);
     close (file);
@@ -35,7 +35,7 @@ s_tear_down (void)
     unlink (s_path);
 }
 
-TestSuite (script, .init = s_set_up, .fini = s_tear_down, .timeout = 60);
+TestSuite (script, .init = s_set_up, .fini = s_tear_down);
 
 Test (script, only_a_wrong_first_line_is_a_fault)
 {
@@ -56,8 +56,9 @@ Test (script, only_a_wrong_first_line_is_a_fault)
         const char *fault = rows [at].fault;
         cr_expect_eq (faulty, fault != NULL, "%s", rows [at].text);
         cr_expect (!faulty || (fault && strstr (text, fault)), "%s", text);
-        cr_expect_eq (script_is_faulty (s_path + strlen ("/tmp/"), "/tmp", true, text),
-                      false);
+        cr_expect_eq (
+            script_is_faulty (strrchr (s_path, '/') + 1, check_folder (), true, text),
+            false);
     }
 }
 

@@ -9,6 +9,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "check.h"
 #include "share_server.h"
 
 static char s_path [64];
@@ -18,7 +19,7 @@ static void
 s_begin (void)
 {
     char fault [256];
-    snprintf (s_path, sizeof s_path, "/tmp/stint-share-test-%d", (int) getpid ());
+    snprintf (s_path, sizeof s_path, "%s/share", check_folder ());
     s_folder = (share_folder_t){.limit_bytes = 4096, .keep_s = 100};
     cr_assert (share_folder_open (&s_folder, s_path, fault, sizeof fault), "%s", fault);
 }

@@ -3,6 +3,7 @@
 //
 //  Peer and broker are both in this process, which opens its own memory through /proc.
 
+#include "check.h"
 #include "stint_shm_link.h"
 
 #include <criterion/criterion.h>
@@ -172,9 +173,7 @@ Test (shm, random_sizes_never_overlap)
     };
     zmq_msg_t frames [HELD];
     size_t sizes [HELD] = {0};
-    const char *text = getenv ("SEED");
-    unsigned seed = text ? (unsigned) strtoul (text, NULL, 10) : (unsigned) getpid ();
-    cr_log_info ("SEED=%u", seed);
+    unsigned seed = (unsigned) check_seed ();
     for (int round = 0; round < 20000; round++) {
         seed = seed * 1103515245u + 12345u;
         size_t at = seed >> 8 & (HELD - 1);

@@ -1,6 +1,7 @@
 //  test_shuffle: lines in sorted partitions, against a plain sort
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "check.h"
 #include "data_source.h"
 #include "shuffle_block.h"
 #include "shuffle_feed.h"
@@ -129,12 +130,7 @@ s_check (FILE *file, const shuffle_key_t *key, const uint64_t *sizes, size_t cou
 
 Test (shuffle, any_lines_are_sorted_as_a_plain_sort_does)
 {
-    const char *given = getenv ("SEED");
-    uint64_t seed = (uint64_t) getpid ();
-    if (given)
-        seed = strtoull (given, NULL, 10);
-    uint64_t state = seed;
-    fprintf (stderr, "SEED=%" PRIu64 "\n", seed);
+    uint64_t state = check_seed ();
     for (int round = 0; round < 60; round++) {
         shuffle_key_t key = {(uint32_t) s_random (&state, 4), '\t', false};
         size_t memory = (size_t) 1 << (12 + s_random (&state, 12));
@@ -260,7 +256,8 @@ s_write_part (const char *path, off_t damaged)
 
 Test (shuffle, a_damaged_part_is_lost)
 {
-    char path [] = "/tmp/stint-unit-XXXXXX";
+    char path [48];
+    snprintf (path, sizeof path, "%s/XXXXXX", check_folder ());
     shuffle_key_t key = {1, '\t', false};
     shuffle_key_t other = {2, '\t', false};
     uint64_t size = SHUFFLE_BLOCK_HEAD + 4;
@@ -289,7 +286,8 @@ Test (shuffle, a_damaged_part_is_lost)
 
 Test (shuffle, many_parts_are_merged_in_several_steps)
 {
-    char path [] = "/tmp/stint-unit-XXXXXX";
+    char path [48];
+    snprintf (path, sizeof path, "%s/XXXXXX", check_folder ());
     shuffle_key_t key = {1, '\t', false};
     shuffle_fetch_t fetch;
     shuffle_line_t line;

@@ -10,6 +10,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "check.h"
 #include "data_source.h"
 #include "share_server.h"
 #include "shuffle_ahead.h"
@@ -43,7 +44,7 @@ s_begin (void)
 {
     char name [96];
     unsigned port;
-    snprintf (s_path, sizeof s_path, "/tmp/stint-ahead-test-%d", (int) getpid ());
+    snprintf (s_path, sizeof s_path, "%s/ahead", check_folder ());
     s_folder = (share_folder_t){.limit_bytes = 1 << 20, .keep_s = 100};
     cr_assert (share_folder_open (&s_folder, s_path, name, sizeof name), "%s", name);
     snprintf (name, sizeof name, "%s/stint-a", s_path);
@@ -74,7 +75,7 @@ s_end (void)
     rmdir (s_path);
 }
 
-TestSuite (shuffle_ahead, .init = s_begin, .fini = s_end, .timeout = 30);
+TestSuite (shuffle_ahead, .init = s_begin, .fini = s_end);
 
 Test (shuffle_ahead, parts_arrive_in_order)
 {

@@ -5,6 +5,7 @@
 //  payload of each task is a shell command that it evaluates. The process number of the
 //  shell shows whether it was restarted between tasks.
 
+#include "check.h"
 #include "exec.h"
 #include <criterion/criterion.h>
 #include <errno.h>
@@ -13,7 +14,6 @@
 #include <string.h>
 #include <sys/wait.h>
 
-#define PATIENCE_MS 20000  //  Longest wait for an event, on a busy machine
 #define EVALUATES                                                                          \
     "while IFS=' ' read -r size task attempt fence group; do"                              \
     "  payload=$(head -c $size); eval \"$payload\"; done"
@@ -84,8 +84,6 @@ s_process (exec_t *exec)
     s_run (exec, "echo done ${#$}; echo $$", text);
     return strtol (text, NULL, 10);
 }
-
-TestSuite (slot, .timeout = 60);
 
 Test (slot, one_program_does_one_task_after_another)
 {

@@ -1,6 +1,7 @@
 //  test_standby: the answers of a broker that does not lead its cluster
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "check.h"
 #include "standby.h"
 #include "stint_log.h"
 
@@ -14,8 +15,6 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-#define WAIT_MS 5000
-
 //  libzmq keeps each report of a failed handshake until it is read, and a broker may be a
 //  standby for months.
 
@@ -23,8 +22,7 @@ Test (standby, reports_of_failed_handshakes_are_read)
 {
     char endpoint [128], error [256] = "";
     struct sockaddr_un address = {.sun_family = AF_UNIX};
-    snprintf (address.sun_path, sizeof address.sun_path, "/tmp/stint-unit-%d",
-              (int) getpid ());
+    snprintf (address.sun_path, sizeof address.sun_path, "%s/unit", check_folder ());
     snprintf (endpoint, sizeof endpoint, "ipc://%s", address.sun_path);
     const char *endpoints [] = {endpoint};
     const listen_options_t options = {.endpoints = endpoints, .count = 1, .seed = 1};
@@ -49,7 +47,7 @@ Test (standby, reports_of_failed_handshakes_are_read)
     while (heard && !strstr (line, "peer.foreign")) {
         //  A thread writes the log
         struct pollfd ready [] = {{standby_fd (standby), POLLIN, 0}, {log [0], POLLIN, 0}};
-        heard = poll (ready, 2, WAIT_MS) > 0;
+        heard = poll (ready, 2, PATIENCE_MS) > 0;
         standby_answer (standby, "it follows", "");
         ssize_t size = read (log [0], line, sizeof line - 1);
         line [size > 0 ? size : 0] = '\0';

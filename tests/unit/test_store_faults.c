@@ -1,6 +1,7 @@
 //  test_store_faults: the LMDB engine after failures of disk, broker or machine
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "check.h"
 #include "io_fault.h"
 #include "store_fixture.h"
 #include "store_lmdb_check.h"
@@ -18,7 +19,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-TestSuite (store_faults, .timeout = 300);
+TestSuite (store_faults, .description = CHECK_LONG);
 
 static uint64_t
 s_durable (const store_fixture_t *self)

@@ -1,6 +1,7 @@
 //  test_store_full: the LMDB engine on a full disk
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "check.h"
 #include "store_fixture.h"
 
 #include <criterion/criterion.h>
@@ -15,18 +16,15 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
-TestSuite (store_full, .timeout = 120);
+TestSuite (root_store_full, .description = CHECK_LONG);
 
 #define MIB ((uint64_t) 1 << 20)
 
 static void
 s_mount (const store_fixture_t *self, const char *options, unsigned long flags)
 {
-    if (mount ("tmpfs", self->directory, "tmpfs", flags, options) == 0)
-        return;
-    fprintf (stderr, "skipped: a small file system needs root: %s\n", strerror (errno));
-    rmdir (self->directory);
-    cr_skip_test ("no right to mount");
+    cr_assert_eq (mount ("tmpfs", self->directory, "tmpfs", flags, options), 0, "%s",
+                  strerror (errno));
 }
 
 //  Creates a store on a small file system that only this test uses.
@@ -36,7 +34,7 @@ s_new (const char *options)
 {
     store_fixture_t *self = store_fixture_new (&store_lmdb);
     if (unshare (CLONE_NEWNS) != 0 || mount ("none", "/", NULL, MS_REC | MS_PRIVATE, NULL))
-        cr_skip_test ("no right to mount");
+        cr_skip_test ("needs mount namespaces");
     s_mount (self, options, 0);
     store_fixture_open (self);
     return self;
@@ -74,7 +72,7 @@ s_append_until_stuck (store_fixture_t *self)
         if (durable == self->last)
             store_fixture_append (self);
         struct pollfd fd = {self->engine->notify_fd (self->store), POLLIN, 0};
-        cr_assert_eq (poll (&fd, 1, 60000), 1);
+        cr_assert_eq (poll (&fd, 1, PATIENCE_MS), 1);
         self->engine->acknowledge (self->store);
         durable = self->engine->durable (self->store);
         cr_assert_null (self->engine->failed (self->store));
@@ -82,7 +80,7 @@ s_append_until_stuck (store_fixture_t *self)
     return durable;
 }
 
-Test (store_full, a_block_waits_for_room_and_nothing_is_lost)
+Test (root_store_full, a_block_waits_for_room_and_nothing_is_lost)
 {
     store_fixture_t *self = s_new ("size=2m,mode=700");
     uint64_t durable = s_append_until_stuck (self);
@@ -103,7 +101,7 @@ Test (store_full, a_block_waits_for_room_and_nothing_is_lost)
     s_end (self);
 }
 
-Test (store_full, room_that_was_promised_stays_when_others_fill_the_disk)
+Test (root_store_full, room_that_was_promised_stays_when_others_fill_the_disk)
 {
     store_fixture_t *self = s_new ("size=16m,mode=700");
     cr_assert_geq (self->engine->room (self->store, 3 * MIB), 3 * MIB);
@@ -151,7 +149,7 @@ s_replace (store_fixture_t *self, uint64_t *live, uint64_t most)
         store_fixture_trim (self, number);
 }
 
-Test (store_full, a_store_goes_round_for_ever_on_a_disk_that_stays_full)
+Test (root_store_full, a_store_goes_round_for_ever_on_a_disk_that_stays_full)
 {
     store_fixture_t *self = s_new ("size=16m,mode=700");
     self->size_max = 200000;

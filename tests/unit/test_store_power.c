@@ -10,6 +10,7 @@
 //  LMDB does not have on the disk.
 
 #include "chaos_replica.h"
+#include "check.h"
 #include "io_fault.h"
 #include "store_fixture.h"
 #include "store_wal.h"
@@ -43,7 +44,7 @@ static struct {
     uint64_t first [S_CALLS];    //  First block that was needed then
 } s_self;
 
-TestSuite (store_power, .timeout = 300);
+TestSuite (store_power, .description = CHECK_LONG);
 
 //  ---------------------------------------------------------------------------
 //  Recording
@@ -139,8 +140,7 @@ s_use (store_fixture_t *store)
 static chaos_replica_t *
 s_record (s_bug_t bug)
 {
-    if (access ("/dev/shm", W_OK) == 0)
-        setenv ("TMPDIR", "/dev/shm", 1);
+    setenv ("TMPDIR", check_memory_folder (), 1);
     store_fixture_t *store = s_self.store = store_fixture_new (&store_lmdb);
     store->size_max = 200000;
     store_fixture_open (store);

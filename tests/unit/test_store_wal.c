@@ -1,6 +1,7 @@
 //  test_store_wal: the log in which blocks are durable before LMDB has them
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "check.h"
 #include "io_fault.h"
 #include "store_fixture.h"
 #include "store_wal.h"
@@ -22,7 +23,7 @@
 #define MARK UINT64_C (0x1234567890abcdef)
 #define PAGE 4096
 
-TestSuite (store_wal, .timeout = 120);
+TestSuite (store_wal, .description = CHECK_LONG);
 
 //  ---------------------------------------------------------------------------
 //  The log alone
@@ -322,7 +323,7 @@ Test (store_wal, what_lmdb_has_no_space_for_stays_in_the_log)
         if (durable == self->last)
             store_fixture_append (self);
         struct pollfd fd = {self->engine->notify_fd (self->store), POLLIN, 0};
-        cr_assert_eq (poll (&fd, 1, 60000), 1);
+        cr_assert_eq (poll (&fd, 1, PATIENCE_MS), 1);
         self->engine->acknowledge (self->store);
         durable = self->engine->durable (self->store);
         cr_assert_null (self->engine->failed (self->store));

@@ -1,6 +1,7 @@
 //  Tests of stint_systemd: what systemd is told, at sockets with and without a file
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "check.h"
 #include "stint_systemd.h"
 #include <criterion/criterion.h>
 #include <poll.h>
@@ -34,7 +35,7 @@ s_listen (const char *path)
 static void
 s_set_up (void)
 {
-    snprintf (s_path, sizeof s_path, "/tmp/stint-test-systemd-%d", (int) getpid ());
+    snprintf (s_path, sizeof s_path, "%s/systemd", check_folder ());
     unsetenv ("WATCHDOG_USEC");
     unsetenv ("WATCHDOG_PID");
 }
@@ -45,7 +46,7 @@ s_tear_down (void)
     unlink (s_path);
 }
 
-TestSuite (systemd, .init = s_set_up, .fini = s_tear_down, .timeout = 20);
+TestSuite (systemd, .init = s_set_up, .fini = s_tear_down);
 
 static void
 s_expect (const char *text)
@@ -80,7 +81,7 @@ Test (systemd, an_abstract_socket_gets_signs_of_life_in_time)
     stint_systemd_start (&systemd);
     cr_assert (!stint_systemd_feed (&systemd));
     struct pollfd timer = {systemd.timer, POLLIN, 0};
-    cr_assert (poll (&timer, 1, 10000) == 1);
+    cr_assert (poll (&timer, 1, PATIENCE_MS) == 1);
     cr_assert (stint_systemd_feed (&systemd));
     s_expect ("WATCHDOG=1");
     stint_systemd_watch (&systemd, false);

@@ -1,6 +1,7 @@
 //  test_units: parsing and formatting of durations, sizes, counts and booleans
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "check.h"
 #include "stint.h"
 #include "stint_units.h"
 
@@ -9,19 +10,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
-
-//  Returns the seed; SEED=n in the environment repeats a run.
-static uint64_t
-s_seed (void)
-{
-    struct timespec now;
-    clock_gettime (CLOCK_REALTIME, &now);
-    const char *given = getenv ("SEED");
-    uint64_t seed = given ? strtoull (given, NULL, 10) : (uint64_t) now.tv_nsec;
-    printf ("test_units: SEED=%" PRIu64 "\n", seed);
-    return seed;
-}
 
 //  Returns the next random number (splitmix64).
 static uint64_t
@@ -210,7 +198,7 @@ Test (units, values_are_written_in_the_shortest_exact_form)
 
 Test (units, what_was_written_is_read_back_as_the_same_value)
 {
-    uint64_t state = s_seed ();
+    uint64_t state = check_seed ();
     for (int round = 0; round < 100000; round++) {
         //  Draw the number of bits first, so that small numbers are frequent, too
         uint64_t bits = s_random (&state);
@@ -233,7 +221,7 @@ Test (units, what_was_written_is_read_back_as_the_same_value)
 Test (units, any_text_is_read_or_refused_and_what_is_read_survives_a_round_trip)
 {
     static const char letters [] = "0123456789dhmskMGT -.";
-    uint64_t state = s_seed ();
+    uint64_t state = check_seed ();
     for (int round = 0; round < 100000; round++) {
         char text [24];
         size_t size = s_random (&state) % sizeof text;

@@ -8,6 +8,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "check.h"
 #include "web_access.h"
 
 #define SECRET "0123456789abcdefghijklmnopqrstuvwxyzABCDE-_"
@@ -89,7 +90,7 @@ static bool s_renewed;
 static void
 s_make_folder (void)
 {
-    snprintf (s_folder, sizeof s_folder, "/tmp/stint-web-XXXXXX");
+    snprintf (s_folder, sizeof s_folder, "%s/XXXXXX", check_folder ());
     cr_assert (mkdtemp (s_folder));
     snprintf (s_file, sizeof s_file, "%s/new/token", s_folder);
 }

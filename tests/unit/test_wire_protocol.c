@@ -5,6 +5,7 @@
 //  and its octets. All later versions must write the same octets, to remain compatible with
 //  older peers.
 
+#include "check.h"
 #include "state.h"
 #include "stint_peer.h"
 #include "stint_wire.h"
@@ -15,7 +16,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/random.h>
 
 static stint_writer_t s_writer;  //  Buffer for messages, reused by all tests
 
@@ -210,22 +210,6 @@ Test (wire_protocol, a_task_with_metadata_has_these_octets)
     cr_assert_eq (memcmp (read.terms.data, item.terms.data, item.terms.size), 0);
 }
 
-//  Returns the seed of a linear congruential generator (Knuth, MMIX), which is $SEED or
-//  random, and prints it.
-
-static uint64_t
-s_seed (void)
-{
-    uint64_t seed = 0;
-    const char *text = getenv ("SEED");
-    if (text)
-        seed = strtoull (text, NULL, 10);
-    else
-        cr_assert_eq (getrandom (&seed, sizeof seed, 0), (ssize_t) sizeof seed);
-    cr_log_info ("SEED=%llu", (unsigned long long) seed);
-    return seed;
-}
-
 static uint64_t
 s_chance (uint64_t *state)
 {
@@ -261,7 +245,7 @@ s_read_everything (const uint8_t *octets, size_t size)
 
 Test (wire_protocol, no_damage_makes_a_message_run_away)
 {
-    uint64_t seed = s_seed ();
+    uint64_t seed = check_seed ();
     for (int round = 0; round < 100000; round++) {
         s_write_golden (s_chance (&seed) % GOLDEN);
         uint64_t damage = 1 + s_chance (&seed) % 4;

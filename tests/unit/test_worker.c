@@ -1,6 +1,7 @@
 //  test_worker: the worker library, seen by its caller and by the broker
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "check.h"
 #include "puppet.h"
 #include "stint_worker.h"
 
@@ -28,7 +29,7 @@ s_is (stint_bytes_t bytes, const char *text)
 static stint_attempt_t *
 s_next (stint_worker_t *worker)
 {
-    stint_attempt_t *attempt = stint_worker_next (worker, PUPPET_WAIT_MS);
+    stint_attempt_t *attempt = stint_worker_next (worker, PATIENCE_MS);
     cr_assert (attempt, "no task came");
     return attempt;
 }
@@ -84,7 +85,7 @@ Test (worker, says_ready_with_groups_capacity_name_and_number)
     cr_assert_eq (ready->list_count, 0);
     cr_assert (!stint_worker_connected (worker));
     puppet_accept (broker, ready->request, 1000, 3);
-    int64_t until = zclock_mono () + PUPPET_WAIT_MS;
+    int64_t until = zclock_mono () + PATIENCE_MS;
     while (!stint_worker_connected (worker))
         cr_assert (zclock_mono () < until);
     cr_assert_str_eq (stint_worker_error (worker), "");
@@ -314,7 +315,7 @@ Test (worker, a_revoked_attempt_is_cancelled_and_its_result_not_sent)
     puppet_tasks (broker, 1, 3);
     stint_attempt_t *attempt = s_next (worker);
     puppet_refs (broker, STP_REVOKE, 1, 2);
-    int64_t until = zclock_mono () + PUPPET_WAIT_MS;
+    int64_t until = zclock_mono () + PATIENCE_MS;
     while (!stint_attempt_cancelled (attempt))
         cr_assert (zclock_mono () < until);
 
@@ -352,7 +353,7 @@ Test (worker, one_that_is_told_to_drain_hands_back_what_was_not_begun_and_ends_t
     puppet_tasks (broker, 1, 3);
     stint_attempt_t *attempt = s_next (worker);
     puppet_bare (broker, STP_DRAIN);
-    int64_t until = zclock_mono () + PUPPET_WAIT_MS;
+    int64_t until = zclock_mono () + PATIENCE_MS;
     while (!stint_worker_draining (worker)) {
         stint_attempt_cancelled (attempt);
         cr_assert (zclock_mono () < until);
@@ -415,7 +416,7 @@ Test (worker, tells_how_many_slots_are_asked_for_and_how_many_there_are)
     stint_wire_number (&writer, 'c', 678);
     stint_bytes_t frame = stint_writer_bytes (&writer);
     puppet_send (broker, &frame, 1);
-    int64_t until = zclock_mono () + PUPPET_WAIT_MS;
+    int64_t until = zclock_mono () + PATIENCE_MS;
     while (stint_worker_wanted (worker, &slots) != 12345)
         cr_assert (zclock_mono () < until);
     cr_assert_eq (slots, 678);
@@ -433,13 +434,13 @@ Test (worker, its_descriptor_is_readable_when_a_task_comes_and_when_it_is_stoppe
     struct pollfd item = {.fd = stint_worker_fd (worker), .events = POLLIN};
     stint_attempt_t *attempt = NULL;
     while (!attempt) {
-        cr_assert_eq (poll (&item, 1, PUPPET_WAIT_MS), 1);
+        cr_assert_eq (poll (&item, 1, PATIENCE_MS), 1);
         attempt = stint_worker_next (worker, 0);
     }
     stint_attempt_return (&attempt);
     cr_assert_null (stint_worker_next (worker, 0));
     stint_worker_stop (worker);
-    cr_assert_eq (poll (&item, 1, PUPPET_WAIT_MS), 1);
+    cr_assert_eq (poll (&item, 1, PATIENCE_MS), 1);
     cr_assert_null (stint_worker_next (worker, -1));
     stint_worker_destroy (&worker);
     puppet_destroy (&broker);

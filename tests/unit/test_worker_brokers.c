@@ -1,14 +1,13 @@
 //  test_worker_brokers: a worker with a list of brokers, some of them dead or standbys
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "check.h"
 #include "puppet.h"
 #include "stint_worker_key.h"
 
 #include <criterion/criterion.h>
 #include <czmq.h>
 #include <stdio.h>
-
-TestSuite (worker_brokers, .timeout = 30);
 
 static stint_worker_t *
 s_worker (const char *one, const char *two, const char *three)
@@ -37,7 +36,7 @@ s_standby (puppet_t *broker, const char *leader)
 static void
 s_wait_for_error (stint_worker_t *worker, const char *words)
 {
-    int64_t until = zclock_mono () + PUPPET_WAIT_MS;
+    int64_t until = zclock_mono () + PATIENCE_MS;
     while (!strstr (stint_worker_error (worker), words))
         cr_assert (zclock_mono () < until, "\"%s\" instead of \"%s\"",
                    stint_worker_error (worker), words);
@@ -47,12 +46,11 @@ Test (worker_brokers, the_next_broker_hears_which_tasks_it_holds_when_one_is_los
 {
     puppet_t *first = puppet_new ();
     puppet_t *second = puppet_new ();
-    stint_worker_t *worker =
-        s_worker (puppet_endpoint (first), "ipc:///tmp/stint-test-no-such-socket",
-                  puppet_endpoint (second));
+    stint_worker_t *worker = s_worker (puppet_endpoint (first), "ipc:///nonesuch/broker",
+                                       puppet_endpoint (second));
     puppet_welcome (first, 1000, 1000);
     puppet_tasks (first, 1, 2);
-    stint_attempt_t *attempt = stint_worker_next (worker, PUPPET_WAIT_MS);
+    stint_attempt_t *attempt = stint_worker_next (worker, PATIENCE_MS);
     cr_assert (attempt);
     puppet_close (first);
     stint_message_t *ready = puppet_expect (second, STP_READY);
@@ -61,7 +59,7 @@ Test (worker_brokers, the_next_broker_hears_which_tasks_it_holds_when_one_is_los
     stint_attempt_done (&attempt, stint_bytes_of ("one"));
     cr_assert (stint_worker_next (worker, 0));
     puppet_accept (second, puppet_expect (second, STP_RESULT)->request, 0, 0);
-    int64_t until = zclock_mono () + PUPPET_WAIT_MS;
+    int64_t until = zclock_mono () + PATIENCE_MS;
     while (!stint_worker_connected (worker))
         cr_assert (zclock_mono () < until, "%s", stint_worker_error (worker));
     cr_assert_str_eq (stint_worker_broker (worker), puppet_endpoint (second));
@@ -91,7 +89,7 @@ Test (worker_brokers, a_leader_that_is_not_on_the_list_is_named_while_others_are
 {
     puppet_t *standby = puppet_new ();
     stint_worker_t *worker =
-        s_worker (puppet_endpoint (standby), "ipc:///tmp/stint-test-no-such-socket", "");
+        s_worker (puppet_endpoint (standby), "ipc:///nonesuch/broker", "");
     for (int count = 0; count < 2; count++) {
         puppet_expect (standby, STP_READY);
         s_standby (standby, "tcp://b:5570");
@@ -104,8 +102,7 @@ Test (worker_brokers, a_leader_that_is_not_on_the_list_is_named_while_others_are
 
 Test (worker_brokers, an_invalid_endpoint_of_a_list_is_named)
 {
-    stint_worker_t *worker =
-        s_worker ("ipc:///tmp/stint-test-no-such-socket", "tcp://b", "");
+    stint_worker_t *worker = s_worker ("ipc:///nonesuch/broker", "tcp://b", "");
     s_wait_for_error (worker, "tcp://b is not an endpoint");
     stint_worker_destroy (&worker);
 }

@@ -1,6 +1,7 @@
 //  test_worker_keeper: a worker whose caller is busy, polls, stops it, or exits
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "check.h"
 #include "puppet.h"
 #include "stint_worker.h"
 
@@ -98,7 +99,7 @@ Test (worker_keeper, heartbeats_go_out_while_a_handler_blocks)
     puppet_tasks (broker, 1, 1);
     s_wait_for (&runner, &runner.entered);
     for (int count = 0; count < 10; count++)
-        cr_assert (puppet_heard (broker, STP_HEARTBEAT, PUPPET_WAIT_MS));
+        cr_assert (puppet_heard (broker, STP_HEARTBEAT, PATIENCE_MS));
     s_announce (&runner, &runner.open);
     puppet_accept (broker, puppet_await (broker, STP_RESULT)->request, 0, 0);
     s_stop (&runner);
@@ -217,7 +218,7 @@ Test (worker_keeper, a_task_that_comes_as_results_leave_is_taken_at_once)
         id++;
         stint_attempt_done (&attempt, stint_bytes_of ("ok"));
     }
-    stint_attempt_t *attempt = stint_worker_next (worker, PUPPET_WAIT_MS);
+    stint_attempt_t *attempt = stint_worker_next (worker, PATIENCE_MS);
     cr_assert (attempt);
     stint_attempt_return (&attempt);
     for (uint64_t count = 0; count < id - 1;) {
@@ -241,7 +242,7 @@ s_exit_early (int input)
                                              //  reported as a leak
     worker = stint_worker_new (endpoint);
     stint_worker_serve (worker, "work");
-    stint_attempt_t *attempt = stint_worker_next (worker, PUPPET_WAIT_MS);
+    stint_attempt_t *attempt = stint_worker_next (worker, PATIENCE_MS);
     if (!attempt)
         exit (1);
     stint_attempt_done (&attempt, stint_bytes_of ("ok"));
@@ -262,7 +263,7 @@ Test (worker_keeper, a_program_may_exit_without_destroying_it)
     puppet_tasks (broker, 1, 1);
     //  The result may be lost, because exit () does not wait for unsent messages
     struct pollfd item = {.fd = pidfd_open (pid, 0), .events = POLLIN};
-    int ended = poll (&item, 1, 5000);
+    int ended = poll (&item, 1, PATIENCE_MS);
     int status = -1;
     kill (pid, SIGKILL);
     waitpid (pid, &status, 0);

@@ -1,13 +1,12 @@
 //  test_worker_key: a worker whose key is unknown at first, or lacks a right
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "check.h"
 #include "gate.h"
 #include "stint_worker_key.h"
 
 #include <criterion/criterion.h>
 #include <czmq.h>
-
-#define WAIT_MS 10000
 
 static stint_worker_t *
 s_worker (const gate_t *gate)
@@ -22,7 +21,7 @@ s_worker (const gate_t *gate)
 static void
 s_wait_for_error (stint_worker_t *worker, const char *words)
 {
-    int64_t until = zclock_mono () + WAIT_MS;
+    int64_t until = zclock_mono () + PATIENCE_MS;
     while (!strstr (stint_worker_error (worker), words))
         cr_assert (zclock_mono () < until, "\"%s\" instead of \"%s\"",
                    stint_worker_error (worker), words);
@@ -36,8 +35,7 @@ s_accept (fake_t *fake)
     fake_wait (fake);
 }
 
-Test (worker_key, a_key_that_is_not_known_is_told_and_lets_in_once_it_was_added,
-      .timeout = 30)
+Test (worker_key, a_key_that_is_not_known_is_told_and_lets_in_once_it_was_added)
 {
     gate_t gate;
     gate_start (&gate, s_accept);
@@ -47,7 +45,7 @@ Test (worker_key, a_key_that_is_not_known_is_told_and_lets_in_once_it_was_added,
     cr_expect (strstr (stint_worker_hint (worker), "stint key new beta"));
     cr_expect (!stint_worker_denied (worker), "the key may come");
     atomic_store (&gate.knows, true);
-    int64_t until = zclock_mono () + WAIT_MS;
+    int64_t until = zclock_mono () + PATIENCE_MS;
     while (!stint_worker_connected (worker))
         cr_assert (zclock_mono () < until, "%s", stint_worker_error (worker));
     cr_expect_str_eq (stint_worker_hint (worker), "");
@@ -64,7 +62,7 @@ s_deny (fake_t *fake)
     fake_wait (fake);
 }
 
-Test (worker_key, who_may_not_serve_a_group_hears_of_it, .timeout = 30)
+Test (worker_key, who_may_not_serve_a_group_hears_of_it)
 {
     gate_t gate;
     gate_start (&gate, s_deny);
@@ -88,12 +86,12 @@ s_revoke (fake_t *fake)
     fake_wait (fake);
 }
 
-Test (worker_key, a_key_that_is_revoked_later_is_told_and_tried_again, .timeout = 30)
+Test (worker_key, a_key_that_is_revoked_later_is_told_and_tried_again)
 {
     gate_t gate;
     gate_start (&gate, s_revoke);
     stint_worker_t *worker = s_worker (&gate);
-    int64_t until = zclock_mono () + WAIT_MS;
+    int64_t until = zclock_mono () + PATIENCE_MS;
     while (!stint_worker_connected (worker))
         cr_assert (zclock_mono () < until, "%s", stint_worker_error (worker));
     atomic_store (&gate.knows, false);
@@ -106,7 +104,7 @@ Test (worker_key, a_key_that_is_revoked_later_is_told_and_tried_again, .timeout 
     gate_stop (&gate);
 }
 
-Test (worker_key, a_file_that_is_no_key_is_refused, .timeout = 30)
+Test (worker_key, a_file_that_is_no_key_is_refused)
 {
     stint_worker_t *worker = stint_worker_new ("tcp://127.0.0.1:9");
     cr_expect_eq (stint_worker_set_key (worker, "/nonesuch/beta.key"), STINT_ERR_NOT_FOUND);

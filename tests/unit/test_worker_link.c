@@ -1,6 +1,7 @@
 //  test_worker_link: a worker whose broker falls silent, stops, restarts or misbehaves
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "check.h"
 #include "puppet.h"
 #include "stint_worker.h"
 #include "stint_worker_held.h"
@@ -21,7 +22,7 @@ s_worker (const char *endpoint, uint32_t capacity)
 static stint_attempt_t *
 s_next (stint_worker_t *worker)
 {
-    stint_attempt_t *attempt = stint_worker_next (worker, PUPPET_WAIT_MS);
+    stint_attempt_t *attempt = stint_worker_next (worker, PATIENCE_MS);
     cr_assert (attempt, "no task came");
     return attempt;
 }
@@ -31,7 +32,7 @@ s_next (stint_worker_t *worker)
 static void
 s_wait_for_error (stint_worker_t *worker, const char *words)
 {
-    int64_t until = zclock_mono () + PUPPET_WAIT_MS;
+    int64_t until = zclock_mono () + PATIENCE_MS;
     while (!strstr (stint_worker_error (worker), words))
         cr_assert (zclock_mono () < until, "\"%s\" instead of \"%s\"",
                    stint_worker_error (worker), words);
@@ -107,7 +108,7 @@ Test (worker_link, a_broker_that_went_is_found_again_and_what_it_refuses_is_lost
     cr_assert_eq (ready->list_count, 2);
     puppet_refs (broker, STP_STALE, 1, 2);
     puppet_accept (broker, ready->request, 1000, 1000);
-    int64_t until = zclock_mono () + PUPPET_WAIT_MS;
+    int64_t until = zclock_mono () + PATIENCE_MS;
     while (stint_worker_stale (worker) != 2)
         cr_assert (zclock_mono () < until);
     cr_assert (stint_attempt_cancelled (attempt));
@@ -263,24 +264,12 @@ Test (worker_link, more_claims_than_a_list_carries_take_several_messages)
         cr_assert (!stint_worker_connected (worker));
         puppet_accept (broker, ready->request, 1000, 1000);
     }
-    int64_t until = zclock_mono () + PUPPET_WAIT_MS;
+    int64_t until = zclock_mono () + PATIENCE_MS;
     while (!stint_worker_connected (worker))
         cr_assert (zclock_mono () < until);
     free (seen);
     stint_worker_destroy (&worker);
     puppet_destroy (&broker);
-}
-
-//  Returns the seed of a linear congruential generator (Knuth, MMIX), which is $SEED or
-//  random, and prints it.
-
-static uint64_t
-s_seed (void)
-{
-    const char *text = getenv ("SEED");
-    uint64_t seed = text ? strtoull (text, NULL, 10) : (uint64_t) zclock_time ();
-    cr_log_info ("SEED=%llu", (unsigned long long) seed);
-    return seed;
 }
 
 static uint64_t
@@ -321,7 +310,7 @@ Test (worker_link, hostile_messages_are_ignored)
     puppet_t *broker = puppet_new ();
     stint_worker_t *worker = s_worker (puppet_endpoint (broker), 16);
     puppet_welcome (broker, 1000, 1000);
-    uint64_t seed = s_seed ();
+    uint64_t seed = check_seed ();
     for (int count = 0; count < 2000; count++)
         s_send_garbage (broker, &seed);
     stint_bytes_t *frames = zmalloc (1500 * sizeof *frames);
@@ -381,7 +370,7 @@ Test (worker_link, the_held_set_does_what_a_table_does)
     };
     bool model [TASKS + 1][FENCES] = {{false}};
     stint_held_t *held = stint_held_new ();
-    uint64_t seed = s_seed ();
+    uint64_t seed = check_seed ();
     uint32_t count = 0;
     for (int round = 0; round < 100000; round++) {
         uint64_t id = s_chance (&seed) % TASKS + 1;

@@ -1,6 +1,7 @@
 //  Tests of worker_options: invalid options, and the command line of a pool's members
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "check.h"
 #include "stint_key.h"
 #include "worker_options.h"
 #include <criterion/criterion.h>
@@ -182,7 +183,8 @@ s_is_told_key (const worker_options_t *options, const char *file)
 
 Test (worker_options, a_key_file_names_the_broker_and_is_for_members_too)
 {
-    char file [] = "/tmp/stint-test-options-XXXXXX";
+    char file [48];
+    snprintf (file, sizeof file, "%s/XXXXXX", check_folder ());
     char error [256];
     char line [128];
     char *words [WORDS + 1];

@@ -1,6 +1,7 @@
 //  test_worker_peek: requests for a program's output at the worker, and the answers
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "check.h"
 #include "puppet.h"
 #include "stint_worker_peek.h"
 
@@ -29,7 +30,7 @@ s_end (void)
     puppet_destroy (&s_broker);
 }
 
-TestSuite (worker_peek, .init = s_begin, .fini = s_end, .timeout = 60);
+TestSuite (worker_peek, .init = s_begin, .fini = s_end);
 
 //  Asks the worker for the standard error output of an attempt, beginning at byte 70.
 
@@ -57,7 +58,7 @@ s_await (stint_peek_t *peek, stint_attempt_t **attempt)
 {
     while (!stint_worker_next_peek (s_worker, peek, attempt)) {
         struct pollfd item = {.fd = stint_worker_fd (s_worker), .events = POLLIN};
-        cr_assert_eq (poll (&item, 1, PUPPET_WAIT_MS), 1, "no question came");
+        cr_assert_eq (poll (&item, 1, PATIENCE_MS), 1, "no question came");
         cr_assert_null (stint_worker_next (s_worker, 0));
     }
 }
@@ -66,7 +67,7 @@ Test (worker_peek, a_question_comes_with_its_attempt_and_is_answered)
 {
     stint_peek_t peek;
     stint_attempt_t *about = NULL;
-    stint_attempt_t *attempt = stint_worker_next (s_worker, PUPPET_WAIT_MS);
+    stint_attempt_t *attempt = stint_worker_next (s_worker, PATIENCE_MS);
     cr_assert_not_null (attempt);
     s_ask (5, 1);
     s_await (&peek, &about);
@@ -83,7 +84,7 @@ Test (worker_peek, of_an_attempt_that_is_over_there_is_nothing)
 {
     stint_peek_t peek;
     stint_attempt_t *about = NULL;
-    stint_attempt_t *attempt = stint_worker_next (s_worker, PUPPET_WAIT_MS);
+    stint_attempt_t *attempt = stint_worker_next (s_worker, PATIENCE_MS);
     cr_assert_not_null (attempt);
     s_ask (5, 2);
     s_await (&peek, &about);
@@ -95,7 +96,7 @@ Test (worker_peek, questions_that_nobody_answers_are_lost_and_hold_nothing_up)
 {
     stint_peek_t peek;
     stint_attempt_t *about;
-    stint_attempt_t *attempt = stint_worker_next (s_worker, PUPPET_WAIT_MS);
+    stint_attempt_t *attempt = stint_worker_next (s_worker, PATIENCE_MS);
     for (uint64_t request = 1; request <= 3 * STINT_PEEKS_MAX; request++)
         s_ask (request, 1);
     s_await (&peek, &about);

@@ -1,6 +1,7 @@
 //  test_worker_progress: the progress reports of a worker
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "check.h"
 #include "puppet.h"
 #include "stint_note.h"
 #include "stint_worker.h"
@@ -27,7 +28,7 @@ s_begin (void)
     puppet_welcome (s_broker, 1000, 1000);
     puppet_tasks (s_broker, 1, 2);
     for (int task = 1; task <= 2; task++) {
-        s_attempts [task] = stint_worker_next (s_worker, PUPPET_WAIT_MS);
+        s_attempts [task] = stint_worker_next (s_worker, PATIENCE_MS);
         cr_assert (s_attempts [task], "no task came");
     }
 }
@@ -140,7 +141,7 @@ Test (worker_progress, a_broker_that_was_away_is_told_again)
 Test (worker_progress, an_attempt_that_has_ended_or_was_cancelled_says_nothing)
 {
     puppet_refs (s_broker, STP_REVOKE, 1, 1);
-    int64_t until = zclock_mono () + PUPPET_WAIT_MS;
+    int64_t until = zclock_mono () + PATIENCE_MS;
     while (!stint_attempt_cancelled (s_attempts [1]))
         cr_assert (zclock_mono () < until);
     stint_attempt_progress (s_attempts [1], 0.1, "too late");

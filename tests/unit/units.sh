@@ -5,6 +5,7 @@
 #    ONLY    pattern for the SUITE/NAME of the tests, such as 'store/*'    (all)
 #
 #  Tier: main sanitize
+#  Needs: tzdata
 #  Start: first
 
 exec "${STINT_BIN:-.build/release}/check" --filter "${ONLY:-*}"
