@@ -3,6 +3,7 @@
 
 #include "broker_scene.h"
 #include "check.h"
+#include "idle_clock.h"
 
 #include <criterion/criterion.h>
 #include <stdio.h>
@@ -31,6 +32,7 @@ s_run (void *argument)
 void
 scene_prepare (scene_t *self)
 {
+    idle_clock_start ();
     memset (self, 0, sizeof *self);
     snprintf (self->folder, sizeof self->folder, "%s/XXXXXX", check_folder ());
     cr_assert (mkdtemp (self->folder));

@@ -6,6 +6,7 @@
 #include "check.h"
 #include "core_fixture.h"
 #include "fetch.h"
+#include "idle_clock.h"
 #include "recover.h"
 #include "store_fixture.h"
 
@@ -35,6 +36,7 @@ trio_open (trio_broker_t *self, uint64_t seed)
 void
 trio_begin (void)
 {
+    idle_clock_start ();
     trio.limits = rig_limits ();
     snprintf (trio.folder, sizeof trio.folder, "%s/XXXXXX", check_folder ());
     cr_assert (mkdtemp (trio.folder));

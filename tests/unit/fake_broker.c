@@ -3,11 +3,11 @@
 
 #include "fake_broker.h"
 #include "check.h"
+#include "idle_clock.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 #include <unistd.h>
 
 void
@@ -70,6 +70,7 @@ fake_run (fake_t *self, fake_fn *script)
 void
 fake_start (fake_t *self, fake_fn *script)
 {
+    idle_clock_start ();
     memset (self, 0, sizeof *self);
     snprintf (self->folder, sizeof self->folder, "%s/XXXXXX", check_folder ());
     fake_assert (mkdtemp (self->folder) != NULL);
@@ -107,10 +108,7 @@ fake_stop (fake_t *self)
 void
 fake_wait (fake_t *self)
 {
-    struct timespec until;
-    clock_gettime (CLOCK_REALTIME, &until);
-    until.tv_sec += PATIENCE_MS / 1000;
-    fake_assert (sem_timedwait (&self->go, &until) == 0);
+    fake_assert (sem_wait (&self->go) == 0);
 }
 
 void

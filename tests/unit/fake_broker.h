@@ -3,12 +3,13 @@
 //
 //  A fake broker is a ROUTER socket in a thread, at an ipc endpoint in a temporary
 //  folder. The thread runs a function of the test, the script, which waits for messages
-//  of a client and answers them. If an expected message does not arrive within ten
-//  seconds, the test is aborted with a message.
+//  of a client and answers them. If an expected message does not arrive within
+//  PATIENCE_MS, the test is aborted. Tests with a fake broker run on the idle clock.
 
 #ifndef TESTS_FAKE_BROKER_H
 #define TESTS_FAKE_BROKER_H
 
+#include "check.h"
 #include "stint_wire.h"
 
 #include <pthread.h>

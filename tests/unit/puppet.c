@@ -3,6 +3,7 @@
 
 #include "puppet.h"
 #include "check.h"
+#include "idle_clock.h"
 
 #include <criterion/criterion.h>
 #include <czmq.h>
@@ -21,6 +22,7 @@ struct puppet {
 puppet_t *
 puppet_new (void)
 {
+    idle_clock_start ();
     zsys_handler_set (NULL);
     puppet_t *self = zmalloc (sizeof *self);
     snprintf (self->endpoint, sizeof self->endpoint, "ipc://@stint-puppet-%d-%p",
@@ -76,7 +78,7 @@ puppet_open (puppet_t *self)
     zmq_setsockopt (self->router, ZMQ_LINGER, &none, sizeof none);
     int64_t until = zclock_mono () + PATIENCE_MS;
     while (zmq_bind (self->router, self->endpoint) != 0)
-        cr_assert (zclock_mono () < until, "cannot bind %s", self->endpoint);
+        cr_assert (idle_clock_nap (until), "cannot bind %s", self->endpoint);
 }
 
 //  Reads one message. Receives the next message. Returns false if no message arrives

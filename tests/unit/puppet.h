@@ -3,7 +3,7 @@
 //
 //  A puppet is a broker that the test controls step by step. It has a ROUTER socket and
 //  answers the worker whose message has arrived last. If an expected message does not
-//  arrive in time, the test fails.
+//  arrive in time, the test fails. Tests with a puppet run on the idle clock.
 
 #ifndef PUPPET_H
 #define PUPPET_H

@@ -4,7 +4,9 @@
 #include "auth_keys.h"
 #include "broker_scene.h"
 #include "check.h"
+#include "idle_clock.h"
 #include "listen.h"
+#include "stint_clock.h"
 #include "stint_key.h"
 
 #include <criterion/criterion.h>
@@ -129,12 +131,13 @@ Test (auth, a_key_that_is_revoked_is_refused_on_the_connection_that_it_has)
     scene_answer (dealer, PATIENCE_MS, text);
     cr_assert_str_eq (text, "STATE");
     s_remove ("ann");
-    int tries = 0;
+    int64_t until = stint_clock_ms () + PATIENCE_MS;
     do {
         scene_ask (&s_scene, dealer, "ping");
         scene_answer (dealer, PATIENCE_MS, text);
         //  A BYE may come first, when the session ends
-    } while ((strcmp (text, "STATE") == 0 || strcmp (text, "BYE") == 0) && ++tries < 10000);
+    } while ((strcmp (text, "STATE") == 0 || strcmp (text, "BYE") == 0)
+             && idle_clock_nap (until));
     cr_expect_str_eq (text, "denied");
     zmq_close (dealer);
     scene_end (&s_scene);
@@ -159,11 +162,11 @@ Test (auth, a_pair_that_was_replaced_ends_with_the_connection_that_it_has)
     cr_expect_str_eq (text, "STATE");
     next.former_key [0] = 0;
     s_keep (&next);
-    int tries = 0;
+    int64_t until = stint_clock_ms () + PATIENCE_MS;
     do {
         scene_ask (&s_scene, dealer, "ping");
         scene_answer (dealer, PATIENCE_MS, text);
-    } while (strcmp (text, "STATE") == 0 && ++tries < 10000);
+    } while (strcmp (text, "STATE") == 0 && idle_clock_nap (until));
     cr_expect_str_eq (text, "denied");
     zmq_close (dealer);
     scene_end (&s_scene);

@@ -2,6 +2,7 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "fake_broker.h"
+#include "idle_clock.h"
 #include "stint_client_key.h"
 
 #include <arpa/inet.h>
@@ -18,6 +19,7 @@ static char s_dead [64];  //  Two endpoints of this test, on which nothing liste
 static void
 s_set_up (void)
 {
+    idle_clock_start ();
     int port [2];
     for (int index = 0; index < 2; index++) {
         struct sockaddr_in name = {.sin_family = AF_INET,

@@ -2,6 +2,7 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "gate.h"
+#include "idle_clock.h"
 #include "stint_client_key.h"
 
 #include <arpa/inet.h>
@@ -14,7 +15,9 @@
 #include <unistd.h>
 
 #define TIMEOUT_MS 8000  //  Timeout of each call
-#define SOON_MS 2000     //  Limit for reporting a definite cause; it usually takes 10 ms
+#define SOON_MS 2000     //  Limit for reporting a definite cause, on the idle clock
+
+TestSuite (client_key, .init = idle_clock_start);
 
 static int64_t
 s_now (void)

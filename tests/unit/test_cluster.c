@@ -5,6 +5,7 @@
 #include "check.h"
 #include "cluster_fixture.h"
 #include "hard_state_file.h"
+#include "idle_clock.h"
 #include "store_fixture.h"
 
 #include <criterion/criterion.h>
@@ -25,8 +26,10 @@ Test (cluster, replaced_leader_applies_all_blocks_and_leads_again)
     for (int index = 0; index < TRIO; index++)
         trio.brokers [index].cluster->trim_at = INT64_MAX;
     trio_write (first, 1000);
-    while (first->cluster->trim_to < TRIO_WRITTEN / 2)
+    while (first->cluster->trim_to < TRIO_WRITTEN / 2) {
         trio_step ();
+        poll (NULL, 0, 1);
+    }
     trio_broker_t *other = trio_replace (first);
     trio_check (other, 1000 + TRIO_WRITTEN - 1);
     trio_write (other, 2000);
@@ -222,7 +225,7 @@ Test (cluster, standby_names_the_brokers_that_it_misses)
     int64_t until = stint_clock_ms () + PATIENCE_MS;
     while (replica_members (self->cluster->replica)->count < TRIO
            || !cluster_leader (self->cluster)) {
-        cr_assert_lt (stint_clock_ms (), until);
+        cr_assert (idle_clock_nap (until));
         trio_step ();
     }
     cr_assert_str_eq (cluster_standby_reason (self->cluster),

@@ -4,6 +4,7 @@
 #include "check.h"
 #include "cluster_fixture.h"
 #include "cluster_view.h"
+#include "idle_clock.h"
 
 #include <criterion/criterion.h>
 #include <poll.h>
@@ -88,7 +89,7 @@ Test (cluster_change, broker_is_removed_only_if_the_others_have_most_blocks)
     stint_bytes_t address = stint_bytes_of (trio_address (other));
     //  The others tell only with their next hellos that they hear the leader
     int64_t until = stint_clock_ms () + PATIENCE_MS;
-    while (cluster_refusal (leader->cluster, removal, address) && stint_clock_ms () < until)
+    while (cluster_refusal (leader->cluster, removal, address) && idle_clock_nap (until))
         trio_step ();
     cr_assert_null (cluster_refusal (leader->cluster, removal, address));
     trio.paused = &trio.brokers [(other - trio.brokers + 1) % TRIO];
@@ -180,8 +181,10 @@ Test (cluster_change, leader_with_a_large_file_keeps_blocks_for_a_slow_member)
     store_t *store = leader->cluster->disk->store;
     cr_assert_geq (store_lmdb.room (store, 40 << 20), 40 << 20);
     trio_write (leader, 1000);
-    while (leader->cluster->trim_to < last + TRIO_WRITTEN / 2)
+    while (leader->cluster->trim_to < last + TRIO_WRITTEN / 2) {
         trio_step ();
+        poll (NULL, 0, 1);
+    }
     leader->cluster->trim_at = 0;
     trio_step ();
     cr_assert_leq (leader->cluster->disk->hard_state.last_included, last);
@@ -197,8 +200,10 @@ Test (cluster_change, leader_waits_for_no_full_disk_while_a_member_is_gone)
     cluster_t *cluster = leader->cluster;
     trio.paused = &trio.brokers [(full - trio.brokers + 1) % TRIO];
     trio_write (leader, 1000);
-    while (cluster->trim_to < TRIO_WRITTEN / 2)
+    while (cluster->trim_to < TRIO_WRITTEN / 2) {
         trio_step ();
+        poll (NULL, 0, 1);
+    }
     int64_t now = stint_clock_ms () + REPLICA_CONNECTED_MS;
     cr_assert_eq (cluster_trim_past_full (cluster, now), 0, "no disk is full");
     for (uint32_t index = 0; index < cluster->discovery.count; index++) {

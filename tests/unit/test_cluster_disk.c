@@ -4,6 +4,7 @@
 #include "check.h"
 #include "cluster_disk.h"
 
+#include "idle_clock.h"
 #include "journal_form.h"
 #include "store_fixture.h"
 
@@ -17,6 +18,7 @@ static cluster_disk_t *s_disk;
 static void
 s_begin (void)
 {
+    idle_clock_start ();
     char error [256];
     int code;
     s_fixture = store_fixture_new (&store_lmdb);

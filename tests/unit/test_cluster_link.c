@@ -3,6 +3,7 @@
 
 #include "check.h"
 #include "cluster_link.h"
+#include "idle_clock.h"
 #include "stint_clock.h"
 #include "stint_shm_pass.h"
 
@@ -26,6 +27,7 @@ static stint_key_t s_key;
 static void
 s_begin (void)
 {
+    idle_clock_start ();
     snprintf (s_folder, sizeof s_folder, "%s/XXXXXX", check_folder ());
     cr_assert (mkdtemp (s_folder));
     for (int index = 0; index < 3; index++)
@@ -43,24 +45,24 @@ s_end (void)
 
 TestSuite (cluster_link, .init = s_begin, .fini = s_end);
 
-//  Gives the brokers addresses with free TCP ports on the loopback interface.
+//  Gives the brokers addresses with free TCP ports on the loopback interface. The sockets
+//  stay bound without listening, so that the kernel gives their ports to no other process.
 
 static void
 s_use_tcp (void)
 {
-    int files [3];
+    const int one = 1;
     for (int index = 0; index < 3; index++) {
         struct sockaddr_in name = {.sin_family = AF_INET,
                                    .sin_addr.s_addr = htonl (INADDR_LOOPBACK)};
         socklen_t size = sizeof name;
-        files [index] = socket (AF_INET, SOCK_STREAM, 0);
-        cr_assert_eq (bind (files [index], (struct sockaddr *) &name, size), 0);
-        getsockname (files [index], (struct sockaddr *) &name, &size);
+        int file = socket (AF_INET, SOCK_STREAM, 0);
+        setsockopt (file, SOL_SOCKET, SO_REUSEADDR, &one, sizeof one);
+        cr_assert_eq (bind (file, (struct sockaddr *) &name, size), 0);
+        getsockname (file, (struct sockaddr *) &name, &size);
         snprintf (s_names [index], sizeof s_names [0], "tcp://127.0.0.1:%u",
                   ntohs (name.sin_port));
     }
-    for (int index = 0; index < 3; index++)
-        close (files [index]);
 }
 
 static void
@@ -279,8 +281,8 @@ Test (cluster_link, a_broker_that_had_no_key_at_first_gets_messages_once_it_has)
     s_open (1, &s_key);
     bool votes = false, blocks = false;
     //  Votes may arrive without a pause for seconds before the other connection is replaced
-    int64_t until = stint_clock_us () + (int64_t) PATIENCE_MS * 1000;
-    while (!(votes && blocks) && stint_clock_us () < until) {
+    int64_t until = stint_clock_ms () + PATIENCE_MS;
+    while (!(votes && blocks) && idle_clock_nap (until)) {
         s_send (0, 1, false, "vote");
         s_send (0, 1, true, "block");
         const char *text = s_receive (1, 5);
@@ -385,7 +387,8 @@ Test (cluster_link, a_broker_that_does_not_read_costs_limited_memory_and_no_time
     cr_expect (s_send (0, 1, false, "vote"), "urgent messages have their own limit");
     //  TCP may have closed the connections meanwhile, with the messages that waited
     bool voted = false, stored = false;
-    for (int tries = 0; !(voted && stored) && tries < PATIENCE_MS / 5; tries++) {
+    int64_t until = stint_clock_ms () + PATIENCE_MS;
+    while (!(voted && stored) && idle_clock_nap (until)) {
         s_send (0, 1, false, "vote");
         s_send (0, 1, true, "block");
         const char *text = s_receive (1, 5);

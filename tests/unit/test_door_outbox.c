@@ -10,6 +10,7 @@
 #include "check.h"
 #include "door_outbox.h"
 #include "door_socket.h"
+#include "idle_clock.h"
 
 #define REPLIES 24u
 #define SIZE ((size_t) 1 << 20)
@@ -23,6 +24,7 @@ static char s_endpoint [64];
 static void
 s_open (void)
 {
+    idle_clock_start ();
     char error [100];
     const int one = 1, none = 0;
     snprintf (s_folder, sizeof s_folder, "%s/XXXXXX", check_folder ());

@@ -3,6 +3,7 @@
 
 #include "check.h"
 #include "handshakes.h"
+#include "idle_clock.h"
 
 #include <arpa/inet.h>
 #include <criterion/criterion.h>
@@ -25,6 +26,7 @@ static int s_crowd [CROWD];  //  The clients' ends of the connections
 static void
 s_begin (void)
 {
+    idle_clock_start ();
     char bound [256];
     const char *why;
     s_handshakes = handshakes_new ("tcp://127.0.0.1:*", 5, bound, &why);

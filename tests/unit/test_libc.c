@@ -1,6 +1,7 @@
 //  test_libc: functions that replace those of the C library, looked up like libzmq does
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "idle_clock.h"
 #include "libc.h"
 
 #include <criterion/criterion.h>
@@ -14,6 +15,8 @@
 #include <sys/socket.h>
 #include <sys/syscall.h>
 #include <unistd.h>
+
+TestSuite (libc, .init = idle_clock_start);
 
 static void
 s_find (void *function, const char *name)

@@ -2,12 +2,15 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "check.h"
+#include "idle_clock.h"
 #include "stint_monitor.h"
 
 #include <criterion/criterion.h>
 #include <czmq.h>
 #include <sys/stat.h>
 #include <sys/un.h>
+
+TestSuite (monitor, .init = idle_clock_start);
 
 //  A DEALER socket that is monitored while it connects, with or without keys.
 
@@ -58,7 +61,7 @@ s_wait (s_peer_t *self, stint_link_t link)
 {
     int64_t until = zclock_mono () + PATIENCE_MS;
     while (stint_monitor_poll (self->monitor) != link) {
-        cr_assert (zclock_mono () < until, "%s", stint_monitor_cause (self->monitor));
+        cr_assert (idle_clock_nap (until), "%s", stint_monitor_cause (self->monitor));
         zmq_pollitem_t item = {stint_monitor_socket (self->monitor), 0, ZMQ_POLLIN, 0};
         zmq_poll (&item, 1, 100);
     }
@@ -151,7 +154,7 @@ Test (monitor, a_try_that_takes_long_has_a_cause_too)
     int64_t until = zclock_mono () + PATIENCE_MS;
     do {
         cr_assert_eq (stint_monitor_poll (peer.monitor), STINT_LINK_TRYING);
-        cr_assert (zclock_mono () < until);
+        cr_assert (idle_clock_nap (until));
     } while (!strstr (stint_monitor_cause (peer.monitor), "accepts connections but"));
     cr_assert_eq (stint_monitor_status (peer.monitor), STINT_ERR_UNREACHABLE);
     cr_assert (strstr (stint_monitor_hint (peer.monitor), "check the port"));

@@ -2,6 +2,7 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "check.h"
+#include "idle_clock.h"
 #include "standby.h"
 #include "stint_log.h"
 
@@ -20,6 +21,7 @@
 
 Test (standby, reports_of_failed_handshakes_are_read)
 {
+    idle_clock_start ();
     char endpoint [128], error [256] = "";
     struct sockaddr_un address = {.sun_family = AF_UNIX};
     snprintf (address.sun_path, sizeof address.sun_path, "%s/unit", check_folder ());

@@ -2,6 +2,7 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "check.h"
+#include "idle_clock.h"
 #include "puppet.h"
 #include "stint_worker.h"
 
@@ -87,7 +88,7 @@ Test (worker, says_ready_with_groups_capacity_name_and_number)
     puppet_accept (broker, ready->request, 1000, 3);
     int64_t until = zclock_mono () + PATIENCE_MS;
     while (!stint_worker_connected (worker))
-        cr_assert (zclock_mono () < until);
+        cr_assert (idle_clock_nap (until));
     cr_assert_str_eq (stint_worker_error (worker), "");
     stint_worker_destroy (&worker);
     puppet_expect (broker, STP_CREDIT);
@@ -317,7 +318,7 @@ Test (worker, a_revoked_attempt_is_cancelled_and_its_result_not_sent)
     puppet_refs (broker, STP_REVOKE, 1, 2);
     int64_t until = zclock_mono () + PATIENCE_MS;
     while (!stint_attempt_cancelled (attempt))
-        cr_assert (zclock_mono () < until);
+        cr_assert (idle_clock_nap (until));
 
     //  Task 2 was revoked before it started, so it is skipped, and has ended at once
     stint_item_t item;
@@ -356,7 +357,7 @@ Test (worker, one_that_is_told_to_drain_hands_back_what_was_not_begun_and_ends_t
     int64_t until = zclock_mono () + PATIENCE_MS;
     while (!stint_worker_draining (worker)) {
         stint_attempt_cancelled (attempt);
-        cr_assert (zclock_mono () < until);
+        cr_assert (idle_clock_nap (until));
     }
     cr_assert_eq (puppet_await (broker, STP_CREDIT)->count, 0);
     cr_assert_null (stint_worker_next (worker, -1));
@@ -418,7 +419,7 @@ Test (worker, tells_how_many_slots_are_asked_for_and_how_many_there_are)
     puppet_send (broker, &frame, 1);
     int64_t until = zclock_mono () + PATIENCE_MS;
     while (stint_worker_wanted (worker, &slots) != 12345)
-        cr_assert (zclock_mono () < until);
+        cr_assert (idle_clock_nap (until));
     cr_assert_eq (slots, 678);
     stint_writer_clear (&writer);
     stint_worker_destroy (&worker);

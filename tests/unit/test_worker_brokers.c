@@ -2,6 +2,7 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "check.h"
+#include "idle_clock.h"
 #include "puppet.h"
 #include "stint_worker_key.h"
 
@@ -38,7 +39,7 @@ s_wait_for_error (stint_worker_t *worker, const char *words)
 {
     int64_t until = zclock_mono () + PATIENCE_MS;
     while (!strstr (stint_worker_error (worker), words))
-        cr_assert (zclock_mono () < until, "\"%s\" instead of \"%s\"",
+        cr_assert (idle_clock_nap (until), "\"%s\" instead of \"%s\"",
                    stint_worker_error (worker), words);
 }
 
@@ -61,7 +62,7 @@ Test (worker_brokers, the_next_broker_hears_which_tasks_it_holds_when_one_is_los
     puppet_accept (second, puppet_expect (second, STP_RESULT)->request, 0, 0);
     int64_t until = zclock_mono () + PATIENCE_MS;
     while (!stint_worker_connected (worker))
-        cr_assert (zclock_mono () < until, "%s", stint_worker_error (worker));
+        cr_assert (idle_clock_nap (until), "%s", stint_worker_error (worker));
     cr_assert_str_eq (stint_worker_broker (worker), puppet_endpoint (second));
     stint_worker_destroy (&worker);
     puppet_destroy (&first);

@@ -2,6 +2,7 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "check.h"
+#include "idle_clock.h"
 #include "puppet.h"
 #include "stint_worker.h"
 
@@ -14,6 +15,8 @@
 #include <sys/pidfd.h>
 #include <sys/wait.h>
 #include <unistd.h>
+
+TestSuite (worker_keeper, .init = idle_clock_start);
 
 //  A worker in its own thread. The worker's handler completes each task immediately,
 //  except task 1, which waits until the test sets `open`, and task 13, which it never

@@ -3,6 +3,7 @@
 
 #include "check.h"
 #include "gate.h"
+#include "idle_clock.h"
 #include "stint_worker_key.h"
 
 #include <criterion/criterion.h>
@@ -23,7 +24,7 @@ s_wait_for_error (stint_worker_t *worker, const char *words)
 {
     int64_t until = zclock_mono () + PATIENCE_MS;
     while (!strstr (stint_worker_error (worker), words))
-        cr_assert (zclock_mono () < until, "\"%s\" instead of \"%s\"",
+        cr_assert (idle_clock_nap (until), "\"%s\" instead of \"%s\"",
                    stint_worker_error (worker), words);
 }
 
@@ -47,7 +48,7 @@ Test (worker_key, a_key_that_is_not_known_is_told_and_lets_in_once_it_was_added)
     atomic_store (&gate.knows, true);
     int64_t until = zclock_mono () + PATIENCE_MS;
     while (!stint_worker_connected (worker))
-        cr_assert (zclock_mono () < until, "%s", stint_worker_error (worker));
+        cr_assert (idle_clock_nap (until), "%s", stint_worker_error (worker));
     cr_expect_str_eq (stint_worker_hint (worker), "");
     fake_go (&gate.fake);
     stint_worker_destroy (&worker);
@@ -93,7 +94,7 @@ Test (worker_key, a_key_that_is_revoked_later_is_told_and_tried_again)
     stint_worker_t *worker = s_worker (&gate);
     int64_t until = zclock_mono () + PATIENCE_MS;
     while (!stint_worker_connected (worker))
-        cr_assert (zclock_mono () < until, "%s", stint_worker_error (worker));
+        cr_assert (idle_clock_nap (until), "%s", stint_worker_error (worker));
     atomic_store (&gate.knows, false);
     fake_go (&gate.fake);
     s_wait_for_error (worker, "the key was revoked");

@@ -2,6 +2,7 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "check.h"
+#include "idle_clock.h"
 #include "puppet.h"
 #include "stint_worker.h"
 #include "stint_worker_held.h"
@@ -34,7 +35,7 @@ s_wait_for_error (stint_worker_t *worker, const char *words)
 {
     int64_t until = zclock_mono () + PATIENCE_MS;
     while (!strstr (stint_worker_error (worker), words))
-        cr_assert (zclock_mono () < until, "\"%s\" instead of \"%s\"",
+        cr_assert (idle_clock_nap (until), "\"%s\" instead of \"%s\"",
                    stint_worker_error (worker), words);
     cr_assert (!stint_worker_connected (worker));
 }
@@ -110,7 +111,7 @@ Test (worker_link, a_broker_that_went_is_found_again_and_what_it_refuses_is_lost
     puppet_accept (broker, ready->request, 1000, 1000);
     int64_t until = zclock_mono () + PATIENCE_MS;
     while (stint_worker_stale (worker) != 2)
-        cr_assert (zclock_mono () < until);
+        cr_assert (idle_clock_nap (until));
     cr_assert (stint_attempt_cancelled (attempt));
     uint64_t fence = 0;
     cr_assert_eq (s_element (puppet_expect (broker, STP_RETURN), &fence), 2);
@@ -118,7 +119,7 @@ Test (worker_link, a_broker_that_went_is_found_again_and_what_it_refuses_is_lost
     //  The worker names the attempt that still runs, until it has ended
     puppet_bare (broker, STP_BYE);
     while (stint_worker_connected (worker))
-        cr_assert (zclock_mono () < until);
+        cr_assert (idle_clock_nap (until));
     ready = puppet_await (broker, STP_READY);
     cr_assert_eq (s_element (ready, &fence), 1);
     puppet_accept (broker, ready->request, 1000, 1000);
@@ -266,7 +267,7 @@ Test (worker_link, more_claims_than_a_list_carries_take_several_messages)
     }
     int64_t until = zclock_mono () + PATIENCE_MS;
     while (!stint_worker_connected (worker))
-        cr_assert (zclock_mono () < until);
+        cr_assert (idle_clock_nap (until));
     free (seen);
     stint_worker_destroy (&worker);
     puppet_destroy (&broker);

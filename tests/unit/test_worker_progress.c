@@ -2,6 +2,7 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "check.h"
+#include "idle_clock.h"
 #include "puppet.h"
 #include "stint_note.h"
 #include "stint_worker.h"
@@ -143,7 +144,7 @@ Test (worker_progress, an_attempt_that_has_ended_or_was_cancelled_says_nothing)
     puppet_refs (s_broker, STP_REVOKE, 1, 1);
     int64_t until = zclock_mono () + PATIENCE_MS;
     while (!stint_attempt_cancelled (s_attempts [1]))
-        cr_assert (zclock_mono () < until);
+        cr_assert (idle_clock_nap (until));
     stint_attempt_progress (s_attempts [1], 0.1, "too late");
     stint_attempt_progress (s_attempts [2], 0.1, "begun");
     stint_attempt_progress (s_attempts [2], 0.2, "more");
