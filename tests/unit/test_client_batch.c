@@ -376,9 +376,7 @@ Test (client_batch, a_batch_that_is_refused_says_so_from_then_on)
 }
 
 //  ---------------------------------------------------------------------------------
-//  Outcomes over reconnects. On a busy machine, the client reconnects again before an
-//  answer arrives. The fake broker therefore repeats the outcomes until all are
-//  acknowledged.
+//  Outcomes over reconnects
 
 static void
 s_script_again (fake_t *fake)
@@ -389,15 +387,11 @@ s_script_again (fake_t *fake)
     fake_expect (fake, STP_COLLECT);
     while (fake->last.cursor < 6)
         fake_expect (fake, STP_COLLECT);
-    while (fake->last.cursor < 12) {
-        fake_greet (fake, 1000, 10);
-        fake_outcomes (fake, BATCH, 3, 4);
-        fake_outcomes (fake, BATCH, 5, 8);
-        fake_outcomes (fake, BATCH, 9, 9);
-        fake_outcomes (fake, BATCH, 7, 9);
-        fake_outcomes (fake, BATCH, 8, 12);
-        fake_expect (fake, STP_COLLECT);
-    }
+    fake_outcomes (fake, BATCH, 3, 4);
+    fake_outcomes (fake, BATCH, 5, 8);
+    fake_outcomes (fake, BATCH, 9, 9);
+    fake_outcomes (fake, BATCH, 7, 9);
+    fake_outcomes (fake, BATCH, 8, 12);
 }
 
 Test (client_batch, outcomes_that_come_twice_are_returned_once)
@@ -428,11 +422,7 @@ s_script_new_socket (fake_t *fake)
     fake_expect (fake, STP_COLLECT);
     fake_assert (size != fake->peer_size || memcmp (peer, fake->peer, size) != 0);
     fake_assert (fake->last.cursor == 2);
-    while (fake->last.cursor < 5) {
-        fake_greet (fake, 1000, 10);
-        fake_outcomes (fake, BATCH, 3, 5);
-        fake_expect (fake, STP_COLLECT);
-    }
+    fake_outcomes (fake, BATCH, 3, 5);
 }
 
 Test (client_batch, outcomes_that_are_missing_are_asked_for_again)

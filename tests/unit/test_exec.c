@@ -378,7 +378,9 @@ Test (exec, a_stopped_program_hears_sigterm)
                  "echo $$ > $STINT_TEST_FIFO; kill -STOP $$; while :; do :; done",
                  1);
     s_start (exec, exec, "", 0);
-    exec_fixture_number ();
+    siginfo_t stopped;
+    cr_assert_eq (
+        waitid (P_PID, (id_t) exec_fixture_number (), &stopped, WSTOPPED | WNOWAIT), 0);
     exec_cancel (exec, exec, 0);
     cr_assert (exec_fixture_outcome (exec, 0).verdict == VERDICT_CANCELLED);
     exec_destroy (&exec);

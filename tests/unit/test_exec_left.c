@@ -128,6 +128,7 @@ Test (exec_left, a_process_that_left_the_group_cannot_hold_the_slot)
     exec_t *exec = s_start ("setsid sleep 1000 & echo $! > $STINT_TEST_FIFO");
     int child = exec_fixture_number ();
     int64_t now = s_wait_ended (exec, 0);
+    s_wait_asleep (child);
     s_pass_time (exec, &now);
     exec_outcome_t outcome;
     cr_assert (!exec_next (exec, exec_deadline (exec), &outcome));

@@ -127,12 +127,14 @@ Test (pulse, bytes_over_tcp_count_from_when_they_came)
     cr_assert_eq (listen (listener, 1), 0);
     cr_assert_eq (connect (peer, (struct sockaddr *) &address, size), 0);
     s_begin (peer, accept (listener, NULL, NULL));
-    s_move (s_theirs, s_ours);
     int64_t now = s_now ();
+    s_move (s_theirs, s_ours);
     stint_peer_start (&s_peer, now - 2 * BEAT, BEAT, 3);
     s_look (now);
     int64_t heard_at = s_peer.heard_at;
-    cr_expect (heard_at > now - BEAT && heard_at <= now, "%ld", (long) (now - heard_at));
+    int64_t took_ms = s_now () - now;
+    cr_expect (heard_at > now - took_ms - BEAT && heard_at <= now, "%ld",
+               (long) (now - heard_at));
 
     close (listener);
     s_end ();

@@ -7,6 +7,7 @@
 
 #include "check.h"
 #include "exec.h"
+#include "exec_fixture.h"
 #include <criterion/criterion.h>
 #include <errno.h>
 #include <poll.h>
@@ -169,17 +170,19 @@ Test (slot, who_says_something_else_in_the_middle_fails_the_task)
 //  Output that a resident program writes between two tasks must not become the result of
 //  the next task.
 
-Test (slot, what_is_written_without_a_task_answers_none)
+Test (slot, what_is_written_without_a_task_answers_none, .init = exec_fixture_set_up)
 {
     char text [256];
     exec_settings_t settings = s_settings;
     settings.manner = EXEC_LINES;
-    settings.shell = "while read -r line; do echo $line; (sleep 0.05; echo more); done";
+    settings.shell =
+        "while read -r line; do echo $line; read -r _ < $STINT_TEST_FIFO; echo more; done";
     exec_t *exec = exec_new (&settings);
     s_start (exec, "one", 0);
     cr_assert_eq (s_outcome (exec, 0).verdict, VERDICT_DONE);
     exec_outcome_t none;
     cr_assert_not (exec_next (exec, 0, &none));
+    exec_fixture_say ("go\n");
     s_wait (exec);
     cr_assert_not (exec_next (exec, 0, &none));
     cr_assert_eq (s_run (exec, "two", text).verdict, VERDICT_UNRUNNABLE);

@@ -77,9 +77,12 @@ Test (systemd, an_abstract_socket_gets_signs_of_life_in_time)
     char name [sizeof s_path + 1];
     snprintf (name, sizeof name, "@%s", s_path);
     s_listen (name);
+    setenv ("WATCHDOG_USEC", "3600000000", 1);
+    stint_systemd_start (&systemd);
+    cr_assert (systemd.timer >= 0 && !stint_systemd_feed (&systemd));
+    stint_systemd_stop (&systemd);
     setenv ("WATCHDOG_USEC", "40000", 1);
     stint_systemd_start (&systemd);
-    cr_assert (!stint_systemd_feed (&systemd));
     struct pollfd timer = {systemd.timer, POLLIN, 0};
     cr_assert (poll (&timer, 1, PATIENCE_MS) == 1);
     cr_assert (stint_systemd_feed (&systemd));
