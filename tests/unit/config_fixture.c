@@ -5,7 +5,6 @@
 #include "check.h"
 
 #include <criterion/criterion.h>
-#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -191,12 +190,6 @@ void
 fixture_seed (void)
 {
     s_state = check_seed ();
-}
-
-uint64_t
-fixture_seed_now (void)
-{
-    return s_state;
 }
 
 //  Uses splitmix64.

@@ -42,9 +42,6 @@ stint_config_change_fn fixture_on_change;
 //  Seeds the random numbers from check_seed.
 void fixture_seed (void);
 
-//  Returns the state of the random numbers, for the message of a failure.
-uint64_t fixture_seed_now (void);
-
 //  Returns a random number that is less than the limit.
 size_t fixture_random (size_t limit);
 

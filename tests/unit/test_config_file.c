@@ -5,7 +5,6 @@
 #include "config_fixture.h"
 
 #include <criterion/criterion.h>
-#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -290,7 +289,6 @@ Test (config_file, no_text_gets_past_the_look_at_its_lines_and_is_then_refused)
     fixture_seed ();
     int clean = 0;
     for (int round = 0; round < 5000; round++) {
-        uint64_t seed = fixture_seed_now ();
         char text [1024] = "";
         for (size_t count = fixture_random (40); count; count--)
             s_add_piece (text, sizeof text, pieces, sizeof pieces / sizeof pieces [0]);
@@ -298,8 +296,7 @@ Test (config_file, no_text_gets_past_the_look_at_its_lines_and_is_then_refused)
         fixture_load (config, text);
         const char *faults = fixture_faults (config);
         clean += !*faults;
-        cr_assert_null (strstr (faults, "cannot be read as ZPL"), "SEED=%" PRIu64 ":\n%s",
-                        seed, text);
+        cr_assert_null (strstr (faults, "cannot be read as ZPL"), "%s", text);
         for (; *faults; faults++)
             cr_assert ((unsigned char) *faults >= 0x20 || *faults == '\n');
         stint_config_destroy (&config);
@@ -316,7 +313,6 @@ Test (config_file, what_is_printed_loads_as_the_same_values)
     fixture_seed ();
     int compared = 0;
     for (int round = 0; round < 2000; round++) {
-        uint64_t seed = fixture_seed_now ();
         char words [3][64] = {"--store=", "--listen=", "--listen="};
         for (int word = 0; word < 3; word++) {
             for (size_t count = 1 + fixture_random (6); count; count--)
@@ -333,12 +329,11 @@ Test (config_file, what_is_printed_loads_as_the_same_values)
         char *text = fixture_printed (config, stint_config_print);
         stint_config_t *again = fixture_new ();
         fixture_load (again, text);
-        cr_assert_eq (stint_config_faults (again), 0, "SEED=%" PRIu64 "\n%s%s", seed,
-                      fixture_faults (again), text);
+        cr_assert_eq (stint_config_faults (again), 0, "%s%s", fixture_faults (again), text);
         char told [FIXTURE_TOLD_MAX] = "";
         if (!strstr (text, "ZPL cannot hold")) {
             stint_config_compare (config, again, fixture_on_change, told);
-            cr_assert_str_eq (told, "", "SEED=%" PRIu64 "\n%s%s", seed, told, text);
+            cr_assert_str_eq (told, "", "%s%s", told, text);
             compared++;
         }
         free (text);

@@ -5,7 +5,6 @@
 #include "cron.h"
 
 #include <criterion/criterion.h>
-#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -364,8 +363,7 @@ s_draw_zone (cron_t *cron)
 
 Test (cron, random_lines_run_when_a_walk_of_minutes_says)
 {
-    uint64_t seed = check_seed ();
-    s_state = seed;
+    s_state = check_seed ();
     for (int count = 0; count < 600; count++) {
         const field_t fields [] = {s_draw (0, 59), s_draw (0, 23), s_draw (1, 31),
                                    s_draw (1, 12), s_draw (0, 7)};
@@ -383,7 +381,7 @@ Test (cron, random_lines_run_when_a_walk_of_minutes_says)
         int64_t end = from + (int64_t) 10000 * CRON_MINUTE_MS;
         int64_t at = s_walk (fields, from);
         cr_assert (at == next || (at >= end && next >= end),
-                   "SEED=%" PRIu64 ": \"%s\" in %s after %ld: %ld, not %ld", seed, line,
-                   zone, (long) from, (long) next, (long) at);
+                   "\"%s\" in %s after %ld: %ld, not %ld", line, zone, (long) from,
+                   (long) next, (long) at);
     }
 }
