@@ -20,6 +20,9 @@
 
 #define GREETING 64
 
+//  On the idle clock. After twice this time the broker ends any incomplete handshake.
+#define CLOSED_MS 2500
+
 static scene_t s_scene;
 static char s_folder [128], s_file [192];
 
@@ -89,7 +92,7 @@ s_expect_closed (int file, const char *what)
     struct pollfd item = {file, POLLIN, 0};
     ssize_t got = 1;
     while (got > 0) {
-        cr_assert_eq (poll (&item, 1, PATIENCE_MS), 1, "%s: the connection stays", what);
+        cr_assert_eq (poll (&item, 1, CLOSED_MS), 1, "%s: the connection stays", what);
         got = recv (file, rest, sizeof rest, 0);
     }
     close (file);
@@ -133,15 +136,16 @@ Test (auth_raw, no_older_protocol_and_no_other_mechanism_gets_in)
 
 Test (auth_raw, a_stranger_cannot_announce_a_frame_that_is_larger_than_any)
 {
-    //  Announce a command of 8 EiB, and one slightly larger than the largest payload
+    //  Announce a command of 8 EiB, and one slightly larger than the largest encrypted
+    //  payload
     static const uint8_t huge [] = {6, 0x7f, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff};
-    static const uint8_t large [] = {6, 0, 0, 0, 0, 4, 0, 0, 1};
+    static const uint8_t large [] = {6, 0, 0, 0, 0, 4, 0, 1, 0};
     int file = s_connect ();
     s_greet (file, "CURVE", huge, sizeof huge);
     s_expect_closed (file, "8 EiB");
     file = s_connect ();
     s_greet (file, "CURVE", large, sizeof large);
-    s_expect_closed (file, "64 MiB and one");
+    s_expect_closed (file, "64 MiB and 256 bytes");
 }
 
 //  ---------------------------------------------------------------------------------
