@@ -96,7 +96,7 @@ static const stint_option_t s_table [] = {
 #define ROWS (sizeof s_table / sizeof s_table [0])
 
 //  Each test runs in its own process, so it has its own file.
-static char s_file [48];
+static char s_file [48] = "no file yet";
 static bool s_file_made;
 
 stint_config_t *

@@ -199,6 +199,6 @@ idle_clock_start (void)
 bool
 idle_clock_nap (int64_t until)
 {
-    poll (NULL, 0, 1);
+    poll (NULL, 0, TICK_MS);
     return stint_clock_ms () < until;
 }

@@ -19,8 +19,8 @@
 //  Call it before any thread starts; further calls do nothing.
 void idle_clock_start (void);
 
-//  Sleeps between two checks of a condition. Returns false when the monotonic clock has
-//  reached `until`, in milliseconds.
+//  Sleeps for one tick between two checks of a condition. Returns false when the monotonic
+//  clock has reached `until`, in milliseconds.
 bool idle_clock_nap (int64_t until);
 
 #endif

@@ -268,7 +268,8 @@ Test (cluster_link, only_peers_with_the_same_secret_key_get_through)
 
 //  libzmq itself does not reconnect after a failed handshake.
 
-Test (cluster_link, a_broker_that_had_no_key_at_first_gets_messages_once_it_has)
+Test (cluster_link, a_broker_that_had_no_key_at_first_gets_messages_once_it_has,
+      .description = CHECK_LONG)
 {
     s_open (0, &s_key);
     s_open (1, NULL);

@@ -1,6 +1,7 @@
 //  test_corpus: runs the stored inputs of all fuzz targets as ordinary tests
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "check.h"
 #include "fuzz.h"
 
 #include <criterion/criterion.h>
@@ -58,7 +59,8 @@ Test (corpus, messages_mean_what_msgpack_c_says, .fini = s_tell_name)
     s_try ("wire", fuzz_wire);
 }
 
-Test (corpus, sessions_end_in_a_state_that_the_journal_gives_back, .fini = s_tell_name)
+Test (corpus, sessions_end_in_a_state_that_the_journal_gives_back,
+      .description = CHECK_LONG, .fini = s_tell_name)
 {
     s_try ("session", fuzz_session);
 }

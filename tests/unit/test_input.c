@@ -209,7 +209,7 @@ Test (input, a_pipe_that_says_nothing_is_not_waited_for)
     input_destroy (&input);
 }
 
-Test (input, a_task_of_more_than_64_mib_is_a_fault)
+Test (input, a_task_of_more_than_64_mib_is_a_fault, .description = CHECK_LONG)
 {
     int file = open (s_names [0], O_WRONLY | O_CREAT, 0600);
     cr_assert_geq (file, 0);

@@ -8,6 +8,7 @@
 
 #include "answer.h"
 #include "broker_scene.h"
+#include "check.h"
 #include "fake_broker.h"
 #include "proxy.h"
 #include "stint_client_tasks.h"
@@ -279,7 +280,7 @@ Test (proxy, a_group_can_be_removed_after_its_worker_has_left)
         s_turn (NULL, 10);
 }
 
-Test (proxy, idle_workers_make_room_for_those_of_further_groups)
+Test (proxy, idle_workers_make_room_for_those_of_further_groups, .description = CHECK_LONG)
 {
     stint_program_raise_files ();
     for (int count = 0; count < PROXY_GROUPS_MAX + 2; count++) {

@@ -1,6 +1,7 @@
 //  test_room: a full table evicts the oldest entry that is no longer needed
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "check.h"
 #include "core_fixture.h"
 #include "room.h"
 
@@ -254,7 +255,8 @@ Test (room, a_shorter_keep_results_frees_what_has_ended_also_after_a_restart)
 //  Simulates an hour with 50 calls of `stint push` per second, each a new client. To save
 //  time, the number of calls and the limit of producers are divided by 20.
 
-Test (room, an_hour_of_pushes_is_taken_and_takes_no_more_memory_than_its_beginning)
+Test (room, an_hour_of_pushes_is_taken_and_takes_no_more_memory_than_its_beginning,
+      .description = CHECK_LONG)
 {
     rig_destroy (&s_rig);
     state_limits_t limits = rig_limits ();

@@ -10,6 +10,7 @@
 #include "alert_group.h"
 #include "alert_row.h"
 #include "answer.h"
+#include "check.h"
 #include "rig_query.h"
 
 #include <criterion/criterion.h>
@@ -187,7 +188,7 @@ s_is_named (const task_t *task)
     return !batch || batch_ended (row) < row->pushed || s_has ("batch_open");
 }
 
-Test (stand, whatever_stands_still_has_an_alert)
+Test (stand, whatever_stands_still_has_an_alert, .description = CHECK_LONG)
 {
     uint32_t stood = 0;
     for (uint32_t world = 1; world <= WORLDS; world++) {

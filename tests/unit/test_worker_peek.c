@@ -92,7 +92,8 @@ Test (worker_peek, of_an_attempt_that_is_over_there_is_nothing)
     cr_assert_eq (peek.id, 2);
 }
 
-Test (worker_peek, questions_that_nobody_answers_are_lost_and_hold_nothing_up)
+Test (worker_peek, questions_that_nobody_answers_are_lost_and_hold_nothing_up,
+      .description = CHECK_LONG)
 {
     stint_peek_t peek;
     stint_attempt_t *about;

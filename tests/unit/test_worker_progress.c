@@ -101,7 +101,7 @@ Test (worker_progress, the_last_word_wins_and_a_second_has_one_message)
 //  If the task reports the same progress again, the worker must not send another PROGRESS
 //  message, only the result.
 
-Test (worker_progress, what_was_said_already_is_not_said_again)
+Test (worker_progress, what_was_said_already_is_not_said_again, .description = CHECK_LONG)
 {
     stint_attempt_progress (s_attempts [1], 0.1, "begun");
     s_hears (1, 100, "begun");
@@ -111,7 +111,7 @@ Test (worker_progress, what_was_said_already_is_not_said_again)
     puppet_expect (s_broker, STP_RESULT);
 }
 
-Test (worker_progress, odd_values_are_mended)
+Test (worker_progress, odd_values_are_mended, .description = CHECK_LONG)
 {
     const double values [] = {-1, 0.9999, NAN, 7, 0.29, INFINITY};
     const uint32_t thousandths [] = {0, 999, 0, 1000, 290, 1000};
