@@ -144,6 +144,11 @@ replica_send_message (replica_t *self, const struct raft_message *out)
     }
     if (message.command == REPLICA_REQUEST_VOTE_RESULT && !message.vote_granted)
         message.vote_granted = replica_grants_vote (self);
+    //  libraft 0.22 answers a pre-vote with the term of the request. A candidate that is
+    //  refused for its old term must learn ours: it may be the only one with all blocks
+    if (message.command == REPLICA_REQUEST_VOTE_RESULT && !message.vote_granted
+        && message.term < replica_term (self))
+        message.term = replica_term (self);
     s_send (self, out->server_id, out->server_address, &message, 0, 0);
 }
 
