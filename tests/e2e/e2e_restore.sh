@@ -5,35 +5,12 @@
 #    STINT_BIN    directory of the programs  (.build/release)
 #
 #  Tier: main
+#  Needs: cluster
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_restore
-declare -A brokers=()
-
-#  Prints three endpoints, separated by commas: places NAME
-places ()
-{
-    echo "ipc://$home/$1.1,ipc://$home/$1.2,ipc://$home/$1.3"
-}
-
-#  Starts three brokers with the stores $home/NAME.1 to NAME.3: found NAME
-found ()
-{
-    for index in 1 2 3; do
-        rm -f "$home/link.$index"
-        begin "$1.$index" stint-broker --store "$home/$1.$index" --heartbeat 250ms \
-            --listen "ipc://$home/broker.$index" --cluster "$(places link)"
-        brokers[$index]=$last
-        await "broker $index has its address" test -S "$home/link.$index"
-    done
-    await 'three brokers are a cluster' is_whole
-}
-
-is_whole ()
-{
-    [ "$(stint cluster 2> /dev/null | grep -cE '^ipc.* (leader|standby) +yes ')" -eq 3 ]
-}
+. tests/e2e/cluster_scene.sh
 
 #  Fails unless the broker has exactly the given number of tasks: has COUNT WHERE
 has ()
@@ -41,46 +18,54 @@ has ()
     [ "$(status tasks)" = "$1" ] || fail "$2 has $(status tasks) tasks, not $1"
 }
 
-export STINT_BROKER
-STINT_BROKER=$(places broker)
-found old
-seq 300 | stint -q map mail --batch numbers --detach > "$home/out" || fail 'no map'
-stint -q backup "$home/copy" || fail 'no backup'
-stint push mail lost > "$home/out" || fail 'no push'
-for index in 1 2 3; do murder "${brokers[$index]}"; done
+#  Makes a backup, which only a change of the leader may interrupt: backs_up FILE
+backs_up ()
+{
+    term=$(last_term)
+    ask -q backup "$1" && return
+    await 'a broker leads' look
+    had_election || fail 'no backup'
+    return 1
+}
+
+STINT_BROKER=$(places broker 1 2 3)
+start_cluster
+seq 300 | ask -q map mail --batch numbers --detach > "$home/out" || fail 'no map'
+await 'a backup is complete' backs_up "$home/copy"
+ask push mail lost > "$home/out" || fail 'no push'
+kill_members 1 2 3
+rm -r "$home"/store.* "$home"/broker.*.log
 
 #  One broker has the backup, and the others join with empty stores
-stint-broker --store "$home/new.2" --restore "$home/copy" > "$home/out" || fail 'no restore'
-found new
+stint-broker --store "$home/store.2" --restore "$home/copy" > "$home/out" || fail 'no restore'
+start_cluster
 has 300 'the new cluster'
-stint -q cluster handover > "$home/out" 2>&1 || fail "no handover: $(cat "$home/out")"
+operate 0 ' leads' handover
 await 'another broker leads' is_whole
 has 300 'the next leader'
-[ "$(stint push mail new)" -gt 301 ] || fail 'a number is given out twice'
-stint -q backup "$home/copy.2" || fail 'no backup of the new cluster'
-for index in 1 2 3; do murder "${brokers[$index]}"; done
+[ "$(ask push mail new)" -gt 301 ] || fail 'a number is given out twice'
+await 'a backup is complete' backs_up "$home/copy.2"
+await 'all brokers have the new task' is_replicated
+kill_members 1 2 3
 
 #  A restore replaces no member of a cluster, and no store with tasks that has left one
 refuses ()
 {
-    stint-broker --store "$home/new.1" --restore "$home/copy" 2> "$home/out" &&
+    stint-broker --store "$home/store.1" --restore "$home/copy" 2> "$home/out" &&
         fail 'a restore replaced a used store'
     grep -q "$1" "$home/out" || fail "a restore into a used store says: $(cat "$home/out")"
 }
 refuses 'belongs to a cluster'
-begin alone stint-broker --leave-cluster --store "$home/new.1" --listen "ipc://$home/alone"
-STINT_BROKER=ipc://$home/alone stint --timeout 20s ping > "$home/out" ||
-    fail 'no broker without a cluster'
-murder "$last"
+start_broker 1 --leave-cluster
+kill_members 1
 refuses 'has 301 tasks'
 
 #  A single broker can continue with a backup of a cluster
 stint-broker --store "$home/single" --restore - < "$home/copy.2" > "$home/out" || fail 'no restore'
 STINT_BROKER=ipc://$home/single.sock
-begin single stint-broker --store "$home/single" --listen "$STINT_BROKER"
-await 'the single broker answers' answers
+start_broker --store "$home/single"
 has 301 'the single broker'
-begin worker stint-worker mail --exec cat
+start_worker mail --exec cat
 await 'all tasks are done' status_is 'done' 301
 
 echo "e2e_restore: ok, 300 tasks of a cluster restored into another and into a single broker"
