@@ -5,10 +5,12 @@
 #    STINT_BIN    directory of the programs  (.build/release)
 #
 #  Tier: system
+#  Needs: cluster
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_keys_cluster
+. tests/e2e/cluster_scene.sh
 take_ports
 list='' doors=''
 for index in 1 2 3; do
@@ -17,7 +19,9 @@ for index in 1 2 3; do
 done
 list=${list#,} doors=${doors#,}
 unset STINT_BROKER
-brokers=()
+#  Without this capability, root cannot write to a read-only folder either
+[ "$(id -u)" != 0 ] || broker_wrapper=(setpriv --inh-caps=-dac_override --bounding-set=-dac_override)
+trap 'chmod -f 700 "$home"/keys.*; clean_up' EXIT
 
 #  Runs stint key with the folder of a machine: on NUMBER ARGUMENT...
 on ()
@@ -28,27 +32,30 @@ on ()
 }
 
 #  Starts the broker of a machine. Its address is free, as it takes the first one that is.
-start_broker ()
+start_machine ()
 {
-    begin "broker.$1" stint-broker --store "$home/store.$1" --keys "$home/keys.$1" \
-        --heartbeat 250ms --cluster "$list" --listen "tcp://127.0.0.1:$((port + 10 + $1))"
-    brokers[$1]=$last
-    await "broker $1 has an address" has_address "$1"
+    launch_member "$1" "$list" --keys "$home/keys.$1" --listen "tcp://127.0.0.1:$((port + 10 + $1))"
+    await_log "$1" ' cluster\.'
 }
-has_address () { grep -q 'cluster\.' "$home/broker.$1.log" 2> /dev/null; }
 
 #  Sets $leader to the number of the machine whose broker leads, and $other to another one.
 find_leader ()
 {
-    local said
-    said=$(stint -k "$home/admin" --timeout 1s ping 2> /dev/null) || return
-    said=${said%% *}
-    leader=$((${said##*:} - port - 10)) other=$((leader % 3 + 1))
+    STINT_KEY_FILE=$home/admin await 'three brokers are a cluster' is_whole
+    other=$((leader % 3 + 1))
 }
 
 #  Succeeds if stint accepts a task with a key.
-pushes () { stint -k "$home/$1" --timeout 2s push "$2" x > "$home/out" 2>&1; }
+pushes () { ask -k "$home/$1" push "$2" x > "$home/out" 2>&1; }
 refused () { ! pushes "$1" "$2" && grep -qE "$3" "$home/out"; }
+
+#  Succeeds if a push is told that its key is invalid, and fails the test if it is accepted. The
+#  client may try other brokers until its time-out: is_invalid KEY GROUP
+is_invalid ()
+{
+    ! stint -k "$home/$1" --timeout 2s push "$2" x > "$home/out" 2>&1 || fail "the key $1 is accepted"
+    grep -qE 'does not know this key|revoked' "$home/out"
+}
 
 #  Succeeds when all machines have a key in a state: all NAME STATE
 all ()
@@ -64,68 +71,92 @@ serves ()
         grep -o "\"group\":\"$1\".*" "$home/view" | grep -o '"workers":[0-9]*' | head -n 1 | grep -qx "\"workers\":$2"
 }
 
-says () { grep -qF -- "$1" "$home/said" || fail "not said: $1, but: $(cat "$home/said")"; }
+said () { grep -qF -- "$1" "$home/said" || fail "not said: $1, but: $(cat "$home/said")"; }
+
+#  `stint key` waits for the other brokers for a fixed time. Succeeds if it says that it gave up.
+gave_up () { grep -qE 'know (it|the new key) yet|this machine does not answer' "$home/said"; }
+
+#  Revokes a key, and expects a notice in which KEY stands for its name: revoke NUMBER NAME TEXT
+#  If the command gives up before, a later change with a new key must bring the notice.
+spares=0
+revoke ()
+{
+    local key=$2
+    await "stint key revoke says: $3" try_to_revoke "$1" "$3"
+}
+
+try_to_revoke ()
+{
+    on "$1" revoke "$key" && grep -qF -- "${2/KEY/$key}" "$home/said" && return
+    gave_up || fail "stint key revoke says: $(cat "$home/said")"
+    echo "repeating with a new key: $(head -n 1 "$home/said")"
+    key=spare$((++spares))
+    on "$1" new $key --push open -o "$home/$key" || fail 'no key'
+    return 1
+}
 
 on 1 -q init --address "$doors" || fail 'no broker key'
 on 1 -q new admin --role operator -o "$home/admin" || fail 'no admin'
 cp -a "$home/keys.1" "$home/keys.2" && cp -a "$home/keys.1" "$home/keys.3"
-for index in 1 2 3; do start_broker $index; done
-await 'the cluster has a leader' find_leader
-await 'all brokers know the first key' grep -q '^valid' "$home/keys.$other/cluster.news"
+for index in 1 2 3; do start_machine $index; done
+find_leader
+for index in 1 2 3; do
+    await "broker $index knows the first key" grep -qs '^valid' "$home/keys.$index/cluster.news"
+done
 
 #  A new key, a change of its rights, and its end hold everywhere, on whichever machine they
 #  are made
 on "$other" new thief --push open -o "$home/thief" || fail 'no key'
+! gave_up || await 'all machines have the key' all thief valid
 pushes thief open || fail "the leader does not know a key of another machine: $(cat "$home/out")"
 await 'all machines have the key' all thief valid
 sed -i 's/push = .*/push = "closed"/' "$home/keys.$other/thief.key"
 touch -d '1960-01-01' "$home/keys.$other/thief.key"
 await 'the leader has the other rights' refused thief open 'may not push'
+for index in 1 2 3; do
+    await "machine $index has the other rights" grep -q 'push = "closed"' "$home/keys.$index/thief.key"
+done
 pushes thief closed || fail 'the new right is missing'
-begin worker stint-worker closed -k "$home/admin" --exec 'sleep 0.2'
+start_worker closed -k "$home/admin" --exec 'sleep 0.2'
 on "$other" new hands --serve idle -o "$home/hands" || fail 'no key'
+await 'all machines have the key' all hands valid
 begin hands stint-worker idle -k "$home/hands" --exec cat
-await 'a worker has connected with a key' serves idle 1
-on "$other" revoke hands || fail 'the key is not revoked'
+await_from "$last" 'a worker has connected with a key' serves idle 1
+revoke "$other" hands 'now refuse'
 await 'its connection ends at the leader' serves idle 0
-on "$other" revoke thief || fail 'the key is not revoked'
-says 'all 3 brokers now refuse "thief" and close its connections'
-refused thief closed 'does not know this key|revoked' || fail "a revoked key: $(cat "$home/out")"
+revoke "$other" thief 'all 3 brokers now refuse "KEY" and close its connections'
+await 'the revoked key is refused' is_invalid thief closed
 all thief revoked || fail 'a machine has the revoked key'
 
 #  A file from before does not make the key valid again
 for index in 1 2 3; do mv "$home/keys.$index/thief.revoked" "$home/keys.$index/thief.key"; done
 await 'the files are taken back' all thief revoked
-refused thief closed 'does not know this key|revoked' || fail "an old file: $(cat "$home/out")"
+await 'the revoked key is refused' is_invalid thief closed
 
 #  A broker that was off learns of the change when it is back
 on "$leader" new late --push open -o "$home/late" || fail 'no key'
 await 'all machines have the key' all late valid
-murder "${brokers[$other]}"
-on "$leader" revoke late || fail 'the key is not revoked without one broker'
-says 'brokers that do not know it yet: tcp://127.0.0.1:'
-refused late open 'does not know this key|revoked' || fail "a revoked key: $(cat "$home/out")"
+kill_members "$other"
+revoke "$leader" late 'brokers that do not know it yet: tcp://127.0.0.1:'
+await 'the revoked key is refused' is_invalid late open
 on "$other" list | grep -qE '^late .* valid$' || fail 'that machine cannot know it yet'
 
 #  Where no broker runs, the command does not say that others have the change
 on "$other" new alone --push open -o "$home/alone" || fail 'no key'
-says 'no other broker of the cluster knows the new key yet: the broker of this machine does not answer'
+said 'no other broker of the cluster knows the new key yet: the broker of this machine does not answer'
 on "$other" revoke admin
 [ $? = 69 ] || fail 'success of a change that no broker has'
-says '"admin" is revoked on this machine only'
+said '"admin" is revoked on this machine only'
 mv "$home/keys.$other/admin.revoked" "$home/keys.$other/admin.key"
-start_broker "$other"
+start_machine "$other"
 await 'the broker learns of the revoked key' all late revoked
 await 'and all others of the new one' all alone valid
 all admin valid || fail 'a key was lost'
+
 #  A broker that cannot write to its folder says so, and refuses a revoked key all the same
-if [ "$(id -u)" != 0 ]; then
-    find_leader || fail 'no leader'
-    chmod 500 "$home/keys.$leader"
-    on "$other" revoke alone || fail 'the key is not revoked'
-    says 'brokers that do not know it yet: tcp://127.0.0.1:'
-    refused alone open 'does not know this key|revoked' || fail "a revoked key: $(cat "$home/out")"
-    grep -q 'key.not_shared' "$home/broker.$leader.log" || fail 'the broker does not say why'
-    chmod 700 "$home/keys.$leader"
-fi
+find_leader
+chmod 500 "$home/keys.$leader"
+revoke "$other" alone 'brokers that do not know it yet: tcp://127.0.0.1:'
+await 'the revoked key is refused' is_invalid alone open
+await_log "$leader" key.not_shared
 echo "new, changed and revoked keys are the same at all brokers; $SECONDS s"
