@@ -14,19 +14,23 @@
 #  replace a store by an image of it after a power failure.
 
 #  These variables belong to scene.sh.
-# shellcheck disable=SC2154
+# shellcheck disable=SC2034,SC2154
+
+. tests/e2e/cluster_scene.sh
 
 RECORD_MAX=$((64 << 20))   #  Bytes of a record that the next start of its broker continues
 RECORD_FULL=$((512 << 20)) #  Bytes of a record after which its broker loses power next
 BROKERS=(1 2 3)
-brokers=() machines=() accepted=() pushed=0 taken=0 whole=0
+broker_options=(--heartbeat 250ms)  # clients must notice a stopped or cut off leader
+machines=() accepted=() pushed=0 taken=0
 disk=0  # Number of the broker whose disk can be filled, 0: none
-list=ipc://$home/link.1,ipc://$home/link.2,ipc://$home/link.3
+list=$(places link 1 2 3)
 stores=(0 "$home/store.1" "$home/store.2" "$home/store.3")
 listens=(0 "ipc://$home/broker.1" "ipc://$home/broker.2" "ipc://$home/broker.3")
-export STINT_BROKER=ipc://$home/broker.1,ipc://$home/broker.2,ipc://$home/broker.3
+STINT_BROKER=$(places broker 1 2 3)
 : > "$home/times"
 mkdir "$home/records"
+cp "$bin/chaos_disk.so" "$home"  # LD_PRELOAD cannot hold a path with a space
 
 #  ---------------------------------------------------------------------------------
 #  Machines
@@ -40,7 +44,7 @@ make_machine ()
 {
     begin "machine.$1" unshare -n sleep infinity
     machines[$1]=$last
-    await "machine $1 is there" there_is "$1"
+    await_from "$last" "machine $1 is there" there_is "$1"
     on "$1" ip link set lo up
     for net in 1 2; do
         {
@@ -120,23 +124,16 @@ record_size ()
 
 #  Continues the record of the disk, unless the record is large: then what a killed broker
 #  has written counts as synced.
-start_broker ()
+launch_recorded ()
 {
-    local place=()
-    [ -z "${machines[$1]:-}" ] || place=(nsenter -t "${machines[$1]}" -n)
+    local broker broker_wrapper=()
+    [ -z "${machines[$1]:-}" ] || broker_wrapper=(nsenter -t "${machines[$1]}" -n)
     mkdir -p "${stores[$1]}"
     [ "$(record_size "$1")" -lt $RECORD_MAX ] || rm "$home/records/$1"
-    begin "broker.$1" "${place[@]}" env LD_PRELOAD="$bin/chaos_disk.so" \
-        CHAOS_DISK_PATH="${stores[$1]}" CHAOS_DISK_LOG="$home/records/$1" \
-        stint-broker --store "${stores[$1]}" --listen "${listens[$1]}" \
-        --cluster "$list" --heartbeat 250ms
-    brokers[$1]=$last
-}
-
-kill_broker ()
-{
-    murder "${brokers[$1]}"
-    brokers[$1]=
+    broker_wrapper+=(env LD_PRELOAD="$home/chaos_disk.so" CHAOS_DISK_PATH="${stores[$1]}"
+        CHAOS_DISK_LOG="$home/records/$1")
+    launch_member "$1" "$list" --store "${stores[$1]}" --listen "${listens[$1]}"
+    [ "$1" != "$disk" ] || unwatch "$broker"
 }
 
 #  Expects that all brokers run that should. Only a full disk may end one.
@@ -152,9 +149,24 @@ mind_brokers ()
     done
 }
 
+#  Starts a broker again that a full disk has ended.
+revive_brokers ()
+{
+    mind_brokers
+    [ "$disk" = 0 ] || [ -n "${brokers[disk]}" ] || launch_recorded "$disk"
+}
+
+#  Like is_whole, but leaves $leader unchanged.
+has_recovered ()
+{
+    local leader
+    revive_brokers
+    is_whole
+}
+
 start_brokers ()
 {
-    for index in "${BROKERS[@]}"; do start_broker "$index"; done
+    for index in "${BROKERS[@]}"; do launch_recorded "$index"; done
     await 'three brokers are a cluster' is_whole
 }
 
@@ -164,7 +176,7 @@ start_load ()
 {
     local key=()
     [ ! -e "$home/worker.key" ] || key=(env STINT_KEY_FILE="$home/worker.key")
-    begin worker "${key[@]}" crash_worker "$STINT_BROKER" crash 32 "$home/starts"
+    begin_watched worker "${key[@]}" crash_worker "$STINT_BROKER" crash 32 "$home/starts"
     await 'the worker is there' status_is workers 1
     begin client crash_client "$STINT_BROKER" crash 1000 "$seed" "$home/progress" \
         "$home/ends" 2048 on
@@ -179,22 +191,11 @@ has_come_to ()
     { read -r pushed _ taken < "$home/progress"; } 2> /dev/null && [ "$taken" -ge "$1" ]
 }
 
-count_whole ()
-{
-    cat "$home"/broker.*.log | grep -c 'cluster.changed brokers=3 voting=3'
-}
-
-#  Succeeds when every broker votes and has the blocks of the leader.
-is_whole ()
-{
-    [ "$(count_whole)" -gt "$whole" ]
-}
-
 #  Expects all tasks that were accepted during the faults.
 check_accepted ()
 {
     local page after=0
-    while page=$(stint -q ls other --limit 1000 --after "$after" | awk '$1 ~ /^[0-9]+$/ {print $1}'); do
+    while page=$(ask -q ls other --limit 1000 --after "$after" | awk '$1 ~ /^[0-9]+$/ {print $1}'); do
         [ -n "$page" ] || break
         echo "$page"
         after=${page##*$'\n'}
@@ -217,12 +218,6 @@ end_load ()
 
 #  ---------------------------------------------------------------------------------
 #  Faults
-
-#  Succeeds when one more broker may be lost.
-can_lose_one ()
-{
-    [ "$(stint --timeout 2s --json cluster 2> /dev/null | number spare)" = 1 ]
-}
 
 push ()
 {
@@ -292,10 +287,10 @@ pause ()
 fault_kill ()
 {
     choose "$@"
-    kill_broker "$broker"
+    kill_members "$broker"
     accept_again "kill -9, $role"
     pause 500
-    start_broker "$broker"
+    launch_recorded "$broker"
 }
 
 fault_stop ()
@@ -312,15 +307,15 @@ fault_two ()
 {
     choose
     local others=($((broker % 3 + 1)) $(((broker + 1) % 3 + 1)))
-    for index in "${others[@]}"; do kill_broker "$index"; done
-    for index in "${others[@]}"; do start_broker "$index"; done
+    kill_members "${others[@]}"
+    for index in "${others[@]}"; do launch_recorded "$index"; done
     accept_again "kill -9, two brokers, spared the $role"
 }
 
 fault_all ()
 {
-    for index in "${BROKERS[@]}"; do kill_broker "$index"; done
-    for index in "${BROKERS[@]}"; do start_broker "$index"; done
+    kill_members "${BROKERS[@]}"
+    for index in "${BROKERS[@]}"; do launch_recorded "$index"; done
     accept_again 'kill -9, all brokers'
 }
 
@@ -330,43 +325,47 @@ fault_election ()
     local first
     choose leader
     first=$broker
-    kill_broker "$first"
-    choose standby
+    kill_members "$first"
+    chance 2
+    broker=$(((first + drawn) % 3 + 1))
     chance 1500
     nap $((700 + drawn))
-    kill_broker "$broker"
-    start_broker "$first"
-    start_broker "$broker"
+    kill_members "$broker"
+    launch_recorded "$first"
+    launch_recorded "$broker"
     accept_again 'kill -9 during an election'
 }
 
 fault_empty ()
 {
     choose "$@"
-    whole=$(count_whole)
-    kill_broker "$broker"
+    await 'each broker could take over' has_recovered
+    kill_members "$broker"
     rm -rf "${stores[$broker]:?}"/* "$home/records/$broker"
-    start_broker "$broker"
+    launch_recorded "$broker"
     accept_again "empty disk, $role"
-    await 'the broker with an empty store has a vote' is_whole
+    await 'the broker with an empty store has a vote' has_recovered
 }
 
+#  A broker that has only just been started may have no record of its disk yet.
 fault_power ()
 {
     choose "$@"
-    kill_broker "$broker"
+    await "broker $broker has opened its store" has_joined "$broker"
+    kill_members "$broker"
     accept_again "power loss, $role"
     lose_power "$broker"
-    start_broker "$broker"
+    launch_recorded "$broker"
     #  The leader must hear before the next fault whether this broker has lost its vote
-    nap 600
+    await 'the broker is back after a power loss' has_recovered
 }
 
 fault_power_all ()
 {
-    for index in "${BROKERS[@]}"; do kill_broker "$index"; done
+    for index in "${BROKERS[@]}"; do await "broker $index has opened its store" has_joined "$index"; done
+    kill_members "${BROKERS[@]}"
     lose_power "${BROKERS[@]}"
-    for index in "${BROKERS[@]}"; do start_broker "$index"; done
+    for index in "${BROKERS[@]}"; do launch_recorded "$index"; done
     accept_again 'power loss, all brokers'
 }
 
@@ -374,12 +373,12 @@ fault_power_all ()
 fault_all_empty ()
 {
     choose
-    whole=$(count_whole)
-    for index in "${BROKERS[@]}"; do kill_broker "$index"; done
+    await 'each broker could take over' has_recovered
+    kill_members "${BROKERS[@]}"
     rm -rf "${stores[$broker]:?}"/* "$home/records/$broker"
-    for index in "${BROKERS[@]}"; do start_broker "$index"; done
+    for index in "${BROKERS[@]}"; do launch_recorded "$index"; done
     accept_again 'kill -9, all brokers, and an empty disk'
-    await 'the broker with an empty store has a vote' is_whole
+    await 'the broker with an empty store has a vote' has_recovered
 }
 
 #  Stops the leader, and kills the next one when the first runs again.
@@ -392,9 +391,9 @@ fault_swap ()
     accept_again 'SIGSTOP, leader'
     choose leader
     kill -CONT "${brokers[$first]}"
-    kill_broker "$broker"
+    kill_members "$broker"
     accept_again 'kill -9, leader, after SIGSTOP of the last one'
-    start_broker "$broker"
+    launch_recorded "$broker"
 }
 
 #  Lets another broker lead, and kills one of both meanwhile.
@@ -406,9 +405,9 @@ fault_handover ()
     order=$last
     pause 60
     choose
-    kill_broker "$broker"
+    kill_members "$broker"
     accept_again 'kill -9 during a handover'
-    start_broker "$broker"
+    launch_recorded "$broker"
     end "$order"
 }
 
@@ -419,31 +418,35 @@ fault_term ()
     choose "$@"
     pid=${brokers[$broker]}
     brokers[broker]=
+    unwatch "$pid"
     kill -TERM "$pid"
     accept_again "SIGTERM, $role"
     end "$pid"
     #  143: it had just started, and did not handle signals yet
     [ "$code" -eq 0 ] || [ "$code" -eq 143 ] || fail "broker $broker ended with exit code $code"
-    start_broker "$broker"
+    launch_recorded "$broker"
 }
 
+#  Succeeds when the broker has noticed its full disk, or the client has this many results.
 disk_is_full ()
 {
     mind_brokers
-    [ -z "${brokers[$disk]}" ] || grep -q 'store.full' "$home/broker.$disk.log"
+    [ -z "${brokers[$disk]}" ] || logged "$disk" store.full || has_come_to "$1"
 }
 
 #  Fills the disk of a broker, which goes on as long as its store has free pages.
 fault_full ()
 {
-    local until=$((${EPOCHREALTIME/./} + 2000000))
+    forget_log "$disk"
     choose "$disk"
     head -c 1G /dev/zero > "$home/disk/others" 2> /dev/null
-    until disk_is_full || [ "${EPOCHREALTIME/./}" -gt "$until" ]; do nap 20; done
+    has_come_to 0
+    await 'the free pages of the store are used' disk_is_full $((taken + 20000))
     accept_again "full disk, $role"
     has_come_to 0
     await 'results arrive while a disk is full' has_come_to $((taken + 300))
     rm "$home/disk/others"
+    await 'the broker has room again' has_recovered
 }
 
 #  Cuts a broker off until the cluster has accepted a task and the client has results:
@@ -471,9 +474,8 @@ fault_cut ()
 harm ()
 {
     local index
-    mind_brokers
+    revive_brokers
     for index in "${BROKERS[@]}"; do
-        [ -n "${brokers[$index]}" ] || start_broker "$index"
         [ "$(record_size "$index")" -lt $RECORD_FULL ] || set -- power "$index"
     done
     "fault_$1" "${@:2}"

@@ -14,6 +14,7 @@
 #  the disk.
 #
 #  Tier: system
+#  Needs: cluster
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -35,20 +36,19 @@ harm_at_random "${FAULTS:-0}" "${kinds[@]}"
 end_load
 
 #  Without a majority a push fails within its deadline and says why, and goes on after that
-kill_broker 1
-kill_broker 2
-! stint --timeout 4s push other task > "$home/alone.log" 2>&1 ||
-    fail 'one of three brokers has accepted a task'
-grep -q 'the cluster has no leader, which needs more than half' "$home/alone.log" ||
-    fail "a push does not say that there is no majority: $(cat "$home/alone.log")"
-start_broker 1
-start_broker 2
-await 'all brokers run again' can_lose_one
+is_told_why ()
+{
+    ! stint --timeout 3s push other task > "$home/alone.log" 2>&1 ||
+        fail 'one of three brokers has accepted a task'
+    grep -q 'the cluster has no leader, which needs more than half' "$home/alone.log"
+}
+kill_members 1 2
+await 'a push says that there is no majority' is_told_why
+launch_recorded 1
+launch_recorded 2
+await 'all brokers run again' is_whole
+await_text '"spare":1' --json cluster
 
 #  Each broker ends properly, also the last one, which has no majority
-for index in "${BROKERS[@]}"; do
-    kill -TERM "${brokers[$index]}"
-    end "${brokers[$index]}"
-    [ "$code" -eq 0 ] || fail "exit code $code of broker $index"
-done
+stop_members "${BROKERS[@]}"
 print_verdict

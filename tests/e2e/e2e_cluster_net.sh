@@ -14,14 +14,15 @@
 #  until then are printed by kind of fault.
 #
 #  Tier: system
+#  Needs: cluster namespaces mounts iproute2 mount
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 if [ "${1:-}" != inside ]; then
     apart=(unshare -rnmpf --kill-child --mount-proc)
     if ! "${apart[@]}" tc qdisc add dev lo root blackhole 2> /dev/null; then
-        echo 'skipped: this machine does not let us make network namespaces'
-        exit 0
+        echo 'SKIP: needs user namespaces, and the queueing discipline blackhole'
+        exit 77
     fi
     exec "${apart[@]}" bash "$0" inside
 fi
@@ -42,9 +43,9 @@ harm_at_random "${FAULTS:-0}" "${kinds[@]}"
 end_load
 
 #  Brokers with different broker keys say why they cannot talk to each other
-kill_broker 3
+kill_members 3
 export STINT_KEYS=$home/other
 stint -q key init --address "$STINT_BROKER" || fail 'no other broker key'
-start_broker 3
-await 'the log names the other broker key' grep -q 'another broker key' "$home/broker.3.log"
+launch_recorded 3
+await_log 3 'another broker key'
 print_verdict
