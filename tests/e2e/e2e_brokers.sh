@@ -11,6 +11,7 @@
 #  ever listens. The workers in Python and Node know only the standby.
 #
 #  Tier: system
+#  Needs: nodejs python3-zmq python3-msgpack
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -52,13 +53,12 @@ const lines = String(readFileSync(0)).trimEnd().split("\n");
 for await (const result of new Client().map("node", lines)) console.log(String(result));
 END_OF_FILE
 
-start_broker ()
+move_broker ()
 {
     printf %s "${places[$1]}" > "$home/leader"
-    begin broker stint-broker --store "$home/store" --listen "${places[$1]}"
-    broker=$last
-    await 'the broker answers' answers
-    [ "$(stint ping | cut -d ' ' -f 1)" = "${places[$1]}" ] || fail 'another broker answers'
+    start_broker --listen "${places[$1]}" --liveness 30
+    [ "$(stint --timeout "${TEST_TIMEOUT}s" ping | cut -d ' ' -f 1)" = "${places[$1]}" ] ||
+        fail 'another broker answers'
 }
 
 #  Succeeds when each client has received at least the given number of results, or has
@@ -68,44 +68,44 @@ have_results ()
     local group
     for group in shell python node; do
         has_ended "${clients[$group]}" ||
-            [ "$(wc -l < "$home/$group.log")" -ge "$1" ] || return 1
+            [ "$(wc -l < "$home/$group.out")" -ge "$1" ] || return 1
     done
 }
 
 printf %s "${places[0]}" > "$home/leader"
-begin standby "$PYTHON" "$home/standby" "ipc://$home/standby.sock" "$home/leader"
-start_broker 0
+begin_watched standby "$PYTHON" "$home/standby" "ipc://$home/standby.sock" "$home/leader"
+move_broker 0
 seq "$lines" | sed 's/^/line /' > "$home/lines"
 seq "$lines" | sed 's/^/LINE /' > "$home/expected"
-begin shell_worker stint-worker shell --slots 2 --lines --coproc -- \
+start_worker shell --slots 2 --lines --coproc -- \
     sed -u 's/line/LINE/'
-STINT_BROKER=ipc://$home/standby.sock begin python_worker "$PYTHON" "$home/python_worker"
-STINT_BROKER=ipc://$home/standby.sock begin node_worker node "$home/node_worker.mjs"
+STINT_BROKER=ipc://$home/standby.sock begin_watched python_worker "$PYTHON" "$home/python_worker"
+STINT_BROKER=ipc://$home/standby.sock begin_watched node_worker node "$home/node_worker.mjs"
 
 #  A command holds a lock during the whole test. It ends when the test removes a file.
 touch "$home/held"
-begin lock stint lock hall -- \
+begin_watched lock stint -q --timeout "${TEST_TIMEOUT}s" lock hall --delay 1h -- \
     sh -c "touch '$home/began'; while [ -e '$home/held' ]; do sleep 0.1; done; echo kept"
 lock=$last
 await 'the lock is held' test -e "$home/began"
 
 declare -A clients
-touch "$home"/{shell,python,node}.log
-begin shell stint -q --timeout 30s map shell "$home/lines"
+touch "$home"/{shell,python,node}.out
+begin_watched shell sh -c "exec stint -q --timeout ${TEST_TIMEOUT}s map shell '$home/lines' > '$home/shell.out'"
 clients[shell]=$last
-begin python sh -c "exec '$PYTHON' '$home/python_client' < '$home/lines'"
+begin_watched python sh -c "exec '$PYTHON' '$home/python_client' < '$home/lines' > '$home/python.out'"
 clients[python]=$last
-begin node sh -c "exec node '$home/node_client.mjs' < '$home/lines'"
+begin_watched node sh -c "exec node '$home/node_client.mjs' < '$home/lines' > '$home/node.out'"
 clients[node]=$last
 for change in 1 2 3; do
     await "results before change $change" have_results $((lines * change / 5))
     murder "$broker"
-    start_broker $((change % 2))
+    move_broker $((change % 2))
 done
 for group in shell python node; do
     end "${clients[$group]}"
     [ "$code" = 0 ] || fail "the $group client has exited with $code"
-    cmp -s "$home/expected" "$home/$group.log" || fail "the $group client has other results"
+    cmp -s "$home/expected" "$home/$group.out" || fail "the $group client has other results"
 done
 rm "$home/held"
 end "$lock"
