@@ -579,10 +579,11 @@ broker_run (broker_t *self, int control_fd, broker_control_fn *control, void *ar
             engine->acknowledge (self->store);
         if (engine->failed (self->store))
             break;
-        if (items [AUTH].revents)
-            listen_all_admit (&self->door);
+        //  Keys come first: a waiting client may have a key that was just created
         if (items [KEYS].revents)
             s_obey (self, BROKER_RELOAD);
+        if (items [AUTH].revents)
+            listen_all_admit (&self->door);
         s_turn (self);
         if (self->stop_at != CORE_NEVER)
             s_leave (self);
