@@ -86,7 +86,7 @@ start_broker ()
 {
     stint-broker --store "$home/store" --listen "$STINT_BROKER" >> "$home/broker.log" 2>&1 &
     broker=$!
-    stint --timeout 10s ping > /dev/null 2>> "$home/broker.log" ||
+    stint --timeout 3m ping > /dev/null 2>> "$home/broker.log" ||
         fail 'the broker does not answer'
 }
 
@@ -107,12 +107,14 @@ workers ()
         sed 's/ (.*) / /' | awk -v pool="$pool" '$2 != "Z" && $3 == pool { print $1 }'
 }
 
-#  Kills one worker of the pool, which always has at least one.
+#  Kills one worker of the pool. The pool may still be replacing its only one.
 kill_worker ()
 {
     local pids
-    mapfile -t pids < <(workers)
-    [ ${#pids[@]} -gt 0 ] || fail 'the pool has no worker'
+    while mapfile -t pids < <(workers) && [ ${#pids[@]} -eq 0 ]; do
+        kill -0 "$pool" 2> /dev/null || fail 'the pool has ended'
+        sleep 0.1
+    done
     kill -9 "${pids[0]}"
     ends+=("${pids[0]} killed at $(elapsed) s")
     say "worker ${pids[0]} killed, one of ${#pids[@]}; the pool replaces it"
@@ -143,7 +145,7 @@ survive ()
     for step in "${plan[@]}"; do
         while :; do
             kill -0 "$map" 2> /dev/null || return
-            [ $SECONDS -lt 300 ] || fail 'the map does not come to an end'
+            [ $SECONDS -lt 1800 ] || fail 'the map does not come to an end'
             # A signal also interrupts this count, but then the trap exits before the
             # count is used.
             finished=$(find "$home/results" -type f | wc -l)
