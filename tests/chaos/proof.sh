@@ -17,6 +17,7 @@
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
+. tests/tools.sh
 
 bin=${STINT_BIN:-$PWD/.build/release}
 fuzzers=${FUZZERS:-.build/fuzz}
@@ -147,7 +148,7 @@ echo "proof: SEED=$SEED"
 kills=$((total / 18 > 20 ? total / 18 : 20))
 part simulator "$bin/sim" --seed "$SEED" --seconds $((total * 25 / 100))
 part mutants make --no-print-directory mutants
-part replay env STORIES=$((total * 5)) "$bin/check" --filter 'replay/*'
+part replay env TEST_TIMEOUT="$((total + TEST_TIMEOUT))" STORIES=$((total * 5)) "$bin/check" --filter 'replay/*'
 part crash env TASKS=$((kills * 10000)) BROKER_KILLS=$kills WORKER_KILLS=$((kills * 5)) bash tests/e2e/e2e_crash.sh
 part locks env KILLS=$((kills * 5)) bash tests/e2e/e2e_lock_kill.sh
 part steps env STEPS_SECONDS=$((total / 30)) bash tests/e2e/e2e_steps_kill.sh

@@ -1,24 +1,13 @@
 #!/bin/bash
-#  Makes a script independent of the machine's speed: long time-outs, and a simulated clock.
+#  Gives real brokers a simulated clock, which the script advances.
 #  SPDX-License-Identifier: MPL-2.0
 #
 #  Usage, after scene.sh:   . tests/e2e/clock.sh
-#
-#  From then on, the default of stint's --timeout is TEST_TIMEOUT, also in the programs of tasks
-#  and in advised commands, and a peer may miss 100 heartbeats.
 
 #  The variables are those of scene.sh.
 # shellcheck disable=SC2154,SC2034
 
-mkdir "$home/patient"
-ln -s "$(realpath "$bin")" "$home/patient/bin"
-cat > "$home/patient/stint" << END
-#!/bin/sh
-exec $home/patient/bin/stint --timeout ${TEST_TIMEOUT}s "\$@"
-END
-chmod +x "$home/patient/stint"
-PATH=$home/patient:$PATH
-broker_options=(--liveness 100)
+. tests/e2e/patience.sh
 
 #  Gives the brokers that start from now on a clock that only pass_time and move_clock advance.
 #  Such a broker sends no heartbeats by itself, so their interval is long.
@@ -60,26 +49,4 @@ mortal=(--heartbeat 1s --liveness 8)
 miss_heartbeats ()
 {
     await 'the worker is lost' ticking lacks '"running":[1-9]' stint --json status
-}
-
-#  Succeeds if a command succeeds, and no line of its output matches: lacks PATTERN COMMAND...
-lacks ()
-{
-    ! says "$@" && [ "$code" = 0 ]
-}
-
-#  Expects a push to be refused for lack of room, and keeps the message in $home/said:
-#  overflows PATTERN ARGUMENT... A client waits for room during its whole time-out, so that is
-#  short, and the push is repeated if the broker has not answered.
-overflows ()
-{
-    await "a push is refused with: $1" is_refused "$@"
-}
-
-is_refused ()
-{
-    says "$1" stint -q --timeout 300ms push "${@:2}"
-    local matched=$?
-    [ "$code" != 0 ] || fail "stint push ${*:2} was accepted"
-    return $matched
 }

@@ -12,6 +12,7 @@ cd "$(dirname "$0")/../.." || exit
 version=$(sed -n 's/^#define STINT_VERSION "\(.*\)"/\1/p' common/stint.h)
 . tests/e2e/scene.sh e2e_cli
 . tests/e2e/patience.sh
+export STINT_KEYS=$home/keys
 unset NO_COLOR XDG_RUNTIME_DIR
 #  A search for leaks takes too long for hundreds of short processes
 export ASAN_OPTIONS=${ASAN_OPTIONS:-}:detect_leaks=0

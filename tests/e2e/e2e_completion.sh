@@ -7,7 +7,7 @@
 
 set -u
 . tests/e2e/scene.sh e2e_completion
-. tests/e2e/patient.sh
+. tests/e2e/patience.sh
 start_broker --ephemeral
 stint push mail hello > /dev/null || fail 'push'
 stint push maps hello --batch weekly > /dev/null || fail 'push to a batch'

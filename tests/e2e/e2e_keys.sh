@@ -22,7 +22,7 @@ if [ "${1:-}" != inside ]; then
     exec "${apart[@]}" bash "$0" inside
 fi
 . tests/e2e/scene.sh e2e_keys
-. tests/e2e/patient.sh
+. tests/e2e/patience.sh
 export STINT_KEYS=$home/keys
 there=$home/there
 mkdir "$there"

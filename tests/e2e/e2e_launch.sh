@@ -12,7 +12,7 @@
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_launch
-. tests/e2e/patient.sh
+. tests/e2e/patience.sh
 launched=$home/launched  # file with the process numbers of started workers
 : > "$launched"
 export HOLD=$home/hold  # while this file exists, no task ends

@@ -9,7 +9,7 @@
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_leave
-. tests/e2e/patient.sh
+. tests/e2e/patience.sh
 most=0
 
 #  The test program starts several processes that ignore SIGTERM and keep the program's

@@ -10,7 +10,7 @@
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_local_keys stint-door stint-web
-. tests/e2e/patient.sh
+. tests/e2e/patience.sh
 export STINT_KEYS=$home/keys PYTHONDONTWRITEBYTECODE=1
 unset STINT_KEY_FILE
 mkdir "$home/clients"

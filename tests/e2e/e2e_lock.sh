@@ -9,7 +9,7 @@
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_lock
-. tests/e2e/clock.sh
+. tests/e2e/patience.sh
 
 start_broker
 export FILE=$home/file

@@ -36,7 +36,7 @@ else
     export TEST_TIMEOUT=${TEST_TIMEOUT:-3000}
 fi
 . tests/e2e/scene.sh e2e_lost_machine stint-data
-. tests/e2e/patient.sh
+. tests/e2e/patience.sh
 tab=$'\t'
 
 #  ---------------------------------------------------------------------------------

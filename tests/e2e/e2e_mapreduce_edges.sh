@@ -12,7 +12,7 @@
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_mapreduce_edges stint-data
-. tests/e2e/patient.sh
+. tests/e2e/patience.sh
 export TMPDIR=$home/tmp STUCK=$home/stuck
 place=$home/shuffle
 tab=$'\t'

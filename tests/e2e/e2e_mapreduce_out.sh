@@ -12,7 +12,7 @@
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_mapreduce_out stint-data
-. tests/e2e/patient.sh
+. tests/e2e/patience.sh
 root=$home/root
 export TMPDIR=$home/tmp HOME=$home STINT_REMOTE_TRIES=3 AWS_EC2_METADATA_DISABLED=true no_proxy=127.0.0.1
 export AWS_ACCESS_KEY_ID=AK AWS_SECRET_ACCESS_KEY=SK AWS_REGION=here HADOOP_USER_NAME=ann

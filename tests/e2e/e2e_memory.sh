@@ -14,7 +14,7 @@
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_memory crash_fill crash_worker
-. tests/e2e/patient.sh
+. tests/e2e/patience.sh
 TASKS=100000 BUDGET=16
 if [ "${FULL:-0}" = 1 ]; then TASKS=1000000 BUDGET=256; fi
 limit=$((BUDGET * 1024 + TASKS * 128 / 1024 + 64 * 1024))

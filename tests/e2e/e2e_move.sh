@@ -10,7 +10,7 @@
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_move
-. tests/e2e/patient.sh
+. tests/e2e/patience.sh
 tasks=${TASKS:-20000}
 old=ipc://$home/old new=ipc://$home/new
 

@@ -15,7 +15,7 @@ if [ "${APART:-}" != yes ]; then
     APART=yes exec unshare -mn bash "$0"
 fi
 . tests/e2e/scene.sh e2e_names
-. tests/e2e/patient.sh
+. tests/e2e/patience.sh
 printf '%s\n' '127.0.0.1 localhost' 'fd00:77::1 six-a six-b six-c' > "$home/hosts"
 if ! { ip link set lo up && ip addr add fd00:77::1/128 dev lo nodad &&
     mount --bind "$home/hosts" /etc/hosts; } 2> /dev/null; then

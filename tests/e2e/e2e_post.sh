@@ -12,7 +12,7 @@
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_post
-. tests/e2e/patient.sh
+. tests/e2e/patience.sh
 export XDG_CONFIG_HOME=$home/config
 unset CURL_CA_BUNDLE TRACEPARENT TRACESTATE
 secret=$home/config/stint/post-secret

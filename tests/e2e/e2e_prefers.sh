@@ -9,7 +9,7 @@
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_prefers
-. tests/e2e/clock.sh
+. tests/e2e/patience.sh
 
 all_are_there ()
 {

@@ -9,7 +9,7 @@
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_report
-. tests/e2e/clock.sh
+. tests/e2e/patience.sh
 
 #  Expects a matching line in a log: told FILE PATTERN
 told ()

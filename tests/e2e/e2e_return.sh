@@ -11,7 +11,7 @@
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_return
-. tests/e2e/patient.sh
+. tests/e2e/patience.sh
 workers=${WORKERS:-20} kills=${KILLS:-3} broker='' pool='' longest=0 sum=0
 export HOLD=$home/hold  # while the file HOLD.N exists, task N does not end
 

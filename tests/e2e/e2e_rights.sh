@@ -10,6 +10,7 @@ set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_rights
 . tests/e2e/patience.sh
+export STINT_KEYS=$home/keys
 
 #  Runs stint with the client key NAME, and expects the given exit code: key NAME CODE
 #  ARGUMENT...

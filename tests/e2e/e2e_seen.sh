@@ -10,7 +10,7 @@
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_seen stint-web
-. tests/e2e/clock.sh
+. tests/e2e/patience.sh
 export STINT_USER=ann TZ=UTC
 
 #  Expects a line in the output of a command, and its exit code: sees CODE PATTERN COMMAND...

@@ -14,7 +14,7 @@
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_shm
-. tests/e2e/patient.sh
+. tests/e2e/patience.sh
 large=(large --slots 4 --exec 'tr a-z A-Z')
 
 #  Succeeds if a process has a shared memory: shares PID

@@ -9,7 +9,7 @@
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_signals
-. tests/e2e/patient.sh
+. tests/e2e/patience.sh
 checks=0
 
 start_broker

@@ -13,7 +13,7 @@
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_slow chaos_proxy
-. tests/e2e/patient.sh
+. tests/e2e/patience.sh
 
 take_ports
 start_broker --insecure --listen "tcp://127.0.0.1:$port" --listen "$STINT_BROKER" \

@@ -11,7 +11,7 @@
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_split stint-data
-. tests/e2e/patient.sh
+. tests/e2e/patience.sh
 data=$home/data
 mkdir "$data" "$home/database" "$data/many"
 

@@ -9,7 +9,7 @@
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_terms
-. tests/e2e/clock.sh
+. tests/e2e/patience.sh
 
 #  Succeeds when a group has the given number of tasks in a state: there_are COUNT STATE
 #  GROUP

@@ -9,7 +9,7 @@
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_usage
-. tests/e2e/patient.sh
+. tests/e2e/patience.sh
 
 #  Prints a number of a task: of TASK NAME
 of ()

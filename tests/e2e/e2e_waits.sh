@@ -12,7 +12,7 @@
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_waits
-. tests/e2e/clock.sh
+. tests/e2e/patience.sh
 export home STINT_KEYS=$home/keys
 
 #  Waits until a line of a command's output matches: sees PATTERN COMMAND...

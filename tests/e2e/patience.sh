@@ -4,19 +4,19 @@
 #
 #  Usage, after scene.sh:   . tests/e2e/patience.sh
 #
-#  The stint in $PATH then waits for TEST_TIMEOUT, unless a call has its own --timeout.
+#  The stint in $PATH then waits for TEST_TIMEOUT, unless a call has its own --timeout. A peer
+#  may miss 100 heartbeats, so a script that waits for a lost worker passes a lower --liveness.
 
 #  The variables belong to scene.sh.
 #  shellcheck disable=SC2034,SC2154
 
 mkdir "$home/patient"
-ln -s "$bin/stint" "$home/patient/real"
-printf '#!/bin/sh\nexec %s --timeout %ss "$@"\n' "$home/patient/real" "$TEST_TIMEOUT" \
+ln -s "$(realpath "$bin")" "$home/patient/bin"
+printf '#!/bin/sh\nexec %s --timeout %ss "$@"\n' "$home/patient/bin/stint" "$TEST_TIMEOUT" \
     > "$home/patient/stint"
 chmod +x "$home/patient/stint"
 PATH=$home/patient:$PATH
 broker_options=(--liveness 100)
-export STINT_KEYS=$home/keys
 
 #  Runs stint with a --timeout that may expire, and expects an exit code and a matching line in
 #  $home/out or $home/err: run_briefly CODE PATTERN ARGUMENT... The same option limits each answer
@@ -52,4 +52,26 @@ is_connected ()
 seeded_bytes ()
 {
     "$PYTHON" -c "import random, sys; sys.stdout.buffer.write(random.Random($seed).randbytes($1))"
+}
+
+#  Succeeds if a command succeeds, and no line of its output matches: lacks PATTERN COMMAND...
+lacks ()
+{
+    ! says "$@" && [ "$code" = 0 ]
+}
+
+#  Expects a push to be refused for lack of room, and keeps the message in $home/said:
+#  overflows PATTERN ARGUMENT... A client waits for room during its whole time-out, so that is
+#  short, and the push is repeated if the broker has not answered.
+overflows ()
+{
+    await "a push is refused with: $1" is_refused "$@"
+}
+
+is_refused ()
+{
+    says "$1" stint -q --timeout 300ms push "${@:2}"
+    local matched=$?
+    [ "$code" != 0 ] || fail "stint push ${*:2} was accepted"
+    return $matched
 }

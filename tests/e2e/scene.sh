@@ -152,27 +152,28 @@ unwatch ()
 #  $STINT_BROKER, and has $home/store and $home/broker.log. One of several brokers has a number:
 #  it listens at $home/broker.NUMBER, has store.NUMBER and broker.NUMBER.log, and an entry in
 #  $brokers. $broker_log replaces the name of the log.
-#  shellcheck disable=SC2034
+#  shellcheck disable=SC2034,SC2120
 launch_broker ()
 {
-    local number='' option previous='' store listen
+    local number='' option previous='' store_flag listen_flag
     [[ ${1:-} != [0-9]* ]] || { number=$1; shift; }
     broker_endpoint=${number:+ipc://$home/broker.$number}
     : "${broker_endpoint:=$STINT_BROKER}"
-    store=(--store "$home/store${number:+.$number}") listen=(--listen "$broker_endpoint")
+    store_flag=(--store "$home/store${number:+.$number}") listen_flag=(--listen "$broker_endpoint")
     set -- "${broker_options[@]}" "$@"
     for option; do
-        [[ $option != --store && $option != --ephemeral ]] || store=()
-        [ "$previous" != --listen ] || listen=() broker_endpoint=$option
+        [[ $option != --store && $option != --ephemeral ]] || store_flag=()
+        [ "$previous" != --listen ] || listen_flag=() broker_endpoint=$option
         previous=$option
     done
     begin_watched "${broker_log:-broker${number:+.$number}}" "${broker_wrapper[@]}" \
-        stint-broker "${store[@]}" "${listen[@]}" "$@"
+        stint-broker "${store_flag[@]}" "${listen_flag[@]}" "$@"
     broker=$last
     [ -z "$number" ] || brokers[number]=$last
 }
 
 #  Like launch_broker, and waits until the broker answers.
+#  shellcheck disable=SC2120
 start_broker ()
 {
     launch_broker "$@"
@@ -286,7 +287,7 @@ says ()
     grep -q -- "$pattern" "$home/said"
 }
 
-#  Prints a number of the broker's status: status NAME
+#  Prints a number of the broker's status; of the last group, if groups have it: status NAME
 status ()
 {
     stint --timeout "${TEST_TIMEOUT}s" --json status 2> /dev/null | number "$1"

@@ -28,7 +28,7 @@
 #include <unistd.h>
 
 #define PROCESSES_MAX 64
-#define MUTANT_SECONDS 5       //  CPU time after which a world with a planted bug hangs
+#define WORLD_SECONDS 5        //  CPU time of a world, unless TEST_TIMEOUT is set
 #define RARE_EVENTS 100000000  //  After this many events, each rare one must have occurred
 
 typedef struct {
@@ -379,7 +379,8 @@ main (int argc, char **argv)
     mallopt (M_TRIM_THRESHOLD, 1 << 30);
     stint_log_set_level (STINT_LOG_ERROR);
     s_options_t options = s_read_options (argc, argv);
-    s_world_seconds = options.mutant ? MUTANT_SECONDS : 180;
+    const char *limit = getenv ("TEST_TIMEOUT");
+    s_world_seconds = limit && !options.mutant ? strtol (limit, NULL, 10) : WORLD_SECONDS;
     if (options.seeded && !options.amount)
         return s_tell_one (&options);
     if (!options.seeded)

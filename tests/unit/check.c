@@ -23,6 +23,7 @@
 //  and none failed.
 
 #include "check.h"
+#include "replica.h"
 #include "stint_clock.h"
 #include "stint_index.h"
 
@@ -220,6 +221,13 @@ check_memory_folder (void)
 {
     mkdir (s_current.job->memory_folder, 0700);
     return s_current.job->memory_folder;
+}
+
+void
+check_needs_raft (void)
+{
+    if (!replica_available)
+        criterion_skip_test ("needs a build with libraft");
 }
 
 uint64_t

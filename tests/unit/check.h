@@ -27,4 +27,7 @@ const char *check_memory_folder (void);
 //  the test and on $SEED.
 uint64_t check_seed (void);
 
+//  Skips the test in a build without libraft.
+void check_needs_raft (void);
+
 #endif

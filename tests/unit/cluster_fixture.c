@@ -36,6 +36,7 @@ trio_open (trio_broker_t *self, uint64_t seed)
 void
 trio_begin (void)
 {
+    check_needs_raft ();
     idle_clock_start ();
     trio.limits = rig_limits ();
     snprintf (trio.folder, sizeof trio.folder, "%s/XXXXXX", check_folder ());

@@ -1,9 +1,12 @@
 //  test_replica_election: two replicas of three elect a leader, whatever their terms are
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "check.h"
 #include "replica.h"
 
 #include <criterion/criterion.h>
+
+TestSuite (replica_election, .init = check_needs_raft);
 
 #define S_TERM 5      //  Of the last block
 #define S_QUEUE 16    //  Most messages that a member sends in one step

@@ -1,11 +1,14 @@
 //  test_replica_send: the messages of a leader to a member that lacks blocks
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "check.h"
 #include "journal_size.h"
 #include "replica.h"
 
 #include <criterion/criterion.h>
 #include <string.h>
+
+TestSuite (replica_send, .init = check_needs_raft);
 
 #define S_BLOCKS 20
 #define S_SIZE (JOURNAL_HEADER + 200)

@@ -1,9 +1,12 @@
 //  test_replica_vote: the votes of a replica that is started again
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "check.h"
 #include "replica.h"
 
 #include <criterion/criterion.h>
+
+TestSuite (replica_vote, .init = check_needs_raft);
 
 #define S_TERM 9  //  Of the election
 
