@@ -266,6 +266,25 @@ Test (cluster_link, only_peers_with_the_same_secret_key_get_through)
         cr_expect_str_eq (s_receive (at, SILENCE_MS), "");
 }
 
+//  Sends votes and blocks until both arrive. Each turn reads all messages: votes have
+//  priority, so one reading for each vote would never reach a block.
+
+static void
+s_await_both_kinds (void)
+{
+    bool votes = false, blocks = false;
+    int64_t until = stint_clock_ms () + PATIENCE_MS;
+    while (!(votes && blocks) && idle_clock_nap (until)) {
+        s_send (0, 1, false, "vote");
+        s_send (0, 1, true, "block");
+        for (const char *text; *(text = s_receive (1, 0));) {
+            votes = votes || strcmp (text, "vote") == 0;
+            blocks = blocks || strcmp (text, "block") == 0;
+        }
+    }
+    cr_expect (votes && blocks, "votes: %d, blocks: %d", votes, blocks);
+}
+
 //  libzmq itself does not reconnect after a failed handshake.
 
 Test (cluster_link, a_broker_that_had_no_key_at_first_gets_messages_once_it_has,
@@ -280,17 +299,7 @@ Test (cluster_link, a_broker_that_had_no_key_at_first_gets_messages_once_it_has,
     }
     cluster_link_destroy (&s_links [1]);
     s_open (1, &s_key);
-    bool votes = false, blocks = false;
-    //  Votes may arrive without a pause for seconds before the other connection is replaced
-    int64_t until = stint_clock_ms () + PATIENCE_MS;
-    while (!(votes && blocks) && idle_clock_nap (until)) {
-        s_send (0, 1, false, "vote");
-        s_send (0, 1, true, "block");
-        const char *text = s_receive (1, 5);
-        votes = votes || strcmp (text, "vote") == 0;
-        blocks = blocks || strcmp (text, "block") == 0;
-    }
-    cr_expect (votes && blocks);
+    s_await_both_kinds ();
 }
 
 //  ---------------------------------------------------------------------------------
@@ -387,16 +396,7 @@ Test (cluster_link, a_broker_that_does_not_read_costs_limited_memory_and_no_time
     cr_expect_geq (taken, CLUSTER_LINK_WAITING_MAX / size);
     cr_expect (s_send (0, 1, false, "vote"), "urgent messages have their own limit");
     //  TCP may have closed the connections meanwhile, with the messages that waited
-    bool voted = false, stored = false;
-    int64_t until = stint_clock_ms () + PATIENCE_MS;
-    while (!(voted && stored) && idle_clock_nap (until)) {
-        s_send (0, 1, false, "vote");
-        s_send (0, 1, true, "block");
-        const char *text = s_receive (1, 5);
-        voted = voted || strcmp (text, "vote") == 0;
-        stored = stored || strcmp (text, "block") == 0;
-    }
-    cr_expect (voted && stored);
+    s_await_both_kinds ();
     free (bytes);
 }
 
