@@ -59,12 +59,12 @@ is_replaced ()
 
 is_told_why ()
 {
-    is_replaced || { is_refused 2s && says "^too few brokers can store new tasks.*$reason" stint cluster; }
+    is_replaced || { says "^too few brokers can store new tasks.*$reason" stint cluster && is_refused 1s; }
 }
 
 #  Fills the disk of the leader, and then kills a standby. Returns 1 if an unplanned election has
 #  prevented a check: it has replaced the first leader before its disk was full, or the second
-#  one, after which no majority can store the first block of a term.
+#  one, after which the full disk may prevent another leader.
 fills_one_disk ()
 {
     local began=$SECONDS
