@@ -3,28 +3,30 @@
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs                       (.build/release)
-#    HTTP_SECONDS how long brokers and servers are killed         (4)
+#    KILLS        kills of the broker or the server               (8)
 #    ONLY         only tests with this in their names             (optional)
 #
 #  Tier: sanitize
+#  Needs: curl python3-jsonschema openapi-specification cluster
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_http stint-web
-export PYTHONPATH=$PWD/tests/http PYTHONDONTWRITEBYTECODE=1 STINT_BIN=$bin
+export PYTHONPATH=$PWD/tests/http STINT_BIN=$bin SEED=$seed
+take_ports
 
-
-#  The parts run at the same time, because the tests of faults mostly wait.
-parts=(test_calls test_refusals test_faults.{Restarts,Silence,Absence,Cluster,Kills})
-pids=() count=0
-for part in "${parts[@]}"; do
-    begin "$part" "$PYTHON" -m unittest ${ONLY:+-k "$ONLY"} "$part"
+#  The parts run at the same time, because the tests of faults mostly wait. Each has two ports.
+parts=(test_calls test_refusals test_faults.{Restarts,Loss,Silence,Absence,Cluster,Kills})
+pids=()
+for at in "${!parts[@]}"; do
+    PORT=$((port + 2 * at)) begin "${parts[at]}" "$PYTHON" -m unittest ${ONLY:+-k "$ONLY"} "${parts[at]}"
     pids+=("$last")
 done
 for at in "${!parts[@]}"; do
-    TEST_TIMEOUT=$((TEST_TIMEOUT + ${HTTP_SECONDS:-0})) end "${pids[at]}"
-    log=$home/${parts[at]}.log
-    [ "$code" = 0 ] || { cat "$log"; echo "e2e_http: FAILED: ${parts[at]}"; exit 1; }
-    count=$((count + $(sed -n 's/^Ran \([0-9]*\) .*/\1/p' "$log")))
+    #  TEST_TIMEOUT limits each wait of a part, and not their sum
+    wait "${pids[at]}"
+    [ $? != 1 ] || echo "$scene: FAILED: ${parts[at]}"
+    unset "alive[${pids[at]}]"
+    cat "$home/${parts[at]}.log"
 done
-echo "$count tests of calls, refusals and faults"
+awk -f tests/e2e/unittest.awk "$home"/test_*.log

@@ -14,14 +14,16 @@ import time
 import unittest
 
 BIN = pathlib.Path(os.environ.get("STINT_BIN", ".build/release")).resolve()
-PATIENCE = 60
+PATIENCE = int(os.environ["TEST_TIMEOUT"])
+PORT = int(os.environ["PORT"])  # reserved, like the next one, so it stays free during a restart
 LOCAL = {"X-Stint": "1"}
 
 
-def until(what, condition):
-    """Returns the first true value of a condition, or fails."""
+def until(what, condition, process=None):
+    """Returns the first true value of a condition. Fails if a process that it needs has ended."""
     end = time.monotonic() + PATIENCE
     while not (value := condition()):
+        assert not process or process.poll() is None, f"{process} ended before: {what}"
         assert time.monotonic() < end, f"not within {PATIENCE} s: {what}"
         time.sleep(0.01)
     return value
@@ -52,6 +54,8 @@ def events(response):
 
 class Scene(unittest.TestCase):
     web_options = []
+    port = PORT
+    liveness = 100  # the maximum, so that a starved stint-web keeps its tasks and locks
 
     @classmethod
     def setUpClass(cls):
@@ -65,7 +69,6 @@ class Scene(unittest.TestCase):
         cls.addClassCleanup(cls.pool.shutdown)
         cls.answered = set()
         cls.start_brokers()
-        cls.port = 0
         cls.start_web()
         cls.description = json.load(cls.open("GET", "openapi.json", headers={}))
 
@@ -80,21 +83,31 @@ class Scene(unittest.TestCase):
     @classmethod
     def start_brokers(cls):
         cls.broker = cls.start("broker", "stint-broker", "--store", cls.home / "store",
+                               "--liveness", cls.liveness,
                                "--listen", cls.environment["STINT_BROKER"])
-        cls.stint("ping")
+        cls.await_broker()
+
+    @classmethod
+    def await_broker(cls):
+        until("the broker answers", lambda: subprocess.run(
+            [BIN / "stint", "--timeout", "1s", "ping"], env=cls.environment,
+            capture_output=True).returncode == 0, cls.broker)
 
     @classmethod
     def start_web(cls):
         cls.web = cls.start("web", "stint-web", "--listen", f"127.0.0.1:{cls.port}",
                             *cls.web_options)
-        cls.port = int(until("stint-web starts", lambda: re.search(
-            r"http://127.0.0.1:(\d+)", (cls.home / "web.log").read_text()))[1])
+        until("stint-web starts", lambda: "http://127.0.0.1" in cls.log("web"), cls.web)
+
+    @classmethod
+    def log(cls, name):
+        return (cls.home / f"{name}.log").read_text()
 
     @classmethod
     def tearDownClass(cls):
         """A sanitizer reports leaks by the exit code."""
         code = cls.end(cls.web, signal.SIGTERM)
-        assert code == 0, (cls.home / "web.log").read_text()
+        assert code == 0, cls.log("web")
 
     @staticmethod
     def end(process, number=signal.SIGKILL):
@@ -103,9 +116,9 @@ class Scene(unittest.TestCase):
         return process.wait(PATIENCE)
 
     @classmethod
-    def stint(cls, *words):
+    def stint(cls, *words, check=True):
         return subprocess.run([BIN / "stint", "-q", "--timeout", f"{PATIENCE}s", *map(str, words)],
-                              env=cls.environment, check=True, stdout=subprocess.PIPE,
+                              env=cls.environment, check=check, stdout=subprocess.PIPE,
                               text=True).stdout.strip()
 
     @classmethod
@@ -162,8 +175,8 @@ class Scene(unittest.TestCase):
     def push(self, path, body=b"", **more):
         return self.post(f"push/{path}", body, 202, **more).json()["task"]
 
-    def take(self, group, more="", **others):
-        return self.post(f"take/{group}?wait={PATIENCE}s{more}", status=200, **others)
+    def take(self, group, lease="1h", **more):
+        return self.post(f"take/{group}?wait=1h&lease={lease}", status=200, **more)
 
     def state(self, task):
         return self.get(f"show/{task}").json()["state"]

@@ -1,5 +1,6 @@
 """Each call of stint-http(7), used as the manual says."""
 #  SPDX-License-Identifier: MPL-2.0
+import itertools
 import json
 import pathlib
 import random
@@ -22,7 +23,7 @@ class Calls(Scene):
     def test_any_bytes_pass_as_payload_and_result(self):
         for size in 0, 1, 65536, 65537, 5_000_000:
             payload = random.Random(size).randbytes(size)
-            pushed = self.pool.submit(self.post, "push/bytes?wait=1m", payload, 200)
+            pushed = self.pool.submit(self.post, "push/bytes?wait=1h", payload, 200)
             task = self.take("bytes")
             self.assertEqual(task.body, payload)
             self.post(f"done/{task.receipt}", payload[::-1])
@@ -71,7 +72,7 @@ class Calls(Scene):
         self.post(f"done/{self.take('once').receipt}", b"paid")
         self.assertEqual(self.post("push/once", b"2", 202, **once).json(),
                          {"task": number, "existed": 1})
-        self.assertEqual(self.post("push/once?wait=1m", b"1", 200, **once).body, b"paid")
+        self.assertEqual(self.post("push/once?wait=1h", b"1", 200, **once).body, b"paid")
         once["headers"]["Idempotency-Key"] = "y"
         body = lines({"payload": "a"}, {"payload": "b"})
         tasks = self.post("push-lines/once", body, 202, **once).json()["tasks"]
@@ -81,11 +82,11 @@ class Calls(Scene):
 
     def test_lines_keep_their_order_and_replace_the_parameters(self):
         body = b'\xef\xbb\xbf{"payload":"a"}\r\n\r\n{"payload_base64":"/w==","priority":9}'
-        self.post("push-lines/lines?priority=2&meta.a=b&time_limit=1m", body, 202)
-        taken = self.post("take-lines/lines?count=5", status=200).lines()
+        self.post("push-lines/lines?priority=2&meta.a=b&time_limit=1h", body, 202)
+        taken = self.post("take-lines/lines?count=5&lease=1h", status=200).lines()
         self.assertEqual([task.get("payload_base64") or task["payload"] for task in taken],
                          ["/w==", "a"])
-        self.assertEqual((taken[1]["meta"], taken[1]["time_limit_ms"]), ({"a": "b"}, 60000))
+        self.assertEqual((taken[1]["meta"], taken[1]["time_limit_ms"]), ({"a": "b"}, 3600000))
         self.post(f"done/{taken[0]['receipt']}")
         self.post("take-lines/lines", status=204)
         self.assertEqual(self.post("push-lines/lines", b"\n", 202).json(), {"tasks": []})
@@ -97,7 +98,7 @@ class Calls(Scene):
         numbers = self.post("push-lines/many", lines(*tasks), 202).json()["tasks"]
         taken = {}
         while len(taken) < len(tasks):
-            answer = self.post("take-lines/many?count=1000&lease=1h&wait=1m", status=200)
+            answer = self.post("take-lines/many?count=1000&lease=1h&wait=1h", status=200)
             taken.update((task["task"], task["payload"]) for task in answer.lines())
         self.assertTrue([taken[number] for number in numbers] == [t["payload"] for t in tasks])
 
@@ -134,12 +135,19 @@ class Calls(Scene):
             self.post(f"take/new{number}", status=200)
 
     def test_a_kept_attempt_outlives_its_first_lease_and_a_silent_one_fails(self):
-        number = self.push("lease?backoff=1ms")
-        first = self.take("lease", "&lease=1ms")
-        second = self.take("lease", "&lease=3s")
-        self.post(f"keep/{second.receipt}?lease=1h")
-        self.assertEqual(second.headers["Stint-Attempt"], "2")
-        self.post("take/lease?wait=3200ms", status=204)
+        number = self.push("lease?backoff=1ms&attempts=100")
+        first = self.take("lease", "1ms")
+        #  A keep may be refused only after the lease; a slow machine then gets a longer one
+        for attempt in itertools.count(2):
+            began, lease_ms = time.monotonic(), 125 * 2**attempt
+            second = self.take("lease", f"{lease_ms}ms")
+            self.assertEqual(second.headers["Stint-Attempt"], str(attempt))
+            status = self.post(f"keep/{second.receipt}?lease=1h", status=None).status
+            if status != 409:
+                break
+            self.assertGreater((time.monotonic() - began) * 1000, lease_ms - 10)
+        self.assertEqual(status, 204)
+        self.post(f"take/lease?wait={lease_ms + 200}ms", status=204)
         for verb in "keep", "done", "fail", "later":
             self.refused(409, "this attempt has ended", f"{verb}/{first.receipt}")
         self.post(f"done/{second.receipt}", b"right")
@@ -162,14 +170,14 @@ class Calls(Scene):
     def test_a_cancelled_task_has_no_result_and_can_be_deleted(self):
         number = self.push("cancel")
         task = self.take("cancel")
-        waiting = self.pool.submit(self.get, f"result/{number}?wait=1m", 410)
+        waiting = self.pool.submit(self.get, f"result/{number}?wait=1h", 410)
         self.post(f"drop/{number}", status=400)
         self.assertEqual(self.post(f"cancel/{number}", status=200).json(), {"changed": 1})
         self.assertEqual(waiting.result().headers["Stint-State"], "cancelled")
         self.post(f"done/{task.receipt}", status=409)
         self.post(f"drop/{number}", status=200)
         self.get(f"result/{number}", 404)
-        self.assertIn(f"path=/api/cancel/{number} status=200", (self.home / "web.log").read_text())
+        until("the log has it", lambda: f"path=/api/cancel/{number} status=200" in self.log("web"))
 
     def test_all_tasks_of_a_batch_are_cancelled_and_only_dead_ones_are_retried(self):
         outside = self.push("all?delay=1h")
@@ -224,7 +232,7 @@ class Calls(Scene):
         self.refused(409, "others hold the lock", "lock/crane?wait=20ms")
         self.get("value/crane", 404)
         self.post(f"value/crane/{first}", b"alpha")
-        waiting = self.pool.submit(self.post, "lock/crane?wait=1m&lease=1h", status=200)
+        waiting = self.pool.submit(self.post, "lock/crane?wait=1h&lease=1h", status=200)
         self.post(f"keep-lock/crane/{first}")
         self.post(f"unlock/crane/{first}")
         second = int(waiting.result().body)
@@ -234,12 +242,12 @@ class Calls(Scene):
         self.stint("lock", "break", "crane")
         self.refused(409, "does not hold the lock", f"keep-lock/crane/{second}")
         for status in 200, 200, 409:
-            self.post("lock/two?count=2", status=status)
+            self.post("lock/two?count=2&lease=1h", status=status)
 
     def test_a_lock_is_free_at_the_end_of_its_lease_and_not_before(self):
         began = time.monotonic()
         first = int(self.post("lock/short?lease=300ms", status=200).body)
-        self.post("lock/short?wait=1m", status=200)
+        self.post("lock/short?wait=1h", status=200)
         self.assertGreater(time.monotonic() - began, 0.29)
         self.post(f"unlock/short/{first}", status=409)
 

@@ -16,8 +16,8 @@ CURL = r"""
 api () { curl -sH 'X-Stint: 1' "${@:2}" "http://127.0.0.1:$1"; }
 port=$1/api
 case $2 in
-push) api "$port/push/upper?wait=1m" -f --retry 9 -H "Idempotency-Key: $3" -d "$3" ;;
-lock) t=$(api "$port/lock/crane?wait=1m" -f --retry 9 -d '') && echo "$t" &&
+push) api "$port/push/upper?wait=1h" -f --retry 9 -H "Idempotency-Key: $3" -d "$3" ;;
+lock) t=$(api "$port/lock/crane?wait=1h" -f --retry 9 -d '') && echo "$t" &&
       api "$port/unlock/crane/$t" -d '' > /dev/null ;;
 work) while r=$(api "$port/take/upper?wait=1s" -f --retry 9 -d '' -o "$3" \
                     -w '%header{stint-receipt}'); do
@@ -30,9 +30,9 @@ esac
 class Restarts(Scene):
     def test_leases_and_waits_outlast_a_killed_broker(self):
         number = self.push("kill")
-        task = self.take("kill", "&lease=1h")
+        task = self.take("kill")
         token = int(self.post("lock/kill?lease=1h", status=200).body)
-        result = self.pool.submit(self.get, f"result/{number}?wait=1m")
+        result = self.pool.submit(self.get, f"result/{number}?wait=1h")
         taken = self.pool.submit(self.take, "kill")
         until("the take waits", lambda: self.slots("kill") == 2)
         self.end(self.broker)
@@ -44,33 +44,43 @@ class Restarts(Scene):
         self.post(f"keep-lock/kill/{token}")
         self.post(f"unlock/kill/{token}")
 
-    def test_a_killed_server_holds_its_tasks_again_and_its_locks_stay_taken(self):
+    def test_a_killed_server_holds_its_tasks_again(self):
         number = self.push("again")
-        task = self.take("again", "&lease=1h")
-        began = time.monotonic()
-        self.post("lock/again?lease=4s", status=200)
+        task = self.take("again")
         self.end(self.web)
         self.start_web()
         self.post(f"done/{task.receipt}", b"kept")
         self.assertEqual(self.get(f"result/{number}").headers["Stint-Attempts"], "1")
-        self.post("lock/again?wait=1m", status=200)
-        self.assertGreater(time.monotonic() - began, 4)
 
     def test_a_stopped_server_answers_all_that_wait_and_frees_nothing_early(self):
         number = self.push("stop")
-        self.take("stop", "&lease=1h")
+        self.take("stop")
         self.post("lock/stop?lease=1h", status=200)
         taken = self.pool.submit(self.post, "take/stop?wait=1h", status=503)
         pushed = self.pool.submit(self.post, "push/stop?wait=1h&delay=1h", status=202)
         until("the requests wait", lambda: self.slots("stop") == 2
               and len(self.stint("--json", "ls", "stop").splitlines()) == 2)
+        self.push("later")  # ls also shows a push that the broker has not confirmed yet
         self.follow(f"follow/{number}")
         self.assertEqual(self.end(self.web, signal.SIGTERM), 0)
         self.assertIn("stopping", taken.result().json()["error"])
         self.start_web()
         self.assertEqual(self.state(pushed.result().json()["task"]), "delayed")
+        until("the held task is put off", lambda: self.state(number) == "delayed")
         self.assertGreater(self.get(f"show/{number}").json()["until_ms"], 3_000_000)
         self.post("lock/stop", status=409)
+
+
+class Loss(Scene):
+    liveness = 3
+
+    def test_the_locks_of_a_killed_server_stay_taken_for_their_leases(self):
+        began = time.monotonic()
+        self.post("lock/again?lease=4s", status=200)
+        self.end(self.web)
+        self.start_web()
+        self.post("lock/again?wait=1h", status=200)
+        self.assertGreater(time.monotonic() - began, 4)
 
 
 class Silence(Scene):
@@ -78,6 +88,7 @@ class Silence(Scene):
         once = {"headers": {**LOCAL, "Idempotency-Key": "k"}}
         stream = self.follow(f"follow/{self.push('silent?delay=1h')}")
         self.broker.send_signal(signal.SIGSTOP)
+        os.waitid(os.P_PID, self.broker.pid, os.WSTOPPED)
         taken = self.pool.submit(self.post, "take/silent", status=503)
         self.refused(504, "the task may exist", "push/silent", **once)
         self.assertEqual(taken.result().headers["Retry-After"], "1")
@@ -107,7 +118,7 @@ class Cluster(Scene):
                                           "--listen", address)
                        for number, address in enumerate(addresses)}
         until("the cluster can lose a broker",
-              lambda: '"spare":1' in cls.stint("--json", "cluster"))
+              lambda: '"spare":1' in cls.stint("--json", "cluster", check=False))
 
     def curl(self, *words):
         return subprocess.Popen(["bash", "-c", CURL, "-", str(self.port), *words], text=True,
@@ -132,7 +143,7 @@ class Cluster(Scene):
 
 
 class Kills(Scene):
-    """Kills broker and server at random, for HTTP_SECONDS. SEED repeats the choices."""
+    """Kills broker and server KILLS times, each time during 100 pushes. SEED chooses when."""
 
     def insist(self, path, body=b"", headers=LOCAL):
         """Repeats a request until the broker has answered it."""
@@ -144,14 +155,12 @@ class Kills(Scene):
                 return None
         return until(path, answered)
 
-    def push_words(self, name):
-        tasks = {}
-        while time.monotonic() < self.until:
-            word = f"{name}-{len(tasks)}"
+    def push_words(self, name, tasks):
+        for number in range(50):
+            word = f"{name}-{number}"
             answer = self.insist("push/words?attempts=1000&backoff=1ms", word,
                                  {**LOCAL, "Idempotency-Key": word})
             tasks[answer.json()["task"]] = word
-        return tasks
 
     def work(self, ended):
         """Returns the results that the server has confirmed; each names its attempt."""
@@ -164,22 +173,23 @@ class Kills(Scene):
         return confirmed
 
     def test_each_push_is_one_task_whose_only_confirmed_result_is_the_recorded_one(self):
-        seed = int(os.environ.get("SEED") or random.randrange(1 << 16))
-        print(f"SEED={seed}")
-        chance, ended, kills = random.Random(seed), threading.Event(), 0
+        chance, ended, tasks = random.Random(int(os.environ["SEED"])), threading.Event(), {}
+        kills = int(os.environ.get("KILLS", 8))
         self.addCleanup(ended.set)
-        self.until = time.monotonic() + float(os.environ.get("HTTP_SECONDS", 4))
-        pushers = [self.pool.submit(self.push_words, name) for name in "ab"]
         workers = [self.pool.submit(self.work, ended) for _ in range(3)]
-        while time.monotonic() < self.until:
-            time.sleep(chance.uniform(0.1, 0.8))
+        for kill in range(kills):
+            goal = len(tasks) + chance.randrange(1, 70)
+            pushers = [self.pool.submit(self.push_words, f"{name}{kill}", tasks) for name in "ab"]
+            until("tasks are pushed",
+                  lambda: len(tasks) >= goal or all(pusher.done() for pusher in pushers))
             process, start = chance.choice([(self.broker, self.start_brokers),
                                             (self.web, self.start_web)])
             self.end(process)
             start()
-            kills += 1
-        tasks = {task: word for pusher in pushers for task, word in pusher.result().items()}
-        recorded = {task: self.get(f"result/{task}?wait=1m").body.decode() for task in tasks}
+            for pusher in pushers:
+                pusher.result()
+        self.assertEqual(len(tasks), 100 * kills)
+        recorded = {task: self.get(f"result/{task}?wait=1h").body.decode() for task in tasks}
         ended.set()
         confirmed = sorted(pair for worker in workers for pair in worker.result())
         self.assertEqual({task: result.split()[0] for task, result in recorded.items()}, tasks)

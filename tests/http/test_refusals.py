@@ -103,13 +103,12 @@ class Input(Scene):
 class Rights(Scene):
     @classmethod
     def start_brokers(cls):
-        with socket.socket() as free:
-            free.bind(("127.0.0.1", 0))
-            cls.address = f"tcp://127.0.0.1:{free.getsockname()[1]}"
+        cls.address = f"tcp://127.0.0.1:{cls.port + 1}"
         cls.stint("key", "init", "--listen", cls.address, "--address", cls.address)
         cls.broker = cls.start("broker", "stint-broker", "--ephemeral", "--keys", cls.home / "keys",
+                               "--liveness", cls.liveness,
                                "--listen", cls.environment["STINT_BROKER"], "--listen", cls.address)
-        cls.stint("ping")
+        cls.await_broker()
 
     def key(self, name, *rights):
         token = self.stint("key", "new", name, "--http", *rights)
@@ -137,7 +136,7 @@ class Rights(Scene):
 
     def test_a_revoked_token_stops_working_also_for_a_take_that_waits(self):
         old = self.key("old", "--push", "old", "--serve", "old")
-        waiting = self.pool.submit(self.call, "POST", "take/old?wait=1m", **old)
+        waiting = self.pool.submit(self.call, "POST", "take/old?wait=1h", **old)
         until("the take waits", lambda: self.slots("old"))
         self.stint("key", "revoke", "old")
         self.assertEqual(waiting.result().status, 403)
