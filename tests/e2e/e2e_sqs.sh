@@ -6,10 +6,13 @@
 #    ONLY         only the cases whose names contain this     (optional)
 #
 #  Tier: sanitize
+#  Needs: python3-boto3 curl openssl cluster
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_sqs stint-door
+take_ports
 
-SCENE_HOME=$home AWS_EC2_METADATA_DISABLED=true AWS_CONFIG_FILE=$home/none \
+unset "${!AWS_@}"
+SCENE_HOME=$home PORT=$port AWS_EC2_METADATA_DISABLED=true AWS_CONFIG_FILE=$home/none \
     AWS_SHARED_CREDENTIALS_FILE=$home/none "$PYTHON" -B tests/e2e/sqs_cases.py

@@ -5,6 +5,7 @@
 
 import base64
 import concurrent.futures
+import fcntl
 import hashlib
 import json
 import os
@@ -19,7 +20,8 @@ import traceback
 import boto3
 import botocore.config
 
-from sqs_scene import Refused, Scene, Skipped, finish, kill, refused, said, same, until
+from sqs_scene import (PATIENCE, PORT, Refused, Scene, Skipped, finish, kill, refused, said, same,
+                       until)
 
 MEBIBYTE = 1 << 20
 BAD = "InvalidParameterValue"
@@ -42,7 +44,8 @@ def boto(door, url=None, **options):
     return boto3.session.Session().client(
         "sqs", endpoint_url=url or door.url, region_name="eu-west-1",
         aws_access_key_id=door.key[0], aws_secret_access_key=door.key[1],
-        config=botocore.config.Config(retries={"max_attempts": 0}, proxies={}), **options)
+        config=botocore.config.Config(retries={"max_attempts": 0}, proxies={},
+                                      read_timeout=PATIENCE), **options)
 
 
 def redriven(door, count, suffix="", **attributes):
@@ -188,7 +191,7 @@ def case_delays_and_retention(scene, door):
 
 
 def case_a_message_keeps_its_trace(scene, door):
-    queue = door.create("q")
+    queue = door.create("q", VisibilityTimeout=600)
     queue.send("x", MessageSystemAttributes={"AWSTraceHeader": text("Root=1")})
     body = b"Action=SendMessage&QueueUrl=q&MessageBody=x"
     door.post(body, door.sign(body, {"X-Amzn-Trace-Id": "Root=2"}))
@@ -232,7 +235,7 @@ def case_entries_of_a_batch_fail_one_by_one(scene, door):
 
 
 def case_the_largest_messages_arrive_whole(scene, door):
-    queue = door.create("q")
+    queue = door.create("q", VisibilityTimeout=600)
     attributes = {f"a{at}": text("\n\x7f" * 500) for at in range(10)}
     body = "\n" + "<" * (MEBIBYTE - 1 - 10 * (2 + 6 + 1000))
     refused(BAD, "1048577 bytes", queue.send, body + "x", MessageAttributes=attributes)
@@ -391,17 +394,23 @@ def case_a_receiver_and_a_worker_share_a_group(scene, door):
     queue = door.create("q", VisibilityTimeout=600)
     queue.send("held")
     held = queue.one()
-    scene.start("stint-worker", "q", "--slots", "1", "--exec", "tr a-z A-Z")
+    scene.start("stint-worker", "q", "--slots", "1", "--exec", "flock gate tr a-z A-Z")
     answer = queue.send("for the worker", MessageAttributes={"a": text("b")})
     task = answer["MessageId"][-12:].lstrip("0")
     same(result(scene, task), b"FOR THE WORKER")
     same(json.loads(scene.task(task)["meta"]["sqs.attributes"]), {"a": text("b")})
     queue.hide(held, 0)
     same(result(scene, number(held)), b"HELD")
-    received, sent = [], 0
-    while sent < 900 and (sent < 50 or not received):
-        sent += 10
-        queue.SendMessageBatch(Entries=entries(*[{"MessageBody": "x"}] * 10))
+    batch, sent = entries(*[{"MessageBody": "x"}] * 10), 50
+    with open(f"{scene.home}/gate") as gate:
+        fcntl.flock(gate, fcntl.LOCK_EX)  # the worker cannot finish this batch alone
+        queue.SendMessageBatch(Entries=batch)
+        until("the worker has a task", lambda: queue.counts()[1])
+        message = queue.one()
+    queue.delete(message)
+    received = [number(message)]
+    for _ in range(10, sent, 10):
+        queue.SendMessageBatch(Entries=batch)
         for message in queue.receive():
             received.append(number(message))
             queue.delete(message)
@@ -462,6 +471,7 @@ def case_a_dead_letter_that_is_moved_twice_arrives_once(scene, door):
 
 
 def case_kills_during_moves_neither_lose_nor_double(scene, door):
+    scene.restart_broker(liveness=3)  # the messages of a killed door must return
     work, dead = redriven(door, 1, VisibilityTimeout=0)
     bodies = [str(at) for at in range(1000)]
     for at in range(0, len(bodies), 10):
@@ -477,12 +487,13 @@ def case_kills_during_moves_neither_lose_nor_double(scene, door):
             kill(door.process)
             door = scene.door()
         else:
-            scene.restart_broker()
+            scene.restart_broker(liveness=3)
         for poll in polls:
             poll.close()
         work, dead = door.queue("work"), door.queue("dead")
-    until("all are moved", lambda: [work.receive() for _ in range(10)]
-          and work.counts() == (0, 0, 0), 120)
+    while left := sum(work.counts()):
+        until("more are moved",
+              lambda: [work.receive() for _ in range(10)] and sum(work.counts()) < left)
     same(dead.counts(), (len(bodies), 0, 0))
     found = []
     while len(found) < len(bodies):
@@ -496,7 +507,7 @@ def case_a_message_stays_without_a_queue_for_dead_letters(scene, door):
     work.send("poison")
     for count in "123":
         same(work.one(VisibilityTimeout=0).Attributes["ApproximateReceiveCount"], count)
-    assert "sqs.unmoved" in said(door.process)
+    until("the log says so", lambda: "sqs.unmoved" in said(door.process), door.process)
 
 
 def case_a_move_task_fails_or_is_cancelled(scene, door):
@@ -543,17 +554,18 @@ def case_calls_outlast_a_killed_broker(scene, door):
 
 def patiently(function, *arguments, **parameters):
     """Repeats a call while the door answers with 503, as clients of SQS do."""
-    for _ in range(5):
+    def answered():
         try:
-            return function(*arguments, **parameters)
+            return [function(*arguments, **parameters)]
         except Refused as error:
             same(error.status, 503)
-    return function(*arguments, **parameters)
+
+    return until("another answer than 503", answered)[0]
 
 
 def case_a_fifo_queue_keeps_its_order_while_leaders_are_killed(scene, _):
     scene.start_cluster()
-    queue = scene.door().create("q.fifo", FifoQueue=True, VisibilityTimeout=600)
+    queue = patiently(scene.door().create, "q.fifo", FifoQueue=True, VisibilityTimeout=600)
     sent, received, enough = {name: [] for name in "abcd"}, {name: [] for name in "abcd"}, []
 
     def send(name):
@@ -561,6 +573,8 @@ def case_a_fifo_queue_keeps_its_order_while_leaders_are_killed(scene, _):
             body = f"{name}{len(sent[name])}"
             patiently(queue.send, body, MessageGroupId=name, MessageDeduplicationId=body)
             sent[name].append(body)
+            until("the backlog is small",
+                  lambda: enough or len(sent[name]) < len(received[name]) + 25)
 
     def receive():
         while len(enough) < 2:
@@ -570,7 +584,8 @@ def case_a_fifo_queue_keeps_its_order_while_leaders_are_killed(scene, _):
 
     def progress():
         goal = sum(map(len, received.values())) + 100
-        until("messages arrive", lambda: sum(map(len, received.values())) >= goal, 90)
+        until("messages arrive", lambda: sum(map(len, received.values())) >= goal
+              or any(client.done() and client.result() for client in senders + receivers))
 
     with concurrent.futures.ThreadPoolExecutor(8) as pool:
         senders = [pool.submit(send, name) for name in sent]
@@ -581,7 +596,7 @@ def case_a_fifo_queue_keeps_its_order_while_leaders_are_killed(scene, _):
                 scene.replace_leader()
             enough.append("sent")
             concurrent.futures.wait(senders)
-            until("the queue is empty", lambda: queue.counts() == (0, 0, 0), 90)
+            until("the queue is empty", lambda: patiently(queue.counts) == (0, 0, 0))
         finally:
             enough += "sent", "received"
             for client in senders + receivers:
@@ -619,17 +634,20 @@ def case_a_full_group_is_an_error_that_clients_repeat(scene, door):
     same(refused("ServiceUnavailable", "max_tasks", queue.send, "two").status, 503)
 
 
-def case_a_killed_door_loses_nothing(scene, door):
+def case_a_killed_door_loses_nothing(scene, _):
+    door = scene.door(port=PORT)
     queue = door.create("q", VisibilityTimeout=600)
     for body in ("deleted", "finished", "dropped"):
         queue.send(body)
     queue.delete(queue.one())
     finished, _ = queue.one(), queue.one()
     kill(door.process)
-    scene.door(port=door.port)
+    door = scene.door(port=PORT)
     queue.delete(finished)
-    assert scene.task(number(finished))["state"] in ("done", "cancelled")
-    kill(scene.processes[-1])
+    same(scene.task(number(finished))["state"], "done")
+    scene.restart_broker(liveness=3)  # this time, the door does not come back
+    patiently(queue.receive)
+    kill(door.process)
     same(scene.door().queue("q").drain(1), ["dropped"])
 
 
@@ -750,11 +768,15 @@ def case_each_bad_request_has_its_error(scene, door):
 def case_large_requests_leave_room_for_small_ones(scene, door):
     queue = door.create("q")
     authorization = door.sign(b"", {})["Authorization"]
-    peers = [socket.create_connection(("127.0.0.1", door.port)) for _ in range(33)]
-    for peer in peers:
-        peer.sendall(f"POST / HTTP/1.1\r\nHost: localhost\r\nAuthorization: {authorization}\r\n"
-                     f"Content-Length: {8 * MEBIBYTE}\r\n\r\n".encode() + bytes(8 * MEBIBYTE - 1))
-    until("the door has no room", lambda: fails("ServiceUnavailable", queue.send, "x" * MEBIBYTE))
+    head = (f"POST / HTTP/1.1\r\nHost: localhost\r\nAuthorization: {authorization}\r\n"
+            f"Content-Length: {8 * MEBIBYTE}\r\n\r\n")
+    peers = []
+    #  A send that overtakes the peers frees its room afterwards, which a further peer then fills
+    while len(peers) < 33 or not fails("ServiceUnavailable", queue.send, "x" * MEBIBYTE):
+        assert len(peers) < 64, "the door has room for twice its limit"
+        peers.append(door.begin("ListQueues"))
+        peers[-1].getresponse().read()  # without an accepted request, a connection lasts 30 s
+        peers[-1].send(head.encode() + bytes(8 * MEBIBYTE - 1))
     queue.send("small")
     for peer in peers:
         peer.close()
@@ -782,7 +804,7 @@ def case_pages_of_other_sites_are_refused(scene, door):
 
 def case_other_users_are_refused(scene, door):
     if os.geteuid() != 0:
-        raise Skipped("another user")
+        raise Skipped("root")
 
     def status(door):
         return subprocess.run(
@@ -880,7 +902,6 @@ def case_wrong_options_end_the_door(scene, door):
     for options, code, words in (
         (["--listen-sqs", "9324"], 64, "ADDRESS:PORT"),
         (["--sqs-keys", "empty"], 64, "need --listen-sqs"),
-        (["--listen-sqs", "0.0.0.0:0"], 64, "clients need keys"),
         (["--listen-sqs", f"127.0.0.1:{door.port}"], 69, "another port"),
         (sqs + ["--sqs-keys", "none"], 77, "No such file"),
         (sqs + ["--sqs-keys", "empty"], 77, "stint key new"),
@@ -888,12 +909,15 @@ def case_wrong_options_end_the_door(scene, door):
         (sqs + ["--tls-key", "none"], 64, "belong together"),
         (sqs + ["--tls-key", "none", "--tls-certificate", "none"], 74, "No such file"),
     ):
-        #  The address for all machines is tried in a network that has no other one
-        alone = ["unshare", "-rn"] if "0.0.0.0:0" in options else []
-        if alone and scene.run(*alone, "true").returncode != 0:
-            continue
-        ended = scene.run(*alone, "stint-door", *options)
+        ended = scene.run("stint-door", *options)
         assert ended.returncode == code and words in ended.stderr.decode(), ended
+
+
+def case_an_address_for_all_machines_needs_keys(scene, _):
+    if scene.run("unshare", "-rn", "true").returncode != 0:
+        raise Skipped("network namespaces")
+    ended = scene.run("unshare", "-rn", "stint-door", "--listen-sqs", "0.0.0.0:0")
+    assert ended.returncode == 64 and b"clients need keys" in ended.stderr, ended
 
 
 def case_the_guide_is_served_only_on_request(scene, door):
@@ -905,8 +929,8 @@ def case_the_guide_is_served_only_on_request(scene, door):
 
 
 def run(case):
-    """Runs a case. Returns None, or the report of its failure."""
-    scene = Scene()
+    """Runs a case. Returns its outcome, and a report."""
+    scene, began = Scene(), time.monotonic()
     try:
         try:
             scene.start_broker()
@@ -914,22 +938,23 @@ def run(case):
         finally:
             scene.close()
     except Skipped as missing:
-        print(f"skipped, for lack of {missing}: {case.__name__}", flush=True)
+        return "skipped", f"SKIP: {case.__name__} needs {missing}"
     except Exception:
         logs = "".join(said(process)[-1500:] for process in scene.processes[1:])
-        return f"{case.__name__}:\n{traceback.format_exc(-4)}{logs}"
+        return "failed", f"FAILED: {case.__name__}:\n{traceback.format_exc(-4)}{logs}"
+    return "passed", f"ok: {case.__name__}, {time.monotonic() - began:.0f} s"
 
 
 def main():
-    began = time.monotonic()
+    counts = {"passed": 0, "failed": 0, "skipped": 0}
     cases = [case for name, case in globals().items()
              if name.startswith("case_") and os.environ.get("ONLY", "") in name]
     with concurrent.futures.ProcessPoolExecutor(4) as pool:
-        failures = [failure for failure in pool.map(run, cases) if failure]
-    print(*failures, sep="\n", end="")
-    if failures or not cases:
-        sys.exit(f"e2e_sqs: FAILED: {len(failures)} of {len(cases)} cases")
-    print(f"e2e_sqs: {len(cases)} cases, none failed, {time.monotonic() - began:.0f} s")
+        for outcome, report in pool.map(run, cases):
+            counts[outcome] += 1
+            print(report, flush=True)
+    print(", ".join(f"{count} {outcome}" for outcome, count in counts.items()))
+    sys.exit(counts["failed"] > 0 or not cases)
 
 
 if __name__ == "__main__":

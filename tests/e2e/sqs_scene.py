@@ -22,14 +22,17 @@ import botocore.credentials
 PR_SET_PDEATHSIG = 1
 SPACE = "{http://queue.amazonaws.com/doc/2012-11-05/}"
 ANY_KEY = ("any", "any")
+PATIENCE = int(os.environ["TEST_TIMEOUT"])
+PORT = int(os.environ["PORT"])  # the first of some reserved ports
 prctl = ctypes.CDLL(None).prctl
 
 
-def until(what, condition, seconds=30):
-    """Repeats a function until its result is true, and returns that."""
-    deadline = time.monotonic() + seconds
+def until(what, condition, process=None):
+    """Repeats a function until its result is true, and returns that. Fails if the process ends."""
+    deadline = time.monotonic() + PATIENCE
     while not (result := condition()):
-        assert time.monotonic() < deadline, f"not within {seconds} s: {what}"
+        assert not process or process.poll() is None, f"{process} ended before: {what}"
+        assert time.monotonic() < deadline, f"not within {PATIENCE} s: {what}"
         time.sleep(0.02)
     return result
 
@@ -84,25 +87,27 @@ class Scene:
 
     def run(self, *command, given=b""):
         return subprocess.run(command, env=self.environment, cwd=self.home, input=given,
-                              capture_output=True, timeout=60)
+                              capture_output=True, timeout=PATIENCE)
 
     def stint(self, *words, given=b""):
-        ended = self.run("stint", *words, given=given)
+        ended = self.run("stint", "--timeout", f"{PATIENCE}s", *words, given=given)
         assert ended.returncode == 0, f"stint {words}: {ended.stderr}"
         return ended.stdout
 
     def task(self, number):
         return json.loads(self.stint("--json", "show", str(number)))
 
-    def start_broker(self, *wrapper):
+    def start_broker(self, *wrapper, liveness=100):
+        """With the highest liveness, a starved door keeps the messages that it holds."""
         self.broker = self.start(*wrapper, "stint-broker", "--store", f"{self.home}/store",
+                                 "--liveness", str(liveness),
                                  "--listen", self.environment["STINT_BROKER"])
         until("the broker answers",
-              lambda: self.run("stint", "--timeout", "1s", "ping").returncode == 0)
+              lambda: self.run("stint", "--timeout", "1s", "ping").returncode == 0, self.broker)
 
-    def restart_broker(self, *wrapper):
+    def restart_broker(self, *wrapper, **options):
         kill(self.broker)
-        self.start_broker(*wrapper)
+        self.start_broker(*wrapper, **options)
 
     def start_cluster(self):
         """Has further commands and doors use a new cluster of three brokers."""
@@ -116,32 +121,32 @@ class Scene:
         addresses = self.environment["STINT_BROKER"].split(",")
         self.members[address] = self.start(
             "stint-broker", "--cluster", ",".join(f"{each}.link" for each in addresses),
-            "--store", f"{address.removeprefix('ipc://')}.store", "--listen", address)
+            "--store", f"{address.removeprefix('ipc://')}.store", "--listen", address,
+            "--liveness", "100")
 
     def await_spare(self):
         until("the cluster can lose a broker",
-              lambda: b'"spare":1' in self.run("stint", "--json", "cluster").stdout, 90)
+              lambda: b'"spare":1' in self.run("stint", "--json", "cluster").stdout)
 
     def replace_leader(self):
         """Kills the leader, and starts it again when another broker leads."""
         leader = self.stint("ping").split()[0].decode()
         kill(self.members[leader])
-        until("another broker leads", lambda: self.run("stint", "ping").returncode == 0, 90)
+        until("another broker leads", lambda: self.run("stint", "ping").returncode == 0)
         self.start_member(leader)
         self.await_spare()
 
     def door(self, *options, port=0):
         process = self.start("stint-door", "--listen-sqs", f"127.0.0.1:{port}", *options)
         found = until("the door listens", lambda: re.search(
-            r"clients of SQS at \w+://[\d.]+:(\d+)", said(process)))
+            r"clients of SQS at \w+://[\d.]+:(\d+)", said(process)), process)
         return Client(int(found[1]), process)
 
     def key(self, name, *rights):
         """Makes a key in the folder sqs-keys, and returns its name and its secret."""
         if not os.path.exists(f"{self.home}/sqs-keys"):
             os.mkdir(f"{self.home}/sqs-keys")
-            with socket.create_server(("127.0.0.1", 0)) as free:
-                address = f"tcp://127.0.0.1:{free.getsockname()[1]}"
+            address = f"tcp://127.0.0.1:{PORT + 1}"  # unused: the broker has --listen
             self.stint("key", "init", "--listen", address, "--address", address)
             self.restart_broker()
         token = self.stint("key", "new", name, "--http", "-o", f"sqs-keys/{name}.key", *rights)
@@ -153,7 +158,7 @@ class Scene:
         for process in reversed(self.processes):
             runs = process.poll() is None
             process.send_signal(signal.SIGTERM if "stint-door" in process.args else signal.SIGKILL)
-            if process.wait(30) != 0 and process.args[0] == "stint-door":
+            if process.wait(PATIENCE) != 0 and process.args[0] == "stint-door":
                 if runs or process.returncode != -signal.SIGKILL:
                     failed.append(said(process)[-3000:])
         assert not failed, failed[0]
@@ -187,7 +192,7 @@ class Client:
 
     def post(self, body, headers, path="/", method="POST"):
         """Sends a request as it is. Returns the answer, or raises its error."""
-        connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=60)
+        connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=PATIENCE)
         try:
             connection.request(method, path, body, headers)
             return read(connection.getresponse())
@@ -207,14 +212,14 @@ class Client:
     def begin(self, action, **parameters):
         """Sends a call. Returns its connection, from which `finish` reads the answer."""
         body = json.dumps(parameters).encode()
-        connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=60)
+        connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=PATIENCE)
         connection.request("POST", "/", body,
                            self.sign(body, {"X-Amz-Target": f"AmazonSQS.{action}"}))
         return connection
 
     def raw(self, octets):
         """Sends any bytes, and returns the first answer."""
-        with socket.create_connection(("127.0.0.1", self.port), 60) as connection:
+        with socket.create_connection(("127.0.0.1", self.port), PATIENCE) as connection:
             connection.sendall(octets)
             answer = http.client.HTTPResponse(connection)
             answer.begin()
