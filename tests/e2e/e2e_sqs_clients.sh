@@ -16,6 +16,7 @@
 #  No process of a client is started twice: each must survive the kills by its own means.
 #
 #  Tier: clients
+#  Needs: python3-boto3 python3-celery python3-pycurl awscli php-cli php-curl php-symfony-amazon-sqs-messenger php-symfony-event-dispatcher nodejs npm registry
 #  Start: first
 
 # tests/e2e/scene.sh and tests/sqs/door.sh assign variables that are used here.
@@ -24,32 +25,20 @@ set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_sqs_clients stint-door
 . tests/sqs/door.sh
-packages=(@aws-sdk/client-sqs@3.1193.0 sqs-consumer@14.2.8)
-modules=$PWD/.build/sqs-$(cksum <<< "${packages[*]}" | cut -d ' ' -f 1)
-export RECORDS=$home TEXT='<größe> & "50%20" + 1=€ 🙂' NODE_PATH=$modules/node_modules
+export RECORDS=$home TEXT='<größe> & "50%20" + 1=€ 🙂' NODE_PATH=$home/npm/node_modules
 read -ra clients <<< "${ONLY:-boto3 aws celery symfony node}"
 declare -A senders=() servers=()
-without=''
-
-#  Installs the packages for Node once. Fails if npm cannot get them.
-install_packages ()
-{
-    [ ! -e "$modules" ] || return 0
-    begin npm timeout 100 npm install --no-audit --no-fund --ignore-scripts --prefix "$home/npm" "${packages[@]}"
-    end "$last"
-    [ "$code" = 0 ] && mkdir -p .build && mv -T "$home/npm" "$modules"
-}
 
 #  Starts a program of a client: start CLIENT ROLE
 start ()
 {
     case $1-$2 in
-        boto3-*) begin "$1-$2" "$PYTHON" tests/sqs/with_boto3.py "$2" ;;
-        aws-*) begin "$1-$2" bash tests/sqs/with_aws.sh "$2" ;;
-        celery-send) begin "$1-$2" "$PYTHON" -c 'import with_celery; with_celery.send()' ;;
-        celery-serve) begin "$1-$2" "$PYTHON" -m celery -A with_celery worker --pool solo -Q celery ;;
-        symfony-*) begin "$1-$2" /usr/bin/php tests/sqs/with_symfony.php "$2" ;;
-        node-*) begin "$1-$2" node tests/sqs/with_node.js "$2" ;;
+        boto3-*) begin_watched "$1-$2" "$PYTHON" tests/sqs/with_boto3.py "$2" ;;
+        aws-*) begin_watched "$1-$2" bash tests/sqs/with_aws.sh "$2" ;;
+        celery-send) begin_watched "$1-$2" "$PYTHON" -c 'import with_celery; with_celery.send()' ;;
+        celery-serve) begin_watched "$1-$2" "$PYTHON" -m celery -A with_celery worker --pool solo -Q celery ;;
+        symfony-*) begin_watched "$1-$2" /usr/bin/php tests/sqs/with_symfony.php "$2" ;;
+        node-*) begin_watched "$1-$2" node tests/sqs/with_node.js "$2" ;;
         *) fail "no client $1" ;;
     esac
 }
@@ -78,7 +67,7 @@ kill_broker ()
     chance 400
     nap $((100 + drawn))
     murder "$broker"
-    start_broker
+    start_broker --liveness 100
 }
 
 #  Succeeds if a client has handled each message that was accepted from it: has_all CLIENT
@@ -93,9 +82,10 @@ is_empty ()
     says '"groups"' stint --json status && ! grep -qE '"(delayed|ready|running|dead|blocked)":[1-9]' "$home/said"
 }
 
-if [[ " ${clients[*]} " = *' node '* ]] && ! install_packages; then
-    without="; not tried: npm cannot get ${packages[*]}"
-    read -ra clients <<< "${clients[*]/node/}"
+if [[ " ${clients[*]} " = *' node '* ]]; then
+    grep -v '^#' tests/sqs/npm.txt |
+        xargs npm install --no-audit --no-fund --ignore-scripts --prefer-offline --prefix "$home/npm" ||
+        fail 'npm cannot install the packages of tests/sqs/npm.txt'
 fi
 
 #  The first kill finds messages that only the broker's disk has.
@@ -125,7 +115,7 @@ touch "$home/stop"
 for client in "${clients[@]}"; do
     end "${senders[$client]}"
     [ "$code" = 0 ] || fail "the sender of $client has exited with $code"
-    await "$client has handled each accepted message" has_all "$client"
+    await_from "${servers[$client]}" "$client has handled each accepted message" has_all "$client"
 done
 await 'each message is deleted' is_empty
 for client in "${clients[@]}"; do
@@ -134,4 +124,4 @@ done
 cut -d ' ' -f 2- "$home"/*.handled | grep -vxF "$TEXT" > "$home/damaged.log" && fail 'a body has changed'
 
 echo "${clients[*]}: $(cat "$home"/*.accepted | wc -l) messages accepted over $kills kills of the broker," \
-    "none lost, $(for file in "$home"/*.handled; do sort "$file" | uniq -d; done | wc -l) handled twice$without"
+    "none lost, $(for file in "$home"/*.handled; do sort "$file" | uniq -d; done | wc -l) handled twice"

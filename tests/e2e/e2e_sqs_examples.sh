@@ -6,6 +6,7 @@
 #    ONLY         only tests with this in their names         (all)
 #
 #  Tier: clients
+#  Needs: python3-boto3 awscli
 
 # tests/e2e/scene.sh and tests/sqs/door.sh assign variables that are used here.
 # shellcheck disable=SC2154
@@ -14,6 +15,5 @@ cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_sqs_examples stint-door
 . tests/sqs/door.sh
 
-"$PYTHON" -m unittest discover -s tests/sqs -k "${ONLY:-test}" > "$home/tests" 2>&1 ||
-    { cat "$home/tests"; fail 'another answer than that of SQS'; }
-echo "$(sed -n 's/^Ran \([0-9]*\).*/\1/p' "$home/tests") tests of answers$(grep -o ', with [0-9]* examples.*' "$home/tests")"
+"$PYTHON" -m unittest discover -s tests/sqs -k "${ONLY:-test}" 2>&1 | tee "$home/tests"
+awk -f tests/e2e/unittest.awk "$home/tests"

@@ -15,7 +15,7 @@ import tempfile
 import textwrap
 import unittest
 
-from wire import MILLISECONDS, SECONDS, SOME, SQS, UUID, Like, call_json
+from wire import MILLISECONDS, PATIENCE, SECONDS, SOME, SQS, UUID, Like, call_json
 
 EXAMPLES = pathlib.Path("/usr/lib/python3/dist-packages/awscli/examples/sqs")
 #  Keys have the rights. The moves of messages are in test_reference.py.
@@ -124,7 +124,7 @@ class CommandLine(unittest.TestCase):
 
         ended = subprocess.run(
             ["/usr/bin/aws", *shlex.split(texts["command"])[1:], "--endpoint-url", SQS,
-             "--output", "json"], cwd=folder, capture_output=True, text=True, timeout=100)
+             "--output", "json"], cwd=folder, capture_output=True, text=True, timeout=PATIENCE)
         self.assertEqual(ended.returncode, 0, ended.stderr)
         self.assertEqual(self.comparable(json.loads(ended.stdout or "{}"), False),
                          self.comparable(output, True))
@@ -139,4 +139,4 @@ class CommandLine(unittest.TestCase):
                     self.type_example(path.stem, example, folder)
                     count += 1
         self.assertGreater(count, 20)
-        print(f", with {count} examples of the command line")
+        print(f"{count} examples of the command line")

@@ -2,7 +2,8 @@
 #  SPDX-License-Identifier: MPL-2.0
 #
 #  Each test has the parameters of the examples of one page, and expects the fields and digests
-#  that the page shows. Addresses, identifiers and times are the server's own.
+#  that the page shows. Addresses, identifiers and times are the server's own. Delays and
+#  time-outs that must not end during a test are longer than those of the page.
 #
 #  Examples that do not apply:
 #    AddPermission, RemovePermission               keys have the rights
@@ -32,12 +33,12 @@ class Examples(Calls):
 
     def test_change_message_visibility(self):
         self.assertEqual(self.ask("ChangeMessageVisibility", ReceiptHandle=self.handles(1)[0],
-                                  VisibilityTimeout=60), {})
+                                  VisibilityTimeout=600), {})
         self.expect_counts(0, 1, 0)
 
     def test_change_message_visibility_batch(self):
         entries = [{"Id": f"change_visibility_msg_{number}", "ReceiptHandle": handle,
-                    "VisibilityTimeout": 45} for number, handle in enumerate(self.handles(2), 1)]
+                    "VisibilityTimeout": 450} for number, handle in enumerate(self.handles(2), 1)]
         self.expect_batch(self.ask("ChangeMessageVisibilityBatch", Entries=entries),
                           *({"Id": entry["Id"]} for entry in entries))
         self.expect_counts(0, 2, 0)
@@ -52,7 +53,7 @@ class Examples(Calls):
         self.assertEqual(self.ask("ListQueueTags"), {"Tags": TAGS})
 
     def test_create_queue_with_a_delay(self):
-        self.url = self.create(self.unique("MyQueue"), DelaySeconds="45")
+        self.url = self.create(self.unique("MyQueue"), DelaySeconds="450")
         self.ask("SendMessage", MessageBody=BODY)
         self.expect_counts(0, 0, 1)
 
@@ -141,7 +142,7 @@ class Examples(Calls):
              "MD5OfMessageBody": DIGEST, "MessageId": UUID})
 
     def test_send_message_with_a_timer(self):
-        self.ask("SendMessage", MessageBody=BODY, DelaySeconds=45)
+        self.ask("SendMessage", MessageBody=BODY, DelaySeconds=450)
         self.expect_counts(0, 0, 1)
 
     #  The page's example for JSON shows the digest of another second body than it sends.
@@ -149,7 +150,7 @@ class Examples(Calls):
         self.expect_batch(
             self.ask("SendMessageBatch", Entries=[
                 {"Id": "test_msg_001", "MessageBody": "test message body 1"},
-                {"Id": "test_msg_002", "MessageBody": "test message body 2", "DelaySeconds": 60,
+                {"Id": "test_msg_002", "MessageBody": "test message body 2", "DelaySeconds": 600,
                  "MessageAttributes": texts("test_attribute", 1)}]),
             {"Id": "test_msg_001", "MessageId": UUID,
              "MD5OfMessageBody": "0e024d309850c78cba5eabbeff7cae71"},
@@ -161,8 +162,8 @@ class Examples(Calls):
     def test_send_message_batch_with_timers(self):
         self.ask("SendMessageBatch", Entries=[
             {"Id": "test_msg_no_message_timer", "MessageBody": "1"},
-            {"Id": "test_msg_delay_45_seconds", "MessageBody": "2", "DelaySeconds": 45},
-            {"Id": "test_msg_delay_2_minutes", "MessageBody": "3", "DelaySeconds": 120}])
+            {"Id": "test_msg_delay_450_seconds", "MessageBody": "2", "DelaySeconds": 450},
+            {"Id": "test_msg_delay_12_minutes", "MessageBody": "3", "DelaySeconds": 720}])
         self.expect_counts(1, 0, 2)
 
     def test_tag_and_untag_queue(self):
@@ -191,7 +192,7 @@ class Examples(Calls):
 
     def test_cancel_message_move_task(self):
         url, arn = self.set_dead_letters("1")
-        for _ in range(4):
+        for _ in range(30):
             self.call("SendMessageBatch", QueueUrl=url,
                       Entries=[{"Id": str(number), "MessageBody": BODY} for number in range(10)])
         move = self.call("StartMessageMoveTask", SourceArn=arn, MaxNumberOfMessagesPerSecond=1,
@@ -199,7 +200,7 @@ class Examples(Calls):
         self.receive(1, VisibilityTimeout=600)
         (name, moved), = self.call("CancelMessageMoveTask", **move).items()
         self.assertEqual(name, "ApproximateNumberOfMessagesMoved")
-        self.assertLess(int(moved), 40)
+        self.assertLess(int(moved), 300)
         self.expect_soon(lambda: self.call("ListMessageMoveTasks", SourceArn=arn)
                          ["Results"][0]["Status"], "CANCELLED")
 

@@ -18,6 +18,7 @@ import botocore.awsrequest
 import botocore.credentials
 
 SQS = os.environ["SQS"]
+PATIENCE = int(os.environ["TEST_TIMEOUT"])
 SPACE = "{http://queue.amazonaws.com/doc/2012-11-05/}"
 
 #  The names that the query protocol has for the entries of lists and maps
@@ -68,7 +69,7 @@ def post(path, headers, body):
     key = botocore.credentials.Credentials(os.environ["AWS_ACCESS_KEY_ID"],
                                            os.environ["AWS_SECRET_ACCESS_KEY"])
     botocore.auth.SigV4Auth(key, "sqs", "us-east-1").add_auth(request)
-    connection = http.client.HTTPConnection(urllib.parse.urlsplit(SQS).netloc, timeout=60)
+    connection = http.client.HTTPConnection(urllib.parse.urlsplit(SQS).netloc, timeout=PATIENCE)
     try:
         connection.request("POST", path, request.data, dict(request.headers))
         answer = connection.getresponse()
@@ -203,7 +204,7 @@ class Calls:
                          [ready, hidden, delayed])
 
     def expect_soon(self, ask, wanted):
-        until = time.monotonic() + 20
+        until = time.monotonic() + PATIENCE
         while (got := ask()) != wanted:
             self.assertLess(time.monotonic(), until, f"{got} instead of {wanted}")
             time.sleep(0.02)

@@ -15,15 +15,16 @@ sqs ()
 
 send ()
 {
-    local first number entries
+    local first number entries accepted
     for ((first = 1; ; first += 5)); do
         [ ! -e "$RECORDS/stop" ] || return 0
         entries=()
         for number in $(seq $first $((first + 4))); do
             entries+=("Id=$number,MessageBody='$number $TEXT'")
         done
-        for number in $(sqs send-message-batch --queue-url "$queue" --entries "${entries[@]}" \
-            --query 'Successful[].Id'); do
+        accepted=$(sqs send-message-batch --queue-url "$queue" --entries "${entries[@]}" \
+            --query 'Successful[].Id')
+        for number in $accepted; do
             echo "$number $TEXT" >> "$RECORDS/aws.accepted"
         done
     done

@@ -9,7 +9,7 @@ from records import bodies, fails_once, record
 
 app = celery.Celery(broker=f"sqs://{urllib.parse.urlsplit(os.environ['SQS']).netloc}")
 app.conf.update(task_acks_late=True, worker_prefetch_multiplier=50,
-                broker_transport_options={"visibility_timeout": 3, "polling_interval": 0.1})
+                broker_transport_options={"visibility_timeout": 30, "polling_interval": 0.1})
 
 
 @app.task(bind=True)

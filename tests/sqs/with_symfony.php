@@ -59,6 +59,6 @@ function serve(Messenger\Transport\TransportInterface $transport): void
 }
 
 $argv[1]((new AmazonSqsTransportFactory())->createTransport(
-    str_replace('http:', 'sqs:', getenv('SQS')) . '/symfony?sslmode=disable&visibility_timeout=3',
+    str_replace('http:', 'sqs:', getenv('SQS')) . '/symfony?sslmode=disable&visibility_timeout=30',
     ['access_key' => getenv('AWS_ACCESS_KEY_ID'), 'secret_key' => getenv('AWS_SECRET_ACCESS_KEY')],
     new Messenger\Transport\Serialization\PhpSerializer()));
