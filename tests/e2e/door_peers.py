@@ -23,7 +23,7 @@ import time
 import zmq
 
 READY, REQUEST, REPLY, HEARTBEAT, DISCONNECT = b"\1", b"\2", b"\3", b"\4", b"\5"
-PATIENCE_MS = 45000
+PATIENCE_MS = 1000 * int(os.environ["TEST_TIMEOUT"])
 
 
 def connect(kind, endpoint):
@@ -87,7 +87,11 @@ def pirate_worker(endpoint):
 
 def mdp_client(endpoint, service, *frames):
     socket = connect(zmq.REQ, endpoint)
+    socket.req_relaxed = True
     socket.send_multipart([b"MDPC01", service, *frames])
+    #  The door drops this question if the broker needs over a second; the guide's client repeats it
+    while service == b"mmi.service" and not socket.poll(2500):
+        socket.send_multipart([b"MDPC01", service, *frames])
     header, name, *body = receive(socket)
     assert (header, name) == (b"MDPC01", service)
     print(*(frame.decode() for frame in body), sep="|")
@@ -125,7 +129,7 @@ def garbage(endpoint, seed=b"1"):
         socket = connect(zmq.DEALER, endpoint)
         for _ in range(20):
             socket.send_multipart(chance.choices(parts, k=chance.randrange(1, 7)))
-        socket.close(linger=1000)
+        socket.close(linger=PATIENCE_MS)
     socket = connect(zmq.DEALER, endpoint)
     socket.send_multipart([b"", b"MDPC01", b"mmi.none"] + [b"x"] * 1000)
     socket.close(linger=PATIENCE_MS)

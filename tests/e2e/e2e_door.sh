@@ -5,6 +5,7 @@
 #    STINT_BIN    directory of the programs               (.build/release)
 #
 #  Tier: clients
+#  Needs: python3-zmq
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -12,16 +13,16 @@ cd "$(dirname "$0")/../.." || exit
 front=ipc://$home/front.sock
 back=ipc://$home/back.sock
 
-peer () { "$PYTHON" -u tests/e2e/door_peers.py "$@"; }
-start_broker () { begin broker stint-broker --listen "$STINT_BROKER" --store "$home/store"; }
-start_door () { begin door stint-door --listen "$front" --listen-pirates "$back"; }
+peer () { timeout "$TEST_TIMEOUT" "$PYTHON" -u tests/e2e/door_peers.py "$@"; }
+ask () { stint --timeout "${TEST_TIMEOUT}s" "$@"; }
+start_door () { begin_watched door stint-door --listen "$front" --listen-pirates "$back"; }
 
-#  Starts a worker: start_worker LOG ARGUMENT...
-start_worker ()
+#  Starts a worker of the guide: start_peer LOG ARGUMENT...
+start_peer ()
 {
     local log=$1
     shift
-    begin "$log" "$PYTHON" -u tests/e2e/door_peers.py "$@"
+    begin_watched "$log" "$PYTHON" -u tests/e2e/door_peers.py "$@"
 }
 
 #  Expects the reply of a client: expect WHAT REPLY ARGUMENT...
@@ -41,8 +42,7 @@ logs ()
     [ "${count:-0}" -ge "$3" ]
 }
 
-start_broker
-broker=$last
+start_broker --liveness 100
 start_door
 door=$last
 await 'the door finds the broker' logs door broker.found 1
@@ -52,9 +52,9 @@ says 'not a socket' stint-door --listen "ipc://$home/notes" --listen-pirates non
 [ "$(cat "$home/notes")" = precious ] || fail 'a door replaced a file by its socket'
 
 #  Clients and workers of the guide
-start_worker worker "$front" mdp-worker echo
-worker=$last
-start_worker pirate "$back" pirate-worker
+start_peer worker "$front" mdp-worker echo
+first=$last
+start_peer pirate "$back" pirate-worker
 await 'both workers are ready' logs door worker.ready 2
 expect 'one frame' hello "$front" mdp-client echo hello
 expect 'several frames' '3||1' "$front" mdp-client echo 1 '' 3
@@ -66,9 +66,9 @@ expect 'an unknown question' 501 "$front" mdp-client mmi.workers echo
 expect 'many requests before the first reply' all "$front" flood echo 3000
 
 #  A client and a worker of stint reach the programs of the guide
-begin native stint-worker upper --exec 'tr a-z A-Z'
+start_worker upper --exec 'tr a-z A-Z'
 expect 'a worker of stint' HELLO "$front" mdp-client upper hello
-got=$(printf 'one\ntwo\n' | stint map echo) || fail 'stint map'
+got=$(printf 'one\ntwo\n' | ask map echo) || fail 'stint map'
 [ "$got" = $'one\ntwo' ] || fail "a client of stint got \"$got\""
 
 #  Peers with the same routing id: two clients that wait at the same time, and a worker that
@@ -79,9 +79,9 @@ read -r name
 until [ -e one ] && [ -e two ]; do sleep 0.05; done
 echo "$name"
 END
-begin both stint-worker both --slots 2 --exec "cd $home && bash both"
+start_worker both --slots 2 --exec "cd $home && bash both"
 export IDENTITY=6B8B-327B
-start_worker twin "$front" mdp-worker twin
+start_peer twin "$front" mdp-worker twin
 twin=$last
 await 'the worker is ready' logs door 'ready group=twin' 1
 peer "$front" mdp-client both one > "$home/first" 2>&1 &
@@ -91,7 +91,7 @@ wait "$client"
 [ "$(cat "$home/first")" = one ] || fail "the first client: $(cat "$home/first")"
 expect 'a client with the routing id of its worker' hello "$front" mdp-client twin hello
 murder "$twin"
-start_worker twin "$front" mdp-worker twin
+start_peer twin "$front" mdp-worker twin
 await 'the worker is back' logs door 'ready group=twin' 2
 expect 'a worker that came back' hello "$front" mdp-client twin hello
 unset IDENTITY
@@ -99,14 +99,14 @@ unset IDENTITY
 #  A door for some groups, at a port of the loopback
 take_ports
 few=tcp://127.0.0.1:$port
-begin few stint-door --listen "$few" --listen-pirates none --groups 'echo, up*'
+begin_watched few stint-door --listen "$few" --listen-pirates none --groups 'echo, up*'
 last_few=$last
-expect 'a group of the list' hello "$few" mdp-client echo hello
+expect 'a group of the list, whose worker is behind another door' hello "$few" mdp-client echo hello
 expect 'a group that the list describes' HELLO "$few" mdp-client upper hello
 expect 'a group that is not in the list' 404 "$few" mdp-client mmi.service both
 peer "$few" leave both 1
 await 'the request is refused' logs few 'request.dropped group=both why="--groups' 1
-start_worker barred "$few" mdp-worker both
+start_peer barred "$few" mdp-worker both
 await 'the worker is refused' logs few 'worker.refused.*--groups' 1
 
 #  Other users of this machine, which only root can be
@@ -120,52 +120,55 @@ if [ "$(id -u)" -eq 0 ]; then
     nobody=$!
     await 'another user is refused' logs few 'peer.refused user=65534' 1
     murder "$last_few"
-    begin few stint-door --listen "$few" --listen-pirates none --all-users
+    begin_watched few stint-door --listen "$few" --listen-pirates none --all-users
     wait "$nobody"
     [ "$(cat "$home/nobody")" = hello ] || fail "--all-users: $(cat "$home/nobody")"
+else
+    skip_check 'a client of another user needs root'
 fi
 
 #  How the tasks of clients look: several frames, the group of a service, and turns
-begin shape stint-worker shape --exec 'head -n 1'
+start_worker shape --exec 'head -n 1'
 expect 'several frames for a worker of stint' 'zmq-frames 5 3' "$front" mdp-client shape hello you
 peer "$front" leave orders/new 1
 await 'the log names the group' logs door 'service.renamed service=orders/new group=orders-new-' 1
 peer "$front" leave turns 2
 peer "$front" leave turns 1
 await 'all requests are tasks' says '^turns *0 *3' stint status
-[ "$(stint --json ls turns | grep -o '"key":"[^"]*"' | sort | uniq -c | awk '{print $1}' | sort | xargs)" = '1 2' ] ||
+[ "$(ask --json ls turns | grep -o '"key":"[^"]*"' | sort | uniq -c | awk '{print $1}' | sort | xargs)" = '1 2' ] ||
     fail 'the clients do not take turns'
 
 #  Failed requests do not fill their group
-stint -q group set picky max_tasks=150 max_attempts=1 || fail 'group set'
+ask -q group set picky max_tasks=150 max_attempts=1 || fail 'group set'
 cat > "$home/picky" << 'END'
 while read -r size _ && read -rN "$size" body; do
     [ "$body" = leave ] && echo 'refuse no' || printf 'done %s\n%s' "$size" "$body"
 done
 END
-begin picky stint-worker picky --slots 2 --coproc -- bash "$home/picky"
+start_worker picky --slots 2 --coproc -- bash "$home/picky"
 peer "$front" leave picky 400
 expect 'after 400 failed requests' hello "$front" mdp-client picky hello
 
 #  A worker that is killed with a task
-start_worker stuck "$front" stuck-worker frail
+start_peer stuck "$front" stuck-worker frail
 stuck=$last
 peer "$front" mdp-client frail hello > "$home/frail" 2>&1 &
 client=$!
 await 'the first worker has the task' logs stuck request 1
-start_worker second "$front" mdp-worker frail
+start_peer second "$front" mdp-worker frail
 await 'the second worker is ready' logs door 'ready group=frail' 2
 murder "$stuck"
 wait "$client"
 [ "$(cat "$home/frail")" = hello ] || fail "after the loss of a worker: $(cat "$home/frail")"
 
-#  A worker hangs: after the time limit of the group, another worker gets the task
-stint -q group set slow time_limit=500ms || fail 'group set'
-start_worker hangs "$front" stuck-worker slow
+#  A worker hangs: after the time limit of the group, another worker gets the task. On a slow
+#  machine, that worker may reach the limit, too
+ask -q group set slow time_limit=500ms max_attempts=1000 || fail 'group set'
+start_peer hangs "$front" stuck-worker slow
 peer "$front" mdp-client slow hello > "$home/slow" 2>&1 &
 client=$!
 await 'the first worker has the task' logs hangs request 1
-start_worker quick "$front" mdp-worker slow
+start_peer quick "$front" mdp-worker slow
 wait "$client"
 [ "$(cat "$home/slow")" = hello ] || fail "after a worker that hangs: $(cat "$home/slow")"
 
@@ -174,19 +177,18 @@ peer "$front" leave bad 1
 for _ in 1 2 3 4 5; do peer "$front" frail-worker bad > /dev/null; done
 await 'the request is dead' says 'bad *1 .*worker behind stint-door was lost' stint failures bad
 
-#  Requests that no worker has started are cancelled, and a second door has the same groups
-begin second stint-door --listen "ipc://$home/second.sock" --listen-pirates none --expires 200ms
+#  Requests that no worker has started are cancelled
+begin_watched second stint-door --listen "ipc://$home/second.sock" --listen-pirates none --expires 200ms
 peer "ipc://$home/second.sock" leave idle 1
 await 'the request is cancelled' says 'idle *cancelled' stint ls idle
-expect 'a worker behind another door' hello "ipc://$home/second.sock" mdp-client echo hello
 
 #  The broker is killed with a request in its queue
 peer "$front" mdp-client late hello > "$home/late" 2>&1 &
 client=$!
 await 'the task is at the broker' says '^late *0 *1' stint status
 murder "$broker"
-start_worker late "$front" mdp-worker late
-start_broker
+start_peer late "$front" mdp-worker late
+start_broker  # with the default liveness, to notice the kill of the door below
 wait "$client"
 [ "$(cat "$home/late")" = hello ] || fail "after a restart of the broker: $(cat "$home/late")"
 
@@ -208,16 +210,17 @@ peer "$STINT_BROKER" garbage "$seed"
 await 'the broker answers' answers
 kill "$door" && end "$door"
 [ "$code" -eq 0 ] || fail "the door ended with $code"
-kill -0 "$worker" || fail 'the first worker has ended'
+! has_ended "$first" || fail 'the first worker has ended'
 
 #  Exit codes of a door that cannot start
 exits ()
 {
-    says "$2" "${@:3}"
+    says "$2" timeout "$TEST_TIMEOUT" "${@:3}" || fail "${*:3}: $(cat "$home/said")"
     [ "$code" -eq "$1" ] || fail "${*:3}: exit code $code instead of $1"
 }
+export STINT_DOOR_LISTEN=$front STINT_DOOR_LISTEN_PIRATES=none
 exits 64 '--nonsense is not an option' stint-door --nonsense
-exits 69 'cannot listen' stint-door --listen tcp://192.0.2.1:5555
+exits 69 'cannot listen' stint-door --listen "$few"
 exits 77 'cannot read the key file' stint-door -k "$home/none"
 exits 78 'STINT_DOOR_EXPIRES' env STINT_DOOR_EXPIRES=soon stint-door
 echo "$scene: ok: clients and workers of the ZeroMQ guide, with those of stint and without"
