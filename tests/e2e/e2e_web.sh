@@ -4,10 +4,8 @@
 #
 #    STINT_BIN    directory of the programs                 (.build/release)
 #
-#  After a slow answer, stint-web asks the broker again only after 30 seconds. So whatever
-#  depends on new figures has 60 seconds.
-#
 #  Tier: system
+#  Needs: curl iproute2 prometheus
 #  Start: first
 
 set -uo pipefail
@@ -15,14 +13,18 @@ cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_web stint-web
 export XDG_STATE_HOME=$home
 json=(-H 'Content-Type: application/json' -H 'X-Stint: 1')
+#  stint-web waits only 3 seconds for the broker, which a busy disk could take for one fsync
+broker_options=(--liveness 100 --sync none)
+
+ask () { stint --timeout "${TEST_TIMEOUT}s" "$@"; }
 
 #  Starts stint-web and sets $url: web LOG OPTION...
 web ()
 {
     local log=$1
     shift
-    begin "$log" stint-web --listen 127.0.0.1:0 "$@"
-    await "stint-web starts" grep -q 'http://127' "$home/$log.log"
+    begin_watched "$log" stint-web --listen 127.0.0.1:0 "$@"
+    await "stint-web starts" grep -qs 'http://127' "$home/$log.log"
     url=$(sed -n 's|.*\(http://127[^/]*\)/.*|\1|p' "$home/$log.log" | head -n 1)
 }
 
@@ -32,7 +34,18 @@ get ()
 {
     local address=$1
     shift
-    status=$(curl -s --max-time 20 -o "$home/answer" -w '%{http_code}' "$@" "$url/$address")
+    status=$(curl -s --max-time "$TEST_TIMEOUT" -o "$home/answer" -w '%{http_code}' "$@" "$url/$address")
+}
+
+#  Like get. Fails if stint-web has given up on a stalled broker or worker, which takes at least
+#  a second. An error that comes at once is an answer.
+in_time ()
+{
+    local began=${EPOCHREALTIME/./}
+    get "$@"
+    [[ $status = 50[34] ]] && ((${EPOCHREALTIME/./} - began > 990000)) || return 0
+    await 'the broker answers stint-web' shows api/marks '"now":'
+    return 1
 }
 
 #  Fails unless an address answers with a status and a text: expect STATUS TEXT ADDRESS ...
@@ -40,7 +53,7 @@ expect ()
 {
     local wanted=$1 text=$2
     shift 2
-    get "$@"
+    if [ "$wanted" = 200 ] && [ "$1" != api/do ]; then await "an answer of $1" in_time "$@"; else get "$@"; fi
     [ "$status" = "$wanted" ] || fail "$1 answers $status, not $wanted: $(head -c 300 "$home/answer")"
     grep -qF -- "$text" "$home/answer" || fail "$1 has no $text: $(head -c 600 "$home/answer")"
 }
@@ -70,24 +83,20 @@ stint -q key init > /dev/null || fail 'no key is made'
 stint -q key new eye --role viewer > "$home/eye.key" || fail 'no key is made'
 stint -q key new mailer --push mail > "$home/mailer.key" || fail 'no key is made'
 chmod 600 "$home"/*.key
-begin broker stint-broker --listen "$STINT_BROKER" --store "$home/store" --keys "$STINT_KEYS"
-broker=$last
-await "the broker answers" answers
+start_broker --keys "$STINT_KEYS"
 web web
 first=$last
-stint push mail "<script>alert ('1')</script>" > /dev/null
-stint push --delay 1h later x > /dev/null
-stint push bad x > /dev/null
-begin bad stint-worker bad --exec 'echo "no file 17" >&2; exit 64'
-#  The program also ends when this script has failed
-begin good stint-worker slow --name alpha --exec \
-    'echo "äöü"; echo problem >&2; exec timeout 300 head -n 1 '"$home/gate"' > /dev/null'
-mkfifo "$home/gate"
-stint push slow x > /dev/null
+ask push mail "<script>alert ('1')</script>" > /dev/null
+ask push --delay 1h later x > /dev/null
+ask push bad x > /dev/null
+start_worker bad --exec 'echo "no file 17" >&2; exit 64'
+#  The program ends with this script
+start_worker slow --name alpha --exec "echo äöü; echo problem >&2; exec tail -f --pid $$ /dev/null"
+ask push slow x > /dev/null
 await "a task runs, and one is dead" eval 'stint ls --state running slow | grep -q alpha &&
     stint ls --state dead bad | grep -q dead'
-worker=$(stint --json worker list | sed -n 's/.*"worker_text":"\([0-9]*\)".*/\1/p' | tail -n 1)
-number=$(stint --json ls --state running slow | number task)
+worker=$(ask --json worker list | sed -n '/"bad"/s/.*"worker_text":"\([0-9]*\)".*/\1/p')
+number=$(ask --json ls --state running slow | number task)
 await 'stint-web has the tasks' shows api/overview '"totals":{"ready":1,"delayed":1,"blocked":0,"running":1'
 await 'the output is there' shows "api/task/$number/output" '"text":"äöü\n","next":7,"running":true'
 await 'the errors are there' shows "api/task/$number/errors" '"text":"problem\n"'
@@ -99,7 +108,7 @@ for address in api/overview 'api/groups?sort=rate&points=30' api/history api/gro
     count=$((count + 1))
     mv "$home/answer" "$home/$count.json"
 done
-python3 -c 'import json, sys
+"$PYTHON" -c 'import json, sys
 def unique (pairs):
     assert len (pairs) == len (dict (pairs)), [key for key, _ in pairs]
     return dict (pairs)
@@ -117,7 +126,7 @@ expect 200 ok readyz
 expect 200 '<script nonce="' ''
 expect 200 '<script nonce="' 'behind/a/proxy/'
 expect 200 '"totals"' 'behind/a/proxy/api/overview'
-[ "$(curl -sN --max-time 20 "$url/api/events" | grep -m 2 -c '^event: overview$')" = 2 ] ||
+[ "$(curl -sN --max-time "$TEST_TIMEOUT" "$url/api/events" | grep -m 2 -c '^event: overview$')" = 2 ] ||
     fail "there are no events"
 
 #  ---- Bad requests
@@ -146,12 +155,13 @@ get "api/tasks?find=$(head -c 40000 /dev/zero | tr '\0' x)"
 
 act 200 '"changed":1' '{"do":"pause","group":"mail","why":"we \"test\""}'
 expect 200 '"kind":"paused"' api/overview  # at once
-shows api/group/mail 'we \"test\"' || fail "the group is not paused"
+expect 200 'we \"test\"' api/group/mail
 act 200 '"changed":1' '{"do":"resume","group":"mail"}'
 act 200 '"changed":1' '{"do":"cancel","group":"mail"}'
 act 200 '"changed":1' '{"do":"drop","task":1}'
 act 200 '"changed":0' '{"do":"drop","group":"bad","reason":"exit 64: another"}'
 act 200 '"changed":1' '{"do":"retry","group":"bad","reason":"exit 64: no file #"}'
+await 'the task is dead again' says '"state":"dead"' stint --json show 3
 act 200 '"changed":1' "{\"do\":\"drain\",\"worker\":\"$worker\"}"
 act 200 '"changed":1' '{"do":"send","task":2,"message":"ok","value":"hunter2","unique":"a"}'
 act 200 '"changed":0' '{"do":"send","task":2,"message":"ok","value":"hunter2","unique":"a"}'
@@ -185,14 +195,15 @@ expect 403 'does not allow to push' api/do "${guest[@]}" -H "Authorization: Bear
     -d '{"do":"push","group":"x"}'
 expect 200 '"changed":1' api/do "${guest[@]}" -b "$home/jar" \
     -d '{"do":"set","group":"bad","setting":"weight","to":"2"}'
-grep -q 'who=token .*do=set group=bad setting=weight to=2 ' "$home/web.log" ||
-    fail "the log has no change of a setting: $(tail -1 "$home/web.log")"
+await 'the log has the setting' grep -q 'who=token .*do=set group=bad setting=weight to=2 ' "$home/web.log"
 cookie=$(sed -n 's/.*stint_web_[0-9]*\t//p' "$home/jar")
 expect 401 token api/overview -H 'Host: stint.example' -H "Authorization: Bearer $cookie"
-[ "$(id -u)" -ne 0 ] || ! id nobody > /dev/null 2>&1 || {
-    status=$(setpriv --reuid nobody --clear-groups curl -s -o /dev/null -w '%{http_code}' "$url/api/overview")
+if [ "$(id -u)" = 0 ]; then
+    status=$(setpriv --reuid 65534 --clear-groups curl -s -o /dev/null -w '%{http_code}' "$url/api/overview")
     [ "$status" = 401 ] || fail "another user of this machine gets $status"
-}
+else
+    skip_check 'a visit of another user needs root'
+fi
 
 web reader --read-only --open-metrics --groups 1
 reader=$last
@@ -259,7 +270,7 @@ done
 
 #  A proxy on another machine: visitors with the token are told apart
 if unshare -rn true 2> /dev/null; then
-    begin far unshare -rn sh -c 'ip link set lo up && ip address add 10.9.9.9 dev lo &&
+    begin_watched far unshare -rn sh -c 'ip link set lo up && ip address add 10.9.9.9 dev lo &&
         exec stint-web --listen 10.9.9.9:7119'
     far=(nsenter --target "$last" --user --preserve-credentials --net)
     await 'stint-web starts' grep -qs 'http://10.9.9.9' "$home/far.log"
@@ -268,15 +279,20 @@ if unshare -rn true 2> /dev/null; then
         rush http://10.9.9.9:7119 -H "Authorization: Bearer $token" -H "X-Forwarded-For: $address"
     done
     murder "$last"
+else
+    skip_check 'a proxy on another machine needs network namespaces'
 fi
 
-#  More silent connections than there can be
-python3 - "${url##*:}" << 'END' || fail 'silent connections keep others out'
-import http.client, socket, sys
-silent = [socket.create_connection (("127.0.0.1", sys.argv [1]), 10) for _ in range (600)]
-visitor = http.client.HTTPConnection ("127.0.0.1", int (sys.argv [1]), timeout = 15)
+#  More silent connections than there can be: the visitor is answered before they have expired
+"$PYTHON" - "${url##*:}" << 'END' || fail 'silent connections keep others out'
+import http.client, os, select, socket, sys
+socket.setdefaulttimeout (int (os.environ ["TEST_TIMEOUT"]))
+silent = [socket.create_connection (("127.0.0.1", sys.argv [1])) for _ in range (600)]
+visitor = http.client.HTTPConnection ("127.0.0.1", int (sys.argv [1]))
 visitor.request ("GET", "/livez")
 assert visitor.getresponse ().status == 200
+closed = select.select (silent, [], [], 0) [0]
+assert 200 < len (closed) < 300, f"{len (closed)} are closed, but 384 may stay"
 END
 kill "$reader"
 end "$reader"
@@ -286,7 +302,7 @@ refuses ()
 {
     local wanted=$1 text=$2
     shift 2
-    says "$text" timeout 20 env "$@"
+    says "$text" timeout "$TEST_TIMEOUT" env STINT_WEB_LISTEN=127.0.0.1:0 "$@"
     [ "$?-$code" = "0-$wanted" ] || fail "$* ends with $code: $(cat "$home/said")"
 }
 refuses 64 'is ADDRESS:PORT' stint-web --listen nowhere
@@ -297,12 +313,12 @@ refuses 78 'STINT_BROKER' STINT_BROKER=foo stint-web
 
 #  A revoked key: the broker answers, so it is not called silent
 url=$viewer
-stint -q key revoke eye 2> "$home/said" || fail "$(cat "$home/said")"
+ask -q key revoke eye 2> "$home/said" || fail "$(cat "$home/said")"
 await 'the page says that its key is refused' shows api/overview 'The broker refuses stint-web: '
 expect 503 'refuses stint-web' readyz
 url=$(sed -n 's|.*\(http://127[^/]*\)/.*|\1|p' "$home/web.log" | head -n 1)
 
-if grep -qF -e "${cookie:-none}" -e "$(cut -c 1-43 "$home/stint/web-token")" -e "${token%.*}" "$home"/*.log; then
+if grep -qF -e "${cookie:-none}" -e "$(cut -c 1-43 "$home"/stint/web-token*)" -e "${token%.*}" "$home"/*.log; then
     fail 'a log has a secret'
 fi
 
@@ -310,6 +326,7 @@ fi
 
 await 'the page sees the tasks' shows api/overview '"kind":"dead"'
 kill -STOP "$broker"
+await 'the broker is stopped' grep -q '^State:.T' "/proc/$broker/status"
 get api/do "${json[@]}" -d '{"do":"pause","group":"mail","why":"the broker hangs"}'
 #  504: the broker has got the action, and may carry it out later; 503: it has not
 paused='the broker hangs'
@@ -343,28 +360,24 @@ expect 200 ok livez
 expect 503 error api/tasks
 shows api/overview '"stale":0' && fail "the figures are not old"
 expect 200 'stint_up 0' metrics
-begin broker stint-broker --listen "$STINT_BROKER" --store "$home/store"
+start_broker
 await "the page has new figures" shows api/overview '"stale":0'
 expect 200 ok readyz
 expect 200 'stint_tasks_pushed_total{group="bad"} 1' metrics
 
 #  ---- Prometheus. Durations are known only of tasks that have run since the broker started
 
-begin quick stint-worker quick --exec true
-stint push --wait quick x > /dev/null || fail "a task does not run"
-if command -v promtool prometheus > /dev/null; then
-    . tests/e2e/web_metrics.sh
-else
-    echo 'e2e_web: no prometheus; its part is skipped'
-fi
-#  The program of the worker reads this, and ends
-timeout 5 tee "$home/gate" <<< '' > /dev/null || fail 'the program of the worker is gone'
+start_worker quick --exec true
+ask push --wait quick x > /dev/null || fail "a task does not run"
+. tests/e2e/web_metrics.sh
+says '"attempts":1,' ask --json ls --state running slow || fail 'the program of the worker is gone'
 kill "$first"
 end "$first"
+[ "$code" = 0 ] || fail "stint-web ended with $code"
 
 trap '' HUP
 web nohup
 trap - HUP
 blocked=$(sed -n 's/^SigBlk:\t*//p' "/proc/$last/status")
 [ $((0x$blocked & 1)) = 0 ] || fail 'stint-web waits for SIGHUP under nohup'
-echo "e2e_web: ok: $count addresses, refusals, actions, tokens, a killed broker, ${metrics:-no} metrics"
+echo "e2e_web: ok: $count addresses, refusals, actions, tokens, a killed broker, $metrics metrics"

@@ -16,13 +16,14 @@ promtool test rules tests/e2e/e2e_web_rules.yml > "$home/said" 2>&1 || fail "$(c
 curl -s "$url/metrics" | promtool check metrics > "$home/said" 2>&1 || fail "$(cat "$home/said")"
 [ ! -s "$home/said" ] || fail "promtool complains: $(cat "$home/said")"
 
+cp client/web/rules.yml "$home"
 cat > "$home/prometheus.yml" << END
 global: {scrape_interval: 1s, evaluation_interval: 1s}
-rule_files: [$PWD/client/web/rules.yml]
+rule_files: [rules.yml]
 scrape_configs:
   - {job_name: stint, static_configs: [{targets: ['${url#http://}']}]}
 END
-begin prometheus prometheus --config.file="$home/prometheus.yml" --storage.tsdb.path="$home/tsdb" \
+begin_watched prometheus prometheus --config.file="$home/prometheus.yml" --storage.tsdb.path="$home/tsdb" \
     --web.listen-address=127.0.0.1:0
 listens () { grep -qs 'msg="Listening on"' "$home/prometheus.log"; }
 await 'Prometheus starts' listens
@@ -30,12 +31,12 @@ prometheus=http://$(sed -n 's/.*msg="Listening on".*address=//p' "$home/promethe
 await "Prometheus reads the metrics" has stint_tasks
 
 #  The first task of a new group dies. Its counters may begin at 1, but the alert does begin
-begin newborn stint-worker newborn --exec 'exit 64'
-stint push newborn x > /dev/null || fail 'a task is refused'
+start_worker newborn --exec 'exit 64'
+ask push newborn x > /dev/null || fail 'a task is refused'
 alerts () { promtool query instant "$prometheus" 'ALERTS{alertstate="firing"}' 2> /dev/null; }
 is_told () { alerts | grep -q 'StintTasksDead.*group="newborn"'; }
 await 'Prometheus alerts of the first dead task of a group' is_told
-stint -q drop --group newborn --state dead || fail 'the dead task stays'
+ask -q drop --group newborn --state dead || fail 'the dead task stays'
 await 'the metrics have no alert of it' eval '! shows metrics "kind=\"dead\",group=\"newborn\""'
 
 #  Every name in the dashboard and the alerts is a metric. Those of a cluster are in the unit
@@ -50,10 +51,11 @@ done
 
 #  Prometheus understands every query of the dashboard, whose variables Grafana replaces.
 # shellcheck disable=SC2016
-python3 -c 'import json, sys
+"$PYTHON" -c 'import json, sys
 for panel in json.load (open (sys.argv [1])) ["panels"]:
     for target in panel ["targets"]: print (target ["expr"])' client/web/grafana.json |
-    sed 's/\$__rate_interval/1m/g; s/\$instance/.*/g; s/\$group/.*/g' > "$home/queries"
+    sed 's/\$__rate_interval/1m/g; s/\$instance/.*/g; s/\$group/.*/g' > "$home/queries" ||
+    fail 'the dashboard cannot be read'
 while read -r query; do
     promtool query instant "$prometheus" "$query" > "$home/said" 2>&1 || fail "$query: $(cat "$home/said")"
 done < "$home/queries"
