@@ -14,9 +14,10 @@ import urllib.request
 #  The browser must not ask any other server for anything.
 ARGUMENTS = ["--headless", "--disable-gpu", "--disable-quic", "--no-first-run",
              "--disable-background-networking", "--disable-component-update", "--disable-sync",
-             "--hide-scrollbars"]
+             "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1", "--hide-scrollbars",
+             "--disable-dev-shm-usage"]
 KEYS = {"Tab": "\ue004", "Enter": "\ue007", "Escape": "\ue00c"}
-WAIT = 60  # seconds. After a slow answer, stint-web asks the broker again only after 30
+WAIT = int(os.environ["TEST_TIMEOUT"])  # seconds
 
 
 def until(what, condition):
@@ -32,9 +33,9 @@ def until(what, condition):
 class Browser:
     """A browser with an empty profile, and one window."""
 
-    def __init__(self):
+    def __init__(self, port):
         self._profile = tempfile.mkdtemp(prefix="stint-browser-")
-        self._driver = subprocess.Popen(["chromedriver", "--port=0"], stdout=subprocess.PIPE,
+        self._driver = subprocess.Popen(["chromedriver", f"--port={port}"], stdout=subprocess.PIPE,
                                         stderr=subprocess.DEVNULL, text=True)
         try:
             self._start()
@@ -51,12 +52,13 @@ class Browser:
             arguments.append("--no-sandbox")  # Chromium refuses to run as root with it
         options = {"binary": shutil.which("chromium"), "args": arguments}
         session = self._post("", {"capabilities": {"alwaysMatch": {
+            "timeouts": {"script": WAIT * 1000, "pageLoad": WAIT * 1000},
             "goog:chromeOptions": options, "goog:loggingPrefs": {"browser": "ALL"}}}})
         self._url += "/" + session["sessionId"]
 
     def _end_driver(self):
         self._driver.terminate()
-        self._driver.wait(20)
+        self._driver.wait(WAIT)
         self._driver.stdout.close()
         shutil.rmtree(self._profile, ignore_errors=True)
 
@@ -70,7 +72,7 @@ class Browser:
         request = urllib.request.Request(self._url + path, body, method=method,
                                          headers={"Content-Type": "application/json"})
         try:
-            with urllib.request.urlopen(request, timeout=60) as answer:
+            with urllib.request.urlopen(request, timeout=WAIT) as answer:
                 return json.load(answer)["value"]
         except urllib.error.HTTPError as error:
             raise AssertionError(json.load(error)["value"]["message"]) from None

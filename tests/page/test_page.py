@@ -7,7 +7,8 @@
 #    WEB          process of stint-web
 #    BROKER       process of the broker
 #    FIXED        a file that makes the worker of the group "mail" succeed, when it exists
-#    AXE          a file with axe-core, which checks the accessibility     (optional)
+#    AXE          a file with axe-core, which checks the accessibility
+#    DRIVER_PORT  a free port for chromedriver
 #    PICTURES     a folder for pictures of all views                       (optional)
 import asyncio
 import json
@@ -22,23 +23,29 @@ import time
 import unittest
 
 import stint
-from browser import Browser, until
+from browser import WAIT, Browser, until
 
 PAGE = os.environ["PAGE"]
-AXE = pathlib.Path(os.environ["AXE"]).read_text() if os.environ.get("AXE") else ""
+AXE = pathlib.Path(os.environ["AXE"]).read_text()
 PICTURES = os.environ.get("PICTURES")
 EVIL = ("<img src=x onerror='hacked=1'><script>hacked=2</script>"
         " \u202etxt.exe \U0001f469\u200d\U0001f4bb")
 NO_DIALOG = "return !document.querySelector('dialog')"
 FAULTS = """axe.run({ resultTypes: ["violations"], selectors: false, preload: false })
     .then(({ violations }) => violations.map(({ id, nodes }) => [id, nodes[0].html]))"""
+#  Suspends the drawing of new figures. Its value is a function that resumes it.
+FREEZE = """((kept) => {
+    draw = frame = () => {};
+    return () => { [draw, frame] = kept; };
+})([draw, frame])"""
 VIEWS = ["", "groups", "workers", "batches", "schedules", "locks", "cluster", "nothing/like/this",
          "lock/deploy", "search?find=e", "events", "events?group=mail"]
 
 
 def command(*words):
     """Runs stint, and returns the lines of its JSON output."""
-    done = subprocess.run(["stint", "--json", *map(str, words)], check=True, stdout=subprocess.PIPE)
+    done = subprocess.run(["stint", "--json", "--timeout", f"{WAIT}s", *map(str, words)],
+                          check=True, stdout=subprocess.PIPE)
     return [json.loads(line) for line in done.stdout.splitlines()]
 
 
@@ -48,7 +55,7 @@ def group(name):
 
 def setUpModule():
     """Starts one browser for all tests, which takes seconds."""
-    Page.browser = Scale.browser = Browser()
+    Page.browser = Scale.browser = Browser(os.environ["DRIVER_PORT"])
     unittest.addModuleCleanup(Page.browser.close)
 
 
@@ -74,11 +81,24 @@ class Page(unittest.TestCase):
             return [...document.querySelectorAll(arguments[0])]
                 .some((node) => node.textContent.includes(arguments[1]))""", place, text)
 
+    def click_found(self, what, script, *arguments):
+        """Clicks the element that a script finds. New figures must not move it before the click."""
+        self.browser.click(self.browser.wait(what, f"""
+            const found = (() => {{ {script} }})();
+            if (found) addEventListener("click", {FREEZE}, {{ capture: true, once: true }});
+            return found""", *arguments))
+
+    def enter(self, *keys):
+        """Types into a dialog when it is open, and submits it."""
+        self.sees("dialog[open]", "")
+        self.browser.press(*keys, "Enter")
+        self.browser.wait("the dialog is closed", NO_DIALOG)
+
     def click(self, place, text):
         """Clicks an element that has exactly this text, as a mouse does."""
-        self.browser.click(self.browser.wait(f"{place} {text!r}", """
+        self.click_found(f"{place} {text!r}", """
             return [...document.querySelectorAll(arguments[0])]
-                .find((node) => node.textContent === arguments[1])""", place, text))
+                .find((node) => node.textContent === arguments[1])""", place, text)
 
     def fail_in_mail(self, *payloads):
         """Pushes tasks to the group "mail", whose first attempt is the last, and returns them."""
@@ -92,16 +112,15 @@ class Page(unittest.TestCase):
         pathlib.Path(os.environ["FIXED"]).unlink(missing_ok=True)
         tasks = self.fail_in_mail("row 1", "row 2")  # have the same reason
         self.visit()
-        self.sees(".alert", "refused: row #")
+        self.sees(".alert.failing", "refused: row #")
         pathlib.Path(os.environ["FIXED"]).touch()
-        self.click(".alert.failing button", "Try again")
-        self.sees("dialog", 'Run 2 tasks of "mail" again?')
-        self.click("dialog button", "Try again")
+        self.press_in_alert('2 tasks of "mail"', "Try again", 'Run 2 tasks of "mail" again?')
         self.sees("#notice", "2 tasks will run again.")
         until("they succeed", lambda: all(command("show", task)[0]["state"] == "done"
                                           for task in tasks))
         self.assertEqual([command("show", task)[0]["failures"] for task in tasks], [0, 0])
-        self.browser.wait("the alert is gone", "return !document.querySelector('.alert.failing')")
+        self.browser.wait("the alert is gone", """return ![...document.querySelectorAll(
+            ".alert.failing")].some((alert) => alert.textContent.includes("mail"))""")
 
     def test_only_tasks_with_one_reason_are_deleted(self):
         pathlib.Path(os.environ["FIXED"]).unlink(missing_ok=True)
@@ -205,7 +224,7 @@ class Page(unittest.TestCase):
         command("push", "report", "x")
         self.visit("group/report")
         self.click("button", "Pause")
-        self.browser.press(*"moving disks", "Enter")
+        self.enter(*"moving disks")
         self.sees("main", "moving disks")
         self.assertEqual([group("report")[name] for name in ("paused", "paused_reason")],
                          [1, "moving disks"])
@@ -237,7 +256,7 @@ class Page(unittest.TestCase):
             self.assertEqual(group("limited")["rate_hourly"], 300)
             self.click("[aria-label='Change rate']", "Change")
             self.sees("dialog", "Change rate of group limited?")
-            self.browser.press(*value, "Enter")
+            self.enter(*value)
             self.sees("#notice", answer)
         self.assertEqual(group("limited")["rate_hourly"], 360000)
         self.sees("td", "100/s")
@@ -258,7 +277,7 @@ class Page(unittest.TestCase):
         self.click("dialog button", "Break lock")
         self.sees("#notice", "The lock crane is broken.")
         self.sees("table[aria-label=Holders]", f"/{waiter.pid}")
-        self.assertNotEqual(holder.wait(60), 0)
+        self.assertNotEqual(holder.wait(WAIT), 0)
         self.browser.run("late.click()")  # a second person, who still sees the first holder
         self.click("dialog button", "Break lock")
         self.sees("#notice", "Not done: ")
@@ -267,12 +286,12 @@ class Page(unittest.TestCase):
         self.browser.run("""alertButton({ action: "break", label: "break", question: "break?" }, {
             kind: "lock", subject: "crane", number_text: answers.lock.lock.token_text }).click()""")
         self.click("dialog button", "Break")
-        self.assertNotEqual(waiter.wait(60), 0)
+        self.assertNotEqual(waiter.wait(WAIT), 0)
 
     def test_a_test_task_is_pushed_by_a_local_user_only(self):
         self.visit("group/report")
         self.click("main button", "Test task")
-        self.browser.press(*"ping 7", "Enter")
+        self.enter(*"ping 7")
         self.sees("pre[aria-label=Result]", "ping 7")
         self.visit("group/report")
         self.browser.run("visitor = { user: '' }; draw(true)")
@@ -282,7 +301,7 @@ class Page(unittest.TestCase):
     def test_a_search_finds_names_and_texts_of_tasks(self):
         pathlib.Path(os.environ["FIXED"]).unlink(missing_ok=True)
         self.fail_in_mail("\u00e4" * 400 + " invoice 77123 " + "\u00e4" * 400)
-        with stint.Client() as client:
+        with stint.Client(timeout=WAIT) as client:
             self.addCleanup(command, "cancel", client.push("later", "x" * 200000))
         task = command("push", "later", "x", "--delay", "1h", "--meta", "shop=north")[0]["task"]
         self.addCleanup(command, "cancel", task)
@@ -326,11 +345,11 @@ class Page(unittest.TestCase):
 
     def press_in_alert(self, text, label, question):
         """Presses a button of the first alert with a text, and confirms its question."""
-        self.browser.click(self.browser.wait(f"{label} of {text}", """
+        self.click_found(f"{label} of {text}", """
             const alert = [...document.querySelectorAll(arguments[0])]
                 .find((node) => node.querySelector(".text").textContent.includes(arguments[1]));
             return [...alert?.children[1].children ?? []]
-                .find((node) => node.textContent === arguments[2])""", ".alert", text, label))
+                .find((node) => node.textContent === arguments[2])""", ".alert", text, label)
         if question:
             self.sees("dialog", question)
             self.click("dialog button", label)
@@ -348,9 +367,9 @@ class Page(unittest.TestCase):
             .map((line) => [...line.children[1].children].map((one) => one.textContent))"""),
                          [["Show the input", "Delete", "Try again after a fix", "I am on it"]])
         self.check_view("parts")
-        self.browser.click(self.browser.run("""
+        self.click_found("the button of one reason", """
             return [...document.querySelectorAll("details .alert")]
-            .find((part) => part.textContent.includes("not red")).querySelector("button")"""))
+            .find((part) => part.textContent.includes("not red"))?.querySelector("button")""")
         self.sees("dialog", 'Delete 1 task of "photos" for good?')
         self.click("dialog button", "Delete")
         self.sees("#notice", "1 task deleted.")
@@ -417,11 +436,12 @@ class Page(unittest.TestCase):
         self.go("events?group=bridge")
         for left in 1, 0:
             self.click("li button", "Remove")
-            self.browser.wait("it is removed", "return answers.marks.marks.filter("
-                              "({ by }) => by === 'Ann').length === arguments[0]", left)
+            self.browser.wait("it is removed", """return [...document.querySelectorAll("li.gate")]
+                .filter((mark) => mark.textContent.includes("by Ann")).length === arguments[0]""",
+                              left)
 
     def test_a_lost_worker_stays_listed_and_is_an_event(self):
-        worker = self.start("stint-worker", "mine", "--name", "<b>pit", "--exec", "exec sleep 30")
+        worker = self.start("stint-worker", "mine", "--name", "<b>pit", "--exec", "exec sleep 1h")
         task = command("push", "mine", "x")[0]["task"]
         self.addCleanup(command, "cancel", task)
         until("it runs", lambda: command("show", task)[0]["state"] == "running")
@@ -444,7 +464,8 @@ class Page(unittest.TestCase):
             "return happened({ timeline: {} }, { query: {} })[0].textContent"))
 
     def test_a_worker_is_drained(self):
-        [worker] = [row for row in command("worker") if "drained" in row["groups"]]
+        [worker] = until("the worker is there", lambda: [
+            row for row in command("worker") if "drained" in row["groups"]])
         self.visit("worker/" + worker["worker_text"])
         self.click("main button", "Drain")
         self.click("dialog button", "Back")
@@ -531,22 +552,22 @@ class Page(unittest.TestCase):
         self.click("main button", "Send message")
         self.check_view("steps-dialog")
         self.browser.run("window.second = sendButton(arguments[0], answers.task.gates[0])", task)
-        self.browser.press(*"yes", "Enter")
+        self.enter(*"yes")
         self.sees("#notice", "has got the message")
         self.sees("td", "23 h left")
         #  A second person answers the first wait, and not the next one
         self.browser.run("second.click()")
-        self.browser.press(*"too", "Enter")
+        self.enter(*"too")
         self.sees("#notice", "Nothing had to be changed.")
         self.click("main button", "Send message")
-        self.browser.press(*"-no", "Enter")
+        self.enter(*"-no")
         self.ends_with(task, "yes-no")
 
     def test_steps_of_children_link_to_their_batch_and_a_wait_is_ended(self):
         task = self.run_program("stint step nap --delay 1d; seq 3 | stint step all --map nobody",
                                 "delayed")
         self.click("main button", "End the wait")
-        self.browser.press("Enter")
+        self.enter()
         self.sees("#notice", "The result is recorded.")
         self.sees("dd", "3 of 3 tasks of batch")
         self.check_view("steps-children")
@@ -557,13 +578,13 @@ class Page(unittest.TestCase):
         task = self.run_program("""
             for name in a b c; do stint step $name -- printf $name$STINT_ATTEMPT; done
             stint step d -- false""", "dead")
-        self.browser.click(self.browser.run(
-            "return document.querySelectorAll('table[aria-label=Steps] button')[1]"))
+        self.click_found("the button of step b",
+                         "return document.querySelectorAll('table[aria-label=Steps] button')[1]")
         self.sees("dialog", 'Try again from step "b"?')
         self.click("dialog button", "Try again")
         self.sees("td", "c2")
         self.click("main button", "Give a step its result")
-        self.browser.press("d", "Tab", *"given", "Enter")
+        self.enter("d", "Tab", *"given")
         self.ends_with(task, "a1b2c2given")
 
     def test_steps_with_an_unknown_outcome_are_decided(self):
@@ -572,7 +593,7 @@ class Page(unittest.TestCase):
         self.sees("td", "begun, without a result")
         self.check_view("steps-unknown")
         self.click("main button", "It has happened")
-        self.browser.press(*"paid", "Enter")
+        self.enter(*"paid")
         self.ends_with(task, "paid")
         task = self.run_program(program, "dead")
         self.click("main button", "It has not")
@@ -592,7 +613,7 @@ class Page(unittest.TestCase):
     def test_steps_come_in_pages(self):
         task = command("push", "nobody", "x", "--delay", "1h")[0]["task"]
         self.addCleanup(command, "cancel", task)
-        with stint.Client() as client:
+        with stint.Client(timeout=WAIT) as client:
             for at in range(1, 251):
                 client.send(task, f"note-{at}", "x")
         self.visit(f"task/{task}")
@@ -653,11 +674,12 @@ class Page(unittest.TestCase):
             self.sees("[role=status]", "The figures are not renewed")
         finally:
             os.kill(int(os.environ["WEB"]), signal.SIGCONT)
-        self.sees("[role=status]", "The figures are renewed again")
-        self.browser.run("take({ ...seen, unseen_count: 99 })")  # further news must not replace it
-        self.assertIn("The figures are renewed again", self.browser.run(
-            "return [...document.querySelectorAll('[role=status]')].map((one) => one.textContent)"))
-        self.assertTrue(self.browser.run("return document.querySelector('#stale').hidden"))
+        self.assertEqual(self.browser.wait("the figures are renewed", """
+            const says = () => [...document.querySelectorAll("[role=status]")]
+                .some((one) => one.textContent === "The figures are renewed again");
+            if (!says()) return null;
+            take({ ...seen, unseen_count: 99 });  // further news must not replace it
+            return [says(), document.querySelector("#stale").hidden]"""), [True, True])
 
     def test_figures_are_renewed_without_the_event_stream(self):
         self.browser.command("Network.enable")
@@ -711,8 +733,8 @@ class Page(unittest.TestCase):
             self.browser.look(width, scheme)
             self.assertLessEqual(
                 self.browser.run("return document.documentElement.scrollWidth"), width)
-            if AXE:
-                self.assertEqual(self.browser.resolve(FAULTS), [])
+            self.assertEqual(self.browser.resolve(
+                f"((thaw) => {FAULTS}.finally(thaw))({FREEZE})"), [])
             self.assertEqual(self.browser.log(), [])
             if PICTURES:
                 self.browser.picture(f"{PICTURES}/{name}-{width}-{scheme}.png")
@@ -727,7 +749,7 @@ class Page(unittest.TestCase):
     def test_all_views_fit_and_are_accessible(self):
         pathlib.Path(os.environ["FIXED"]).unlink(missing_ok=True)
         [dead] = self.fail_in_mail("x")
-        worker = command("worker")[0]["worker_text"]
+        [worker] = [row["worker_text"] for row in command("worker") if "report" in row["groups"]]
         batch = command("batch")[0]["batch"]
         views = VIEWS + [f"task/{dead}", "group/mail", "tasks?group=mail&state=dead",
                          f"worker/{worker}", f"batch/{batch}"]
@@ -746,7 +768,7 @@ class Scale(unittest.TestCase):
 
     def test_the_first_view_with_ten_thousand_groups(self):
         async def push():
-            async with stint.AsyncClient() as client:
+            async with stint.AsyncClient(timeout=WAIT) as client:
                 await asyncio.gather(*(client.push(f"tenant{at:05}", "x") for at in range(10000)))
 
         asyncio.run(push())
