@@ -8,9 +8,9 @@
 //  tasks have no result yet. Results of tasks that an earlier process has pushed into the
 //  batch are collected, too. The history is written to the directory HISTORIES. While
 //  HISTORIES contains a file named .stop, the client pushes no further tasks. Exits with
-//  0 when all tasks of the batch have ended, and with 3 if nothing was received for a
-//  minute. If PAUSE is given, the client acknowledges one result in 16 only after PAUSE
-//  milliseconds.
+//  0 when all tasks of the batch have ended, and with 3 if nothing was received for
+//  $TEST_TIMEOUT. If PAUSE is given, the client acknowledges one result in 16 only after
+//  PAUSE milliseconds.
 
 #include "crash.h"
 #include "history.h"
@@ -20,7 +20,7 @@
 
 #define CHUNK 32         //  Tasks pushed between two checks for results
 #define TIMEOUT_MS 2000  //  Timeout of each call
-#define PATIENCE_NS (INT64_C (60) * 1000000000)  //  Longest time without a message
+#define PATIENCE_NS (patience_ms () * INT64_C (1000000))  //  Longest time without a message
 
 typedef struct {
     stint_client_t *client;  //  Connection to the broker
@@ -197,7 +197,7 @@ main (int argc, char **argv)
     bool good = s_run (&self);
     printf ("pushed %llu accepted %llu taken %llu%s\n", (unsigned long long) self.pushed,
             (unsigned long long) self.accepted, (unsigned long long) self.taken,
-            good ? "" : ": nothing has come for a minute");
+            good ? "" : ": nothing has come for $TEST_TIMEOUT");
     if (!good)
         fprintf (stderr, "crash: %s\n", stint_client_error (self.client));
     stint_batch_close (&self.batch);

@@ -31,7 +31,7 @@
 #define S_TASKS 24
 #define S_CHUNK 8
 #define S_CHILDREN 12  //  Parallel runs; each waits most of the time
-#define S_PATIENCE_NS (INT64_C (30) * 1000000000)  //  Time limit of one run
+#define S_PATIENCE_NS (patience_ms () * INT64_C (1000000))  //  Time limit of one run
 #define S_ARRAY(a) (sizeof (a) / sizeof *(a))
 
 #define S_WRITES "write,pwrite,writev,pwritev"

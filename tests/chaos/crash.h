@@ -8,6 +8,7 @@
 #ifndef TESTS_CRASH_H
 #define TESTS_CRASH_H
 
+#include "patience.h"
 #include "stint.h"
 
 #include <stdarg.h>

@@ -9,7 +9,7 @@
 //  line, which is updated: the numbers of tasks pushed and accepted, and of results. A
 //  crash_end_t is appended to ENDS for each result. Exits with 0 if each task has exactly
 //  one correct result, else with 1 and an error message. Gives up if nothing was received
-//  for a minute.
+//  for $TEST_TIMEOUT.
 
 #include "crash.h"
 #include "stint_client_key.h"
@@ -19,10 +19,9 @@
 #include <time.h>
 #include <unistd.h>
 
-#define CHUNK 64           //  Tasks pushed between two checks for results
-#define PATIENCE_MS 60000  //  Longest time without a result
-#define FLUSH_MS 1000      //  Longest wait for acceptance without a check for results
-#define AHEAD 65536        //  Additional entries in seen and numbers
+#define CHUNK 64       //  Tasks pushed between two checks for results
+#define FLUSH_MS 1000  //  Longest wait for acceptance without a check for results
+#define AHEAD 65536    //  Additional entries in seen and numbers
 
 typedef struct {
     stint_client_t *client;  //  Connection to the broker
@@ -171,8 +170,8 @@ s_pull (s_client_t *self)
         && status != STINT_ERR_TIMEOUT && status != STINT_ERR_UNREACHABLE)
         crash_fail ("next: %s: %s", stint_strerror (status),
                     stint_client_error (self->client));
-    if (now - self->heard_at > PATIENCE_MS)
-        crash_fail ("no result for a minute: %llu of %llu tasks have theirs, %s: %s",
+    if (now - self->heard_at > patience_ms ())
+        crash_fail ("no result for $TEST_TIMEOUT: %llu of %llu tasks have theirs, %s: %s",
                     (unsigned long long) self->taken, (unsigned long long) self->pushed,
                     stint_strerror (status), stint_client_error (self->client));
     if (now - self->told_at >= 5)
@@ -193,7 +192,7 @@ s_flush (s_client_t *self)
             crash_fail ("flush: %s", stint_client_error (self->client));
         s_pull (self);
     }
-    stint_client_set_timeout (self->client, PATIENCE_MS);
+    stint_client_set_timeout (self->client, patience_ms ());
 }
 
 static void
@@ -208,7 +207,7 @@ s_open (s_client_t *self, char **argv)
     self->client = stint_client_new (argv [1]);
     if (stint_client_set_key (self->client, getenv ("STINT_KEY_FILE")) != STINT_OK)
         crash_fail ("key: %s", stint_client_error (self->client));
-    stint_client_set_timeout (self->client, PATIENCE_MS);
+    stint_client_set_timeout (self->client, patience_ms ());
     self->batch = stint_batch_open (self->client, argv [2], NULL);
     if (!self->batch)
         crash_fail ("batch: %s", stint_client_error (self->client));

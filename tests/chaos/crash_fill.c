@@ -59,7 +59,7 @@ main (int argc, char **argv)
     if (size < 16 || size > CRASH_PAYLOAD_MAX)
         crash_fail ("a payload has 16 to %d bytes", CRASH_PAYLOAD_MAX);
     stint_client_t *client = stint_client_new (argv [1]);
-    stint_client_set_timeout (client, 60000);
+    stint_client_set_timeout (client, patience_ms ());
     if (groups)
         s_push_to_many (client, argv [2], tasks, size, groups);
     else

@@ -17,8 +17,6 @@
 #include "stint_client_sets.h"
 #include "stint_client_tasks.h"
 
-#define PATIENCE_MS 60000
-
 //  A task of the test.
 
 typedef struct {
@@ -223,7 +221,7 @@ main (int argc, char **argv)
     s_judge_t self = {.tasks = crash_number (argv [3]), .seed = crash_number (argv [4])};
     self.list = calloc (self.tasks + PLAN_FOLLOWERS, sizeof *self.list);
     stint_client_t *client = stint_client_new (argv [1]);
-    stint_client_set_timeout (client, PATIENCE_MS);
+    stint_client_set_timeout (client, patience_ms ());
     if (!self.list)
         crash_fail ("no memory for so many tasks");
     s_read_batch (&self, client, crash_number (argv [2]));

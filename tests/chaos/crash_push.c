@@ -23,7 +23,7 @@ main (int argc, char **argv)
     if (file < 0)
         crash_fail ("cannot open %s", argv [4]);
     stint_client_t *client = stint_client_new (argv [1]);
-    stint_client_set_timeout (client, 60000);
+    stint_client_set_timeout (client, patience_ms ());
     for (uint64_t index = 0; index < tasks; index++) {
         char text [32];
         uint64_t id;

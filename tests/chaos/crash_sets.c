@@ -11,8 +11,6 @@
 #include "crash_plan.h"
 #include "stint_client_sets.h"
 
-#define PATIENCE_MS 60000  //  Time limit of one call
-
 static void
 s_check (const stint_client_t *client, const char *what, stint_status_t status)
 {
@@ -49,7 +47,7 @@ main (int argc, char **argv)
     uint64_t tasks = crash_number (argv [4]);
     uint64_t seed = crash_number (argv [5]);
     stint_client_t *client = stint_client_new (argv [1]);
-    stint_client_set_timeout (client, PATIENCE_MS);
+    stint_client_set_timeout (client, patience_ms ());
     stint_batch_t *batch = stint_batch_open (client, argv [2], argv [3]);
     if (batch)
         stint_batch_leave_results (batch);

@@ -8,6 +8,7 @@
 #ifndef TESTS_SOAK_H
 #define TESTS_SOAK_H
 
+#include "patience.h"
 #include "stint_wire.h"
 #include "zmtp.h"
 

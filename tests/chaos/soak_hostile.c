@@ -74,7 +74,7 @@ s_open (s_hostile_t *self)
     while (!self->wire.ready) {
         struct pollfd item = {self->wire.file, POLLIN, 0};
         s_write (self, 1000);
-        if (poll (&item, 1, 10000) <= 0 || zmtp_read (&self->wire) != 0)
+        if (poll (&item, 1, patience_ms ()) <= 0 || zmtp_read (&self->wire) != 0)
             soak_fail ("the broker does not shake hands");
         soak_hear (&self->wire, &message);
     }

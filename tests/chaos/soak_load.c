@@ -18,11 +18,11 @@
 #include <inttypes.h>
 #include <poll.h>
 
-#define PRODUCERS 4           //  Number of connections that push
-#define PUSH_MAX 32           //  Most tasks of a push
-#define ACK_US 5000           //  Time between two acknowledgements
-#define BEAT_US 500000        //  Time between two heartbeats of the collector
-#define PATIENCE_US 30000000  //  Longest wait for a message
+#define PRODUCERS 4     //  Number of connections that push
+#define PUSH_MAX 32     //  Most tasks of a push
+#define ACK_US 5000     //  Time between two acknowledgements
+#define BEAT_US 500000  //  Time between two heartbeats of the collector
+#define PATIENCE_US (patience_ms () * INT64_C (1000))  //  Longest wait for a message
 
 enum {
     TASK_PUSHED = 1,
@@ -213,7 +213,7 @@ s_turn (s_load_t *self)
     for (size_t index = 0; index < PRODUCERS; index++)
         s_hear_answers (self, &self->producers [index]);
     if (self->now - self->heard_at > PATIENCE_US)
-        soak_fail ("nothing was heard for half a minute");
+        soak_fail ("nothing was heard for $TEST_TIMEOUT");
 }
 
 //  Pushes tasks until the given time, at the given rate per second, or, if `rate` is 0,
@@ -254,7 +254,7 @@ s_phase (s_load_t *self, uint64_t window, double rate, int64_t seconds)
 static void
 s_drain (s_load_t *self)
 {
-    int64_t until = self->now + 4 * PATIENCE_US;
+    int64_t until = self->now + PATIENCE_US;
     for (;;) {
         bool waits = self->done < self->accepted;
         for (size_t index = 0; index < PRODUCERS; index++)

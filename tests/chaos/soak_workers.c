@@ -21,13 +21,12 @@
 #include <sys/epoll.h>
 #include <sys/resource.h>
 
-#define EVENTS 512         //  Most events from the kernel at once
-#define CONNECTS 500       //  Most new connections in a turn
-#define STALL_US 300000    //  A turn that is later than this was delayed by the machine
-#define TURN_MS 10         //  Time between two checks of heartbeats
-#define PERIOD_US 20000    //  Time between two tasks of the client
-#define TELL_US 100000     //  Time between two updates of the progress
-#define PATIENCE_MS 60000  //  Longest time until a task ends
+#define EVENTS 512       //  Most events from the kernel at once
+#define CONNECTS 500     //  Most new connections in a turn
+#define STALL_US 300000  //  A turn that is later than this was delayed by the machine
+#define TURN_MS 10       //  Time between two checks of heartbeats
+#define PERIOD_US 20000  //  Time between two tasks of the client
+#define TELL_US 100000   //  Time between two updates of the progress
 
 typedef struct {
     zmtp_t wire;         //  Connection to the broker
@@ -279,7 +278,7 @@ static void
 s_ask (s_crowd_t *self, int64_t *next)
 {
     s_peer_t *client = s_client (self);
-    if (self->pushed_at && self->now - self->pushed_at > PATIENCE_MS * 1000)
+    if (self->pushed_at && self->now - self->pushed_at > patience_ms () * INT64_C (1000))
         soak_fail ("task %" PRIu64 " is lost", self->task);
     if (self->pushed_at || self->now < *next || !client->wire.ready)
         return;
