@@ -1,16 +1,19 @@
 //  A client of tests/e2e/e2e_languages.sh for Node: runs random tasks, and checks their ends.
 //  SPDX-License-Identifier: MPL-2.0
 //
-//  usage: any_client.mjs SEED SECONDS GROUP...
+//  usage: any_client.mjs SEED CALLS GROUP...
 
+import { appendFileSync, statSync } from "node:fs";
+import { setTimeout as pass } from "node:timers/promises";
 import process from "node:process";
 
-const [seed, seconds, ...groups] = process.argv.slice(2);
+const [seed, calls, ...groups] = process.argv.slice(2);
 
 //  How often each kind of task is pushed: see any_worker.py
 const KINDS = { plain: 40, slow: 5, once: 8, later: 5, busy: 1, large: 2, raise: 3, refuse: 3, number: 3 };
 const FAIL = new Set(["raise", "refuse", "number"]);
-const TERMS = { attempts: 3, backoff: 10, backoffMax: 50, timeout: "2m" };
+const TIMEOUT = `${process.env.TEST_TIMEOUT}s`;
+const TERMS = { attempts: 3, backoff: 10, backoffMax: 50, timeout: TIMEOUT };
 
 let state = Number(seed);
 let last = 0;
@@ -44,7 +47,7 @@ function judge(body, result) {
 async function single(client, Failed, group) {
     const body = payload();
     const task = await client.push(group, body, TERMS);
-    const result = await client.wait(task, { timeout: "2m" }).catch((error) => {
+    const result = await client.wait(task, { timeout: TIMEOUT }).catch((error) => {
         if (!(error instanceof Failed)) throw error;
         return error.results[0];
     });
@@ -75,12 +78,21 @@ async function unfit(client, Failed, group) {
     }
 }
 
+//  Counts one unit of work at the gate of kills.sh, and waits while the count is above the limit.
+async function passGate() {
+    const gate = process.env.KILLS_GATE;
+    const size = (name) => (statSync(`${gate}/${name}`, { throwIfNoEntry: false }) || { size: Infinity }).size;
+    appendFileSync(`${gate}/count`, ".");
+    while (size("count") > size("limit")) await pass(10);
+}
+
 async function play() {
     const { Client, Failed } = await import(process.env.STINT_MODULE);
-    const client = new Client();
-    const until = Date.now() + Number(seconds) * 1000;
-    while (Date.now() < until)
-        await [single, several, several, unfit][chance(4)](client, Failed, groups[chance(groups.length)]);
+    const client = new Client(undefined, { timeout: TIMEOUT });
+    for (let call = 0; call < Number(calls); call++) {
+        await passGate();
+        await [several, single, unfit, several][call % 4](client, Failed, groups[chance(groups.length)]);
+    }
     await client.close();
     console.log(`checked=${checked}`);
 }

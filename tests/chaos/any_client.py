@@ -1,20 +1,21 @@
 """A client of tests/e2e/e2e_languages.sh: runs random tasks, and checks how each one ends.
 
-usage: any_client.py SEED SECONDS GROUP...        SPDX-License-Identifier: MPL-2.0
+usage: any_client.py SEED CALLS GROUP...        SPDX-License-Identifier: MPL-2.0
 """
 
 import os
 import random
 import sys
-import time
 
 import stint
+from gate import pass_gate
 
 #  How often each kind of task is pushed, and whether it succeeds: see any_worker.py
 KINDS = {"plain": 40, "slow": 5, "once": 8, "later": 5, "busy": 1, "fork": 3, "large": 2,
          "raise": 3, "refuse": 3, "number": 3}
 FAIL = {"raise", "refuse", "number"}
-TERMS = {"attempts": 3, "backoff": 10, "backoff_max": 50, "timeout": 120}
+TIMEOUT = int(os.environ["TEST_TIMEOUT"])
+TERMS = {"attempts": 3, "backoff": 10, "backoff_max": 50, "timeout": TIMEOUT}
 
 
 class Mistake(Exception):
@@ -24,7 +25,7 @@ class Mistake(Exception):
 class Player:
     def __init__(self, seed, groups):
         self.chance, self.groups, self.number = random.Random(seed), groups, 0
-        self.client, self.checked = stint.Client(), 0
+        self.client, self.checked = stint.Client(timeout=TIMEOUT), 0
 
     def payload(self):
         self.number += 1
@@ -49,7 +50,7 @@ class Player:
         payload = self.payload()
         task = self.client.push(group, payload, **TERMS)
         try:
-            result = self.client.wait(task, timeout=120)
+            result = self.client.wait(task, timeout=TIMEOUT)
         except stint.Failed as failed:
             result, = failed.results
         self.judge(payload, result)
@@ -96,13 +97,15 @@ class Player:
         if os.waitstatus_to_exitcode(os.waitpid(child, 0)[1]) != 0:
             raise Mistake("a child of fork can neither use the client nor is told why")
 
-    def play(self, until):
+    def play(self, calls):
         ways = [self.single, self.several, self.several, self.unfit, self.forked]
-        while time.monotonic() < until:
-            self.chance.choice(ways)(self.chance.choice(self.groups))
+        self.chance.shuffle(ways)
+        for call in range(calls):
+            pass_gate()
+            ways[call % len(ways)](self.chance.choice(self.groups))
 
 
 if __name__ == "__main__":
     player = Player(int(sys.argv[1]), sys.argv[3:])
-    player.play(time.monotonic() + float(sys.argv[2]))
+    player.play(int(sys.argv[2]))
     print(f"checked={player.checked}")

@@ -11,10 +11,13 @@
 #include "patience.h"
 #include "stint.h"
 
+#include <fcntl.h>
+#include <poll.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #define CRASH_FRAMED 66000  //  Size of a body that does not fit into a header
@@ -127,6 +130,28 @@ crash_number (const char *text)
     if (*text == 0 || *end)
         crash_fail ("'%s' is not a number", text);
     return number;
+}
+
+//  Counts one unit of work at the gate of kills.sh, if there is one, and waits while the
+//  count is above the limit.
+
+static inline void
+crash_pass_gate (void)
+{
+    const char *gate = getenv ("KILLS_GATE");
+    if (!gate)
+        return;
+    char path [256];
+    struct stat count, limit;
+    snprintf (path, sizeof path, "%s/count", gate);
+    int file = open (path, O_WRONLY | O_APPEND | O_CLOEXEC);
+    if (file < 0 || write (file, ".", 1) != 1)
+        crash_fail ("cannot append to %s", path);
+    snprintf (path, sizeof path, "%s/limit", gate);
+    while (fstat (file, &count) == 0 && stat (path, &limit) == 0
+           && count.st_size > limit.st_size)
+        poll (NULL, 0, 5);
+    close (file);
 }
 
 #endif

@@ -12,12 +12,14 @@
 //    held       token; time when it was received; last time when the broker accepted a
 //               write of the lock's value, which proves that the lock was held; in
 //               microseconds
+//    suspend    the next holder removes this file, and suspends itself before it writes
 
 #include "crash.h"
 #include "stint_client_lock.h"
 
 #include <fcntl.h>
 #include <inttypes.h>
+#include <signal.h>
 #include <sys/file.h>
 #include <time.h>
 
@@ -55,6 +57,7 @@ s_append (int file, const char *line)
 typedef struct {
     stint_client_t *client;
     int told, registered, refused, held;  //  Descriptors of the files
+    char suspend [256];                   //  Path of the file "suspend"
     uint64_t chance;
 } s_holder_t;
 
@@ -95,6 +98,8 @@ s_work (s_holder_t *self, stint_lock_t *lock)
     uint64_t token = lock->token;
     snprintf (line, sizeof line, LINE, token);
     s_append (self->told, line);
+    if (unlink (self->suspend) == 0)
+        raise (SIGSTOP);
     for (uint64_t steps = 1 + s_chance (self, 8); steps > 0; steps--) {
         s_register (self, token);
         stint_client_set_timeout (self->client, (int) s_chance (self, 8));
@@ -122,6 +127,7 @@ main (int argc, char **argv)
                        .refused = s_open (argv [3], "refused"),
                        .held = s_open (argv [3], "held"),
                        .chance = (uint64_t) getpid ()};
+    snprintf (self.suspend, sizeof self.suspend, "%s/suspend", argv [3]);
     stint_lock_t lock = {.name = argv [2], .delay_ms = DELAY_MS};
     for (;;) {
         stint_client_set_timeout (self.client, ANSWER_MS);

@@ -65,6 +65,7 @@ main (int argc, char **argv)
     for (uint64_t index = 0; index < tasks; index++) {
         plan_t plan = plan_of (seed, index);
         size_t size = crash_payload (seed, index, bytes);
+        crash_pass_gate ();
         s_set_terms (client, &plan);
         s_check (client, "push", stint_batch_push (batch, (stint_bytes_t){bytes, size}));
     }

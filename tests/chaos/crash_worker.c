@@ -86,6 +86,7 @@ s_do (s_worker_t *self, stint_attempt_t *attempt)
     crash_start_t start = {stint_attempt_id (attempt), stint_attempt_fence (attempt), 0};
     memcpy (&start.index, payload.data, sizeof start.index);
     s_tell (self, HISTORY_BEGAN, &start);
+    crash_pass_gate ();
     s_take_time (start.id, self->pause);
     size_t size = crash_result (payload, result);
     if (self->history) {

@@ -2,13 +2,14 @@
 
 SPDX-License-Identifier: MPL-2.0
 
-usage: steps_client.py SEED SECONDS
+usage: steps_client.py SEED TASKS
 
-Runs each program in shell and in Python, again and again until the file "enough" exists. Tasks
-that take a minute or have a thousand children are only for runs of several minutes. Ends when all
-tasks have succeeded. steps_judge.py explains the log.
+Runs each program in shell and in Python, in turn, and passes the gate of kills.sh after each task.
+Tasks that take a minute or have a thousand children are only for runs with thousands of tasks.
+Ends when all tasks have succeeded. steps_judge.py explains the log.
 """
 import asyncio
+import concurrent.futures
 import contextlib
 import fcntl
 import itertools
@@ -19,6 +20,7 @@ import sys
 import time
 
 import stint
+from gate import pass_gate
 from steps_judge import DAY, USES, read
 
 TOGETHER = 30  # tasks
@@ -39,7 +41,8 @@ class Task:
     async def command(self, verb, *words):
         """Runs a command of stint for this task, and returns whether it has succeeded."""
         process = await asyncio.create_subprocess_exec(
-            "stint", "-q", "--timeout", "300s", verb, str(self.number), *words)
+            "stint", "-q", "--timeout", os.environ["TEST_TIMEOUT"] + "s", verb, str(self.number),
+            *words)
         return await process.wait() == 0
 
     async def run(self, lines):
@@ -121,17 +124,17 @@ class Task:
 
 async def main():
     client, chance = stint.AsyncClient(timeout=None), random.Random(sys.argv[1])
-    long_until = time.time() + int(sys.argv[2]) - 120
-    kinds = enumerate(itertools.cycle(itertools.product(USES, ["shell", "python"])))
+    tasks = int(sys.argv[2])
+    kinds = zip(range(tasks), itertools.cycle(itertools.product(USES, ["shell", "python"])))
+    asyncio.get_running_loop().set_default_executor(concurrent.futures.ThreadPoolExecutor(TOGETHER))
 
     async def push_one_after_another():
         for serial, (use, group) in kinds:
-            if serial >= TOGETHER and os.path.exists("enough"):
-                return
-            long = time.time() < long_until and chance.randrange(20) == 0
+            long = serial < tasks - 2000 and chance.randrange(20) == 0
             name = f"{use}.{serial}" + ".minute" * (long and use == "monday")
             lines = 1000 if long and use == "pages" else chance.randint(1, 12)
             await Task(client, name, group).run(lines)
+            await asyncio.to_thread(pass_gate)
 
     await asyncio.gather(*(push_one_after_another() for _ in range(TOGETHER)))
 

@@ -5,7 +5,7 @@
 #    STINT_BIN    directory of the programs            (.build/release)
 #    SEED         repeats the tasks and the times of the kills
 #    TASKS        number of tasks of the batch         (20000)
-#    KILLS        minimum number of kills              (12)
+#    KILLS        kills, without those in a recovery   (12)
 #
 #  A third of the tasks depend on others, and a third belong to an order. Three tasks
 #  follow the batch: on success, in any case, and on failure. These three tasks are pushed
@@ -20,95 +20,44 @@
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_batch_kill crash_sets crash_order crash_worker
+. tests/chaos/kills.sh
 tasks=${TASKS:-20000}
-KILLS=${KILLS:-12}
-kills=0
+broker_options=(--heartbeat 250ms)
 
-start_broker ()
+launch_worker ()
 {
-    begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER" --heartbeat 250ms
-    broker=$last
+    begin_watched worker crash_worker "$STINT_BROKER" sets 64 "$home/history"
 }
 
-#  Kills the broker, and in a quarter of the cases kills it again while it recovers.
-kill_broker ()
+launch_pusher ()
 {
-    murder "$broker"
-    kills=$((kills + 1))
-    start_broker
-    chance 4
-    [ "$drawn" -eq 0 ] || return 0
-    chance 30
-    nap "$drawn"
-    murder "$broker"
-    kills=$((kills + 1))
-    start_broker
-}
-
-#  Succeeds when at least the given number of tasks of the batch are done.
-has_come_to ()
-{
-    local count
-    count=$(stint --timeout 5s --json batch show all 2> /dev/null | number 'done')
-    [ "${count:-0}" -ge "$1" ]
-}
-
-#  Prints the numbers of completed tasks at which the broker is killed.
-plan ()
-{
-    for ((at = 0; at < KILLS - KILLS / 3; at++)); do
-        chance "$tasks"
-        echo "$drawn"
-    done | sort -n
+    begin_watched pushed crash_sets "$STINT_BROKER" sets all "$tasks" "$seed"
 }
 
 echo "SEED=$seed"
 mkdir "$home/history"
-start_broker
-await 'the broker answers' answers
-begin worker crash_worker "$STINT_BROKER" sets 64 "$home/history"
-workers=("$last")
-begin worker crash_worker "$STINT_BROKER" sets 64 "$home/history"
-workers+=("$last")
-begin pushed crash_sets "$STINT_BROKER" sets all "$tasks" "$seed"
-pusher=$last
-for ((at = 0; at < KILLS / 3; at++)); do  #  Most tasks are pushed in this time
-    chance 600
-    nap "$drawn"
-    kill_broker
-done
-plan > "$home/plan"
-while read -r -u 3 threshold; do
-    await "$threshold tasks are done" has_come_to "$threshold"
-    chance 40
-    nap "$drawn"
-    kill_broker
-done 3< "$home/plan"
-await 'all tasks are done' has_come_to "$tasks"
-end "$pusher"
-[ "$code" -eq 0 ] || fail "$(tail -n 1 "$home/pushed.log")"
+close_gate $((2 * tasks))  # each task is pushed, and runs
+spawn broker worker.{0,1} pusher
+run_kills "${KILLS:-12}" restart_broker
+expect_success pusher
 mapfile -t followers < "$home/pushed.log"
-stint --timeout 60s -q wait "${followers[@]:0:2}" || fail 'what follows did not end well'
-stint --timeout 60s -q wait "${followers[2]}" 2> /dev/null && fail 'what follows a failure ran'
-for pid in "${workers[@]}"; do
-    kill -TERM "$pid"
-    end "$pid"
-    [ "$code" -eq 0 ] || fail "a worker ended with exit code $code"
-done
+await 'all tasks are done' says "\"done\":$tasks," stint --json batch show all
+patient_stint -q wait "${followers[@]:0:2}" || fail 'what follows did not end well'
+patient_stint -q wait "${followers[2]}" 2> /dev/null && fail 'what follows a failure ran'
+terminate worker.{0,1}
 
 #  The counters must match the tasks, also after another recovery
 for when in before after; do
-    stint --json batch show all > "$home/batch"
+    patient_stint --json batch show all > "$home/batch"
     for count in "\"pushed\":$tasks," "\"done\":$tasks," '"running":0,' '"dead":0,' \
         '"cancelled":0,' '"complete":1,'; do
         grep -qF "$count" "$home/batch" || fail "no $count $when a restart: $(cat "$home/batch")"
     done
     [ "$(status tasks)" -eq $((tasks + 3)) ] || fail "the broker has $(status tasks) tasks"
-    murder "$broker"
-    start_broker
+    restart broker
     await 'the broker is back' answers
 done
 line=$(crash_order "$STINT_BROKER" "$(number batch < "$home/batch")" "$tasks" "$seed" \
     "$home/history" "${followers[@]}" 2>&1) || fail "$line"
-echo "$tasks tasks that wait for each other, and what follows them, over $kills deaths of the" \
-    "broker: one result each, all in order ($line); SEED=$seed; $SECONDS s"
+echo "$tasks tasks that wait for each other, and what follows them, over ${deaths[broker]}" \
+    "deaths of the broker: one result each, all in order ($line); SEED=$seed; $SECONDS s"

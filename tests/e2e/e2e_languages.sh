@@ -2,7 +2,7 @@
 #  Runs random tasks of Python and Node clients on Python and Node workers, and kills workers
 #  and the broker meanwhile. SPDX-License-Identifier: MPL-2.0
 #
-#    SECONDS_EACH how long the clients push tasks                     (12)
+#    ROUNDS       each has 8 calls of each client, and 6 kills        (1)
 #    STINT_BIN    directory of the programs                           (.build/release)
 #    SEED         repeats the choices of an earlier run
 #
@@ -10,78 +10,53 @@
 #  interpreter, or forks. Each client checks that each of its tasks ends as it should, once.
 #
 #  Tier: clients
+#  Needs: nodejs python3-zmq python3-msgpack
 
 # tests/e2e/scene.sh assigns variables that are used here.
 # shellcheck disable=SC2154
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_languages
-seconds=${SECONDS_EACH:-12}
+. tests/chaos/kills.sh
+rounds=${ROUNDS:-1} kill_jitter_ms=300
+calls=$((8 * rounds))
 export PYTHONPATH=$PWD/client/python STINT_MODULE=$PWD/client/node/stint.mjs
 ways=(threads processes async node)
-workers=() clients=() kills=0 checked=0
-
-start_broker ()
-{
-    begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER" --heartbeat 250ms
-    broker=$last
-}
+clients=(python.{1,2} node.{1,2}) checked=0
+broker_options=(--heartbeat 250ms)
 
 #  Each way to run handlers has a group of its own.
-start_worker ()
+launch_worker ()
 {
     local way=${ways[$1]}
     if [ "$way" = node ]; then
-        begin worker node tests/chaos/any_worker.mjs node 8
+        begin_watched worker node tests/chaos/any_worker.mjs node 8
     else
-        begin worker "$PYTHON" tests/chaos/any_worker.py "$way" 8 "$way"
+        begin_watched worker "$PYTHON" tests/chaos/any_worker.py "$way" 8 "$way"
     fi
-    workers[$1]=$last
 }
 
-#  Kills the broker, or one of the workers; the next one starts at once.
-kill_one ()
+launch_python ()
 {
-    chance $((${#ways[@]} + 2))
-    if [ "$drawn" -lt ${#ways[@]} ]; then
-        murder "${workers[$drawn]}"
-        start_worker "$drawn"
-    else
-        murder "$broker"
-        start_broker
-    fi
-    kills=$((kills + 1))
+    begin_watched "client.python$1" "$PYTHON" tests/chaos/any_client.py "$seed$1" $calls "${ways[@]}"
 }
 
-#  Succeeds when all clients have ended.
-all_ended ()
+launch_node ()
 {
-    local client
-    for client in "${clients[@]}"; do has_ended "$client" || return 1; done
+    begin_watched "client.node$1" node tests/chaos/any_client.mjs "$seed$1" $calls "${ways[@]}"
 }
 
-start_broker
-for index in "${!ways[@]}"; do start_worker "$index"; done
-await 'the broker answers' answers
-for index in 1 2; do
-    begin "client.python$index" "$PYTHON" tests/chaos/any_client.py "$seed$index" "$seconds" "${ways[@]}"
-    clients+=("$last")
-    begin "client.node$index" node tests/chaos/any_client.mjs "$seed$index" "$seconds" "${ways[@]}"
-    clients+=("$last")
-done
-while [ $SECONDS -lt "$seconds" ]; do
-    chance 3000
-    nap $((1000 + drawn))
-    kill_one
-done
-await 'all clients end' all_ended
-for client in "${clients[@]}"; do
-    end "$client"
-    [ "$code" -eq 0 ] || fail "a client has found a mistake"
-done
+spawn broker worker.{0..3}
+await 'the workers are there' says '"workers":4,' stint --json status
+close_gate $((${#clients[@]} * calls))
+spawn "${clients[@]}"
+run_kills $((2 * rounds)) 'restart broker' "$rounds" 'restart worker.0' "$rounds" 'restart worker.1' \
+    "$rounds" 'restart worker.2' "$rounds" 'restart worker.3'
+expect_success "${clients[@]}"
 for log in "$home"/client.*.log; do
     count=$(sed -n 's/^checked=//p' "$log")
     [ "${count:-0}" -gt 0 ] || fail "$log has no result"
     checked=$((checked + count))
 done
-echo "$checked random tasks of Python and Node ended as they should, over $kills kills; SEED=$seed; $SECONDS s"
+echo "$checked random tasks of Python and Node ended as they should, over" \
+    "$((deaths[broker] + deaths[worker])) kills; SEED=$seed; $SECONDS s"

@@ -16,36 +16,32 @@
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_lock_kill crash_lock
-kills=${KILLS:-60}
+. tests/chaos/kills.sh
+kills=${KILLS:-60} kill_jitter_ms=150
 locks=(crane dock)
-holders=()                            # process numbers of the lock's holders
-declare -A stopped=()                 # time to resume a suspended holder, in microseconds, by pid
-broker='' murders=0 stops=0 deaths=0
+holders=(holder.{0..5})
+declare -A stopped=()                 # time to resume a suspended holder, in microseconds, by name
 
-#  A lease lasts 300 ms, and the place of a lost holder is kept for 100 ms.
-start_broker ()
-{
-    begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER" --heartbeat 100ms
-    broker=$last
-}
-
-start_holder ()
+launch_holder ()
 {
     local lock=${locks[$(($1 % ${#locks[@]}))]}
-    begin holder crash_lock "$STINT_BROKER" "$lock" "$home/$lock"
-    holders[$1]=$last
+    begin_watched holder crash_lock "$STINT_BROKER" "$lock" "$home/$lock"
 }
 
-#  Resumes the suspended processes whose waiting time is over, or all suspended processes
-#  if an argument is given.
-let_go_on ()
+#  Resumes the holders whose time is over, and suspends a random holder.
+suspend_holder ()
 {
-    local pid
-    for pid in "${!stopped[@]}"; do
-        [ -n "${1:-}" ] || [ "${EPOCHREALTIME/./}" -ge "${stopped[$pid]}" ] || continue
-        kill -CONT "$pid"
-        unset "stopped[$pid]"
+    local name now=${EPOCHREALTIME/./}
+    for name in "${!stopped[@]}"; do
+        [ "$now" -ge "${stopped[$name]}" ] || continue
+        kill -CONT "${pids[$name]}"
+        unset "stopped[$name]"
     done
+    chance ${#holders[@]}
+    name=holder.$drawn
+    kill -STOP "${pids[$name]}"
+    chance 400000
+    : "${stopped[$name]:=$((now + 450000 + drawn))}"
 }
 
 has_lines ()
@@ -53,26 +49,26 @@ has_lines ()
     [ -e "$1" ] && [ "$(wc -l < "$1")" -ge "$2" ]
 }
 
-hit ()
+#  Waits for ten more holders of each lock.
+await_holders ()
 {
-    chance ${#holders[@]}
-    local place=$drawn pid=${holders[$drawn]}
-    chance 16
-    if [ "$drawn" -eq 0 ]; then
-        murder "$broker"
-        start_broker
-        deaths=$((deaths + 1))
-    elif [ "$drawn" -lt 6 ]; then
-        murder "$pid"
-        unset "stopped[$pid]"
-        start_holder "$place"
-        murders=$((murders + 1))
-    elif [ -z "${stopped[$pid]:-}" ]; then
-        kill -STOP "$pid"
-        chance 400000
-        stopped[$pid]=$((${EPOCHREALTIME/./} + 450000 + drawn))
-        stops=$((stops + 1))
-    fi
+    local lock
+    for lock in "${locks[@]}"; do
+        touch "$home/$lock/held"
+        await "$lock is held" has_lines "$home/$lock/held" $(($(wc -l < "$home/$lock/held") + 10))
+    done
+}
+
+resume_holders ()
+{
+    local name
+    for name in "${holders[@]}"; do kill -CONT "${pids[$name]}"; done
+}
+
+is_refused_when_resumed ()
+{
+    resume_holders
+    [ -s "$home/crane/refused" ]
 }
 
 #  Checks by recorded times that the broker has confirmed the lock of each holder for the
@@ -92,31 +88,36 @@ count ()
     cat "$home"/*/"$1" | wc -l
 }
 
+#  The example of the documentation runs meanwhile, with a broker that is not killed. It needs its
+#  own session: the end of `stint lock` orphans the process group, and the kernel sends SIGHUP to
+#  such a group if it has a suspended process.
+start_broker 1 --liveness 4
+STINT_BROKER=$broker_endpoint begin paused setsid -w examples/lock/paused.sh
+pids[example]=$last
+
+#  A lease lasts 300 ms, and the place of a lost holder is kept for 100 ms.
+broker_options=(--heartbeat 100ms)
 mkdir "${locks[@]/#/$home/}"
-start_broker
-for place in 0 1 2 3 4 5; do start_holder $place; done
-for lock in "${locks[@]}"; do await "$lock is held" has_lines "$home/$lock/held" 10; done
-#  Continues until enough faults have occurred, and the register has refused a holder that
-#  had lost its lock.
-while [ $((murders + stops + deaths)) -lt "$kills" ] || [ "$(count refused)" -eq 0 ]; do
-    [ $((murders + stops + deaths)) -lt $((kills * 5)) ] || fail 'nobody ever comes too late'
-    hit
-    chance 150
-    nap "$drawn"
-    let_go_on
-done
-let_go_on all
-for lock in "${locks[@]}"; do
-    lines=$(wc -l < "$home/$lock/held")
-    await "$lock is held again" has_lines "$home/$lock/held" $((lines + 10))
-done
-for pid in "${holders[@]}"; do murder "$pid"; done
+spawn broker "${holders[@]}"
+await_holders
+
+#  One holder is certain to write after it has lost the lock.
+touch "$home/crane/suspend"
+await 'a holder suspends itself' test ! -e "$home/crane/suspend"
+await_holders
+await 'the register refuses a stale token' is_refused_when_resumed
+
+restarts=$((kills / 15)) murders=$((kills / 3))
+stops=$((kills - restarts - murders))
+run_kills $restarts 'restart broker' $murders "restart_any holder ${#holders[@]}" $stops suspend_holder
+resume_holders
+await_holders
+crash "${holders[@]}"
 for lock in "${locks[@]}"; do judge "$lock"; done
 
-#  The example of the documentation must work as described.
-examples/lock/paused.sh > "$home/paused" 2>&1 || fail 'paused.sh fails'
-grep -q '^cat > report: the report is old$' "$home/paused" || fail "no harm: $(cat "$home/paused")"
-grep -q 'save.sh report: the report is new$' "$home/paused" || fail "harm: $(cat "$home/paused")"
-echo "$((murders + stops + deaths)) kills: $murders holders and the broker $deaths times with SIGKILL," \
-    "$stops holders stopped beyond their lease; $(count told) tokens, each higher than the last," \
+expect_success example
+grep -q '^cat > report: the report is old$' "$home/paused.log" || fail "no harm: $(cat "$home/paused.log")"
+grep -q 'save.sh report: the report is new$' "$home/paused.log" || fail "harm: $(cat "$home/paused.log")"
+echo "$kills kills: $murders holders and the broker $restarts times with SIGKILL," \
+    "$stops SIGSTOPs of holders; $(count told) tokens, each higher than the last," \
     "$(count register) writes, $(count refused) stale ones refused, and the register never went back"

@@ -7,33 +7,34 @@
 #    SEED         repeats the choices of an earlier run
 #
 #  Tier: clients
+#  Needs: curl php-cli php-sqlite3
 
 # tests/e2e/scene.sh assigns variables that are used here.
 # shellcheck disable=SC2154
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_webapp
+. tests/chaos/kills.sh
 export XDG_CONFIG_HOME=$home WEBAPP_DATABASE=$home/outbox.sqlite
 export WEBAPP_SECRET_FILE=$home/stint/post-secret
 take_ports
 site=http://127.0.0.1:$port
 kills=${KILLS:-3}
 users=0 batches=()
-declare -A pids
 
-start ()
+launch_worker ()
 {
-    case $1 in
-        broker) begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER" ;;
-        worker) begin worker stint-worker mail --slots 4 --post "$site/jobs/mail" ;;
-        application) begin application php -S "127.0.0.1:$port" examples/webapp/index.php ;;
-    esac
-    pids[$1]=$last
+    start_worker mail --slots 4 --post "$site/jobs/mail"
+}
+
+launch_application ()
+{
+    begin_watched application php -S "127.0.0.1:$port" examples/webapp/index.php
 }
 
 visit ()
 {
-    curl -s --noproxy '*' --max-time 30 "$@"
+    curl -s --noproxy '*' --max-time "$TEST_TIMEOUT" "$@"
 }
 
 sign_up ()
@@ -54,50 +55,50 @@ has_results ()
         cmp -s - <(seq -f 'welcomed user-%.0f@example.com' $users)
 }
 
-for part in broker application worker; do start $part; done
+#  Pushes 101 jobs, and kills a part when some of them have run: kill_during_jobs PART
+kill_during_jobs ()
+{
+    local batch=$1-$users goal
+    await 'a user signs up' sign_up "visitor-$batch@example.com"
+    echo "$(cut -d ' ' -f 2 "$home/task") visitor-$batch@example.com" >> "$home/expected"
+    chance 40
+    goal=$(($(wc -l < "$home/expected") + drawn))
+    seq -f 'user-%.0f@example.com' $((users + 1)) $((users + 100)) > "$home/addresses"
+    patient_stint -q map mail --detach --batch "$batch" "$home/addresses" > /dev/null || fail 'push'
+    users=$((users + 100))
+    batches+=("$batch")
+    sed 's/^/- /' "$home/addresses" >> "$home/expected"
+    await 'jobs run' outbox_has "$goal"
+    restart "$1"
+}
+
+spawn broker application worker
 await 'the broker starts' answers
 await 'the worker starts' grep -qs 'signed with' "$home/worker.log"
 
 # A user signs up, a wrong address is final, and a stranger cannot run a job.
 await 'a user signs up' sign_up ann@example.com
 [ "$(cat "$home/task")" = 'task 1' ] || fail "sign up: $(cat "$home/task")"
-stint wait 1 > /dev/null || fail 'the job fails'
+patient_stint wait 1 > /dev/null || fail 'the job fails'
 [ "$(visit "$site/outbox")" = '1 ann@example.com' ] || fail "outbox: $(visit "$site/outbox")"
-says 'HTTP 422: not a mail address' stint push mail nobody --wait || fail "$(cat "$home/said")"
+says 'HTTP 422: not a mail address' patient_stint push mail nobody --wait || fail "$(cat "$home/said")"
 [ "$(visit -d eve@example.com "$site/jobs/mail")" = 'wrong signature' ] || fail 'no signature'
 echo "whsec_$(head -c 32 /dev/urandom | base64)" | install -m 600 /dev/stdin "$home/other"
-begin other stint-worker other --post "$site/jobs/mail" --post-secret-file "$home/other"
-says 'HTTP 401' stint push other eve@example.com --wait || fail "$(cat "$home/said")"
+start_worker other --post "$site/jobs/mail" --post-secret-file "$home/other"
+says 'HTTP 401' patient_stint push other eve@example.com --wait || fail "$(cat "$home/said")"
 murder "$last"
 echo '1 ann@example.com' > "$home/expected"
 
 # Each part is killed while jobs run. A failed attempt is repeated soon, and a task has an
 # attempt for each kill.
-stint -q group set mail backoff=50ms max_attempts=$((3 * kills + 1)) || fail 'group set'
-for ((round = 0; round < kills; round++)); do
-    for part in application worker broker; do
-        address=visitor-$round-$part@example.com
-        await 'a user signs up' sign_up "$address"
-        echo "$(cut -d ' ' -f 2 "$home/task") $address" >> "$home/expected"
-        chance 40
-        goal=$(($(wc -l < "$home/expected") + drawn))
-        seq -f 'user-%.0f@example.com' $((users + 1)) $((users + 100)) > "$home/addresses"
-        stint -q map mail --detach --batch "$round-$part" "$home/addresses" > /dev/null ||
-            fail 'push'
-        users=$((users + 100))
-        batches+=("$round-$part")
-        sed 's/^/- /' "$home/addresses" >> "$home/expected"
-        await 'jobs run' outbox_has "$goal"
-        murder "${pids[$part]}"
-        start $part
-        [ $part != broker ] || await 'the broker starts again' answers
-    done
-done
+patient_stint -q group set mail backoff=50ms max_attempts=$((3 * kills + 1)) || fail 'group set'
+run_kills "$kills" 'kill_during_jobs application' "$kills" 'kill_during_jobs worker' \
+    "$kills" 'kill_during_jobs broker'
 
 # Each job is recorded once, and none is lost: in the outbox, and at the broker.
 jobs=$(wc -l < "$home/expected")
 mapfile -t tasks < <(grep -o '^[0-9]*' "$home/expected")
-stint -q wait --timeout 120s "${tasks[@]}" > /dev/null || fail 'the task of a visitor fails'
+patient_stint -q wait "${tasks[@]}" > /dev/null || fail 'the task of a visitor fails'
 await "$jobs jobs are recorded" outbox_has "$jobs"
 visit "$site/outbox" > "$home/outbox"
 diff <(cut -d ' ' -f 2 "$home/expected" | sort) <(cut -d ' ' -f 2 "$home/outbox" | sort) ||
