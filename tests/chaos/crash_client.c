@@ -161,6 +161,9 @@ s_pull (s_client_t *self)
     while (status == STINT_OK) {
         s_check (self, &result);
         self->heard_at = now;
+        //  The next call acknowledges the result, and the broker may then delete the task
+        if (self->flush)
+            s_tell (self, now);
         status = stint_batch_next (self->batch, 0, &result);
     }
     if (status == STINT_ERR_NOT_FOUND && self->taken < self->pushed)
@@ -174,7 +177,7 @@ s_pull (s_client_t *self)
         crash_fail ("no result for $TEST_TIMEOUT: %llu of %llu tasks have theirs, %s: %s",
                     (unsigned long long) self->taken, (unsigned long long) self->pushed,
                     stint_strerror (status), stint_client_error (self->client));
-    if (now - self->told_at >= 5)
+    if (self->flush || now - self->told_at >= 5)
         s_tell (self, now);
 }
 

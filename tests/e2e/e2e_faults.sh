@@ -15,6 +15,7 @@
 #  workers have made room, survive a kill, and complete each task exactly once.
 #
 #  Tier: system
+#  Needs: mount
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -22,16 +23,16 @@ cd "$(dirname "$0")/../.." || exit
 TASKS=6000 MANY=14000
 WRITES=write,pwrite,writev,pwritev SYNCS=fdatasync,fsync,msync
 broker='' client='' workers=()
-lives=0 cases=0 skipped=''
+lives=0 cases=0
 store=$home/store
+ln -s "$bin/io_fault.so" "$home"  # LD_PRELOAD cannot hold a space
 
-#  Starts the broker, with a new log each time: start_broker [VARIABLE=VALUE...]
-start_broker ()
+#  Starts the broker, with a new log each time: next_broker [VARIABLE=VALUE...]
+next_broker ()
 {
     lives=$((lives + 1))
-    begin "broker.$lives" env "$@" stint-broker --store "$store" --listen "$STINT_BROKER" \
-        --heartbeat 250ms
-    broker=$last
+    broker_wrapper=(env "$@") broker_log=broker.$lives
+    launch_broker --store "$store" --heartbeat 250ms
 }
 
 log_has ()
@@ -53,7 +54,7 @@ read_progress ()
 start_client ()
 {
     rm -f "$home/progress"
-    begin client crash_client "$STINT_BROKER" faults "$1" "$seed" "$home/progress" \
+    begin_watched client crash_client "$STINT_BROKER" faults "$1" "$seed" "$home/progress" \
         "$home/ends" "$1" flush
     client=$last
 }
@@ -61,20 +62,9 @@ start_client ()
 start_workers ()
 {
     for _ in 1 2; do
-        begin worker crash_worker "$STINT_BROKER" faults 64 "$home/starts"
+        begin_watched worker crash_worker "$STINT_BROKER" faults 64 "$home/starts"
         workers+=("$last")
     done
-}
-
-#  Succeeds if the client has not received any new result for a moment.
-client_is_quiet ()
-{
-    local before
-    read_progress
-    before="$accepted $taken"
-    nap 100
-    read_progress
-    [ "$before" = "$accepted $taken" ]
 }
 
 #  Expects exit code 74, and one line with the reason: expect_death CASE
@@ -92,10 +82,9 @@ expect_death ()
 expect_recovery ()
 {
     local held
-    await 'the client is quiet' client_is_quiet
     kill -STOP "$client"
     read_progress
-    start_broker
+    next_broker
     await 'the broker is up again' is_ready_or_dead
     log_has broker.ready || fail "$1: the broker does not start: $(cat "$home/broker.$lives.log")"
     held=$(sed -n 's/.*broker.ready.* tasks=\([0-9]*\).*/\1/p' "$home/broker.$lives.log")
@@ -130,9 +119,10 @@ fault ()
     [ "$4" = 0 ] || name+=' for ever'
     [ "$5" = 0 ] || name+=', workers'
     mkdir -p "$store"
-    start_broker LD_PRELOAD="$bin/io_fault.so" IO_FAULT_PATH="$store" IO_FAULT_CALL="$1" \
+    next_broker LD_PRELOAD="$home/io_fault.so" IO_FAULT_PATH="$store" IO_FAULT_CALL="$1" \
         IO_FAULT_NTH="$2" IO_FAULT_ERRNO="$3" IO_FAULT_FOREVER="$4" \
         IO_FAULT_COUNT="$home/count"
+    unwatch "$broker"
     await "$name: the broker starts" is_ready_or_dead
     start_client $TASKS
     [ "$5" = 0 ] || start_workers
@@ -141,35 +131,35 @@ fault ()
     clear_stage
 }
 
-all_accepted ()
+has_results ()
 {
     read_progress
-    [ "$accepted" -eq $TASKS ]
+    [ "$taken" -ge "$1" ]
 }
 
-#  Counts the calls in a run without faults: $pushing when all tasks are accepted, $working
-#  when all have ended: count CALLS
+#  Runs without faults, and sets $certain to a number of calls that every run makes: count CALLS.
+#  After the start, each chunk of 64 tasks needs two writes. Only the first sync is certain,
+#  because LMDB commits at intervals.
 count ()
 {
     mkdir -p "$store"
-    start_broker LD_PRELOAD="$bin/io_fault.so" IO_FAULT_PATH="$store" IO_FAULT_CALL="$1" \
+    next_broker LD_PRELOAD="$home/io_fault.so" IO_FAULT_PATH="$store" IO_FAULT_CALL="$1" \
         IO_FAULT_COUNT="$home/count"
+    await 'the broker starts' log_has broker.ready
+    certain=$(($(cat "$home/count") + 1))
+    [ "$1" = $SYNCS ] || certain=$((certain + TASKS / 32 - 10))
     start_client $TASKS
-    await 'all tasks are accepted' all_accepted
-    pushing=$(cat "$home/count")
     start_workers
     end "$client"
     [ "$code" -eq 0 ] || fail "without a fault: $(tail -n 1 "$home/client.log")"
-    working=$(cat "$home/count")
-    echo "$1: $pushing calls to accept $TASKS tasks, $working to end them"
+    echo "$1: $(($(cat "$home/count"))) calls for $TASKS tasks; one of the first $certain will fail"
     clear_stage
 }
 
-#  Chooses at random which disk call will fail, among the calls that a run makes. With
-#  workers there may be fewer calls than were counted: draw WORKERS
+#  Chooses at random which disk call will fail.
 draw ()
 {
-    chance $(($([ "$1" = 1 ] && echo "$((working / 2))" || echo "$pushing") / 2))
+    chance $((certain - 2))
     drawn=$((drawn + 3))
 }
 
@@ -184,27 +174,28 @@ fill_disk ()
     store=$home/disk/store
     mkdir "$home/disk"
     if ! mount -t tmpfs -o size=16m tmpfs "$home/disk" 2> /dev/null; then
-        skipped=', no full disk: a tmpfs cannot be mounted here'
+        skip_check 'no full disk: a tmpfs cannot be mounted here'
         return
     fi
     mounted=$home/disk
     mkdir "$store"
-    start_broker
+    next_broker
     await 'the broker starts' is_ready_or_dead
     head -c 32M /dev/zero > "$home/disk/others" 2> /dev/null
     start_client $MANY
     await 'the disk is full' disk_is_full
     read_progress
+    local before=$accepted
     start_workers
-    nap 1000
+    await 'the workers make room' has_results 1000
     murder "$broker"
-    start_broker
+    next_broker
     await 'the broker is up again on the full disk' is_ready_or_dead
     end "$client"
     [ "$code" -eq 0 ] || fail "full disk: $(tail -n 1 "$home/client.log")"
     client=''
     clear_stage
-    echo "full disk: $accepted accepted before it was full, and $MANY ended on it"
+    echo "full disk: $before accepted before it was full, and $MANY ended on it"
 }
 
 for calls_of in $WRITES $SYNCS; do
@@ -213,13 +204,13 @@ for calls_of in $WRITES $SYNCS; do
     fault "$calls_of" 2 EIO 0 0
     fault "$calls_of" 6 ENOSPC 0 1
     for work in 0 1; do
-        draw $work
+        draw
         fault "$calls_of" $drawn EIO 0 $work
-        draw $work
+        draw
         fault "$calls_of" $drawn EIO 1 $work
     done
-    draw 1
+    draw
     fault "$calls_of" $drawn ENOSPC 1 1
 done
 fill_disk
-echo "$cases faults of the disk, one line and exit code 74 each, nothing accepted lost$skipped"
+echo "$cases faults of the disk, one line and exit code 74 each, nothing accepted lost"
