@@ -19,21 +19,18 @@ cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh compare_beanstalkd crash_push io_fault.so
 tasks=${TASKS:-5000}
 nth=${NTH:-500}
+ln -s "$bin/io_fault.so" "$home"  # LD_PRELOAD cannot hold a space
 command -v beanstalkd > /dev/null || PATH=$PATH:/usr/sbin
 command -v beanstalkd > /dev/null || fail 'there is no beanstalkd; make compare installs it'
 version=$(beanstalkd -v | tr -dc '0-9.')
 
-#  Starts a command with io_fault.so, so that one write to a file below a directory fails:
-#  with_fault DIR LOG COMMAND... The number of writes during a start without a fault is in
-#  $writes.
-with_fault ()
+#  Sets $faulty to a wrapper that makes one write to a file below a directory fail: plan_fault DIR.
+#  The number of writes during a start without a fault is in $writes.
+plan_fault ()
 {
-    local where=$1 log=$2
-    shift 2
-    mkdir -p "$where"
-    begin "$log" env LD_PRELOAD="$bin/io_fault.so" IO_FAULT_PATH="$where" \
-        IO_FAULT_NTH=$((writes ? writes + nth : 0)) IO_FAULT_COUNT="$home/count" \
-        IO_FAULT_CALL=write,pwrite,writev,pwritev "$@"
+    mkdir -p "$1"
+    faulty=(env LD_PRELOAD="$home/io_fault.so" IO_FAULT_PATH="$1" IO_FAULT_COUNT="$home/count"
+        IO_FAULT_NTH=$((writes ? writes + nth : 0)) 'IO_FAULT_CALL=write,pwrite,writev,pwritev')
 }
 
 #  Counts the writes that a server makes until it answers for the first time.
@@ -56,16 +53,15 @@ dial ()
     (exec 3<> "/dev/tcp/127.0.0.1/$port") 2> /dev/null || return 1
     exec 3<> "/dev/tcp/127.0.0.1/$port"
     printf 'ignore default\r\n' >&3
-    read -rt 10 reply <&3 && [ "$reply" = $'NOT_IGNORED\r' ]
+    read -rt "$TEST_TIMEOUT" reply <&3 && [ "$reply" = $'NOT_IGNORED\r' ]
 }
 
 #  Starts beanstalkd on a free port: start_beanstalkd [COMMAND...], where COMMAND is a
 #  wrapper.
 start_beanstalkd ()
 {
-    chance 10000
-    port=$((20000 + drawn))
-    "$@" beanstalkd -l 127.0.0.1 -p $port -b "$home/binlog" -f0
+    take_ports
+    begin_watched beanstalkd "$@" beanstalkd -l 127.0.0.1 -p "$port" -b "$home/binlog" -f0
     await 'beanstalkd answers' dial
 }
 
@@ -82,7 +78,7 @@ put_all ()
         done
         printf '%s' "$puts" >&3
         for (( ; answered < number; answered++)); do
-            read -rt 20 reply <&3 || fail "beanstalkd does not answer put $answered"
+            read -rt "$TEST_TIMEOUT" reply <&3 || fail "beanstalkd does not answer put $answered"
             case $reply in
             INSERTED*) echo $answered >> "$home/inserted" ;;
             *) echo "$answered ${reply%% *}" >> "$home/others" ;;
@@ -95,12 +91,12 @@ put_all ()
 reserve_all ()
 {
     local reply id body
-    while printf 'reserve-with-timeout 0\r\n' >&3 && read -rt 20 reply id _ <&3; do
+    while printf 'reserve-with-timeout 0\r\n' >&3 && read -rt "$TEST_TIMEOUT" reply id _ <&3; do
         [ "$reply" = RESERVED ] || break
-        read -rt 20 body <&3
+        read -rt "$TEST_TIMEOUT" body <&3
         echo "${body%$'\r'}" >> "$home/reserved"
         printf 'delete %s\r\n' "$id" >&3
-        read -rt 20 reply <&3
+        read -rt "$TEST_TIMEOUT" reply <&3
     done
 }
 
@@ -114,16 +110,18 @@ run_beanstalkd ()
 {
     writes=0
     : > "$home/others"
-    start_beanstalkd with_fault "$home/binlog" beanstalkd
+    plan_fault "$home/binlog"
+    start_beanstalkd "${faulty[@]}"
     exec 3>&-
     count_start "$home/binlog"
-    start_beanstalkd with_fault "$home/binlog" beanstalkd
+    plan_fault "$home/binlog"
+    start_beanstalkd "${faulty[@]}"
     put_all
     [ "$(cat "$home/count")" -ge $((writes + nth)) ] || fail 'beanstalkd did not write so often'
     has_ended "$last" && fail 'beanstalkd has ended by itself'
     exec 3>&-
     murder "$last"
-    start_beanstalkd begin beanstalkd
+    start_beanstalkd
     reserve_all
     exec 3>&-
     murder "$last"
@@ -139,7 +137,8 @@ list_all ()
 {
     local after=0
     : > "$home/kept"
-    while stint --json ls compare --limit 1000 --after "$after" > "$home/page" 2> /dev/null &&
+    while stint --timeout "${TEST_TIMEOUT}s" --json ls compare --limit 1000 --after "$after" \
+        > "$home/page" 2> /dev/null &&
         grep -q '"task"' "$home/page"; do
         sed -n 's/.*"task":\([0-9]*\).*/\1/p' "$home/page" >> "$home/kept"
         after=$(tail -n 1 "$home/kept")
@@ -150,25 +149,25 @@ run_stint ()
 {
     local pusher
     writes=0
-    with_fault "$home/store" stint stint-broker --store "$home/store" --listen "$STINT_BROKER"
-    await 'the broker answers' answers
+    plan_fault "$home/store"
+    broker_wrapper=("${faulty[@]}")
+    start_broker
     count_start "$home/store"
-    with_fault "$home/store" stint stint-broker --store "$home/store" --listen "$STINT_BROKER"
-    broker=$last
-    await 'the broker answers' answers
+    plan_fault "$home/store"
+    broker_wrapper=("${faulty[@]}")
+    start_broker
     begin push crash_push "$STINT_BROKER" compare "$tasks" "$home/accepted"
     pusher=$last
     end "$broker"
     ours_code=$code
     ours_first=$(wc -l < "$home/accepted")
     #  The same client continues with the restarted broker
-    begin stint stint-broker --store "$home/store" --listen "$STINT_BROKER"
-    broker=$last
+    broker_wrapper=()
+    start_broker
     end "$pusher"
     [ "$code" -eq 0 ] || fail "$(tail -n 1 "$home/push.log")"
     murder "$broker"
-    begin stint stint-broker --store "$home/store" --listen "$STINT_BROKER"
-    await 'the broker answers' answers
+    start_broker
     list_all
     murder "$last"
     ours_accepted=$(wc -l < "$home/accepted")
