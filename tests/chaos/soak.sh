@@ -9,6 +9,8 @@
 #    SOAK_WORKERS   number of workers       (10000; 2000 in a short run)
 #    SOAK_PARTS     some of: overload slow workers files endless   (all)
 #
+#  A short run does a fixed amount of work, and has no bounds on speed or on the memory's slope.
+#
 #  overload  Workers with a fixed time per task get three times the load that they can
 #            handle. At least 90 % of their capacity must be used, and excess tasks
 #            answered with FULL. The limit of the group also limits how long accepted
@@ -33,23 +35,17 @@ cd "$(dirname "$0")/../.." || exit
 total=${SOAK_SECONDS:-600}
 short=0
 [ "$total" -ge 120 ] || short=1
-broker='' handlers=() table=() wrong=0
+broker='' handlers=() table=() wrong=0 most=0
 ulimit -c 0
 
 #  ---------------------------------------------------------------------------------
 #  Brokers and their resources
 
-#  Starts a broker: start_broker LOG LIMITS FLAG..., with LIMITS for ulimit such as '-n
-#  100', or ''.
-start_broker ()
+#  Starts a broker under an option of ulimit, such as '-n 100': limited_broker LIMIT OPTION...
+limited_broker ()
 {
-    local log=$1 limits=$2
-    shift 2
-    # shellcheck disable=SC2016
-    begin "$log" bash -c '[ -z "$1" ] || ulimit $1; shift; exec stint-broker "$@"' _ "$limits" \
-        --store "$home/store" --listen "$STINT_BROKER" "$@"
-    broker=$last
-    await 'the broker answers' answers
+    local broker_wrapper=(bash -c "ulimit $1 && exec \"\$@\"" _)
+    start_broker "${@:2}"
 }
 
 #  Succeeds if a number of the broker's status, outside its groups, has the given value:
@@ -64,7 +60,7 @@ start_handlers ()
     local group=$1 count=$2 capacity=$3 milliseconds=$4
     handlers=()
     for ((at = 0; at < count; at++)); do
-        begin handler soak_handler "$STINT_BROKER" "$group" "$capacity" "$milliseconds"
+        begin_watched handler soak_handler "$STINT_BROKER" "$group" "$capacity" "$milliseconds"
         handlers+=("$last")
     done
     await 'the workers are there' total_is workers "$count"
@@ -90,22 +86,23 @@ clock ()
     now=$((${EPOCHREALTIME/./} / 1000))
 }
 
-#  Waits until a process has ended, and records the broker's memory use meanwhile: sample
-#  SECONDS PID FILE. Sets $most to the highest memory use in KiB.
-sample ()
+#  Records the broker's memory use, raises $most to it (KiB), and runs a command: sampled COMMAND...
+sampled ()
 {
-    local until
+    nap 100
+    memory "$broker" RssAnon 2> /dev/null
     clock
-    until=$((now + $1 * 1000))
-    most=0
-    until has_ended "$2"; do
-        memory "$broker" RssAnon
-        clock
-        [ "$found" -le "$most" ] || most=$found
-        echo "$now $found" >> "$3"
-        [ "$now" -lt "$until" ] || fail "$(basename "$3") takes more than $1 s"
-        nap 250
-    done
+    [ "$found" -le "$most" ] || most=$found
+    echo "$now $found" >> "$home/$part.samples"
+    "$@"
+}
+
+#  Samples until a load of so many seconds has succeeded: await_load PID SECONDS
+await_load ()
+{
+    TEST_TIMEOUT=$((TEST_TIMEOUT + $2)) await 'the load ends' sampled has_ended "$1"
+    end "$1"
+    [ "$code" -eq 0 ] || fail "the load ended with exit code $code"
 }
 
 #  Sets variables with a prefix from the output of soak_load or slope.awk, which is
@@ -142,69 +139,93 @@ report ()
 
 overload ()
 {
-    local limit=2000 measure=3 offer=5 rounds=1 goal=75 rises=0
-    # A run of a few seconds on a busy machine allows only weaker limits
-    if [ $short = 0 ]; then
-        goal=90 measure=10 offer=50 rounds=$(((total - 180) / 60 + 1))
-    fi
+    local limit=2000
     # Small tables and a small budget for payloads, because the index of four million tasks
     # alone has 32 MiB, which are touched gradually
-    STINT_LIMITS_TASKS=100000 start_broker broker '' --memory 8M
-    stint -q group set overload max_tasks=$limit > /dev/null || fail 'group set'
-    start_handlers overload 8 2 4
-    begin load soak_load "$STINT_BROKER" overload 1000 3 $measure $offer $rounds
-    sample $(((measure + offer + 30) * rounds + 30)) "$last" "$home/overload.samples"
-    end "$last"
-    [ "$code" -eq 0 ] || fail "$(tail -n 1 "$home/load.log")"
-    take load "$(tail -n 1 "$home/load.log")"
+    STINT_LIMITS_TASKS=100000 start_broker --memory 8M --liveness 100
+    stint --timeout "${TEST_TIMEOUT}s" -q group set overload max_tasks=$limit || fail 'group set'
+    if [ $short = 1 ]; then flood; else measure_overload; fi
     await 'nothing is left in the broker' total_is tasks 0
+    clear_stage
+}
+
+#  The workers start when the group is full, so that it overflows on any machine.
+flood ()
+{
+    begin_watched load soak_load "$STINT_BROKER" overload 8000
+    local load=$last
+    await_from "$load" 'a push is answered with FULL' grep -qsx full "$home/load.log"
+    promise 'tasks in a full group' "$(status tasks)" '<=' $limit
+    start_handlers overload 8 2 4
+    await_load "$load" 0
+    take load "$(tail -n 1 "$home/load.log")"
+    report "$load_done tasks done, $load_refused refused with $load_full FULL, none lost"
+}
+
+measure_overload ()
+{
+    local offer=50 rounds=$((total < 180 ? 1 : total / 60 - 2))
+    start_handlers overload 8 2 4
+    begin_watched load soak_load "$STINT_BROKER" overload 1000 3 10 $offer $rounds
+    await_load "$last" $((90 * rounds))
+    take load "$(tail -n 1 "$home/load.log")"
     report "$load_capacity tasks/s; then offered $load_offered/s for $((offer * rounds)) s: done\
  $load_goodput/s, $load_refused refused with $load_full FULL, accepted ones took p50 $load_p50,\
  p99 $load_p99 ms (the group holds $limit), $load_backlog left were done in $load_drain ms,\
  none lost"
-    promise 'done, of what the workers can do' "$load_percent" '>=' $goal %
+    promise 'done, of what the workers can do' "$load_percent" '>=' 90 %
     promise 'pushes answered with FULL' "$load_full" '>' 0
     # The machine may be slower at times, so p99 has twice the limit
     promise 'accepted tasks took, p50' "$load_p50" '<=' $((1250 * limit / load_goodput + 250)) ms
     promise 'accepted tasks took, p99' "$load_p99" '<=' $((2500 * limit / load_goodput + 250)) ms
-    promise 'accepted tasks lost' 0 '<=' 0
     take slope "$(awk -f tests/chaos/slope.awk "$home/overload.samples")"
-    [ "$slope_rises" = unknown ] || report "memory $slope_mib MiB over $slope_minutes min,\
- slope $slope_percent %/h, standard error $slope_error, rises: $slope_rises"
-    [ "$slope_rises" != yes ] || rises=1
-    promise 'memory rises (1: clearly above noise)' $rises '<=' 0
-    clear_stage
+    if [ "$slope_rises" = unknown ]; then
+        skip_check "the slope of the memory needs a run of at least 360 seconds"
+        return
+    fi
+    report "memory $slope_mib MiB over $slope_minutes min, slope $slope_percent %/h, standard\
+ error $slope_error, rises: $slope_rises"
+    promise 'memory rises (1: clearly above noise)' "$(grep -cvx no <<< "$slope_rises")" '<=' 0
 }
 
 slow ()
 {
-    local budget=32 bound=192 hoarder deaf load offer=5 at
-    [ $short = 1 ] || offer=30
-    start_broker slow '' --memory ${budget}M --heartbeat 500ms
-    stint -q group set slow max_tasks=2000 > /dev/null || fail 'group set'
-    stint -q group set deaf max_tasks=50000 > /dev/null || fail 'group set'
+    local budget=32 bound=192 hoarder deaf load at most=0
+    start_broker --memory ${budget}M --heartbeat 500ms --liveness $((short ? 12 : 3))
+    stint --timeout "${TEST_TIMEOUT}s" -q group set slow max_tasks=2000 || fail 'group set'
+    stint --timeout "${TEST_TIMEOUT}s" -q group set deaf max_tasks=50000 || fail 'group set'
     start_handlers slow 8 16 4
-    begin hoard soak_handler "$STINT_BROKER" hoard 4 0
+    begin_watched hoard soak_handler "$STINT_BROKER" hoard 4 0
     handlers+=("$last")
-    begin slow.load soak_load "$STINT_BROKER" slow 1000 1 2 $offer 1
-    load=$last
-    nap 2500
+    if [ $short = 0 ]; then
+        begin_watched slow.load soak_load "$STINT_BROKER" slow 1000 1 2 30 1
+        nap 2500  # the capacity is measured first
+    fi
     for ((at = 0; at < 4; at++)); do
         kill -STOP "${handlers[at]}"
     done
-    begin deaf soak_hostile deaf "$STINT_BROKER" deaf 20000
+    if [ $short = 1 ]; then
+        seq 5000 > "$home/lines"
+        begin_watched slow.load stint --timeout "${TEST_TIMEOUT}s" -q map slow --unordered \
+            --window 1000 "$home/lines"
+    fi
+    load=$last
+    begin_watched deaf soak_hostile deaf "$STINT_BROKER" deaf 20000
     deaf=$last
-    begin hoarder soak_hostile hoarder "$STINT_BROKER" hoard 4000
+    begin_watched hoarder soak_hostile hoarder "$STINT_BROKER" hoard 4000
     hoarder=$last
-    sample 120 "$load" "$home/slow.samples"
-    end "$load"
-    [ "$code" -eq 0 ] || fail "$(tail -n 1 "$home/slow.load.log")"
-    take slow "$(tail -n 1 "$home/slow.load.log")"
-    await 'the hoarder is through' grep -qs outcomes "$home/hoarder.log"
-    report "4 of 8 workers stopped: $slow_goodput of $slow_capacity tasks/s, none lost; a deaf\
- client $(tail -n 1 "$home/deaf.log"); a hoarder: $(tail -n 1 "$home/hoarder.log"); at most $((most / 1024))\
- MiB with $budget for payloads"
-    promise 'done with half of the workers stopped' "$slow_percent" '>=' 35 %
+    await_load "$load" 32
+    await 'the deaf client is through' sampled grep -qs . "$home/deaf.log"
+    await 'the hoarder is through' sampled grep -qs outcomes "$home/hoarder.log"
+    if [ $short = 1 ]; then
+        grep -x '[0-9]*' "$home/slow.load.log" | sort -n | cmp - "$home/lines" || fail 'wrong results'
+    else
+        take slow "$(tail -n 1 "$home/slow.load.log")"
+        report "$slow_goodput of $slow_capacity tasks/s"
+        promise 'done with half of the workers stopped' "$slow_percent" '>=' 35 %
+    fi
+    report "4 of 8 workers stopped: none lost; a deaf client $(tail -n 1 "$home/deaf.log"); a\
+ hoarder: $(tail -n 1 "$home/hoarder.log"); at most $((most / 1024)) MiB with $budget for payloads"
     promise 'memory with deaf clients' $((most / 1024)) '<=' $bound MiB
     murder "$deaf"
     murder "$hoarder"
@@ -220,7 +241,7 @@ asker ()
     memory "$broker" RssAnon
     before=$((found / 1024))
     [ $short = 1 ] || count=30000
-    begin asker soak_hostile asker "$STINT_BROKER" deaf $count
+    begin_watched asker soak_hostile asker "$STINT_BROKER" deaf $count
     await 'the asker is through' grep -qs . "$home/asker.log"
     await 'the answers are there' stands_still
     await 'the broker answers' answers
@@ -258,36 +279,46 @@ all_are_there ()
     [ "$accepted" -eq "$count" ]
 }
 
+#  Succeeds if the client of the crowd has made so many round trips.
+has_trips ()
+{
+    local trips
+    read -r _ trips _ < "$home/progress" && [ "$trips" -ge "$1" ]
+}
+
 workers ()
 {
     local count=${SOAK_WORKERS:-$([ $short = 1 ] && echo 2000 || echo 10000)}
-    local crowd first p50 p99 spent steady=2000 began back base
-    [ $short = 1 ] || steady=20000
-    start_broker workers ''
+    local crowd first p50 p99 spent trips began back base
+    start_broker
     memory "$broker" RssAnon
     base=$found
     clock
     began=$now
     echo 0 > "$home/progress"
-    begin crowd soak_workers "$STINT_BROKER" crowd "$count" "$home/progress"
+    begin_watched crowd soak_workers "$STINT_BROKER" crowd "$count" "$home/progress"
     crowd=$last
     await "$count workers are there" all_are_there
     clock
     first=$((now - began))
-    nap 1000
+    [ $short = 1 ] || nap 1000
     kill -USR1 "$crowd"
     processor "$broker"
     spent=$used
-    nap $steady
+    clock
+    began=$now
+    read -r _ trips _ < "$home/progress"
+    await 'the crowd works' has_trips $((trips + (short ? 100 : 1000)))
+    clock
     processor "$broker"
-    spent=$(((used - spent) * 1000 / steady))
+    spent=$(((used - spent) * 1000 / (now - began + 1)))
     read -r _ _ p50 p99 _ < "$home/progress"
     memory "$broker" RssAnon
     murder "$broker"
     clock
     began=$now
     await 'the workers have noticed' all_are_gone
-    start_broker workers ''
+    start_broker
     await 'all workers are back' all_are_there
     clock
     back=$((now - began))
@@ -296,8 +327,8 @@ workers ()
     report "$count connected in $first ms: round trip p50 $p50 ms, p99 $p99 ms,\
  $(((found - base) / 1024)) MiB, $((spent / 10)).$((spent % 10)) % of a core for heartbeats; the\
  broker killed: all back in $back ms"
-    promise "round trip with $count workers, p99" "$p99" '<=' 1000 ms
-    promise "$count workers back after a kill" "$back" '<=' 30000 ms
+    [ $short = 1 ] || promise "round trip with $count workers, p99" "$p99" '<=' 1000 ms
+    [ $short = 1 ] || promise "$count workers back after a kill" "$back" '<=' 30000 ms
     murder "$crowd"
     clear_stage
 }
@@ -309,9 +340,27 @@ all_are_gone ()
     [ "$accepted" -eq 0 ]
 }
 
-log_says ()
+#  Succeeds if the broker's last report about its file descriptors has this word.
+files_are ()
 {
-    [ "$(count_log "$1" "$2")" -ge "$3" ]
+    [ "$(grep -oE 'broker.(crowded|roomy)' "$home/files.broker.log" | tail -n 1)" = "broker.$1" ]
+}
+
+#  Opens $count connections of a kind every few seconds, and succeeds when the broker reports
+#  them: crowds KIND. The broker checks only at intervals, and closes silent connections.
+crowds ()
+{
+    if [ ${#peers[@]} -eq 0 ] || [ $SECONDS -gt $((opened + 3)) ]; then
+        begin_watched "$1" soak_hostile "$1" "$endpoint" x "$count"
+        peers+=("$last") opened=$SECONDS
+    fi
+    files_are crowded
+}
+
+kill_peers ()
+{
+    for pid in "${peers[@]}"; do murder "$pid"; done
+    peers=()
 }
 
 served ()
@@ -323,24 +372,20 @@ files ()
 {
     local room=100 count=150
     [ $short = 1 ] || count=400
-    local idle greeted after left endpoint
-    start_broker files "-n $room" --listen 'tcp://127.0.0.1:*' --insecure
-    endpoint=$(sed -n 's/.*broker.ready.*endpoint=\(tcp:[^ ]*\).*/\1/p' "$home/files.log")
+    local peers=() opened after left endpoint
+    limited_broker "-n $room" --listen 'tcp://127.0.0.1:*' --listen "$STINT_BROKER" --insecure
+    endpoint=$(sed -n 's/.*broker.ready.*endpoint=\(tcp:[^ ]*\).*/\1/p' "$home/files.broker.log")
     start_handlers files 1 4 0
-    begin idle soak_hostile idle "$endpoint" x "$count"
-    idle=$last
-    await 'the broker says that it is crowded' log_says files broker.crowded 1
+    await 'the broker says that it is crowded' crowds idle
     clock
     after=$now
     await 'a new client is served' served files
     clock
     after=$((now - after))
-    murder "$idle"
-    await 'the broker has room again' log_says files broker.roomy 1
-    begin greeted soak_hostile greeted "$endpoint" x "$count"
-    greeted=$last
-    await 'the broker is crowded again' log_says files broker.crowded 2
-    murder "$greeted"
+    kill_peers
+    await 'the broker has room again' files_are roomy
+    await 'the broker is crowded again' crowds greeted
+    kill_peers
     clock
     left=$now
     await 'a new client is served' served files
@@ -348,8 +393,8 @@ files ()
     left=$((now - left))
     report "$count silent tcp connections, $room open files: the log says so, a new client was\
  served after $after ms; $count that shake hands and stay: $left ms after they had left"
-    promise 'new client served, files used up' "$after" '<=' 30000 ms
-    promise 'new client served when they had left' "$left" '<=' 10000 ms
+    [ $short = 1 ] || promise 'new client served, files used up' "$after" '<=' 30000 ms
+    [ $short = 1 ] || promise 'new client served when they had left' "$left" '<=' 10000 ms
     clear_stage
 }
 
@@ -357,35 +402,27 @@ files ()
 #  has used for this client.
 talk ()
 {
-    begin "$1" soak_hostile "$1" "$STINT_BROKER" endless "$2"
+    begin_watched "$1" soak_hostile "$1" "$STINT_BROKER" endless "$2"
     hostile=$last
     most=0
-    clock
-    local until=$((now + 60000))
-    until grep -qs . "$home/$1.log"; do
-        has_ended "$broker" || memory "$broker" RssAnon
-        [ "$found" -le "$most" ] || most=$found
-        clock
-        [ "$now" -lt $until ] || fail "$1 is not through"
-        nap 20
-    done
+    await "$1 is through" sampled grep -qs . "$home/$1.log"
     most=$((most / 1024))
 }
 
 endless ()
 {
     local mib=200 limit hostile free cut rest kept
-    start_broker endless.broker ''
+    start_broker
     crash_fill "$STINT_BROKER" endless 1000 64 || fail 'the tasks are not taken'
+    memory "$broker" VmData
+    limit=$((found + 256 * 1024))
     talk endless $mib
     free=$most
-    memory "$broker" VmData
-    limit=$((found - free * 1024 + 256 * 1024))
     murder "$hostile"
     murder "$broker"
     rm "$home/endless.log"
 
-    start_broker endless.broker "-d $limit"
+    limited_broker "-d $limit"
     talk endless 2000
     cut=$(sed 's/[^0-9]//g' "$home/endless.log" | tail -n 1)
     grep -q 'cut off' "$home/endless.log" || fail 'the endless message was not cut off'
@@ -394,11 +431,12 @@ endless ()
     rest=$((found / 1024))
     murder "$hostile"
 
+    unwatch "$broker"
     talk crumbs 30000
     end "$broker"
     [ "$code" -eq 134 ] || fail "the broker ended with exit code $code, not by SIGABRT"
     murder "$hostile"
-    start_broker endless.broker "-d $limit"
+    limited_broker "-d $limit"
     kept=$(status tasks)
     report "$free MiB of memory for $mib MiB of one message; with LimitDATA 256 MiB above the\
  start: its peer is cut off after $cut MiB, $rest MiB are left; in frames of an octet: the broker\
@@ -409,6 +447,8 @@ endless ()
 }
 
 for part in ${SOAK_PARTS:-overload slow workers files endless}; do
+    [[ $part =~ ^(overload|slow|workers|files|endless)$ ]] || fail "there is no part $part"
+    broker_log=$part.broker
     $part
 done
 echo

@@ -2,6 +2,7 @@
 //  SPDX-License-Identifier: MPL-2.0
 //
 //  usage: soak_load ENDPOINT GROUP WINDOW FACTOR SECONDS SECONDS ROUNDS
+//         soak_load ENDPOINT GROUP TASKS
 //
 //  In the first phase, the program keeps WINDOW tasks in the group, and measures the
 //  capacity of the workers in results per second. In the second phase, it pushes FACTOR
@@ -9,6 +10,9 @@
 //  answers with FULL are not repeated, only counted. The program then waits until all
 //  accepted tasks have ended. It repeats both phases ROUNDS times, so that other load on
 //  the machine affects both phases equally.
+//
+//  The second form measures nothing. It pushes until TASKS tasks are accepted, and prints
+//  the line "full" at the first FULL.
 //
 //  Prints one line of NAME=VALUE. Exits with 1 if an accepted task is lost or ends twice,
 //  or if a task ends that was never accepted.
@@ -344,20 +348,59 @@ s_round (s_load_t *self, char **argv, s_sums_t *sums)
     sums->drain_ms = (double) (self->now - stopped) / 1000;
 }
 
+//  Checks the tasks, and acknowledges the last outcomes.
+
+static void
+s_finish (s_load_t *self)
+{
+    s_check (self);
+    for (s_collect (self); zmtp_waiting (&self->collector) > 0;)
+        s_turn (self);
+}
+
+//  Pushes until so many tasks are accepted, and waits for their ends.
+
+static void
+s_flood (s_load_t *self, uint64_t tasks)
+{
+    while (self->accepted < tasks) {
+        uint64_t full = self->full;
+        for (size_t index = 0; index < PRODUCERS; index++) {
+            uint64_t left = tasks + self->refused - self->offered;
+            if (self->producers [index].count == 0 && left > 0)
+                s_push (self, &self->producers [index],
+                        left < PUSH_MAX ? (uint32_t) left : PUSH_MAX);
+        }
+        s_turn (self);
+        if (self->full == full)
+            continue;
+        if (full == 0)
+            fputs ("full\n", stderr);
+        poll (NULL, 0, 5);
+    }
+    s_drain (self);
+    s_finish (self);
+    printf ("done=%" PRIu64 " refused=%" PRIu64 " full=%" PRIu64 "\n", self->done,
+            self->refused, self->full);
+}
+
 int
 main (int argc, char **argv)
 {
-    if (argc != 8)
-        soak_fail ("usage: soak_load ENDPOINT GROUP WINDOW FACTOR SECONDS SECONDS ROUNDS");
+    if (argc != 4 && argc != 8)
+        soak_fail ("usage: soak_load ENDPOINT GROUP {TASKS | WINDOW FACTOR SECONDS SECONDS "
+                   "ROUNDS}");
     s_load_t self = {.endpoint = argv [1], .group = argv [2]};
     s_open (&self);
+    if (argc == 4) {
+        s_flood (&self, soak_number (argv [3]));
+        return 0;
+    }
     uint64_t rounds = soak_number (argv [7]);
     s_sums_t sums = {0};
     for (uint64_t round = 0; round < rounds; round++)
         s_round (&self, argv, &sums);
-    s_check (&self);
-    for (s_collect (&self); zmtp_waiting (&self.collector) > 0;)
-        s_turn (&self);
+    s_finish (&self);
     double capacity = sums.capacity / (double) rounds;
     double goodput = sums.goodput / (double) rounds;
     printf ("capacity=%.0f goodput=%.0f percent=%.1f offered=%.0f refused=%" PRIu64
