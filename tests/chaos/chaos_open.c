@@ -281,8 +281,7 @@ chaos_broker (const char *program, const char *directory, char *text, size_t siz
 {
     int pipes [2];
     char endpoint [128];
-    snprintf (endpoint, sizeof endpoint, "ipc:///tmp/stint-chaos-%ld.sock",
-              (long) getpid ());
+    snprintf (endpoint, sizeof endpoint, "ipc://%s.sock", directory);
     if (pipe2 (pipes, O_CLOEXEC) != 0)
         crash_fail ("no pipe");
     fflush (NULL);

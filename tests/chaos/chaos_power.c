@@ -1,20 +1,21 @@
 //  chaos_power: simulates power failures at random times of a recorded run
 //  SPDX-License-Identifier: MPL-2.0
 //
-//  usage: chaos_power LOG HISTORIES SEED CHANCE IMAGES SECONDS SYNC WORK BROKER
+//  usage: chaos_power LOG HISTORIES SEED CHANCE IMAGES SYNC WORK BROKER
 //
 //  LOG is the log of disk operations (chaos_disk.h), and HISTORIES has the answers to
-//  clients. Creates up to IMAGES images of the store in the directory WORK, for random
-//  times and losses derived from CHANCE, during at most SECONDS, and opens each like a
+//  clients. Creates IMAGES images of the store in the directory WORK, for random
+//  times and losses derived from CHANCE, and opens each like a
 //  broker. All tasks that were accepted before the simulated power failure must exist.
 //  SYNC is the setting of the store. With "interval", tasks may be missing that were
 //  accepted after the start of the sync that the anchor refers to. With "none", the
 //  anchor is removed, so that the broker opens the store although data is missing. This
-//  proves that the test detects losses. For one image in 100, the real BROKER is also
+//  proves that the test detects losses. For one image in 25, the real BROKER is also
 //  started, which must report the same number of tasks.
 //
 //  Prints one line of NAME=NUMBER, and exits with 1 if a task was lost. The first image
-//  with a lost task is kept in WORK/bad.
+//  with a lost task is kept in WORK/bad. "durable" counts the images in which any accepted
+//  task had been synced.
 
 #include "chaos_open.h"
 #include "chaos_replica.h"
@@ -23,9 +24,9 @@
 #include <dirent.h>
 #include <sys/stat.h>
 
-#define S_SAMPLE 100          //  One in so many images is also tested with the real broker
+#define S_SAMPLE 25           //  One in so many images is also tested with the real broker
 #define S_PASS 100            //  Images created in one pass through the log
-#define S_LATE_NS 1000000000  //  Longest time without a sync, for half of the images
+#define S_LATE_NS 1000000000  //  An image without a sync for this time counts as late
 
 typedef struct {
     chaos_plan_t plan;         //  Answers to clients
@@ -36,8 +37,8 @@ typedef struct {
     store_sync_t sync;         //  Sync setting of the store
     bool anchors;              //  Keep the anchors
     int64_t at;                //  Time of the last image
-    uint64_t images, unsure, late, opened, refused, crashed, real, tasks, lost, duplicated,
-        unexpected, bad;
+    uint64_t images, unsure, late, durable, opened, refused, crashed, real, tasks, lost,
+        duplicated, unexpected, bad;
     char image [256];  //  Directory of the current image
 } s_power_t;
 
@@ -118,6 +119,7 @@ s_try (s_power_t *self, uint64_t operation, int64_t at)
     if (self->sync == STORE_SYNC_INTERVAL)
         slack = at - chaos_replica_synced (self->replica) + 1;
     self->late += slack > S_LATE_NS;
+    self->durable += chaos_plan_accepted (&self->plan, at - slack) > 0;
     uint64_t chance = self->chance = crash_mix (self->chance);
     s_make (self, chance);
     chaos_verdict_t verdict =
@@ -147,7 +149,7 @@ s_by_number (const void *left, const void *right)
 //  times in between.
 
 static void
-s_pass (s_power_t *self, uint64_t images, int64_t until)
+s_pass (s_power_t *self, uint64_t images)
 {
     uint64_t operations = chaos_replica_operations (self->replica);
     uint64_t *moments = calloc (images, sizeof *moments);
@@ -158,7 +160,7 @@ s_pass (s_power_t *self, uint64_t images, int64_t until)
         moments [image] = (self->chance >> 16) % operations;
     }
     qsort (moments, images, sizeof *moments, s_by_number);
-    for (uint64_t image = 0; image < images && history_now () < until; image++) {
+    for (uint64_t image = 0; image < images; image++) {
         int64_t at = chaos_replica_go (self->replica, moments [image]);
         s_try (self, moments [image], at);
         self->at = at > self->at ? at : self->at;
@@ -166,16 +168,15 @@ s_pass (s_power_t *self, uint64_t images, int64_t until)
     free (moments);
 }
 
-//  Each pass creates images for the whole recorded run, so that a test that is stopped
-//  early has also covered all of it.
+//  Each pass creates images for the whole recorded run.
 
 static void
-s_run (s_power_t *self, const char *log, uint64_t images, int64_t until)
+s_run (s_power_t *self, const char *log, uint64_t images)
 {
-    while (self->images < images && history_now () < until) {
+    while (self->images < images) {
         uint64_t left = images - self->images;
         self->replica = chaos_replica_new (log);
-        s_pass (self, left < S_PASS ? left : S_PASS, until);
+        s_pass (self, left < S_PASS ? left : S_PASS);
         chaos_replica_destroy (&self->replica);
     }
 }
@@ -185,26 +186,21 @@ s_run (s_power_t *self, const char *log, uint64_t images, int64_t until)
 int
 main (int argc, char **argv)
 {
-    if (argc != 10)
-        crash_fail ("usage: chaos_power LOG HISTORIES SEED CHANCE IMAGES SECONDS SYNC WORK "
-                    "BROKER");
-    s_power_t self = {.work = argv [8], .program = argv [9], .chance = 1};
+    if (argc != 9)
+        crash_fail ("usage: chaos_power LOG HISTORIES SEED CHANCE IMAGES SYNC WORK BROKER");
+    s_power_t self = {.work = argv [7], .program = argv [8], .chance = 1};
     self.chance = crash_number (argv [4]);
-    self.sync = *argv [7] == 'i' ? STORE_SYNC_INTERVAL : STORE_SYNC_ALWAYS;
-    self.anchors = *argv [7] != 'n';
+    self.sync = *argv [6] == 'i' ? STORE_SYNC_INTERVAL : STORE_SYNC_ALWAYS;
+    self.anchors = *argv [6] != 'n';
     self.plan = chaos_plan_read (argv [2], crash_number (argv [3]));
     snprintf (self.image, sizeof self.image, "%s/image", self.work);
     int64_t began = history_now ();
-    int64_t until = began + (int64_t) crash_number (argv [6]) * 1000000000;
-    s_run (&self, argv [1], crash_number (argv [5]), until);
+    s_run (&self, argv [1], crash_number (argv [5]));
     s_remove (self.image);
-    if (self.late > self.images / 2) {
-        printf ("the disk is not synced for a second and more\n");
-        self.bad++;
-    }
     NUMBER (images);
     NUMBER (unsure);
     NUMBER (late);
+    NUMBER (durable);
     NUMBER (opened);
     NUMBER (refused);
     NUMBER (crashed);

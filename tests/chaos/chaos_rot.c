@@ -1,15 +1,15 @@
 //  chaos_rot: damages a store at random, and checks that the damage is detected
 //  SPDX-License-Identifier: MPL-2.0
 //
-//  usage: chaos_rot STORE HISTORIES SEED CHANCE IMAGES SECONDS WORK BROKER
+//  usage: chaos_rot STORE HISTORIES SEED CHANCE IMAGES WORK BROKER
 //
 //  STORE must not be open in a broker, and HISTORIES has the answers to its clients.
-//  Creates up to IMAGES copies in the directory WORK, during at most SECONDS, each with
+//  Creates IMAGES copies in the directory WORK, each with
 //  one random damage derived from CHANCE: bits, bytes, sectors or pages are flipped,
 //  overwritten, zeroed, exchanged or removed; half of the time in the tree of the file.
 //  Each damaged copy is opened as a broker does it. Either the store must be refused, or
 //  all accepted tasks must exist with the right data; anything else is undetected damage.
-//  For one copy in 100, the real BROKER is also started.
+//  For one copy in 25, the real BROKER is also started.
 //
 //  Prints one line of NAME=NUMBER, and exits with 1 if damage was undetected ("silent");
 //  the first such copy is kept in WORK/bad. "crashed" counts processes ended by a signal,
@@ -24,7 +24,7 @@
 
 #define S_PAGE 4096
 #define S_SECTOR 512
-#define S_SAMPLE 100
+#define S_SAMPLE 25
 
 typedef enum {
     ROT_BIT,     //  Flip one bit
@@ -245,11 +245,14 @@ s_open (s_rot_t *self, const char *store)
     snprintf (self->path, sizeof self->path, "%.280s/data.mdb", self->image);
 }
 
-//  Checks the undamaged store, which proves that the histories belong to it.
+//  Checks the undamaged store, which proves that the histories belong to it. Opening
+//  the store outdates its log, so the second copy also proves that LMDB has all blocks.
 
 static void
 s_check_whole (s_rot_t *self)
 {
+    s_make (self, self->whole, self->size);
+    chaos_open (self->image, STORE_SYNC_ALWAYS, &self->plan, INT64_MAX - 1, 0);
     s_make (self, self->whole, self->size);
     chaos_verdict_t verdict =
         chaos_open (self->image, STORE_SYNC_ALWAYS, &self->plan, INT64_MAX - 1, 0);
@@ -266,21 +269,18 @@ s_check_whole (s_rot_t *self)
 int
 main (int argc, char **argv)
 {
-    if (argc != 9)
-        crash_fail ("usage: chaos_rot STORE HISTORIES SEED CHANCE IMAGES SECONDS WORK "
-                    "BROKER");
-    s_rot_t self = {.work = argv [7], .program = argv [8]};
+    if (argc != 8)
+        crash_fail ("usage: chaos_rot STORE HISTORIES SEED CHANCE IMAGES WORK BROKER");
+    s_rot_t self = {.work = argv [6], .program = argv [7]};
     self.chance = crash_mix (crash_number (argv [4]));
     self.plan = chaos_plan_read (argv [2], crash_number (argv [3]));
     s_open (&self, argv [1]);
     s_check_whole (&self);
     int64_t began = history_now ();
-    int64_t until = began + (int64_t) crash_number (argv [6]) * 1000000000;
     uint8_t *data = malloc (self.size);
     if (!data)
         abort ();
-    for (uint64_t left = crash_number (argv [5]); left > 0 && history_now () < until;
-         left--)
+    for (uint64_t left = crash_number (argv [5]); left > 0; left--)
         s_try (&self, data);
     NUMBER (images);
     NUMBER (refused);

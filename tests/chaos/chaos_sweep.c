@@ -1,7 +1,7 @@
 //  chaos_sweep: makes each single disk operation of the broker fail, one after another
 //  SPDX-License-Identifier: MPL-2.0
 //
-//  usage: chaos_sweep BIN DIRECTORY SEED SECONDS
+//  usage: chaos_sweep BIN DIRECTORY SEED
 //
 //  Repeats a short run of a client, a worker and a broker with a new store. In the n-th
 //  run the n-th write of the broker fails; the test ends when a run has fewer than n
@@ -12,8 +12,7 @@
 //  is the directory of the programs; no files are left in DIRECTORY.
 //
 //  Prints "row FAULT MET ACCEPTED EXECUTED" for each kind of fault, and a line of
-//  NAME=NUMBER. If the test takes longer than SECONDS, it stops early, and reports this.
-//  Exits with 1 if a check has failed.
+//  NAME=NUMBER. Exits with 1 if a check has failed.
 
 #include "crash.h"
 #include "history.h"
@@ -214,7 +213,7 @@ s_push (s_sweep_t *self)
     stint_batch_progress (self->batch, &progress);
     if (self->pushed == S_TASKS || progress.pushed < self->pushed)
         return;
-    for (int count = 0; count < S_CHUNK; count++) {
+    for (int count = 0; count < S_CHUNK && self->pushed < S_TASKS; count++) {
         size_t size = crash_payload (self->seed, self->pushed, bytes);
         if (stint_batch_push (self->batch, (stint_bytes_t){bytes, size}) != STINT_OK)
             return;
@@ -363,14 +362,14 @@ s_run (s_sweep_t *self, size_t kind, uint64_t nth)
 //  processes.
 
 static _Noreturn void
-s_child (s_sweep_t *self, const char *directory, int number, int64_t until)
+s_child (s_sweep_t *self, const char *directory, int number)
 {
     snprintf (self->home, sizeof self->home, "%s/%d", directory, number);
     snprintf (self->endpoint, sizeof self->endpoint, "ipc://%s/sock", self->home);
     if (mkdir (self->home, 0700) != 0 || mkdir (s_file (self, "store"), 0700) != 0)
         crash_fail ("cannot make %s", self->home);
     size_t waiting = S_ARRAY (s_kinds);
-    while (waiting > 0 && history_now () < until) {
+    while (waiting > 0 && atomic_load (&self->shared->wrong) == 0) {
         unsigned run = atomic_fetch_add (&self->shared->next, 1);
         size_t kind = run % S_ARRAY (s_kinds);
         if (!atomic_load (&self->shared->over [kind]))
@@ -385,16 +384,13 @@ s_child (s_sweep_t *self, const char *directory, int number, int64_t until)
 static int
 s_report (s_shared_t *shared, int64_t began)
 {
-    unsigned faults = 0, early = 0;
+    unsigned faults = 0;
     for (size_t kind = 0; kind < S_ARRAY (s_kinds); kind++) {
         printf ("row %s %u %u %u\n", s_kinds [kind].name, shared->met [kind],
                 shared->accepted [kind], shared->executed [kind]);
         faults += shared->met [kind];
-        early += !shared->over [kind];
     }
-    if (early)
-        printf ("%u of %zu kinds were not swept to their end\n", early, S_ARRAY (s_kinds));
-    printf ("faults=%u early=%u wrong=%u ms=%lld\n", faults, early, shared->wrong,
+    printf ("faults=%u wrong=%u ms=%lld\n", faults, shared->wrong,
             (long long) (history_now () - began) / 1000000);
     return shared->wrong == 0 ? 0 : 1;
 }
@@ -402,11 +398,10 @@ s_report (s_shared_t *shared, int64_t began)
 int
 main (int argc, char **argv)
 {
-    if (argc != 5)
-        crash_fail ("usage: chaos_sweep BIN DIRECTORY SEED SECONDS");
+    if (argc != 4)
+        crash_fail ("usage: chaos_sweep BIN DIRECTORY SEED");
     s_sweep_t self = {.bin = argv [1], .seed = crash_number (argv [3])};
     int64_t began = history_now ();
-    int64_t until = began + (int64_t) crash_number (argv [4]) * 1000000000;
     self.shared = mmap (NULL, sizeof *self.shared, PROT_READ | PROT_WRITE,
                         MAP_SHARED | MAP_ANONYMOUS, -1, 0);
     char shim [400], link [400];
@@ -420,7 +415,7 @@ main (int argc, char **argv)
         fflush (NULL);
         children [child] = fork ();
         if (children [child] == 0)
-            s_child (&self, argv [2], child, until);
+            s_child (&self, argv [2], child);
     }
     for (int child = 0; child < S_CHILDREN; child++) {
         int status;

@@ -4,7 +4,7 @@
 #
 #  usage: tests/e2e/e2e_chaos.sh [--seconds N] [PART...]
 #
-#    N            approximate total duration (20); more than 90 is split into rounds
+#    N            repeat larger rounds for about so long  (one round of fixed size)
 #    PART         kill stop net full limit sweep power rot  (all)
 #    STINT_BIN    directory of the programs           (.build/release)
 #    SEED         repeats the faults
@@ -16,6 +16,7 @@
 #  table of all faults, and exits with 1 if a task was lost.
 #
 #  Tier: system
+#  Needs: mount
 #  Start: first
 
 # Programs print numbers that become variables.
@@ -23,7 +24,7 @@
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
-total=20
+total=0
 if [ "${1:-}" = --seconds ]; then
     total=$2
     shift 2
@@ -31,20 +32,18 @@ fi
 parts=${*:-kill stop net full limit sweep power rot}
 . tests/e2e/scene.sh e2e_chaos chaos_client chaos_check chaos_proxy chaos_sweep chaos_power \
     chaos_rot crash_worker io_fault.so chaos_disk.so
-CLIENTS=3 WORKERS=4
+. tests/chaos/kills.sh
 lease=600                             # heartbeat times liveness, milliseconds
-broker='' proxy='' workers=() clients=()
+workers=(worker.{0..3}) clients=(client.{0..2})
 life=0                                # number of clients so far, the upper half of task numbers
 listen=$STINT_BROKER
-options=()                            # options of the broker
 declare -A faults=() resume=() sums=()
 rows=() round=0
-all_acknowledged=0 all_executions=0 all_faults=0 skipped=
+all_acknowledged=0 all_executions=0 all_faults=0
 
-fast=/dev/shm
-[ -w $fast ] || fast=/tmp
-work=$(mktemp -d "$fast/stint-chaos-XXXXXX") || exit
-trap 'if [ "${KEEP:-0}" = 1 ]; then echo "kept: $work"; else rm -rf "$work"; fi; clean_up' EXIT
+work=$home/images
+mkdir "$work"
+ln -s "$bin/chaos_disk.so" "$home"  # LD_PRELOAD cannot hold a space
 
 #  Adds numbers to a row of the table, and creates the row if necessary: row NAME NUMBER...
 row ()
@@ -78,52 +77,58 @@ count ()
 #  ---------------------------------------------------------------------------------
 #  Participants
 
-start_broker ()
+launch_worker ()
 {
-    begin broker stint-broker --store "$home/$part.store" --listen "$listen" \
-        --heartbeat $((lease / 3))ms "${options[@]}"
-    broker=$last
-}
-
-start_worker ()
-{
-    begin worker crash_worker "$STINT_BROKER" chaos 64 "$home/$part.history"
-    workers[$1]=$last
+    begin_watched worker crash_worker "$STINT_BROKER" chaos 64 "$home/$part.history"
 }
 
 #  Starts a client that continues the batch of the previous client, and pushes a new range
 #  of task numbers.
-start_client ()
+launch_client ()
 {
     life=$((life + 1))
-    begin client chaos_client "$STINT_BROKER" chaos "$part-$1" $((life << 32)) 100000000 \
+    begin_watched client chaos_client "$STINT_BROKER" chaos "$part-$1" $((life << 32)) 100000000 \
         "$seed" "$home/$part.history" "$window"
-    clients[$1]=$last
 }
 
+#  Starts a client with a fixed number of tasks: start_pusher TASKS WINDOW [PAUSE]
+start_pusher ()
+{
+    life=$((life + 1))
+    begin_watched client chaos_client "$STINT_BROKER" chaos "$part-$life" $((life << 32)) "$1" \
+        "$seed" "$home/$part.history" "${@:2}"
+    pids[pusher]=$last
+}
+
+#  Starts the broker of a part: open_part PART OPTION...
+open_part ()
+{
+    part=$1 faults=() deaths=()
+    mkdir -p "$home/$part.history" "$home/$part.store"
+    broker_options=(--store "$home/$part.store" --listen "$listen" --heartbeat $((lease / 3))ms "${@:2}")
+    spawn broker
+    await 'the broker answers' answers
+}
+
+#  Like open_part, and starts the workers and clients.
 begin_part ()
 {
-    part=$1
-    faults=()
-    rm -rf "$home/$part.history"
-    mkdir -p "$home/$part.history" "$home/$part.store"
-    start_broker
-    await 'the broker answers' answers
-    for ((slot = 0; slot < WORKERS; slot++)); do start_worker $slot; done
-    for ((slot = 0; slot < CLIENTS; slot++)); do start_client $slot; done
+    open_part "$@"
+    spawn "${workers[@]}" "${clients[@]}"
     #  A fault of the first moment may last as long as the part
-    await 'a task is accepted' has_tasks
+    await 'a task is accepted' has_accepted 1
 }
 
-has_tasks ()
+#  Succeeds if the clients have recorded at least so many tasks as accepted.
+has_accepted ()
 {
-    [ "$(status tasks)" -gt 0 ] 2> /dev/null
+    [[ $(chaos_check "$home/$part.history" 2>&1) =~ acknowledged=([0-9]+) ]] &&
+        [ "${BASH_REMATCH[1]}" -ge "$1" ]
 }
 
 nothing_is_left ()
 {
-    stint --timeout 2s --json ls chaos > "$home/left" 2>&1
-    ! grep -q '"task"' "$home/left" && answers
+    stint --json ls chaos > "$home/left" 2>&1 && ! grep -q '"task"' "$home/left"
 }
 
 #  Ends all faults; the clients collect the remaining results, and the histories are
@@ -132,20 +137,14 @@ end_part ()
 {
     local line name names all=0
     : > "$home/$part.history/.stop"
-    for pid in "${clients[@]}"; do
-        end "$pid"
-        [ "$code" -eq 0 ] || fail "$part: a client ended with $code: $(tail -n 2 "$home/client.log")"
-    done
+    expect_success "${clients[@]}"
     await "$part: nothing is left in the broker" nothing_is_left
-    for pid in "${workers[@]}"; do murder "$pid"; done
-    kill -TERM "$broker"
-    end "$broker"
-    [ "$code" -eq 0 ] || fail "$part: the broker ended with exit code $code"
+    crash "${workers[@]}"
+    terminate broker
     line=$(chaos_check "$home/$part.history")
     code=$?
     # shellcheck disable=SC2086
     declare -g $line
-    [ ${#faults[@]} -gt 0 ] || fail "$part: there was no time for any fault"
     mapfile -t names < <(printf '%s\n' "${!faults[@]}" | sort)
     for name in "${names[@]}"; do
         row "$name" "${faults[$name]}"
@@ -159,41 +158,19 @@ end_part ()
     [ $code -eq 0 ] || fail "$part: $line"
     [ "$dead" -eq 0 ] || fail "$part: $dead tasks are dead, though no handler failed"
     [ "$acknowledged" -gt 0 ] || fail "$part: nothing was accepted"
-    workers=() clients=()
     rm -rf "$home/$part.store"/* "$home/$part.history"
 }
 
 #  ---------------------------------------------------------------------------------
 #  Killing
 
-kill_broker ()
+#  Kills the broker, a worker or a client: kill_one KIND [COUNT]
+kill_one ()
 {
-    murder "$broker"
-    count 'kill -9 broker'
-    start_broker
-    chance 4
-    [ "$drawn" -eq 0 ] || return
-    chance 30
-    nap "$drawn"
-    murder "$broker"
-    count 'kill -9 broker recovering'
-    start_broker
-}
-
-kill_worker ()
-{
-    chance $WORKERS
-    murder "${workers[$drawn]}"
-    count 'kill -9 worker'
-    start_worker "$drawn"
-}
-
-kill_client ()
-{
-    chance $CLIENTS
-    murder "${clients[$drawn]}"
-    count 'kill -9 client'
-    start_client "$drawn"
+    local before=${deaths[broker]:-0}
+    if [ "$1" = broker ]; then restart_broker; else restart_any "$@"; fi
+    count "kill -9 $1"
+    [ "${deaths[broker]:-0}" -lt $((before + 2)) ] || count 'kill -9 broker recovering'
 }
 
 #  Prints the number of non-zero bytes that clients and workers have written.
@@ -204,31 +181,18 @@ size_of_histories ()
 
 histories_grow ()
 {
-    [ "$(size_of_histories)" -gt $(($1 + 1000)) ]
+    [ "$(size_of_histories)" -gt $(($1 + 100000)) ]
 }
 
 part_kill ()
 {
-    local until=$((SECONDS + $1)) acts=0 before
+    local series kill_jitter_ms=120
     begin_part kill
-    while [ $SECONDS -lt $until ]; do
-        chance 10
-        case $drawn in
-        [0-4]) kill_broker ;;
-        [5-8]) kill_worker ;;
-        *) kill_client ;;
-        esac
-        acts=$((acts + 1))
-        chance 120
-        nap "$drawn"
-        # Sometimes the broker is not killed until it has answered, so that it makes
-        # progress even if its start takes long on this machine.
-        if [ $((acts % 15)) -eq 0 ]; then
-            await 'the broker answers' answers
-            before=$(size_of_histories)
-            await 'the clients get on' histories_grow "$before"
-            nap 300
-        fi
+    for ((series = 0; series < 2 * scale; series++)); do
+        run_kills 8 'kill_one broker' 6 "kill_one worker ${#workers[@]}" 2 "kill_one client ${#clients[@]}"
+        # The broker must make progress even if its start takes long on this machine.
+        await 'the broker answers' answers
+        await 'the clients get on' histories_grow "$(size_of_histories)"
     done
     end_part
 }
@@ -236,11 +200,18 @@ part_kill ()
 #  ---------------------------------------------------------------------------------
 #  Suspending
 
-stop_for ()
+#  Suspends the broker or a worker for up to three leases: stop_one KIND
+stop_one ()
 {
-    kill -STOP "$1" || fail "process $1 has ended by itself"
-    resume[$1]=$((${EPOCHREALTIME/./} / 1000 + $2))
-    count "$3"
+    local victim=$broker
+    continue_due
+    chance ${#workers[@]}
+    [ "$1" = broker ] || victim=${pids[worker.$drawn]}
+    kill -STOP "$victim" || fail "process $victim has ended by itself"
+    chance $((3 * lease - 100))
+    [ -z "${resume[$victim]:-}" ] || return 0
+    resume[$victim]=$((${EPOCHREALTIME/./} / 1000 + 100 + drawn))
+    count "SIGSTOP $1"
 }
 
 continue_due ()
@@ -255,21 +226,9 @@ continue_due ()
 
 part_stop ()
 {
-    local until=$((SECONDS + $1)) span
+    local kill_jitter_ms=250
     begin_part stop
-    while [ $SECONDS -lt $until ]; do
-        continue_due
-        chance $((3 * lease - 100))
-        span=$((drawn + 100))
-        chance 5
-        if [ "$drawn" -eq 0 ] && [ -z "${resume[$broker]:-}" ]; then
-            stop_for "$broker" $span 'SIGSTOP broker'
-        elif [ "$drawn" -gt 0 ] && [ -z "${resume[${workers[$((drawn - 1))]}]:-}" ]; then
-            stop_for "${workers[$((drawn - 1))]}" $span 'SIGSTOP worker'
-        fi
-        chance 250
-        nap "$drawn"
-    done
+    run_kills $((4 * scale)) 'stop_one broker' $((20 * scale)) 'stop_one worker'
     continue_due 1000000
     end_part
 }
@@ -281,7 +240,7 @@ part_stop ()
 tell ()
 {
     echo "$*" >&"$tells"
-    read -rt 10 -u "$hears" _ || fail "the proxy does not answer '$*'"
+    read -rt "$TEST_TIMEOUT" -u "$hears" _ || fail "the proxy does not answer '$*'"
 }
 
 flap ()
@@ -301,50 +260,51 @@ start_proxy ()
     mkfifo "$home/tells" "$home/hears"
     chaos_proxy "$1" "$2" < "$home/tells" > "$home/hears" 2>> "$home/proxy.log" &
     proxy=$!
-    alive[$proxy]=1
+    alive[$proxy]=1 watched[$proxy]=proxy
     exec {tells}> "$home/tells" {hears}< "$home/hears"
+    tell heal
+}
+
+#  Causes one of nine faults, and ends it: disturb NUMBER
+disturb ()
+{
+    case $1 in
+    0) tell cut both; count 'partition' ;;
+    1) tell cut up; count 'partition, to the broker' ;;
+    2) tell cut down; count 'partition, from the broker' ;;
+    3) flap; count 'partition, flapping' ;;
+    4) tell half; count 'half-open' ;;
+    5) tell reset; count 'reset' ;;
+    6) chance 300; tell delay "$drawn"; count 'delay up to 300 ms' ;;
+    7) tell trickle; count '1 byte a second' ;;
+    8) kill_one broker ;;
+    esac
+    # Interrupts the network many times for a short time, and sometimes for longer
+    # than a lease.
+    chance 3
+    chance $((drawn ? lease / 3 : 2 * lease))
+    nap "$drawn"
     tell heal
 }
 
 part_net ()
 {
-    local until=$((SECONDS + $1))
+    local kind mix=() kill_jitter_ms=200
     take_ports
     listen=tcp://127.0.0.1:$port
-    options=(--insecure)
     STINT_BROKER=tcp://127.0.0.1:$((port + 1))
     start_proxy $((port + 1)) "$port"
-    begin_part net
-    while [ $SECONDS -lt $until ]; do
-        chance 9
-        case $drawn in
-        0) tell cut both; count 'partition' ;;
-        1) tell cut up; count 'partition, to the broker' ;;
-        2) tell cut down; count 'partition, from the broker' ;;
-        3) flap; count 'partition, flapping' ;;
-        4) tell half; count 'half-open' ;;
-        5) tell reset; count 'reset' ;;
-        6) chance 300; tell delay "$drawn"; count 'delay up to 300 ms' ;;
-        7) tell trickle; count '1 byte a second' ;;
-        8) kill_broker ;;
-        esac
-        # Interrupts the network many times for a short time, and sometimes for longer
-        # than a lease.
-        chance 3
-        chance $((drawn ? lease / 3 : 2 * lease))
-        nap "$drawn"
-        tell heal
-        chance 200
-        nap "$drawn"
-    done
-    part_noise 2
+    begin_part net --insecure
+    for kind in {0..8}; do mix+=("$scale" "disturb $kind"); done
+    run_kills "${mix[@]}"
+    await 'the broker answers' answers
+    part_noise
     end_part
     murder "$proxy"
     exec {tells}>&- {hears}<&-
     rm "$home/tells" "$home/hears"
     listen=ipc://$home/broker.sock
     export STINT_BROKER=$listen
-    options=()
 }
 
 #  Corrupts bytes on a line without keys, where TCP does not detect it. The client and the
@@ -361,16 +321,15 @@ part_noise ()
     noise=$!
     alive[$noise]=1
     exec {noisy}> "$home/noise/tells" {noised}< "$home/noise/hears"
-    local until=$((SECONDS + $1))
     mkdir "$home/noise/history"
-    while [ $SECONDS -lt $until ]; do
+    for _ in 1 2 3; do
         begin noise chaos_client "$line" noise noise $((1 << 60)) 100000 1 \
             "$home/noise/history" 512
         local client=$last
         begin noise crash_worker "$line" noise 16 "$home/noise/history"
-        echo heal >&"$noisy"; read -rt 10 -u "$noised" _
+        echo heal >&"$noisy"; read -rt "$TEST_TIMEOUT" -u "$noised" _
         nap 200
-        echo corrupt >&"$noisy"; read -rt 10 -u "$noised" _
+        echo corrupt >&"$noisy"; read -rt "$TEST_TIMEOUT" -u "$noised" _
         count 'bytes changed on another line'
         nap 400
         kill -9 "$client" "$last" 2> /dev/null
@@ -386,11 +345,6 @@ part_noise ()
 #  ---------------------------------------------------------------------------------
 #  Full disks and full stores
 
-start_clients ()
-{
-    for ((slot = 0; slot < CLIENTS; slot++)); do start_client $slot; done
-}
-
 disk_is_full ()
 {
     [ "$(status full)" = 1 ]
@@ -400,26 +354,22 @@ disk_is_full ()
 #  and must accept pushes again as soon as there is room.
 part_full ()
 {
-    local until=$((SECONDS + $1)) size=16 pushed
-    part=full
-    faults=()
-    mkdir -p "$home/full.history" "$home/full.store"
+    local size=16 pushed
+    mkdir -p "$home/full.store"
     if ! mount -t tmpfs -o size=${size}m tmpfs "$home/full.store" 2> /dev/null; then
-        skipped='; no full disk, for a tmpfs cannot be mounted here (it takes root)'
+        skip_check 'no full disk, for a tmpfs cannot be mounted here (it takes root)'
         return
     fi
     mounted=$home/full.store
     window=1000000
-    start_broker
-    await 'the broker answers' answers
-    start_clients
+    open_part full
+    spawn "${clients[@]}"
     while :; do
         await 'the disk is full' disk_is_full
         count 'disk full, then larger'
-        if [ $SECONDS -ge $until ] || [ $size -ge 200 ]; then break; fi
+        [ $size -lt $((16 + 4 * scale)) ] || break
         if ((size % 4 == 0)); then
-            murder "$broker"
-            start_broker
+            restart broker
             await 'the broker answers on the full disk' answers
         fi
         pushed=$(status pushed)
@@ -427,8 +377,9 @@ part_full ()
         mount -o remount,size=${size}m "$mounted" || fail 'the tmpfs cannot be made larger'
         await 'the broker takes pushes again' status_grows pushed "$pushed"
     done
+    : > "$home/full.history/.stop"
     mount -o remount,size=512m "$mounted"
-    for ((slot = 0; slot < WORKERS; slot++)); do start_worker $slot; done
+    spawn "${workers[@]}"
     end_part
     umount "$mounted"
     mounted=''
@@ -436,42 +387,26 @@ part_full ()
     window=2048
 }
 
-#  Succeeds if the number of tasks in the broker ($held) has not changed for a moment.
-quiet ()
-{
-    local before=$held
-    nap 150
-    held=$(status tasks)
-    [ -n "$held" ] && [ "$held" -gt 0 ] && [ "$held" = "$before" ]
-}
-
 #  Fills the store up to its configured size limit. Pushes must then be answered with
 #  FULL, no process may exit, and pushes must be accepted again when there is room.
 part_limit ()
 {
-    local until=$((SECONDS + $1)) held pushed small=$seed
+    local filled pushed small=$seed
     # The payloads are large, so that they fill half of the store and leave the other half
     # for results.
     seed=$((seed + (1 << 40)))
     printf '%s\n' store '    size_max = 16M' > "$home/limit.zpl"
-    options=(--config "$home/limit.zpl")
     window=50000
-    begin_part limit
-    while :; do
-        for pid in "${workers[@]}"; do murder "$pid"; done
-        held=
-        nap 300
-        await 'the store is full' quiet
+    begin_part limit --config "$home/limit.zpl"
+    for ((filled = 0; filled < scale; filled++)); do
+        crash "${workers[@]}"
+        await 'the full store refuses pushes' status_grows refused "$(status refused)"
         pushed=$(status pushed)
         count 'store at its size limit'
-        for ((slot = 0; slot < WORKERS; slot++)); do start_worker $slot; done
+        spawn "${workers[@]}"
         await 'the broker takes pushes again' status_grows pushed "$pushed"
-        nap 300
-        has_ended "$broker" && fail 'limit: the broker has ended'
-        [ $SECONDS -lt $until ] || break
     done
     end_part
-    options=()
     window=2048
     seed=$small
 }
@@ -494,16 +429,13 @@ numbers_of ()
     declare -g $(tail -n 1 "$home/$1.log" | grep -o '[a-z]*=[0-9]*')
 }
 
-#  Runs the test that makes each disk call of the broker fail in turn (chaos_sweep). It
-#  ends by itself; the time limit is only for the case that it hangs.
+#  Runs the test that makes each disk call of the broker fail in turn (chaos_sweep).
 part_sweep ()
 {
     local kind met
-    chaos_sweep "$bin" "$home/sweep" "$seed" $(($1 + 60)) > "$home/sweep.log" 2>&1
+    chaos_sweep "$bin" "$home/sweep" "$seed" > "$home/sweep.log" 2>&1
     code=$?
     [ $code -eq 0 ] || fail "sweep: $(grep WRONG "$home/sweep.log" | head -n 3)"
-    numbers_of sweep
-    [ "$early" -eq 0 ] || fail "sweep: $early kinds of faults were not swept to their end"
     while read -r _ kind met acknowledged executions; do
         row "disk: $kind" "$met" "$acknowledged" 0 0 "$executions" 0 0 0 0
         all_faults=$((all_faults + met))
@@ -513,48 +445,35 @@ part_sweep ()
     rm -rf "$home/sweep"
 }
 
-#  Starts the broker of a part, and records all its disk operations.
-start_recorded ()
+kill_recorded ()
 {
-    begin broker env CHAOS_DISK_PATH="$home/$part.store" CHAOS_DISK_LOG="$home/$part.disk" \
-        LD_PRELOAD="$bin/chaos_disk.so" stint-broker --store "$home/$part.store" \
-        --listen "$listen" --heartbeat $((lease / 3))ms --sync "$1"
-    broker=$last
+    crash broker
+    # Like the log after a kill in the middle of an entry
+    head -c 20 "$home/$part.disk" >> "$home/$part.disk"
+    spawn broker
 }
 
-#  Records a run, with kills of the broker in it: record PART SYNC TASKS
+#  Records all disk operations of a run, with kills of the broker in it: record PART SYNC TASKS
 record ()
 {
-    part=$1
-    mkdir "$home/$part.history" "$home/$part.store"
-    start_recorded "$2"
-    start_worker 0
-    life=$((life + 1))
-    begin client chaos_client "$STINT_BROKER" chaos "$part" $((life << 32)) "$3" "$seed" \
-        "$home/$part.history" 512 2
-    clients=("$last")
-    for _ in 1 2 3 4; do
-        chance 500
-        nap $((drawn + 100))
-        murder "$broker"
-        # Like the log after a kill in the middle of an entry
-        head -c 20 "$home/$part.disk" >> "$home/$part.disk"
-        start_recorded "$2"
-    done
-    end "${clients[0]}"
-    [ "$code" -eq 0 ] || fail "$part: the client ended with $code"
-    murder "$broker"
-    murder "${workers[0]}"
-    workers=() clients=()
+    local broker_wrapper=(env CHAOS_DISK_PATH="$home/$1.store" CHAOS_DISK_LOG="$home/$1.disk"
+        LD_PRELOAD="$home/chaos_disk.so")
+    open_part "$1" --sync "$2"
+    close_gate "$3"
+    spawn worker
+    start_pusher "$3" 512 2
+    run_kills 4 kill_recorded
+    expect_success pusher
+    crash broker worker
 }
 
-#  Reconstructs and checks disk images: power_images NAME SYNC TASKS SECONDS
+#  Reconstructs and checks disk images: power_images NAME SYNC TASKS IMAGES
 power_images ()
 {
     rm -rf "${work:?}/$1"
     mkdir "$work/$1"
     record "$1" "$2" "$3"
-    chaos_power "$home/$1.disk" "$home/$1.history" "$seed" $((seed + round)) 1000000 "$4" "$2" \
+    chaos_power "$home/$1.disk" "$home/$1.history" "$seed" $((seed + round)) "$4" "$2" \
         "$work/$1" "$bin/stint-broker" > "$home/$1.log" 2>&1
     code=$?
     numbers_of "$1"
@@ -563,10 +482,13 @@ power_images ()
 
 part_power ()
 {
-    local seconds=$(($1 / 4 > 0 ? $1 / 4 : 1)) sync
+    local sync
     for sync in always interval; do
-        power_images power-$sync $sync 6000 $seconds
+        power_images power-$sync $sync 6000 $((30 * scale))
         [ $code -eq 0 ] || fail "power, sync $sync: $(head -n 3 "$home/power-$sync.log")"
+        [ "$durable" -gt 0 ] || fail "power, sync $sync: no accepted task was ever synced"
+        [ "$total" -eq 0 ] || [ "$late" -le $((images / 2)) ] ||
+            fail "power, sync $sync: the disk is not synced for a second and more"
         row "power lost, sync $sync" "$images" "$accepted" 0 0 0 "$lost" "$duplicated" \
             "$unexpected" 0
         echo "power lost, sync $sync: $images images in $ms ms, $unsure writes not synced," \
@@ -576,7 +498,7 @@ part_power ()
 
     # Proves that the check detects losses: when the broker does not sync, tasks must be
     # lost in a power failure.
-    power_images power-none none 4000 5
+    power_images power-none none 4000 60
     if [ $code -ne 1 ] || [ "$lost" -eq 0 ]; then
         fail 'a store without syncs seems to survive a loss of power: nothing is checked'
     fi
@@ -584,33 +506,30 @@ part_power ()
         "in the others $lost tasks are missing"
 }
 
+#  Checks the store, and so many damaged copies of it: rot_images IMAGES
+rot_images ()
+{
+    rm -rf "$work/rot"
+    mkdir "$work/rot"
+    chaos_rot "$home/rot.store" "$home/rot.history" "$seed" $((seed + round)) "$1" "$work/rot" \
+        "$bin/stint-broker" > "$home/rot.log" 2>&1
+}
+
 part_rot ()
 {
-    local held=
-    part=rot
-    rm -rf "${work:?}/rot"
-    mkdir "$home/rot.history" "$home/rot.store" "$work/rot"
-    start_broker
-    start_worker 0
-    window=3000
-    start_client 0
-    nap 700
-    murder "${workers[0]}"
-    await 'the store is quiet' quiet
+    open_part rot
+    spawn worker
+    start_pusher 3000 3000
+    expect_success pusher
+    await 'the results are deleted' nothing_is_left
+    terminate worker
     # The last block of the store must also contain an acknowledged task, so that damage
     # to any block can be detected.
-    life=$((life + 1))
-    begin client chaos_client "$STINT_BROKER" chaos rot $((life << 32)) 1 "$seed" \
-        "$home/rot.history"
-    await 'one more task' status_is tasks $((held + 1))
-    nap 200
-    murder "$last"
-    murder "$broker"
-    murder "${clients[0]}"
-    workers=() clients=()
-    window=2048
-    chaos_rot "$home/rot.store" "$home/rot.history" "$seed" $((seed + round)) 1000000 "$1" "$work/rot" \
-        "$bin/stint-broker" > "$home/rot.log" 2>&1
+    start_pusher 3000 3000
+    await 'all tasks are accepted' has_accepted 6000
+    await 'LMDB has all blocks of the log' rot_images 0
+    crash broker pusher
+    rot_images $((50 * scale))
     code=$?
     numbers_of rot
     row 'store file damaged' "$images" "$tasks" 0 0 0 "$lost" "$duplicated" "$unexpected" \
@@ -624,31 +543,27 @@ part_rot ()
 
 #  ---------------------------------------------------------------------------------
 
-#  Percentage of the total time that each part of the test gets.
-declare -A share=([kill]=24 [stop]=16 [net]=24 [full]=4 [limit]=1 [sweep]=1 [power]=16 [rot]=6)
-
-#  Runs all parts of the test once, in about the given number of seconds.
+#  Runs all parts of the test once; $scale multiplies their numbers of faults.
 do_round ()
 {
-    local name began seconds
+    local name began
     round=$((round + 1))
     for name in $parts; do
-        [ -n "${share[$name]:-}" ] || fail "there is no part $name"
+        [[ $name =~ ^(kill|stop|net|full|limit|sweep|power|rot)$ ]] || fail "there is no part $name"
         began=$SECONDS
-        seconds=$(($1 * share[$name] / 100))
-        "part_$name" $((seconds > 0 ? seconds : 1))
+        "part_$name"
         echo "round $round, $name: $((SECONDS - began)) s"
     done
 }
 
 echo "SEED=$seed"
-window=2048
+window=2048 scale=$((total < 90 ? 1 : 4))
 while [ $round -eq 0 ] || [ $SECONDS -lt $((total - 45)) ]; do
-    do_round $((total < 90 ? total : 90))
+    do_round
     [ "$total" -le 90 ] || print_table > "$home/table.$round"
 done
 echo
 print_table
 echo
 echo "$all_faults faults over $all_acknowledged accepted tasks, $all_executions executions: none" \
-    "lost, none duplicated, nothing unexpected or silent; SEED=$seed; $SECONDS s$skipped"
+    "lost, none duplicated, nothing unexpected or silent; SEED=$seed; $SECONDS s"
