@@ -67,7 +67,7 @@ check_runs ()
 
 echo "SEED=$seed"
 for ((at = 0; at < lines; at++)); do echo "line $at $RANDOM"; done > "$home/in"
-xargs -d '\n' printf '%s\n' < "$home/in" | tr a-z A-Z > "$home/wanted"
+xargs -d '\n' printf '%s\n' < "$home/in" | tr '[:lower:]' '[:upper:]' > "$home/wanted"
 close_gate "$lines"
 spawn broker worker.{0,1} map
 run_kills "$kills" 'restart map' "$kills" 'restart_any worker 2' "$kills" restart_broker
