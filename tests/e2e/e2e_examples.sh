@@ -3,46 +3,25 @@
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs and the library  (.build/release)
-#    PYTHON       any Python 3                               (python3)
+#    SANITIZE_FLAGS    compiler flags that this library needs
 #
 #  Tier: sanitize
+#  Needs: g++ clang cluster
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 version=$(sed -n 's/^#define STINT_VERSION "\(.*\)"/\1/p' common/stint.h)
-bin=${STINT_BIN:-$PWD/.build/release}
-home=$(mktemp -d /tmp/stint-examples-XXXXXX) || exit
-export STINT_BROKER=ipc://$home/broker.sock PATH=$bin:$PATH
-pids=()
-
-clean_up ()
-{
-    exec 2> /dev/null  # hides messages of the shell about killed processes
-    for pid in "${pids[@]}"; do
-        kill -9 "$pid"
-    done
-    wait
-    rm -rf "$home"
-}
-trap clean_up EXIT
-
-fail ()
-{
-    echo "e2e_examples: FAILED: $*"
-    tail -n 20 "$home"/*.log
-    exit 1
-}
-
-stint-broker --ephemeral --listen "$STINT_BROKER" > "$home/broker.log" 2>&1 &
-pids+=($!)
+. tests/e2e/scene.sh e2e_examples
+read -ra sanitize <<< "${SANITIZE_FLAGS:-}"
+start_broker --ephemeral --liveness 100
 
 # Installs stint into a temporary folder as into /usr/local, but without updating the
 # system's cache of libraries.
 prefix=$home/prefix
 install ()
 {
-    env -u MAKEFLAGS -u MAKELEVEL make -s "$1" B="$bin" PREFIX="$prefix" LDCONFIG=: \
-        > "$home/install.log" 2>&1 || fail "make $1"
+    env -u MAKEFLAGS -u MAKELEVEL make -s "$1" B="$(realpath --relative-to=. "$bin")" \
+        PREFIX="$prefix" LDCONFIG=: > "$home/install.log" 2>&1 || fail "make $1"
 }
 install install
 for program in stint stint-broker stint-worker; do
@@ -59,7 +38,7 @@ for side in push work loop; do
     sed "s|ipc:///tmp/hello.sock|$STINT_BROKER|" $source > "$home/$side.c"
     # shellcheck disable=SC2046
     ${CC:-cc} -std=c11 -Wall -Wextra -Wpedantic -Werror -o "$home/$side" "$home/$side.c" \
-        $(pkg-config --cflags --libs stint) > "$home/cc.log" 2>&1 ||
+        "${sanitize[@]}" $(pkg-config --cflags --libs stint) > "$home/cc.log" 2>&1 ||
         fail "$source does not compile"
 done
 
@@ -89,11 +68,9 @@ int main (int, char **argv)
     return status == STINT_OK ? 0 : 1;
 }
 END
-case ${CC:-} in *-fsanitize*) flags+=("-fsanitize=address,undefined") ;; esac
 g++ -std=c++11 -Wall -Wextra -pedantic -Werror -o "$home/push_cc" "$home/push.cc" \
-    "${flags[@]}" > "$home/cc.log" 2>&1 || fail 'a client in C++ does not link'
-"$home/work" > "$home/work.log" 2>&1 &
-pids+=($!)
+    "${sanitize[@]}" "${flags[@]}" > "$home/cc.log" 2>&1 || fail 'a client in C++ does not link'
+begin_watched work "$home/work"
 text=$("$home/push" 2> "$home/push.log") || fail 'hello_push fails'
 [ "$text" = 'hello, world' ] || fail "hello_push prints $text"
 text=$("$home/loop" one two 2> "$home/loop.log") || fail 'hello_loop fails'
@@ -101,8 +78,7 @@ text=$("$home/loop" one two 2> "$home/loop.log") || fail 'hello_loop fails'
 text=$("$home/push_cc" "$STINT_BROKER" 2>&1) || fail 'a client in C++ fails'
 case $text in *': hello, C++') ;; *) fail "a client in C++ prints $text" ;; esac
 
-stint-worker upper --exec 'tr a-z A-Z' > "$home/worker.log" 2>&1 &
-pids+=($!)
+start_worker upper --exec 'tr a-z A-Z'
 sh examples/client.sh upper > "$home/output" 2> "$home/client.log" || fail 'client.sh fails'
 printf '%s\n' 'ONE TASK' '#!/BIN/SH' ONE TWO THREE \
     'ONE is there' 'THREE is there' 'TWO is there' 'no broker there' > "$home/right"
@@ -110,12 +86,11 @@ diff "$home/output" "$home/right" || fail 'client.sh prints something else'
 
 # The example of a resident program must accept and return any bytes.
 ${CC:-cc} -std=c11 -Wall -Wextra -Wpedantic -Werror -o "$home/upper" examples/coproc/upper.c \
-    > "$home/cc.log" 2>&1 || fail 'upper.c does not compile'
+    "${sanitize[@]}" > "$home/cc.log" 2>&1 || fail 'upper.c does not compile'
 for language in c py; do
     program=examples/coproc/upper.py
     [ $language = py ] || program=$home/upper
-    stint-worker "$language" --slots 2 --coproc -- "$program" > "$home/$language.log" 2>&1 &
-    pids+=($!)
+    start_worker "$language" --slots 2 --coproc -- "$program"
     seq -f 'number %.0f' 2000 | stint map "$language" > "$home/output" || fail "$program fails"
     seq -f 'NUMBER %.0f' 2000 | cmp - "$home/output" || fail "$program answers something else"
     printf 'one\n\0two\n' > "$home/payload"
@@ -127,12 +102,11 @@ done
 mkdir "$home/farm" "$home/elsewhere"
 printf 'all: a b c\na b c: ; @[ "$$STINT_TASK_ID" ] && pwd > $@ && echo "made $@"\nfail: ; @exit 3\n' \
     > "$home/farm/Makefile"
-(cd "$home/elsewhere" && exec stint-worker commands --slots 3 --exec 'stint execute') \
-    > "$home/commands.log" 2>&1 &
-pids+=($!)
+begin_watched commands env -C "$home/elsewhere" stint-worker commands --slots 3 --exec 'stint execute'
+cp -r examples/farm "$home/example"  # make cannot use a path with a space
 farm ()
 {
-    env -u MAKEFLAGS -u MAKELEVEL make -s -C "$home/farm" -j3 SHELL="$PWD/examples/farm/shell.sh" \
+    env -u MAKEFLAGS -u MAKELEVEL make -s -C "$home/farm" -j3 SHELL="$home/example/shell.sh" \
         "$@" > "$home/output" 2> "$home/farm.log"
 }
 farm all || fail 'shell.sh does not run the commands of make'
@@ -163,9 +137,9 @@ flags ()
 }
 flags || fail "make: $(cat "$home/farm.log")"
 mv "$home/flags/sub" "$home/flags.here"
-flags FAR=yes MAKEFILES="$PWD/examples/farm/farm.mk" || fail "farm.mk: $(cat "$home/farm.log")"
+flags FAR=yes MAKEFILES="$home/example/farm.mk" || fail "farm.mk: $(cat "$home/farm.log")"
 diff "$home/flags.here" "$home/flags/sub" || fail 'make has other variables on workers'
-! flags MAKEFLAGS="-- SHELL=$PWD/examples/farm/shell.sh" || fail 'sh runs the commands for bash'
+! flags MAKEFLAGS="-- SHELL=$home/example/shell.sh" || fail 'sh runs the commands for bash'
 grep -q 'farm.mk make' "$home/farm.log" || fail "no advice about the shell: $(cat "$home/farm.log")"
 
 bash examples/cluster.sh > "$home/output" 2> "$home/cluster.log" ||
@@ -179,7 +153,7 @@ grep -q 'complete and in order' "$home/output" || fail 'cluster.sh prints someth
 mkfifo "$home/begun"
 for round in {1..30}; do
     STINT_SSH=false STINT_SOCKET=none TMPDIR=$home bash examples/over_ssh.sh nowhere \
-        "${PYTHON:-python3}" -Sc 'import signal, sys, time
+        "$PYTHON" -Sc 'import signal, sys, time
 signal.signal(signal.SIGTERM, lambda *_: sys.exit(7))
 open(sys.argv[1], "w").close()
 while True: time.sleep(1)' "$home/begun" 2> /dev/null &
