@@ -50,10 +50,13 @@ carry ()
 carry &
 carrier=$!
 trap 'kill "$carrier"; wait "$carrier"; rm -rf "$here"' EXIT
+early=
+trap 'early=yes' INT TERM  # until the pid of the command is known
 "$@" <&0 &
 command=$!
-told=yes
 trap 'told=yes; kill "$command"' INT TERM
+[ -z "$early" ] || kill "$command"
+told=yes
 while [ "$told" ]; do  # a signal ends the wait, but not yet the command
     told=
     wait "$command"

@@ -151,8 +151,14 @@ grep -q 'complete and in order' "$home/output" || fail 'cluster.sh prints someth
 # signal is written in Python, because bash sometimes misses a signal while it uses
 # process substitutions, even if it has a trap for it.
 mkfifo "$home/begun"
+# In the first round, over_ssh.sh stalls after the start of its command until the signal is sent.
+cat > "$home/round.1" <<'END'
+unset BASH_ENV
+trap '[[ $BASH_COMMAND != command=* ]] || until [ -e "$TMPDIR/sent" ]; do sleep 0.01; done' DEBUG
+END
 for round in {1..30}; do
-    STINT_SSH=false STINT_SOCKET=none TMPDIR=$home bash examples/over_ssh.sh nowhere \
+    BASH_ENV=$home/round.$round STINT_SSH=false STINT_SOCKET=none TMPDIR=$home \
+        bash examples/over_ssh.sh nowhere \
         "$PYTHON" -Sc 'import signal, sys, time
 signal.signal(signal.SIGTERM, lambda *_: sys.exit(7))
 open(sys.argv[1], "w").close()
@@ -160,9 +166,9 @@ while True: time.sleep(1)' "$home/begun" 2> /dev/null &
     over=$!
     read -r < "$home/begun"
     kill "$over"
-    wait "$over"
-    code=$?
-    [ $code -eq 7 ] || fail "over_ssh.sh ends with $code, and not with 7, in round $round"
+    : > "$home/sent"
+    end "$over"
+    [ "$code" -eq 7 ] || fail "over_ssh.sh ends with $code, and not with 7, in round $round"
 done
 
 install uninstall
