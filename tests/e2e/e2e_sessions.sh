@@ -10,35 +10,40 @@
 #  follows "$ ". Each session has its own home directory and broker. Before the
 #  comparison, values that differ from run to run are replaced on both sides: times,
 #  durations, sizes, fingerprints of keys and the home directory. All other numbers in the
-#  output must be as printed in the documentation. A command in the background gets some
-#  seconds to print the expected output. If no output is expected, its output is ignored.
+#  output must be as printed in the documentation. A command in the background gets
+#  time to print the expected output. If no output is expected, its output is ignored.
 #  A file that is shown by cat is created if it is missing. stint-web gets a free port in
-#  place of its usual one.
+#  place of its usual one. Time-outs and "sleep 60" become longer, and a command waits until the
+#  servers and workers before it are ready.
 #
 #  In manual pages, comments in front of a block can say more about it:
 #
 #      .\" first: COMMAND       is run before the session, and not shown
+#      .\" first: sleep_until 'CONDITION'    makes each sleep of the session last until then
 #      .\" not typed: REASON    the block is no session, or cannot run here
 #
 #  A block without a session and without a reason is an error. The commands in the EXAMPLES
 #  of stint(1) only need valid arguments.
 #
 #  Tier: clients
+#  Needs: curl jq ruby python3-zmq python3-msgpack tzdata
 #  Start: first
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 if [ "$(id -u)" -eq 0 ]; then  # the pages describe a user's own broker
     apart=(unshare -U --map-user=1000 --map-group=1000)
-    "${apart[@]}" true 2> /dev/null || { echo 'skipped: root cannot be a user here'; exit 0; }
+    "${apart[@]}" true 2> /dev/null || { echo 'SKIP: root needs a user namespace'; exit 77; }
     exec "${apart[@]}" bash "$0"
 fi
 . tests/e2e/scene.sh e2e_sessions
 pages=${PAGES:-README.md examples/README.md $(echo client/*.[17] worker/*.[17] broker/*.[78])}
-root=$PWD bounded='' commands=0 sessions=0 wrong=0
+root=$PWD commands=0 sessions=0 wrong=0
 
 take_ports
 export HOME=$home/you XDG_RUNTIME_DIR=$home/run STINT_WEB_LISTEN=127.0.0.1:$port
+export STINT_BROKER_LIVENESS=100 SAID=$home/said PATH=$HOME/bin:$PATH
+limit=${TEST_TIMEOUT}s
 
 #  Prints the sessions of a page, each after a line with "# " and its line number, and
 #  commands that are not shown after "< ".
@@ -59,11 +64,14 @@ print_sessions ()
     esac
 }
 
-#  Prints a text with fixed values in place of those that differ from run to run.
+#  Prints a text with fixed values in place of those that differ from run to run, and without
+#  the notices that only a slow command prints.
 same ()
 {
     sed -E -e "s|$XDG_RUNTIME_DIR|/run/user/1000|g" -e "s|$HOME|/home/you|g" \
         -e 's/[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9:.]+Z/TIME/g' \
+        -e 's/\b[0-9]+ (d [0-9]+ h|h [0-9]+ min|min [0-9]+ s)\b/SPAN/g' \
+        -e '/^stint: (group "[a-z]*" waits|no task of this map runs now): /,+1d' \
         -e 's/\b[0-9]+(\.[0-9]+)? (us|ms|s|min|h|B|[kKM]i?B)\b/SPAN/g' \
         -e 's/\b([0-9a-f]{2}:){3}[0-9a-f]{2}\b/PRINT/g' \
         -e 's/ process [0-9]+ / process PID /' -e 's/ +/ /g' -e 's/ $//'
@@ -77,74 +85,103 @@ has_said ()
 }
 
 #  Runs a command in the foreground, with a time limit.
-for program in stint stint-broker stint-worker; do
-    eval "bounded+='$program () { timeout 20 $program \"\$@\"; }; '"
-done
+bounded='stint () { timeout "$limit" stint "${patience[@]}" "$@"; }
+    stint-broker () { timeout "$limit" stint-broker "$@"; }
+    stint-worker () { timeout "$limit" stint-worker "$@"; }'
 
-#  Waits for the server if a command has started stint-web.
-await_web ()
+#  Creates a program for this session: provide NAME SCRIPT
+provide ()
 {
-    [ "$1" != 'stint-web &' ] || await 'stint-web answers' curl -sfo /dev/null "http://$STINT_WEB_LISTEN/livez"
+    printf '#!/bin/sh\n%s\n' "$2" > "$HOME/bin/$1"
+    chmod +x "$HOME/bin/$1"
+}
+
+#  The condition can read the output of the present command in $SAID.
+sleep_until ()
+{
+    provide sleep "until $1; do /bin/sleep 0.05; done 2> /dev/null"
+}
+
+have_workers ()
+{
+    [ "$(command stint --json worker list 2> /dev/null | grep -c '"groups"')" -ge "$workers" ]
+}
+
+#  Runs a line of a page, and waits for a server or worker that it starts: enter LINE OUTPUT
+enter ()
+{
+    local before=${!:-} line=${1//127.0.0.1:7119/$STINT_WEB_LISTEN}
+    line=${line//wait=10s/wait=$limit}
+    #  shellcheck disable=SC2034  # used in $bounded
+    if [[ $right =~ tried\ for|for\ up\ to ]]; then patience=(); else patience=(--timeout "$limit"); fi
+    [ "${line: -1}" = '&' ] || eval "$bounded"  # otherwise $! must be the pid of a program
+    eval "{ ${line//sleep 60/sleep 3600}
+        } >> '$2' 2>&1 < /dev/null"
+    unset -f stint stint-broker stint-worker
+    [ "${!:-}" != "$before" ] || return 0
+    alive[$!]=1
+    case $line in
+        'stint-broker &') await_from $! 'the broker answers' answers ;;
+        'stint-web &') await_from $! 'stint-web answers' curl -sfo /dev/null "http://$STINT_WEB_LISTEN/readyz" ;;
+        *' --max '*) ;;  # a pool has no worker until there are tasks
+        stint-worker*) workers=$((workers + 1)); await_from $! "$line is ready" have_workers ;;
+    esac
 }
 
 #  Runs a command of a session, and compares its output with the expected output in
 #  $right.
 type_it ()
 {
-    local before=${!:-} until=$((${EPOCHREALTIME/./} + ${PATIENCE:-5} * 1000000))
+    local until=$((SECONDS + TEST_TIMEOUT))
     local file=${typed#cat } to=$home/said wanted
-    wanted=$(same <<< "$right")
+    wanted=$(same <<< "${right//sleep 60/sleep 3600}")
     commands=$((commands + 1))
     if [ "$typed" = "cat $file" ] && [ ! -e "$file" ]; then
-        echo "$right" > "$file"
+        echo "${right//sleep 60/sleep 3600}" > "$file"
         chmod +x "$file"
     fi
+    rm -f "$home/said"  # an earlier command in the background still writes to it
     : > "$home/said"
-    unset -f stint stint-broker stint-worker
-    [ "${typed: -1}" = '&' ] || eval "$bounded"
     [ "${typed: -1}${right:+shown}" != '&' ] || to=/dev/null
-    eval "{ ${typed//127.0.0.1:7119/$STINT_WEB_LISTEN}
-        } >> '$to' 2>&1 < /dev/null"
-    [ "${!:-}" = "$before" ] || alive[$!]=1
-    await_web "$typed"
+    enter "$typed" "$to"
     until has_said; do
-        [ "${EPOCHREALTIME/./}" -lt "$until" ] || return 1
+        [ "${typed: -1}" = '&' ] && [ "$SECONDS" -lt "$until" ] && ! has_ended $! || return 1
         nap 20
     done
 }
 
-#  Runs a command that the page does not show.
-prepare ()
-{
-    local before=${!:-}
-    eval "${1//127.0.0.1:7119/$STINT_WEB_LISTEN}" > /dev/null 2>&1 < /dev/null
-    [ "${!:-}" = "$before" ] || alive[$!]=1
-    await_web "$1"
-}
-
 begin_session ()
 {
-    unset STINT_BROKER
-    unset -f stint stint-broker stint-worker  # $! must be the pid of a program
+    export STINT_BROKER=ipc://$XDG_RUNTIME_DIR/stint/broker.sock
+    [ "$page" != README.md ] || unset STINT_BROKER  # it shows that this is the default
+    workers=0
+    hash -r
     rm -rf "$HOME" "$XDG_RUNTIME_DIR"
-    mkdir -p "$HOME/here"
+    mkdir -p "$HOME/here" "$HOME/bin"
     mkdir -m 700 "$XDG_RUNTIME_DIR"
     cd "$HOME/here" || exit
     [ "$page" != examples/README.md ] || ln -s "$root/examples" examples
     sessions=$((sessions + 1))
     [ "${1#stint-broker}" = "$1" ] || return 0
-    begin broker stint-broker
-    await 'the broker answers' answers
+    STINT_BROKER=ipc://$XDG_RUNTIME_DIR/stint/broker.sock start_broker --store "$HOME/.local/state/stint"
+}
+
+#  Signals all processes, and succeeds if none was left.
+are_stopped ()
+{
+    local pid left=0
+    for pid in "${!alive[@]}"; do
+        has_ended "$pid" || { kill "$pid" 2> /dev/null; left=1; }
+    done
+    return $left
 }
 
 #  Stops all processes. Workers exit without completing their tasks at the second signal.
 end_session ()
 {
     local pid
-    for _ in 1 2; do
-        for pid in "${!alive[@]}"; do kill "$pid" 2> /dev/null; done
-        nap 50
-    done
+    unwatch "${!alive[@]}"
+    await 'the session ends' are_stopped
     for pid in "${!alive[@]}"; do end "$pid"; done
     cd "$root" || exit
 }
@@ -163,7 +200,7 @@ run_session ()
     begin_session "${lines[0]#$ }"
     for line in "${lines[@]}" '$ '; do
         if [ "${line:0:2}" = '< ' ]; then
-            prepare "${line:2}"
+            enter "${line:2}" /dev/null
         elif [ "${typed: -1}" = '\' ] && [ -z "$right" ]; then
             typed+=$'\n'$line
         elif [ "${line:0:2}" != '$ ' ]; then
@@ -192,17 +229,32 @@ for page in $pages; do
     done < <(print_sessions "$page"; echo '# 0')
 done
 
+#  Succeeds if a program has read its arguments: it has ended, or libzmq has started a thread.
+has_begun ()
+{
+    has_ended "$1" || grep -qs ZMQ "/proc/$1"/task/*/comm
+}
+
 #  Runs a command from the section EXAMPLES of stint(1). The options and arguments of the
-#  command must be valid, but the task or group that it names may be missing, and it may
-#  time out.
+#  command must be valid, but the task or group that it names may be missing. A command
+#  that would wait for a worker or for ever is killed.
 understood ()
 {
-    local text
-    [ "$1" != stint ] || set -- stint --timeout 300ms "${@:2}"
-    text=$(timeout 0.5 "$@" 2>&1 > /dev/null)
-    case $? in
+    local text pid errors=$home/errors.$BASHPID
+    local endless=' (stint-worker|--wait|result|map|array|notify|top|mapreduce|run|logs|import) '
+    [ "$1" != stint ] || set -- stint --timeout "$limit" "${@:2}"
+    env "$@" <&0 > /dev/null 2> "$errors" &
+    pid=$!
+    if [[ " $* " =~ $endless && $* != *--local* ]]; then
+        await "$* begins" has_begun $pid
+        nap 300  # time for a refusal of the broker; a late one is missed
+        kill -9 $pid
+    fi
+    wait $pid
+    code=$? text=$(< "$errors")
+    case $code in
         64 | 78) ;;
-        65) [[ ! $text =~ (there is no|no such|does not exist|no worker|no alert|no dead|not there|runs alone) ]] || return 0 ;;
+        65) [[ ! $text =~ (there is no|no such|no worker|no alert|no dead|not there|runs alone) ]] || return 0 ;;
         *) return 0 ;;
     esac
     echo "$*: $text" >> "$home/refused"
@@ -215,14 +267,18 @@ if [[ " $pages " = *' client/stint.1 '* ]]; then
     [ ${#lines[@]} -gt 0 ] || fail 'stint(1) has no EXAMPLES'
     mkdir big logs
     touch list a.txt a.wav photo.jpg big/a.txt logs/a
+    provide mail :
+    provide sbatch :
+    seq 18 | stint --timeout "$limit" -q map earlier --detach > /dev/null || fail 'no tasks for --after'
     stint () { understood stint "$@"; }
     stint-worker () { understood stint-worker "$@"; }
     for line in "${lines[@]}"; do
-        eval "$line" > /dev/null 2>&1 < /dev/null
+        eval "${line//tcp:\/\/*:557?/tcp://127.0.0.1:$port}" > /dev/null 2>&1 < /dev/null
     done
     unset -f stint stint-worker
     end_session
     [ ! -e "$home/refused" ] || fail "an example is not understood: $(cat "$home/refused")"
 fi
+[ "$commands" -gt 0 ] || fail "no session in $pages"
 [ "$wrong" -eq 0 ] || fail "$wrong of $sessions sessions are not as they are shown"
 echo "$commands commands say what is shown, and ${#lines[@]} lines are understood"
