@@ -6,6 +6,7 @@
 #    LINES        tasks for each client           (1200; 500 take a second)
 #
 #  Tier: clients
+#  Needs: python3-zmq python3-msgpack nodejs
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
@@ -144,7 +145,7 @@ const add = async (token) => {
 await Promise.all(Array.from({ length: 100 }, () => client.lock("sum", add)));
 await client.lock("node", async (token, signal) => {
     await client.put("node", token, "here");
-    await once(signal, "abort");
+    if (!signal.aborted) await once(signal, "abort");
     await client.put("node", token, "there");
 }).catch(async (error) => console.log(error.message, String(await client.get("node"))));
 END
@@ -154,6 +155,7 @@ exec stint-worker shell --slots 4 --exec 'read -r line
     echo "$line" | tr a-z A-Z'
 END
 cat > "$home/shell_client" <<'END'
+stint () { command stint --timeout "${TEST_TIMEOUT}s" "$@"; }
 stint push --wait shell one
 stint result "$(stint push shell bad)" 2>&1 | grep -o 'no such word'
 cat > "$0.lines"
@@ -177,15 +179,9 @@ start_workers ()
     workers=()
     for group in "${groups[@]}"; do
         command_of "$group" worker
-        begin "$group.worker" "${command[@]}"
+        begin_watched "$group.worker" "${command[@]}"
         workers+=("$last")
     done
-}
-
-start_broker ()
-{
-    begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER"
-    broker=$last
 }
 
 #  Succeeds when each client has ended, or has received results since the last start of
@@ -261,9 +257,9 @@ share_locks ()
     done
     await 'they add' have_added
     murder "$broker"
-    start_broker
+    start_broker --liveness 100  # a slow holder must not lose its lock
     for group in sync async node; do
-        await "$group has a value" is_here "$group"
+        await_from "${clients[$group]}" "$group has a value" is_here "$group"
         stint -q lock break "$group" || fail "$group holds no lock"
         end "${clients[$group]}"
         grep -Eqx '(the lock was broken by another client|the lock is not held under .*) here' "$home/$group.locker.log" ||
@@ -276,39 +272,35 @@ share_locks ()
     sort -C -n -u "$home/tokens" || fail 'tokens do not grow'
 }
 
-#  Starts a fake broker whose first answer announces one field less than it contains.
+#  Runs a client with a fake broker whose first answer announces one field less than it
+#  contains: misread COMMAND...
 misread ()
 {
-    "$PYTHON" - "$home/misread.sock" <<'END' &
+    local endpoint=ipc://$home/misread.sock
+    begin_watched misread "$PYTHON" -c '
 import msgpack, sys, zmq
 router = zmq.Context().socket(zmq.ROUTER)
-router.bind(f"ipc://{sys.argv[1]}")
-count = 0
-while count < 4:
+router.bind(sys.argv[1])
+result, more = b"wrong", b"\xa1k\x01"
+while True:
     peer, header = router.recv_multipart()[:2]
     if header[4] == 0x03:
-        count += 1
-        text = {"r": msgpack.unpackb(header[5:])["r"], "t": [[5, 0, 4, 1, b"right"]]}
-        more = b"\xa1k\x01" if count % 2 else b""
+        text = {"r": msgpack.unpackb(header[5:])["r"], "t": [[5, 0, 4, 1, result]]}
         router.send_multipart([peer, b"STP\1\x63" + msgpack.packb(text) + more])
-router.close(1000)
-END
-    local pid=$!
-    alive[$pid]=1
-    "$PYTHON" -c 'import stint, sys; print(stint.Client(sys.argv[1]).wait(5).decode())' \
-        "ipc://$home/misread.sock" && node --input-type=module -e "
-import { Client } from '$PWD/examples/stint.mjs';
-console.log(String(await new Client('ipc://$home/misread.sock').wait(5)));"
-    end "$pid"
+        result, more = b"right", b""' "$endpoint"
+    STINT_BROKER=$endpoint says '^right$' timeout "$TEST_TIMEOUT" "$@" ||
+        fail "$1 does not ask again after an unreadable answer: $(cat "$home/said")"
+    murder "$last"
 }
 
 for program in client worker; do
     [ "$(wc -l < examples/$program.py)" -lt 40 ] || fail "$program.py has 40 lines or more"
 done
 declare -A clients=()
-[ "$(misread 2> "$home/misread.log")" = $'right\nright' ] || fail 'an unreadable answer is not asked for again'
+misread "$PYTHON" -c 'import stint; print(stint.Client().wait(5).decode())'
+misread node --input-type=module -e "import { Client } from './examples/stint.mjs';
+    console.log(String(await new Client().wait(5)));"
 start_broker
-await 'the broker answers' answers
 for group in "${groups[@]}"; do
     stint -q group set "$group" rate=500/s burst=5 || fail "no rate for $group"
 done
@@ -337,6 +329,7 @@ for group in sync node shell; do
     [ "$(stint --json ls "$group" | wc -l)" = 2 ] || fail "$group has left tasks at the broker"
 done
 share_locks
+unwatch "${workers[@]}"
 kill -TERM "${workers[@]:0:4}"
 for worker in "${workers[@]:0:4}"; do
     end "$worker"

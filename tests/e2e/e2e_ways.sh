@@ -11,15 +11,16 @@
 #  commands run in a copy of the folder, in which ports and paths are those of this script.
 #
 #  Tier: clients
+#  Needs: curl netbase golang-go ruby ruby-ffi-rzmq ruby-msgpack php-cli php-curl php-zmq php-msgpack default-jdk-headless libjeromq-java libmsgpack-java perl libzmq-ffi-perl libdata-messagepack-perl lua5.4 lua-socket cargo librust-zmq-dev librust-rmp-dev
 #  Start: first
 
 # tests/e2e/scene.sh assigns variables that are used here.
 # shellcheck disable=SC2154
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
-PATH=/usr/bin:/bin  # Debian's compilers, also where others come first
 . tests/e2e/scene.sh e2e_ways stint-door stint-web
-root=$PWD page=$PWD/examples/languages/README.md
+page=$PWD/examples/languages/README.md limit=${TEST_TIMEOUT}s
+needs=" $(sed -n 's/^#  Needs: //p' tests/e2e/e2e_ways.sh | tr '\n' ' ')"
 
 #  Runs this script for each language, and checks the links to the examples.
 try_all ()
@@ -32,6 +33,8 @@ try_all ()
         scripts[${file##*/}]=$last
     done
     for language in "${!scripts[@]}"; do
+        wait "${scripts[$language]}"  # a whole script may take longer than one wait
+        echo "$language has ended"
         end "${scripts[$language]}"
         [ "$code" -eq 0 ] || { cat "$home/$language.log"; failed+=" $language"; }
     done
@@ -58,6 +61,7 @@ export STINT_WEB_LISTEN=127.0.0.1:$port STINT_WEB_TOKEN_FILE=$home/token
 export STINT_DOOR_LISTEN=tcp://127.0.0.1:$((port + 1))
 export STINT_DOOR_LISTEN_PIRATES=tcp://127.0.0.1:$((port + 2))
 own="s|/tmp/hello|$home/hello|g
+     s|push/upper?wait=10s|push/upper?wait=$limit|
      s|127.0.0.1:7119|$STINT_WEB_LISTEN|
      s|tcp://127.0.0.1:5555|$STINT_DOOR_LISTEN|
      s|tcp://127.0.0.1:5556|$STINT_DOOR_LISTEN_PIRATES|
@@ -94,8 +98,7 @@ for command in "${commands[@]}"; do
     case $command in
         'sudo apt install '*)
             for package in ${command#sudo apt install }; do
-                grep -q "^test  *$package " "$root/tests/packages.sh" ||
-                    fail "tests/packages.sh lacks $package"
+                [[ $needs = *" $package "* ]] || fail "the Needs of this script lack $package"
             done
             ;;
         *' &') servers[${command%% *}]=${command% &} ;;
@@ -112,7 +115,7 @@ start_servers ()
     [ "$way" != HTTP ] || programs+=(stint-web)
     [ "$way" != door ] || programs+=(stint-door)
     for program in "${programs[@]}"; do
-        begin "$program" bash -c "exec ${servers[$program]}"
+        begin_watched "$program" bash -c "exec ${servers[$program]}"
         pids[$program]=$last
     done
     await 'the broker answers' answers
@@ -129,7 +132,7 @@ kill_servers ()
 #  Runs the client with another payload than that of the page: run_client PAYLOAD
 run_client ()
 {
-    timeout 90 bash -c "exec ${client% hello} \"\$1\"" client "$1" > "$home/output" 2> "$home/client.log"
+    timeout "$limit" bash -c "exec ${client% hello} \"\$1\"" client "$1" > "$home/output" 2> "$home/client.log"
 }
 
 #  Fails unless the client has failed, with a reason and without a result:
@@ -149,15 +152,15 @@ check_results ()
     printf '0' > "$home/zero"
     printf 'done 2\n\0€\r\n%70000s\n' x > "$home/bytes"
     for payload in "$home/zero" "$home/bytes"; do
-        stint push --wait --timeout 90s --file "$payload" upper 2> "$home/push.log" |
+        stint push --wait --timeout "$limit" --file "$payload" upper 2> "$home/push.log" |
             cmp - <(tr '[:lower:]' '[:upper:]' < "$payload") || fail "$worker: a wrong result"
     done
     if [[ $worker != *--exec* ]]; then
-        seq -f 'a %.0f' 50 | timeout 90 stint map upper 2> "$home/push.log" |
+        seq -f 'a %.0f' 50 | timeout "$limit" stint map upper 2> "$home/push.log" |
             cmp - <(seq -f 'A %.0f' 50) || fail "$worker: wrong results of many tasks"
     fi
     [ -n "$client" ] || return 0
-    [ "$(timeout 90 bash -c "$client" 2>&1)" = HELLO ] || fail "$client does not print HELLO"
+    [ "$(timeout "$limit" bash -c "$client" 2>&1)" = HELLO ] || fail "$client does not print HELLO"
     for payload in 0 "-x 'a\"; \$(b) %41+&"$'\n'"$(printf '%70000s' c)"; do
         run_client "$payload" || fail "$client fails"
         cmp "$home/output" - <<< "${payload^^}" || fail "$client: a wrong result"
@@ -167,13 +170,16 @@ check_results ()
 #  Succeeds if the worker has the task, or has been stopped for so long that it gets none.
 is_handed_out ()
 {
-    [ "$(status running)" = 1 ] || { [ "$(status ready)" = 1 ] && [ "$(status workers)" = 0 ]; }
+    local answer
+    answer=$(stint --timeout "$limit" --json status)
+    [ "$(number running <<< "$answer")" = 1 ] ||
+        [ "$(number ready <<< "$answer") $(number workers <<< "$answer")" = '1 0' ]
 }
 
 #  The servers are killed while the worker has a task. A client of the wire protocol waits for it.
 check_restart ()
 {
-    local waiting push='stint push --wait upper hello'
+    local waiting push="stint push --wait --timeout $limit upper hello"
     [ "$way" != 'wire protocol' ] || push=$client
     kill -STOP "$working"
     begin waiting bash -c "exec $push > $home/waited"
@@ -190,21 +196,21 @@ check_restart ()
 check_failure ()
 {
     local reason='the payload is empty'
-    stint -q group set upper max_attempts=1
-    says "$reason" stint push --wait --timeout 90s upper '' || fail "$worker gives no reason"
+    stint -q --timeout "$limit" group set upper max_attempts=1
+    says "$reason" stint push --wait --timeout "$limit" upper '' || fail "$worker gives no reason"
     [ "$code" -eq 1 ] || fail "$worker does not fail the task"
     if [ -n "$client" ]; then
         run_client ''
         has_failed $? "$home/output" "$home/client.log" "$reason"
     fi
-    says '^A$' stint push --wait --timeout 90s upper a || fail "$worker does not continue"
+    says '^A$' stint push --wait --timeout "$limit" upper a || fail "$worker does not continue"
 }
 
 #  A worker repeats a request while no server answers, but ends at a refusal.
 check_refusal ()
 {
     STINT_WEB_READ_ONLY=yes start_servers
-    says 403 timeout 90 bash -c "exec $worker" || fail "$worker does not show a refusal"
+    says 403 timeout "$limit" bash -c "exec $worker" || fail "$worker does not show a refusal"
     [ "$code" -eq 1 ] || fail "$worker does not end at a refusal"
     kill_servers
 }
@@ -215,7 +221,7 @@ for row in "${rows[@]}"; do
     client=${client%|}
     rm -rf "$home/hello.store"
     start_servers
-    begin worker bash -c "exec $worker"
+    begin_watched worker bash -c "exec $worker"
     working=$last
     check_results
     [[ $worker = stint-worker* ]] || check_restart
