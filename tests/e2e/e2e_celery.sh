@@ -4,36 +4,26 @@
 #
 #    STINT_BIN    directory of the programs                              (.build/release)
 #
-#  Without a Redis server, the results on stint are still compared with the expected ones.
-#
 #  Tier: clients
+#  Needs: python3-celery python3-zmq python3-msgpack python3-redis redis-server tzdata
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
-worker='' broker='' kills=0 also=', and on Redis'
-if ! "$PYTHON" -c 'import celery, zmq, msgpack' 2> /dev/null; then
-    echo "skipped: $PYTHON has no celery, zmq or msgpack"
-    exit 0
-fi
+worker='' broker='' kills=0
 . tests/e2e/scene.sh e2e_celery
 export PYTHONPATH=$PWD/client/python:$PWD/tests/python PYTHONDONTWRITEBYTECODE=1
-
-start_broker ()
-{
-    begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER" --heartbeat 500ms
-    broker=$last
-}
+broker_options=(--heartbeat 300ms --liveness 100)
 
 #  Runs a command of Celery for the app: app COMMAND...
 app ()
 {
-    timeout 30 "$PYTHON" -m celery -A celery_app "$@"
+    timeout "$TEST_TIMEOUT" "$PYTHON" -m celery -A celery_app "$@"
 }
 
-#  Starts a worker for the broker at the URL $BROKER: start_worker NAME
-start_worker ()
+#  Starts a worker for the broker at the URL $BROKER: start_celery NAME
+start_celery ()
 {
-    begin "$1" "$PYTHON" -m celery -A celery_app worker -n "$1" -c 2 -l info \
+    begin_watched "$1" "$PYTHON" -m celery -A celery_app worker -n "$1" -c 2 -l info \
         --without-gossip --without-mingle
     worker=$last
     await "the worker $1 is ready" grep -qs ' ready\.$' "$home/$1.log"
@@ -63,7 +53,7 @@ compare ()
 #  Succeeds if the slow task has begun at least so often: begun COUNT
 begun ()
 {
-    [ -e "$RESULTS/log" ] && [ "$(grep -c 'slow 3 begins' "$RESULTS/log")" -ge "$1" ]
+    [ -e "$RESULTS/log" ] && [ "$(grep -c 'slow 0 begins' "$RESULTS/log")" -ge "$1" ]
 }
 
 "$PYTHON" tests/python/celery_transport.py > "$home/transport.log" 2>&1 || fail 'the transport'
@@ -78,58 +68,54 @@ chord: 8555
 countdown is kept: True
 END
 
-if command -v redis-server > /dev/null && "$PYTHON" -c 'import redis' 2> /dev/null; then
-    begin redis redis-server --port 0 --unixsocket "$home/redis.sock" --dir "$home" --save ''
-    await 'Redis listens' test -S "$home/redis.sock"
-    use redis "redis+socket://$home/redis.sock"
-    start_worker on-redis
-    begin redis-app "$PYTHON" tests/python/celery_app.py
-    end "$last"
-    compare redis-app
-    murder "$worker"
-else
-    also='; no Redis here to compare with'
-fi
+begin_watched redis redis-server --port 0 --unixsocket "$home/redis.sock" --dir "$home" --save ''
+await 'Redis listens' test -S "$home/redis.sock"
+use redis "redis+socket://$home/redis.sock"
+start_celery on-redis
+begin redis-app "$PYTHON" tests/python/celery_app.py
+end "$last"
+compare redis-app
+murder "$worker"
 
 use stint "stint.celery:Transport+$STINT_BROKER"
 start_broker
-start_worker first
+start_celery first
 begin stint-app "$PYTHON" tests/python/celery_app.py
-while ! has_ended "$last"; do
+program=$last
+until [ $kills -eq 5 ] || has_ended "$program"; do
     chance 1000
     nap $((500 + drawn))
     murder "$broker"
     kills=$((kills + 1))
-    program=$last
     start_broker
-    await 'the broker answers' answers
-    last=$program
-    [ $kills -lt 30 ] || fail 'the app does not end'
 done
-end "$last"
+end "$program"
 compare stint-app
 
 #  A worker that is killed has not acknowledged its task, so another one runs it again.
-task=$(app call celery_app.slow --args='[3]')
+touch "$RESULTS/hold"
+task=$(app call celery_app.slow --args='[0]')
 await 'the task begins' begun 1
 murder "$worker"
-start_worker second
+start_celery second
 await 'the task begins again' begun 2
-says '^3$' app result "$task" || fail 'no result of the task that was run again'
+rm "$RESULTS/hold"
+says '^0$' app result "$task" || fail 'no result of the task that was run again'
 
 #  A countdown waits in the broker, and not in the memory of a worker.
-app call celery_app.stamp --countdown 600 > "$home/call.log"
+await 'earlier tasks have ended' status_is tasks 0
+app call celery_app.stamp --countdown 3600 > "$home/call.log"
 await 'the task is delayed' says delayed stint ls celery
 says 'Purged 1 message' app purge -f || fail 'the delayed task was not purged'
-says pong app inspect ping -d celery@second -t 9 || fail 'no answer to a remote command'
+says pong app inspect ping -d celery@second -t "$TEST_TIMEOUT" || fail 'no answer to a remote command'
 
 #  Two processes prefetch 8 messages, and one more 4 further ones.
 await 'the worker holds 8 messages' says '"capacity":8,' stint --json worker
-app control -d celery@second -t 9 pool_grow 1 > "$home/grow.log" || fail 'pool_grow'
+app control -d celery@second -t "$TEST_TIMEOUT" pool_grow 1 > "$home/grow.log" || fail 'pool_grow'
 await 'the worker holds 12 messages' says '"capacity":12,' stint --json worker
-app control -d celery@second -t 9 pool_shrink 2 > "$home/shrink.log" || fail 'pool_shrink'
+app control -d celery@second -t "$TEST_TIMEOUT" pool_shrink 2 > "$home/shrink.log" || fail 'pool_shrink'
 await 'the worker holds 4 messages' says '"capacity":4,' stint --json worker
 stop_worker
 await 'everything has ended' status_is tasks 0
-echo "$(wc -l < "$home/wanted") kinds of tasks of Celery: same results over $kills kills of the" \
-    "broker$also"
+passed=$(($(awk '/^Ran / { print $2 }' "$home/transport.log") + $(wc -l < "$home/wanted")))
+echo "the same results as on Redis, over $kills kills of the broker; $passed passed, 0 failed, 0 skipped"

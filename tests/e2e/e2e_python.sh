@@ -6,6 +6,7 @@
 #    ONLY         only tests with this in their names   (optional)
 #
 #  Tier: clients
+#  Needs: python3-zmq python3-msgpack python3-pip python3-pytest python3-joblib python3-cloudpickle nodejs git tzdata
 #  Start: first
 
 set -uo pipefail
@@ -28,40 +29,63 @@ assert stint.__file__.startswith(sys.prefix), stint.__file__') || fail "import a
         fail "other files after $1"
 }
 
-if ! "$PYTHON" -m pip --version > /dev/null 2>&1; then
-    echo 'skipped the installation: there is no pip' >&2
-    export PYTHONPATH=$root/client/python
-    run=$PYTHON
+#  The environment sees zmq and msgpack of the system, and has no pip of its own.
+"$PYTHON" -m venv --without-pip --system-site-packages "$home/installed" || fail 'no environment'
+run=$home/installed/bin/python sources='a folder and an archive' skipped=0
+if [ -e .git ]; then
+    #  The tree may belong to another user, and its path may not fit into a URL
+    export GIT_CONFIG_GLOBAL=$home/gitconfig
+    git config --global safe.directory '*'
+    ln -s "$root" "$home/tree"
+    install "git+file://$home/tree#subdirectory=client/python"
+    sources="git, $sources"
 else
-    #  The environment sees zmq and msgpack of the system, and has no pip of its own.
-    "$PYTHON" -m venv --without-pip --system-site-packages "$home/installed" ||
-        fail 'no environment'
-    run=$home/installed/bin/python
-    if git rev-parse HEAD > /dev/null 2>&1; then
-        install "git+file://$root#subdirectory=client/python"
-    fi
-    install "$root/client/python"
-    "$PYTHON" - "$home" > "$home/build.log" 2>&1 <<'END' || fail 'the archive of the sources is not built'
+    skip_check 'the installation from git needs a clone'
+    skipped=1
+fi
+install "$root/client/python"
+"$PYTHON" - "$home" > "$home/build.log" 2>&1 <<'END' || fail 'the archive of the sources is not built'
 import sys
 sys.path.insert(0, "client/python")
 import backend
 backend.build_sdist(sys.argv[1])
 END
-    install "$(echo "$home"/stint-*.tar.gz)"
-fi
+install "$(echo "$home"/stint-*.tar.gz)"
 
-#  The test programs start brokers and workers of their own, and mostly wait for them. After a
-#  failure the others still run to their end, because only they end what they have started.
+#  Succeeds if a test program has ended, or has reported a further test: has_advanced NAME BYTES
+has_advanced ()
+{
+    has_ended "${tests[$1]}" || [ "$(stat -c %s "$home/$1.log")" != "$2" ] || { nap 500; false; }
+}
+
+#  The test programs start brokers and workers of their own, and mostly wait for them.
 declare -A tests=()
-failed=''
 for file in tests/python/test_*.py; do
-    begin "$(basename "$file" .py)" "$run" "$file" ${ONLY:+-k "$ONLY"}
-    tests[$file]=$last
+    name=$(basename "$file" .py)
+    begin "$name" "$run" "$file" -v ${ONLY:+-k "$ONLY"}
+    tests[$name]=$last
 done
-for file in "${!tests[@]}"; do
-    end "${tests[$file]}"
-    [ "$code" -eq 0 ] || failed+=" $file"
+passed=0 failed=0
+for name in "${!tests[@]}"; do
+    #  A wait inside a test fails earlier, with a better message
+    until has_ended "${tests[$name]}"; do
+        TEST_TIMEOUT=$((3 * TEST_TIMEOUT)) await "$(tail -n 1 "$home/$name.log")" \
+            has_advanced "$name" "$(stat -c %s "$home/$name.log")"
+    done
+    end "${tests[$name]}"
+    log=$home/$name.log
+    ran=$(sed -n 's/^Ran \([0-9]*\) test.*/\1/p' "$log")
+    [[ $ran != 0 || -z ${ONLY:-} ]] || continue
+    echo "$name: $(grep '^Ran ' "$log")"
+    sed -n 's/ (.* \.\.\. skipped /: /; T; s/^/SKIP: /p' "$log"
+    skips=$(grep -c ' \.\.\. skipped ' "$log")
+    failures=$(grep -oE '^(FAIL|ERROR): [^)]*' "$log" | sort -u | wc -l)
+    passed=$((passed + ran - skips - failures)) skipped=$((skipped + skips))
+    if [ "$code" -ne 0 ] || [ "${ran:-0}" -eq 0 ]; then
+        echo "e2e_python: FAILED: $name, exit code $code"
+        grep -v ' \.\.\. ok$' "$log"
+        failed=$((failed + (failures ? failures : 1)))
+    fi
 done
-[ -z "$failed" ] || fail "tests in$failed"
-count=$(awk '/^Ran / { sum += $2 } END { print sum }' "$home"/test_*.log)
-echo "the package is installed from a folder, git and an archive; $count tests"
+echo "installed from $sources; $passed passed, $failed failed, $skipped skipped"
+[ "$failed" -eq 0 ] && [ "$passed" -gt 0 ]

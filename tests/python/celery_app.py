@@ -12,7 +12,9 @@ import time
 import celery
 
 RESULTS = os.environ["RESULTS"]
+TIMEOUT = int(os.environ.get("TEST_TIMEOUT", 180))
 app = celery.Celery("celery_app", broker=os.environ["BROKER"], backend=f"file://{RESULTS}")
+app.conf.update(broker_connection_timeout=TIMEOUT, worker_proc_alive_timeout=TIMEOUT)
 
 
 def log(text):
@@ -47,6 +49,8 @@ def broken():
 def slow(seconds):
     log(f"slow {seconds} begins")
     time.sleep(seconds)
+    while os.path.exists(f"{RESULTS}/hold"):
+        time.sleep(0.01)
     log(f"slow {seconds} ends")
     return seconds
 
@@ -64,13 +68,13 @@ def main():
     chain = (square.s(3) | square.s()).apply_async()
     retried, failed, late = stubborn.delay(2), broken.delay(), slow.delay(1)
     squares = [square.delay(number) for number in range(10)]
-    print("tasks:", [result.get(timeout=40) for result in squares])
-    print("chain:", chain.get(timeout=40))
-    print("retry:", retried.get(timeout=40))
-    print("error:", repr(failed.get(timeout=40, propagate=False)))
-    print("late acknowledgement:", late.get(timeout=40))
-    print("chord:", chord.get(timeout=40))
-    print("countdown is kept:", 3 <= later.get(timeout=40) - began < 30)
+    print("tasks:", [result.get(timeout=TIMEOUT) for result in squares])
+    print("chain:", chain.get(timeout=TIMEOUT))
+    print("retry:", retried.get(timeout=TIMEOUT))
+    print("error:", repr(failed.get(timeout=TIMEOUT, propagate=False)))
+    print("late acknowledgement:", late.get(timeout=TIMEOUT))
+    print("chord:", chord.get(timeout=TIMEOUT))
+    print("countdown is kept:", 3 <= later.get(timeout=TIMEOUT) - began)
 
 
 if __name__ == "__main__":

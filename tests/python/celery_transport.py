@@ -12,12 +12,17 @@ import kombu
 import scene
 import stint
 import stint.celery
+from scene import TIMEOUT
+from stint import _celery_consumer
+
+stint.celery.BRIEFLY = _celery_consumer.PATIENCE = TIMEOUT
 
 
 class Transport(scene.Scene):
 
     def connect(self):
-        connection = kombu.Connection(f"stint.celery:Transport+{os.environ['STINT_BROKER']}")
+        connection = kombu.Connection(f"stint.celery:Transport+{os.environ['STINT_BROKER']}",
+                                      connect_timeout=TIMEOUT)
         self.addCleanup(connection.release)
         return connection
 
@@ -33,9 +38,9 @@ class Transport(scene.Scene):
 
     def receive(self, connection, messages, count=1):
         """Returns when there are so many messages."""
-        end = time.monotonic() + 20
+        end = time.monotonic() + TIMEOUT
         while len(messages) < count and time.monotonic() < end:
-            connection.drain_events(timeout=20)
+            connection.drain_events(timeout=TIMEOUT)
         self.assertEqual(len(messages), count)
 
     def put(self, name, *bodies, **options):
@@ -54,7 +59,7 @@ class Transport(scene.Scene):
         self.assertEqual(messages[0].payload, "one")
         messages[0].ack()
         connection.release()  # at once
-        scene.until(10, "the task is deleted", lambda: not self.client.ls("letters"))
+        scene.until("the task is deleted", lambda: not self.client.ls("letters"))
 
     def test_closing_gives_messages_to_another_consumer(self):
         first, messages = self.consume("moving")
@@ -96,22 +101,24 @@ class Transport(scene.Scene):
         messages[0].reject(requeue=True)
         self.receive(connection, messages, 2)
         messages[1].reject()
-        scene.until(10, "the task is dead", lambda: self.client.ls("doubtful", state="dead"))
+        scene.until("the task is dead", lambda: self.client.ls("doubtful", state="dead"))
 
     def test_other_tasks_of_the_group_are_refused(self):
         connection, messages = self.consume("mixed")
         task = self.client.push("mixed", "no message")
         self.put("mixed", "one")
         while not messages:
-            connection.drain_events(timeout=20)
+            connection.drain_events(timeout=TIMEOUT)
         with self.assertRaisesRegex(stint.Failed, "no message of Celery"):
-            self.client.wait(task, timeout=20)
+            self.client.wait(task, timeout=TIMEOUT)
 
     def test_an_eta_waits_in_the_broker(self):
         connection, messages = self.consume("later")
         eta = datetime.datetime.now(datetime.timezone.utc) + datetime.timedelta(seconds=1)
         self.put("later", "one", headers={"eta": eta.isoformat()})
-        self.assertEqual([task["state"] for task in self.client.ls("later")], ["delayed"])
+        self.put("tomorrow", "two", headers={"eta": (eta + datetime.timedelta(days=1)).isoformat()})
+        task, = self.client.ls("tomorrow", state="delayed")
+        self.assertLess(self.client.show(task["task"])["until"], 86_402_000)
         self.receive(connection, messages)
         self.assertGreater(datetime.datetime.now(datetime.timezone.utc), eta)
 
@@ -120,7 +127,7 @@ class Transport(scene.Scene):
         listeners = [self.consume(name, 0, exchange, auto_delete=True) for name in "ab"]
         for connection, _ in listeners:
             self.silent(connection, 0.01)  # starts the consumer
-        scene.until(10, "both listen", lambda: len(
+        scene.until("both listen", lambda: len(
             [group for worker in self.client.worker.list() for group in worker["groups"]
              if group.startswith("news-")]) == 2)
         self.put("", "extra", exchange=exchange, declare=[exchange])
@@ -138,7 +145,7 @@ class Transport(scene.Scene):
     def test_a_message_expires_when_its_sender_says_so(self):
         self.put("brief", "one", expiration=0.001)
         self.put("task", "one", expiration=0.001, headers={"expires": "soon"})
-        scene.until(20, "it has expired", lambda: self.client.ls("brief", state="cancelled"))
+        scene.until("it has expired", lambda: self.client.ls("brief", state="cancelled"))
         self.assertTrue(self.client.ls("task", state="ready"))  # its worker has to revoke it
 
     def test_messages_reach_queues_that_only_others_have_declared(self):
@@ -178,9 +185,10 @@ class Transport(scene.Scene):
         brokers = [f"stint.celery:Transport+{endpoint}" for endpoint in (
             f"ipc://{self.home}/nobody.sock", os.environ["STINT_BROKER"])]
         for urls in (brokers, [url.replace("stint.celery:Transport", "stint") for url in brokers]):
-            with kombu.Connection(urls, connect_timeout=2) as connection:
+            with kombu.Connection(urls, connect_timeout=12) as connection:
                 connection.SimpleQueue("spare").put("one")
-                self.assertEqual(connection.SimpleQueue("spare").get(timeout=20).payload, "one")
+                message = connection.SimpleQueue("spare").get(timeout=TIMEOUT)
+                self.assertEqual(message.payload, "one")
 
     def test_single_messages_can_be_taken_and_given_back(self):
         self.put("single", "one")

@@ -2,6 +2,7 @@
 #  SPDX-License-Identifier: MPL-2.0
 import os
 import pathlib
+import re
 import signal
 import socket
 import subprocess
@@ -15,17 +16,15 @@ import stint
 #  Workers import the same package as the tests, wherever they run.
 os.environ["PYTHONPATH"] = str(pathlib.Path(stint.__file__).resolve().parent.parent)
 BIN = pathlib.Path(os.environ.get("STINT_BIN", ".build/release")).resolve()
+TIMEOUT = int(os.environ.get("TEST_TIMEOUT", 180))  # seconds after which a wait has hung
 
 
-def until(seconds, what, condition):
-    """Returns the first true value of a condition, or fails.
-
-    The seconds are those that an idle machine needs at most; others run many tests at once.
-    """
-    end = time.monotonic() + 6 * seconds
+def until(what, condition):
+    """Returns the first true value of a condition, or fails."""
+    end = time.monotonic() + TIMEOUT
     while not (value := condition()):
         if time.monotonic() > end:
-            raise AssertionError(f"not within {seconds} s: {what}")
+            raise AssertionError(f"not within {TIMEOUT} s: {what}")
         time.sleep(0.01)
     return value
 
@@ -33,7 +32,9 @@ def until(seconds, what, condition):
 class Scene(unittest.TestCase):
     """Starts the broker before the first test, and ends all processes that it has started."""
 
-    options = ["--heartbeat", "300ms"]  # after three of them a worker is lost
+    #  A peer is lost after 30 s of silence, also a killed one.
+    heartbeat, liveness = "300ms", 100
+    options = []
 
     @staticmethod
     def free_port():
@@ -49,13 +50,36 @@ class Scene(unittest.TestCase):
         os.environ["STINT_BROKER"] = f"ipc://{cls.home}/broker.sock"
         cls.start_broker()
         cls.addClassCleanup(lambda: cls.end(cls.broker, signal.SIGKILL))
-        cls.client = stint.Client(timeout=60)
+        cls.client = stint.Client(timeout=TIMEOUT)
         cls.addClassCleanup(cls.client.close)
+        cls.client.status()
 
     @classmethod
-    def start_broker(cls):
+    def start_broker(cls, liveness=None):
         cls.broker = cls.start(BIN / "stint-broker", "--store", cls.home / "store", "--listen",
-                               os.environ["STINT_BROKER"], *cls.options)
+                               os.environ["STINT_BROKER"], "--heartbeat", cls.heartbeat,
+                               "--liveness", liveness or cls.liveness, *cls.options)
+
+    def start_broker_without_worker(self, group):
+        """Starts a broker that does not wait for the lost worker of a running task."""
+        self.start_broker(liveness=3)
+        until("the task is free", lambda: not self.client.ls(group, state="running"))
+        self.end(self.broker)
+        self.start_broker()
+
+    def times_out(self, pattern, call):
+        """Expects call(seconds) to raise Timeout with a reason that matches.
+
+        The reason says how far the call has come, so a slow machine gets more seconds.
+        """
+        seconds = 0.2
+        while True:
+            with self.assertRaises(stint.Timeout) as caught:
+                call(seconds)
+            if re.search(pattern.format(f"{seconds:g}"), str(caught.exception)):
+                return
+            seconds *= 2
+            self.assertLess(seconds, TIMEOUT, caught.exception)
 
     @classmethod
     def start(cls, *command):
@@ -67,7 +91,7 @@ class Scene(unittest.TestCase):
         """Sends a signal, and returns the exit code."""
         if process.poll() is None:
             process.send_signal(number)
-        return process.wait(60)
+        return process.wait(TIMEOUT)
 
     def run_python(self, source):
         """Starts a program that is killed at the end of the test."""
@@ -82,7 +106,7 @@ class Scene(unittest.TestCase):
         process = self.run_python(f"import asyncio, ctypes, os, stint, sys, threading, time\n"
                                   f"{kind}def handler(payload):\n{indented}\n"
                                   f"stint.serve({group!r}, handler, {slots}, {options})")
-        until(10, f"{group} has a worker", lambda: self.workers(group))
+        until(f"{group} has a worker", lambda: self.workers(group))
         return process
 
     def workers(self, group):

@@ -16,12 +16,13 @@ import unittest.mock
 import scene
 import shop
 import stint
+from scene import TIMEOUT
 from stint import _maps, _wire
 from shop import add, app, echo, fail, total
 
 HERE = pathlib.Path(__file__).resolve().parent
 NODE = os.environ.get("NODE", "node")
-LIMIT = {"timeout": 60}
+LIMIT = {"timeout": TIMEOUT}
 
 
 class Anywhere:
@@ -49,7 +50,7 @@ class Anywhere:
         later = add.options(delay="1h")
         handle = later.push(1, 2)
         self.assertEqual((handle.state(), handle.cancel()), ("delayed", True))
-        self.assertEqual(later.options(delay=None).push(1, 2).wait(timeout=60), 3)
+        self.assertEqual(later.options(delay=None).push(1, 2).wait(timeout=TIMEOUT), 3)
 
     def test_a_handle_is_a_number_and_its_task_stays(self):
         handle = app.handle(shop.delegate.push(1, 2).wait(**LIMIT))
@@ -132,7 +133,7 @@ class Anywhere:
         other.named("add").push(fail.prepare("no ink"), add.prepare(1, 2))
         other.named("add").push_many([(2, 2)])
         other.watch(add.push(2, 3).task, 987654321)
-        self.assertCountEqual([heard.get(timeout=60) for _ in range(6)], [
+        self.assertCountEqual([heard.get(timeout=TIMEOUT) for _ in range(6)], [
             ("dead", "Failed", True), ("cancelled", "Failed", True), ("done", 3, True),
             ("done", 4, True), ("done", 5, True), ("unknown", "Refused", True)])
 
@@ -156,7 +157,6 @@ class Anywhere:
 class Served(scene.Scene):
     """Has a worker for all of its tests."""
 
-    options = ["--heartbeat", "300ms", "--liveness", "10"]
     command = [sys.executable, HERE / "shop.py"]
 
     @classmethod
@@ -167,7 +167,7 @@ class Served(scene.Scene):
 
     def output(self, *command):
         return subprocess.run(list(map(str, command)), check=True, capture_output=True, text=True,
-                              timeout=100).stdout
+                              timeout=TIMEOUT).stdout
 
 
 class InPython(Anywhere, Served):
@@ -220,9 +220,9 @@ class InPython(Anywhere, Served):
 
     def test_cancel_stops_a_running_function(self):
         handle = shop.hang.push()
-        scene.until(10, "it runs", lambda: self.client.show(handle.task).get("note") == "hanging")
+        scene.until("it runs", lambda: self.client.show(handle.task).get("note") == "hanging")
         self.assertTrue(handle.cancel())
-        scene.until(10, "it is stopped", lambda: f"task {handle.task} is stopped"
+        scene.until("it is stopped", lambda: f"task {handle.task} is stopped"
                     in (self.home / "log").read_text(errors="replace"))
 
     def test_large_results_of_a_batch_all_arrive(self):
@@ -264,7 +264,7 @@ class InProcesses(Served):
 
     def test_functions_run_in_new_processes(self):
         handle = echo.push(total.prepare([add.prepare(1, 2)]), shop.order.prepare())
-        self.assertEqual(handle.wait(timeout=120), [3, [1, "visa"]])
+        self.assertEqual(handle.wait(timeout=TIMEOUT), [3, [1, "visa"]])
 
 
 class Crashes(Served):
@@ -282,22 +282,22 @@ class Crashes(Served):
             other.seal("crash")
 
         threads = [threading.Thread(target=push, daemon=True), threading.Thread(
-            target=lambda: results.extend(app.results("crash", timeout=200)), daemon=True)]
+            target=lambda: results.extend(app.results("crash", timeout=TIMEOUT)), daemon=True)]
         threads[0].start()
-        scene.until(10, "the batch exists", lambda: handles)
+        scene.until("the batch exists", lambda: handles)
         threads[1].start()
         for _ in range(2):
             count = len(handles)
-            scene.until(20, "more flows are pushed", lambda: len(handles) > count + 20)
+            scene.until("more flows are pushed", lambda: len(handles) > count + 20)
             self.end(self.broker, signal.SIGKILL)
             type(self).start_broker()
         done.set()
         for thread in threads:
-            thread.join(200)
+            thread.join(TIMEOUT)
         self.assertEqual(results,
                          [one for at in range(len(handles)) for one in (at + 1, 0, at + 1)])
         self.assertEqual([one.wait() for one in handles], results[2::3])
-        self.assertCountEqual([heard.get(timeout=60) for _ in results],
+        self.assertCountEqual([heard.get(timeout=TIMEOUT) for _ in results],
                               [one.task - back for one in handles for back in range(3)])
 
     def test_each_task_of_a_flow_has_its_options_and_the_trace(self):

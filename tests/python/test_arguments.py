@@ -21,10 +21,10 @@ SECOND = datetime.timedelta(seconds=1)
 class Arguments(scene.Scene):
 
     def test_durations_are_text_or_a_timedelta_everywhere(self):
-        for second in "1s", SECOND:
-            with self.subTest(second), stint.Client(timeout=second) as client:
-                self.assertEqual(client._run._timeout, 1)
-                task = client.push("idle", "x", delay=second, time_limit=second, timeout=second)
+        for second, hour in ("1s", "1h"), (SECOND, 3600 * SECOND):
+            with self.subTest(second), stint.Client(timeout=hour) as client:
+                self.assertEqual(client._run._timeout, 3600)
+                task = client.push("idle", "x", delay=second, time_limit=second, timeout=hour)
                 self.assertEqual(client.show(task)["time_limit"], 1000)
                 client.group.set("idle", backoff=second)
                 with self.assertRaisesRegex(stint.Timeout, "not within 0.05 s"):

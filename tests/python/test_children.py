@@ -7,6 +7,7 @@ import unittest
 
 import scene
 import stint
+from scene import TIMEOUT
 
 #  A child notes its payload in a file that is named as its group. "bad" fails until it is mended.
 CHILD = """with open(payload.group, "ab") as ran:
@@ -25,7 +26,7 @@ class Children(scene.Scene):
     def wait(self, task):
         """Returns the result of a task, or the reason for its failure."""
         try:
-            return self.client.wait(task, timeout=120)
+            return self.client.wait(task, timeout=TIMEOUT)
         except stint.Failed as error:
             return error.results[0]
 
@@ -33,7 +34,7 @@ class Children(scene.Scene):
         subprocess.run([scene.BIN / "stint", "-q", *map(str, words)], check=True)
 
     def waits(self, task):
-        scene.until(10, "it waits", lambda: self.client.show(task)["state"] == "delayed")
+        scene.until("it waits", lambda: self.client.show(task)["state"] == "delayed")
 
     def test_one_slot_is_enough_for_parents_and_children(self):
         body = ("if payload != b'parent': return payload * 2 + payload.meta['of'].encode()\n"
@@ -72,7 +73,7 @@ class Children(scene.Scene):
         self.client.group.set("many", max_tasks=600)
         worker = self.serve("killed", body)
         task = self.client.push("killed", backoff="10ms")
-        scene.until(10, "some children are pushed", lambda: self.client.ls("many", limit=1))
+        scene.until("some children are pushed", lambda: self.client.ls("many", limit=1))
         self.end(worker, signal.SIGKILL)
         self.serve("killed", body)
         self.serve("many", CHILD, slots=16)
@@ -88,7 +89,7 @@ class Children(scene.Scene):
         self.client.push_many("n", ["x", "y"])
         (self.home / "words").write_text("a b")
         task = self.client.push("counts", backoff="10ms")
-        scene.until(10, "it is put off", lambda: b"step a: not all children are pushed"
+        scene.until("it is put off", lambda: b"step a: not all children are pushed"
                     in self.client.result(task))
         (self.home / "other").write_text("c")
         (self.home / "other").rename(self.home / "words")
@@ -115,7 +116,7 @@ class Children(scene.Scene):
         self.waits(task)
         self.assertEqual(len(self.client.ls("idle", state="ready")), 4)
         self.client.cancel(task)
-        scene.until(10, "the children are cancelled",
+        scene.until("the children are cancelled",
                     lambda: len(self.client.ls("idle", state="cancelled")) == 4)
 
     def test_options_that_the_broker_refuses_end_the_task(self):

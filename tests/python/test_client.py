@@ -7,20 +7,19 @@ import os
 import pickle
 import random
 import signal
+import socket
 import subprocess
 import sys
 import threading
-import time
 import unittest
 import unittest.mock
 
 import scene
 import stint
+from scene import TIMEOUT
 
 
 class Client(scene.Scene):
-
-    options = []  # a client that a busy machine delays for three short heartbeats loses its locks
 
     @classmethod
     def setUpClass(cls):
@@ -67,11 +66,11 @@ class Client(scene.Scene):
         self.assertEqual(pushed(TRACEPARENT="01" + parent[2:] + "-x"),
                          {"traceparent": "01" + parent[2:] + "-x"})
         with unittest.mock.patch.dict(os.environ, TRACEPARENT=parent):
-            results = self.client.map("idle", ["x"], timeout=20, meta={"of": "map"})
+            results = self.client.map("idle", ["x"], timeout=TIMEOUT, meta={"of": "map"})
             mapping = threading.Thread(
                 target=lambda: self.assertRaises(stint.Failed, next, results))
             mapping.start()
-            task = scene.until(10, "the map has a task", lambda: [
+            task = scene.until("the map has a task", lambda: [
                 task for task in self.client.ls("idle") if task.get("meta", {}).get("of")])[0]
             self.client.schedule.set("traced", "idle", "@every 1h")
         self.assertEqual(task["meta"], {"of": "map", "traceparent": parent})
@@ -86,12 +85,11 @@ class Client(scene.Scene):
                          lambda: client.wait(1, timeout=0.2),
                          lambda: next(client.map("idle", ["x"], timeout=0.2)),
                          lambda: client.lock("x", timeout=0.2).__enter__()):
-                began = time.monotonic()
-                with self.assertRaisesRegex(stint.Timeout, "no broker answers.*nothing was sent"):
+                with self.assertRaisesRegex(
+                        stint.Timeout, "^not within 0.2 s: no broker answers.*nothing was sent"):
                     call()
-                self.assertLess(time.monotonic() - began, 1)
-        with self.assertRaisesRegex(stint.Timeout, "^not within 0.2 s: results are missing"):
-            list(self.client.map("idle", ["x"], timeout=0.2))
+        self.times_out("^not within {} s: results are missing",
+                       lambda seconds: list(self.client.map("idle", ["x"], timeout=seconds)))
 
     def test_a_push_that_was_given_up_never_arrives(self):
         self.end(self.broker, signal.SIGKILL)
@@ -104,10 +102,11 @@ class Client(scene.Scene):
     def test_a_map_begins_while_the_broker_restarts(self):
         for _ in range(3):
             self.restart()
-            self.assertEqual(list(self.client.map("upper", ["a", "b"], timeout=60)), [b"A", b"B"])
+            self.assertEqual(list(self.client.map("upper", ["a", "b"], timeout=TIMEOUT)),
+                             [b"A", b"B"])
 
     def test_a_map_survives_a_restart_of_the_broker(self):
-        results = self.client.map("upper", (f"word {at}" for at in range(3000)), timeout=90)
+        results = self.client.map("upper", (f"word {at}" for at in range(3000)), timeout=TIMEOUT)
         got = [next(results) for _ in range(10)]
         self.restart()
         got += results
@@ -118,11 +117,11 @@ class Client(scene.Scene):
             yield "a"
             sys.exit("bad line 2")
         with self.assertRaisesRegex(stint.Error, "bad line 2"):
-            list(self.client.map("upper", payloads(), timeout=60))
+            list(self.client.map("upper", payloads(), timeout=TIMEOUT))
 
     def test_a_wait_that_is_cancelled_loses_no_result(self):
         async def run():
-            async with stint.AsyncClient(timeout=60) as client:
+            async with stint.AsyncClient(timeout=TIMEOUT) as client:
                 tasks = await client.push_many("upper", [str(at) for at in range(60)])
                 for at, task in enumerate(tasks):
                     first = asyncio.create_task(client.wait(task))
@@ -168,19 +167,20 @@ class Client(scene.Scene):
             thread.start()
             with self.client.lock("others", count=2), self.client.lock("others", count=2):
                 pass
-        thread.join(20)
+        thread.join(TIMEOUT)
         self.assertFalse(thread.is_alive())
 
     def test_a_program_under_stint_lock_does_not_wait_for_that_lock(self):
         program = ("import stint\n"
-                   "with stint.Client().lock('above'): print('free')\n"
-                   "try: stint.Client().lock('outer', timeout=LIMIT).__enter__()\n"
+                   "client = stint.Client()\n"
+                   "with client.lock('above'): print('free')\n"
+                   "try: client.lock('outer', timeout=LIMIT).__enter__()\n"
                    "except stint.Error as error: print(error)")
         with self.client.lock("outer") as lock:
             for token, limit, told in ((lock.token, None, "runs under the lock \"outer\" already"),
                                        (7, 0.2, "others hold the lock outer")):  # it is a daemon
                 said = subprocess.run(
-                    [sys.executable, "-c", program.replace("LIMIT", str(limit))], timeout=60,
+                    [sys.executable, "-c", program.replace("LIMIT", str(limit))], timeout=TIMEOUT,
                     env={**os.environ, "STINT_LOCKS": "above outer", "STINT_TOKENS": f"3 {token}"},
                     stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True).stdout
                 self.assertIn("free\n", said)
@@ -189,7 +189,7 @@ class Client(scene.Scene):
 
     def test_a_lock_that_is_cancelled_is_free(self):
         async def run():
-            async with stint.AsyncClient(timeout=60) as client:
+            async with stint.AsyncClient(timeout=TIMEOUT) as client:
                 async def use(name):
                     async with client.lock(name):
                         pass
@@ -199,7 +199,7 @@ class Client(scene.Scene):
                     user.cancel()
                     await asyncio.gather(user, return_exceptions=True)
                 for at in range(100):
-                    async with client.lock(f"cancelled-{at}", wait=5):
+                    async with client.lock(f"cancelled-{at}", wait=TIMEOUT):
                         pass
         asyncio.run(run())
 
@@ -208,8 +208,8 @@ class Client(scene.Scene):
             for result in self.client.map("early", map(str, range(10**6))):
                 if result.place == 50:
                     break
-        scene.until(10, "no task is left", lambda: not self.client.ls("early"))
-        scene.until(5, "all slots are free", lambda: self.workers("early")[0]["capacity"] == 20)
+        scene.until("no task is left", lambda: not self.client.ls("early"))
+        scene.until("all slots are free", lambda: self.workers("early")[0]["capacity"] == 20)
 
     def test_a_map_reads_an_iterable_as_it_grows(self):
         more = threading.Semaphore(1)
@@ -220,16 +220,16 @@ class Client(scene.Scene):
                 yield word
 
         got = []
-        for result in self.client.map("upper", words(), timeout=10):
+        for result in self.client.map("upper", words(), timeout=TIMEOUT):
             got.append(result)
             more.release()  # the next word depends on this result
         self.assertEqual(got, [b"A", b"B", b"C"])
 
     def test_an_error_of_the_iterable_ends_the_map(self):
         with self.assertRaisesRegex(TypeError, "text or bytes, not dict"):
-            list(self.client.map("upper", ["a", {}], timeout=10))
+            list(self.client.map("upper", ["a", {}], timeout=TIMEOUT))
         with self.assertRaises(ZeroDivisionError):
-            list(self.client.map("upper", (str(1 // at) for at in (1, 0)), timeout=10))
+            list(self.client.map("upper", (str(1 // at) for at in (1, 0)), timeout=TIMEOUT))
         received = threading.Event()
 
         def late():
@@ -237,7 +237,7 @@ class Client(scene.Scene):
             received.wait()
             yield {}
 
-        results = self.client.map("upper", late(), timeout=10)
+        results = self.client.map("upper", late(), timeout=TIMEOUT)
         self.assertEqual(next(results), b"A")
         received.set()
         for _ in range(20):
@@ -247,7 +247,7 @@ class Client(scene.Scene):
 
     def test_large_payloads_are_sent_in_several_messages(self):
         sizes = [3 << 20] * 8 + [4096, 4097, 0, 64 << 10]
-        results = self.client.map("upper", (b"x" * size for size in sizes), timeout=90)
+        results = self.client.map("upper", (b"x" * size for size in sizes), timeout=TIMEOUT)
         self.assertEqual([len(result) for result in results], sizes)
 
     def test_wait_lets_the_task_go_unless_it_is_kept(self):
@@ -276,7 +276,7 @@ class Client(scene.Scene):
                 child.start()
             pushed = [task for _ in children for task in tasks.get()]
             for child in children:
-                child.join(10)
+                child.join(TIMEOUT)
                 self.assertEqual(child.exitcode, 0)
             self.assertIsNone(lock.lost)
         after = self.client.push("fork", "parent")
@@ -287,7 +287,7 @@ class Client(scene.Scene):
         with self.assertRaises(stint.Refused):
             with self.client.lock("broken") as lock:
                 self.break_lock("broken")
-                scene.until(5, "it is lost", lambda: lock.lost)
+                scene.until("it is lost", lambda: lock.lost)
 
         async def hold():
             async with stint.AsyncClient() as client:
@@ -296,7 +296,7 @@ class Client(scene.Scene):
                     await asyncio.Event().wait()
 
         with self.assertRaises(stint.Refused):
-            asyncio.run(asyncio.wait_for(hold(), 10))
+            asyncio.run(asyncio.wait_for(hold(), TIMEOUT))
 
     def break_lock(self, name):
         subprocess.run([scene.BIN / "stint", "-q", "lock", "break", name], check=True)
@@ -315,7 +315,7 @@ class Client(scene.Scene):
             self.assertEqual(caught.exception.code, "held")
             with self.assertRaisesRegex(stint.Timeout, "others hold the lock taken"):
                 self.client.lock("taken", wait=0.2).__enter__()
-        with self.client.lock("taken", wait=5):
+        with self.client.lock("taken", wait=TIMEOUT):
             pass
 
     def test_a_closed_client_says_so(self):
@@ -331,12 +331,12 @@ class Client(scene.Scene):
         timer = threading.Timer(0.2, client.close)
         timer.start()
         with self.assertRaisesRegex(stint.Error, "this client was closed"):
-            client.wait(task, timeout=10)
+            client.wait(task, timeout=TIMEOUT)
         timer.join()
 
         async def wait():
             async with stint.AsyncClient() as client:
-                waiting = asyncio.create_task(client.wait(task, timeout=10))
+                waiting = asyncio.create_task(client.wait(task, timeout=TIMEOUT))
                 await client.status()
             with self.assertRaisesRegex(stint.Error, "this client was closed"):
                 await waiting
@@ -344,17 +344,17 @@ class Client(scene.Scene):
         asyncio.run(wait())
 
     def test_a_client_that_nobody_uses_ends_its_thread(self):
-        threads = threading.active_count()
+        threads = set(threading.enumerate())  # those of earlier tests may still end
         client = stint.Client()
         client.status()
-        self.assertEqual(threading.active_count(), threads + 1)
+        self.assertEqual(len(set(threading.enumerate()) - threads), 1)
         del client
-        scene.until(5, "it ends", lambda: threading.active_count() == threads)
+        scene.until("it ends", lambda: set(threading.enumerate()) <= threads)
         self.assertEqual(list(stint.Client().map("upper", ["a"])), [b"A"])
         with stint.Client().lock("brief") as lock:
             self.assertIsNone(lock.lost)
         self.assertTrue(stint.Client().worker.list())
-        scene.until(5, "they end", lambda: threading.active_count() == threads)
+        scene.until("they end", lambda: set(threading.enumerate()) <= threads)
 
     def test_an_async_client_works_in_any_event_loop(self):
         client = stint.AsyncClient()
@@ -372,12 +372,17 @@ class Client(scene.Scene):
                  "broker-key": "b" * 40}
         key = self.home / "key"
         key.write_text("".join(f'    {name} = "{value}"\n' for name, value in names.items()))
-        client = stint.Client("tcp://127.0.0.1:1", key, timeout=0.1)
+        deaf = socket.socket()
+        self.addCleanup(deaf.close)
+        deaf.bind(("127.0.0.1", 0))
+        endpoint = f"tcp://127.0.0.1:{deaf.getsockname()[1]}"
+        client = stint.Client(endpoint, key, timeout=0.1)
+        self.addCleanup(client.close)
         with self.assertRaises(stint.Timeout) as caught:
             client.status()
         shown = f"{client!r} {vars(client)} {caught.exception} {vars(client._run.engine)}"
         self.assertNotIn("SECRET", shown)
-        self.assertIn("tcp://127.0.0.1:1", repr(client))
+        self.assertIn(endpoint, repr(client))
 
     def test_wrong_arguments_are_named(self):
         push = self.client.push

@@ -16,6 +16,7 @@ import unittest
 
 import scene
 import stint
+from scene import TIMEOUT
 from stint import _front
 
 HANDLER = """import stint
@@ -47,7 +48,8 @@ def public(client):
 
 async def run(example, names):
     """Runs one example, which may await, and returns what it prints."""
-    code = compile(example.source, "example", "single", ast.PyCF_ALLOW_TOP_LEVEL_AWAIT)
+    source = re.sub(r"timeout=\d\d", f"timeout={TIMEOUT}", example.source)
+    code = compile(source, "example", "single", ast.PyCF_ALLOW_TOP_LEVEL_AWAIT)
     with contextlib.redirect_stdout(io.StringIO()) as output:
         result = eval(code, names)
         if inspect.isawaitable(result):
@@ -64,7 +66,7 @@ class Examples(scene.Scene):
         names = {"stint": stint, "client": client, "asyncio": asyncio, "__name__": "example"}
         for example in doctest.DocTestParser().get_examples(text):
             if doctest.SKIP not in example.options:
-                got = await asyncio.wait_for(run(example, names), 60)
+                got = await asyncio.wait_for(run(example, names), TIMEOUT)
                 self.assertEqual(got, example.want, f"{name}: {example.source}")
         closed = client.close()
         if inspect.isawaitable(closed):
@@ -72,7 +74,7 @@ class Examples(scene.Scene):
 
     def test_the_examples_are_right(self):
         worker = self.run_python(HANDLER)
-        scene.until(10, "the worker is there", lambda: self.workers("upper"))
+        scene.until("the worker is there", lambda: self.workers("upper"))
         things = list(public(self.kind))
         self.assertGreater(len(things), 50)
         for name, thing in things:
@@ -80,10 +82,13 @@ class Examples(scene.Scene):
             with self.subTest(name):
                 self.assertIn(">>> ", text, "it has no example")
                 asyncio.run(self.check(name, text))
+            scene.until("the example has left no worker and no work", lambda: (
+                len(self.client.worker.list()) == 1
+                and not {"ready", "running"} & {task["state"] for task in self.client.ls("upper")}))
         self.assertEqual(self.end(worker), 0)
 
     def test_the_twins_for_asyncio_are_up_to_date(self):
-        self.assertEqual(self.start(sys.executable, PROGRAM, "--check").wait(10), 0)
+        self.assertEqual(self.start(sys.executable, PROGRAM, "--check").wait(TIMEOUT), 0)
 
 
 class Pages(scene.Scene):
@@ -96,8 +101,8 @@ class Pages(scene.Scene):
 
     def printed(self, *arguments):
         path = {**os.environ, "PATH": f"{scene.BIN}:{os.environ['PATH']}"}
-        done = subprocess.run([sys.executable, *arguments], cwd=self.home, env=path, timeout=100,
-                              stdout=subprocess.PIPE, text=True)
+        done = subprocess.run([sys.executable, *arguments], cwd=self.home, env=path,
+                              timeout=TIMEOUT, stdout=subprocess.PIPE, text=True)
         self.assertEqual(done.returncode, 0, done.stdout)
         return done.stdout
 

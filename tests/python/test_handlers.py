@@ -13,6 +13,7 @@ import unittest.mock
 
 import scene
 import stint
+from scene import TIMEOUT
 from stint import _slots
 
 #  Ends a process of its own with SIGTERM, and returns how that has ended.
@@ -20,7 +21,7 @@ END = """import multiprocessing
 child = multiprocessing.get_context(payload.decode()).Process(target=time.sleep, args=(600,))
 child.start()
 child.terminate()
-child.join(30)
+child.join()
 return str(child.exitcode)"""
 POOL = """import multiprocessing
 with multiprocessing.get_context(payload.decode()).Pool(2) as pool:
@@ -34,7 +35,7 @@ class Handlers(scene.Scene):
     def ends(self, group, payload="x"):
         """Pushes a task with one attempt, and returns its result or the reason for its failure."""
         try:
-            return self.client.wait(self.client.push(group, payload, attempts=1), timeout=60)
+            return self.client.wait(self.client.push(group, payload, attempts=1), timeout=TIMEOUT)
         except stint.Failed as error:
             return error.results[0]
 
@@ -80,16 +81,18 @@ class Handlers(scene.Scene):
     def test_ctrl_c_lets_the_processes_of_a_handler_finish(self):
         body = POOL.replace("abs, [-1, -2, -3]", "wait, [1, 2, 3]")
         program = ("import os, stint, time\ndef wait(number):\n    open('begun', 'w').close()\n"
-                   "    time.sleep(1)\n    return number\ndef handler(payload):\n    "
+                   "    while not os.path.exists('go'): time.sleep(0.01)\n"
+                   "    return number\ndef handler(payload):\n    "
                    + body.replace("\n", "\n    ") + "\nstint.serve('finish', handler)\n")
         worker = subprocess.Popen([sys.executable, "-c", program], cwd=self.home,
                                   start_new_session=True)
         self.addCleanup(self.end, worker, signal.SIGKILL)
         task = self.client.push("finish", "fork", attempts=1)
-        scene.until(10, "it has begun", (self.home / "begun").exists)
+        scene.until("it has begun", (self.home / "begun").exists)
         os.killpg(worker.pid, signal.SIGINT)
-        self.assertEqual(self.client.wait(task, timeout=60), b"6")
-        self.assertEqual(worker.wait(20), 0)
+        (self.home / "go").touch()
+        self.assertEqual(self.client.wait(task, timeout=TIMEOUT), b"6")
+        self.assertEqual(worker.wait(TIMEOUT), 0)
 
     def test_a_program_that_new_processes_import_starts_no_second_worker(self):
         (self.home / "bare.py").write_text(
@@ -131,8 +134,9 @@ class Handlers(scene.Scene):
             with self.subTest(kind):
                 worker = self.start(*APART, sys.executable, "first.py", kind)
                 self.addCleanup(self.end, worker, signal.SIGKILL)  # unshare ignores others
-                self.assertEqual(list(self.client.map(kind, ["run"] * 8, timeout=60)), [status] * 8)
-                scene.until(10, "no zombie is left", lambda: self.ends(kind, "count") == b"0")
+                self.assertEqual(list(self.client.map(kind, ["run"] * 8, timeout=TIMEOUT)),
+                                 [status] * 8)
+                scene.until("no zombie is left", lambda: self.ends(kind, "count") == b"0")
 
     def test_a_failure_has_the_cause_and_the_notes_of_its_exception(self):
         body = ("try:\n    open('/no/such/table')\nexcept OSError as error:\n"
@@ -184,9 +188,9 @@ class Handlers(scene.Scene):
                         [sys.executable, "-c", f"import logging, stint; {logging}\n"
                          "stint.serve(['one', 'two'], bytes, 2)"], stderr=log)
                     self.addCleanup(self.end, worker)
-                scene.until(10, "it serves", lambda: self.workers("one"))
+                scene.until("it serves", lambda: self.workers("one"))
                 self.assertEqual(self.ends("one"), b"x")
-                self.assertTrue(file.read_text().startswith(told), file.read_text())
+                scene.until(f"it says {told}", lambda: file.read_text().startswith(told))
                 self.assertEqual(self.end(worker), 0)
 
     def test_what_a_handler_prints_is_in_the_log_before_its_worker_ends(self):
@@ -196,13 +200,13 @@ class Handlers(scene.Scene):
                 self.serve(f"prints-{kind}", f"print('this is {kind}')\nwhile not payload.over:\n"
                            "    time.sleep(0.01)", options)
                 task = self.client.push(f"prints-{kind}", "x")
-                scene.until(10, "it is printed", lambda: f"this is {kind}\n" in
+                scene.until("it is printed", lambda: f"this is {kind}\n" in
                             (self.home / "log").read_text())
                 self.client.cancel(task)
 
     def test_a_handler_that_blocks_the_event_loop_of_others_is_told(self):
         self.serve("blocks", "time.sleep(1.2)\nawait asyncio.sleep(0)", slots=3)
-        list(self.client.map("blocks", ["x"] * 3, timeout=60))
+        list(self.client.map("blocks", ["x"] * 3, timeout=TIMEOUT))
         log = (self.home / "log").read_text()
         self.assertEqual(log.count("another handler has blocked the event loop"), 1)
 

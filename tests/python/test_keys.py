@@ -6,6 +6,7 @@ import unittest
 
 import scene
 import stint
+from scene import TIMEOUT
 
 
 class Keys(scene.Scene):
@@ -23,13 +24,13 @@ class Keys(scene.Scene):
 
     def test_wait_deletes_the_task_whose_result_it_returns(self):
         self.serve("upper", "return payload.upper()")
-        with stint.Client(os.environ["STINT_BROKER"], self.key, timeout=60) as client:
+        with stint.Client(os.environ["STINT_BROKER"], self.key, timeout=TIMEOUT) as client:
             with self.assertRaises(stint.Refused) as refused:
                 client.group.pause("upper")
             self.assertEqual(refused.exception.code, "denied")
             for _ in range(3):
                 self.assertEqual(client.wait(client.push("upper", "x")), b"X")
-            scene.until(20, "no task is left", lambda: client.ls("upper") == [])
+            scene.until("no task is left", lambda: client.ls("upper") == [])
         self.assertEqual((self.home / "log").read_text().count("peer.denied"), 1)
 
 

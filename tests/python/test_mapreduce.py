@@ -8,6 +8,7 @@ import unittest
 
 import scene
 import stint
+from scene import TIMEOUT
 
 
 class Reducing(unittest.TestCase):
@@ -22,7 +23,7 @@ class Reducing(unittest.TestCase):
 
     def test_lines_of_the_result(self):
         words = stint.mapreduce(str(self.file), map="tr ' ' '\\n'", count=True, local=True,
-                                timeout=20)
+                                timeout=TIMEOUT)
         self.assertEqual(list(words), [b"be\t2", b"not\t1", b"or\t1", b"to\t2"])
         pairs = stint.mapreduce(str(self.file), join=[str(self.file)], separator=" ", local=True,
                                 reduce="join {1} {2}")
@@ -32,7 +33,7 @@ class Reducing(unittest.TestCase):
         self.addCleanup(os.chdir, os.getcwd())
         os.chdir(self.file.parent)
         examples = doctest.DocTestFinder().find(stint.mapreduce, globs={"stint": stint})
-        self.assertEqual(doctest.DocTestRunner().run(examples[0]), (0, 1))
+        self.assertEqual(doctest.DocTestRunner(verbose=False).run(examples[0]), (0, 1))
 
     def test_errors(self):
         with self.assertRaisesRegex(stint.Error, "exit code 3, attempt 2.*: oops"):

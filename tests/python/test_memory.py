@@ -19,7 +19,8 @@ import msgpack
 import msgpack.fallback
 import scene
 import stint
-from stint import _memory, _pipe, _share
+from scene import TIMEOUT
+from stint import _memory, _pipe, _route, _share
 from stint import _wire as wire
 
 SIZES = [0, 4096, 4097, 8191, 8192, 65536, 100_000, 1 << 20, (1 << 20) + 1]
@@ -122,13 +123,13 @@ class Shared(scene.Scene):
         client = client or self.client
         for size in sizes:
             self.assertEqual(client.wait(client.push(group, body(size))), body(size)[::-1])
-        results = client.map(group, map(body, sizes), timeout=60)
+        results = client.map(group, map(body, sizes), timeout=TIMEOUT)
         self.assertEqual([bytes(result) for result in results],
                          [body(size)[::-1] for size in sizes])
 
     def relay(self, worker):
         """Returns the process that has the connection of a worker."""
-        return subprocess.run(["pgrep", "-P", str(worker.pid)], text=True,
+        return subprocess.run(["pgrep", "-o", "-P", str(worker.pid)], text=True,
                               capture_output=True).stdout.split()[0]
 
     def test_client_and_worker_share_memory_with_the_broker(self):
@@ -156,20 +157,21 @@ class Shared(scene.Scene):
             """Has the broker change the time between heartbeats while an answer is on its way."""
             asked = asyncio.create_task(session.ask(wire.QUERY, o="payload", i=task))
             await asyncio.sleep(0)
-            session._socket.poll(20_000)
+            session._socket.poll(1000 * TIMEOUT)
             connection = session._over
-            session._take(wire.HEARTBEAT, {"u": 300, "y": 3, "l": 8192}, ())
+            session._take(wire.HEARTBEAT, {"u": 300, "y": 100, "l": 8192}, ())
             return (await asked)[1], connection is session._over
 
-        with stint.Client(timeout=20) as client:
+        #  With a direct connection, the answer would not arrive at the socket that is polled
+        with unittest.mock.patch.object(_route, "request", lambda *_: None), (
+                stint.Client(timeout=TIMEOUT)) as client:
             task = client.push("greeted", body(70_000))
-            engine, lasting = client._run.engine, 0
+            engine = client._run.engine
             for _ in range(5):
-                scene.until(20, "it shares", lambda: engine._parts[2]._share._agreed)
-                payloads, stays = engine.call(greet).result(20)
+                scene.until("it shares", lambda: engine._parts[2]._share._agreed)
+                payloads, stays = engine.call(greet).result(TIMEOUT)
                 self.assertEqual(payloads, [body(70_000)])
-                lasting += stays
-            self.assertGreater(lasting, 0)  # a busy machine may miss heartbeats, too
+                self.assertTrue(stays)
 
     def test_without_descriptors_everything_goes_through_the_socket(self):
         offer, create = _share.Share.offer, socket.socket
@@ -184,7 +186,7 @@ class Shared(scene.Scene):
 
         with unittest.mock.patch.object(_share.Share, "offer", refuse), (
                 unittest.mock.patch.object(_share.socket, "socket", fail)), (
-                stint.Client(timeout=20)) as client:
+                stint.Client(timeout=TIMEOUT)) as client:
             for _ in range(3):
                 client.push("few", body(70_000))
 
@@ -214,7 +216,7 @@ class Shared(scene.Scene):
                 self.end(worker)
 
     def test_nothing_is_lost_or_doubled_while_the_broker_is_killed(self):
-        with stint.Client(timeout=60) as client:
+        with stint.Client(timeout=TIMEOUT) as client:
             client.push("killed", body(70_000))
         gc.collect()
         before, pushed, began = files(), [], threading.Semaphore(0)
@@ -226,14 +228,14 @@ class Shared(scene.Scene):
                 began.release()
 
         async def work():
-            async with stint.AsyncClient(timeout=60) as client:
+            async with stint.AsyncClient(timeout=TIMEOUT) as client:
                 await asyncio.gather(*(push(client, first) for first in range(8)))
 
         thread = threading.Thread(target=asyncio.run, args=(work(),))
         thread.start()
         for _ in range(4):
             for _ in range(25):
-                self.assertTrue(began.acquire(timeout=60))
+                self.assertTrue(began.acquire(timeout=TIMEOUT))
             self.end(self.broker, signal.SIGKILL)
             self.start_broker()
         thread.join()
@@ -242,13 +244,13 @@ class Shared(scene.Scene):
         self.assertEqual({task["task"] for task in tasks[1:]}, {task for task, _, _ in pushed})
         for task, size, at in pushed:
             self.assertEqual(self.client.payload(task), body(size, at))
-        scene.until(10, "all descriptors are closed", lambda: files() <= before)
+        scene.until("all descriptors are closed", lambda: files() <= before)
 
     def test_a_worker_that_is_killed_loses_no_payload(self):
         workers = [self.echo("murder") for _ in range(2)]
         results = []
         for result in self.client.map(
-                "murder", (body(SIZES[at % len(SIZES)], at) for at in range(300)), timeout=90):
+                "murder", (body(SIZES[at % len(SIZES)], at) for at in range(300)), timeout=TIMEOUT):
             self.assertEqual(result, body(SIZES[len(results) % len(SIZES)], len(results))[::-1])
             results.append(result.task)
             if len(results) in (50, 150):
@@ -273,7 +275,7 @@ class Shared(scene.Scene):
             with self.assertRaises(stint.Failed):
                 self.client.wait(self.client.push("crash", bytes([letter]) * 70_000, attempts=1,
                                                   time_limit="300ms"))
-        scene.until(10, "nothing is left", lambda: held() <= before)
+        scene.until("nothing is left", lambda: held() <= before)
         self.end(worker)
 
     def test_a_forked_process_leaves_the_memory_to_its_parent(self):

@@ -6,6 +6,7 @@ import unittest.mock
 
 import scene
 import zmq
+from scene import TIMEOUT
 from stint import _address, _peer
 
 
@@ -31,14 +32,14 @@ class Peer(scene.Scene):
 
         def look_too_early(socket, timeout, flags):
             """Reports no connection the first time, and returns when its event is consumed."""
-            looks.append(poll(socket, timeout if looks else 60_000, flags))
+            looks.append(poll(socket, timeout if looks else 1000 * TIMEOUT, flags))
             return looks[-1] if len(looks) > 1 else 0
 
         async def connect():
             peer = Patient()
             life = asyncio.create_task(peer.live())
             try:
-                await asyncio.wait_for(peer.answered.wait(), 30)
+                await asyncio.wait_for(peer.answered.wait(), TIMEOUT)
             finally:
                 life.cancel()
                 await asyncio.wait({life})

@@ -9,13 +9,14 @@ import unittest.mock
 
 import scene
 import stint
+from scene import TIMEOUT
 from stint import _peer, _session
 from stint import _wire as wire
 
 
 class Pushes(scene.Scene):
 
-    def gather(self, *pushes, timeout=60):
+    def gather(self, *pushes, timeout=TIMEOUT):
         """Returns what each push of a new client returns or raises: (group, payload, options)."""
         async def run():
             async with stint.AsyncClient(timeout=timeout) as client:
@@ -44,7 +45,8 @@ class Pushes(scene.Scene):
 
     def test_each_task_has_its_own_options(self):
         options = [{}, {"priority": 7}, {"key": "ann"}, {"delay": "1h"}, {"meta": {"n": "1"}},
-                   {"unique": "u"}, {"unique": "u"}, {"batch": "b"}, {"key": "bob", "delay": 5000}]
+                   {"unique": "u"}, {"unique": "u"}, {"batch": "b"},
+                   {"key": "bob", "delay": 5_000_000}]
         tasks = self.gather(*(("options", str(at), each) for at, each in enumerate(options)))
         shown = [self.client.show(task) for task in tasks]
         self.assertEqual(tasks[5], tasks[6])
@@ -78,7 +80,7 @@ class Pushes(scene.Scene):
                 transmit(session, number, request)
 
         async def run():
-            async with stint.AsyncClient(timeout=60) as client:
+            async with stint.AsyncClient(timeout=TIMEOUT) as client:
                 await client.group.list()  # it is connected
                 return await asyncio.gather(
                     client.push("twice", "a"), client.push("twice", "b", priority=12),
@@ -92,7 +94,7 @@ class Pushes(scene.Scene):
 
     def test_a_full_group_takes_what_it_can_from_a_forgotten_producer(self):
         async def run():
-            async with stint.AsyncClient(timeout=60) as client:
+            async with stint.AsyncClient(timeout=TIMEOUT) as client:
                 await client.group.list()  # it is connected
                 client._run.engine._parts[2]._producers = [(12345, 678, time.monotonic())]
                 for first in asyncio.as_completed([client.push("tight", "x") for _ in range(3)]):
@@ -106,11 +108,11 @@ class Pushes(scene.Scene):
 
     def test_pushes_to_a_group_keep_their_order(self):
         async def run():
-            async with stint.AsyncClient(timeout=60) as client:
+            async with stint.AsyncClient(timeout=TIMEOUT) as client:
                 first = await client.push("ordered", "x")
                 return await asyncio.gather(*(
                     client.push("ordered", "x", **options) for options in (
-                        {}, {"unique": "a"}, {}, {"timeout": 30}, {}, {"after": first}, {})))
+                        {}, {"unique": "a"}, {}, {"timeout": "1h"}, {}, {"after": first}, {})))
 
         tasks = asyncio.run(run())
         self.assertEqual(tasks, sorted(tasks))
@@ -123,17 +125,25 @@ class Pushes(scene.Scene):
                          [int, OverflowError, UnicodeEncodeError, int, OverflowError])
 
     def test_a_full_group_takes_as_many_as_it_has_room_for(self):
+        async def fill():
+            async with stint.AsyncClient(timeout="1h") as client:
+                pushes = [asyncio.create_task(client.push("full", str(at))) for at in range(6)]
+                await asyncio.to_thread(scene.until, "three are accepted",
+                                        lambda: sum(push.done() for push in pushes) >= 3)
+                return [type(push.result()) for push in pushes if not push.cancel()]
+
+        def overfill(seconds):
+            raise self.gather(*[("full", "x", {})] * 3, timeout=seconds)[0]
+
         self.client.push("full", "x")
         self.client.group.set("full", max_tasks=4)
-        results = self.gather(*(("full", str(at), {}) for at in range(6)), timeout=4)
-        self.assertEqual(sum(isinstance(each, int) for each in results), 3)
-        late = [each for each in results if not isinstance(each, int)]
-        self.assertRegex(str(late[0]), "^not within 4 s: .* max_tasks")
+        self.assertEqual(asyncio.run(fill()), [int] * 3)
+        self.times_out("^not within {} s: .* max_tasks", overfill)
         self.assertEqual(len(self.client.ls("full")), 4)
 
     def test_pushes_that_were_given_up_never_arrive(self):
         async def run():
-            async with stint.AsyncClient(timeout=90) as client:
+            async with stint.AsyncClient(timeout=TIMEOUT) as client:
                 pushes = [asyncio.create_task(client.push("given-up", str(at))) for at in range(9)]
                 all_given_up = [asyncio.create_task(client.push("none", "x")) for _ in range(2)]
                 await asyncio.sleep(0.2)
@@ -168,14 +178,14 @@ class Pushes(scene.Scene):
                 some.release()
 
         async def run():
-            async with stint.AsyncClient(timeout=60) as client:
+            async with stint.AsyncClient(timeout=TIMEOUT) as client:
                 await asyncio.gather(*(push(client) for _ in range(50)))
 
         thread = threading.Thread(target=asyncio.run, args=(run(),))
         thread.start()
         for _ in range(4):
             for _ in range(500):
-                self.assertTrue(some.acquire(timeout=60))
+                self.assertTrue(some.acquire(timeout=TIMEOUT))
             self.end(self.broker, signal.SIGKILL)
             self.start_broker()
         thread.join()

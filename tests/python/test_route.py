@@ -9,6 +9,7 @@ import unittest.mock
 
 import scene
 import stint
+from scene import TIMEOUT
 from stint import _route, _session, _share, _wire
 
 
@@ -21,23 +22,19 @@ class Route(scene.Scene):
 
     def use(self, client):
         """Returns when the client has a direct connection."""
-        scene.until(10, "the connection is direct", lambda: client.status() and self.direct(client))
-
-    def test_a_client_that_sends_one_message_needs_no_direct_connection(self):
-        with stint.Client(timeout=60) as client:
-            client.push("few", "x")
-            self.assertIsNone(self.direct(client))
+        scene.until("the connection is direct", lambda: client.status() and self.direct(client))
 
     def test_large_payloads_pass_in_both_directions(self):
         body = os.urandom(20 << 20)
-        with unittest.mock.patch.object(_share, "memory", None), stint.Client(timeout=60) as client:
+        with unittest.mock.patch.object(_share, "memory", None), (
+                stint.Client(timeout=TIMEOUT)) as client:
             self.use(client)
             task = client.push("large", body)
             self.assertEqual(client.payload(task), body)
             self.assertFalse(client._run.engine._parts[2]._route._full)
 
     def test_nothing_is_lost_when_a_direct_connection_ends(self):
-        with stint.Client(timeout=60) as client:
+        with stint.Client(timeout=TIMEOUT) as client:
             tasks = []
 
             def push():
@@ -48,7 +45,7 @@ class Route(scene.Scene):
             for thread in threads:
                 thread.start()
             for count in 300, 600, 900:
-                scene.until(10, "tasks are pushed", lambda: len(tasks) > count)
+                scene.until("tasks are pushed", lambda: len(tasks) > count)
                 self.use(client)
                 self.direct(client).shutdown(socket.SHUT_RDWR)
             for thread in threads:
@@ -60,7 +57,7 @@ class Route(scene.Scene):
 
     def test_a_broker_without_a_second_socket_gets_all_messages_as_before(self):
         with unittest.mock.patch.object(_route, "request", lambda *_: None), (
-                stint.Client(timeout=60)) as client:
+                stint.Client(timeout=TIMEOUT)) as client:
             for _ in range(20):
                 client.push("plain", "x")
             self.assertIsNone(self.direct(client))
@@ -77,7 +74,7 @@ class Route(scene.Scene):
             return result[0], [], *result[2:]
 
         with unittest.mock.patch.object(_route.socket, "recv_fds", fail), (
-                stint.Client(timeout=60)) as client:
+                stint.Client(timeout=TIMEOUT)) as client:
             self.use(client)
             self.assertTrue(failed)
 
@@ -89,28 +86,39 @@ class Route(scene.Scene):
             return engine._line._direct
 
         def resume():
-            scene.until(10, "the line is given up", lambda: not engine._line._direct)
+            scene.until("the line is given up", lambda: not engine._line._direct)
             self.broker.send_signal(signal.SIGCONT)
 
         def stop():
             self.broker.send_signal(signal.SIGSTOP)
+            os.waitpid(self.broker.pid, os.WUNTRACED)
             threading.Thread(target=resume).start()
 
         def restart():
             self.end(self.broker, signal.SIGKILL)
             self.start_broker()
 
-        with stint.Client(timeout=60) as client:
+        with stint.Client(timeout=TIMEOUT) as client:
             engine, large = client._run.engine, os.urandom(1 << 20)
             tasks = {body: client.push("line", body) for body in (b"one", b"two", large)}
             for harm in lambda: engine._line._direct.shutdown(socket.SHUT_RDWR), stop, restart:
-                scene.until(10, "there is a line", lambda: ask(b"one") and ask(large))
+                scene.until("there is a line", lambda: ask(b"one") and ask(large))
                 harm()
                 self.assertIsNone(ask(b"two"))
-            line = scene.until(10, "there is a line", lambda: ask(b"one"))
+            line = scene.until("there is a line", lambda: ask(b"one"))
             tasks[b"none"] = 1 << 50
             self.assertRaises(stint.Refused, ask, b"none")
         self.assertEqual(line.fileno(), -1)
+
+
+class Quiet(scene.Scene):
+
+    heartbeat = "30s"  # heartbeats count as messages
+
+    def test_a_client_that_sends_one_message_needs_no_direct_connection(self):
+        with stint.Client(timeout=TIMEOUT) as client:
+            client.push("few", "x")
+            self.assertIsNone(Route.direct(client))
 
 
 if __name__ == "__main__":

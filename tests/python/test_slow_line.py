@@ -1,4 +1,4 @@
-"""Clients and workers behind a line on which a message takes longer than three heartbeats."""
+"""Clients and workers behind a line on which a message takes longer than a peer may be silent."""
 #  SPDX-License-Identifier: MPL-2.0
 import asyncio
 import contextlib
@@ -8,8 +8,9 @@ import unittest
 
 import scene
 import stint
+from scene import TIMEOUT
 
-RATE = 400_000  # bytes a second
+RATE = 100_000  # bytes a second
 
 
 async def forward(reader, writer):
@@ -28,6 +29,8 @@ async def connect(port, reader, writer):
 
 class SlowLine(scene.Scene):
 
+    liveness = 20  # 6 s
+
     @classmethod
     def setUpClass(cls):
         port = cls.free_port()
@@ -41,9 +44,9 @@ class SlowLine(scene.Scene):
 
     def test_large_messages_arrive_in_both_directions(self):
         self.serve("photos", "return payload[::-1]", f"{self.far!r}")
-        photo = os.urandom(800_000)  # 2 s
+        photo = os.urandom(800_000)  # 8 s
         with stint.Client(self.far) as client:
-            result = client.wait(client.push("photos", photo, attempts=1), timeout=40)
+            result = client.wait(client.push("photos", photo, attempts=1), timeout=TIMEOUT)
         self.assertEqual((result, result.attempts), (photo[::-1], 1))
 
 

@@ -7,12 +7,14 @@ import re
 import signal
 import subprocess
 import threading
+import time
 import unittest
 import unittest.mock
 import zoneinfo
 
 import scene
 import stint
+from scene import TIMEOUT
 from stint import _session, _values
 
 #  Notes each call in a file that is named as the group, and returns its argument.
@@ -45,7 +47,7 @@ class Steps(scene.Scene):
         """Pushes a task, and returns its result or the reason for its failure."""
         try:
             return self.client.wait(self.client.push(group, "x", backoff="10ms", **options),
-                                    timeout=60)
+                                    timeout=TIMEOUT)
         except stint.Failed as error:
             return error.results[0]
 
@@ -71,16 +73,18 @@ class Steps(scene.Scene):
                 worker = self.serve_kind(kind, group, TWO)
                 task = self.client.push(group, "x")
                 for _ in range(2):
-                    scene.until(10, "the first step is recorded", between.exists)
+                    scene.until("the first step is recorded", between.exists)
                     self.end(worker, signal.SIGKILL)
+                    self.end(self.broker, signal.SIGKILL)
+                    self.start_broker_without_worker(group)
                     between.unlink()
                     worker = self.serve_kind(kind, group, TWO)
-                scene.until(10, "the task runs again", between.exists)
+                scene.until("the task runs again", between.exists)
                 self.end(self.broker, signal.SIGKILL)
                 go.touch()  # the second step begins while there is no broker
                 between.unlink()
                 self.start_broker()
-                self.assertEqual(self.client.wait(task, timeout=60), b"b")
+                self.assertEqual(self.client.wait(task, timeout=TIMEOUT), b"b")
                 self.assertEqual(self.ran(group), ["a", "b"])
 
     def test_an_outdated_attempt_begins_no_further_step(self):
@@ -89,17 +93,19 @@ class Steps(scene.Scene):
         old = self.serve_kind("thread", "outdated", body)
         relay = int(subprocess.run(["pgrep", "-P", str(old.pid)], capture_output=True).stdout)
         task = self.client.push("outdated", "x")
-        scene.until(10, "the first step is recorded", between.exists)
+        scene.until("the first step is recorded", between.exists)
         for process in old.pid, relay:
             os.kill(process, signal.SIGSTOP)
+        self.end(self.broker, signal.SIGKILL)
+        self.start_broker_without_worker("outdated")
         between.unlink()
         self.serve_kind("thread", "outdated", body)
-        scene.until(10, "another worker has the task", between.exists)
+        scene.until("another worker has the task", between.exists)
         go.touch()
-        self.assertEqual(self.client.wait(task, timeout=60), b"b")
+        self.assertEqual(self.client.wait(task, timeout=TIMEOUT), b"b")
         for process in old.pid, relay:
             os.kill(process, signal.SIGCONT)
-        scene.until(10, "the old attempt is over", lambda: "attempt 1 is over: step two"
+        scene.until("the old attempt is over", lambda: "attempt 1 is over: step two"
                     in (self.home / "log").read_text())
         self.assertEqual(self.ran("outdated"), ["a", "b"])
 
@@ -122,10 +128,12 @@ class Steps(scene.Scene):
         self.assertEqual(self.ran("unfit"), ["a"])
 
     def test_steps_that_run_during_a_failure_are_recorded(self):
-        slow = "def slow():\n    while not payload.over: time.sleep(0.001)\n    return note('a')\n"
-        fails = ("if payload.attempt > 1: return payload.step('slow', slow)\n"
+        slow = ("def slow():\n    begun.set()\n"
+                "    while not payload.over: time.sleep(0.001)\n    return note('a')\n")
+        fails = ("begun = threading.Event()\n"
+                 "if payload.attempt > 1: return payload.step('slow', slow)\n"
                  "threading.Thread(target=payload.step, args=('slow', slow)).start()\n"
-                 "while not payload._steps: time.sleep(0.001)\nraise OSError")
+                 "while not begun.is_set(): time.sleep(0.001)\nraise OSError")
         for kind in KINDS:
             with self.subTest(kind):
                 text = slow + fails
@@ -144,11 +152,11 @@ class Steps(scene.Scene):
                 "payload.step('pay', pay, at_most_once=True)")
         worker = self.serve("once", NOTE + body)
         task = self.client.push("once", "x")
-        scene.until(10, "the step runs", (self.home / "once-between").exists)
+        scene.until("the step runs", (self.home / "once-between").exists)
         self.end(worker, signal.SIGKILL)
         self.serve("once", NOTE + body)
         with self.assertRaisesRegex(stint.Failed, f"step pay: .*stint retry {task} --from pay"):
-            self.client.wait(task, timeout=60)
+            self.client.wait(task, timeout=TIMEOUT)
         self.assertEqual(self.ran("once"), ["a"])
 
     def test_a_step_with_at_most_once_that_fails_has_run(self):
@@ -195,31 +203,33 @@ class Steps(scene.Scene):
                                 "one = payload.receive('n', 'none', within=0.1, default='late')\n"
                                 "return f\"{one} {payload.receive('answer', 'answer')}\"")
                 task = self.client.push(group, "x", attempts=1)
-                scene.until(10, "it waits for the message", lambda: len(self.ran(group)) == 2
+                scene.until("it waits for the message", lambda: len(self.ran(group)) == 2
                             and self.client.show(task)["state"] == "delayed")
-                self.assertEqual(self.client.wait(self.client.push(group, "other"), timeout=60),
-                                 b"done")
+                other = self.client.push(group, "other")
+                self.assertEqual(self.client.wait(other, timeout=TIMEOUT), b"done")
                 for _ in range(2):
                     self.client.send(task, "answer", "yes", unique="u")
-                self.assertEqual(self.client.wait(task, timeout=60), b"late yes")
+                self.assertEqual(self.client.wait(task, timeout=TIMEOUT), b"late yes")
                 self.assertEqual(self.ran(group), ["a", "b"])
 
     def test_a_task_waits_until_a_time_of_the_week(self):
-        self.serve("monday", "payload.sleep('monday', at='0 9 * * mon', zone=payload.decode())")
+        day = datetime.date.today() + datetime.timedelta(days=3)
+        line = f"0 9 * * {day:%a}".lower()
+        self.serve("weekly", f"payload.sleep('day', at={line!r}, zone=payload.decode())")
         for zone in "UTC", "Europe/Berlin":
-            task = self.client.push("monday", zone)
-            scene.until(10, "it waits", lambda: self.client.show(task)["state"] == "delayed")
-            shown = self.client.show(task)
-            now = datetime.datetime.now(zoneinfo.ZoneInfo(zone))
-            until = now + datetime.timedelta(milliseconds=shown["until"])
-            self.assertEqual((until.weekday(), until.hour, until.minute), (0, 9, 0))
+            nine = datetime.datetime.combine(day, datetime.time(9), zoneinfo.ZoneInfo(zone))
+            before = time.time()
+            task = self.client.push("weekly", zone)
+            scene.until("it waits", lambda: self.client.show(task)["state"] == "delayed")
+            asked = nine.timestamp() - self.client.show(task)["until"] / 1000
+            self.assertTrue(before - 2 < asked < time.time() + 2, asked - before)
 
     def test_a_message_may_come_before_the_task_asks_for_it(self):
         task = self.client.push("early", "x")
         for value in b"\xff\x00", {"n": 2}:
             self.client.send(task, "answer", value)
         self.serve("early", "return repr([payload.receive(f'n-{n}', 'answer') for n in range(2)])")
-        self.assertEqual(self.client.wait(task, timeout=60), b"[b'\\xff\\x00', {'n': 2}]")
+        self.assertEqual(self.client.wait(task, timeout=TIMEOUT), b"[b'\\xff\\x00', {'n': 2}]")
 
     def test_a_text_gets_quotes_only_if_it_would_be_read_as_something_else(self):
         texts = ["yes", "42", "", "null", '"a"']
@@ -228,7 +238,7 @@ class Steps(scene.Scene):
             self.client.send(task, "answer", text)
         self.assertEqual(_values.encode_message("yes"), b"yes")
         self.serve("texts", "return repr([payload.receive(f'n-{n}', 'answer') for n in range(5)])")
-        self.assertEqual(self.client.wait(task, timeout=60).decode(), repr(texts))
+        self.assertEqual(self.client.wait(task, timeout=TIMEOUT).decode(), repr(texts))
 
     def test_a_message_is_taken_once_if_its_request_arrives_twice(self):
         transmit = _session.Session._transmit
@@ -238,7 +248,7 @@ class Steps(scene.Scene):
             self.client.send("repeated/order 7", "answer", "yes")
         self.serve("repeated", "return repr([payload.receive(f'n-{n}', 'answer', within=0)"
                                " for n in range(2)])")
-        self.assertEqual(self.client.wait(task, timeout=60), b"['yes', None]")
+        self.assertEqual(self.client.wait(task, timeout=TIMEOUT), b"['yes', None]")
 
     def test_threads_share_a_connection(self):
         self.serve("threads", "from concurrent.futures import ThreadPoolExecutor\n"
@@ -254,7 +264,7 @@ class Steps(scene.Scene):
             sent.append(len(requests))
             ask(session, requests)
 
-        with stint.Client(timeout=60) as client:
+        with stint.Client(timeout=TIMEOUT) as client:
             client.push("together", "x")
             engine = client._run.engine
             engine._parts[0].call_soon_threadsafe(hold.wait)
@@ -263,7 +273,7 @@ class Steps(scene.Scene):
                            for _ in range(20)]
                 for thread in threads:
                     thread.start()
-                scene.until(10, "all have begun", lambda: len(engine._begun) == 20)
+                scene.until("all have begun", lambda: len(engine._begun) == 20)
                 hold.set()
                 for thread in threads:
                     thread.join()

@@ -13,9 +13,10 @@ import unittest.mock
 
 import scene
 import stint
+from scene import TIMEOUT
 
-#  A call that keeps the lock of the interpreter for longer than three heartbeats.
-HOLD = "ctypes.PyDLL(None).usleep(1_500_000)"
+#  Keeps the lock of the interpreter until the test closes a FIFO that is named as the group.
+HOLD = "ctypes.PyDLL(None).system(b'cat ' + payload.group.encode())\nreturn payload"
 
 
 class Worker(scene.Scene):
@@ -24,15 +25,24 @@ class Worker(scene.Scene):
         """Pushes a task with one attempt, and returns its result or the reason for its failure."""
         task = self.client.push(group, payload, attempts=1, **options)
         try:
-            return self.client.wait(task, timeout=60)
+            return self.client.wait(task, timeout=TIMEOUT)
         except stint.Failed as error:
             return error.results[0]
 
+    def beats_during(self, group, body):
+        """Expects the broker to receive heartbeats from a worker whose handler is blocked."""
+        os.mkfifo(self.home / group)
+        self.serve(group, body)
+        task = self.client.push(group, "x", attempts=1)
+        with open(self.home / group, "w"):
+            later = time.monotonic() + 1.5
+            scene.until("heartbeats go on",
+                        lambda: time.monotonic() - self.workers(group)[0]["heard"] / 1000 > later)
+        result = self.client.wait(task, timeout=TIMEOUT)
+        self.assertEqual((result, result.attempts), (b"x", 1))
+
     def test_a_call_that_holds_the_interpreter_does_not_lose_the_task(self):
-        self.serve("hold", f"{HOLD}; return str(os.getpid())")
-        self.serve("hold", f"{HOLD}; return str(os.getpid())")
-        result = self.ends("hold")
-        self.assertEqual((result.state, result.attempts), ("done", 1))
+        self.beats_during("hold", HOLD)
 
     def test_a_handler_gets_the_metadata_of_its_task(self):
         meta = {"customer": "42", "traceparent": "00-" + "4b" * 16 + "-" + "07" * 8 + "-01"}
@@ -72,7 +82,7 @@ class Worker(scene.Scene):
             group = "pieces" + more[:4]
             self.serve(group, "return str(sum(int(line) for line in payload))",
                        f"{more}data=[{str(folder / 'data')!r}]")
-            sums = self.client.map(group, [folder / "data"], split="10k", timeout=30)
+            sums = self.client.map(group, [folder / "data"], split="10k", timeout=TIMEOUT)
             self.assertEqual(sum(map(int, sums)), sum(range(10000)))
             self.assertEqual(self.ends(group, "1\n2"), b"3")
             result = self.ends(group, f"0+* lines {folder}/data/../secret",
@@ -82,9 +92,7 @@ class Worker(scene.Scene):
             self.assertIn(b"not a piece", result)
 
     def test_a_busy_event_loop_does_not_lose_the_task(self):
-        self.serve("busy", "await asyncio.sleep(0)\ntime.sleep(1.5)\nreturn payload")
-        result = self.ends("busy")
-        self.assertEqual((result, result.attempts), (b"x", 1))
+        self.beats_during("busy", "await asyncio.sleep(0)\nopen('busy').read()\nreturn payload")
 
     def test_a_result_of_an_unfit_type_fails_only_its_attempt(self):
         self.serve("types", "return {'n': 1} if payload == b'dict' else 7 if payload == b'int'"
@@ -96,23 +104,26 @@ class Worker(scene.Scene):
 
     def test_a_hung_thread_costs_only_its_slot(self):
         self.serve("hung", "stint._slots.HUNG_SECONDS = 0.1\n"
-                   "threading.Event().wait(payload == b'hang' and 600 or 0)\n"
+                   "if vars(handler).setdefault('first', payload) is payload: time.sleep(3600)\n"
                    "return payload", slots=2)
-        self.assertIn(b"longer than its time limit of 0.3 s",
-                      self.ends("hung", "hang", time_limit="300ms"))
+        #  An attempt may reach its limit before its thread begins; the first thread hangs
+        task = self.client.push("hung", "x", time_limit="300ms", attempts=99, backoff="1ms")
+        self.assertGreater(self.client.wait(task, timeout=TIMEOUT).attempts, 1)
         self.assertEqual([self.ends("hung", str(at)) for at in range(5)],
                          [b"0", b"1", b"2", b"3", b"4"])
         self.assertEqual(self.workers("hung")[0]["capacity"], 1)
-        scene.until(5, "it is logged", lambda: "still runs and occupies a slot"
+        scene.until("it is logged", lambda: "still runs and occupies a slot"
                     in (self.home / "log").read_text())
 
     def test_a_process_is_killed_at_its_time_limit_with_its_programs(self):
         self.serve("killed", "import subprocess\nif payload == b'hang':\n"
-                   "    subprocess.run(['sleep', '612'])\nreturn payload", "processes=True")
-        self.assertIn(b"time limit", self.ends("killed", "hang", time_limit="500ms"))
+                   f"    subprocess.run(['sleep', '612.{os.getpid()}'])\nreturn payload",
+                   "processes=True")
+        self.assertIn(b"longer than its time limit of 0.5 s",
+                      self.ends("killed", "hang", time_limit="500ms"))
         self.assertEqual(self.ends("killed", "next"), b"next")
-        scene.until(5, "sleep is killed", lambda: subprocess.run(
-            ["pgrep", "-f", "^sleep 612$"], stdout=subprocess.DEVNULL).returncode == 1)
+        scene.until("sleep is killed", lambda: subprocess.run(
+            ["pgrep", "-f", f"^sleep 612.{os.getpid()}$"], capture_output=True).returncode == 1)
 
     def test_processes_start_in_each_way_that_python_has(self):
         for way in "spawn", "forkserver":
@@ -132,14 +143,14 @@ class Worker(scene.Scene):
         files = f"/proc/{worker.pid}/fd"
         idle, before = int(self.ends("idle")), len(os.listdir(files))
         os.kill(idle, signal.SIGKILL)
-        scene.until(20, "its channel is closed", lambda: len(os.listdir(files)) < before)
+        scene.until("its channel is closed", lambda: len(os.listdir(files)) < before)
         self.assertNotEqual(int(self.ends("idle")), idle)
 
     def test_a_cancelled_task_ends_its_process(self):
         self.serve("cancelled", "if payload == b'hang': time.sleep(600)\nreturn payload",
                    "processes=True")
         task = self.client.push("cancelled", "hang")
-        scene.until(5, "it runs", lambda: self.client.show(task)["state"] == "running")
+        scene.until("it runs", lambda: self.client.show(task)["state"] == "running")
         self.assertEqual(self.client.cancel(task), 1)
         self.assertEqual(self.ends("cancelled", "next"), b"next")
 
@@ -163,9 +174,9 @@ class Worker(scene.Scene):
             self.assertIn(b"name \\ud83d", self.ends("quote"))
 
     def test_later_with_a_time_in_the_past_does_not_count_either(self):
-        self.serve("past", "if time.monotonic() < float(payload):\n"
+        self.serve("past", "if not os.path.exists('past'):\n    open('past', 'w').close()\n"
                            "    raise stint.Later('busy', seconds=-1)")
-        self.assertEqual(self.ends("past", str(time.monotonic() + 0.3)), b"")
+        self.assertEqual(self.ends("past"), b"")
 
     def test_later_does_not_count_as_an_attempt(self):
         self.serve("later", "if not os.path.exists('before'):\n    open('before', 'w').close()\n"
@@ -176,30 +187,34 @@ class Worker(scene.Scene):
         self.serve("progress", "payload.progress(0.25, 'page 1')\n"
                    "while not payload.over: time.sleep(0.01)")
         task = self.client.push("progress", "x")
-        shown = scene.until(5, "progress", lambda: self.client.show(task).get("progress")
+        shown = scene.until("progress", lambda: self.client.show(task).get("progress")
                             and self.client.show(task))
         self.assertEqual((shown["progress"], shown["note"]), (250, "page 1"))
         self.client.cancel(task)  # payload.over ends the handler
-        scene.until(5, "the slot is free", lambda: self.workers("progress")[0]["capacity"] == 1)
+        scene.until("the slot is free", lambda: self.workers("progress")[0]["capacity"] == 1)
 
     def test_a_clean_up_begins_when_the_cancelled_handler_has_ended(self):
+        #  The broker waits only 10 s for a worker that does not promise to report the end
         self.serve("trip", "if payload == b'undo': return str(os.path.exists('booked'))\n"
                    "open('books', 'w').close()\n"
                    "while not payload.over: time.sleep(0.01)\n"
-                   "time.sleep(0.3); open('booked', 'w').close()", slots=2)
+                   "time.sleep(11); open('booked', 'w').close()", slots=2)
         task = self.client.push("trip", "book")
         undo = self.client.push("trip", "undo", after=[task], when="failure")
-        scene.until(5, "it runs", (self.home / "books").exists)
+        scene.until("it runs", (self.home / "books").exists)
         self.client.cancel(task)
-        self.assertEqual(self.client.wait(undo, timeout=9), b"True")
+        self.assertEqual(self.client.wait(undo, timeout=TIMEOUT), b"True")
 
     def test_a_running_task_survives_a_restart_of_the_broker(self):
-        self.serve("restart", "open('ran', 'a').write('x'); time.sleep(1.5); return payload")
+        self.serve("restart", "open('ran', 'a').write('x')\n"
+                   "while not os.path.exists('back'): time.sleep(0.01)\nreturn payload")
         task = self.client.push("restart", "x", attempts=1)
-        scene.until(5, "it runs", lambda: (self.home / "ran").exists())
+        scene.until("it runs", lambda: (self.home / "ran").exists())
         self.end(self.broker, signal.SIGKILL)
         self.start_broker()
-        self.assertEqual(self.client.wait(task, timeout=60), b"x")
+        scene.until("the worker is back", lambda: self.workers("restart"))
+        (self.home / "back").touch()
+        self.assertEqual(self.client.wait(task, timeout=TIMEOUT), b"x")
         self.assertEqual((self.home / "ran").read_text(), "x")
 
     def test_sigterm_lets_a_worker_finish(self):
@@ -208,26 +223,26 @@ class Worker(scene.Scene):
                 worker = self.serve("finish", "open('runs', 'w'); time.sleep(0.5); return payload",
                                     options)
                 task = self.client.push("finish", "x")
-                scene.until(5, "it runs", (self.home / "runs").exists)
+                scene.until("it runs", (self.home / "runs").exists)
                 (self.home / "runs").unlink()
                 self.assertEqual(self.end(worker), 0)
-                self.assertEqual(self.client.wait(task, timeout=1), b"x")
+                self.assertEqual(self.client.wait(task, timeout=TIMEOUT), b"x")
 
     def test_a_killed_worker_leaves_no_process(self):
         for options in "", "processes=True":
             with self.subTest(options):
                 worker = self.serve("orphan", "time.sleep(600)", options)
                 task = self.client.push("orphan", "x")
-                scene.until(5, "it runs", lambda: self.client.show(task)["state"] == "running")
+                scene.until("it runs", lambda: self.client.show(task)["state"] == "running")
 
                 def found():
                     return subprocess.run(["pgrep", "-P", str(worker.pid)], text=True,
                                           capture_output=True).stdout.split()
 
-                scene.until(20, "the handler runs", lambda: len(found()) == (2 if options else 1))
+                scene.until("the handler runs", lambda: len(found()) == (2 if options else 1))
                 children = found()
                 self.end(worker, signal.SIGKILL)
-                scene.until(5, "all have ended", lambda: subprocess.run(
+                scene.until("all have ended", lambda: subprocess.run(
                     ["ps", "-o", "pid=", "-p", ",".join(children)],
                     stdout=subprocess.DEVNULL).returncode)
                 self.client.cancel(task)

@@ -53,7 +53,7 @@ class Workers(scene.Scene):
         super().setUpClass()
         worker = cls.start(sys.executable, "-m", "stint.functions", "pool", "--slots", 5)
         cls.addClassCleanup(lambda: cls.end(worker, signal.SIGKILL))
-        scene.until(30, "there is a worker", lambda: cls.workers(cls, "pool"))
+        scene.until("there is a worker", lambda: cls.workers(cls, "pool"))
 
 
 def run_program(option, source):

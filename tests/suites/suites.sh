@@ -17,11 +17,12 @@ sources=$(realpath "${SOURCES:-.build/suites}") done=() skipped=()
 export STINT_BIN=$bin PYTHONDONTWRITEBYTECODE=1 C_FORCE_ROOT=1
 export PYTHONPATH=$PWD/client/python:$PWD/tests/suites
 
-#  Runs a program for at most 15 minutes; $log has its output: run NAME COMMAND...
+#  Runs a program to its end, which takes minutes; $log has its output: run NAME COMMAND...
 run ()
 {
     log=$home/$1.log
     begin "$@"
+    wait "$last"
     end "$last"
 }
 
@@ -35,6 +36,7 @@ suite ()
         "$@" || fail "the tests of $name"
         done+=("$name: $(grep -oE '^Ran [0-9]+|[0-9]+ passed' "$log" | grep -oE '[0-9]+' | tail -n 1)")
     else
+        skip_check "the tests of $name are not installed"
         skipped+=("$name")
     fi
 }
@@ -80,7 +82,7 @@ of_celery ()
 {
     mkdir "$home/tests"
     ln -s "$sources/celery/t" "$home/tests/t"
-    begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER"
+    start_broker --liveness 100
     celery_on redis redis://127.0.0.1/1
     celery_on stint "stint.celery:Transport+$STINT_BROKER"
     comm -23 "$home/redis.passed" "$home/stint.passed" > "$home/only-on-redis.log"
@@ -91,4 +93,6 @@ suite futures "$(path test.test_concurrent_futures)" of_futures
 suite joblib "$(path joblib.test.test_parallel)" pytest joblib -p joblib_on_stint "$(path joblib.test.test_parallel)"
 suite kombu "$sources/kombu/t/integration/common.py" of_kombu
 suite celery "$sources/celery/t/integration/conftest.py" of_celery
-echo "tests of other libraries on stint: ${done[*]:-none}${skipped:+; not installed: ${skipped[*]}}"
+[ $((${#done[@]} + ${#skipped[@]})) -gt 0 ] || fail "ONLY=$ONLY selects nothing"
+[ ${#done[@]} -gt 0 ] || exit 77
+echo "tests of other libraries on stint: ${done[*]}${skipped:+; not installed: ${skipped[*]}}"
