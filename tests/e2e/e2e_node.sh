@@ -9,23 +9,15 @@
 #    TYPES        directory with the types of Node        (/usr/share/nodejs/@types, of Debian)
 #
 #  Tier: clients
+#  Needs: nodejs npm node-typescript node-tweetnacl esbuild tzdata registry
 #  Start: first
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_node
-node=${NODE:-node} package=$PWD/client/node
-export STINT_KEYS=$home/keys NODE_NO_WARNINGS=1
+node=${NODE:-node} package=$PWD/client/node limit=${TEST_TIMEOUT}s
+export STINT_KEYS=$home/keys TMPDIR=$home NODE_NO_WARNINGS=1
 unset STINT_KEY_FILE NODE_PATH
-
-#  Copies what package.json lists, as npm does. For machines without npm.
-copy_package ()
-{
-    local files
-    mapfile -t files < <("$node" -p "require('$package/package.json').files.join('\n')")
-    mkdir -p "$1/node_modules/stint" &&
-        (cd "$package" && cp -r package.json "${files[@]}" "$1/node_modules/stint")
-}
 
 #  Installs the package into two folders, from its own folder and from its archive, without
 #  any download.
@@ -33,10 +25,6 @@ install_package ()
 {
     local npm=(npm --offline --no-audit --no-fund --cache "$home/npm")
     mkdir "$home/folder" "$home/archive"
-    if ! command -v npm > /dev/null; then
-        copy_package "$home/folder" && copy_package "$home/archive"
-        return
-    fi
     (cd "$home/folder" && "${npm[@]}" install "$package" && cd "$home/archive" &&
         "${npm[@]}" pack "$package" && "${npm[@]}" install ./stint-*.tgz) \
         > "$home/npm.log" 2>&1
@@ -68,23 +56,23 @@ run_examples ()
     local workers=() file
     write_examples "$1"
     for file in "$1"/worker*.mjs; do
-        begin worker "$node" "$file"
+        begin_watched worker "$node" "$file"
         workers+=("$last")
     done
     : > "$home/printed"
     for file in "$1"/client*.mjs; do
-        timeout 20 "$node" "$file" >> "$home/printed" 2>&1 ||
+        timeout "$TEST_TIMEOUT" "$node" "$file" >> "$home/printed" 2>&1 ||
             fail "$file ends with $?: $(cat "$home/printed")"
     done
     [ "$(cat "$home/printed")" = $'7\nPHOTO.JPG\n1 A\n2 B\n3 C\nalpha' ] ||
         fail "the examples print: $(cat "$home/printed")"
     for file in "$1"/test*.mjs; do
-        timeout 60 "$node" "$file" > "$home/printed" 2>&1 || fail "$file: $(cat "$home/printed")"
+        timeout "$TEST_TIMEOUT" "$node" "$file" > "$home/printed" 2>&1 || fail "$file: $(cat "$home/printed")"
     done
-    [ "$(stint push solve x --wait --timeout 20s)" = 'x is solved' ] || fail 'no module is served'
-    [ "$(stint push order '{"card": "visa", "user": "ann"}' --wait --timeout 20s)" = 'visa-1' ] ||
+    [ "$(stint push solve x --wait --timeout "$limit")" = 'x is solved' ] || fail 'no module is served'
+    [ "$(stint push order '{"card": "visa", "user": "ann"}' --wait --timeout "$limit")" = 'visa-1' ] ||
         fail 'no steps run'
-    [ "$(stint push sums '{"function": "add", "args": [1, 2]}' --wait --timeout 20s)" = 3 ] ||
+    [ "$(stint push sums '{"function": "add", "args": [1, 2]}' --wait --timeout "$limit")" = 3 ] ||
         fail 'a shell cannot push a call'
     kill -TERM "${workers[@]}"
     for worker in "${workers[@]}"; do
@@ -107,7 +95,7 @@ await client.ping();
 console.log(client, inspect(client, { showHidden: true, depth: 9, customInspect: false }));
 await client.close();
 END
-    timeout 20 "$node" "$home/archive/print.mjs" > "$home/printed" 2>&1 || fail 'nothing is printed'
+    timeout "$TEST_TIMEOUT" "$node" "$home/archive/print.mjs" > "$home/printed" 2>&1 || fail 'nothing is printed'
     grep -q 'connected: true' "$home/printed" || fail "the client prints $(cat "$home/printed")"
     ! grep -qF -- "$secret" "$home/printed" || fail 'the client prints its secret key'
 }
@@ -124,8 +112,8 @@ for (const task of tasks) console.log((await client.wait(task)).length);
 console.log(await client.result(tasks[1]).catch(({ code }) => code));
 await client.close();
 END
-    begin echo stint-worker echo --broker "ipc://$home/broker.sock" --coproc cat --lines
-    timeout 40 "$node" "$home/archive/push.mjs" "$home/ann.key" > "$home/printed" 2>&1
+    start_worker echo --broker "ipc://$home/broker.sock" --coproc cat --lines
+    timeout "$TEST_TIMEOUT" "$node" "$home/archive/push.mjs" "$home/ann.key" > "$home/printed" 2>&1
     [ "$(tr '\n' ' ' < "$home/printed")" = '20971520 1 unknown ' ] ||
         fail "a key for pushes prints $(cat "$home/printed")"
     [ "$(count_log broker 'peer.denied')" = 0 ] || fail 'the broker denies what a wait does'
@@ -137,9 +125,9 @@ serve_only ()
 {
     stint -q key new worker --role worker --serve order > "$home/worker.key" ||
         fail 'there is no key for a worker'
-    STINT_KEY_FILE=$home/worker.key begin order "$node" \
+    STINT_KEY_FILE=$home/worker.key begin_watched order "$node" \
         "$(grep -l '"order"' "$home"/archive/worker*.mjs)"
-    [ "$(stint push order '{"card": "visa", "user": "ann"}' --wait --timeout 20s)" = 'visa-1' ] ||
+    [ "$(stint push order '{"card": "visa", "user": "ann"}' --wait --timeout "$limit")" = 'visa-1' ] ||
         fail 'a worker with a key of its own records no steps'
     murder "$last"
 }
@@ -149,7 +137,6 @@ serve_only ()
 check_bundles ()
 {
     local format
-    command -v esbuild > /dev/null || return 0
     cat > "$home/archive/one.mjs" << 'END'
 (async () => {
     const { Client, serve } = await import("stint");
@@ -166,7 +153,7 @@ END
     for format in cjs esm; do
         esbuild "$home/archive/one.mjs" --bundle --platform=node --log-level=error \
             --format="$format" --outfile="$home/$format/one.${format/esm/mjs}" || fail "no $format"
-        (cd "$home/$format" && timeout 20 "$node" one.* "$format" 2>&1) > "$home/printed"
+        (cd "$home/$format" && timeout "$TEST_TIMEOUT" "$node" one.* "$format" 2>&1) > "$home/printed"
         grep -qx "$format is packed" "$home/printed" ||
             fail "a bundle as $format prints $(cat "$home/printed")"
     done
@@ -177,10 +164,16 @@ refused ()
 {
     cat > "$home/archive/refused.mjs" <<'END'
 import { Client } from "stint";
-const [endpoint, keyFile] = process.argv.slice(2);
-await new Client(endpoint, { keyFile, timeout: 700 }).ping();
+const [reason, endpoint, keyFile] = process.argv.slice(2);
+//  A time-out has no reason until the broker has reacted
+const client = new Client(endpoint, { keyFile, timeout: 700, log: null });
+while (await client.ping().then(() => false, (error) => {
+    if (error.name !== "TimedOut" || error.message.includes(reason)) throw error;
+    console.log(error.message);
+    return true;
+}));
 END
-    timeout 20 "$node" "$home/archive/refused.mjs" "$2" "$3" > "$home/printed" 2>&1 &&
+    timeout "$TEST_TIMEOUT" "$node" "$home/archive/refused.mjs" "$@" > "$home/printed" 2>&1 &&
         fail "$3 is accepted"
     grep -q -- "$1" "$home/printed" || fail "not \"$1\", but $(cat "$home/printed")"
 }
@@ -190,12 +183,9 @@ END
 check_types ()
 {
     local folder=${TYPES:-/usr/share/nodejs/@types}
-    [ -d "$folder/node" ] || folder=$PWD/.build/node-types/node_modules/@types
-    [ -d "$folder/node" ] || timeout 60 npm install --no-audit --no-fund --cache "$home/npm" \
-        --prefix "$PWD/.build/node-types" @types/node@18.11.18 > "$home/types.log" 2>&1
-    types='types not checked'
-    command -v tsc > /dev/null && [ -d "$folder/node" ] || return 0
-    types='types checked'
+    [ -d "$folder/node" ] || folder=$home/types/node_modules/@types
+    [ -d "$folder/node" ] || npm install --no-audit --no-fund --prefer-offline \
+        --prefix "$home/types" @types/node@18.11.18 > "$home/types.log" 2>&1 || return
     tsc --noEmit --strict --target es2022 --module nodenext --moduleResolution nodenext \
         --types node --typeRoots "$folder" tests/node/*.mts > "$home/types.log"
 }
@@ -206,8 +196,7 @@ take_ports
 address=tcp://127.0.0.1:$port
 stint -q key init --address "$address" || fail 'the broker gets no key'
 stint -q key new beta --role operator > "$home/beta.key" || fail 'there is no key'
-begin broker stint-broker --store "$home/store" --listen "$STINT_BROKER" --listen "$address"
-await 'the broker answers' answers
+start_broker --listen "$address" --listen "$STINT_BROKER" --liveness 100
 run_examples "$home/folder"
 (
     unset STINT_BROKER
@@ -228,14 +217,15 @@ for file in tests/node/*.test.mjs; do
     begin "$(basename "$file")" "$node" "$file"
     tests[$file]=$last
 done
-count=0
+passed=0
 for file in "${!tests[@]}"; do
+    wait "${tests[$file]}"  # each of its tests has a limit
     end "${tests[$file]}"
     log=$home/$(basename "$file").log
-    [ "$code" = 0 ] || fail "$file: $(grep -A 20 '^not ok' "$log")"
-    count=$((count + $(grep -c '^ok' "$log")))
+    [ "$code" = 0 ] || fail "$file: $(grep -A 20 '^not ok' "$log" || tail "$log")"
+    ! grep -E '^ok .* # (SKIP|TODO)' "$log" || fail "$file omits a test"
+    count=$(grep -c '^ok' "$log") || fail "$file reports no test"
+    echo "$file: $count tests, $(tail -n 1 "$log")"
+    passed=$((passed + count))
 done
-bundles='bundles checked'
-command -v esbuild > /dev/null || bundles='bundles not checked'
-echo "Node $("$node" --version): the installed package runs its examples, also with a key;" \
-    "$count tests, $types, $bundles"
+echo "Node $("$node" --version): examples, keys, types and bundles; $passed passed, 0 failed, 0 skipped"

@@ -7,14 +7,14 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { after } from "node:test";
 
-import { scenario, startBroker, startNode, stop, until } from "./scene.mjs";
+import { killBroker, scenario, startBroker, startNode, stop, until } from "./scene.mjs";
 import * as shop from "./shop.mjs";
 import { App, Client, Later, Payload, current, inPlace } from "../../client/node/stint.mjs";
 
 const { add, app, echo, fail, total } = shop;
 const SHOP = new URL("./shop.mjs", import.meta.url);
 
-let broker = startBroker();
+startBroker();
 let worker = startNode(`await (await import("${SHOP}")).app.serve({ slots: 2 });`);
 const client = new Client();
 
@@ -207,10 +207,9 @@ scenario("the broker is killed between pushes, waits and events", async () => {
     for (let kills = 0; kills < 2; kills++) {
         const count = handles.length;
         await until("more flows are pushed", () => handles.length > count + 20);
-        broker.kill("SIGKILL");
-        await broker.ended;
+        await killBroker();
         if (kills === 0) await assert.rejects(batch.wait({ timeout: 100 }), { name: "TimedOut" });
-        broker = startBroker();
+        startBroker();
     }
     done = true;
     await pushing;

@@ -7,7 +7,8 @@ import { createServer } from "node:net";
 import { after } from "node:test";
 import { inspect } from "node:util";
 
-import { compute, endpoint, scenario, startBroker, startNode, stint, stop, until } from "./scene.mjs";
+import { block, endpoint, scenario, startBroker, startNode, stint, stop, timesOut, until,
+    withImpatientBroker } from "./scene.mjs";
 import { Client, Failed, Refused, TimedOut } from "../../client/node/stint.mjs";
 
 startBroker();
@@ -42,7 +43,7 @@ scenario("a task stays when it is to be kept, or when another one runs after it"
     await client.wait(first);
     assert.equal(String(await client.result(first)), "FIRST");
     assert.equal((await client.show(second)).state, "ready");
-    const unique = await client.push("upper", "u", { unique: "u", uniqueFor: "1m" });
+    const unique = await client.push("upper", "u", { unique: "u", uniqueFor: "1h" });
     assert.equal(await client.push("upper", "u", { unique: "u" }), unique);
     assert.equal(String(await client.wait(unique)), "U");
     assert.equal(String(await client.wait(unique)), "U");
@@ -131,26 +132,35 @@ scenario("a map that is left early leaves no tasks", async () => {
     assert.match(await stint("ls", "nobody"), /no such tasks/);
 });
 
-scenario("a client whose event loop was blocked gets its results", async () => {
+scenario("results arrive after a blocked event loop", () => withImpatientBroker(async () => {
     const task = await client.push("upper", "after a while", { delay: 300 });
     const waiting = client.wait(task);
     const mapping = collect(client.map("upper", ["a", "b"], { delay: 300 }));
     await client.ping();
-    compute(4500);
+    block(2000);
     assert.equal(String(await waiting), "AFTER A WHILE");
     assert.deepEqual(await mapping, ["A", "B"]);
-});
+}));
+
+//  Makes a call with a new client that has this time-out.
+async function callAt(address, timeout, call) {
+    const own = new Client(address, { timeout, log: null });
+    try {
+        return await call(own, { timeout });
+    } finally {
+        await own.close();
+    }
+}
 
 scenario("all calls end in time, and say whether they were sent", async () => {
     const away = new Client(`${endpoint}.away`, { timeout: 300, log: null });
-    const calls = [away.push("a", "b"), away.ping(), away.wait(1, { timeout: 300 }),
-        away.lock("a", async () => {}, { timeout: 300 }), away.lock("a", { wait: false })];
-    for (const call of calls)
-        await assert.rejects(call, (error) => {
-            assert.ok(error instanceof TimedOut, inspect(error));
-            assert.match(error.message, /no broker answers at ipc:.*ENOENT.*nothing was sent/);
-            return error.sent === false;
-        });
+    for (const call of [(own) => own.push("a", "b"), (own) => own.ping(),
+        (own, limit) => own.wait(1, limit), (own, limit) => own.lock("a", async () => {}, limit),
+        (own) => own.lock("a", { wait: false })]) {
+        const error = await timesOut(/no broker answers at ipc:.*ENOENT.*nothing was sent/,
+            (timeout) => callAt(`${endpoint}.away`, timeout, call));
+        assert.ok(error instanceof TimedOut && error.sent === false, inspect(error));
+    }
     const findUser = async () => {
         await away.ping();
     };
@@ -180,12 +190,11 @@ scenario("a push ends in time behind others that have more of it", async () => {
 });
 
 scenario("a server that is no broker is named", async () => {
-    const server = createServer((socket) => socket.end("HTTP/1.1 400 Bad Request\r\n".repeat(9)));
+    const server = createServer((socket) =>
+        socket.on("error", () => {}).end("HTTP/1.1 400 Bad Request\r\n".repeat(9)));
     await once(server.listen(0, "127.0.0.1"), "listening");
-    const wrong =
-        new Client(`tcp://127.0.0.1:${server.address().port}`, { timeout: 300, log: null });
-    await assert.rejects(wrong.ping(), /this is no broker/);
-    await wrong.close();
+    await timesOut(/this is no broker/, (timeout) =>
+        callAt(`tcp://127.0.0.1:${server.address().port}`, timeout, (own) => own.ping()));
     server.close();
 });
 

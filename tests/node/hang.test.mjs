@@ -5,7 +5,7 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { after } from "node:test";
 
-import { folder, scenario, startBroker, startNode, stint, stop, until } from "./scene.mjs";
+import { folder, scenario, startBroker, startNode, stop, until } from "./scene.mjs";
 import { Client } from "../../client/node/stint.mjs";
 
 startBroker();
@@ -26,15 +26,17 @@ scenario("a function that ignores its time limit does not stop the others", asyn
 
 scenario("a function that blocks its thread costs its slot, not its neighbours", async () => {
     const code = `await serve("block", (payload) => {
-        if (String(payload) === "hangs") for (;;);
+        if (String(payload) === "hangs") {
+            console.log("it hangs");
+            block();
+        }
         return process.pid + "";
     }, { slots: 3 });`;
-    const worker = startNode(code);
-    await until("the worker is there",
-        async () => (await stint("worker", "list")).includes("block"));
-    const options = { attempts: 1, timeLimit: 3000 };
-    const tasks = await client.pushAll("block", ["hangs", "b", "c"], options);
-    const failed = assert.rejects(client.wait(tasks[0]), /ran for more than 3000 ms/);
+    const tasks = [await client.push("block", "hangs", { attempts: 1, timeLimit: "8s" }),
+        ...await client.pushAll("block", ["b", "c"], { attempts: 1 })];
+    const worker = startNode(code); //  It receives the three tasks together
+    const failed = assert.rejects(client.wait(tasks[0]), /ran for more than 8000 ms/);
+    await until("the function blocks", () => worker.text.includes("it hangs"));
     await until("the worker returns the others",
         async () => (await client.show(tasks[2])).state === "ready");
     const second = startNode(code);

@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import { after } from "node:test";
 
-import { scenario, startBroker, startNode, stop, until } from "./scene.mjs";
+import { scenario, startBroker, startNode, stop, timesOut, until } from "./scene.mjs";
 import { Client } from "../../client/node/stint.mjs";
 
 startBroker();
@@ -32,10 +32,10 @@ scenario("a batch is pushed, sealed, repaired and read as one", async () => {
     await client.push("resize", "c", { batch: "album" });
     assert.equal((await album.show()).pushed, 4);
     const summary = client.push("sum", "all", { afterBatch: album, when: "any" });
-    await assert.rejects(album.wait({ timeout: 100 }), /0 of 4 tasks are done/);
+    await timesOut(/0 of 4 tasks are done/, (timeout) => album.wait({ timeout }));
     await album.resume();
     await album.seal();
-    const { done, dead, labels } = await album.wait({ timeout: "20s" });
+    const { done, dead, labels } = await album.wait({ timeout: "1h" });
     assert.deepEqual([done, dead, labels], [3, 1, "for ann"]);
     await until("the next task is ready", async () =>
         (await client.show(await summary)).state === "ready");
@@ -44,7 +44,7 @@ scenario("a batch is pushed, sealed, repaired and read as one", async () => {
         ["a is small", "b is small", "no image", "c is small"]);
     await assert.rejects(album.push("d"), { code: "sealed" });
     assert.equal(await album.retry(), 1);
-    await album.wait({ timeout: "20s" });
+    await album.wait({ timeout: "1h" });
     assert.equal(await album.drop(), 4);
     await stop(worker);
 });
@@ -55,7 +55,7 @@ scenario("large results of a batch all arrive", async () => {
     const batch = await client.batch("fill", "large", { keep: true });
     await batch.pushAll(sizes.map(String));
     await batch.seal();
-    await batch.wait({ timeout: "60s" });
+    await batch.wait({ timeout: "1h" });
     assert.deepEqual((await collect(batch.results())).map((one) => String(one).length), sizes);
     await stop(worker);
 });

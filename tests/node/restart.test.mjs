@@ -2,13 +2,16 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 import assert from "node:assert/strict";
+import { statSync } from "node:fs";
 import { after } from "node:test";
+import { setImmediate as turn } from "node:timers/promises";
 import { inspect } from "node:util";
 
-import { compute, endpoint, scenario, startBroker, startNode, stint, stop, until } from "./scene.mjs";
+import { block, endpoint, folder, killBroker, scenario, startBroker, startNode, stint, stop, until
+    } from "./scene.mjs";
 import { Client } from "../../client/node/stint.mjs";
 
-let broker = startBroker();
+startBroker();
 const client = new Client();
 const other = new Client();
 
@@ -16,11 +19,6 @@ after(async () => {
     await client.close();
     await other.close();
 });
-
-async function killBroker() {
-    broker.kill("SIGKILL");
-    await broker.ended;
-}
 
 scenario("a map that begins while the broker is away gets all results", async () => {
     const worker = startNode(`await serve("upper", (word) => String(word).toUpperCase());`);
@@ -30,10 +28,10 @@ scenario("a map that begins while the broker is away gets all results", async ()
     const mapping = (async () => {
         for await (const result of client.map("upper", ["a", "b", "c"])) {
             texts.push(String(result));
-            if (texts.length === 1) await killBroker().then(() => (broker = startBroker()));
+            if (texts.length === 1) await killBroker().then(() => startBroker());
         }
     })();
-    broker = startBroker();
+    startBroker();
     await mapping;
     assert.deepEqual(texts, ["A", "B", "C"]);
     await stop(worker);
@@ -49,11 +47,9 @@ scenario("a map can be left while the broker is away", async () => {
     await until("the task is there", async () => (await stint("ls", "none")).includes("none"));
     await killBroker();
     await until("the client knows", () => inspect(client).includes("connected: false"));
-    const left = performance.now();
     leave.abort(new Error("enough"));
-    await mapping;
-    assert.ok(performance.now() - left < 4000, "the map waits for its clean-up");
-    broker = startBroker();
+    await Promise.race([mapping, turn().then(() => assert.fail("the map waits for its clean-up"))]);
+    startBroker();
     await client.ping();
 });
 
@@ -61,17 +57,28 @@ const isHeld = () => assert.rejects(other.lock("crane", async () => {}, { wait: 
     { name: "Refused", code: "held" });
 
 scenario("a lock outlives a blocked event loop", async () => {
-    await client.lock("crane", async (token, signal) => {
-        compute(4500);
+    const proxy = startNode(`import { appendFileSync } from "node:fs";
+        import { connect, createServer } from "node:net";
+        createServer((near) => {
+            near.on("data", () => appendFileSync("${folder}/sent", "x")).on("error", () => {});
+            near.pipe(connect("${folder}/broker.sock").on("error", () => {})).pipe(near);
+        }).listen("${folder}/proxy.sock", () => console.log("ready"));`);
+    await until("the proxy listens", () => proxy.text);
+    const holder = new Client(`ipc://${folder}/proxy.sock`);
+    const sent = () => statSync(`${folder}/sent`).size;
+    await holder.lock("crane", async (token, signal) => {
+        for (const heartbeats = sent() + 10; sent() < heartbeats; ) block(50);
         await isHeld();
         assert.equal(signal.aborted, false);
     }, { delay: 100 });
+    await holder.close();
+    proxy.kill();
 });
 
 scenario("a lock outlives a restart of the broker", async () => {
     const result = await client.lock("crane", async (token) => {
         await killBroker();
-        broker = startBroker(); //  It waits 3 s for the holder
+        startBroker(); //  It waits for the holder
         await assert.rejects(other.lock("crane", { wait: "1s" }), { name: "TimedOut" });
         await client.put("crane", token, "up");
         await isHeld();
@@ -89,7 +96,7 @@ scenario("a client that no longer waits for a lock does not get it", async () =>
     stop.abort(new Error("enough"));
     await waiting;
     await lock.release();
-    await client.lock("crane", async () => {}, { wait: "5s" });
+    await client.lock("crane", async () => {}, { wait: "1h" });
 });
 
 scenario("a lock inside itself is refused, unless its end is possible", async () => {
@@ -138,17 +145,19 @@ scenario("a program under stint lock does not wait for its lock", async () => {
 
 scenario("closing a client releases its locks", async () => {
     const third = new Client();
-    await third.lock("door");
+    await third.lock("door", { delay: "1h" });
     await third.close();
-    await client.lock("door", async () => {}, { wait: false });
+    await client.lock("door", async () => {});
 });
 
 scenario("a lock is lost when the broker is away for too long", async () => {
+    await killBroker();
+    startBroker({ liveness: 10 });
     const lock = await client.lock("crane", { delay: 100 });
     await killBroker();
     await until("the lock is lost", () => lock.signal.aborted);
     assert.equal(lock.lost, true);
-    broker = startBroker();
+    startBroker();
     await lock.release();
     await other.lock("crane", async (token) => assert.ok(token > lock.token));
 });

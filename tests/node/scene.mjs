@@ -15,6 +15,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 export const PACKAGE = new URL("../../client/node/stint.mjs", import.meta.url).href;
 const RELEASE = new URL("../../.build/release", import.meta.url);
 const BIN = process.env.STINT_BIN ?? fileURLToPath(RELEASE);
+const TIMEOUT = 1000 * (process.env.TEST_TIMEOUT ?? 180); //  After which a wait has hung
 
 export const folder = mkdtempSync(`${tmpdir()}/stint-node-`);
 export const endpoint = `ipc://${folder}/broker.sock`;
@@ -22,6 +23,7 @@ process.env.STINT_BROKER = endpoint;
 delete process.env.STINT_KEY_FILE;
 
 const programs = new Set();
+let broker;
 
 //  Starts a program that is killed with the test at the latest, even if the test is killed.
 function start(...command) {
@@ -48,20 +50,35 @@ process.on("exit", () => {
     rmSync(folder, { recursive: true, force: true });
 });
 
-//  Starts the broker, on the same store each time. A peer is lost after three seconds of
-//  silence: on a busy machine, a thread may get no processor for one second.
-export function startBroker(...options) {
+//  Starts the broker, on the same store each time. By default, a silent peer is lost after 30 s.
+export function startBroker({ liveness = 100 } = {}) {
     const args = ["--store", `${folder}/store`, "--listen", endpoint, "--keys", `${folder}/keys`];
-    const beats = ["--heartbeat", "200ms", "--liveness", "15"];
-    return start(`${BIN}/stint-broker`, ...args, ...beats, ...options);
+    broker = start(`${BIN}/stint-broker`, ...args, "--heartbeat", "300ms", "--liveness", liveness);
 }
+
+export async function killBroker(signal = "SIGKILL") {
+    broker.kill(signal);
+    await broker.ended;
+}
+
+//  Kills the broker, and runs a function with one that loses a silent peer after 0.9 s.
+export async function withImpatientBroker(run) {
+    await killBroker();
+    startBroker({ liveness: 3 });
+    await run();
+    await killBroker("SIGTERM");
+    startBroker();
+}
+
+//  Blocks the event loop.
+export const block = (ms) => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
 
 //  Starts a program in Node. It has the exports of the package, and the arguments as `args`.
 export function startNode(code, ...args) {
     const program = `import * as stint from "${PACKAGE}";
         const args = process.argv.slice(1);
         const { Client, Later, Refused, serve } = stint;
-        const compute = (ms) => { for (const end = Date.now() + ms; Date.now() < end; ); };
+        const block = ${block};
         ${code}`;
     return start(process.execPath, "--input-type=module", "-e", program, "--", ...args);
 }
@@ -74,20 +91,26 @@ export async function stop(worker) {
 
 //  Returns what the command line prints.
 export async function stint(...args) {
-    const program = start(`${BIN}/stint`, ...args);
+    const program = start(`${BIN}/stint`, "--timeout", `${TIMEOUT}ms`, ...args);
     assert.equal(await program.ended, 0, program.text);
     return program.text;
 }
 
-//  A test that fails after two minutes: other tests run beside it.
-export const scenario = (name, run) => test(name, { timeout: 120_000 }, run);
+//  A test with a limit for hangs. A wait in it fails earlier, with a better message.
+export const scenario = (name, run) => test(name, { timeout: 2 * TIMEOUT }, run);
 
-//  Waits until a condition is true, for a minute at most.
+//  Waits until a condition is true.
 export async function until(what, condition) {
-    for (const end = Date.now() + 60_000; !(await condition()); await sleep(10))
-        assert.ok(Date.now() < end, `not within 60 s: ${what}`);
+    for (const end = performance.now() + TIMEOUT; !(await condition()); await sleep(10))
+        assert.ok(performance.now() < end, `not within ${TIMEOUT} ms: ${what}`);
 }
 
-export const compute = (ms) => {
-    for (const end = Date.now() + ms; Date.now() < end; );
-};
+//  Expects call (timeout) to time out with a reason that matches, and returns the error. The
+//  reason says how far the call has come, so a slow machine gets a longer time-out.
+export async function timesOut(pattern, call) {
+    for (let timeout = 200; ; timeout *= 2) {
+        const error = await call(timeout).then(assert.fail, (reason) => reason);
+        assert.ok(error.name === "TimedOut" && timeout < TIMEOUT, error);
+        if (pattern.test(error.message)) return error;
+    }
+}

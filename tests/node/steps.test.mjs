@@ -5,11 +5,12 @@ import assert from "node:assert/strict";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { after } from "node:test";
 
-import { folder, scenario, startBroker, startNode, stint, stop, until } from "./scene.mjs";
+import { folder, killBroker, scenario, startBroker, startNode, stint, stop, until,
+    withImpatientBroker } from "./scene.mjs";
 import { Requests } from "../../client/node/lib/requests.mjs";
 import { Client, Later, Payload } from "../../client/node/stint.mjs";
 
-let broker = startBroker();
+startBroker();
 const client = new Client();
 process.chdir(folder); //  Of the programs, too: they write what they have run
 
@@ -30,11 +31,9 @@ const RUN = `import { appendFileSync, existsSync, readFileSync } from "node:fs";
 
 const again = { attempts: 3, backoff: "10ms" };
 
-async function restartBroker() {
-    broker.kill("SIGKILL");
-    await broker.ended;
-    broker = startBroker();
-}
+//  Replaces the broker by one that does not wait for the lost worker of a task.
+const restartWithoutWorker = (task) => withImpatientBroker(() =>
+    until("the task is free", async () => (await client.show(task)).state !== "running"));
 
 scenario("a recorded step does not run again when worker and broker are killed", async () => {
     const code = `${RUN} await serve("order", async (task) => {
@@ -47,7 +46,7 @@ scenario("a recorded step does not run again when worker and broker are killed",
     await until("the first step is recorded", () => runs("mail") === 1);
     first.kill("SIGKILL");
     await first.ended;
-    await restartBroker();
+    await restartWithoutWorker(task);
     const second = startNode(code);
     assert.equal(String(await client.wait(task)), '[{"count":1},"nothing"]');
     assert.deepEqual([runs("charge"), runs("mail")], [1, 2]);
@@ -64,10 +63,9 @@ scenario("a step that ends while the broker is away is recorded later", async ()
     });`);
     const task = await client.push("away", "x");
     await until("the step runs", () => runs("away") === 1);
-    broker.kill("SIGKILL");
-    await broker.ended;
+    await killBroker();
     writeFileSync("killed", "");
-    broker = startBroker();
+    startBroker();
     assert.equal(String(await client.wait(task)), "second");
     assert.equal(runs("away"), 1);
     await stop(worker);
@@ -90,8 +88,8 @@ scenario("a failed step ends its attempt, and steps beside it are recorded", asy
     });`);
     assert.equal(String(await client.wait(await client.push("trip", "x", again))), "1");
     assert.deepEqual([runs("car"), runs("room"), runs("caught"), runs("free")], [2, 1, 1, 0]);
-    assert.match(worker.text, /task \d+ of trip failed, attempt 1: Error: no car/);
     await stop(worker);
+    assert.match(worker.text, /task \d+ of trip failed, attempt 1: Error: no car/);
 });
 
 scenario("a name that is used twice ends the attempt, also in a process", async () => {
@@ -117,14 +115,14 @@ scenario("a clean-up begins when the function of the cancelled task has ended", 
         if (String(task) === "undo") return String(existsSync("booked"));
         run("books");
         await new Promise((resolve) => signal.addEventListener("abort", resolve));
-        await sleep(300);
+        await sleep(11_000); //  The broker waits only 10 s for a worker that reports no end
         run("booked");
     }, { slots: 2 });`);
     const task = await client.push("trip", "book");
     const undo = await client.push("trip", "undo", { after: [task], when: "failure" });
     await until("the task runs", () => runs("books"));
     await client.cancel(task);
-    assert.equal(String(await client.wait(undo, { timeout: "9s" })), "true");
+    assert.equal(String(await client.wait(undo)), "true");
     await stop(worker);
 });
 
@@ -160,15 +158,18 @@ scenario("a cancelled task does not go on after its step", async () => {
 scenario("a worker that was stopped for long begins no step of a task that it has lost", async () => {
     const code = `${RUN} await serve("stopped", async (task) => {
         await task.step("before", () => run("before"));
-        if (task.attempt === 1 && String(task) === "lost") await seen("continued");
+        if (task.attempt === 1 && String(task) === "lost") {
+            run("recorded");
+            await seen("continued");
+        }
         run("between");
         await task.step("after", () => run("after"));
     });`;
     const first = startNode(code);
     const task = await client.push("stopped", "lost");
-    await until("the first step is recorded", async () =>
-        (await stint("show", String(task))).includes("before"));
+    await until("the first step is recorded", () => runs("recorded"));
     first.kill("SIGSTOP");
+    await restartWithoutWorker(task);
     const second = startNode(code);
     await client.wait(task);
     await stop(second);
@@ -221,7 +222,9 @@ scenario("a task that waits for a message holds no worker", async () => {
     await client.wait(await client.push("ask", "other"));
     assert.equal((await client.show(task)).state, "delayed");
     await stop(first);
-    await restartBroker();
+    await client.push("nobody", ""); //  Its commit also records that the worker has left
+    await killBroker();
+    startBroker();
     const send = () => client.send(task, "approval", { text: "yes" }, { unique: "mail 1" });
     assert.deepEqual([await send(), await send()], [true, false]);
     const second = startNode(code);
@@ -238,8 +241,9 @@ scenario("a wait ends in time, and a message may come before it", async () => {
         answers.push(await task.receive("second", "approval", within));
         return answers.join();
     });`);
-    const before = performance.now();
-    const task = await client.push("time", "x", { attempts: 1, delay: "100ms" });
+    await until("the worker is there", async () => /\btime\b/.test(await stint("worker", "list")));
+    await client.group("time").pause();
+    const task = await client.push("time", "x", { attempts: 1 });
     const { send } = Requests.prototype; //  The request arrives twice, as after a reconnect
     Requests.prototype.send = function (...request) {
         send.apply(this, request);
@@ -247,8 +251,10 @@ scenario("a wait ends in time, and a message may come before it", async () => {
     };
     await client.send(task, "approval", "yes");
     Requests.prototype.send = send;
+    const before = performance.now();
+    await client.group("time").resume();
     assert.equal(String(await client.wait(task)), "yes,late");
-    assert.ok(performance.now() - before >= 500);
+    assert.ok(performance.now() - before >= 398); //  The broker rounds each wait to milliseconds
     await stop(worker);
 });
 

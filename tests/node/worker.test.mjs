@@ -2,10 +2,10 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 import assert from "node:assert/strict";
-import { readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { after } from "node:test";
 
-import { PACKAGE, folder, scenario, startBroker, startNode, stop, until } from "./scene.mjs";
+import { PACKAGE, folder, scenario, startBroker, startNode, stint, stop, until } from "./scene.mjs";
 import { Client, Failed, Refused } from "../../client/node/stint.mjs";
 
 startBroker();
@@ -16,18 +16,24 @@ after(() => client.close());
 
 const runs = (file) => String(readFileSync(file));
 
-const NOTE = 'import { appendFileSync } from "node:fs";';
+const NOTE = 'import { appendFileSync, existsSync } from "node:fs";';
 
 scenario("a function that computes for long keeps its task", async () => {
     const code = `${NOTE} await serve("solve", () => {
         appendFileSync("solved", "x");
-        compute(4500);
+        while (!existsSync("enough")) block(10);
         return "solved";
     });`;
-    const workers = [startNode(code), startNode(code)];
-    assert.equal(String(await client.wait(await client.push("solve", "x"))), "solved");
+    const worker = startNode(code);
+    const task = await client.push("solve", "x");
+    await until("the function runs", () => existsSync("solved"));
+    const later = performance.now() + 3000;
+    await until("heartbeats go on", async () =>
+        performance.now() - JSON.parse(await stint("--json", "worker", "list")).heard_ms > later);
+    writeFileSync("enough", "");
+    assert.equal(String(await client.wait(task)), "solved");
     assert.equal(runs("solved"), "x");
-    await Promise.all(workers.map(stop));
+    await stop(worker);
 });
 
 scenario("a result that is neither text nor bytes fails its attempt only", async () => {
@@ -43,8 +49,8 @@ scenario("a result that is neither text nor bytes fails its attempt only", async
     assert.deepEqual(reasons.map((text) => text.split(" ").slice(0, 4).join(" ")), [
         "TypeError: the result is", "TypeError: the result is", "TypeError: the result is",
         "TypeError: the result is", "RangeError: the result has", "", "text"]);
-    assert.match(worker.text, /task \d+ of odd failed, attempt 1: TypeError/);
     await stop(worker);
+    assert.match(worker.text, /task \d+ of odd failed, attempt 1: TypeError/);
 });
 
 scenario("a function gets the metadata of its task, also in a process", async () => {
