@@ -36,7 +36,7 @@ map=$!
 
 # In the middle, kill the leader. It is the broker that answers.
 until [ "$(wc -l < "$home/output")" -ge 200 ]; do
-    kill -0 $map || exit
+    kill -0 $map 2> /dev/null || break
     sleep 0.1
 done
 leader=$(stint ping) || exit

@@ -8,18 +8,20 @@
 #  First, both holders write a plain file, which ends up with the old contents. Then both
 #  holders use save.sh, which refuses the old token.
 
-save=$(cd "$(dirname "$0")" && pwd)/save.sh
+PATH=$(cd "$(dirname "$0")" && pwd):$PATH
 place=$(mktemp -d) && cd "$place" || exit
 trap 'rm -rf "$place"' EXIT
 
-for write in 'cat > report' "$save report"; do
-    rm -f began
+for write in 'cat > report' 'save.sh report'; do
+    rm -f began resumed
     # The command ignores SIGTERM, like a program that is slow to end.
-    setsid stint lock report --delay 1s -- \
-        sh -c "trap '' TERM; : > began; sleep 1; echo old | { $write; }" &
+    setsid stint lock report --delay 6s -- \
+        sh -c "trap '' TERM; : > began; until [ -e resumed ]; do sleep 0.1; done
+               echo old | { $write; }" &
     until [ -e began ]; do sleep 0.1; done
     kill -STOP "-$!"
     stint lock report -- sh -c "echo new | { $write; }"
+    : > resumed
     kill -CONT "-$!"
     wait "$!"
     echo "$write: the report is $(cat report)"
