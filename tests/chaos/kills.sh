@@ -21,12 +21,6 @@ kill_jitter_ms=10                     # longest random delay before a kill
 #  Random kills and a starved worker may hit the same task several times.
 export STINT_GROUP_DEFAULTS_MAX_KILLS=10
 
-#  Runs stint without its short default time-out.
-patient_stint ()
-{
-    stint --timeout "${TEST_TIMEOUT}s" "$@"
-}
-
 #  Starts processes: spawn NAME...
 spawn ()
 {

@@ -151,7 +151,7 @@ part mutants make --no-print-directory mutants
 part replay env TEST_TIMEOUT="$((total + TEST_TIMEOUT))" STORIES=$((total * 5)) "$bin/check" --filter 'replay/*'
 part crash env TASKS=$((kills * 10000)) BROKER_KILLS=$kills WORKER_KILLS=$((kills * 5)) bash tests/e2e/e2e_crash.sh
 part locks env KILLS=$((kills * 5)) bash tests/e2e/e2e_lock_kill.sh
-part steps env STEPS_SECONDS=$((total / 30)) bash tests/e2e/e2e_steps_kill.sh
+part steps env KILLS=$((total / 18 + 5)) bash tests/e2e/e2e_steps_kill.sh
 part cluster env FAULTS=$((total / 80)) bash tests/e2e/e2e_cluster.sh
 part network env FAULTS=$((total / 10)) bash tests/e2e/e2e_cluster_net.sh
 part chaos bash tests/e2e/e2e_chaos.sh --seconds $((total * 28 / 100))

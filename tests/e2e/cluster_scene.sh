@@ -24,12 +24,6 @@ places ()
     echo "${list#,}"
 }
 
-#  Runs stint without its default time-out.
-ask ()
-{
-    stint --timeout "${TEST_TIMEOUT}s" "$@"
-}
-
 #  Fails unless a command ends with an exit code and prints a line: must CODE PATTERN COMMAND...
 must ()
 {

@@ -42,13 +42,13 @@ run_kills "${KILLS:-12}" restart_broker
 expect_success pusher
 mapfile -t followers < "$home/pushed.log"
 await 'all tasks are done' says "\"done\":$tasks," stint --json batch show all
-patient_stint -q wait "${followers[@]:0:2}" || fail 'what follows did not end well'
-patient_stint -q wait "${followers[2]}" 2> /dev/null && fail 'what follows a failure ran'
+ask -q wait "${followers[@]:0:2}" || fail 'what follows did not end well'
+ask -q wait "${followers[2]}" 2> /dev/null && fail 'what follows a failure ran'
 terminate worker.{0,1}
 
 #  The counters must match the tasks, also after another recovery
 for when in before after; do
-    patient_stint --json batch show all > "$home/batch"
+    ask --json batch show all > "$home/batch"
     for count in "\"pushed\":$tasks," "\"done\":$tasks," '"running":0,' '"dead":0,' \
         '"cancelled":0,' '"complete":1,'; do
         grep -qF "$count" "$home/batch" || fail "no $count $when a restart: $(cat "$home/batch")"

@@ -14,7 +14,6 @@ front=ipc://$home/front.sock
 back=ipc://$home/back.sock
 
 peer () { timeout "$TEST_TIMEOUT" "$PYTHON" -u tests/e2e/door_peers.py "$@"; }
-ask () { stint --timeout "${TEST_TIMEOUT}s" "$@"; }
 start_door () { begin_watched door stint-door --listen "$front" --listen-pirates "$back"; }
 
 #  Starts a worker of the guide: start_peer LOG ARGUMENT...

@@ -54,7 +54,7 @@ check_runs ()
     : > "$home/recorded"
     while [ "$after" != "$before" ]; do
         before=$after
-        patient_stint -q --json ls upper --batch album --limit 1000 --after "$after" |
+        ask -q --json ls upper --batch album --limit 1000 --after "$after" |
             sed -n 's/.*"task":\([0-9]*\).*"fence":\([0-9]*\).*/\1 \2/p' >> "$home/recorded"
         after=$(tail -n 1 "$home/recorded" | cut -d ' ' -f 1)
     done
@@ -80,20 +80,20 @@ for which in killed repeated; do
     check_runs || fail "the $which map has started a task that had a result"
 done
 begun=$(wc -l < "$RUNS")
-patient_stint -q batch drop upper/album || fail 'the batch cannot be dropped'
+ask -q batch drop upper/album || fail 'the batch cannot be dropped'
 
 #  Of two maps that continue a batch at the same time, each prints all results, whichever of
 #  them the broker sends them to. The second one knows only two tasks at a time. The name of the
 #  dropped batch is free for another input.
 seq 60 > "$home/in"
-patient_stint -q group pause upper || fail 'group pause'
+ask -q group pause upper || fail 'group pause'
 begin_watched first exec_map first --batch album
 pids[first]=$last
 await_from "$last" 'the first map has pushed' says '"pushed":60\b' stint --json batch show upper/album
 begin_watched second exec_map second --batch album --window 2
 pids[second]=$last
 await_from "$last" 'the second map continues' grep -qs continues "$home/second.log"
-patient_stint -q group resume upper || fail 'group resume'
+ask -q group resume upper || fail 'group resume'
 expect_success first second
 cat "$home/first" "$home/second" | cmp - <(cat "$home/in" "$home/in") ||
     fail 'one of two maps has not printed all results'

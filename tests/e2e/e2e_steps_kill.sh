@@ -86,7 +86,7 @@ spawn "${members[@]}"
 await 'a broker answers' answers
 for group in 'shell max_attempts=1000' 'python max_attempts=1000' 'page max_attempts=2'; do
     # shellcheck disable=SC2086
-    patient_stint -q group set $group backoff=10ms backoff_max=100ms || fail "group $group"
+    ask -q group set $group backoff=10ms backoff_max=100ms || fail "group $group"
 done
 spawn worker.{0..4}
 await 'the workers are there' says '"workers":5,' stint --json status
@@ -96,7 +96,7 @@ pids[client]=$last
 run_kills $((kills / 5)) kill_brokers $((kills - kills / 5)) kill_worker
 expect_success client
 await 'the programs of killed workers have ended' flock -n programs true
-patient_stint --json status > status.json || fail 'stint status'
+ask --json status > status.json || fail 'stint status'
 ! grep -qE '"(ready|delayed|running|blocked)":[1-9]' status.json || fail 'children have not ended'
 verdict=$("$PYTHON" "$root/tests/chaos/steps_judge.py" logs 2>&1) || fail "$verdict"
 echo "$scene: ok: $verdict; ${deaths[worker]} kills of workers, ${deaths[broker]} kills of brokers" \

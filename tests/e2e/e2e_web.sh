@@ -16,7 +16,6 @@ json=(-H 'Content-Type: application/json' -H 'X-Stint: 1')
 #  stint-web waits only 3 seconds for the broker, which a busy disk could take for one fsync
 broker_options=(--liveness 100 --sync none)
 
-ask () { stint --timeout "${TEST_TIMEOUT}s" "$@"; }
 
 #  Starts stint-web and sets $url: web LOG OPTION...
 web ()

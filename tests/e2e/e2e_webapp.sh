@@ -64,7 +64,7 @@ kill_during_jobs ()
     chance 40
     goal=$(($(wc -l < "$home/expected") + drawn))
     seq -f 'user-%.0f@example.com' $((users + 1)) $((users + 100)) > "$home/addresses"
-    patient_stint -q map mail --detach --batch "$batch" "$home/addresses" > /dev/null || fail 'push'
+    ask -q map mail --detach --batch "$batch" "$home/addresses" > /dev/null || fail 'push'
     users=$((users + 100))
     batches+=("$batch")
     sed 's/^/- /' "$home/addresses" >> "$home/expected"
@@ -79,26 +79,26 @@ await 'the worker starts' grep -qs 'signed with' "$home/worker.log"
 # A user signs up, a wrong address is final, and a stranger cannot run a job.
 await 'a user signs up' sign_up ann@example.com
 [ "$(cat "$home/task")" = 'task 1' ] || fail "sign up: $(cat "$home/task")"
-patient_stint wait 1 > /dev/null || fail 'the job fails'
+ask wait 1 > /dev/null || fail 'the job fails'
 [ "$(visit "$site/outbox")" = '1 ann@example.com' ] || fail "outbox: $(visit "$site/outbox")"
-says 'HTTP 422: not a mail address' patient_stint push mail nobody --wait || fail "$(cat "$home/said")"
+says 'HTTP 422: not a mail address' ask push mail nobody --wait || fail "$(cat "$home/said")"
 [ "$(visit -d eve@example.com "$site/jobs/mail")" = 'wrong signature' ] || fail 'no signature'
 echo "whsec_$(head -c 32 /dev/urandom | base64)" | install -m 600 /dev/stdin "$home/other"
 start_worker other --post "$site/jobs/mail" --post-secret-file "$home/other"
-says 'HTTP 401' patient_stint push other eve@example.com --wait || fail "$(cat "$home/said")"
+says 'HTTP 401' ask push other eve@example.com --wait || fail "$(cat "$home/said")"
 murder "$last"
 echo '1 ann@example.com' > "$home/expected"
 
 # Each part is killed while jobs run. A failed attempt is repeated soon, and a task has an
 # attempt for each kill.
-patient_stint -q group set mail backoff=50ms max_attempts=$((3 * kills + 1)) || fail 'group set'
+ask -q group set mail backoff=50ms max_attempts=$((3 * kills + 1)) || fail 'group set'
 run_kills "$kills" 'kill_during_jobs application' "$kills" 'kill_during_jobs worker' \
     "$kills" 'kill_during_jobs broker'
 
 # Each job is recorded once, and none is lost: in the outbox, and at the broker.
 jobs=$(wc -l < "$home/expected")
 mapfile -t tasks < <(grep -o '^[0-9]*' "$home/expected")
-patient_stint -q wait "${tasks[@]}" > /dev/null || fail 'the task of a visitor fails'
+ask -q wait "${tasks[@]}" > /dev/null || fail 'the task of a visitor fails'
 await "$jobs jobs are recorded" outbox_has "$jobs"
 visit "$site/outbox" > "$home/outbox"
 diff <(cut -d ' ' -f 2 "$home/expected" | sort) <(cut -d ' ' -f 2 "$home/outbox" | sort) ||

@@ -263,6 +263,12 @@ chance ()
     drawn=$(((RANDOM << 15 | RANDOM) % $1))
 }
 
+#  Runs stint without its short default time-out.
+ask ()
+{
+    stint --timeout "${TEST_TIMEOUT}s" "$@"
+}
+
 #  Succeeds if the broker answers at once; only for use with await.
 answers ()
 {
@@ -290,7 +296,7 @@ says ()
 #  Prints a number of the broker's status; of the last group, if groups have it: status NAME
 status ()
 {
-    stint --timeout "${TEST_TIMEOUT}s" --json status 2> /dev/null | number "$1"
+    ask --json status 2> /dev/null | number "$1"
 }
 
 #  Succeeds if a field of the broker's status has the given value: status_is NAME NUMBER

@@ -44,7 +44,7 @@ rm -f "$home"/report.*
 
 "$build/tsan_parts" "$home/parts" > "$home/parts.log" 2>&1 || fail 'tsan_parts fails'
 look tsan_parts
-STINT_BIN=$build TASKS=${TASKS:-10000} BROKER_KILLS=2 WORKER_KILLS=4 HEARTBEAT=10s \
+STINT_BIN=$build TASKS=${TASKS:-10000} BROKER_KILLS=2 WORKER_KILLS=4 \
     bash tests/e2e/e2e_crash.sh > "$home/crash.log" 2>&1 || fail 'e2e_crash.sh fails'
 look e2e_crash.sh
 echo "no report; $(tail -n 1 "$home/parts.log"); $(tail -n 1 "$home/crash.log"); $((SECONDS - began)) s"

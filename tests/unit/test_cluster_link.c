@@ -115,6 +115,25 @@ s_connect (int from, int to)
     cr_assert_str_eq (text, "hello");
 }
 
+//  Sends votes and blocks until both arrive. Each turn reads all messages: votes have
+//  priority, so one reading for each vote would never reach a block.
+
+static void
+s_await_both_kinds (void)
+{
+    bool votes = false, blocks = false;
+    int64_t until = stint_clock_ms () + PATIENCE_MS;
+    while (!(votes && blocks) && idle_clock_nap (until)) {
+        s_send (0, 1, false, "vote");
+        s_send (0, 1, true, "block");
+        for (const char *text; *(text = s_receive (1, 0));) {
+            votes = votes || strcmp (text, "vote") == 0;
+            blocks = blocks || strcmp (text, "block") == 0;
+        }
+    }
+    cr_expect (votes && blocks, "votes: %d, blocks: %d", votes, blocks);
+}
+
 //  Sends numbered messages with journal blocks and urgent messages, and compares all
 //  messages that arrive.
 
@@ -212,7 +231,7 @@ Test (cluster_link, a_broker_that_was_away_gets_later_messages)
     //  The same after a restart of the other broker
     cluster_link_destroy (&s_links [1]);
     s_open (1, NULL);
-    s_connect (0, 1);
+    s_await_both_kinds ();  //  A single message may be lost with the old connection
 }
 
 //  ---------------------------------------------------------------------------------
@@ -264,25 +283,6 @@ Test (cluster_link, only_peers_with_the_same_secret_key_get_through)
     s_send (0, 2, false, "no key");
     for (int at = 0; at < 3; at++)
         cr_expect_str_eq (s_receive (at, SILENCE_MS), "");
-}
-
-//  Sends votes and blocks until both arrive. Each turn reads all messages: votes have
-//  priority, so one reading for each vote would never reach a block.
-
-static void
-s_await_both_kinds (void)
-{
-    bool votes = false, blocks = false;
-    int64_t until = stint_clock_ms () + PATIENCE_MS;
-    while (!(votes && blocks) && idle_clock_nap (until)) {
-        s_send (0, 1, false, "vote");
-        s_send (0, 1, true, "block");
-        for (const char *text; *(text = s_receive (1, 0));) {
-            votes = votes || strcmp (text, "vote") == 0;
-            blocks = blocks || strcmp (text, "block") == 0;
-        }
-    }
-    cr_expect (votes && blocks, "votes: %d, blocks: %d", votes, blocks);
 }
 
 //  libzmq itself does not reconnect after a failed handshake.

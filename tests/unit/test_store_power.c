@@ -21,6 +21,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
 #define S_CALLS 10000  //  Most calls that are recorded
@@ -140,7 +141,10 @@ s_use (store_fixture_t *store)
 static chaos_replica_t *
 s_record (s_bug_t bug)
 {
-    setenv ("TMPDIR", check_memory_folder (), 1);
+    //  Memory is faster than a disk, but a store with little free space gets no log
+    struct statvfs memory;
+    if (statvfs ("/dev/shm", &memory) == 0 && memory.f_bavail * memory.f_frsize > 1u << 30)
+        setenv ("TMPDIR", check_memory_folder (), 1);
     store_fixture_t *store = s_self.store = store_fixture_new (&store_lmdb);
     store->size_max = 200000;
     store_fixture_open (store);

@@ -84,7 +84,7 @@ Test (web_access, other_names_than_localhost_are_not_local)
     cr_expect_not (web_access_is_local_host (NULL));
 }
 
-static char s_folder [30], s_file [100], s_problem [300];
+static char s_folder [48], s_file [100], s_problem [300];
 static bool s_renewed;
 
 static void
