@@ -100,6 +100,7 @@ share ()
 few_files ()
 {
     local room
+    (ulimit -n 512) 2> /dev/null || { skip_check 'many slots need 512 open files: raise ulimit -Hn'; return; }
     room=$(ulimit -n 512; stint-worker many --slots 400 -- cat 2>&1 | sed -n 's/.* \([0-9]*\) slots have room.*/\1/p')
     [ "${room:-0}" -gt 50 ] || fail "room for \"$room\" slots with 512 files"
     begin_watched many prlimit --nofile=512 stint-worker many --slots "$room" --exec "$gated"

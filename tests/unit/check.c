@@ -230,6 +230,17 @@ check_needs_raft (void)
         criterion_skip_test ("needs a build with libraft");
 }
 
+void
+check_needs_files (unsigned count)
+{
+    struct rlimit files;
+    getrlimit (RLIMIT_NOFILE, &files);
+    if (files.rlim_cur < count)
+        files.rlim_cur = count;
+    if (setrlimit (RLIMIT_NOFILE, &files) != 0)
+        criterion_skip_test ("needs %u open files: raise ulimit -Hn", count);
+}
+
 uint64_t
 check_seed (void)
 {

@@ -30,4 +30,7 @@ uint64_t check_seed (void);
 //  Skips the test in a build without libraft.
 void check_needs_raft (void);
 
+//  Raises the limit of open files to this number, or skips the test.
+void check_needs_files (unsigned count);
+
 #endif

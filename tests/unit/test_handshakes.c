@@ -43,7 +43,14 @@ s_end (void)
     handshakes_destroy (&s_handshakes);
 }
 
-TestSuite (handshakes, .init = s_begin, .fini = s_end);
+static void
+s_set_up (void)
+{
+    check_needs_files (1024);
+    s_begin ();
+}
+
+TestSuite (handshakes, .init = s_set_up, .fini = s_end);
 
 //  Connects from 127.0.0.LAST.
 

@@ -133,6 +133,7 @@ Test (listen_memory, garbage_and_silence_delay_no_other_peer)
 
 Test (listen_memory, connections_are_limited_in_number_and_time)
 {
+    check_needs_files (1024);
     int first = stint_shm_pass_request (s_endpoint, TOKEN);
     int silent [LISTEN_MEMORY_WAITING];
     cr_assert_eq (s_find (TOKEN + 1), -1);

@@ -14,7 +14,6 @@
 #include "stint_client_tasks.h"
 #include "stint_clock.h"
 #include "stint_memory.h"
-#include "stint_program.h"
 
 #define LONG_MS 600000  //  A time that no test waits for
 
@@ -282,7 +281,7 @@ Test (proxy, a_group_can_be_removed_after_its_worker_has_left)
 
 Test (proxy, idle_workers_make_room_for_those_of_further_groups, .description = CHECK_LONG)
 {
-    stint_program_raise_files ();
+    check_needs_files (4096);
     for (int count = 0; count < PROXY_GROUPS_MAX + 2; count++) {
         char group [16];
         end_t end = {0};
