@@ -30,18 +30,26 @@
 #    make clean          remove .build
 #
 #  MODE=debug, asan, tsan or coverage builds into .build/$(MODE) instead. CC=clang works too.
-#  V=1 prints the commands. CPPFLAGS, CFLAGS and LDFLAGS are added to the project's own flags.
+#  V=1 prints the commands. CPPFLAGS, CFLAGS and LDFLAGS are added to the project's own flags;
+#  after a change of these or of CC, run make clean.
 #  Missing Debian packages are listed and then installed, with sudo if necessary;
 #  PACKAGES= installs nothing. RAFT=no builds a single broker, without libraft.
 
-MODE ?= release
-B ?= .build/$(MODE)
+#  Other software also exports MODE and B, so the environment can only choose one of the modes.
+MODES := release debug asan coverage fuzz tsan
+MODE := $(or $(filter $(MODES),$(MODE)),release)
+B := .build/$(MODE)
 PREFIX ?= /usr/local
-Q := $(if $(V),,@)
+Q := $(if $(filter-out 0,$(V)),,@)
 
 #  Build with all processors, unless a make above us or a -j decides that.
 ifeq ($(MAKELEVEL),0)
 MAKEFLAGS += -j$(shell nproc 2>/dev/null || echo 2) --no-print-directory
+endif
+
+#  In "make clean all", the build must wait for the removal.
+ifneq ($(filter clean,$(MAKECMDGOALS)),)
+.NOTPARALLEL:
 endif
 
 #  ---------------------------------------------------------------------------------
@@ -74,7 +82,7 @@ MODE_asan := -O1 -g1 $(SANITIZED) -fno-omit-frame-pointer
 MODE_coverage := -O0 --coverage
 MODE_fuzz := -O1 -g1 $(SANITIZED) -fsanitize=fuzzer-no-link -fno-omit-frame-pointer
 MODE_tsan := -O1 -g1 -fsanitize=thread -fno-omit-frame-pointer
-$(if $(MODE_$(MODE)),,$(error MODE=$(MODE): there are release debug asan coverage fuzz tsan))
+$(if $(MODE_$(MODE)),,$(error MODE=$(MODE): there are $(MODES)))
 
 COMPILE = -std=c11 -g -fPIC -fvisibility=hidden -D_GNU_SOURCE -Icommon $(WARNINGS) \
           $(MODE_$(MODE)) $(LIB_CFLAGS) $(CPPFLAGS) $(CFLAGS)
@@ -529,6 +537,7 @@ install: all
 	    $(B)/stint completion bash > $(BASH)/$$name || exit; \
 	    $(B)/stint completion fish > $(FISH)/$$name.fish || exit; \
 	done
+	chmod 644 $(COMPLETIONS) $(LIB)/pkgconfig/stint.pc
 	install -D -m 644 -t $(TO)/share/stint $(SHARE)
 	$(RENEW_CACHE)
 

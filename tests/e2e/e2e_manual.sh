@@ -26,7 +26,9 @@ words ()
     grep -o '[A-Za-z0-9_]\+' | sort -u
 }
 
+umask 077
 run_make install
+[ -z "$(find "$prefix" -mindepth 1 ! -perm -004)" ] || fail 'make install creates files that others cannot read'
 
 # Each word of a header is in its page, except for the lines that only the compiler needs.
 for header in "$prefix"/include/*.h; do

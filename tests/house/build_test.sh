@@ -23,7 +23,7 @@ build ()
 }
 
 sed -i 's/^#  /#  changed /' "$copy/Makefile"
-build
+MODE=production B=$home/other build
 [ "$compiled" -eq 0 ] || fail "a change of comments compiles $compiled files"
 
 #  A machine whose libraft is too old
@@ -47,6 +47,8 @@ build
 sed -i 's/^WARNINGS := /&-Wundef /' "$copy/Makefile"
 build .build/release/common/stint_sum.o
 [ "$compiled" -eq 1 ] || fail 'a change of the flags compiles nothing'
+make -C "$copy" PACKAGES= clean .build/release/common/stint_sum.o > "$home/make.log" 2>&1
+[ -e "$copy/.build/release/common/stint_sum.o" ] || fail 'make clean removes what the next goal builds'
 
 #  make must not ask pkg-config before the packages are installed: it would keep the empty answer.
 #  The installation fails here, and -k makes all targets that do not wait for it.
