@@ -80,9 +80,9 @@ for number in range ($groups): client.push (f'group-{number}', b'x')" || fail "n
     from=$(worked "$broker") from_web=$(worked "$web")
     nap $((span * 1000))
     share "$from" "$(worked "$broker")"
-    watched=$share
+    with_pages=$share
     share "$from_web" "$(worked "$web")"
-    printf '%-8s %10s %% %10s %% %10s %%\n' "$groups" "$alone" "$watched" "$share"
+    printf '%-8s %10s %% %10s %% %10s %%\n' "$groups" "$alone" "$with_pages" "$share"
     kill "${pages[@]}"
     murder "$web"
     murder "$broker"

@@ -100,6 +100,7 @@ done
 
 # make must run its commands on workers, in its folder, and see their exit codes.
 mkdir "$home/farm" "$home/elsewhere"
+#  shellcheck disable=SC2016  # make expands these
 printf 'all: a b c\na b c: ; @[ "$$STINT_TASK_ID" ] && pwd > $@ && echo "made $@"\nfail: ; @exit 3\n' \
     > "$home/farm/Makefile"
 begin_watched commands env -C "$home/elsewhere" stint-worker commands --slots 3 --exec 'stint execute'
@@ -120,6 +121,7 @@ grep -q 'Error 3' "$home/farm.log" || fail 'make sees another exit code'
 mkdir "$home/flags"
 printf '#!/bin/sh\nmake -s -f other.mk\n' > "$home/flags/other.sh"
 chmod +x "$home/flags/other.sh"
+#  shellcheck disable=SC2016
 printf 'FLAGS = -O0\nother: ; @echo "other $(FLAGS) $$MODE"\n' > "$home/flags/other.mk"
 cat > "$home/flags/Makefile" <<'EOF'
 SHELL := /bin/bash

@@ -85,6 +85,7 @@ has_said ()
 }
 
 #  Runs a command in the foreground, with a time limit.
+#  shellcheck disable=SC2016
 bounded='stint () { timeout "$limit" stint "${patience[@]}" "$@"; }
     stint-broker () { timeout "$limit" stint-broker "$@"; }
     stint-worker () { timeout "$limit" stint-worker "$@"; }'
@@ -201,7 +202,7 @@ run_session ()
     for line in "${lines[@]}" '$ '; do
         if [ "${line:0:2}" = '< ' ]; then
             enter "${line:2}" /dev/null
-        elif [ "${typed: -1}" = '\' ] && [ -z "$right" ]; then
+        elif [ "${typed: -1}" = "\\" ] && [ -z "$right" ]; then
             typed+=$'\n'$line
         elif [ "${line:0:2}" != '$ ' ]; then
             right+=${right:+$'\n'}$line
@@ -270,7 +271,9 @@ if [[ " $pages " = *' client/stint.1 '* ]]; then
     provide mail :
     provide sbatch :
     seq 18 | stint --timeout "$limit" -q map earlier --detach > /dev/null || fail 'no tasks for --after'
+    #  shellcheck disable=SC2317  # called by eval
     stint () { understood stint "$@"; }
+    #  shellcheck disable=SC2317
     stint-worker () { understood stint-worker "$@"; }
     for line in "${lines[@]}"; do
         eval "${line//tcp:\/\/*:557?/tcp://127.0.0.1:$port}" > /dev/null 2>&1 < /dev/null

@@ -41,8 +41,7 @@ main (int argc, char **argv)
         stint_client_push (client, argv [1], stint_bytes_of ("hello"), &id);
     stint_worker_t *worker = stint_worker_new (endpoint);
     stint_worker_serve (worker, argv [1]);
-    stint_attempt_t *attempt =
-        status == STINT_OK ? stint_worker_next (worker, -1) : NULL;
+    stint_attempt_t *attempt = status == STINT_OK ? stint_worker_next (worker, -1) : NULL;
     if (attempt)
         stint_attempt_done (&attempt, stint_attempt_payload (attempt));
     stint_worker_destroy (&worker);
