@@ -50,6 +50,10 @@ class Scene(unittest.TestCase):
         os.environ["STINT_BROKER"] = f"ipc://{cls.home}/broker.sock"
         cls.start_broker()
         cls.addClassCleanup(lambda: cls.end(cls.broker, signal.SIGKILL))
+        cls.open_client()
+
+    @classmethod
+    def open_client(cls):
         cls.client = stint.Client(timeout=TIMEOUT)
         cls.addClassCleanup(cls.client.close)
         cls.client.status()

@@ -216,6 +216,10 @@ class Shared(scene.Scene):
                 self.end(worker)
 
     def test_nothing_is_lost_or_doubled_while_the_broker_is_killed(self):
+        #  Descriptors are counted without any client, because an open one has more of them once
+        #  it has a direct connection or shared memory
+        self.client.close()
+        self.addCleanup(self.open_client)
         with stint.Client(timeout=TIMEOUT) as client:
             client.push("killed", body(70_000))
         gc.collect()
@@ -239,11 +243,12 @@ class Shared(scene.Scene):
             self.end(self.broker, signal.SIGKILL)
             self.start_broker()
         thread.join()
-        tasks = self.client.ls("killed", limit=1000)
-        self.assertEqual(len(tasks), 161)
-        self.assertEqual({task["task"] for task in tasks[1:]}, {task for task, _, _ in pushed})
-        for task, size, at in pushed:
-            self.assertEqual(self.client.payload(task), body(size, at))
+        with stint.Client(timeout=TIMEOUT) as client:
+            tasks = client.ls("killed", limit=1000)
+            self.assertEqual(len(tasks), 161)
+            self.assertEqual({task["task"] for task in tasks[1:]}, {task for task, _, _ in pushed})
+            for task, size, at in pushed:
+                self.assertEqual(client.payload(task), body(size, at))
         scene.until("all descriptors are closed", lambda: files() <= before)
 
     def test_a_worker_that_is_killed_loses_no_payload(self):
@@ -279,9 +284,8 @@ class Shared(scene.Scene):
         self.end(worker)
 
     def test_a_forked_process_leaves_the_memory_to_its_parent(self):
-        self.client.push("forked", body(70_000))
-        self.client.push("forked", body(70_000))
-        self.assertTrue(shares(os.getpid()))
+        scene.until("it shares",
+                    lambda: self.client.push("forked", body(70_000)) and shares(os.getpid()))
         child = os.fork()
         if not child:
             os._exit(shares(os.getpid()))
