@@ -268,24 +268,36 @@ s_live (const char *folder)
 //  ---------------------------------------------------------------------------------
 //  A data race
 
-static int s_number;
+static volatile int s_number;
+static _Alignas(64) atomic_int s_turn;
+
+//  ThreadSanitizer can miss two accesses at the same instant, so the threads take turns.
+//  Relaxed atomics do not synchronize them: the accesses remain a race.
+
+static void
+s_count (int turn)
+{
+    while (atomic_load_explicit (&s_turn, memory_order_relaxed) != turn)
+        sched_yield ();
+    s_number++;
+    atomic_store_explicit (&s_turn, turn + 1, memory_order_relaxed);
+}
 
 static void *
-s_count (void *argument)
+s_count_first_and_last (void *argument)
 {
-    for (int count = 0; count < 1000; count++)
-        s_number++;
+    s_count (0);
+    s_count (2);
     return argument;
 }
 
 static void
 s_race (void)
 {
-    pthread_t threads [2];
-    for (size_t index = 0; index < 2; index++)
-        pthread_create (&threads [index], NULL, s_count, NULL);
-    for (size_t index = 0; index < 2; index++)
-        pthread_join (threads [index], NULL);
+    pthread_t thread;
+    pthread_create (&thread, NULL, s_count_first_and_last, NULL);
+    s_count (1);
+    pthread_join (thread, NULL);
 }
 
 int
