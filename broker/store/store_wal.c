@@ -78,9 +78,7 @@ s_fill (int file, const char *directory)
     assert (zeros != MAP_FAILED);
     int rc = s_write (file, zeros, WAL_SIZE, 0);
     munmap (zeros, WAL_SIZE);
-    if (rc == 0 && fsync (file) != 0)
-        rc = errno;
-    return rc ? rc : stint_folder_sync (directory);
+    return rc;
 }
 
 //  Opens the file, and fills it unless it has its size and all its space.
@@ -94,9 +92,13 @@ s_open (const char *path, const char *directory, int flags, int *file)
         return errno;
     bool whole =
         known.st_size == (off_t) WAL_SIZE && (uint64_t) known.st_blocks * 512 >= WAL_SIZE;
-    if (whole)
-        return 0;
-    return ftruncate (*file, 0) == 0 ? s_fill (*file, directory) : errno;
+    int rc = 0;
+    if (!whole)
+        rc = ftruncate (*file, 0) == 0 ? s_fill (*file, directory) : errno;
+    //  Also for a whole file: the broker that filled it may have been killed before this
+    if (rc == 0 && fsync (*file) != 0)
+        rc = errno;
+    return rc ? rc : stint_folder_sync (directory);
 }
 
 //  Opens both descriptors. Some file systems do not allow writes past the cache.

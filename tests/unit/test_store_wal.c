@@ -366,3 +366,31 @@ Test (store_wal, blocks_are_read_before_lmdb_has_them)
     cr_assert_eq (store_fixture_replay (self), 500);
     store_fixture_destroy (&self);
 }
+
+static int s_file_syncs, s_folder_syncs;
+
+static void
+s_count_syncs (int file, const void *data, size_t size, off_t offset)
+{
+    struct stat known;
+    (void) size, (void) offset;
+    cr_assert_eq (fstat (file, &known), 0);
+    s_file_syncs += !data && S_ISREG (known.st_mode);
+    s_folder_syncs += !data && S_ISDIR (known.st_mode);
+}
+
+Test (store_wal, an_existing_log_and_its_name_are_synced_before_it_is_used)
+{
+    store_fixture_t *self = store_fixture_new (&store_lmdb);
+    wal_t *log = wal_new (self->directory, MARK);
+    cr_assert (log);
+    wal_destroy (&log);
+    setenv ("IO_FAULT_PATH", self->directory, 1);
+    io_fault_reset ();
+    io_fault_watch (s_count_syncs);
+    log = wal_new (self->directory, MARK);
+    cr_assert (log);
+    cr_assert (s_file_syncs > 0 && s_folder_syncs > 0);
+    wal_destroy (&log);
+    store_fixture_destroy (&self);
+}
