@@ -141,8 +141,8 @@ s_run (exec_t *exec, const char *payload, const char *needs, const char *result)
 Test (portions, a_task_waits_until_a_cancelled_program_has_left_its_unit)
 {
     exec_t *exec = s_exec ("eval \"$(cat)\"; echo gpu $STINT_UNITS_GPU", EXEC_ONCE);
-    char first [] = "sleep 1000";
-    char second [] = "sleep 1001";
+    char first [] = "exec sleep 1000";
+    char second [] = "exec sleep 1001";
     cr_assert (s_start (exec, first, "gpu=1"));
     s_run (exec, ":", "gpu=1", "gpu 1\n");
     cr_assert (s_start (exec, second, "gpu=1"));

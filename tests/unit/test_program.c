@@ -147,7 +147,10 @@ s_keep (exec_t **exec, const char *line)
     exec_start (*exec, *exec, &task, 0);
     while (!exec_next (*exec, 0, &outcome)) {
         struct pollfd item = {.fd = exec_fd (*exec), .events = POLLIN};
-        if (strstr (line, "cancel"))
+        //  Progress asks for the cancel. A shell that is forking can miss SIGTERM, and the
+        //  grace period never ends on this test's clock.
+        exec_progress_t progress;
+        if (exec_next_progress (*exec, &progress))
             exec_cancel (*exec, *exec, 0);
         cr_assert_eq (poll (&item, 1, PATIENCE_MS), 1, "nothing happened");
     }
@@ -185,10 +188,11 @@ Test (program, nothing_is_kept_of_one_that_fails)
         const char *line;
         verdict_t verdict;
         const char *text;
-    } ends [] = {{"echo part; echo why >&2; exit 65", VERDICT_REFUSED, "exit 65: why"},
-                 {"echo part; kill -9 $$", VERDICT_RETRY, "signal 9 (Killed)"},
-                 {"echo part; exit 255", VERDICT_RETRY, "exit 255"},
-                 {"echo part; sleep 600 # cancel", VERDICT_CANCELLED, "cancelled"}};
+    } ends [] = {
+        {"echo part; echo why >&2; exit 65", VERDICT_REFUSED, "exit 65: why"},
+        {"echo part; kill -9 $$", VERDICT_RETRY, "signal 9 (Killed)"},
+        {"echo part; exit 255", VERDICT_RETRY, "exit 255"},
+        {"echo part; echo progress 1 >&3; exec sleep 600", VERDICT_CANCELLED, "cancelled"}};
     snprintf (s_folder, sizeof s_folder, "%s/XXXXXX", check_folder ());
     cr_assert (mkdtemp (s_folder));
     for (size_t index = 0; index < sizeof ends / sizeof ends [0]; index++) {

@@ -289,7 +289,7 @@ Test (slot, a_cancelled_task_takes_the_program_with_it_and_the_next_gets_a_new_o
 {
     exec_t *exec = exec_new (&s_settings);
     long process = s_process (exec);
-    s_start (exec, "sleep 600", 0);
+    s_start (exec, "exec sleep 600", 0);
     exec_cancel (exec, exec, 0);
     exec_outcome_t outcome = s_outcome (exec, 0);
     cr_assert_eq (outcome.verdict, VERDICT_CANCELLED);
@@ -393,7 +393,7 @@ Test (slot, progress_is_about_the_task_that_runs)
     exec_t *exec = exec_new (&s_settings);
     exec_outcome_t outcome;
     exec_progress_t progress;
-    s_start (exec, "echo progress 40 page 4 >&3; sleep 600", 0);
+    s_start (exec, "echo progress 40 page 4 >&3; exec sleep 600", 0);
     while (!exec_next_progress (exec, &progress)) {
         s_wait (exec);
         cr_assert_not (exec_next (exec, 0, &outcome));
