@@ -26,6 +26,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/random.h>
+#include <time.h>
 #include <unistd.h>
 
 #define OWN_FILES 64  //  Open files of the broker besides connections
@@ -103,6 +104,11 @@ s_load (int argc, char **argv)
                                 "a restore makes a store; leave --ephemeral out");
     if (stint_config_boolean (config, "replace") && !stint_config_text (config, "restore"))
         stint_config_add_fault (config, "replace", "it goes with --restore FILE");
+    if (stint_config_boolean (config, "accept-loss")
+        && (stint_config_text (config, "restore")
+            || stint_config_boolean (config, "ephemeral")))
+        stint_config_add_fault (config, "accept-loss",
+                                "it cannot be combined with --restore or --ephemeral");
     if (stint_config_faults (config) == 0)
         settings_listen_by_key (config);
     s_check_endpoints (config);
@@ -463,7 +469,22 @@ s_serve_in_cluster (s_main_t *self, broker_options_t *options, uint64_t files)
     return code;
 }
 
-//  Makes the store from a backup, for a broker that is started afterwards.
+static void
+s_tell_loss (const restore_t *restore)
+{
+    char time [32];
+    struct tm parts;
+    time_t seconds = restore->written_at / 1000;
+    if (restore->written_at > 0 && gmtime_r (&seconds, &parts)
+        && strftime (time, sizeof time, "%FT%TZ", &parts))
+        printf ("The last remaining change was written at %s.\n", time);
+    puts ("Later changes are lost: push those tasks again. Tasks that ended later run "
+          "again.\n"
+          "All locks are released. No task number or fencing token is used twice.");
+}
+
+//  Makes the store from a backup or an incomplete store, for a broker that is started
+//  afterwards.
 
 static int
 s_restore (const stint_config_t *config, const broker_options_t *options)
@@ -482,11 +503,22 @@ s_restore (const stint_config_t *config, const broker_options_t *options)
     restore.joined =
         hard_state_read (directory, &hard_state, NULL, &restart, error, sizeof error) < 0
         || hard_state.cluster;
+    if (!restore.file && options->leaves_cluster) {
+        restore.joined = false;
+        restore.store.epoch = hard_state.current_term;
+    }
     int code = restore_store (&restore, error, sizeof error);
     if (code) {
         fprintf (stderr, "stint-broker: %s\n", error);
         return code;
     }
+    if (!restore.file && !restore.aside [0]) {
+        printf ("Store %s is complete. Start the broker without --accept-loss.\n",
+                directory);
+        return 0;
+    }
+    if (!restore.file)
+        s_tell_loss (&restore);
     if (restore.aside [0])
         printf ("The earlier store is kept in %s.\n", restore.aside);
     printf ("Restored %llu task%s into %s. Start the broker as usual.\n",
@@ -506,7 +538,8 @@ s_run (s_main_t *self)
     if (getrandom (&options.seed, sizeof options.seed, 0) != sizeof options.seed)
         options.seed = (uint64_t) getpid ();
     options.store.seed = options.seed;
-    if (stint_config_text (self->config, "restore")) {
+    if (stint_config_text (self->config, "restore")
+        || stint_config_boolean (self->config, "accept-loss")) {
         int rc = s_restore (self->config, &options);
         settings_clear (&options);
         return rc;
@@ -524,11 +557,29 @@ s_run (s_main_t *self)
     return code;
 }
 
+//  Ends the broker with a message when a mapped page does not exist. The log takes no lock
+//  and allocates nothing, so a signal handler may use it.
+
+static void
+s_on_bus_error (int number)
+{
+    (void) number;
+    stint_log (
+        STINT_LOG_ERROR, "store.failed",
+        stint_field_text (
+            "why",
+            "a mapped file (data.mdb or lock.mdb) was truncated, or its disk has failed"),
+        stint_field_text (
+            "do", "start the broker again; it checks whether the store is complete"));
+    _exit (STINT_PROGRAM_FILE);
+}
+
 static int
 s_serve (s_main_t *self)
 {
     stint_log_start (stint_log_level (stint_config_text (self->config, "log/level")));
     s_keep_pages ();
+    sigaction (SIGBUS, &(struct sigaction){.sa_handler = s_on_bus_error}, NULL);
     service_start (&self->service);
     stint_systemd_tell (&self->service.systemd, "", "Reading the store");
     int code = s_run (self);

@@ -74,6 +74,8 @@ static const stint_option_t s_table [] = {
      "make the store from this backup of stint backup, and exit; -: standard input"},
     {"replace", STINT_OPTION_BOOLEAN, "no", 0, 0, NULL, "replace", 0, NULL, false, NULL,
      "with --restore: replace a store that has tasks, and keep it in a directory beside"},
+    {"accept-loss", STINT_OPTION_BOOLEAN, "no", 0, 0, NULL, "accept-loss", 0, NULL, false,
+     NULL, "make an incomplete store usable without its lost changes, and exit"},
     {"help", STINT_OPTION_BOOLEAN, "no", 0, 0, NULL, "help", 'h', NULL, false, NULL,
      "print this help"},
     {"version", STINT_OPTION_BOOLEAN, "no", 0, 0, NULL, "version", 'V', NULL, false, NULL,

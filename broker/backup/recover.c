@@ -81,8 +81,9 @@ static int
 s_broken (const char *directory, uint64_t block, const char *fault, char *error,
           size_t error_size)
 {
-    const char *advice = strstr (fault, "limits/") ? "raise that limit"
-                                                   : "restore a backup: see stint backup";
+    const char *advice = strstr (fault, "limits/")
+                             ? "raise that limit"
+                             : "data.mdb is damaged, so restore a backup: see stint backup";
     snprintf (error, error_size, "store %s, block %llu: %s; nothing was changed; %s",
               directory, (unsigned long long) block, fault, advice);
     return STINT_PROGRAM_CONFIG;

@@ -1,8 +1,9 @@
-//  restore: makes a store from a backup
+//  restore: makes a store from a backup, or from the rest of an incomplete store
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "restore.h"
 
+#include "own_clock.h"
 #include "record_members.h"
 #include "recover.h"
 #include "restore_place.h"
@@ -10,6 +11,7 @@
 #include "stint_exit.h"
 #include "stint_memory.h"
 #include "store_directory.h"
+#include "store_witness.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -162,6 +164,7 @@ s_open (s_restore_t *self, uint64_t after, uint64_t epoch)
     options.after = after;
     options.epoch = epoch;
     options.cluster = NULL;
+    options.accepts_loss = !self->restore->file;
     self->store = self->engine->open (&options, self->error, self->error_size);
     return self->store != NULL;
 }
@@ -186,6 +189,29 @@ s_copy (s_restore_t *self)
     return code;
 }
 
+//  Copies the present store, and opens the copy with the blocks that are left.
+
+static int
+s_salvage (s_restore_t *self)
+{
+    const char *directory = self->restore->store.directory;
+    int rc = restore_place_copy (directory, self->fresh);
+    if (rc)
+        return s_fail (self, STINT_PROGRAM_FILE,
+                       "cannot copy store %s: %s (%s); nothing was changed", directory,
+                       strerror (rc), directory_advice (directory, rc));
+    if (!s_open (self, 0, self->restore->store.epoch))
+        return errno != EBADMSG
+                   ? STINT_PROGRAM_FILE
+                   : s_fail (self, STINT_PROGRAM_CONFIG,
+                             "data.mdb of store %s is missing or damaged, which "
+                             "--accept-loss cannot repair; restore a backup",
+                             directory);
+    self->epoch = self->engine->epoch (self->store);
+    s_close (self);
+    return 0;
+}
+
 //  ---------------------------------------------------------------------------------
 //  The new life
 
@@ -208,6 +234,13 @@ static int
 s_revive (s_restore_t *self)
 {
     const restore_t *restore = self->restore;
+
+    //  The present store may have been restored since, and given out the numbers of that
+    //  life
+    store_position_t present;
+    if (witness_read (restore->store.directory, &present) == 0
+        && present.epoch > self->epoch)
+        self->epoch = present.epoch;
     if (!s_open (self, 0, core_life_epoch (self->epoch)))
         return STINT_PROGRAM_FILE;
     stint_clock_t clock;
@@ -218,7 +251,10 @@ s_revive (s_restore_t *self)
     if (!code) {
         int64_t now = stint_clock_now (&clock);
         self->restore->tasks = core_totals (core).tasks;
-        core_begin_life (core, now);
+        self->restore->written_at = own_clock_replayed (core);
+        core_begin_life (core, now,
+                         restore->file ? CORE_RESTORED
+                                       : "the store was opened with --accept-loss");
         core_stop (core, now, out);
         core_seal (core, now);
         code = s_append (self, core_journal (core));
@@ -281,6 +317,26 @@ s_look_at_present (s_restore_t *self)
                                 tasks == 1 ? "" : "s", advice);
 }
 
+//  Finds out whether there is a loss to accept.
+
+static int
+s_look_for_loss (s_restore_t *self, bool *complete)
+{
+    const char *directory = self->restore->store.directory;
+    bool used;
+    if (!restore_place_taken (directory))
+        return s_fail (self, STINT_PROGRAM_CONFIG, "%s has no store; name it with --store",
+                       directory);
+    if (self->restore->joined)
+        return s_fail (
+            self, STINT_PROGRAM_CONFIG,
+            "store %s belongs to a cluster: start it with --cluster, and it copies all "
+            "tasks from the other brokers; if those are lost, add --leave-cluster",
+            directory);
+    *complete = s_count (self, &self->restore->tasks, &used);
+    return used ? STINT_PROGRAM_CONFIG : 0;
+}
+
 //  Locks the directory against brokers, and creates the directory for the new store.
 
 static int
@@ -322,14 +378,17 @@ restore_store (restore_t *restore, char *error, size_t error_size)
     self.error = error;
     self.error_size = error_size;
     restore->aside [0] = 0;
+    bool complete = false;
+    int code = restore->file ? s_open_file (&self) : s_look_for_loss (&self, &complete);
+    if (complete)
+        return 0;
     stint_backup_start (&self.check);
-    int code = s_open_file (&self);
-    if (!code)
+    if (!code && restore->file)
         code = s_look_at_present (&self);
     if (!code)
         code = s_prepare (&self, &lock);
     if (!code)
-        code = s_copy (&self);
+        code = restore->file ? s_copy (&self) : s_salvage (&self);
     if (!code)
         code = s_revive (&self);
     int rc = code ? 0

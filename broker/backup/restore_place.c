@@ -5,11 +5,14 @@
 
 #include "stint_folder.h"
 #include "store_directory.h"
+#include "store_witness.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/sendfile.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -74,6 +77,32 @@ s_move (const char *from, const char *to, const char *name)
     return rc;
 }
 
+static int
+s_copy (const char *from, const char *to, const char *name)
+{
+    int source = directory_open (from, name, O_RDONLY);
+    if (source < 0)
+        return errno == ENOENT ? 0 : errno;
+    int target = directory_open (to, name, O_WRONLY | O_CREAT | O_EXCL);
+    ssize_t count = target < 0 ? -1 : 1;
+    while (count > 0)
+        count = sendfile (target, source, NULL, 1 << 30);
+    int rc = count < 0 || fdatasync (target) != 0 ? errno : 0;
+    if (target >= 0)
+        close (target);
+    close (source);
+    return rc;
+}
+
+int
+restore_place_copy (const char *path, const char *fresh)
+{
+    int rc = s_copy (path, fresh, WITNESS_NAME);
+    for (size_t index = 0; rc == 0 && index < FILES; index++)
+        rc = s_copy (path, fresh, s_files [index]);
+    return rc;
+}
+
 //  Creates the next directory for a store that is replaced.
 
 static int
@@ -91,6 +120,16 @@ s_make_aside (const char *path, char *aside, size_t size)
     return EEXIST;
 }
 
+static int
+s_chown (const char *path, const char *name, const struct stat *owner)
+{
+    char *file = directory_file (path, name);
+    int rc =
+        lchown (file, owner->st_uid, owner->st_gid) == 0 || errno == ENOENT ? 0 : errno;
+    free (file);
+    return rc;
+}
+
 //  Gives the files that root has made to the owner of the directory, whose broker reads
 //  them.
 
@@ -104,25 +143,28 @@ s_give (const char *path, const char *aside)
     if (geteuid () != 0 || known.st_uid == 0)
         return 0;
     int rc = *aside && lchown (aside, known.st_uid, known.st_gid) != 0 ? errno : 0;
-    for (size_t index = 0; rc == 0 && index < 3; index++) {
-        char *file = directory_file (path, names [index]);
-        rc = lchown (file, known.st_uid, known.st_gid) == 0 ? 0 : errno;
-        free (file);
-    }
+    if (rc == 0 && *aside)
+        rc = s_chown (aside, WITNESS_NAME, &known);
+    for (size_t index = 0; rc == 0 && index < 3; index++)
+        rc = s_chown (path, names [index], &known);
     return rc;
 }
 
 int
 restore_place_swap (const char *path, const char *fresh, char *aside, size_t size)
 {
-    int rc = directory_mark (path);
+    store_position_t witness = {0};
+    int rc = directory_is_marked (path) ? 0 : witness_save (path, &witness);
     *aside = 0;
     if (rc == 0 && restore_place_taken (path))
         rc = s_make_aside (path, aside, size);
     for (size_t index = 0; rc == 0 && *aside && index < FILES; index++)
         rc = s_move (path, aside, s_files [index]);
     if (rc == 0 && *aside)
-        rc = stint_folder_sync (aside);
+        rc = witness_read (path, &witness) ? stint_folder_sync (aside)
+                                           : witness_save (aside, &witness);
+    if (rc == 0)
+        rc = s_move (fresh, path, WITNESS_NAME);
     if (rc == 0)
         rc = s_move (fresh, path, "data.mdb");
     if (rc == 0)

@@ -16,6 +16,9 @@ void restore_place_remove (const char *fresh);
 //  Returns true when the directory has the files of a store.
 bool restore_place_taken (const char *path);
 
+//  Copies the files of the present store into the new directory. Returns 0 or errno.
+int restore_place_copy (const char *path, const char *fresh);
+
 //  Moves the files of the present store into a new directory PATH/replaced-N, and writes
 //  its path into `aside`, or "" when there is none. Then moves the new store to its place.
 //  After a crash in between, the broker reports that its journal is missing. Files that

@@ -58,7 +58,10 @@ const char *core_recovered (core_t *self, int64_t now, uint64_t epoch);
 //  backup: ends all attempts, takes back all locks, and skips the numbers that may have
 //  been given out since the backup was taken. The epoch passed to core_recovered must be
 //  above the one that core_life_epoch returns for the last epoch in the backup.
-void core_begin_life (core_t *self, int64_t now);
+//  `cause` is the text of the event and of the lost attempts.
+void core_begin_life (core_t *self, int64_t now, const char *cause);
+
+#define CORE_RESTORED "the broker was restored from a backup"
 uint64_t core_life_epoch (uint64_t epoch);
 
 //  ---------------------------------------------------------------------------------

@@ -20,13 +20,17 @@
 #define EPOCH_END ((uint64_t) 1 << 24)
 
 //  Returns the first number of the range after the next one. A whole range lies between it
-//  and the numbers that the backup knows.
+//  and the numbers that the backup knows. The epoch counts lives that the backup does not
+//  know, whose ranges are skipped as well.
 
 static uint64_t
-s_next_range (uint64_t number)
+s_next_range (uint64_t number, uint64_t epoch)
 {
     uint64_t range = (uint64_t) 1 << TASK_RANGE_BITS;
     uint64_t next = (number / range + 2) * range;
+    uint64_t of_epoch = epoch / EPOCHS_SKIPPED * 2 * range;
+    if (of_epoch > next && of_epoch < TASK_NUMBER_END)
+        return of_epoch;
     uint64_t left = number < TASK_NUMBER_END ? TASK_NUMBER_END - number : 0;
     return next < TASK_NUMBER_END ? next : number + left / 16;
 }
@@ -67,12 +71,11 @@ s_mark_batches (core_t *core)
 }
 
 void
-core_begin_life (core_t *self, int64_t now)
+core_begin_life (core_t *self, int64_t now, const char *cause)
 {
-    static const stint_bytes_t text = {
-        (const uint8_t *) "the broker was restored from a backup", 37};
-    self->next_id = s_next_range (self->next_id);
-    self->batches.next_id = s_next_range (self->batches.next_id);
+    stint_bytes_t text = stint_bytes_of (cause);
+    self->next_id = s_next_range (self->next_id, self->epoch);
+    self->batches.next_id = s_next_range (self->batches.next_id, self->epoch);
     self->doubted_id = self->next_id;
     self->life.fence = core_fence (self->epoch, 0);
     journal_mark (self->journal, now, self->next_id, self->batches.next_id);
@@ -84,8 +87,7 @@ core_begin_life (core_t *self, int64_t now)
     s_forget_workers (self);
     core_forget_access (self);
     s_mark_batches (self);
-    history_note (self, now, &(history_note_t){.kind = EVENT_RESTORED},
-                  (const char *) text.data);
+    history_note (self, now, &(history_note_t){.kind = EVENT_RESTORED}, cause);
     assert (self->clock.kept.block);
     own_clock_keep (self, UINT64_MAX);
 }

@@ -50,6 +50,13 @@ own_clock_tell (core_t *self, int64_t now, const stint_clocks_t *clocks)
     s_write (self, now, clocks);
 }
 
+int64_t
+own_clock_replayed (const core_t *self)
+{
+    int64_t offset = self->clock.clocks.wall - self->clock.at;
+    return self->replayed_until ? self->replayed_until + offset : 0;
+}
+
 void
 own_clock_keep (core_t *self, uint64_t number)
 {

@@ -29,6 +29,10 @@ int64_t own_clock_resume (const core_t *self, const stint_clocks_t *clocks, int6
 //  turn. When the wall clock was set, the next runs of schedules are computed again.
 void own_clock_tell (core_t *self, int64_t now, const stint_clocks_t *clocks);
 
+//  Returns the wall-clock time of the last replayed block in milliseconds, or 0 if there
+//  was none.
+int64_t own_clock_replayed (const core_t *self);
+
 //  Writes the record with the clocks' readings again when its last copy lies in this block
 //  or an older one.
 void own_clock_keep (core_t *self, uint64_t number);

@@ -38,6 +38,7 @@ typedef struct {
     uint64_t epoch;            //  The epoch of this opening is higher than this one
     struct cluster *cluster;   //  Of cluster_engine
     uint64_t seed;             //  Random seed, which no client can guess
+    bool accepts_loss;         //  Open the store even if its last blocks are missing
 } store_options_t;
 
 //  Receives one block of a replay. Returns false to end the replay.

@@ -10,7 +10,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 
 #define XXH_INLINE_ALL
 #include <xxhash.h>
@@ -34,6 +33,7 @@ struct ahead {
     _Atomic (wal_t *) log;  //  The log; null: none
     uint64_t mark;          //  Mark of the log
     s_state_t state;        //  State of the log; used by the first writer's thread
+    bool log_lost;          //  The last check has not found the log
     unsigned commits;       //  Commits that the log could have taken, up to S_FIRST
     uint64_t passed;        //  Last block that the second writer has
     char failure [512];     //  Message of a failed write to the log
@@ -59,19 +59,6 @@ s_on_error (ahead_t *self, int error)
     return !failed;
 }
 
-//  Returns true if the file of LMDB is still in the directory where the log is created.
-
-static bool
-s_is_in_place (const ahead_t *self)
-{
-    struct stat open_file, named;
-    char *path = directory_file (self->file->options.directory, "data.mdb");
-    bool same = fstat (self->file->watch, &open_file) == 0 && stat (path, &named) == 0
-                && open_file.st_ino == named.st_ino && open_file.st_dev == named.st_dev;
-    free (path);
-    return same;
-}
-
 //  Creates the log when it is worth it. Returns false if the disk has failed.
 
 static bool
@@ -80,7 +67,7 @@ s_prepare (ahead_t *self)
     if (self->state == S_TOLD)
         self->state = S_USED;
     if (self->state != S_NONE || ++self->commits <= S_FIRST
-        || self->file->options.size_max < WAL_SPARE || !s_is_in_place (self))
+        || self->file->options.size_max < WAL_SPARE || lmdb_file_is_lost (self->file))
         return true;
     wal_t *log = wal_new (self->file->options.directory, self->mark);
     if (!log)
@@ -137,9 +124,8 @@ s_commit_directly (ahead_t *self, writer_commit_t *commit)
 }
 
 static bool
-s_commit (void *argument, writer_commit_t *commit)
+s_make_durable (ahead_t *self, writer_commit_t *commit)
 {
-    ahead_t *self = argument;
     bool fresh = self->passed < commit->number;
     if (writer_failed (self->second))
         return false;
@@ -154,6 +140,44 @@ s_commit (void *argument, writer_commit_t *commit)
     return !writer_failed (self->second);
 }
 
+//  Returns true if `error` is 0, and otherwise notes that a file cannot be written.
+
+static bool
+s_written (ahead_t *self, const char *name, int error)
+{
+    const char *directory = self->file->options.directory;
+    if (error)
+        snprintf (self->failure, sizeof self->failure,
+                  "cannot write %s of store %s: %s (%s)", name, directory, strerror (error),
+                  directory_advice (directory, error));
+    return error == 0;
+}
+
+static bool
+s_commit (void *argument, writer_commit_t *commit)
+{
+    ahead_t *self = argument;
+    return s_make_durable (self, commit)
+           && s_written (self, WITNESS_NAME, lmdb_file_witness (self->file, commit));
+}
+
+//  Writes a lost log again. If that fails, the broker stops while LMDB can still get all
+//  blocks from memory.
+
+static bool
+s_check_files (void *argument)
+{
+    ahead_t *self = argument;
+    const char *directory = self->file->options.directory;
+    wal_t *log = atomic_load (&self->log);
+    lmdb_file_check_witness (self->file);
+    if (!log
+        || !lmdb_file_must_rewrite (self->file, WAL_NAME, wal_is_lost (log, directory),
+                                    &self->log_lost))
+        return true;
+    return s_written (self, WAL_NAME, wal_rewrite (log, directory));
+}
+
 ahead_t *
 ahead_new (lmdb_file_t *file, const writer_options_t *options)
 {
@@ -162,14 +186,16 @@ ahead_new (lmdb_file_t *file, const writer_options_t *options)
     self->file = file;
     self->passed = options->durable;
     uint64_t names [] = {file->options.seed, file->meta.epoch};
-    self->mark = XXH3_64bits (names, sizeof names) | 1;
+    self->mark = XXH3_64bits (names, sizeof names) << 2 | 2;  //  Even, and not 0
     writer_options_t second = *options;
+    second.check = NULL;
     second.gather_ms = S_GATHER_MS;
     second.gather_bytes = S_GATHER_BYTES;
     self->second = writer_new (&second);
     self->first =
         writer_new (&(writer_options_t){.engine = self,
                                         .commit = s_commit,
+                                        .check = s_check_files,
                                         .durable = options->durable,
                                         .notify_fd = writer_notify_fd (self->second)});
     return self;

@@ -1,12 +1,16 @@
 //  store_anchor: restores the last state of a file that was certainly on the disk
 //  SPDX-License-Identifier: MPL-2.0
 //
-//  The file has an s_anchor_t, then the copy of the head. It is written under another name
-//  and renamed, so it is complete or missing.
+//  The file has an s_anchor_t, the copy of the head, and an s_trailer_t, which earlier
+//  versions did not write. It is written under another name and renamed, so it is complete
+//  or missing.
 
 #include "store_anchor.h"
 #include "stint_folder.h"
+#include "stint_log.h"
+#include "stint_sum.h"
 #include "store_directory.h"
+#include "store_witness.h"
 
 #include <assert.h>
 #include <errno.h>
@@ -25,6 +29,11 @@ typedef struct {
     char boot [48];      //  Identifies the start of the kernel; empty: unknown
     uint64_t head_size;  //  Size of the head, which follows
 } s_anchor_t;
+
+typedef struct {
+    uint8_t position [WITNESS_SIZE];  //  Position of the store with this head
+    uint64_t sum;                     //  Checksum of the head
+} s_trailer_t;
 
 //  Writes the identifier of this start of the kernel. Leaves the text empty when it is
 //  unknown.
@@ -75,24 +84,30 @@ s_write (int file, const void *data, size_t size)
 }
 
 int
-anchor_write (const char *directory, int file, size_t head_size)
+anchor_write (const char *directory, int file, size_t head_size,
+              const store_position_t *position)
 {
     char *path = directory_file (directory, "stint.anchor");
     char *fresh = directory_file (directory, "stint.anchor.new");
 
     assert (head_size <= S_HEAD_MAX);
-    size_t size = sizeof (s_anchor_t) + head_size;
+    size_t size = sizeof (s_anchor_t) + head_size + sizeof (s_trailer_t);
     s_anchor_t *anchor = calloc (1, size);
     assert (anchor);
     memcpy (anchor->magic, S_MAGIC, sizeof anchor->magic);
     s_name_boot (anchor->boot);
     anchor->head_size = head_size;
 
-    int copy = open (fresh, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
+    uint8_t *head = (uint8_t *) (anchor + 1);
+    bool good = s_whole (pread (file, head, head_size, 0), head_size);
+    s_trailer_t trailer = {.sum = stint_sum ((stint_bytes_t){head, head_size})};
+    witness_encode (position, trailer.position);
+    memcpy (head + head_size, &trailer, sizeof trailer);
+
+    int copy = good ? open (fresh, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600) : -1;
     int rc = copy < 0 ? errno : 0;
     if (rc == 0)
-        rc = s_close (copy, s_whole (pread (file, anchor + 1, head_size, 0), head_size)
-                                && s_write (copy, anchor, size) && fdatasync (copy) == 0
+        rc = s_close (copy, s_write (copy, anchor, size) && fdatasync (copy) == 0
                                 && rename (fresh, path) == 0);
     if (rc)
         unlink (fresh);
@@ -131,66 +146,84 @@ anchor_remove (const char *directory)
     return stint_folder_sync (directory);
 }
 
-//  Reads the anchor. Returns 0, ENOENT when there is none, or another errno.
+//  Checks a file of `size` bytes, and sets its position, if it has one.
 
-static int
-s_read (const char *directory, s_anchor_t *anchor, uint8_t **head)
+static bool
+s_is_valid (const s_anchor_t *anchor, size_t size, store_position_t *position)
 {
-    char *path = directory_file (directory, "stint.anchor");
-    int copy = open (path, O_RDONLY | O_CLOEXEC);
-    free (path);
-    if (copy < 0)
-        return errno;
-
-    bool good = s_whole (read (copy, anchor, sizeof *anchor), sizeof *anchor);
-    if (good
-        && (memcmp (anchor->magic, S_MAGIC, 8) != 0 || anchor->head_size > S_HEAD_MAX)) {
-        errno = EIO;
-        good = false;
-    }
-    if (good) {
-        *head = calloc (1, anchor->head_size + 1);
-        assert (*head);
-        good = s_whole (read (copy, *head, anchor->head_size), anchor->head_size);
-    }
-    return s_close (copy, good);
+    s_trailer_t trailer;
+    if (memcmp (anchor->magic, S_MAGIC, 8) != 0 || anchor->head_size > S_HEAD_MAX)
+        return false;
+    stint_bytes_t head = {(const uint8_t *) (anchor + 1), anchor->head_size};
+    if (size != sizeof *anchor + head.size + sizeof trailer)
+        return size == sizeof *anchor + head.size;
+    memcpy (&trailer, head.data + head.size, sizeof trailer);
+    *position = witness_decode (trailer.position);
+    return position->epoch && trailer.sum == stint_sum (head);
 }
 
-//  Restores the state of the anchor when the machine has restarted, and syncs the file to
-//  the disk.
+//  Writes the head into the file, and syncs the file.
 
 static int
-s_put_back (const char *path, const s_anchor_t *anchor, const uint8_t *head)
+s_put_back (const char *directory, const char *name, stint_bytes_t head)
 {
-    char boot [48];
-    s_name_boot (boot);
-    bool same = boot [0] && memcmp (boot, anchor->boot, sizeof boot) == 0;
-    if (!same && anchor->head_size == 0)
-        return -1;
-
-    int file = open (path, O_WRONLY | O_CLOEXEC);
+    int file = directory_open (directory, name, O_WRONLY);
     if (file < 0)
         return errno;
 
-    size_t size = same ? 0 : anchor->head_size;
-    bool good = size == 0 || s_whole (pwrite (file, head, size, 0), size);
-    return s_close (file, good && fdatasync (file) == 0);
+    errno = directory_write (file, head.data, head.size, 0);
+    return s_close (file, errno == 0 && fdatasync (file) == 0);
+}
+
+static int
+s_recover (const char *directory, const char *name, const s_anchor_t *anchor, size_t size,
+           store_position_t *witness, const char **fault)
+{
+    char boot [48];
+    store_position_t position = {0};
+    if (!s_is_valid (anchor, size, &position)) {
+        *fault = "stint.anchor is damaged";
+        return -1;
+    }
+    s_name_boot (boot);
+    if (boot [0] && memcmp (boot, anchor->boot, sizeof boot) == 0)
+        return s_put_back (directory, name, (stint_bytes_t){NULL, 0});
+
+    *fault = store_verify_anchor (witness, &position);
+    if (!*fault && anchor->head_size == 0)
+        *fault =
+            "the machine went down while it was used without syncs, so data.mdb may be "
+            "damaged anywhere";
+    if (*fault)
+        return -1;
+    int rc =
+        s_put_back (directory, name,
+                    (stint_bytes_t){(const uint8_t *) (anchor + 1), anchor->head_size});
+    if (rc || !position.epoch)
+        return rc;
+    stint_log (
+        STINT_LOG_WARNING, "store.rolled_back", stint_field_text ("store", directory),
+        stint_field_text ("why", "the machine or its disk failed with --sync interval"),
+        stint_field_text ("now", "changes after the last fsync are lost"));
+    *witness = position;
+    return witness_save (directory, witness);
 }
 
 int
-anchor_recover (const char *directory, const char *name)
+anchor_recover (const char *directory, const char *name, store_position_t *witness,
+                const char **fault)
 {
-    s_anchor_t anchor = {.head_size = 0};
-    uint8_t *head = NULL;
-    int rc = s_read (directory, &anchor, &head);
-    if (rc == ENOENT)
-        return 0;
+    int file = directory_open (directory, "stint.anchor", O_RDONLY);
+    if (file < 0)
+        return errno == ENOENT ? 0 : errno;
 
-    if (rc == 0) {
-        char *path = directory_file (directory, name);
-        rc = s_put_back (path, &anchor, head);
-        free (path);
-    }
-    free (head);
+    size_t size_max = sizeof (s_anchor_t) + S_HEAD_MAX + sizeof (s_trailer_t);
+    s_anchor_t *anchor = calloc (1, size_max);
+    assert (anchor);
+    ssize_t size = read (file, anchor, size_max);
+    int rc = s_close (file, size >= 0);
+    if (rc == 0)
+        rc = s_recover (directory, name, anchor, (size_t) size, witness, fault);
+    free (anchor);
     return rc ? rc : anchor_remove (directory);
 }

@@ -13,13 +13,14 @@
 #ifndef BROKER_STORE_ANCHOR_H
 #define BROKER_STORE_ANCHOR_H
 
-#include "stint.h"
+#include "store_verify.h"
 
 //  Writes an anchor with the first head_size bytes of the file and the identifier of the
 //  running kernel. The whole file must be on the disk. Replaces the previous anchor
 //  atomically. With head_size 0, the anchor says that no state can be restored. Returns 0
 //  or errno.
-int anchor_write (const char *directory, int file, size_t head_size);
+int anchor_write (const char *directory, int file, size_t head_size,
+                  const store_position_t *position);
 
 //  Marks the anchor after a failed sync. The kernel may then count pages as written that
 //  are not on the disk, so the next opening restores the anchor even if the machine has not
@@ -31,8 +32,10 @@ int anchor_remove (const char *directory);
 
 //  Prepares the file `name` in the directory before it is used, if there is an anchor. When
 //  the machine has restarted since, restores the head. When only the broker has restarted,
-//  syncs the file, because the kernel still has all of it. Then deletes the anchor. Returns
-//  0, errno, or -1 when the anchor says that no state can be restored.
-int anchor_recover (const char *directory, const char *name);
+//  syncs the file, because the kernel still has all of it. Then deletes the anchor.
+//  `witness` is the position in stint.store, and goes back together with the head. Returns
+//  0, errno, or -1 with a phrase in `fault` when the anchor cannot be restored.
+int anchor_recover (const char *directory, const char *name, store_position_t *witness,
+                    const char **fault);
 
 #endif

@@ -71,51 +71,43 @@ s_sign (int file)
 }
 
 int
+directory_hold (const char *path, int *file)
+{
+    *file = directory_open (path, ".", O_RDONLY);
+    if (*file < 0)
+        return errno;
+
+    //  Some network file systems cannot lock a directory
+    return flock (*file, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK ? EWOULDBLOCK : 0;
+}
+
+static bool
+s_is_held (const char *path)
+{
+    int file;
+    int rc = directory_hold (path, &file);
+    if (file >= 0) {
+        flock (file, LOCK_UN);  //  A forked process may have the descriptor, too
+        close (file);
+    }
+    return rc == EWOULDBLOCK;
+}
+
+int
 directory_lock (const char *path, int *file, long *holder)
 {
-    char *name = directory_file (path, "stint.lock");
     *holder = 0;
-    *file = open (name, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
-    free (name);
+    *file = directory_open (path, "stint.lock", O_RDWR | O_CREAT);
     if (*file < 0)
         return errno;
     if (flock (*file, LOCK_EX | LOCK_NB) == 0)
-        return s_sign (*file);
+        return s_is_held (path) ? EWOULDBLOCK : s_sign (*file);
 
     int rc = errno;
     char text [32] = "";
     if (pread (*file, text, sizeof text - 1, 0) > 0)
         *holder = strtol (text, NULL, 10);
     return rc;
-}
-
-//  Writes the mark. Only its existence counts; the text is for people.
-
-static int
-s_write_mark (int file)
-{
-    static const char text [] =
-        "The journal of a stint-broker is in data.mdb beside this.\n";
-    ssize_t size = sizeof text - 1;
-    ssize_t count = write (file, text, (size_t) size);
-    if (count == size && fsync (file) == 0)
-        return 0;
-    return count >= 0 && count < size ? ENOSPC : errno;
-}
-
-int
-directory_mark (const char *path)
-{
-    if (directory_is_marked (path))
-        return 0;
-    char *name = directory_file (path, "stint.store");
-    int file = open (name, O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
-    free (name);
-    if (file < 0)
-        return errno;
-    int rc = s_write_mark (file);
-    close (file);
-    return rc ? rc : stint_folder_sync (path);
 }
 
 bool
@@ -134,6 +126,43 @@ directory_file (const char *path, const char *name)
     int size = asprintf (&file, "%s/%s", path, name);
     assert (size > 0);
     return file;
+}
+
+int
+directory_open (const char *path, const char *name, int flags)
+{
+    char *full = directory_file (path, name);
+    int file = open (full, flags | O_CLOEXEC, 0600);
+    free (full);
+    return file;
+}
+
+bool
+directory_has_lost (const char *path, const char *name, int file)
+{
+    struct stat opened, named;
+    char *full = directory_file (path, name);
+    bool known = fstat (file, &opened) == 0 && stat (full, &named) == 0;
+    free (full);
+    if (!known)
+        return errno == ENOENT || errno == ENOTDIR;
+    return opened.st_ino != named.st_ino || opened.st_dev != named.st_dev;
+}
+
+int
+directory_write (int file, const uint8_t *data, uint64_t size, uint64_t offset)
+{
+    while (size > 0) {
+        ssize_t count = pwrite (file, data, size, (off_t) offset);
+        if (count < 0 && errno == EINTR)
+            continue;
+        if (count <= 0)
+            return count < 0 ? errno : EIO;
+        data += count;
+        size -= (uint64_t) count;
+        offset += (uint64_t) count;
+    }
+    return 0;
 }
 
 uint64_t
@@ -184,7 +213,7 @@ s_tell_owner (const char *place, char *text, size_t size)
         found = NULL;
     snprintf (text, size,
               "%.128s belongs to %.64s; run the broker as that user, or name another "
-              "directory",
+              "directory, or change the owner with chown",
               place, found ? found->pw_name : user);
     return true;
 }
@@ -192,7 +221,9 @@ s_tell_owner (const char *place, char *text, size_t size)
 bool
 directory_tell_owner (const char *path, char *text, size_t size)
 {
-    static const char *const files [] = {"stint.lock", "data.mdb"};
+    static const char *const files [] = {
+        "stint.lock", "data.mdb",     "lock.mdb",      "stint.store",
+        "stint.wal",  "stint.anchor", "stint.cluster", "stint.cluster.new"};
     char place [PATH_MAX];
     struct stat known;
     snprintf (place, sizeof place, "%s", path);
@@ -205,7 +236,7 @@ directory_tell_owner (const char *path, char *text, size_t size)
     }
     if (s_tell_owner (place, text, size))
         return true;
-    for (size_t at = 0; at < 2; at++) {
+    for (size_t at = 0; at < sizeof files / sizeof files [0]; at++) {
         char *file = directory_file (path, files [at]);
         bool told = s_tell_owner (file, text, size);
         free (file);

@@ -16,17 +16,26 @@ int directory_make (const char *path);
 //  caller closes `file` whenever it is not -1.
 int directory_lock (const char *path, int *file, long *holder);
 
-//  Creates the file PATH/stint.store, durably, unless it exists. The file stint.store means
-//  that the store had a journal: from then on an empty or missing journal is reported as
-//  lost, and not created. Everything in the directory must be on the disk. Returns 0 or
-//  errno.
-int directory_mark (const char *path);
+//  Locks the directory itself, so that directory_lock fails even if stint.lock is deleted.
+//  Returns 0, errno or EWOULDBLOCK. The caller closes `file` whenever it is not -1.
+int directory_hold (const char *path, int *file);
 
-//  Returns true when PATH/stint.store exists.
+//  Returns true when PATH/stint.store exists. From then on, an empty or missing journal is
+//  reported as lost instead of being created.
 bool directory_is_marked (const char *path);
 
 //  Returns the path of a file in the directory. The caller frees it.
 char *directory_file (const char *path, const char *name);
+
+//  Opens a file in the directory with the flags of open(2); a new file gets mode 0600.
+//  Returns a descriptor, or -1 and sets errno.
+int directory_open (const char *path, const char *name, int flags);
+
+//  Returns true if an open file no longer has this name in the directory.
+bool directory_has_lost (const char *path, const char *name, int file);
+
+//  Writes all bytes at an offset of a file. Returns 0 or errno.
+int directory_write (int file, const uint8_t *data, uint64_t size, uint64_t offset);
 
 //  Returns the free bytes of the file system, or 0 when they are unknown.
 uint64_t directory_free_bytes (const char *path);

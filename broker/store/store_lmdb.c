@@ -79,6 +79,7 @@ s_start (store_t *self)
     writer_options_t options = {.engine = file,
                                 .commit = lmdb_file_commit,
                                 .sync = lmdb_file_sync,
+                                .check = lmdb_file_check_witness,
                                 .durable = file->last,
                                 .trimmed = file->meta.trimmed,
                                 .deleted = file->deleted};

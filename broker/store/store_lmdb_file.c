@@ -7,6 +7,7 @@
 //  blocks.
 
 #include "store_lmdb_file.h"
+#include "stint_log.h"
 #include "store_anchor.h"
 #include "store_directory.h"
 #include "store_lmdb_pieces.h"
@@ -18,6 +19,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #define S_TRIM_LEAST                                                                       \
     32  //  Blocks deleted in one commit, or twice as many as it adds if that is more
@@ -157,6 +159,101 @@ lmdb_file_note_taken (lmdb_file_t *self, uint64_t taken)
 }
 
 //  ---------------------------------------------------------------------------
+//  Files that change while the store is open
+
+int
+lmdb_file_witness (lmdb_file_t *self, const writer_commit_t *commit)
+{
+    self->witness.last = commit->number + commit->count - 1;
+    int rc = commit->count > 0 ? witness_write (self->witness_file, &self->witness) : 0;
+    return space_is_lacking (rc) ? 0 : rc;
+}
+
+static int
+s_sync_witness (const lmdb_file_t *self)
+{
+    int rc = witness_write (self->witness_file, &self->witness);
+    return rc == 0 && fdatasync (self->witness_file) != 0 ? errno : rc;
+}
+
+bool
+lmdb_file_is_lost (const lmdb_file_t *self)
+{
+    return directory_has_lost (self->options.directory, "data.mdb", self->watch);
+}
+
+bool
+lmdb_file_must_rewrite (const lmdb_file_t *self, const char *name, bool lost,
+                        bool *was_lost)
+{
+    lost = lost && !lmdb_file_is_lost (self);
+    bool rewrites = lost && *was_lost;
+    *was_lost = lost && !rewrites;
+    if (rewrites)
+        stint_log (STINT_LOG_WARNING, "store.rewriting",
+                   stint_field_text ("store", self->options.directory),
+                   stint_field_text ("file", name),
+                   stint_field_text ("why", "another program deleted or replaced it"),
+                   stint_field_text ("now", "writing it again from memory"));
+    return rewrites;
+}
+
+bool
+lmdb_file_check_witness (void *file)
+{
+    lmdb_file_t *self = file;
+    const char *directory = self->options.directory;
+    bool lost = directory_has_lost (directory, WITNESS_NAME, self->witness_file);
+    if (!lmdb_file_must_rewrite (self, WITNESS_NAME, lost, &self->witness_lost))
+        return true;
+
+    //  After an error, a later check tries again
+    int fresh = witness_save (directory, &self->witness) ? -1 : witness_open (directory);
+    if (fresh >= 0) {
+        close (self->witness_file);
+        self->witness_file = fresh;
+    }
+    return true;
+}
+
+static uint64_t
+s_last_transaction (const lmdb_file_t *self)
+{
+    MDB_envinfo known;
+    return mdb_env_info (self->env, &known) == 0 ? known.me_last_txnid : 0;
+}
+
+//  Begins a write transaction. LMDB trusts both of its mapped files, and would continue
+//  from an earlier state if one was overwritten. Returns 0, an LMDB error, or -1 with a
+//  line in `failure`.
+
+static int
+s_begin (lmdb_file_t *self, MDB_txn **txn)
+{
+    bool intact = s_last_transaction (self) == self->transaction;
+    if (intact) {
+        int rc = mdb_txn_begin (self->env, NULL, 0, txn);
+        if (rc || mdb_txn_id (*txn) == self->transaction + 1)
+            return rc;
+        mdb_txn_abort (*txn);
+    }
+    snprintf (self->failure, sizeof self->failure,
+              "cannot commit to store %s: another program has overwritten %s (start the "
+              "broker again; it checks whether the store is complete)",
+              self->options.directory, intact ? "lock.mdb" : "data.mdb");
+    return -1;
+}
+
+int
+lmdb_file_end (lmdb_file_t *self, MDB_txn *txn)
+{
+    int rc = mdb_txn_commit (txn);
+    if (s_last_transaction (self) == self->transaction + 1)
+        self->transaction++;
+    return rc;
+}
+
+//  ---------------------------------------------------------------------------
 //  Writing
 
 //  Writes an anchor for the present state, in which the whole file is on the disk. A read
@@ -168,8 +265,15 @@ s_anchor (lmdb_file_t *self)
     bool pinned = self->options.sync == STORE_SYNC_INTERVAL;
     int file;
     int rc = mdb_env_get_fd (self->env, &file);
+    store_position_t position = self->witness;
+    position.anchor = self->transaction;
     if (rc == 0)
-        rc = anchor_write (self->options.directory, file, pinned ? 2 * self->page_size : 0);
+        rc = anchor_write (self->options.directory, file, pinned ? 2 * self->page_size : 0,
+                           &position);
+    if (rc == 0) {
+        self->witness = position;
+        rc = s_sync_witness (self);
+    }
     bool safest = space_is_lacking (rc);
     if (safest)
         rc = anchor_remove (self->options.directory);
@@ -203,7 +307,7 @@ s_try_commit (lmdb_file_t *self, writer_commit_t *commit)
     writer_commit_t tried = *commit;
     lmdb_meta_t meta = self->meta;
     uint64_t taken = 0;
-    int rc = mdb_txn_begin (self->env, NULL, 0, &txn);
+    int rc = s_begin (self, &txn);
     if (rc)
         return rc;
 
@@ -213,7 +317,7 @@ s_try_commit (lmdb_file_t *self, writer_commit_t *commit)
     if (rc)
         mdb_txn_abort (txn);
     else
-        rc = mdb_txn_commit (txn);
+        rc = lmdb_file_end (self, txn);
 
     if (rc)
         self->meta = meta;
@@ -307,6 +411,8 @@ lmdb_file_commit (void *file, writer_commit_t *commit)
         rc = s_try_commit (self, commit);
     else if (rc && s_lacks_room (self, commit, rc))
         rc = s_squeeze (self, commit);
+    if (rc == 0 && self->options.sync != STORE_SYNC_ALWAYS)
+        rc = lmdb_file_witness (self, commit);
     if (rc && rc != -1)
         lmdb_file_tell (self, "commit to", rc);
     return rc == 0;
@@ -317,7 +423,7 @@ lmdb_file_forget_log (lmdb_file_t *self, uint64_t last)
 {
     MDB_txn *txn;
     if (!(self->meta.format & LMDB_FORMAT_LOGGED) || self->failure [0]
-        || self->committed != last || mdb_txn_begin (self->env, NULL, 0, &txn) != 0)
+        || self->committed != last || s_begin (self, &txn) != 0)
         return;
 
     //  If this fails, the log stays valid, and the next opening finds nothing new in it
@@ -332,15 +438,20 @@ bool
 lmdb_file_cut (lmdb_file_t *self, uint64_t number)
 {
     assert (number >= self->meta.trimmed && number <= self->last);
-    MDB_txn *txn;
-    int rc = mdb_txn_begin (self->env, NULL, 0, &txn);
+    MDB_txn *txn = NULL;
+
+    //  The witness goes back first, because it must never be ahead
+    self->witness.last = number;
+    int rc = s_sync_witness (self);
+    if (rc == 0)
+        rc = mdb_txn_begin (self->env, NULL, 0, &txn);
     for (uint64_t last = self->last; rc == 0 && last > number; last--) {
         rc = pieces_delete (txn, self->dbi, last);
         if (rc)
             mdb_txn_abort (txn);
     }
     if (rc == 0)
-        rc = mdb_txn_commit (txn);
+        rc = lmdb_file_end (self, txn);
     if (rc)
         lmdb_file_tell (self, "cut", rc);
     self->last = rc ? self->last : number;

@@ -7,6 +7,7 @@
 //    lock.mdb      LMDB's table of readers
 //    stint.lock    locked with flock by the broker that has the store open; has its pid
 //    stint.anchor  exists only while some commits are not synced; see store_anchor.h
+//    stint.store   identity and last acknowledged block; see store_witness.h
 //    stint.wal     blocks that may not be in data.mdb yet; see store_wal.h
 //
 //  LMDB's write transactions belong to the thread that began them. So all calls come from
@@ -22,6 +23,7 @@
 #define BROKER_STORE_LMDB_FILE_H
 
 #include "store.h"
+#include "store_witness.h"
 #include "store_writer.h"
 
 #include <lmdb.h>
@@ -35,14 +37,14 @@
 #define LMDB_FORMAT_LOGGED 4u
 
 #define LMDB_SIZE_LEAST ((size_t) 1 << 20)  //  A smaller size_max is raised to this
-#define LMDB_DAMAGED "the file is damaged, or was copied while in use; restore a backup"
+#define LMDB_DAMAGED "data.mdb is damaged, or was copied while in use; restore a backup"
 
 //  The store's metadata, with the key 0.
 
 typedef struct {
     char magic [8];     //  "stint" and nulls
     uint32_t format;    //  Format of the blocks and of this struct
-    uint32_t unused;    //  Reserved, always zero
+    uint32_t store;     //  Random identity; earlier versions write 0, or keep it
     uint64_t epoch;     //  Epoch of the last opening
     uint64_t trimmed;   //  Blocks up to here are trimmed, deleted or not
     uint64_t log_mark;  //  Mark of the log; only with LMDB_FORMAT_LOGGED, as the next one
@@ -55,6 +57,11 @@ typedef struct {
     store_options_t options;     //  The given options, with a copy of the directory's name
     size_t page_size;            //  Page size of LMDB
     int lock_file;               //  Descriptor of stint.lock; -1: not open
+    int directory_file;          //  Descriptor of the locked directory; -1: not open
+    int witness_file;            //  Descriptor of stint.store; -1: not open
+    store_position_t witness;    //  Contents of stint.store
+    bool witness_lost;           //  The last check has not found stint.store
+    uint64_t transaction;        //  Number of LMDB's last transaction
     MDB_env *env;                //  LMDB environment of the file
     MDB_dbi dbi;                 //  The only table of the file
     lmdb_meta_t meta;            //  Metadata, as in the file
@@ -90,6 +97,24 @@ void lmdb_file_forget_log (lmdb_file_t *self, uint64_t last);
 //  The callbacks of the writer. When they return false, `failure` has a line.
 bool lmdb_file_commit (void *file, writer_commit_t *commit);
 bool lmdb_file_sync (void *file);
+
+//  Records a commit in stint.store. Returns 0 or errno; a full disk is no error. Only for
+//  the writer that reports blocks as durable.
+int lmdb_file_witness (lmdb_file_t *self, const writer_commit_t *commit);
+
+//  The `check` callback of that writer: writes a lost stint.store again. Returns true.
+bool lmdb_file_check_witness (void *file);
+
+//  Returns true if data.mdb was deleted, moved or replaced.
+bool lmdb_file_is_lost (const lmdb_file_t *self);
+
+//  Returns true, and logs it, if another file is lost at two checks in a row while data.mdb
+//  is in place. One check might fall into the removal of the whole directory.
+bool lmdb_file_must_rewrite (const lmdb_file_t *self, const char *name, bool lost,
+                             bool *was_lost);
+
+//  Commits a write transaction. Returns 0 or an LMDB error.
+int lmdb_file_end (lmdb_file_t *self, MDB_txn *txn);
 
 //  Writes into `failure` what could not be done, where, why, and what to do.
 void lmdb_file_tell (lmdb_file_t *self, const char *operation, int error);

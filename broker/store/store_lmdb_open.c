@@ -2,6 +2,8 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "stint_folder.h"
+#include "stint_index.h"
+#include "stint_log.h"
 #include "store_anchor.h"
 #include "store_directory.h"
 #include "store_lmdb_check.h"
@@ -50,10 +52,7 @@ s_fill_up (lmdb_file_t *self)
 static int
 s_open_data (const char *directory)
 {
-    char *path = directory_file (directory, "data.mdb");
-    int file = open (path, O_RDWR | O_CLOEXEC);
-    free (path);
-    return file;
+    return directory_open (directory, "data.mdb", O_RDWR);
 }
 
 static int
@@ -65,6 +64,30 @@ s_refuse_lost (lmdb_file_t *self, const char *how)
               "delete %s/stint.store to start with an empty store)",
               directory, how, directory);
     return -1;
+}
+
+//  Refuses a store whose last changes may be lost. Returns -1 with a line in `failure`.
+
+static int
+s_refuse_incomplete (lmdb_file_t *self, const char *fault)
+{
+    snprintf (self->failure, sizeof self->failure,
+              "cannot open store %s: %s (put the right file back, or restore a backup; "
+              "stint-broker --accept-loss gives up the last tasks and results instead)",
+              self->options.directory, fault);
+    return -1;
+}
+
+static int
+s_recover_anchor (lmdb_file_t *self)
+{
+    const char *directory = self->options.directory, *fault = NULL;
+    int rc = anchor_recover (directory, "data.mdb", &self->witness, &fault);
+    if (rc == ENOENT && directory_is_marked (directory))
+        return s_refuse_lost (self, "missing");
+    if (rc == ENOENT || (rc == -1 && self->options.accepts_loss))
+        return anchor_remove (directory);
+    return rc == -1 ? s_refuse_incomplete (self, fault) : rc;
 }
 
 //  Empties a file that is no longer than its two heads and has never had a commit, so that
@@ -107,12 +130,9 @@ static int
 s_open_file (lmdb_file_t *self)
 {
     const char *directory = self->options.directory;
-    int rc = anchor_recover (directory, "data.mdb");
-    if (rc == -1)
-        snprintf (self->failure, sizeof self->failure,
-                  "cannot open store %s: the machine went down while it was used without "
-                  "syncs, so it may be damaged anywhere (delete it, or restore a copy)",
-                  directory);
+    int rc = witness_read (directory, &self->witness);
+    if (rc == 0)
+        rc = s_recover_anchor (self);
     if (rc == 0)
         rc = s_forget_unborn (self);
     char fault [128];
@@ -221,29 +241,52 @@ s_on_logged (uint64_t number, stint_bytes_t block, void *argument)
 }
 
 //  Copies the blocks that are only in the log into the file, in the transaction that raises
-//  the epoch. The log is outdated from then on. Returns 0, an LMDB error, or -1 with a line
-//  in `failure`.
+//  the epoch. The log is outdated from then on. Returns 0 or an LMDB error.
 
 static int
-s_take_logged (lmdb_file_t *self, MDB_txn *txn)
+s_take_logged (lmdb_file_t *self, MDB_txn *txn, store_files_t *files)
 {
-    char fault [64];
-    const char *directory = self->options.directory;
     s_logged_t logged = {self, txn};
     if (!(self->meta.format & LMDB_FORMAT_LOGGED))
         return 0;
 
-    int rc = wal_recover (directory, self->meta.log_mark, self->meta.log_size, self->last,
-                          s_on_logged, &logged, fault, sizeof fault);
-    if (rc == -1)
-        snprintf (self->failure, sizeof self->failure,
-                  "cannot open store %s: its log %s %s (it has the last tasks and results; "
-                  "restore this file, or a backup)",
-                  directory, WAL_NAME, fault);
+    files->log_mark = self->meta.log_mark;
+    int rc = wal_recover (self->options.directory, self->meta.log_mark, self->meta.log_size,
+                          self->last, s_on_logged, &logged, &files->log);
     self->meta.format &= ~LMDB_FORMAT_LOGGED;
     if (self->scatters)
         self->meta.format = LMDB_FORMAT_PIECES;
     return rc ? rc : lmdb_file_put_meta (self, txn);
+}
+
+//  Compares the files with each other. Returns 0, or -1 with a line in `failure`.
+
+static int
+s_verify (lmdb_file_t *self, const store_files_t *files)
+{
+    if (self->options.accepts_loss)
+        return 0;
+    const char *fault = store_verify (files), *doubt = store_verify_doubt (files);
+    if (fault)
+        return s_refuse_incomplete (self, fault);
+    if (doubt)
+        stint_log (STINT_LOG_WARNING, "store.unverified",
+                   stint_field_text ("store", self->options.directory),
+                   stint_field_text ("why", doubt));
+    return 0;
+}
+
+//  Records this opening in stint.store. On a full disk the earlier position may stay.
+
+static int
+s_start_witness (lmdb_file_t *self)
+{
+    self->witness = (store_position_t){self->meta.store, self->meta.epoch, self->last, 0};
+    int rc = witness_save (self->options.directory, &self->witness);
+    if (rc && !space_is_lacking (rc))
+        return rc;
+    self->witness_file = witness_open (self->options.directory);
+    return self->witness_file < 0 ? errno : 0;
 }
 
 //  Raises the epoch of the store, durably. Returns 0, an LMDB error, or ENOTSUP or -1 with
@@ -257,8 +300,13 @@ s_raise_epoch (lmdb_file_t *self)
     if (rc)
         return rc;
 
+    self->transaction = mdb_txn_id (txn) - 1;
     rc = s_load_meta (self, txn);
+    store_files_t files = {.witness = self->witness,
+                           .found = {.store = self->meta.store, .epoch = self->meta.epoch}};
     if (rc == 0) {
+        if (self->meta.store == 0)
+            self->meta.store = (uint32_t) stint_index_mix (self->options.seed) | 1;
         if (self->meta.epoch < self->options.epoch)
             self->meta.epoch = self->options.epoch;
         self->meta.epoch++;
@@ -268,7 +316,10 @@ s_raise_epoch (lmdb_file_t *self)
     if (rc == 0)
         rc = s_find_ends (self, txn);
     if (rc == 0)
-        rc = s_take_logged (self, txn);
+        rc = s_take_logged (self, txn, &files);
+    files.found.last = self->last;
+    if (rc == 0)
+        rc = s_verify (self, &files);
     if (rc == 0)
         rc = space_taken (txn, self->dbi, &taken);
     if (rc) {
@@ -276,7 +327,7 @@ s_raise_epoch (lmdb_file_t *self)
         return rc;
     }
     lmdb_file_note_taken (self, taken);
-    return mdb_txn_commit (txn);
+    return lmdb_file_end (self, txn);
 }
 
 static void
@@ -291,7 +342,7 @@ s_set_up (lmdb_file_t *self, const store_options_t *options)
     uint64_t size = options->size_max < SIZE_MAX ? options->size_max : SIZE_MAX;
     size = size < LMDB_SIZE_LEAST ? LMDB_SIZE_LEAST : size;
     self->options.size_max = size - size % page_size;
-    self->lock_file = self->watch = -1;
+    self->lock_file = self->directory_file = self->witness_file = self->watch = -1;
 }
 
 //  Writes into `failure` why the store cannot be opened, unless it already has a line.
@@ -320,6 +371,8 @@ lmdb_file_open (lmdb_file_t *self, const store_options_t *options)
     if (rc == 0)
         rc = directory_lock (options->directory, &self->lock_file, &holder);
     if (rc == 0)
+        rc = directory_hold (options->directory, &self->directory_file);
+    if (rc == 0)
         rc = s_open_file (self);
     if (rc == 0)
         rc = s_raise_epoch (self);
@@ -332,7 +385,7 @@ lmdb_file_open (lmdb_file_t *self, const store_options_t *options)
     if (rc == 0)
         rc = stint_folder_sync (options->directory);
     if (rc == 0)
-        rc = directory_mark (options->directory);
+        rc = s_start_witness (self);
     if (rc)
         s_refuse (self, rc, holder);
     bool damaged = rc == -1 || rc == MDB_CORRUPTED || rc == MDB_PAGE_NOTFOUND;
@@ -353,9 +406,11 @@ lmdb_file_close (lmdb_file_t *self)
     mdb_txn_abort (self->pin);
     if (self->env)
         mdb_env_close (self->env);
-    if (self->watch >= 0)
-        close (self->watch);
-    if (self->lock_file >= 0)
-        close (self->lock_file);
+    const int files [] = {self->watch, self->witness_file, self->directory_file,
+                          self->lock_file};
+    for (size_t index = 0; index < sizeof files / sizeof files [0]; index++) {
+        if (files [index] >= 0)
+            close (files [index]);
+    }
     free ((char *) (uintptr_t) directory);
 }

@@ -30,7 +30,6 @@
 
 struct wal {
     int file;                   //  Descriptor for blocks; each write is synced
-    int seal_file;              //  Descriptor for the first page, which is not synced
     uint64_t mark;              //  Mark of this use
     uint8_t *copy;              //  Contents of the file from this use
     uint64_t head;              //  Offset behind the last block
@@ -51,98 +50,117 @@ s_space (uint64_t size)
 //  ---------------------------------------------------------------------------
 //  Opening
 
-static int
-s_write (int file, const uint8_t *data, uint64_t size, uint64_t offset)
+static void
+s_put_header (const wal_t *self, uint8_t *at, uint64_t number, stint_bytes_t block,
+              uint64_t synced)
 {
-    while (size > 0) {
-        ssize_t count = pwrite (file, data, size, (off_t) offset);
-        if (count < 0 && errno == EINTR)
-            continue;
-        if (count <= 0)
-            return count < 0 ? errno : EIO;
-        data += count;
-        size -= (uint64_t) count;
-        offset += (uint64_t) count;
-    }
-    return 0;
+    stint_little_put (at, self->mark);
+    stint_little_put (at + 8, number);
+    stint_little_put (at + 16, block.size);
+    stint_little_put (at + 24, synced);
+    stint_little_put (at + 32, XXH3_64bits (block.data, block.size));
+    stint_little_put (at + 40, XXH3_64bits (at, 40));
 }
 
-//  Writes zeros into the whole file.
+//  Opens a file, and writes the copy into it. A file that has all its space only gets the
+//  first page.
 
 static int
-s_fill (int file, const char *directory)
-{
-    if (directory_free_bytes (directory) < WAL_SPARE)
-        return ENOSPC;
-    uint8_t *zeros = mmap (NULL, WAL_SIZE, PROT_READ, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
-    assert (zeros != MAP_FAILED);
-    int rc = s_write (file, zeros, WAL_SIZE, 0);
-    munmap (zeros, WAL_SIZE);
-    return rc;
-}
-
-//  Opens the file, and fills it unless it has its size and all its space.
-
-static int
-s_open (const char *path, const char *directory, int flags, int *file)
+s_try_open (const wal_t *self, const char *directory, const char *name, int flags,
+            int *file)
 {
     struct stat known;
-    *file = open (path, O_RDWR | O_CREAT | O_CLOEXEC | O_DSYNC | flags, 0600);
+    *file = directory_open (directory, name, O_RDWR | O_CREAT | O_DSYNC | flags);
     if (*file < 0 || fstat (*file, &known) != 0)
         return errno;
     bool whole =
         known.st_size == (off_t) WAL_SIZE && (uint64_t) known.st_blocks * 512 >= WAL_SIZE;
-    int rc = 0;
-    if (!whole)
-        rc = ftruncate (*file, 0) == 0 ? s_fill (*file, directory) : errno;
+    if (!whole && ftruncate (*file, 0) != 0)
+        return errno;
+    if (!whole && directory_free_bytes (directory) < WAL_SPARE)
+        return ENOSPC;
+    int rc = directory_write (*file, self->copy, whole ? S_PAGE : WAL_SIZE, 0);
     //  Also for a whole file: the broker that filled it may have been killed before this
-    if (rc == 0 && fsync (*file) != 0)
-        rc = errno;
-    return rc ? rc : stint_folder_sync (directory);
+    return rc == 0 && fsync (*file) != 0 ? errno : rc;
 }
 
-//  Opens both descriptors. Some file systems do not allow writes past the cache.
+//  Opens a file for direct I/O, if the file system has it. Deletes the file after an error.
 
 static int
-s_open_both (const char *directory, int *file, int *seal_file)
+s_open (const wal_t *self, const char *directory, const char *name, int flags, int *file)
 {
-    char *path = directory_file (directory, WAL_NAME);
-    int rc = s_open (path, directory, O_DIRECT, file);
+    int rc = s_try_open (self, directory, name, flags | O_DIRECT, file);
     if (rc == EINVAL) {
         if (*file >= 0)
             close (*file);
-        rc = s_open (path, directory, 0, file);
+        rc = s_try_open (self, directory, name, flags, file);
     }
-    *seal_file = rc ? -1 : open (path, O_RDWR | O_CLOEXEC);
-    if (rc == 0 && *seal_file < 0)
-        rc = errno;
     if (rc && *file >= 0) {
+        char *path = directory_file (directory, name);
         close (*file);
+        *file = -1;
         unlink (path);
+        free (path);
     }
-    free (path);
     return rc;
 }
 
 wal_t *
 wal_new (const char *directory, uint64_t mark)
 {
-    int file, seal_file;
-    int rc = s_open_both (directory, &file, &seal_file);
-    if (rc) {
-        errno = rc;
+    uint8_t *copy =
+        mmap (NULL, WAL_SIZE, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+    if (copy == MAP_FAILED)
         return NULL;
-    }
     wal_t *self = calloc (1, sizeof *self);
     assert (self);
-    self->file = file;
-    self->seal_file = seal_file;
     self->mark = mark;
-    self->copy =
-        mmap (NULL, WAL_SIZE, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
-    assert (self->copy != MAP_FAILED);
+    self->copy = copy;
     pthread_mutex_init (&self->mutex, NULL);
+    s_put_header (self, copy, 1, (stint_bytes_t){copy, 0}, 0);
+    int rc = s_open (self, directory, WAL_NAME, 0, &self->file);
+    if (rc == 0)
+        rc = stint_folder_sync (directory);
+    if (rc)
+        wal_destroy (&self);
+    errno = rc;
     return self;
+}
+
+bool
+wal_is_lost (const wal_t *self, const char *directory)
+{
+    if (directory_has_lost (directory, WAL_NAME, self->file))
+        return true;
+
+    //  The header is read through the page cache, so that an idle disk may sleep
+    int file = directory_open (directory, WAL_NAME, O_RDONLY);
+    if (file < 0)
+        return false;
+    uint8_t header [S_HEADER];
+    posix_fadvise (file, 0, 0, POSIX_FADV_RANDOM);
+    bool intact = lseek (file, 0, SEEK_END) == (off_t) WAL_SIZE
+                  && pread (file, header, sizeof header, 0) == sizeof header
+                  && memcmp (header, self->copy, sizeof header) == 0;
+    close (file);
+    return !intact;
+}
+
+int
+wal_rewrite (wal_t *self, const char *directory)
+{
+    int file;
+    int rc = s_open (self, directory, WAL_NAME ".new", O_TRUNC, &file);
+    if (rc)
+        return rc;
+    close (self->file);
+    self->file = file;
+    char *fresh = directory_file (directory, WAL_NAME ".new");
+    char *path = directory_file (directory, WAL_NAME);
+    rc = rename (fresh, path) == 0 ? stint_folder_sync (directory) : errno;
+    free (fresh);
+    free (path);
+    return rc;
 }
 
 void
@@ -152,8 +170,8 @@ wal_destroy (wal_t **self_p)
     if (!self)
         return;
 
-    close (self->file);
-    close (self->seal_file);
+    if (self->file >= 0)
+        close (self->file);
     munmap (self->copy, WAL_SIZE);
     pthread_mutex_destroy (&self->mutex);
     free (self);
@@ -194,18 +212,6 @@ s_find_space (const wal_t *self, uint64_t tail, uint64_t size)
     return S_PAGE + size < tail ? S_PAGE : WAL_SIZE;
 }
 
-static void
-s_put_header (const wal_t *self, uint8_t *at, uint64_t number, stint_bytes_t block,
-              uint64_t synced)
-{
-    stint_little_put (at, self->mark);
-    stint_little_put (at + 8, number);
-    stint_little_put (at + 16, block.size);
-    stint_little_put (at + 24, synced);
-    stint_little_put (at + 32, XXH3_64bits (block.data, block.size));
-    stint_little_put (at + 40, XXH3_64bits (at, 40));
-}
-
 //  Copies the blocks to their place in the log. Returns the offset behind them.
 
 static uint64_t
@@ -225,16 +231,6 @@ s_put_blocks (wal_t *self, uint64_t place, uint64_t number, const stint_bytes_t 
     return place;
 }
 
-//  Notes in the first page that all blocks before `next` are on the disk.
-
-static int
-s_seal (const wal_t *self, uint64_t next)
-{
-    uint8_t header [S_HEADER];
-    s_put_header (self, header, next, (stint_bytes_t){header, 0}, next - 1);
-    return s_write (self->seal_file, header, sizeof header, 0);
-}
-
 int
 wal_write (wal_t *self, uint64_t number, const stint_bytes_t *blocks, size_t count,
            uint64_t kept)
@@ -248,7 +244,7 @@ wal_write (wal_t *self, uint64_t number, const stint_bytes_t *blocks, size_t cou
 
     //  Readers use no places from self->behind on, and no thread but this one changes it
     uint64_t head = s_put_blocks (self, place, number, blocks, count);
-    int rc = s_write (self->file, self->copy + place, size, place);
+    int rc = directory_write (self->file, self->copy + place, size, place);
     if (rc)
         return rc;
     pthread_mutex_lock (&self->mutex);
@@ -257,7 +253,7 @@ wal_write (wal_t *self, uint64_t number, const stint_bytes_t *blocks, size_t cou
     self->behind = number + count;
     pthread_mutex_unlock (&self->mutex);
     self->head = head;
-    return s_seal (self, self->behind);
+    return 0;
 }
 
 //  ---------------------------------------------------------------------------
@@ -285,30 +281,35 @@ wal_read (wal_t *self, uint64_t number, size_t offset, size_t size, uint8_t *buf
     return good;
 }
 
-//  Reads the whole log into memory. Returns 0, errno, or -1 with words in `fault`.
+//  Reads the log into a buffer of zeros, as far as the file goes. Returns 0 or errno.
 
 static int
-s_load (const char *directory, uint64_t size, uint8_t **log, char *fault, size_t fault_size)
+s_load (const char *directory, uint64_t size, uint8_t *log, store_log_t *findings)
 {
     struct stat known = {0};
-    char *path = directory_file (directory, WAL_NAME);
-    int file = open (path, O_RDONLY | O_CLOEXEC);
+    int file = directory_open (directory, WAL_NAME, O_RDONLY);
     int rc = file >= 0 && fstat (file, &known) == 0 ? 0 : errno;
-    free (path);
-    if (rc == ENOENT || (rc == 0 && (uint64_t) known.st_size != size)) {
-        snprintf (fault, fault_size, "%s", rc ? "is missing" : "does not have its size");
-        rc = -1;
-    }
-    *log = rc ? NULL : malloc (size + 1);
+    findings->missing = rc == ENOENT;
+    findings->resized = (uint64_t) known.st_size != size;
+    if (size > (uint64_t) known.st_size)
+        size = (uint64_t) known.st_size;
     for (uint64_t done = 0; rc == 0 && done < size;) {
-        ssize_t count = pread (file, *log + done, size - done, (off_t) done);
+        ssize_t count = pread (file, log + done, size - done, (off_t) done);
         if (count == 0 || (count < 0 && errno != EINTR))
             rc = count < 0 ? errno : EIO;
         done += count > 0 ? (uint64_t) count : 0;
     }
     if (file >= 0)
         close (file);
-    return rc;
+    return findings->missing ? 0 : rc;
+}
+
+//  Returns the mark of a header, or 0 if its checksum is wrong.
+
+static uint64_t
+s_mark (const uint8_t *at)
+{
+    return stint_little_get (at + 40) == XXH3_64bits (at, 40) ? stint_little_get (at) : 0;
 }
 
 //  Finds the blocks after `last`: sets the pointer to each header, by its distance from
@@ -322,8 +323,7 @@ s_find_blocks (const uint8_t *log, uint64_t size, uint64_t mark, uint64_t last,
     for (uint64_t place = 0; place < size; place += S_PAGE) {
         const uint8_t *at = log + place;
         uint64_t number = stint_little_get (at + 8);
-        if (stint_little_get (at) != mark
-            || stint_little_get (at + 40) != XXH3_64bits (at, 40))
+        if (s_mark (at) != mark)
             continue;
         if (stint_little_get (at + 24) > synced)
             synced = stint_little_get (at + 24);
@@ -351,10 +351,14 @@ s_check_block (const uint8_t *log, uint64_t size, const uint8_t *at)
 
 int
 wal_recover (const char *directory, uint64_t mark, uint64_t size, uint64_t last,
-             wal_recover_fn *callback, void *argument, char *fault, size_t fault_size)
+             wal_recover_fn *callback, void *argument, store_log_t *findings)
 {
-    uint8_t *log;
-    int rc = s_load (directory, size, &log, fault, fault_size);
+    *findings = (store_log_t){.resized = size != WAL_SIZE};
+    if (findings->resized)
+        return 0;
+    uint8_t *log = calloc (1, size);
+    assert (log);
+    int rc = s_load (directory, size, log, findings);
     if (rc) {
         free (log);
         return rc;
@@ -362,17 +366,13 @@ wal_recover (const char *directory, uint64_t mark, uint64_t size, uint64_t last,
     uint64_t most = size / S_PAGE, number = last;
     const uint8_t **found = calloc (most + 2, sizeof *found);
     assert (found);
-    uint64_t synced = s_find_blocks (log, size, mark, last, found);
+    findings->mark = s_mark (log);
+    findings->synced = s_find_blocks (log, size, mark, last, found);
     while (rc == 0) {
         stint_bytes_t block = s_check_block (log, size, found [number + 1 - last]);
         if (!block.data)
             break;
         rc = callback (++number, block, argument);
-    }
-    if (rc == 0 && number < synced) {
-        snprintf (fault, fault_size, "has no intact block %llu",
-                  (unsigned long long) number + 1);
-        rc = -1;
     }
     free (found);
     free (log);

@@ -15,18 +15,16 @@
 //      40  XXH3 of bytes 0 to 39
 //      48  the block
 //
-//  The first page has a header without a block, which is written after each sync, but not
-//  synced itself. So the log tells a block that is incomplete because the broker or the
-//  machine crashed, and was never acknowledged, from one that was damaged later.
+//  The first page has a header without a block. It is synced before LMDB's metadata gets
+//  the mark, so a log that LMDB needs always has that mark: see store_verify.h.
 //
-//  The mark is a random number in LMDB's metadata. A log with another mark is outdated:
-//  LMDB has all its blocks, or belongs to another store. Clients cannot know the mark, so
-//  that a payload never looks like a header.
+//  The mark is a random even number. Headers with another mark are left from earlier uses.
+//  Clients cannot know the mark, so that a payload never looks like a header.
 
 #ifndef BROKER_STORE_WAL_H
 #define BROKER_STORE_WAL_H
 
-#include "stint.h"
+#include "store_verify.h"
 
 #define WAL_NAME "stint.wal"
 #define WAL_SIZE ((uint64_t) 4 << 20)  //  Bytes of a new log
@@ -40,6 +38,12 @@ typedef struct wal wal_t;
 //  WAL_SPARE.
 wal_t *wal_new (const char *directory, uint64_t mark);
 void wal_destroy (wal_t **self_p);
+
+//  Returns true if the file was deleted, replaced, resized, or has lost its first page.
+bool wal_is_lost (const wal_t *self, const char *directory);
+
+//  Writes the file again from memory, durably. Returns 0 or errno.
+int wal_rewrite (wal_t *self, const char *directory);
 
 //  Writes blocks with consecutive numbers behind the last one, and syncs them. `kept` is
 //  the last block that LMDB has on the disk. Returns 0, EAGAIN if there is not enough space
@@ -58,11 +62,10 @@ bool wal_read (wal_t *self, uint64_t number, size_t offset, size_t size, uint8_t
 //  Receives one block. Returns 0, or an error that ends wal_recover.
 typedef int (wal_recover_fn) (uint64_t number, stint_bytes_t block, void *argument);
 
-//  Calls the callback with each block of a log after the block `last`, in order. Omits
-//  blocks at the end that were never synced. `size` is the size that the log must have.
-//  Returns 0, errno, the error of the callback, or -1 with a few words in `fault` that say
-//  what is wrong with the log; a missing block may be found after the callback was called.
+//  Calls the callback with each block of a log after the block `last`, in order. Stops
+//  at the first block that is missing or incomplete. `size` is the size that the log must
+//  have. Returns 0 with the findings for store_verify, errno, or the error of the callback.
 int wal_recover (const char *directory, uint64_t mark, uint64_t size, uint64_t last,
-                 wal_recover_fn *callback, void *argument, char *fault, size_t fault_size);
+                 wal_recover_fn *callback, void *argument, store_log_t *findings);
 
 #endif

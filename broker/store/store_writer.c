@@ -32,6 +32,7 @@ struct writer {
     int wake_fd;               //  eventfd that wakes the thread
     int notify_fd;             //  eventfd that notifies the broker
     int timer_fd;              //  Expires when a sync is due; -1: no interval
+    int check_fd;              //  Expires when the files are to be checked; -1: never
     uint64_t appended;         //  Last block appended; used by the broker's thread
 
     atomic_uint_least64_t durable;  //  Last block committed
@@ -51,6 +52,7 @@ struct writer {
     s_queue_t taken;   //  Blocks of the current commit
     uint64_t trimmed;  //  Last trimmed block at the last commit
     uint64_t deleted;  //  Blocks up to here are deleted
+    bool check_due;    //  The files are checked in this turn
     bool frees;        //  The last commit has deleted blocks
     bool unsynced;     //  There was a commit since the last sync; the timer runs
 };
@@ -98,9 +100,12 @@ s_wait (writer_t *self)
         return;
     }
     bool lags = s_lags (self, self->trimmed);
-    struct pollfd fds [] = {{self->wake_fd, POLLIN, 0}, {self->timer_fd, POLLIN, 0}};
-    int ready = poll (fds, 2, lags || self->taken.count > 0 ? 0 : -1);
+    struct pollfd fds [] = {{self->wake_fd, POLLIN, 0},
+                            {self->timer_fd, POLLIN, 0},
+                            {self->check_fd, POLLIN, 0}};
+    int ready = poll (fds, 3, lags || self->taken.count > 0 ? 0 : -1);
     assert (ready >= 0);  //  Every signal is blocked in this thread
+    self->check_due = fds [2].revents && s_hear (self->check_fd);
     if (fds [0].revents)
         s_hear (self->wake_fd);
     if (self->options.gather_ms > 0 && !lags && !atomic_load (&self->urgent)
@@ -206,6 +211,10 @@ s_run (void *argument)
         size_t count = due ? s_commit (self, trim_to) : 0;
         if (self->timer_fd >= 0 && !writer_failed (self))
             s_sync_when_due (self, due);
+        if (self->check_due && !writer_failed (self)
+            && !self->options.check (self->options.engine))
+            atomic_store (&self->failed, true);
+        self->check_due = false;
         bool told = count > 0 && self->options.gather_ms == 0;
         if (told || writer_failed (self) || writer_stuck (self) != was_stuck)
             s_ring (self->notify_fd);
@@ -230,6 +239,7 @@ s_start (writer_t *self)
 {
     sigset_t all, before;
     sigfillset (&all);
+    sigdelset (&all, SIGBUS);  //  Raised by the thread itself, for a truncated file
     pthread_sigmask (SIG_SETMASK, &all, &before);
     int rc = pthread_create (&self->thread, NULL, s_run, self);
     assert (rc == 0);
@@ -263,6 +273,10 @@ writer_new (const writer_options_t *options)
         self->timer_fd = timerfd_create (CLOCK_MONOTONIC, TFD_CLOEXEC | TFD_NONBLOCK);
         assert (self->timer_fd >= 0);
     }
+    self->check_fd =
+        options->check ? timerfd_create (CLOCK_MONOTONIC, TFD_CLOEXEC | TFD_NONBLOCK) : -1;
+    if (options->check)
+        timerfd_settime (self->check_fd, 0, &(struct itimerspec){{1, 0}, {1, 0}}, NULL);
     s_start (self);
     return self;
 }
@@ -286,6 +300,8 @@ writer_destroy (writer_t **self_p)
         close (self->notify_fd);
     if (self->timer_fd >= 0)
         close (self->timer_fd);
+    if (self->check_fd >= 0)
+        close (self->check_fd);
     pthread_cond_destroy (&self->progress);
     pthread_mutex_destroy (&self->mutex);
     free (self->handed.blocks);

@@ -41,6 +41,10 @@ typedef struct {
     //  that has failed, as `commit` does.
     bool (*sync) (void *engine);
 
+    //  Checks the engine's files about once a second, on the writer's thread. May be null.
+    //  Returns false when the engine has failed, as `commit` does.
+    bool (*check) (void *engine);
+
     int64_t interval_ms;  //  Time between syncs; 0: none
     int64_t gather_ms;    //  Blocks wait at most so long for others, to share a commit, and
                           //  writer_notify_fd does not tell of commits; 0: neither

@@ -143,7 +143,7 @@ s_revive (sim_t *self)
     sim_check (self, !fault, "S14", "a backup is refused: %s", fault);
     sim_clock_tell (self);
     sim_upgrade_tell (self, core);
-    core_begin_life (core, broker->now);
+    core_begin_life (core, broker->now, CORE_RESTORED);
     core_stop (core, broker->now, &broker->effects);
     core_seal (core, broker->now);
     uint64_t number;

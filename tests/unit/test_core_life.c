@@ -49,7 +49,7 @@ s_restore (void)
     s_rig->epoch = core_life_epoch (s_epoch);
     rig_crash (s_rig, s_last);
     own_clock_tell (s_rig->core, s_rig->now, &clocks);
-    core_begin_life (s_rig->core, s_rig->now);
+    core_begin_life (s_rig->core, s_rig->now, CORE_RESTORED);
     core_stop (s_rig->core, s_rig->now, s_rig->effects);
     s_rig->effects->count = 0;
     rig_seal (s_rig);

@@ -360,7 +360,7 @@ Test (store, who_is_kept_out_learns_whose_the_lowest_directory_is)
     cr_assert (!root || seteuid (65534) == 0);
     cr_assert (directory_tell_owner ("/no/such/store/", text, sizeof text));
     cr_expect_str_eq (text, "/ belongs to root; run the broker as that user, or name "
-                            "another directory");
+                            "another directory, or change the owner with chown");
     cr_assert (directory_tell_owner ("/usr/no/such/store", text, sizeof text));
     cr_expect (strncmp (text, "/usr belongs to root; ", 22) == 0, "%s", text);
     cr_assert (!root || seteuid (0) == 0);

@@ -20,7 +20,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#define MARK UINT64_C (0x1234567890abcdef)
+#define MARK UINT64_C (0x1234567890abcdee)
 #define PAGE 4096
 
 TestSuite (store_wal, .description = CHECK_LONG);
@@ -63,10 +63,14 @@ static uint64_t
 s_recover (store_fixture_t *self, uint64_t last)
 {
     self->trimmed = last;
-    int rc = wal_recover (self->directory, MARK, WAL_SIZE, last, s_on_block, self,
-                          self->error, sizeof self->error);
-    cr_assert (rc == 0 || rc == -1);
-    return rc ? 0 : self->trimmed;
+    store_files_t files = {.witness = {1, 1, self->last, 0}, .log_mark = MARK};
+    cr_assert_eq (
+        wal_recover (self->directory, MARK, WAL_SIZE, last, s_on_block, self, &files.log),
+        0);
+    files.found = (store_position_t){1, 1, self->trimmed, 0};
+    const char *fault = store_verify (&files);
+    snprintf (self->error, sizeof self->error, "%s", fault ? fault : "");
+    return fault ? 0 : self->trimmed;
 }
 
 //  Inverts a byte of the log.
@@ -134,23 +138,27 @@ Test (store_wal, an_incomplete_end_is_dropped_and_any_other_damage_is_told)
     wal_destroy (&log);
     cr_assert_eq (s_recover (self, 0), 13);
 
-    //  The first page says that all were on the disk
+    //  The witness says that all were on the disk
     s_damage (self, 12 * PAGE + 48);
     cr_assert_eq (s_recover (self, 0), 0);
-    cr_assert (strstr (self->error, "no intact block 12"), "%s", self->error);
+    cr_assert (strstr (self->error, "blocks are missing"), "%s", self->error);
     cr_assert_eq (s_recover (self, 12), 13);
 
-    //  Without this page, the last sync may not have ended
-    s_damage (self, 0);
+    //  Without its record, the last sync may not have ended
+    self->last = 0;
     cr_assert_eq (s_recover (self, 0), 11);
     s_damage (self, 6 * PAGE + 40);
     cr_assert_eq (s_recover (self, 0), 0);
-    cr_assert (strstr (self->error, "no intact block 6"), "%s", self->error);
+    cr_assert (strstr (self->error, "blocks are missing"), "%s", self->error);
     cr_assert_eq (s_recover (self, 6), 11);
+
+    s_damage (self, 0);
+    cr_assert_eq (s_recover (self, 6), 0);
+    cr_assert (strstr (self->error, "damaged header"), "%s", self->error);
 
     cr_assert_eq (truncate (store_fixture_file (self, WAL_NAME), PAGE), 0);
     cr_assert_eq (s_recover (self, 0), 0);
-    cr_assert (strstr (self->error, "does not have its size"), "%s", self->error);
+    cr_assert (strstr (self->error, "has the wrong size"), "%s", self->error);
     store_fixture_destroy (&self);
 }
 
@@ -257,6 +265,9 @@ Test (store_wal, a_log_that_belongs_to_another_time_of_the_store_is_ignored)
 
     //  The earlier file is put back, and used again as often as before
     s_copy (self, "copy", "data.mdb");
+    cr_assert_not (store_fixture_try_open (self));
+    cr_assert (strstr (self->error, "data.mdb is older"), "%s", self->error);
+    cr_assert_eq (unlink (store_fixture_file (self, "stint.store")), 0);
     self->options.seed = 2;
     s_use_and_die (self, 4);
     store_fixture_open (self);
