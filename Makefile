@@ -165,7 +165,7 @@ PURE := $(call object,$(PURE_FOLDERS:%=%/*.c) \
                                                 reason.c sum.c text.c wire.c words.c zone.c))
 
 #  The simulator: the broker's own pure objects, and a world around them.
-SIM := $(call object,tests/sim/*.c broker/backup/backups.c \
+SIM := $(call object,tests/sim/*.c broker/backup/backups.c broker/store/store_verify.c \
                       $(addprefix common/stint_,backup.c log.c units.c))
 
 all: $(PROGRAMS) $(B)/libstint.a $(B)/libstint.so

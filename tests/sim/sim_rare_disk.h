@@ -5,6 +5,8 @@
 #define SIM_RARE_DISK_H
 
 #define SIM_RARE_DISKS(X)                                                                  \
+    X (RARE_FILE_REFUSED, "store with a lost or replaced file was refused")                \
+    X (RARE_FILE_HARMLESS, "store with a lost or replaced file was complete")              \
     X (RARE_ENOSPC, "disk was full")                                                       \
     X (RARE_DISK_BAD_START, "start failed because the disk still did")                     \
     X (RARE_FULL_REFUSED, "push was refused because others had filled the disk")           \

@@ -3,6 +3,7 @@
 
 #include "sim_backup.h"
 #include "sim_clock.h"
+#include "sim_files.h"
 #include "sim_part.h"
 #include "sim_restore.h"
 #include "sim_right.h"
@@ -128,6 +129,9 @@ s_disk_opens (sim_t *self)
         s_start_later (self);
         return false;
     }
+    if (self->plan.faults [SIM_DISK] && disk->epoch > 0
+        && sim_files_damage (self, "broker", disk->epoch, disk->durable))
+        sim_story (self, "broker", 0, "gets the right file back from its operator");
     disk->trouble = SIM_DISK_WELL;
     disk->epoch++;
     return true;
