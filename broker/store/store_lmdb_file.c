@@ -161,19 +161,25 @@ lmdb_file_note_taken (lmdb_file_t *self, uint64_t taken)
 //  ---------------------------------------------------------------------------
 //  Files that change while the store is open
 
+static int
+s_sync_witness (lmdb_file_t *self)
+{
+    int rc = witness_write (self->witness_file, &self->witness);
+    if (rc == 0 && fdatasync (self->witness_file) != 0)
+        rc = errno;
+    self->witness_synced = rc == 0;
+    return rc;
+}
+
 int
 lmdb_file_witness (lmdb_file_t *self, const writer_commit_t *commit)
 {
+    if (commit->count == 0)
+        return 0;
     self->witness.last = commit->number + commit->count - 1;
-    int rc = commit->count > 0 ? witness_write (self->witness_file, &self->witness) : 0;
+    int rc = self->witness_synced ? witness_write (self->witness_file, &self->witness)
+                                  : s_sync_witness (self);
     return space_is_lacking (rc) ? 0 : rc;
-}
-
-static int
-s_sync_witness (const lmdb_file_t *self)
-{
-    int rc = witness_write (self->witness_file, &self->witness);
-    return rc == 0 && fdatasync (self->witness_file) != 0 ? errno : rc;
 }
 
 bool

@@ -60,6 +60,7 @@ typedef struct {
     int directory_file;          //  Descriptor of the locked directory; -1: not open
     int witness_file;            //  Descriptor of stint.store; -1: not open
     store_position_t witness;    //  Contents of stint.store
+    bool witness_synced;         //  stint.store has this epoch durably
     bool witness_lost;           //  The last check has not found stint.store
     uint64_t transaction;        //  Number of LMDB's last transaction
     MDB_env *env;                //  LMDB environment of the file

@@ -276,13 +276,16 @@ s_verify (lmdb_file_t *self, const store_files_t *files)
     return 0;
 }
 
-//  Records this opening in stint.store. On a full disk the earlier position may stay.
+//  Opens stint.store. While the blocks are unchanged it keeps its epoch, so that a failed
+//  start does not outdate a good copy of data.mdb. On a full disk it may stay as it is.
 
 static int
 s_start_witness (lmdb_file_t *self)
 {
+    bool unchanged = self->witness.store == self->meta.store
+                     && self->witness.last == self->last && !self->options.accepts_loss;
     self->witness = (store_position_t){self->meta.store, self->meta.epoch, self->last, 0};
-    int rc = witness_save (self->options.directory, &self->witness);
+    int rc = unchanged ? 0 : witness_save (self->options.directory, &self->witness);
     if (rc && !space_is_lacking (rc))
         return rc;
     self->witness_file = witness_open (self->options.directory);

@@ -3,8 +3,9 @@
 //
 //  DIR/stint.store has the four numbers of a store_position_t and their XXH3, each in eight
 //  bytes, little-endian. It is overwritten after each commit and before the commit is
-//  acknowledged, without an fsync. So it is exact after a crash of the broker, and may lag
-//  after a crash of the machine, but it is never ahead of the other files.
+//  acknowledged, with an fsync only for the first commit of an epoch. So it is exact after
+//  a crash of the broker, and may lag after a crash of the machine, but it is never ahead
+//  of the other files.
 //
 //  The existence of the file means that the directory has had a journal. Earlier versions
 //  wrote a line of text into it, and ignore its contents.
