@@ -90,9 +90,9 @@ of_simulator ()
 {
     row 'simulated events' "$(readable "$(before simulator events)")"
     row 'simulated time' "$(behind simulator simulated) years"
-    row 'crash-recoveries in it' "$(readable "$(before simulator recoveries)")"
-    row 'tasks accepted in it' "$(readable "$(before simulator accepted)")"
-    row 'blocks of its disk damaged' "$(readable "$(before simulator damaged)")"
+    row 'simulated recoveries from a crash' "$(readable "$(before simulator recoveries)")"
+    row 'tasks accepted in the simulation' "$(readable "$(before simulator accepted)")"
+    row 'damaged blocks on simulated disks' "$(readable "$(before simulator damaged)")"
     row 'planted bugs' "$(tail -n 1 "$logs/mutants.log" | sed 's/.*ok: //; s/:.*//')"
 }
 
@@ -104,15 +104,16 @@ of_processes ()
     row 'stopped with SIGSTOP' "$(readable "$(faults SIGSTOP)")"
     row 'partitions and other cuts' "$(readable "$(faults '^(partition|half|reset|delay|1 byte|bytes)')")"
     row 'disks and stores full' "$(readable "$(faults '(disk full|size limit)')")"
-    row 'errors of the disk' "$(readable "$(faults '^disk: ')")"
+    row 'disk errors' "$(readable "$(faults '^disk: ')")"
     row 'faults of a cluster' \
         $(($(before cluster 'faults of a cluster') + $(before network 'faults of a cluster')))
-    row 'images of a loss of power' "$(readable "$(faults '^power lost')")"
+    row 'disk images after a power failure' "$(readable "$(faults '^power lost')")"
     row 'damaged store files' "$(readable "$(faults '^store file damaged')")"
-    row 'tasks accepted under all that' \
+    row 'store files lost, replaced or rolled back' "$(before files passed)"
+    row 'tasks accepted by real brokers meanwhile' \
         "$(readable $(($(before chaos 'accepted tasks') + $(deaths 2))))"
-    row 'holders of locks, and their broker, killed or stopped' "$(readable "$(before locks kills)")"
-    row 'writes of those that came too late, all refused' "$(readable "$(before locks 'stale ones')")"
+    row 'lock holders and their brokers killed or stopped' "$(readable "$(before locks kills)")"
+    row 'writes with a stale fencing token, all refused' "$(readable "$(before locks 'stale ones')")"
     row 'steps recorded while workers and brokers were killed' \
         "$(readable "$(grep -oE '[0-9]+ steps' "$logs/steps.log" | awk '{all += $1} END {print all}')")"
 }
@@ -120,10 +121,10 @@ of_processes ()
 of_losses ()
 {
     row 'fuzzed inputs' "$(readable "$(before fuzz executions)"), crashes 0"
-    row '**lost**' "**$(($(faults . 6) + $(behind simulator 'lost')))**"
-    row '**recorded twice**' "**$(($(faults . 7) + $(behind simulator 'doubled')))**"
-    row '**nobody had pushed**' "**$(faults . 8)**"
-    row '**damaged and not noticed**' "**$(($(faults . 9) + $(behind simulator 'silent corruption')))**"
+    row '**tasks lost**' "**$(($(faults . 6) + $(behind simulator 'lost')))**"
+    row '**results recorded twice**' "**$(($(faults . 7) + $(behind simulator 'doubled')))**"
+    row '**tasks that nobody had pushed**' "**$(faults . 8)**"
+    row '**undetected damage**' "**$(($(faults . 9) + $(behind simulator 'silent corruption')))**"
 }
 
 write_table ()
@@ -155,6 +156,7 @@ part steps env KILLS=$((total / 18 + 5)) bash tests/e2e/e2e_steps_kill.sh
 part cluster env FAULTS=$((total / 80)) bash tests/e2e/e2e_cluster.sh
 part network env FAULTS=$((total / 10)) bash tests/e2e/e2e_cluster_net.sh
 part chaos bash tests/e2e/e2e_chaos.sh --seconds $((total * 28 / 100))
+part files env FULL=yes bash tests/e2e/e2e_store_files.sh
 part demo bash examples/demo.sh
 part released env FULL=yes bash tests/e2e/e2e_released.sh
 part soak env SOAK_SECONDS=$((total / 8)) bash tests/chaos/soak.sh

@@ -1,10 +1,10 @@
 #!/bin/bash
-#  Tests that programs of released versions work with the present library and broker.
+#  Tests that programs and stores of released versions work with the present library and broker.
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs               (.build/release)
 #    FULL         yes: try the programs of each release with the present ones, and not only
-#                 those of the last release
+#                 those of the last two
 #
 #  The interface of the library is checked without the sources of the releases. The rest needs
 #  the history of the repository. The programs of a release are built once, without
@@ -17,7 +17,7 @@
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_released
-releases='3cea581 793f34e4'
+releases='3cea581 793f34e4 1cd8bac2'
 unset STINT_KEY_FILE
 
 #  Compiles with the present library: compile ARGUMENT...
@@ -79,15 +79,43 @@ try_http ()
     kill "$last" && end "$last"
 }
 
+#  Builds programs of a release: build RELEASE TARGET...
+build ()
+{
+    local old=.build/released/$1
+    mkdir -p "$old"
+    [ -e "$old/Makefile" ] || git archive "$1" | tar -x -C "$old"
+    env -u MAKELEVEL -u MAKEFLAGS make -C "$old" PACKAGES= MODE=debug CFLAGS=-g0 "${@:2}" \
+        > "$home/make.log" 2>&1 || fail "$1 cannot be built"
+}
+
+#  Lets the broker of a release and the present one add tasks to a store in turn, and expects
+#  each to have all earlier tasks: try_store RELEASE SIGNAL SYNC
+try_store ()
+{
+    local old=$PWD/.build/released/$1/.build/debug programs count=0 signal broker
+    local -x STINT_BROKER=ipc://$home/turns.sock
+    for programs in "$old" "$bin" "$old" "$bin"; do
+        #  The first release cannot read the records of later ones
+        [[ $1 != 3cea581 || $count -lt 16 ]] || break
+        PATH=$programs:$PATH broker_log=turns launch_broker --store "$home/$1/$2-$3" --sync "$3"
+        await "$programs opens the store of $*" answers
+        [ "$(ask --json ls mail -n 100 2> /dev/null | wc -l)" = $count ] || fail "tasks are lost: $*"
+        for _ in {1..8}; do
+            ask push mail "letter $((count += 1))" > /dev/null || fail "push: $*"
+        done
+        signal=$2
+        [ "$programs" = "$old" ] || signal=TERM
+        kill "-$signal" "$broker" && end "$broker" 2> /dev/null
+    done
+}
+
 #  Tries the programs of a release with the present broker, and the other way round, over a
 #  local socket and over tcp.
 try_programs ()
 {
     local release=$1 old=.build/released/$1 broker before=$STINT_BROKER
-    mkdir -p "$old"
-    [ -e "$old/Makefile" ] || git archive "$release" | tar -x -C "$old"
-    env -u MAKELEVEL -u MAKEFLAGS make -C "$old" PACKAGES= MODE=debug CFLAGS=-g0 \
-        .build/debug/stint{,-worker,-broker} > "$home/make.log" 2>&1 || fail "$release cannot be built"
+    build "$release" .build/debug/stint{,-worker,-broker}
     old=$PWD/$old/.build/debug
     begin_watched "broker-$release" "$old/stint-broker" --store "$home/$release/store" --insecure \
         --listen "ipc://$home/$release.sock" --listen "tcp://127.0.0.1:$((port + 1))"
@@ -100,7 +128,7 @@ try_programs ()
         await "the broker of $release answers" answers
         exchange "old-broker-$release-${STINT_BROKER%%:*}" "$bin" "$bin"
     done
-    try_http "$release"
+    [ "$release" = 1cd8bac2 ] || try_http "$release"
     says '^stopped .* is paused' stint alerts || fail "alerts at $release: $(cat "$home/said")"
     if ! stint -q seen 2> /dev/null; then
         says 'too old to keep marks: upgrade it' stint note mail x || fail "a note at $release: $(cat "$home/said")"
@@ -165,8 +193,13 @@ print(client.wait(client.push('python-$release', 'hello')).decode())"
 const client = new Client();
 console.log(String(await client.wait(await client.push('node-$release', 'hello'))));
 process.exit();"
+    build "$release" .build/debug/stint-broker
+    for signal in TERM KILL; do
+        try_store "$release" $signal always
+        try_store "$release" $signal interval
+    done
     case ${FULL:-$release} in
-    yes | "${releases##* }") try_programs "$release" ;;
+    yes | 793f34e4 | 1cd8bac2) try_programs "$release" ;;
     esac
 done
-echo "$scene: ok: the interface of the library${tried:+, and programs of$tried}"
+echo "$scene: ok: the interface of the library${tried:+, and programs and stores of$tried}"
