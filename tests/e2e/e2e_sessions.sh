@@ -1,12 +1,12 @@
 #!/bin/bash
-#  Runs the console sessions of README.md and the manual pages, and compares their output.
+#  Runs the console sessions of README.md and the manual, and compares their output.
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs         (.build/release)
 #    PAGES        only these files                  (README.md, that of examples, all manual pages)
 #
 #  A console session is a sequence of example commands and their output: the console
-#  blocks in a section of README.md, or a literal block in a manual page. Each command
+#  blocks under one heading of a Markdown file. Each command
 #  follows "$ ". Each session has its own home directory and broker. Before the
 #  comparison, values that differ from run to run are replaced on both sides: times,
 #  durations, sizes, fingerprints of keys and the home directory. All other numbers in the
@@ -16,14 +16,17 @@
 #  place of its usual one. Time-outs and "sleep 60" become longer, and a command waits until the
 #  servers and workers before it are ready.
 #
-#  In manual pages, comments in front of a block can say more about it:
+#  Comments in front of a block control how it is run:
 #
-#      .\" first: COMMAND       is run before the session, and not shown
-#      .\" first: sleep_until 'CONDITION'    makes each sleep of the session last until then
-#      .\" not typed: REASON    the block is no session, or cannot run here
+#      <!-- first: COMMAND -->       run COMMAND, which the reader does not see
+#      <!-- first: sleep_until 'CONDITION' -->    make each later sleep last until then
+#      <!-- until: CONDITION -->     wait until the shell command CONDITION succeeds
+#      <!-- continue -->             stay in the session of the previous heading
+#      <!-- file: NAME -->           save the block, in any language, as the executable NAME
+#      <!-- not typed: REASON -->    skip the block
 #
-#  A block without a session and without a reason is an error. The commands in the EXAMPLES
-#  of stint(1) only need valid arguments.
+#  A console block without a command is an error. The examples of the commands in stint.md
+#  only need valid arguments.
 #
 #  Tier: clients
 #  Needs: curl jq ruby python3-zmq python3-msgpack tzdata
@@ -37,31 +40,52 @@ if [ "$(id -u)" -eq 0 ]; then  # the pages describe a user's own broker
     exec "${apart[@]}" bash "$0"
 fi
 . tests/e2e/scene.sh e2e_sessions
-pages=${PAGES:-README.md examples/README.md $(echo client/*.[17] worker/*.[17] broker/*.[78])}
+pages=${PAGES:-README.md examples/README.md $(echo common/docs/*.md)}
 root=$PWD commands=0 sessions=0 wrong=0
 
 take_ports
 export HOME=$home/you XDG_RUNTIME_DIR=$home/run STINT_WEB_LISTEN=127.0.0.1:$port
 export STINT_BROKER_LIVENESS=100 SAID=$home/said PATH=$HOME/bin:$PATH
+export PYTHONPATH=$root/client/python PYTHONDONTWRITEBYTECODE=1
 limit=${TEST_TIMEOUT}s
 
-#  Prints the sessions of a page, each after a line with "# " and its line number, and
-#  commands that are not shown after "< ".
+#  Prints the sessions of a page. The first character of a line gives its kind: "#" starts a
+#  session at a line number, "<" is a hidden command, "?" a condition to wait for, and "|" a
+#  line of a console block.
 print_sessions ()
 {
-    case $1 in
-        *.md) awk '/^#/ && !on { fresh = 1 }
-                   /^```/ { on = !on && $0 == "```console"
-                            if (on && fresh) { print "# " NR; fresh = 0 }
-                            next }
-                   on' "$1" ;;
-        *) awk '/^\.\\" first: / { sub (/^[^:]*: /, ""); gsub (/\\e/, "\\"); first = first "\n< " $0; next }
-                /^\.\\" not typed: ./ { quiet = 1; next }
-                /^\.Bd -literal/ && !quiet { on = 1; print "# " NR first }
-                /^\.Ed/ { on = 0 }
-                /^\./ { first = quiet = ""; next }
-                on { gsub (/\\e/, "\\"); gsub (/^\\&/, ""); print }' "$1" ;;
-    esac
+    awk -v page="$root/$1" '
+        function argument() { sub (/^[^:]*: /, ""); sub (/ -->$/, ""); return $0 }
+        /^```/ && !opened {
+            opened = NR
+            typed = $0 == "```console" && !skip && !file
+            if (typed && !started++) print "#" NR
+            if (typed) { printf "%s", hidden; hidden = "" }
+            next
+        }
+        /^```/ {
+            if (file) hidden = hidden "<save_lines \"" page "\" " opened + 1 "," NR - 1 " " file "\n"
+            opened = skip = file = ""
+            next
+        }
+        opened { if (typed) print "|" $0; next }
+        /^#/ { started = 0 }
+        /^<!-- continue -->/ { started = 1 }
+        /^<!-- not typed: ./ { skip = 1 }
+        /^<!-- file: / { file = argument() }
+        /^<!-- first: / { hidden = hidden "<" argument() "\n" }
+        /^<!-- until: / { hidden = hidden "?" argument() "\n" }' "$1"
+}
+
+#  save_lines PAGE FIRST,LAST FILE
+save_lines ()
+{
+    sed -n "$2p" "$1" | install -D /dev/stdin "$3"
+}
+
+holds ()
+{
+    (eval "$1") > /dev/null 2>&1 < /dev/null
 }
 
 #  Prints a text with fixed values in place of those that differ from run to run, and without
@@ -122,7 +146,7 @@ enter ()
     [ "${!:-}" != "$before" ] || return 0
     alive[$!]=1
     case $line in
-        'stint-broker &') await_from $! 'the broker answers' answers ;;
+        'stint-broker &' | 'stint-broker '[2\>]*) await_from $! 'the broker answers' answers ;;
         'stint-web &') await_from $! 'stint-web answers' curl -sfo /dev/null "http://$STINT_WEB_LISTEN/readyz" ;;
         *' --max '*) ;;  # a pool has no worker until there are tasks
         stint-worker*) workers=$((workers + 1)); await_from $! "$line is ready" have_workers ;;
@@ -193,26 +217,30 @@ run_session ()
 {
     local place=$1 typed='' right='' line
     [ ${#lines[@]} -gt 0 ] || return 0
-    if ! [[ "${lines[*]}" = *'$ '* ]]; then
+    if ! [[ "${lines[*]}" = *'|$ '* ]]; then
         echo "$place: neither a session nor marked with: not typed: REASON"
         wrong=$((wrong + 1))
         return
     fi
-    begin_session "${lines[0]#$ }"
-    for line in "${lines[@]}" '$ '; do
-        if [ "${line:0:2}" = '< ' ]; then
-            enter "${line:2}" /dev/null
-        elif [ "${typed: -1}" = "\\" ] && [ -z "$right" ]; then
-            typed+=$'\n'$line
-        elif [ "${line:0:2}" != '$ ' ]; then
-            right+=${right:+$'\n'}$line
+    for line in "${lines[@]}"; do [[ $line = '<save_lines '* ]] || break; done
+    begin_session "${line#|$ }"
+    for line in "${lines[@]}" '|$ '; do
+        if [ "${typed: -1}" = "\\" ] && [ -z "$right" ]; then
+            typed+=$'\n'${line:1}
+        elif [[ $line = '|'* && $line != '|$ '* ]]; then
+            right+=${right:+$'\n'}${line:1}
         elif [ -n "$typed" ] && ! type_it; then
             echo "$place: \$ $typed"
             diff <(same <<< "$right") <(same < "$home/said") | sed 's/^/    /'
             wrong=$((wrong + 1))
             break
         else
-            typed=${line:2} right=''
+            typed='' right=''
+            case $line in
+                '<'*) enter "${line:1}" /dev/null ;;
+                '?'*) await "$place: ${line:1}" holds "${line:1}" ;;
+                *) typed=${line:3} ;;
+            esac
         fi
     done
     end_session
@@ -221,13 +249,13 @@ run_session ()
 for page in $pages; do
     lines=() place=
     while IFS= read -r line; do
-        if ! [[ $line =~ ^#\ [0-9]+$ ]]; then
+        if [[ $line != '#'* ]]; then
             lines+=("$line")
         else
             run_session "$place"
-            lines=() place=$page:${line:2}
+            lines=() place=$page:${line:1}
         fi
-    done < <(print_sessions "$page"; echo '# 0')
+    done < <(print_sessions "$page"; echo '#0')
 done
 
 #  Succeeds if a program has read its arguments: it has ended, or libzmq has started a thread.
@@ -236,7 +264,7 @@ has_begun ()
     has_ended "$1" || grep -qs ZMQ "/proc/$1"/task/*/comm
 }
 
-#  Runs a command from the section EXAMPLES of stint(1). The options and arguments of the
+#  Runs an example of a command from stint.md. The options and arguments of the
 #  command must be valid, but the task or group that it names may be missing. A command
 #  that would wait for a worker or for ever is killed.
 understood ()
@@ -262,10 +290,10 @@ understood ()
 }
 
 lines=()
-if [[ " $pages " = *' client/stint.1 '* ]]; then
+if [[ " $pages " = *' common/docs/stint.md '* ]]; then
     begin_session stint
-    mapfile -t lines < <(sed -n '/^\.Sh EXAMPLES/,/^\.Ed/{/^[.#]/!p}' "$root/client/stint.1")
-    [ ${#lines[@]} -gt 0 ] || fail 'stint(1) has no EXAMPLES'
+    mapfile -t lines < <(sed -n '/^```sh/,/^```/{/^[`#]/!p}' "$root/common/docs/stint.md")
+    [ ${#lines[@]} -gt 0 ] || fail 'stint.md has no examples'
     mkdir big logs
     touch list a.txt a.wav photo.jpg big/a.txt logs/a
     provide mail :
