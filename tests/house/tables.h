@@ -1,7 +1,7 @@
 //  tables: the parts of documents and sources that are written from tables in C
 //  SPDX-License-Identifier: MPL-2.0
 //
-//  Manual pages, PROTOCOL.md and the packages for Python and Node repeat tables of the
+//  The manual, PROTOCOL.md and the packages for Python and Node repeat tables of the
 //  code, such as STINT_GROUP_SETTINGS. `make tables` writes these parts, and `make
 //  tables-check` fails when one of them differs from its table. A part is between two
 //  comments in the language of its file:
@@ -33,6 +33,8 @@
     TABLE (api_parameters_manual)                                                          \
     TABLE (broker_options_manual)                                                          \
     TABLE (broker_settings_manual)                                                         \
+    TABLE (commands_manual)                                                                \
+    TABLE (common_options_manual)                                                          \
     TABLE (door_options_manual)                                                            \
     TABLE (events_protocol)                                                                \
     TABLE (exits_stint)                                                                    \

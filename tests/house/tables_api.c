@@ -1,4 +1,4 @@
-//  tables_api: the calls, parameters and limits in stint-http(7)
+//  tables_api: the calls, parameters and limits in common/docs/http.md
 //  SPDX-License-Identifier: MPL-2.0
 
 #include <ctype.h>
@@ -6,19 +6,14 @@
 #include "api_visit.h"
 #include "stint_units.h"
 #include "tables.h"
-
-static void
-s_sentence (FILE *out, const char *text)
-{
-    fprintf (out, "%c%s", toupper ((unsigned char) *text), text + 1);
-}
+#include "tables_markdown.h"
 
 static void
 s_call (FILE *out, const api_route_t *route)
 {
     bool variable = false;
     const char *before = "?";
-    fprintf (out, ".It Li %s ", route->method);
+    fprintf (out, "| `%s ", route->method);
     for (const char *at = route->path; *at; at++) {
         variable = *at == '{' || (variable && *at != '}');
         if (*at != '{' && *at != '}')
@@ -31,41 +26,45 @@ s_call (FILE *out, const api_route_t *route)
             before = "&";
         }
     }
-    fputc ('\n', out);
-    s_sentence (out, route->help);
-    fputs (".\n", out);
-    for (const api_outcome_t *answer = route->answers; answer->status; answer++)
-        fprintf (out, "%u: %s.\n", answer->status, answer->help);
+    fputs ("` | ", out);
+    markdown_cell (out, route->help);
+    fputs (" |", out);
+    for (const api_outcome_t *answer = route->answers; answer->status; answer++) {
+        fprintf (out, " **%u** ", answer->status);
+        markdown_cell (out, answer->help);
+        fputc ('.', out);
+    }
+    fputs (" |\n", out);
 }
 
 void
 table_api_calls_manual (FILE *out)
 {
-    fputs (".Bl -tag -width Ds -compact\n", out);
+    markdown_table (out, "Request | Description | Responses");
     for (size_t at = 0; api_route_at (at); at++)
         s_call (out, api_route_at (at));
-    fputs (".El\n", out);
+    fputc ('\n', out);
 }
 
 static void
 s_parameters (FILE *out, const api_parameter_t *parameter, bool limits)
 {
     char most [STINT_UNITS_SIZE];
-    fputs (".Bl -tag -width after_batches -compact\n", out);
+    markdown_table (out, "Parameter | Description");
     for (; parameter->name; parameter++) {
         bool lasts = parameter->kind == API_DURATION;
-        fprintf (out, ".It Cm %s\n", parameter->name);
-        s_sentence (out, parameter->help);
+        fprintf (out, "| `%s` | ", parameter->name);
+        markdown_cell (out, parameter->help);
         if (limits && (lasts || parameter->kind == API_COUNT)
             && parameter->most < STINT_SPAN_MAX)
             fprintf (out, "; at most %s",
                      stint_units_format (lasts ? STINT_UNIT_DURATION : STINT_UNIT_COUNT,
                                          parameter->most, most));
         if (parameter->initial)
-            fprintf (out, "; default: %s", parameter->initial);
-        fputs (".\n", out);
+            fprintf (out, " (default `%s`)", parameter->initial);
+        fputs (" |\n", out);
     }
-    fputs (".El\n", out);
+    fputc ('\n', out);
 }
 
 void
@@ -83,10 +82,12 @@ table_api_options_manual (FILE *out)
 void
 table_api_limits_manual (FILE *out)
 {
-    fprintf (out,
-             "A body has at most %zu MiB and %d lines, and all bodies at once %zu MiB.\n"
-             "At most %d requests wait or follow, and %d tokens are in use at once.\n"
-             "A token takes tasks of at most %d groups, and holds %u of each.\n",
-             STINT_PAYLOAD_MAX >> 20, API_LINES_MAX, API_BODIES_MAX >> 20, API_WAITING,
-             API_CALLERS, PROXY_GROUPS_MAX, PROXY_HELD_MAX);
+    fprintf (
+        out,
+        "A request body is limited to %zu MiB and %d lines, and all concurrent "
+        "bodies to %zu MiB.\n"
+        "At most %d requests can wait or stream, and %d tokens can be in use at once.\n"
+        "One token can take tasks from %d groups, and hold %u tasks of each.\n",
+        STINT_PAYLOAD_MAX >> 20, API_LINES_MAX, API_BODIES_MAX >> 20, API_WAITING,
+        API_CALLERS, PROXY_GROUPS_MAX, PROXY_HELD_MAX);
 }

@@ -1,25 +1,16 @@
-//  tables_exits: the exit codes in the manual pages
+//  tables_exits: the exit codes in the manual
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "exit_codes.h"
 #include "tables.h"
+#include "tables_markdown.h"
 
-//  Prints an item of a list. Codes with the same number share one.
-
-static void
-s_put_exit (FILE *out, int code, const char *meaning, int *last)
-{
-    if (code != *last)
-        fprintf (out, ".It %d\n", code);
-    fprintf (out, "%s\n", meaning);
-    *last = code;
-}
-
-#define PUT_EXIT(name, code, meaning) s_put_exit (out, code, meaning, &last);
+#define PUT_EXIT(name, code, meaning) fprintf (out, "| %d | %s |\n", code, meaning);
 
 void
 table_exits_stint (FILE *out)
 {
-    int last = -1;
+    markdown_table (out, "Status | Meaning");
     COMMAND_EXITS (PUT_EXIT)
+    fputc ('\n', out);
 }

@@ -1,15 +1,12 @@
-//  tables_json: the fields of JSON and the metrics of stint-web, for the manual pages
+//  tables_json: the fields of JSON and the metrics of stint-web, for the manual
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "fields_lists.h"
 #include "fields_status.h"
 #include "stint_metrics.h"
 #include "tables.h"
+#include "tables_markdown.h"
 #include "web_snapshot.h"
-
-#include <ctype.h>
-#include <stdbool.h>
-#include <string.h>
 
 //  A field or a metric. Meanings have `names` in backquotes.
 
@@ -19,39 +16,31 @@ typedef struct {
 } row_t;
 
 #define FIELD(name, value, meaning) {#name, meaning},
-#define IF_PAUSED(name, value, meaning) {#name, "if it is paused or drains: " meaning},
-#define IF_FULL(name, value, meaning)                                                      \
-    {#name, "after a push was refused for lack of room: " meaning},
+#define IF_PAUSED(name, value, meaning) {#name, "if paused or draining: " meaning},
+#define IF_FULL(name, value, meaning) {#name, "after a limit has refused a push: " meaning},
 #define IF_RUNNING(name, value, meaning) {#name, "while tasks run: " meaning},
-#define IF_PUT_OFF(name, value, meaning) {#name, "while programs put off tasks: " meaning},
+#define IF_PUT_OFF(name, value, meaning) {#name, "while tasks are deferred: " meaning},
 #define IF_WAITS(name, value, meaning)                                                     \
-    {#name, "while steps wait or need a person: " meaning},
+    {#name, "while steps wait or need attention: " meaning},
 #define IF_UNABLE(name, value, meaning)                                                    \
-    {#name, "if it can run no task at present: " meaning},
+    {#name, "while the worker cannot run tasks: " meaning},
 #define GROUP_COUNTER(name, place, metric, label, help, meaning) {#name, meaning},
 #define BROKER_COUNTER(member, name, metric, help) {#name, help},
 
-//  Prints a list of names with their meanings, as sentences of roff.
+//  Prints a table of names and their meanings.
 
 static void
 s_print (FILE *out, const row_t *rows, size_t count)
 {
-    fputs (".Bl -tag -width Ds -compact\n", out);
+    markdown_table (out, "Name | Meaning");
     for (size_t at = 0; at < count; at++) {
-        const char *text = rows [at].meaning;
         if (!rows [at].name)
             continue;
-        fprintf (out, ".It Cm %s\n", rows [at].name);
-        bool is_name = false;
-        for (const char *letter = text; *letter; letter++) {
-            if (*letter == '`')
-                fputs ((is_name = !is_name) ? "\\fB" : "\\fP", out);
-            else
-                fputc (letter == text ? toupper ((unsigned char) *letter) : *letter, out);
-        }
-        fputs (text [strlen (text) - 1] == '.' ? "\n" : ".\n", out);
+        fprintf (out, "| `%s` | ", rows [at].name);
+        markdown_cell (out, rows [at].meaning);
+        fputs (" |\n", out);
     }
-    fputs (".El\n", out);
+    fputc ('\n', out);
 }
 
 //  Prints the fields that a command prints with --json.
@@ -59,7 +48,7 @@ s_print (FILE *out, const row_t *rows, size_t count)
 #define FIELDS(command, ...)                                                               \
     do {                                                                                   \
         static const row_t rows [] = {__VA_ARGS__};                                        \
-        fputs (".Ss " command "\n", out);                                                  \
+        fputs ("## " command "\n", out);                                                   \
         s_print (out, rows, sizeof rows / sizeof rows [0]);                                \
     } while (0)
 

@@ -1,49 +1,21 @@
-//  tables_manual: the options and settings in the manual pages
+//  tables_manual: the commands, options and settings in the manual
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "command_line.h"
 #include "command_options.h"
+#include "command_table.h"
 #include "door_options.h"
 #include "settings.h"
 #include "stint_config_inside.h"
 #include "tables.h"
+#include "tables_markdown.h"
 #include "web_options.h"
 #include "worker_options.h"
 
 #include <assert.h>
-#include <ctype.h>
 #include <string.h>
 
-//  Prints the beginning of a list whose items are as short as those of stint help.
-
-static void
-s_begin (FILE *out)
-{
-    fputs (".Bl -tag -width Ds -compact\n", out);
-}
-
-static void
-s_end (FILE *out)
-{
-    fputs (".El\n", out);
-}
-
-//  Prints a sentence from a table as a line of roff: with a capital, unless it begins with
-//  a word of code, and with a full stop. `initial` is the default and `variable` that of
-//  the environment, or null.
-
-static void
-s_sentence (FILE *out, const char *text, const char *initial, const char *variable)
-{
-    bool code = strcspn (text, "/=$_") < strcspn (text, " ");
-    fputc (code ? *text : toupper ((unsigned char) *text), out);
-    for (const char *at = text + 1; *at; at++)
-        fputs (*at == '\\' ? "\\e" : (char []){*at, 0}, out);
-    if (initial && *initial && !strstr (text, "(default"))
-        fprintf (out, "; default: %s", initial);
-    if (variable)
-        fprintf (out, " ($%s)", variable);
-    fputs (".\n", out);
-}
+#define OPTION_COLUMNS "Option | Description"
 
 //  Returns the default of an option, or null if there is none or it depends on the user.
 
@@ -59,18 +31,22 @@ s_initial (const stint_config_t *config, const stint_option_t *option)
 static void
 s_option (FILE *out, const stint_option_t *option, const char *initial)
 {
-    fputs (".It ", out);
+    bool has_value = option->type != STINT_OPTION_BOOLEAN;
+    fputs ("| `", out);
     if (option->letter)
-        fprintf (out, "Fl %c , ", option->letter);
-    fprintf (out, "Fl -%s", option->flag);
-    if (option->type != STINT_OPTION_BOOLEAN && option->argument) {
-        fputs (" Ar ", out);
-        for (const char *at = option->argument; *at; at++)
-            fputc (tolower ((unsigned char) *at), out);
+        fprintf (out, "-%c, ", option->letter);
+    fprintf (out, "--%s", option->flag);
+    if (has_value && option->argument) {
+        fputc (' ', out);
+        markdown_cell_code (out, option->argument);
     }
-    fputc ('\n', out);
-    s_sentence (out, option->help, option->type == STINT_OPTION_BOOLEAN ? NULL : initial,
-                option->variable);
+    fputs ("` | ", out);
+    markdown_cell (out, option->help);
+    if (has_value && initial && *initial && !strstr (option->help, "(default"))
+        fprintf (out, " (default `%s`)", initial);
+    if (option->variable)
+        fprintf (out, "; also `$%s`", option->variable);
+    fputs (" |\n", out);
 }
 
 //  Prints all options of a program.
@@ -78,13 +54,13 @@ s_option (FILE *out, const stint_option_t *option, const char *initial)
 static void
 s_program (FILE *out, const stint_config_t *config)
 {
-    s_begin (out);
+    markdown_table (out, OPTION_COLUMNS);
     for (size_t at = 0; at < config->option_count; at++) {
         const stint_option_t *option = config->options [at];
         if (option->flag && strncmp (option->help, "internal", 8) != 0)
             s_option (out, option, s_initial (config, option));
     }
-    s_end (out);
+    fputc ('\n', out);
 }
 
 //  Prints the settings of a file whose paths begin, or do not begin, with `section`.
@@ -93,7 +69,7 @@ static void
 s_settings (FILE *out, const char *section, bool inside)
 {
     stint_config_t *config = settings_new ();
-    s_begin (out);
+    markdown_table (out, "Setting | Description | Default");
     for (size_t at = 0; at < config->option_count; at++) {
         const stint_option_t *option = config->options [at];
         bool is_inside = strncmp (option->path, section, strlen (section)) == 0;
@@ -101,11 +77,11 @@ s_settings (FILE *out, const char *section, bool inside)
             || is_inside != inside)
             continue;
         const char *initial = s_initial (config, option);
-        fprintf (out, ".It Cm %s", option->path + (inside ? strlen (section) : 0));
-        fprintf (out, initial ? " No = %s\n" : "\n", initial);
-        s_sentence (out, option->help, NULL, NULL);
+        fprintf (out, "| `%s` | ", option->path + (inside ? strlen (section) : 0));
+        markdown_cell (out, option->help);
+        fprintf (out, initial && *initial ? " | `%s` |\n" : " | |\n", initial);
     }
-    s_end (out);
+    fputc ('\n', out);
     stint_config_destroy (&config);
 }
 
@@ -162,15 +138,105 @@ table_door_options_manual (FILE *out)
     door_options_unload (&options);
 }
 
+//  ---------------------------------------------------------------------------------
+//  The commands of stint
+
+static void
+s_options (FILE *out, const command_option_t *options)
+{
+    for (; options && options->row.flag; options++)
+        s_option (out, &options->row, NULL);
+}
+
 void
 table_task_options_manual (FILE *out)
 {
-    s_begin (out);
-    for (const command_option_t *option = options_terms; option->row.flag; option++)
-        s_option (out, &option->row, NULL);
-    for (const command_option_t *option = options_unique; option->row.flag; option++)
-        s_option (out, &option->row, NULL);
-    for (const command_option_t *option = options_waits; option->row.flag; option++)
-        s_option (out, &option->row, NULL);
-    s_end (out);
+    markdown_table (out, OPTION_COLUMNS);
+    s_options (out, options_terms);
+    s_options (out, options_unique);
+    s_options (out, options_waits);
+    fputc ('\n', out);
+}
+
+void
+table_common_options_manual (FILE *out)
+{
+    markdown_table (out, OPTION_COLUMNS);
+    s_options (out, options_common);
+    fputc ('\n', out);
+}
+
+//  Prints the help text of a command. Indented lines become code blocks.
+
+static void
+s_help_text (FILE *out, const char *text)
+{
+    bool fenced = false;
+    while (*text) {
+        int size = (int) strcspn (text, "\n");
+        int indent = (int) strspn (text, " ");
+        if (fenced != (indent > 0))
+            fputs (fenced ? "```\n" : "```text\n", out);
+        fenced = indent > 0;
+        indent = indent < 4 ? indent : 4;
+        if (fenced)
+            fprintf (out, "%.*s", size - indent, text + indent);
+        else
+            markdown_line (out, text);
+        fputc ('\n', out);
+        text += size + (text [size] == '\n');
+    }
+    if (fenced)
+        fputs ("```\n", out);
+}
+
+//  Prints the options of a command, with a link in place of the long list of task options.
+
+static void
+s_command_options (FILE *out, const command_t *command)
+{
+    markdown_table (out, OPTION_COLUMNS);
+    for (size_t at = 0; at < COMMAND_TABLES; at++) {
+        if (command->options [at] == options_terms)
+            fputs ("| Task options | Priority, retries, time limits and more: see "
+                   "[Tasks](tasks.md) |\n",
+                   out);
+        else
+            s_options (out, command->options [at]);
+    }
+    if (command->timeout) {
+        fputs ("| `--timeout TIME` | ", out);
+        markdown_cell (out, command->timeout);
+        fputs (" |\n", out);
+    }
+}
+
+static void
+s_command (FILE *out, const command_t *command)
+{
+    fprintf (out, "\n### stint %s\n\n`stint %s%s%s%s`\n\n", command->name, command->name,
+             command->options [0] ? " [OPTION...]" : "", command->arguments ? " " : "",
+             command->arguments ? command->arguments : "");
+    markdown_cell (out, command->summary);
+    fputs (command->text ? ".\n\n" : ".\n", out);
+    if (command->text)
+        s_help_text (out, command->text);
+    if (command == &command_group)
+        fputs ("\nSee [Group settings](settings.md#group-settings).\n", out);
+    if (command->options [0] || command->timeout)
+        s_command_options (out, command);
+}
+
+void
+table_commands_manual (FILE *out)
+{
+    markdown_table (out, "Command | Description");
+    for (const command_t *const *row = command_table (); *row; row++) {
+        fprintf (out, "| [`%s`](#stint-%s) | ", (*row)->name, (*row)->name);
+        markdown_cell (out, (*row)->summary);
+        fputs (" |\n", out);
+    }
+    for (const command_t *const *row = command_table (); *row; row++)
+        s_command (out, *row);
+    fputc ('\n', out);
 }
