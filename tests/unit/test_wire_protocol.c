@@ -395,12 +395,12 @@ Test (wire_protocol, documents_and_examples_repeat_the_figures_of_the_code)
 {
     const char *protocol = "common/PROTOCOL.md";
     s_expect_text ("README.md", "at most %zu MiB", STINT_PAYLOAD_MAX >> 20);
-    s_expect_text ("client/stint-files.7", "at most %zu MiB", STINT_PAYLOAD_MAX >> 20);
+    s_expect_text ("common/docs/files.md", "at most %zu MiB", STINT_PAYLOAD_MAX >> 20);
     s_expect_text (protocol, "at most %d frames", STINT_FRAMES_MAX);
     s_expect_text (protocol, "wait for up to %d existing tasks", STINT_AFTER_MAX);
     s_expect_text (protocol, "with a body of at most %d bytes", STINT_SCHEDULE_MAX);
     s_expect_text (protocol, "a body of at most %d bytes, which", STINT_LOCK_VALUE_MAX);
-    s_expect_text ("client/stint-locks.7", "a value of at most %d bytes",
+    s_expect_text ("common/docs/locks.md", "a value of at most %d bytes",
                    STINT_LOCK_VALUE_MAX);
     s_expect_text ("client/node/lib/peer.mjs", "this.beat = %d;", STINT_HEARTBEAT_MS);
     s_expect_text ("client/node/lib/peer.mjs", "this.patience = %d;",
