@@ -26,7 +26,8 @@
 #    make valgrind       run broker, worker and client under valgrind
 #    make format         format the sources with .clang-format
 #    make layers         check which files include and call which; also: purity lengths guards banned planted
-#    make tables         write what documents and packages repeat of the tables in C
+#    make links          check the links and anchors of all Markdown files
+#    make tables         regenerate the parts of documents and packages that come from tables in C
 #    make clean          remove .build
 #
 #  MODE=debug, asan, tsan or coverage builds into .build/$(MODE) instead. CC=clang works too.
@@ -34,6 +35,7 @@
 #  after a change of these or of CC, run make clean.
 #  Missing Debian packages are listed and then installed, with sudo if necessary;
 #  PACKAGES= installs nothing. RAFT=no builds a single broker, without libraft.
+#  Without lowdown, only the man pages of the C library are built.
 
 #  Other software also exports MODE and B, so the environment can only choose one of the modes.
 MODES := release debug asan coverage fuzz tsan
@@ -106,7 +108,7 @@ FOLDERS := $(foreach top,common broker worker client tests,$(top) $(call folders
 SOURCES := $(wildcard $(FOLDERS:%=%/*.c))
 C_FILES := $(wildcard $(addsuffix /*.[ch],$(FOLDERS) examples examples/*))
 SCRIPTS := Makefile $(wildcard .ci/run $(addsuffix /*.sh,tests tests/* examples examples/*) \
-                               tests/*/*.awk)
+                               tests/*/*.awk common/docs/tools/man.*)
 object = $(patsubst %.c,$(B)/%.o,$(wildcard $1))
 
 LIBSTINT := $(call object,common/*.c client/library/*.c worker/library/*.c)
@@ -292,8 +294,8 @@ TIERS_test-all := $(TIERS_test) $(TIERS_test-long)
 TEST_GOALS := test test-long test-all $(TIERS_test-all:%=test-%)
 TIERS := $(foreach goal,$(filter $(TEST_GOALS),$(GOALS)),$(or $(TIERS_$(goal)),$(goal:test-%=%)))
 for_goals = $(if $(filter $2,$(GOALS) $(TIERS:%=test-%)),$1)
-PACKAGES := build $(if $(filter no,$(RAFT)),,raft) $(filter demo deb html valgrind,$(GOALS)) \
-            $(call for_goals,test,$(TEST_GOALS) soak proof) \
+PACKAGES := build man $(if $(filter no,$(RAFT)),,raft) $(filter demo deb html valgrind,$(GOALS)) \
+            $(call for_goals,test,$(TEST_GOALS) soak proof check links) \
             $(call for_goals,unit,test-main test-system test-sanitize %coverage check %/check \
                                   objects warnings tidy lint proof) \
             $(call for_goals,check,check warnings tidy cppcheck format%) \
@@ -310,7 +312,7 @@ endif
 #  ---------------------------------------------------------------------------------
 #  Tests
 
-HOUSE := layers lengths guards banned purity planted tables-check
+HOUSE := layers lengths guards banned purity planted tables-check links
 
 #  The programs of each tier. All tiers of the goals share one run of tests/run.py.
 BUILD_main := all $(B)/check $(B)/sim
@@ -376,6 +378,12 @@ TABLED = $(shell grep -rlI --exclude-dir=node_modules 'begin table ' README.md c
 
 tables tables-check: $(B)/tables
 	@$(B)/tables $(if $(filter tables,$@),write,check) $(TABLED) && echo '$@: ok'
+
+MARKDOWN = README.md $(shell find .github broker client common examples tests worker \
+                                  -name node_modules -prune -o -name '*.md' -print)
+
+links: | packages
+	@tests/house/links.py $(MARKDOWN) && echo '$@: ok'
 
 #  The usual linters, on new files only; make check looks at all files in C.
 lint: | $(B)/raft
@@ -479,10 +487,10 @@ HEADERS := common/stint.h $(addprefix client/library/stint_,client.h client_admi
                client_tasks.h client_sets.h client_schedule.h client_lock.h client_key.h \
                client_meta.h client_pieces.h client_step.h client_loop.h client_marks.h terms.h) \
            $(addprefix worker/library/stint_,worker.h worker_key.h worker_meta.h)
-MAN1 := $(wildcard client/*.1 worker/*.1)
 MAN3 := $(patsubst %,$(B)/man/%.3,$(notdir $(HEADERS)))
-MAN7 := $(wildcard client/*.7 worker/*.7 broker/*.7)
-MAN8 := $(wildcard broker/*.8)
+MANUAL := $(wildcard common/docs/*.md)
+MAN_NAMES = $(shell sed -n 's/^<!-- man \([^:]*\):.*/\1/p' $(MANUAL))
+MAN_DATE = LC_ALL=C date -u $(if $(SOURCE_DATE_EPOCH),-d @$(SOURCE_DATE_EPOCH),-r common/stint.h)
 SHARE := client/web/rules.yml client/web/grafana.json
 LIBDIR ?= $(PREFIX)/lib
 
@@ -491,12 +499,19 @@ escape = $(subst $() ,\ ,$1)
 TO := $(call escape,$(DESTDIR)$(PREFIX))
 LIB := $(call escape,$(DESTDIR)$(LIBDIR))
 
-#  Each public header is the source of a manual page, which has the date of stint(1).
-all: $(MAN3)
+all: $(MAN3) $(B)/man/converted
+
+#  Each public header is the source of a man page in section 3.
 vpath %.h $(sort $(dir $(HEADERS)))
-$(B)/man/%.3: % common/manual.awk client/stint.1
+$(B)/man/%.3: % common/manual.awk
 	@mkdir -p $(@D) && echo "  man   $<"
-	$(Q)awk -v date="$$(grep '^\.Dd' client/stint.1)" -f common/manual.awk $< > $@
+	$(Q)awk -v date="$$($(MAN_DATE) '+.Dd %B %-d, %Y')" -f common/manual.awk $< > $@
+
+#  The other sections are converted together, because each page uses the names of the others.
+$(B)/man/converted: $(MANUAL) $(wildcard common/docs/tools/man.*) common/stint.h | packages
+	$(Q)rm -f $@; if command -v lowdown > /dev/null; then echo '  man   common/docs'; \
+	    common/docs/tools/man.sh $(@D) $(VERSION) "$$($(MAN_DATE) +%F)" $(MANUAL) && touch $@; \
+	else echo 'stint: building without lowdown: no man pages; the manual is in common/docs'; fi
 
 #  Shells look for a file named after the program that they complete.
 ZSH_FOLDER ?= $(PREFIX)/share/zsh/site-functions
@@ -522,15 +537,15 @@ install: all
 	sed -e 's|@PREFIX@|$(PREFIX)|' -e 's|@LIBDIR@|$(LIBDIR)|' -e 's|@VERSION@|$(VERSION)|' \
 	    -e 's|@MSGPACK@|$(MSGPACK)|' -e '/^[a-z]*=/s/ /\\ /g' \
 	    common/stint.pc.in > $(LIB)/pkgconfig/stint.pc
-	$(if $(MAN1),install -D -m 644 -t $(TO)/share/man/man1 $(MAN1))
 	install -D -m 644 -t $(TO)/share/man/man3 $(MAN3)
 	for page in $(notdir $(MAN3)); do \
 	    for name in $$(sed -n 's/^\.Nm \([a-z0-9_]*\)\( ,\)*$$/\1/p' $(B)/man/$$page); do \
 	        ln -sf $$page $(TO)/share/man/man3/$$name.3 || exit; \
 	    done; \
 	done
-	$(if $(MAN7),install -D -m 644 -t $(TO)/share/man/man7 $(MAN7))
-	$(if $(MAN8),install -D -m 644 -t $(TO)/share/man/man8 $(MAN8))
+	[ ! -e $(B)/man/converted ] || for page in $(MAN_NAMES); do \
+	    install -D -m 644 -t $(TO)/share/man/man$${page#*.} $(B)/man/$$page || exit; \
+	done
 	install -d $(BASH) $(FISH) $(ZSH)
 	$(B)/stint completion zsh > $(ZSH)/_stint
 	for name in $(notdir $(PROGRAMS)); do \
@@ -543,9 +558,8 @@ install: all
 
 uninstall:
 	rm -f $(addprefix $(TO)/,$(addprefix bin/,$(notdir $(PROGRAMS))) \
-	    $(addprefix include/,$(notdir $(HEADERS))) $(addprefix share/man/man1/,$(notdir $(MAN1))) \
-	    $(addprefix share/stint/,$(notdir $(SHARE))) $(addprefix share/man/man7/,$(notdir $(MAN7))) \
-	    $(addprefix share/man/man8/,$(notdir $(MAN8))) share/man/man3/stint[._]*3) \
+	    $(addprefix include/,$(notdir $(HEADERS))) $(addprefix share/stint/,$(notdir $(SHARE))) \
+	    $(addprefix share/man/man[178]/,$(MAN_NAMES)) share/man/man3/stint[._]*3) \
 	    $(addprefix $(LIB)/,libstint.a libstint.so* pkgconfig/stint.pc) $(COMPLETIONS)
 	$(RENEW_CACHE)
 
@@ -553,10 +567,8 @@ uninstall:
 deb: | packages
 	@.packages/build.sh .build/packages
 
-#  The pages about subjects come first in the index.
 html: $(MAN3) | packages
-	@.packages/html.sh .build/html client/stint.1 $(MAN7) $(filter-out client/stint.1,$(MAN1) $(MAN8)) \
-	    $(MAN3)
+	@common/docs/tools/website.py .build/html $(MAN3)
 
 clean:
 	rm -rf .build

@@ -14,8 +14,8 @@
 #  Debian, a "language" must be Debian's own, which finds the packaged modules (see tools.sh).
 #  Test scripts name their packages themselves; these have the set "-".
 #
-#  Outside Debian, the script only lists what is missing. A missing libraft is no error,
-#  because the broker can be built without it.
+#  Outside Debian, the script only lists what is missing. A missing libraft or lowdown is no
+#  error, because the programs can be built without them.
 
 set -eu
 
@@ -41,7 +41,10 @@ build     liblzma-dev      module   liblzma
 build     libzstd-dev      module   libzstd
 build     libcurl4-openssl-dev module libcurl
 build     libexpat1-dev    module   expat
+man       lowdown          program  lowdown
+html      lowdown          program  lowdown
 html      mandoc           program  mandoc
+html      python3          python   dataclasses
 demo      procps           program  ps
 test      procps           program  ps
 test      python3          python   dataclasses
@@ -169,7 +172,7 @@ missing ()
         done
 }
 
-#  Lists the missing packages and ends the script, with 0 if only libraft is missing:
+#  Lists the missing packages and ends the script, with 0 if all of them are optional:
 #  give_up ADVICE
 give_up ()
 {
@@ -177,7 +180,7 @@ give_up ()
     echo "$absent" | awk '{ sub (/module|atleast/, "pkg-config", $2); sub (/=/, " >= ", $3)
                             printf "    %-24s %s %s\n", $1, $2, $3 }'
     echo "stint: $1"
-    [ -n "$wanted" ] || exit 0
+    case $wanted in '' | 'lowdown ') exit 0 ;; esac
     exit 1
 }
 

@@ -1,11 +1,11 @@
 #!/bin/bash
-#  Installs the manual pages of the library, and compares them with its headers.
+#  Installs the man pages, compares them with their sources, and builds the HTML manual.
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs and the library  (.build/release)
 #
 #  Tier: system
-#  Needs: mandoc man-db
+#  Needs: lowdown mandoc man-db
 
 # tests/e2e/scene.sh assigns variables that are used here.
 # shellcheck disable=SC2154
@@ -56,9 +56,35 @@ printf '//  new: a header\n//\n\nextern int stint_new;\n' > "$home/new.h"
 says 'new.h:4: .* does not understand' awk -f common/manual.awk "$home/new.h" || fail 'no error'
 [ "$code" = 1 ] || fail "exit code $code for an unknown declaration"
 
-# The pages are in the manual for browsers.
-sh .packages/html.sh "$home/html" "$MANPATH/man3/stint_client.h.3" > /dev/null || fail 'html.sh'
-grep -q 'stint_batch_flush' "$home/html/index.html" || fail 'the search finds no function'
+# Released man pages keep their names.
+for name in stint.1 stint-{data,door,web,worker}.1 stint-broker.8 \
+    stint-{alerts,cluster,concepts,files,http,install,json,keys,locks,maps,operations}.7 \
+    stint-{pools,post,problems,schedules,settings,sqs,steps,tasks}.7; do
+    [ -s "$MANPATH/man${name#*.}/$name" ] || fail "$name is not installed"
+done
+
+# Each page of the manual renders without warnings, and its examples can be copied unchanged.
+for source in common/docs/*.md; do
+    name=$(sed -n '1s/^<!-- man \([^:]*\):.*/\1/p' "$source")
+    page=$MANPATH/man${name#*.}/$name
+    lexgrog "$page" > /dev/null || fail "apropos cannot read the summary of $name"
+    warnings=$(LC_ALL=C.UTF-8 MANWIDTH=80 man --warnings -l "$page" 2>&1 > "$home/shown")
+    [ -z "$warnings" ] || fail "$name: $warnings"
+    lost=$(awk '{ $1 = $1 } NR == FNR { shown [$0]; next } /^```/ { code = !code; next }
+                code && !($0 in shown)' "$home/shown" "$source")
+    [ -z "$lost" ] || fail "$name lacks: $lost"
+done
+
+# The HTML manual has every page, and its search also covers the library.
+"$PYTHON" common/docs/tools/website.py "$home/html" "$MANPATH/man3/stint_client.h.3" > /dev/null ||
+    fail 'website.py'
+for source in common/docs/*.md; do
+    name=$(basename "$source" .md)
+    grep -q "href=\"${name/README/index}.html\"" "$home/html/stint.html" || fail "no link to $name"
+    [ -s "$home/html/${name/README/index}.html" ] || fail "no HTML for $source"
+done
+grep -q 'id="stint-push"' "$home/html/stint.html" || fail "anchors differ from GitHub's"
+grep -q 'stint_batch_flush' "$home/html/sections.js" || fail 'the search finds no function'
 
 run_make uninstall
 [ -z "$(find "$prefix" ! -type d)" ] || fail "make uninstall leaves $(find "$prefix" ! -type d)"

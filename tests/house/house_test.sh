@@ -17,7 +17,7 @@ cd "$(dirname "$0")/../.." || exit
 copy=$(mktemp -d -t stint-house-XXXXXX)
 trap 'rm -rf "$copy"' EXIT
 mkdir -p "$copy/.build/release"
-cp -a Makefile common broker worker client tests examples README.md .ci "$copy"
+cp -a Makefile common broker worker client tests examples README.md LICENSE .ci .github .packages "$copy"
 cp -a "${STINT_BIN:-.build/release}"/{flags.*,raft,common,broker,worker,client,tests} "$copy/.build/release"
 
 planted=0
@@ -56,7 +56,7 @@ lines ()
     yes "$2" | head -n "$1"
 }
 
-for check in layers lengths guards banned purity planted tables-check; do
+for check in layers lengths guards banned purity planted tables-check links; do
     if ! house "$check"; then
         echo "wrong: make $check fails on the tree as it is:"
         cat "$copy/output"
@@ -120,6 +120,8 @@ plant tables-check common/PROTOCOL.md 'make tables' << 'END'
 | `lost` | not in the code |
 <!-- end table -->
 END
+plant links README.md 'no file common/docs/absent.md' <<< '[a page](common/docs/absent.md)'
+plant links README.md 'no heading #absent' <<< '[a section](common/docs/stint.md#absent)'
 plant banned broker/core/core.c 'time ()' <<< 'int64_t now = (int64_t) time (NULL);'
 plant banned client/main.c 'sprintf ()' <<< 'sprintf (text, "%d", 1);'
 plant banned worker/main.c 'sleep ()' <<< '    sleep (1);'
