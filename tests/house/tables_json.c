@@ -21,7 +21,7 @@ typedef struct {
 #define IF_RUNNING(name, value, meaning) {#name, "while tasks run: " meaning},
 #define IF_PUT_OFF(name, value, meaning) {#name, "while tasks are deferred: " meaning},
 #define IF_WAITS(name, value, meaning)                                                     \
-    {#name, "while steps wait or need attention: " meaning},
+    {#name, "while steps wait or need an operator: " meaning},
 #define IF_UNABLE(name, value, meaning)                                                    \
     {#name, "while the worker cannot run tasks: " meaning},
 #define GROUP_COUNTER(name, place, metric, label, help, meaning) {#name, meaning},

@@ -222,7 +222,7 @@ s_command (FILE *out, const command_t *command)
     if (command->text)
         s_help_text (out, command->text);
     if (command == &command_group)
-        fputs ("\nSee [Group settings](settings.md#group-settings).\n", out);
+        fputs ("See [Group settings](settings.md#group-settings).\n", out);
     if (command->options [0] || command->timeout)
         s_command_options (out, command);
 }

@@ -13,6 +13,12 @@ to=$1 version=$2 date=$3
 shift 3
 mkdir -p "$to"
 
+#  lowdown 1 lays out definition lists with negative spacing, which fails at page breaks.
+repair_lists ()
+{
+    sed -zE 's/\.LP\n([^\n]*)\n\.if n \\\n([^\n]*\n){3}\.IP "" 5n/.TP\n\1/g'
+}
+
 for page; do
     name=$(sed -n '1s/^<!-- man \([a-z-]*\.[178]\): .* -->$/\1/p' "$page")
     if [ -z "$name" ]; then
@@ -32,5 +38,6 @@ for page; do
         -e 's/^\.TH .*/&\n.nh\n.ad l\n.ds AD l\n.nr HY 0/' \
         -e 's/\\f(C|\(C[RBI])/\\fB/g' \
         -e "/^\\./! { s/\\\\?-/\\\\-/g; s/'/\\\\(aq/g; }" \
-        -e 's/^\.EX$/.RS 2\n&/' -e 's/^\.EE$/&\n.RE/' > "$to/$name"
+        -e 's/^\.EX$/.RS 2\n&/' -e 's/^\.EE$/&\n.RE/' |
+        repair_lists > "$to/$name"
 done
