@@ -40,13 +40,13 @@ write_examples ()
             inside = 0
             name = text ~ /await (app.)?serve/ ? "/worker" : "/client"
             name = text ~ /node:test/ ? "/test" : name
-            name = folder name (++count) ".mjs"
+            name = folder name sprintf("%02d", ++count) ".mjs"
             if (text ~ /^[/][/] [a-z]+[.]mjs\n/)
                 name = folder "/" substr(text, 4, index(text, "\n") - 4)
             printf "%s", text > name
             close(name)
         }
-        inside { text = text $0 "\n" }' client/node/README.md client/node/TESTING.md
+        inside { text = text $0 "\n" }' client/node/{README,TESTING}.md common/docs/node.md
     echo 'export default (payload) => payload + " is solved";' > "$1/solve.mjs"
 }
 

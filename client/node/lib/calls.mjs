@@ -1,4 +1,4 @@
-//  calls: how calls of functions by name become the payloads of tasks (client/FUNCTIONS.md)
+//  calls: how calls of functions by name become the payloads of tasks (common/docs/functions.md)
 //  SPDX-License-Identifier: MPL-2.0
 //
 //  A flow is a call with other calls among its arguments. Its payload has null in their places,

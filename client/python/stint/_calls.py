@@ -1,4 +1,4 @@
-"""Calls of functions by name: how they become the payloads of tasks (client/FUNCTIONS.md).
+"""Calls of functions by name: how they become the payloads of tasks (common/docs/functions.md).
 
 A flow is a call with other calls among its arguments. Its payload has null in their places, and
 the list "inputs" says whose result belongs where.
