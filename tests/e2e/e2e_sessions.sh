@@ -94,6 +94,7 @@ same ()
 {
     sed -E -e "s|$XDG_RUNTIME_DIR|/run/user/1000|g" -e "s|$HOME|/home/you|g" \
         -e 's/[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9:.]+Z/TIME/g' \
+        -e 's/[0-9]{4}-[0-9]{2}-[0-9]{2} [0-9:]{8}/TIME/g' -e '/ runs next at /s/, in .*//' \
         -e 's/\b[0-9]+ (d [0-9]+ h|h [0-9]+ min|min [0-9]+ s)\b/SPAN/g' \
         -e '/^stint: (group "[a-z]*" waits|no task of this map runs now): /,+1d' \
         -e 's/\b[0-9]+(\.[0-9]+)? (us|ms|s|min|h|B|[kKM]i?B)\b/SPAN/g' \
