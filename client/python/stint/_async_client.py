@@ -247,6 +247,8 @@ class AsyncClient(Awaiting):
     async def show(self, task: int) -> dict[str, Any]:
         """Returns all details of a task, with its progress and its last failed attempts.
 
+        "progress" is in thousandths: payload.progress(0.2) is reported as 200.
+
         >>> task = await client.show(await client.push("nobody", "x"))
         >>> task["state"]
         'ready'

@@ -246,6 +246,8 @@ class Client(Blocking):
     def show(self, task: int) -> dict[str, Any]:
         """Returns all details of a task, with its progress and its last failed attempts.
 
+        "progress" is in thousandths: payload.progress(0.2) is reported as 200.
+
         >>> task = client.show(client.push("nobody", "x"))
         >>> task["state"]
         'ready'

@@ -2,8 +2,8 @@
 
     app = Celery("shop", broker="stint.celery:Transport+ipc:///run/stint/broker.sock")
 
-CELERY.md says what works. A queue of Celery is a group of stint, and a message is a task: it is
-durable when it is sent, and it ends when Celery acknowledges it.
+A queue of Celery is a group of stint, and a message is a task: it is durable when it is sent, and
+it ends when Celery acknowledges it. common/docs/celery.md lists the supported features.
 """
 #  SPDX-License-Identifier: MPL-2.0
 from __future__ import annotations
