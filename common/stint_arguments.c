@@ -110,7 +110,7 @@ s_take_value (stint_arguments_t *self, const stint_option_t *option, const char 
     if (!given && self->at < self->argc)
         self->text = self->argv [self->at++];
     if (!self->text)
-        return s_wrong (self, "--%s wants a value: --%s %s", option->flag, option->flag,
+        return s_wrong (self, "--%s requires a value: --%s %s", option->flag, option->flag,
                         argument);
     bool is_text = option->type == STINT_OPTION_TEXT || option->type == STINT_OPTION_PATH;
     //  Usually caused by an unset variable in a script

@@ -67,19 +67,19 @@ s_take_head (stint_backup_t *self)
 {
     const uint8_t *part = self->part;
     if (memcmp (part, "STINTBK", 7) != 0)
-        return s_fail (self, "it does not begin as a backup of stint does");
+        return s_fail (self, "it is not a stint backup");
     if (part [7] != '1')
         return s_fail (self, "a newer version of stint wrote it: use that version");
     self->sum = stint_little_get (part + SUM_AT);
     if (self->sum != XXH3_64bits (part, SUM_AT))
-        return s_fail (self, "its head is damaged");
+        return s_fail (self, "its header is damaged");
     self->head.first = stint_little_get (part + 8);
     self->head.last = stint_little_get (part + 16);
     self->head.at = (int64_t) stint_little_get (part + 24);
     memcpy (self->head.version, part + 32, sizeof self->head.version);
     if (self->head.first == 0 || self->head.last + 1 < self->head.first
         || self->head.last == UINT64_MAX || self->head.version [23] != 0)
-        return s_fail (self, "its head has values that cannot be");
+        return s_fail (self, "its header has invalid values");
     return true;
 }
 
@@ -161,7 +161,7 @@ stint_backup_take (stint_backup_t *self, stint_bytes_t bytes)
 {
     while (bytes.size > 0 && !self->fault [0]) {
         if (self->complete)
-            return s_fail (self, "it goes on after its end");
+            return s_fail (self, "it has trailing data");
         size_t taken = bytes.size < self->left ? bytes.size : (size_t) self->left;
         if (taken == 0)
             taken = s_take_part (self, bytes);

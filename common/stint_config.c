@@ -200,7 +200,7 @@ s_no_home (const char *text, char *problem)
 {
     char shown [STINT_OPTION_SHOWN_MAX];
     snprintf (problem, STINT_OPTION_PROBLEM_MAX,
-              "\"%s\" is too long, or begins with a home directory that is not known",
+              "\"%s\" is too long, or begins with an unknown home directory",
               stint_option_shown (text, strlen (text), shown));
 }
 

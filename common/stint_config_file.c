@@ -74,7 +74,7 @@ s_scan_value (reader_t *self, const char *value)
     end++;
     end += strspn (end, " ");
     if (*end && *end != '#') {
-        s_fault_about (self, end, strlen (end), "stands after the closing quote");
+        s_fault_about (self, end, strlen (end), "follows the closing quote");
         return NULL;
     }
     return end;
@@ -98,7 +98,7 @@ s_scan_setting (reader_t *self, const char *text)
         return end;
 
     if (strchr (text, '\t'))
-        s_fault (self, "a tab; ZPL wants spaces");
+        s_fault (self, "a tab; ZPL requires spaces");
     else
         s_fault_about (self, text, strlen (text), "is not written as NAME or NAME = VALUE");
     return NULL;
@@ -118,11 +118,12 @@ s_scan_level (reader_t *self, const char *text, size_t blanks)
                 && self->level < STINT_CONFIG_LEVELS;
 
     if (tabs)
-        s_fault (self, "a tab; ZPL wants four spaces a level");
+        s_fault (self, "a tab; ZPL requires four spaces per level");
     else if (blanks % 4)
-        stint_config_fault_add (self->config, false,
-                                "%s:%u: indented by %zu spaces; ZPL wants four a level",
-                                self->filename, self->number, blanks);
+        stint_config_fault_add (
+            self->config, false,
+            "%s:%u: indented by %zu spaces; ZPL requires four per level", self->filename,
+            self->number, blanks);
     else if (!fits)
         s_fault (self, "indented too deep: there is no section that it belongs to");
     if (self->level > self->deepest)
@@ -143,7 +144,7 @@ s_scan_letters (reader_t *self, const char *text, const char *end)
         unsigned char letter = (unsigned char) *text;
         if (letter < 0x20 || letter == 0x7f) {
             s_fault (self,
-                     letter == '\t' ? "a tab; ZPL wants spaces" : "a control character");
+                     letter == '\t' ? "a tab; ZPL requires spaces" : "a control character");
             return false;
         }
     }
@@ -331,7 +332,7 @@ s_on_line (reader_t *self, const char *text)
     bool ignored = self->level > self->ignored;
     if (fits && ignored && self->below_setting)
         s_fault_about (self, text + blanks, strspn (text + blanks, NAME_LETTERS),
-                       "stands below a setting, which is not a section");
+                       "is nested under a setting, which is not a section");
     if (fits || !ignored)
         self->below_setting = false;  //  Report only the first one
     if (ignored)
@@ -390,7 +391,7 @@ s_read (stint_config_t *config, const char *filename, bool required)
     else if (ferror (file))
         problem = strerror (errno);
     else if (size > FILE_SIZE_MAX)
-        problem = "more than 1 MiB; that is no configuration";
+        problem = "more than 1 MiB; too large for a configuration file";
     else {
         text = s_decode (text, &size);
         problem = memchr (text, 0, size) ? "has a null byte; that is not valid text" : NULL;

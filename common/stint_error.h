@@ -15,7 +15,7 @@
 
 #define STINT_REFUSALS(REFUSAL)                                                            \
     REFUSAL (version, STINT_ERR_PROTOCOL,                                                  \
-             "the peer uses another version of the protocol; `m` names both")              \
+             "the peer uses another protocol version; `m` names both versions")            \
     REFUSAL (malformed, STINT_ERR_INVALID,                                                 \
              "the message is STP/1, but invalid or over a limit")                          \
     REFUSAL (command, STINT_ERR_PROTOCOL, "unknown command")                               \
@@ -23,12 +23,12 @@
              "there is no such task, group, batch, schedule, producer or worker, or the "  \
              "lock has no holder")                                                         \
     REFUSAL (denied, STINT_ERR_DENIED,                                                     \
-             "the key of the connection does not have the right, or was revoked")          \
+             "the connection's access key lacks the permission, or was revoked")           \
     REFUSAL (held, STINT_ERR_TAKEN, "other clients hold the lock")                         \
     REFUSAL (stale, STINT_ERR_STALE,                                                       \
              "this token no longer holds the lock, or this attempt of a task has ended")   \
     REFUSAL (sequence, STINT_ERR_PROTOCOL,                                                 \
-             "the push is not the next one of its producer; `s` is the expected number")   \
+             "the push is out of sequence for its producer; `s` is the expected number")   \
     REFUSAL (ended, STINT_ERR_INVALID,                                                     \
              "the task has already ended, or the children of the step are gone")           \
     REFUSAL (occupied, STINT_ERR_INVALID,                                                  \
@@ -36,20 +36,19 @@
              "tasks wait for")                                                             \
     REFUSAL (sealed, STINT_ERR_INVALID, "the batch accepts no more tasks")                 \
     REFUSAL (moved, STINT_ERR_TAKEN,                                                       \
-             "the batch does not have the number of tasks that the push expects, because " \
-             "another client pushes to it")                                                \
+             "the batch size differs from what the push expects, because another client "  \
+             "is pushing to it")                                                           \
     REFUSAL (aborted, STINT_ERR_INVALID,                                                   \
-             "too many tasks of the batch are dead, and it accepts no more")               \
+             "the batch has exceeded `max_failures` and accepts no more tasks")            \
     REFUSAL (draining, STINT_ERR_FULL,                                                     \
-             "the group drains and accepts no tasks until it is resumed")                  \
+             "the group is draining and accepts no tasks until it is resumed")             \
     REFUSAL (taken, STINT_ERR_TAKEN,                                                       \
-             "another task of the group has the unique key; `i` is its number")            \
-    REFUSAL (used, STINT_ERR_INVALID, "the attempt has used the name of this step before") \
-    REFUSAL (begun, STINT_ERR_TAKEN,                                                       \
-             "an earlier attempt has begun this step, which may run only once")            \
+             "another task of the group has the unique key; `i` is its id")                \
+    REFUSAL (used, STINT_ERR_INVALID, "the attempt has already used this step name")       \
+    REFUSAL (begun, STINT_ERR_TAKEN, "an earlier attempt started this at-most-once step")  \
     REFUSAL (later, STINT_ERR_PENDING,                                                     \
-             "there is no room for the step or its children now: the program puts its "    \
-             "task off")                                                                   \
+             "the broker has no capacity for the step or its children now; the program "   \
+             "defers its task")                                                            \
     REFUSAL (invalid, STINT_ERR_INVALID,                                                   \
              "a value is out of range, a name is not valid, or the push alone exceeds a "  \
              "limit of its group or of the store")                                         \

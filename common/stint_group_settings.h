@@ -37,62 +37,61 @@
 
 #define STINT_GROUP_SETTINGS(NUMBER, SWITCH)                                               \
     NUMBER (max_tasks, COUNT, 1, STINT_MANY, RECORD_SPAN_MAX, "4000000", "", 0, "1000",    \
-            "most tasks in the group, including ended ones")                               \
+            "maximum number of tasks in the group, including ended ones")                  \
     NUMBER (max_bytes, SIZE, 1, 64 * STINT_TERA, RECORD_SPAN_MAX, "64G", "", 1, "64M",     \
-            "most bytes of payloads and results in the group")                             \
+            "maximum total size of payloads and results in the group")                     \
     NUMBER (max_attempts, COUNT, 1, 1000, RECORD_ATTEMPTS_MAX, "5", "", 2, "5",            \
-            "failed attempts until a task is dead")                                        \
+            "maximum attempts; a task that fails this often is dead")                      \
     NUMBER (backoff, DURATION, 1, STINT_YEAR_MS, RECORD_SPAN_MAX, "1s", "", 3, "500ms",    \
-            "wait before the second attempt, doubled for each further one")                \
+            "delay before the first retry; doubles with each retry, with jitter")          \
     NUMBER (backoff_max, DURATION, 1, STINT_YEAR_MS, RECORD_SPAN_MAX, "5m", "", 4, "5m",   \
-            "longest wait between two attempts")                                           \
+            "maximum delay between attempts")                                              \
     NUMBER (keep_results, DURATION, 1000, STINT_YEAR_MS, RECORD_SPAN_MAX, "24h", "", 5,    \
             "1d",                                                                          \
-            "how long an ended task and its result are kept; a map deletes them when it "  \
-            "has the results")                                                             \
+            "retention time of ended tasks and their results; a map deletes the results "  \
+            "that it has collected")                                                       \
     NUMBER (max_running, COUNT, 1, STINT_MANY, RECORD_SPAN_MAX, "0", "any number", 6,      \
-            "10", "most running tasks of the group")                                       \
+            "10", "maximum number of running tasks in the group")                          \
     NUMBER (weight, COUNT, 1, 1000, 1000, "1", "", 7, "3",                                 \
-            "share of workers that serve several groups: 3 gets three times the "          \
-            "tasks of 1")                                                                  \
+            "relative share of workers that serve several groups: weight 3 gets three "    \
+            "times as many tasks as weight 1")                                             \
     SWITCH (paused, "1: no task of the group starts")                                      \
     SWITCH (draining, "1: pushes are refused with `draining`; existing tasks still run")   \
     NUMBER (key_running, COUNT, 1, STINT_MANY, RECORD_SPAN_MAX, "0", "any number", 8, "2", \
-            "most running tasks of one key")                                               \
+            "maximum number of running tasks per key")                                     \
     NUMBER (time_limit, DURATION, 1, STINT_YEAR_MS, RECORD_SPAN_MAX, "0", "no limit", 11,  \
-            "30s", "longest duration of an attempt")                                       \
+            "30s", "time limit for each attempt")                                          \
     NUMBER (rate, RATE, 1, STINT_RATE_MAX, STINT_RATE_MAX, "0", "any number", 12, "100/s", \
-            "most tasks of the group that start in a period, as 100/s, 10/m or 5/h")       \
+            "rate limit on task starts, such as 100/s, 10/m or 5/h")                       \
     NUMBER (burst, COUNT, 1, STINT_MANY, STINT_MANY, "0",                                  \
-            "as many as rate in a second, at least 1", 13, "20",                           \
-            "most tasks that start at once after a pause")                                 \
+            "one second of rate, at least 1", 13, "20",                                    \
+            "number of tasks that may start at once under the rate limit")                 \
     NUMBER (key_rate, RATE, 1, STINT_RATE_MAX, STINT_RATE_MAX, "0", "any number", 14,      \
-            "10/m", "like rate, for the tasks of each key")                                \
+            "10/m", "rate limit per key")                                                  \
     NUMBER (key_burst, COUNT, 1, STINT_MANY, STINT_MANY, "0",                              \
-            "as many as key_rate in a second, at least 1", 15, "5",                        \
-            "like burst, for the tasks of each key")                                       \
-    NUMBER (                                                                               \
-        max_kills, COUNT, 1, STINT_KILLS_MAX, STINT_KILLS_MAX, "3", "any number", 16, "3", \
-        "number of workers that a task may lose while it runs alone, until it is dead")    \
+            "one second of key_rate, at least 1", 15, "5", "burst size per key")           \
+    NUMBER (max_kills, COUNT, 1, STINT_KILLS_MAX, STINT_KILLS_MAX, "3", "any number", 16,  \
+            "3",                                                                           \
+            "number of worker crashes after which a task that runs in isolation is dead")  \
     NUMBER (max_dead, COUNT, 1, STINT_MANY, RECORD_SPAN_MAX, "10000", "any number", 17,    \
             "1000",                                                                        \
-            "most dead tasks that are kept, not counting batches; the oldest are "         \
-            "deleted")                                                                     \
+            "maximum number of dead tasks kept outside batches; the oldest are deleted")   \
     NUMBER (retry_budget, PERCENT, 1, 100, 100, "0", "any number", 18, "20%",              \
-            "most retries per hundred successful tasks; one per second is always allowed") \
+            "maximum retries per 100 successful tasks; one retry per second is always "    \
+            "allowed")                                                                     \
     NUMBER (key_tasks, COUNT, 1, STINT_MANY, RECORD_SPAN_MAX, "0", "any number", 9,        \
-            "1000", "most unfinished tasks of one key; further pushes are refused")        \
-    NUMBER (key_bytes, SIZE, 1, 64 * STINT_TERA, RECORD_SPAN_MAX, "0", "any number", 10,   \
-            "64M",                                                                         \
-            "most bytes of payload in unfinished tasks of one key; further pushes are "    \
-            "refused")                                                                     \
+            "1000",                                                                        \
+            "maximum number of unfinished tasks per key; further pushes are refused")      \
     NUMBER (                                                                               \
-        goal, DURATION, 1, STINT_YEAR_MS, RECORD_SPAN_MAX, "1s", "", 19, "10m",            \
-        "time in which the backlog should be finished: pools start workers for that, and " \
-        "stint status shows how many")                                                     \
+        key_bytes, SIZE, 1, 64 * STINT_TERA, RECORD_SPAN_MAX, "0", "any number", 10,       \
+        "64M",                                                                             \
+        "maximum payload bytes of unfinished tasks per key; further pushes are refused")   \
+    NUMBER (goal, DURATION, 1, STINT_YEAR_MS, RECORD_SPAN_MAX, "1s", "", 19, "10m",        \
+            "target time to finish the backlog; pools scale to meet it, and stint status " \
+            "shows the slots needed")                                                      \
     NUMBER (put_off_max, DURATION, 1000, STINT_YEAR_MS, RECORD_SPAN_MAX, "24h",            \
             "any time", 20, "3d",                                                          \
-            "how long a program may put a task off, or wait for a message without a "      \
-            "limit, until stint alerts shows it")
+            "raise an alert when a task is deferred, or waits for a message without a "    \
+            "timeout, for longer than this")
 
 #endif

@@ -35,11 +35,12 @@
     }
 
 static const stint_option_t s_table [] = {
-    ROW ("key/name", TEXT, 1, STINT_KEY_NAME_MAX, "NAME", "whose it is"),
+    ROW ("key/name", TEXT, 1, STINT_KEY_NAME_MAX, "NAME", "name of the key"),
     {"key/role", STINT_OPTION_CHOICE, "client", 0, 0,
      "client|worker|operator|broker|viewer", NULL, 0, NULL, false, "ROLE",
-     "what it is for"},
-    ROW ("key/broker", TEXT, 1, STINT_BROKERS_SIZE - 1, "ENDPOINT", "where the broker is"),
+     "role of the key"},
+    ROW ("key/broker", TEXT, 1, STINT_BROKERS_SIZE - 1, "ENDPOINT",
+         "endpoint of the broker"),
     ROW ("key/listen", TEXT, 1, STINT_ENDPOINT_MAX, "ENDPOINT", "where the broker listens"),
     ROW ("key/push", TEXT, 0, STINT_KEY_NAMES_MAX, "GROUPS", "groups that it may push to"),
     ROW ("key/serve", TEXT, 0, STINT_KEY_NAMES_MAX, "GROUPS", "groups that it may serve"),
@@ -47,14 +48,17 @@ static const stint_option_t s_table [] = {
     ROW ("key/see", TEXT, 0, STINT_KEY_NAMES_MAX, "GROUPS",
          "groups that it may see without changing anything"),
     {"key/scope", STINT_OPTION_CHOICE, "all", 0, 0, "all|own", NULL, 0, NULL, false,
-     "SCOPE", "whose tasks it sees, cancels and retries"},
-    ROW ("key/max_tasks", COUNT, 0, INT64_MAX, "COUNT", "most tasks that have not ended"),
-    ROW ("key/max_bytes", SIZE, 0, INT64_MAX, "SIZE", "most bytes of their payloads"),
-    ROW ("key/max_connections", COUNT, 0, INT64_MAX, "COUNT", "most connections at once"),
-    ROW ("curve/public-key", TEXT, HALF, HALF, "KEY", "its public half"),
-    ROW ("curve/secret-key", TEXT, HALF, HALF, "KEY", "its secret half"),
-    ROW ("curve/former-key", TEXT, HALF, HALF, "KEY", "public half of the pair before it"),
-    ROW ("curve/broker-key", TEXT, HALF, HALF, "KEY", "public half of the broker's"),
+     "SCOPE", "which tasks the key may see, cancel and retry"},
+    ROW ("key/max_tasks", COUNT, 0, INT64_MAX, "COUNT",
+         "maximum number of unfinished tasks"),
+    ROW ("key/max_bytes", SIZE, 0, INT64_MAX, "SIZE",
+         "maximum payload bytes of unfinished tasks"),
+    ROW ("key/max_connections", COUNT, 0, INT64_MAX, "COUNT",
+         "maximum concurrent connections"),
+    ROW ("curve/public-key", TEXT, HALF, HALF, "KEY", "public key"),
+    ROW ("curve/secret-key", TEXT, HALF, HALF, "KEY", "secret key"),
+    ROW ("curve/former-key", TEXT, HALF, HALF, "KEY", "previous public key"),
+    ROW ("curve/broker-key", TEXT, HALF, HALF, "KEY", "public key of the broker"),
 };
 
 //  The member of stint_key_t that holds each text of a key file.

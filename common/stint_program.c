@@ -8,7 +8,10 @@
 int
 stint_program_usage (const char *program, const char *text)
 {
-    fprintf (stderr, "%s: %s\n       %s --help says more\n", program, text, program);
+    fprintf (stderr,
+             "%s: %s\n"
+             "       %s --help shows the usage\n",
+             program, text, program);
     return STINT_PROGRAM_USAGE;
 }
 
@@ -17,7 +20,7 @@ stint_program_fail (const char *program, const stint_config_t *config, const cha
 {
     for (size_t at = 0; at < stint_config_faults (config); at++)
         fprintf (stderr, "%s: %s\n", program, stint_config_fault (config, at));
-    fprintf (stderr, "%s       %s --help says more\n", advice, program);
+    fprintf (stderr, "%s       %s --help shows the usage\n", advice, program);
     return stint_config_exit_code (config);
 }
 

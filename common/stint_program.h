@@ -19,7 +19,7 @@
 #define STINT_PROGRAM_LOG(path, variable)                                                  \
     {                                                                                      \
         path, STINT_OPTION_CHOICE, "info", 0, 0, "error|warning|info|debug", "log", 0,     \
-            variable, false, "LEVEL", "what to log: error, warning, info or debug"         \
+            variable, false, "LEVEL", "log level: error, warning, info or debug"           \
     }
 #define STINT_PROGRAM_HELP                                                                 \
     {"help", STINT_OPTION_BOOLEAN, "no", 0, 0, NULL, "help", 'h', NULL, false,             \

@@ -41,46 +41,46 @@
 
 #define STINT_OPTIONS_TURN(NUMBER, TEXT)                                                   \
     NUMBER (priority, 0, COUNT, "priority", "N", 1, 9, 9, "priority", "",                  \
-            "1 to 9; higher ones start first (default 5)",                                 \
+            "1 to 9; higher priorities start first (default 5)",                           \
             "1 to 9, default 5: within a group, tasks with a higher priority start first") \
     TEXT (key, 7, BYTES, "key", "NAME", 1, 64, 64, "key", "",                              \
-          "tasks of different keys take turns in their group",                             \
-          "within a group and priority, tasks with different keys take turns; "            \
-          "`key_running` and `key_rate` limit the tasks of one key")                       \
+          "fair-queueing key, such as a tenant",                                           \
+          "fair-queueing key: within a group and priority, keys are served round-robin; "  \
+          "`key_running` and `key_rate` limit each key")                                   \
     TEXT (order, 8, BYTES, "order", "NAME", 1, 64, 64, "order", "",                        \
-          "tasks of one order run one after the other",                                    \
-          "tasks of one order run one after the other, in the order of their numbers. "    \
-          "Each starts when the end of the previous one is durable, whether that "         \
-          "succeeded or not")                                                              \
+          "ordering key: tasks that share it run one at a time, in push order",            \
+          "ordering key: tasks that share it run one at a time, in id order. Each starts " \
+          "once the outcome of the previous task is durable, whether or not it succeeded") \
     TEXT (needs, 12, BYTES, "needs", "WORDS", 1, 128, 128, "needs", "",                    \
-          "what the worker must offer, as 'gpu=1 zone=eu'",                                \
+          "resources and labels that the worker must offer, such as 'gpu=1 zone=eu'",      \
           "what a worker must offer; see \"Needs and offers\"")                            \
     TEXT (prefers, 14, BYTES, "prefers", "WORDS", 1, 256, 256, "prefers", "",              \
-          "prefer workers that offer one of these, as 'host=alpha host=beta'",             \
+          "prefer workers with one of these labels, such as 'host=alpha host=beta'",       \
           "offers of workers that get the task first; see \"Preferred workers\"")          \
-    NUMBER (prefers_for, 15, DURATION, "prefers-for", "TIME", 0, STINT_SPAN_MAX,           \
-            STINT_SPAN_MAX, "waits", " at most for such a worker",                         \
-            "how long to wait for such a worker (default 3s; 0s: not at all)",             \
-            "milliseconds that the task waits for such a worker, 3000 by default; 1: it "  \
-            "does not wait")
+    NUMBER (                                                                               \
+        prefers_for, 15, DURATION, "prefers-for", "TIME", 0, STINT_SPAN_MAX,               \
+        STINT_SPAN_MAX, "waits", " at most for such a worker",                             \
+        "how long to wait for a preferred worker (default 3s; 0s: do not wait)",           \
+        "milliseconds to wait for a preferred worker, 3000 by default; 1: do not wait")
 
 //  Unique keys. Only single tasks can have them.
 
 #define STINT_OPTIONS_UNIQUE(NUMBER, TEXT, CHOICE)                                         \
     TEXT (unique, 9, BYTES, "unique", "NAME", 1, 64, 64, "unique", "",                     \
-          "push nothing if the group has a task with this key",                            \
+          "deduplication key: push nothing while the group has an unfinished task with "   \
+          "this key",                                                                      \
           "a group has at most one unfinished task with this key. A push with this term "  \
           "has a list of one element")                                                     \
     NUMBER (unique_for, 10, DURATION, "unique-for", "TIME", 1, STINT_SPAN_MAX,             \
             STINT_SPAN_MAX, "kept", " after its end, its unique key",                      \
-            "how long the key stays reserved after the task has ended",                    \
+            "how long the unique key stays reserved after the task has ended",             \
             "milliseconds for which the key stays reserved after the task has ended, "     \
             "with success or not. It holds across restarts, and when the task itself has " \
             "been deleted")                                                                \
     CHOICE (unique_then, 11, "first|replace|refuse", "unique-then", "WHAT", 1, 16, 2,      \
             "if taken", "",                                                                \
-            "if the key is taken: give the number of the first task (first, the "          \
-            "default), replace that task, or refuse",                                      \
+            "if the unique key is taken: first (return the existing task's id; the "       \
+            "default), replace or refuse",                                                 \
             "what happens when the key is taken. `first` (default): ACCEPTED `i` `c` 1 "   \
             "`x` 1 with the task that holds the key or held it last. `replace`: the new "  \
             "task takes the place of a task that has not started; the old one is "         \
@@ -91,37 +91,38 @@
 
 #define STINT_OPTIONS_LIMITS(NUMBER)                                                       \
     NUMBER (max_attempts, 1, COUNT, "attempts", "N", 1, 1000, 65000, "at most",            \
-            " attempts", "failures until a task is dead",                                  \
-            "failures until the task is dead; replaces the setting of the group")          \
+            " attempts", "maximum attempts; overrides the group's max_attempts",           \
+            "maximum attempts; overrides the group's setting")                             \
     NUMBER (backoff, 5, DURATION, "backoff", "TIME", 1, STINT_SPAN_MAX, STINT_SPAN_MAX,    \
             "back-off", " before its second attempt, doubling",                            \
-            "time before the second attempt; doubles each time",                           \
-            "milliseconds before the second attempt, doubled with each further attempt; "  \
-            "replaces the setting of the group")                                           \
+            "delay before the first retry; doubles with each retry",                       \
+            "milliseconds before the first retry, doubled with each retry; overrides the " \
+            "group's setting")                                                             \
     NUMBER (backoff_max, 6, DURATION, "backoff-max", "TIME", 1, STINT_SPAN_MAX,            \
             STINT_SPAN_MAX, "at most", " between two attempts",                            \
-            "longest time between two attempts",                                           \
-            "most milliseconds between two attempts; replaces the setting of the group")   \
+            "maximum delay between attempts",                                              \
+            "maximum milliseconds between attempts; overrides the group's setting")        \
     NUMBER (time_limit, 2, DURATION, "time-limit", "TIME", 1, STINT_SPAN_MAX,              \
-            STINT_SPAN_MAX, "limit", " each attempt", "longest time of one attempt",       \
-            "milliseconds that an attempt may take; replaces the setting of the group. "   \
-            "The worker ends the attempt")                                                 \
+            STINT_SPAN_MAX, "limit", " each attempt", "time limit for each attempt",       \
+            "time limit for each attempt in milliseconds, enforced by the worker; "        \
+            "overrides the group's setting")                                               \
     NUMBER (expires, 3, DURATION, "expires", "TIME", 1, STINT_SPAN_MAX, STINT_SPAN_MAX,    \
             "expires", " after its push, if it has not begun",                             \
-            "cancel a task that has not started after this time",                          \
+            "cancel the task if it has not started within this time",                      \
             "milliseconds after the push: a task that has not started by then is "         \
             "cancelled")                                                                   \
     NUMBER (deadline, 4, DURATION, "deadline", "TIME", 1, STINT_SPAN_MAX, STINT_SPAN_MAX,  \
             "deadline", " after its push",                                                 \
-            "cancel a task that has not ended after this time",                            \
+            "cancel the task if it has not ended within this time",                        \
             "milliseconds after the push: a task that has not ended by then is "           \
             "cancelled, and a worker that runs it gets REVOKE")
 
 //  The help of options that are not terms of the task.
-#define STINT_HELP_DELAY "do not start before this time has passed, as 5m"
+#define STINT_HELP_DELAY "delay the start by this time, such as 5m"
 #define STINT_HELP_AFTER "start when these tasks have ended"
 #define STINT_HELP_AFTER_BATCH "start when these batches are complete"
-#define STINT_HELP_WHEN "start after their success, failure or any (default success)"
+#define STINT_HELP_WHEN                                                                    \
+    "required outcome of the dependencies: success (default), failure or any"
 
 //  The name of a number in JSON, by its unit.
 #define STINT_JSON_COUNT(name) #name

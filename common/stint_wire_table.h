@@ -26,30 +26,30 @@
     COMMAND (QUERY, 0x06, NONE, "ro", "query the state of the broker")                     \
     COMMAND (RETRY, 0x07, NONE, "r", "retry dead tasks")                                   \
     COMMAND (DROP, 0x08, NONE, "r", "delete ended tasks")                                  \
-    COMMAND (WORKER, 0x09, NONE, "ro", "give an order to workers")                         \
-    COMMAND (SCHEDULE, 0x0A, PAYLOAD, "ron", "push a task at each of these times")         \
+    COMMAND (WORKER, 0x09, NONE, "ro", "drain workers")                                    \
+    COMMAND (SCHEDULE, 0x0A, PAYLOAD, "ron", "create, change or remove a schedule")        \
     COMMAND (LOCK, 0x0B, NONE, "ron", "acquire or release a lock")                         \
-    COMMAND (CLUSTER, 0x0C, NONE, "ron", "let another broker of the cluster lead")         \
+    COMMAND (CLUSTER, 0x0C, NONE, "ron", "change the cluster's leader or members")         \
     COMMAND (BACKUP, 0x0D, NONE, "row", "read the store of the broker")                    \
     COMMAND (STEP, 0x0E, PAYLOAD, "roin", "read or record a step of a running task")       \
     COMMAND (MARK, 0x0F, NONE, "ro", "set or remove a mark, or report an alert")           \
     COMMAND (READY, 0x21, ATTEMPT, "rwhc", "register, with attempts that still run")       \
-    COMMAND (CREDIT, 0x22, NONE, "c", "set the number of tasks that it will hold")         \
+    COMMAND (CREDIT, 0x22, NONE, "c", "set how many tasks the worker accepts")             \
     COMMAND (RESULT, 0x23, RESULT, "rt", "results of attempts")                            \
     COMMAND (RETURN, 0x24, ATTEMPT, "t", "return tasks that were not started")             \
     COMMAND (PROGRESS, 0x25, NOTE, "t", "progress of attempts")                            \
     COMMAND (WRITTEN, 0x26, ATTEMPT, "rft", "output of a running program so far")          \
     COMMAND (HEARTBEAT, 0x41, NONE, "", "the sender is alive")                             \
     COMMAND (BYE, 0x42, NONE, "", "the sender disconnects, or does not know the peer")     \
-    COMMAND (MEMORY, 0x43, ATTEMPT, "", "memory that a peer shares, or places in it")      \
+    COMMAND (MEMORY, 0x43, ATTEMPT, "", "offer shared memory, or refer to regions in it")  \
     COMMAND (DIRECT, 0x44, NONE, "", "a connection without libzmq, on the same machine")   \
     COMMAND (ACCEPTED, 0x61, NONE, "r", "the command was accepted and is durable")         \
     COMMAND (TASK, 0x62, TASK, "gt", "tasks to run")                                       \
     COMMAND (OUTCOME, 0x63, OUTCOME, "t", "outcomes of the client's tasks")                \
     COMMAND (STATE, 0x64, NONE, "rf", "answer to QUERY")                                   \
-    COMMAND (REVOKE, 0x65, ATTEMPT, "t", "these attempts were taken from the worker")      \
+    COMMAND (REVOKE, 0x65, ATTEMPT, "t", "these attempts are revoked")                     \
     COMMAND (STALE, 0x66, ATTEMPT, "t", "these results belong to outdated attempts")       \
-    COMMAND (FULL, 0x67, NONE, "rd", "no room; retry after the given delay")               \
+    COMMAND (FULL, 0x67, NONE, "rd", "a limit was reached; retry after the given delay")   \
     COMMAND (ERROR, 0x68, NONE, "em", "the command was refused, with a reason")            \
     COMMAND (DRAIN, 0x69, NONE, "", "finish running tasks, then disconnect")               \
     COMMAND (PEEK, 0x6A, ATTEMPT, "rxt", "request the output of a running program")
@@ -95,15 +95,15 @@
         "tasks to look at. In the greeting of the broker: 1 when it offers direct "        \
         "connections. Otherwise a state of a task; 9 to select dead tasks by `m`")         \
     NUMBER (l, bytes,                                                                      \
-            "most bytes of payload that a worker holds. From the broker: payloads of "     \
-            "this size or more can be in shared memory")                                   \
-    NUMBER (v, most, "most tasks in one push to the batch")                                \
+            "maximum payload bytes that a worker holds. From the broker: minimum size of " \
+            "a payload in shared memory")                                                  \
+    NUMBER (v, most, "maximum number of tasks in one push to the batch")                   \
     NUMBER (                                                                               \
         j, again,                                                                          \
         "number of ended tasks of the batch that RETRY has reactivated; missing when 0")   \
     TEXT (o, operation, "operation, or kind of query")                                     \
     TEXT (e, error, "error code")                                                          \
-    TEXT (m, text, "text for people. In QUERY, RETRY and DROP the reason of a failure")    \
+    TEXT (m, text, "human-readable text. In QUERY, RETRY and DROP: a failure reason")      \
     LIST (t, list, "the list")                                                             \
     LIST (h, groups, "names of the groups that a worker serves, 1 to 16")                  \
     MAP (f, fields, "settings of a group, offers of a worker, or the answer to a query")   \

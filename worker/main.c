@@ -277,7 +277,7 @@ s_open_folder (const worker_options_t *options, folder_t **folder)
         return true;
     fprintf (stderr,
              "stint-worker: --dir tmp: no directory can be made: %s\n"
-             "       $TMPDIR says where; /tmp if it is not set\n",
+             "       set $TMPDIR to a writable directory (default /tmp)\n",
              strerrordesc_np (errno));
     return false;
 }
@@ -381,7 +381,7 @@ s_on_pool_signal (supervisor_t *self, int count)
     stint_systemd_tell (&s_systemd, "STOPPING=1", "Finishing the running tasks");
     if (count == 1 && members)
         fprintf (stderr, "stint-worker: workers still %s: %u; a second signal %s\n",
-                 self->launch ? "there or on their way" : "running", members,
+                 self->launch ? "running or starting" : "running", members,
                  self->launch ? "does not wait for them"
                               : "ends their tasks and hands them back");
     s_stop_pool (self);

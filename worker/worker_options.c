@@ -35,66 +35,65 @@
     }
 
 static const stint_option_t s_options [] = {
-    ROW ("exec", TEXT, NULL, 1, SHELL_MAX, "SHELL",
-         "command line for /bin/sh that processes one task"),
+    ROW ("exec", TEXT, NULL, 1, SHELL_MAX, "SHELL", "shell command to run for each task"),
     ROW ("coproc", TEXT, NULL, 1, SHELL_MAX, "SHELL",
-         "command line of a program that processes one task after another"),
+         "shell command of a long-running program that processes tasks one at a time"),
     ROW ("lines", BOOLEAN, "no", 0, 0, NULL,
          "with --coproc: a task is one line of input, and its result one line of output"),
     ROW ("with-meta", BOOLEAN, "no", 0, 0, NULL,
-         "with --coproc: the program reads the metadata of each task, too"),
+         "with --coproc: also send each task's metadata"),
     ROW ("csv", BOOLEAN, "no", 0, 0, NULL,
          "tasks are rows of CSV; {1} {2} ... in arguments stand for their fields"),
     ROW ("post", TEXT, NULL, 1, URL_MAX, "URL",
-         "send each task to a web application at this address, and run no program"),
-    ROW (
-        "post-secret-file", PATH, NULL, 1, PATH_MAX, "FILE",
-        "with --post: the secret for signatures; ~/.config/stint/post-secret if not given"),
+         "POST each task to this URL instead of running a program"),
+    ROW ("post-secret-file", PATH, NULL, 1, PATH_MAX, "FILE",
+         "with --post: file with the signing secret (default ~/.config/stint/post-secret)"),
     ROW ("post-type", TEXT, "application/octet-stream", 1, 255, "TYPE",
          "with --post: the Content-Type of payloads"),
     ROW ("slots", COUNT, "1", 1, EXEC_SLOTS_MAX, "N",
-         "number of programs or requests that run at the same time"),
-    ROW ("min", COUNT, "0", 0, POOL_MAX, "N", "pool: least number of workers"),
+         "number of concurrent programs or requests"),
+    ROW ("min", COUNT, "0", 0, POOL_MAX, "N", "pool: minimum number of workers"),
     ROW ("max", COUNT, NULL, 1, POOL_MAX, "N",
-         "pool: largest number of workers, started as needed"),
+         "pool: maximum number of workers, started on demand"),
     ROW ("launch", TEXT, NULL, 1, SHELL_MAX, "SHELL",
          "pool: command line that starts a worker on another machine: ssh alpha "
          "\"$STINT_LAUNCH\""),
     ROW ("launch-limit", DURATION, "5m", 1, SPAN_MAX, "TIME",
-         "longest time until such a worker connects"),
+         "time allowed for a launched worker to connect"),
     ROW ("idle", DURATION, "60s", 1, SPAN_MAX, "TIME",
-         "exit when not needed for this long; without a pool only if given"),
+         "exit after being idle for this long; the default applies only to pools"),
     {"worker/broker", STINT_OPTION_TEXT, NULL, 1, STINT_BROKERS_SIZE - 1, NULL, "broker",
      'b', NULL, false, "ENDPOINT",
      "endpoint of the broker, or of all brokers of a cluster; also $STINT_BROKER"},
     {"worker/key-file", STINT_OPTION_PATH, NULL, 1, PATH_MAX, NULL, "key-file", 'k', NULL,
-     false, "FILE", "the key for a broker on another machine; also $STINT_KEY_FILE"},
+     false, "FILE", "access key for a remote broker; also $STINT_KEY_FILE"},
     ROW ("name", TEXT, NULL, 1, WORKER_OPTIONS_NAME, "NAME",
-         "name of the worker in lists; HOST/PID if not given"),
+         "worker name (default HOST/PID)"),
     ROW ("offers", TEXT, NULL, 1, STINT_NEED_TEXT_MAX, "WORDS",
-         "what the worker offers to tasks with needs, as 'gpu=2 mem=16 zone=eu ssd'"),
+         "resources and labels that tasks can request with --needs, such as 'gpu=2 mem=16 "
+         "zone=eu ssd'"),
     ROW ("share", TEXT, NULL, 3, 255, "HOST:PORT",
          "serve temporary files of stint mapreduce to other workers, at this address"),
     ROW ("share-dir", PATH, NULL, 1, PATH_MAX, "PATH",
-         "directory of these files; /var/tmp/stint-share-UID if not given"),
+         "directory for --share (default /var/tmp/stint-share-UID)"),
     ROW ("data", LIST, NULL, 1, PATH_MAX, "ROOT",
-         "files that tasks may name: a folder or the beginning of a URL; can be repeated"),
+         "directory or URL prefix that tasks may read; can be repeated"),
     ROW ("time-limit", DURATION, "0s", 0, SPAN_MAX, "TIME",
-         "end a program or request that runs longer; 0s: no limit"),
+         "time limit for each program or request; 0s: no limit"),
     ROW ("cpu-limit", DURATION, "0s", 0, SPAN_MAX, "TIME",
-         "end a process that uses more processor time; 0s: no limit"),
+         "CPU time limit for each process; 0s: no limit"),
     ROW ("memory-limit", SIZE, "0", 0, INT64_MAX, "SIZE",
-         "largest address space of a process; 0: no limit"),
+         "address space limit for each process; 0: no limit"),
     ROW ("dir", PATH, NULL, 1, PATH_MAX, "tmp|PATH",
-         "directory in which programs run; tmp: an empty one for each program, removed "
-         "afterwards"),
+         "working directory of programs; tmp: a new temporary directory for each"),
     ROW ("results", PATH, NULL, 1, PATH_MAX, "PATH",
-         "write the output of each program to a file there; the result is its name"),
+         "write each program's output to a file in this directory, and return its path as "
+         "the result"),
     ROW ("grace", DURATION, "5s", 0, SPAN_MAX, "TIME",
-         "time between SIGTERM and SIGKILL when a program must end"),
+         "grace period between SIGTERM and SIGKILL"),
     STINT_PROGRAM_LOG ("worker/log", NULL),
     {"file", STINT_OPTION_PATH, NULL, 1, PATH_MAX, NULL, "file", 'f', NULL, false, "FILE",
-     "read further options from this file; the command line comes first"},
+     "read options from this file; the command line takes precedence"},
     {"pool-member", STINT_OPTION_BOOLEAN, "no", 0, 0, NULL, "pool-member", 0, NULL, false,
      NULL, "internal: how a pool starts its workers"},
     STINT_PROGRAM_HELP,
@@ -106,23 +105,26 @@ static const char s_about [] =
     "       stint-worker GROUP[,GROUP...] [FLAGS] --coproc 'SHELL'\n"
     "       stint-worker GROUP[,GROUP...] [FLAGS] --coproc -- PROGRAM [ARGUMENT...]\n"
     "       stint-worker GROUP[,GROUP...] [FLAGS] --post URL\n\n"
-    "Runs a program for each task of the groups. The program reads the payload from\n"
-    "its standard input, or gets it in place of {} in its arguments. Its standard\n"
-    "output is the result. Its exit status decides about the task: 0 done; 75 retry\n"
-    "later; 64-66, 76-78 and 100 failed for good; any other: retry. The variables\n"
-    "$STINT_TASK_ID, _GROUP, _ATTEMPT, _FENCE, _SLOT, _WORKER and _BROKER are set,\n"
-    "and $STINT_META, $STINT_META_NAME and $TRACEPARENT if the task has metadata.\n"
-    "It reports progress on descriptor 3 ($STINT_PROGRESS_FD), for example:\n"
-    "progress 40 page 4 of 10.\n\n"
-    "With --coproc a program keeps running and processes one task after another. It\n"
-    "reads\n"
+    "Runs a program for each task in the groups. The payload is the program's\n"
+    "standard input, or replaces {} in its arguments. Standard output is the\n"
+    "result.\n\n"
+    "    stint-worker upper --exec 'tr a-z A-Z'\n"
+    "    stint-worker compress --max 8 -- gzip {}\n"
+    "    stint-worker mail --slots 4 --post http://127.0.0.1:3000/jobs/mail\n\n"
+    "Exit status 0 completes the task and 75 defers it. 64-66, 76-78 and 100 are\n"
+    "permanent failures; any other status is retried.\n\n"
+    "The worker sets $STINT_TASK_ID, _GROUP, _ATTEMPT, _FENCE, _SLOT, _WORKER and\n"
+    "_BROKER, and for tasks with metadata $STINT_META, $STINT_META_NAME and\n"
+    "$TRACEPARENT. To report progress, write a line to file descriptor 3\n"
+    "($STINT_PROGRESS_FD), for example: progress 40 page 4 of 10.\n\n"
+    "With --coproc, one long-running program processes task after task. It reads\n"
     "    SIZE TASK ATTEMPT FENCE GROUP      followed by SIZE bytes of payload\n"
-    "and answers with one of\n"
+    "and replies with one of\n"
     "    done SIZE                          followed by SIZE bytes of result\n"
     "    retry TEXT | later [TIME] TEXT | refuse TEXT\n\n"
-    "With --post the payload is the body of a signed request. The answer decides: 2xx\n"
-    "done; 429, and 503 with Retry-After, retry later; other 4xx but 408 failed for\n"
-    "good; any other: retry. See man stint-post.\n";
+    "With --post, the payload is the body of a signed request. Status 2xx completes\n"
+    "the task; 429, or 503 with Retry-After, defers it. Other 4xx statuses except\n"
+    "408 are permanent failures; anything else is retried. See stint-post(7).\n";
 
 //  ---------------------------------------------------------------------------------
 //  Errors. stint_config checks single options; this file checks their combinations.
@@ -192,11 +194,12 @@ s_take_pool (worker_options_t *self)
     if (self->pool.launch && stint_config_given (config, "worker/share"))
         return "--share serves files of this machine, so it does not work with --launch";
     if (!self->pool.launch && stint_config_given (config, "worker/launch-limit"))
-        return "--launch-limit is for --launch";
+        return "--launch-limit requires --launch";
     if (any || stint_config_given (config, "worker/idle"))
         self->idle_ms = stint_config_number (config, "worker/idle");
     if (self->pool.launch && self->idle_ms < LAUNCH_IDLE_MS)
-        return "--idle is at least 1s for workers that are launched, or nobody sees them";
+        return "--idle must be at least 1s with --launch, so that the pool can detect its "
+               "workers";
     return any && self->pool.limits.least > self->pool.limits.most
                ? "--min is more than --max"
                : NULL;
@@ -273,7 +276,7 @@ s_take_name (worker_options_t *self)
     const char *name = stint_config_text (self->config, "worker/name");
     self->named = name || self->pool.launch;
     if (self->pool.limits.most && name && strlen (name) > POOL_NAME_MAX)
-        return "--name: its workers have a number behind it; up to 59 bytes fit";
+        return "--name: at most 59 bytes, because the pool appends a number";
     char host [48] = "";
     gethostname (host, sizeof host - 1);
     if (name)
@@ -302,11 +305,11 @@ s_take (worker_options_t *self, char *const *rest)
 {
     const stint_config_t *config = self->config;
     if (stint_config_positionals (config) == 0)
-        return stint_program_usage ("stint-worker", "which group? name it first");
+        return stint_program_usage ("stint-worker", "the first argument must be a group");
     if (stint_config_positionals (config) > 1) {
         fprintf (stderr,
-                 "stint-worker: \"%s\": only the group goes there; put \"--\" before the "
-                 "program, or commas between groups\n",
+                 "stint-worker: \"%s\": unexpected argument after the group; put \"--\" "
+                 "before the program, or commas between groups\n",
                  stint_config_positional (config, 1));
         return 64;
     }

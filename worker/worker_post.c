@@ -34,11 +34,10 @@ s_find_contradiction (const worker_options_t *self, char *const *rest)
     const char *name =
         s_find_given (self->config, self->post.url ? for_programs : for_posts);
     if (!self->post.url)
-        return name ? stint_format ("--%s is for --post URL", name) : NULL;
+        return name ? stint_format ("--%s requires --post URL", name) : NULL;
     if (*rest || s_find_given (self->config, programs))
-        return stint_copy (
-            "--post sends tasks to a web application, so it does not go with "
-            "--exec, --coproc or \"--\"");
+        return stint_copy ("--post sends tasks to a web application, so it cannot be used "
+                           "with --exec, --coproc or \"--\"");
     return name ? stint_format ("--%s is for programs, and a worker with --post runs none",
                                 name)
                 : NULL;

@@ -41,14 +41,14 @@ s_find_contradiction (const worker_options_t *self, bool resident)
 {
     const stint_config_t *config = self->config;
     if (resident && stint_config_given (config, "worker/results"))
-        return "--results is for programs that do one task; one that stays can answer with "
-               "the name of a file";
+        return "--results cannot be used with --coproc; let the program return a file name";
     if (resident && stint_config_given (config, "worker/data"))
-        return "--data is for programs that do one task: it is their standard input";
+        return "--data cannot be used with --coproc, because a piece is sent on standard "
+               "input";
     if (!resident && stint_config_boolean (config, "worker/lines"))
-        return "--lines is for --coproc";
+        return "--lines requires --coproc";
     if (!resident && self->run.meta)
-        return "--with-meta is for --coproc; other programs find metadata in $STINT_META";
+        return "--with-meta requires --coproc; other programs find metadata in $STINT_META";
     if (self->run.csv && (self->run.shell || resident))
         return "--csv is for -- PROGRAM with {1}, {2} and so on in its arguments";
     return NULL;
@@ -72,7 +72,7 @@ worker_program_read (worker_options_t *self, char *const *rest)
                "program "
                "with its arguments: -- tr a-z A-Z, or --coproc -- PROGRAM";
     if ((once && resident) || (self->run.shell && *rest))
-        return "--exec, --coproc and \"--\" each say what to run; one of them is enough";
+        return "--exec, --coproc and \"--\" are mutually exclusive";
     const char *wrong = s_find_contradiction (self, resident);
     if (wrong || self->run.shell)
         return wrong;
@@ -82,7 +82,8 @@ worker_program_read (worker_options_t *self, char *const *rest)
         return "{} stands for an argument, never for the program itself";
     for (size_t index = 1; resident && rest [index]; index++) {
         if (fill_find (rest [index], self->run.csv) == FILL_PAYLOAD)
-            return "{} stands for a payload, which --coproc brings on standard input";
+            return "{} cannot be used with --coproc, which sends payloads on standard "
+                   "input";
     }
     return NULL;
 }

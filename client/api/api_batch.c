@@ -246,8 +246,7 @@ s_follow (api_visit_t *self)
     const char *last = api_header (self, "Last-Event-ID");
     reader->stream.events = true;
     if (last && !stint_text_number (stint_bytes_of (last), INT64_MAX, &reader->above))
-        api_fail (self, MHD_HTTP_BAD_REQUEST, "Last-Event-ID is not the number of a task",
-                  NULL);
+        api_fail (self, MHD_HTTP_BAD_REQUEST, "Last-Event-ID is not a task id", NULL);
     else if (api_watch (self))
         api_find_batch (self, self->wish.name, s_on_found);
 }
@@ -257,7 +256,7 @@ const api_route_t api_batch_routes [] = {
      "seal/{group}/{batch}",
      0,
      NULL,
-     "says that a batch gets no further tasks",
+     "seals a batch, so that it accepts no more tasks",
      {{204, NULL, "the batch is sealed"}},
      s_seal,
      false},
@@ -265,7 +264,7 @@ const api_route_t api_batch_routes [] = {
      "show/{group}/{batch}",
      0,
      NULL,
-     "counts the tasks of a batch by their states",
+     "counts the tasks of a batch by state",
      {{200, API_JSON, "the batch"}},
      s_show,
      false},
@@ -281,8 +280,8 @@ const api_route_t api_batch_routes [] = {
      "follow/{group}/{batch}",
      API_HAS (ABOVE),
      NULL,
-     "sends the event end for each task of a batch in their order, and complete after the "
-     "last one of a sealed batch",
+     "streams an end event for each task of a batch, in order, and a complete event once a "
+     "sealed batch has ended",
      {{200, API_EVENTS, "the events"}},
      s_follow,
      false},

@@ -77,19 +77,19 @@ s_drop (api_visit_t *self)
 #define CHANGED                                                                            \
     {                                                                                      \
         {                                                                                  \
-            200, API_JSON, "the number of tasks, in changed"                               \
+            200, API_JSON, "the field changed holds the number of affected tasks"          \
         }                                                                                  \
     }
 
 const api_route_t api_change_routes [] = {
     {"POST", "cancel/{task}", 0, NULL, "cancels a task", CHANGED, s_cancel, true},
-    {"POST", "retry/{task}", 0, NULL, "runs a dead or cancelled task again", CHANGED,
-     s_retry, true},
+    {"POST", "retry/{task}", 0, NULL, "retries a dead or cancelled task", CHANGED, s_retry,
+     true},
     {"POST", "drop/{task}", 0, NULL, "deletes a task that has ended, with its result",
      CHANGED, s_drop, true},
     {"POST", "cancel-all/{group}", API_HAS (BATCH), NULL,
      "cancels all unfinished tasks of a group or batch", CHANGED, s_cancel, true},
     {"POST", "retry-all/{group}", API_HAS (BATCH), NULL,
-     "runs all dead tasks of a group or batch again", CHANGED, s_retry, true},
+     "retries all dead tasks of a group or batch", CHANGED, s_retry, true},
     {.method = NULL},
 };

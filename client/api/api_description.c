@@ -12,15 +12,14 @@
 
 static const char s_head [] =
     "{\"openapi\":\"3.0.3\",\"info\":{\"title\":\"stint\",\"version\":\"" STINT_VERSION
-    "\",\"description\":\"Tasks over HTTP; see the manual page stint-http(7).\"},"
-    "\"servers\":[{\"url\":\".\"}],\"security\":[{\"token\":[]},{\"local\":[]}],"
-    "\"components\":{\"securitySchemes\":{\"token\":{\"type\":\"http\",\"scheme\":"
-    "\"bearer\"},"
-    "\"local\":{\"type\":\"apiKey\",\"in\":\"header\",\"name\":\"X-Stint\",\"description\":"
-    "\"1, for the user of stint-web on its machine\"}},"
-    "\"responses\":{\"error\":{\"description\":\"what is wrong, and what "
-    "helps\",\"content\":{"
-    "\"" API_JSON "\":{\"schema\":{\"type\":\"object\",\"required\":[\"error\",\"advice\"],"
+    "\",\"description\":\"Tasks over HTTP; see the manual page "
+    "stint-http(7).\"},\"servers\":[{\"url\":\".\"}],\"security\":[{\"token\":[]},{"
+    "\"local\":[]}],\"components\":{\"securitySchemes\":{\"token\":{\"type\":\"http\","
+    "\"scheme\":\"bearer\"},\"local\":{\"type\":\"apiKey\",\"in\":\"header\",\"name\":\"X-"
+    "Stint\",\"description\":\"1, for the user of stint-web on its "
+    "machine\"}},\"responses\":{\"error\":{\"description\":\"the error and a suggested "
+    "remedy\",\"content\":{\"" API_JSON
+    "\":{\"schema\":{\"type\":\"object\",\"required\":[\"error\",\"advice\"],"
     "\"properties\":{\"error\":{\"type\":\"string\"},\"advice\":{\"type\":\"string\"}}}}}}}"
     "},"
     "\"paths\":{";
@@ -79,7 +78,7 @@ s_print_parameters (FILE *file, const api_route_t *route)
         .kind = API_TEXT,
         .least = 1,
         .most = 1024,
-        .help = "a push with the same text returns the tasks of the first one"};
+        .help = "a repeated push with the same key returns the original tasks"};
     bool begun = false;
     fputs (",\"parameters\":[", file);
     for (const char *at = strchr (route->path, '{'); at; at = strchr (at + 1, '{')) {

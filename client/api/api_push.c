@@ -307,9 +307,10 @@ s_add_line (api_visit_t *self, task_line_t *line, char *text)
     if (!task_line_amend (line, text))
         return line->fault;
     if (strcmp (line->group, self->wish.group) != 0)
-        return "it names another group than the address";
+        return "its group differs from the group in the URL";
     if (line->batch || line->schedule || !line->payload.data)
-        return "it has more than a task; the batch is the parameter batch";
+        return "it has fields that are not task options; set the batch with the batch "
+               "parameter";
     if (push->count < API_LINES_MAX)
         return s_add (self, line);
     snprintf (line->fault, sizeof line->fault, "a request has at most %d tasks",
@@ -352,8 +353,8 @@ const api_route_t api_push_routes [] = {
      "push/{group}",
      API_HAS (WAIT) | API_HAS (BATCH) | API_HAS (OPTIONS),
      API_BYTES,
-     "pushes a task with the body as its payload; with wait, answers like result",
-     {{200, API_BYTES, "the result"}, {202, API_JSON, "the task is durable: its number"}},
+     "pushes the body as a task; with wait, returns the task's result",
+     {{200, API_BYTES, "the result"}, {202, API_JSON, "the task id; the task is durable"}},
      s_push_one,
      false},
     {"POST",
@@ -361,7 +362,7 @@ const api_route_t api_push_routes [] = {
      API_HAS (BATCH) | API_HAS (OPTIONS),
      API_LINES,
      "pushes a task for each line of JSON",
-     {{202, API_JSON, "all tasks are durable: their numbers"}},
+     {{202, API_JSON, "the task ids; all tasks are durable"}},
      s_push_lines,
      false},
     {.method = NULL},

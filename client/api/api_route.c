@@ -195,7 +195,7 @@ s_fail_path (api_wish_t *self, const char *method, const char *path)
             s_advise (self, "the call is ", usage);
     }
     if (!self->route)
-        return s_fail (self, MHD_HTTP_NOT_FOUND, "there is nothing at this address");
+        return s_fail (self, MHD_HTTP_NOT_FOUND, "no such route");
     return s_fail (self, MHD_HTTP_METHOD_NOT_ALLOWED, "%.16s does not work here", method);
 }
 

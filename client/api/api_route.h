@@ -27,20 +27,23 @@ typedef enum {
 //  least and greatest value, default, help.
 
 #define API_PARAMETERS(ROW)                                                                \
-    ROW (WAIT, "wait", API_DURATION, 0, API_HOUR_MS, "0s", "longest time to wait")         \
+    ROW (WAIT, "wait", API_DURATION, 0, API_HOUR_MS, "0s", "maximum time to wait")         \
     ROW (LEASE, "lease", API_DURATION, 1, API_HOUR_MS, "30s",                              \
-         "how long the task or lock is held without a keep")                               \
-    ROW (MOST, "count", API_COUNT, 1, 1000, "1", "most tasks, or most holders of a lock")  \
+         "lease duration of the task or lock; renew it with keep")                         \
+    ROW (MOST, "count", API_COUNT, 1, 1000, "1",                                           \
+         "maximum number of tasks, or of lock holders")                                    \
     ROW (PERCENT, "percent", API_COUNT, 0, 100, NULL, "progress of the attempt")           \
-    ROW (NOTE, "note", API_TEXT, 0, 128, NULL, "what the attempt is doing, for people")    \
+    ROW (NOTE, "note", API_TEXT, 0, 128, NULL, "free-form progress text")                  \
     ROW (AGAIN, "again", API_DURATION, 0, STINT_SPAN_MAX, NULL,                            \
          "time until the next attempt, instead of the back-off")                           \
-    ROW (FINAL, "final", API_SWITCH, 0, 1, "no", "yes: the task is dead at once")          \
+    ROW (FINAL, "final", API_SWITCH, 0, 1, "no", "yes: fail permanently, without retries") \
     ROW (BATCH, "batch", API_NAME, 0, 0, NULL, "name of a batch of the group")             \
-    ROW (ABOVE, "above", API_COUNT, 0, INT64_MAX, "0", "only tasks with higher numbers")   \
+    ROW (ABOVE, "above", API_COUNT, 0, INT64_MAX, "0", "only tasks with higher ids")       \
     ROW (GROUP, "group", API_NAME, 0, 0, NULL, "group of the schedule's tasks")            \
-    ROW (LINE, "line", API_TEXT, 1, 128, NULL, "times, as 0+7+*+*+mon-fri or @every+90s")  \
-    ROW (ZONE, "zone", API_TEXT, 1, 64, NULL, "time zone, as Europe/Berlin; else UTC")     \
+    ROW (LINE, "line", API_TEXT, 1, 128, NULL,                                             \
+         "cron expression or interval, such as 0+7+*+*+mon-fri or @every+90s")             \
+    ROW (ZONE, "zone", API_TEXT, 1, 64, NULL,                                              \
+         "time zone, such as Europe/Berlin (default UTC)")                                 \
     ROW (MISSED, "missed", API_TEXT, 1, 16, NULL, "missed runs: skip, once or all")
 
 #define API_CONSTANT(constant, ...) API_##constant,

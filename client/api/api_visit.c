@@ -70,8 +70,7 @@ s_check_local (api_visit_t *self)
             "this needs the token of a key, in the header Authorization: Bearer TOKEN",
             MAKE_TOKEN);
     else if (s_is_foreign (self))
-        api_fail (self, MHD_HTTP_FORBIDDEN, "a page of another site may not use this",
-                  NULL);
+        api_fail (self, MHD_HTTP_FORBIDDEN, "cross-origin requests are not allowed", NULL);
     else if (self->wish.route != api_description_routes
              && (!mark || strcmp (mark, "1") != 0))
         api_fail (self, MHD_HTTP_FORBIDDEN,
@@ -242,7 +241,7 @@ s_run (api_visit_t *self)
     else if (self->refusal)
         s_refuse_body (self);
     else if (self->api->settings.read_only && strcmp (self->method, "GET") != 0)
-        api_fail (self, MHD_HTTP_FORBIDDEN, "this stint-web changes nothing",
+        api_fail (self, MHD_HTTP_FORBIDDEN, "this stint-web is read-only",
                   "start it without --read-only");
     else if (encoding && strcasecmp (encoding, "identity") != 0)
         api_fail (self, MHD_HTTP_UNSUPPORTED_MEDIA_TYPE,
@@ -250,7 +249,7 @@ s_run (api_visit_t *self)
                   "leave out Content-Encoding; a payload can be any bytes");
     else if (self->body.size > 0 && !wish->route->takes)
         api_fail (self, MHD_HTTP_BAD_REQUEST, "this call takes no body",
-                  "parameters belong into the address, as in ?wait=10s");
+                  "put parameters in the query string, as in ?wait=10s");
     else if (wish->numbers [API_WAIT] == 0 || api_watch (self))
         wish->route->run (self);
     if (!self->answered)

@@ -26,7 +26,8 @@ s_on_answer (const proxy_answer_t *answer, void *argument)
         api_reply_nothing (self);
     else if (answer->status == STINT_ERR_NOT_FOUND)
         api_fail (self, MHD_HTTP_CONFLICT, answer->error,
-                  "stop working on the task; a longer lease, or keep, gives more time");
+                  "stop working on the task; for more time, request a longer lease or "
+                  "renew it with keep");
     else
         api_fail_answer (
             self, &(stint_answer_t){answer->status, NULL, answer->error, answer->hint});
@@ -185,7 +186,7 @@ const api_route_t api_work_routes [] = {
      "take/{group}",
      API_HAS (WAIT) | API_HAS (LEASE),
      NULL,
-     "takes a task",
+     "leases a task",
      {{200, API_BYTES, "the payload"}, {204, NULL, "there is no task"}},
      s_take,
      false},
@@ -193,7 +194,7 @@ const api_route_t api_work_routes [] = {
      "take-lines/{group}",
      API_HAS (WAIT) | API_HAS (LEASE) | API_HAS (MOST),
      NULL,
-     "takes several tasks, and answers as soon as there is one",
+     "leases several tasks; returns as soon as one is available",
      {{200, API_LINES, "a line for each task"}, {204, NULL, "there is no task"}},
      s_take,
      false},
@@ -201,16 +202,15 @@ const api_route_t api_work_routes [] = {
      "keep" RECEIPT,
      API_HAS (LEASE) | API_HAS (PERCENT) | API_HAS (NOTE),
      NULL,
-     "renews the lease of an attempt, by default for as long as before, and reports its "
-     "progress",
-     {{204, NULL, "the attempt goes on"}},
+     "renews an attempt's lease, by default for the same duration, and reports progress",
+     {{204, NULL, "the lease is renewed"}},
      s_keep,
      false},
     {"POST",
      "done" RECEIPT,
      0,
      API_BYTES,
-     "ends an attempt with the body as its result",
+     "completes an attempt, with the body as its result",
      {{204, NULL, "the result is durable"}},
      s_done,
      false},
@@ -218,7 +218,7 @@ const api_route_t api_work_routes [] = {
      "fail" RECEIPT,
      API_HAS (AGAIN) | API_HAS (FINAL),
      API_PLAIN,
-     "lets an attempt fail, with the body as its reason",
+     "fails an attempt, with the body as the reason",
      {{204, NULL, "the failure is durable"}},
      s_fail,
      false},
@@ -226,8 +226,8 @@ const api_route_t api_work_routes [] = {
      "later" RECEIPT,
      API_HAS (AGAIN),
      API_PLAIN,
-     "puts a task off, with the body as the reason; the attempt does not count",
-     {{204, NULL, "the task waits"}},
+     "defers a task, with the body as the reason; the attempt does not count",
+     {{204, NULL, "the task is deferred"}},
      s_later,
      false},
     {.method = NULL},

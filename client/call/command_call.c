@@ -213,8 +213,7 @@ command_task_number (const char *word, uint64_t *id)
     if (stint_text_number (stint_bytes_of (word), UINT64_MAX, id) && *id > 0)
         return true;
     char shown [80];
-    command_fail (COMMAND_INPUT, "list them: stint ls",
-                  "\"%s\" is not the number of a task",
+    command_fail (COMMAND_INPUT, "list them: stint ls", "\"%s\" is not a task id",
                   text_first_line (stint_bytes_of (word), 40, shown, sizeof shown));
     return false;
 }

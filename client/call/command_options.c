@@ -9,17 +9,17 @@
 #include <stddef.h>
 
 const command_option_t options_common [] = {
-    OPTION_TEXT ("broker", 'b', broker, "ENDPOINT",
-                 "the broker, as ipc://PATH or tcp://HOST:PORT, or a list"),
-    OPTION_PATH ("key-file", 'k', key_file, "FILE",
-                 "your key, for a broker on another machine"),
+    OPTION_TEXT (
+        "broker", 'b', broker, "ENDPOINT",
+        "broker endpoint, ipc://PATH or tcp://HOST:PORT, or a comma-separated list"),
+    OPTION_PATH ("key-file", 'k', key_file, "FILE", "access key for a remote broker"),
     OPTION_TIME ("timeout", 0, timeout_ms, INT64_MAX / 4,
-                 "time to wait for each answer, as 500ms or 2m (default 5s)"),
+                 "request timeout, such as 500ms or 2m (default 5s)"),
     OPTION_SWITCH ("json", 0, json, "print JSON: a line for each answer, task or error"),
     OPTION_SWITCH ("quiet", 'q', quiet,
                    "print only results and errors, no progress or notices"),
     OPTION_SWITCH ("verbose", 'v', verbose,
-                   "print which broker is used, and where its address is from"),
+                   "print the broker's endpoint and where it was configured"),
     {.row = {.type = STINT_OPTION_CHOICE,
              .flag = "color",
              .choices = "auto|always|never",
@@ -48,7 +48,7 @@ const command_option_t options_terms [] = {
     OPTION_TIME ("delay", 0, terms.delay, STINT_SPAN_MAX, STINT_HELP_DELAY),
     STINT_OPTIONS_TURN (TERM_NUMBER, TERM_TEXT) STINT_OPTIONS_LIMITS (TERM_NUMBER)
         OPTION_ROW (LIST, "meta", 0, meta, "NAME=VALUE", 1, INT_MAX,
-                    "hand this to the program of the task; can be repeated"),
+                    "metadata for the task's program; can be repeated"),
     OPTIONS_END,
 };
 
@@ -57,11 +57,11 @@ const command_option_t options_waits [] = {
     OPTION_TEXT ("after-batch", 0, after_batches, "NAME,...", STINT_HELP_AFTER_BATCH),
     OPTION_TEXT ("when", 0, terms.when, "HOW", STINT_HELP_WHEN),
     OPTION_TEXT ("then", 0, follow_success, "TASK",
-                 "push 'GROUP PAYLOAD', to run if all succeed"),
+                 "push 'GROUP PAYLOAD' to run if all tasks succeed"),
     OPTION_TEXT ("else", 0, follow_failure, "TASK",
-                 "push 'GROUP PAYLOAD', to run if not all succeed"),
+                 "push 'GROUP PAYLOAD' to run unless all tasks succeed"),
     OPTION_TEXT ("finally", 0, follow_any, "TASK",
-                 "push 'GROUP PAYLOAD', to run in any case"),
+                 "push 'GROUP PAYLOAD' to run whatever the outcome"),
     OPTIONS_END,
 };
 

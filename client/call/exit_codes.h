@@ -10,22 +10,23 @@
 #define COMMAND_EXITS(EXIT)                                                                \
     EXIT (OK, 0, "Success.")                                                               \
     EXIT (FAILED, 1, "A task failed.")                                                     \
-    EXIT (WAITS, 1, "For stint alerts: work waits.")                                       \
-    EXIT (FAILS, 2, "For stint alerts: work fails or is refused.")                         \
+    EXIT (WAITS, 1, "For stint alerts: tasks are waiting.")                                \
+    EXIT (FAILS, 2, "For stint alerts: tasks are failing or being refused.")               \
     EXIT (USAGE, 64, "Invalid option or argument.")                                        \
     EXIT (INPUT, 65, "Invalid input, or a task or group that does not exist.")             \
-    EXIT (UNREACHABLE, 69, "The broker cannot be reached, or has another version.")        \
+    EXIT (UNREACHABLE, 69,                                                                 \
+          "The broker is unreachable, or uses an incompatible protocol version.")          \
     EXIT (DISK, 74, "Output could not be written.")                                        \
     EXIT (FULL, 75,                                                                        \
-          "Refused for now: a limit was reached, the group drains, a unique key is "       \
-          "taken, or other clients hold the lock.")                                        \
+          "Temporarily refused: a limit was reached, the group is draining, a unique key " \
+          "is taken, or the lock is held.")                                                \
     EXIT (DENIED, 77,                                                                      \
           "The broker does not know the key, or the key does not permit the request.")     \
     EXIT (CONFIG, 78, "Invalid configuration.")                                            \
     EXIT (TIMEOUT, 124, "Time-out.")                                                       \
     EXIT (LOST, 125,                                                                       \
-          "The lock was lost while the command ran, or the attempt of the task that "      \
-          "called it has ended.")                                                          \
+          "The lock was lost while the command ran, or the calling task's attempt has "    \
+          "ended.")                                                                        \
     EXIT (INTERRUPTED, 130, "Interrupted by Ctrl-C; 143 by SIGTERM, and 129 by SIGHUP.")
 
 #define COMMAND_EXIT(name, code, meaning) COMMAND_##name = code,

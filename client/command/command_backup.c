@@ -78,7 +78,7 @@ s_look_at_file (const char *path)
     return command_fail (COMMAND_DISK, "into a device or pipe: stint backup - > FILE",
                          "%s is %s", path,
                          S_ISDIR (known.st_mode) ? "a directory: add the name of a file"
-                                                 : "no regular file");
+                                                 : "not a regular file");
 }
 
 //  Lets only the user read the file that the shell has opened for "stint backup - > FILE":
@@ -105,7 +105,7 @@ s_open (s_backup_t *self)
     self->name = "to standard output";
     if (strcmp (word, "-") == 0 && self->call->terminal)
         return command_fail (COMMAND_USAGE, "as in: stint backup - | ssh host ...",
-                             "a backup is no text for a terminal");
+                             "cannot write a backup to a terminal");
     if (strcmp (word, "-") == 0) {
         s_restrict_output (self);
         return COMMAND_OK;
@@ -159,8 +159,7 @@ static int
 s_put (s_backup_t *self, stint_bytes_t bytes)
 {
     if (!stint_backup_take (&self->check, bytes))
-        return command_fail (COMMAND_INPUT,
-                             "the broker finds out more when it is started again",
+        return command_fail (COMMAND_INPUT, "restart the broker to check the store",
                              "the store of the broker is damaged: %s", self->check.fault);
     int error = stint_write (self->file, bytes.data, bytes.size);
     return error ? s_fail_to_write (self, error) : COMMAND_OK;
@@ -200,7 +199,7 @@ s_copy (s_backup_t *self)
         away = 0;
         if (bytes.size == 0)
             return command_fail (COMMAND_UNREACHABLE, NULL,
-                                 "the broker sent less than it had announced");
+                                 "the broker sent an incomplete backup");
         code = s_put (self, bytes);
     }
     return code;
@@ -310,24 +309,25 @@ s_on_backup (command_call_t *call)
 //  The command
 
 static const command_option_t s_options [] = {
-    OPTION_SWITCH ("check", 0, check, "check the file FILE instead of writing it"),
+    OPTION_SWITCH ("check", 0, check, "verify FILE instead of writing it"),
     OPTIONS_END,
 };
 
 static const char s_text [] =
-    "The broker goes on meanwhile. The backup has everything that it had acknowledged\n"
-    "before; FILE appears when it is complete. It has all payloads, so only you can read\n"
-    "it, also after stint backup - > FILE. Restore it with stint-broker --restore. Over\n"
-    "tcp this takes a key that may manage all groups.\n"
-    "\n"
+    "The backup contains everything that the broker acknowledged before the backup\n"
+    "started. FILE appears only when it is complete. Restore it with stint-broker\n"
+    "--restore.\n\n"
     "    stint backup /backup/stint-$(date +%F)\n"
     "    stint backup --check /backup/stint-2026-05-04\n"
-    "    stint backup - | ssh other stint-broker --restore -\n";
+    "    stint backup - | ssh other stint-broker --restore -\n\n"
+    "A backup includes all payloads, so the file is made readable only by you, even\n"
+    "with stint backup - > FILE. Over tcp, the access key must have permission to\n"
+    "manage all groups.\n";
 
 const command_t command_backup = {
     .name = "backup",
     .arguments = "FILE|-",
-    .summary = "copy the store of the running broker",
+    .summary = "back up the store while the broker runs",
     .text = s_text,
     .words_min = 1,
     .words_max = 1,

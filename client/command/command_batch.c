@@ -255,7 +255,8 @@ s_set (command_call_t *call)
         else if (!stint_units_parse_count (word + sizeof limit - 1, &number)
                  || number > LIMIT_MAX)
             return command_fail (COMMAND_USAGE, "as in: max_failures=10",
-                                 "\"%s\": how many of its tasks may die", word);
+                                 "\"%s\": expected the number of dead tasks to allow",
+                                 word);
         else {
             set.limits = true;
             set.max_failures = (uint32_t) number;
@@ -450,31 +451,30 @@ static const command_option_t s_options [] = {
 };
 
 static const char s_batch_text [] =
-    "Without arguments it lists the batches. A NAME is GROUP/NAME, or NAME alone when no\n"
-    "other group has a batch of that name.\n"
-    "\n"
-    "    show    print its progress, and how long the rest takes at the present rate\n"
-    "    set     make or change a batch. max_failures=N: cancel the rest when more than N\n"
-    "            tasks are dead; labels=TEXT: at most 128 bytes for people\n"
-    "    seal    accept no more tasks: the batch is complete when all tasks have ended,\n"
-    "            and tasks pushed --after-batch start. stint map --batch does it itself\n"
-    "    pause   start none of its tasks until resume; running tasks go on\n"
-    "    wait    wait until it is complete; exits with 1 when a task did not succeed\n"
-    "    cancel  cancel the tasks that have not ended\n"
-    "    retry   retry the tasks that did not succeed\n"
-    "    drop    delete the tasks that have ended\n"
-    "\n"
+    "A batch is a named set of tasks. Without arguments, lists the batches. NAME is\n"
+    "GROUP/NAME, or just the name if it is unambiguous.\n\n"
     "    stint batch set resize/photos max_failures=10 labels='for ann'\n"
     "    stint push resize --batch photos a.jpg\n"
-    "    stint batch seal photos; stint batch wait photos\n";
+    "    stint batch seal photos; stint batch wait photos\n\n"
+    "    show    print progress and the estimated time remaining\n"
+    "    set     create or change a batch. max_failures=N: cancel the rest when\n"
+    "            more than N tasks are dead; labels=TEXT: up to 128 bytes of text\n"
+    "    seal    accept no more tasks. A sealed batch is complete once all its\n"
+    "            tasks have ended; tasks pushed with --after-batch then start.\n"
+    "            stint map --batch seals its batch automatically\n"
+    "    pause   start no more tasks until resume; running tasks continue\n"
+    "    wait    wait for completion; exit with 1 unless all tasks succeeded\n"
+    "    cancel  cancel unfinished tasks\n"
+    "    retry   retry dead and cancelled tasks\n"
+    "    drop    delete ended tasks\n";
 
 const command_t command_batch = {
     .name = "batch",
     .arguments = "[list [GROUP] | show|seal|pause|resume|wait|cancel|retry|drop NAME | set "
                  "NAME SETTING=VALUE...]",
-    .summary = "list or change batches: many tasks as one",
+    .summary = "list and manage batches of tasks",
     .text = s_batch_text,
-    .timeout = "time for each answer (default 5s), and for wait (default: no limit)",
+    .timeout = "timeout for each request (default 5s) and for wait (default: none)",
     .words_max = 4,
     .options = {s_options},
     .run = s_on_batch,

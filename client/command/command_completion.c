@@ -95,7 +95,7 @@ s_on_completion (command_call_t *call)
         complete_print (call, call->words + 1, call->count - 1);
     else if (call->count > 1)
         return command_fail (COMMAND_USAGE, "as in: stint completion bash",
-                             "completion: \"%s\" is one argument too many",
+                             "completion: \"%s\" is an unexpected argument",
                              call->words [1]);
     else if (strcmp (what, "bash") == 0)
         fputs (s_bash, stdout);
@@ -112,8 +112,8 @@ s_on_completion (command_call_t *call)
 const command_t command_completion = {
     .name = "completion",
     .arguments = "bash|zsh|fish",
-    .summary = "print a script for your shell that completes command lines",
-    .text = "Put one of these lines into the start file of your shell:\n\n"
+    .summary = "print a shell completion script",
+    .text = "Add one of these lines to your shell's startup file:\n\n"
             "    source <(stint completion bash)        in ~/.bashrc\n"
             "    source <(stint completion zsh)         in ~/.zshrc, after compinit\n"
             "    stint completion fish | source         in ~/.config/fish/config.fish\n",

@@ -150,22 +150,22 @@ static const command_option_t s_options [] = {
     OPTION_COUNT ("task", 0, watch_for.task, "ID", 1, INT64_MAX,
                   "only events that concern this task"),
     OPTION_TIME ("since", 0, watch_for.since_ms, STINT_YEAR_MS,
-                 "begin so long ago (default 24h)"),
-    OPTION_SWITCH ("follow", 'f', follow, "go on with new events"),
+                 "how far back to start (default 24h)"),
+    OPTION_SWITCH ("follow", 'f', follow, "keep printing new events"),
     OPTIONS_END,
 };
 
 static const char s_events_text [] =
-    "Workers that came, left or were lost, starts and crashes of the broker, dead tasks,\n"
-    "limits that were reached, pauses, changes of settings and keys, and alerts, oldest\n"
-    "first and with their cost. Lines with -- tell how many tasks ended in that time.\n"
-    "\n"
+    "Lists events and their impact, oldest first: worker connections and losses,\n"
+    "broker starts and crashes, dead tasks, limits reached, pauses, changes to\n"
+    "settings and keys, and alerts. Lines that start with -- count the tasks that\n"
+    "ended in a period.\n\n"
     "    stint events resize --since 12h\n";
 
 const command_t command_events = {
     .name = "events",
     .arguments = "[GROUP]",
-    .summary = "print what has happened, in which order, and what it cost",
+    .summary = "show the event log",
     .text = s_events_text,
     .words_max = 1,
     .options = {s_options},

@@ -31,14 +31,13 @@ s_on_execute (command_call_t *call)
 //  The command
 
 static const char s_execute_text [] =
-    "Reads the words of a command and runs it. The result is its output and its exit\n"
-    "code.\n"
-    "\n"
+    "Reads a command from the task's payload and runs it. The result holds the\n"
+    "command's output and exit code.\n\n"
     "    stint-worker commands --slots 4 --exec 'stint execute' &\n";
 
 const command_t command_execute = {
     .name = "execute",
-    .summary = "run a command that stint run has pushed, for workers",
+    .summary = "execute a command submitted with stint run",
     .text = s_execute_text,
     .alone = true,
     .run = s_on_execute,

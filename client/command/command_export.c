@@ -344,29 +344,28 @@ s_on_export (command_call_t *call)
 static const command_option_t s_options [] = {
     OPTION_TEXT ("state", 0, state, "STATE", "only tasks in this state, such as dead"),
     OPTION_SWITCH ("settings", 0, settings,
-                   "also the settings, schedules and open batches of the groups"),
+                   "include group settings, schedules and open batches"),
     OPTION_SWITCH ("results", 0, results,
-                   "also the results of tasks that are done; import leaves them out"),
+                   "include the results of successful tasks; import ignores them"),
     OPTION_SWITCH ("without-steps", 0, forget_steps,
-                   "also tasks with steps; after an import, all their steps run again"),
+                   "include tasks with steps; all their steps run again after an import"),
     OPTIONS_END,
 };
 
 static const char s_text [] =
-    "One line of JSON for each task that has not ended: its group, its payload, and its\n"
-    "options. Without a GROUP it writes all groups. The tasks stay at the broker.\n"
-    "Drain and pause a group before you move it:\n"
-    "\n"
+    "Writes one JSON line for each unfinished task, with its group, payload and\n"
+    "options. Without GROUP, exports all groups. The tasks remain on the broker. To\n"
+    "move a group, drain and pause it first:\n\n"
     "    stint group drain mail; stint group pause mail\n"
     "    stint export mail --settings | stint -b tcp://new:5570 import\n"
-    "    stint schedule remove NAME; stint group purge mail\n"
-    "\n"
-    "Schedules do not run while their group drains, and go on at the new broker.\n";
+    "    stint schedule remove NAME; stint group purge mail\n\n"
+    "Schedules do not run while their group is draining, and resume on the new\n"
+    "broker.\n";
 
 const command_t command_export = {
     .name = "export",
     .arguments = "[GROUP...]",
-    .summary = "write tasks as lines of JSON",
+    .summary = "export tasks as JSON Lines",
     .text = s_text,
     .words_max = 1000,
     .options = {s_options},

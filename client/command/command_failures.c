@@ -110,19 +110,19 @@ s_on_failures (command_call_t *call)
 //  The command
 
 static const char s_failures_text [] =
-    "The reason is the line of the last error that tells why. In it, # stands for any\n"
-    "number and * for any name, so that similar failures are one line. FIRST and LAST\n"
-    "tell how long ago tasks died, and TASK is the last one: stint show prints its whole\n"
-    "error.\n"
-    "To try the tasks of a line again, or to delete those with exactly one error:\n"
-    "\n"
+    "The reason is the most informative line of a task's last error. Numbers are\n"
+    "masked as # and names as *, so that similar failures share a row. FIRST and\n"
+    "LAST are the ages of the first and latest failure. TASK is the latest task;\n"
+    "stint show prints its full error.\n\n"
+    "    stint failures resize\n\n"
+    "To retry the tasks of one row, or delete the tasks with one exact error:\n\n"
     "    stint retry --group resize --reason 'exit 1: *: No space left on device'\n"
     "    stint drop --group resize --reason 'exit 65: b.txt: not a photo'\n";
 
 const command_t command_failures = {
     .name = "failures",
     .arguments = "[GROUP]",
-    .summary = "list dead tasks by the reason of their failure",
+    .summary = "summarize dead tasks by failure reason",
     .text = s_failures_text,
     .words_max = 1,
     .run = s_on_failures,

@@ -67,7 +67,7 @@ s_bad_value (size_t setting, const char *word)
         snprintf (hint, sizeof hint, "as in: stint group set GROUP %s",
                   s_settings [setting].example);
     command_fail (COMMAND_USAGE, hint,
-                  "\"%s\": %s is a %s from %s to %s, or 0 for the broker's own", word,
+                  "\"%s\": %s is a %s from %s to %s, or 0 for the broker's default", word,
                   s_settings [setting].name, kinds [unit], least, most);
     return false;
 }
@@ -247,21 +247,18 @@ static const command_option_t s_options [] = {
 };
 
 static const char s_group_text [] =
-    "Without arguments it lists the groups. A group is made by the first task that is\n"
-    "pushed to it, or by set.\n"
-    "\n"
+    "A group is a named queue, created by its first push or by set. Without\n"
+    "arguments, lists the groups.\n\n"
     "    stint group set resize max_tasks=1000 backoff=5s\n"
     "    stint group set resize rate=100/s burst=20 key_rate=10/m\n"
-    "    stint group pause resize --reason 'moving disks'\n"
-    "\n"
-    "A paused group accepts tasks and starts none; running tasks go on. A draining\n"
-    "group accepts no tasks and finishes those that it has: push and map exit with 75.\n"
-    "resume ends both. The broker shows who paused or drained the group, by\n"
-    "$STINT_USER or the login name, and the --reason. purge cancels waiting tasks and\n"
-    "drops ended ones, and with --running cancels running ones too.\n"
-    "\n"
-    "set changes these settings. 0 brings back the default of the broker.\n"
-    "\n";
+    "    stint group pause resize --reason 'moving disks'\n\n"
+    "A paused group accepts tasks but starts none; running tasks continue. A\n"
+    "draining group finishes its tasks but accepts no new ones: push and map exit\n"
+    "with 75. resume ends either state. The broker records the --reason and the\n"
+    "user ($STINT_USER or the login name).\n\n"
+    "purge cancels waiting tasks and deletes ended ones. With --running it also\n"
+    "cancels running tasks.\n\n"
+    "set changes the following settings; 0 restores the broker's default.\n\n";
 
 static void
 s_print_settings (void)
@@ -275,7 +272,7 @@ s_print_settings (void)
 const command_t command_group = {
     .name = "group",
     .arguments = "[list | set GROUP NAME=VALUE... | pause|drain|resume|purge|remove GROUP]",
-    .summary = "list or change groups",
+    .summary = "list, configure, pause or drain groups",
     .text = s_group_text,
     .list = s_print_settings,
     .words_max = INT_MAX,

@@ -217,7 +217,7 @@ s_lose (s_hold_t *self, const char *why)
     self->lost = true;
     lock_keeper_end (&self->keeper);
     command_fail (COMMAND_LOST, NULL,
-                  "the lock \"%s\" is lost: %s; the command was told to end",
+                  "the lock \"%s\" is lost: %s; the command was terminated",
                   self->lock.name, why);
 }
 

@@ -111,7 +111,7 @@ s_resolve_batches (import_t *self)
         if (batch == 0) {
             char fault [80];
             snprintf (fault, sizeof fault,
-                      "it waits for batch %" PRIu64 ", which is in no line before it",
+                      "it waits for batch %" PRIu64 ", which no earlier line defines",
                       task->after_batches [index]);
             return s_fail_line (self, fault);
         }
@@ -137,7 +137,7 @@ s_resolve (import_t *self)
                                  &place)) {
             char fault [80];
             snprintf (fault, sizeof fault,
-                      "it waits for task %" PRId64 ", which is in no line before it",
+                      "it waits for task %" PRId64 ", which no earlier line defines",
                       task->after [index]);
             return s_fail_line (self, fault);
         }
@@ -322,7 +322,7 @@ s_take_all (import_t *self, FILE *file)
     while (code == COMMAND_OK && (size = getline (&line, &capacity, file)) >= 0) {
         self->line++;
         if ((size_t) size > LINE_MAX_SIZE)
-            code = s_fail_line (self, "it is longer than any task");
+            code = s_fail_line (self, "it exceeds the maximum task size");
         else if (!s_is_blank (line))
             code = s_take_line (self, line);
         if (code == COMMAND_OK && command_interrupted ())
@@ -431,23 +431,23 @@ s_on_import (command_call_t *call)
 
 static const command_option_t s_options [] = {
     OPTION_TEXT ("batch", 0, batch, "NAME",
-                 "name of the batch of the tasks; a new name imports them once more"),
+                 "batch for the imported tasks; use a new name to import them again"),
     OPTIONS_END,
 };
 
 static const char s_text [] =
-    "Each line is a JSON object, as stint export writes it. Only \"group\" and "
-    "\"payload\"\n"
-    "are necessary; options have the names of stint push with _ for -, and times end in\n"
-    "_ms. A command that was interrupted can be repeated: it pushes a task twice only if\n"
-    "the task has \"unique\" and has ended. \"meta\" is an object of strings.\n"
-    "\n"
-    "    echo '{\"group\":\"mail\",\"payload\":\"hello\",\"priority\":7}' | stint import\n";
+    "Each line is a JSON object in the format of stint export. Only \"group\" and\n"
+    "\"payload\" are required. Options are named as in stint push, with _ for - and\n"
+    "the suffix _ms for durations. \"meta\" is an object of strings.\n\n"
+    "    echo '{\"group\":\"mail\",\"payload\":\"hello\",\"priority\":7}' | stint "
+    "import\n\n"
+    "Repeat an interrupted import to resume it. A task is pushed twice only if it\n"
+    "has a \"unique\" key and has already ended.\n";
 
 const command_t command_import = {
     .name = "import",
     .arguments = "[FILE|-]",
-    .summary = "push tasks from lines of JSON",
+    .summary = "import tasks from JSON Lines",
     .text = s_text,
     .words_max = 1,
     .options = {s_options},

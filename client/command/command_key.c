@@ -468,54 +468,52 @@ static const command_option_t s_options [] = {
     OPTION_TEXT ("role", 0, key.role, "ROLE",
                  "new: client (default), worker, operator or viewer"),
     OPTION_TEXT ("push", 0, key.push, "GROUPS",
-                 "new: groups to push to, as 'thumbs,etl-*'"),
-    OPTION_TEXT ("serve", 0, key.serve, "GROUPS", "new: groups to work for"),
+                 "new: groups that the key may push to, such as 'thumbs,etl-*'"),
+    OPTION_TEXT ("serve", 0, key.serve, "GROUPS", "new: groups that the key may serve"),
     OPTION_TEXT ("manage", 0, key.manage, "GROUPS",
-                 "new: groups to change, and whose tasks to drop"),
-    OPTION_TEXT ("see", 0, key.see, "GROUPS", "new: groups to look at, without changes"),
+                 "new: groups that the key may configure and delete tasks from"),
+    OPTION_TEXT ("see", 0, key.see, "GROUPS", "new: groups that the key may view"),
     OPTION_TEXT ("scope", 0, key.scope, "SCOPE",
-                 "new: see, cancel and retry the tasks of this key (own), or all"),
+                 "new: tasks that the key may see, cancel and retry: own or all"),
     OPTION_COUNT ("max-tasks", 0, key.max_tasks, "N", 1, INT64_MAX,
-                  "new: most unfinished tasks"),
+                  "new: maximum number of unfinished tasks"),
     OPTION_TEXT ("max-bytes", 0, key.max_bytes, "SIZE",
-                 "new: most bytes of their payloads, as 64M"),
+                 "new: maximum payload bytes of unfinished tasks, such as 64M"),
     OPTION_COUNT ("max-connections", 0, key.max_connections, "N", 1, INT64_MAX,
-                  "new: most connections at once"),
-    OPTION_PATH ("out", 'o', key.out, "FILE", "new, rotate: write the key file there"),
+                  "new: maximum concurrent connections"),
+    OPTION_PATH ("out", 'o', key.out, "FILE", "new, rotate: write the key to this file"),
     OPTION_SWITCH ("http", 0, key.http,
-                   "new, rotate: print a token for HTTP; a key file only with --out"),
-    OPTION_SWITCH ("renew", 0, key.renew, "init: make another key for the broker"),
+                   "new, rotate: print an HTTP token; add --out to get a key file as well"),
+    OPTION_SWITCH ("renew", 0, key.renew, "init: start rotating the broker's own key"),
     OPTION_SWITCH ("finish", 0, key.finish,
-                   "rotate: stop accepting the former key; init: the broker's"),
+                   "rotate, init: finish a rotation and stop accepting the old key"),
     OPTION_TEXT ("listen", 0, key.listen, "ENDPOINT",
-                 "init: where the broker listens (default tcp://*:5570)"),
-    OPTION_TEXT ("address", 0, key.address, "ENDPOINT",
-                 "init: where others reach it (default tcp://HOSTNAME:5570)"),
+                 "init: listen endpoint (default tcp://*:5570)"),
+    OPTION_TEXT (
+        "address", 0, key.address, "ENDPOINT",
+        "init: endpoint that remote machines connect to (default tcp://HOSTNAME:5570)"),
     OPTIONS_END,
 };
 
 static const char s_key_text [] =
-    "Manages the broker of this user on this machine. init makes the key of the broker,\n"
-    "which listens for other machines from its next start on. new writes a key file for\n"
-    "another machine, which needs nothing else.\n"
-    "\n"
+    "Run this command on the broker's machine, as the broker's user. init creates\n"
+    "the broker's key; after a restart, the broker accepts remote connections. new\n"
+    "writes a key file, which is all that a remote machine needs to connect.\n\n"
     "    stint key init\n"
     "    stint key new beta --role worker --serve thumbs > beta.key\n"
     "    scp beta.key beta:\n"
-    "    ssh beta stint-worker thumbs -k beta.key --exec ./thumb.sh\n"
-    "\n"
-    "Without groups, a client may push to all groups, a worker may serve all groups, an\n"
-    "operator may do everything, and a viewer may see everything but change nothing. A\n"
-    "revoked key is refused at once. rotate makes a new key pair; the former one is\n"
-    "accepted until rotate --finish.\n"
-    "\n"
-    "In a cluster, a change on one machine holds on all. The commands wait for the other\n"
-    "brokers, and say which of them do not know it yet.\n";
+    "    ssh beta stint-worker thumbs -k beta.key --exec ./thumb.sh\n\n"
+    "Unless you name groups, a role applies to all groups: a client may push, a\n"
+    "worker may serve, an operator may do everything, and a viewer has read-only\n"
+    "access. revoke takes effect immediately. rotate creates a new key pair; the\n"
+    "old one stays valid until rotate --finish.\n\n"
+    "In a cluster, changes are replicated. The command waits for the other brokers\n"
+    "and lists any that have not received the change.\n";
 
 const command_t command_key = {
     .name = "key",
     .arguments = "[list | init | new NAME | show|revoke NAME | rotate NAME]",
-    .summary = "give other machines access, with a key for each",
+    .summary = "manage access keys for remote clients and workers",
     .text = s_key_text,
     .words_max = 2,
     .options = {s_options},

@@ -84,9 +84,8 @@ s_renew (const command_call_t *call, key_folder_t *folder)
                     "from its next start the broker listens on %s with the new key, and "
                     "elsewhere with the old one",
                     key.listen);
-    command_notice (call,
-                    "then replace each key file: stint key rotate NAME > NAME.key      and "
-                    "at last: stint key init --finish");
+    command_notice (call, "then replace each key file: stint key rotate NAME > NAME.key    "
+                          "  and finally: stint key init --finish");
     return COMMAND_OK;
 }
 

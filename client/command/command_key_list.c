@@ -130,7 +130,9 @@ s_print (const s_row_t *row)
     s_put_line ("listens on", key->listen);
     s_put_line ("reached at", key->broker);
     s_put_line ("owner", key->owner);
-    s_put_line ("groups", row->open ? "all of its role, because its file lists none" : "");
+    s_put_line ("groups",
+                row->open ? "all rights of its role, because the key file lists no groups"
+                          : "");
     s_put_line ("push", row->groups.push);
     s_put_line ("serve", row->groups.serve);
     s_put_line ("manage", row->groups.manage);

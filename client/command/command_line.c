@@ -57,7 +57,7 @@ s_take_path (const stint_option_t *option, const char *text, const char **to)
     char path [PATH_MAX];
     if (!stint_path_expand (text, path, sizeof path))
         return command_fail (COMMAND_USAGE, "as in: ~/photos or /home/ann/photos",
-                             "--%s: \"%s\" begins with a home directory that is not known",
+                             "--%s: \"%s\" begins with an unknown home directory",
                              option->flag, text);
     *to = strcmp (path, text) == 0 ? text : strdup (path);
     assert (*to);
@@ -179,7 +179,7 @@ command_find_action (const command_call_t *call, const command_action_t *actions
         if (call->count < action->words_min)
             command_fail (COMMAND_USAGE, usage, "%s %s: which %s?", command, word, command);
         else
-            command_fail (COMMAND_USAGE, usage, "%s %s: \"%s\" is one argument too many",
+            command_fail (COMMAND_USAGE, usage, "%s %s: \"%s\" is an unexpected argument",
                           command, word, call->words [action->words_max]);
         return NULL;
     }
@@ -206,7 +206,7 @@ s_check (command_call_t *call)
         return command_fail (COMMAND_USAGE, hint, "%s: an argument is missing",
                              command->name);
     if (call->count > command->words_max)
-        return command_fail (COMMAND_USAGE, hint, "%s: \"%s\" is one argument too many",
+        return command_fail (COMMAND_USAGE, hint, "%s: \"%s\" is an unexpected argument",
                              command->name, call->words [command->words_max]);
     return COMMAND_OK;
 }
@@ -279,6 +279,31 @@ s_print_command (const command_t *command)
         s_print_options (command->options [at], NULL);
 }
 
+//  Prints the summary of each command, in sections.
+
+static void
+s_print_commands (void)
+{
+    static const struct {
+        const command_t *first;  //  First command of the section
+        const char *title;       //  Heading
+    } sections [] = {{&command_push, "Everyday commands"},
+                     {&command_array, "Submit work"},
+                     {&command_ls, "Inspect"},
+                     {&command_retry, "Repair"},
+                     {&command_alerts, "Alerts"},
+                     {&command_group, "Administer"},
+                     {&command_inputs, "Inside a task"},
+                     {&command_completion, "Other"},
+                     {NULL, NULL}};
+    size_t next = 0;
+    for (const command_t *const *row = command_table (); *row; row++) {
+        if (*row == sections [next].first)
+            printf ("\n%s:\n", sections [next++].title);
+        printf ("  %-11s  %s\n", (*row)->name, (*row)->summary);
+    }
+}
+
 void
 command_print_help (const command_t *command)
 {
@@ -286,22 +311,32 @@ command_print_help (const command_t *command)
         s_print_command (command);
     else {
         puts ("usage: stint [OPTION...] [COMMAND [ARGUMENT...]]\n\n"
-              "Pushes tasks to a broker and fetches their results. Without a command it\n"
-              "prints the status of the broker.\n");
-        for (const command_t *const *row = command_table (); *row; row++)
-            printf ("  %-11s  %s\n", (*row)->name, (*row)->summary);
+              "stint is the command-line client of a durable task queue. stint-broker "
+              "stores\n"
+              "tasks in named queues, called groups, and stint-worker runs them:\n\n"
+              "    stint-broker &\n"
+              "    stint-worker upper --exec 'tr a-z A-Z' &\n"
+              "    stint push --wait upper hello\n\n"
+              "Without a command, stint shows the broker's status. For details and "
+              "examples,\n"
+              "run stint help COMMAND.");
+        s_print_commands ();
     }
     puts ("\nOptions of all commands:");
     s_print_options (options_common, command ? command->timeout : NULL);
     if (!command)
         puts (
-            "\nThe address of the broker is taken from the first of these: --broker,\n"
-            "$STINT_BROKER, the key file (--key-file or $STINT_KEY_FILE), and the sockets\n"
+            "\n"
+            "Other programs: stint-web (dashboard, HTTP API and metrics), stint-door\n"
+            "(gateway for SQS and Majordomo clients), stint-data (file reader for "
+            "workers).\n\n"
+            "stint looks for the broker in this order: --broker, $STINT_BROKER, the key\n"
+            "file (--key-file or $STINT_KEY_FILE), and the sockets\n"
             "$XDG_RUNTIME_DIR/stint/broker.sock, /tmp/stint-UID/broker.sock and\n"
             "/run/stint/broker.sock.\n\n"
-            "Exit codes: 0 ok, 1 a task failed, 64 usage, 65 bad input, 69 broker not\n"
-            "reachable, 74 disk, 75 full, 77 key, 78 configuration, 124 waited too long,\n"
-            "130 Ctrl-C.");
+            "Exit codes: 0 success, 1 task failed, 64 usage error, 65 invalid input,\n"
+            "69 broker unreachable, 74 I/O error, 75 limit reached, 77 permission denied,\n"
+            "78 configuration error, 124 timeout, 130 interrupted.");
 }
 
 static int
@@ -333,6 +368,7 @@ s_on_version (command_call_t *call)
 const command_t command_version = {
     .name = "version",
     .summary = "print the version",
+    .text = "    stint version --json\n",
     .alone = true,
     .run = s_on_version,
 };
@@ -340,7 +376,8 @@ const command_t command_version = {
 const command_t command_help = {
     .name = "help",
     .arguments = "[COMMAND]",
-    .summary = "print the help of a command",
+    .summary = "show help for a command",
+    .text = "    stint help push\n",
     .words_max = 1,
     .alone = true,
     .run = s_on_help,

@@ -160,8 +160,7 @@ s_put (command_call_t *call)
         return command_fail (COMMAND_USAGE,
                              "as in: stint lock leader -- sh -c 'stint lock put leader "
                              "$HOSTNAME; ...'",
-                             "lock put: it is for commands that hold the lock, and have a "
-                             "$STINT_TOKEN");
+                             "lock put: $STINT_TOKEN is not set; run it under stint lock");
     bool reads = strcmp (word, "-") == 0;
     int code =
         reads ? command_read_file (STDIN_FILENO, "standard input", &value) : COMMAND_OK;
@@ -223,45 +222,39 @@ s_on_lock (command_call_t *call)
 
 static const command_option_t s_options [] = {
     OPTION_TIME ("wait", 'w', patience_ms, INT64_MAX / 4,
-                 "longest time to wait for the lock, as 30s (default: no limit)"),
+                 "maximum time to wait for the lock, such as 30s (default: no limit)"),
     OPTION_SWITCH ("no-wait", 'n', at_once, "fail unless the lock is free now"),
     OPTION_COUNT ("count", 'c', holders, "N", 1, STINT_LOCK_HOLDERS_MAX,
-                  "clients that may hold it at once, 1 to 1000 (default 1)"),
+                  "number of concurrent holders, 1 to 1000 (default 1)"),
     OPTION_TIME ("delay", 0, delay_ms, STINT_LOCK_DELAY_MAX,
-                 "how long the place of a lost holder stays taken (default 10s)"),
+                 "how long the lock stays reserved after its holder is lost (default 10s)"),
     OPTIONS_END,
 };
 
 static const char s_lock_text [] =
-    "Works like flock(1), for all machines that reach the broker. Clients wait for a\n"
-    "lock in the order in which they asked. The exit code is that of the command; 75\n"
-    "when the lock was not free within --wait, and 125 when the lock was lost while the\n"
-    "command ran. All processes of the command are then ended, as after a signal, and\n"
-    "before the next client gets the lock. A lock inside itself is refused.\n"
-    "\n"
+    "Works like flock(1) across all machines that reach the broker. Clients acquire\n"
+    "the lock in request order. Locks are not reentrant.\n\n"
     "    stint lock nightly -- ./backup.sh /home\n"
-    "    stint lock licences --count 3 -- simulate model.dat\n"
-    "\n"
-    "A command that was stopped for a while may continue after another client has taken\n"
-    "the lock. Its $STINT_TOKEN is higher than those of all earlier holders: a system\n"
-    "that is changed under the lock should refuse a lower token than it has seen. See\n"
-    "the manual page.\n"
-    "\n"
-    "Each lock has a value of at most 4096 bytes, such as the address of a leader or the\n"
-    "progress of a job. Only a holder can put it, and everybody can get it. It stays\n"
-    "when the lock is released.\n"
-    "\n"
+    "    stint lock licences --count 3 -- simulate model.dat\n\n"
+    "The exit code is the command's own, 75 if the lock was not acquired within\n"
+    "--wait, or 125 if the lock was lost. On a lost lock or a signal, all processes\n"
+    "of the command are terminated before the next client gets the lock.\n\n"
+    "A stalled command can resume after another client has acquired the lock. To\n"
+    "guard against this, $STINT_TOKEN is a fencing token that increases with each\n"
+    "holder: the protected system should reject tokens below the highest it has\n"
+    "seen. See stint-locks(7).\n\n"
+    "Each lock stores a value of up to 4096 bytes, such as a leader's address. Only\n"
+    "a holder can put the value; any client can get it, even after a release.\n\n"
     "    stint lock leader -- sh -c 'stint lock put leader $HOSTNAME:80; exec serve'\n"
-    "    curl http://$(stint lock get leader)/\n"
-    "\n"
-    "break takes a lock away from all holders, or from the one with that token. A lock\n"
-    "for a command cannot be named list, show, get, put or break.\n";
+    "    curl http://$(stint lock get leader)/\n\n"
+    "break revokes the lock from all holders, or from the holder of TOKEN. The\n"
+    "names list, show, get, put and break are reserved.\n";
 
 const command_t command_lock = {
     .name = "lock",
     .arguments = "NAME -- COMMAND... | list | show|get NAME | "
                  "put NAME [VALUE|-] | break NAME [TOKEN]",
-    .summary = "hold a lock while a command runs",
+    .summary = "run a command under a distributed lock",
     .text = s_lock_text,
     .words_max = INT_MAX,
     .options = {s_options},

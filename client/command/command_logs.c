@@ -52,8 +52,8 @@ s_end (const s_logs_t *self, const char *state)
             return COMMAND_OK;
         snprintf (hint, sizeof hint, "its result: stint result %" PRIu64, self->id);
         return command_fail (COMMAND_INPUT, hint,
-                             "task %" PRIu64 " is done, and what it wrote besides its "
-                             "result is not kept",
+                             "task %" PRIu64
+                             " is done, and logs of successful tasks are not kept",
                              self->id);
     }
     stint_client_set_timeout (self->call->client, command_timeout (self->call));
@@ -74,7 +74,7 @@ s_on_silence (s_logs_t *self, stint_status_t status)
         if (self->call->follow)
             return COMMAND_OPEN;
         return command_fail (COMMAND_TIMEOUT, NULL,
-                             "the worker of task %" PRIu64 " does not say what it writes",
+                             "the worker of task %" PRIu64 " does not provide logs",
                              self->id);
     }
     if (self->call->follow && command_patient (self->call, status, &self->away))
@@ -136,23 +136,22 @@ s_on_logs (command_call_t *call)
 //  The command
 
 static const command_option_t s_options [] = {
-    OPTION_SWITCH ("follow", 'f', follow, "go on until the task has ended"),
-    OPTION_SWITCH ("output", 0, output, "print its standard output instead"),
+    OPTION_SWITCH ("follow", 'f', follow, "follow the output until the task ends"),
+    OPTION_SWITCH ("output", 0, output, "print standard output instead"),
     OPTIONS_END,
 };
 
 static const char s_logs_text [] =
-    "Of a running task, the worker is asked for the last 16 KiB. Of a failed task, they\n"
-    "are kept with its error; of a successful one, nothing is kept. With -f it goes on\n"
-    "until the task has ended, and exits with 1 if the task has failed. Only\n"
-    "stint-worker keeps these lines, and not those of --coproc programs.\n"
-    "\n"
+    "For a running task, fetches the last 16 KiB from its worker. A failed task\n"
+    "keeps this output with its error; a successful task does not. With -f, the\n"
+    "exit code is 1 if the task fails. Only stint-worker captures output, and not\n"
+    "for --coproc programs.\n\n"
     "    stint logs -f 812\n";
 
 const command_t command_logs = {
     .name = "logs",
     .arguments = "ID",
-    .summary = "print what a task writes to its standard error",
+    .summary = "print a task's standard error",
     .text = s_logs_text,
     .words_min = 1,
     .words_max = 1,

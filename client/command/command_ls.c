@@ -193,7 +193,7 @@ static const command_option_t s_ls_options [] = {
     OPTION_TEXT ("batch", 0, batch, "NAME", "only tasks of this batch"),
     OPTION_COUNT ("limit", 'n', limit, "N", 1, 1000,
                   "at most N tasks, 1 to 1000 (default 100)"),
-    OPTION_COUNT ("after", 0, after, "ID", 0, INT64_MAX, "only tasks with a higher number"),
+    OPTION_COUNT ("after", 0, after, "ID", 0, INT64_MAX, "only tasks with a higher id"),
     OPTIONS_END,
 };
 
@@ -205,7 +205,7 @@ static const char s_ls_text [] =
 const command_t command_ls = {
     .name = "ls",
     .arguments = "[GROUP]",
-    .summary = "list tasks, in order of their numbers",
+    .summary = "list tasks by id",
     .text = s_ls_text,
     .words_max = 1,
     .options = {s_ls_options},

@@ -135,7 +135,7 @@ s_give_step (command_call_t *call)
     const char *equals = strchr (call->step.given, '=');
     if (call->count != 1 || !equals || call->step.from)
         return command_fail (COMMAND_USAGE, hint,
-                             "%s: --step gives one step of one task its result",
+                             "%s: --step requires one task id and NAME=RESULT",
                              call->command->name);
     if (!command_task_number (call->words [0], &id))
         return COMMAND_INPUT;
@@ -302,7 +302,8 @@ s_tell_count (const command_call_t *call, stint_change_t change, const char *kin
                         count == 1 ? "" : "s", name,
                         count > 0 || change != STINT_CHANGE_RETRY
                             ? ""
-                            : "\n       why one remains as it is: stint retry NUMBER");
+                            : "\n"
+                              "       to see why a task was skipped: stint retry NUMBER");
 }
 
 static int
@@ -343,8 +344,7 @@ s_on_change (command_call_t *call)
               verb, verb);
     if (call->count > 0 && (call->group || narrows))
         return command_fail (COMMAND_USAGE, hint,
-                             "%s: numbers of tasks, or --group and what narrows it down; "
-                             "not both",
+                             "%s: give either task ids, or --group with optional filters",
                              verb);
     if (call->count == 0 && !call->group)
         return command_fail (COMMAND_USAGE, hint, "%s: which tasks?", verb);
@@ -431,38 +431,37 @@ command_purge (command_call_t *call)
 //  The commands
 
 static const command_option_t s_options [] = {
-    OPTION_TEXT ("group", 'g', group, "GROUP",
-                 "all tasks of this group to which the command applies"),
-    OPTION_TEXT ("batch", 0, batch, "NAME", "of these, only tasks of this batch"),
-    OPTION_TEXT ("state", 's', state, "STATE", "of these, only tasks in this state"),
+    OPTION_TEXT ("group", 'g', group, "GROUP", "select all eligible tasks in this group"),
+    OPTION_TEXT ("batch", 0, batch, "NAME", "with --group: only tasks in this batch"),
+    OPTION_TEXT ("state", 's', state, "STATE", "with --group: only tasks in this state"),
     OPTION_TEXT ("error-like", 0, error_like, "TEXT",
-                 "of these, only dead tasks with this text in their last error"),
-    OPTION_TEXT ("reason", 0, why, "TEXT",
-                 "of these, only dead tasks with exactly this reason of stint failures"),
+                 "with --group: only dead tasks whose last error contains this text"),
+    OPTION_TEXT (
+        "reason", 0, why, "TEXT",
+        "with --group: only dead tasks with this reason, as listed by stint failures"),
     OPTION_SWITCH ("dry-run", 'n', dry_run,
-                   "print the numbers of these tasks, and change nothing"),
+                   "print the ids of the selected tasks, and change nothing"),
     OPTIONS_END,
 };
 
 static const command_option_t s_step_options [] = {
     OPTION_TEXT ("from", 0, step.from, "STEP",
-                 "first forget this step and all that were recorded after it"),
+                 "discard this step and all later steps before retrying"),
     OPTION_TEXT ("step", 0, step.given, "NAME=RESULT",
-                 "first give this step its result, - from standard input"),
+                 "set a step's result before retrying; - reads standard input"),
     OPTIONS_END,
 };
 
 static const char s_cancel_text [] =
-    "A running task is stopped. A cancelled task is kept for the group's keep_results,\n"
-    "and stint retry brings it back. Exits with 65 when one of the tasks had ended\n"
-    "before, or does not exist.\n"
-    "\n"
+    "Running tasks are stopped. A cancelled task is kept for the group's\n"
+    "keep_results and can be retried. Exits with 65 if a task has already ended or\n"
+    "does not exist.\n\n"
     "    stint cancel --group resize --state ready\n";
 
 const command_t command_cancel = {
     .name = "cancel",
     .arguments = "ID... | --group GROUP",
-    .summary = "cancel tasks that have not ended",
+    .summary = "cancel unfinished tasks",
     .text = s_cancel_text,
     .words_max = INT_MAX,
     .options = {s_options},
@@ -470,21 +469,18 @@ const command_t command_cancel = {
 };
 
 static const char s_retry_text [] =
-    "The tasks are ready again, before those that were never tried, and their failures\n"
-    "are not counted any more. Tasks that were cancelled because a retried one had failed\n"
-    "come back with it and wait for it again, so one retry repairs a whole chain. Tasks\n"
-    "of --else and --finally that have run do not run again.\n"
-    "\n"
-    "Of a group, the dead tasks are retried, or with --state cancelled the cancelled\n"
-    "ones. A task is skipped when another one has its --unique key, when it waits for\n"
-    "one that did not end well, or when it does not have the step of --from. Exits with\n"
-    "65 when one of the tasks has succeeded, waits for such a task, or does not exist,\n"
-    "and with 75 when another task has its --unique key.\n"
-    "\n"
+    "Requeues the tasks ahead of new ones and resets their failure counts.\n"
+    "Dependent tasks that the failure cancelled are restored too, so one retry\n"
+    "repairs a whole chain. --else and --finally tasks that have already run do not\n"
+    "run again.\n\n"
     "    stint retry 17 18\n"
     "    stint retry --group resize --reason 'exit 1: No space left on device'\n"
     "    stint retry --group resize --error-like 'No space left' --dry-run\n"
-    "    stint retry 17 --from mail\n";
+    "    stint retry 17 --from mail\n\n"
+    "--group selects dead tasks, or cancelled tasks with --state cancelled. A task\n"
+    "is skipped if its --unique key is taken, a dependency has failed, or it lacks\n"
+    "the --from step. Exits with 65 if a task has succeeded, has a failed\n"
+    "dependency or does not exist, and with 75 if its --unique key is taken.\n";
 
 const command_t command_retry = {
     .name = "retry",
@@ -497,16 +493,15 @@ const command_t command_retry = {
 };
 
 static const char s_drop_text [] =
-    "Their payloads, results and errors are deleted for good. Of a group, the dead tasks\n"
-    "are dropped, or with --state those that are done or cancelled. Exits with 65 when\n"
-    "one of the tasks has not ended or does not exist.\n"
-    "\n"
+    "Permanently deletes the tasks with their payloads, results and errors. --group\n"
+    "selects dead tasks; use --state for done or cancelled tasks. Exits with 65 if\n"
+    "a task is unfinished or does not exist.\n\n"
     "    stint drop --group resize --batch monday\n";
 
 const command_t command_drop = {
     .name = "drop",
     .arguments = "ID... | --group GROUP",
-    .summary = "delete tasks that have ended",
+    .summary = "delete ended tasks",
     .text = s_drop_text,
     .words_max = INT_MAX,
     .options = {s_options},

@@ -84,10 +84,9 @@ s_run (map_t *self)
             continue;
         if (feed == FEED_END && reorder_count (self->reorder) > 0) {
             map_report_hide (self->report);
-            self->code =
-                command_fail (COMMAND_FAILED, NULL,
-                              "the broker knows nothing of the results of %zu tasks",
-                              reorder_count (self->reorder));
+            self->code = command_fail (COMMAND_FAILED, NULL,
+                                       "the broker has no results for %zu tasks",
+                                       reorder_count (self->reorder));
         }
         if (feed == FEED_END && !self->seals)
             return;
@@ -248,8 +247,7 @@ s_open_pieces (map_t *self, char *const *names, size_t count)
 {
     if (self->call->numbers || (self->call->files && !self->local))
         return command_fail (COMMAND_USAGE, NULL,
-                             "%s: tasks are pieces of files with --split, numbers in "
-                             "array, and names with --files; only one of them",
+                             "%s: use only one of --split, --files and array",
                              self->call->command->name);
     int code = map_split_new (self->call, names, count, &self->split);
     if (code == COMMAND_OK)
@@ -270,9 +268,9 @@ s_open_input (map_t *self)
         return s_open_pieces (self, names, count);
     if (call->at_worker)
         return command_fail (COMMAND_USAGE, "as in: --split 64M --at-worker",
-                             "--at-worker is for --split");
+                             "--at-worker requires --split");
     if ((call->header || call->separator) && !call->csv)
-        return command_fail (COMMAND_USAGE, NULL, "--%s is for --csv",
+        return command_fail (COMMAND_USAGE, NULL, "--%s requires --csv",
                              call->header ? "header" : "separator");
     if (!s_read_separator (call->separator, &separator))
         return command_fail (COMMAND_USAGE, "as in: --separator ';'   or   --separator tab",
@@ -280,8 +278,7 @@ s_open_input (map_t *self)
                              call->separator);
     if (call->csv && (call->null || (call->files && !call->local)))
         return command_fail (COMMAND_USAGE, NULL,
-                             "map: tasks are rows with --csv, names with --files, and end "
-                             "in null bytes with -0; only one of them");
+                             "map: use only one of --csv, --files and -0");
     if (call->numbers && count == 0)
         return command_fail (COMMAND_USAGE, "as in: 1-100 1-100:2 3,5,8 001-100",
                              "array: which numbers?");
@@ -372,30 +369,28 @@ static const command_option_t s_shared_options [] = {
     OPTION_SWITCH ("unordered", 'u', unordered,
                    "print each result as soon as its task has ended"),
     OPTION_COUNT ("window", 0, window, "N", 1, 1000000,
-                  "tasks in progress at once, 1 to 1000000 (default 4096)"),
-    OPTION_PATH ("out", 'o', out, "DIR", "write each result to DIR/NUMBER, print none"),
+                  "maximum tasks in flight, 1 to 1000000 (default 4096)"),
+    OPTION_PATH ("out", 'o', out, "DIR",
+                 "write the result of input N to DIR/N instead of printing it"),
     OPTION_PATH ("joblog", 0, joblog, "FILE",
-                 "write a line for each task, as GNU parallel does"),
-    OPTION_SWITCH ("local", 0, local,
-                   "start a broker and a worker for this map: see above"),
-    OPTION_COUNT (
-        "jobs", 'j', jobs, "N", 1, 1000,
-        "tasks of this map that run at once; with --local: one for each processor"),
+                 "write a job log in the format of GNU parallel"),
+    OPTION_SWITCH ("local", 0, local, "use a temporary broker and worker"),
+    OPTION_COUNT ("jobs", 'j', jobs, "N", 1, 1000,
+                  "maximum concurrent tasks (default with --local: one per CPU)"),
     OPTION_TEXT ("batch", 0, batch, "NAME",
-                 "the batch of these tasks, to continue it later"),
+                 "name the batch, so that the map can be resumed"),
     OPTION_COUNT ("max-failures", 0, max_failures, "N", 0, 4000000000,
                   "cancel the rest when more than N tasks are dead"),
     OPTION_TEXT ("halt", 0, halt, "WHEN,WHY=N",
-                 "stop before the end of the input: see above"),
+                 "stop early on a condition, such as soon,fail=10%"),
     OPTION_SWITCH ("detach", 'd', detach, "push all tasks, print the batch and exit"),
     OPTIONS_END,
 };
 
 static const char s_array_text [] =
-    "The payload of each task is its number, as text. NUMBERS are ranges, with or\n"
-    "without a step, and lists of ranges; leading zeros are kept. For everything else\n"
-    "see stint help map.\n"
-    "\n"
+    "Each number becomes the payload of one task. NUMBERS is a comma-separated list\n"
+    "of ranges, each with an optional step; leading zeros are kept. Otherwise array\n"
+    "works like map: see stint help map.\n\n"
     "    stint array simulate 1-1000 --batch seeds > energies.txt\n"
     "    stint array frames 0001-2400:10,2400\n"
     "    stint array --local -- ./simulate --seed {} ::: 1-1000\n";
@@ -403,9 +398,9 @@ static const char s_array_text [] =
 const command_t command_array = {
     .name = "array",
     .arguments = "GROUP NUMBERS...",
-    .summary = "push a task for each number, as map does for lines",
+    .summary = "push a task for each number in a range",
     .text = s_array_text,
-    .timeout = "how long to look for the broker, as 500ms or 2m (default 5s)",
+    .timeout = "how long to wait for the broker, such as 500ms or 2m (default 5s)",
     .words_min = 1,
     .words_max = INT_MAX,
     .options = {s_shared_options, options_terms, options_waits},
@@ -414,106 +409,85 @@ const command_t command_array = {
 };
 
 static const command_option_t s_map_options [] = {
-    OPTION_SWITCH ("files", 0, files, "each FILE is one task, whose payload is the name"),
+    OPTION_SWITCH ("files", 0, files, "push each FILE's name as one task"),
     OPTION_SIZE ("split", 0, split,
-                 "each task is a piece of a FILE of about this size, as 64M: see above"),
+                 "split each FILE into pieces of about this size, such as 64M"),
     OPTION_SWITCH ("at-worker", 0, at_worker,
-                   "with --split: only the workers see the FILEs"),
-    OPTION_SWITCH ("null", '0', null, "tasks end in a null byte, not in a newline"),
+                   "with --split: the FILEs are accessible only to the workers"),
+    OPTION_SWITCH ("null", '0', null,
+                   "input items end in a null byte instead of a newline"),
     OPTION_SWITCH ("csv", 0, csv, "tasks are rows of CSV; {2} is the second field"),
     OPTION_SWITCH ("header", 0, header,
-                   "with --csv: the first row has the names of the fields; with --split: "
-                   "repeat it in each piece"),
-    OPTION_TEXT ("separator", 0, separator, "CHARACTER",
-                 "with --csv: between two fields; by default found in the first row; with "
-                 "--split: the end of a record"),
+                   "with --csv: the first row names the fields; with --split: repeat the "
+                   "first row in each piece"),
+    OPTION_TEXT (
+        "separator", 0, separator, "CHARACTER",
+        "with --csv: field separator (default: detected); with --split: record terminator"),
     OPTIONS_END,
 };
 
 static const char s_map_text [] =
-    "Reads the FILEs, or standard input. Each line is the payload of a task. A result\n"
-    "that does not end in a newline gets one. Only a window of tasks is in progress at\n"
-    "a time, so the input may be endless. Failed tasks are listed at the end, with the\n"
-    "commands that show and retry them, and the exit code is 1. With --json they are\n"
-    "lines among the others.\n"
-    "\n"
-    "With --out each result is a file, which is there when its task has ended. A DIR\n"
-    "with results of another run is refused.\n"
-    "\n"
-    "When the reader of the results has enough, as in stint map ... | head, the other\n"
-    "tasks are cancelled, unless the map has a --batch.\n"
-    "\n"
-    "Tasks may take any time. When the broker is away, map waits for it: for a minute,\n"
-    "or for --timeout if that is longer.\n"
-    "\n"
-    "With --files the payload is the name of each FILE (or, without FILEs, of the file\n"
-    "on each line of standard input): workers on the same disk open it themselves.\n"
-    "\n"
+    "Reads the FILEs, or standard input. Each line becomes the payload of a task,\n"
+    "and each result is printed with a final newline. Only --window tasks are in\n"
+    "flight at a time, so the input may be unbounded.\n\n"
     "    printf 'one\\ntwo\\n' | stint map upper\n"
-    "    find photos -name '*.jpg' -print0 | stint map -0 --out small resize\n"
-    "\n"
-    "A map with a --batch survives the death of this command, of workers and of the\n"
-    "broker: repeat the command to continue it. Tasks that have ended do not run\n"
-    "again, and all results are printed from the first one on, so redirect them with >\n"
-    "and not with >>. The broker keeps them for the group's keep_results after the last\n"
-    "task has ended (24 hours by default), or until stint batch drop; after that, the\n"
-    "same command runs all tasks again.\n"
-    "\n"
-    "    stint map resize --batch album < photos.txt > small.txt\n"
-    "\n"
-    "--halt stops a map early, as in GNU parallel. \"soon\" lets running tasks end, "
-    "\"now\"\n"
-    "cancels them too. The condition is fail=N failed tasks, success=N successful ones,\n"
-    "done=N of both, or N% of the input. Waiting tasks are cancelled; stint batch retry\n"
-    "brings them back.\n"
-    "\n"
+    "    find photos -name '*.jpg' -print0 | stint map -0 --out small resize\n\n"
+    "Failed tasks are listed at the end, with commands to inspect and retry them,\n"
+    "and the exit code is 1. With --json, failures appear among the results.\n\n"
+    "--out writes each result to a file as soon as its task ends, and refuses a\n"
+    "directory with results from another run. --files pushes file names, from the\n"
+    "arguments or standard input, for workers that share the file system.\n\n"
+    "If the output pipe closes, as in stint map ... | head, the remaining tasks are\n"
+    "cancelled unless the map has a --batch. If the broker is unreachable, map\n"
+    "waits for one minute, or for --timeout if that is longer. The timeout does not\n"
+    "limit how long tasks run.\n\n"
+    "With --batch, a map survives a crash of this command, a worker or the broker:\n"
+    "repeat the command to resume. Ended tasks do not run again, but all results\n"
+    "are printed again, so redirect with > rather than >>. Results are kept for the\n"
+    "group's keep_results after the last task ends (24 hours by default), or until\n"
+    "stint batch drop. After that, the same command runs every task again.\n\n"
+    "    stint map resize --batch album < photos.txt > small.txt\n\n"
+    "--halt stops a map early, as in GNU parallel. \"soon\" lets running tasks\n"
+    "finish; \"now\" cancels them. The condition is fail=N, success=N or done=N\n"
+    "(either outcome), where N is a count or a percentage of the input. Waiting\n"
+    "tasks are cancelled; stint batch retry requeues them.\n\n"
     "    stint map resize --halt soon,fail=10% < photos.txt\n"
-    "    stint map --local --halt now,success=1 -- ping -c 1 {} ::: alpha beta gamma\n"
-    "\n"
-    "With --local no broker is needed:\n"
-    "\n"
-    "    stint map --local [-j N] -- PROGRAM [ARGUMENT...] [::: TASK...]\n"
-    "\n"
-    "starts a broker and a worker that runs the PROGRAM, and stops both at the end.\n"
-    "Tasks are lines of the input, or the words after \":::\". The task replaces {} in\n"
-    "the arguments; without {} it is standard input. Blank lines would shorten the\n"
-    "arguments, and are skipped. A task is tried once, or --attempts\n"
-    "times. {.} is the task without its extension, {/} without its directory, {//} its\n"
-    "directory, {/.} without both, {#} its number, and {%} the number of its slot. With\n"
-    "any of these, the output of the PROGRAM is printed as it is, with or without a\n"
-    "final newline.\n"
-    "\n"
+    "    stint map --local --halt now,success=1 -- ping -c 1 {} ::: alpha beta gamma\n\n"
+    "--local runs PROGRAM on a temporary broker and worker:\n\n"
+    "    stint map --local [-j N] -- PROGRAM [ARGUMENT...] [::: TASK...]\n\n"
+    "The payloads are the input lines, or the words after \":::\". The payload\n"
+    "replaces {} in the arguments, in which case blank lines are skipped; without\n"
+    "{} it goes to standard input. Each task gets one attempt unless you set\n"
+    "--attempts. {.} is the payload without its extension, {/} its base name, {//}\n"
+    "its directory, {/.} its base name without the extension, {#} its sequence\n"
+    "number and {%} its slot. With any placeholder, no newline is added to the\n"
+    "output.\n\n"
     "    ls *.wav | stint map --local -j8 -- flac -s {} -o {.}.flac\n"
-    "    stint map --local -- gzip {} ::: *.log\n"
-    "\n"
-    "With --csv tasks are rows; a quoted field may contain newlines. {2} is the second\n"
-    "field, {2/} is that field without its directory, and with --header {size} is the\n"
-    "field of that name. A worker that serves a group replaces {2} with its own --csv;\n"
-    "it does not know names.\n"
-    "\n"
-    "    stint map --local --csv --header -- convert {file} -resize {size} {file/} < list\n"
-    "\n"
-    "With --split each task is a piece of a large FILE of about this size. The worker\n"
-    "reads the piece, and its program gets the lines on standard input; this command\n"
-    "reads nothing. Workers need the option --data. FILEs can be folders and URLs.\n"
-    "Records are lines, end in null bytes with -0, or in the --separator, or are rows\n"
-    "with --csv. With --header each piece begins with the first record of its FILE.\n"
-    "\n"
+    "    stint map --local -- gzip {} ::: *.log\n\n"
+    "With --csv, each row is a task; quoted fields may contain newlines. {2} is the\n"
+    "second field and {2/} its base name. With --header, {size} is the field named\n"
+    "size. A separate stint-worker needs its own --csv, and supports only numbered\n"
+    "fields.\n\n"
+    "    stint map --local --csv --header -- convert {file} -resize {size} {file/} < "
+    "list\n\n"
+    "With --split, each task is a piece of a FILE, which may also be a directory or\n"
+    "URL. The worker, started with --data, reads the piece and feeds it to the\n"
+    "program's standard input. Pieces end at record boundaries: newlines by\n"
+    "default, or as set by -0, --separator or --csv. With --header, each piece\n"
+    "begins with the first record of its FILE.\n\n"
     "    stint-worker count --slots 4 --data /data --exec 'wc -l' &\n"
     "    stint map count --split 64M /data/access.log\n"
-    "    stint map --local --split 64M -- wc -l ::: access.log\n"
-    "\n"
-    "The tasks of --then, --else and --finally run when all tasks of the map have ended,\n"
-    "even if this command is gone by then. They read the results with stint inputs.\n"
-    "\n"
+    "    stint map --local --split 64M -- wc -l ::: access.log\n\n"
+    "--then, --else and --finally tasks run after all tasks of the map have ended,\n"
+    "even if this command has exited. They read the results with stint inputs.\n\n"
     "    ls *.txt | stint map count --batch words --then 'sum all' --detach\n";
 
 const command_t command_map = {
     .name = "map",
     .arguments = "GROUP [FILE...]",
-    .summary = "push a task for each line, print the results in order",
+    .summary = "push a task for each input line and print the results in order",
     .text = s_map_text,
-    .timeout = "how long to look for the broker, as 500ms or 2m (default 5s)",
+    .timeout = "how long to wait for the broker, such as 500ms or 2m (default 5s)",
     .words_min = 1,
     .words_max = INT_MAX,
     .options = {s_map_options, s_shared_options, options_terms, options_waits},

@@ -351,73 +351,70 @@ s_on_mapreduce (command_call_t *call)
 
 static const command_option_t s_options [] = {
     OPTION_TEXT ("map", 'm', reduce.map, "SHELL",
-                 "program for each piece (default: its lines)"),
-    OPTION_TEXT ("map2", 0, reduce.map2, "SHELL", "the same for the input behind \":::\""),
+                 "program to run on each piece (default: copy its lines)"),
+    OPTION_TEXT ("map2", 0, reduce.map2, "SHELL",
+                 "map program for the second input, after \":::\""),
     OPTION_TEXT ("reduce", 'r', reduce.reduce, "SHELL",
                  "program for the sorted lines of each partition"),
     OPTION_SWITCH ("count", 'c', reduce.count, "count the lines of each key"),
     OPTION_SWITCH ("sum", 's', reduce.sum, "add up the last field of each key"),
     OPTION_TEXT ("combine", 0, reduce.combine, "SHELL",
-                 "program that shortens the output of --map"),
+                 "program that pre-aggregates the output of --map"),
     OPTION_COUNT ("key", 0, reduce.key, "N", 0, 1000,
-                  "fields of the key (default 1); 0: the whole line"),
-    OPTION_TEXT ("separator", 't', separator, "CHAR", "between two fields (default tab)"),
-    OPTION_PATH ("out", 'o', out, "PLACE", "write files there, and print their names"),
+                  "number of key fields (default 1); 0: the whole line"),
+    OPTION_TEXT ("separator", 't', separator, "CHAR", "field separator (default tab)"),
+    OPTION_PATH ("out", 'o', out, "PLACE",
+                 "write result files to this location, and print their names"),
     OPTION_PATH ("shuffle", 0, reduce.shuffle, "PLACE",
-                 "folder or URL for temporary files: see above"),
+                 "directory or URL for temporary files, shared by all workers"),
     OPTION_SWITCH ("local", 0, local, "start a broker and a worker for this run"),
     OPTION_COUNT ("jobs", 'j', jobs, "N", 1, 1000,
-                  "programs at once; with --local: one for each processor"),
+                  "maximum concurrent programs (default with --local: one per CPU)"),
     OPTION_TEXT ("group", 'g', group, "GROUP",
                  "the group of the workers (default " GROUP ")"),
-    OPTION_TEXT ("batch", 0, batch, "NAME", "a name, to continue the run later"),
+    OPTION_TEXT ("batch", 0, batch, "NAME",
+                 "name the batch, so that the run can be resumed"),
     OPTION_COUNT ("attempts", 0, terms.max_attempts, "N", 1, 1000,
-                  "how often a failing step is tried (default 1)"),
+                  "maximum attempts for each task (default 1)"),
     OPTION_TEXT ("needs", 0, terms.needs, "WORDS",
-                 "what the workers must offer, as 'mem=4 zone=eu'"),
-    OPTION_TEXT ("records", 0, reduce.records, "KIND",
-                 "lines (default), rows or end=HEX; also with ,header"),
+                 "resources and labels that workers must offer, such as 'mem=4 zone=eu'"),
+    OPTION_TEXT (
+        "records", 0, reduce.records, "KIND",
+        "record format: lines (default), rows or end=HEX, optionally with ,header"),
     OPTION_ROW (SIZE, "split", 0, reduce.split, "SIZE", 1, INT64_MAX,
                 "size of a piece (default: up to 64M)"),
     OPTION_COUNT ("partitions", 0, reduce.partitions, "N", 1, REDUCE_PARTITIONS_MAX,
-                  "partitions (default: by size and workers)"),
+                  "number of partitions (default: based on input size and workers)"),
     OPTION_ROW (SIZE, "memory", 0, reduce.memory, "SIZE", 1 << 20, INT64_MAX,
                 "memory for sorting in each program"),
     OPTIONS_END,
 };
 
 static const char s_text [] =
-    "Splits the FILEs into pieces, runs --map over each piece, brings all lines with the\n"
-    "same key together, and runs --reduce over them. Lines are sorted by their bytes. The\n"
-    "key is the first field.\n"
-    "\n"
+    "Splits the FILEs into pieces, runs --map on each piece, groups the output\n"
+    "lines by key, and runs --reduce on them. The key is the first field, and lines\n"
+    "are sorted bytewise.\n\n"
     "    stint mapreduce --local --map \"tr -cs A-Za-z '\\n' | sed /^$/d\" --count *.txt\n"
-    "    stint mapreduce --map 'cut -f2,5' --reduce 'python3 mean.py' logs/\n"
-    "\n"
-    "The program of --map sees one piece, and a piece can end behind any line. What the\n"
-    "program prints for a line must not depend on other lines: then the result does not\n"
-    "depend on the pieces. It has the path or URL of its file in $STINT_FILE.\n"
-    "\n"
-    "Two inputs are joined by their keys; {1} and {2} are files with the lines of each:\n"
-    "\n"
+    "    stint mapreduce --map 'cut -f2,5' --reduce 'python3 mean.py' logs/\n\n"
+    "A piece can end after any line, so the --map program must treat each line\n"
+    "independently. $STINT_FILE holds the path or URL of the piece's file.\n\n"
+    "To join two inputs by key, use {1} and {2}, files with the lines of each:\n\n"
     "    stint mapreduce --reduce 'join -t \"$(printf \"\\t\")\" {1} {2}' \\\n"
-    "        orders.tsv ::: customers.tsv\n"
-    "\n"
-    "FILEs are files, folders, or URLs that the workers can read. With --local the\n"
-    "programs run here. Otherwise they run on workers for commands. These keep temporary\n"
-    "files in --shuffle, a place that all of them see, or serve them to each other:\n"
-    "\n"
-    "    stint-worker commands --slots 4 --share HOST:7120 --exec 'stint execute' &\n"
-    "\n"
-    "When a machine is lost, only its pieces run again. With --batch, repeat the command\n"
-    "to continue after it was stopped.\n";
+    "        orders.tsv ::: customers.tsv\n\n"
+    "FILEs are files, directories or URLs that the workers can read. With --local,\n"
+    "the programs run on this machine; otherwise on workers that run stint execute.\n"
+    "Workers exchange temporary files through a shared --shuffle location, or\n"
+    "directly with --share:\n\n"
+    "    stint-worker commands --slots 4 --share HOST:7120 --exec 'stint execute' &\n\n"
+    "If a machine is lost, only its pieces run again. With --batch, repeat the\n"
+    "command to resume an interrupted run.\n";
 
 const command_t command_mapreduce = {
     .name = "mapreduce",
     .arguments = "FILE... [::: FILE...]",
-    .summary = "run a program over large files, and another for each key",
+    .summary = "run MapReduce over large files",
     .text = s_text,
-    .timeout = "how long to look for the broker, as 500ms or 2m (default 5s)",
+    .timeout = "how long to wait for the broker, such as 500ms or 2m (default 5s)",
     .words_min = 1,
     .words_max = INT_MAX,
     .options = {s_options},

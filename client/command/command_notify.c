@@ -90,7 +90,8 @@ s_load (s_notify_t *self)
         return command_fail (COMMAND_DISK, NULL, "cannot read --state %s: %s", name,
                              strerror (errno));
     if (file && !told_load (&self->told, file, stint_clock_ms (), s_ahead ()))
-        command_notice (self->call, "%s is damaged: some alerts may be told again", name);
+        command_notice (self->call, "%s is damaged: some notifications may be repeated",
+                        name);
     if (file)
         fclose (file);
     return s_save (self);
@@ -272,8 +273,9 @@ s_look (s_notify_t *self)
         alerts_report (&self->report, &self->alerts, self->call->client);
     if (answered && !self->alerts.marked && !self->warned) {
         self->warned = true;
-        command_notice (self->call, "nobody can mark an alert as seen, and none gets into "
-                                    "the history; " ALERT_UNMARKED);
+        command_notice (
+            self->call,
+            "alerts cannot be acknowledged or recorded in the event log; " ALERT_UNMARKED);
     }
     if (wish->repeat_ms == 0 && !wish->once)
         self->told.repeat_ms = self->alerts.marked ? REPEAT_MS : 0;
@@ -343,44 +345,42 @@ s_on_notify (command_call_t *call)
 
 static const command_option_t s_options [] = {
     OPTION_TEXT ("exec", 0, watch_for.program, "COMMAND",
-                 "run it in a shell; without it, notify prints the alerts"),
+                 "shell command to run (default: print the alerts)"),
     OPTION_TIME ("hold", 0, watch_for.hold_ms, INT64_MAX / 4,
-                 "tell only what has lasted for this time (default 10s)"),
+                 "debounce: report only changes that last this long (default 10s)"),
     OPTION_TIME ("gap", 0, watch_for.gap_ms, INT64_MAX / 4,
-                 "time between two calls; changes meanwhile are one call (default 1m)"),
+                 "minimum time between notifications (default 1m)"),
     OPTION_TIME ("repeat", 0, watch_for.repeat_ms, INT64_MAX / 4,
-                 "tell again what nobody has seen, after this time (default 1h)"),
-    OPTION_SWITCH ("once", 0, watch_for.once, "do not tell again what nobody has seen"),
+                 "repeat unacknowledged alerts at this interval (default 1h)"),
+    OPTION_SWITCH ("once", 0, watch_for.once, "do not repeat unacknowledged alerts"),
     OPTION_TIME ("every", 0, watch_for.every_ms, INT64_MAX / 4,
-                 "ask the broker at this interval (default 5s)"),
+                 "polling interval (default 5s)"),
     OPTION_TIME ("late", 0, watch_for.late_ms, INT64_MAX / 4,
-                 "also tell of groups whose first ready task has waited for this time"),
-    OPTION_SWITCH ("all", 0, watch_for.all, "also tell what somebody has paused"),
+                 "also alert when a group's oldest ready task has waited this long"),
+    OPTION_SWITCH ("all", 0, watch_for.all, "also report deliberate pauses"),
     OPTION_PATH ("state", 0, watch_for.file, "FILE",
-                 "remember there what was told, for the next start"),
+                 "file that records sent notifications across restarts"),
     OPTIONS_END,
 };
 
 static const char s_notify_text [] =
-    "Runs until it is stopped, and calls COMMAND when an alert of stint alerts begins,\n"
-    "gets worse or ends. A broker that does not answer is an alert, too. Changes that\n"
-    "come together are one call. A call that fails or takes more than a minute is\n"
-    "repeated. Alerts are told again until somebody runs stint seen; those that\n"
-    "stint maintenance explains are not told.\n"
-    "\n"
-    "    $STINT_ALERT_TEXT      one line about the worst change\n"
-    "    $STINT_ALERT_DETAILS   all changes, with commands that help\n"
-    "    $STINT_ALERT_SEVERITY  2: work fails, 1: work waits, 0: all is over, or paused\n"
-    "    $STINT_ALERT_COUNT     number of changes\n"
-    "    standard input         the same as JSON\n"
-    "\n"
+    "Runs until stopped, and calls COMMAND when an alert begins, worsens or ends.\n"
+    "An unreachable broker also counts as an alert. Changes close in time are\n"
+    "combined into one call. A call that fails or takes more than a minute is\n"
+    "retried. Alerts repeat until acknowledged with stint seen; stint maintenance\n"
+    "silences them.\n\n"
     "    stint notify --exec 'echo \"$STINT_ALERT_DETAILS\" |\n"
     "        mail -s \"$STINT_ALERT_TEXT\" ops@example.org'\n"
-    "    stint notify --exec 'curl -fsS --json @- https://chat.example.org/hook'\n";
+    "    stint notify --exec 'curl -fsS --json @- https://chat.example.org/hook'\n\n"
+    "    $STINT_ALERT_TEXT      one-line summary of the most severe change\n"
+    "    $STINT_ALERT_DETAILS   all changes, with suggested commands\n"
+    "    $STINT_ALERT_SEVERITY  2: failing, 1: waiting, 0: resolved or paused\n"
+    "    $STINT_ALERT_COUNT     number of changes\n"
+    "    standard input         the same information as JSON\n";
 
 const command_t command_notify = {
     .name = "notify",
-    .summary = "run a command when something needs a person",
+    .summary = "run a command when alerts change",
     .text = s_notify_text,
     .options = {s_options},
     .run = s_on_notify,

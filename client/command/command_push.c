@@ -32,7 +32,7 @@ s_payload (const command_call_t *call, stint_bytes_t *payload, const uint8_t **o
     const char *word = call->count > 1 ? call->words [1] : "";
     if (call->file && call->count > 1)
         return command_fail (COMMAND_USAGE, NULL,
-                             "push: a payload and --file; only one of them can be it");
+                             "push: give either a payload or --file, not both");
 
     int code = COMMAND_OK;
     *payload = stint_bytes_of (word);
@@ -255,7 +255,7 @@ s_on_result (command_call_t *call)
         return command_fail (COMMAND_USAGE,
                              "as in: stint result 17 or stint result --batch "
                              "photos",
-                             "result: of which task, or of which --batch?");
+                             "result: a task id or --batch is required");
     if (call->batch)
         return command_batch_results (call);
     uint64_t id = 0;
@@ -275,33 +275,28 @@ static const command_option_t s_push_options [] = {
 };
 
 static const char s_push_text [] =
-    "The PAYLOAD is text: of photos/cat.jpg the worker gets the name. With --file the\n"
-    "payload is the contents of a file; with \"-\" it is read from standard input, as it\n"
-    "is without a PAYLOAD after \"|\" or \"<\". Otherwise the payload is empty. The "
-    "number\n"
-    "is printed when the task is durable: nothing loses the task from then on.\n"
-    "\n"
+    "PAYLOAD is literal text: given photos/cat.jpg, the worker receives that name.\n"
+    "Use --file to send a file's contents, or \"-\" to send standard input. Without\n"
+    "PAYLOAD, piped or redirected input is sent; otherwise the payload is empty.\n"
+    "The task id is printed once the task is durable.\n\n"
     "    stint push resize photos/cat.jpg\n"
     "    stint push --wait upper - < letter.txt\n"
-    "    stint push --order cart-7 --deadline 10m shop 'add a pear'\n"
-    "\n"
-    "A task pushed --after other tasks reads their results with stint inputs. With\n"
-    "--then, --else and --finally, the numbers of the tasks that follow are printed\n"
-    "below the first one.\n"
-    "\n"
+    "    stint push --order cart-7 --deadline 10m shop 'add a pear'\n\n"
+    "A task pushed with --after reads the results of its dependencies with stint\n"
+    "inputs. The ids of --then, --else and --finally tasks are printed below the\n"
+    "first id.\n\n"
     "    stint push index all --after 17,18 --after-batch photos --when any\n"
-    "    stint push fetch example.com --then 'parse html' --else 'mail ann'\n"
-    "\n"
-    "The program of the task finds --meta customer=42 in $STINT_META_CUSTOMER, and stint\n"
-    "show prints it. $TRACEPARENT goes to the program by itself.\n";
+    "    stint push fetch example.com --then 'parse html' --else 'mail ann'\n\n"
+    "--meta customer=42 reaches the task's program as $STINT_META_CUSTOMER and\n"
+    "appears in stint show. $TRACEPARENT is propagated automatically.\n";
 
 const command_t command_push = {
     .name = "push",
     .arguments = "GROUP [PAYLOAD|-]",
-    .summary = "push one task and print its number",
+    .summary = "push one task and print its id",
     .text = s_push_text,
-    .timeout = "time for the push (default 5s, more for large payloads), and then for "
-               "--wait (default: no limit)",
+    .timeout = "timeout for the push (default 5s, more for large payloads), then for "
+               "--wait (default: none)",
     .words_min = 1,
     .words_max = 2,
     .options = {s_push_options, options_unique, options_terms, options_waits},
@@ -309,15 +304,16 @@ const command_t command_push = {
 };
 
 static const char s_wait_text [] =
-    "Exits with 1 when a task failed, and with 124 when the time is over: then it lists\n"
-    "the tasks that have not ended.\n";
+    "Exits with 1 if a task failed. On a timeout, lists the unfinished tasks and\n"
+    "exits with 124.\n\n"
+    "    stint wait 17 18 --timeout 5m\n";
 
 const command_t command_wait = {
     .name = "wait",
     .arguments = "ID...",
     .summary = "wait until tasks have ended",
     .text = s_wait_text,
-    .timeout = "time to wait for all of them, as 2m (default: no limit)",
+    .timeout = "maximum time to wait for all tasks, such as 2m (default: no limit)",
     .words_min = 1,
     .words_max = INT_MAX,
     .run = s_on_wait,
@@ -331,17 +327,19 @@ static const command_option_t s_result_options [] = {
 };
 
 static const char s_result_text [] =
-    "Prints the exact bytes. The result stays at the broker for the group's\n"
-    "keep_results, and for as long as another task needs it. The results of a batch are\n"
-    "printed in order; one that does not end in a newline gets one, and failed tasks\n"
-    "are listed on standard error.\n";
+    "Prints the result byte for byte. The broker keeps a result for the group's\n"
+    "keep_results, and for as long as a dependent task needs it. The results of a\n"
+    "batch are printed in order, each with a final newline; failed tasks are listed\n"
+    "on standard error.\n\n"
+    "    stint result 17\n"
+    "    stint result --batch photos --out small\n";
 
 const command_t command_result = {
     .name = "result",
     .arguments = "ID | --batch NAME",
-    .summary = "print the result of a task, or those of a batch",
+    .summary = "print the result of a task, or the results of a batch",
     .text = s_result_text,
-    .timeout = "time to wait for the end of the task, as 2m (default 5s)",
+    .timeout = "maximum time to wait for the task to end, such as 2m (default 5s)",
     .words_max = 1,
     .options = {s_result_options},
     .run = s_on_result,

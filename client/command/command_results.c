@@ -161,7 +161,7 @@ s_on_inputs (command_call_t *call)
     const char *word = call->count > 0 ? call->words [0] : getenv ("STINT_TASK_ID");
     if (!word)
         return command_fail (COMMAND_USAGE, "as in: stint inputs 812",
-                             "inputs: of which task? Programs of a worker need not say");
+                             "inputs: a task id is required outside a task's program");
     if (!command_task_number (word, &reading.task))
         return COMMAND_INPUT;
     uint64_t count = 0;
@@ -181,17 +181,15 @@ static const command_option_t s_options [] = {
 };
 
 static const char s_inputs_text [] =
-    "Without an ID it uses $STINT_TASK_ID, which a worker sets: a program reads the\n"
-    "results of the tasks that its own task was pushed --after, or that it follows by\n"
-    "--then. They are printed in the order of their numbers, as stint result --batch\n"
-    "does. The exit code is 1 when one of these tasks failed.\n"
-    "\n"
+    "Dependencies are set with --after or --then. Their results are printed in id\n"
+    "order, as by stint result --batch. ID defaults to $STINT_TASK_ID, which the\n"
+    "worker sets. Exits with 1 if a dependency failed.\n\n"
     "    stint-worker sum --exec 'stint inputs | paste -sd+ | bc'\n";
 
 const command_t command_inputs = {
     .name = "inputs",
     .arguments = "[ID]",
-    .summary = "print the results of the tasks that a task waited for",
+    .summary = "print the results of a task's dependencies",
     .text = s_inputs_text,
     .words_max = 1,
     .options = {s_options},

@@ -246,37 +246,32 @@ static const command_option_t s_options [] = {
                  "the group whose workers run it (default " GROUP ")"),
     OPTION_SWITCH ("stdin", 0, input, "pass standard input to the command"),
     OPTION_TEXT ("dir", 0, folder, "DIR",
-                 "run it in this folder of the worker (default: the present one, or an "
-                 "empty one if the worker has none of this name); .: the worker's own"),
+                 "working directory on the worker (default: your current path, or an empty "
+                 "directory if the worker lacks it); .: the worker's own directory"),
     OPTION_TEXT ("env", 0, variables, "NAMES",
-                 "send these variables, separated by commas, or all but those of this "
-                 "session (all); the broker stores them with the command"),
+                 "comma-separated environment variables to send, or all (except "
+                 "session-specific ones); the broker stores them with the command"),
     OPTIONS_END,
 };
 
 static const char s_run_text [] =
-    "Its output is printed here, and its exit code is the exit code of this command:\n"
-    "128 plus the number of the signal if a signal ended it. Ctrl-C cancels it. Its\n"
-    "standard input is empty without --stdin. It is tried once, or --attempts times, and\n"
-    "again when its worker is lost.\n"
-    "\n"
-    "It runs in the folder of this name at the worker, with the worker's variables and\n"
-    "those of --env. A worker on another machine needs the same files there, from a\n"
-    "shared disk or a copy.\n"
-    "\n"
-    "    stint run --needs gpu=1 -- python3 train.py --epochs 3\n"
-    "\n"
-    "The workers run any command that they are sent, so be sure who can reach the\n"
-    "broker.\n"
-    "\n"
+    "Prints the command's output and exits with its exit code, or with 128 plus the\n"
+    "signal number if it was killed. Ctrl-C cancels the command. Standard input is\n"
+    "empty without --stdin. The command gets one attempt unless you set --attempts,\n"
+    "but runs again if its worker is lost.\n\n"
+    "    stint run --needs gpu=1 -- python3 train.py --epochs 3\n\n"
+    "The command runs in your working directory, with the worker's environment plus\n"
+    "--env. A remote worker needs the same files at the same path.\n\n"
+    "These workers run any command that they receive, so restrict access to the\n"
+    "broker:\n\n"
     "    stint-worker commands --slots 4 --exec 'stint execute' &\n";
 
 const command_t command_run = {
     .name = "run",
     .arguments = "PROGRAM [ARGUMENT...]",
-    .summary = "run a command on a worker, as if it ran here",
+    .summary = "run a command on a worker and print its output",
     .text = s_run_text,
-    .timeout = "how long to look for the broker, as 500ms or 2m (default 5s)",
+    .timeout = "how long to wait for the broker, such as 500ms or 2m (default 5s)",
     .words_min = 1,
     .words_max = INT_MAX,
     .options = {s_options, options_terms},

@@ -174,8 +174,7 @@ s_advise (const command_call_t *call, const char *line)
     if (!call->zone && cron_advice_needs_zone (line))
         s_local_zone (zone);
     if (*zone)
-        command_notice (call, "its times are in UTC; in those of this machine: --zone %s",
-                        zone);
+        command_notice (call, "times are in UTC; for local time: --zone %s", zone);
     return COMMAND_OK;
 }
 
@@ -191,11 +190,11 @@ s_check_times (const command_call_t *call, char zone [TYPED_ZONE_SIZE],
     schedule->zone = call->zone ? typed_zone (call->zone, zone) : NULL;
     if (span)
         return command_fail (COMMAND_USAGE, "as in: @every 90s   or   @every 1h30m",
-                             "schedule set: \"%s\" is not a span of time", span);
+                             "schedule set: \"%s\" is not a duration", span);
     if (call->zone && !schedule->zone)
-        return command_fail (COMMAND_USAGE,
-                             "as in: +01:00 for one hour ahead of UTC, or Europe/Berlin",
-                             "--zone: \"%s\" may be ahead of UTC or behind it", call->zone);
+        return command_fail (
+            COMMAND_USAGE, "as in: +01:00 for one hour ahead of UTC, or Europe/Berlin",
+            "--zone: \"%s\" is ambiguous: it may be ahead of UTC or behind it", call->zone);
     return s_advise (call, schedule->line);
 }
 
@@ -207,10 +206,11 @@ s_set (command_call_t *call)
     if (call->count < 4)
         return command_fail (
             COMMAND_USAGE, "as in: stint schedule set nightly reports '30 2 * * *'",
-            "schedule set: %s", call->count < 3 ? "which group?" : "when does it run?");
+            "schedule set: %s",
+            call->count < 3 ? "which group?" : "a cron expression is required");
     if (call->terms.delay)
         return command_fail (COMMAND_USAGE, "leave out --delay",
-                             "schedule set: its tasks begin at its times");
+                             "schedule set: scheduled tasks cannot have a delay");
     if (!command_user (&schedule.by))
         return COMMAND_INPUT;
     schedule.group = call->words [2];
@@ -254,39 +254,35 @@ s_on_schedule (command_call_t *call)
 
 static const command_option_t s_options [] = {
     OPTION_TEXT ("zone", 0, zone, "ZONE",
-                 "set: UTC, +02:00, or a name as Europe/Berlin (default UTC)"),
+                 "set: time zone: UTC (default), +02:00, or a name such as Europe/Berlin"),
     OPTION_TEXT ("missed", 0, missed, "WAY",
-                 "set: skip missed runs, or make up for them once or all (default skip)"),
+                 "set: policy for missed runs: skip (default), once or all"),
     OPTIONS_END,
 };
 
 static const char s_schedule_text [] =
-    "Without arguments it lists the schedules. The broker pushes a task to GROUP at each\n"
-    "time that LINE describes:\n"
-    "\n"
-    "    minute hour day month weekday   as 30 7 * * mon-fri. Each field is a number, a\n"
-    "                    range 1-5, a step */15, a list 1,15 or *. When both days are\n"
-    "                    given, one of them has to match, as in cron\n"
-    "    @hourly @daily @weekly @monthly @yearly\n"
-    "    @every 90s      at this interval from now on, in s, m, h and d\n"
-    "\n"
-    "Times are in UTC, or in the time zone of --zone. When its clocks change, a time of\n"
-    "day still occurs once that day: 02:30 runs at 03:00 when that hour is skipped in\n"
-    "spring, and the first time when it occurs twice in autumn. A line with every hour\n"
-    "follows the clock. When a country changes its rules, set the schedule again.\n"
-    "\n"
-    "To change a schedule, set it again. Runs are missed while the broker is down, and\n"
-    "while the group is draining or full until the next run is due. --missed tells what\n"
-    "happens to them; with all, at most 1000 are made up for. A payload has at most 4096\n"
-    "bytes.\n"
-    "\n"
+    "Without arguments, lists the schedules. set creates or replaces a schedule\n"
+    "that pushes a task to GROUP, with a payload of up to 4096 bytes.\n\n"
     "    stint schedule set nightly reports '30 2 * * *' --zone Europe/Berlin\n"
-    "    stint schedule set pulse health '@every 90s' --expires 90s --missed once\n";
+    "    stint schedule set pulse health '@every 90s' --expires 90s --missed once\n\n"
+    "LINE is a cron expression or an interval:\n\n"
+    "    minute hour day month weekday\n"
+    "                 Each field is a number, a range 1-5, a step */15, a list 1,15\n"
+    "                 or *. If day and weekday are both set, either may match\n"
+    "    @hourly @daily @weekly @monthly @yearly\n"
+    "    @every 90s   a fixed interval from now, in s, m, h and d\n\n"
+    "Times are in UTC unless you set --zone. Across daylight saving changes, a time\n"
+    "of day still runs once: a skipped 02:30 runs at 03:00, and a repeated 02:30\n"
+    "runs the first time. Expressions that match every hour follow the clock. If a\n"
+    "zone's rules change, set the schedule again.\n\n"
+    "A run is missed if the broker is down, or if the group stays full or draining\n"
+    "until the next run is due. --missed once catches up with one run, and --missed\n"
+    "all with up to 1000.\n";
 
 const command_t command_schedule = {
     .name = "schedule",
     .arguments = "[list | set NAME GROUP LINE [PAYLOAD] | pause|resume|remove NAME]",
-    .summary = "push tasks at certain times",
+    .summary = "push tasks on a cron schedule or at an interval",
     .text = s_schedule_text,
     .words_max = 5,
     .options = {s_options, options_terms},

@@ -79,7 +79,7 @@ s_read_moment (const char *option, const char *text, int64_t after, int64_t *at)
 {
     if (text && !typed_moment (text, after, at))
         command_fail (COMMAND_USAGE, "as in 9:00, 2h or '2027-01-31 9:00'",
-                      "%s: \"%s\" is no time of day, date or duration", option, text);
+                      "%s: \"%s\" is not a time of day, date or duration", option, text);
     else if (text && *at <= after && strcmp (option, "--until") == 0)
         command_fail (COMMAND_USAGE, NULL, "--until: \"%s\" is not after the beginning",
                       text);
@@ -130,7 +130,7 @@ s_with_marks (command_call_t *call, s_mark_fn *run)
     const command_mistake_t mistakes [] = {
         {wish->remove && (wish->from || wish->until), "--remove takes no times", NULL},
         {call->count == 0 && (wish->remove || wish->from || wish->until),
-         "the options need the name of what to mark", NULL}};
+         "these options require a name", NULL}};
     int code = command_check (call, mistakes, sizeof mistakes / sizeof mistakes [0]);
     if (code == COMMAND_OK)
         code = command_code (call, alerts_read_marks (&alerts, call->client));
@@ -284,8 +284,9 @@ s_on_maintenance (command_call_t *call)
 
 #define OPTION_UNTIL(usual)                                                                \
     OPTION_TEXT ("until", 0, mark.until, "TIME",                                           \
-                 "its end, as 9:00, 2h or '2027-01-31 9:00' (default " usual ")")
-#define OPTION_REMOVE OPTION_SWITCH ("remove", 0, mark.remove, "remove the mark")
+                 "end time, such as 9:00, 2h or '2027-01-31 9:00' (default " usual ")")
+#define OPTION_REMOVE                                                                      \
+    OPTION_SWITCH ("remove", 0, mark.remove, "remove the acknowledgement, note or silence")
 
 static const command_option_t s_seen_options [] = {
     OPTION_UNTIL ("4h"),
@@ -294,16 +295,15 @@ static const command_option_t s_seen_options [] = {
 };
 
 static const char s_seen_text [] =
-    "NAME is the id of an alert, or the group, worker, schedule or lock that it names.\n"
-    "The alert moves to the end of the list, with your name, and stint notify does not\n"
-    "repeat it. Without arguments it lists what was seen.\n"
-    "\n"
-    "    stint seen app-7 'the machine boots' --until 9:00\n";
+    "NAME is an alert id, or the group, worker, schedule or lock in the alert. An\n"
+    "acknowledged alert is listed last, with your name, and stint notify stops\n"
+    "repeating it. Without arguments, lists the acknowledgements.\n\n"
+    "    stint seen app-7 'rebooting' --until 9:00\n";
 
 const command_t command_seen = {
     .name = "seen",
     .arguments = "[NAME [TEXT]]",
-    .summary = "tell others that you take care of an alert",
+    .summary = "acknowledge an alert",
     .text = s_seen_text,
     .words_max = 2,
     .options = {s_seen_options},
@@ -317,9 +317,8 @@ static const command_option_t s_note_options [] = {
 };
 
 static const char s_note_text [] =
-    "The note is shown with each alert of the group, and replaces an earlier one. Without\n"
-    "a text it lists notes.\n"
-    "\n"
+    "The note appears with each alert for the group, and replaces any earlier note.\n"
+    "Without TEXT, lists the notes.\n\n"
     "    stint note mail 'ask Bob before you delete tasks'\n";
 
 const command_t command_note = {
@@ -334,24 +333,23 @@ const command_t command_note = {
 
 static const command_option_t s_maintenance_options [] = {
     OPTION_TEXT ("from", 0, mark.from, "TIME",
-                 "its beginning, in the same forms (default: now)"),
+                 "start time, in the same formats as --until (default: now)"),
     OPTION_UNTIL ("1h"),
     OPTION_REMOVE,
     OPTIONS_END,
 };
 
 static const char s_maintenance_text [] =
-    "Silences the alerts that it explains: that tasks of the group wait, that the\n"
-    "worker or machine is gone, or that a broker does not answer. Dead tasks, and\n"
-    "trouble that began earlier, are still told. It stops nothing. Without arguments\n"
-    "it lists the plans.\n"
-    "\n"
+    "Silences the expected alerts: waiting tasks for a group, a missing worker or\n"
+    "machine, or an unreachable broker. Dead tasks and problems that began earlier\n"
+    "are still reported. Nothing is paused. Without arguments, lists the\n"
+    "maintenance windows.\n\n"
     "    stint maintenance worker app-7 'new kernel' --from 22:00 --until 23:30\n";
 
 const command_t command_maintenance = {
     .name = "maintenance",
     .arguments = "[group GROUP | worker NAME | broker] [TEXT]",
-    .summary = "announce work that will cause alerts",
+    .summary = "silence alerts during planned maintenance",
     .text = s_maintenance_text,
     .words_max = 3,
     .options = {s_maintenance_options},

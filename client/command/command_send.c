@@ -29,7 +29,8 @@ s_send (const command_call_t *call, uint64_t task, stint_bytes_t value)
     if (status == STINT_ERR_NOT_FOUND && task)
         return command_fail_no_task (call, task);
     if (status == STINT_OK && found)
-        command_notice (call, "task %s has got the message \"%s\" already", to, unique);
+        command_notice (call, "task %s has received the message \"%s\" already", to,
+                        unique);
     return command_code (call, status);
 }
 
@@ -54,24 +55,23 @@ s_on_send (command_call_t *call)
 //  The command
 
 static const command_option_t s_options [] = {
-    OPTION_TEXT ("unique", 0, terms.unique, "KEY",
-                 "send nothing if the task has got a message with this key"),
+    OPTION_TEXT (
+        "unique", 0, terms.unique, "KEY",
+        "deduplication key: send nothing if the task has already received this key"),
     OPTIONS_END,
 };
 
 static const char s_send_text [] =
-    "A step of the task gets the message: stint step NAME --message. It can be sent\n"
-    "before. Each is taken once, in the order of sending. Tasks that are done or\n"
-    "cancelled refuse messages, with exit code 65. GROUP/KEY names the task that was\n"
-    "pushed with --unique KEY.\n"
-    "\n"
+    "The task receives the message with stint step NAME --message, even if it was\n"
+    "sent earlier. Messages are consumed once, in order. Exits with 65 if the task\n"
+    "is done or cancelled. GROUP/KEY identifies the task pushed with --unique KEY.\n\n"
     "    stint send 17 approval yes\n"
     "    stint send orders/4711 approval yes\n";
 
 const command_t command_send = {
     .name = "send",
     .arguments = "ID|GROUP/KEY NAME [VALUE|-]",
-    .summary = "send a message to a task that waits for it",
+    .summary = "send a message to a task",
     .text = s_send_text,
     .words_min = 2,
     .words_max = 3,

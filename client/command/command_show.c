@@ -159,8 +159,8 @@ s_print_waits (command_call_t *call, stint_bytes_t task)
 {
     static const char *const names [] = {"after", "after_batches"};
     const char *condition = answer_is (task, "when", "any")       ? "in any case"
-                            : answer_is (task, "when", "failure") ? "if not all end well"
-                                                                  : "if all end well";
+                            : answer_is (task, "when", "failure") ? "unless all succeed"
+                                                                  : "if all succeed";
     if (answer_count (task, names [0]) + answer_count (task, names [1]) == 0)
         return;
     printf ("%-10s", "after");
@@ -181,7 +181,7 @@ s_print_waits (command_call_t *call, stint_bytes_t task)
     printf ("%s", condition);
     uint64_t left = answer_number (task, "waiting");
     if (left > 0)
-        printf (", %" PRIu64 " not over yet", left);
+        printf (", %" PRIu64 " unfinished", left);
     putchar ('\n');
 }
 
@@ -364,13 +364,15 @@ static const command_option_t s_show_options [] = {
 };
 
 static const char s_show_text [] =
-    "Includes the beginning of its payload and its last error, with the last lines that\n"
-    "the program wrote to standard error. The payload of a successful task is not kept.\n";
+    "Includes the start of the payload, the last error and the last lines of\n"
+    "standard error. The payload of a successful task is not kept.\n\n"
+    "    stint show 812\n"
+    "    stint show 812 --payload input.bin\n";
 
 const command_t command_show = {
     .name = "show",
     .arguments = "ID",
-    .summary = "print all details of one task",
+    .summary = "show the details of a task",
     .text = s_show_text,
     .words_min = 1,
     .words_max = 1,

@@ -85,9 +85,7 @@ s_begin (s_step_t *self, command_call_t *call)
     if (!stint_units_parse_count (id, &task) || !attempt
         || !stint_units_parse_count (attempt, &fence) || task < 1 || fence < 1)
         return command_fail (COMMAND_USAGE, NULL,
-                             "%s: $STINT_TASK_ID or $STINT_FENCE is not as the worker has "
-                             "set it",
-                             command);
+                             "%s: $STINT_TASK_ID or $STINT_FENCE is invalid", command);
     self->step.task = (uint64_t) task;
     self->step.fence = (uint64_t) fence;
     self->step.once = call->step.once;
@@ -324,8 +322,9 @@ s_wait (s_step_t *self)
                                .zone = call->zone ? typed_zone (call->zone, zone) : NULL,
                                .other = stint_bytes_of (wish->other ? wish->other : "")};
     if (call->zone && !wait.zone)
-        return command_fail (COMMAND_USAGE, "as in: +01:00 or Europe/Berlin",
-                             "--zone: \"%s\" may be ahead of UTC or behind it", call->zone);
+        return command_fail (
+            COMMAND_USAGE, "as in: +01:00 or Europe/Berlin",
+            "--zone: \"%s\" is ambiguous: it may be ahead of UTC or behind it", call->zone);
     if (self->trial)
         return s_wait_by_hand (self);
     step_answer_allow (self->call, 0);
@@ -347,15 +346,15 @@ s_on_step (command_call_t *call)
     bool runs = call->count > 1;
     int ways = runs + (wish->delay_ms > 0) + !!wish->at + !!wish->message + !!wish->map;
     const command_mistake_t mistakes [] = {
-        {ways == 0, "what does it do?",
+        {ways == 0, "a command is required",
          "as in: stint step charge -- ./charge 42      or  stint step pause --delay 3d"},
         {ways > 1, "choose a command, --map, --delay, --at or --message", NULL},
-        {!wish->message && wish->within_ms > 0, "--within belongs to --message", NULL},
+        {!wish->message && wish->within_ms > 0, "--within requires --message", NULL},
         {!wish->message && !wish->map && wish->other,
-         "--default belongs to --message or --map", NULL},
-        {call->zone && !wish->at, "--zone belongs to --at", NULL},
+         "--default requires --message or --map", NULL},
+        {call->zone && !wish->at, "--zone requires --at", NULL},
         {!runs && (call->input || wish->once),
-         "--stdin and --at-most-once belong to a command", NULL}};
+         "--stdin and --at-most-once require a command", NULL}};
     int code = command_check (call, mistakes, sizeof mistakes / sizeof mistakes [0]);
     if (code == COMMAND_OK)
         code = s_begin (&self, call);
@@ -421,49 +420,46 @@ s_on_checkpoint (command_call_t *call)
 
 static const command_option_t s_options [] = {
     OPTION_SWITCH ("stdin", 0, input, "pass standard input to the command"),
-    OPTION_SWITCH ("at-most-once", 0, step.once,
-                   "never run it twice; if its outcome is unknown, ask a person"),
+    OPTION_SWITCH (
+        "at-most-once", 0, step.once,
+        "never run the command twice; an operator must resolve an unknown outcome"),
     OPTION_TEXT ("map", 0, step.map, "GROUP",
-                 "instead of a command, run a task of this group for each line of input"),
-    OPTION_TIME ("delay", 0, step.delay_ms, STINT_SPAN_MAX, "wait for this time"),
+                 "run a child task in this group for each input line"),
+    OPTION_TIME ("delay", 0, step.delay_ms, STINT_SPAN_MAX, "sleep for this duration"),
     OPTION_TEXT ("at", 0, step.at, "LINE",
-                 "wait until then, as '0 9 * * mon' for schedules"),
-    OPTION_TEXT ("zone", 0, zone, "ZONE",
-                 "of --at: UTC, +02:00, or a name as Europe/Berlin (default UTC)"),
+                 "sleep until this cron expression matches, such as '0 9 * * mon'"),
+    OPTION_TEXT (
+        "zone", 0, zone, "ZONE",
+        "time zone for --at: UTC (default), +02:00, or a name such as Europe/Berlin"),
     OPTION_TEXT ("message", 0, step.message, "NAME",
-                 "wait for this message, which stint send sends; it is the output"),
+                 "wait for this message from stint send, and print it"),
     OPTION_TIME ("within", 0, step.within_ms, STINT_SPAN_MAX,
-                 "longest wait for the message (default: no limit)"),
+                 "timeout for --message (default: none)"),
     OPTION_TEXT ("default", 0, step.other, "VALUE",
-                 "output if no message has come in time, or line for a task that failed"),
+                 "output to use if --message times out or a --map task fails"),
     OPTIONS_END,
 };
 
 static const char s_step_text [] =
-    "For programs of tasks. Records the output of the command under this name, and prints\n"
-    "it. Later attempts of the task get the output, and do not run the command again.\n"
-    "\n"
+    "Runs COMMAND inside a task, records its output under NAME, and prints it.\n"
+    "Later attempts get the recorded output without running the command again.\n\n"
     "    ref=$(stint step charge -- ./charge \"$card\")\n"
-    "    stint step mail -- ./mail \"$user\" \"$ref\"\n"
-    "\n"
-    "If the command fails, the program ends at once, also behind \"||\", and its exit "
-    "code\n"
-    "is that of the command. An attempt can use a name once: number the steps of a loop.\n"
-    "The command gets an empty input without --stdin. Its output has at most 64 MiB.\n"
-    "\n"
-    "A step can also wait for a time or a message. The program then ends, its task holds\n"
-    "no worker, and starts again when the wait is over.\n"
-    "\n"
+    "    stint step mail -- ./mail \"$user\" \"$ref\"\n\n"
+    "If the command fails, the task's program exits immediately with the same code;\n"
+    "\"||\" does not catch the failure. Step names must be unique within an\n"
+    "attempt, so number the steps of a loop. Standard input is empty without\n"
+    "--stdin, and output is limited to 64 MiB.\n\n"
+    "A step can also wait for a time, a message or child tasks. The program exits\n"
+    "and frees its worker, then starts again when the wait is over.\n\n"
     "    answer=$(stint step ok --message approval --within 7d --default no)\n"
-    "    stint step pages --map page < urls > pages\n"
-    "\n"
-    "With STINT_TASK_ID=0 a program can be tried by hand: nothing is recorded. More is in\n"
-    "stint-steps(7).\n";
+    "    stint step pages --map page < urls > pages\n\n"
+    "To test a program outside a worker, set STINT_TASK_ID=0: nothing is recorded.\n"
+    "See stint-steps(7).\n";
 
 const command_t command_step = {
     .name = "step",
     .arguments = "NAME -- COMMAND... | NAME",
-    .summary = "run a command once for all attempts of a task",
+    .summary = "run a command and record its output for later attempts",
     .text = s_step_text,
     .words_min = 1,
     .words_max = INT_MAX,
@@ -474,9 +470,8 @@ const command_t command_step = {
 };
 
 static const char s_checkpoint_text [] =
-    "For programs of tasks. Prints the value that this program or an earlier attempt has\n"
-    "written, or nothing. With VALUE, or with - from standard input, writes it.\n"
-    "\n"
+    "Inside a task, saves VALUE under NAME; - reads the value from standard input.\n"
+    "Without VALUE, prints the value saved by this or an earlier attempt, if any.\n\n"
     "    n=$(stint checkpoint line); n=${n:-1}\n"
     "    tail -n \"+$n\" urls | while read -r url; do\n"
     "        ./fetch \"$url\" < /dev/null; n=$((n + 1)); stint checkpoint line \"$n\"\n"
@@ -485,7 +480,7 @@ static const char s_checkpoint_text [] =
 const command_t command_checkpoint = {
     .name = "checkpoint",
     .arguments = "NAME [VALUE|-]",
-    .summary = "keep a value for later attempts of a task",
+    .summary = "save or read a value that survives retries",
     .text = s_checkpoint_text,
     .words_min = 1,
     .words_max = 2,

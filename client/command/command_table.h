@@ -10,47 +10,48 @@
 #include "command.h"
 #include "stint_client_tasks.h"
 
-//  All commands, in the order of stint help.
+//  All commands, in the order of stint help. command_line.c names the first command of
+//  each section.
 #define COMMANDS(DO)                                                                       \
     DO (push)                                                                              \
     DO (map)                                                                               \
+    DO (result)                                                                            \
+    DO (status)                                                                            \
+    DO (explain)                                                                           \
     DO (array)                                                                             \
     DO (mapreduce)                                                                         \
     DO (run)                                                                               \
-    DO (execute)                                                                           \
-    DO (wait)                                                                              \
-    DO (result)                                                                            \
-    DO (logs)                                                                              \
-    DO (inputs)                                                                            \
-    DO (step)                                                                              \
-    DO (checkpoint)                                                                        \
+    DO (schedule)                                                                          \
     DO (send)                                                                              \
-    DO (status)                                                                            \
+    DO (wait)                                                                              \
+    DO (lock)                                                                              \
+    DO (ls)                                                                                \
+    DO (show)                                                                              \
+    DO (logs)                                                                              \
+    DO (failures)                                                                          \
+    DO (events)                                                                            \
+    DO (top)                                                                               \
+    DO (ping)                                                                              \
+    DO (retry)                                                                             \
+    DO (cancel)                                                                            \
+    DO (drop)                                                                              \
     DO (alerts)                                                                            \
     DO (notify)                                                                            \
     DO (seen)                                                                              \
     DO (note)                                                                              \
     DO (maintenance)                                                                       \
-    DO (top)                                                                               \
-    DO (events)                                                                            \
-    DO (ls)                                                                                \
-    DO (show)                                                                              \
-    DO (explain)                                                                           \
-    DO (failures)                                                                          \
-    DO (cancel)                                                                            \
-    DO (retry)                                                                             \
-    DO (drop)                                                                              \
-    DO (ping)                                                                              \
     DO (group)                                                                             \
     DO (batch)                                                                             \
-    DO (schedule)                                                                          \
-    DO (lock)                                                                              \
-    DO (key)                                                                               \
     DO (worker)                                                                            \
+    DO (key)                                                                               \
     DO (cluster)                                                                           \
     DO (backup)                                                                            \
     DO (export)                                                                            \
     DO (import)                                                                            \
+    DO (inputs)                                                                            \
+    DO (step)                                                                              \
+    DO (checkpoint)                                                                        \
+    DO (execute)                                                                           \
     DO (completion)                                                                        \
     DO (version)                                                                           \
     DO (help)

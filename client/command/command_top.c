@@ -412,30 +412,29 @@ s_on_top (command_call_t *call)
 
 static const command_option_t s_options [] = {
     OPTION_TEXT ("sort", 0, watch_for.sort, "COLUMN",
-                 "sort the groups by it: name, or its head (default ready)"),
-    OPTION_TIME ("every", 0, watch_for.every_ms, INT_MAX,
-                 "ask the broker at this interval (default 2s)"),
+                 "column to sort groups by, or name (default ready)"),
+    OPTION_TIME ("every", 0, watch_for.every_ms, INT_MAX, "refresh interval (default 2s)"),
     OPTION_TIME ("late", 0, watch_for.late_ms, INT64_MAX / 4,
-                 "alert for groups whose first ready task has waited for this time"),
+                 "also alert when a group's oldest ready task has waited this long"),
     OPTIONS_END,
 };
 
 static const char s_top_text [] =
-    "Shows what needs a person, then groups, workers or batches, until q. If the output\n"
-    "is not a terminal, it prints one frame and exits.\n"
-    "\n"
+    "Shows alerts, followed by groups, workers or batches. Press q to quit. If the\n"
+    "output is not a terminal, prints one frame and exits.\n\n"
+    "    stint top --sort dead\n\n"
     "    g w b a, tab   groups, workers, batches, alerts\n"
     "    arrows, j k    move; also page up and down, home and end\n"
-    "    enter          all about the selected row; escape goes back\n"
-    "    s, S           sort by the next column; turn the order round\n"
-    "    /              show only names with this text; escape shows all\n"
+    "    enter          show details; escape goes back\n"
+    "    s, S           sort by the next column; reverse the order\n"
+    "    /              filter by name; escape clears the filter\n"
     "    r p d u        retry dead tasks, pause, drain, resume; asks first\n"
-    "    1 to 4, x      an action of the selected alert, or the advised one; asks first\n"
-    "    o              \"on it\": mark the selected alert as seen, for 4 hours\n";
+    "    1 to 4, x      run an alert's numbered or suggested action; asks first\n"
+    "    o              acknowledge the selected alert for 4 hours\n";
 
 const command_t command_top = {
     .name = "top",
-    .summary = "watch groups, workers and alerts, and act on them",
+    .summary = "monitor and manage groups, workers and alerts interactively",
     .text = s_top_text,
     .options = {s_options},
     .run = s_on_top,

@@ -57,7 +57,8 @@ s_add_state (table_t *table, stint_bytes_t worker)
                       : held_back                              ? text
                       : answer_has_number (worker, "unable_for")
                           ? stint_cause_words (STINT_CAUSE_UNABLE)
-                      : answer_number (worker, "capacity") == 0 ? "takes none"
+                      : answer_number (worker, "pool") > 0      ? "pool supervisor"
+                      : answer_number (worker, "capacity") == 0 ? "no slots"
                       : answer_number (worker, "held") > 0      ? "busy"
                                                                 : "idle");
 }
@@ -164,19 +165,19 @@ static const command_option_t s_options [] = {
 };
 
 static const char s_worker_text [] =
-    "Without arguments it lists the workers. A draining worker takes no more tasks, hands\n"
-    "back those that it has not started, finishes the running ones and exits with 0. The\n"
-    "name of a pool, without a slash and number, drains all of its workers; so does a\n"
-    "name that several workers have.\n"
-    "\n"
-    "    stint worker drain alpha/1 --wait\n";
+    "Without arguments, lists the workers. To start one, run stint-worker.\n\n"
+    "    stint worker drain alpha/1 --wait\n\n"
+    "drain is a graceful shutdown: the worker returns its prefetched tasks,\n"
+    "finishes the running ones and exits with 0. A pool's name, without the slash\n"
+    "and number, drains the whole pool. A name shared by several workers drains\n"
+    "them all.\n";
 
 const command_t command_worker = {
     .name = "worker",
     .arguments = "[list | drain NAME|NUMBER]",
-    .summary = "list workers, or let one finish its tasks and exit",
+    .summary = "list or drain workers",
     .text = s_worker_text,
-    .timeout = "time for each answer (default 5s), and for --wait (default: no limit)",
+    .timeout = "timeout for each request (default 5s) and for --wait (default: none)",
     .words_max = 2,
     .options = {s_options},
     .run = s_on_worker,

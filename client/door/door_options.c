@@ -16,20 +16,20 @@
 static const stint_option_t s_options [] = {
     {"listen", STINT_OPTION_TEXT, "tcp://127.0.0.1:5555", 1, 255, NULL, "listen", 'l',
      "STINT_DOOR_LISTEN", false, "ENDPOINT",
-     "where clients and MDP workers connect: tcp://ADDRESS:PORT or ipc://PATH"},
+     "listen endpoint for clients and MDP workers: tcp://ADDRESS:PORT or ipc://PATH"},
     {"listen-pirates", STINT_OPTION_TEXT, "tcp://127.0.0.1:5556", 1, 255, NULL,
      "listen-pirates", 0, "STINT_DOOR_LISTEN_PIRATES", false, "ENDPOINT",
-     "where Paranoid Pirate workers connect; none: nowhere"},
+     "listen endpoint for Paranoid Pirate workers; none: disabled"},
     {"listen-sqs", STINT_OPTION_TEXT, NULL, 3, 255, NULL, "listen-sqs", 0,
      "STINT_DOOR_LISTEN_SQS", false, "ADDRESS:PORT",
-     "where clients of SQS connect, as 127.0.0.1:9324; the door then serves the guide's "
-     "protocols only if one of their addresses is given"},
+     "listen address for SQS clients, such as 127.0.0.1:9324; disables the ZeroMQ "
+     "protocols unless one of their endpoints is also given"},
     {"sqs-keys", STINT_OPTION_PATH, NULL, 1, PATH_MAX, NULL, "sqs-keys", 0,
      "STINT_DOOR_SQS_KEYS", false, "FOLDER",
-     "clients of SQS must sign with one of the keys in this folder"},
+     "directory of the access keys with which SQS clients must sign requests"},
     {"tls-certificate", STINT_OPTION_PATH, NULL, 1, PATH_MAX, NULL, "tls-certificate", 0,
      "STINT_DOOR_TLS_CERTIFICATE", false, "FILE",
-     "answer clients of SQS over HTTPS, with the certificates in this PEM file"},
+     "serve SQS over HTTPS, with the certificates in this PEM file"},
     {"tls-key", STINT_OPTION_PATH, NULL, 1, PATH_MAX, NULL, "tls-key", 0,
      "STINT_DOOR_TLS_KEY", false, "FILE", "the private key for --tls-certificate"},
     {"group", STINT_OPTION_TEXT, "pirate", 1, STINT_GROUP_MAX, NULL, "group", 'g',
@@ -43,7 +43,7 @@ static const stint_option_t s_options [] = {
      "serve all users of this machine, and not only your own"},
     STINT_PROGRAM_BROKER,
     {"key-file", STINT_OPTION_PATH, NULL, 1, PATH_MAX, NULL, "key-file", 'k',
-     "STINT_KEY_FILE", false, "FILE", "the key whose rights the door has at the broker"},
+     "STINT_KEY_FILE", false, "FILE", "access key that the gateway uses at the broker"},
     {"expires", STINT_OPTION_DURATION, "5m", 0, STINT_YEAR_MS, NULL, "expires", 0,
      "STINT_DOOR_EXPIRES", false, "TIME",
      "cancel requests that no worker has started after this time, because their clients "
@@ -51,20 +51,20 @@ static const stint_option_t s_options [] = {
      "probably given up; 0: never"},
     {"heartbeat", STINT_OPTION_DURATION, "2500ms", 100, 300000, NULL, "heartbeat", 0,
      "STINT_DOOR_HEARTBEAT", false, "TIME",
-     "interval of the heartbeats of MDP workers, if they do not use that of the guide"},
+     "heartbeat interval of MDP workers, if it differs from the ZeroMQ guide's"},
     STINT_PROGRAM_LOG ("log", "STINT_DOOR_LOG"),
     STINT_PROGRAM_HELP,
 };
 
 static const char s_about [] =
     "usage: stint-door [FLAGS]\n\n"
-    "Lets programs of the ZeroMQ guide use a stint broker, without a change: clients "
-    "and\n"
-    "workers of the Majordomo protocol (MDP/0.1), Paranoid Pirate workers, and "
-    "clients\n"
-    "with a REQ socket. A service of theirs is a group of stint.\n\n"
-    "With --listen-sqs, lets clients of Amazon SQS use the broker. A queue is a group;\n"
-    "stint-sqs(7) has the details.\n";
+    "A gateway that connects unmodified programs from the ZeroMQ guide to a stint\n"
+    "broker: Majordomo (MDP/0.1) clients and workers, Paranoid Pirate workers, and\n"
+    "REQ clients. Each service maps to a group.\n\n"
+    "With --listen-sqs, the gateway serves Amazon SQS clients. Each queue maps to a\n"
+    "group; see stint-sqs(7).\n\n"
+    "    stint-door --groups 'echo,etl-*'\n"
+    "    stint-door --listen-sqs 127.0.0.1:9324\n";
 
 //  Reads the key file, and finds the broker, whose endpoint may be in the key file. Returns
 //  an exit code, or STINT_PROGRAM_GO_ON.
@@ -125,7 +125,7 @@ s_take_sqs (door_options_t *self)
     if (sqs->listen && !tcp_listen_port (sqs->listen))
         return "--listen-sqs is ADDRESS:PORT, as in 127.0.0.1:9324 or [::1]:9324";
     if (!sqs->certificate != !sqs->private_key)
-        return "--tls-certificate and --tls-key belong together";
+        return "--tls-certificate and --tls-key must be used together";
     return NULL;
 }
 
@@ -134,7 +134,8 @@ s_take (door_options_t *self)
 {
     const stint_config_t *config = self->config;
     if (stint_config_positionals (config) > 0)
-        return stint_program_usage ("stint-door", "there is nothing to name, only flags");
+        return stint_program_usage ("stint-door",
+                                    "only flags are accepted, no other arguments");
     self->listen [0] = stint_config_text (config, "listen");
     self->listen [1] = stint_config_text (config, "listen-pirates");
     if (!s_take_groups (self))

@@ -104,8 +104,8 @@ s_step (cron_advice_t *self, const s_fields_t *fields, int index)
         return false;
     self->refused = step > count;
     snprintf (self->what, sizeof self->what,
-              self->refused ? "\"%s\" has a step of %ld %s, and each %s begins anew"
-                            : "\"%s\" is not every %ld %s: each %s begins anew",
+              self->refused ? "\"%s\" has a step of %ld %s, and each %s restarts the count"
+                            : "\"%s\" is not every %ld %s: each %s restarts the count",
               fields->list [index], step, s_units [index].name, s_units [index].unit);
     if (s_units [index].letter && s_is_open (fields, index + 1))
         snprintf (self->instead, sizeof self->instead, "@every %ld%c", step,
@@ -157,7 +157,8 @@ static void
 s_seconds (cron_advice_t *self, const s_fields_t *fields)
 {
     self->refused = true;
-    snprintf (self->what, sizeof self->what, "a line has five fields, without seconds");
+    snprintf (self->what, sizeof self->what,
+              "a cron expression has five fields, without seconds");
     for (int at = 1, size = 0; at <= FIELDS; at++)
         size +=
             snprintf (self->instead + size, sizeof self->instead - (size_t) size, "%s%s",

@@ -181,7 +181,8 @@ s_check_lists (input_t *self)
         }
         if (span_is_doubtful (self->names [at]))
             snprintf (self->note, sizeof self->note,
-                      "%.200s has %" PRIu64 " numbers: a comma is between two, and in none",
+                      "%.200s has %" PRIu64
+                      " numbers: commas separate numbers, not thousands",
                       self->names [at], count);
         self->total += count;
     }

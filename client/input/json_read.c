@@ -118,7 +118,7 @@ s_read_text (json_reader_t *self, stint_bytes_t *text)
         if (*self->at == '"')
             break;
         if (!*self->at)
-            return s_fail (self, "a string has no end");
+            return s_fail (self, "a string is not terminated");
         self->at++;
         to = s_take_escape (self, to);
         if (!to)
@@ -174,7 +174,7 @@ s_skip_text (json_reader_t *self)
     for (self->at++; *self->at != '"'; self->at++) {
         self->at += *self->at == '\\';
         if (!*self->at)
-            return s_fail (self, "a string has no end");
+            return s_fail (self, "a string is not terminated");
     }
     self->at++;
     return true;
@@ -189,7 +189,7 @@ s_skip_nested (json_reader_t *self)
     do {
         char next = s_peek (self);
         if (!next)
-            return s_fail (self, "an array or object has no end");
+            return s_fail (self, "an array or object is not closed");
         if (next == '"') {
             if (!s_skip_text (self))
                 return false;

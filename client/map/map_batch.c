@@ -215,7 +215,7 @@ map_batch_open (command_call_t *call, stint_batch_t **batch, map_resume_t **resu
     if (had > 0 && tasks == 0)
         command_notice (call,
                         "the results of an earlier batch %s/%s were deleted: all tasks of "
-                        "this map run, also those that ran then",
+                        "this map run again",
                         group, call->batch);
     int code = COMMAND_OK;
     uint64_t number = stint_batch_number (*batch);

@@ -37,7 +37,8 @@ static int
 s_give_up (const stint_step_t *step, uint64_t failed, uint64_t count, const char *reason)
 {
     char hint [96];
-    snprintf (hint, sizeof hint, "retry them, and go on: stint retry %" PRIu64, step->task);
+    snprintf (hint, sizeof hint, "retry them and continue: stint retry %" PRIu64,
+              step->task);
     return command_fail (COMMAND_INPUT, hint,
                          "%" PRIu64 " of %" PRIu64 " tasks of the step \"%s\" failed: %s",
                          failed, count, step->name, reason);

@@ -65,7 +65,7 @@ map_claim_check (const char *folder)
     char name [NAME_MAX + 1];
     if (!s_find_result (folder, NULL, name))
         return COMMAND_OK;
-    return command_fail (COMMAND_USAGE, "delete them, or name another place",
+    return command_fail (COMMAND_USAGE, "delete them, or choose another location",
                          "%s already has results, such as %s", folder, name);
 }
 
@@ -101,7 +101,7 @@ map_claim (const char *folder, const char *run, bool begun, int *lock)
         return s_fail (folder);
     //  A file system without locks returns another error
     if (flock (*lock, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK)
-        return command_fail (COMMAND_FULL, "name another place",
+        return command_fail (COMMAND_FULL, "choose another location",
                              "another command writes its results into %s", folder);
     bool unnamed = readlink (path, old, sizeof old - 1) < 0 && errno == ENOENT;
     bool own = begun && (unnamed || strcmp (old, run) == 0);
@@ -124,6 +124,6 @@ map_claim_check_rest (const char *folder, int lock)
     if (fstatat (lock, MARK, &about, AT_SYMLINK_NOFOLLOW) != 0
         || !s_find_result (folder, &about.st_mtim, name))
         return COMMAND_OK;
-    return command_fail (COMMAND_INPUT, "delete them first, or name another place",
+    return command_fail (COMMAND_INPUT, "delete them first, or choose another location",
                          "%s also has results of another run, such as %s", folder, name);
 }

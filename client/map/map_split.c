@@ -89,9 +89,7 @@ s_read_records (map_split_t *self)
 {
     const command_call_t *call = self->call;
     if (call->null && (call->csv || call->separator))
-        return command_fail (COMMAND_USAGE, NULL,
-                             "map: records end in null bytes with -0, and are rows with "
-                             "--csv; only one of them");
+        return command_fail (COMMAND_USAGE, NULL, "map: use only one of -0 and --csv");
     snprintf (self->records, RECORDS_SIZE, "%s",
               call->csv    ? "rows"
               : call->null ? "end=00"
@@ -134,9 +132,9 @@ s_take_standard (map_split_t *self)
     if (fstat (STDIN_FILENO, &one) != 0 || !S_ISREG (one.st_mode)
         || stat (self->standard, &other) != 0 || one.st_ino != other.st_ino
         || one.st_dev != other.st_dev)
-        return command_fail (COMMAND_USAGE, hint,
-                             "--split needs files that workers can open, and standard "
-                             "input is none");
+        return command_fail (
+            COMMAND_USAGE, hint,
+            "--split needs files that workers can open, not standard input");
     if (lseek (STDIN_FILENO, 0, SEEK_CUR) > 0)
         return command_fail (COMMAND_USAGE, hint,
                              "--split: a part of standard input was already read");
@@ -365,7 +363,7 @@ s_take_list (map_split_t *self, const stint_result_t *result)
     return s_check_list (self) ? COMMAND_OK
                                : command_fail (COMMAND_INPUT, "workers: stint worker list",
                                                "--split: a worker has answered with "
-                                               "something else than a list of pieces");
+                                               "something other than a list of pieces");
 }
 
 //  Pushes the task that lists the files, and waits for its result.

@@ -108,7 +108,7 @@ map_leave (map_t *self)
     s_cancel_rest (self);
     if (self->code == code)
         command_notice (call,
-                        "stopped, as nobody reads the results; cancelled tasks: %" PRIu64,
+                        "stopped because the output was closed; cancelled tasks: %" PRIu64,
                         self->pushed - self->ended);
     stint_batch_seal (self->batch);
     self->code = code;

@@ -16,25 +16,23 @@ static const struct {
     int status;        //  Exit status, or SHELL_SIGNAL and a signal
     const char *text;  //  What it means, and what helps
 } s_endings [] = {
-    {124, "the command timeout has ended the program"},
+    {124, "the program was terminated by timeout(1)"},
     {126,
      "the file exists, but cannot be run: is it executable, and made for this machine?"},
-    {127,
-     "the shell has not found a program: is it installed where the worker runs, and in "
-     "its PATH?"},
+    {127, "the shell could not find a program: is it installed where the worker runs, and "
+          "in its PATH?"},
     {SHELL_SIGNAL + SIGKILL, "the program was killed, usually because memory ran out: "
-                             "journalctl -k tells. Fewer --slots leave more for each"},
+                             "check journalctl -k, and consider fewer --slots"},
     {SHELL_SIGNAL + SIGSEGV, "the program has crashed: a bug in it, or damaged input"},
     {SHELL_SIGNAL + SIGBUS, "the program has crashed: a file became shorter while it was "
                             "read, or the disk is full or damaged"},
-    {SHELL_SIGNAL + SIGILL, "the program was made for another processor"},
-    {SHELL_SIGNAL + SIGABRT, "the program has found a fault in itself, and ended"},
-    {SHELL_SIGNAL + SIGPIPE, "the program wrote to another one that had already ended"},
+    {SHELL_SIGNAL + SIGILL, "the program was built for a different CPU"},
+    {SHELL_SIGNAL + SIGABRT, "the program aborted, for example on a failed assertion"},
+    {SHELL_SIGNAL + SIGPIPE, "the program wrote to a closed pipe"},
     {SHELL_SIGNAL + SIGXCPU,
      "the program has used up its CPU time: --cpu-limit or ulimit -t"},
     {SHELL_SIGNAL + SIGXFSZ, "a file became larger than allowed: ulimit -f"},
-    {SHELL_SIGNAL + SIGSYS,
-     "the program called the system in a way that is forbidden here"},
+    {SHELL_SIGNAL + SIGSYS, "the program made a forbidden system call"},
 };
 
 int
@@ -58,15 +56,14 @@ ending_explain (stint_bytes_t error, char text [ENDING_SIZE])
     if (signalled > 0)
         status = SHELL_SIGNAL + signalled;
     if (stint_exit_is_final (status))
-        snprintf (
-            text, ENDING_SIZE,
-            "exit %d says that no other attempt can succeed; after exit 1 there is one",
-            status);
+        snprintf (text, ENDING_SIZE,
+                  "exit %d is a permanent failure and is not retried; exit 1 would be",
+                  status);
     else if (ending_number (error, "time limit of ") >= 0)
         snprintf (text, ENDING_SIZE,
                   "the attempt took too long and was ended; --time-limit sets the limit");
     else if (status > 0 && !memchr (error.data, ':', error.size))
-        snprintf (text, ENDING_SIZE, "the program has written nothing that tells why");
+        snprintf (text, ENDING_SIZE, "the program printed no error message");
     for (size_t at = 0; at < sizeof s_endings / sizeof s_endings [0]; at++) {
         if (s_endings [at].status == status)
             snprintf (text, ENDING_SIZE, "%s", s_endings [at].text);

@@ -41,7 +41,7 @@ static const char s_script [] =
 static int
 s_fail_taken (const reduce_t *self)
 {
-    return command_fail (COMMAND_USAGE, "delete it, or name another place",
+    return command_fail (COMMAND_USAGE, "delete it, or choose another location",
                          "%s already has results", self->terms.out);
 }
 

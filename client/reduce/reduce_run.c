@@ -211,8 +211,8 @@ s_leave_versions (reduce_t *self, reduce_step_t step)
     if (self->terms.plain || !strchr (self->plan.pieces [step.index].text, '@'))
         return false;
     map_report_hide (self->report);
-    command_notice (self->call, "a worker has an older stint: if the input changes while "
-                                "this runs, nobody notices");
+    command_notice (self->call, "a worker has an older stint: changes to the input during "
+                                "this run are not detected");
     self->terms.plain = true;
     reduce_work_again (self->work, step);
     return true;

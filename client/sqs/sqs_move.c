@@ -66,11 +66,10 @@ s_on_take (sqs_call_t *call, const sqs_heard_t *heard)
         if (stint_wire_name_valid (stint_bytes_of (target)))
             sqs_transfer (call, taken, target, false);
         else
-            sqs_fail (
-                &taken->fault, SQS_BAD_VALUE,
-                "CouldNotDetermineMessageSource: the message %s is no dead letter. Name "
-                "a queue in DestinationArn.",
-                taken->id);
+            sqs_fail (&taken->fault, SQS_BAD_VALUE,
+                      "CouldNotDetermineMessageSource: the message %s is not a dead "
+                      "letter. Name a queue in DestinationArn.",
+                      taken->id);
     }
 }
 

@@ -82,9 +82,8 @@ s_of_seeing (top_state_t *state, const alert_t *alert)
     if (act.verb == TOP_NO_ACT)
         snprintf (state->message, sizeof state->message, ALERT_UNMARKED);
     else
-        snprintf (state->question, sizeof state->question,
-                  "tell others that you take care of %.200s until %s?", act.name,
-                  alert_moment ((int64_t) act.number, until));
+        snprintf (state->question, sizeof state->question, "acknowledge %.200s until %s?",
+                  act.name, alert_moment ((int64_t) act.number, until));
     return act;
 }
 
@@ -102,7 +101,7 @@ s_of_alert (top_state_t *state, const alert_t *alert, int key)
             return s_of_action (state, alert, action);
     }
     if (key == 'x')
-        snprintf (state->message, sizeof state->message, "no key helps with this");
+        snprintf (state->message, sizeof state->message, "no action is available");
     return (top_act_t){.verb = TOP_NO_ACT};
 }
 
@@ -252,7 +251,7 @@ top_act_do (top_state_t *state, const top_act_t *act, stint_client_t *client,
     const char *const what = *act->batch              ? act->batch
                              : *act->schedule         ? act->schedule
                              : *act->group            ? act->group
-                             : act->verb == TOP_DRAIN ? "the worker was told"
+                             : act->verb == TOP_DRAIN ? "the worker is draining"
                                                       : act->name;
     if (status != STINT_OK) {
         const char *why = stint_client_error (client);

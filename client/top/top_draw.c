@@ -310,10 +310,10 @@ static void
 s_draw_end (const top_state_t *state, const top_paper_t *paper)
 {
     static const char *const keys [] = {
-        [TOP_GROUPS] = "enter look  r retry  p pause  d drain  u resume",
-        [TOP_WORKERS] = "enter look  d drain",
-        [TOP_BATCHES] = "enter look  r retry  p pause  u resume",
-        [TOP_ALERTS] = "enter open  1-4 act  o on it"};
+        [TOP_GROUPS] = "enter view  r retry  p pause  d drain  u resume",
+        [TOP_WORKERS] = "enter view  d drain",
+        [TOP_BATCHES] = "enter view  r retry  p pause  u resume",
+        [TOP_ALERTS] = "enter open  1-4 act  o acknowledge"};
     char line [LINE_SIZE];
     if (*state->question)
         snprintf (line, sizeof line, TOP_BOLD "%s  y/n", state->question);

@@ -50,7 +50,7 @@ s_describe_worker (top_row_t *row, stint_bytes_t worker)
               answer_number (worker, "draining") > 0 ? ", draining" : "",
               answer_number (worker, "held_back") > 0 ? ", held back: it fails too often"
                                                       : "",
-              answer_number (worker, "reserved") > 0 ? ", runs a suspect alone" : "");
+              answer_number (worker, "reserved") > 0 ? ", isolating a suspect task" : "");
 }
 
 static void

@@ -148,7 +148,7 @@ s_read_token (const char *file, char token [WEB_TOKEN_SIZE], char *problem, size
     if (got < 0 || !known)
         return s_fail (problem, size, file, "cannot be read");
     if (found.st_mode & 077)
-        return s_fail (problem, size, file, "other users can read it; chmod 600 helps");
+        return s_fail (problem, size, file, "other users can read it; run chmod 600 on it");
     line [strcspn (line, "\r\n")] = 0;
     const char *mark = line + strspn (line, s_letters);
     if (mark != line + WEB_SECRET_SIZE

@@ -248,7 +248,7 @@ s_read_member (web_action_t *self, const char *name, const json_t *value,
     }
     char shown [40];
     stint_text_copy_line (shown, sizeof shown, stint_bytes_of (name));
-    s_wrong (problem, shown, "a member that an action can have");
+    s_wrong (problem, shown, "a valid field of an action");
     return 0;
 }
 
@@ -298,7 +298,7 @@ s_find (web_action_t *self, const char *word, unsigned members,
                         "one of retry, drop, cancel, pause, resume, drain, send, set, "
                         "break, push, mark and unmark");
     snprintf (problem, WEB_PROBLEM_MAX,
-              "\"%s\" does not go with these members, or lacks one: it needs a %s",
+              "\"%s\" has missing or conflicting fields: it needs a %s",
               web_action_word (self->what), s_needs (self->what, members));
     return false;
 }

@@ -199,9 +199,8 @@ web_histograms_print (const web_histograms_t *self, const web_snapshot_t *snapsh
 {
     static const char *const metrics [KINDS] = {"stint_task_wait_seconds",
                                                 "stint_task_run_seconds"};
-    static const char *const helps [KINDS] = {
-        "How long tasks were ready before they were sent to a worker.",
-        "How long attempts ran."};
+    static const char *const helps [KINDS] = {"Time that ready tasks waited for a worker.",
+                                              "Duration of attempts."};
     if (self->bounds.count == 0)
         return;
     for (size_t kind = 0; kind < KINDS; kind++) {
@@ -219,7 +218,7 @@ web_histograms_print (const web_histograms_t *self, const web_snapshot_t *snapsh
         if (others)
             s_put (file, metrics [kind], "_other", &self->bounds, self->rest [kind], 1000);
     }
-    fputs ("# HELP stint_store_sync_seconds How long the disk took to confirm a write.\n"
+    fputs ("# HELP stint_store_sync_seconds Duration of fsync.\n"
            "# TYPE stint_store_sync_seconds histogram\n",
            file);
     s_put (file, "stint_store_sync_seconds", NULL, &self->synced_bounds, self->synced,

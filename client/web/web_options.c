@@ -20,24 +20,24 @@
 static const stint_option_t s_options [] = {
     {"listen", STINT_OPTION_TEXT, "127.0.0.1:" FIRST_PORT, 3, 255, NULL, "listen", 'l',
      "STINT_WEB_LISTEN", false, "ADDRESS:PORT",
-     "where to answer; every visitor from another machine needs the token"},
+     "listen address; remote visitors need the token"},
     STINT_PROGRAM_BROKER,
     {"key-file", STINT_OPTION_PATH, NULL, 1, PATH_MAX, NULL, "key-file", 'k',
      "STINT_KEY_FILE", false, "FILE",
-     "the key for a broker on another machine; visitors may do what this key may do"},
+     "access key for a remote broker; visitors get its permissions"},
     {"read-only", STINT_OPTION_BOOLEAN, "no", 0, 0, NULL, "read-only", 0,
-     "STINT_WEB_READ_ONLY", false, NULL, "visitors can look, but change nothing"},
+     "STINT_WEB_READ_ONLY", false, NULL, "refuse all changes"},
     {"token-file", STINT_OPTION_PATH, NULL, 1, PATH_MAX, NULL, "token-file", 0,
      "STINT_WEB_TOKEN_FILE", false, "FILE",
-     "the token of visitors; created if it is missing"},
+     "file with the visitors' token; created if missing"},
     {"open-metrics", STINT_OPTION_BOOLEAN, "no", 0, 0, NULL, "open-metrics", 0,
      "STINT_WEB_OPEN_METRICS", false, NULL, "/metrics, /livez and /readyz need no token"},
     {"groups", STINT_OPTION_COUNT, "500", 0, WEB_LABELS_MAX, NULL, "groups", 0,
      "STINT_WEB_GROUPS", false, "N",
-     "groups that have metrics of their own; the others are added up as _other"},
+     "number of groups with their own metrics; the rest are summed as _other"},
     {"tls-certificate", STINT_OPTION_PATH, NULL, 1, PATH_MAX, NULL, "tls-certificate", 0,
      "STINT_WEB_TLS_CERTIFICATE", false, "FILE",
-     "answer over HTTPS, with the certificates in this PEM file"},
+     "serve HTTPS, with the certificates in this PEM file"},
     {"tls-key", STINT_OPTION_PATH, NULL, 1, PATH_MAX, NULL, "tls-key", 0,
      "STINT_WEB_TLS_KEY", false, "FILE", "the private key for --tls-certificate"},
     STINT_PROGRAM_LOG ("log", "STINT_WEB_LOG"),
@@ -46,9 +46,10 @@ static const stint_option_t s_options [] = {
 
 static const char s_about [] =
     "usage: stint-web [FLAGS]\n\n"
-    "Shows a broker as a web page, and its metrics for Prometheus. The page is at\n"
-    "http://127.0.0.1:7119/ for your own user on this machine. Everybody else needs\n"
-    "the token.\n";
+    "Serves a broker's dashboard, HTTP API and Prometheus metrics, by default at\n"
+    "http://127.0.0.1:7119/. Other users and remote visitors need a token.\n\n"
+    "    stint-web &\n"
+    "    stint-web --listen 127.0.0.1:8080 --read-only --open-metrics\n";
 
 //  Sets the default file of the token, in the folder where a broker of this user has its
 //  store by default. Each port has a file of its own, "web-token-7120"; the name of the
@@ -109,7 +110,8 @@ s_take (web_options_t *self)
 {
     const stint_config_t *config = self->config;
     if (stint_config_positionals (config) > 0)
-        return stint_program_usage ("stint-web", "there is nothing to name, only flags");
+        return stint_program_usage ("stint-web",
+                                    "only flags are accepted, no other arguments");
     self->listen = stint_config_text (config, "listen");
     const char *port = tcp_listen_port (self->listen);
     if (!port)
@@ -125,8 +127,8 @@ s_take (web_options_t *self)
     self->certificate = stint_config_text (config, "tls-certificate");
     self->key = stint_config_text (config, "tls-key");
     if (!self->certificate != !self->key)
-        return stint_program_usage ("stint-web",
-                                    "--tls-certificate and --tls-key belong together");
+        return stint_program_usage (
+            "stint-web", "--tls-certificate and --tls-key must be used together");
     stint_log_start (stint_log_level (stint_config_text (config, "log")));
     return s_take_broker (self);
 }

@@ -73,7 +73,7 @@ web_share_visit (web_visit_t *visit, const web_action_t *action)
     if (!self->asked && server->waiting >= WEB_WAITING) {
         if (!self->response)
             s_destroy (self);
-        return web_visit_fail (visit, WEB_STATUS_GONE, "too many questions at once",
+        return web_visit_fail (visit, WEB_STATUS_GONE, "too many concurrent queries",
                                "try again in a moment");
     }
     if (!self->asked) {

@@ -25,7 +25,7 @@
     GAUGE (CANCELLED, "cancelled", 6, NULL, "state=\"cancelled\"", false, NULL)            \
     GAUGE (BLOCKED, "blocked", 2, NULL, "state=\"blocked\"", false, NULL)                  \
     GAUGE (BYTES, "bytes", 7, "stint_payload_bytes", NULL, false,                          \
-           "Bytes of the payloads of the tasks of the group.")                             \
+           "Total payload bytes in the group.")                                            \
     GAUGE (OLDEST, "oldest", 8, "stint_oldest_ready_seconds", NULL, true,                  \
            "How long the first ready task of the group has waited.")                       \
     GAUGE (WORKERS, "workers", 11, "stint_group_workers", NULL, false,                     \
@@ -33,12 +33,11 @@
     GAUGE (SLOTS, "slots", 12, "stint_slots", NULL, false,                                 \
            "Tasks that the workers of the group can hold at once.")                        \
     GAUGE (WANTED, "wanted", 13, "stint_slots_wanted", NULL, false,                        \
-           "Slots that the tasks of the group need; for programs that start workers.")     \
+           "Slots needed for the group's backlog; intended for autoscalers.")              \
     GAUGE (PAUSED, "paused", 10, "stint_group_paused", NULL, false,                        \
            "1 if the group is paused and starts no tasks.")                                \
     GAUGE (PUT_OFF_OVER, "put_off_over", 9, "stint_put_off_overdue_seconds", NULL, true,   \
-           "By how much a program has put off a task for longer than put_off_max of the "  \
-           "group.")
+           "Time by which a deferred task exceeds the group's put_off_max.")
 
 //  The counters of a group are those of METRICS_OF_GROUP. They only rise while the group
 //  exists and the broker runs.

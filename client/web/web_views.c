@@ -448,7 +448,7 @@ s_fail (web_ask_t *ask, FILE *file, stint_client_t *client, stint_status_t statu
         bool sent)
 {
     const char *text = status == STINT_ERR_PROTOCOL
-                           ? "the broker does not know this question"
+                           ? "the broker does not support this query"
                            : stint_client_error (client);
     bool peek = ask->want.view == WEB_VIEW_OUTPUT || ask->want.view == WEB_VIEW_ERRORS;
     char why [WEB_PROBLEM_MAX * 2];

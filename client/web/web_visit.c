@@ -191,7 +191,7 @@ s_refuse_method (web_visit_t *self)
 {
     bool acts = self->want.view == WEB_VIEW_DO;
     struct MHD_Response *response =
-        web_reply_error (acts ? "only POST works here" : "only GET works here", NULL);
+        web_reply_error (acts ? "only POST is allowed" : "only GET is allowed", NULL);
     MHD_add_response_header (response, "Allow", acts ? "POST" : "GET, HEAD");
     return web_visit_reply (self, MHD_HTTP_METHOD_NOT_ALLOWED, response);
 }
@@ -206,7 +206,7 @@ s_check (web_visit_t *self, const char *url, const char *method, enum MHD_Result
     reading_t reading = {.want = &self->want, .problem = ""};
     if (!web_want_path (&self->want, url)) {
         *queued = web_visit_fail (
-            self, WEB_STATUS_NONE, "there is nothing at this address",
+            self, WEB_STATUS_NONE, "no such route",
             "api/openapi.json, man stint-http and man stint-web list the addresses");
         return false;
     }
@@ -273,7 +273,7 @@ s_act (web_visit_t *self)
     //  A task runs a program on a worker. The token of the page has never allowed that.
     if (action.what == WEB_DO_PUSH && !*s_user (self))
         return web_visit_fail (self, WEB_STATUS_DENIED,
-                               "the token of the page does not allow to push tasks",
+                               "the token of the page does not allow pushing tasks",
                                "man stint-http: push with the token of a key");
     snprintf (action.by, sizeof action.by, "%s", self->who);
     return web_share_visit (self, &action);

@@ -106,7 +106,7 @@ class Task:
         """Does what the reason for the death of the task advises."""
         if "--from transfer" in reason:
             await self.decide()
-        elif "go on: stint retry" in reason or "worker was lost" in reason:
+        elif "continue: stint retry" in reason or "worker was lost" in reason:
             self.note("retries", "task")
             await self.command("retry")
         else:

@@ -85,7 +85,7 @@ murder "$last"
 murder "$broker"
 
 start_broker
-says '^nothing needs a person so far; the broker has started a moment ago$' stint alerts || fail "a new broker: $(cat "$home/said")"
+says '^no active alerts so far; the broker has just started$' stint alerts || fail "a new broker: $(cat "$home/said")"
 [ "$code" = 0 ] || fail "a new broker is not well: $code"
 [ -z "$(stint -q alerts)" ] || fail 'cron would send a mail about nothing'
 
@@ -96,7 +96,7 @@ is_whole ()
     [ "$(stint -b "$members" cluster 2> /dev/null | grep -cE '(leader|standby) +yes')" = 3 ]
 }
 await 'three brokers are a cluster' is_whole
-says '^nothing needs a person' stint -b "$members" alerts || fail "a new cluster: $(cat "$home/said")"
+says '^no active alerts' stint -b "$members" alerts || fail "a new cluster: $(cat "$home/said")"
 murder "${brokers[3]}"
 
 #  A paused group is listed, and does not change the exit code
@@ -216,8 +216,8 @@ begin_watched license stint-worker license --exec 'echo "no license for $(cat)" 
 stint -q push license 'tape 7' > /dev/null || fail 'no push'
 await 'the task is put off' says '"task"' stint --json ls license --state delayed
 pass_time 2000
-expect 1 '^waits +1 task of "license" has been put off again and again by the program, for .*: exit 75: no license for tape 7$'
-says '1 task has been put off again and again by the program' stint explain license || fail "explain: $(cat "$home/said")"
+expect 1 '^waits +1 task of "license" has been deferred repeatedly, for .*: exit 75: no license for tape 7$'
+says '1 task has been deferred repeatedly' stint explain license || fail "explain: $(cat "$home/said")"
 heed 'of "license"' 's/show/cancel/'
 
 #  These alerts need 30 s, because a worker may restart without one

@@ -90,7 +90,7 @@ ls "$home"/stolen* 2> /dev/null && fail 'a denied backup leaves a file'
 cat "$home"/acked.* > "$home/before"
 must 0 'is complete' remote keeper backup "$home/copy"
 must 0 'is complete' ask backup --check "$home/copy"
-must 74 'no regular file' ask backup "$home/feed"
+must 74 'not a regular file' ask backup "$home/feed"
 
 #  After the backup a task begins, a lock is taken, and a task is pushed, which the backup
 #  does not know. Then everything ends but the worker, which keeps its task

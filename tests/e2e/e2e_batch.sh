@@ -63,7 +63,7 @@ run 0 map count "$home/files" --batch later --then merge --else oops --finally m
 mapfile -t followers < <(sed -n 's/^stint: task \([0-9]*\) of group.*/\1/p' "$home/talk")
 [ ${#followers[@]} -eq 3 ] || fail "not three that follow: $(cat "$home/talk")"
 run 0 show "${followers[0]}"
-has '^after +count/later if all end well, 1 not over yet$'
+has '^after +count/later if all succeed, 1 unfinished$'
 run 0 explain "${followers[0]}"
 has 'it waits for batch'
 run_briefly 124 '0 of 3 tasks of count/later have ended, and it is sealed' batch wait later
@@ -308,7 +308,7 @@ says "cannot retry task $publish: .* it waits for task $load, which did not end 
 is cancelled "$publish" || fail 'a retry in vain changes the task'
 run 0 retry --group steps --state cancelled
 says '^stint: retried 0 tasks of steps$'
-says '^       why one remains as it is: stint retry NUMBER$'
+says '^       to see why a task was skipped: stint retry NUMBER$'
 touch "$RAN"
 run 0 retry "$load"
 says "task $load is ready again, and so are 2 tasks that were cancelled because of it"

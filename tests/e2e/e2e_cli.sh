@@ -107,11 +107,17 @@ done
 run 0 help
 commands=$(sed -n 's/^  \([a-z]*\)  .*/\1/p' "$home/out")
 has out '^  version +print the version$'
+has out '^    stint-broker '
+has out '^    stint-worker '
+has out '^Everyday commands:$'
+has out '^Other:$'
 for command in $commands; do
     run 0 "$command" --help
     has out "^usage: stint $command"
     says err
     run 0 help "$command"
+    sed '/^Options/,$d' "$home/out" > "$home/examples"
+    has examples "^    .*stint $command"
 done
 
 # Keys of a broker on this machine
@@ -220,7 +226,7 @@ fails_in_json 65 show one --json
 fails_in_json 69 --json --timeout 50ms ping
 says out
 run 64 push upper -- --json more  # after --, --json is an argument
-has err '^stint: push: "more" is one argument too many$'
+has err '^stint: push: "more" is an unexpected argument$'
 
 #  ---------------------------------------------------------------------------------
 #  One task
@@ -480,7 +486,7 @@ ends_with 0 "$mapper" 'map of a pipe that was slow'
 says out 1
 [ "$(cat "$home/code")" -eq 74 ] || fail "exit code $(cat "$home/code") for a closed pipe"
 [ "$(wc -l < "$home/err")" -eq 1 ] || fail 'more than a last word'
-has err '^stint: stopped, as nobody reads the results; cancelled tasks: [0-9]+$'
+has err '^stint: stopped because the output was closed; cancelled tasks: [0-9]+$'
 
 # After Ctrl-C, a map reports which tasks continue to run.
 env --default-signal=INT stint map nobody --files a b c \
@@ -689,7 +695,7 @@ run 0 wait "$held"
 run 0 group resume later
 run 0 push later --wait z
 run 64 group set later weight=1001
-has err 'weight is a number from 1 to 1000, or 0 for the broker.s own'
+has err 'weight is a number from 1 to 1000, or 0 for the broker.s default'
 run 64 group paus later
 has err 'did you mean "pause"'
 
@@ -829,8 +835,8 @@ says live good
 TZ=Europe/Berlin run 0 schedule set half small '30 */5 * * *'
 has out '^half runs next at [0-9-]+ [0-9]+:30:00 UTC, in '
 has out '^ +then at [0-9-]+ [0-9]+:30:00, [0-9-]+ [0-9]+:30:00, [0-9-]+ [0-9]+:30:00$'
-has err 'not every 5 hours: each day begins anew \(or .@every 5h.\)$'
-has err 'its times are in UTC; in those of this machine: --zone Europe/Berlin$'
+has err 'not every 5 hours: each day restarts the count \(or .@every 5h.\)$'
+has err 'times are in UTC; for local time: --zone Europe/Berlin$'
 run 64 schedule set never small '*/90 * * * *'
 has err "^ +as in: '@every 90m'$"
 

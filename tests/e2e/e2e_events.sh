@@ -91,7 +91,7 @@ stint events > "$home/said" || fail 'stint events'
 cp "$home/said" "$home/night.log"
 in_order ' the broker started$' \
     'mail: the group was created: max_tasks to 3, by ann$' \
-    'sort: worker sorter came$' 'sort: worker sorter left$' \
+    'sort: worker sorter connected$' 'sort: worker sorter left$' \
     "mail: worker alpha was lost with task $task (1 attempt lost)$" \
     'mail: the group was paused: alpha is gone, by bob$' \
     'the broker started after a crash, .* after the last write$' \

@@ -21,9 +21,9 @@ declare -A line=(
     [schedule]='schedule "nightly" fails: .* dead: exit 1: rsync: No space left on device'
     [program]='worker office-2 cannot run its program, .*: not found; 3 tasks of "convert" wait'
     [limit]='group "reminders" is full and refuses tasks: its max_tasks is 5'
-    [lock]='lock "deploy" has been held by carol for .*; usual is .*; 1 client waits'
-    [put_off]='1 task of "license" has been put off again and again .*: no license is free'
-    [stuck]='task [0-9]+ of "thumbs" may be stuck: worker thumb-1 has had it for .*; usual is '
+    [lock]='lock "deploy" has been held by carol for .*; typical duration: .*; 1 client waits'
+    [put_off]='1 task of "license" has been deferred repeatedly, .*: no license is free'
+    [stuck]='task [0-9]+ of "thumbs" may be stuck: worker thumb-1 has had it for .*; typical duration: '
     [pause]='group "reports" is paused by bob, .*"moving the database"; 12 tasks wait')
 declare -A mend=([files]='delete' [worker]='try|and one for the other groups' [schedule]='try'
     [program]='install the program there, or start a worker|drain the worker' [limit]='try' [lock]='try' [put_off]='cancel the task'
@@ -129,7 +129,7 @@ while [ ${#line[@]} -gt 0 ]; do
     await "only the other causes are left after ${mended[*]}" is_one_line_each
 done
 
-says '^nothing needs a person' stint alerts || fail "something is left: $(cat "$home/said")"
+says '^no active alerts' stint alerts || fail "something is left: $(cat "$home/said")"
 [ "$code" = 0 ] || fail "alerts ends with $code"
 has_lines notify 9 '^(FAILS|waits|stopped) ' || fail 'a cause was told twice'
 has_events 8 alert_began || fail 'an alert has begun twice'

@@ -46,7 +46,7 @@ run 0 map odd --batch known --detach <<< one
 run 0 push odd four --after-batch "known, odd/known"
 for list in 1,x x 1,,x "$first,-1" "$first;$second"; do
     run 65 push odd five --after "$list"
-    has err 'is not the number of a task'
+    has err 'is not a task id'
 done
 for list in , ' '; do
     run 64 push odd five --after "$list"
@@ -143,9 +143,9 @@ has err 'stint map --files GROUP FILE'
 run 0 schedule set ahead odd '0 7 * * sat-sun' --zone UTC+2 --json
 has out '"zone":"\+02:00"'
 run 64 schedule set ahead odd '0 7 * * *' --zone CET+1
-has err '"CET\+1" may be ahead of UTC or behind it'
+has err '"CET\+1" is ambiguous: it may be ahead of UTC or behind it'
 run 64 schedule set often odd '@every 1h30'
-has err '"1h30" is not a span'
+has err '"1h30" is not a duration'
 run 65 array odd 1:1000
 has err '"1:1000" is not a list of numbers'
 run 65 array odd 8-10,000

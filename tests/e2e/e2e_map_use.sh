@@ -98,7 +98,7 @@ rm "$home/go"
 { stint map text 2> "$home/talk" <<< $'one\ntwo\nlate\nlate\nlate\nlate'; echo $? > "$home/code"; } |
     head -n 1 > "$home/out"
 [ "$(cat "$home/out" "$home/code")" = $'one\n74' ] || fail "map | head: $(cat "$home/code")"
-talks '^stint: stopped, as nobody reads the results; cancelled tasks: [4-5]$'
+talks '^stint: stopped because the output was closed; cancelled tasks: [4-5]$'
 await 'no task is left' status_is ready 0
 stint map text --batch kept 2> "$home/talk" <<< $'one\ntwo\nlate\nlate\nlate\nlate' | head -n 1 > "$home/out"
 talks 'cancel: stint batch cancel text/kept$'

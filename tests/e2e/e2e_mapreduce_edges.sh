@@ -242,7 +242,7 @@ seq 1000 > "$home/in"
 stint mapreduce --key 0 --partitions 1 --split 1k "$home/in" > "$home/out" 2> "$home/talk" ||
     fail "older worker and versions: exit $?: $(cat "$home/talk")"
 sort "$home/in" | cmp - "$home/out" || fail 'a wrong result from an older worker'
-grep -q 'if the input changes while this runs, nobody notices' "$home/talk" ||
+grep -q 'changes to the input during this run are not detected' "$home/talk" ||
     fail "no notice of versions: $(cat "$home/talk")"
 
 #  With --batch, too. The same command then finds the results, which have another form than its own

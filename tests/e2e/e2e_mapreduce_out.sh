@@ -86,7 +86,7 @@ run 0 'is in the input' --local --out "$home/folder/result2" "$home/folder"
 [ "$(cat "$home/folder/result2"/part-*)" = "$(printf 'one\none')" ] || fail 'the next run has not read it'
 
 #  Options that would do nothing, or fail after --map, are refused first
-run 64 '--map2 is for the input behind ":::"' --local --map "$map" --map2 cat "$home/few"
+run 64 '--map2 is for the input after ":::"' --local --map "$map" --map2 cat "$home/few"
 run 64 'two inputs need --reduce with {1} and {2}' --local --map "$map" --count "$home/few" ::: "$home/few"
 run 64 '--needs does not work with --local' --local --map "$map" --needs a=b "$home/few"
 run 65 'does not read standard input' --local --map "$map" -

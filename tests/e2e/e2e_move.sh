@@ -131,7 +131,7 @@ new import "$home/earlier" || fail 'an earlier file is refused'
 [ "$(new ls past --json | grep -c '"batch":[1-9]')" = 2 ] || fail 'an earlier file is not imported'
 
 echo '{"group":"a","payload":"b","after":[7]}' > "$home/wrong"
-has 'wrong:1: it waits for task 7, which is in no line before it' \
+has 'wrong:1: it waits for task 7, which no earlier line defines' \
     stint -b "$new" import "$home/wrong"
 echo '{"group":"a","settings":{"max_atempts":"3"}}' > "$home/wrong"
 has 'the setting "max_atempts" does not exist' stint -b "$new" import "$home/wrong"

@@ -129,6 +129,7 @@ for name in a.txt b/c/1 b/2 _log/x .hidden c; do echo "$name" > "folder/$name"; 
 
 for command in $(stint-data --help | sed -n 's/^  \([a-z]*\)  .*/\1/p'); do
     stint-data "$command" --help > help.txt || fail "$command --help: exit code $?"
+    grep -q "^    stint-data $command " help.txt || fail "$command --help has no example"
     grep -q "^usage: stint-data $command " help.txt || fail "$command --help: $(cat help.txt)"
 done
 

@@ -133,7 +133,7 @@ try_programs ()
     if ! stint -q seen 2> /dev/null; then
         says 'too old to keep marks: upgrade it' stint note mail x || fail "a note at $release: $(cat "$home/said")"
         begin_watched notify stint notify
-        await 'notify says what it cannot do' grep -q 'nobody can mark an alert as seen' "$home/notify.log"
+        await 'notify says what it cannot do' grep -q 'alerts cannot be acknowledged' "$home/notify.log"
         murder "$last"
     fi
     kill "$broker" && end "$broker"

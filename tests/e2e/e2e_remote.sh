@@ -191,7 +191,7 @@ AWS_REGION=eu-north-1 same s3://b/numbers 3 33
 fault web loop times=20
 refused 66 'redirects more than 10 times' stint-data read "0+* bytes $web/b/numbers"
 fault web "to" times=1 "to=file://$root/private/file"
-refused 66 'something else than http' stint-data read "0+* bytes $web/b/numbers"
+refused 66 'something other than http' stint-data read "0+* bytes $web/b/numbers"
 
 #  They do not lead a worker out of its roots. No message contains a signature.
 reads=(stint-data feed --under "$web/b")
@@ -278,7 +278,7 @@ for target in "s3://b/new/a b+c%20ü" "$hdfs/b/new/a b+ü" "$root/b/new/x"; do
     done
 done
 [ "$(ls -A "$root/b/new")" = "$(printf '%s\n' 'a b+c%20ü' 'a b+ü' x)" ] || fail 'other files are left'
-refused 66 'no name of a file' stint-data put "$home/large" s3://b/new/
+refused 66 'not a file name' stint-data put "$home/large" s3://b/new/
 refused 66 'NoSuchBucket' stint-data put "$home/large" s3://none/x
 refused 66 'cannot be stored at a web server' stint-data put "$home/large" "$web/b/x"
 refused 66 'this is a directory' stint-data put "$home/large" "$hdfs/b/new"

@@ -75,7 +75,7 @@ for index in 1 2 3; do kill -TERM "${brokers[index]}"; done
 for index in 1 2 3; do
     end "${brokers[index]}"
     [ $code -eq 0 ] || fail "broker $index ends with $code"
-    grep -q 'all that was accepted is kept' "$home/broker.$index.log" || fail 'no word of the end'
+    grep -q 'all accepted tasks are stored' "$home/broker.$index.log" || fail 'no word of the end'
 done
 
 
@@ -86,5 +86,5 @@ await 'the cluster is back' can_lose_one
 broker_log=alone start_broker --ephemeral --listen "ipc://$home/alone"
 kill -TERM "$broker"
 end "$broker"
-grep -q 'its tasks were in memory only' "$home/alone.log" || fail 'a broker without a store keeps tasks'
+grep -q 'tasks were in memory only' "$home/alone.log" || fail 'a broker without a store keeps tasks'
 echo 'a push was accepted while the leader stopped, and no run of a schedule was lost'

@@ -67,11 +67,11 @@ murder "$web"
 
 #  Mistakes change nothing
 sees 65 'no alert concerns "male"' stint seen male
-sees 64 '"25:00" is no time of day, date or duration' stint seen mail --until 25:00
-sees 64 'is no time of day' stint seen mail --until '2031-02-30 9:00'
+sees 64 '"25:00" is not a time of day, date or duration' stint seen mail --until 25:00
+sees 64 'is not a time of day' stint seen mail --until '2031-02-30 9:00'
 sees 64 'is not after the beginning' stint seen mail --until '2020-01-01 9:00'
 sees 64 'name group GROUP, worker NAME or broker' stint maintenance mail
-sees 64 'the options need the name of what to mark' stint note --remove
+sees 64 'these options require a name' stint note --remove
 sees 65 'there is no such mark' stint note mail --remove
 sees 64 'contradicts' stint notify --once --repeat 1h
 sees 0 'there is no such mark' stint seen

@@ -168,7 +168,7 @@ steal "$home/database/missing" 'not under a --data ROOT' cat
 steal "$data/missing" 'No such file' cat
 steal "${web#web=}$data/lines" 'not under a --data ROOT' cat
 steal "$data/lines" 'only a stint-worker with --data' plain
-fails 64 '--data is for programs that do one task' \
+fails 64 '--data cannot be used with --coproc' \
     stint-worker cat --data "$data" --coproc cat
 begin map stint -q map plain --split 1M "$data/lines"
 await 'the group has no worker for pieces' \

@@ -292,7 +292,7 @@ echo "$answer, $second"
 END
 gives 0 send "$task" approval yes --unique first
 gives 0 send "$task" approval no --unique first
-has err "task $task has got the message \"first\" already"
+has err "task $task has received the message \"first\" already"
 await 'the second wait begins' says 'cook, waits for the message' stint show "$task"
 printf 'soup' | stint send "$task" approval - || fail 'stint send'
 gives 0 wait "$task"
@@ -345,7 +345,7 @@ ends well <<< 'printf "good\nbad\n" | stint step pages --map page --default noth
 : > "$home/children"
 ends dead <<< 'printf "one\nbad\ntwo\n" | stint step pages --map page || touch "$home/on"'
 has err 'exit 65: stint: 1 of 3 tasks of the step "pages" failed: exit 65: no such page'
-has err "retry them, and go on: stint retry $task"
+has err "retry them and continue: stint retry $task"
 touch "$home/mended"
 gives 0 retry "$task"
 gives 0 wait "$task"

@@ -37,7 +37,7 @@ stint -b "$acts" -q group set later put_off_max=1s backoff=10ms || fail 'no grou
 stint -b "$acts" -q push later x > /dev/null || fail 'no push'
 await 'the task is put off' says '^state  *delayed' stint -b "$acts" show 3
 STINT_BROKER=$acts pass_time 2500
-await 'the task is put off again' says 'put off again' stint -b "$acts" alerts
+await 'the task is put off again' says 'deferred repeatedly' stint -b "$acts" alerts
 await 'a run is missed' ticking says 'has missed a run' stint -b "ipc://$home/late.sock" alerts
 
 #  Without a terminal it prints one frame
@@ -94,11 +94,11 @@ class Screen:
 
 screen = Screen(24, 80)
 screen.expect(r"^mail +0 +- +0 +3 ")
-screen.expect(r"^enter look .* q quit$")
+screen.expect(r"^enter view .* q quit$")
 assert all(len(line) <= 80 for line in screen.lines.values()), screen.text()
 screen.press(b"/mail\n", r"only: mail")
 screen.press(b"r", r"^retry 3 dead tasks of mail\?  y/n")
-screen.press(b"n", r"^enter look")
+screen.press(b"n", r"^enter view")
 screen.press(b"p", r"^start no more tasks of mail\?  y/n")
 screen.press(b"y", r"^pause: mail")
 screen.expect(r"^mail .*paused")
@@ -109,15 +109,15 @@ screen.press(b"w", r"^w 1 ")
 screen.press(b"\n", r"^no running tasks")
 screen.press(b"\x1b", r"^w 1 ")
 screen.press(b"d", r"^finish the running tasks and end w 1\?")
-screen.press(b"y", r"^drain: the worker was told")
+screen.press(b"y", r"^drain: the worker is draining")
 screen.press(b"a", r"^FAILS .*mail")
-screen.press(b"o", r"^tell others that you take care of dead:mail:\w+ until \d\d:\d\d\?  y/n")
+screen.press(b"o", r"^acknowledge dead:mail:\w+ until \d\d:\d\d\?  y/n")
 screen.press(b"y", r"^seen +by .*: 3 tasks of .mail. are dead")
 screen.press(b"\n", r"^  seen by .*, until ")
 screen.press(b"\x1b", r"^ +1  try again: stint retry")
 screen.press(b"x", r'^run 3 tasks of "mail" again\?  y/n')
 screen.press(b"n", r"^enter open")
-screen.press(b"g\x1b[15~\x1b[F", r"^enter look")  # F5 is no key of it
+screen.press(b"g\x1b[15~\x1b[F", r"^enter view")  # F5 is no key of it
 
 #  Frames of the old size may still come; the first of the new size begins with a short line
 screen.resize(10, 30)
@@ -141,17 +141,17 @@ screen.end(0)
 #  The keys of alerts: a wrong input is shown and deleted, a limit raised, a task cancelled
 acts = os.environ["STINT_BROKER"].replace("broker.sock", "acts.sock")
 screen = Screen(24, 80, STINT_BROKER=acts)
-screen.expect(r"put off again")
+screen.expect(r"deferred repeatedly")
 screen.press(b"a", r"^ +2  delete: stint drop")
 screen.press(b"1", r"^input of task 1:")
 screen.expect(r"^cat.txt")
 screen.press(b"\x1b", r"^ +2  delete: stint drop")
-screen.press(b"2", r'^delete 1 task of "photos" for good\?  y/n')
+screen.press(b"2", r'^delete 1 task of "photos" permanently\?  y/n')
 screen.press(b"y", r"^ +1  raise the limit")
 screen.press(b"1", r'^set max_tasks of "small" to 2\?  y/n')
 screen.press(b"y", r"^ +2  cancel the task")
 screen.press(b"2", r'^cancel task 3 of "later"\?  y/n')
-screen.press(b"y", r"^nothing needs a person")
+screen.press(b"y", r"^no active alerts")
 os.write(screen.ours, b"q")
 screen.end(0)
 

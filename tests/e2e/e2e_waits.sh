@@ -70,7 +70,7 @@ sees '^waits  *1 task of "shell" waits for a message without a limit, for .*: "a
     stint alerts
 follow try s/VALUE/yes/
 ends_with yes
-sees '^nothing needs a person' stint alerts
+sees '^no active alerts' stint alerts
 task=$limited
 stint explain "$task" > "$home/said"
 follow try s/VALUE/gone/

@@ -189,8 +189,8 @@ expect 401 token api/overview -H 'Host: stint.example' -b "stint_web_${url##*:}=
 #  The token of the page changes a setting, but pushes no task
 guest=(-H 'Host: stint.example' -H 'X-Stint: 1' -H 'Content-Type: application/json')
 expect 200 '{"user":"",' api/visitor "${guest[@]}" -b "$home/jar"
-expect 403 'does not allow to push' api/do "${guest[@]}" -b "$home/jar" -d '{"do":"push","group":"x"}'
-expect 403 'does not allow to push' api/do "${guest[@]}" -H "Authorization: Bearer $token" \
+expect 403 'does not allow pushing' api/do "${guest[@]}" -b "$home/jar" -d '{"do":"push","group":"x"}'
+expect 403 'does not allow pushing' api/do "${guest[@]}" -H "Authorization: Bearer $token" \
     -d '{"do":"push","group":"x"}'
 expect 200 '"changed":1' api/do "${guest[@]}" -b "$home/jar" \
     -d '{"do":"set","group":"bad","setting":"weight","to":"2"}'

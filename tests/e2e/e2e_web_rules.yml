@@ -31,7 +31,7 @@ tests:
           - exp_labels: {severity: critical, instance: full}
             exp_annotations:
               summary: The disk of the broker is full, and it refuses new tasks.
-              description: Free some space; the broker then goes on by itself.
+              description: Free some space; the broker then resumes automatically.
       - {eval_time: 26m, alertname: StintBrokerDown}
       - {eval_time: 26m, alertname: StintDiskFull}
 
@@ -104,7 +104,7 @@ tests:
         exp_alerts: &dead
           - exp_labels: {severity: warning, kind: dead, group: young}
             exp_annotations:
-              summary: "Tasks of the group young have failed for good: 1"
+              summary: "Tasks of the group young have failed permanently: 1"
               description: "Their reasons, and how to run them again: stint alerts"
       - {eval_time: 11m, alertname: StintTasksDead, exp_alerts: *dead}
       - {eval_time: 19m, alertname: StintTasksDead, exp_alerts: *dead}
@@ -125,7 +125,7 @@ tests:
         exp_alerts: &put_off
           - exp_labels: {severity: warning, kind: put_off, group: young}
             exp_annotations:
-              summary: A program puts off a task of the group young again and again.
+              summary: A task of the group young is deferred repeatedly.
               description: "The task, and how to allow more time: stint alerts"
       - {eval_time: 19m, alertname: StintTaskPutOff, exp_alerts: *put_off}
       - {eval_time: 20m, alertname: StintTaskPutOff}
@@ -135,7 +135,7 @@ tests:
         exp_alerts: &schedule
           - exp_labels: {severity: warning, kind: schedule}
             exp_annotations:
-              summary: "The broker needs a person: schedule"
+              summary: "Active alert: schedule"
               description: "stint alerts"
       - {eval_time: 19m, alertname: StintNeedsPerson, exp_alerts: *schedule}
       - {eval_time: 20m, alertname: StintNeedsPerson}

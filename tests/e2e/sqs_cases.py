@@ -906,7 +906,7 @@ def case_wrong_options_end_the_door(scene, door):
         (sqs + ["--sqs-keys", "none"], 77, "No such file"),
         (sqs + ["--sqs-keys", "empty"], 77, "stint key new"),
         (sqs + ["--sqs-keys", "broker-keys"], 77, "file of the broker"),
-        (sqs + ["--tls-key", "none"], 64, "belong together"),
+        (sqs + ["--tls-key", "none"], 64, "must be used together"),
         (sqs + ["--tls-key", "none", "--tls-certificate", "none"], 74, "No such file"),
     ):
         ended = scene.run("stint-door", *options)

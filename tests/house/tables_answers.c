@@ -14,10 +14,9 @@
 #define IF_FULL(name, value, meaning)                                                      \
     ROW (name, "after a push was refused for lack of room: " meaning)
 #define IF_RUNNING(name, value, meaning) ROW (name, "while tasks run: " meaning)
-#define IF_PUT_OFF(name, value, meaning)                                                   \
-    ROW (name, "while programs put off tasks: " meaning)
+#define IF_PUT_OFF(name, value, meaning) ROW (name, "while tasks are deferred: " meaning)
 #define IF_WAITS(name, value, meaning)                                                     \
-    ROW (name, "while steps wait or need a person: " meaning)
+    ROW (name, "while steps wait or need an operator: " meaning)
 #define IF_UNABLE(name, value, meaning)                                                    \
     ROW (name, "if it can run no task at present: " meaning)
 #define IF_NAMED(name, value, meaning) ROW (name, "if `n` names it: " meaning)

@@ -13,9 +13,9 @@ BAD = [
     (405, "the call is GET /api/result/{task}", "result/1"),
     (400, '"a b" is not a name / 1 to 64', "push/a%20b"),
     (400, "is not a name", "push/" + "a" * 65),
-    (400, '"x" is not the number of a task', "cancel/x"),
+    (400, '"x" is not a task id', "cancel/x"),
     (400, '"0" is not the number of a fence', "done/a/1/0"),
-    (400, "is not the number of a task", "cancel/" + "9" * 21),
+    (400, "is not a task id", "cancel/" + "9" * 21),
     (400, 'no parameter "wiat" / it has wait, lease', "take/a?wiat=1s"),
     (400, "with units, as in wait=10s", "push/a?wait=10"),
     (400, 'wait is a time of 0s to 1h, not "2h"', "take/a?wait=2h"),
@@ -44,9 +44,9 @@ BAD_LINES = [
     (b'{"payload":"a"}\n\nhello', "line 3: it is not a JSON object"),
     (b'{"paylod":"a"}', 'is "payload" meant?'),
     (b'{"payload":{"a":1}}', '"payload" must be a string'),
-    (b'{"payload":"a","group":"other"}', "another group"),
-    (b'{"payload":"a","batch":"b"}', "the parameter batch"),
-    (b'{"result":"a"}', "more than a task"),
+    (b'{"payload":"a","group":"other"}', "group differs"),
+    (b'{"payload":"a","batch":"b"}', "the batch parameter"),
+    (b'{"result":"a"}', "not task options"),
     (b'{"payload":"a"}\0x', "null byte"),
     (b'{"payload":"a","meta":' + b"[" * 1_000_000, "line 1"),
     (b'{"payload":""}\n' * 100_001, "line 100001: a request has at most 100000 tasks"),
@@ -69,7 +69,7 @@ class Input(Scene):
                 self.refused(400, words, "push-lines/a", body)
 
     def test_wrong_bodies_and_headers_get_their_own_errors(self):
-        self.refused(400, "belong into the address", "take/a", b"wait=10s")
+        self.refused(400, "in the query string", "take/a", b"wait=10s")
         self.refused(415, "decompress", "push/a", headers={**LOCAL, "Content-Encoding": "gzip"})
         self.refused(401, "Bearer", "push/a", headers={"Authorization": "stint_" + "1" * 64})
         self.refused(413, "4096 bytes", "value/a/1", b"x" * 4097)
@@ -155,7 +155,7 @@ class Rights(Scene):
         self.refused(403, "X-Stint: 1", "push/a", headers={})
         self.refused(403, "X-Stint: 1", "result/1", None, "GET", headers={})
         for origin in "http://site.example", "null", "http://127.0.0.1:1":
-            self.refused(403, "another site", "push/a", headers={**LOCAL, "Origin": origin})
+            self.refused(403, "cross-origin", "push/a", headers={**LOCAL, "Origin": origin})
         for other in {"Host": "site.example"}, {"X-Forwarded-For": "192.0.2.1"}:
             self.refused(401, "needs the token of a key", "push/a", headers={**LOCAL, **other})
         asked = self.call("OPTIONS", "push/a", None, 403, {"Origin": "http://site.example"})

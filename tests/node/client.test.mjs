@@ -193,7 +193,7 @@ scenario("a server that is no broker is named", async () => {
     const server = createServer((socket) =>
         socket.on("error", () => {}).end("HTTP/1.1 400 Bad Request\r\n".repeat(9)));
     await once(server.listen(0, "127.0.0.1"), "listening");
-    await timesOut(/this is no broker/, (timeout) =>
+    await timesOut(/this is not a broker/, (timeout) =>
         callAt(`tcp://127.0.0.1:${server.address().port}`, timeout, (own) => own.ping()));
     server.close();
 });

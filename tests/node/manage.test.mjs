@@ -76,7 +76,7 @@ scenario("a group has limits, and says why its tasks do not run", async () => {
     await client.cancel({ group: "mail", state: "ready" });
     await client.drop({ group: "mail" });
     await group.remove();
-    await assert.rejects(group.set({ rate: "fast" }), /rate: fast is no rate/);
+    await assert.rejects(group.set({ rate: "fast" }), /rate: fast is not a rate/);
 });
 
 scenario("a schedule pushes tasks, in any time zone", async () => {
@@ -103,5 +103,5 @@ scenario("lists of any length are complete", async () => {
     assert.deepEqual(rows.map(({ task }) => task), tasks);
     assert.equal((await client.status()).tasks >= 2500, true);
     assert.equal((await collect(client.ls({ state: "ready" }))).length >= 2500, true);
-    assert.throws(() => client.ls({ state: "read" }), /read is no state/);
+    assert.throws(() => client.ls({ state: "read" }), /read is not a state/);
 });

@@ -163,18 +163,18 @@ class Page(unittest.TestCase):
 
     def test_an_empty_list_says_what_is_missing(self):
         for address, text in (("workers?find=nobody", "There are no such workers."),
-                              ("groups?find=nobody", "No group has this in its name."),
+                              ("groups?find=nobody", "No group name matches."),
                               ("tasks?group=report&state=dead", "There are no such tasks."),
                               ("schedules?find=nobody", "There are no such schedules."),
                               ("batches?find=nobody", "There are no such batches."),
                               ("locks?find=nobody", "There are no such locks."),
                               ("lock/nobody", "Nobody holds this lock."),
                               ("search?find=no+body", "No group, worker, batch, schedule or lock"),
-                              ("search?find=no+body", "No task that was looked at has this text."),
+                              ("search?find=no+body", "No scanned task contains this text."),
                               ("cluster", "This is a single broker.")):
             self.visit(address)
             self.sees("main p", text)
-        self.assertIn("none among those", self.browser.run("""
+        self.assertIn("None of the scanned", self.browser.run("""
             answers = { tasks: { rows: [], more: true, after: 9 } };
             return h("p", {}, tasks(answers, { query: {} })).textContent"""))
 
@@ -182,7 +182,7 @@ class Page(unittest.TestCase):
         self.visit()
         self.assertEqual(self.browser.run("""events.close();
             seen = { at: 1, alerts: [], alert_count: 0, totals: { workers: 1 },
-                     clear: "nothing was found, but" };
+                     clear: "no alerts found, but" };
             return attention().textContent"""),
                          "Nothing was found, but1 worker connected, 0 tasks running, "
                          "0 tasks ready.")
@@ -195,7 +195,8 @@ class Page(unittest.TestCase):
                 actions: [{ action: "raise", label: "raise", command: "rate=N/s" }] }] };
             return [...attention().querySelectorAll("h1, code, button")]
                 .map((node) => node.textContent)"""),
-                         ["Everything is seen or planned", "rate=N/s", "Copy", "Hand back"])
+                         ["All alerts are acknowledged or silenced", "rate=N/s", "Copy",
+                          "Unacknowledge"])
 
     def test_the_placeholder_in_the_commands_for_workers_is_explained_once(self):
         self.visit()
@@ -365,12 +366,12 @@ class Page(unittest.TestCase):
             return [...document.querySelectorAll("section > ul > li")]
             .filter((line) => line.textContent.includes("photos"))
             .map((line) => [...line.children[1].children].map((one) => one.textContent))"""),
-                         [["Show the input", "Delete", "Try again after a fix", "I am on it"]])
+                         [["Show the input", "Delete", "Try again after a fix", "Acknowledge"]])
         self.check_view("parts")
         self.click_found("the button of one reason", """
             return [...document.querySelectorAll("details .alert")]
             .find((part) => part.textContent.includes("not red"))?.querySelector("button")""")
-        self.sees("dialog", 'Delete 1 task of "photos" for good?')
+        self.sees("dialog", 'Delete 1 task of "photos" permanently?')
         self.click("dialog button", "Delete")
         self.sees("#notice", "1 task deleted.")
         self.press_in_alert('5 tasks of "photos"', "Show the input", None)
@@ -388,7 +389,7 @@ class Page(unittest.TestCase):
         self.visit()
         self.press_in_alert('"tight" is full', "Raise the limit", 'Set max_tasks of "tight" to 2?')
         until("the push succeeds", lambda: group("tight")["pushed"] == 2)
-        self.press_in_alert("put off", "Cancel the task", f'Cancel task {task} of "tight"?')
+        self.press_in_alert("deferred", "Cancel the task", f'Cancel task {task} of "tight"?')
         until("it is cancelled", lambda: command("show", task)[0]["state"] == "cancelled")
 
     def save_mark(self, text, **times):
@@ -398,7 +399,7 @@ class Page(unittest.TestCase):
             document.querySelector(`dialog [name=${name}]`).value = value""",
                          {"why": text, "name": "Ann", **times})
         self.click("dialog button", "Save")
-        self.sees("#notice", "Your colleagues see it now.")
+        self.sees("#notice", "Saved for all users.")
 
     def test_an_alert_is_seen_and_handed_back(self):
         command("group", "pause", "ferry")
@@ -406,14 +407,14 @@ class Page(unittest.TestCase):
         command("push", "ferry", "x")
         self.addCleanup(command, "group", "purge", "ferry")
         self.visit()
-        self.press_in_alert('"ferry"', "I am on it", None)
+        self.press_in_alert('"ferry"', "Acknowledge", None)
         self.check_view("seen-dialog")
         end = time.strftime("%Y-%m-%dT09:00", time.localtime(time.time() + 2 * 86400))
         self.save_mark(EVIL.replace("\u202e", ""), until=end)
         self.sees(".alert.known", f"Seen by Ann until {end.replace('T', ' ')}: <img")
         self.assertTrue(self.browser.run("""return !document.images.length
             && unseen(seen) === seen.alert_count - 1 && seen.alerts.at(-1).group === "ferry" """))
-        self.press_in_alert('"ferry"', "Hand back", None)
+        self.press_in_alert('"ferry"', "Unacknowledge", None)
         self.browser.wait("nobody has seen it", "return !document.querySelector('.alert.known')")
 
     def test_a_note_and_maintenance_are_shown_with_the_alert(self):
@@ -553,7 +554,7 @@ class Page(unittest.TestCase):
         self.check_view("steps-dialog")
         self.browser.run("window.second = sendButton(arguments[0], answers.task.gates[0])", task)
         self.enter(*"yes")
-        self.sees("#notice", "has got the message")
+        self.sees("#notice", "has received the message")
         self.sees("td", "23 h left")
         #  A second person answers the first wait, and not the next one
         self.browser.run("second.click()")
@@ -583,7 +584,7 @@ class Page(unittest.TestCase):
         self.sees("dialog", 'Try again from step "b"?')
         self.click("dialog button", "Try again")
         self.sees("td", "c2")
-        self.click("main button", "Give a step its result")
+        self.click("main button", "Set a step result")
         self.enter("d", "Tab", *"given")
         self.ends_with(task, "a1b2c2given")
 
@@ -606,8 +607,8 @@ class Page(unittest.TestCase):
         self.sees("td", "steps may be undone by its clean-up")
         self.click("main button", "Try again")
         self.sees("#notice", "Not done: ")
-        self.click("main button", "Go on anyway")
-        self.click("dialog button", "Go on")
+        self.click("main button", "Continue anyway")
+        self.click("dialog button", "Continue")
         self.ends_with(task, "1")
 
     def test_steps_come_in_pages(self):
@@ -642,7 +643,7 @@ class Page(unittest.TestCase):
         self.browser.press("?")
         self.assertFalse(self.browser.run("return !!document.querySelector('dialog')"))
         self.browser.press("Tab", "?")
-        self.sees("dialog", "Keys")
+        self.sees("dialog", "Shortcuts")
         self.browser.press("Escape")
         self.browser.wait("the dialog is closed", NO_DIALOG)
 
@@ -671,12 +672,12 @@ class Page(unittest.TestCase):
         os.kill(int(os.environ["WEB"]), signal.SIGSTOP)
         try:
             self.sees("#stale:not([hidden])", "stint-web does not answer. These figures are ")
-            self.sees("[role=status]", "The figures are not renewed")
+            self.sees("[role=status]", "Updates have stopped")
         finally:
             os.kill(int(os.environ["WEB"]), signal.SIGCONT)
         self.assertEqual(self.browser.wait("the figures are renewed", """
             const says = () => [...document.querySelectorAll("[role=status]")]
-                .some((one) => one.textContent === "The figures are renewed again");
+                .some((one) => one.textContent === "Updates have resumed");
             if (!says()) return null;
             take({ ...seen, unseen_count: 99 });  // further news must not replace it
             return [says(), document.querySelector("#stale").hidden]"""), [True, True])

@@ -411,7 +411,7 @@ class InPlace(Anywhere, unittest.TestCase):
                 (TypeError, "needs results of others", lambda: chain.payload),
                 (TypeError, "without async", lambda: app.on("done", asyncio.sleep)),
                 (TypeError, "takes the apps", lambda: stint.in_place(add)),
-                (ValueError, "is no event", lambda: app.on("completed", print)),
+                (ValueError, "is not an event", lambda: app.on("completed", print)),
                 (ValueError, "has a function add already", lambda: app.function(max, name="add")),
                 (ValueError, "no name of a function", lambda: app.function(lambda: 1)),
                 (ValueError, "has no function: import", own.serve),

@@ -56,8 +56,8 @@ class Children(scene.Scene):
         task = self.client.push("site", "one bad two")
         dead = self.wait(task)
         self.assertEqual(dead.state, "dead")
-        self.assertRegex(dead.decode(), "step pages: 1 of 3 children have failed; retry them, and"
-                         rf" go on: stint retry {task}\ntask \d+ is dead: no such page")
+        self.assertRegex(dead.decode(), "step pages: 1 of 3 children have failed; retry them and"
+                         rf" continue: stint retry {task}\ntask \d+ is dead: no such page")
         (self.home / "page-mended").touch()
         self.client.retry(task)
         self.assertEqual(self.wait(task), b"['ONE', 'BAD', 'TWO']")

@@ -387,7 +387,7 @@ class Client(scene.Scene):
     def test_wrong_arguments_are_named(self):
         push = self.client.push
         for call, error, text in [
-                (lambda: push("a b", "x"), ValueError, "'a b' is no name of a group"),
+                (lambda: push("a b", "x"), ValueError, "'a b' is not a valid group name"),
                 (lambda: push("a", 7), TypeError, "text or bytes, not int"),
                 (lambda: push("a", bytes((64 << 20) + 1)), ValueError, "at most 67108864 bytes"),
                 (lambda: push("a", "x", prio=1), TypeError, "Did you mean 'priority'?"),
@@ -400,7 +400,7 @@ class Client(scene.Scene):
                 (lambda: self.client.ls(state="lost"), ValueError, "is no state: there are"),
                 (lambda: self.client.cancel(), TypeError, "name tasks by their numbers"),
                 (lambda: self.client.batch.seal("none"), stint.Refused, "there is no batch none"),
-                (lambda: stint.Client("http://x"), ValueError, "is no endpoint"),
+                (lambda: stint.Client("http://x"), ValueError, "is not an endpoint"),
                 (lambda: stint.Client("tcp://x:1", "nofile"), FileNotFoundError, "nofile")]:
             with self.subTest(text), self.assertRaisesRegex(error, text):
                 call()

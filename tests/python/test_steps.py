@@ -327,7 +327,7 @@ class WithoutBroker(unittest.TestCase):
         payload.step("one", int)
         with self.assertRaisesRegex(stint.Over, "step one: the program has used this name before"):
             payload.step("one", int)
-        with self.assertRaisesRegex(ValueError, "'a b' is no name of a step"):
+        with self.assertRaisesRegex(ValueError, "'a b' is not a valid step name"):
             payload.step("a b", int)
 
     def test_waits_are_over_at_once(self):

@@ -144,9 +144,9 @@ Test (alert, tasks_that_are_put_off_are_an_alert_after_the_time_that_the_group_a
     cr_expect_str_eq (LOOK (UINT64_MAX, {"put_off", 2}, {"put_off_for", 60000},
                             {"put_off_over", 1}, {"put_off_task", 7}),
                       "1 put_off:g");
-    cr_expect_str_eq (s_alerts.list [0].text,
-                      "2 tasks of \"g\" have been put off again and "
-                      "again by the program, the first one for 1 min");
+    cr_expect_str_eq (
+        s_alerts.list [0].text,
+        "2 tasks of \"g\" have been deferred repeatedly, the first one for 1 min");
     cr_expect_str_eq (s_alerts.list [0].advice, "stint show 7");
     cr_expect_str_eq (LOOK (UINT64_MAX, {"put_off_over", 1}, {"paused", 1}), "0 paused:g");
 }
@@ -249,16 +249,16 @@ Test (alert, a_kind_with_many_alerts_does_not_hide_others)
 
 Test (alert, an_all_clear_says_what_it_is_about)
 {
-    cr_expect_str_eq (alerts_all_clear (&s_alerts), "nothing needs a person");
+    cr_expect_str_eq (alerts_all_clear (&s_alerts), "no active alerts");
     s_alerts.young = true;
     cr_expect_str_eq (alerts_all_clear (&s_alerts),
-                      "nothing needs a person so far; the broker has started a moment ago");
+                      "no active alerts so far; the broker has just started");
     s_alerts.hides = true;
     cr_expect_str_eq (alerts_all_clear (&s_alerts),
-                      "nothing needs a person among the tasks that this key may see");
+                      "no active alerts among the tasks that this key may see");
     s_alerts.unread = "batches";
     cr_expect_str_eq (alerts_all_clear (&s_alerts),
-                      "nothing was found, but there is too much to look at everything");
+                      "no alerts found, but the broker holds too much to check everything");
     alerts_begin (&s_alerts);
-    cr_expect_str_eq (alerts_all_clear (&s_alerts), "nothing needs a person");
+    cr_expect_str_eq (alerts_all_clear (&s_alerts), "no active alerts");
 }

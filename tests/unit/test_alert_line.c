@@ -165,7 +165,7 @@ Test (alert_line, a_wrong_input_is_shown_or_deleted_before_it_is_tried_again)
     cr_expect_str_eq (wrong->actions [1].command,
                       "stint -b x drop --group a --reason 'exit 65: it'\\''s bad'");
     cr_expect_str_eq (alert_question (wrong, &wrong->actions [1], text),
-                      "delete 2 tasks of \"a\" for good?");
+                      "delete 2 tasks of \"a\" permanently?");
     cr_expect_str_eq (wrong->advice, "stint -b x retry", "scripts must not delete tasks");
     cr_expect_eq (s_alerts.list [1].action_count, 1);
 }

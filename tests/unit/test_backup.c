@@ -99,7 +99,7 @@ Test (backup, a_cut_file_is_never_complete)
 Test (backup, bytes_after_the_end_are_no_part_of_it)
 {
     cr_assert (!s_is_good (s_file, s_size + 1, sizeof s_file));
-    cr_assert_str_eq (s_check.fault, "it goes on after its end");
+    cr_assert_str_eq (s_check.fault, "it has trailing data");
 }
 
 Test (backup, a_newer_format_is_named)

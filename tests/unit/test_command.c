@@ -166,7 +166,7 @@ Test (command, an_unknown_letter_is_told)
 Test (command, a_missing_value_is_told)
 {
     s_expect_usage ("stint map g --window",
-                    "stint: --window wants a value: --window N\n" USAGE_MAP);
+                    "stint: --window requires a value: --window N\n" USAGE_MAP);
 }
 
 Test (command, a_value_that_is_too_many_is_told)
@@ -202,7 +202,7 @@ Test (command, a_missing_argument_is_told)
 Test (command, an_argument_too_many_is_told)
 {
     s_expect_usage ("stint show 1 2",
-                    "stint: show: \"2\" is one argument too many\n"
+                    "stint: show: \"2\" is an unexpected argument\n"
                     "       usage: stint show ID      more: stint help show\n");
 }
 

@@ -215,7 +215,7 @@ Test (config, all_faults_of_a_command_line_are_told_at_once)
         "--li may be --listen or --liveness\n"
         "--broker: its ENDPOINT is empty; give one, or leave the option out\n"
         "--?[31m is not an option\n"
-        "--store wants a value: --store DIR\n");
+        "--store requires a value: --store DIR\n");
     cr_expect_eq (stint_config_exit_code (config), 64);
     cr_expect_str_eq (stint_config_text (config, "store/dir"), "/var/lib/stint");
     stint_config_destroy (&config);

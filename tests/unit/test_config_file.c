@@ -114,26 +114,26 @@ Test (config_file, all_faults_of_a_file_are_told_at_once_with_their_lines)
         "    mail\n"
         "        max_tasks = # none\n"
         "    mail\n",
-        "FILE:2: a tab; ZPL wants four spaces a level\n"
-        "FILE:3: indented by 3 spaces; ZPL wants four a level\n"
+        "FILE:2: a tab; ZPL requires four spaces per level\n"
+        "FILE:3: indented by 3 spaces; ZPL requires four per level\n"
         "FILE:4: heartbeat: \"5x\" is not a duration such as 500ms, 30s, 5m or 2h30m, from "
         "100ms to 1m\n"
         "FILE:5: liveness: 1000 is out of range: from 1 to 100\n"
         "FILE:7: \"/x begins with a quote that is not closed\n"
-        "FILE:8: \"y\" stands after the closing quote\n"
+        "FILE:8: \"y\" follows the closing quote\n"
         "FILE:9: sync: \"alwys\" is not one of always, interval, none; did you mean "
         "\"always\"?\n"
         "FILE:10: \"sync\" is already in line 9\n"
         "FILE:11: min_free: \"lots\" is not a size such as 4096, 64k, 16M or 2G, 0 or "
         "more\n"
-        "FILE:12: \"deeper\" stands below a setting, which is not a section\n"
+        "FILE:12: \"deeper\" is nested under a setting, which is not a section\n"
         "FILE:14: actions: \"perhaps\" is neither yes nor no\n"
         "FILE:15: \"actions\" has no value; it is written NAME = VALUE\n"
         "FILE:16: \"a b\" is not written as NAME or NAME = VALUE\n"
         "FILE:17: \"= 3\" is not written as NAME or NAME = VALUE\n"
         "FILE:19: \"resize\" is a section; it takes no value\n"
         "FILE:20: indented too deep: there is no section that it belongs to\n"
-        "FILE:22: a tab; ZPL wants spaces\n"
+        "FILE:22: a tab; ZPL requires spaces\n"
         "FILE:24: no value before the comment; an empty one is written \"\"\n"
         "FILE:25: \"mail\" is already in line 23\n");
 }
@@ -208,7 +208,7 @@ Test (config_file, a_file_has_bounds)
     fixture_load_bytes (config, text, size - 1);
     fixture_load_bytes (config, "store\0", 6);
     cr_expect_str_eq (fixture_faults (config),
-                      "FILE: more than 1 MiB; that is no configuration\n"
+                      "FILE: more than 1 MiB; too large for a configuration file\n"
                       "FILE: more than 10000 lines\n"
                       "FILE: has a null byte; that is not valid text\n");
     stint_config_destroy (&config);

@@ -239,7 +239,7 @@ Test (core_depend, explain_says_what_a_task_waits_for_and_how_that_stands)
     s_explained (one, NULL);
     s_explained (last, "it waits for task 3, which is running");
     s_explained (last, "it waits for batch 1 \"loaves\", of which 0 of 2 tasks ended, and "
-                       "which is not sealed: more may come");
+                       "which is not sealed: more tasks may be added");
     after_batch (&s_me, "loaves", true);
     after_ask (&s_me, STP_CANCEL, 1);
     after_ask (&s_me, STP_CANCEL, 2);

@@ -115,7 +115,7 @@ Test (core_unable, a_pool_says_why_it_starts_no_worker)
     cr_expect (s_explains (client, "1 worker serves the group and takes no tasks"));
     session_end (s_rig->core, s_worker);
     s_worker = rig_worker (s_rig, 6, 0);
-    cr_expect (s_explains (client, "is to start them, and none has connected yet"));
+    cr_expect (s_explains (client, "starts workers on demand, and none has connected yet"));
     s_say (0, "exit 1: invalid account");
     cr_expect (s_explains (client, " cannot start any: exit 1: invalid account"));
 }

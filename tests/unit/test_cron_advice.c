@@ -15,9 +15,10 @@ static const struct {
     const char *instead;
     bool refused;
 } s_lines [] = {
-    {"*/45 * * * *", "not every 45 minutes: each hour begins anew", "@every 45m", false},
+    {"*/45 * * * *", "not every 45 minutes: each hour restarts the count", "@every 45m",
+     false},
     {"*/7 9-17 * * *", "not every 7 minutes", "", false},
-    {"0 */5 * * *", "not every 5 hours: each day begins anew", "@every 5h", false},
+    {"0 */5 * * *", "not every 5 hours: each day restarts the count", "@every 5h", false},
     {"0 0 */2 * *", "not every 2 days", "@every 2d", false},
     {"*/90 * * * *", "a step of 90 minutes", "@every 90m", true},
     {"0 */48 * * *", "a step of 48 hours", "@every 48h", true},

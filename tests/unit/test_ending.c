@@ -16,9 +16,9 @@ s_expect (const char *error, const char *words)
 
 Test (ending, a_status_that_ends_all_attempts_is_explained)
 {
-    s_expect ("exit 100: mirror is away", "no other attempt can succeed");
-    s_expect ("exit 65", "exit 65 says");
-    s_expect ("exit 77: no right", "after exit 1 there is one");
+    s_expect ("exit 100: mirror is away", "is a permanent failure");
+    s_expect ("exit 65", "exit 65 is a permanent");
+    s_expect ("exit 77: no right", "exit 1 would be");
 }
 
 Test (ending, a_signal_is_explained_whether_or_not_a_shell_reports_it)
@@ -38,7 +38,7 @@ Test (ending, what_a_shell_cannot_run_is_explained)
 
 Test (ending, a_program_that_has_written_nothing_is_named)
 {
-    s_expect ("exit 1", "written nothing");
+    s_expect ("exit 1", "no error message");
     s_expect ("exit 137", "memory ran out");
 }
 

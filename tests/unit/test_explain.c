@@ -199,7 +199,7 @@ Test (explain, a_batch_that_is_paused)
     s_worker (5, "beta/1", 10);
     s_expect (1, "batch_paused ", "its batch bread/photos is paused, for 1 s");
     s_expect (2, "delayed batch_paused ", NULL);
-    s_expect (0, "batch_paused ", "1 ready task is of a batch that is paused");
+    s_expect (0, "batch_paused ", "1 ready task belongs to a paused batch");
     s_tell_batch ("resume");
     s_expect (1, "running ", NULL);
     s_tell_batch ("pause");
@@ -410,8 +410,8 @@ Test (explain, a_disk_with_hardly_any_room_while_another_task_runs)
     disk_note (s_rig->core, disk_reserve (s_rig->core) / 8, 0);
     rig_set (s_rig, s_client, "bread", "paused", 0);
     s_expect (2, "disk_full ",
-              "the disk of the broker's store has hardly any room left: tasks start only "
-              "while none runs");
+              "the disk of the broker's store is almost full: tasks start only when no "
+              "other task is running");
 }
 
 Test (explain, a_task_that_is_not_there_is_unknown)
@@ -508,9 +508,8 @@ Test (explain, a_task_that_its_program_puts_off_again_and_again)
         rig_result (s_rig, worker, 1, rig_task (s_rig, 1)->fence, 2, "", 1000);
         s_expect (1, times == 0 ? "delayed " : "put_off delayed ", NULL);
     }
-    s_expect (1, "put_off delayed ", "its program has put it off again and again, for 3 s");
-    s_expect (0, "put_off ",
-              "1 task has been put off again and again by the program, for 3 s");
+    s_expect (1, "put_off delayed ", "it has been deferred repeatedly, for 3 s");
+    s_expect (0, "put_off ", "1 task has been deferred repeatedly, for 3 s");
 }
 
 Test (explain, keys_that_take_no_more_tasks)

@@ -52,8 +52,7 @@ Test (map_report, what_a_failed_program_has_printed_is_shown_once)
         "  #2       a  1 attempt   exit 1: E assert 4 == 5\n"
         "  #3       a  1 attempt   exit 1: disk full\n"
         "  #4       a  1 attempt   exit 65: b: not a photo\n"
-        "           exit 65 says that no other attempt can succeed; after exit 1 "
-        "there is one\n");
+        "           exit 65 is a permanent failure and is not retried; exit 1 would be\n");
 }
 
 Test (map_report, a_long_output_is_cut_to_its_last_lines)

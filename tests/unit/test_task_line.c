@@ -156,7 +156,7 @@ Test (task_line, each_mistake_is_named)
         {"{\"group\":\"a\",\"payload\":\"b\"", "a comma or } is missing"},
         {"{\"group\":\"a\",\"payload\":\"b\"} x", "something follows"},
         {"{\"group\":\"a\",\"payload\":\"b\",}", "a string is missing"},
-        {"{\"group\":\"a\",\"payload\":\"b", "no end"},
+        {"{\"group\":\"a\",\"payload\":\"b", "not terminated"},
         {"{\"group\":\"a\",\"payload\":\"\\ud83d\"}", "invalid escape"},
         {"{\"group\":\"a\",\"payload\":{\"x\":1}}", "must be a string"},
         {"{\"group\":\"a\",\"payload_base64\":\"?\"}", "must be base64"},

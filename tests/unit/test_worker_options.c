@@ -71,17 +71,18 @@ s_refuse (const s_fault_t *faults, size_t count, char expected [TOLD_SIZE])
         cr_assert_eq (s_load (&options, line, words), 64, "%s", line);
         size_t size = strlen (expected);
         snprintf (expected + size, TOLD_SIZE - size,
-                  "stint-worker: %s\n       stint-worker --help says more\n",
+                  "stint-worker: %s\n"
+                  "       stint-worker --help shows the usage\n",
                   faults [index].reason);
     }
 }
 
 static const s_fault_t s_post_faults [] = {
-    {"--post http://a/ -- cat", "--post sends tasks to a web application, so it does "
-                                "not go with --exec, --coproc or \"--\""},
+    {"--post http://a/ -- cat", "--post sends tasks to a web application, so it cannot be "
+                                "used with --exec, --coproc or \"--\""},
     {"--post http://a/ --dir tmp",
      "--dir is for programs, and a worker with --post runs none"},
-    {"--post-type a/b -- cat", "--post-type is for --post URL"},
+    {"--post-type a/b -- cat", "--post-type requires --post URL"},
     {"--post a:3000/jobs", "--post needs an address that begins with http:// or https://"},
     {"--post http:///jobs", "--post needs an address with a host, in ASCII and without "
                             "blanks, as in http://127.0.0.1:3000/jobs/my%20mail"},
@@ -102,17 +103,17 @@ Test (worker_options, what_cannot_be_is_refused_with_the_reason)
     static const s_fault_t faults [] = {
         {"--min 2 -- cat", "--min is for a pool, which also needs --max"},
         {"--launch x -- cat", "--launch is for a pool, which also needs --max"},
-        {"--max 2 --launch-limit 1m -- cat", "--launch-limit is for --launch"},
+        {"--max 2 --launch-limit 1m -- cat", "--launch-limit requires --launch"},
         {"--max 2 --launch x --idle 999ms -- cat",
-         "--idle is at least 1s for workers that are launched, or nobody sees them"},
+         "--idle must be at least 1s with --launch, so that the pool can detect its "
+         "workers"},
         {"--max 2 --name 123456789012345678901234567890123456789012345678901234567890 -- "
          "cat",
-         "--name: its workers have a number behind it; up to 59 bytes fit"},
+         "--name: at most 59 bytes, because the pool appends a number"},
         {"--with-meta --exec cat",
-         "--with-meta is for --coproc; other programs find metadata in $STINT_META"},
+         "--with-meta requires --coproc; other programs find metadata in $STINT_META"},
         {"--results / --coproc cat",
-         "--results is for programs that do one task; one that stays can answer with the "
-         "name of a file"},
+         "--results cannot be used with --coproc; let the program return a file name"},
         {"--memory-limit 512 -- cat",
          "--memory-limit is in bytes without a unit, and no program starts with less than "
          "1M; 512M are 512 MiB"},

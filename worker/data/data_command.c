@@ -13,5 +13,6 @@ data_help (const data_command_t *command, int count, char **words)
         return false;
     printf ("usage: stint-data %s %s\n\n  %s; see man stint-data\n", command->name,
             command->arguments, command->summary);
+    printf ("\n    stint-data %s %s\n", command->name, command->example);
     return true;
 }

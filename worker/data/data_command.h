@@ -12,6 +12,8 @@ typedef struct {
     const char *name;       //  Name of the command
     const char *arguments;  //  Arguments, for the help
     const char *summary;    //  One line of help
+    const char
+        *example;  //  Example of the arguments; null if the command prints its own help
     int (*run) (int count,
                 char **words);  //  Runs the command with the words behind its name,
                                 //  and returns the exit code of the program

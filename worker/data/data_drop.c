@@ -133,4 +133,5 @@ s_on_drop (int count, char **words)
 }
 
 const data_command_t data_drop = {"drop", "FOLDER...",
-                                  "delete the temporary files of a run", s_on_drop};
+                                  "delete the temporary files of a run",
+                                  "\"$run_directory\"", s_on_drop};

@@ -29,4 +29,4 @@ s_on_execute (int count, char **words)
 }
 
 const data_command_t data_execute = {"execute", "", "run the command of a stint run task",
-                                     s_on_execute};
+                                     "< payload", s_on_execute};

@@ -258,7 +258,7 @@ s_read_program (s_feed_t *self, int count, char **words, char *shell [4])
         return NULL;
     }
     if (strcmp (words [0], "--") != 0 || count == 1)
-        return "behind the piece follows -- PROGRAM ARG... or --shell LINE";
+        return "the piece must be followed by -- PROGRAM ARG... or --shell LINE";
     self->words = words + 1;  //  The words of main end in a null
     return NULL;
 }
@@ -315,4 +315,5 @@ s_on_feed (int count, char **words)
 }
 
 const data_command_t data_feed = {"feed", "[--under ROOT]... PIECE [-- PROGRAM ARG...]",
-                                  "run a program with a piece as its input", s_on_feed};
+                                  "run a program with a piece as its input",
+                                  "'0+* lines /data/log' -- wc -l", s_on_feed};

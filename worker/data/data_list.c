@@ -28,7 +28,7 @@ static const stint_option_t s_options [] = {
      .minimum = 1,
      .flag = "split",
      .argument = "SIZE",
-     .help = "size of a piece, in bytes of the stored file"},
+     .help = "piece size, in bytes of the stored file"},
     {.path = "records",
      .type = STINT_OPTION_TEXT,
      .initial = "lines",
@@ -249,4 +249,4 @@ s_on_list (int count, char **words)
 
 const data_command_t data_list = {
     "list", "[--under ROOT]... [--split SIZE] [--records WORD] LOCATION...",
-    "list the pieces of files", s_on_list};
+    "list the pieces of files", "--split 64M /data/log", s_on_list};

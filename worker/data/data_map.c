@@ -230,5 +230,6 @@ s_on_map (int count, char **words)
     return code;
 }
 
-const data_command_t data_map = {
-    "map", "OPTION...", "store the output of a program in sorted partitions", s_on_map};
+const data_command_t data_map = {"map", "OPTION...",
+                                 "store the output of a program in sorted partitions", NULL,
+                                 s_on_map};

@@ -84,7 +84,7 @@ s_on_plan (int count, char **words)
         wrong = "the locations belong on standard input";
     //  This reads up to the end, unless there is a null byte, which no path can have.
     if (!wrong && (getdelim (&text, &room, 0, stdin) <= 0 || !feof (stdin)))
-        wrong = "standard input is no list of locations";
+        wrong = "standard input is not a list of locations";
     int code =
         wrong ? data_fail (DATA_USAGE, "plan: %s", wrong) : s_list (taken, words, text);
     free (text);
@@ -93,4 +93,4 @@ s_on_plan (int count, char **words)
 
 const data_command_t data_plan = {"plan", "[--under ROOT]...",
                                   "list the files that a task names on standard input",
-                                  s_on_plan};
+                                  "--under /data < payload", s_on_plan};

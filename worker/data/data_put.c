@@ -18,5 +18,5 @@ s_on_put (int count, char **words)
     return DATA_OK;
 }
 
-const data_command_t data_put = {"put", "FILE LOCATION",
-                                 "store a file; it appears when it is complete", s_on_put};
+const data_command_t data_put = {"put", "FILE LOCATION", "store a file atomically",
+                                 "result.txt s3://bucket/result.txt", s_on_put};

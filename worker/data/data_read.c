@@ -29,5 +29,5 @@ s_on_read (int count, char **words)
     return code == DATA_OK ? DATA_OK : data_fail (code, "%s", fault);
 }
 
-const data_command_t data_read = {"read", "PIECE", "write the records of a piece",
-                                  s_on_read};
+const data_command_t data_read = {"read", "PIECE", "print the records of a piece",
+                                  "'0+* lines /data/log'", s_on_read};

@@ -222,8 +222,8 @@ s_write_merged (const shuffle_options_t *options, shuffle_fetch_t *fetch, int fi
     if (total.overflow)
         return data_fail (DATA_INPUT, "reduce: a sum does not fit into 64 bits");
     return done ? DATA_OK
-                : data_fail (DATA_INPUT, "reduce: a line does not end in a whole number "
-                                         "behind its key");
+                : data_fail (DATA_INPUT,
+                             "reduce: a line does not end in a whole number after its key");
 }
 
 //  ---------------------------------------------------------------------------------
@@ -317,4 +317,5 @@ s_on_reduce (int count, char **words)
 }
 
 const data_command_t data_reduce = {
-    "reduce", "OPTION...", "run a program over a partition from many files", s_on_reduce};
+    "reduce", "OPTION...", "merge a partition from many files and run a program on it",
+    NULL, s_on_reduce};

@@ -68,7 +68,7 @@ s_read (int count, char **words, s_values_t *values)
         data_fail (DATA_USAGE, "share: as in: share --listen 10.0.0.7:7120 --dir PATH");
     else
         data_fail (DATA_USAGE, "share: %s%s", line.text,
-                   found == STINT_ARGUMENT_WORD ? " is no option" : "");
+                   found == STINT_ARGUMENT_WORD ? " is not an option" : "");
     return false;
 }
 
@@ -182,4 +182,5 @@ s_on_share (int count, char **words)
 
 const data_command_t data_share = {
     "share", "--listen HOST:PORT --dir DIR [--limit SIZE] [--keep TIME]",
-    "serve the files of a worker to others", s_on_share};
+    "serve a worker's temporary files to other workers",
+    "--listen 10.0.0.7:7120 --dir /var/tmp/share", s_on_share};

@@ -25,9 +25,10 @@ static void
 s_print_help (void)
 {
     puts ("usage: stint-data COMMAND [ARGUMENT...]\n\n"
-          "Reads, splits and shuffles files. Workers run it for tasks that name a piece of "
-          "a\n"
-          "file instead of containing it.\n");
+          "Reads, splits and shuffles files. Workers run stint-data for tasks whose\n"
+          "payload refers to a piece of a file.\n\n"
+          "    stint-data list --split 64M /data/access.log\n"
+          "    stint-data read '0+* lines /data/access.log'\n");
     for (size_t at = 0; at < COMMANDS; at++)
         printf ("  %-8s %s\n", s_commands [at]->name, s_commands [at]->summary);
     puts ("\n\"stint-data COMMAND --help\" shows the arguments of a command.");

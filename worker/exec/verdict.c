@@ -82,10 +82,10 @@ s_put_failure (const verdict_end_t *end, char *text)
                          "the payload holds a line end, and %.200s takes one line a task",
                          end->name);
     if (end->failure == ENODATA)
-        return snprintf (text, VERDICT_TEXT_MAX,
-                         "the payload, as a row of CSV, has not all the fields that the "
-                         "arguments of %.200s name",
-                         end->name);
+        return snprintf (
+            text, VERDICT_TEXT_MAX,
+            "the payload, as a row of CSV, lacks fields that the arguments of %.200s name",
+            end->name);
     if (end->failure == ENOMSG)
         return snprintf (text, VERDICT_TEXT_MAX,
                          "the payload, or a field of it, is empty, so a path in the "

@@ -11,8 +11,8 @@ static const data_format_t *const s_formats [] = {&data_bgzf, &data_gzip, &data_
 
 //  Formats without lines that users may mistake for text, and what helps.
 
-#define UNPACK "its files have the lines: unpack it, and name the folder"
-#define EXPORT "its rows are no lines: save them as CSV first"
+#define UNPACK "unpack it and pass the directory"
+#define EXPORT "export its rows as CSV first"
 
 typedef struct {
     size_t from;       //  Offset of the bytes

@@ -108,7 +108,8 @@ shuffle_file_new (const char *location, char *fault)
     if (file < 0 || s_is_own (folder, file))
         return file;
     data_fault (fault, DATA_USAGE,
-                "%s belongs to another user: name a place where not all can write", folder);
+                "%s belongs to another user: choose a directory that is not world-writable",
+                folder);
     close (file);
     return -1;
 }

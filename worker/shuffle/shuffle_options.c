@@ -37,35 +37,34 @@ enum {
     }
 
 static const stint_option_t s_options [] = {
-    [PIECE] = TEXT ("piece", SHELL_MAX, "PIECE",
-                    "the piece of a file to map, as in '0+* lines /data/x'; or several, "
-                    "each on a line"),
+    [PIECE] =
+        TEXT ("piece", SHELL_MAX, "PIECE",
+              "piece to map, such as '0+* lines /data/x'; separate several with newlines"),
     [PARTITIONS] = {"partitions", STINT_OPTION_COUNT, "1", 1, SHUFFLE_PARTITIONS_MAX, NULL,
                     "partitions", 0, NULL, false, "N", "number of partitions"},
     [STORE] = TEXT ("store", STINT_PIECE_LOCATION_MAX, "PREFIX",
-                    "folder or URL in which the partitions are stored"),
+                    "directory or URL for the partitions"),
     [NAME] = TEXT ("name", 255, "NAME", "name of the file with the partitions"),
-    [MAP] = TEXT ("map", SHELL_MAX, "SHELL",
-                  "program that reads the records and writes lines; without it, the "
-                  "records are the lines"),
-    [REDUCE] =
-        TEXT ("reduce", SHELL_MAX, "SHELL",
-              "program that reads the sorted lines; {1} and {2} stand for files with "
-              "those of each side of a join"),
+    [MAP] =
+        TEXT ("map", SHELL_MAX, "SHELL",
+              "program that reads records and writes lines (default: copy the records)"),
+    [REDUCE] = TEXT ("reduce", SHELL_MAX, "SHELL",
+                     "program that reads the sorted lines; in a join, {1} and {2} are "
+                     "files with the lines of each side"),
     [OUT] = TEXT ("out", STINT_PIECE_LOCATION_MAX, "LOCATION",
                   "path or URL of the output; without it, standard output"),
     [KEY] = {"key", STINT_OPTION_COUNT, "1", 0, FIELDS_MOST, NULL, "key", 0, NULL, false,
              "K", "the key of a line is its first K fields; 0: the whole line"},
-    [TAB] = TEXT ("tab", 2, "CHAR", "character between two fields instead of a tab"),
-    [COMBINE] =
-        TEXT ("combine", SHELL_MAX, "SHELL", "program that shortens each sorted partition"),
+    [TAB] = TEXT ("tab", 2, "CHAR", "field separator (default tab)"),
+    [COMBINE] = TEXT ("combine", SHELL_MAX, "SHELL",
+                      "program that pre-aggregates each sorted partition"),
     [COUNT] = {"count", STINT_OPTION_BOOLEAN, "no", 0, 0, NULL, "count", 0, NULL, false,
-               NULL, "replace the lines of each key by KEY<TAB>NUMBER, their number"},
+               NULL, "count the lines of each key; prints KEY<TAB>COUNT"},
     [SUM] = {"sum", STINT_OPTION_BOOLEAN, "no", 0, 0, NULL, "sum", 0, NULL, false, NULL,
-             "replace them by KEY<TAB>SUM, the sum of the numbers in their last fields"},
+             "sum the last field for each key; prints KEY<TAB>SUM"},
     [MEMORY] = {"memory", STINT_OPTION_SIZE, "256M", MEMORY_LEAST, MEMORY_MOST, NULL,
                 "memory", 0, NULL, false, "SIZE",
-                "limit of the memory; further lines go to a file in $TMPDIR"},
+                "memory limit; further lines spill to $TMPDIR"},
 };
 
 static const int s_map [] = {PIECE, PARTITIONS, STORE, NAME, MAP,    KEY,
@@ -75,7 +74,11 @@ static const int s_reduce [] = {REDUCE, OUT, KEY, TAB, COUNT, SUM, MEMORY, -1};
 static int
 s_help (const char *command, const stint_option_t *const *rows, size_t count)
 {
-    printf ("usage: stint-data %s OPTION...\n\nOptions:\n", command);
+    const char *example = strcmp (command, "map") == 0
+                              ? "--piece '0+* lines /data/log' --store /data/tmp --name m1"
+                              : "--reduce 'uniq -c' < partitions.txt";
+    printf ("usage: stint-data %s OPTION...\n\n    stint-data %s %s\n\nOptions:\n", command,
+            command, example);
     for (size_t at = 0; at < count; at++)
         stint_option_print_help (rows [at], rows [at]->initial, stdout);
     return DATA_OK;

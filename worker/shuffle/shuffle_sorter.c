@@ -138,7 +138,7 @@ static bool
 s_fail_number (shuffle_sorter_t *self, const uint8_t *line, size_t size)
 {
     return data_fault (self->fault, DATA_INPUT,
-                       "the line \"%.*s\" does not end in a whole number behind its key",
+                       "the line \"%.*s\" does not end in a whole number after its key",
                        (int) (size < SHOWN ? size : SHOWN), (const char *) line);
 }
 

@@ -261,7 +261,7 @@ s_store (const char *location, const char *path, char *fault)
     const char *target = data_path (location);
     const char *name = strrchr (target, '/');
     if (!name || !name [1] || strlen (target) > STINT_PIECE_LOCATION_MAX)
-        return data_fault (fault, DATA_MISSING, "%s: this is no name of a file", location);
+        return data_fault (fault, DATA_MISSING, "%s: this is not a file name", location);
     int from = open (path, O_RDONLY | O_CLOEXEC);
     if (from < 0)
         return data_fault_errno (fault, path, errno);

@@ -194,7 +194,7 @@ s_find_target (remote_call_t *self, const char *url)
         return "the server redirects to a URL of more than 16 KiB";
     bool safe = strncasecmp (target, "https://", 8) == 0;
     if (!safe && strncasecmp (target, "http://", 7) != 0)
-        return "the server redirects to something else than http and https";
+        return "the server redirects to something other than http and https";
     if (!safe && strncasecmp (url, "https://", 8) == 0)
         return "the server redirects from https to http";
     if (self->limited && !data_under_redirects (target)) {

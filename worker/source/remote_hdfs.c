@@ -132,8 +132,8 @@ s_read_status (s_file_t *self, s_file_t *now, char *fault)
     const char *type = json_string_value (json_object_get (about, "type"));
     bool done = answer != NULL;
     if (done && (!type || strcmp (type, "FILE") != 0))
-        done =
-            data_fault (fault, DATA_MISSING, "%s: this is no file", self->server.location);
+        done = data_fault (fault, DATA_MISSING, "%s: this is not a file",
+                           self->server.location);
     now->size = json_integer_value (json_object_get (about, "length"));
     now->modified = json_integer_value (json_object_get (about, "modificationTime"));
     now->number = json_integer_value (json_object_get (about, "fileId"));

@@ -129,7 +129,7 @@ remote_hdfs_store (const char *location, const char *path, char *fault)
     remote_hdfs_t self;
     struct stat about;
     if (location [strlen (location) - 1] == '/')
-        return data_fault (fault, DATA_MISSING, "%s: this is no name of a file", location);
+        return data_fault (fault, DATA_MISSING, "%s: this is not a file name", location);
     int file = open (path, O_RDONLY | O_CLOEXEC);
     bool done = file >= 0 && fstat (file, &about) == 0;
     if (!done)

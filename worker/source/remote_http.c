@@ -19,7 +19,7 @@ s_check (const char *url)
     if (size == 0)
         return "the URL names no host";
     if (memchr (host, '@', size))
-        return "a password does not belong into a URL: put it into ~/.netrc of the worker";
+        return "a password does not belong in a URL: put it into ~/.netrc of the worker";
     return NULL;
 }
 

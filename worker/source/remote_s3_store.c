@@ -272,7 +272,7 @@ remote_s3_store (const char *location, const char *path, char *fault)
     remote_s3_add_url (&self.server, &self.url);
     bool done =
         location [strlen (location) - 1] != '/'
-        || data_fault (fault, DATA_MISSING, "%s: this is no name of a file", location);
+        || data_fault (fault, DATA_MISSING, "%s: this is not a file name", location);
     done = done && s_open (&self, path);
     if (done)
         done = self.size <= PART_SIZE ? s_send_file (&self, "", 0, self.size)
