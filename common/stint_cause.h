@@ -31,7 +31,7 @@
     X (DRAINING, "draining", "drains and accepts no tasks, requested",                     \
        "stint group resume %s")                                                            \
     X (BATCH_PAUSED, "batch_paused", "is paused", "stint batch resume %s")                 \
-    X (PUT_OFF, "put_off", "been put off again and again by the program", "stint show %s") \
+    X (PUT_OFF, "put_off", "been deferred repeatedly", "stint show %s")                    \
     X (MESSAGE, "message", "", "stint send %s VALUE")                                      \
     X (SLEEP, "sleep", "", "stint retry %s=")                                              \
     X (CHILDREN, "children", "", "stint explain %s")                                       \

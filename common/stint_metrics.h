@@ -24,7 +24,7 @@
     METRIC (pushed, 0, "stint_tasks_pushed_total", NULL, "Tasks that were accepted.",      \
             "tasks that were accepted")                                                    \
     METRIC (finished, 1, "stint_tasks_ended_total", "end=\"done\"",                        \
-            "Tasks that ended, by their end.", "tasks that succeeded")                     \
+            "Ended tasks, by outcome.", "tasks that succeeded")                            \
     METRIC (failed, 2, NULL, "end=\"dead\"", NULL, "tasks that became dead")               \
     METRIC (retried, 6, "stint_attempts_retried_total", NULL,                              \
             "Attempts that failed and were tried again.",                                  \
@@ -35,16 +35,16 @@
     METRIC (cancellations, 3, NULL, "end=\"cancelled\"", NULL,                             \
             "tasks that were cancelled")                                                   \
     METRIC (reactivated, 4, "stint_tasks_reactivated_total", NULL,                         \
-            "Ended tasks that were made ready again.",                                     \
-            "dead and cancelled tasks that RETRY has made ready again")                    \
+            "Ended tasks that were retried on request.",                                   \
+            "dead and cancelled tasks that were retried on request")                       \
     METRIC (stale, 8, "stint_results_stale_total", NULL,                                   \
             "Results that came too late and were refused.",                                \
             "results that came too late, since the broker started")                        \
     METRIC (forgotten, 9, "stint_tasks_deleted_total", "reason=\"max_dead\"",              \
-            "Ended tasks that were deleted early, because there were too many.",           \
+            "Ended tasks evicted because a limit was reached.",                            \
             "dead tasks beyond `max_dead` that were deleted, since the broker started")    \
     METRIC (evicted, 10, NULL, "reason=\"room\"", NULL,                                    \
-            "ended tasks that were deleted early to make room, since the broker started")  \
+            "ended tasks evicted to free capacity, since the broker started")              \
     METRIC (                                                                               \
         refused, 5, "stint_pushes_refused_total", NULL,                                    \
         "Pushes that were refused, because a limit was reached or for another reason.",    \
@@ -55,21 +55,18 @@
 //  the output of `stint status --json` for "tasks", so no counter has that name.
 
 #define METRICS_OF_BROKER(METRIC)                                                          \
-    METRIC (evicted, evicted_tasks, NULL,                                                  \
-            "Ended tasks that were deleted early to make room.")                           \
-    METRIC (evicted_groups, evicted_groups, NULL,                                          \
-            "Groups without unfinished tasks that were deleted early to make room.")       \
+    METRIC (evicted, evicted_tasks, NULL, "Ended tasks evicted to free capacity.")         \
+    METRIC (evicted_groups, evicted_groups, NULL, "Idle groups evicted to free capacity.") \
     METRIC (evicted_batches, evicted_batches, NULL,                                        \
-            "Ended batches that were deleted early to make room.")                         \
+            "Ended batches evicted to free capacity.")                                     \
     METRIC (evicted_producers, evicted_producers, NULL,                                    \
-            "Producers that were forgotten early to make room.")                           \
+            "Producers evicted to free capacity.")                                         \
     METRIC (stale, stale, NULL, "Results of outdated attempts that were refused.")         \
     METRIC (lost_workers, lost_workers, "stint_workers_lost_total",                        \
             "Workers that were lost.")                                                     \
-    METRIC (malformed, malformed, "stint_messages_malformed_total",                        \
-            "Messages that the broker could not read.")                                    \
+    METRIC (malformed, malformed, "stint_messages_malformed_total", "Malformed messages.") \
     METRIC (denied, denied, "stint_messages_denied_total",                                 \
-            "Messages that were refused for lack of rights.")                              \
+            "Messages refused for lack of permission.")                                    \
     METRIC (messages, messages, "stint_messages_total",                                    \
             "Messages that the broker has received.")                                      \
     METRIC (connections, connections, "stint_connections_total",                           \

@@ -328,10 +328,9 @@ s_evicted (explain_t *self)
     if (self->task || self->group->evicted == 0)
         return;
     stint_words_count (&self->words, self->group->evicted, "ended task");
-    explain_add (self,
-                 " with what came of it was forgotten early, because there was no room "
-                 "for new ones: raise max_tasks or max_bytes of the group or the "
-                 "broker's limits/tasks, or set a shorter keep_results");
+    explain_add (self, " was evicted with its outcome, because there was no room for new "
+                       "ones: raise max_tasks or max_bytes of the group or the broker's "
+                       "limits/tasks, or set a shorter keep_results");
     explain_gate (self, "evicted", 1);
     explain_number (self, "tasks", self->group->evicted);
 }

@@ -47,7 +47,7 @@ s_batch (explain_t *self, const waiter_t *waiter, uint64_t id)
     stint_words_count (&self->words, batch->pushed, "task");
     explain_add (self, " ended");
     if (!sealed)
-        explain_add (self, ", and which is not sealed: more may come");
+        explain_add (self, ", and which is not sealed: more tasks may be added");
     s_gate (self, waiter, 5);
     explain_number (self, "batch", id);
     explain_text (self, "name", batch->name);

@@ -46,8 +46,8 @@ explain_aside (explain_t *self)
     if (self->task || count == 0)
         return;
     stint_words_count (&self->words, count, "ready task");
-    explain_add (self, count == 1 ? " is of a batch that is paused"
-                                  : " are of batches that are paused");
+    explain_add (self,
+                 count == 1 ? " belongs to a paused batch" : " belong to paused batches");
     explain_gate (self, "batch_paused", 1);
     explain_number (self, "tasks", count);
 }

@@ -13,7 +13,7 @@ explain_put_off (explain_t *self)
     if (task->state != STINT_DELAYED || task->until <= self->now || !past
         || past->put_off == 0)
         return;
-    explain_add (self, "its program has put it off again and again, for ");
+    explain_add (self, "it has been deferred repeatedly, for ");
     stint_words_span (&self->words, past->put_off);
     explain_gate (self, "put_off", 2);
     explain_number (self, "for", past->put_off);

@@ -95,7 +95,7 @@ s_children (explain_t *self, const step_t *step, const char *name)
     stint_words_number (&self->words, batch->running);
     explain_add (self, " running");
     if (!(batch->flags & BATCH_SEALED))
-        explain_add (self, "; it is not sealed: more may come");
+        explain_add (self, "; it is not sealed: more tasks may be added");
     s_gate (self, "children", name, 5);
     explain_number (self, "batch", batch->id);
     explain_text (self, "group", group);

@@ -46,7 +46,7 @@ s_say_unable (explain_t *self, uint32_t slot)
     explain_add (self, *session->name ? session->name : "?");
     const char *why = query_unable (self->core, slot);
     if (!*why)
-        explain_add (self, " is to start them, and none has connected yet");
+        explain_add (self, " starts workers on demand, and none has connected yet");
     else {
         explain_add (self, starts ? " cannot start any" : " serves the group and ");
         if (!starts)

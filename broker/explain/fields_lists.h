@@ -14,8 +14,8 @@
 
 #define FIELDS_OF_UNABLE(NUMBER, TEXT, PART)                                               \
     TEXT (unable, query_unable (core, slot),                                               \
-          "reason; empty if the key does not see all tasks of its groups")                 \
-    NUMBER (unable_for, query_span (session->unable.at, now), "since when, ago")
+          "reason; empty unless the access key can see all tasks of the worker's groups")  \
+    NUMBER (unable_for, query_span (session->unable.at, now), "milliseconds in this state")
 
 //  A worker.
 
@@ -23,103 +23,111 @@
     TEXT (name, session->name, "name of the worker")                                       \
     NUMBER (worker, session->worker, "its number")                                         \
     PART (groups, s_groups_of (core, slot), "names of its groups")                         \
-    NUMBER (held, session->held.count, "tasks that it holds")                              \
-    NUMBER (capacity, session->capacity, "most tasks that it holds")                       \
+    NUMBER (held, session->held.count,                                                     \
+            "tasks assigned to the worker, running or prefetched")                         \
+    NUMBER (capacity, session->capacity,                                                   \
+            "maximum number of assigned tasks, including prefetched ones")                 \
     NUMBER (pool, session_starters_linked (core->sessions.sessions.pool, slot),            \
-            "1: it is a pool, which starts workers")                                       \
-    NUMBER (heard, query_span (session->heard_at, now), "when it was last heard, ago")     \
-    NUMBER (done, session->done, "tasks that it has done")                                 \
-    NUMBER (reserved, session->reserved_for > 0, "1: it runs a suspect alone")             \
+            "1: a pool supervisor, which starts workers")                                  \
+    NUMBER (heard, query_span (session->heard_at, now),                                    \
+            "milliseconds since the worker's last message")                                \
+    NUMBER (done, session->done, "tasks completed by the worker")                          \
+    NUMBER (reserved, session->reserved_for > 0,                                           \
+            "1: the worker isolates a task that is suspected of crashing workers")         \
     TEXT (offers, session->offers ? core->sessions.offers [slot].text : "",                \
-          "what it offers")                                                                \
-    NUMBER (draining, session->draining, "1: it was told to drain")                        \
+          "resources and labels that the worker offers")                                   \
+    NUMBER (draining, session->draining, "1: the worker is draining")                      \
     NUMBER (held_back, held_back,                                                          \
-            "number of groups that send it no tasks, because it fails more than their "    \
-            "other workers")                                                               \
-    NUMBER (until, until, "when the first of these groups tries it again, from now; 0: now")
+            "number of groups that have suspended the worker because it fails more often " \
+            "than their other workers")                                                    \
+    NUMBER (until, until,                                                                  \
+            "milliseconds until the first of those groups tries the worker again; 0: now")
 
 //  A batch.
 
 #define FIELDS_OF_BATCH(NUMBER, TEXT, PART)                                                \
     NUMBER (waiters, core->depends.sources.pool [source].waiting.count,                    \
-            "tasks that depend on its end")                                                \
+            "tasks that depend on the batch")                                              \
     NUMBER (quiet, query_span (s_last_end (core, batch), now),                             \
-            "when its last task ended, or it was opened, ago")                             \
-    NUMBER (batch, batch->id, "number of the batch")                                       \
+            "milliseconds since a task of the batch last ended, or since the batch was "   \
+            "opened")                                                                      \
+    NUMBER (batch, batch->id, "batch id")                                                  \
     TEXT (name, batch->name, "its name")                                                   \
     TEXT (group, row_group (core, batch->group)->name, "its group")                        \
     NUMBER (pushed, batch->pushed, "tasks that were pushed")                               \
-    NUMBER (running, batch->running, "tasks at workers")                                   \
+    NUMBER (running, batch->running, "tasks assigned to workers")                          \
     NUMBER (done, batch->done, "tasks that are done")                                      \
     NUMBER (dead, batch->dead, "tasks that are dead")                                      \
     NUMBER (cancelled, batch->cancelled, "tasks that were cancelled")                      \
     NUMBER (collected, batch->collected, "outcomes that were collected")                   \
-    NUMBER (retried, batch->again, "ended tasks that RETRY has reactivated")               \
-    NUMBER (opened, query_span (batch->opened, now), "when it was opened, ago")            \
+    NUMBER (retried, batch->again, "ended tasks that were retried on request")             \
+    NUMBER (opened, query_span (batch->opened, now),                                       \
+            "milliseconds since the batch was opened")                                     \
     NUMBER (max_failures, batch->most > 0 ? batch->most - 1 : UINT32_MAX,                  \
-            "dead tasks that it may have; 4294967295: any number")                         \
-    NUMBER (sealed, (batch->flags & BATCH_SEALED) != 0, "1: it accepts no more tasks")     \
+            "dead tasks allowed before the batch is aborted; 4294967295: no limit")        \
+    NUMBER (sealed, (batch->flags & BATCH_SEALED) != 0,                                    \
+            "1: the batch accepts no more tasks")                                          \
     NUMBER (complete, batch_complete (batch),                                              \
-            "1: it is sealed, and all its tasks have ended")                               \
-    NUMBER (aborted, batch_aborted (batch), "1: too many of its tasks are dead")           \
-    TEXT (labels, batch->labels, "text for people")                                        \
-    NUMBER (paused, paused, "1: none of its tasks starts")
+            "1: the batch is sealed and all its tasks have ended")                         \
+    NUMBER (aborted, batch_aborted (batch), "1: the batch has exceeded `max_failures`")    \
+    TEXT (labels, batch->labels, "free-form text")                                         \
+    NUMBER (paused, paused, "1: the batch is paused")
 
 //  A schedule.
 
 #define FIELDS_OF_SCHEDULE(NUMBER, TEXT, PART)                                             \
     TEXT (schedule, row->name, "name of the schedule")                                     \
     TEXT (group, row_group (core, row->group)->name, "its group")                          \
-    TEXT (line, row->line, "times at which it runs")                                       \
+    TEXT (line, row->line, "cron expression or interval")                                  \
     TEXT (zone, *row->zone ? row->zone : "UTC", "time zone")                               \
-    TEXT (rule, row->rule, "rule of the time zone; empty if the zone is not a name")       \
-    TEXT (missed, s_missed [state->missed], "what happens to missed runs")                 \
-    NUMBER (paused, state->paused, "1: it does not run")                                   \
-    TEXT (by, row->by, "user who has set it")                                              \
+    TEXT (rule, row->rule, "POSIX TZ rule of a named time zone; otherwise empty")          \
+    TEXT (missed, s_missed [state->missed], "policy for missed runs")                      \
+    NUMBER (paused, state->paused, "1: the schedule is paused")                            \
+    TEXT (by, row->by, "user who set the schedule")                                        \
     NUMBER (next, state->paused ? 0 : query_span (now, row->next),                         \
-            "when it runs next, from now; 0: now, or it is paused")                        \
+            "milliseconds until the next run; 0: due now, or paused")                      \
     NUMBER (next_at, state->paused ? 0 : s_next_at (&core->timetable, row),                \
-            "the same in ms since 1970")                                                   \
+            "time of the next run, in Unix milliseconds")                                  \
     NUMBER (ran, state->ran ? query_span ((int64_t) state->ran, now) : 0,                  \
-            "when it ran last, ago; 0: never")                                             \
-    NUMBER (ran_at, s_ran_at (&core->timetable, row), "the same in ms since 1970")         \
-    NUMBER (task, state->task, "number of the task that it pushed last")                   \
+            "milliseconds since the last run; 0: never")                                   \
+    NUMBER (ran_at, s_ran_at (&core->timetable, row),                                      \
+            "time of the next run, in Unix milliseconds")                                  \
+    NUMBER (task, state->task, "id of the most recent task")                               \
     TEXT (state, s_last_state (core, state->task),                                         \
-          "state of this task; empty if it was deleted or there is none")                  \
+          "state of the most recent task; empty if there is none or it was deleted")       \
     NUMBER (runs, state->runs, "runs that have pushed a task")                             \
-    NUMBER (passed, state->passed, "missed runs that have pushed none")                    \
+    NUMBER (passed, state->passed, "missed runs that were skipped")                        \
     NUMBER (                                                                               \
         cut, state->cut,                                                                   \
         "how often more than 1000 runs were missed; the runs beyond 1000 are not counted") \
     NUMBER (missed_at, row->missed_at ? query_span (row->missed_at, now) : 0,              \
-            "when the broker has skipped missed runs, ago; 0: a later run has pushed a "   \
-            "task, or the schedule was paused or resumed since")
+            "milliseconds since missed runs were skipped; 0 after a later run, a pause "   \
+            "or a resume")
 
 //  A schedule that `n` names.
 
 #define FIELDS_OF_NAMED_SCHEDULE(NUMBER, TEXT, PART)                                       \
     PART (then, s_then (core, row),                                                        \
-          "times of the three runs after the next one, in ms since 1970; empty while it "  \
-          "is paused")                                                                     \
+          "times of the three runs after the next one, in Unix milliseconds; empty while " \
+          "paused")                                                                        \
     PART (push, s_push (out, row),                                                         \
-          "the task that it pushes, a map: `payload` (bin), its terms, and `meta`, if it " \
-          "has any")
+          "the task to push, as a map of `payload` (bin), task options and any `meta`")
 
 //  A lock.
 
 #define FIELDS_OF_LOCK(NUMBER, TEXT, PART)                                                 \
     TEXT (lock, lock->name, "name of the lock")                                            \
-    NUMBER (count, lock->most, "most holders")                                             \
-    NUMBER (held, lock->holders.count, "clients that hold it")                             \
-    NUMBER (waiting, lock->waiters.count, "clients that wait for it")                      \
-    NUMBER (token, latest->token, "token of the last holder")                              \
-    TEXT (by, latest->by, "name of the last holder")                                       \
+    NUMBER (count, lock->most, "maximum number of holders")                                \
+    NUMBER (held, lock->holders.count, "number of holders")                                \
+    NUMBER (waiting, lock->waiters.count, "number of waiting clients")                     \
+    NUMBER (token, latest->token, "fencing token of the newest holder")                    \
+    TEXT (by, latest->by, "name of the newest holder")                                     \
     NUMBER (since, latest->token ? query_span (latest->at, now) : 0,                       \
-            "since when it holds the lock, ago")                                           \
+            "milliseconds since the newest holder acquired the lock")                      \
     NUMBER (longest, first->token ? query_span (first->at, now) : 0,                       \
-            "the same for its first holder")                                               \
-    NUMBER (usual, usual_mean (usual), "mean time until its last releases; 0: unknown")    \
-    NUMBER (usual_most, usual_longest (usual), "longest of these times")                   \
+            "milliseconds since the oldest holder acquired the lock")                      \
+    NUMBER (usual, usual_mean (usual), "mean of recent hold times; 0: unknown")            \
+    NUMBER (usual_most, usual_longest (usual), "maximum of recent hold times")             \
     NUMBER (usual_count, usual->count, "releases that the broker remembers")
 
 //  A lock that `n` names.
@@ -131,9 +139,9 @@
     PART (value, stint_write_bytes (out, (stint_bytes_t){lock->value, lock->value_size}),  \
           "value of the lock (bin)")                                                       \
     NUMBER (writer, lock->writer,                                                          \
-            "token of the client that wrote it; 0: there is no value")                     \
+            "fencing token of the client that wrote the value; 0: no value")               \
     NUMBER (written, lock->writer ? query_span (lock->written, now) : 0,                   \
-            "when it was written, ago")
+            "milliseconds since the value was written")
 
 //  A client in one of these lists.
 
@@ -142,8 +150,8 @@
           "`holds`, `awaited` after a restart, `lost` or `waits`")                         \
     NUMBER (token, locker->token, "its token")                                             \
     TEXT (by, locker->by, "its name")                                                      \
-    NUMBER (since, query_span (locker->at, now), "since when, ago")                        \
+    NUMBER (since, query_span (locker->at, now), "milliseconds in this state")             \
     NUMBER (until, query_span (now, locker->until),                                        \
-            "when the place of a lost holder is free, from now")
+            "milliseconds until a lost holder's place is released")
 
 #endif

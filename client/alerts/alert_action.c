@@ -200,7 +200,7 @@ alert_question (const alert_t *self, const alert_action_t *action,
     else if (retries)
         snprintf (text, ALERT_TEXT_SIZE, "run %s of \"%s\" again?", tasks, self->subject);
     else if (strcmp (name, "drop") == 0)
-        snprintf (text, ALERT_TEXT_SIZE, "delete %s of \"%s\" for good?", tasks,
+        snprintf (text, ALERT_TEXT_SIZE, "delete %s of \"%s\" permanently?", tasks,
                   self->subject);
     else if (strcmp (name, "cancel") == 0)
         snprintf (text, ALERT_TEXT_SIZE, "cancel task %" PRIu64 " of \"%s\"?", self->task,

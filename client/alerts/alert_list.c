@@ -124,11 +124,11 @@ alerts_begin (alerts_t *self)
 const char *
 alerts_all_clear (const alerts_t *self)
 {
-    return self->unread  ? "nothing was found, but there is too much to look at everything"
-           : self->hides ? "nothing needs a person among the tasks that this key may see"
-           : self->young
-               ? "nothing needs a person so far; the broker has started a moment ago"
-               : "nothing needs a person";
+    return self->unread
+               ? "no alerts found, but the broker holds too much to check everything"
+           : self->hides ? "no active alerts among the tasks that this key may see"
+           : self->young ? "no active alerts so far; the broker has just started"
+                         : "no active alerts";
 }
 
 void

@@ -34,7 +34,8 @@ s_say_times (alert_t *alert, stint_bytes_t row)
     char span [TEXT_NUMBER_SIZE];
     char usual [TEXT_NUMBER_SIZE];
     uint64_t ms = answer_number (row, "usual");
-    alert_say (alert, "for %s; usual is %s", text_span ((int64_t) alert->since_ms, span),
+    alert_say (alert, "for %s; typical duration: %s",
+               text_span ((int64_t) alert->since_ms, span),
                ms > 0 ? text_span ((int64_t) ms, usual) : "less than 1 ms");
 }
 

@@ -63,7 +63,7 @@ s_print_text (const command_call_t *call, const alerts_t *alerts)
     if (alerts->count > shown)
         printf ("and %zu more: stint alerts --json\n", alerts->count - shown);
     if (alerts->count > 0 && alerts->unread)
-        printf ("not all %s were looked at, because there are too many\n", alerts->unread);
+        printf ("not all %s were checked, because there are too many\n", alerts->unread);
     if (alerts->count > 0 || call->quiet)
         return;
     if (call->count > 0 && !alerts->unread)
@@ -117,30 +117,27 @@ s_on_alerts (command_call_t *call)
 
 static const command_option_t s_options [] = {
     OPTION_TIME ("late", 0, watch_for.late_ms, INT64_MAX / 4,
-                 "also print groups whose first ready task has waited for this time"),
+                 "also alert when a group's oldest ready task has waited this long"),
     OPTIONS_END,
 };
 
 static const char s_alerts_text [] =
-    "Each cause is one line, with commands that help. The most urgent one comes first.\n"
-    "Replace words in capitals. With the NAME of an alert, a group, a worker, a schedule\n"
-    "or a lock, it prints only the lines about that, and opens them.\n"
-    "\n"
-    "    FAILS    work fails or is refused: dead tasks, a full disk, a lost broker\n"
-    "    waits    work waits, as in a group without workers\n"
-    "    stopped  somebody has paused it on purpose\n"
-    "\n"
-    "The exit code is that of a check in Nagios, Icinga and the like: 0 if nothing fails\n"
-    "or waits, 1 if work waits, 2 if work fails. With --quiet it prints nothing if there\n"
-    "is nothing, as cron needs it.\n"
-    "\n"
-    "    stint alerts --late 10m\n";
+    "Prints one line per cause, most urgent first. Replace the words in capitals\n"
+    "before you run a suggested command. NAME selects and expands the alerts for\n"
+    "one alert id, group, worker, schedule or lock.\n\n"
+    "    stint alerts --late 10m\n\n"
+    "    FAILS    tasks fail or are refused: dead tasks, a full disk, a lost broker\n"
+    "    waits    tasks are waiting, for example in a group without workers\n"
+    "    stopped  paused on purpose\n\n"
+    "Exit codes follow the Nagios convention: 0 if all is well, 1 if tasks are\n"
+    "waiting, 2 if tasks are failing. For cron jobs, --quiet prints nothing unless\n"
+    "there are alerts.\n";
 
 const command_t command_alerts = {
     .name = "alerts",
     .arguments = "[NAME]",
     .words_max = 1,
-    .summary = "print what needs a person, and a command that helps",
+    .summary = "list active alerts, with suggested commands",
     .text = s_alerts_text,
     .options = {s_options},
     .run = s_on_alerts,

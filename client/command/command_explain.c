@@ -237,18 +237,16 @@ s_on_explain (command_call_t *call)
 //  The command
 
 static const char s_explain_text [] =
-    "Prints everything that keeps it from running: no worker, busy workers, a pause and\n"
-    "its author, max_running, a delay or back-off and its end, steps that wait. Of a\n"
-    "running or ended task it prints where and when. A word of digits is always the\n"
-    "number of a task.\n"
-    "\n"
+    "Lists everything that prevents a start: missing or busy workers, a pause,\n"
+    "max_running, a delay or back-off, or a waiting step. For a running or ended\n"
+    "task, shows where and when it ran. A numeric argument is always a task id.\n\n"
     "    stint explain 812\n"
     "    stint explain resize\n";
 
 const command_t command_explain = {
     .name = "explain",
     .arguments = "ID|GROUP",
-    .summary = "print why a task, or the tasks of a group, do not run",
+    .summary = "explain why a task or a group is not running",
     .text = s_explain_text,
     .words_min = 1,
     .words_max = 1,

@@ -156,8 +156,7 @@ s_print_evicted (stint_bytes_t map)
          "keep_results"},
         {"evicted_batches", "ended batch was", "ended batches were",
          "raise limits/batches"},
-        {"evicted_groups", "group without tasks to do was",
-         "groups without tasks to do were", "raise limits/groups"},
+        {"evicted_groups", "idle group was", "idle groups were", "raise limits/groups"},
         {"evicted_producers", "silent producer was", "silent producers were",
          "raise limits/producers, or let clients say BYE"}};
     for (size_t at = 0; at < sizeof kinds / sizeof kinds [0]; at++) {
@@ -279,19 +278,17 @@ static const command_option_t s_status_options [] = {
 };
 
 static const char s_status_text [] =
-    "The same as stint without a command.\n"
-    "\n"
-    "    OLDEST    how long the first ready task has waited: since its push, the end of\n"
-    "              its delay or its retry; - if no task waits for a worker\n"
-    "    DONE      tasks that have succeeded and whose results the broker still has\n"
-    "    FINISHED  tasks that have succeeded since the group was made\n"
-    "    FAILED    tasks that have died since the group was made\n"
-    "    WANTED    tasks that should run at once to finish the backlog within the\n"
-    "              group's goal\n";
+    "This is the default command.\n\n"
+    "    stint status --watch\n\n"
+    "    OLDEST    how long the first ready task has waited for a worker; - if none\n"
+    "    DONE      successful tasks whose results are still stored\n"
+    "    FINISHED  tasks that have succeeded since the group was created\n"
+    "    FAILED    tasks that have died since the group was created\n"
+    "    WANTED    slots needed to finish the backlog within the group's goal\n";
 
 const command_t command_status = {
     .name = "status",
-    .summary = "print the status of the broker and its groups",
+    .summary = "show the status of the broker and its groups",
     .text = s_status_text,
     .options = {s_status_options},
     .run = s_on_status,
@@ -300,5 +297,6 @@ const command_t command_status = {
 const command_t command_ping = {
     .name = "ping",
     .summary = "check whether the broker answers",
+    .text = "    stint ping --timeout 1s\n",
     .run = s_on_ping,
 };

@@ -39,7 +39,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: The disk of the broker is full, and it refuses new tasks.
-          description: Free some space; the broker then goes on by itself.
+          description: Free some space; the broker then resumes automatically.
 
       - alert: StintDiskFillsUp
         expr: >-
@@ -55,7 +55,7 @@ groups:
         expr: stint:alert{kind="dead"} > 0
         labels: {severity: warning}
         annotations:
-          summary: "Tasks of the group {{ $labels.group }} have failed for good: {{ $value }}"
+          summary: "Tasks of the group {{ $labels.group }} have failed permanently: {{ $value }}"
           description: "Their reasons, and how to run them again: stint alerts"
 
       - alert: StintNoWorker
@@ -72,7 +72,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "The broker needs a person: {{ $labels.kind }}{{ with $labels.group }} in the group {{ . }}{{ end }}"
+          summary: "Active alert: {{ $labels.kind }}{{ with $labels.group }} in the group {{ . }}{{ end }}"
           description: "stint alerts"
 
       - alert: StintTasksWaitLong
@@ -90,7 +90,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: A program puts off a task of the group {{ $labels.group }} again and again.
+          summary: A task of the group {{ $labels.group }} is deferred repeatedly.
           description: "The task, and how to allow more time: stint alerts"
 
       - alert: StintPushesRefused

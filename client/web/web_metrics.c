@@ -145,7 +145,7 @@ s_put_alerts (const web_board_t *board, FILE *file)
     uint32_t count = board->alerts ? board->alerts->rows_count : 0;
     uint64_t others = 0;
     s_head (file, "stint_alert", "gauge",
-            "What needs a person, as in stint alerts: the tasks concerned, or 1.");
+            "Active alerts, as in stint alerts: the number of affected tasks, or 1.");
     if (board->gone)
         s_put_alert (file, "broker_gone", "", 1);
     for (uint32_t at = 0; at < count; at++) {
@@ -184,17 +184,17 @@ static const struct {
     {"stint_workers", "gauge", NULL, "workers", false, "Connected workers."},
     {"stint_peers", "gauge", NULL, "sessions", false, "Connected clients and workers."},
     {"stint_store_bytes", "gauge", "store", "bytes", false,
-     "Bytes of the blocks in the store."},
+     "Size of the journal in bytes."},
     {"stint_store_live_bytes", "gauge", "store", "live", false,
-     "Part of these that is still needed."},
+     "Journal bytes that are still live."},
     {"stint_store_limit_bytes", "gauge", "store", "bytes_max", false,
-     "Bytes of blocks from which on pushes are refused; 0: no limit."},
+     "Journal size at which pushes are refused; 0: no limit."},
     {"stint_store_size_bytes", "gauge", "store", "size", false,
      "Size of the store on its disk."},
     {"stint_disk_free_bytes", "gauge", "store", "free", false,
      "Free bytes on the disk of the store."},
     {"stint_disk_needed_bytes", "gauge", "store", "needed", false,
-     "Free bytes that the broker keeps for accepted tasks; below it refuses pushes."},
+     "Free bytes reserved for accepted tasks; pushes are refused below this level."},
     {"stint_disk_full", "gauge", "store", "full", false,
      "1 if the disk is full, and the broker refuses pushes."},
     METRICS_OF_BROKER (BROKER_COUNTER)};
@@ -226,8 +226,8 @@ s_put_members (stint_bytes_t cluster, FILE *file)
                                            "stint_cluster_member_behind_blocks"};
     for (size_t which = 0; which < 2; which++) {
         s_head (file, metrics [which], "gauge",
-                which == 0 ? "1 if the broker of the cluster can be reached."
-                           : "Blocks that the broker of the cluster does not have yet.");
+                which == 0 ? "1 if the cluster member is reachable."
+                           : "Replication lag of the cluster member, in journal blocks.");
         stint_bytes_t elements = answer_elements (cluster, "members");
         for (stint_bytes_t member; answer_next (&elements, &member);) {
             char address [STINT_GROUP_MAX * 4];
@@ -242,7 +242,7 @@ s_put_members (stint_bytes_t cluster, FILE *file)
         }
     }
     s_head (file, "stint_cluster_spare", "gauge",
-            "Further brokers that the cluster can lose before it stops.");
+            "Number of further broker failures that the cluster tolerates.");
     fprintf (file, "stint_cluster_spare %" PRIu64 "\n", answer_number (cluster, "spare"));
 }
 
