@@ -33,8 +33,11 @@
 
 #define USAGE_HEAD                                                                         \
     "usage: stint-broker [--store DIR | --ephemeral] [--listen ENDPOINT ...] [flags]\n\n"  \
-    "Queues tasks in named groups, gives them to workers, keeps their results.\n"          \
-    "Without flags it serves this user on this machine.\n\n"
+    "Queues tasks in named groups, dispatches them to workers and stores their\n"          \
+    "results. By default the broker serves only the current user on this machine.\n\n"     \
+    "    stint-broker &\n"                                                                 \
+    "    stint-broker --store /srv/stint --listen ipc:///srv/stint.sock\n"                 \
+    "    stint-broker --config broker.cfg --check-config\n\n"
 
 //  The state of the control function.
 
@@ -103,7 +106,7 @@ s_load (int argc, char **argv)
         stint_config_add_fault (config, "ephemeral",
                                 "a restore makes a store; leave --ephemeral out");
     if (stint_config_boolean (config, "replace") && !stint_config_text (config, "restore"))
-        stint_config_add_fault (config, "replace", "it goes with --restore FILE");
+        stint_config_add_fault (config, "replace", "it requires --restore FILE");
     if (stint_config_boolean (config, "accept-loss")
         && (stint_config_text (config, "restore")
             || stint_config_boolean (config, "ephemeral")))
@@ -268,11 +271,12 @@ s_warn (const stint_config_t *config, const broker_options_t *options, uint64_t 
 {
     const char *clients = settings_misses_clients (config);
     if (clients)
-        stint_log (STINT_LOG_WARNING, "broker.elsewhere",
-                   stint_field_text ("why", "$STINT_BROKER leads clients elsewhere"),
-                   stint_field_text ("STINT_BROKER", clients),
-                   stint_field_text ("do", "unset STINT_BROKER, or give --listen with an "
-                                           "endpoint in it"));
+        stint_log (
+            STINT_LOG_WARNING, "broker.elsewhere",
+            stint_field_text ("why", "$STINT_BROKER points clients to another endpoint"),
+            stint_field_text ("STINT_BROKER", clients),
+            stint_field_text ("do", "unset STINT_BROKER, or give --listen with an "
+                                    "endpoint in it"));
     if (files < options->limits.sessions + (uint64_t) OWN_FILES)
         stint_log (STINT_LOG_WARNING, "broker.few_files",
                    stint_field_number ("files", files),
@@ -298,7 +302,7 @@ s_warn (const stint_config_t *config, const broker_options_t *options, uint64_t 
         stint_log (STINT_LOG_WARNING, "store.on_network",
                    stint_field_text ("store", options->store.directory),
                    stint_field_text ("type", network),
-                   stint_field_text ("why", "its locks and syncs may not hold there"),
+                   stint_field_text ("why", "file locks and fsync may be unreliable there"),
                    stint_field_text ("do", "name a directory on a disk of this machine"));
 }
 
@@ -547,11 +551,11 @@ s_run (s_main_t *self)
     int code = options.cluster ? s_serve_in_cluster (self, &options, files)
                                : s_serve_alone (self, &options, files);
     if (code == 0)
-        stint_log (
-            STINT_LOG_INFO, "broker.stopped",
-            stint_field_text ("why", options.store.directory
-                                         ? "told to; all that was accepted is kept"
-                                         : "told to; its tasks were in memory only"));
+        stint_log (STINT_LOG_INFO, "broker.stopped",
+                   stint_field_text (
+                       "why", options.store.directory
+                                  ? "shutdown requested; all accepted tasks are stored"
+                                  : "shutdown requested; tasks were in memory only"));
     settings_clear (&options);
     stint_log_repeats (true);
     return code;
@@ -602,8 +606,8 @@ main (int argc, char **argv)
         code = s_tell_faults (self.config);
     else if (stint_config_positionals (self.config) > 0) {
         fprintf (stderr,
-                 "stint-broker: what is \"%s\"? it takes flags only; a file of "
-                 "settings is given with --config FILE\n",
+                 "stint-broker: what is \"%s\"? only flags are accepted; to read a "
+                 "configuration file, use --config FILE\n",
                  stint_config_positional (self.config, 0));
         code = STINT_PROGRAM_USAGE;
     }

@@ -124,7 +124,7 @@ history_worker (core_t *core, int64_t now, event_kind_t kind, uint32_t session)
     history_note_t note = {kind, stint_bytes_of (groups.text), .worker = own->worker,
                            .name = stint_bytes_of (own->name)};
     s_add_worker (&words, &note);
-    stint_words_add (&words, kind == EVENT_CAME   ? " came"
+    stint_words_add (&words, kind == EVENT_CAME   ? " connected"
                              : kind == EVENT_LEFT ? " left"
                                                   : " was lost");
     if (kind == EVENT_LOST && own->held.head) {

@@ -14,15 +14,16 @@
 #define BROKER_EVENT_KIND_H
 
 #define EVENT_KINDS(ROW)                                                                   \
-    ROW (STARTED, broker_started, 10, ANY, "the broker started after a regular stop")      \
-    ROW (CRASHED, broker_crashed, 10, ANY, "the broker started after any other end")       \
-    ROW (STOPPED, broker_stopped, 10, ANY, "the broker was told to stop")                  \
-    ROW (STALLED, broker_stalled, 3, ANY, "the broker did not run for seconds")            \
-    ROW (RESTORED, broker_restored, 10, ANY, "the store was made from a backup")           \
-    ROW (LEADER, leader, 10, ANY, "a broker began to lead its cluster")                    \
+    ROW (STARTED, broker_started, 10, ANY, "the broker started after a clean shutdown")    \
+    ROW (CRASHED, broker_crashed, 10, ANY, "the broker started after an unclean shutdown") \
+    ROW (STOPPED, broker_stopped, 10, ANY, "the broker was shut down")                     \
+    ROW (STALLED, broker_stalled, 3, ANY, "the broker stalled for several seconds")        \
+    ROW (RESTORED, broker_restored, 10, ANY, "the store was restored from a backup")       \
+    ROW (LEADER, leader, 10, ANY, "a broker became the cluster leader")                    \
     ROW (CAME, worker_came, 10, ANY, "a worker connected")                                 \
-    ROW (LEFT, worker_left, 10, ANY, "a worker said goodbye")                              \
-    ROW (LOST, worker_lost, 50, TASKS, "a worker fell silent, or lost its connection")     \
+    ROW (LEFT, worker_left, 10, ANY, "a worker disconnected cleanly")                      \
+    ROW (LOST, worker_lost, 50, TASKS,                                                     \
+         "a worker missed its heartbeats or lost its connection")                          \
     ROW (ORPHAN, attempt_lost, 1, TASKS, "no worker claimed an attempt after a restart")   \
     ROW (DEAD, task_dead, 3, TASKS, "a task became dead")                                  \
     ROW (LIMIT, limit, 1, TASKS, "a push was refused with FULL")                           \
@@ -32,8 +33,9 @@
     ROW (SETTINGS, settings, 20, ANY, "settings of a group, or their defaults, changed")   \
     ROW (KEY, key, 20, MANAGERS, "a key was added, changed or revoked")                    \
     ROW (ORDER, order, 10, TASKS,                                                          \
-         "an order about workers, the cluster, a schedule, a lock or a paused batch")      \
-    ROW (MARK, mark, 20, TASKS, "a mark was set or removed")                               \
+         "an administrative command for workers, the cluster, a schedule, a lock or a "    \
+         "paused batch")                                                                   \
+    ROW (MARK, mark, 20, TASKS, "an acknowledgement, note or silence was set or removed")  \
     ROW (BEGAN, alert_began, 3, TASKS, "a client reported that an alert began")            \
     ROW (ENDED, alert_ended, 3, TASKS, "a client reported that an alert ended")
 

@@ -75,7 +75,7 @@ s_print_summary (stint_bytes_t map)
     if (*text)
         puts (text);
     else
-        printf ("%" PRIu64 " more may be lost until no majority runs\n",
+        printf ("%" PRIu64 " more may be lost without losing the quorum\n",
                 answer_number (map, "spare"));
 }
 
@@ -243,8 +243,8 @@ s_wait_for_change (command_call_t *call, const char *address, s_request_fn *requ
         poll (NULL, 0, LOOK_MS);
     }
     if (adds && member)
-        return command_fail (COMMAND_TIMEOUT, "how far it is: stint cluster",
-                             "%s is a member, and still copies the store", address);
+        return command_fail (COMMAND_TIMEOUT, "progress: stint cluster",
+                             "%s is a member, and is still copying the store", address);
     return command_fail (COMMAND_TIMEOUT, "the brokers: stint cluster", "%s was not %s yet",
                          address, adds ? "added" : "removed");
 }
@@ -267,7 +267,7 @@ s_add (command_call_t *call)
     if (code != COMMAND_OK)
         return code;
     if (answer_count (map, "members") == 0)
-        return command_fail (COMMAND_INPUT, "a cluster from one broker: man stint-broker",
+        return command_fail (COMMAND_INPUT, "to create a cluster: man stint-cluster",
                              "this broker runs alone, not in a cluster");
     int64_t until = stint_clock_ms () + GREET_MS;
     while (answer_find (map, "members", "address", address).size == 0
@@ -315,34 +315,29 @@ s_on_cluster (command_call_t *call)
 //  The command
 
 static const char s_cluster_text [] =
-    "Without arguments it lists the brokers, and says how many more may be lost.\n"
-    "\n"
-    "    VOTES     whether the broker counts for the majority that stores each task\n"
-    "    BEHIND    blocks of the journal that it does not have yet\n"
-    "    HEARD     when the leader heard it last\n"
-    "\n"
-    "The last line says how many more brokers may be lost, whichever they are, and why a\n"
-    "broker could not take over, for example because its disk is full.\n"
-    "\n"
-    "handover lets the broker with this address lead, or the one with the most blocks.\n"
-    "It waits until that broker leads. If some blocks are missing there, the present\n"
-    "leader first goes on for up to 6 seconds. Use it before you stop the machine of the\n"
-    "leader.\n"
-    "\n"
-    "add makes a running broker a member, and waits until it has copied the store. Start\n"
-    "the broker first, with an empty store, and with --cluster, the addresses of all\n"
-    "members and its own. remove removes a broker for good, whether it runs or not; one\n"
-    "that runs ends.\n"
-    "\n"
-    "    stint cluster add tcp://d:5571\n";
+    "Without arguments, lists the members. The last line shows how many more broker\n"
+    "failures the cluster tolerates, and why a broker cannot take over, such as a\n"
+    "full disk.\n\n"
+    "    stint cluster handover\n"
+    "    stint cluster add tcp://d:5571\n\n"
+    "    VOTES     whether the broker counts toward the quorum\n"
+    "    BEHIND    replication lag, in journal blocks\n"
+    "    HEARD     time since the leader last heard from the broker\n\n"
+    "handover transfers leadership to ADDRESS, or to the most up-to-date broker,\n"
+    "and waits for the transfer. A lagging broker gets up to 6 seconds to catch up.\n"
+    "Run handover before you shut down the leader's machine.\n\n"
+    "add makes a running broker a member, and waits until it has copied the store.\n"
+    "First start that broker with an empty store, and list its own address and\n"
+    "those of all members in --cluster.\n\n"
+    "remove removes a member permanently. If that broker is running, it exits.\n";
 
 const command_t command_cluster = {
     .name = "cluster",
     .arguments = "[list | handover [ADDRESS] | add ADDRESS | remove ADDRESS]",
-    .summary = "list, add or remove brokers of a cluster, or let another one lead",
+    .summary = "list, add or remove cluster members, or transfer leadership",
     .text = s_cluster_text,
-    .timeout = "time for each answer (default 5s), for handover and remove (default 10s), "
-               "and for add (default 60s)",
+    .timeout = "timeout for each request (default 5s), for handover and remove (default "
+               "10s), and for add (default 60s)",
     .words_max = 2,
     .run = s_on_cluster,
 };
