@@ -404,7 +404,7 @@ s_reach (stint_batch_t *self, stint_item_t *item)
     self->glanced_at = stint_clock_coarse_ms ();
     if (status == STINT_OK && !stint_client_reach (client, self->waiting, item))
         return stint_client_fail (client, STINT_ERR_INVALID,
-                                  "a task of batch %s is to run after a task that was not "
+                                  "a task of batch %s depends on a task that was not "
                                   "pushed to it before, or more than %d tasks earlier",
                                   self->name, STINT_REACH_MAX);
     return status;

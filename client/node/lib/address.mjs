@@ -15,7 +15,7 @@ export function readKey(file) {
     const key = Object.fromEntries(Array.from(lines, ([, name, text]) => [name, text]));
     const missing = ["broker-key", "public-key", "secret-key"]
         .find((name) => key[name]?.length !== 40);
-    if (missing) throw new Refused(`${file} is no key file of stint: it has no ${missing}`);
+    if (missing) throw new Refused(`${file} is not a stint key file: it has no ${missing}`);
     return key;
 }
 

@@ -105,7 +105,7 @@ export class App extends EventEmitter {
         this.#settings = settings;
         this.on("newListener", (event) => {
             if (typeof event === "string" && ![...EVENTS, ...OF_NODE].includes(event))
-                throw new TypeError(`"${event}" is no event; there are ${EVENTS.join(", ")}`);
+                throw new TypeError(`"${event}" is not an event; there are ${EVENTS.join(", ")}`);
         });
     }
 

@@ -30,7 +30,8 @@ export const [PUSH_EACH, FIND_BATCH] = [Symbol("pushEach"), Symbol("findBatch")]
 //  Returns the fields that select tasks.
 function select({ group, state, batch }) {
     const x = state === undefined ? undefined : STATES.indexOf(state);
-    if (x < 1) throw new TypeError(`${state} is no state; there are ${STATES.slice(1).join(", ")}`);
+    if (x < 1)
+        throw new TypeError(`${state} is not a state; there are ${STATES.slice(1).join(", ")}`);
     return { g: group, x, b: batch?.number };
 }
 

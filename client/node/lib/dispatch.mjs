@@ -27,7 +27,8 @@ export function current() {
 }
 
 const noCall = (why) =>
-    new Refused(`the payload is no call, as {"function": "NAME", "args": [...]}: ${why}`);
+    new Refused("invalid payload: expected a function call such as " +
+        `{"function": "NAME", "args": [...]}: ${why}`);
 
 //  Returns the call in a payload, with all of its fields. Throws Refused if there is none.
 export function readCall(payload) {
@@ -55,7 +56,7 @@ function findPlace(call, entry, task) {
     if (Number.isInteger(source) && ["args", "kwargs"].includes(path[0]) &&
         inner(holder, last) === null)
         return [source < 0 ? source + task : source, holder, last];
-    throw new Refused('an entry of "inputs" is not the number of a task and the way to a null ' +
+    throw new Refused('an entry of "inputs" is not a task id and the path to a null ' +
         'among the arguments, as [17, "args", 0]');
 }
 

@@ -16,7 +16,7 @@ const RATES = ["rate", "key_rate"];
 function toRate(value, name) {
     if (Number.isInteger(value)) return value;
     const [, count, unit] = /^(\d+)\/([smh])$/.exec(value) ?? [];
-    if (!unit) throw new TypeError(`${name}: ${value} is no rate; it must be a string as "10/s"`);
+    if (!unit) throw new TypeError(`${name}: ${value} is not a rate; use a string such as "10/s"`);
     return count * AN_HOUR[unit];
 }
 

@@ -10,7 +10,7 @@ export function checkName(value, what) {
     if (typeof value !== "string")
         throw new TypeError(`the ${what} is ${String(value)}; it must be a name`);
     if (!NAME.test(value))
-        throw new Refused(`the ${what} ${JSON.stringify(value.slice(0, 80))} is no name: ` +
+        throw new Refused(`the ${what} ${JSON.stringify(value.slice(0, 80))} is invalid: ` +
             "it has 1 to 64 of A-Z a-z 0-9 . _ -, and does not begin with . or -",
         { code: "invalid" });
     return value;

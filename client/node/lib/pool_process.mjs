@@ -23,7 +23,7 @@ process.on("disconnect", () => process.exit());
 async function load() {
     const { default: handler } = await import(process.argv[2]);
     if (typeof handler !== "function")
-        throw new TypeError(`the default export of ${process.argv[2]} is no function`);
+        throw new TypeError(`the default export of ${process.argv[2]} is not a function`);
     return handler;
 }
 

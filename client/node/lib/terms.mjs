@@ -17,7 +17,7 @@ export function toSpan(value, name) {
     if (typeof value === "number" && value >= 0) return Math.ceil(value);
     const parts = typeof value === "string" ? value.match(/\d+(?:\.\d+)?(?:ms|[smhd])/g) : null;
     if (parts?.join("") !== value)
-        throw new TypeError(`${name}: ${String(value)} is no time; ` +
+        throw new TypeError(`${name}: ${String(value)} is not a duration; ` +
             'it must be a number of milliseconds, or a string such as "90s" or "1h30m"');
     return Math.ceil(parts.reduce(
         (sum, part) => sum + parseFloat(part) * UNITS[part.replace(/[\d.]+/, "")], 0));

@@ -40,7 +40,7 @@ export function head(flags, size) {
 export function* listen(hear, curve, reply) {
     const greeting = yield GREETING.length;
     if (greeting[0] !== 0xff || greeting[9] !== 0x7f || greeting[10] < 3)
-        throw new Error("this is no broker: it does not speak ZMTP 3");
+        throw new Error("this is not a broker: it does not speak ZMTP 3");
     for (let frames = []; ; ) {
         const [flags] = yield 1;
         const size = flags & LONG ? Number((yield 8).readBigUInt64BE()) : (yield 1)[0];

@@ -20,7 +20,7 @@ def read_key(file: Optional[str]) -> dict[str, str]:
         key = dict(re.findall(r'^ +(\S+) = "(.*)"$', lines.read(), re.M))
     for name in ("public-key", "secret-key", "broker-key"):
         if name not in key:
-            raise ValueError(f"{file} is no key file of stint, because it has no {name};"
+            raise ValueError(f"{file} is not a stint key file, because it has no {name};"
                              " make one on the broker's machine: stint key new NAME")
     return key
 
@@ -30,7 +30,7 @@ def split_brokers(text: str) -> list[str]:
     brokers = re.split(r", *(?=ipc://|tcp://)", text)
     for broker in brokers:
         if not ENDPOINT.fullmatch(broker):
-            raise ValueError(f"{broker!r} is no endpoint: write ipc://PATH or tcp://HOST:PORT")
+            raise ValueError(f"{broker!r} is not an endpoint: write ipc://PATH or tcp://HOST:PORT")
     if len(brokers) > BROKERS_MAX:
         raise ValueError(f"{len(brokers)} brokers are too many: a cluster has at most"
                          f" {BROKERS_MAX}")

@@ -340,7 +340,7 @@ class App:
         >>> stint.App("shop").on("dead", lambda handle, error: print(error))
         """
         if event not in EVENTS:
-            raise ValueError(f"{event!r} is no event: there are {', '.join(EVENTS)}")
+            raise ValueError(f"{event!r} is not an event: there are {', '.join(EVENTS)}")
         if not callable(listener) or Work(event, listener).awaits:
             raise TypeError("a listener is a function without async; a coroutine can await"
                             " handle.wait_async()")

@@ -15,7 +15,7 @@ from ._errors import Error, Refused
 from ._terms import NAME
 from ._values import Payload, Result, encode
 
-FORM = '{"function": "NAME", "args": [...]}'
+FORM = 'a function call such as {"function": "NAME", "args": [...]}'
 FIELDS = {"function": str, "args": list, "kwargs": dict, "inputs": list}
 
 running: ContextVar[Optional[Payload]] = ContextVar("stint_payload", default=None)
@@ -43,13 +43,13 @@ def read_call(payload: bytes) -> dict[str, Any]:
     try:
         call = json.loads(payload.decode())
     except (ValueError, RecursionError) as error:
-        raise Refused(f"the payload is no call, as {FORM}: it is not JSON: {error}") from None
+        raise Refused(f"invalid payload: expected {FORM}: it is not JSON: {error}") from None
     if not isinstance(call, dict) or not isinstance(call.get("function"), str):
-        raise Refused(f"the payload is no call, as {FORM}: it names no function")
+        raise Refused(f"invalid payload: expected {FORM}: it names no function")
     for name, value in call.items():
         if name not in FIELDS or not isinstance(value, FIELDS[name]):
             fault = "has the wrong type" if name in FIELDS else "is unknown"
-            raise Refused(f"the payload is no call, as {FORM}: {json.dumps(name[:64])} {fault}")
+            raise Refused(f"invalid payload: expected {FORM}: {json.dumps(name[:64])} {fault}")
     return {"args": [], "kwargs": {}, "inputs": [], **call}
 
 
@@ -62,7 +62,7 @@ def _find_place(call: dict[str, Any], entry: Any, task: int) -> tuple[int, Any, 
             holder = holder[key]
         if type(source) is int and path[0] in ("args", "kwargs") and holder[last] is None:
             return source + task if source < 0 else source, holder, last
-    raise Refused('an entry of "inputs" is not the number of a task and the way to a null among'
+    raise Refused('an entry of "inputs" is not a task id and the path to a null among'
                   ' the arguments, as [17, "args", 0]')
 
 

@@ -158,7 +158,7 @@ class Use:
             if failed and default is ...:
                 self._leave(Refused(
                     f"step {self._name}: {len(failed)} of {len(results)} children have failed;"
-                    f" retry them, and go on: stint retry {self._payload.task}\n{Failed(failed)}"
+                    f" retry them and continue: stint retry {self._payload.task}\n{Failed(failed)}"
                 ), None)
             return await self._end([result.decode("utf-8", "surrogateescape")
                                     if result.state == "done" else default for result in results])

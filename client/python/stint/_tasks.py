@@ -139,7 +139,7 @@ async def change(session: Session, command: int, tasks: tuple[int, ...],
 def state_number(state: str) -> int:
     """Returns the number of a state."""
     if state not in NUMBERS:
-        raise ValueError(f"{state!r} is no state: there are {', '.join(NUMBERS)}")
+        raise ValueError(f"{state!r} is not a state: there are {', '.join(NUMBERS)}")
     return NUMBERS[state]
 
 

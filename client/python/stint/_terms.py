@@ -90,7 +90,7 @@ def check_name(name: str, what: str = "group") -> str:
     if not isinstance(name, str):
         raise TypeError(f"the name of a {what} is text, not {type(name).__name__}")
     if not NAME.fullmatch(name):
-        raise ValueError(f"{name!r} is no name of a {what}: it has 1 to 64 characters out of"
+        raise ValueError(f"{name!r} is not a valid {what} name: it has 1 to 64 characters out of"
                          " A-Z a-z 0-9 . _ - and does not begin with . or -")
     return name
 
