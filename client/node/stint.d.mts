@@ -45,46 +45,46 @@ export interface ProtocolOptions {
 /** Options of a task, in the words of `stint push`. */
 export interface TaskOptions extends ProtocolOptions {
     //  begin table task_options_types: make tables
-    /** Do not start before this time has passed, as 5m. */
+    /** Delay the start by this time, such as 5m. */
     delay?: Span;
-    /** 1 to 9; higher ones start first (default 5). */
+    /** 1 to 9; higher priorities start first (default 5). */
     priority?: number;
-    /** Tasks of different keys take turns in their group. */
+    /** Fair-queueing key, such as a tenant. */
     key?: string;
-    /** Tasks of one order run one after the other. */
+    /** Ordering key: tasks that share it run one at a time, in push order. */
     order?: string;
-    /** What the worker must offer, as 'gpu=1 zone=eu'. */
+    /** Resources and labels that the worker must offer, such as 'gpu=1 zone=eu'. */
     needs?: string;
-    /** Prefer workers that offer one of these, as 'host=alpha host=beta'. */
+    /** Prefer workers with one of these labels, such as 'host=alpha host=beta'. */
     prefers?: string;
-    /** How long to wait for such a worker (default 3s; 0s: not at all). */
+    /** How long to wait for a preferred worker (default 3s; 0s: do not wait). */
     prefersFor?: Span;
-    /** Push nothing if the group has a task with this key. */
+    /** Deduplication key: push nothing while the group has an unfinished task with this key. */
     unique?: string;
-    /** How long the key stays reserved after the task has ended. */
+    /** How long the unique key stays reserved after the task has ended. */
     uniqueFor?: Span;
     /**
-     * If the key is taken: give the number of the first task (first, the default), replace that
-     * task, or refuse.
+     * If the unique key is taken: first (return the existing task's id; the default), replace or
+     * refuse.
      */
     uniqueThen?: "first" | "replace" | "refuse";
-    /** Failures until a task is dead. */
+    /** Maximum attempts; overrides the group's max_attempts. */
     attempts?: number;
-    /** Time before the second attempt; doubles each time. */
+    /** Delay before the first retry; doubles with each retry. */
     backoff?: Span;
-    /** Longest time between two attempts. */
+    /** Maximum delay between attempts. */
     backoffMax?: Span;
-    /** Longest time of one attempt. */
+    /** Time limit for each attempt. */
     timeLimit?: Span;
-    /** Cancel a task that has not started after this time. */
+    /** Cancel the task if it has not started within this time. */
     expires?: Span;
-    /** Cancel a task that has not ended after this time. */
+    /** Cancel the task if it has not ended within this time. */
     deadline?: Span;
     /** Start when these tasks have ended. */
     after?: Task | Task[];
     /** Start when these batches are complete. */
     afterBatch?: Batch | Batch[];
-    /** Start after their success, failure or any (default success). */
+    /** Required outcome of the dependencies: success (default), failure or any. */
     when?: "success" | "failure" | "any";
     /**
      * Texts that the worker gets with the task; `traceparent` names its trace, by default that

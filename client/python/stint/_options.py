@@ -13,26 +13,26 @@ class Options(TypedDict, total=False):
 
     A duration (Span) is text as "90s" or "1h30m", a timedelta, or a number of milliseconds.
 
-    delay: do not start before this time has passed, as 5m
-    priority: 1 to 9; higher ones start first (default 5)
-    key: tasks of different keys take turns in their group
-    order: tasks of one order run one after the other
-    needs: what the worker must offer, as 'gpu=1 zone=eu'
-    prefers: prefer workers that offer one of these, as 'host=alpha host=beta'
-    prefers_for: how long to wait for such a worker (default 3s; 0s: not at all)
-    unique: push nothing if the group has a task with this key
-    unique_for: how long the key stays reserved after the task has ended
-    unique_then: if the key is taken: give the number of the first task (first, the default),
-        replace that task, or refuse
-    attempts: failures until a task is dead
-    backoff: time before the second attempt; doubles each time
-    backoff_max: longest time between two attempts
-    time_limit: longest time of one attempt
-    expires: cancel a task that has not started after this time
-    deadline: cancel a task that has not ended after this time
+    delay: delay the start by this time, such as 5m
+    priority: 1 to 9; higher priorities start first (default 5)
+    key: fair-queueing key, such as a tenant
+    order: ordering key: tasks that share it run one at a time, in push order
+    needs: resources and labels that the worker must offer, such as 'gpu=1 zone=eu'
+    prefers: prefer workers with one of these labels, such as 'host=alpha host=beta'
+    prefers_for: how long to wait for a preferred worker (default 3s; 0s: do not wait)
+    unique: deduplication key: push nothing while the group has an unfinished task with this key
+    unique_for: how long the unique key stays reserved after the task has ended
+    unique_then: if the unique key is taken: first (return the existing task's id; the default),
+        replace or refuse
+    attempts: maximum attempts; overrides the group's max_attempts
+    backoff: delay before the first retry; doubles with each retry
+    backoff_max: maximum delay between attempts
+    time_limit: time limit for each attempt
+    expires: cancel the task if it has not started within this time
+    deadline: cancel the task if it has not ended within this time
     after: start when these tasks have ended
     after_batch: start when these batches are complete
-    when: start after their success, failure or any (default success)
+    when: required outcome of the dependencies: success (default), failure or any
     meta: texts that the worker gets with the task; `traceparent` names its trace, by default
         that of the task whose handler pushes it, or that of $TRACEPARENT
     batch: add the task to this batch of the group
