@@ -184,7 +184,7 @@ class Page(unittest.TestCase):
             seen = { at: 1, alerts: [], alert_count: 0, totals: { workers: 1 },
                      clear: "no alerts found, but" };
             return attention().textContent"""),
-                         "Nothing was found, but1 worker connected, 0 tasks running, "
+                         "No alerts found, but1 worker connected, 0 tasks running, "
                          "0 tasks ready.")
 
     def test_seen_alerts_do_not_count_and_an_incomplete_command_is_no_button(self):
