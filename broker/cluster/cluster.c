@@ -8,7 +8,6 @@
 #include "stint_log.h"
 #include "stint_memory.h"
 
-#include <assert.h>
 #include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -92,9 +91,9 @@ cluster_new (const cluster_options_t *options, char *error, size_t error_size, i
 {
     cluster_t *self = stint_make (1, sizeof *self);
     self->options = *options;
-    self->poll_fd = epoll_create1 (EPOLL_CLOEXEC);
+    self->poll_fd = cluster_watch_new ();
     self->timer_fd = timerfd_create (CLOCK_MONOTONIC, TFD_CLOEXEC | TFD_NONBLOCK);
-    assert (self->poll_fd >= 0 && self->timer_fd >= 0);
+    cluster_require (self->timer_fd >= 0, "timerfd_create");
     uint64_t id = stint_index_mix (options->seed) >> 11;
     *code = 64;
     bool well = discovery_read_list (&self->discovery, options->list, error, error_size);

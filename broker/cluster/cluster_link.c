@@ -173,10 +173,9 @@ s_new (const stint_key_t *key)
 {
     cluster_link_t *self = stint_make (1, sizeof *self);
     self->context = zmq_ctx_new ();
-    assert (self->context);
+    cluster_require (self->context != NULL, "zmq_ctx_new");
     zmq_ctx_set (self->context, ZMQ_IO_THREADS, THREADS);
-    self->file = epoll_create1 (EPOLL_CLOEXEC);
-    assert (self->file >= 0);
+    self->file = cluster_watch_new ();
     self->given = &self->messages [AHEAD + 1];
     for (size_t index = 0; index <= AHEAD; index++)
         self->ahead [index] = &self->messages [index];

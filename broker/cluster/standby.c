@@ -9,7 +9,6 @@
 #include "stint_socket.h"
 #include "stint_wire.h"
 
-#include <assert.h>
 #include <poll.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -25,8 +24,7 @@ standby_new (const listen_options_t *options, int control_fd, char *error,
              size_t error_size, int *code)
 {
     standby_t *self = stint_make (1, sizeof *self);
-    self->file = epoll_create1 (EPOLL_CLOEXEC);
-    assert (self->file >= 0);
+    self->file = cluster_watch_new ();
     *code = listen_all_start (&self->door, options, error, error_size);
     if (*code) {
         standby_destroy (&self);
