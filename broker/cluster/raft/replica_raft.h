@@ -13,6 +13,13 @@
 
 #include <raft.h>
 
+//  libraft has no functions to cast a vote or to forget a leader, so replica_vote.c writes
+//  fields of struct raft. Check these fields, and which side frees entries, before another
+//  version is allowed here.
+#if RAFT_VERSION_NUMBER < 2200 || RAFT_VERSION_NUMBER > 2201
+#error "clusters need libraft 0.22.0 or 0.22.1; make RAFT=no builds a single broker"
+#endif
+
 #define INDEX(number) ((number) + 2)  //  In Raft's log, of a block
 #define NUMBER(place) ((place) -2)    //  Of the block at a place
 
