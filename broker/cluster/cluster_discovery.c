@@ -237,11 +237,33 @@ s_tell_stranger (const cluster_t *self, const discovery_hello_t *hello, const ch
                stint_field_text ("do", advice));
 }
 
+//  Ends a broker whose store is a copy of the store of a running member. Together they
+//  could vote twice in a term. The broker at the member's known address continues.
+
+static void
+s_refuse_clone (const cluster_t *self, const discovery_hello_t *hello)
+{
+    const hard_state_t *own = &self->disk->hard_state;
+    const member_t *member = members_at (replica_members (self->replica), hello->address);
+    if (hello->id != own->id || !member || member->id != own->id
+        || strcmp (hello->address, self->discovery.list [self->discovery.own]) == 0)
+        return;
+    stint_log_fatal (
+        78, "cluster.failed", stint_field_text ("store", self->options.store.directory),
+        stint_field_text (
+            "why", "its stint.cluster was copied from another member, which is running"),
+        stint_field_text ("member", hello->address),
+        stint_field_text (
+            "do",
+            "start this broker with an empty store; it gets all blocks from the others"));
+}
+
 static void
 s_hear (cluster_t *self, const discovery_hello_t *hello, int64_t now)
 {
     const hard_state_t *hard_state = &self->disk->hard_state;
     discovery_t *discovery = &self->discovery;
+    s_refuse_clone (self, hello);
     discovery_hear (discovery, hello, now);
     if (hello->removed == hard_state->id && hello->cluster == hard_state->cluster
         && hard_state->cluster)

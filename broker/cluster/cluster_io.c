@@ -19,6 +19,14 @@ s_save (void *argument, const hard_state_t *hard_state, bool restart)
 {
     cluster_t *self = argument;
     bool lost = self->disk->lost;
+    if (hard_state_precedes (self->disk->hard_state.lost, hard_state->lost))
+        stint_log (
+            STINT_LOG_WARNING, "store.rolled_back",
+            stint_field_text ("store", self->options.store.directory),
+            stint_field_text ("why", "it lacks blocks that this broker has acknowledged: "
+                                     "it is an older copy, or its disk has lost writes"),
+            stint_field_text ("now", "copying these blocks after an election; this broker "
+                                     "votes only for members that have them"));
     cluster_disk_save (self->disk, hard_state, restart);
     if (lost && restart)
         stint_log (STINT_LOG_INFO, "cluster.renewed",
@@ -43,8 +51,7 @@ s_cut (void *argument, uint64_t number)
 {
     cluster_t *self = argument;
     stint_log (STINT_LOG_INFO, "cluster.cut", stint_field_number ("behind", number),
-               stint_field_text ("why", "the leader has other blocks, and these were never "
-                                        "acknowledged"));
+               stint_field_text ("why", "the leader has other blocks in their place"));
     cluster_disk_cut (self->disk, number);
 }
 

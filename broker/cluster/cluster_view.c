@@ -58,6 +58,7 @@ s_judge (const cluster_t *self, const member_t *member, const discovery_hello_t 
     const member_t *own = members_find (members, self->disk->hard_state.id);
     const discovery_hello_t *there =
         discovery_find (&self->discovery, member->address, stint_clock_ms ());
+    bool lags = !look->ready && replica_lags (self->replica, member->id);
     const struct {
         bool is;
         const char *role;
@@ -71,7 +72,7 @@ s_judge (const cluster_t *self, const member_t *member, const discovery_hello_t 
         {own && !s_hears (self, member, own), "cut off", "gets no messages of this broker"},
         {last && members_outdate (members, last->records), "too old",
          "is too old for the records of this cluster: upgrade it"},
-        {!look->near, "catching up", "has not copied all blocks yet"},
+        {!look->near || lags, "catching up", "has not copied all blocks yet"},
         {!look->ready, "catching up", NULL},
         {true, "standby", NULL},
     };

@@ -19,7 +19,7 @@
 
 #define FILE_NAME "stint.cluster"
 #define FILE_MAX 4096  //  Bytes
-#define FIELDS 10      //  Of a hard state in the first version; now there are two more
+#define FIELDS 10      //  Of a hard state in the first version; now there are four more
 #define VERSION 1      //  Of the format: [version, checksum of what follows, [...]]
 
 static void
@@ -27,7 +27,7 @@ s_pack (const hard_state_t *hard_state, const former_t *left, bool restart,
         stint_writer_t *out)
 {
     stint_writer_t body = {NULL, 0, 0};
-    stint_write_array (&body, FIELDS + 2);
+    stint_write_array (&body, FIELDS + 4);
     stint_write_number (&body, hard_state->cluster);
     stint_write_number (&body, hard_state->id);
     stint_write_number (&body, hard_state->current_term);
@@ -40,6 +40,8 @@ s_pack (const hard_state_t *hard_state, const former_t *left, bool restart,
     stint_write_text (&body, hard_state->address);
     members_write_rest (&hard_state->members, &body);
     former_write (left, &body);
+    stint_write_number (&body, hard_state->lost.term);
+    stint_write_number (&body, hard_state->lost.index);
     stint_write_array (out, 3);
     stint_write_number (out, VERSION);
     stint_write_number (out, stint_sum (stint_writer_bytes (&body)));
@@ -82,6 +84,10 @@ s_unpack (stint_bytes_t bytes, hard_state_t *hard_state, former_t *left, bool *r
         return false;
     if (fields > FIELDS + 1)
         former_read (left, &reader);
+    if (fields > FIELDS + 3) {
+        hard_state->lost.term = stint_read_number (&reader);
+        hard_state->lost.index = stint_read_number (&reader);
+    }
     return !reader.bad;
 }
 

@@ -23,7 +23,8 @@ s_begin (void)
     snprintf (s_folder, sizeof s_folder, "%s/XXXXXX", check_folder ());
     cr_assert (mkdtemp (s_folder));
     snprintf (s_path, sizeof s_path, "%s/stint.cluster", s_folder);
-    s_hard_state = (hard_state_t){3, 4, 500, 6, 70, 8, 9, {.count = 0}, "tcp://a:5571"};
+    s_hard_state =
+        (hard_state_t){3, 4, 500, 6, 70, 8, 9, {.count = 0}, "tcp://a:5571", {8, 75}};
     s_left = (former_t){.cluster = 0};
     members_put (&s_hard_state.members, 4, "tcp://a:5571", true);
     members_put (&s_hard_state.members, 5, "tcp://b:5571", false);
@@ -56,6 +57,7 @@ Test (hard_state, comes_back_as_it_was_written)
     cr_assert_eq (hard_state.last_included, 70);
     cr_assert_eq (hard_state.last_included_term, 8);
     cr_assert_eq (hard_state.members_block, 9);
+    cr_assert (hard_state.lost.term == 8 && hard_state.lost.index == 75);
     cr_assert_eq (hard_state.members.count, 2);
     cr_assert_str_eq (members_find (&hard_state.members, 5)->address, "tcp://b:5571");
     cr_assert_eq (hard_state_remove (s_folder), 0);

@@ -10,6 +10,13 @@
 
 #include "members.h"
 
+//  An entry of Raft's log.
+
+typedef struct {
+    uint64_t term;   //  Term of the entry
+    uint64_t index;  //  Index of the entry; 0: none
+} hard_state_entry_t;
+
 typedef struct {
     uint64_t cluster;                //  Number of the cluster; 0: not a member of any yet
     uint64_t id;                     //  Own number; see members.h
@@ -20,6 +27,16 @@ typedef struct {
     uint64_t members_block;          //  Block that holds the members; 0: the first ones
     members_t members;               //  Members as of block `last_included`
     char address [MEMBERS_ADDRESS];  //  Own address at the last start; empty: none yet
+    hard_state_entry_t
+        lost;  //  Newest entry that was acknowledged, and later found missing
 } hard_state_t;
+
+//  Returns true if a log that ends with `one` is less up-to-date than a log that ends with
+//  `other` (section 5.4.1).
+static inline bool
+hard_state_precedes (hard_state_entry_t one, hard_state_entry_t other)
+{
+    return one.term != other.term ? one.term < other.term : one.index < other.index;
+}
 
 #endif

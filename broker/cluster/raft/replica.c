@@ -388,6 +388,12 @@ replica_receive (replica_t *self, int64_t now, stint_bytes_t header,
         return REPLICA_FOREIGN;
     if (count > 0 && message.command != REPLICA_APPEND_ENTRIES)
         return REPLICA_MALFORMED;
+    if (replica_detect_rollback (self, &message)) {
+        replica_depose_leader (self, &message);
+        return REPLICA_TAKEN;
+    }
+    if (replica_bars_candidate (self, &message))
+        return REPLICA_TAKEN;
     struct raft_entry *entries = replica_raft_entries (&message, blocks, count);
     if (!entries)
         return REPLICA_MALFORMED;
@@ -477,6 +483,16 @@ replica_is_current (const replica_t *self, uint64_t member)
     uint64_t stored = replica_match (self, member, &heard_at);
     //  Without any block it would not know the members, nor that it may vote
     return stored > 0 && stored + CURRENT_BLOCKS >= self->log.last;
+}
+
+bool
+replica_lags (const replica_t *self, uint64_t member)
+{
+    for (size_t index = 0; index < MEMBERS_MAX; index++) {
+        if (self->progress [index].member == member && self->raft.state == RAFT_LEADER)
+            return replica_progress_lags (&self->progress [index]);
+    }
+    return false;
 }
 
 const char *

@@ -126,6 +126,10 @@ uint64_t replica_match (const replica_t *self, uint64_t member, int64_t *heard_a
 //  Returns true when a member has all but the last blocks, so that the member may vote.
 bool replica_is_current (const replica_t *self, uint64_t member);
 
+//  Returns true when a member answers this leader, but has not caught up in this term, or
+//  lacks blocks that are several seconds old.
+bool replica_lags (const replica_t *self, uint64_t member);
+
 //  Returns null, or an error message when this replica cannot continue.
 const char *replica_failed (const replica_t *self);
 

@@ -22,6 +22,7 @@ struct replica {
     replica_message_t received;  //  Message in hand, without its address
     uint64_t submitted;          //  Last block that was submitted
     uint64_t last_when_elected;  //  Last block when this replica was elected
+    uint64_t leader_commit;      //  Highest commit index that a leader has reported
     bool defers;                 //  Any other member should be elected first
     uint64_t
         committed_change;  //  Last change of the members that libraft knows as committed
@@ -43,6 +44,17 @@ void replica_forget_leader (replica_t *self);
 //  Sets the time. Returns true when this replica leads but was stopped for the time of an
 //  election: the others may have another leader, and the state of this one is outdated.
 bool replica_was_away (replica_t *self, int64_t now);
+
+//  Returns true if a message proves that this replica has lost blocks that it acknowledged.
+//  The loss is then in the hard state: see replica_rollback.c.
+bool replica_detect_rollback (replica_t *self, const replica_message_t *message);
+
+//  Returns true for a request for votes, from this replica or another one, whose candidate
+//  lacks blocks that this replica may have lost.
+bool replica_bars_candidate (const replica_t *self, const replica_message_t *message);
+
+//  Answers a message of a leader with a later term, which makes the leader step down.
+void replica_depose_leader (replica_t *self, const replica_message_t *message);
 
 //  Sends the messages that libraft has produced: see replica_send.c.
 void replica_send_message (replica_t *self, const struct raft_message *message);

@@ -43,13 +43,20 @@ typedef struct {
         uint64_t last_included_term;
     };
     uint64_t leader_commit;  //  APPEND_ENTRIES: last index that a majority has
-    uint64_t rejected;       //  Its result: index that does not match; 0: none
-    bool vote_granted;       //  REQUEST_VOTE_RESULT
+    union {
+        uint64_t match_index;  //  APPEND_ENTRIES: last index that the receiver has
+                               //  acknowledged in this term; 0: unknown
+        uint64_t rejected;     //  Its result: index that does not match; 0: none
+    };
+    bool vote_granted;    //  REQUEST_VOTE_RESULT
     bool pre_vote;        //  REQUEST_VOTE and its result: only asks (thesis, section 9.6)
     bool disrupt_leader;  //  REQUEST_VOTE: the leader wants to be replaced (section 4.2.3)
-    uint64_t configuration_index;  //  INSTALL_SNAPSHOT: of the block that holds the members
-    members_t members;             //  INSTALL_SNAPSHOT: members at last_included_index
-    int64_t time;  //  APPEND_ENTRIES: what the leader's core shows now; 0: unknown
+    union {
+        uint64_t match_term;           //  APPEND_ENTRIES: term of the block at match_index
+        uint64_t configuration_index;  //  INSTALL_SNAPSHOT: of the block with the members
+    };
+    members_t members;  //  INSTALL_SNAPSHOT: members at last_included_index
+    int64_t time;       //  APPEND_ENTRIES: what the leader's core shows now; 0: unknown
 } replica_message_t;
 
 //  Writes the header.

@@ -10,8 +10,10 @@ void
 replica_progress_want (replica_progress_t *self, uint64_t term, uint64_t after,
                        uint64_t wanted, int64_t now)
 {
-    if (self->term != term)
-        self->match = 0;
+    if (self->term != term) {
+        self->match = self->goal = 0;
+        self->goal_at = self->current_at = 0;
+    }
     if (self->term != term || self->probes) {
         self->term = term;
         self->probes = false;
@@ -64,4 +66,22 @@ replica_progress_answered (replica_progress_t *self, uint64_t stored, int64_t no
         arrived++;
     self->inflight -= arrived;
     memmove (self->ends, self->ends + arrived, self->inflight * sizeof self->ends [0]);
+}
+
+void
+replica_progress_compare (replica_progress_t *self, uint64_t last, int64_t now)
+{
+    if (self->match < self->goal)
+        return;
+    self->current_at = self->match >= last ? now : self->goal_at;
+    self->goal = last;
+    self->goal_at = now;
+}
+
+bool
+replica_progress_lags (const replica_progress_t *self)
+{
+    return self->heard_at > 0
+           && (self->current_at == 0
+               || self->heard_at - self->current_at >= PROGRESS_LAG_MS);
 }

@@ -40,13 +40,19 @@ s_progress (replica_t *self, uint64_t member)
 }
 
 static replica_message_t
-s_append_entries (const replica_t *self, uint64_t number)
+s_append_entries (const replica_t *self, const replica_progress_t *progress,
+                  uint64_t number)
 {
+    uint64_t match_term = progress->match && progress->term == replica_term (self)
+                              ? replica_log_term (&self->log, progress->match)
+                              : 0;
     return (replica_message_t){.command = REPLICA_APPEND_ENTRIES,
                                .term = raft_current_term (&self->raft),
                                .prev_log_index = INDEX (number),
                                .prev_log_term = replica_log_term (&self->log, number),
                                .leader_commit = raft_commit_index (&self->raft),
+                               .match_index = match_term ? INDEX (progress->match) : 0,
+                               .match_term = match_term,
                                .time = self->io->time (self->argument)};
 }
 
@@ -76,7 +82,7 @@ s_pump (replica_t *self, replica_progress_t *progress)
     while (member && progress->term == raft_current_term (&self->raft)
            && (first = replica_progress_next (progress, self->now))
                   > self->log.last_included) {
-        replica_message_t message = s_append_entries (self, first - 1);
+        replica_message_t message = s_append_entries (self, progress, first - 1);
         uint64_t last = s_send (self, progress->member, member->address, &message, first,
                                 s_last_beside (self, first, progress->wanted));
         if (last < first)
@@ -123,7 +129,7 @@ s_send_append (replica_t *self, const struct raft_message *out)
                  && progress->stored >= self->log.last_included;
     if (flows && progress->stored < after)
         after = progress->stored;
-    replica_message_t message = s_append_entries (self, after);
+    replica_message_t message = s_append_entries (self, progress, after);
     s_send (self, out->server_id, out->server_address, &message, 0, 0);
 }
 
@@ -135,6 +141,8 @@ replica_send_message (replica_t *self, const struct raft_message *out)
         return;
     }
     replica_message_t message = replica_raft_out (out);
+    if (replica_bars_candidate (self, &message))
+        return;
     if (message.command == REPLICA_INSTALL_SNAPSHOT) {
         //  libraft says next where the blocks go on
         replica_progress_t *progress = s_progress (self, out->server_id);
@@ -152,6 +160,14 @@ replica_send_message (replica_t *self, const struct raft_message *out)
     s_send (self, out->server_id, out->server_address, &message, 0, 0);
 }
 
+void
+replica_depose_leader (replica_t *self, const replica_message_t *message)
+{
+    replica_message_t answer = {.command = REPLICA_APPEND_ENTRIES_RESULT,
+                                .term = message->term + 1};
+    s_send (self, message->from, message->address, &answer, 0, 0);
+}
+
 bool
 replica_note_answer (replica_t *self, const replica_message_t *message)
 {
@@ -164,9 +180,11 @@ replica_note_answer (replica_t *self, const replica_message_t *message)
             || message->term != progress->term)
             return true;
         progress->heard_at = self->now;
-        if (!message->rejected && message->last_log_index > INDEX (0))
+        if (!message->rejected && message->last_log_index > INDEX (0)) {
             replica_progress_answered (progress, NUMBER (message->last_log_index),
                                        self->now);
+            replica_progress_compare (progress, self->log.last, self->now);
+        }
         else if (message->rejected && message->rejected <= INDEX (progress->match))
             return false;
         else if (message->rejected)
