@@ -223,8 +223,10 @@ cluster_turn (cluster_t *self)
     for (; taken < MESSAGES_MAX && (count = cluster_link_receive (self->link, &frames));
          taken++)
         s_take (self, now, frames, count);
-    if (now >= self->hello_at)
+    if (now >= self->hello_at) {
         cluster_send_hellos (self, now);
+        cluster_disk_repair (self->disk);
+    }
     if (self->disk->hard_state.cluster == 0)
         cluster_bootstrap (self, now);
     replica_tick (self->replica, now);

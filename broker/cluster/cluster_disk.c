@@ -105,7 +105,7 @@ s_load (cluster_disk_t *self, char *error, size_t error_size)
         return false;
     if (found == 0)
         self->hard_state.id = self->fresh;
-    if (found == 0 || restart)
+    if (hard_state_differs (directory, &self->hard_state, &self->left))
         cluster_disk_save (self, &self->hard_state, false);
     return true;
 }
@@ -182,17 +182,30 @@ void
 cluster_disk_give_up (cluster_disk_t *self)
 {
     long holder;
-    hard_state_t hard_state = {.id = self->fresh};
-    memcpy (hard_state.address, self->hard_state.address, sizeof hard_state.address);
     s_close_store (self);
     int rc = directory_lock (self->options.directory, &self->lock, &holder);
     if (rc)
         s_fail (self, "the store cannot be locked", strerror (rc));
     self->lost = self->hard_state.cluster;
     self->shared = self->hard_state.members.count > 1;
-    self->hard_state = hard_state;
+    hard_state_renew (&self->hard_state, self->fresh);
     self->last = self->trimmed = 0;
     self->first = self->behind = self->oldest = 1;
+}
+
+void
+cluster_disk_repair (cluster_disk_t *self)
+{
+    const char *directory = self->options.directory;
+    if (!self->store || !hard_state_differs (directory, &self->hard_state, &self->left)
+        || cluster_disk_deleted (self))
+        return;
+    int rc = hard_state_write (directory, &self->hard_state, &self->left, false);
+    stint_log (STINT_LOG_WARNING, "cluster.state_lost",
+               stint_field_text ("store", directory),
+               stint_field_text ("why", "stint.cluster or stint.cluster.new was deleted or "
+                                        "changed while the broker was running"),
+               stint_field_text ("rewritten", rc ? strerror (rc) : "yes"));
 }
 
 bool
@@ -370,7 +383,8 @@ cluster_disk_save (cluster_disk_t *self, const hard_state_t *hard_state, bool re
         rc = hard_state_write (directory, hard_state, &self->left, false);
     }
     if (rc)
-        s_fail (self, "the vote cannot be written", strerror (rc));
+        s_fail (self, "the vote cannot be written to stint.cluster and stint.cluster.new",
+                strerror (rc));
 }
 
 uint64_t

@@ -57,6 +57,9 @@ void cluster_disk_destroy (cluster_disk_t **self_p);
 //  `restart`.
 void cluster_disk_give_up (cluster_disk_t *self);
 
+//  Writes the hard state again, with a warning, if its files were deleted or changed.
+void cluster_disk_repair (cluster_disk_t *self);
+
 //  Returns true when the files of the open store were deleted or moved: the broker still
 //  has its blocks, and loses them when it ends.
 bool cluster_disk_deleted (const cluster_disk_t *self);

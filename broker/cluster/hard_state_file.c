@@ -18,6 +18,7 @@
 #include <unistd.h>
 
 #define FILE_NAME "stint.cluster"
+#define COPY_NAME "stint.cluster.new"
 #define FILE_MAX 4096  //  Bytes
 #define FIELDS 10      //  Of a hard state in the first version; now there are four more
 #define VERSION 1      //  Of the format: [version, checksum of what follows, [...]]
@@ -107,56 +108,117 @@ s_cluster_of (stint_bytes_t bytes)
     return reader.bad ? 0 : cluster;
 }
 
+//  Reads a file of the store into a buffer. Returns null data and sets errno if the file
+//  cannot be read, or this user may not write it.
+
+static stint_bytes_t
+s_read_file (const char *directory, const char *name, uint8_t buffer [FILE_MAX])
+{
+    char *path = directory_file (directory, name);
+    bool denied = faccessat (AT_FDCWD, path, W_OK, AT_EACCESS) != 0 && errno == EACCES;
+    int file = denied ? -1 : open (path, O_RDONLY | O_CLOEXEC);
+    ssize_t size = file < 0 ? -1 : read (file, buffer, FILE_MAX);
+    int fault = errno;
+    if (file >= 0)
+        close (file);
+    free (path);
+    errno = fault;
+    return size < 0 ? (stint_bytes_t){NULL, 0} : (stint_bytes_t){buffer, (size_t) size};
+}
+
+//  Reads the file or its copy. Returns false with one line in `error` if it exists and
+//  cannot be read. Sets `cluster` as s_cluster_of does.
+
+static bool
+s_find (const char *directory, const char *name, hard_state_found_t *found,
+        uint64_t *cluster, char *error, size_t error_size)
+{
+    uint8_t buffer [FILE_MAX];
+    stint_bytes_t bytes = s_read_file (directory, name, buffer);
+    int fault = errno;
+    if (!bytes.data && fault != ENOENT) {
+        snprintf (error, error_size, "cannot read %s/%s: %s; %s", directory, name,
+                  strerror (fault), directory_advice (directory, fault));
+        if (fault == EACCES)
+            directory_tell_owner (directory, error, error_size);
+        errno = fault;
+        return false;
+    }
+    *found = (hard_state_found_t){.exists = true, .intact = true};
+    if (!bytes.data || !s_unpack (bytes, &found->state, &found->left, &found->restart))
+        *found = (hard_state_found_t){.exists = bytes.data != NULL};
+    *cluster = bytes.data ? s_cluster_of (bytes) : 0;
+    return true;
+}
+
 int
 hard_state_read (const char *directory, hard_state_t *hard_state, former_t *left,
                  bool *restart, char *error, size_t error_size)
 {
-    former_t none = {0};
-    left = left ? left : &none;
+    hard_state_found_t file, copy;
+    uint64_t clusters [2];
     memset (hard_state, 0, sizeof *hard_state);
-    memset (left, 0, sizeof *left);
+    if (left)
+        memset (left, 0, sizeof *left);
     *restart = false;
-    char *path = directory_file (directory, FILE_NAME);
-    int file = open (path, O_RDONLY | O_CLOEXEC);
-    uint8_t bytes [FILE_MAX];
-    ssize_t size = file < 0 ? -1 : read (file, bytes, sizeof bytes);
-    int fault = errno;
-    int rc = size >= 0 ? 1 : fault == ENOENT ? 0 : -1;
-    if (rc < 0) {
-        snprintf (error, error_size, "cannot read %s: %s", path, strerror (fault));
-        if (fault == EACCES)
-            directory_tell_owner (directory, error, error_size);
-    }
-    else if (rc > 0
-             && !s_unpack ((stint_bytes_t){bytes, (size_t) size}, hard_state, left,
-                           restart)) {
+    if (!s_find (directory, FILE_NAME, &file, &clusters [0], error, error_size)
+        || !s_find (directory, COPY_NAME, &copy, &clusters [1], error, error_size))
+        return -1;
+    const char *fault = hard_state_verify (&file, &copy);
+    if (fault) {
         snprintf (
             error, error_size,
-            "%s is damaged: its vote is lost, so this broker cannot go on as the same "
-            "member; with an empty store it gets all tasks from the others",
-            path);
-        memset (hard_state, 0, sizeof *hard_state);
-        hard_state->cluster = s_cluster_of ((stint_bytes_t){bytes, (size_t) size});
-        rc = -1;
+            "%s/" FILE_NAME
+            " %s, so the vote of this member is lost; with --cluster and an empty store it "
+            "gets all tasks from the others, and with --leave-cluster it continues alone",
+            directory, fault);
+        *hard_state = copy.state;
+        hard_state->cluster = copy.intact || !clusters [0] ? clusters [1] : clusters [0];
+        errno = EBADMSG;
+        return -1;
     }
-    if (file >= 0)
-        close (file);
-    free (path);
-    return rc;
+    *hard_state = file.state;
+    *restart = file.restart;
+    if (left)
+        *left = file.left;
+    return file.exists;
 }
 
-//  Writes a file and syncs it. The space of an earlier file is used again. Returns 0 or
-//  errno.
+//  Returns true if a file is missing or has other contents.
+
+static bool
+s_differs (const char *directory, const char *name, stint_bytes_t wanted)
+{
+    uint8_t buffer [FILE_MAX];
+    stint_bytes_t bytes = s_read_file (directory, name, buffer);
+    if (!bytes.data)
+        return errno == ENOENT;
+    return bytes.size != wanted.size || memcmp (bytes.data, wanted.data, bytes.size) != 0;
+}
+
+bool
+hard_state_differs (const char *directory, const hard_state_t *hard_state,
+                    const former_t *left)
+{
+    stint_writer_t out = {NULL, 0, 0};
+    s_pack (hard_state, left, false, &out);
+    bool differs = s_differs (directory, FILE_NAME, stint_writer_bytes (&out))
+                   || s_differs (directory, COPY_NAME, stint_writer_bytes (&out));
+    stint_writer_clear (&out);
+    return differs;
+}
+
+//  Writes a file over its earlier contents. Returns 0 or errno.
 
 static int
-s_write_file (const char *path, stint_bytes_t bytes)
+s_write_file (const char *path, stint_bytes_t bytes, bool syncs)
 {
     int file = open (path, O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
     if (file < 0)
         return errno;
     ssize_t written = write (file, bytes.data, bytes.size);
     int rc = written == (ssize_t) bytes.size ? 0 : written < 0 ? errno : ENOSPC;
-    if (rc == 0 && (ftruncate (file, written) != 0 || fdatasync (file) != 0))
+    if (rc == 0 && (ftruncate (file, written) != 0 || (syncs && fdatasync (file) != 0)))
         rc = errno;
     close (file);
     return rc;
@@ -168,17 +230,17 @@ hard_state_write (const char *directory, const hard_state_t *hard_state,
 {
     stint_writer_t out = {NULL, 0, 0};
     s_pack (hard_state, left, restart, &out);
-    char *fresh = directory_file (directory, FILE_NAME ".new");
+    char *fresh = directory_file (directory, COPY_NAME);
     char *path = directory_file (directory, FILE_NAME);
-    int rc = s_write_file (fresh, stint_writer_bytes (&out));
+    int rc = s_write_file (fresh, stint_writer_bytes (&out), true);
     bool swapped = !rc && renameat2 (AT_FDCWD, fresh, AT_FDCWD, path, RENAME_EXCHANGE) == 0;
     if (!rc && !swapped && rename (fresh, path) != 0)
         rc = errno;
     if (rc == 0)
         rc = stint_folder_sync (directory);
-    if (rc == 0 && !swapped)
-        s_write_file (fresh,
-                      stint_writer_bytes (&out));  //  Reserves space for the next one
+    //  A new copy is synced, which reserves the space for the next update
+    if (rc == 0)
+        s_write_file (fresh, stint_writer_bytes (&out), !swapped);
     free (fresh);
     free (path);
     stint_writer_clear (&out);
@@ -214,14 +276,14 @@ s_epoch_of (void *blocks, uint64_t number)
     return s_header (blocks, number).epoch;
 }
 
-//  Notes in the hard state which blocks of the cluster the store has. A store that cannot
+//  Returns which blocks of the cluster the store has. A store that cannot
 //  be opened is left to the broker, which says why.
 
-static void
+static former_t
 s_note_blocks (const store_options_t *given, const hard_state_t *hard_state)
 {
     char error [512];
-    former_t left;
+    former_t left = {0};
     store_options_t options = *given;
     options.after = hard_state->last_included;
     options.epoch = hard_state->current_term;
@@ -229,13 +291,13 @@ s_note_blocks (const store_options_t *given, const hard_state_t *hard_state)
     if (directory_is_marked (options.directory))
         blocks.store = blocks.engine->open (&options, error, sizeof error);
     if (!blocks.store)
-        return;
+        return left;
     uint64_t last = blocks.engine->durable (blocks.store);
     former_note (&left, hard_state->cluster, hard_state->last_included + 1, last,
                  s_epoch_of, &blocks);
     left.next_id = s_header (&blocks, last).next_id;
     blocks.engine->close (&blocks.store);
-    hard_state_write (options.directory, hard_state, &left, false);
+    return left;
 }
 
 bool
@@ -245,7 +307,7 @@ hard_state_leave (store_options_t *options, bool leaves, char *error, size_t err
     hard_state_t hard_state;
     int found = hard_state_read (options->directory, &hard_state, NULL, &restart, error,
                                  error_size);
-    if (found < 0)
+    if (found < 0 && !(leaves && errno == EBADMSG))
         return false;
     if (found > 0 && hard_state.cluster && !leaves) {
         snprintf (error, error_size,
@@ -254,10 +316,16 @@ hard_state_leave (store_options_t *options, bool leaves, char *error, size_t err
                   options->directory);
         return false;
     }
-    if (found > 0 && hard_state.cluster && !restart)
-        s_note_blocks (options, &hard_state);
-    if (found > 0)
+    former_t left = {0};
+    if (found < 0 || (hard_state.cluster && !restart))
+        left = s_note_blocks (options, &hard_state);
+    if (found > 0 && left.cluster)
+        hard_state_write (options->directory, &hard_state, &left, false);
+    if (found != 0)
         options->epoch = hard_state.current_term;
+    //  The blocks may have a later term than a lost or outdated hard state
+    if (options->epoch < left.runs [0].epoch)
+        options->epoch = left.runs [0].epoch;
     return true;
 }
 
@@ -277,10 +345,11 @@ hard_state_remove (const char *directory)
         memcpy (none.address, hard_state.address, sizeof none.address);
         return hard_state.cluster ? hard_state_write (directory, &none, &left, false) : 0;
     }
-    char *fresh = directory_file (directory, FILE_NAME ".new");
+    char *fresh = directory_file (directory, COPY_NAME);
     char *path = directory_file (directory, FILE_NAME);
-    unlink (fresh);
-    int rc = unlink (path) == 0 ? stint_folder_sync (directory) : errno;
+    bool had_copy = unlink (fresh) == 0;
+    bool removed = unlink (path) == 0 || (had_copy && errno == ENOENT);
+    int rc = removed ? stint_folder_sync (directory) : errno;
     free (fresh);
     free (path);
     return rc;

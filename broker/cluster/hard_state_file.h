@@ -2,9 +2,9 @@
 //  SPDX-License-Identifier: MPL-2.0
 //
 //  STORE/stint.cluster has the state that replica.h calls a hard state. It is replaced as a
-//  whole, so that a crash leaves the old one or the new one. The two files change places,
-//  so the next hard state is written over the last but one, and needs no space on a full
-//  disk.
+//  whole, so that a crash leaves the old one or the new one. An update is written over
+//  stint.cluster.new, and the two files change places, which needs no space on a full disk.
+//  stint.cluster.new is then overwritten with a copy, without an fsync: see hard_state.c.
 
 #ifndef BROKER_HARD_STATE_FILE_H
 #define BROKER_HARD_STATE_FILE_H
@@ -14,10 +14,11 @@
 #include "store.h"
 
 //  Reads the hard state of a store. Returns 1, 0 when the store has none, -1 with one line
-//  in `error` when the file cannot be read or is damaged. Then the hard state has at most
-//  the number of the cluster. *restart is true when all blocks of the store are to be
-//  deleted: see replica_io_t. Unless `left` is null, sets it to the blocks that a store has
-//  of its former cluster if it went on alone.
+//  in `error` when the file cannot be read, or with errno EBADMSG when it is damaged, lost
+//  or foreign. The hard state is then the best available guess, and must not be used to
+//  vote. *restart is true when all blocks of the store are to be deleted: see replica_io_t.
+//  Unless `left` is null, sets it to the blocks that a store has of its former cluster if
+//  it went on alone.
 int hard_state_read (const char *directory, hard_state_t *hard_state, former_t *left,
                      bool *restart, char *error, size_t error_size);
 
@@ -25,6 +26,10 @@ int hard_state_read (const char *directory, hard_state_t *hard_state, former_t *
 //  or errno.
 int hard_state_write (const char *directory, const hard_state_t *hard_state,
                       const former_t *left, bool restart);
+
+//  Returns true if the file or its copy is missing, or has something else than this state.
+bool hard_state_differs (const char *directory, const hard_state_t *hard_state,
+                         const former_t *left);
 
 //  Prepares the options of a single broker: its epoch goes on above the terms of the
 //  cluster that the store belonged to. Returns false with one line in `error` when the

@@ -8,6 +8,7 @@
 #ifndef BROKER_HARD_STATE_H
 #define BROKER_HARD_STATE_H
 
+#include "former.h"
 #include "members.h"
 
 //  An entry of Raft's log.
@@ -38,5 +39,23 @@ hard_state_precedes (hard_state_entry_t one, hard_state_entry_t other)
 {
     return one.term != other.term ? one.term < other.term : one.index < other.index;
 }
+
+//  The contents of a file with a hard state.
+
+typedef struct {
+    bool exists;         //  The file exists
+    bool intact;         //  Its checksum is correct; otherwise the rest is zero
+    bool restart;        //  All blocks are to be deleted: see replica_io_t
+    hard_state_t state;  //  The hard state
+    former_t left;       //  Blocks that the store has of a cluster that it has left
+} hard_state_found_t;
+
+//  Checks the file of a hard state against its copy, and replaces it by the copy if that is
+//  newer. Returns null, or a phrase that says why the broker may have forgotten a vote.
+const char *hard_state_verify (hard_state_found_t *file, const hard_state_found_t *copy);
+
+//  Makes the hard state of a member that has lost a vote or a block into that of a new
+//  broker with this number, at the same address.
+void hard_state_renew (hard_state_t *self, uint64_t id);
 
 #endif

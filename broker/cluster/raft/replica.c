@@ -235,6 +235,8 @@ replica_load (replica_t *self, uint64_t number, stint_bytes_t block)
         return "its number is not the one it is kept under";
     if (header.epoch < replica_log_term (&self->log, self->log.last))
         return "it is of an earlier epoch than the block before it";
+    if (header.epoch > self->hard_state.current_term)
+        return "stint.cluster is older than the blocks";
     members_t members;
     bool change = replica_raft_change (block, &members);
     replica_log_add (&self->log, header.epoch, change ? &members : NULL);
