@@ -26,14 +26,9 @@ s_hello (const cluster_t *self)
                              .set = self->discovery.set,
                              .records = RECORD_NEWEST,
                              .keys = cluster_keys_has (self->keys)};
-    journal_header_t newest = {0};
-    stint_bytes_t block = own.blocks > self->disk->trimmed
-                              ? cluster_disk_block (self->disk, own.blocks)
-                              : (stint_bytes_t){NULL, 0};
-    if (block.data && !journal_check (block, &newest)) {
-        own.epoch = newest.epoch;
-        own.written_at = newest.time;
-    }
+    journal_header_t newest = cluster_disk_newest (self->disk);
+    own.epoch = newest.epoch;
+    own.written_at = newest.time;
     memcpy (own.address, self->discovery.list [self->discovery.own], sizeof own.address);
     cluster_address_for_clients (self->options.endpoints, self->options.endpoint_count,
                                  own.address, own.endpoint);

@@ -73,6 +73,7 @@ s_open (cluster_disk_t *self, char *error, size_t error_size)
     self->first = self->behind = self->last + 1;
     self->trimmed = self->hard_state.last_included;
     self->openings++;
+    self->newest.number = 0;
     self->oldest = self->last + 1;
     return self->hard_state.cluster
            || self->engine->replay (self->store, s_on_oldest, &self->oldest, error,
@@ -312,6 +313,19 @@ cluster_disk_block (cluster_disk_t *self, uint64_t number)
     snprintf (self->fault, sizeof self->fault, "block %llu is damaged: %s",
               (unsigned long long) number, fault);
     return (stint_bytes_t){NULL, 0};
+}
+
+journal_header_t
+cluster_disk_newest (cluster_disk_t *self)
+{
+    if (self->last <= self->trimmed)
+        return (journal_header_t){0};
+    if (self->newest.number != self->last) {
+        stint_bytes_t block = cluster_disk_block (self, self->last);
+        if (!block.data || journal_check (block, &self->newest))
+            self->newest = (journal_header_t){0};
+    }
+    return self->newest;
 }
 
 //  Waits until the blocks up to this one are stored.

@@ -30,6 +30,7 @@ typedef struct {
     uint64_t behind;              //  Behind the last block in memory
     uint64_t copied;              //  Bytes of the own copies in memory
     uint64_t last;                //  Last block that was appended
+    journal_header_t newest;      //  Cache of cluster_disk_newest
     uint64_t lent;                //  Last block that was lent
     uint64_t trimmed;             //  Last block that was trimmed
     uint64_t oldest;              //  First block of a store that belonged to no cluster
@@ -70,6 +71,9 @@ void cluster_disk_save (cluster_disk_t *self, const hard_state_t *hard_state, bo
 void cluster_disk_append (cluster_disk_t *self, uint64_t number, stint_bytes_t block);
 void cluster_disk_cut (cluster_disk_t *self, uint64_t number);
 stint_bytes_t cluster_disk_block (cluster_disk_t *self, uint64_t number);
+
+//  Returns the header of the last block; zeros if there is none, or the block is damaged.
+journal_header_t cluster_disk_newest (cluster_disk_t *self);
 
 //  Lends the next block, before the replica appends it. The bytes stay until
 //  cluster_disk_return, and until the block is stored.

@@ -75,12 +75,22 @@ s_send (void *argument, uint64_t member, const char *address, stint_bytes_t head
         cluster_link_send (self->link, address, false, frames, count);
         return 0;
     }
+    if (cluster_link_is_congested (self->link, address))
+        return first - 1;
     //  The bytes of a block are valid until the next one is read
     self->parcel.size = 0;
     uint64_t number = first;
     for (; number <= last && count < FRAMES_MAX && self->parcel.size < MESSAGE_BYTES;
          number++) {
         stint_bytes_t block = cluster_block (self, number);
+        //  A large block is a message of its own, which saves a copy
+        if (block.size >= MESSAGE_BYTES && number > first)
+            break;
+        if (block.size >= MESSAGE_BYTES) {
+            frames [count++] = block;
+            return cluster_link_send (self->link, address, true, frames, count) ? first
+                                                                                : first - 1;
+        }
         stint_write_raw (&self->parcel, block);
         frames [count++].size = block.size;
     }

@@ -74,6 +74,7 @@ typedef struct {
     void *socket;            //  PUSH socket
     _Atomic size_t waiting;  //  Bytes of frames that libzmq has not sent yet
     int64_t stuck_at;        //  Since when it takes no message, in microseconds; 0: it does
+    size_t refused;          //  Bytes of the last message if it was dropped, otherwise 0
 } s_line_t;
 
 typedef struct {
@@ -408,6 +409,29 @@ cluster_link_has_other_key (const cluster_link_t *self, const char *address)
     return false;
 }
 
+static bool
+s_overflows (size_t waiting, size_t size)
+{
+    return waiting > 0 && waiting + size > CLUSTER_LINK_WAITING_MAX;
+}
+
+bool
+cluster_link_is_congested (cluster_link_t *self, const char *address)
+{
+    if (!cluster_address_is_valid (address))
+        return true;
+    s_peer_t *peer = s_peer (self, address);
+    s_line_t *line = &peer->lines [true];
+    if (!line->refused)
+        return false;
+    size_t waiting = atomic_load (&line->waiting);
+    if (line->socket && stint_socket_events (line->socket) & ZMQ_POLLOUT)
+        return s_overflows (waiting, line->refused);
+    if (waiting == 0)
+        s_note_refused (self, peer, true);
+    return true;
+}
+
 bool
 cluster_link_send (cluster_link_t *self, const char *address, bool bulk,
                    const stint_bytes_t *frames, size_t count)
@@ -426,7 +450,8 @@ cluster_link_send (cluster_link_t *self, const char *address, bool bulk,
     size_t size = 0, waiting = atomic_load (&line->waiting);
     for (size_t index = 0; index < count; index++)
         size += frames [index].size;
-    if (waiting > 0 && waiting + size > CLUSTER_LINK_WAITING_MAX)
+    line->refused = size;
+    if (s_overflows (waiting, size))
         return false;
     if (!s_start (line, bulk)) {
         //  Bulk messages that wait may be on their way over a slow network
@@ -435,6 +460,7 @@ cluster_link_send (cluster_link_t *self, const char *address, bool bulk,
         return false;
     }
     line->stuck_at = 0;
+    line->refused = 0;
     for (size_t index = 0; index < count; index++)
         s_send_frame (line, frames [index], index + 1 < count);
     return true;

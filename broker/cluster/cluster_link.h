@@ -38,6 +38,10 @@ void cluster_link_destroy (cluster_link_t **self_p);
 bool cluster_link_send (cluster_link_t *self, const char *address, bool bulk,
                         const stint_bytes_t *frames, size_t count);
 
+//  Returns true if the last bulk message to an address was dropped, and would be dropped
+//  again. The caller can then skip reading its blocks.
+bool cluster_link_is_congested (cluster_link_t *self, const char *address);
+
 //  Returns true when the broker at an address refuses this one, because its key is another
 //  one. It takes some attempts to connect to find that out.
 bool cluster_link_has_other_key (const cluster_link_t *self, const char *address);

@@ -84,6 +84,8 @@ s_append (replica_t *self, const struct raft_update *update, const s_blocks_t *b
         bool change = entry->type == RAFT_CHANGE && replica_raft_change (block, &members);
         replica_log_add (&self->log, entry->term, change ? &members : NULL);
         self->io->append (self->argument, number, block);
+        if (block.size >= REPLICA_LARGE_BYTES)
+            self->grace_until = self->now + REPLICA_LARGE_MS;
     }
     if (update->entries.batch [0].batch != self)
         raft_free (update->entries.batch [0].batch);
@@ -143,7 +145,14 @@ s_step (replica_t *self, struct raft_event *event, const s_blocks_t *blocks)
     struct raft_update update;
     event->time = (raft_time) self->now;
     bool led = self->raft.state == RAFT_LEADER;
+    //  A leader steps down when no majority has answered within the election time-out
+    int64_t grace_ms = led && event->type == RAFT_TIMEOUT ? replica_grace_ms (self) : 0;
+    if (grace_ms)
+        raft_set_election_timeout (&self->raft,
+                                   (unsigned) (REPLICA_ELECTION_MS + grace_ms));
     int rc = raft_step (&self->raft, event, &update);
+    if (grace_ms)
+        raft_set_election_timeout (&self->raft, REPLICA_ELECTION_MS);
     if (rc == RAFT_NOMEM)
         abort ();
     if (rc != 0) {
@@ -344,7 +353,7 @@ void
 replica_tick (replica_t *self, int64_t now)
 {
     s_note_time (self, now);
-    if (now >= (int64_t) raft_timeout (&self->raft)) {
+    if (now >= replica_timeout_at (self)) {
         struct raft_event event = {.type = RAFT_TIMEOUT};
         if (now >= replica_candidate_at (self))
             s_step (self, &event, &s_none);

@@ -28,6 +28,12 @@
 #define REPLICA_DEFER_MS 2500  //  After this silence every member has tried to be elected
 #define REPLICA_CONNECTED_MS 5000  //  A member that was heard since then may delay trimming
 
+//  Copying and syncing a large block stalls the brokers of a busy machine. For some time
+//  after such a block, members wait longer for each other.
+#define REPLICA_LARGE_BYTES (16 << 20)  //  Least size of a large block
+#define REPLICA_LARGE_MS 10000          //  Duration of its effect
+#define REPLICA_GRACE_MS 2000           //  Added to the time-outs meanwhile
+
 typedef struct replica replica_t;
 
 //  False in a build without libraft, in which each function of this header aborts.

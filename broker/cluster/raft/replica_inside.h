@@ -23,6 +23,7 @@ struct replica {
     uint64_t submitted;          //  Last block that was submitted
     uint64_t last_when_elected;  //  Last block when this replica was elected
     uint64_t leader_commit;      //  Highest commit index that a leader has reported
+    int64_t grace_until;         //  End of the longer time-outs after a large block
     bool defers;                 //  Any other member should be elected first
     uint64_t
         committed_change;  //  Last change of the members that libraft knows as committed
@@ -32,6 +33,12 @@ struct replica {
 //  Returns true when this replica votes for a candidate although libraft has refused the
 //  vote: see replica_vote.c.
 bool replica_grants_vote (replica_t *self);
+
+//  Returns the time that is added to time-outs at present: REPLICA_GRACE_MS or 0.
+int64_t replica_grace_ms (const replica_t *self);
+
+//  Returns the time at which the timer of libraft expires, with the grace of a follower.
+int64_t replica_timeout_at (const replica_t *self);
 
 //  Returns the earliest time at which this replica may become a candidate, whatever libraft
 //  says; 0 while it does not defer.

@@ -79,9 +79,10 @@ s_pump (replica_t *self, replica_progress_t *progress)
     const member_t *member = members_find (replica_members (self), progress->member);
     bool any = false;
     uint64_t first;
+    //  Large blocks are retransmitted later than others
+    int64_t now = self->now - replica_grace_ms (self);
     while (member && progress->term == raft_current_term (&self->raft)
-           && (first = replica_progress_next (progress, self->now))
-                  > self->log.last_included) {
+           && (first = replica_progress_next (progress, now)) > self->log.last_included) {
         replica_message_t message = s_append_entries (self, progress, first - 1);
         uint64_t last = s_send (self, progress->member, member->address, &message, first,
                                 s_last_beside (self, first, progress->wanted));

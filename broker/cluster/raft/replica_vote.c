@@ -57,16 +57,31 @@ replica_defer_candidacy (replica_t *self, bool defers)
 }
 
 int64_t
+replica_grace_ms (const replica_t *self)
+{
+    return self->now < self->grace_until ? REPLICA_GRACE_MS : 0;
+}
+
+int64_t
+replica_timeout_at (const replica_t *self)
+{
+    bool follows = self->raft.state == RAFT_FOLLOWER && replica_leader (self);
+    return (int64_t) raft_timeout (&self->raft) + (follows ? replica_grace_ms (self) : 0);
+}
+
+int64_t
 replica_candidate_at (const replica_t *self)
 {
     bool defers = self->defers && self->raft.state == RAFT_FOLLOWER;
-    return defers ? (int64_t) self->raft.election_timer_start + REPLICA_DEFER_MS : 0;
+    return defers ? (int64_t) self->raft.election_timer_start + REPLICA_DEFER_MS
+                        + replica_grace_ms (self)
+                  : 0;
 }
 
 int64_t
 replica_deadline (const replica_t *self)
 {
-    int64_t due = (int64_t) raft_timeout (&self->raft), least = replica_candidate_at (self);
+    int64_t due = replica_timeout_at (self), least = replica_candidate_at (self);
     bool forgotten = least && !self->raft.follower_state.current_leader.id;
     return forgotten && least > due ? least : due;
 }
@@ -85,7 +100,7 @@ replica_forget_leader (replica_t *self)
 bool
 replica_was_away (replica_t *self, int64_t now)
 {
-    bool late = now - self->now >= REPLICA_ELECTION_MS;
+    bool late = now - self->now >= REPLICA_ELECTION_MS + replica_grace_ms (self);
     self->now = now;
     return late && self->raft.state == RAFT_LEADER && self->raft.configuration.n > 1;
 }
