@@ -32,8 +32,8 @@
 static void
 s_make_disk (sim_cluster_t *self, node_t *node)
 {
-    memset (&node->hard_state, 0, sizeof node->hard_state);
-    node->hard_state.id = ++self->ids;
+    hard_state_renew (&node->hard_state, ++self->ids);
+    node->earlier = node->hard_state;
     node->appended = node->durable = node->trimmed = 0;
     node->rotten = false;
 }
@@ -297,8 +297,8 @@ s_fault (sim_cluster_t *self)
         sim_story (self->sim, node->address, 0, "is cut off for %ld ms", span / 1000);
     }
     else if (how < 15 && s_is_whole (self)) {
-        node->rotten = true;
         s_kill (self, node);
+        sim_cluster_damage (node);
     }
     else if (how == 15) {
         sim_seen (self->sim, RARE_CLUSTER_ALL_DOWN);
@@ -323,6 +323,7 @@ s_arrive (sim_cluster_t *self, parcel_t *parcel)
     if (!node->replica || node->cut_until > self->now || from->cut_until > self->now
         || node->deaf >> parcel->from & 1)
         return;
+    node->heard += parcel->from == self->leader;
     stint_bytes_t blocks [PARCEL_BLOCKS];
     for (uint32_t index = 0; index < parcel->count; index++)
         blocks [index] =
@@ -493,6 +494,18 @@ s_missing (const sim_cluster_t *self)
 }
 
 void
+sim_cluster_heal (sim_cluster_t *self)
+{
+    int64_t until = self->now + HEALED_US;
+    const char *missing;
+    while ((missing = s_missing (self)) != NULL) {
+        sim_check (self->sim, self->now < until, "L1", "after %ld s %s", HEALED_US / SECOND,
+                   missing);
+        sim_cluster_step (self);
+    }
+}
+
+void
 sim_cluster_live (sim_t *sim, uint64_t seed)
 {
     static sim_cluster_t *self;
@@ -509,13 +522,7 @@ sim_cluster_live (sim_t *sim, uint64_t seed)
     //  A broker that is too old to join is upgraded in the end
     for (uint32_t index = 0; index < self->node_count; index++)
         self->nodes [index].records = RECORD_NEWEST + 3;
-    int64_t until = self->now + HEALED_US;
-    const char *missing;
-    while ((missing = s_missing (self)) != NULL) {
-        sim_check (sim, self->now < until, "L1", "after %ld s %s", HEALED_US / SECOND,
-                   missing);
-        sim_cluster_step (self);
-    }
+    sim_cluster_heal (self);
     sim_cluster_parts_healed (self);
     sim->hash = stint_index_mix (self->known ^ (uint64_t) self->now);
 }

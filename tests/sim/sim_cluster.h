@@ -52,6 +52,9 @@ typedef struct {
     bool timed;               //  The broker knows what the leader's core shows
     int64_t late;             //  Simulated time minus that time, in ms
     bool full;                //  Disk completes no write any more
+    hard_state_t earlier;     //  A hard state that the disk had before
+    bool rolled_back;         //  The whole disk was replaced by an older copy
+    uint64_t heard;           //  Messages received from the latest leader
     uint32_t deaf;            //  A bit for each node whose messages never arrive here
 } node_t;
 
@@ -87,6 +90,12 @@ struct sim_cluster {
 
 //  Lets the next event happen.
 void sim_cluster_step (sim_cluster_t *self);
+
+//  Runs until all brokers vote and have all blocks, which must take less than a minute.
+void sim_cluster_heal (sim_cluster_t *self);
+
+//  Damages the blocks or the hard state of a broker that is down (sim_cluster_loss.c).
+void sim_cluster_damage (node_t *node);
 
 //  Simulates one cluster derived from the seed, and reports the first broken promise.
 void sim_cluster_live (sim_t *sim, uint64_t seed);

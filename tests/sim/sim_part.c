@@ -13,6 +13,7 @@ extern const sim_part_t sim_clean_up_part;
 extern const sim_part_t sim_upgrade_part;
 extern const sim_part_t sim_history_part;
 extern const sim_cluster_part_t sim_advice_part;
+extern const sim_cluster_part_t sim_cluster_loss_part;
 
 static const sim_part_t *const s_parts [] = {
     &sim_schedule_part, &sim_times_part,   &sim_step_part,    &sim_children_part,
@@ -20,6 +21,7 @@ static const sim_part_t *const s_parts [] = {
 };
 
 static const sim_cluster_part_t *const s_cluster_parts [] = {
+    &sim_cluster_loss_part,
     &sim_advice_part,
     NULL,
 };

@@ -11,6 +11,8 @@
     X (RARE_CLUSTER_RESTORED, "cluster was founded with a store that had blocks")          \
     X (RARE_CLUSTER_GREW, "broker joined a cluster")                                       \
     X (RARE_CLUSTER_REPLACED, "broker with an empty disk took the place of another")       \
+    X (RARE_CLUSTER_STATE_LOST, "member lost the file with its vote")                      \
+    X (RARE_CLUSTER_ROLLED_BACK, "member was started from an older copy of its store")     \
     X (RARE_CLUSTER_REMOVED, "broker was removed from its cluster")                        \
     X (RARE_CLUSTER_ADDED, "removed broker was added again, with an empty disk")           \
     X (RARE_CLUSTER_UPGRADED, "broker of a cluster was upgraded")                          \
