@@ -25,6 +25,7 @@ typedef struct {
     uint64_t heartbeats;           //  Messages without blocks
     uint64_t at;                   //  Greatest place that they named
     uint64_t told_to_lead;         //  Last block that a request to take over named
+    stint_bytes_t large;           //  Replaces all blocks, if it is set
 } s_leader_t;
 
 static void
@@ -51,6 +52,8 @@ static stint_bytes_t
 s_block (void *argument, uint64_t number)
 {
     s_leader_t *self = argument;
+    if (self->large.data)
+        return self->large;
     return (stint_bytes_t){self->blocks [number], self->sizes [number]};
 }
 
@@ -208,5 +211,40 @@ Test (replica_send, leader_that_was_stopped_for_an_election_gives_up_leading)
     replica_stored (self.replica, self.now, 0);
     cr_assert_eq (replica_role (self.replica), REPLICA_FOLLOWER);
     cr_assert_gt (replica_term (self.replica), term);
+    replica_destroy (&self.replica);
+}
+
+Test (replica_send, leader_may_stall_for_longer_after_a_large_block)
+{
+    static uint8_t block [REPLICA_LARGE_BYTES];
+    s_leader_t self;
+    s_start (&self);
+    self.large = (stint_bytes_t){block, sizeof block};
+    s_submit (&self, 1);
+    replica_tick (self.replica, self.now += 2 * REPLICA_ELECTION_MS);
+    cr_assert_eq (replica_role (self.replica), REPLICA_LEADER);
+    cr_assert_eq (self.sent [1], 1);
+    s_pass (&self, REPLICA_LARGE_MS);
+    replica_tick (self.replica, self.now += REPLICA_ELECTION_MS);
+    cr_assert_eq (replica_role (self.replica), REPLICA_FOLLOWER);
+    replica_destroy (&self.replica);
+}
+
+Test (replica_send, member_lags_until_it_has_the_recent_blocks)
+{
+    s_leader_t self;
+    s_start (&self);
+    for (uint64_t number = 1; number <= 3; number++)
+        s_submit (&self, number);
+    s_answer (&self, 1);
+    cr_assert (replica_lags (self.replica, 2));
+    s_submit (&self, 4);
+    s_answer (&self, 3);
+    cr_assert_not (replica_lags (self.replica, 2));
+    s_pass (&self, 6000);
+    s_answer (&self, 3);
+    cr_assert (replica_lags (self.replica, 2));
+    s_answer (&self, 4);
+    cr_assert_not (replica_lags (self.replica, 2));
     replica_destroy (&self.replica);
 }
