@@ -41,6 +41,7 @@ struct writer {
     atomic_bool stuck;              //  The engine has no space for the appended blocks
     atomic_bool hurry;              //  Delete all trimmed blocks as soon as possible
     atomic_bool urgent;             //  The appended blocks do not wait for others
+    watchdog_counter_t operations;  //  Odd while a callback may run
 
     pthread_cond_t progress;  //  Signals that durable, failed or stuck may have changed
     pthread_mutex_t mutex;    //  Guards the next three members
@@ -208,6 +209,7 @@ s_run (void *argument)
         bool stop = s_take (self, &trim_to);
         bool due = self->taken.count > 0 || was_stuck || s_lags (self, trim_to)
                    || (stop && trim_to != self->trimmed);
+        atomic_fetch_add (&self->operations, 1);
         size_t count = due ? s_commit (self, trim_to) : 0;
         if (self->timer_fd >= 0 && !writer_failed (self))
             s_sync_when_due (self, due);
@@ -215,6 +217,7 @@ s_run (void *argument)
             && !self->options.check (self->options.engine))
             atomic_store (&self->failed, true);
         self->check_due = false;
+        atomic_fetch_add (&self->operations, 1);
         bool told = count > 0 && self->options.gather_ms == 0;
         if (told || writer_failed (self) || writer_stuck (self) != was_stuck)
             s_ring (self->notify_fd);
@@ -261,6 +264,7 @@ writer_new (const writer_options_t *options)
     atomic_init (&self->waiting, 0);
     atomic_init (&self->hurry, false);
     atomic_init (&self->urgent, false);
+    atomic_init (&self->operations, 0);
     pthread_cond_init (&self->progress, NULL);
     pthread_mutex_init (&self->mutex, NULL);
 
@@ -277,6 +281,7 @@ writer_new (const writer_options_t *options)
         options->check ? timerfd_create (CLOCK_MONOTONIC, TFD_CLOEXEC | TFD_NONBLOCK) : -1;
     if (options->check)
         timerfd_settime (self->check_fd, 0, &(struct itimerspec){{1, 0}, {1, 0}}, NULL);
+    watchdog_add (options->watchdog, &self->operations);
     s_start (self);
     return self;
 }
@@ -294,6 +299,7 @@ writer_destroy (writer_t **self_p)
     pthread_mutex_unlock (&self->mutex);
     s_ring (self->wake_fd);
     pthread_join (self->thread, NULL);
+    watchdog_remove (self->options.watchdog, &self->operations);
 
     close (self->wake_fd);
     if (!self->options.notify_fd)

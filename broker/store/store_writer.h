@@ -14,6 +14,7 @@
 #define BROKER_STORE_WRITER_H
 
 #include "stint.h"
+#include "store_watchdog.h"
 
 typedef struct writer writer_t;
 
@@ -53,6 +54,7 @@ typedef struct {
     uint64_t durable;       //  Last block of the store at the start
     uint64_t trimmed;       //  Blocks up to here are trimmed
     uint64_t deleted;       //  Blocks up to here are deleted
+    watchdog_t *watchdog;   //  Watches the callbacks; may be null
 } writer_options_t;
 
 //  Starts the thread. Copies the options.
