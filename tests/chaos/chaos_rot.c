@@ -126,6 +126,10 @@ s_damage (s_rot_t *self, uint8_t *data, s_kind_t kind)
 static void
 s_make (s_rot_t *self, const uint8_t *data, size_t size)
 {
+    //  The witness of the previous copy would make the broker refuse this one
+    char witness [300];
+    snprintf (witness, sizeof witness, "%s/stint.store", self->image);
+    unlink (witness);
     int file = open (self->path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
     if (file < 0 || write (file, data, size) != (ssize_t) size)
         crash_fail ("cannot write %s", self->path);
