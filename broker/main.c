@@ -18,6 +18,7 @@
 #include "stint_units.h"
 #include "store_directory.h"
 #include "store_network.h"
+#include "store_watchdog.h"
 
 #include <errno.h>
 #include <malloc.h>
@@ -548,8 +549,11 @@ s_run (s_main_t *self)
         settings_clear (&options);
         return rc;
     }
+    options.store.watchdog = watchdog_new (
+        options.store.directory, stint_config_number (self->config, "store/stall_after"));
     int code = options.cluster ? s_serve_in_cluster (self, &options, files)
                                : s_serve_alone (self, &options, files);
+    watchdog_destroy (&options.store.watchdog);
     if (code == 0)
         stint_log (STINT_LOG_INFO, "broker.stopped",
                    stint_field_text (

@@ -111,6 +111,8 @@ static const stint_option_t s_table [] = {
      "fsync policy: always (before a task is accepted), interval or none"},
     {"store/sync_interval", SPAN, "100ms", 1, 60000, NULL, NULL, 0, NULL, false, "TIME",
      "fsync interval, for sync = interval"},
+    {"store/stall_after", SPAN, "5s", 100, STINT_YEAR_MS, NULL, NULL, 0, NULL, false,
+     "TIME", "duration of a write after which the disk is reported as stalled"},
     {"store/size_max", SIZE, "64G", 1 << 20, 64 * STINT_TERA, NULL, NULL, 0, NULL, false,
      "SIZE", "maximum size of the store on disk; pushes are refused at half of this size"},
 

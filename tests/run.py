@@ -147,6 +147,7 @@ class Run:
             "TMPDIR": str(self.folder),
             "HOME": f"{self.folder}/home",
             "LANG": "C.UTF-8",
+            "STINT_STORE_STALL_AFTER": os.environ["STINT_STORE_STALL_AFTER"],
             "ASAN_OPTIONS": f"log_path={self.folder}/sanitizer",
             "UBSAN_OPTIONS": f"log_path={self.folder}/sanitizer:print_stacktrace=1",
         }

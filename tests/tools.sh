@@ -23,3 +23,6 @@ unset PYTHONHOME PYTHONPATH
 
 #  Seconds after which a test that waits for something fails.
 export TEST_TIMEOUT="${TEST_TIMEOUT:-180}"
+
+#  A slow sync on a busy machine must not count as a stalled disk.
+export STINT_STORE_STALL_AFTER=1h

@@ -31,14 +31,15 @@ typedef struct {
     const struct store_engine *engine;  //  Engine that keeps the blocks
     const char
         *directory;  //  Directory of the store, created when missing, mode 0700; null: none
-    uint64_t size_max;         //  Most bytes on the disk
-    store_sync_t sync;         //  When a block counts as durable
-    int64_t sync_interval_ms;  //  Time between syncs for STORE_SYNC_INTERVAL; above 0
-    uint64_t after;            //  A new store begins behind this block
-    uint64_t epoch;            //  The epoch of this opening is higher than this one
-    struct cluster *cluster;   //  Of cluster_engine
-    uint64_t seed;             //  Random seed, which no client can guess
-    bool accepts_loss;         //  Open the store even if its last blocks are missing
+    uint64_t size_max;          //  Most bytes on the disk
+    store_sync_t sync;          //  When a block counts as durable
+    int64_t sync_interval_ms;   //  Time between syncs for STORE_SYNC_INTERVAL; above 0
+    uint64_t after;             //  A new store begins behind this block
+    uint64_t epoch;             //  The epoch of this opening is higher than this one
+    struct watchdog *watchdog;  //  Detects a disk that does not respond; may be null
+    struct cluster *cluster;    //  Of cluster_engine
+    uint64_t seed;              //  Random seed, which no client can guess
+    bool accepts_loss;          //  Open the store even if its last blocks are missing
 } store_options_t;
 
 //  Receives one block of a replay. Returns false to end the replay.
@@ -114,6 +115,7 @@ typedef struct store_engine {
     //  store. Returns for how many bytes there is space: less than `wanted` when the disk,
     //  a quota or size_max is at its limit, and 0 while an appended block waits for space.
     //  A block without space is written again until it fits, so it is never lost.
+    //  Returns `wanted` when the space is unknown because the disk is stalled.
     uint64_t (*room) (store_t *self, uint64_t wanted);
 
     //  Returns a record that has to be written into a block of its own, empty when there is

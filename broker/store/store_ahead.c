@@ -196,6 +196,7 @@ ahead_new (lmdb_file_t *file, const writer_options_t *options)
         writer_new (&(writer_options_t){.engine = self,
                                         .commit = s_commit,
                                         .check = s_check_files,
+                                        .watchdog = options->watchdog,
                                         .durable = options->durable,
                                         .notify_fd = writer_notify_fd (self->second)});
     return self;

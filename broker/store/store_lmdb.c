@@ -53,6 +53,7 @@ s_lmdb_close (store_t **self_p)
     if (!self->ahead)
         writer_destroy (&self->writer);
     ahead_destroy (&self->ahead);
+    watchdog_settle (self->file.options.watchdog);
     mdb_txn_abort (self->reader);
     lmdb_file_close (&self->file);
     free (self->slice);
@@ -80,6 +81,7 @@ s_start (store_t *self)
                                 .commit = lmdb_file_commit,
                                 .sync = lmdb_file_sync,
                                 .check = lmdb_file_check_witness,
+                                .watchdog = file->options.watchdog,
                                 .durable = file->last,
                                 .trimmed = file->meta.trimmed,
                                 .deleted = file->deleted};
@@ -401,11 +403,12 @@ s_grow (store_t *self, uint64_t size)
 {
     uint64_t most = self->file.options.size_max;
     uint64_t ahead = size + S_STEP < most ? size + S_STEP : most;
+    watchdog_t *watchdog = self->file.options.watchdog;
     if (size > most)
         return false;
-    if (space_allocate (self->file.watch, self->owned, ahead) == 0)
+    if (watchdog_allocate (watchdog, self->file.watch, self->owned, ahead) == 0)
         self->owned = ahead;
-    else if (space_allocate (self->file.watch, self->owned, size) == 0)
+    else if (watchdog_allocate (watchdog, self->file.watch, self->owned, size) == 0)
         self->owned = size;
     return self->owned >= size;
 }
@@ -418,6 +421,8 @@ s_lmdb_room (store_t *self, uint64_t wanted)
         used += writer_waiting (self->writer);
     bool full = writer_stuck (self->keeper)
                 || (self->owned < used + wanted && !s_grow (self, used + wanted));
+    if (full && watchdog_stalled_ms (self->file.options.watchdog))
+        return wanted;
     writer_hurry (self->keeper, full);
     return writer_stuck (self->keeper) || self->owned < used ? 0 : self->owned - used;
 }
