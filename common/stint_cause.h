@@ -50,6 +50,10 @@
        "the disk of the broker's store is full, or too many disks of its cluster: it "     \
        "accepts no tasks until there is space",                                            \
        "")                                                                                 \
+    X (DISK_STALLED, "disk_stalled",                                                       \
+       "the disk of the broker's store does not respond, or too many disks of its "        \
+       "cluster: no task is accepted or started",                                          \
+       "")                                                                                 \
     X (STORE_MISSING, "store_missing",                                                     \
        "the broker's store was deleted or moved: it accepts no tasks until the store is "  \
        "back",                                                                             \
