@@ -426,6 +426,8 @@ s_give_up (core_t *self, int64_t now)
 static bool
 s_may_start (const core_t *self)
 {
+    if (disk_is_stalled (self))
+        return false;
     return !self->awaiting && !self->draining && disk_may_start (self)
            && journal_behind (self->journal) <= self->limits.waiting_max / 4;
 }

@@ -396,6 +396,10 @@ core_on_push (core_t *core, int64_t now, stint_message_t *message, effects_t *ou
     }
     if (s_out_of_order (core, message, out))
         return;
+    if (disk_is_stalled (core)) {
+        effects_full (out, stint_cause_words (STINT_CAUSE_DISK_STALLED));
+        return;
+    }
     s_push_t push = {.core = core, .now = now, .session = session, .message = message};
     push.record.kind = RECORD_PUSHED;
     push.record.at = now;

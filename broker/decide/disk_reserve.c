@@ -77,6 +77,18 @@ disk_committed (core_t *core, int64_t took_us)
 }
 
 void
+disk_stall (core_t *core, uint64_t stalled_ms)
+{
+    core->disk.stalled_ms = stalled_ms;
+}
+
+bool
+disk_is_stalled (const core_t *core)
+{
+    return core->disk.stalled_ms > 0;
+}
+
+void
 disk_miss (core_t *core, bool missing)
 {
     core->disk.missing = missing;

@@ -40,6 +40,14 @@ void disk_measure (core_t *core, uint64_t taken, uint64_t left);
 //  queries.
 void disk_committed (core_t *core, int64_t took_us);
 
+//  Tells the core how long the disk has not responded; 0 ends the stall. During a stall,
+//  pushes are refused and no task starts: its payload may have to be read from the disk,
+//  and its result could not be stored.
+void disk_stall (core_t *core, uint64_t stalled_ms);
+
+//  Returns true while the disk does not respond.
+bool disk_is_stalled (const core_t *core);
+
 //  Tells the core whether the store was deleted or moved. Such a store still takes records
 //  until the broker ends, but pushes are refused.
 void disk_miss (core_t *core, bool missing);
