@@ -200,7 +200,8 @@ s_tell_members (cluster_t *self)
 static void
 s_trim (cluster_t *self, int64_t now)
 {
-    if (now < self->trim_at || self->trim_to <= self->disk->trimmed)
+    if (now < self->trim_at || self->trim_to <= self->disk->trimmed
+        || self->room.stalled_ms)
         return;
     self->trim_at = now + TRIM_MS;
     uint64_t must = cluster_disk_used (self->disk) > self->options.store.size_max / 2
@@ -349,7 +350,8 @@ cluster_follow_step (cluster_t *self, int64_t until)
     //  Another member can serve sooner than one that has many blocks to apply first, and
     //  for longer than one with a full disk
     bool behind = self->applied + BEHIND_MAX < replica_committed (self->replica);
-    replica_defer_candidacy (self->replica, behind || self->room.full);
+    replica_defer_candidacy (self->replica,
+                             behind || self->room.full || self->room.stalled_ms);
     s_trim_applied (self);
     cluster_share_keys (self, self->core, 0);
     s_change_alone (self);

@@ -79,6 +79,10 @@ void cluster_transfer_leadership (cluster_t *self);
 //  hardly more, another broker leads that has room.
 void cluster_keep_room (cluster_t *self, uint64_t reserve);
 
+//  Returns how long disks of members have been stalled, if the other members are no
+//  majority; otherwise 0.
+uint64_t cluster_stalled_ms (const cluster_t *self);
+
 //  Returns what the clock of the leader's core shows now, also when the leader was lost
 //  since; 0: unknown. cluster_set_time notes what a leader has told.
 int64_t cluster_time (const cluster_t *self);

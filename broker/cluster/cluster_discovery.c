@@ -20,6 +20,7 @@ s_hello (const cluster_t *self)
                                                             : self->disk->lost,
                              .blocks = self->disk->last,
                              .full = self->room.full,
+                             .stalled_ms = self->room.stalled_ms,
                              .deleted = self->room.deleted,
                              .apart = self->disk->left.next_id,
                              .list = self->discovery.sum,

@@ -34,6 +34,8 @@ typedef struct {
     bool told_full;       //  The log says that the disk of a standby is full
     bool crowded;         //  Full disks of other members stop the cluster
     bool deleted;         //  The files of the store were deleted or moved
+    uint64_t stalled_ms;  //  Duration of the own disk's stall; 0: none
+    uint64_t halted_ms;   //  Result of cluster_stalled_ms
     uint64_t reserve;     //  Room that the broker keeps while it serves
     uint64_t used;        //  Bytes of the disk in use at the last look
     int64_t look_at;      //  When to look at the disk again

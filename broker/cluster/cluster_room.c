@@ -20,6 +20,7 @@
 
 #include "disk_reserve.h"
 #include "stint_log.h"
+#include "store_watchdog.h"
 
 #define LOOK_MS 100              //  Between two looks at the disk
 #define TRANSFER_AGAIN_MS 10000  //  Between two handovers because of the disk
@@ -120,7 +121,8 @@ static void
 s_transfer (cluster_t *self, int64_t now, const char *why)
 {
     const member_t *successor = cluster_successor (self);
-    if (!successor || s_is_full (self, successor, now))
+    if (!successor || s_is_full (self, successor, now)
+        || cluster_look (self, successor).stalled_ms)
         return;
     self->room.transfer_at = now + (why ? TRANSFER_AGAIN_MS : REPLICA_ELECTION_MS);
     if (!why) {
@@ -143,6 +145,30 @@ s_is_crowded (const cluster_t *self)
     return could && !accepts;
 }
 
+//  Returns the longest stall of a member's disk if the cluster cannot store tasks, or 0.
+
+static uint64_t
+s_halted_ms (const cluster_t *self)
+{
+    const members_t *members = replica_members (self->replica);
+    uint64_t longest_ms = 0;
+    for (uint32_t index = 0; index < members->count; index++) {
+        cluster_look_t look = cluster_look (self, &members->list [index]);
+        if (look.runs && look.stalled_ms > longest_ms)
+            longest_ms = look.stalled_ms;
+    }
+    bool accepts = true;
+    if (longest_ms)
+        cluster_spare (self, false, &accepts);
+    return accepts ? 0 : longest_ms;
+}
+
+uint64_t
+cluster_stalled_ms (const cluster_t *self)
+{
+    return self->room.halted_ms;
+}
+
 void
 cluster_look_for_room (cluster_t *self, int64_t now)
 {
@@ -151,8 +177,11 @@ cluster_look_for_room (cluster_t *self, int64_t now)
         return;
     self->room.look_at = now + LOOK_MS;
     s_look_for_files (self);
-    bool before = self->room.full, stuck = s_is_stuck (self, now);
-    self->room.full = s_is_short (self, store);
+    self->room.stalled_ms = watchdog_stalled_ms (self->options.store.watchdog);
+    self->room.halted_ms = s_serves (self) ? s_halted_ms (self) : 0;
+    bool before = self->room.full, stuck = s_is_stuck (self, now) || self->room.stalled_ms;
+    if (!self->room.stalled_ms)
+        self->room.full = s_is_short (self, store);
     if (self->room.full
         != before)  //  A new leader must not choose this broker as the next one
         cluster_send_hellos (self, now);

@@ -68,6 +68,7 @@ s_judge (const cluster_t *self, const member_t *member, const discovery_hello_t 
         {!look->runs, "gone", "does not answer"},
         {last && last->deleted, "store deleted",
          "runs, but the files of its store were deleted: restart it"},
+        {look->stalled_ms > 0, "disk stalled", "has a disk that does not respond"},
         {look->full, "disk full", "has a full disk"},
         {own && !s_hears (self, member, own), "cut off", "gets no messages of this broker"},
         {last && members_outdate (members, last->records), "too old",
@@ -95,11 +96,13 @@ s_look_at_own (const cluster_t *self)
         .near = true,
         .ready = true,
         .full = self->room.full,
+        .stalled_ms = self->room.stalled_ms,
         .role = cluster_leads (self) ? "leader" : "standby",
         .trouble = self->room.deleted
                        ? "runs, but the files of its store were deleted: restart it"
-                   : self->room.full ? "has a full disk"
-                                     : NULL};
+                   : self->room.stalled_ms ? "has a disk that does not respond"
+                   : self->room.full       ? "has a full disk"
+                                           : NULL};
 }
 
 //  Combines the answers to the leader's blocks with the hellos. A new leader has no
@@ -119,6 +122,7 @@ cluster_look (const cluster_t *self, const member_t *member)
         int64_t hello_at = discovery->heard_at [last - discovery->last];
         heard_at = heard_at < hello_at ? hello_at : heard_at;
         look.full = last->full;
+        look.stalled_ms = last->stalled_ms;
         look.blocks = look.blocks ? look.blocks : last->blocks;
     }
     if (heard_at > 0)

@@ -18,6 +18,7 @@ typedef struct {
     bool near;            //  It runs, votes, and soon has all blocks
     bool ready;           //  It also has all but the last blocks
     bool full;            //  Its disk has hardly any room
+    uint64_t stalled_ms;  //  Duration of its disk's stall; 0: none
     const char *role;     //  One word or two for people: "standby", "gone"
     const char *trouble;  //  Why it could not take over, as a text behind its address;
                           //  null: it could

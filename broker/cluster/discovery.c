@@ -12,7 +12,8 @@
 #include <time.h>
 
 #define HELLO 7    //  In the place of a replica_command_t
-#define FIELDS 20  //  Elements of a hello
+#define FIELDS 21  //  Elements of a hello
+#define KEYED 20   //  Elements of a hello that ends with `keys`
 #define LEAST 7    //  Elements of a hello from the first version
 #define VERSION 1  //  Of its format
 #define ITEMS 48   //  Most values in a hello, with those of its lists
@@ -424,6 +425,7 @@ discovery_write (const discovery_hello_t *hello, stint_writer_t *out)
     for (uint32_t index = 0; index < hello->hears_count; index++)
         stint_write_number (out, hello->hears [index]);
     stint_write_number (out, hello->keys);
+    stint_write_number (out, hello->stalled_ms);
 }
 
 //  Reads the properties that earlier versions do not have.
@@ -470,7 +472,8 @@ discovery_read (discovery_hello_t *hello, stint_bytes_t header)
     if (fields > LEAST + 4)
         stint_text_copy_line (hello->endpoint, sizeof hello->endpoint,
                               stint_read_bytes (&reader));
-    if (fields >= FIELDS)
+    if (fields >= KEYED)
         s_read_rest (hello, &reader);
+    hello->stalled_ms = fields > KEYED ? stint_read_number (&reader) : 0;
     return !reader.bad;
 }

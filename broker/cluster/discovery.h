@@ -43,6 +43,7 @@ typedef struct {
     uint64_t least;                  //  Kind that new members must be able to read
     bool full;                       //  Its disk has hardly any room
     bool deleted;                    //  The files of its store were deleted or moved
+    uint64_t stalled_ms;             //  Duration of its disk's stall; 0: none
     bool covers;                     //  Its store has all blocks of the receiver
     uint64_t apart;  //  Only it has its tasks from this number on; 0: unknown
     uint64_t keys;   //  Last change of keys that its folder has; 0: unknown
