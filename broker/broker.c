@@ -30,6 +30,7 @@
 #include "stint_clock.h"
 #include "stint_log.h"
 #include "stint_socket.h"
+#include "store_watchdog.h"
 
 #include <assert.h>
 #include <errno.h>
@@ -242,6 +243,24 @@ broker_set_defaults (broker_t *self, const record_settings_t *defaults)
 //  ---------------------------------------------------------------------------------
 //  The turn
 
+//  Tells the core whether the disk is stalled, and otherwise how much space it has for a
+//  push of `bytes`. A stall may begin while space is allocated.
+
+static void
+s_check_disk (broker_t *self, uint64_t bytes)
+{
+    const store_options_t *store = &self->options.store;
+    if (watchdog_stalled_ms (store->watchdog))
+        self->headroom.try_at = self->now + HEADROOM_RETRY_MS;
+    else
+        headroom_look (&self->headroom, self->core, self->engine, self->store, self->now,
+                       bytes);
+    uint64_t stalled_ms = watchdog_stalled_ms (store->watchdog);
+    if (!stalled_ms && store->cluster)
+        stalled_ms = cluster_stalled_ms (store->cluster);
+    disk_stall (self->core, stalled_ms);
+}
+
 //  Tries to get disk space for the current message, if there is not enough.
 
 static void
@@ -251,8 +270,7 @@ s_look_for_room (broker_t *self)
     for (size_t index = 0; index < self->message.count; index++)
         bytes += self->message.bytes [index].size;
     if (bytes > disk_left (self->core))
-        headroom_look (&self->headroom, self->core, self->engine, self->store, self->now,
-                       bytes);
+        s_check_disk (self, bytes);
 }
 
 //  Passes a valid message to the core. The core does not know the cluster: it is told what
@@ -409,8 +427,9 @@ s_read_clock (broker_t *self)
     int64_t stall = stint_clock_stalled (self->now, self->waits_at, self->wake_at, now);
     self->now = now;
     if (stall > 0) {
-        stint_log (STINT_LOG_WARNING, "broker.stalled",
-                   stint_field_duration ("for", stall));
+        if (!disk_is_stalled (self->core))  //  The log may be on the stalled disk
+            stint_log (STINT_LOG_WARNING, "broker.stalled",
+                       stint_field_duration ("for", stall));
         core_forgive (self->core, stall);
         history_stalled (self->core, now, stall);
     }
@@ -446,7 +465,7 @@ static void
 s_turn (broker_t *self)
 {
     s_read_clock (self);
-    headroom_look (&self->headroom, self->core, self->engine, self->store, self->now, 0);
+    s_check_disk (self, 0);
     s_ask_cluster (self);
     if (outbox_waiting (self->outbox) < OUTBOX_MAX)
         s_receive (self);
@@ -454,7 +473,8 @@ s_turn (broker_t *self)
         core_listened (self->core, self->now, false);
     peers_listen (self->peers, self->core, self->now);
     s_run_core (self);
-    store_make_room (self->engine, self->store, self->core, self->now);
+    if (!disk_is_stalled (self->core))  //  Compaction reads from the disk
+        store_make_room (self->engine, self->store, self->core, self->now);
     s_commit (self);
     audit_core (&self->audit, self->core, self->now);
     audit_news (self->core);

@@ -4,6 +4,7 @@
 #include "explain.h"
 
 #include "budget.h"
+#include "disk_reserve.h"
 #include "explain_inside.h"
 #include "heartbeat.h"
 #include "pause.h"
@@ -311,6 +312,16 @@ s_disk (explain_t *self)
 }
 
 static void
+s_disk_stalled (explain_t *self)
+{
+    if (!disk_is_stalled (self->core))
+        return;
+    explain_say (self, STINT_CAUSE_DISK_STALLED);
+    explain_gate (self, "disk_stalled", 1);
+    explain_number (self, "since", self->core->disk.stalled_ms);
+}
+
+static void
 s_stopping (explain_t *self)
 {
     if (!self->core->draining)
@@ -345,14 +356,16 @@ static s_gate_fn *const s_of_task [] = {
     explain_after,   s_order,   explain_batch_paused, s_key,     s_key_rate,
     explain_suspect, s_budget,  explain_doubts};
 
-static s_gate_fn *const s_of_group [] = {
-    s_paused,         s_draining,          explain_no_worker,
-    explain_full,     explain_held_back,   explain_needs,
-    explain_prefers,  s_max_running,       s_rate,
-    s_keys,           s_awaiting,          s_disk,
-    s_stopping,       s_group_budget,      explain_keys,
-    explain_aside,    explain_all_put_off, s_evicted,
-    explain_all_steps};
+static s_gate_fn *const s_of_group [] = {s_disk_stalled, s_paused,
+                                         s_draining,     explain_no_worker,
+                                         explain_full,   explain_held_back,
+                                         explain_needs,  explain_prefers,
+                                         s_max_running,  s_rate,
+                                         s_keys,         s_awaiting,
+                                         s_disk,         s_stopping,
+                                         s_group_budget, explain_keys,
+                                         explain_aside,  explain_all_put_off,
+                                         s_evicted,      explain_all_steps};
 
 static void
 s_gates (explain_t *self)

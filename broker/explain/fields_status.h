@@ -31,6 +31,8 @@
     NUMBER (full, disk_is_full (core), "1: all pushes are refused")                        \
     NUMBER (missing, core->disk.missing,                                                   \
             "1: pushes are refused because the store was deleted or moved")                \
+    NUMBER (stalled, core->disk.stalled_ms,                                                \
+            "time since the disk stopped responding; 0: it responds")                       \
     NUMBER (blocks, journal.blocks, "blocks of the journal")                               \
     NUMBER (bytes, journal.bytes, "size of the journal in bytes")                          \
     NUMBER (live, journal.live, "journal bytes that are still live")                       \

@@ -313,11 +313,12 @@ s_batches (core_t *core, uint32_t group, const stint_message_t *message, int64_t
 static void
 s_ping (core_t *core, int64_t now)
 {
-    stint_write_map (&core->state, 4);
+    stint_write_map (&core->state, 5);
     query_text (&core->state, "version", STINT_VERSION);
     query_number (&core->state, "meta", task_meta_may (core));
     query_number (&core->state, "epoch", core->epoch);
     query_number (&core->state, "uptime", query_span (core->started_at, now));
+    query_number (&core->state, "stalled", core->disk.stalled_ms);
 }
 
 //  Copies the description of the cluster, which has no members if the broker runs alone.

@@ -60,7 +60,7 @@ void alerts_begin (alerts_t *self);
 void alerts_take_status (alerts_t *self, stint_bytes_t page);
 stint_status_t alerts_end (alerts_t *self, stint_client_t *client);
 
-//  Adds an alert if the store in an answer to `status` is full or will soon be.
+//  Adds alerts if the store in an answer to `status` is stalled, full or nearly full.
 void alert_store (alerts_t *self, stint_bytes_t store);
 
 //  Returns what an empty list means: that nothing needs a person, or what was not looked

@@ -39,6 +39,7 @@ static const s_kind_t s_kinds [] = {
     {.name = "batch_open", .durable = true, .grouped = true},
     {.name = "batch_paused", .durable = true, .grouped = true},
     {.name = "disk_full"},
+    {.name = "disk_stalled"},
     {.name = "broker_gone", .durable = true},
     {.name = "standby", .lasts = true},
     {.name = "full", .grouped = true},

@@ -62,6 +62,7 @@ s_urgency (const alert_t *alert)
     bool fails = alert->severity == ALERT_FAILS;
     bool all = strcmp (alert->kind, "broker_gone") == 0
                || strcmp (alert->kind, "disk_full") == 0
+               || strcmp (alert->kind, "disk_stalled") == 0
                || strcmp (alert->kind, "standby") == 0;
     return s_points (s_larger (count, alert->count))
            + s_points (s_larger (growth, alert->growth))

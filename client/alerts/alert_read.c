@@ -91,8 +91,8 @@ s_take_size (alerts_t *self, uint64_t used, uint64_t most)
 //  Reports a disk that is full, or that will soon be. The broker can also use the space of
 //  deleted tasks in its store, and keeps some space for tasks that it has accepted.
 
-void
-alert_store (alerts_t *self, stint_bytes_t store)
+static void
+s_take_space (alerts_t *self, stint_bytes_t store)
 {
     char shown [TEXT_NUMBER_SIZE];
     char least [TEXT_NUMBER_SIZE];
@@ -119,6 +119,18 @@ alert_store (alerts_t *self, stint_bytes_t store)
                    "the disk of the broker's store has only %s left; with less than %s new "
                    "tasks are refused",
                    shown, least);
+}
+
+void
+alert_store (alerts_t *self, stint_bytes_t store)
+{
+    uint64_t stalled_ms = answer_number (store, "stalled");
+    if (stalled_ms > 0) {
+        alert_t *alert = alert_add (self, "disk_stalled", ALERT_FAILS, "");
+        alert->since_ms = stalled_ms;
+        alert_say (alert, "%s", stint_cause_words (STINT_CAUSE_DISK_STALLED));
+    }
+    s_take_space (self, store);
 }
 
 void

@@ -14,6 +14,7 @@
 #include "command_table.h"
 #include "json.h"
 #include "query_all.h"
+#include "stint_cause.h"
 #include "stint_client_key.h"
 #include "stint_clock.h"
 #include "stopped.h"
@@ -24,7 +25,7 @@
 #define RED "\033[31m"
 #define PLAIN "\033[0m"
 
-//  Prints a line if the store is full or nearly full.
+//  Prints a line if the store is stalled, full or nearly full.
 
 static void
 s_print_space (stint_bytes_t store)
@@ -252,11 +253,18 @@ s_on_status (command_call_t *call)
 static int
 s_on_ping (command_call_t *call)
 {
-
+    stint_bytes_t answer = {NULL, 0};
     int64_t took_us = 0;
     stint_status_t status = stint_client_ping (call->client, &took_us);
+    if (status == STINT_OK)  //  stint_client_ping does not return the fields of its answer
+        status =
+            stint_client_query (call->client, &(stint_query_t){.what = "ping"}, &answer);
     if (status != STINT_OK)
         return command_code (call, status);
+    if (answer_number (answer, "stalled") > 0)
+        return command_fail (COMMAND_FULL, "check the disk on the broker's machine: dmesg",
+                             "%s answered, but %s", stint_client_broker (call->client),
+                             stint_cause_words (STINT_CAUSE_DISK_STALLED));
 
     if (call->json) {
         fputs ("{\"endpoint\":", stdout);
@@ -296,7 +304,7 @@ const command_t command_status = {
 
 const command_t command_ping = {
     .name = "ping",
-    .summary = "check whether the broker answers",
+    .summary = "check whether the broker and its disk respond",
     .text = "    stint ping --timeout 1s\n",
     .run = s_on_ping,
 };

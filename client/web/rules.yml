@@ -41,6 +41,13 @@ groups:
           summary: The disk of the broker is full, and it refuses new tasks.
           description: Free some space; the broker then resumes automatically.
 
+      - alert: StintDiskStalled
+        expr: last_over_time(stint_disk_stalled_seconds[5m]) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: The disk of the broker does not respond, and no task is accepted or started.
+          description: "On its machine: dmesg; iostat -x. The broker resumes when the disk responds."
+
       - alert: StintDiskFillsUp
         expr: >-
           predict_linear(stint_disk_free_bytes[1h], 4 * 3600) < stint_disk_needed_bytes
@@ -68,7 +75,7 @@ groups:
 
       #  All other kinds, except what somebody has paused
       - alert: StintNeedsPerson
-        expr: stint:alert{kind!~"dead|no_worker|put_off|broker_gone|.*paused|draining"} > 0
+        expr: stint:alert{kind!~"dead|no_worker|put_off|broker_gone|disk_stalled|.*paused|draining"} > 0
         for: 5m
         labels: {severity: warning}
         annotations:

@@ -290,6 +290,11 @@ web_board_ready (const web_board_t *self, int64_t now, FILE *file)
     }
     stint_bytes_t status = stint_writer_bytes (&self->snapshot->status);
     stint_bytes_t store = answer_value (status, "store");
+    if (answer_number (store, "stalled") > 0) {
+        fprintf (file, "disk: no response for %s; the broker refuses new tasks\n",
+                 text_span ((int64_t) answer_number (store, "stalled"), age));
+        return false;
+    }
     if (answer_number (store, "full") > 0) {
         fprintf (file, "%s; the broker refuses new tasks\n",
                  answer_number (store, "missing") > 0 ? "store: deleted or moved"

@@ -197,6 +197,8 @@ static const struct {
      "Free bytes reserved for accepted tasks; pushes are refused below this level."},
     {"stint_disk_full", "gauge", "store", "full", false,
      "1 if the disk is full, and the broker refuses pushes."},
+    {"stint_disk_stalled_seconds", "gauge", "store", "stalled", true,
+     "Time for which the disk has not responded; 0 if it responds."},
     METRICS_OF_BROKER (BROKER_COUNTER)};
 
 //  Writes the numbers that the broker reports; an older one may not have all of them.

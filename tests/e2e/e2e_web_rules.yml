@@ -35,6 +35,21 @@ tests:
       - {eval_time: 26m, alertname: StintBrokerDown}
       - {eval_time: 26m, alertname: StintDiskFull}
 
+  #  The disk stalls for two minutes
+  - interval: 1m
+    input_series:
+      - {series: 'stint_disk_stalled_seconds{instance="hangs"}', values: "0 0 20 80 0 0"}
+    alert_rule_test:
+      - {eval_time: 1m, alertname: StintDiskStalled}
+      - eval_time: 2m
+        alertname: StintDiskStalled
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: hangs}
+            exp_annotations:
+              summary: The disk of the broker does not respond, and no task is accepted or started.
+              description: "On its machine: dmesg; iostat -x. The broker resumes when the disk responds."
+      - {eval_time: 4m, alertname: StintDiskStalled}
+
   #  The disk has 100 units, loses one each minute, and the broker needs 5 of them
   - interval: 1m
     input_series:

@@ -393,6 +393,16 @@ Test (explain, a_disk_that_is_behind_and_a_broker_that_stops)
     s_expect (1, "paused no_worker stopping ", NULL);
 }
 
+Test (explain, a_disk_that_is_stalled_comes_first_until_it_responds)
+{
+    rig_push (s_rig, s_client, "bread", 1, 1, "flour");
+    disk_stall (s_rig->core, 5000);
+    s_expect (1, "disk_stalled no_worker ", NULL);
+    s_expect (0, "disk_stalled no_worker ", NULL);
+    disk_stall (s_rig->core, 0);
+    s_expect (1, "no_worker ", NULL);
+}
+
 Test (explain, a_disk_that_is_full)
 {
     rig_push (s_rig, s_client, "bread", 1, 1, "flour");
