@@ -75,6 +75,7 @@ unit      tzdata           file     /usr/share/zoneinfo/Europe/Berlin
 -         python3-cloudpickle python cloudpickle
 -         openssh-client   program  ssh
 -         iproute2         program  ip
+-         e2fsprogs        program  mkfs.ext4
 -         curl             program  curl
 -         openssl          program  openssl
 -         bzip2            program  bzip2

@@ -161,6 +161,7 @@ command_pushed (const command_call_t *call, const char *group, stint_status_t st
         const char *hint;  //  What helps
     } hints [] = {{"drains", "details: stint status      resume: stint group resume GROUP"},
                   {"deleted or moved", "save the tasks that it has: stint backup FILE"},
+                  {"does not respond", "check the disk on the broker's machine: dmesg"},
                   {"disk is too slow", "wait longer for it: --timeout 5m"},
                   {"the disk", "free space on it, then try again"},
                   {"store/", DELETE_TASKS},
@@ -175,7 +176,7 @@ command_pushed (const command_call_t *call, const char *group, stint_status_t st
     while (!strstr (text, hints [at].part))
         at++;
     return command_fail (COMMAND_FULL, hints [at].hint, "no %s group \"%s\": %s",
-                         at < 2 ? "task for" : "room for a task of", group,
+                         at < 3 ? "task for" : "room for a task of", group,
                          *text ? text : stint_strerror (status));
 }
 

@@ -32,6 +32,7 @@ const json_name_t command_names [] = {
     {"unanswered_for", "unanswered_for_ms"},
     {"unanswered_over", "unanswered_over_ms"},
     {"heard", "heard_ms"},
+    {"stalled", "stalled_ms"},
     {"paused_at", "paused_at_ms"},
     STINT_GROUP_SETTINGS (WITH_UNIT, NO_UNIT)
     {NULL, NULL}};
