@@ -16,6 +16,7 @@
 #include "sim_restore.h"
 #include "sim_right.h"
 #include "sim_scope.h"
+#include "sim_stall.h"
 #include "sim_standby.h"
 #include "sim_terms.h"
 #include "sim_truth.h"
@@ -246,6 +247,7 @@ s_take_message (sim_t *self, uint32_t index)
         }
         sim_refused_look (self, &refused, message, session);
         sim_full_look (self, &full, message);
+        sim_stall_look (self, full.next_id, message);
         if (message->command == STP_PUSH || message->command == STP_BYE)
             sim_right_look (self, &before, session);
         sim_scope_look (self, right, sent, session);
@@ -561,6 +563,7 @@ sim_broker_turn (sim_t *self)
     s_read_clock (self);
     s_change_rights (self);
     sim_full_tell (self);
+    sim_stall_tell (self);
     if (s_receive (self))
         return;
     s_run_core (self);

@@ -73,7 +73,7 @@ s_is_next (const core_t *core, uint32_t slot)
     uint32_t lane = groups_next_lane (&core->groups, task->group, 0);
     return lane_first (&core->groups.lanes.lanes.pool [lane]) == slot
            && group_runs_linked (core->groups.groups.pool, task->group) && !core->awaiting
-           && !core->draining && disk_may_start (core)
+           && !core->draining && disk_may_start (core) && !disk_is_stalled (core)
            && journal_behind (core->journal) <= core->limits.waiting_max / 4;
 }
 
