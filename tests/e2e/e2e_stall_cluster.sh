@@ -11,6 +11,8 @@ cd "$(dirname "$0")/../.." || exit
 . tests/e2e/cluster_scene.sh
 . tests/e2e/freeze.sh
 STINT_BROKER=$(places broker 1 2 3)
+#  A client leaves a blocked leader when it misses its heartbeats
+broker_options=(--heartbeat 250ms --liveness 12)
 
 #  Broker 3 is not watched: a deposed leader exits if its disk stays stalled for 10 seconds.
 start_third ()
