@@ -303,6 +303,7 @@ s_run_core (sim_t *self)
         sim_seen (self, RARE_BEHIND);
     if (broker->now >= broker->core->swept_at + CORE_SWEEP_MS && sim_truth_drops (self))
         sim_truth_look (self);
+    uint64_t running = core_totals (broker->core).running;
     sim_explain_before (self);
     sim_prefers_before (self);
     sim_parts_runs (self);
@@ -323,6 +324,7 @@ s_run_core (sim_t *self)
     sim_parts_ran (self, !more);
     sim_lock_look (self, NULL, 0);
     sim_explain_after (self, !more);
+    sim_stall_ran (self, running);
     if (!more && sim_random (&self->chance, 64) == 0)
         sim_truth_audit (self);
 }

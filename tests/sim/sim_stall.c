@@ -26,3 +26,11 @@ sim_stall_look (sim_t *self, uint64_t next_id, const sim_message_t *message)
         sim_check (self, core->next_id == next_id, "S16",
                    "task %lu is taken though the disk does not respond", next_id);
 }
+
+void
+sim_stall_ran (sim_t *self, uint64_t running)
+{
+    const core_t *core = self->broker.core;
+    sim_check (self, !disk_is_stalled (core) || core_totals (core).running <= running,
+               "S16", "a task has started though the disk does not respond");
+}
