@@ -8,6 +8,7 @@
 
 #include <assert.h>
 #include <errno.h>
+#include <sys/queue.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -16,13 +17,23 @@
 #define READ_MAX ((size_t) 256 << 10)  //  Most bytes read at once
 #define LARGE ((size_t) 16 << 10)      //  Frames that are sent and received without a copy
 #define KEPT ((size_t) 256 << 10)  //  Largest buffer for sending that is kept when empty
+#define PARTS 32                   //  Most chunks in one system call
+
+//  Bytes that the socket did not take. Each chunk is freed as soon as it is sent.
+
+typedef struct s_chunk {
+    STAILQ_ENTRY (s_chunk) link;  //  In the backlog
+    zmq_msg_t bytes;              //  A large frame, or small frames with their sizes
+    size_t at;                    //  First unsent byte
+    size_t messages;              //  Messages that end in this chunk
+} s_chunk_t;
 
 struct stint_direct {
     int file;                  //  Descriptor of the socket
     bool torn;                 //  The peer no longer reads
     bool ended;                //  The peer has ended the connection, or sent invalid bytes
     bool empty;                //  The last read got all that the socket had
-    stint_buffers_t *buffers;  //  Memory of received frames
+    stint_buffers_t *buffers;  //  Memory of frames and chunks
 
     uint8_t in [READ];  //  Bytes that were read
     size_t in_at;       //  First byte in `in` that was not used yet
@@ -36,10 +47,14 @@ struct stint_direct {
     size_t room;        //  Capacity of `frames`
     bool whole;         //  The current message was returned to the caller
 
-    uint8_t *out;     //  Bytes to be sent
-    size_t out_at;    //  First byte in `out` that was not sent yet
-    size_t out_end;   //  End of the bytes in `out`
-    size_t out_room;  //  Capacity of `out`
+    STAILQ_HEAD (, s_chunk) backlog;  //  Chunks that are sent before `out`
+    size_t backlog_bytes;             //  Unsent bytes of the chunks
+    size_t backlog_messages;          //  Messages that end in the chunks
+
+    uint8_t *out;         //  Bytes to be sent
+    size_t out_messages;  //  Messages that end in `out`
+    size_t out_end;       //  End of the bytes in `out`
+    size_t out_room;      //  Capacity of `out`
 };
 
 stint_direct_t *
@@ -48,7 +63,29 @@ stint_direct_new (int file)
     stint_direct_t *self = stint_make (1, sizeof *self);
     self->file = file;
     self->buffers = stint_buffers_new ();
+    STAILQ_INIT (&self->backlog);
     return self;
+}
+
+//  Removes bytes from the front of the backlog.
+
+static void
+s_consume (stint_direct_t *self, size_t size)
+{
+    self->backlog_bytes -= size;
+    while (size > 0) {
+        s_chunk_t *chunk = STAILQ_FIRST (&self->backlog);
+        size_t left = zmq_msg_size (&chunk->bytes) - chunk->at;
+        if (size < left) {
+            chunk->at += size;
+            return;
+        }
+        size -= left;
+        self->backlog_messages -= chunk->messages;
+        STAILQ_REMOVE_HEAD (&self->backlog, link);
+        zmq_msg_close (&chunk->bytes);
+        free (chunk);
+    }
 }
 
 void
@@ -58,6 +95,7 @@ stint_direct_destroy (stint_direct_t **self_p)
     if (!self)
         return;
     close (self->file);
+    s_consume (self, self->backlog_bytes);
     if (self->within)
         zmq_msg_close (&self->frame);
     for (size_t index = 0; !self->whole && index < self->count; index++)
@@ -110,55 +148,117 @@ s_send (stint_direct_t *self, struct iovec *parts, size_t count)
     return sent > 0 ? (size_t) sent : 0;
 }
 
-//  Sends the kept bytes and a large frame, and keeps only what the socket does not take.
+//  Appends bytes to the backlog. If they are the end of `frame`, shares that frame; with a
+//  null frame, copies them.
 
 static void
-s_send_large (stint_direct_t *self, stint_bytes_t frame)
+s_enqueue (stint_direct_t *self, stint_bytes_t bytes, zmq_msg_t *frame, size_t messages)
 {
-    size_t kept = self->out_end - self->out_at;
-    struct iovec parts [] = {{self->out + self->out_at, kept},
-                             {(void *) (uintptr_t) frame.data, frame.size}};
-    size_t sent = s_send (self, parts, 2);
-    size_t of_kept = sent < kept ? sent : kept;
-    sent -= of_kept;
-    self->out_at += of_kept;
-    if (self->out_at == self->out_end)
-        self->out_at = self->out_end = 0;
-    s_keep (self, frame.data + sent, frame.size - sent);
+    s_chunk_t *chunk = stint_make (1, sizeof *chunk);
+    if (frame) {
+        zmq_msg_init (&chunk->bytes);
+        zmq_msg_copy (&chunk->bytes, frame);
+        chunk->at = zmq_msg_size (frame) - bytes.size;
+    }
+    else {
+        stint_buffers_frame (self->buffers, &chunk->bytes, bytes.size);
+        memcpy (zmq_msg_data (&chunk->bytes), bytes.data, bytes.size);
+    }
+    chunk->messages = messages;
+    self->backlog_bytes += bytes.size;
+    self->backlog_messages += messages;
+    STAILQ_INSERT_TAIL (&self->backlog, chunk, link);
+}
+
+//  Sends as much of the backlog as the socket takes. Returns true if nothing is left.
+
+static bool
+s_send_backlog (stint_direct_t *self)
+{
+    while (self->backlog_bytes > 0) {
+        struct iovec parts [PARTS];
+        size_t count = 0;
+        s_chunk_t *chunk = STAILQ_FIRST (&self->backlog);
+        for (; chunk && count < PARTS; chunk = STAILQ_NEXT (chunk, link))
+            parts [count++] =
+                (struct iovec){(uint8_t *) zmq_msg_data (&chunk->bytes) + chunk->at,
+                               zmq_msg_size (&chunk->bytes) - chunk->at};
+        size_t sent = s_send (self, parts, count);
+        if (sent == 0)
+            return false;
+        s_consume (self, sent);
+    }
+    return true;
+}
+
+//  Sends the backlog, `out`, and then `large`, which may be empty. Moves the rest of `out`
+//  to the backlog. Returns how many bytes of `large` were sent.
+
+static size_t
+s_send_all (stint_direct_t *self, stint_bytes_t large)
+{
+    size_t kept = self->out_end;
+    struct iovec parts [] = {{self->out, kept},
+                             {(void *) (uintptr_t) large.data, large.size}};
+    size_t sent =
+        s_send_backlog (self) && kept > 0 ? s_send (self, parts, large.size ? 2 : 1) : 0;
+    if (sent < kept)
+        s_enqueue (self, (stint_bytes_t){self->out + sent, kept - sent}, NULL,
+                   self->out_messages);
+    self->out_end = self->out_messages = 0;
+    return sent > kept ? sent - kept : 0;
+}
+
+static void
+s_add (stint_direct_t *self, stint_bytes_t bytes, zmq_msg_t *frame, bool more)
+{
+    assert (bytes.size < MORE);
+    uint32_t head = (uint32_t) bytes.size | (more ? MORE : 0);
+    if (self->torn)
+        return;
+    s_keep (self, &head, sizeof head);
+    if (bytes.size < LARGE) {
+        if (bytes.size > 0)
+            s_keep (self, bytes.data, bytes.size);
+        self->out_messages += !more;
+        return;
+    }
+    size_t sent = s_send_all (self, bytes);
+    if (sent < bytes.size)
+        s_enqueue (self, (stint_bytes_t){bytes.data + sent, bytes.size - sent}, frame,
+                   !more);
 }
 
 void
 stint_direct_add (stint_direct_t *self, stint_bytes_t frame, bool more)
 {
-    assert (frame.size < MORE);
-    uint32_t head = (uint32_t) frame.size | (more ? MORE : 0);
-    if (self->torn)
-        return;
-    s_keep (self, &head, sizeof head);
-    if (frame.size >= LARGE)
-        s_send_large (self, frame);
-    else if (frame.size > 0)
-        s_keep (self, frame.data, frame.size);
+    s_add (self, frame, NULL, more);
+}
+
+void
+stint_direct_share (stint_direct_t *self, zmq_msg_t *frame, bool more)
+{
+    s_add (self, (stint_bytes_t){zmq_msg_data (frame), zmq_msg_size (frame)}, frame, more);
+}
+
+size_t
+stint_direct_unsent (const stint_direct_t *self)
+{
+    return self->backlog_messages + self->out_messages;
 }
 
 size_t
 stint_direct_flush (stint_direct_t *self)
 {
-    size_t sent = 1;
-    while (self->out_at < self->out_end && sent > 0) {
-        struct iovec part = {self->out + self->out_at, self->out_end - self->out_at};
-        sent = s_send (self, &part, 1);
-        self->out_at += sent;
-    }
-    if (self->out_at < self->out_end && !self->torn)
-        return self->out_end - self->out_at;
-    self->out_at = self->out_end = 0;
+    s_send_all (self, (stint_bytes_t){NULL, 0});
+    if (self->torn)
+        s_consume (self, self->backlog_bytes);
     if (self->out_room > KEPT) {
         free (self->out);
         self->out = NULL;
         self->out_room = 0;
     }
-    return 0;
+    return self->backlog_bytes;
 }
 
 //  ---------------------------------------------------------------------------------

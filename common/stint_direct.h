@@ -35,6 +35,13 @@ int stint_direct_file (const stint_direct_t *self);
 //  bytes. Small frames are sent by the next stint_direct_flush.
 void stint_direct_add (stint_direct_t *self, stint_bytes_t frame, bool more);
 
+//  Like stint_direct_add, but keeps a reference to a large frame instead of a copy, as
+//  zmq_msg_copy does. The caller still closes the frame.
+void stint_direct_share (stint_direct_t *self, zmq_msg_t *frame, bool more);
+
+//  Returns the number of messages that wait to be sent.
+size_t stint_direct_unsent (const stint_direct_t *self);
+
 //  Sends as much as the socket takes. Returns the number of bytes that are left.
 size_t stint_direct_flush (stint_direct_t *self);
 

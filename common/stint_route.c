@@ -155,8 +155,7 @@ static bool
 s_add (stint_route_t *self, zmq_msg_t *frame, bool more)
 {
     if (self->state == STINT_ROUTE_DIRECT) {
-        stint_bytes_t bytes = {zmq_msg_data (frame), zmq_msg_size (frame)};
-        stint_direct_add (self->direct, bytes, more);
+        stint_direct_share (self->direct, frame, more);
         return true;
     }
     zmq_msg_t copy;

@@ -5,8 +5,8 @@
 
 #include "stint_direct.h"
 #include "stint_memory.h"
+#include "stint_require.h"
 
-#include <assert.h>
 #include <errno.h>
 #include <sys/epoll.h>
 #include <sys/resource.h>
@@ -19,6 +19,9 @@
     10000          //  Most messages that a peer leaves unread, as for libzmq's socket
 #define EVENTS 64  //  Connections that are looked at together
 
+//  Unsent bytes at which directs_throttle takes effect.
+#define BACKLOG_MAX ((size_t) 16 << 20)
+
 typedef struct {
     stint_direct_t *direct;  //  The connection; null: none
     bool begun;              //  Messages to the peer go over it
@@ -27,8 +30,10 @@ typedef struct {
     bool dirty;              //  The session is in the list `unsent`
     bool hurries;            //  Unsent messages must not wait for others
     int64_t since;           //  When the first unsent message was added
-    bool full;               //  The socket is full; epoll reports when it is not
-    uint32_t unread;         //  Messages since all bytes were sent
+    size_t backlog;          //  Bytes that the last flush left unsent
+    bool throttled;          //  The backlog contains results that the peer has requested
+    bool paused;             //  The peer's messages are not read until the backlog shrinks
+    uint32_t events;         //  Events that epoll reports; 0: not registered
     int64_t heard_at;        //  When the last bytes arrived
 } s_entry_t;
 
@@ -58,7 +63,7 @@ directs_new (uint32_t sessions)
     self->ready = stint_make ((size_t) sessions + 1, sizeof *self->ready);
     self->unsent = stint_make ((size_t) sessions + 1, sizeof *self->unsent);
     self->watch = epoll_create1 (EPOLL_CLOEXEC);
-    assert (self->watch >= 0);
+    stint_require (self->watch >= 0, "epoll_create1");
     return self;
 }
 
@@ -107,14 +112,27 @@ directs_begin (directs_t *self, uint32_t session)
 }
 
 static void
-s_watch (directs_t *self, uint32_t session, int operation, bool writes)
+s_append (directs_t *self, uint32_t session)
 {
-    struct epoll_event event = {.events = EPOLLIN | (writes ? EPOLLOUT : 0),
-                                .data.u32 = session};
-    int rc = epoll_ctl (self->watch, operation,
-                        stint_direct_file (self->entries [session].direct), &event);
-    assert (rc == 0);
-    (void) rc;
+    uint32_t place = self->ready_first + self->ready_count++;
+    self->ready [place % (self->sessions + 1)] = session;
+}
+
+//  Updates the events that epoll reports. If epoll refuses, closes the connection, and the
+//  peer falls back to libzmq's socket.
+
+static void
+s_watch (directs_t *self, uint32_t session)
+{
+    s_entry_t *entry = &self->entries [session];
+    uint32_t events = (entry->paused ? 0 : EPOLLIN) | (entry->backlog > 0 ? EPOLLOUT : 0);
+    if (!entry->listens || events == entry->events)
+        return;
+    struct epoll_event event = {.events = events, .data.u32 = session};
+    int operation = entry->events ? EPOLL_CTL_MOD : EPOLL_CTL_ADD;
+    entry->events = events;
+    if (epoll_ctl (self->watch, operation, stint_direct_file (entry->direct), &event) != 0)
+        directs_drop (self, session);
 }
 
 void
@@ -124,7 +142,7 @@ directs_listen (directs_t *self, uint32_t session)
     if (!entry->begun || entry->listens)
         return;
     entry->listens = true;
-    s_watch (self, session, EPOLL_CTL_ADD, entry->full);
+    s_watch (self, session);
 }
 
 bool
@@ -177,20 +195,41 @@ directs_leave (directs_t *self, uint32_t session)
 bool
 directs_is_full (const directs_t *self, uint32_t session)
 {
-    return self->entries [session].unread >= UNREAD_MAX;
+    return stint_direct_unsent (self->entries [session].direct) >= UNREAD_MAX;
 }
 
 void
-directs_add (directs_t *self, uint32_t session, stint_bytes_t frame, bool more)
+directs_throttle (directs_t *self, uint32_t session)
+{
+    self->entries [session].throttled = self->entries [session].begun;
+}
+
+static void
+s_mark_unsent (directs_t *self, uint32_t session)
 {
     s_entry_t *entry = &self->entries [session];
-    stint_direct_add (entry->direct, frame, more);
-    entry->unread += !more;
     if (entry->dirty)
         return;
     entry->dirty = true;
     entry->since = self->now;
     self->unsent [self->unsent_count++] = session;
+}
+
+void
+directs_add (directs_t *self, uint32_t session, zmq_msg_t *frame, bool more)
+{
+    stint_direct_share (self->entries [session].direct, frame, more);
+    s_mark_unsent (self, session);
+}
+
+void
+directs_tell (directs_t *self, uint32_t session, stint_bytes_t message)
+{
+    if (directs_is_full (self, session))
+        return;
+    stint_direct_add (self->entries [session].direct, message, false);
+    s_mark_unsent (self, session);
+    directs_hurry (self, session);
 }
 
 void
@@ -206,13 +245,22 @@ static bool
 s_flush (directs_t *self, uint32_t session)
 {
     s_entry_t *entry = &self->entries [session];
-    bool full = entry->direct && stint_direct_flush (entry->direct) > 0;
-    if (full != entry->full && entry->listens)
-        s_watch (self, session, EPOLL_CTL_MOD, full);
-    entry->full = full;
-    if (full)
+    size_t backlog = entry->direct ? stint_direct_flush (entry->direct) : 0;
+    bool paused = entry->throttled && backlog >= BACKLOG_MAX;
+    //  The heartbeats of a paused peer are unread, so its reading shows that it is alive
+    if (entry->paused && backlog < entry->backlog)
+        entry->heard_at = self->now;
+    //  epoll does not report messages that were buffered before the pause
+    if (entry->paused && !paused && !entry->listed) {
+        entry->listed = true;
+        s_append (self, session);
+    }
+    entry->backlog = backlog;
+    entry->paused = paused;
+    s_watch (self, session);
+    if (entry->backlog > 0)
         return false;
-    entry->unread = 0;
+    entry->throttled = false;
     entry->hurries = false;
     return true;
 }
@@ -240,13 +288,6 @@ directs_flush (directs_t *self, int64_t now)
 
 //  ---------------------------------------------------------------------------------
 //  Receiving
-
-static void
-s_append (directs_t *self, uint32_t session)
-{
-    uint32_t place = self->ready_first + self->ready_count++;
-    self->ready [place % (self->sessions + 1)] = session;
-}
 
 void
 directs_look (directs_t *self, int64_t now)
@@ -283,7 +324,9 @@ directs_receive (directs_t *self, zmq_msg_t **frames, size_t *count)
         s_entry_t *entry = &self->entries [session];
         self->ready_first = (self->ready_first + 1) % (self->sessions + 1);
         self->ready_count--;
-        *count = entry->listens ? stint_direct_receive (entry->direct, frames) : 0;
+        *count = entry->listens && !entry->paused
+                     ? stint_direct_receive (entry->direct, frames)
+                     : 0;
         if (*count > 0) {
             s_append (self, session);  //  The other sessions come first
             return session;

@@ -49,8 +49,16 @@ void directs_leave (directs_t *self, uint32_t session);
 //  Returns true if the peer reads its messages so slowly that it must get no more.
 bool directs_is_full (const directs_t *self, uint32_t session);
 
-//  Adds a frame to the current message to a session. Copies the bytes.
-void directs_add (directs_t *self, uint32_t session, stint_bytes_t frame, bool more);
+//  Applies backpressure to a peer that has requested results or payloads: its further
+//  messages are not read while it has a large backlog. Tasks and the outcomes of batches
+//  are limited by credit and windows instead, since their receivers send before they read.
+void directs_throttle (directs_t *self, uint32_t session);
+
+//  Adds a frame to the current message to a session. The caller still closes the frame.
+void directs_add (directs_t *self, uint32_t session, zmq_msg_t *frame, bool more);
+
+//  Copies a message of one frame for the next directs_flush, unless directs_is_full.
+void directs_tell (directs_t *self, uint32_t session, stint_bytes_t message);
 
 //  Lets the next directs_flush send the messages to a session.
 void directs_hurry (directs_t *self, uint32_t session);

@@ -9,6 +9,8 @@
 #include "stint_exit.h"
 #include "stint_index.h"
 #include "stint_log.h"
+#include "stint_require.h"
+#include "stint_socket.h"
 #include "stint_wire.h"
 
 #include <assert.h>
@@ -66,7 +68,7 @@ static const struct {
 void *
 listen_context (void)
 {
-    void *context = zmq_ctx_new ();
+    void *context = stint_socket_has_room () ? zmq_ctx_new () : NULL;
     if (context)
         zmq_ctx_set (context, ZMQ_IO_THREADS, 2);
     return context;
@@ -253,8 +255,7 @@ s_bind_keyed (void *router, const char *endpoint, uint64_t salt, listen_bound_t 
     int file = handshakes_file (bound->handshakes);
     int rc = zmq_setsockopt (router, ZMQ_USE_FD, &file, sizeof file)
              | zmq_bind (router, bound->endpoint);
-    assert (rc == 0);
-    (void) rc;
+    stint_require (rc == 0, "zmq_bind");
     return 0;
 }
 

@@ -39,8 +39,8 @@ typedef struct {
 //  Returns true for a valid endpoint, judged by its text.
 bool listen_is_endpoint (const char *endpoint);
 
-//  Creates the libzmq context for the other functions of this module; null when there is no
-//  memory.
+//  Creates the libzmq context for the other functions of this module; null with errno when
+//  memory or descriptors are lacking.
 void *listen_context (void);
 
 //  Creates the broker's ROUTER socket with all options; listen.c explains each. The seed

@@ -137,9 +137,10 @@ s_accept (listen_memory_t *self)
     socklen_t size = sizeof guest.process;
     if (guest.file < 0)
         return false;
-    int rc = getsockopt (guest.file, SOL_SOCKET, SO_PEERCRED, &guest.process, &size);
-    assert (rc == 0);
-    (void) rc;
+    if (getsockopt (guest.file, SOL_SOCKET, SO_PEERCRED, &guest.process, &size) != 0) {
+        close (guest.file);
+        return false;
+    }
     if (self->count == LISTEN_MEMORY_WAITING)
         s_close (self, 0);
     self->guests [self->count++] = guest;

@@ -308,9 +308,8 @@ peers_begin (peers_t *self, void *router, uint32_t session, bool rides)
 void
 peers_add (peers_t *self, void *router, uint32_t session, zmq_msg_t *frame, bool more)
 {
-    stint_bytes_t bytes = {zmq_msg_data (frame), zmq_msg_size (frame)};
     if (directs_has (self->directs, session))
-        directs_add (self->directs, session, bytes, more);
+        directs_add (self->directs, session, frame, more);
     else
         zmq_msg_send (frame, router, more ? ZMQ_SNDMORE : 0);
 }
@@ -319,10 +318,8 @@ void
 peers_tell (peers_t *self, void *router, uint64_t peer, stint_bytes_t bytes)
 {
     uint32_t session = peers_session (self, peer);
-    if (directs_has (self->directs, session)) {
-        directs_hurry (self->directs, session);
-        directs_add (self->directs, session, bytes, false);
-    }
+    if (directs_has (self->directs, session))
+        directs_tell (self->directs, session, bytes);
     else if (s_address (self, router, peer))
         zmq_send (router, bytes.data, bytes.size, 0);
 }

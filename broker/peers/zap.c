@@ -6,6 +6,7 @@
 #include "listen.h"
 #include "stint_key.h"
 #include "stint_log.h"
+#include "stint_socket.h"
 
 #include <assert.h>
 #include <errno.h>
@@ -77,7 +78,7 @@ zap_needs_no_key (const zap_request_t *request)
 static void
 s_send (void *socket, const char *text, int flags)
 {
-    int rc = zmq_send (socket, text, strlen (text), flags);
+    int rc = stint_socket_send_bytes (socket, text, strlen (text), flags);
     assert (rc >= 0 || errno == EHOSTUNREACH);
     (void) rc;
 }

@@ -128,3 +128,20 @@ Test (direct, frames_beyond_the_limit_are_dropped)
     for (size_t index = 0; index < count; index++)
         zmq_msg_close (&frames [index]);
 }
+
+Test (direct, sent_messages_leave_a_backlog_that_is_never_empty)
+{
+    static const uint8_t bytes [10000];
+    size_t added = 0;
+    for (size_t received = 0; received < 3000;) {
+        zmq_msg_t *frames;
+        for (; stint_direct_flush (s_one) < 10 * sizeof bytes; added++)
+            stint_direct_add (s_one, (stint_bytes_t){bytes, sizeof bytes}, false);
+        cr_assert_geq (stint_direct_unsent (s_one), 10);
+        cr_assert_leq (stint_direct_unsent (s_one), added - received);
+        if (stint_direct_receive (s_other, &frames) == 0)
+            continue;
+        zmq_msg_close (frames);
+        received++;
+    }
+}
