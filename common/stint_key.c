@@ -390,6 +390,19 @@ stint_key_save (const stint_key_t *self, const char *file, char *error, size_t e
 
 //  ---------------------------------------------------------------------------------
 
+const char *
+stint_key_find_broker (stint_endpoint_t *found, const char **file)
+{
+    stint_key_t key;
+    char error [256];
+    const char *named = getenv ("STINT_KEY_FILE");
+    *file = named && *named ? named : NULL;
+    bool loaded = *file && stint_key_load (&key, *file, error, sizeof error) == STINT_OK;
+    bool valid = stint_endpoint_find (found, NULL, loaded ? key.broker : NULL) == STINT_OK;
+    const char *given = getenv ("STINT_BROKER");
+    return !valid && given && *given ? given : found->address;
+}
+
 void
 stint_key_renew (stint_key_t *self)
 {

@@ -61,6 +61,11 @@ typedef struct {
 stint_status_t stint_key_load (stint_key_t *self, const char *file, char *error,
                                size_t error_size);
 
+//  Returns the default broker (stint_endpoint.h), whose text is in `found` or in the
+//  environment. Sets `file` to $STINT_KEY_FILE, or to null. An invalid endpoint or key file
+//  is returned too, so that connecting reports it.
+const char *stint_key_find_broker (stint_endpoint_t *found, const char **file);
+
 //  Writes a key file that only its owner may read; replaces an existing file atomically.
 //  Writes the key to standard output if `file` is null. Returns STINT_OK, or
 //  STINT_ERR_INVALID with one line in error.

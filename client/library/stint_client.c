@@ -6,6 +6,7 @@
 #include "stint_client_key.h"
 #include "stint_clock.h"
 #include "stint_error.h"
+#include "stint_key.h"
 #include "stint_memory.h"
 #include "stint_text.h"
 
@@ -24,9 +25,13 @@
 stint_client_t *
 stint_client_new (const char *endpoint)
 {
-    assert (endpoint);
+    stint_endpoint_t found;
+    const char *key_file = NULL;
+    if (!endpoint)
+        endpoint = stint_key_find_broker (&found, &key_file);
     stint_client_t *self = stint_make (1, sizeof *self);
     stint_dealer_start (&self->dealer, endpoint);
+    self->dealer.key_file = key_file ? stint_copy (key_file) : NULL;
     stint_pushes_start (&self->pushes, stint_clock_ms ());
     self->timeout_ms = STINT_TIMEOUT_MS;
     self->process = getpid ();

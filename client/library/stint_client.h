@@ -38,6 +38,8 @@ typedef struct {
 
 //  Creates a client of the broker at "ipc://..." or "tcp://...", or of a list of brokers
 //  (see stint_client_broker). Copies the text. Connects later. Aborts if out of memory.
+//  A null endpoint selects the broker and the key that the command line would use:
+//  $STINT_BROKER, the broker in $STINT_KEY_FILE, or the local socket.
 STINT_EXPORT stint_client_t *stint_client_new (const char *endpoint);
 
 //  Closes the connection and sets the caller's pointer to null. The outcome of unanswered

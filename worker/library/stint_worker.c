@@ -7,6 +7,7 @@
 //  in stint_worker_keeper.c takes care of the line.
 
 #include "stint_clock.h"
+#include "stint_key.h"
 #include "stint_memory.h"
 #include "stint_worker_caller.h"
 #include "stint_worker_key.h"
@@ -23,31 +24,48 @@
 #include <sys/random.h>
 #include <unistd.h>
 
+#define START_AGAIN_MS 100  //  Time between attempts to get descriptors and a thread
+
 //  ---------------------------------------------------------------------------------
 //  Creating and starting
 
-static int
-s_event (void)
-{
-    int descriptor = eventfd (0, EFD_CLOEXEC | EFD_NONBLOCK);
-    assert (descriptor >= 0);
-    return descriptor;
-}
-
-static void
+static bool
 s_watch (stint_worker_t *self, int descriptor)
 {
     struct epoll_event event = {.events = EPOLLIN};
-    int rc = epoll_ctl (self->poll_fd, EPOLL_CTL_ADD, descriptor, &event);
-    assert (rc == 0);
+    return epoll_ctl (self->poll_fd, EPOLL_CTL_ADD, descriptor, &event) == 0
+           || errno == EEXIST;
+}
+
+//  Opens the descriptors that the worker still lacks. Returns 0 or an errno.
+
+static int
+s_open_descriptors (stint_worker_t *self)
+{
+    const int flags = EFD_CLOEXEC | EFD_NONBLOCK;
+    if (self->stop_fd < 0)
+        self->stop_fd = eventfd (0, flags);
+    if (self->wake_fd < 0)
+        self->wake_fd = eventfd (0, flags);
+    if (self->news_fd < 0)
+        self->news_fd = eventfd (0, flags);
+    if (self->poll_fd < 0)
+        self->poll_fd = epoll_create1 (EPOLL_CLOEXEC);
+    if (self->stop_fd < 0 || self->wake_fd < 0 || self->news_fd < 0 || self->poll_fd < 0)
+        return errno;
+    return s_watch (self, self->stop_fd) && s_watch (self, self->news_fd) ? 0 : errno;
 }
 
 stint_worker_t *
 stint_worker_new (const char *endpoint)
 {
-    assert (endpoint);
+    stint_endpoint_t found;
+    const char *key_file = NULL;
+    if (!endpoint)
+        endpoint = stint_key_find_broker (&found, &key_file);
     stint_worker_t *self = stint_make (1, sizeof *self);
     self->settings.endpoint = stint_copy (endpoint);
+    self->settings.key_file = key_file ? stint_copy (key_file) : NULL;
     self->settings.groups = self->groups;
     self->settings.offers = self->offers;
     self->capacity = 1;
@@ -60,13 +78,8 @@ stint_worker_new (const char *endpoint)
     snprintf (self->name, sizeof self->name, "%.50s/%d", host, (int) getpid ());
 
     pthread_mutex_init (&self->lock, NULL);
-    self->stop_fd = s_event ();
-    self->wake_fd = s_event ();
-    self->news_fd = s_event ();
-    self->poll_fd = epoll_create1 (EPOLL_CLOEXEC);
-    assert (self->poll_fd >= 0);
-    s_watch (self, self->stop_fd);
-    s_watch (self, self->news_fd);
+    self->stop_fd = self->wake_fd = self->news_fd = self->poll_fd = -1;
+    s_open_descriptors (self);  //  After a failure, stint_worker_start tries again
     return self;
 }
 
@@ -166,8 +179,33 @@ stint_worker_start (stint_worker_t *self)
     assert (self->settings.group_count > 0);
     self->settings.worker = s_random_number ();
     self->settings.secret = s_random_number ();
+    int error = s_open_descriptors (self);
     self->settings.watch_fd = self->poll_fd;
-    stint_keeper_start (self);
+    if (!error)
+        error = stint_keeper_start (self);
+    if (!error) {
+        snprintf (self->news.cause, sizeof self->news.cause, "not connected so far");
+        return;
+    }
+    snprintf (self->news.cause, sizeof self->news.cause,
+              "cannot start the worker: %s; check ulimit -n and ulimit -u",
+              strerror (error));
+    errno = error;
+}
+
+//  Tries to start until the worker is stopped or the deadline has passed; a negative one
+//  never does. Returns true if the worker has started.
+
+static bool
+s_await_start (stint_worker_t *self, int64_t deadline)
+{
+    for (stint_worker_start (self); !self->line; stint_worker_start (self)) {
+        int64_t span = deadline < 0 ? START_AGAIN_MS : deadline - stint_clock_ms ();
+        if (span <= 0 || atomic_load (&self->stopped))
+            return false;
+        poll (NULL, 0, span < START_AGAIN_MS ? (int) span : START_AGAIN_MS);
+    }
+    return true;
 }
 
 //  ---------------------------------------------------------------------------------
@@ -350,7 +388,7 @@ stint_worker_fd (stint_worker_t *self)
 {
     assert (self);
     stint_worker_start (self);
-    return self->poll_fd;
+    return self->line ? self->poll_fd : -1;
 }
 
 //  ---------------------------------------------------------------------------------
@@ -474,9 +512,9 @@ stint_attempt_t *
 stint_worker_next (stint_worker_t *self, int timeout_ms)
 {
     assert (self);
-    if (!self->line)
-        stint_worker_start (self);
     int64_t deadline = timeout_ms > 0 ? stint_clock_ms () + timeout_ms : timeout_ms;
+    if (!self->line && !s_await_start (self, deadline))
+        return NULL;
     bool again = true;
     while (again && !self->news.draining && !atomic_load (&self->stopped)) {
         stint_attempt_t *attempt = s_take_attempt (self);

@@ -28,6 +28,8 @@ typedef void (stint_worker_fn) (stint_attempt_t *attempt, void *argument);
 
 //  Creates a worker for the broker at "ipc://..." or "tcp://...", or for a list of brokers
 //  (see stint_worker_broker). Copies the text. Connects later. Aborts if out of memory.
+//  A null endpoint selects the broker and the key that the command line would use:
+//  $STINT_BROKER, the broker in $STINT_KEY_FILE, or the local socket.
 STINT_EXPORT stint_worker_t *stint_worker_new (const char *endpoint);
 
 //  Returns unstarted tasks to the broker, waits up to five seconds until all results are
@@ -71,6 +73,7 @@ STINT_EXPORT stint_attempt_t *stint_worker_next (stint_worker_t *self, int timeo
 //  Returns a descriptor for poll loops. The descriptor is readable when stint_worker_next
 //  or stint_attempt_cancelled may have news. The descriptor is edge-triggered like
 //  ZMQ_FD: before you wait again, call stint_worker_next (self, 0) until it returns null.
+//  Returns -1 with errno if the process is out of descriptors or threads; try again later.
 STINT_EXPORT int stint_worker_fd (stint_worker_t *self);
 
 //  Calls the handler for each task, one at a time, until stint_worker_stop is called or

@@ -38,7 +38,7 @@ struct stint_worker {
     char offers [STINT_NEED_TEXT_MAX + 1];                //  Offers for tasks with needs
     stint_portions_t *portions;  //  Units of the offers; null: not requested yet, or none
     uint32_t capacity;           //  Limit of tasks to hold
-    int stop_fd;                 //  Readable after stint_worker_stop
+    atomic_int stop_fd;          //  Readable after stint_worker_stop
     int poll_fd;                 //  Readable when there is news
     atomic_bool stopped;         //  stint_worker_stop was called
 
@@ -104,8 +104,8 @@ void stint_worker_leave (stint_worker_t *self, int64_t now);
 //  The keeper thread
 
 //  Start and end the keeper thread. stint_keeper_start also creates the line to the
-//  broker; stint_keeper_stop leaves it open.
-void stint_keeper_start (stint_worker_t *self);
+//  broker; stint_keeper_stop leaves it open. A start returns 0 or an errno.
+int stint_keeper_start (stint_worker_t *self);
 void stint_keeper_stop (stint_worker_t *self);
 
 //  Makes the keeper thread check self->slot for unsent results after a moment.

@@ -144,17 +144,20 @@ s_keep (void *argument)
 //  Creates the line and starts the keeper. The new thread blocks all signals, so that the
 //  caller's threads receive them.
 
-void
+int
 stint_keeper_start (stint_worker_t *self)
 {
-    self->line = stint_line_new (&self->settings, self->name, self->capacity);
+    pthread_mutex_lock (&self->lock);
     sigset_t all;
     sigset_t before;
     sigfillset (&all);
     pthread_sigmask (SIG_SETMASK, &all, &before);
     int rc = pthread_create (&self->keeper, NULL, s_keep, self);
     pthread_sigmask (SIG_SETMASK, &before, NULL);
-    assert (rc == 0);
+    if (rc == 0)
+        self->line = stint_line_new (&self->settings, self->name, self->capacity);
+    pthread_mutex_unlock (&self->lock);
+    return rc;
 }
 
 void

@@ -75,8 +75,10 @@ s_watch_file (stint_line_t *self, int descriptor, int operation)
 {
     struct epoll_event event = {.events = EPOLLIN};
     int rc = epoll_ctl (self->settings->watch_fd, operation, descriptor, &event);
-    assert (rc == 0);
-    (void) rc;
+    if (rc != 0 && operation == EPOLL_CTL_ADD)
+        stint_link_give_up (
+            self, "cannot poll the connection to %s: %s; check fs.epoll.max_user_watches",
+            self->endpoint, strerror (errno));
 }
 
 //  Adds the descriptor of a socket to epoll, or removes it. Returns the descriptor.
