@@ -20,7 +20,7 @@ import zmq
 from . import _wire as wire
 from ._address import identity
 from ._peer import Peer
-from ._route import MORE, SIZE
+from ._route import CONTEXT_FILES, MORE, SIZE, SOCKET_FILES, has_room
 from ._share import request
 
 OPEN_AFTER = 32  # requests without a line, after which one is worth its costs
@@ -89,6 +89,8 @@ class Line:
         if self._missed < OPEN_AFTER or not peer.is_direct():
             return False
         self._missed, endpoint = 0, peer.endpoint
+        if not has_room(CONTEXT_FILES + SOCKET_FILES):
+            return False
         context = self._parts.enter_context(zmq.Context())
         main = self._parts.enter_context(context.socket(zmq.DEALER))
         main.set(zmq.LINGER, 0)

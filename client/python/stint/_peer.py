@@ -20,7 +20,7 @@ import zmq
 from . import _wire as wire
 from ._address import Address, may_follow, read_key
 from ._pulse import Pulse
-from ._route import Route
+from ._route import CONTEXT_FILES, SOCKET_FILES, Route, has_room
 from ._share import Share
 
 METADATA = 95  # ZMQ_METADATA, which older versions of pyzmq do not name
@@ -64,7 +64,8 @@ class Peer:
         self._route: Route  # of the messages, while there is a socket
         self._sent = self._heard = 0.0
         self._greeted = False
-        self._context: zmq.Context[zmq.Socket[bytes]]
+        self._starved = False  # True if the last attempt to connect lacked descriptors
+        self._context: Optional[zmq.Context[zmq.Socket[bytes]]] = None
         self._over: asyncio.Future[None]  # the end of this connection
         self._sooner: asyncio.Future[None]  # a change of the time between heartbeats
         self._random = random.Random()  # for pauses; seeded by the system
@@ -87,6 +88,9 @@ class Peer:
 
     def absence(self) -> str:
         """Returns in words that no broker answers."""
+        if self._starved:
+            return (f"cannot connect to {self.address}: this process has no free file descriptor"
+                    " (ulimit -n)")
         if self._about:
             return self._about
         text = f"no broker answers at {self.address}"
@@ -118,11 +122,12 @@ class Peer:
 
     async def live(self) -> None:
         """Keeps a connection until it is cancelled."""
-        self._context = zmq.Context()
         try:
             await self._live()
         finally:
-            self._context.term()  # when BYE is sent, or after a second
+            context, self._context = self._context, None
+            if context:
+                context.term()  # when BYE is sent, or after a second
 
     def _several(self) -> bool:
         return len(self.address.brokers) > 1 or self._learned != ""
@@ -133,7 +138,7 @@ class Peer:
             served = await self._connect(5 * pause if self._several() else self.patience)
             if self._turn(served):
                 continue
-            pause = 0.2 if served else min(2 * pause, 0.8 if self._about else 8)
+            pause = 0.2 if served else min(2 * pause, 0.8 if self._about or self._starved else 8)
             away = time.monotonic() - max(began, self.known)
             if not served and away >= self.patience and warned != self.known:
                 warned = self.known
@@ -144,7 +149,11 @@ class Peer:
         """Makes one connection, and returns at its end whether the broker has served."""
         loop = asyncio.get_running_loop()
         self._over = loop.create_future()
+        self._starved = not has_room(SOCKET_FILES + (0 if self._context else CONTEXT_FILES))
+        if self._starved:
+            return False
         six = await _only_six(self.endpoint)
+        self._context = self._context or zmq.Context()
         self._socket = self._context.socket(zmq.DEALER)
         self._socket.set(zmq.SNDHWM, 0)  # unanswered messages are kept here anyway
         self._socket.set(zmq.LINGER, 0)

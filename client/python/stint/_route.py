@@ -9,6 +9,7 @@ connections"). There, each frame follows its size.
 from __future__ import annotations
 
 import asyncio
+import errno
 import os
 import socket
 import struct
@@ -24,6 +25,22 @@ DIRECT_FROM = 8  # messages after which a direct connection is worth its costs
 READ = 64 << 10  # bytes that are read at once
 SIZE = struct.Struct("=I")
 MORE = 1 << 31  # bit of a size: another frame of the same message follows
+CONTEXT_FILES = 5  # descriptors of a context of libzmq
+SOCKET_FILES = 4  # descriptors of a socket with its monitor and its connection
+
+
+def has_room(count: int) -> bool:
+    """Returns whether so many descriptors are free. libzmq aborts if its threads get none."""
+    files = []
+    try:
+        for _ in range(count):
+            files.append(os.open(os.devnull, os.O_RDONLY))
+    except OSError as error:
+        return error.errno not in (errno.EMFILE, errno.ENFILE)
+    finally:
+        for file in files:
+            os.close(file)
+    return True
 
 
 class Route:
@@ -128,9 +145,15 @@ class Route:
         """Asks the broker to pass a direct connection."""
         self._offered, self._token = False, identity()
         self._passing = request(self._endpoint, struct.pack("=Q", self._token))
-        if self._passing:
+        if not self._passing:
+            return
+        try:
             self._spare = os.dup(self._passing.fileno())
-            self._main.send(wire.encode(wire.DIRECT, {"w": self._token}), zmq.NOBLOCK)
+        except OSError:  # no free descriptor: the messages stay on the socket of libzmq
+            self._passing.close()
+            self._passing = None
+            return
+        self._main.send(wire.encode(wire.DIRECT, {"w": self._token}), zmq.NOBLOCK)
 
     def join(self, fields: wire.Fields) -> None:
         """Takes the broker's answer, after which it uses the connection if it has passed one."""

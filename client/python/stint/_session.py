@@ -186,7 +186,7 @@ class Session(Peer):
         try:
             request.sent += self.send(request.command, *request.frames, r=number,
                                       **request.fields)
-        except (OverflowError, TypeError, ValueError) as error:  # it cannot be encoded
+        except Exception as error:  # it cannot be encoded or sent; other requests must go on
             request.answer.set_exception(error)
 
     def _start(self) -> None:
