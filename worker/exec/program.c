@@ -40,15 +40,18 @@
 //  gets its final name only when it is complete and on disk. The shell survives SIGTERM, so
 //  that it can remove an incomplete file, and then ends in the same way as the program.
 //  mktemp ignores the signal, which could otherwise end it before it has named its file.
+//  The subshell inherits the handler and loses a SIGTERM that arrives while it is forked.
+//  It therefore writes "forked", upon which slot.c repeats an earlier SIGTERM.
 #define KEEP                                                                               \
     "trap stopped=1 TERM; folder=$1; shift; "                                              \
     "part=$(trap '' TERM; "                                                                \
     "mktemp \"$folder/part-$STINT_GROUP-$STINT_TASK_ID-XXXXXX\")" FAIL                     \
-    "file=$folder/${part##*/part-}; [ ! $stopped ] && (" START ") > \"$part\"; code=$?; "  \
+    "file=$folder/${part##*/part-}; "                                                      \
+    "[ ! $stopped ] && (echo forked >&3; " START ") > \"$part\"; code=$?; "                \
     "if [ $code$stopped = 0 ]; then "                                                      \
     "chmod \"$(umask -S),a-x\" \"$part\" && mv \"$part\" \"$file\" "                       \
     "&& sync \"$file\" \"$folder\" && printf %s \"$file\" && exit; code=1; fi; "           \
-    "rm -f \"$part\" \"$file\"; trap - TERM; "                                             \
+    "trap '' TERM; rm -f \"$part\" \"$file\"; trap - TERM; "                               \
     "[ $code -le 128 ] || kill -$((code - 128)) $$ 2> /dev/null; exit $code"
 
 struct program {

@@ -93,6 +93,10 @@ s_end_line (progress_lines_t *self)
         self->unstarted = true;
         return;
     }
+    if (strcmp (self->line, "forked") == 0) {
+        self->forked = true;
+        return;
+    }
     uint64_t code = s_read_exit (self->line);
     if (code > 0) {
         self->exit = self->exit ? self->exit : code;

@@ -5,6 +5,7 @@
 #include "orphans.h"
 #include "pieces.h"
 #include "stint_clock.h"
+#include "stint_require.h"
 #include "stint_write.h"
 #include <assert.h>
 #include <errno.h>
@@ -20,6 +21,7 @@
 #define QUIET_MS 500  //  Time after which such processes are ended if none was at work
 
 static void s_begin (slot_t *self, int64_t now);
+static void s_on_progress (slot_t *self);
 
 static bool
 s_is_resident (const slot_t *self)
@@ -42,8 +44,9 @@ s_watch (slot_t *self, unsigned channel, bool on)
     struct epoll_event event = {.events = channel == SLOT_INPUT ? EPOLLOUT : EPOLLIN};
     event.data.u64 = self->number * SLOT_CHANNELS + channel;
     int order = on ? EPOLL_CTL_ADD : EPOLL_CTL_DEL;
-    if (epoll_ctl (self->home->epoll, order, self->channel [channel], &event) != 0)
-        abort ();
+    stint_require (epoll_ctl (self->home->epoll, order, self->channel [channel], &event)
+                       == 0,
+                   "epoll_ctl");
 }
 
 //  ---------------------------------------------------------------------------------
@@ -92,6 +95,10 @@ slot_end (slot_t *self, verdict_ending_t why, int64_t now)
 {
     if (self->ending != ENDING_NONE)
         return;
+    //  An unread "forked" would cause a second SIGTERM for a program that got the first
+    if (self->pid && self->home->settings->limits.results
+        && self->channel [SLOT_PROGRESS] >= 0)
+        s_on_progress (self);
     self->ending = why;
     self->until = now + self->home->settings->grace_ms;
     s_signal (self, SIGTERM);
@@ -179,8 +186,11 @@ s_must_end (const slot_t *self)
 static void
 s_on_progress (slot_t *self)
 {
+    bool forked = self->lines.forked;
     if (!progress_lines_read (&self->lines, self->channel [SLOT_PROGRESS]))
         stint_close (&self->channel [SLOT_PROGRESS]);
+    if (!forked && self->lines.forked && self->ending != ENDING_NONE)
+        s_signal (self, SIGTERM);  //  The first one may be lost: see KEEP in program.c
     if (!s_must_end (self) || self->killed)
         return;
     s_signal (self, SIGKILL);
