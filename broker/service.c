@@ -2,6 +2,7 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "service.h"
+#include "stint_require.h"
 
 #include <assert.h>
 #include <signal.h>
@@ -28,15 +29,15 @@ s_watch (const service_t *self, int file)
 {
     struct epoll_event event = {.events = EPOLLIN};
     int rc = file < 0 ? 0 : epoll_ctl (self->file, EPOLL_CTL_ADD, file, &event);
-    assert (rc == 0);
-    (void) rc;
+    stint_require (rc == 0, "epoll_ctl");
 }
 
 void
 service_start (service_t *self)
 {
     *self = (service_t){epoll_create1 (EPOLL_CLOEXEC), s_open_signals (), {.timer = -1}};
-    assert (self->file >= 0 && self->signals >= 0);
+    stint_require (self->file >= 0, "epoll_create1");
+    stint_require (self->signals >= 0, "signalfd");
     stint_systemd_start (&self->systemd);
     s_watch (self, self->signals);
     s_watch (self, self->systemd.timer);

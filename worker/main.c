@@ -12,6 +12,7 @@
 #include "stint_hangup.h"
 #include "stint_log.h"
 #include "stint_reason.h"
+#include "stint_require.h"
 #include "stint_slots.h"
 #include "stint_systemd.h"
 #include "stint_worker_key.h"
@@ -56,7 +57,15 @@ s_open_signals (void)
     stint_hangup_add (&ours);
     sigprocmask (SIG_BLOCK, &ours, NULL);
     int descriptor = signalfd (-1, &ours, SFD_CLOEXEC | SFD_NONBLOCK);
-    assert (descriptor >= 0);
+    stint_require (descriptor >= 0, "signalfd");
+    return descriptor;
+}
+
+static int
+s_worker_fd (stint_worker_t *worker)
+{
+    int descriptor = stint_worker_fd (worker);
+    stint_require (descriptor >= 0, "stint_worker_fd");
     return descriptor;
 }
 
@@ -226,7 +235,7 @@ s_serve (serve_t *serve, stint_worker_t *worker, int runner_fd, int signals, int
         serve_turn (serve, now);
         if (serve_finished (serve) || stint_worker_denied (worker))
             break;
-        items [0].fd = serve_supplied (serve) ? -1 : stint_worker_fd (worker);
+        items [0].fd = serve_supplied (serve) ? -1 : s_worker_fd (worker);
         poll (items, 5, s_until (serve_deadline (serve), stint_clock_ms ()));
         if (items [4].revents)
             s_feed_systemd (worker, serve_running (serve), "tasks running");
@@ -405,7 +414,7 @@ s_supervise (supervisor_t *self, int signals)
     int count = 0;
     bool drains = false;
     reach_t reach = reach_new ();
-    struct pollfd items [] = {{.fd = stint_worker_fd (self->worker), .events = POLLIN},
+    struct pollfd items [] = {{.fd = s_worker_fd (self->worker), .events = POLLIN},
                               {.fd = pool_fd (self->pool), .events = POLLIN},
                               {.fd = signals, .events = POLLIN},
                               {.fd = s_systemd.timer, .events = POLLIN}};

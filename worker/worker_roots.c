@@ -49,7 +49,7 @@ s_take (const char *root, bool launched, char **taken)
         return s_fail (root, "with --launch, the path must be absolute");
     char *here = *path == '/' ? stint_copy ("") : getcwd (NULL, 0);
     if (!here)
-        abort ();
+        return s_fail (root, "the working directory is unavailable; give an absolute path");
     *taken = stint_format ("%s%s%s", here, *path == '/' ? "" : "/", path);
     free (here);
     return launched || access (*taken, R_OK) == 0 || s_fail (root, strerrordesc_np (errno));

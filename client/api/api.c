@@ -7,6 +7,7 @@
 #include "api_visit.h"
 #include "stint_clock.h"
 #include "stint_memory.h"
+#include "stint_require.h"
 
 #define EVENTS 64  //  Most descriptors that one turn looks at
 
@@ -19,9 +20,10 @@ api_new (const api_settings_t *settings)
     self->timer_at = INT64_MAX;
     self->epoll = epoll_create1 (EPOLL_CLOEXEC);
     self->hangups = epoll_create1 (EPOLL_CLOEXEC);
+    stint_require (self->epoll >= 0 && self->hangups >= 0, "epoll_create1");
     struct epoll_event event = {.events = EPOLLIN};
     int rc = epoll_ctl (self->epoll, EPOLL_CTL_ADD, self->hangups, &event);
-    assert (rc == 0);
+    stint_require (rc == 0, "epoll_ctl");
     return self;
 }
 

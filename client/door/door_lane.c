@@ -16,6 +16,7 @@
 #include "stint_index.h"
 #include "stint_log.h"
 #include "stint_memory.h"
+#include "stint_require.h"
 
 #define OPEN_MS 2000         //  Longest time to open a batch
 #define PUSH_MS 100          //  Longest time to wait until a push has room
@@ -358,8 +359,8 @@ door_lane_new (const door_settings_t *settings, const char *group, door_mail_t *
     STAILQ_INIT (&self->waiting);
     self->ring = stint_make (RING_LEAST, sizeof (door_request_t *));
     self->mask = RING_LEAST - 1;
-    int rc = pthread_create (&self->thread, NULL, s_run, self);
-    assert (rc == 0);
+    errno = pthread_create (&self->thread, NULL, s_run, self);
+    stint_require (errno == 0, "pthread_create");
     return self;
 }
 

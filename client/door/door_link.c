@@ -11,6 +11,7 @@
 
 #include "stint_log.h"
 #include "stint_memory.h"
+#include "stint_require.h"
 #include "stint_worker_key.h"
 
 #define SPARE_US 10000   //  Work that may wait here for each worker
@@ -36,6 +37,7 @@ s_connect (door_link_t *self, const door_settings_t *settings)
     assert (status == STINT_OK);
     stint_worker_start (self->worker);
     self->fd = stint_worker_fd (self->worker);
+    stint_require (self->fd >= 0, "stint_worker_fd");
 }
 
 //  Tells the broker how many tasks the door can have.

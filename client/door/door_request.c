@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "stint_memory.h"
+#include "stint_require.h"
 
 door_request_t *
 door_request_new (uint8_t side, const stint_bytes_t *head, size_t count, uint8_t *body,
@@ -96,7 +97,7 @@ door_mail_new (void)
 {
     door_mail_t *self = stint_make (1, sizeof *self);
     self->fd = eventfd (0, EFD_CLOEXEC | EFD_NONBLOCK);
-    assert (self->fd >= 0);
+    stint_require (self->fd >= 0, "eventfd");
     STAILQ_INIT (&self->requests);
     int rc = pthread_mutex_init (&self->mutex, NULL);
     assert (rc == 0);

@@ -13,6 +13,8 @@
 #include <unistd.h>
 
 #include "stint_endpoint.h"
+#include "stint_require.h"
+#include "stint_socket.h"
 #include "stint_stp.h"
 
 //  Returns true if a process listens at a path. libzmq would take the path from it.
@@ -70,8 +72,8 @@ void *
 door_socket_context (uint64_t seed)
 {
     srand ((unsigned) seed);
-    void *context = zmq_ctx_new ();
-    assert (context);
+    void *context = stint_socket_has_room () ? zmq_ctx_new () : NULL;
+    stint_require (context, "zmq_ctx_new");
     return context;
 }
 
@@ -92,7 +94,7 @@ door_socket_open (void *context, const char *endpoint, char *error, size_t error
         return NULL;
     }
     void *router = zmq_socket (context, ZMQ_ROUTER);
-    assert (router);
+    stint_require (router, "zmq_socket");
     s_set_options (router, endpoint);
     if (zmq_bind (router, endpoint) == 0)
         return router;
@@ -111,7 +113,7 @@ door_socket_watch (void *context, void *router, int number)
     snprintf (endpoint, sizeof endpoint, "inproc://ended-%d", number);
     int rc = zmq_socket_monitor (router, endpoint, ZMQ_EVENT_DISCONNECTED);
     void *watch = rc == 0 ? zmq_socket (context, ZMQ_PAIR) : NULL;
-    assert (watch);
+    stint_require (watch, "zmq_socket");
     //  With a limit, libzmq would stop serving all peers while many reports are unread
     const int none = 0;
     zmq_setsockopt (watch, ZMQ_RCVHWM, &none, sizeof none);

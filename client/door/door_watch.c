@@ -12,6 +12,7 @@
 #include "stint_client_key.h"
 #include "stint_log.h"
 #include "stint_memory.h"
+#include "stint_require.h"
 
 #define ANSWER_MS 1000  //  Longest time for an answer of the broker
 #define LOOK_MS 2000    //  Time between two looks at the broker
@@ -94,8 +95,8 @@ door_watch_new (const door_settings_t *settings, door_mail_t *out)
     self->groups = settings->groups;
     self->in = door_mail_new ();
     self->out = out;
-    int rc = pthread_create (&self->thread, NULL, s_run, self);
-    assert (rc == 0);
+    errno = pthread_create (&self->thread, NULL, s_run, self);
+    stint_require (errno == 0, "pthread_create");
     return self;
 }
 

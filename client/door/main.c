@@ -18,6 +18,7 @@
 #include "sqs_server.h"
 #include "stint_clock.h"
 #include "stint_log.h"
+#include "stint_require.h"
 #include "stint_systemd.h"
 
 #define TURN_MAX 512  //  Most messages from a socket before a look at everything else
@@ -49,7 +50,7 @@ s_open_signals (void)
     sigprocmask (SIG_BLOCK, &ours, NULL);
     signal (SIGPIPE, SIG_IGN);
     int descriptor = signalfd (-1, &ours, SFD_CLOEXEC | SFD_NONBLOCK);
-    assert (descriptor >= 0);
+    stint_require (descriptor >= 0, "signalfd");
     return descriptor;
 }
 
@@ -58,7 +59,7 @@ s_random (void)
 {
     uint64_t number;
     ssize_t size = getrandom (&number, sizeof number, 0);
-    assert (size == (ssize_t) sizeof number);
+    stint_require (size == (ssize_t) sizeof number, "getrandom");
     return number;
 }
 

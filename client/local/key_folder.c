@@ -16,6 +16,7 @@
 #include "command_call.h"
 #include "stint_folder.h"
 #include "stint_memory.h"
+#include "stint_require.h"
 #include "stint_wire.h"
 
 //  ---------------------------------------------------------------------------------
@@ -81,16 +82,15 @@ key_folder_open (key_folder_t *self, bool make)
 static void
 s_be_owner (const key_folder_t *self)
 {
-    if (geteuid () == 0 && self->user != 0 && setegid (self->group) == 0
-        && seteuid (self->user) != 0)
-        abort ();
+    if (geteuid () == 0 && self->user != 0 && setegid (self->group) == 0)
+        stint_require (seteuid (self->user) == 0, "seteuid");
 }
 
 static void
 s_be_ourselves (void)
 {
-    if (geteuid () != getuid () && (seteuid (getuid ()) != 0 || setegid (getgid ()) != 0))
-        abort ();
+    if (geteuid () != getuid ())
+        stint_require (seteuid (getuid ()) == 0 && setegid (getgid ()) == 0, "seteuid");
 }
 
 //  ---------------------------------------------------------------------------------

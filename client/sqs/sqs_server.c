@@ -13,6 +13,7 @@
 #include "stint_exit.h"
 #include "stint_log.h"
 #include "stint_memory.h"
+#include "stint_require.h"
 #include "tcp_listen.h"
 
 #define PROGRAM "stint-door"
@@ -87,8 +88,10 @@ s_start_daemon (sqs_server_t *self, int socket)
     struct epoll_event event = {.events = EPOLLIN};
     int library = MHD_get_daemon_info (self->daemon, MHD_DAEMON_INFO_EPOLL_FD)->epoll_fd;
     self->epoll = epoll_create1 (EPOLL_CLOEXEC);
-    epoll_ctl (self->epoll, EPOLL_CTL_ADD, library, &event);
-    epoll_ctl (self->epoll, EPOLL_CTL_ADD, visits->service.epoll, &event);
+    stint_require (self->epoll >= 0, "epoll_create1");
+    int rc = epoll_ctl (self->epoll, EPOLL_CTL_ADD, library, &event)
+             | epoll_ctl (self->epoll, EPOLL_CTL_ADD, visits->service.epoll, &event);
+    stint_require (rc == 0, "epoll_ctl");
     return true;
 }
 

@@ -10,6 +10,7 @@
 
 #include "stint_clock.h"
 #include "stint_memory.h"
+#include "stint_require.h"
 #include "stint_text.h"
 
 //  Adds an account, with a proxy for a key file, which may be null.
@@ -100,6 +101,7 @@ sqs_service_start (sqs_service_t *self, const sqs_settings_t *settings, const ch
                             .accounts = stint_make (SQS_KEYS_MAX, sizeof *self->accounts),
                             .epoll = epoll_create1 (EPOLL_CLOEXEC),
                             .firsts = stint_make (SQS_FIRSTS, sizeof *self->firsts)};
+    stint_require (self->epoll >= 0, "epoll_create1");
     return settings->keys ? s_add_keys (self, address, problem, size)
                           : s_add (self, settings->key_file, address, problem, size);
 }

@@ -15,6 +15,7 @@
 #include "stint_clock.h"
 #include "stint_hangup.h"
 #include "stint_memory.h"
+#include "stint_require.h"
 #include "stint_systemd.h"
 #include "tcp_listen.h"
 #include "web_keeper.h"
@@ -49,7 +50,7 @@ s_open_signals (void)
     sigprocmask (SIG_BLOCK, &ours, NULL);
     signal (SIGPIPE, SIG_IGN);
     int descriptor = signalfd (-1, &ours, SFD_CLOEXEC | SFD_NONBLOCK);
-    assert (descriptor >= 0);
+    stint_require (descriptor >= 0, "signalfd");
     return descriptor;
 }
 

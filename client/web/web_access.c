@@ -17,6 +17,7 @@
 
 #include "stint_folder.h"
 #include "stint_key.h"
+#include "stint_require.h"
 #include "stint_text.h"
 
 #define SECRET_OCTETS 32  //  Random octets of a secret
@@ -118,7 +119,7 @@ s_make_secret (char secret [WEB_SECRET_SIZE])
 {
     uint8_t octets [SECRET_OCTETS + 1];
     ssize_t size = getrandom (octets, SECRET_OCTETS, 0);
-    assert (size == SECRET_OCTETS);
+    stint_require (size == SECRET_OCTETS, "getrandom");
     octets [SECRET_OCTETS] = 0;
     for (size_t at = 0; at < WEB_SECRET_SIZE; at++) {
         size_t bit = at * 6;

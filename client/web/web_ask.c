@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "stint_memory.h"
+#include "stint_require.h"
 
 struct web_mail {
     pthread_mutex_t mutex;             //  Guards the messages
@@ -44,7 +45,7 @@ web_mail_new (void)
 {
     web_mail_t *self = stint_make (1, sizeof *self);
     self->fd = eventfd (0, EFD_CLOEXEC | EFD_NONBLOCK);
-    assert (self->fd >= 0);
+    stint_require (self->fd >= 0, "eventfd");
     STAILQ_INIT (&self->messages);
     int rc = pthread_mutex_init (&self->mutex, NULL);
     assert (rc == 0);

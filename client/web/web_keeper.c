@@ -16,6 +16,7 @@
 #include "pages.h"
 #include "stint_clock.h"
 #include "stint_memory.h"
+#include "stint_require.h"
 #include "web_views.h"
 
 #define ANSWER_MS 3000  //  Longest time for an answer of the broker
@@ -271,8 +272,8 @@ web_keeper_new (stint_client_t *client, web_mail_t *out, bool looks, bool report
     sigset_t all, before;
     sigfillset (&all);
     pthread_sigmask (SIG_SETMASK, &all, &before);
-    int rc = pthread_create (&self->thread, NULL, s_run, self);
-    assert (rc == 0);
+    errno = pthread_create (&self->thread, NULL, s_run, self);
+    stint_require (errno == 0, "pthread_create");
     pthread_sigmask (SIG_SETMASK, &before, NULL);
     return self;
 }

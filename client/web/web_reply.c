@@ -11,6 +11,7 @@
 
 #include "api.h"
 #include "stint_memory.h"
+#include "stint_require.h"
 
 #define NONCE_SIZE 33           //  16 random octets as digits, and a null
 #define BLOCK_SIZE 16384        //  Size of the buffer of an event stream
@@ -102,7 +103,7 @@ s_page (stint_bytes_t page, const char *form)
     char *text;
     size_t size;
     ssize_t got = getrandom (chance, sizeof chance, 0);
-    assert (got == sizeof chance);
+    stint_require (got == sizeof chance, "getrandom");
     snprintf (nonce, sizeof nonce, "%016" PRIx64 "%016" PRIx64, chance [0], chance [1]);
     snprintf (policy, sizeof policy,
               "default-src 'none'; script-src 'nonce-%s'; style-src 'nonce-%s'; "

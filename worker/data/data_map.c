@@ -10,6 +10,7 @@
 #include "shuffle_records.h"
 #include "stint_children.h"
 #include "stint_memory.h"
+#include "stint_require.h"
 #include "stint_write.h"
 
 #include <assert.h>
@@ -58,7 +59,7 @@ s_read_output (int output, shuffle_feed_t *feed)
         size_t room;
         uint8_t *to = shuffle_feed_room (feed, &room);
         size = read (output, to, room);
-        assert (size >= 0 || errno == EINTR);
+        stint_require (size >= 0 || errno == EINTR, "read");
         if (size <= 0)
             continue;
         shuffle_feed_added (feed, (size_t) size);

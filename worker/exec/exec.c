@@ -4,6 +4,7 @@
 #include "exec.h"
 #include "orphans.h"
 #include "stint_memory.h"
+#include "stint_require.h"
 #include <assert.h>
 #include <signal.h>
 #include <stdlib.h>
@@ -134,9 +135,9 @@ s_watch_children (exec_t *self)
     sigprocmask (SIG_BLOCK, &ended, NULL);
     self->children = signalfd (-1, &ended, SFD_CLOEXEC | SFD_NONBLOCK);
     struct epoll_event event = {.events = EPOLLIN, .data = {.u64 = CHILD_ENDED}};
-    if (self->children < 0
-        || epoll_ctl (self->home.epoll, EPOLL_CTL_ADD, self->children, &event) != 0)
-        abort ();
+    stint_require (self->children >= 0, "signalfd");
+    int rc = epoll_ctl (self->home.epoll, EPOLL_CTL_ADD, self->children, &event);
+    stint_require (rc == 0, "epoll_ctl");
 }
 
 static void
@@ -169,8 +170,7 @@ exec_new (const exec_settings_t *settings)
                                 settings->manner == EXEC_ONCE ? NULL : UNIT_VARIABLES_GPU);
     self->home.epoll = epoll_create1 (EPOLL_CLOEXEC);
     self->slots = stint_make (settings->slots, sizeof (slot_t));
-    if (self->home.epoll < 0)
-        abort ();
+    stint_require (self->home.epoll >= 0, "epoll_create1");
     s_watch_children (self);
     for (uint32_t index = settings->slots; index-- > 0;) {
         slot_t *slot = &self->slots [index];

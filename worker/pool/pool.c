@@ -7,6 +7,7 @@
 #include "stint_children.h"
 #include "stint_memory.h"
 #include "stint_reason.h"
+#include "stint_require.h"
 #include "stint_units.h"
 #include "stint_write.h"
 #include <assert.h>
@@ -101,8 +102,7 @@ pool_new (const pool_settings_t *settings)
     if (!s_launches (self))
         prctl (PR_SET_CHILD_SUBREAPER, 1);
     self->epoll = epoll_create1 (EPOLL_CLOEXEC);
-    if (self->epoll < 0)
-        abort ();
+    stint_require (self->epoll >= 0, "epoll_create1");
     return self;
 }
 
@@ -260,8 +260,7 @@ s_start (pool_t *self)
                          .started = self->now};
     self->view.members++;
     struct epoll_event event = {.events = EPOLLIN, .data = {.u64 = index}};
-    if (epoll_ctl (self->epoll, EPOLL_CTL_ADD, ended, &event) != 0)
-        abort ();
+    stint_require (epoll_ctl (self->epoll, EPOLL_CTL_ADD, ended, &event) == 0, "epoll_ctl");
     return 0;
 }
 

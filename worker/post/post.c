@@ -8,6 +8,7 @@
 #include "remote_curl.h"
 #include "stint_clock.h"
 #include "stint_memory.h"
+#include "stint_require.h"
 
 #include <signal.h>
 #include <sys/epoll.h>
@@ -412,8 +413,8 @@ post_runner (const post_settings_t *settings, const exec_settings_t *limits)
     assert (!fault);
     self->multi = self->curl.multi_init ();
     self->epoll = epoll_create1 (EPOLL_CLOEXEC);
-    if (!self->multi || self->epoll < 0)
-        abort ();
+    stint_require (self->multi, "curl_multi_init");
+    stint_require (self->epoll >= 0, "epoll_create1");
     self->curl.multi_setopt (self->multi, CURLMOPT_SOCKETFUNCTION, s_on_socket);
     self->curl.multi_setopt (self->multi, CURLMOPT_SOCKETDATA, self);
     self->curl.multi_setopt (self->multi, CURLMOPT_MAXCONNECTS, (long) limits->slots);
