@@ -29,6 +29,7 @@
 #include "spin.h"
 #include "stint_clock.h"
 #include "stint_log.h"
+#include "stint_require.h"
 #include "stint_socket.h"
 #include "store_watchdog.h"
 
@@ -45,6 +46,7 @@
 
 #define MESSAGES_MAX 256  //  Most messages received in one turn
 #define ITEMS_MAX 512     //  Approximate limit of tasks and results received in one turn
+#define ITEM_BYTES 16384  //  Bytes of requested results that count as one item
 #define RUNS_MAX 32       //  Most calls of core_run in one turn
 #define LATE_MS 500       //  After such a delay the store is asked first whether it changed
 #define OUTBOX_MAX ((uint64_t) 256 << 20)  //  Unsent bytes at which reading pauses
@@ -148,7 +150,7 @@ s_start (broker_t *self, char *error, size_t error_size)
         return code;
     if (!self->engine->keeps) {
         self->timer_fd = timerfd_create (CLOCK_MONOTONIC, TFD_CLOEXEC | TFD_NONBLOCK);
-        assert (self->timer_fd >= 0);
+        stint_require (self->timer_fd >= 0, "timerfd_create");
         if (!options->store.cluster)
             missing_start (&self->missing, options->store.directory);
         self->backups = backups_new (self->engine, self->store, self->journal);
@@ -156,8 +158,11 @@ s_start (broker_t *self, char *error, size_t error_size)
     }
     self->peers = peers_new (options->limits.sessions);
     uint64_t most = options->limits.memory_max;
-    self->local = (peers_local_t){
-        self->peers, &self->door, {0, most < SHARED_MAX ? most : SHARED_MAX}};
+    self->local = (peers_local_t){self->peers,
+                                  &self->door,
+                                  {0, most < SHARED_MAX ? most : SHARED_MAX},
+                                  options->no_direct,
+                                  options->no_memory};
     auth_peers_start (&self->entrants, self->door.auth, options->keys,
                       options->socket_group);
     self->outbox = outbox_new (&(outbox_options_t){
@@ -295,7 +300,23 @@ s_hear (broker_t *self, uint32_t session)
         cluster_operate (cluster, message->operation, message->name);
 }
 
-//  Passes one message to the core. Returns the number of its tasks or results.
+//  Returns the size, in items, of the results and payloads in the replies from `first` on.
+//  If there are any, throttles the session that has requested them.
+
+static uint32_t
+s_charge_replies (broker_t *self, uint32_t session, size_t first)
+{
+    uint64_t bytes = 0;
+    for (size_t index = first; index < self->effects.count; index++) {
+        if (self->effects.replies [index].command == STP_OUTCOME)
+            bytes += self->effects.replies [index].place.size;
+    }
+    if (bytes > 0)
+        directs_throttle (peers_directs (self->peers), session);
+    return (uint32_t) (bytes / ITEM_BYTES);
+}
+
+//  Passes one message to the core. Returns how much it counts towards ITEMS_MAX.
 
 static uint32_t
 s_take (broker_t *self)
@@ -316,6 +337,7 @@ s_take (broker_t *self)
     s_look_for_room (self);
     if (effects_due (&self->effects))
         outbox_take (self->outbox, &self->effects);
+    size_t first = self->effects.count;
     if (status == STINT_WIRE_OK)
         s_hear (self, session);
     else {
@@ -324,7 +346,7 @@ s_take (broker_t *self)
         core_refuse (self->core, self->now, session, status, &self->decoded,
                      &self->effects);
     }
-    return items;
+    return items + s_charge_replies (self, session, first);
 }
 
 //  Receives waiting messages, but only a limited number: the replies are sent at the end of

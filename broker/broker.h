@@ -33,6 +33,8 @@ typedef struct {
     size_t group_count;            //  Number of groups
     int64_t drain_ms;              //  Time that a drain waits for running tasks
     bool spins;                    //  Poll without sleep between quick messages
+    bool no_direct;                //  Refuse direct connections
+    bool no_memory;                //  Refuse shared memory
     uint64_t seed;                 //  Random seed for jitter and hashes
     core_t *core;                  //  Core that has applied blocks; the broker owns it
     const char *cluster;           //  Addresses of all brokers of the cluster; null: none

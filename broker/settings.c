@@ -103,6 +103,10 @@ static const stint_option_t s_table [] = {
      "how long a graceful shutdown waits for running tasks"},
     {"broker/spin", STINT_OPTION_BOOLEAN, "yes", 0, 0, NULL, NULL, 0, NULL, false, NULL,
      "busy-poll for 0.2 ms between frequent messages; no: higher latency, less CPU time"},
+    {"broker/direct_sockets", STINT_OPTION_BOOLEAN, "yes", 0, 0, NULL, NULL, 0, NULL, false,
+     NULL, "let local peers bypass ZeroMQ over a Unix socket; no: higher latency"},
+    {"broker/shared_memory", STINT_OPTION_BOOLEAN, "yes", 0, 0, NULL, NULL, 0, NULL, false,
+     NULL, "pass large payloads of local peers in shared memory; no: through the socket"},
 
     {"store/dir", STINT_OPTION_PATH, NULL, 1, 0, NULL, "store", 0, NULL, false, "DIR",
      "directory for tasks and results"},
@@ -330,6 +334,8 @@ settings_options (const stint_config_t *config)
         .group_count = groups,
         .drain_ms = stint_config_number (config, "broker/drain"),
         .spins = stint_config_boolean (config, "broker/spin"),
+        .no_direct = !stint_config_boolean (config, "broker/direct_sockets"),
+        .no_memory = !stint_config_boolean (config, "broker/shared_memory"),
     };
 }
 

@@ -43,7 +43,7 @@ s_open (peers_local_t *self, peers_message_t *message, const stint_message_t *de
     uid_t user;
     pid_t process = peers_process (self->peers, message, &user);
     stint_shm_offer_t offer = {.file = decoded->id, .token = decoded->worker};
-    return process > 0 && user == geteuid ()
+    return !self->no_memory && process > 0 && user == geteuid ()
                ? stint_shm_open (process, &offer, &self->budget)
                : NULL;
 }
@@ -64,11 +64,12 @@ s_connection (const peers_local_t *self, peers_message_t *message, uint64_t toke
 static stint_shm_t *
 s_create (peers_local_t *self, peers_message_t *message, uint64_t token)
 {
-    int file;
+    int file = -1;
     int connection = s_connection (self, message, token);
     if (connection < 0)
         return NULL;
-    stint_shm_t *memory = stint_shm_serve (token, &self->budget, &file);
+    stint_shm_t *memory =
+        self->no_memory ? NULL : stint_shm_serve (token, &self->budget, &file);
     if (memory && !stint_shm_pass_send (connection, file))
         stint_shm_close (&memory);
     if (memory)
@@ -107,7 +108,7 @@ s_on_direct (peers_local_t *self, peers_message_t *message, const stint_message_
         return;
     }
     int connection = s_connection (self, message, decoded->worker);
-    int file = connection >= 0 ? directs_make (directs, session) : -1;
+    int file = connection >= 0 && !self->no_direct ? directs_make (directs, session) : -1;
     bool passed = file >= 0 && stint_shm_pass_send (connection, file);
     s_tell (self, message->peer, STP_DIRECT, passed ? decoded->worker : 0);
     if (passed)

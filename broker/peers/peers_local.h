@@ -14,6 +14,8 @@ typedef struct {
     peers_t *peers;             //  Sessions and their memories
     const listen_all_t *door;   //  ROUTER socket, and connections that wait for a memory
     stint_shm_budget_t budget;  //  Limit for all memories
+    bool no_direct;             //  Refuse direct connections
+    bool no_memory;             //  Refuse shared memory
 } peers_local_t;
 
 //  Handles a received message if it is a DIRECT, or a MEMORY: opens the memory that the
