@@ -32,7 +32,7 @@
     NUMBER (missing, core->disk.missing,                                                   \
             "1: pushes are refused because the store was deleted or moved")                \
     NUMBER (stalled, core->disk.stalled_ms,                                                \
-            "time since the disk stopped responding; 0: it responds")                       \
+            "time since the disk stopped responding; 0: it responds")                      \
     NUMBER (blocks, journal.blocks, "blocks of the journal")                               \
     NUMBER (bytes, journal.bytes, "size of the journal in bytes")                          \
     NUMBER (live, journal.live, "journal bytes that are still live")                       \
