@@ -10,6 +10,7 @@
 
 #include <assert.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -55,6 +56,14 @@ s_on_oldest (uint64_t number, stint_bytes_t block, void *argument)
     return false;
 }
 
+static void
+s_close_file (int *file)
+{
+    if (*file >= 0)
+        close (*file);
+    *file = -1;
+}
+
 static bool
 s_open (cluster_disk_t *self, char *error, size_t error_size)
 {
@@ -63,6 +72,8 @@ s_open (cluster_disk_t *self, char *error, size_t error_size)
     self->store = self->engine->open (&self->options, error, error_size);
     if (!self->store)
         return false;
+    s_close_file (&self->journal);
+    self->journal = directory_open (self->options.directory, "data.mdb", O_PATH);
     self->last = self->engine->durable (self->store);
     if (self->last < self->hard_state.last_included) {
         snprintf (error, error_size, "store %s has lost its last blocks",
@@ -119,7 +130,7 @@ cluster_disk_new (const store_options_t *options, uint64_t id, char *error,
     self->options = *options;
     self->engine = options->engine;
     self->fresh = id;
-    self->lock = -1;
+    self->lock = self->journal = -1;
     self->room = 64;
     self->shelf = stint_make (self->room, sizeof *self->shelf);
     *code = 0;
@@ -160,9 +171,8 @@ s_close_store (cluster_disk_t *self)
 {
     if (self->store)
         self->engine->close (&self->store);
-    if (self->lock >= 0)
-        close (self->lock);
-    self->lock = -1;
+    s_close_file (&self->lock);
+    s_close_file (&self->journal);
     self->lost = 0;
     s_clear_shelf (self);
 }
@@ -212,7 +222,8 @@ cluster_disk_repair (cluster_disk_t *self)
 bool
 cluster_disk_deleted (const cluster_disk_t *self)
 {
-    return self->store && !directory_is_marked (self->options.directory);
+    return self->store
+           && directory_has_lost (self->options.directory, "data.mdb", self->journal);
 }
 
 //  ---------------------------------------------------------------------------------

@@ -38,8 +38,9 @@ typedef struct {
     uint64_t fresh;               //  Number for a broker that begins anew
     uint64_t lost;                //  Cluster whose blocks were given up; 0: none
     bool shared;                  //  That cluster had other members, as far as is known
-    int lock;                     //  Keeps other processes from these blocks; -1: not open
-    char fault [512];             //  Damage that was found last
+    int journal;       //  Descriptor of data.mdb, to notice its removal; -1: none
+    int lock;          //  Keeps other processes from these blocks; -1: not open
+    char fault [512];  //  Damage that was found last
 } cluster_disk_t;
 
 //  Opens the store and reads the hard state, or makes one for a broker without a cluster,
