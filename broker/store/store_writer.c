@@ -2,6 +2,7 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "store_writer.h"
+#include "stint_require.h"
 
 #include <assert.h>
 #include <poll.h>
@@ -65,7 +66,7 @@ s_ring (int fd)
 {
     uint64_t one = 1;
     ssize_t count = write (fd, &one, sizeof one);
-    assert (count == sizeof one);
+    stint_require (count == sizeof one, "write");
 }
 
 //  Resets the counter of an eventfd or timer. Returns false when it was zero.
@@ -105,7 +106,7 @@ s_wait (writer_t *self)
                             {self->timer_fd, POLLIN, 0},
                             {self->check_fd, POLLIN, 0}};
     int ready = poll (fds, 3, lags || self->taken.count > 0 ? 0 : -1);
-    assert (ready >= 0);  //  Every signal is blocked in this thread
+    stint_require (ready >= 0 || errno == EINTR, "poll");
     self->check_due = fds [2].revents && s_hear (self->check_fd);
     if (fds [0].revents)
         s_hear (self->wake_fd);
@@ -190,7 +191,7 @@ s_sync_when_due (writer_t *self, bool committed)
         struct itimerspec when = {
             .it_value = {.tv_sec = ms / 1000, .tv_nsec = ms % 1000 * 1000000}};
         int rc = timerfd_settime (self->timer_fd, 0, &when, NULL);
-        assert (rc == 0);
+        stint_require (rc == 0, "timerfd_settime");
         self->unsynced = true;
     }
 }
@@ -244,8 +245,8 @@ s_start (writer_t *self)
     sigfillset (&all);
     sigdelset (&all, SIGBUS);  //  Raised by the thread itself, for a truncated file
     pthread_sigmask (SIG_SETMASK, &all, &before);
-    int rc = pthread_create (&self->thread, NULL, s_run, self);
-    assert (rc == 0);
+    errno = pthread_create (&self->thread, NULL, s_run, self);
+    stint_require (errno == 0, "pthread_create");
     pthread_sigmask (SIG_SETMASK, &before, NULL);
 }
 
@@ -272,13 +273,14 @@ writer_new (const writer_options_t *options)
     self->notify_fd =
         options->notify_fd ? options->notify_fd : eventfd (0, EFD_CLOEXEC | EFD_NONBLOCK);
     self->timer_fd = -1;
-    assert (self->wake_fd >= 0 && self->notify_fd >= 0);
+    stint_require (self->wake_fd >= 0 && self->notify_fd >= 0, "eventfd");
     if (options->interval_ms > 0) {
         self->timer_fd = timerfd_create (CLOCK_MONOTONIC, TFD_CLOEXEC | TFD_NONBLOCK);
-        assert (self->timer_fd >= 0);
+        stint_require (self->timer_fd >= 0, "timerfd_create");
     }
     self->check_fd =
         options->check ? timerfd_create (CLOCK_MONOTONIC, TFD_CLOEXEC | TFD_NONBLOCK) : -1;
+    stint_require (!options->check || self->check_fd >= 0, "timerfd_create");
     if (options->check)
         timerfd_settime (self->check_fd, 0, &(struct itimerspec){{1, 0}, {1, 0}}, NULL);
     watchdog_add (options->watchdog, &self->operations);
