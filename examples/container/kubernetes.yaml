@@ -72,7 +72,8 @@ spec:
           #  Reading a large store may take minutes
           startupProbe: {exec: {command: [stint, ping]}, timeoutSeconds: 6, failureThreshold: 180}
           readinessProbe: {exec: {command: [stint, ping]}, timeoutSeconds: 6}
-          livenessProbe: {exec: {command: [stint, ping]}, timeoutSeconds: 6, failureThreshold: 6}
+          #  A restart does not help a stalled disk, which only ping reports as a failure
+          livenessProbe: {exec: {command: [stint, status]}, timeoutSeconds: 6, failureThreshold: 6}
           #  256 MiB of payloads (limits/memory in the settings), as much again while results are
           #  sent, and 150 bytes for each task
           resources: {requests: {cpu: 500m, memory: 512Mi}, limits: {memory: 1Gi}}
