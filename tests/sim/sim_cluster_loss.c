@@ -6,6 +6,7 @@
 //  A rollback of a whole member can be detected only by a message of the leader. So it is
 //  injected into a healthy cluster, and further faults follow after the first such message.
 
+#include "sim_files.h"
 #include "sim_part.h"
 
 #define DOWN_US 6000000  //  Enough for the remaining members to attempt several elections
@@ -26,9 +27,11 @@ sim_cluster_damage (node_t *node)
         {.exists = true, .intact = true, .state = other->hard_state},
     };
     const size_t count = sizeof files / sizeof files [0];
-    uint64_t kind = sim_random (&self->sim->chance, count + 1);
-    if (kind == count || !saved->cluster) {
-        node->rotten = true;
+    uint64_t kind = sim_random (&self->sim->chance, 2 * count);
+    if (kind >= count || !saved->cluster) {
+        node->rotten |= !saved->cluster
+                        || sim_files_damage (self->sim, node->address,
+                                             saved->current_term + 1, node->durable);
         return;
     }
     sim_seen (self->sim, RARE_CLUSTER_STATE_LOST);

@@ -231,7 +231,7 @@ Test (cluster_change, lost_blocks_come_from_members_that_are_not_on_the_list)
     }
     snprintf (trio.list, sizeof trio.list, "%s", trio_address (self));
     cluster_destroy (&self->cluster);
-    snprintf (path, sizeof path, "%s/data.mdb", self->folder);
+    snprintf (path, sizeof path, "%s/stint.store", self->folder);
     cr_assert_eq (unlink (path), 0);
     trio_open (self, 100);
     trio_write (leader, 2000);
