@@ -12,6 +12,7 @@
 #include "budget.h"
 #include "charge.h"
 #include "core_events.h"
+#include "deferred.h"
 #include "dependency.h"
 #include "disk_reserve.h"
 #include "grant.h"
@@ -306,7 +307,8 @@ core_receive (core_t *self, int64_t now, uint32_t session, stint_message_t *mess
     self->asker = self->rights [session];
     core_read_alias (self, message);
     if ((!self->asker || !permission_refuse (self, session, message, out))
-        && !core_refuse_newer (self, message, out))
+        && !core_refuse_newer (self, message, out)
+        && !disk_refuse_value (self, message, out))
         core_hear (self, now, message, out);
 }
 
@@ -443,6 +445,7 @@ core_run (core_t *self, int64_t now, effects_t *out)
     more |= heartbeat_pace (self, now, out);
     more |= heartbeat_miss (self, now, out);
     more |= s_give_up (self, now);
+    deferred_recall (self, now, out);
     //  Wait: a task may have begun in time, though a crash has lost its start
     bool expiring = !self->awaiting && s_expire (self, now, out);
     more |= expiring;
@@ -515,6 +518,7 @@ core_deadline (const core_t *self)
     if (!self->draining)
         deadline = stint_clock_earlier (deadline, core_schedule_at (self));
     deadline = stint_clock_earlier (deadline, grant_at (self));
+    deadline = stint_clock_earlier (deadline, deferred_at (self));
     if (uniques_first (&self->uniques))
         deadline = stint_clock_earlier (
             deadline, self->uniques.keys.pool [uniques_first (&self->uniques)].until);

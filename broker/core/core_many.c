@@ -99,6 +99,7 @@ s_carry_out (core_t *core, int64_t now, uint32_t slot, stp_command_t command,
         return 1 + dependency_retry (core, now, slot, choice->group, choice->batch);
     if (command == STP_DROP) {
         apply_now (core, &(record_t){.kind = RECORD_DROPPED, .id = task->id});
+        core->disk.dropped = true;
     }
     else
         lease_cancel (core, now, slot, s_cancelled_by (core), out);

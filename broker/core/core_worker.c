@@ -4,6 +4,7 @@
 #include "apply.h"
 #include "breaker.h"
 #include "core_events.h"
+#include "deferred.h"
 #include "history_tell.h"
 #include "hold.h"
 #include "lease.h"
@@ -340,8 +341,12 @@ core_on_result (core_t *core, int64_t now, stint_message_t *message, effects_t *
         effects_refuse (out, "malformed", "the results are not as PROTOCOL.md says");
         return;
     }
-    while (stint_wire_next (message, &item))
+    bool fit = deferred_all_fit (core, session, message);
+    while (stint_wire_next (message, &item)) {
+        if (!fit && s_attempt (core, session, &item) && deferred_add (core, session, &item))
+            return;
         s_on_item (core, now, session, &item, out);
+    }
     effects_accept (out)->patient = message->state != 1;
 }
 

@@ -8,9 +8,10 @@
 #include <assert.h>
 #include <stdatomic.h>
 
-#define SPARES_MAX 8  //  Most buffers kept for the next blocks
-#define PAGE 4096     //  Approximate bytes of an engine's page
-#define MOVES_MAX 64  //  Trims that wait for a durable block; further ones are merged
+#define SPARES_MAX 8     //  Most buffers kept for the next blocks
+#define PAGE 4096        //  Approximate bytes of an engine's page
+#define MOVES_MAX 64     //  Trims that wait for a durable block; further ones are merged
+#define URGENT_SHARE 64  //  Part of the slack that is worth an urgent compaction: 1/64
 
 _Static_assert(STINT_BLOCK_MAX <= UINT32_MAX,
                "a journal_place_t has 32 bits for an offset");
@@ -50,7 +51,7 @@ struct journal {
     uint64_t weight;             //  Bytes that all blocks take on the disk
     uint64_t leaving;            //  Bytes on the disk that pending trims will free
     uint64_t slack;              //  Bytes of garbage that are never worth a copy
-    uint64_t room;               //  Bytes left on a full disk; UINT64_MAX: not full
+    uint64_t room;               //  Bytes that the engine can take of copies
     size_t block;                //  Bytes after which a block is sealed
     int64_t live;                //  Live bytes of all blocks
     uint64_t memory;             //  Bytes of durable blocks in memory
@@ -65,6 +66,13 @@ struct journal {
     journal_memory_t *spares [SPARES_MAX];  //  Free buffers of the usual size
     size_t spare_count;                     //  Number of free buffers
     bool sums;                              //  Blocks get checksums
+    uint64_t untaken;                       //  Bytes of sealed blocks after `taken`
+    journal_pressure_t pressure;            //  State of the disk
+    journal_workspace_t workspace;          //  Workspace for the sealed blocks
+    uint64_t survey_credit;                 //  Blocks that the next survey may visit
+    uint64_t garbage;                       //  Bytes of garbage at the last survey
+    uint64_t garbage_min;                   //  Least garbage since `compact_to` was set
+    uint64_t compact_to;                    //  Last block of an urgent compaction; 0: none
 };
 
 static journal_memory_t *
@@ -113,12 +121,6 @@ size_t
 journal_whole (const journal_t *self)
 {
     return JOURNAL_WHOLE * self->block;
-}
-
-void
-journal_press (journal_t *self, uint64_t room)
-{
-    self->room = room;
 }
 
 void
@@ -175,6 +177,15 @@ s_add (journal_t *self, s_block_t block)
 }
 
 static void
+s_add_workspace (journal_workspace_t *workspace, size_t size, int64_t live)
+{
+    uint64_t stored = (uint64_t) live < size ? (uint64_t) live : size;
+    workspace->growth += (uint64_t) live - stored;
+    if (stored > workspace->largest)
+        workspace->largest = stored;
+}
+
+static void
 s_close_header (const journal_t *self, uint8_t *block, size_t size)
 {
     journal_header_t header = {self->next,    self->epoch,      self->now,
@@ -200,6 +211,7 @@ void
 journal_start (journal_t *self, uint64_t epoch)
 {
     self->epoch = epoch;
+    journal_survey (self, self->next - self->first);
 }
 
 void
@@ -269,6 +281,10 @@ s_seal (journal_t *self)
     self->writer = (stint_writer_t){NULL, 0, 0};
     self->open_live = 0;
     self->waiting += size;
+    self->untaken += size;
+    s_add_workspace (&self->workspace, size, block.live);
+    if (size > self->block)  //  A later record may make the payload in it live
+        s_add_workspace (&self->workspace, size, (int64_t) size);
     s_add (self, block);
 }
 
@@ -336,6 +352,7 @@ journal_take (journal_t *self, uint64_t *number, stint_bytes_t *block)
     *number = ++self->taken;
     const s_block_t *taken = s_block (self, *number);
     *block = (stint_bytes_t){taken->memory->data, taken->size};
+    self->untaken -= taken->size;
     return true;
 }
 
@@ -467,33 +484,87 @@ journal_empty (const journal_t *self, uint64_t number)
     return s_block (self, number)->live == 0;
 }
 
+//  Returns the number of the oldest block that has not been copied forward.
+
+static uint64_t
+s_first_unmoved (const journal_t *self)
+{
+    return self->move_count > 0 ? self->moves [self->move_count - 1].number + 1
+                                : self->first;
+}
+
+journal_workspace_t
+journal_workspace (const journal_t *self)
+{
+    journal_workspace_t workspace = self->workspace;
+    s_add_workspace (&workspace, self->writer.size, self->open_live);
+    return workspace;
+}
+
+void
+journal_survey (journal_t *self, uint64_t blocks)
+{
+    self->survey_credit += blocks;
+    if (self->survey_credit < self->next - self->first)
+        return;
+    self->survey_credit = self->garbage = 0;
+    self->workspace = (journal_workspace_t){0, 0};
+    for (uint64_t number = s_first_unmoved (self); number < self->next; number++) {
+        const s_block_t *block = s_block (self, number);
+        uint64_t weight = s_weight (block->size), live = (uint64_t) block->live;
+        s_add_workspace (&self->workspace, block->size, block->live);
+        self->garbage += weight > live ? weight - live : 0;
+    }
+}
+
+//  Headers and padding count as garbage, but survive compaction. So only an increase of
+//  garbage starts another pass over the journal.
+
+void
+journal_press (journal_t *self, journal_pressure_t pressure, uint64_t room)
+{
+    self->pressure = pressure;
+    self->room = room;
+    if (pressure == JOURNAL_ROOMY)
+        self->compact_to = self->garbage_min = 0;
+    else if (self->garbage < self->garbage_min)
+        self->garbage_min = self->garbage;
+    else if (pressure == JOURNAL_URGENT
+             && self->garbage > self->garbage_min + PAGE + self->slack / URGENT_SHARE) {
+        self->compact_to = self->next;
+        self->garbage_min = self->garbage;
+    }
+}
+
 //  Returns true when the live records of a block should be copied forward on a full disk:
-//  at least half of the block is garbage, or the store is so much larger than its live
-//  bytes that copying all of them saves space. The copy must fit on the disk, and blocks
-//  that can be trimmed must be trimmed before.
+//  compaction is urgent, at least half of the block is garbage, or the store is so much
+//  larger than its live bytes that copying all of them saves space. Blocks that can be
+//  trimmed must be trimmed before.
 
 static bool
-s_is_worth_room (const journal_t *self, const s_block_t *block)
+s_is_worth_room (const journal_t *self, uint64_t number)
 {
+    const s_block_t *block = s_block (self, number);
     uint64_t live = (uint64_t) self->live, own = (uint64_t) block->live;
     uint64_t weight = self->weight - self->leaving;
-    return self->leaving <= JOURNAL_BLOCK && own <= self->room / 2
-           && (own <= block->size / 2 || weight > live + live / 8 + JOURNAL_BLOCK / 4);
+    return self->leaving <= JOURNAL_BLOCK
+           && (number <= self->compact_to || own <= block->size / 2
+               || weight > live + live / 8 + JOURNAL_BLOCK / 4);
 }
 
 uint64_t
 journal_oldest (journal_t *self)
 {
-    uint64_t oldest = self->first;
-    if (self->move_count > 0)
-        oldest = self->moves [self->move_count - 1].number + 1;
+    uint64_t oldest = s_first_unmoved (self);
     if (self->move_count == MOVES_MAX || oldest > self->durable)
         return 0;
     //  Keep the newest block: its header has the next numbers and the time
     if (s_block (self, oldest)->live == 0)
         return oldest < journal_gate (self) ? oldest : 0;
-    if (self->room != UINT64_MAX)
-        return s_is_worth_room (self, s_block (self, oldest)) ? oldest : 0;
+    if ((uint64_t) s_block (self, oldest)->live + journal_untaken (self) > self->room)
+        return 0;
+    if (self->pressure != JOURNAL_ROOMY)
+        return s_is_worth_room (self, oldest) ? oldest : 0;
     //  Wait for pending trims: until they are done, a small store holds both copies
     if (self->leaving > self->slack)
         return 0;
@@ -542,6 +613,12 @@ uint64_t
 journal_behind (const journal_t *self)
 {
     return self->waiting;
+}
+
+uint64_t
+journal_untaken (const journal_t *self)
+{
+    return self->untaken + self->writer.size;
 }
 
 journal_totals_t

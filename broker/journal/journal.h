@@ -44,7 +44,6 @@ void journal_set_slack (journal_t *self, uint64_t slack);
 
 void journal_set_block (journal_t *self, size_t size);  //  Replaces JOURNAL_BLOCK
 size_t journal_whole (const journal_t *self);           //  JOURNAL_WHOLE, in bytes
-void journal_press (journal_t *self, uint64_t room);    //  Bytes left; UINT64_MAX: not full
 void journal_destroy (journal_t **self_p);
 
 //  Adds an existing block during recovery. All blocks are added in order, before anything
@@ -110,6 +109,30 @@ size_t journal_size (const journal_t *self, uint64_t number);
 journal_memory_t *journal_keep (const journal_t *self, journal_place_t place);
 void journal_release (journal_memory_t *memory);
 
+//  The state of the disk, which decides how much copying a byte of garbage is worth.
+
+typedef enum {
+    JOURNAL_ROOMY,  //  Compact when half of the journal is garbage
+    JOURNAL_SHORT,  //  Compact when a ninth of it is garbage
+    JOURNAL_URGENT  //  Copy all blocks once whenever there is new garbage
+} journal_pressure_t;
+
+//  Sets the state of the disk. No copy raises journal_untaken above `room` bytes.
+void journal_press (journal_t *self, journal_pressure_t pressure, uint64_t room);
+
+//  Upper bounds for the free space that compaction needs to reach garbage in any block.
+
+typedef struct {
+    uint64_t largest;  //  Most live bytes of one block, which exist twice until its trim
+    uint64_t growth;   //  Bytes by which copies exceed the originals: a push shares one
+                       //  record among its tasks, but each copied task has its own
+} journal_workspace_t;
+journal_workspace_t journal_workspace (const journal_t *self);
+
+//  Measures workspace and garbage again, so seldom that a call visits `blocks` blocks on
+//  average. Only this lowers the workspace, or adds adopted blocks to it.
+void journal_survey (journal_t *self, uint64_t blocks);
+
 //  Returns the number of the oldest block if its live records should be copied forward now,
 //  otherwise 0. Also returns a block without live records, unless it is the newest: it can
 //  be trimmed without a copy.
@@ -135,6 +158,7 @@ typedef struct {
     uint64_t weight;   //  Bytes that the blocks take on the disk
 } journal_totals_t;
 journal_totals_t journal_totals (const journal_t *self);
-uint64_t journal_behind (const journal_t *self);  //  Bytes, sealed but not durable
+uint64_t journal_behind (const journal_t *self);   //  Bytes, sealed but not durable
+uint64_t journal_untaken (const journal_t *self);  //  Bytes not passed to the engine yet
 
 #endif

@@ -41,7 +41,11 @@ typedef struct {
 
 typedef struct {
     bool known;           //  The shell has reported the free space
-    bool full;            //  The free space is below the reserve
+    bool full;            //  The free space is below the reserve, or a result does not fit
+    bool dropped;         //  Tasks were dropped since the disk became full
+    bool recalling;       //  Workers were just asked for their deferred results
+    uint64_t deferred;    //  Bytes of the smallest deferred result; 0: none
+    int64_t recall_at;    //  When to check again whether deferred results fit
     bool missing;         //  The store was deleted or moved
     uint64_t room;        //  Free bytes at the last report
     uint64_t waiting;     //  Bytes on their way to the disk at the last report

@@ -34,13 +34,15 @@ typedef struct {
     stint_node_t starter_node;        //  Link in the list of sessions that start workers
     uint64_t trial;                   //  Fence of the last suspect at the worker
     uint32_t counted;                 //  Worker slots counted by the groups; 0: no worker
-    uint64_t peeked, peek;  //  Task whose output the client wants, and its request
-    int64_t idle_ms;        //  Idle time after which a worker may leave; 0: never
-    int64_t needed_at;      //  When the worker was last needed
-    bool greeted;           //  The first heartbeat was sent to the peer
-    bool waiting;           //  The worker waits for tasks of its groups
-    bool offers;            //  The worker has offers: see sessions_t
-    bool gone;              //  The session is closed; its tasks are being returned
+    uint64_t peeked, peek;    //  Task whose output the client wants, and its request
+    int64_t idle_ms;          //  Idle time after which a worker may leave; 0: never
+    int64_t needed_at;        //  When the worker was last needed
+    uint64_t deferred_task;   //  First task whose result did not fit on the disk; 0: none
+    uint64_t deferred_bytes;  //  Bytes that this result needs
+    bool greeted;             //  The first heartbeat was sent to the peer
+    bool waiting;             //  The worker waits for tasks of its groups
+    bool offers;              //  The worker has offers: see sessions_t
+    bool gone;                //  The session is closed; its tasks are being returned
     bool confirms;    //  The worker reports the ends of cancelled attempts: see revoke.h
     bool crowded;     //  The worker held several tasks at the end
     bool known;       //  The peer has sent more than heartbeats

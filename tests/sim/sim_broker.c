@@ -229,7 +229,7 @@ s_take_message (sim_t *self, uint32_t index)
         if (right && right->refused && status == STINT_WIRE_OK)
             message = &bye;
         broker->sessions [session].heard_at = broker->now;
-        sim_message_t hidden;
+        sim_message_t hidden, handled;
         const sim_message_t *sent = message;
         message = sim_scope_hide (self, right, message, &hidden);
         sim_truth_before (self, message, session);
@@ -253,6 +253,7 @@ s_take_message (sim_t *self, uint32_t index)
         sim_scope_look (self, right, sent, session);
         if (sim_right_put_out (self, &before, session))
             message = &bye;
+        message = sim_full_handled (self, message, session, &handled);
         sim_truth_after (self, message, session);
         sim_parts_after (self, message, session);
         sim_lock_look (self, message, session);

@@ -2,17 +2,9 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "sim_full.h"
+#include "sim_truth.h"
 
 #include "disk_reserve.h"
-
-static bool
-s_runs (const core_t *core)
-{
-    uint32_t running = 0;
-    for (uint32_t slot = 1; slot <= core->groups.groups.used; slot++)
-        running += core->groups.groups.pool [slot].counts [STINT_RUNNING];
-    return running > 0;
-}
 
 void
 sim_full_tell (sim_t *self)
@@ -20,16 +12,23 @@ sim_full_tell (sim_t *self)
     sim_disk_t *disk = &self->disk;
     core_t *core = self->broker.core;
     bool was_full = disk_is_full (core);
-    uint64_t reserve = disk_reserve (core);
+    uint64_t wanted = disk_wanted (core, 500), reserve = disk_reserve (core);
+    bool fills = !disk->full && self->now < disk->full_until;
     disk->full = self->now < disk->full_until;
-    uint64_t room = sim_disk_room (disk, reserve + (was_full ? reserve / 16 : 500));
+    //  After a snapshot, even the allocated space cannot be overwritten
+    if (fills && stint_index_mix ((uint64_t) disk->full_until) % 2)
+        disk->owned = disk->kept;
+    uint64_t room = sim_disk_room (disk, wanted);
     disk_note (core, room, 0);
     sim_check (self, disk_is_full (core) || room >= reserve, "S16",
                "the disk has room for %lu bytes, and nobody has noticed", room);
-    sim_check (self, !disk_is_full (core) || disk->full, "L6",
+    sim_check (self, !disk_is_full (core) || disk->full || core->disk.deferred, "L6",
                "the disk has room again, and nobody has noticed");
-    sim_check (self, disk_may_start (core) || s_runs (core), "L6",
-               "the disk is full, nothing runs, and nothing may begin");
+    bool waits = core->disk.deferred || core->disk.recalling;
+    sim_check (self,
+               disk_may_start (core) || waits
+                   || core->disk.room + disk_margin (core) / 2 < reserve,
+               "L6", "the disk has room for results, and nothing may begin");
     if (disk->stuck)
         sim_seen (self, RARE_FULL_STUCK);
     if (was_full && !disk_is_full (core))
@@ -65,4 +64,22 @@ sim_full_look (sim_t *self, const sim_full_t *before, const sim_message_t *messa
     sim_seen (self, RARE_FULL_REFUSED);
     sim_check (self, core->next_id == before->next_id, "S16",
                "task %lu is taken though the disk is full", before->next_id);
+}
+
+const sim_message_t *
+sim_full_handled (sim_t *self, const sim_message_t *message, uint32_t session,
+                  sim_message_t *part)
+{
+    if (message->command != STP_RESULT
+        || !row_session (self->broker.core, session)->deferred_task)
+        return message;
+    *part = *message;
+    for (part->item_count = 0; part->item_count < message->item_count; part->item_count++) {
+        const task_t *task = sim_task (self, message->items [part->item_count].id);
+        if (self->before.tasks [part->item_count].matches && task
+            && task->state == STINT_RUNNING)
+            break;
+    }
+    self->before.message = part;
+    return part;
 }

@@ -22,4 +22,9 @@ void sim_full_tell (sim_t *self);
 sim_full_t sim_full_before (const sim_t *self);
 void sim_full_look (sim_t *self, const sim_full_t *before, const sim_message_t *message);
 
+//  Returns the part of a message that the core has handled: of a RESULT, the elements
+//  before the first deferred one. May use `part` for it.
+const sim_message_t *sim_full_handled (sim_t *self, const sim_message_t *message,
+                                       uint32_t session, sim_message_t *part);
+
 #endif

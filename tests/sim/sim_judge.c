@@ -504,8 +504,10 @@ sim_truth_said (sim_t *self, sim_said_t *said, bool running)
             s_note_pace (self, reply);
             break;
         case STP_BYE:
-            if (running)
+            if (running && core_has_left (self->broker.core, reply->session))
                 s_judge_missed (self, reply);
+            else if (running)  //  A recall of results renews the lease
+                self->broker.sessions [reply->session].heard_at = self->broker.now;
             break;
         case STP_DRAIN:
             if (running)

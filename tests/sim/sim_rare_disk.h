@@ -12,6 +12,7 @@
     X (RARE_FULL_REFUSED, "push was refused because others had filled the disk")           \
     X (RARE_FULL_ENDED, "task ended on a full disk")                                       \
     X (RARE_FULL_STUCK, "block waited for room on a full disk")                            \
+    X (RARE_FULL_EMPTIED, "disk that results had filled was emptied by deletions")         \
     X (RARE_FULL_OVER, "disk that was full had room again")                                \
     X (RARE_BACKUP, "backup was read in one piece")                                        \
     X (RARE_BACKUP_PIECES, "backup was read in several pieces, beside load")               \

@@ -4,6 +4,7 @@
 #include "sim_access.h"
 #include "sim_cluster.h"
 #include "sim_depend.h"
+#include "sim_fill.h"
 #include "sim_flood.h"
 #include "sim_part.h"
 #include "sim_peer.h"
@@ -432,16 +433,20 @@ sim_live (sim_t *self, const sim_plan_t *plan)
     self->promise = NULL;
     if (setjmp (self->out) == 0) {
         bool floods = plan->seed % SIM_FLOOD_SEEDS == SIM_FLOOD_REST;
-        if (floods)
+        bool fills = plan->seed % SIM_FILL_SEEDS == SIM_FILL_REST;
+        bool usual = !plan->cluster && !floods && !fills;
+        if (fills)
+            sim_fill_live (self);
+        else if (floods)
             sim_flood_live (self, plan->seed);
         else if (plan->cluster && plan->seed % 16 == 3)
             sim_access_live (self, plan->seed);
         else if (plan->cluster)
             sim_cluster_live (self, plan->seed);
-        while (!plan->cluster && !floods && self->world_events < plan->events
+        while (usual && self->world_events < plan->events
                && (!self->events_max || self->world_events < self->events_max))
             s_step (self);
-        if (!plan->cluster && !floods && !self->events_max)
+        if (usual && !self->events_max)
             s_end (self);
         core_destroy (&self->broker.core);
     }

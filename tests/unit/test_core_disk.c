@@ -115,14 +115,68 @@ Test (core_disk, tasks_begin_and_end_and_are_cancelled_without_room_for_more)
     cr_assert_eq (rig_task (s_rig, 3)->state, STINT_CANCELLED);
 }
 
-Test (core_disk, with_hardly_any_room_tasks_begin_when_none_runs)
+Test (core_disk, no_task_begins_without_room_for_its_result)
 {
     disk_note (s_rig->core, s_reserve / 8, 0);
     uint32_t worker = rig_worker (s_rig, 1, 1);
-    uint64_t fence = rig_given (s_rig, worker, 1);
-    uint32_t other = rig_worker (s_rig, 2, 1);
-    rig_given_nothing (s_rig, other);
-    rig_result (s_rig, worker, 1, fence, 0, "a loaf", 0);
+    rig_given_nothing (s_rig, worker);
+    disk_note (s_rig->core, s_reserve / 2, 0);
     rig_pass (s_rig, 1);
-    cr_assert_eq (rig_task (s_rig, 2)->state, STINT_RUNNING);
+    rig_given (s_rig, worker, 1);
+}
+
+//  Sends the result of task 1 to a broker without room for it. Returns the fence.
+
+static uint64_t
+s_defer (uint32_t worker)
+{
+    uint64_t fence = rig_given (s_rig, worker, 1);
+    rig_deaf (s_rig);
+    disk_note (s_rig->core, s_reserve / 8, 0);
+    rig_result (s_rig, worker, 1, fence, 0, "a loaf", 0);
+    rig_pass (s_rig, 1000);
+    cr_assert_null (rig_hear (s_rig, worker, STP_ACCEPTED));
+    cr_assert_null (rig_hear (s_rig, worker, STP_BYE));
+    cr_assert_eq (rig_task (s_rig, 1)->state, STINT_RUNNING);
+    return fence;
+}
+
+Test (core_disk, a_result_waits_at_its_worker_until_there_is_room)
+{
+    uint32_t worker = rig_worker (s_rig, 1, 1);
+    uint64_t fence = s_defer (worker);
+    disk_note (s_rig->core, 2 * s_reserve, 0);
+    rig_pass (s_rig, 1000);
+    cr_assert (rig_hear (s_rig, worker, STP_BYE));
+    worker = rig_open (s_rig);
+    rig_claim (s_rig, worker, 1, "bread", 1, 1, fence);
+    rig_result (s_rig, worker, 1, fence, 0, "a loaf", 0);
+    cr_assert_eq (rig_task (s_rig, 1)->state, STINT_DONE);
+    cr_assert_eq (rig_task (s_rig, 1)->attempts, 1);
+}
+
+Test (core_disk, the_result_of_a_cancelled_task_no_longer_waits_for_room)
+{
+    uint32_t worker = rig_worker (s_rig, 1, 1);
+    s_defer (worker);
+    rig_ask (s_rig, s_client, STP_CANCEL, "i", 1, 0, 0);
+    rig_pass (s_rig, 1000);
+    cr_assert (rig_hear (s_rig, worker, STP_BYE));
+    cr_assert_eq (s_rig->core->disk.deferred, 0);
+}
+
+Test (core_disk, the_value_of_a_step_does_not_use_the_room_for_deletions)
+{
+    disk_note (s_rig->core, s_reserve / 8, 0);
+    rig_begin (s_rig, STP_STEP, 6);
+    rig_number (s_rig, 'r', 9);
+    rig_text (s_rig, 'o', "give");
+    rig_number (s_rig, 'i', 1);
+    rig_text (s_rig, 'n', "knead");
+    rig_number (s_rig, 'w', 7);
+    rig_list (s_rig);
+    rig_item (s_rig, STP_STEP, &(stint_item_t){.body = stint_bytes_of ("dough")});
+    rig_send (s_rig, s_client);
+    rig_turn (s_rig);
+    s_full ("disk of the broker's store is full");
 }

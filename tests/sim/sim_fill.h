@@ -1,0 +1,20 @@
+//  sim_fill: a world in which results fill a disk that never grows
+//  SPDX-License-Identifier: MPL-2.0
+//
+//  In the other worlds a full disk gets room again by itself. Here only the operator makes
+//  room, by dropping finished tasks whenever nothing moves. Tasks without a worker, large
+//  or numerous, lie at the beginning of the journal, so compaction has to copy them first.
+//  The world checks that each deletion becomes durable, and that all tasks end (L9); that
+//  no task starts while a result waits (S16); and that no task runs twice (L2).
+
+#ifndef SIM_FILL_H
+#define SIM_FILL_H
+
+#include "sim_run.h"
+
+#define SIM_FILL_SEEDS 32  //  One seed in so many has this world
+#define SIM_FILL_REST 13   //  The remainder of these seeds
+
+void sim_fill_live (sim_t *sim);
+
+#endif
