@@ -37,9 +37,10 @@ explain_disk_full (explain_t *self)
     bool holds = self->task ? !disk_may_start (self->core) : disk_is_full (self->core);
     if (!holds)
         return;
-    explain_add (self, self->task ? "the disk of the broker's store is almost full: tasks "
-                                    "start only when no other task is running"
-                                  : disk_lacks (self->core, 0));
+    explain_add (self, self->task
+                           ? "the disk of the broker's store has no room for results: "
+                             "no task starts until there is space"
+                           : disk_lacks (self->core, 0));
     explain_gate (self, "disk_full", 1);
     explain_number (self, "needed", disk_reserve (self->core));
 }

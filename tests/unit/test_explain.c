@@ -420,8 +420,8 @@ Test (explain, a_disk_with_hardly_any_room_while_another_task_runs)
     disk_note (s_rig->core, disk_reserve (s_rig->core) / 8, 0);
     rig_set (s_rig, s_client, "bread", "paused", 0);
     s_expect (2, "disk_full ",
-              "the disk of the broker's store is almost full: tasks start only when no "
-              "other task is running");
+              "the disk of the broker's store has no room for results: no task starts "
+              "until there is space");
 }
 
 Test (explain, a_task_that_is_not_there_is_unknown)
