@@ -5,8 +5,10 @@
 //  go to a writer with a thread of its own; its commits are in store_lmdb_file.c. If every
 //  block is synced, another writer makes blocks durable in a log first: see store_ahead.h.
 
+#include "stint_clock.h"
 #include "stint_stp.h"
 #include "store_ahead.h"
+#include "store_cow.h"
 #include "store_directory.h"
 #include "store_lmdb_file.h"
 #include "store_lmdb_pieces.h"
@@ -24,6 +26,18 @@
 #define S_AHEAD ((size_t) 16 << 20)  //  Bytes that a replay reads ahead
 #define S_MANY 32                    //  Blocks from which on a second thread loads them
 #define S_STEP ((uint64_t) 4 << 20)  //  Bytes by which the file grows at a time
+#define S_COW_SPARE                                                                        \
+    ((uint64_t) 16 << 20)  //  Free bytes left to a copy-on-write file system
+#define S_COW_MS 200       //  Time between two measurements of such a file system
+
+//  The last measurement of a copy-on-write file system.
+
+typedef struct {
+    bool possible;    //  The store is on such a file system
+    uint64_t room;    //  Bytes that can still be written over allocated pages
+    int64_t until;    //  When to measure again
+    uint64_t recent;  //  Bytes allocated or written that it may still report as free
+} s_cow_t;
 
 struct store {
     lmdb_file_t file;   //  Only used by the writer's thread after the first append or trim
@@ -38,6 +52,7 @@ struct store {
     MDB_txn *reader;    //  Reset between calls, so that it blocks no pages from reuse
     uint8_t *slice;     //  Buffer for a block that cannot be read in place
     size_t slice_size;  //  Size of the buffer
+    s_cow_t cow;        //  Limits the use of the allocated space
 };
 
 //  ---------------------------------------------------------------------------
@@ -74,6 +89,7 @@ s_start (store_t *self)
     }
     mdb_txn_reset (self->reader);
     self->owned = space_owned (file->watch);
+    self->cow.possible = cow_is_possible (file->watch);
     self->epoch = file->meta.epoch;
     self->trimmed = file->meta.trimmed;
 
@@ -338,6 +354,8 @@ s_lmdb_append (store_t *self, uint64_t number, stint_bytes_t block)
 {
     assert (block.size > 0 && block.size <= STINT_BLOCK_MAX);
     self->begun = true;
+    self->cow.recent += block.size;
+    self->cow.room -= block.size < self->cow.room ? block.size : self->cow.room;
     if (!self->stopped)
         writer_append (self->writer, number, block);
 }
@@ -396,35 +414,82 @@ s_lmdb_size (const store_t *self, uint64_t *free_bytes)
     return found ? (uint64_t) known.st_size : 0;
 }
 
-//  Grows the file to `size` bytes or a step more. Returns false when there is no space.
+//  Returns the least bytes that a copy-on-write file system has free.
 
-static bool
-s_grow (store_t *self, uint64_t size)
+static uint64_t
+s_cow_free (store_t *self)
+{
+    uint64_t left = directory_free_bytes (self->file.options.directory);
+    if (self->cow.recent > S_STEP / 4 + left / 4) {
+        cow_settle (self->file.watch);
+        self->cow.recent = 0;
+        left = directory_free_bytes (self->file.options.directory);
+    }
+    return left > self->cow.recent ? left - self->cow.recent : 0;
+}
+
+//  Grows the file to `size` bytes or a step more, if there is space.
+//  The file never shrinks, so it leaves a copy-on-write file system the space to overwrite
+//  `wanted` bytes.
+
+static void
+s_grow (store_t *self, uint64_t size, uint64_t wanted)
 {
     uint64_t most = self->file.options.size_max;
+    if (self->cow.possible
+        && s_cow_free (self) < size - self->owned + S_STEP + wanted + S_COW_SPARE)
+        return;
     uint64_t ahead = size + S_STEP < most ? size + S_STEP : most;
     watchdog_t *watchdog = self->file.options.watchdog;
     if (size > most)
-        return false;
+        return;
+    uint64_t before = self->owned;
     if (watchdog_allocate (watchdog, self->file.watch, self->owned, ahead) == 0)
         self->owned = ahead;
     else if (watchdog_allocate (watchdog, self->file.watch, self->owned, size) == 0)
         self->owned = size;
-    return self->owned >= size;
+    self->cow.recent += self->owned - before;
+}
+
+//  Returns how many of `room` allocated bytes a copy-on-write file system can overwrite
+//  after `waiting` other bytes.
+
+static uint64_t
+s_overwritable (store_t *self, uint64_t room, uint64_t waiting)
+{
+    s_cow_t *cow = &self->cow;
+    int64_t now = stint_clock_ms ();
+    if (now >= cow->until) {
+        uint64_t left = s_cow_free (self);
+        uint64_t kept = waiting + S_COW_SPARE / 4;
+        cow->room = left > kept ? left - kept : 0;
+        if (cow->room < room && !cow_applies (self->file.watch))
+            cow->room = UINT64_MAX;
+
+        //  Reading the extents of a large file must not take most of the broker's time
+        cow->until = now + S_COW_MS + 20 * (stint_clock_ms () - now);
+    }
+    return room < cow->room ? room : cow->room;
 }
 
 static uint64_t
 s_lmdb_room (store_t *self, uint64_t wanted)
 {
-    uint64_t used = atomic_load (&self->file.used) + writer_waiting (self->keeper);
-    if (self->ahead)
-        used += writer_waiting (self->writer);
-    bool full = writer_stuck (self->keeper)
-                || (self->owned < used + wanted && !s_grow (self, used + wanted));
-    if (full && watchdog_stalled_ms (self->file.options.watchdog))
+    //  Blocks move on meanwhile. In this order they may count twice, but never not at all
+    uint64_t waiting = self->ahead ? writer_waiting (self->writer) : 0;
+    waiting += writer_waiting (self->keeper);
+    uint64_t used = atomic_load (&self->file.used) + waiting;
+    bool stuck = writer_stuck (self->keeper);
+    if (!stuck && self->owned < used + wanted)
+        s_grow (self, used + wanted, wanted);
+    uint64_t room = stuck || self->owned < used ? 0 : self->owned - used;
+    if (self->cow.possible)
+        room = s_overwritable (self, room, waiting);
+    if ((stuck || room < wanted) && watchdog_stalled_ms (self->file.options.watchdog))
         return wanted;
-    writer_hurry (self->keeper, full);
-    return writer_stuck (self->keeper) || self->owned < used ? 0 : self->owned - used;
+    if (stuck || wanted > 0)
+        writer_hurry (self->keeper, stuck || room < wanted);
+    return room;
 }
 
 const store_engine_t store_lmdb = {

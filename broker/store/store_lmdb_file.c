@@ -400,6 +400,24 @@ s_squeeze (lmdb_file_t *self, writer_commit_t *commit)
         rc = count > 0 ? s_try_commit (self, commit) : 0;
     }
     self->scatters = false;
+
+    //  LMDB gives up when even its meta page has no space, as with copy-on-write
+    return rc == MDB_PANIC ? ENOSPC : rc;
+}
+
+//  Repeats a commit that has reached the limit of the map, perhaps only because freed pages
+//  cannot be reused yet, or are scattered. Nothing was written, so this is no failed write.
+
+static int
+s_fit_in_map (lmdb_file_t *self, writer_commit_t *commit)
+{
+    int rc = s_reclaim (self, commit);
+    if (rc == 0)
+        rc = s_try_commit (self, commit);
+    self->scatters = true;
+    if (rc == MDB_MAP_FULL)
+        rc = s_try_commit (self, commit);
+    self->scatters = false;
     return rc;
 }
 
@@ -407,14 +425,15 @@ bool
 lmdb_file_commit (void *file, writer_commit_t *commit)
 {
     lmdb_file_t *self = file;
-    int rc = s_leave_safest_mode (self);
+
+    //  A killed reader, such as mdb_copy, would keep all freed pages from being reused
+    int rc = mdb_reader_check (self->env, NULL);
+    if (rc == 0)
+        rc = s_leave_safest_mode (self);
     if (rc == 0)
         rc = s_try_commit (self, commit);
-
-    //  The limit of the map may be reached only because freed pages cannot be reused yet.
-    //  Nothing was written, so this is no failed write
-    if (rc == MDB_MAP_FULL && (rc = s_reclaim (self, commit)) == 0)
-        rc = s_try_commit (self, commit);
+    if (rc == MDB_MAP_FULL)
+        rc = s_fit_in_map (self, commit);
     else if (rc && s_lacks_room (self, commit, rc))
         rc = s_squeeze (self, commit);
     if (rc == 0 && self->options.sync != STORE_SYNC_ALWAYS)

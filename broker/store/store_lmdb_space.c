@@ -2,6 +2,7 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "store_lmdb_space.h"
+#include "store_cow.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -80,7 +81,8 @@ space_was_lacking (int file, uint64_t size, int error)
     uint64_t end = (uint64_t) known.st_size;
     if (end > s_size_limit ())
         return false;
-    return space_is_lacking (space_allocate (file, end, end + size))
+    bool copied = space_is_lacking (error) && cow_applies (file);
+    return (copied || space_is_lacking (space_allocate (file, end, end + size)))
            && fdatasync (file) == 0;
 }
 

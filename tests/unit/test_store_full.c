@@ -7,6 +7,7 @@
 #include <criterion/criterion.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <lmdb.h>
 #include <poll.h>
 #include <sched.h>
 #include <signal.h>
@@ -14,6 +15,7 @@
 #include <string.h>
 #include <sys/mount.h>
 #include <sys/resource.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 TestSuite (root_store_full, .description = CHECK_LONG);
@@ -176,6 +178,29 @@ Test (root_store_full, a_store_goes_round_for_ever_on_a_disk_that_stays_full)
     store_fixture_append (self);
     cr_assert (store_fixture_wait (self, self->last));
     s_end (self);
+}
+
+Test (store_full, a_killed_reader_does_not_keep_pages_from_reuse)
+{
+    store_fixture_t *self = store_fixture_new (&store_lmdb);
+    self->options.size_max = 2 * MIB;
+    self->size_max = 100000;
+    store_fixture_open (self);
+    pid_t reader = fork ();
+    if (reader == 0) {
+        MDB_env *env;
+        MDB_txn *txn;
+        _exit (mdb_env_create (&env)
+               || mdb_env_open (env, self->directory, MDB_RDONLY, 0600)
+               || mdb_txn_begin (env, NULL, MDB_RDONLY, &txn));
+    }
+    int status;
+    cr_assert_eq (waitpid (reader, &status, 0), reader);
+    cr_assert_eq (status, 0);
+    for (uint64_t written = 0, live = 0; written < 4 * MIB;
+         written += s_weight (self, self->last))
+        s_replace (self, &live, 0);
+    store_fixture_destroy (&self);
 }
 
 Test (store_full, a_limit_of_the_size_of_files_is_a_full_disk)
