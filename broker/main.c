@@ -16,6 +16,7 @@
 #include "stint_key_news.h"
 #include "stint_log.h"
 #include "stint_units.h"
+#include "store_cow.h"
 #include "store_directory.h"
 #include "store_network.h"
 #include "store_watchdog.h"
@@ -23,6 +24,7 @@
 #include <errno.h>
 #include <malloc.h>
 #include <signal.h>
+#include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -565,18 +567,25 @@ s_run (s_main_t *self)
     return code;
 }
 
-//  Ends the broker with a message when a mapped page does not exist. The log takes no lock
-//  and allocates nothing, so a signal handler may use it.
+//  Continues when lock.mdb has no space. Otherwise ends the broker with a message. The log
+//  takes no lock and allocates nothing, so a signal handler may use it.
 
 static void
-s_on_bus_error (int number)
+s_on_bus_error (int number, siginfo_t *fault, void *context)
 {
+    static atomic_flag busy = ATOMIC_FLAG_INIT;
     (void) number;
+    (void) context;
+    if (atomic_flag_test_and_set (&busy))
+        return;  //  Another thread is in this handler; the access is repeated
+    if (cow_detach_lock_table (fault->si_addr)) {
+        atomic_flag_clear (&busy);
+        return;
+    }
     stint_log (
         STINT_LOG_ERROR, "store.failed",
-        stint_field_text (
-            "why",
-            "a mapped file (data.mdb or lock.mdb) was truncated, or its disk has failed"),
+        stint_field_text ("why", "a mapped file (data.mdb or lock.mdb) was truncated, "
+                                 "or its disk has failed or is full"),
         stint_field_text (
             "do", "start the broker again; it checks whether the store is complete"));
     _exit (STINT_PROGRAM_FILE);
@@ -587,7 +596,9 @@ s_serve (s_main_t *self)
 {
     stint_log_start (stint_log_level (stint_config_text (self->config, "log/level")));
     s_keep_pages ();
-    sigaction (SIGBUS, &(struct sigaction){.sa_handler = s_on_bus_error}, NULL);
+    sigaction (SIGBUS,
+               &(struct sigaction){.sa_sigaction = s_on_bus_error, .sa_flags = SA_SIGINFO},
+               NULL);
     service_start (&self->service);
     stint_systemd_tell (&self->service.systemd, "", "Reading the store");
     int code = s_run (self);

@@ -5,6 +5,7 @@
 #include "stint_index.h"
 #include "stint_log.h"
 #include "store_anchor.h"
+#include "store_cow.h"
 #include "store_directory.h"
 #include "store_lmdb_check.h"
 #include "store_lmdb_file.h"
@@ -130,6 +131,7 @@ static int
 s_open_file (lmdb_file_t *self)
 {
     const char *directory = self->options.directory;
+    cow_disable (directory);
     int rc = witness_read (directory, &self->witness);
     if (rc == 0)
         rc = s_recover_anchor (self);
