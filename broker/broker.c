@@ -477,7 +477,8 @@ s_ask_cluster (broker_t *self)
     if (!cluster)
         return;
     cluster_tell_records (cluster, self->core);
-    cluster_keep_room (cluster, disk_reserve (self->core));
+    cluster_keep_room (cluster, disk_reserve (self->core), disk_margin (self->core),
+                       journal_totals (self->journal).weight);
     cluster_share_keys (cluster, self->core, self->now);
     if (auth_heed (self->entrants.keys, core_access (self->core)))
         s_reload_keys (self);
@@ -487,8 +488,8 @@ static void
 s_turn (broker_t *self)
 {
     s_read_clock (self);
-    s_check_disk (self, 0);
     s_ask_cluster (self);
+    s_check_disk (self, 0);
     if (outbox_waiting (self->outbox) < OUTBOX_MAX)
         s_receive (self);
     else

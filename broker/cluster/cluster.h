@@ -76,8 +76,10 @@ bool cluster_begin_transfer (cluster_t *self);
 void cluster_transfer_leadership (cluster_t *self);
 
 //  Sets how many bytes of disk space the broker that serves keeps free. When there are
-//  hardly more, another broker leads that has room.
-void cluster_keep_room (cluster_t *self, uint64_t reserve);
+//  hardly more, another broker leads that has room. `margin` is a part of the reserve
+//  (disk_reserve.h), and `weight` the bytes that the journal takes on a disk.
+void cluster_keep_room (cluster_t *self, uint64_t reserve, uint64_t margin,
+                        uint64_t weight);
 
 //  Returns how long disks of members have been stalled, if the other members are no
 //  majority; otherwise 0.

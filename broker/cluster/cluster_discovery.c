@@ -21,6 +21,7 @@ s_hello (const cluster_t *self)
                              .blocks = self->disk->last,
                              .full = self->room.full,
                              .stalled_ms = self->room.stalled_ms,
+                             .capacity = self->room.capacity,
                              .deleted = self->room.deleted,
                              .apart = self->disk->left.next_id,
                              .list = self->discovery.sum,

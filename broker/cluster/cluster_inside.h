@@ -37,6 +37,10 @@ typedef struct {
     uint64_t stalled_ms;  //  Duration of the own disk's stall; 0: none
     uint64_t halted_ms;   //  Result of cluster_stalled_ms
     uint64_t reserve;     //  Room that the broker keeps while it serves
+    uint64_t margin;      //  Part of the reserve that is not for compaction
+    uint64_t weight;      //  Bytes of the journal while the broker serves
+    uint64_t capacity;    //  Largest journal that the own disk can hold; 0: unknown
+    uint64_t quorum;      //  Largest journal that enough other disks can hold; 0: unknown
     uint64_t used;        //  Bytes of the disk in use at the last look
     int64_t look_at;      //  When to look at the disk again
     int64_t transfer_at;  //  When the disk may let another broker lead

@@ -10,7 +10,9 @@
 //  A standby on a full disk keeps what fits, and falls behind. The others do not wait for
 //  it: when it has room again, the leader sends the blocks that it lacks. If the others are
 //  too few without it, its disk limits the cluster, and the leader refuses pushes, too: the
-//  rest of that disk is for the results of accepted tasks.
+//  rest of that disk is for the results of accepted tasks. Hellos also tell how large a
+//  journal each disk can hold. The leader counts only the room that a majority has, so that
+//  a deletion can always be committed.
 //
 //  A leader accepts a task once its own disk has it as well. So it also lets another broker
 //  lead when its disk has stored nothing for some time, although the others have.
@@ -25,6 +27,7 @@
 #define LOOK_MS 100              //  Between two looks at the disk
 #define TRANSFER_AGAIN_MS 10000  //  Between two handovers because of the disk
 #define STUCK_MS 3000            //  A disk that stores nothing for so long does not answer
+#define SURVEY_BLOCKS 16384      //  Blocks of its journal that a standby surveys in a look
 #define RESERVE_LEAST 4096       //  Reserve of a store without any task
 
 static bool
@@ -33,19 +36,61 @@ s_serves (const cluster_t *self)
     return cluster_leads (self) && !self->core;
 }
 
-//  Returns true when the disk has not enough room for a leader, or may not have it at the
-//  next look: twice as much may be written until then as since the last look.
+//  Returns the room that this broker needs to lead.
 
-static bool
-s_is_short (cluster_t *self, store_t *store)
+static uint64_t
+s_wanted (const cluster_t *self)
 {
     uint64_t reserve = self->core ? disk_reserve (self->core) : self->room.reserve;
+    uint64_t margin = self->core ? disk_margin (self->core) : self->room.margin;
     reserve = reserve > RESERVE_LEAST ? reserve : RESERVE_LEAST;
+    return reserve + (s_serves (self) ? margin / 2 : margin)
+           + (self->room.full ? margin / 16 : 0);
+}
+
+//  Returns the largest journal that the disk can hold. `room` is the answer of the engine
+//  to a request for `wanted` bytes.
+
+static uint64_t
+s_capacity (const cluster_t *self, uint64_t wanted, uint64_t room)
+{
+    uint64_t left, most = self->options.store.size_max;
+    uint64_t size = self->disk->engine->size (self->disk->store, &left);
+    if (size + left > most)
+        left = most > size ? most - size : 0;
+    if (room < wanted && room + left >= wanted)
+        left = 0;  //  The store cannot use the free space, as with a quota
+    uint64_t weight =
+        self->core ? journal_totals (core_journal (self->core)).weight : self->room.weight;
+    return weight + room + left;
+}
+
+//  Finds out whether the disk has not enough room for a leader, or may not have it at the
+//  next look: twice as much may be written until then as since the last look.
+
+static void
+s_measure (cluster_t *self, store_t *store)
+{
+    if (self->core)
+        journal_survey (core_journal (self->core), SURVEY_BLOCKS);
     uint64_t used = cluster_disk_used (self->disk);
     uint64_t written = used > self->room.used ? used - self->room.used : 0;
     self->room.used = used;
-    uint64_t wanted = s_serves (self) ? reserve + reserve / 2 + 2 * written : 2 * reserve;
-    wanted += self->room.full ? reserve / 16 : 0;
+    uint64_t wanted = s_wanted (self) + (s_serves (self) ? 2 * written : 0);
+    uint64_t room = self->disk->engine->room (store, wanted);
+    self->room.full = room < wanted;
+    self->room.capacity = s_capacity (self, wanted, room);
+}
+
+//  Allocates the reserve of a standby between two looks, because blocks may use it up in
+//  that time. Returns true when this fails for the first time.
+
+static bool
+s_becomes_full (const cluster_t *self, store_t *store)
+{
+    if (!self->core || self->room.full)
+        return false;
+    uint64_t wanted = s_wanted (self);
     return self->disk->engine->room (store, wanted) < wanted;
 }
 
@@ -169,11 +214,36 @@ cluster_stalled_ms (const cluster_t *self)
     return self->room.halted_ms;
 }
 
+//  Returns the largest journal that enough standbys for a majority can hold, or 0 when that
+//  is unknown. Brokers of earlier versions count as unlimited.
+
+static uint64_t
+s_quorum_capacity (const cluster_t *self, int64_t now)
+{
+    const members_t *members = replica_members (self->replica);
+    uint64_t descending [MEMBERS_MAX] = {0};
+    uint32_t count = 0, needed = members_voters (members) / 2;
+    for (uint32_t index = 0; index < members->count; index++) {
+        const member_t *member = &members->list [index];
+        const discovery_hello_t *last =
+            discovery_find (&self->discovery, member->address, now);
+        if (!member->votes || member->id == replica_leader (self->replica) || !last
+            || last->id != member->id)
+            continue;
+        uint64_t capacity = last->capacity ? last->capacity : UINT64_MAX;
+        uint32_t at = count++;
+        for (; at > 0 && descending [at - 1] < capacity; at--)
+            descending [at] = descending [at - 1];
+        descending [at] = capacity;
+    }
+    return needed > 0 ? descending [needed - 1] : 0;
+}
+
 void
 cluster_look_for_room (cluster_t *self, int64_t now)
 {
     store_t *store = self->disk->store;
-    if (now < self->room.look_at || !store)
+    if (!store || (now < self->room.look_at && !s_becomes_full (self, store)))
         return;
     self->room.look_at = now + LOOK_MS;
     s_look_for_files (self);
@@ -181,11 +251,12 @@ cluster_look_for_room (cluster_t *self, int64_t now)
     self->room.halted_ms = s_serves (self) ? s_halted_ms (self) : 0;
     bool before = self->room.full, stuck = s_is_stuck (self, now) || self->room.stalled_ms;
     if (!self->room.stalled_ms)
-        self->room.full = s_is_short (self, store);
+        s_measure (self, store);
     if (self->room.full
         != before)  //  A new leader must not choose this broker as the next one
         cluster_send_hellos (self, now);
     self->room.crowded = s_serves (self) && s_is_crowded (self);
+    self->room.quorum = s_quorum_capacity (self, now);
     if (replica_role (self->replica) == REPLICA_ELECTED && self->room.full
         && now >= self->room.transfer_at)
         s_transfer (self, now, NULL);
@@ -198,17 +269,25 @@ cluster_look_for_room (cluster_t *self, int64_t now)
 }
 
 void
-cluster_keep_room (cluster_t *self, uint64_t reserve)
+cluster_keep_room (cluster_t *self, uint64_t reserve, uint64_t margin, uint64_t weight)
 {
     self->room.reserve = reserve;
+    self->room.margin = margin;
+    self->room.weight = weight;
 }
 
 uint64_t
 cluster_room (const cluster_t *self, uint64_t wanted)
 {
     uint64_t room = self->disk->engine->room (self->disk->store, wanted);
-    return self->room.crowded && room > self->room.reserve / 2 ? self->room.reserve / 2
-                                                               : room;
+    const cluster_room_t *known = &self->room;
+    uint64_t shared = known->quorum > known->weight ? known->quorum - known->weight : 0;
+    if (known->quorum && room > shared)
+        room = shared;
+
+    //  This much room refuses pushes, but admits results
+    uint64_t most = known->reserve - known->margin / 8;
+    return known->crowded && room > most ? most : room;
 }
 
 uint64_t

@@ -12,7 +12,7 @@
 #include <time.h>
 
 #define HELLO 7    //  In the place of a replica_command_t
-#define FIELDS 21  //  Elements of a hello
+#define FIELDS 22  //  Elements of a hello
 #define KEYED 20   //  Elements of a hello that ends with `keys`
 #define LEAST 7    //  Elements of a hello from the first version
 #define VERSION 1  //  Of its format
@@ -426,6 +426,7 @@ discovery_write (const discovery_hello_t *hello, stint_writer_t *out)
         stint_write_number (out, hello->hears [index]);
     stint_write_number (out, hello->keys);
     stint_write_number (out, hello->stalled_ms);
+    stint_write_number (out, hello->capacity);
 }
 
 //  Reads the properties that earlier versions do not have.
@@ -475,5 +476,6 @@ discovery_read (discovery_hello_t *hello, stint_bytes_t header)
     if (fields >= KEYED)
         s_read_rest (hello, &reader);
     hello->stalled_ms = fields > KEYED ? stint_read_number (&reader) : 0;
+    hello->capacity = fields > KEYED + 1 ? stint_read_number (&reader) : 0;
     return !reader.bad;
 }

@@ -41,6 +41,7 @@ typedef struct {
     uint64_t removed;                //  Number of a store that was removed; 0: none
     uint64_t records;                //  Newest kind of record that it can read
     uint64_t least;                  //  Kind that new members must be able to read
+    uint64_t capacity;               //  Largest journal that its disk can hold; 0: unknown
     bool full;                       //  Its disk has hardly any room
     bool deleted;                    //  The files of its store were deleted or moved
     uint64_t stalled_ms;             //  Duration of its disk's stall; 0: none
