@@ -46,7 +46,7 @@ clean_up ()
     done
     #  Wait only for the killed processes; others may never end
     [ ${#alive[@]} -eq 0 ] || wait "${!alive[@]}" 2> /dev/null
-    [ -z "${mounted:-}" ] || umount "$mounted"
+    [ -z "${mounted:-}" ] || umount -R "$mounted"
     rm -f "${port_locks[@]}"
     if [ "${KEEP:-0}" = 1 ]; then echo "kept: $home"; else rm -rf "$home"; fi
 }
