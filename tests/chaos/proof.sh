@@ -144,6 +144,10 @@ write_table ()
     cat $logs/table.md
 }
 
+#  Installs the packages that the scripts below need
+scripts=$(grep -o 'e2e_[a-z_]*' tests/chaos/proof.sh | grep -v '_$' | sort -u | paste -sd '|')
+tests/run.sh --only "($scripts)\$" --packages all | xargs sh tests/packages.sh || exit
+
 export STINT_BIN=$bin SEED=${SEED:-$((RANDOM * 32768 + RANDOM + 1))}
 echo "proof: SEED=$SEED"
 kills=$((total / 18 > 20 ? total / 18 : 20))
