@@ -187,7 +187,7 @@ directory_advice (const char *path, int error)
         return "the disk reports errors; see the kernel's log before you start again";
     if (error == EROFS)
         return "the file system is read-only; name another directory, or if the broker is "
-               "a service, allow this one with ReadWritePaths=: see stint-broker(8)";
+               "a service, allow this one with ReadWritePaths=: see stint-operations(7)";
     if (error == EACCES || error == EPERM)
         return "run the broker as the user that owns it, or name another directory";
     if (error == ENOMEM || error == EINVAL)
