@@ -73,9 +73,10 @@ static const stint_option_t s_table [] = {
     {"restore", STINT_OPTION_PATH, NULL, 1, 0, NULL, "restore", 0, NULL, false, "FILE",
      "restore the store from this backup (-: standard input), and exit"},
     {"replace", STINT_OPTION_BOOLEAN, "no", 0, 0, NULL, "replace", 0, NULL, false, NULL,
-     "with --restore: replace a store that has tasks, and keep it in a subdirectory"},
+     "with --restore: replace a store that has tasks; the old store is kept in a "
+     "subdirectory"},
     {"accept-loss", STINT_OPTION_BOOLEAN, "no", 0, 0, NULL, "accept-loss", 0, NULL, false,
-     NULL, "make an incomplete store usable without its lost changes, and exit"},
+     NULL, "rebuild an incomplete store from the data that remains, and exit"},
     {"help", STINT_OPTION_BOOLEAN, "no", 0, 0, NULL, "help", 'h', NULL, false, NULL,
      "print this help"},
     {"version", STINT_OPTION_BOOLEAN, "no", 0, 0, NULL, "version", 'V', NULL, false, NULL,
@@ -102,11 +103,13 @@ static const stint_option_t s_table [] = {
     {"broker/drain", SPAN, "5s", 0, STINT_YEAR_MS, NULL, "drain", 0, NULL, false, "TIME",
      "how long a graceful shutdown waits for running tasks"},
     {"broker/spin", STINT_OPTION_BOOLEAN, "yes", 0, 0, NULL, NULL, 0, NULL, false, NULL,
-     "busy-poll for 0.2 ms between frequent messages; no: higher latency, less CPU time"},
+     "busy-poll for 0.2 ms between frequent messages, which lowers latency but uses more "
+     "CPU time"},
     {"broker/direct_sockets", STINT_OPTION_BOOLEAN, "yes", 0, 0, NULL, NULL, 0, NULL, false,
-     NULL, "let local peers bypass ZeroMQ over a Unix socket; no: higher latency"},
+     NULL, "let local peers bypass ZeroMQ over a Unix socket, which lowers latency"},
     {"broker/shared_memory", STINT_OPTION_BOOLEAN, "yes", 0, 0, NULL, NULL, 0, NULL, false,
-     NULL, "pass large payloads of local peers in shared memory; no: through the socket"},
+     NULL,
+     "pass large payloads of local peers in shared memory instead of through the socket"},
 
     {"store/dir", STINT_OPTION_PATH, NULL, 1, 0, NULL, "store", 0, NULL, false, "DIR",
      "directory for tasks and results"},
@@ -137,8 +140,8 @@ static const stint_option_t s_table [] = {
     {"limits/memory", SIZE, "256M", 1 << 20, 64 * STINT_TERA, NULL, "memory", 0, NULL,
      false, "SIZE", "memory limit for payloads and results"},
     {"limits/waiting", SIZE, "64M", 1 << 20, STINT_TERA, NULL, NULL, 0, NULL, false, "SIZE",
-     "maximum write backlog; pushes are refused above it, and no tasks start above a "
-     "quarter of it"},
+     "maximum data waiting to be written; pushes are refused above this size, and tasks "
+     "stop starting above a quarter of it"},
 
     // clang-format off
     STINT_GROUP_SETTINGS (GROUP_DEFAULT, NO_ROW)

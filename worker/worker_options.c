@@ -56,12 +56,13 @@ static const stint_option_t s_options [] = {
     ROW ("max", COUNT, NULL, 1, POOL_MAX, "N",
          "pool: maximum number of workers, started on demand"),
     ROW ("launch", TEXT, NULL, 1, SHELL_MAX, "SHELL",
-         "pool: command line that starts a worker on another machine: ssh alpha "
+         "pool: command line that starts a worker on another machine, such as ssh alpha "
          "\"$STINT_LAUNCH\""),
     ROW ("launch-limit", DURATION, "5m", 1, SPAN_MAX, "TIME",
          "time allowed for a launched worker to connect"),
     ROW ("idle", DURATION, "60s", 1, SPAN_MAX, "TIME",
-         "exit after being idle for this long; the default applies only to pools"),
+         "exit after being idle for this long; without this option, only the workers of a "
+         "pool exit"),
     {"worker/broker", STINT_OPTION_TEXT, NULL, 1, STINT_BROKERS_SIZE - 1, NULL, "broker",
      'b', NULL, false, "ENDPOINT",
      "endpoint of the broker, or of all brokers of a cluster; also $STINT_BROKER"},
@@ -114,8 +115,8 @@ static const char s_about [] =
     "Exit status 0 completes the task and 75 defers it. 64-66, 76-78 and 100 are\n"
     "permanent failures; any other status is retried.\n\n"
     "The worker sets $STINT_TASK_ID, _GROUP, _ATTEMPT, _FENCE, _SLOT, _WORKER and\n"
-    "_BROKER, and for tasks with metadata $STINT_META, $STINT_META_NAME and\n"
-    "$TRACEPARENT. To report progress, write a line to file descriptor 3\n"
+    "_BROKER. If the task has metadata, it also sets $STINT_META, $STINT_META_NAME\n"
+    "and $TRACEPARENT. To report progress, write a line to file descriptor 3\n"
     "($STINT_PROGRESS_FD), for example: progress 40 page 4 of 10.\n\n"
     "With --coproc, one long-running program processes task after task. It reads\n"
     "    SIZE TASK ATTEMPT FENCE GROUP      followed by SIZE bytes of payload\n"

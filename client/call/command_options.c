@@ -59,7 +59,7 @@ const command_option_t options_waits [] = {
     OPTION_TEXT ("then", 0, follow_success, "TASK",
                  "push 'GROUP PAYLOAD' to run if all tasks succeed"),
     OPTION_TEXT ("else", 0, follow_failure, "TASK",
-                 "push 'GROUP PAYLOAD' to run unless all tasks succeed"),
+                 "push 'GROUP PAYLOAD' to run if any task does not succeed"),
     OPTION_TEXT ("finally", 0, follow_any, "TASK",
                  "push 'GROUP PAYLOAD' to run whatever the outcome"),
     OPTIONS_END,

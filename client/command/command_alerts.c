@@ -123,8 +123,8 @@ static const command_option_t s_options [] = {
 
 static const char s_alerts_text [] =
     "Prints one line per cause, most urgent first. Replace the words in capitals\n"
-    "before you run a suggested command. NAME selects and expands the alerts for\n"
-    "one alert id, group, worker, schedule or lock.\n\n"
+    "before you run a suggested command. With NAME, lists the matching alerts\n"
+    "individually. NAME is an alert id, group, worker, schedule or lock.\n\n"
     "    stint alerts --late 10m\n\n"
     "    FAILS    tasks fail or are refused: dead tasks, a full disk, a lost broker\n"
     "    waits    tasks are waiting, for example in a group without workers\n"

@@ -316,8 +316,8 @@ s_on_cluster (command_call_t *call)
 
 static const char s_cluster_text [] =
     "Without arguments, lists the members. The last line shows how many more broker\n"
-    "failures the cluster tolerates, and why a broker cannot take over, such as a\n"
-    "full disk.\n\n"
+    "failures the cluster tolerates. If a broker cannot take over, the line gives\n"
+    "the reason, such as a full disk.\n\n"
     "    stint cluster handover\n"
     "    stint cluster add tcp://d:5571\n\n"
     "    VOTES     whether the broker counts toward the quorum\n"

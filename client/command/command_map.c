@@ -383,14 +383,15 @@ static const command_option_t s_shared_options [] = {
                   "cancel the rest when more than N tasks are dead"),
     OPTION_TEXT ("halt", 0, halt, "WHEN,WHY=N",
                  "stop early on a condition, such as soon,fail=10%"),
-    OPTION_SWITCH ("detach", 'd', detach, "push all tasks, print the batch and exit"),
+    OPTION_SWITCH ("detach", 'd', detach,
+                   "push all tasks, print the batch's name and exit"),
     OPTIONS_END,
 };
 
 static const char s_array_text [] =
     "Each number becomes the payload of one task. NUMBERS is a comma-separated list\n"
-    "of ranges, each with an optional step; leading zeros are kept. Otherwise array\n"
-    "works like map: see stint help map.\n\n"
+    "of ranges, each with an optional step; leading zeros are kept. In other\n"
+    "respects, array works like map: see stint help map.\n\n"
     "    stint array simulate 1-1000 --batch seeds > energies.txt\n"
     "    stint array frames 0001-2400:10,2400\n"
     "    stint array --local -- ./simulate --seed {} ::: 1-1000\n";
@@ -455,13 +456,13 @@ static const char s_map_text [] =
     "    stint map --local --halt now,success=1 -- ping -c 1 {} ::: alpha beta gamma\n\n"
     "--local runs PROGRAM on a temporary broker and worker:\n\n"
     "    stint map --local [-j N] -- PROGRAM [ARGUMENT...] [::: TASK...]\n\n"
-    "The payloads are the input lines, or the words after \":::\". The payload\n"
-    "replaces {} in the arguments, in which case blank lines are skipped; without\n"
-    "{} it goes to standard input. Each task gets one attempt unless you set\n"
-    "--attempts. {.} is the payload without its extension, {/} its base name, {//}\n"
-    "its directory, {/.} its base name without the extension, {#} its sequence\n"
-    "number and {%} its slot. With any placeholder, no newline is added to the\n"
-    "output.\n\n"
+    "The payloads are the input lines, or the words after \":::\". If the arguments\n"
+    "contain {}, the payload replaces it and blank input lines are skipped.\n"
+    "Otherwise, the payload goes to standard input. Each task gets one attempt\n"
+    "unless you set --attempts. {.} is the payload without its extension, {/} its\n"
+    "base name, {//} its directory, {/.} its base name without the extension, {#}\n"
+    "its sequence number and {%} its slot. If you use a placeholder, results are\n"
+    "printed without an added newline.\n\n"
     "    ls *.wav | stint map --local -j8 -- flac -s {} -o {.}.flac\n"
     "    stint map --local -- gzip {} ::: *.log\n\n"
     "With --csv, each row is a task; quoted fields may contain newlines. {2} is the\n"

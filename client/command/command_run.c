@@ -246,8 +246,8 @@ static const command_option_t s_options [] = {
                  "the group whose workers run it (default " GROUP ")"),
     OPTION_SWITCH ("stdin", 0, input, "pass standard input to the command"),
     OPTION_TEXT ("dir", 0, folder, "DIR",
-                 "working directory on the worker (default: your current path, or an empty "
-                 "directory if the worker lacks it); .: the worker's own directory"),
+                 "working directory on the worker; \".\" means the worker's own (default: "
+                 "your current directory if it exists there, otherwise an empty one)"),
     OPTION_TEXT ("env", 0, variables, "NAMES",
                  "comma-separated environment variables to send, or all (except "
                  "session-specific ones); the broker stores them with the command"),
@@ -262,8 +262,8 @@ static const char s_run_text [] =
     "    stint run --needs gpu=1 -- python3 train.py --epochs 3\n\n"
     "The command runs in your working directory, with the worker's environment plus\n"
     "--env. A remote worker needs the same files at the same path.\n\n"
-    "These workers run any command that they receive, so restrict access to the\n"
-    "broker:\n\n"
+    "The worker must run stint execute, as shown below. Such a worker runs any\n"
+    "command that it receives, so restrict access to the broker.\n\n"
     "    stint-worker commands --slots 4 --exec 'stint execute' &\n";
 
 const command_t command_run = {

@@ -276,8 +276,9 @@ static const char s_schedule_text [] =
     "runs the first time. Expressions that match every hour follow the clock. If a\n"
     "zone's rules change, set the schedule again.\n\n"
     "A run is missed if the broker is down, or if the group stays full or draining\n"
-    "until the next run is due. --missed once catches up with one run, and --missed\n"
-    "all with up to 1000.\n";
+    "until the next run is due. With \"--missed once\", the broker then pushes one\n"
+    "task for all missed runs. With \"--missed all\", it pushes one for each, up to\n"
+    "1000.\n";
 
 const command_t command_schedule = {
     .name = "schedule",

@@ -62,9 +62,10 @@ static const command_option_t s_options [] = {
 };
 
 static const char s_send_text [] =
-    "The task receives the message with stint step NAME --message, even if it was\n"
-    "sent earlier. Messages are consumed once, in order. Exits with 65 if the task\n"
-    "is done or cancelled. GROUP/KEY identifies the task pushed with --unique KEY.\n\n"
+    "The broker keeps the message until the task reads it with stint step STEP\n"
+    "--message NAME. Messages are consumed once, in order. Exits with 65 if the\n"
+    "task is done or cancelled. GROUP/KEY identifies the task pushed with --unique\n"
+    "KEY.\n\n"
     "    stint send 17 approval yes\n"
     "    stint send orders/4711 approval yes\n";
 

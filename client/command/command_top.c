@@ -411,8 +411,9 @@ s_on_top (command_call_t *call)
 //  The command
 
 static const command_option_t s_options [] = {
-    OPTION_TEXT ("sort", 0, watch_for.sort, "COLUMN",
-                 "column to sort groups by, or name (default ready)"),
+    OPTION_TEXT (
+        "sort", 0, watch_for.sort, "COLUMN",
+        "sort groups by this column; \"name\" sorts alphabetically (default ready)"),
     OPTION_TIME ("every", 0, watch_for.every_ms, INT_MAX, "refresh interval (default 2s)"),
     OPTION_TIME ("late", 0, watch_for.late_ms, INT64_MAX / 4,
                  "also alert when a group's oldest ready task has waited this long"),

@@ -168,9 +168,9 @@ static const char s_worker_text [] =
     "Without arguments, lists the workers. To start one, run stint-worker.\n\n"
     "    stint worker drain alpha/1 --wait\n\n"
     "drain is a graceful shutdown: the worker returns its prefetched tasks,\n"
-    "finishes the running ones and exits with 0. A pool's name, without the slash\n"
-    "and number, drains the whole pool. A name shared by several workers drains\n"
-    "them all.\n";
+    "finishes the running ones and exits with 0. To drain a whole pool, give the\n"
+    "pool's name, such as alpha instead of alpha/1. A name shared by several\n"
+    "workers drains them all.\n";
 
 const command_t command_worker = {
     .name = "worker",
