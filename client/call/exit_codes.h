@@ -16,6 +16,7 @@
     EXIT (INPUT, 65, "Invalid input, or a task or group that does not exist.")             \
     EXIT (UNREACHABLE, 69,                                                                 \
           "The broker is unreachable, or uses an incompatible protocol version.")          \
+    EXIT (SYSTEM, 71, "A system call failed; the log event system.failed names it.")       \
     EXIT (DISK, 74, "Output could not be written.")                                        \
     EXIT (FULL, 75,                                                                        \
           "Temporarily refused: a limit was reached, the group is draining, a unique key " \
