@@ -503,9 +503,10 @@ all: $(MAN3) $(B)/man/converted
 
 #  Each public header is the source of a man page in section 3.
 vpath %.h $(sort $(dir $(HEADERS)))
-$(B)/man/%.3: % common/manual.awk
+$(B)/man/%.3: % common/manual.awk common/docs/c-examples.md
 	@mkdir -p $(@D) && echo "  man   $<"
-	$(Q)awk -v date="$$($(MAN_DATE) '+.Dd %B %-d, %Y')" -f common/manual.awk $< > $@
+	$(Q)awk -v date="$$($(MAN_DATE) '+.Dd %B %-d, %Y')" -v examples=$(lastword $^) \
+	    -f common/manual.awk $< > $@
 
 #  The other sections are converted together, because each page uses the names of the others.
 $(B)/man/converted: $(MANUAL) $(wildcard common/docs/tools/man.*) common/stint.h | packages

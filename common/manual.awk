@@ -1,13 +1,13 @@
 #  Writes the manual page of a public header, in mdoc(7).
 #  SPDX-License-Identifier: MPL-2.0
 #
-#  usage: awk -v date='.Dd December 22, 2026' -f common/manual.awk HEADER
+#  usage: awk -v date='.Dd December 22, 2026' -v examples=FILE -f common/manual.awk HEADER
 #
 #  The page has the comments and declarations of the header in their order. A comment belongs
 #  to the declarations that follow it without an empty line between them, and an indented part
 #  of a comment is shown as it is. A line that this script does not understand is an error, so
 #  that no declaration is missing from a page. The section NAME lists all functions, and `make
-#  install` creates a link for each.
+#  install` creates a link for each. EXAMPLES is the header's section of the Markdown FILE.
 
 function trim (text) {
     gsub (/^ +| +$/, "", text)
@@ -152,6 +152,22 @@ function read_type (kind,    before, members, code, text) {
     body = body ".Bl -tag -width 4n -compact\n" members ".El\n"
 }
 
+function print_example (    line, inside, in_code) {
+    while ((getline line < examples) > 0) {
+        if (line ~ /^## /) {
+            inside = line == "## `" header "`"
+            if (inside)
+                print ".Sh EXAMPLES"
+        }
+        else if (inside && line ~ /^```/) {
+            in_code = !in_code
+            print (in_code ? ".Bd -literal" : ".Ed")
+        }
+        else if (inside && (in_code || line != ""))
+            print plain(line)
+    }
+}
+
 FNR == 1 {
     header = FILENAME
     sub (/.*\//, "", header)
@@ -234,5 +250,6 @@ END {
     print ".Sh SYNOPSIS\n.In " header "\n.Pp\nCompile and link with the flags of"
     print ".Ql pkg-config --cflags --libs stint ."
     printf ".Sh DESCRIPTION\n%s%s", body, listing ? ".El\n" : ""
-    print ".Sh SEE ALSO\n" others ".Xr stint-concepts 7"
+    print_example()
+    print ".Sh SEE ALSO\n.Xr stint 3 ,\n" others ".Xr stint-concepts 7"
 }

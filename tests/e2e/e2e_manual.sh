@@ -51,6 +51,31 @@ for name in "${functions[@]}"; do
 done
 [ "$(man -w stint_client_push)" = "$MANPATH/man3/stint_client.h.3" ] || fail 'man finds no function'
 
+compile ()
+{
+    cc -std=c11 -Wall -Wextra -Werror -I"$prefix/include" "$@" \
+        -L"$prefix/lib" -Wl,-rpath,"$prefix/lib" -lstint
+}
+
+# The page of each header has an example, which compiles and links as it is displayed.
+for page in "$MANPATH"/man3/*.h.3; do
+    mandoc -T ascii "$page" | sed 's/.\x08//g' | sed '1,/^EXAMPLES/d; /^SEE ALSO/,$d' |
+        sed -n '/#include/,$p' > "$home/example.c"
+    [ -s "$home/example.c" ] || fail "${page##*/} has no example"
+    compile -shared -fPIC -Wl,-z,defs -o "$home/example.so" "$home/example.c" ||
+        fail "the example of ${page##*/} does not compile"
+done
+
+# The C guide is stint(3). Its client and its worker find the broker and run a task.
+[ "$(man -w 3 stint)" = "$MANPATH/man3/stint.3" ] || fail 'man 3 stint does not find the guide'
+for name in push work; do
+    sed "1,/\`$name.c\`/d" common/docs/c.md | sed '1,/^```c/d; /^```/,$d' > "$home/$name.c"
+    compile -o "$home/$name" "$home/$name.c" || fail "$name.c of the guide does not compile"
+done
+start_broker
+begin_watched work "$home/work"
+says '^done: hello$' timeout "$TEST_TIMEOUT" "$home/push" || fail 'push.c of the guide has no result'
+
 # A declaration that the generator does not know is an error.
 printf '//  new: a header\n//\n\nextern int stint_new;\n' > "$home/new.h"
 says 'new.h:4: .* does not understand' awk -f common/manual.awk "$home/new.h" || fail 'no error'

@@ -69,7 +69,7 @@ function print_row(row,    cell, at, text, label)
 }
 
 NR == 1 {
-    sub (/^<!-- man /, ""); sub (/\.[178]: /, " - "); sub (/ -->$/, "")
+    sub (/^<!-- man /, ""); sub (/\.[1378]: /, " - "); sub (/ -->$/, "")
     print "# NAME\n\n" $0 "\n"
     next
 }

@@ -20,7 +20,7 @@ repair_lists ()
 }
 
 for page; do
-    name=$(sed -n '1s/^<!-- man \([a-z-]*\.[178]\): .* -->$/\1/p' "$page")
+    name=$(sed -n '1s/^<!-- man \([a-z-]*\.[1378]\): .* -->$/\1/p' "$page")
     if [ -z "$name" ]; then
         echo "$page:1: expected <!-- man NAME.SECTION: SUMMARY -->" >&2
         exit 1
