@@ -50,47 +50,44 @@
             "1d",                                                                          \
             "retention time of ended tasks and their results; a map deletes the results "  \
             "that it has collected")                                                       \
-    NUMBER (max_running, COUNT, 1, STINT_MANY, RECORD_SPAN_MAX, "0", "any number", 6,      \
-            "10", "maximum number of running tasks in the group")                          \
+    NUMBER (max_running, COUNT, 1, STINT_MANY, RECORD_SPAN_MAX, "0", "no limit", 6, "10",  \
+            "maximum number of running tasks in the group")                                \
     NUMBER (weight, COUNT, 1, 1000, 1000, "1", "", 7, "3",                                 \
             "relative share of workers that serve several groups: weight 3 gets three "    \
             "times as many tasks as weight 1")                                             \
     SWITCH (paused, "1: no task of the group starts")                                      \
     SWITCH (draining, "1: pushes are refused with `draining`; existing tasks still run")   \
-    NUMBER (key_running, COUNT, 1, STINT_MANY, RECORD_SPAN_MAX, "0", "any number", 8, "2", \
+    NUMBER (key_running, COUNT, 1, STINT_MANY, RECORD_SPAN_MAX, "0", "no limit", 8, "2",   \
             "maximum number of running tasks per key")                                     \
     NUMBER (time_limit, DURATION, 1, STINT_YEAR_MS, RECORD_SPAN_MAX, "0", "no limit", 11,  \
             "30s", "time limit for each attempt")                                          \
-    NUMBER (rate, RATE, 1, STINT_RATE_MAX, STINT_RATE_MAX, "0", "any number", 12, "100/s", \
+    NUMBER (rate, RATE, 1, STINT_RATE_MAX, STINT_RATE_MAX, "0", "no limit", 12, "100/s",   \
             "rate limit on task starts, such as 100/s, 10/m or 5/h")                       \
     NUMBER (burst, COUNT, 1, STINT_MANY, STINT_MANY, "0",                                  \
-            "one second of rate, at least 1", 13, "20",                                    \
+            "the rate per second, at least 1", 13, "20",                                   \
             "number of tasks that may start at once under the rate limit")                 \
-    NUMBER (key_rate, RATE, 1, STINT_RATE_MAX, STINT_RATE_MAX, "0", "any number", 14,      \
+    NUMBER (key_rate, RATE, 1, STINT_RATE_MAX, STINT_RATE_MAX, "0", "no limit", 14,        \
             "10/m", "rate limit per key")                                                  \
     NUMBER (key_burst, COUNT, 1, STINT_MANY, STINT_MANY, "0",                              \
-            "one second of key_rate, at least 1", 15, "5", "burst size per key")           \
-    NUMBER (max_kills, COUNT, 1, STINT_KILLS_MAX, STINT_KILLS_MAX, "3", "any number", 16,  \
-            "3",                                                                           \
-            "number of worker crashes after which a task that runs in isolation is dead")  \
-    NUMBER (max_dead, COUNT, 1, STINT_MANY, RECORD_SPAN_MAX, "10000", "any number", 17,    \
+            "the key_rate per second, at least 1", 15, "5", "burst size per key")          \
+    NUMBER (max_kills, COUNT, 1, STINT_KILLS_MAX, STINT_KILLS_MAX, "3", "no limit", 16,    \
+            "3", "worker crashes that a task may cause in isolation before it is dead")    \
+    NUMBER (max_dead, COUNT, 1, STINT_MANY, RECORD_SPAN_MAX, "10000", "no limit", 17,      \
             "1000",                                                                        \
             "maximum number of dead tasks kept outside batches; the oldest are deleted")   \
-    NUMBER (retry_budget, PERCENT, 1, 100, 100, "0", "any number", 18, "20%",              \
+    NUMBER (retry_budget, PERCENT, 1, 100, 100, "0", "no limit", 18, "20%",                \
             "maximum retries per 100 successful tasks; one retry per second is always "    \
             "allowed")                                                                     \
-    NUMBER (key_tasks, COUNT, 1, STINT_MANY, RECORD_SPAN_MAX, "0", "any number", 9,        \
-            "1000",                                                                        \
+    NUMBER (key_tasks, COUNT, 1, STINT_MANY, RECORD_SPAN_MAX, "0", "no limit", 9, "1000",  \
             "maximum number of unfinished tasks per key; further pushes are refused")      \
     NUMBER (                                                                               \
-        key_bytes, SIZE, 1, 64 * STINT_TERA, RECORD_SPAN_MAX, "0", "any number", 10,       \
-        "64M",                                                                             \
+        key_bytes, SIZE, 1, 64 * STINT_TERA, RECORD_SPAN_MAX, "0", "no limit", 10, "64M",  \
         "maximum payload bytes of unfinished tasks per key; further pushes are refused")   \
     NUMBER (goal, DURATION, 1, STINT_YEAR_MS, RECORD_SPAN_MAX, "1s", "", 19, "10m",        \
             "target time to finish the backlog; pools scale to meet it, and stint status " \
             "shows the slots needed")                                                      \
-    NUMBER (put_off_max, DURATION, 1000, STINT_YEAR_MS, RECORD_SPAN_MAX, "24h",            \
-            "any time", 20, "3d",                                                          \
+    NUMBER (put_off_max, DURATION, 1000, STINT_YEAR_MS, RECORD_SPAN_MAX, "24h", "never",   \
+            20, "3d",                                                                      \
             "raise an alert when a task is deferred, or waits for a message without a "    \
             "timeout, for longer than this")
 

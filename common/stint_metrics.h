@@ -48,7 +48,7 @@
     METRIC (                                                                               \
         refused, 5, "stint_pushes_refused_total", NULL,                                    \
         "Pushes that were refused, because a limit was reached or for another reason.",    \
-        "pushes answered with FULL or ERROR, except `sequence`, since the broker started")
+        "pushes refused since the broker started, except those out of sequence")
 
 //  Counters of the broker since its start. Columns: the member of totals_t, the name in the
 //  answers, the name for Prometheus or null, and the explanation for both. Scripts search

@@ -91,7 +91,7 @@
     NUMBER (ran, state->ran ? query_span ((int64_t) state->ran, now) : 0,                  \
             "milliseconds since the last run; 0: never")                                   \
     NUMBER (ran_at, s_ran_at (&core->timetable, row),                                      \
-            "time of the next run, in Unix milliseconds")                                  \
+            "time of the last run, in Unix milliseconds")                                  \
     NUMBER (task, state->task, "id of the most recent task")                               \
     TEXT (state, s_last_state (core, state->task),                                         \
           "state of the most recent task; empty if there is none or it was deleted")       \
@@ -128,7 +128,7 @@
             "milliseconds since the oldest holder acquired the lock")                      \
     NUMBER (usual, usual_mean (usual), "mean of recent hold times; 0: unknown")            \
     NUMBER (usual_most, usual_longest (usual), "maximum of recent hold times")             \
-    NUMBER (usual_count, usual->count, "releases that the broker remembers")
+    NUMBER (usual_count, usual->count, "number of hold times measured")
 
 //  A lock that `n` names.
 

@@ -202,7 +202,7 @@ s_recover (const char *directory, const char *name, const s_anchor_t *anchor, si
     if (rc || !position.epoch)
         return rc;
     stint_log (
-        STINT_LOG_WARNING, "store.rolled_back", stint_field_text ("store", directory),
+        STINT_LOG_WARNING, "store.anchor_restored", stint_field_text ("store", directory),
         stint_field_text ("why", "the machine or its disk failed with --sync interval"),
         stint_field_text ("now", "changes after the last fsync are lost"));
     *witness = position;
