@@ -294,10 +294,10 @@ s_warn (const stint_config_t *config, const broker_options_t *options, uint64_t 
     char listen [STINT_ENDPOINT_MAX + 1];
     if (settings_passes_over_key (options, listen, sizeof listen))
         stint_log (STINT_LOG_WARNING, "broker.local_only",
-                   stint_field_text ("why",
-                                     "its key is for other machines, but --listen, or "
-                                     "the configuration, names no endpoint of tcp"),
-                   stint_field_text ("do", "add this one, too"),
+                   stint_field_text (
+                       "why", "the broker has a key for remote access, but --listen or "
+                              "the configuration has no tcp endpoint"),
+                   stint_field_text ("do", "also listen on this endpoint"),
                    stint_field_text ("listen", listen));
     const char *network =
         options->store.directory ? store_network (options->store.directory) : NULL;
@@ -306,7 +306,7 @@ s_warn (const stint_config_t *config, const broker_options_t *options, uint64_t 
                    stint_field_text ("store", options->store.directory),
                    stint_field_text ("type", network),
                    stint_field_text ("why", "file locks and fsync may be unreliable there"),
-                   stint_field_text ("do", "name a directory on a disk of this machine"));
+                   stint_field_text ("do", "choose a directory on a local disk"));
 }
 
 //  Returns true when there is enough address space for the tables.

@@ -323,7 +323,7 @@ s_on_retried (core_t *core, const record_t *record)
     }
     task_t *task = row_task (core, slot);
     if (task->state != record->state)
-        return "it retries a task that has not ended so";
+        return "it retries a task whose state differs from the record";
     if (!uniques_room (&core->uniques, task->group,
                        kinds_terms (&core->groups.kinds, task->kind)->unique))
         return "it has more unique keys than limits/tasks allows";
@@ -441,7 +441,7 @@ s_on_ended (core_t *core, record_t *record, uint64_t state)
     task->blame = 0;
     s_recall_sum (task, record);
     if (!s_end (core, slot, record, state))
-        return "it ends a task that may not end so";
+        return "it ends a task with an invalid state transition";
     if (state == STINT_DONE) {
         apply_forget_attempts (core, task);
         if (task->steps)
@@ -510,7 +510,7 @@ s_on_kept_task (core_t *core, const record_t *record)
     if (task->state != STINT_DONE) {
         task->tried |= record->past.size > 0;
         if (!task_past_unpack (&core->past, record->id, record->past))
-            return "it has impossible attempts of a task";
+            return "it has an invalid attempt history";
         if (task->tried)
             task_past_arrange (&core->past, task->id,
                                task_ended (task->state) ? 0 : task->group, task->at);

@@ -23,7 +23,7 @@ s_check_group (const core_t *core, const record_t *record)
         || !group_note_valid (record->by))
         return "it has a group that was stopped for a reason that is not valid text";
     if (record->level > RATE_LEVEL_MAX)
-        return "it has a bucket that holds more than any";
+        return "it has a token bucket above the maximum level";
     if (record->group == 0 || record->group > core->limits.groups)
         return NULL;  //  Such a record is refused when it is applied
     uint32_t found = groups_find (&core->groups, record->name);
@@ -39,7 +39,7 @@ s_check_batch (const core_t *core, const record_t *record)
     if (!stint_wire_name_valid (record->name))
         return "it has a batch with an invalid name";
     if (record->group == 0 || record->group > core->limits.groups)
-        return "it has a batch of a group that cannot be there";
+        return "it has a batch whose group id is out of range";
     if (record->owner.size > 0 && !stint_wire_name_valid (record->owner))
         return "it has a batch of a key with an invalid name";
     uint32_t named =
@@ -52,13 +52,13 @@ s_check_batch (const core_t *core, const record_t *record)
     if (record->kind == RECORD_BATCH_ALIAS) {
         uint32_t known = batch_alias_find (&core->batches, record->id);
         if (record->id == 0 || (known && (known != found || record->id == record->batch)))
-            return "it has an alias of a batch that is the number of another one";
+            return "it has a batch alias that collides with another batch's id";
     }
     if (record->kind != RECORD_BATCH
         && (most > NUMBER_MAX / 4 || record->done > most || record->dead > most
             || record->cancelled > most || ended > most || record->again > NUMBER_MAX / 4
             || record->position > ended + record->again))
-        return "it has a batch with more tasks at their end than were pushed";
+        return "it has a batch with more ended tasks than were pushed";
     if (record->state > BATCH_FLAGS || record->failures > NUMBER_MAX
         || record->result.size > BATCH_LABELS_MAX)
         return "it has a batch in an impossible state";
@@ -73,9 +73,9 @@ s_check_rate (const record_t *record)
 {
     terms_t terms = {.key = record->by};
     if (terms_check (&terms, 0) || (record->key_level > 0 && record->by.size == 0))
-        return "it has a bucket of an invalid key";
+        return "it has a token bucket with an invalid key";
     if (record->level > RATE_LEVEL_MAX || record->key_level > RATE_LEVEL_MAX)
-        return "it has a bucket that holds more than any";
+        return "it has a token bucket above the maximum level";
     return NULL;
 }
 
@@ -103,10 +103,10 @@ s_check_retry (const core_t *core, const record_t *record)
     uint32_t slot = batches_find (&core->batches, record->batch);
     const batch_t *batch = row_batch (core, slot);
     if (record->state != STINT_DEAD && record->state != STINT_CANCELLED)
-        return "it retries a task in a state in which that may not be";
+        return "it retries a task that is neither dead nor cancelled";
     uint64_t ended = record->state == STINT_DEAD ? batch->dead : batch->cancelled;
     if (slot && batch->key && ended == 0)
-        return "it takes back more ends of a batch than there were";
+        return "it retries more tasks of a batch than have ended";
     return NULL;
 }
 
@@ -131,7 +131,7 @@ s_check_push (const core_t *core, const record_t *record)
     if (again && (record->producer == 0 || record->batch != 0 || record->group != 0))
         return "it has a push without tasks";
     if (!again && record->id < core->next_id)
-        return "it gives a task a number that was given out before";
+        return "it reuses a task id that was given out before";
     if (record->item_count > 1 && record->terms.unique.size > 0)
         return "it gives several tasks of a push one unique key";
     return NULL;
@@ -184,16 +184,16 @@ apply_check (const core_t *core, const record_t *record)
                || record->kind == RECORD_LOCK;  //  Peers choose the numbers of workers and
                                                 //  locks
     if ((record->id > NUMBER_MAX && !own) || record->batch > NUMBER_MAX)
-        return "it has a number that was never given out";
+        return "it has an id that was never given out";
     if (record->at < 0 || record->at > TIME_MAX || record->until < 0
         || record->until > TIME_MAX)
         return "it has an invalid time";
     if (record->kind == RECORD_CLOCK && record->delay > TIME_MAX)
         return "it has a clock that has run for too long";
     if (record->kind == RECORD_CLOCK && record->fence >> 40 > core->epoch)
-        return "it has a life that has not begun";
+        return "it has a clock record from a future epoch";
     if (record->kind == RECORD_TIMETABLE_RUN && record->id < core->next_id)
-        return "it gives a task a number that was given out before";
+        return "it reuses a task id that was given out before";
     if (record->blame > STINT_KILLS_MAX + 1)
         return "it has a task that is charged with too many lost workers";
     if (terms_check (&record->terms, 0))

@@ -32,10 +32,10 @@ s_check_place (const locks_t *locks, uint32_t lock, const record_t *record)
     bool lost = record->until != 0;
     uint32_t waiter = lock && !lost ? locks_locker (locks, lock, record->id) : 0;
     if (waiter && locks->lockers.pool [waiter].token)
-        return "it gives a lock to somebody who has it";
+        return "it grants a lock to a client that already holds it";
     const lock_t *row = &locks->locks.pool [lock];
     if (row->holders.count > 0 && row->holders.count >= row->most)
-        return "it gives a lock to more than may have it";
+        return "it grants a lock to too many holders";
     if ((!waiter && locks->lockers.count == locks->lockers.capacity)
         || (!lock && locks->locks.count == locks->locks.capacity))
         return "it has more holders of locks than limits/locks allows";

@@ -136,8 +136,9 @@ apply_waiting (core_t *core, const record_t *record)
         return NULL;
     if (task->state == STINT_RUNNING) {
         task->until = record->until;
-        return place_wait (core, slot, STINT_DELAYED) ? NULL
-                                                      : "a task waits that may not wait";
+        return place_wait (core, slot, STINT_DELAYED)
+                   ? NULL
+                   : "it suspends a task in an invalid state";
     }
     if (task->state != STINT_DELAYED || task->apart)
         return NULL;

@@ -211,7 +211,7 @@ s_set_bucket (core_t *core, const record_t *record)
     uint32_t slot = lanes_find_key (lanes, (uint32_t) record->group, record->by);
     if (!slot || pool [slot].bucket.level == 0) {
         if (lanes->kept.count >= lanes->paced_max)
-            return "it has more buckets of keys than limits/tasks allows";
+            return "it has more per-key token buckets than limits/tasks allows";
         slot = lanes_open_key (lanes, (uint32_t) record->group, record->by);
     }
     pool [slot].bucket.at = record->at;
@@ -288,7 +288,7 @@ s_on_access (core_t *core, const record_t *record)
 {
     access_t *access = &core->access;
     if (access->rows.count == ACCESS_MAX)
-        return "it has more keys of clients than a cluster may have";
+        return "it has more access keys than a cluster allows";
     uint32_t slot = access_set (access, record);
     if (!slot)
         return NULL;

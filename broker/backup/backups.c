@@ -117,7 +117,7 @@ s_read (backups_t *self, s_backup_t *backup, uint64_t after, size_t offset,
         stint_writer_t *answer)
 {
     if (after < backup->after || after > backup->last)
-        return "a is a block that the backup does not have, or that was read before";
+        return "field a names a block that is outside the backup or was read before";
     backup->after = after;
     self->piece.size = 0;
     for (int count = 0;
@@ -145,7 +145,7 @@ backups_answer (void *argument, int64_t now, const stint_message_t *message,
 {
     backups_t *self = argument;
     if (message->worker == 0)
-        return "w is the number of the backup, and not 0";
+        return "field w must be a nonzero backup id";
     if (word_is (message->operation, "begin"))
         return s_begin (self, now, message->worker, answer);
     bool ends = word_is (message->operation, "end");
@@ -185,7 +185,7 @@ backups_trim (backups_t *self, int64_t now, uint64_t trim, bool full)
             backup->full = true;
             stint_log (STINT_LOG_WARNING, "store.backup_ended",
                        stint_field_text ("why", "the disk is full, and the backup kept "
-                                                "blocks that tasks need the space of"));
+                                                "blocks from being reclaimed"));
         }
         else if (backup->after < most)
             most = backup->after;

@@ -97,7 +97,7 @@ static const char *
 s_compare (const s_recovery_t *self, uint64_t epoch)
 {
     if (self->block != self->last)
-        return "it is marked as not needed any more, which the last block never is";
+        return "it is the last block, but is marked as obsolete";
     if (epoch <= self->epoch || epoch - self->epoch > LIVES_MAX)
         return "the store and this block disagree about the number of restarts";
     return NULL;

@@ -295,7 +295,7 @@ static int
 s_look_at_present (s_restore_t *self)
 {
     static const char advice [] =
-        "to replace it, add --replace, which keeps it in a directory beside the new one";
+        "to replace it, add --replace, which keeps the old store in a subdirectory";
     const char *directory = self->restore->store.directory;
     uint64_t tasks = 0;
     bool used = false;

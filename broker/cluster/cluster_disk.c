@@ -318,7 +318,7 @@ cluster_disk_block (cluster_disk_t *self, uint64_t number)
             self->engine->read (self->store, number, 0, journal_block_size (bytes.data));
     const char *fault = bytes.data ? journal_check (bytes, &header) : "it cannot be read";
     if (!fault && header.number != number)
-        fault = "its number is not the one it is kept under";
+        fault = "its number does not match its key in the store";
     if (!fault)
         return bytes;
     snprintf (self->fault, sizeof self->fault, "block %llu is damaged: %s",

@@ -53,7 +53,7 @@ cluster_block (cluster_t *self, uint64_t number)
     stint_log (STINT_LOG_ERROR, "store.damaged",
                stint_field_text ("store", self->options.store.directory),
                stint_field_text ("fault", self->disk->fault),
-               stint_field_text ("now", "starting anew to replace the blocks; the other "
+               stint_field_text ("now", "restarting to replace the blocks; the other "
                                         "brokers go on"));
     if (self->options.restart)
         self->options.restart (self->options.argument);

@@ -51,7 +51,7 @@ s_cut (void *argument, uint64_t number)
 {
     cluster_t *self = argument;
     stint_log (STINT_LOG_INFO, "cluster.cut", stint_field_number ("behind", number),
-               stint_field_text ("why", "the leader has other blocks in their place"));
+               stint_field_text ("why", "the blocks conflict with the leader's log"));
     cluster_disk_cut (self->disk, number);
 }
 

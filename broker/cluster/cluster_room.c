@@ -139,7 +139,7 @@ s_look_for_files (cluster_t *self)
                    stint_field_text ("store", self->options.store.directory),
                    stint_field_text ("why", "its files were deleted or moved while the "
                                             "broker runs"),
-                   stint_field_text ("now", "this broker does not count for the cluster, "
+                   stint_field_text ("now", "this broker does not count toward the quorum, "
                                             "and loses its blocks when it ends"),
                    stint_field_text ("do",
                                      "move them back; or restart this broker while the "

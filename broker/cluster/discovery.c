@@ -58,7 +58,7 @@ discovery_read_list (discovery_t *self, const char *text, char *error, size_t er
         else if (strlen (address) >= MEMBERS_ADDRESS)
             fault = "an address is longer than 127 bytes";
         else if (s_is_listed (self, address))
-            fault = "an address is there twice";
+            fault = "an address is listed twice";
         else if (self->count == MEMBERS_MAX)
             fault = "a cluster has at most 7 brokers";
         if (fault) {

@@ -409,7 +409,7 @@ journal_load (journal_t *self, uint64_t number, stint_bytes_t block)
     if (fault)
         return fault;
     if (header.number != number)
-        return "its number is not the one it is kept under";
+        return "its number does not match its key in the store";
     s_block_t *loaded = s_block (self, number);
     loaded->memory = s_memory_new (block.size);
     memcpy (loaded->memory->data, block.data, block.size);

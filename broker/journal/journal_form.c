@@ -24,11 +24,11 @@ journal_check (stint_bytes_t block, journal_header_t *header)
     if (block.size < JOURNAL_HEADER)
         return "it is shorter than its header";
     if (memcmp (block.data, "STINTBL", 7) != 0)
-        return "it does not begin as a block of stint does";
+        return "it has an invalid magic number";
     if (block.data [7] != '1' && block.data [7] != '2')
         return "it was written by another version of stint";
     if (stint_little_get (block.data + 48) != block.size)
-        return "its size is not what its header says";
+        return "its size does not match its header";
     if (stint_little_get (block.data + 56) != s_sum (block.data, block.size))
         return "its checksum is wrong";
     *header = (journal_header_t){stint_little_get (block.data + 8),

@@ -9,7 +9,7 @@ s_open (const admit_t *self, int64_t now, peers_message_t *message, right_t *rig
         bool keyed)
 {
     if (message->peer == 0 || !auth_peers_may_connect (self->entrants, message)) {
-        audit_refusal ("another user, or a routing id of its own");
+        audit_refusal ("the peer is another user, or sets its own routing id");
         return 0;
     }
     uint32_t session = core_open (self->core, now, right);

@@ -246,7 +246,7 @@ s_keep_listed (s_row_t *row, stint_key_t *key, const char *path)
         stint_log (STINT_LOG_ERROR, "key.fault", stint_field_text ("key", row->name),
                    stint_field_text ("what", error),
                    stint_field_text ("why", "the file lists no groups any more, and would "
-                                            "give all of them after a restart"),
+                                            "grant access to all groups after a restart"),
                    stint_field_text ("do", "write push = \"\" into the file"));
 }
 

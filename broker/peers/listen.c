@@ -164,7 +164,7 @@ s_refuse_folder (const char *endpoint, char *error, size_t error_size)
         snprintf (why, sizeof why, "%s belongs to user %s (%lu)", folder,
                   owner ? owner->pw_name : "?", (unsigned long) known.st_uid);
     else if (found && !S_ISDIR (known.st_mode))
-        snprintf (why, sizeof why, "%s is no directory", folder);
+        snprintf (why, sizeof why, "%s is not a directory", folder);
     else
         snprintf (why, sizeof why, "others may write to %s", folder);
     snprintf (error, error_size,
@@ -432,7 +432,7 @@ s_keep_file (void *router, listen_bound_t *self)
                    stint_field_text ("why", "the file of this socket was removed"));
     else if (!self->lost)
         stint_log (STINT_LOG_ERROR, "port.lost", stint_field_text ("why", error),
-                   stint_field_text ("now", "tried again every two seconds"));
+                   stint_field_text ("now", "retrying every two seconds"));
     self->lost = !made;
 }
 

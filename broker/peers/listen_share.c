@@ -79,7 +79,7 @@ s_check_way (const char *path, const char *group, gid_t number)
             stint_field_text ("folder", folder),
             stint_field_text ("why", "members of the group cannot enter this folder"),
             stint_field_text ("group", group),
-            stint_field_text ("do", "listen in another one, as /run/stint"));
+            stint_field_text ("do", "listen in another directory, such as /run/stint"));
         return;
     }
 }

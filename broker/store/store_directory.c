@@ -193,7 +193,7 @@ directory_advice (const char *path, int error)
     if (error == ENOMEM || error == EINVAL)
         return "no address space of that size; lower the size limit of the store or "
                "raise that of the process (ulimit -v)";
-    return "name another directory, or see to its disk";
+    return "name another directory, or check its disk";
 }
 
 //  Writes the owner of a file or directory. Returns false, and writes nothing, when that is

@@ -96,7 +96,7 @@ s_read (s_check_t *self, uint64_t page, uint8_t *bytes, size_t size)
         self->error = errno;
         return false;
     }
-    return (size_t) count == size || s_wrong (self, page, "is behind the end of the file");
+    return (size_t) count == size || s_wrong (self, page, "is beyond the end of the file");
 }
 
 //  Marks pages as used. Returns false when one of them was used before.
@@ -105,7 +105,7 @@ static bool
 s_use (s_check_t *self, uint64_t page, uint64_t count)
 {
     if (page < 2 || page > self->last || count == 0 || count > self->last - page + 1)
-        return s_wrong (self, page, "is not in the file, but the tree leads to it");
+        return s_wrong (self, page, "is not in the file, but the B-tree references it");
     for (; count-- > 0; page++) {
         if (self->used [page / 8] & 1u << page % 8)
             return s_wrong (self, page, "is in use twice");
@@ -141,14 +141,14 @@ s_check_large (s_check_t *self, uint64_t page, uint64_t size)
 {
     uint8_t header [S_HEADER];
     if (page < 2 || page > self->last || size > self->last * self->page_size)
-        return s_wrong (self, page, "is not in the file, but the tree leads to it");
+        return s_wrong (self, page, "is not in the file, but the B-tree references it");
     if (!s_read (self, page, header, sizeof header))
         return false;
     uint64_t pages = s_number (header + 12, 4);
     uint64_t least = (S_HEADER + size + self->page_size - 1) / self->page_size;
     if (s_number (header, 8) != page || (header [10] & S_KINDS) != S_OVERFLOW
         || pages < least)
-        return s_wrong (self, page, "is not the large value that it should be");
+        return s_wrong (self, page, "is not the expected overflow page");
     if (!s_use (self, page, pages) || !self->lists)
         return self->fault [0] == 0;
 
@@ -202,7 +202,7 @@ s_check_page (s_check_t *self, uint64_t page, unsigned level)
         return false;
     int count = s_count_nodes (self, bytes, page, level ? S_BRANCH : S_LEAF);
     if (count < 0)
-        return s_wrong (self, page, "is not the page of the tree that it should be");
+        return s_wrong (self, page, "is not the expected B-tree page");
     for (int at = 0; at < count; at++) {
         size_t place = s_number (bytes + S_HEADER + 2 * at, 2);
         if (place < s_number (bytes + 14, 2) || place + S_NODE > self->page_size)
@@ -232,11 +232,11 @@ s_check_tree (s_check_t *self, const uint8_t *tree, uint64_t head, bool lists)
     self->entries = self->key = 0;
     self->lists = lists;
     if (depth > S_DEPTH_MAX || (depth == 0) != (root == S_NOWHERE))
-        return s_wrong (self, head, "is a broken head");
+        return s_wrong (self, head, "is a corrupt meta page");
     if (depth > 0 && !s_check_page (self, root, (unsigned) depth - 1))
         return false;
     return self->entries == s_number (tree + 32, 8)
-           || s_wrong (self, head, "counts other entries than there are");
+           || s_wrong (self, head, "has an incorrect entry count");
 }
 
 //  Checks both heads, and the trees of the newer one.
@@ -248,11 +248,12 @@ s_check_heads (s_check_t *self, const uint8_t *heads, uint64_t pages)
     uint64_t odd = s_number (heads + self->page_size + S_TRANSACTION_AT, 8);
     uint64_t newer = odd > even;
     if ((even || odd) && (even % 2 != 0 || (even > odd ? even - odd : odd - even) != 1))
-        return s_wrong (self, newer, "is a head that does not follow the other");
+        return s_wrong (self, newer,
+                        "is a meta page with an out-of-sequence transaction id");
     const uint8_t *head = heads + newer * self->page_size;
     self->last = s_number (head + 136, 8);
     if (self->last < 1 || self->last > UINT32_MAX * UINT64_C (4))
-        return s_wrong (self, newer, "is a broken head");
+        return s_wrong (self, newer, "is a corrupt meta page");
 
     //  The last pages may be free ones that were never written
     uint64_t most = self->last > pages ? self->last : pages;

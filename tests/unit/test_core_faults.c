@@ -313,7 +313,7 @@ Test (core_faults, names_that_nobody_can_have_given)
     s_batch (1, 1, "not a name");
     s_refused ("an invalid name");
     s_batch (1, 99, "monday");
-    s_refused ("a group that cannot be there");
+    s_refused ("group id is out of range");
     s_batch (1, 1, "monday");
     s_batch (2, 1, "monday");
     s_refused ("two batches of one name");
@@ -330,12 +330,12 @@ Test (core_faults, batches_with_more_ends_than_pushes)
     batch.dead = 2;
     s_group (1);
     s_write (batch);
-    s_refused ("more tasks at their end");
+    s_refused ("more ended tasks");
     s_group (1);
     batch.dead = 1;
     batch.position = 4;
     s_write (batch);
-    s_refused ("more tasks at their end");
+    s_refused ("more ended tasks");
     s_group (1);
     batch.position = 3;
     s_write (batch);
@@ -379,12 +379,12 @@ Test (core_faults, buckets_that_nobody_can_have_filled)
     s_refused ("an invalid key");
     record_t record = {.kind = RECORD_RATE, .group = 1, .level = RATE_LEVEL_MAX + 1};
     s_write (record);
-    s_refused ("more than any");
+    s_refused ("above the maximum level");
     record.level = 0;
     record.key_level = RATE_LEVEL_MAX + 1;
     record.by = stint_bytes_of ("ann");
     s_write (record);
-    s_refused ("more than any");
+    s_refused ("above the maximum level");
     record.key_level = 1;
     record.by = stint_bytes_of ("a\tb");
     s_write (record);
@@ -392,7 +392,7 @@ Test (core_faults, buckets_that_nobody_can_have_filled)
     record = (record_t){.kind = RECORD_GROUP, .group = 1, .name = stint_bytes_of ("a")};
     record.level = RATE_LEVEL_MAX + 1;
     s_write (record);
-    s_refused ("more than any");
+    s_refused ("above the maximum level");
 
     //  The group appears only in a later record, and is full
     s_write ((record_t){.kind = RECORD_RATE, .group = 1, .by = stint_bytes_of ("ann")});
