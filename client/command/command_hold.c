@@ -217,8 +217,8 @@ s_lose (s_hold_t *self, const char *why)
     self->lost = true;
     lock_keeper_end (&self->keeper);
     command_fail (COMMAND_LOST, NULL,
-                  "the lock \"%s\" is lost: %s; the command was terminated",
-                  self->lock.name, why);
+                  "the lock \"%s\" is lost: %s; terminating the command", self->lock.name,
+                  why);
 }
 
 //  Confirms the lock at the broker. If the broker is down, no other client can get the

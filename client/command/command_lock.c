@@ -157,10 +157,11 @@ s_put (command_call_t *call)
     const char *word = call->count > 2 ? call->words [2] : "";
     stint_bytes_t value = stint_bytes_of (word);
     if (!text || !stint_units_parse_count (text, &token) || token < 1)
-        return command_fail (COMMAND_USAGE,
-                             "as in: stint lock leader -- sh -c 'stint lock put leader "
-                             "$HOSTNAME; ...'",
-                             "lock put: $STINT_TOKEN is not set; run it under stint lock");
+        return command_fail (
+            COMMAND_USAGE,
+            "as in: stint lock leader -- sh -c 'stint lock put leader "
+            "$HOSTNAME; ...'",
+            "lock put: $STINT_TOKEN is unset or invalid; run it under stint lock");
     bool reads = strcmp (word, "-") == 0;
     int code =
         reads ? command_read_file (STDIN_FILENO, "standard input", &value) : COMMAND_OK;

@@ -135,7 +135,8 @@ s_give_step (command_call_t *call)
     const char *equals = strchr (call->step.given, '=');
     if (call->count != 1 || !equals || call->step.from)
         return command_fail (COMMAND_USAGE, hint,
-                             "%s: --step requires one task id and NAME=RESULT",
+                             "%s: --step requires one task id and NAME=RESULT, and cannot "
+                             "be used with --from",
                              call->command->name);
     if (!command_task_number (call->words [0], &id))
         return COMMAND_INPUT;

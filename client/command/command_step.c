@@ -346,7 +346,7 @@ s_on_step (command_call_t *call)
     bool runs = call->count > 1;
     int ways = runs + (wish->delay_ms > 0) + !!wish->at + !!wish->message + !!wish->map;
     const command_mistake_t mistakes [] = {
-        {ways == 0, "a command is required",
+        {ways == 0, "a command, --delay, --at, --message or --map is required",
          "as in: stint step charge -- ./charge 42      or  stint step pause --delay 3d"},
         {ways > 1, "choose a command, --map, --delay, --at or --message", NULL},
         {!wish->message && wish->within_ms > 0, "--within requires --message", NULL},
