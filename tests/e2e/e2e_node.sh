@@ -209,7 +209,7 @@ run_examples "$home/folder"
     stint -q key new gone > "$home/gone.key" && stint -q key revoke gone || fail 'no key is revoked'
     refused 'it refuses the key' "$address" "$home/gone.key"
     refused 'it may need a key' "$address" ''
-    refused 'is no key file of stint: it has no broker-key' "$address" "$home/npm.log"
+    refused 'is not a stint key file: it has no broker-key' "$address" "$home/npm.log"
 ) || exit
 
 declare -A tests=()

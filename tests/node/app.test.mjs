@@ -297,7 +297,7 @@ alone("a wrong call pushes nothing", async (place) => {
         [/number of a task/, () => app.handle("17")],
         [/only the name of far/, () => app.named("far")()],
         [/needs results of others/, () => chain.payload],
-        [/is no event/, () => app.on("completed", () => {})],
+        [/is not an event/, () => app.on("completed", () => {})],
         [/takes the apps/, () => inPlace(add)],
         [/has no function: import/, () => own.serve()],
         [/at most 67108864 are possible/, () => echo.push("x".repeat(64 << 20))],

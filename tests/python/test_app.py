@@ -413,7 +413,7 @@ class InPlace(Anywhere, unittest.TestCase):
                 (TypeError, "takes the apps", lambda: stint.in_place(add)),
                 (ValueError, "is not an event", lambda: app.on("completed", print)),
                 (ValueError, "has a function add already", lambda: app.function(max, name="add")),
-                (ValueError, "no name of a function", lambda: app.function(lambda: 1)),
+                (ValueError, "not a valid function name", lambda: app.function(lambda: 1)),
                 (ValueError, "has no function: import", own.serve),
                 (ValueError, "has at most 67108864 bytes", lambda: echo.push("x" * (64 << 20))),
                 (ValueError, "does not fit into one push", lambda: echo.push(chain)),

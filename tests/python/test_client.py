@@ -397,7 +397,7 @@ class Client(scene.Scene):
                 (lambda: push("a", "x", timeout=-1), ValueError, "time-out is from 0"),
                 (lambda: self.client.map("a", "text"), TypeError, "not one text"),
                 (lambda: self.client.wait("7"), TypeError, "what push"),
-                (lambda: self.client.ls(state="lost"), ValueError, "is no state: there are"),
+                (lambda: self.client.ls(state="lost"), ValueError, "is not a state: there"),
                 (lambda: self.client.cancel(), TypeError, "name tasks by their numbers"),
                 (lambda: self.client.batch.seal("none"), stint.Refused, "there is no batch none"),
                 (lambda: stint.Client("http://x"), ValueError, "is not an endpoint"),

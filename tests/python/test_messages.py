@@ -116,7 +116,7 @@ class Messages(unittest.TestCase):
         with tempfile.NamedTemporaryFile("w") as file:
             file.write("curve\n    public-key = \"x\"\n")
             file.flush()
-            with self.assertRaisesRegex(ValueError, f"{file.name} is no key file.*no secret-key"):
+            with self.assertRaisesRegex(ValueError, f"{file.name} is not a stint.*no secret-key"):
                 address.Address("tcp://a:1", file.name)
 
 

@@ -248,7 +248,7 @@ class Worker(scene.Scene):
                 self.client.cancel(task)
 
     def test_a_refused_worker_says_why(self):
-        for wrong, error in [({"slots": 0}, "1 to 4096 slots"), ({"groups": "a b"}, "no name"),
+        for wrong, error in [({"slots": 0}, "1 to 4096 slots"), ({"groups": "a b"}, "not a valid"),
                              ({"groups": []}, "1 to 16 groups"), ({"handler": 7}, "is a function")]:
             arguments = {"groups": "wrong", "handler": len, **wrong}
             with self.assertRaisesRegex((TypeError, ValueError), error):
