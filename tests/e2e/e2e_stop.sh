@@ -306,6 +306,7 @@ wrong_stores ()
     ok 'a store that was restored from a copy holds all'
 
     # The broker must not treat a store file with a damaged header as a new, empty store.
+    cp "$store/data.mdb" "$home/whole.mdb"
     dd if=/dev/zero of="$store/data.mdb" bs=4096 count=2 conv=notrunc 2> /dev/null
     refuse 78 'its header is damaged' stint-broker --store "$store" --listen "$STINT_BROKER"
     cp "$home/whole.mdb" "$store/data.mdb"
