@@ -22,7 +22,8 @@ s_tell (headroom_t *self, const core_t *core, int64_t now, uint64_t room)
     if (full)
         stint_log (STINT_LOG_WARNING, "store.full", stint_field_number ("room", room),
                    stint_field_number ("needed", disk_reserve (core)),
-                   stint_field_text ("now", "the disk is full: new tasks are refused until "
+                   stint_field_text ("now", "the disk is full, or too many disks of the "
+                                            "cluster: new tasks are refused until "
                                             "there is space, and accepted ones continue "
                                             "while their results fit"));
     else

@@ -483,8 +483,9 @@ s_tell_loss (const restore_t *restore)
     struct tm parts;
     time_t seconds = restore->written_at / 1000;
     if (restore->written_at > 0 && gmtime_r (&seconds, &parts)
-        && strftime (time, sizeof time, "%FT%TZ", &parts))
-        printf ("The last remaining change was written at %s.\n", time);
+        && strftime (time, sizeof time, "%FT%T", &parts))
+        printf ("The last remaining change was written at %s.%03dZ.\n", time,
+                (int) (restore->written_at % 1000));
     puts ("Later changes are lost: push those tasks again. Tasks that ended later run "
           "again.\n"
           "All locks are released. No task number or fencing token is used twice.");

@@ -100,7 +100,7 @@
     NUMBER (unanswered, found->endless, "tasks that wait for a message without a timeout") \
     NUMBER (unanswered_for, found->longest,                                                \
             "longest current wait for a message without a timeout")                        \
-    NUMBER (unanswered_over, found->over, "time by which that task exceeds `put_off_max`") \
+    NUMBER (unanswered_over, found->over, "time by which that wait exceeds `put_off_max`") \
     NUMBER (unanswered_task, found->task,                                                  \
             "id of that task; 0: not visible to the access key")                           \
     NUMBER (renamed_task, found->renamed,                                                  \

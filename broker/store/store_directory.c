@@ -186,8 +186,9 @@ directory_advice (const char *path, int error)
     if (error == EIO)
         return "the disk reports errors; see the kernel's log before you start again";
     if (error == EROFS)
-        return "the file system is read-only; name another directory, or if the broker is "
-               "a service, allow this one with ReadWritePaths=: see stint-operations(7)";
+        return "the file system is read-only; after a disk error, check dmesg, run fsck "
+               "and remount it; a service needs ReadWritePaths= for this directory: see "
+               "stint-operations(7)";
     if (error == EACCES || error == EPERM)
         return "run the broker as the user that owns it, or name another directory";
     if (error == ENOMEM || error == EINVAL)

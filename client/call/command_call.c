@@ -147,7 +147,7 @@ command_code (const command_call_t *call, stint_status_t status)
     else if (status == STINT_ERR_UNREACHABLE)
         snprintf (hint, sizeof hint,
                   "%s      endpoint from: %s      another one: stint -b ENDPOINT ...",
-                  *remedy ? remedy : "start its broker, on its machine",
+                  *remedy ? remedy : "start its broker, on its machine, or read its log",
                   call->endpoint.source);
     return command_fail (s_code (status), *hint ? hint : NULL, "%s",
                          *text ? text : stint_strerror (status));
