@@ -2,6 +2,7 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "apply_step.h"
+#include "group_lanes.h"
 
 #include "apply_place.h"
 
@@ -140,9 +141,20 @@ apply_waiting (core_t *core, const record_t *record)
                    ? NULL
                    : "it suspends a task in an invalid state";
     }
-    if (task->state != STINT_DELAYED || task->apart)
+
+    //  The end of a delay has no record. So one broker may have the task ready or waiting
+    //  for the retry budget, while it is still delayed at another.
+    if (task->state == STINT_READY) {
+        place_unlink (core, slot);
+        task->state = STINT_DELAYED;
+        row_group (core, task->group)->counts [STINT_DELAYED]++;
+    }
+    else if (task->state != STINT_DELAYED)
         return NULL;
-    task_delays_remove (&core->tasks.delays, pool, slot);
+    else if (task->apart)
+        groups_leave_retries (&core->groups, pool, slot);
+    else
+        task_delays_remove (&core->tasks.delays, pool, slot);
     task->until = record->until;
     task_delays_push (&core->tasks.delays, pool, slot);
     return NULL;

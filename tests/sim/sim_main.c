@@ -277,6 +277,7 @@ static void
 s_tell (const s_report_t *sum)
 {
     printf ("sim: seed %lu breaks %s: %s\n", sum->failed, sum->promise, sum->fault);
+    fflush (stdout);  //  Shrinking can take minutes
     sim_plan_t plan;
     sim_t *world = s_new_world ();
     s_guard_signals ();
