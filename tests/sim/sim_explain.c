@@ -3,6 +3,7 @@
 
 #include "breaker.h"
 #include "core_events.h"
+#include "deferred.h"
 #include "disk_reserve.h"
 #include "explain.h"
 #include "group_prefers.h"
@@ -49,7 +50,8 @@ s_settled (const core_t *core, int64_t now)
     const task_t *tasks = core->tasks.tasks.pool;
     const stint_heap_t *dues = &core->tasks.dues;
     return !core->sessions.gone.head && !core->orphans.head && !core->awaiting
-           && quarantine_at (core) > now && core->groups.needs.reserved == 0
+           && deferred_at (core) > now && quarantine_at (core) > now
+           && core->groups.needs.reserved == 0
            && breaker_at (&core->sessions, &core->groups) > now
            && !core->depends.doomed.head && !core->depends.held.head
            && !core->batches.aborts.head && !core->groups.prefers.resting.head

@@ -43,15 +43,20 @@ static replica_message_t
 s_append_entries (const replica_t *self, const replica_progress_t *progress,
                   uint64_t number)
 {
-    uint64_t match_term = progress->match && progress->term == replica_term (self)
-                              ? replica_log_term (&self->log, progress->match)
+    //  After a rollback, the receiver waits for a candidate with this block. So it must be
+    //  a block that another disk has.
+    uint64_t commit = raft_commit_index (&self->raft);
+    uint64_t safe = commit > self->raft.last_stored ? commit : self->raft.last_stored;
+    uint64_t match = INDEX (progress->match) <= safe ? INDEX (progress->match) : safe;
+    uint64_t match_term = match > INDEX (0) && progress->term == replica_term (self)
+                              ? replica_log_term (&self->log, NUMBER (match))
                               : 0;
     return (replica_message_t){.command = REPLICA_APPEND_ENTRIES,
                                .term = raft_current_term (&self->raft),
                                .prev_log_index = INDEX (number),
                                .prev_log_term = replica_log_term (&self->log, number),
-                               .leader_commit = raft_commit_index (&self->raft),
-                               .match_index = match_term ? INDEX (progress->match) : 0,
+                               .leader_commit = commit,
+                               .match_index = match_term ? match : 0,
                                .match_term = match_term,
                                .time = self->io->time (self->argument)};
 }
