@@ -26,7 +26,7 @@ logs=.build/proof
 rm -rf $logs
 mkdir -p $logs
 began=$SECONDS
-rows=() failed=()
+rows=()
 
 #  Runs one part: part NAME COMMAND...
 part ()
@@ -37,7 +37,7 @@ part ()
         printf 'ok      %-10s %5d s  %s\n' "$name" $((SECONDS - since)) "$(tail -n 1 "$logs/$name.log")"
     else
         printf 'FAILED  %-10s %5d s  see %s\n' "$name" $((SECONDS - since)) "$logs/$name.log"
-        failed+=("$name")
+        echo "$name" >> $logs/failed
     fi
 }
 
@@ -93,7 +93,7 @@ of_simulator ()
     row 'simulated recoveries from a crash' "$(readable "$(before simulator recoveries)")"
     row 'tasks accepted in the simulation' "$(readable "$(before simulator accepted)")"
     row 'damaged blocks on simulated disks' "$(readable "$(before simulator damaged)")"
-    row 'planted bugs' "$(tail -n 1 "$logs/mutants.log" | sed 's/.*ok: //; s/:.*//')"
+    row 'planted bugs' "$(tail -n 1 "$logs/mutants.log" | sed 's/.*ok: //; s/: lost.*//')"
 }
 
 of_processes ()
@@ -151,27 +151,48 @@ tests/run.sh --only "($scripts)\$" --packages all | xargs sh tests/packages.sh |
 export STINT_BIN=$bin SEED=${SEED:-$((RANDOM * 32768 + RANDOM + 1))}
 echo "proof: SEED=$SEED"
 kills=$((total / 18 > 20 ? total / 18 : 20))
-part simulator "$bin/sim" --seed "$SEED" --seconds $((total * 25 / 100))
-part mutants make --no-print-directory mutants
-part replay env TEST_TIMEOUT="$((total + TEST_TIMEOUT))" STORIES=$((total * 5)) "$bin/check" --filter 'replay/*'
-part crash env TASKS=$((kills * 10000)) BROKER_KILLS=$kills WORKER_KILLS=$((kills * 5)) bash tests/e2e/e2e_crash.sh
-part locks env KILLS=$((kills * 5)) bash tests/e2e/e2e_lock_kill.sh
-part steps env KILLS=$((total / 18 + 5)) bash tests/e2e/e2e_steps_kill.sh
-part cluster env FAULTS=$((total / 80)) bash tests/e2e/e2e_cluster.sh
-part network env FAULTS=$((total / 10)) bash tests/e2e/e2e_cluster_net.sh
-part chaos bash tests/e2e/e2e_chaos.sh --seconds $((total * 28 / 100))
-part files env FULL=yes bash tests/e2e/e2e_store_files.sh
-part demo bash examples/demo.sh
-part released env FULL=yes bash tests/e2e/e2e_released.sh
-part soak env SOAK_SECONDS=$((total / 8)) bash tests/chaos/soak.sh
-part compare bash tests/chaos/compare_beanstalkd.sh
-part libraries bash tests/suites/suites.sh
 
-#  The fuzz targets run in three groups of two, and share the remaining time.
-each=$(((total - (SECONDS - began)) / 3 + 1))
-part fuzz env SECONDS_EACH=$((each > total / 40 ? each : total / 40 + 1)) bash tests/fuzz/fuzz.sh "$fuzzers"
-if [ ${#failed[@]} -gt 0 ]; then
-    echo "proof: FAILED: ${failed[*]}"
+simulate ()
+{
+    local each
+    part simulator nice "$bin/sim" --seed "$SEED" --seconds $((total * 25 / 100))
+    part mutants env RARE_SECONDS=$((total / 90 + 1)) make --no-print-directory mutants
+    part replay env TEST_TIMEOUT="$((total + TEST_TIMEOUT))" STORIES=$((total * 5)) "$bin/check" --filter 'replay/*'
+
+    #  The fuzz targets run in three groups of two, and share the remaining time.
+    each=$(((total - (SECONDS - began)) / 3 + 1))
+    part fuzz env SECONDS_EACH=$((each > total / 40 ? each : total / 40 + 1)) bash tests/fuzz/fuzz.sh "$fuzzers"
+}
+
+break_processes ()
+{
+    part crash env TASKS=$((kills * 10000)) BROKER_KILLS=$kills WORKER_KILLS=$((kills * 5)) bash tests/e2e/e2e_crash.sh
+    part locks env KILLS=$((kills * 5)) bash tests/e2e/e2e_lock_kill.sh
+    part steps env KILLS=$((total / 18 + 5)) bash tests/e2e/e2e_steps_kill.sh
+    part demo bash examples/demo.sh
+    part released env FULL=yes bash tests/e2e/e2e_released.sh
+    part libraries bash tests/suites/suites.sh
+}
+
+break_clusters ()
+{
+    part cluster env FAULTS=$((total / 80)) bash tests/e2e/e2e_cluster.sh
+    part network env FAULTS=$((total / 10)) bash tests/e2e/e2e_cluster_net.sh
+}
+
+break_disks ()
+{
+    part compare bash tests/chaos/compare_beanstalkd.sh
+    part soak env SOAK_SECONDS=$((total / 8)) bash tests/chaos/soak.sh
+    part chaos bash tests/e2e/e2e_chaos.sh --seconds $((total * 28 / 100))
+    part files env FULL=yes bash tests/e2e/e2e_store_files.sh
+}
+
+#  Real processes mostly wait for time-outs, so the four series run at the same time. Unlike
+#  background jobs, the parts of a pipeline end with Ctrl-C.
+{ simulate >&3 | break_processes >&3 | break_clusters >&3 | break_disks; } 3>&1
+if [ -s $logs/failed ]; then
+    echo "proof: FAILED: $(xargs < $logs/failed)"
     exit 1
 fi
 write_table

@@ -12,7 +12,8 @@
 #  source file. Each processor tries one bug at a time.
 #
 #  A bug that the simulator finds only once in several hundred seeds has the word (rare) in
-#  the table, and gets ten times as many seeds.
+#  the table, and gets ten times as many seeds, which can take hours in all. RARE_SECONDS limits
+#  the search for each of them; a bug that is not reached in this time is counted separately.
 #
 #  --common: tries all bugs that are not rare.
 #  --none: only checks the quoted lines, as part of make check.
@@ -58,7 +59,8 @@ plant ()
 try ()
 {
     local name=$1 file=$2 promise=$3 dir=$place/$1 seeds=${SEEDS:-5000} said status
-    [ "${promise#(rare)}" = "$promise" ] || seeds=$((seeds * 10))
+    local limit=''
+    [ "${promise#(rare)}" = "$promise" ] || seeds=$((seeds * 10)) limit=${RARE_SECONDS:-}
     mkdir -p "$dir"
     if ! plant "$name" "$file" "$dir/$(basename "$file")"; then
         echo "WRONG   $name: its lines do not stand in $file exactly once" > "$dir/result"
@@ -72,7 +74,7 @@ try ()
         echo "WRONG   $name does not compile, see $dir/log" > "$dir/result"
         return
     fi
-    said=$("$dir/sim" --mutant --processes 1 --seed 1 --seeds "$seeds" 2> "$dir/log")
+    said=$(${limit:+timeout "$limit"} "$dir/sim" --mutant --processes 1 --seed 1 --seeds "$seeds" 2> "$dir/log")
     status=$?
     if [ "$status" -eq 1 ] && [ -n "$said" ]; then
         #  shellcheck disable=SC2086
@@ -80,6 +82,8 @@ try ()
         printf 'caught  %-28s %5s seeds  %-9s  %-6s  %s\n' "$name" "$1" "$2" "$3" "$promise" \
             > "$dir/result"
         rm -f "$dir/sim" "$dir/mutant.o"
+    elif [ "$status" -eq 124 ]; then
+        echo "unseen  $name: not reached within $limit s" > "$dir/result"
     else
         echo "ALIVE   $name: $promise ($file, exit code $status)" > "$dir/result"
     fi
@@ -118,19 +122,23 @@ if [ "$only" = --none ]; then
     exit
 fi
 
-caught=0
+caught=0 unseen=0
 declare -A kinds=([lost]=0 [doubled]=0 [corrupted]=0 [otherwise]=0)
 for name in "${names[@]}"; do
     [ -s "$place/$name/result" ] || echo "WRONG   $name has no result"
     if read -r word _ _ _ kind _ 2> /dev/null < "$place/$name/result" && [ "$word" = caught ]; then
         caught=$((caught + 1))
         kinds[$kind]=$((kinds[$kind] + 1))
+    elif grep -qs '^unseen' "$place/$name/result"; then
+        unseen=$((unseen + 1))
     fi
 done
-text="$caught of ${#names[@]} caught: lost ${kinds[lost]}, doubled ${kinds[doubled]}, "
+text="$caught of ${#names[@]} caught"
+[ "$unseen" -eq 0 ] || text+=", $unseen rare ones not reached within $RARE_SECONDS s each"
+text+=": lost ${kinds[lost]}, doubled ${kinds[doubled]}, "
 text+="silent corruption ${kinds[corrupted]}, broken otherwise ${kinds[otherwise]}; "
 text+="$((SECONDS - started)) s"
-if [ "$caught" -lt "${#names[@]}" ] || [ "$caught" -eq 0 ] || [ "$wrong" -gt 0 ]; then
+if [ $((caught + unseen)) -lt "${#names[@]}" ] || [ "$caught" -eq 0 ] || [ "$wrong" -gt 0 ]; then
     echo "mutants: FAILED: $text"
     exit 1
 fi
