@@ -154,14 +154,14 @@ kills=$((total / 18 > 20 ? total / 18 : 20))
 
 simulate ()
 {
-    local each
+    local each targets=(tests/fuzz/corpus/*/)
     part simulator nice "$bin/sim" --seed "$SEED" --seconds $((total * 25 / 100))
     part mutants env RARE_SECONDS=$((total / 90 + 1)) make --no-print-directory mutants
     part replay env TEST_TIMEOUT="$((total + TEST_TIMEOUT))" STORIES=$((total * 5)) "$bin/check" --filter 'replay/*'
 
-    #  The fuzz targets run in three groups of two, and share the remaining time.
-    each=$(((total - (SECONDS - began)) / 3 + 1))
-    part fuzz env SECONDS_EACH=$((each > total / 40 ? each : total / 40 + 1)) bash tests/fuzz/fuzz.sh "$fuzzers"
+    #  The fuzz targets run two at a time, and share the remaining time.
+    each=$(((total - (SECONDS - began)) / ((${#targets[@]} + 1) / 2) + 1))
+    part fuzz env SECONDS_EACH=$((each > total / 120 ? each : total / 120 + 1)) bash tests/fuzz/fuzz.sh "$fuzzers"
 }
 
 break_processes ()
