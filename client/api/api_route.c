@@ -152,7 +152,7 @@ s_take_part (api_wish_t *self, stint_bytes_t variable, stint_bytes_t part)
     if (api_is_number (variable)) {
         uint64_t *number = stint_text_is (variable, "{task}") ? &self->task : &self->fence;
         return (stint_text_number (part, UINT64_MAX, number) && *number > 0)
-               || s_fail (self, MHD_HTTP_BAD_REQUEST, "\"%s\" is not the number of a %.*s",
+               || s_fail (self, MHD_HTTP_BAD_REQUEST, "\"%s\" is not a %.*s id",
                           text_first_line (part, SHOWN, shown, sizeof shown),
                           (int) variable.size - 2, variable.data + 1);
     }

@@ -14,7 +14,7 @@ BAD = [
     (400, '"a b" is not a name / 1 to 64', "push/a%20b"),
     (400, "is not a name", "push/" + "a" * 65),
     (400, '"x" is not a task id', "cancel/x"),
-    (400, '"0" is not the number of a fence', "done/a/1/0"),
+    (400, '"0" is not a fence id', "done/a/1/0"),
     (400, "is not a task id", "cancel/" + "9" * 21),
     (400, 'no parameter "wiat" / it has wait, lease', "take/a?wiat=1s"),
     (400, "with units, as in wait=10s", "push/a?wait=10"),
