@@ -293,6 +293,8 @@ understood ()
 lines=()
 if [[ " $pages " = *' common/docs/stint.md '* ]]; then
     begin_session stint
+    #  The backquotes are Markdown.
+    #  shellcheck disable=SC2016
     mapfile -t lines < <(sed -n '/^```sh/,/^```/{/^[`#]/!p}' "$root/common/docs/stint.md")
     [ ${#lines[@]} -gt 0 ] || fail 'stint.md has no examples'
     mkdir big logs
