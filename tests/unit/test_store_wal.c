@@ -405,3 +405,16 @@ Test (store_wal, an_existing_log_and_its_name_are_synced_before_it_is_used)
     wal_destroy (&log);
     store_fixture_destroy (&self);
 }
+
+//  Earlier versions chose odd marks, and could crash before the log had any header.
+
+Test (store_wal, a_blank_log_of_an_earlier_version_opens_with_a_warning)
+{
+    store_files_t files = {.found = {.epoch = 1, .last = 4}, .log_mark = MARK | 1};
+    cr_assert_null (store_verify (&files));
+    cr_assert (strstr (store_verify_doubt (&files), WAL_NAME));
+    files.log.mark = files.log_mark;
+    cr_assert_null (store_verify_doubt (&files));
+    files.log.synced = 5;
+    cr_assert_not_null (store_verify (&files));
+}
