@@ -155,7 +155,7 @@ kills=$((total / 18 > 20 ? total / 18 : 20))
 simulate ()
 {
     local each targets=(tests/fuzz/corpus/*/)
-    part simulator nice "$bin/sim" --seed "$SEED" --seconds $((total * 25 / 100))
+    part simulator "$bin/sim" --seed "$SEED" --seconds $((total * 25 / 100))
     part mutants env RARE_SECONDS=$((total / 90 + 1)) make --no-print-directory mutants
     part replay env TEST_TIMEOUT="$((total + TEST_TIMEOUT))" STORIES=$((total * 5)) "$bin/check" --filter 'replay/*'
 
