@@ -36,7 +36,7 @@ def pytest_configure(config):
     Workers.setUpClass()
     worker = Workers.start(sys.executable, "-m", "stint.functions", "pool", "--slots", 4)
     Workers.addClassCleanup(lambda: Workers.end(worker, signal.SIGKILL))
-    scene.until("there is a worker", lambda: Workers.workers(Workers, "pool"))
+    scene.until("all slots are there", lambda: LokyBackend().effective_n_jobs(-1) == 4)
     joblib.parallel.BACKENDS["loky"] = LokyBackend
     del joblib.parallel.BACKENDS["stint"]  # the tests create each one without arguments
 
