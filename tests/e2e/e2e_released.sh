@@ -140,6 +140,7 @@ try_programs ()
     #  The history that the present broker adds to a store does not prevent a way back
     STINT_BROKER=ipc://$home/$release.sock
     for broker in "$bin" "$old"; do
+        [[ $release != 3cea581 || $broker = "$bin" ]] || continue  # see try_store
         begin_watched "back-$release" "$broker/stint-broker" --store "$home/$release/store" \
             --listen "$STINT_BROKER"
         await "$broker opens the store of $release" answers
