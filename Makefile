@@ -415,7 +415,7 @@ cppcheck: | packages
 	    --suppress=missingIncludeSystem --suppress=normalCheckLevelMaxBranches \
 	    '-DTest(suite,name,...)=void suite##_##name (void)' '-DTestSuite(...)=struct s' \
 	    --include="/usr/include/$$($(CC) -print-multiarch)/sys/queue.h" \
-	    -D_GNU_SOURCE -Icommon $(ALL) $(SOURCES) && echo 'cppcheck: ok'
+	    -D_GNU_SOURCE -DRAFT_VERSION_NUMBER=2200 -Icommon $(ALL) $(SOURCES) && echo 'cppcheck: ok'
 
 #  The counts of earlier runs are removed first, so that the table shows this run's.
 coverage:
