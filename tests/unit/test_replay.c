@@ -45,8 +45,8 @@ s_tell_half (uint64_t half)
 {
     const char *given = getenv ("SEED");
     const char *stories = getenv ("STORIES");
-    uint64_t count = given ? 1 : stories ? strtoull (stories, NULL, 10) / 2 : STORIES / 2;
-    uint64_t first = given ? strtoull (given, NULL, 10) : 1 + half * count;
+    uint64_t count = stories ? strtoull (stories, NULL, 10) / 2 : given ? 1 : STORIES / 2;
+    uint64_t first = (given ? strtoull (given, NULL, 10) : 1) + half * count;
     uint64_t crashes = 0;
     uint64_t adoptions = 0;
     for (uint64_t seed = first; seed < first + count; seed++)
