@@ -116,14 +116,14 @@ s_sort_out (s_reader_t *self, const uint8_t *bytes, size_t size)
 }
 
 static bool
-s_fail (s_reader_t *self, const data_cut_t *cut, uint64_t offset)
+s_fail (s_reader_t *self, const char *fault, uint64_t offset)
 {
     return data_input_fail (self->input, DATA_INPUT,
                             "the CSV behind byte %" PRIu64
                             " %s; if no field contains a line break, read \"lines\" "
                             "instead of \"rows\", else make the whole file one piece by a "
                             "larger --split",
-                            offset, data_cut_fault (cut));
+                            offset, fault);
 }
 
 //  Applies the result of the searches. Returns false after an error.
@@ -133,15 +133,19 @@ s_apply (s_reader_t *self, data_cut_status_t first, data_cut_status_t next)
 {
     const stint_piece_t *piece = self->piece;
     if (first == DATA_CUT_FAULT)
-        return s_fail (self, self->first, piece->from);
+        return s_fail (self, data_cut_fault (self->first), piece->from);
     if (next == DATA_CUT_FAULT)
-        return s_fail (self, self->next, piece->from + piece->size);
+        return s_fail (self, data_cut_fault (self->next), piece->from + piece->size);
     if (first == DATA_CUT_FOUND) {
         self->begin = data_cut_least (self->first);
         data_cut_destroy (&self->first);
     }
     if (next == DATA_CUT_FOUND)
         self->end = self->edge + data_cut_least (self->next);
+
+    //  In malformed CSV the searches can cross, and two pieces would have the same bytes
+    if (piece->records == STINT_PIECE_ROWS && piece->from > 0 && self->begin > self->end)
+        return s_fail (self, "has a quote in an invalid place", piece->from);
     return true;
 }
 
