@@ -86,44 +86,46 @@ MODE_fuzz := -O1 -g1 $(SANITIZED) -fsanitize=fuzzer-no-link -fno-omit-frame-poin
 MODE_tsan := -O1 -g1 -fsanitize=thread -fno-omit-frame-pointer
 $(if $(MODE_$(MODE)),,$(error MODE=$(MODE): there are $(MODES)))
 
-COMPILE = -std=c11 -g -fPIC -fvisibility=hidden -D_GNU_SOURCE -Icommon $(WARNINGS) \
+#  Includes carry their path. Only the installed headers include stint.h without one.
+INCLUDES := -I. -Icommon
+COMPILE = -std=c11 -g -fPIC -fvisibility=hidden -D_GNU_SOURCE $(INCLUDES) $(WARNINGS) \
           $(MODE_$(MODE)) $(LIB_CFLAGS) $(CPPFLAGS) $(CFLAGS)
 LINK = $(filter -fsanitize=% --coverage,$(MODE_$(MODE))) -pthread -Wl,--as-needed \
        -Wl,-z,relro -Wl,-z,now -Wl,-z,noexecstack $(CFLAGS) $(LDFLAGS)
 
 #  The unit tests take longer to optimize than to run.
-$(B)/tests/unit/test_%.o: MODE_release := -O0 -g1
-$(B)/tests/unit/test_%.o: MODE_asan += -O0
+$(B)/tests/unit/%.o: MODE_release := -O0 -g1
+$(B)/tests/unit/%.o: MODE_asan += -O0
 
 #  Objects depend on a checksum of this section without its comments, not on the whole Makefile.
 FLAGS_STAMP := $(B)/flags.$(firstword $(shell \
     sed -n '/^MSGPACK/,/^FLAGS_STAMP/ { /^[ $$A-Za-z]/p; }' Makefile | cksum))
 
 #  ---------------------------------------------------------------------------------
-#  Files to build. Patterns find them, so a new file needs no line here. The folder of the
-#  cluster has a folder for its pure part.
+#  Files to build. Patterns find them, so a new file needs no line here.
 
-folders = $(patsubst %/,%,$(wildcard $1/*/ $1/cluster/*/))
-FOLDERS := $(foreach top,common broker worker client tests,$(top) $(call folders,$(top)))
-SOURCES := $(wildcard $(FOLDERS:%=%/*.c))
-C_FILES := $(wildcard $(addsuffix /*.[ch],$(FOLDERS) examples examples/*))
+PRODUCT_FILES := $(sort $(shell find common broker worker client -name node_modules -prune \
+                                     -o -name '*.[ch]' -print))
+TEST_FILES := $(sort $(wildcard tests/*/*.[ch]) $(shell find tests/unit -name '*.[ch]'))
+SOURCES := $(filter %.c,$(PRODUCT_FILES) $(TEST_FILES))
+C_FILES := $(PRODUCT_FILES) $(TEST_FILES) $(wildcard examples/*/*.[ch])
 SCRIPTS := Makefile $(wildcard .ci/run $(addsuffix /*.sh,tests tests/* examples examples/*) \
                                tests/*/*.awk common/docs/tools/man.*)
 object = $(patsubst %.c,$(B)/%.o,$(wildcard $1))
+below = $(patsubst %.c,$(B)/%.o,$(filter $(1:%=%/%),$(SOURCES)))
 
-LIBSTINT := $(call object,common/*.c client/library/*.c worker/library/*.c)
-SHARED := $(call object,common/run/*.c)
-BROKER := $(call object,common/*.c broker/*.c broker/*/*.c broker/*/*/*.c)
-WEB := $(call object,client/web/*.c client/api/*.c)
-DOOR := $(call object,client/door/*.c client/sqs/*.c)
+RUN := $(call below,common/run)
+COMMON := $(filter-out $(RUN),$(call below,common))
+LIBSTINT := $(COMMON) $(call below,client/library worker/library)
+BROKER := $(COMMON) $(call below,broker)
+CLIENT := $(RUN) $(call below,client/cli client/shared)
+WEB := $(call below,client/web)
+DOOR := $(call below,client/door)
 DOOR_LIBS := -lmicrohttpd -ljansson -lnettle
-DATA := $(SHARED) $(call object,$(addprefix worker/,$(addsuffix /*.c,\
-                                 source pieces share shuffle data)))
+DATA := $(RUN) $(call below,worker/data)
 DATA_LIBS := -lz -ldeflate -lbz2 -llzma -lzstd -llz4 -lexpat -ljansson
-CLIENT := $(filter-out $(LIBSTINT) $(WEB) $(DOOR),$(call object,client/*.c client/*/*.c)) \
-          $(SHARED)
-WORKER := $(filter-out $(LIBSTINT) $(DATA),$(call object,worker/*.c worker/*/*.c)) \
-          $(call object,$(addprefix worker/source/,data_fault.c data_library.c remote_curl.c))
+WORKER := $(filter-out $(LIBSTINT) $(DATA),$(call below,worker)) \
+          $(addprefix $(B)/worker/data/source/,data_fault.o data_library.o remote_curl.o)
 PROGRAMS := $(addprefix $(B)/,stint-broker stint-worker stint-data stint stint-web stint-door)
 
 #  All of it but the mains, for tests and benchmarks.
@@ -134,7 +136,7 @@ WHOLE := $(filter-out %/main.o,$(sort $(LIBSTINT) $(BROKER) $(CLIENT) $(WORKER))
 T := $(B)/tests
 mains = $(notdir $(basename $(shell grep -ls '^main .' tests/$1/$2_*.c)))
 programs = $(addprefix $(B)/,$(call mains,$1,$2))
-CHECK := $(filter-out %/must_alone.o,$(call object,tests/unit/*.c)) \
+CHECK := $(filter-out %/must_alone.o,$(call below,tests/unit tests/support)) \
          $(call object,tests/sim/core_audit*.c tests/fuzz/fuzz*.c tests/fuzz/draw_*.c) \
          $(addprefix $(T)/chaos/,chaos_replica.o history.o io_fault.o judge.o zmtp.o)
 BENCHES := $(call programs,bench,bench)
@@ -148,37 +150,50 @@ SOAKS := $(call programs,chaos,soak)
 PEERS_TOO := $(if $(filter yes,$(PEERS)),$(B)/bench_peers)
 PARTS := $(B)/tsan_parts
 FUZZERS := $(patsubst tests/fuzz/%.c,$(B)/%,$(wildcard tests/fuzz/fuzz_*.c))
-FUZZED := $(filter-out %/main.o,$(sort $(BROKER) $(LIBSTINT) $(SHARED))) \
-          $(call object,client/export/*.c client/input/*.c client/print/*.c) \
+FUZZED := $(filter-out %/main.o,$(sort $(BROKER) $(LIBSTINT) $(RUN))) \
+          $(call below,$(addprefix client/,cli/export cli/input shared/print shared/json \
+                                           shared/jsonl shared/http)) \
           $(T)/fuzz/fuzz.o $(call object,tests/sim/core_audit*.c) \
-          $(patsubst %,$(T)/unit/%.o,must_alone core_fixture core_post)
+          $(patsubst %,$(T)/support/%.o,must_alone core_fixture core_post)
 
 #  The order of the folders: each uses only those that stand before it in a line. The pure
-#  ones have no clock, no chance, no sockets and no files, only memory.
-PURE_FOLDERS := $(addprefix broker/,journal cluster/raft state apply decide explain core)
-ORDER := common $(PURE_FOLDERS) $(addprefix broker/,store backup peers cluster) broker, \
-         common common/run client/library $(addprefix client/,print alerts input call local \
-             map reduce top export command proxy api web sqs door) client, \
-         common common/run worker/library $(addprefix worker/,exec pool source pieces \
-             share shuffle data post) worker, \
-         client/library worker/pool, worker/library client/proxy client/api client/sqs client/door
-PURE := $(call object,$(PURE_FOLDERS:%=%/*.c) \
-                      $(addprefix common/stint_,cause.c error.c meta.c need.c peer.c pack.c \
-                                                reason.c sum.c text.c wire.c words.c zone.c))
+#  ones have no clock, no random numbers, no sockets and no files, only memory. FEATURES cut
+#  across them; tests/lint/order.awk explains how.
+FEATURES := $(addprefix broker/core/,steps history schedules locks)
+PURE_FOLDERS := broker/core/journal broker/cluster/raft \
+                $(addprefix broker/core/,state apply policy query commands) broker/core
+COMMON_ORDER := common $(addprefix common/,containers text os proto config net)
+CLIENT_ORDER := $(COMMON_ORDER) common/run client/library \
+                $(addprefix client/shared/,json print jsonl alerts http proxy)
+WEB_ORDER := client/web/api client/web
+DOOR_ORDER := client/door/sqs client/door/zguide client/door
+ORDER := $(COMMON_ORDER) $(PURE_FOLDERS) $(addprefix broker/,store backup auth net cluster) broker, \
+         $(CLIENT_ORDER) $(addprefix client/cli/,input call local map reduce top export command) \
+             client/cli, \
+         $(CLIENT_ORDER) $(WEB_ORDER), $(CLIENT_ORDER) $(DOOR_ORDER), \
+         $(COMMON_ORDER) common/run $(addprefix worker/,library exec pool data/source data/pieces \
+             data/share data/shuffle data post) worker, \
+         broker/net broker/auth, \
+         client/library worker/pool, worker/library client/shared/proxy client/web/api, \
+         worker/library $(DOOR_ORDER), \
+         broker/core broker/core/commands
+PURE := $(call below,broker/core broker/cluster/raft) \
+        $(call object,$(patsubst %,common/*/stint_%.c,cause error meta need peer pack reason sum \
+                                                      text wire words zone))
 
 #  The simulator: the broker's own pure objects, and a world around them.
 SIM := $(call object,tests/sim/*.c broker/backup/backups.c broker/store/store_verify.c \
-                      $(addprefix common/stint_,backup.c log.c units.c))
+                      $(addprefix common/*/stint_,backup.c log.c units.c))
 
 all: $(PROGRAMS) $(B)/libstint.a $(B)/libstint.so
 
 $(B)/stint-broker: $(BROKER)
 $(B)/stint-worker: $(WORKER) $(B)/libstint.a
-$(B)/stint: $(B)/client/main.o $(B)/client.a $(B)/libstint.a
+$(B)/stint: $(B)/client/cli/main.o $(B)/client.a $(B)/libstint.a
 $(B)/stint-web: $(WEB) $(B)/client.a $(B)/libstint.a
 $(B)/stint-web: EXTRA = -lmicrohttpd -ljansson
 $(B)/client/web/web_reply.o: client/web/page.html
-$(B)/stint-door: $(DOOR) $(B)/client/web/web_access.o $(B)/client.a $(B)/libstint.a
+$(B)/stint-door: $(DOOR) $(B)/client.a $(B)/libstint.a
 $(B)/stint-door: EXTRA = $(DOOR_LIBS)
 $(B)/stint-data: $(DATA) $(B)/libstint.a
 $(B)/stint-data: EXTRA = $(DATA_LIBS)
@@ -189,9 +204,9 @@ $(B)/bench_peers: $(T)/bench/bench_tasks.o $(call object,tests/peers/*.c) $(BENC
 $(CRASHES): $(B)/%: $(T)/chaos/%.o $(T)/chaos/history.o $(B)/libstint.a
 $(CHAOSES): $(B)/%: $(T)/chaos/%.o $(CHAOS_PARTS) $(WHOLE)
 $(SOAKS): $(B)/%: $(T)/chaos/%.o $(T)/chaos/zmtp.o $(B)/libstint.a
-$(PARTS): $(B)/%: $(T)/house/%.o $(T)/unit/must_alone.o $(WHOLE)
+$(PARTS): $(B)/%: $(T)/sanitize/%.o $(T)/support/must_alone.o $(WHOLE)
 $(B)/sim: $(SIM) $(PURE)
-$(B)/tables: $(call object,tests/house/tables*.c) $(WHOLE) $(filter-out %/main.o,$(WEB) $(DOOR))
+$(B)/tables: $(call object,tests/codegen/tables*.c) $(WHOLE) $(filter-out %/main.o,$(WEB) $(DOOR))
 $(B)/tables: EXTRA = $(DOOR_LIBS)
 
 $(PROGRAMS) $(BENCHES) $(B)/bench_peers $(CRASHES) $(CHAOSES) $(SOAKS) $(PARTS) $(B)/check $(B)/sim $(B)/tables:
@@ -208,16 +223,16 @@ $(FUZZERS): $(B)/%: $(T)/fuzz/%.o $(B)/fuzzed.a
 $(B)/fuzz_wire $(B)/fuzz_journal: $(T)/fuzz/mutate_values.o
 $(B)/fuzz_session $(B)/fuzz_peer: $(T)/fuzz/mutate_steps.o
 $(B)/fuzz_session: $(T)/fuzz/draw_step.o $(T)/fuzz/draw_mark.o
-$(B)/fuzz_web: $(addprefix $(B)/client/,web/web_access.o web/web_action.o web/web_want.o local/tcp_peer.o)
+$(B)/fuzz_web: $(addprefix $(B)/client/web/,web_action.o web_want.o)
 $(B)/fuzz_web: LDLIBS += -ljansson
-$(B)/fuzz_api: $(call object,client/api/*.c client/proxy/*.c)
+$(B)/fuzz_api: $(call below,client/web/api client/shared/proxy)
 $(B)/fuzz_api: LDLIBS += -lmicrohttpd
 $(B)/fuzz_pieces: $(filter-out %/main.o,$(DATA))
 $(B)/fuzz_pieces: LDLIBS += $(DATA_LIBS)
 $(B)/fuzz_post: $(addprefix $(B)/worker/,post/post_answer.o post/post_secret.o exec/buffer.o)
-$(B)/fuzz_door: $(addprefix $(B)/client/door/door_,body.o name.o speech.o)
-$(filter $(B)/fuzz_sqs_%,$(FUZZERS)): $(T)/fuzz/draw_sqs.o $(B)/client/web/web_access.o \
-    $(patsubst %,$(B)/client/sqs/sqs_%.o,access answer attribute fault form message queue \
+$(B)/fuzz_door: $(addprefix $(B)/client/door/zguide/door_,body.o name.o speech.o)
+$(filter $(B)/fuzz_sqs_%,$(FUZZERS)): $(T)/fuzz/draw_sqs.o \
+    $(patsubst %,$(B)/client/door/sqs/sqs_%.o,access answer attribute fault form message queue \
                                          receipt request signature text)
 $(B)/fuzz_sqs_%: LDLIBS += -ljansson -lnettle
 
@@ -236,7 +251,7 @@ $(B)/libstint.so: $(LIBSTINT)
 #  one teaches valgrind a call, one counts allocations.
 SHIMS := $(addprefix $(B)/,io_fault.so chaos_disk.so pidfd.so count_alloc.so)
 $(B)/io_fault.so $(B)/chaos_disk.so: $(B)/%.so: $(T)/chaos/%.o
-$(B)/pidfd.so: $(T)/house/pidfd.o
+$(B)/pidfd.so: $(T)/sanitize/pidfd.o
 $(B)/count_alloc.so: $(T)/bench/count_alloc.o
 $(SHIMS):
 	@echo "  link  $@"
@@ -245,17 +260,8 @@ $(SHIMS):
 #  Builds the programs, and the tools that the scripts tests/e2e/e2e_*.sh use.
 scenes: all $(CRASHES) $(CHAOSES) $(SOAKS) $(SHIMS)
 
-#  A file may include headers of common/ and of its own program; client/ and worker/ also
-#  those of both libraries, which see only themselves and common/. Only tests see every
-#  folder. An include that is not allowed does not compile.
-inside = $(addprefix -I,$1 $(call folders,$1))
-rooms = $(if $(findstring /library/,$@),-I$1/library,\
-            $(call inside,$1) -Icommon/run -Iclient/library -Iworker/library)
-$(B)/broker/%.o $(B)/broker/%.tidy: COMPILE += $(call inside,broker)
-$(B)/client/%.o $(B)/client/%.tidy: COMPILE += $(call rooms,client)
-$(B)/worker/%.o $(B)/worker/%.tidy: COMPILE += $(call rooms,worker)
-ALL := $(foreach top,common broker client worker tests,$(call inside,$(top)))
-$(T)/%.o $(T)/%.tidy: COMPILE += $(ALL)
+#  These tests include the installed headers as users do.
+$(T)/released/%: INCLUDES += -Iclient/library -Iworker/library
 
 $(FLAGS_STAMP):
 	@mkdir -p $(@D) && rm -f $(@D)/flags.* && touch $@
@@ -282,7 +288,7 @@ $(WITH_RAFT): SOURCE = $(call source_if_raft,yes)
 $(WITHOUT_RAFT): SOURCE = $(call source_if_raft,no)
 $(WITH_RAFT) $(WITHOUT_RAFT): $(B)/raft
 
--include $(wildcard $(B)/*/*.d $(B)/*/*/*.d $(B)/*/*/*/*.d)
+-include $(wildcard $(SOURCES:%.c=$(B)/%.d))
 
 #  ---------------------------------------------------------------------------------
 #  Debian packages: only those that the goals need. Test scripts name their own.
@@ -334,19 +340,22 @@ sanitized: | packages
 	@$(MAKE) MODE=fuzz B=.build/fuzz CC=clang fuzzers
 
 test-fresh:
-	@tests/house/fresh.sh $(SYSTEMS)
+	@tests/make/fresh.sh $(SYSTEMS)
 
 check: $(HOUSE) format-check warnings tidy cppcheck
 	@echo 'check: ok'
 
-layers lengths guards banned:
-	@awk -v order='$(ORDER)' -v pure='$(PURE_FOLDERS)' -f tests/house/$(@:lengths=length).awk \
-	    $(C_FILES) && echo '$@: ok'
+lengths guards banned:
+	@awk -f tests/lint/$(@:lengths=length).awk $(C_FILES) && echo '$@: ok'
+
+BY_ORDER = awk -v order='$(ORDER)' -v features='$(FEATURES)' -v pure='$(PURE_FOLDERS)' \
+               -v installed='$(HEADERS)' -v build=$(B) -f tests/lint/order.awk
 
 layers: calls
+	@$(BY_ORDER) -f tests/lint/layers.awk $(C_FILES) && echo '$@: ok'
 
-calls: $(patsubst %.c,$(B)/%.o,$(filter-out tests/%,$(SOURCES)))
-	@nm --quiet -A $^ | awk -v order='$(ORDER)' -f tests/house/calls.awk
+calls: $(call below,common broker worker client)
+	@nm --quiet -A $^ | $(BY_ORDER) -f tests/lint/calls.awk
 
 guards: C_FILES += $(SCRIPTS)
 
@@ -354,7 +363,7 @@ guards: C_FILES += $(SCRIPTS)
 sim: $(B)/sim
 	@$(B)/sim $(if $(SEED),--seed $(SEED)) --seconds $(or $(SIM_SECONDS),20)
 
-PLANT = CC='$(CC)' COMPILE='$(COMPILE) $(ALL)' LINK='$(LINK)' LIBS='$(LIB_LIBS)' \
+PLANT = CC='$(CC)' COMPILE='$(COMPILE)' LINK='$(LINK)' LIBS='$(LIB_LIBS)' \
         OBJECTS='$(SIM) $(PURE)'
 
 mutants: $(B)/sim
@@ -365,7 +374,7 @@ planted: | $(B)/raft
 	@$(PLANT) tests/sim/mutants.sh $(B) --none
 
 purity: $(PURE)
-	@sh tests/house/purity.sh $(B)/pure.ro $^
+	@sh tests/lint/purity.sh $(B)/pure.ro $^
 
 format: | packages
 	clang-format -i $(C_FILES)
@@ -373,7 +382,7 @@ format: | packages
 format-check: | packages
 	@clang-format --dry-run --Werror $(C_FILES) && echo 'format: ok'
 
-#  Documents and packages repeat parts of the tables in C, which tests/house/tables.h explains.
+#  Documents and packages repeat parts of the tables in C, which tests/codegen/tables.h explains.
 TABLED = $(shell grep -rlI --exclude-dir=node_modules 'begin table ' README.md common broker client worker examples)
 
 tables tables-check: $(B)/tables
@@ -383,11 +392,11 @@ MARKDOWN = README.md $(shell find .github broker client common examples tests wo
                                   -name node_modules -prune -o -name '*.md' -print)
 
 links: | packages
-	@tests/house/links.py $(MARKDOWN) && echo '$@: ok'
+	@tests/lint/links.py $(MARKDOWN) && echo '$@: ok'
 
 #  The usual linters, on new files only; make check looks at all files in C.
 lint: | $(B)/raft
-	@COMPILE='$(COMPILE) $(ALL)' tests/house/lint.sh
+	@COMPILE='$(COMPILE)' tests/lint/lint.sh
 
 #  Both compilers, each in a folder of its own, with every warning an error.
 warnings: | packages
@@ -415,7 +424,7 @@ cppcheck: | packages
 	    --suppress=missingIncludeSystem --suppress=normalCheckLevelMaxBranches \
 	    '-DTest(suite,name,...)=void suite##_##name (void)' '-DTestSuite(...)=struct s' \
 	    --include="/usr/include/$$($(CC) -print-multiarch)/sys/queue.h" \
-	    -D_GNU_SOURCE -DRAFT_VERSION_NUMBER=2200 -Icommon $(ALL) $(SOURCES) && echo 'cppcheck: ok'
+	    -D_GNU_SOURCE -DRAFT_VERSION_NUMBER=2200 $(INCLUDES) $(SOURCES) && echo 'cppcheck: ok'
 
 #  The counts of earlier runs are removed first, so that the table shows this run's.
 coverage:
@@ -423,7 +432,7 @@ coverage:
 	@$(MAKE) MODE=coverage B=.build/coverage .build/coverage/check
 	@.build/coverage/check
 	@gcov -b -c -t $(PURE:$(B)/%=.build/coverage/%) > .build/coverage/pure.gcov
-	@awk -f tests/house/coverage.awk .build/coverage/pure.gcov
+	@awk -f tests/lint/coverage.awk .build/coverage/pure.gcov
 
 #  Each target in its turn; FUZZ=wire is that target only.
 fuzz:
@@ -433,8 +442,8 @@ fuzz:
 fuzzers: $(FUZZERS)
 
 #  Of what parses the bytes of peers and of the journal, as far as the corpora come.
-PARSERS := $(patsubst %,$(B)/%.o,common/stint_pack common/stint_wire \
-             $(addprefix broker/,journal/journal journal/record \
+PARSERS := $(patsubst %,$(B)/%.o,common/proto/stint_pack common/proto/stint_wire \
+             $(addprefix broker/core/,journal/journal journal/record \
                                    journal/record_items apply/apply apply/apply_check))
 
 fuzz-coverage:
@@ -442,18 +451,18 @@ fuzz-coverage:
 	@$(MAKE) MODE=coverage B=.build/coverage .build/coverage/check
 	@.build/coverage/check --filter 'corpus/*'
 	@gcov -b -c -t $(PARSERS:$(B)/%=.build/coverage/%) > .build/coverage/parsers.gcov
-	@awk -f tests/house/coverage.awk .build/coverage/parsers.gcov
+	@awk -f tests/lint/coverage.awk .build/coverage/parsers.gcov
 
 #  The programs that ThreadSanitizer watches.
 watched: $(addprefix $(B)/,stint stint-broker stint-worker crash_client crash_worker crash_check) $(PARTS)
 
 tsan:
 	@$(MAKE) MODE=tsan B=.build/tsan watched
-	@tests/house/tsan.sh .build/tsan
+	@tests/sanitize/tsan.sh .build/tsan
 
 valgrind:
 	@$(MAKE) MODE=debug B=.build/debug all .build/debug/pidfd.so
-	@tests/house/valgrind.sh .build/debug
+	@tests/sanitize/valgrind.sh .build/debug
 
 #  ---------------------------------------------------------------------------------
 #  Shows
@@ -503,10 +512,10 @@ all: $(MAN3) $(B)/man/converted
 
 #  Each public header is the source of a man page in section 3.
 vpath %.h $(sort $(dir $(HEADERS)))
-$(B)/man/%.3: % common/manual.awk common/docs/c-examples.md
+$(B)/man/%.3: % common/docs/tools/manual.awk common/docs/c-examples.md
 	@mkdir -p $(@D) && echo "  man   $<"
 	$(Q)awk -v date="$$($(MAN_DATE) '+.Dd %B %-d, %Y')" -v examples=$(lastword $^) \
-	    -f common/manual.awk $< > $@
+	    -f common/docs/tools/manual.awk $< > $@
 
 #  The other sections are converted together, because each page uses the names of the others.
 $(B)/man/converted: $(MANUAL) $(wildcard common/docs/tools/man.*) common/stint.h | packages

@@ -9,8 +9,8 @@
 #ifndef BROKER_BROKER_H
 #define BROKER_BROKER_H
 
-#include "core.h"
-#include "store.h"
+#include "broker/core/core.h"
+#include "broker/store/store.h"
 
 typedef struct broker broker_t;
 

@@ -1,8 +1,8 @@
 //  service: signals of the broker, and what it tells systemd
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "service.h"
-#include "stint_require.h"
+#include "broker/service.h"
+#include "common/os/stint_require.h"
 
 #include <assert.h>
 #include <signal.h>

@@ -8,8 +8,8 @@
 #ifndef BROKER_SERVICE_H
 #define BROKER_SERVICE_H
 
-#include "broker.h"
-#include "stint_systemd.h"
+#include "broker/broker.h"
+#include "common/os/stint_systemd.h"
 
 typedef struct {
     int file;                 //  Readable when service_next has something to do

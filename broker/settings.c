@@ -1,19 +1,19 @@
 //  settings: the table of all settings of stint-broker, and their translation into options
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "settings.h"
+#include "broker/settings.h"
 
-#include "auth_keys.h"
-#include "discovery.h"
-#include "event.h"
-#include "group_note.h"
-#include "listen.h"
-#include "stint_endpoint.h"
-#include "stint_exit.h"
-#include "stint_key.h"
-#include "stint_peer.h"
-#include "stint_wire.h"
-#include "store_directory.h"
+#include "broker/auth/auth_keys.h"
+#include "broker/cluster/discovery.h"
+#include "broker/core/history/event.h"
+#include "broker/core/state/group_note.h"
+#include "broker/net/listen.h"
+#include "broker/store/store_directory.h"
+#include "common/net/stint_endpoint.h"
+#include "common/net/stint_key.h"
+#include "common/net/stint_peer.h"
+#include "common/os/stint_exit.h"
+#include "common/proto/stint_wire.h"
 
 #include <assert.h>
 #include <stdio.h>

@@ -4,9 +4,9 @@
 #ifndef BROKER_SETTINGS_H
 #define BROKER_SETTINGS_H
 
-#include "broker.h"
-#include "stint_config.h"
-#include "stint_key.h"
+#include "broker/broker.h"
+#include "common/config/stint_config.h"
+#include "common/net/stint_key.h"
 
 //  Returns a configuration with the table of settings and the defaults for the present
 //  user.

@@ -1,11 +1,11 @@
 //  spin: keeps the broker's processor awake when the next message is expected soon
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "spin.h"
+#include "broker/spin.h"
 
 #include <sched.h>
 
-#include "stint_clock.h"
+#include "common/os/stint_clock.h"
 
 int64_t
 spin_until (const spin_t *self, int64_t now)

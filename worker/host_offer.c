@@ -1,7 +1,7 @@
 //  host_offer: the name of the machine among the offers of a worker
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "worker_options.h"
+#include "worker/worker_options.h"
 
 #include <stdio.h>
 #include <string.h>

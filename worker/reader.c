@@ -1,10 +1,10 @@
 //  reader: finds and starts the program stint-data, which reads and serves files for a
 //  worker SPDX-License-Identifier: MPL-2.0
 
-#include "reader.h"
-#include "stint_beside.h"
-#include "stint_children.h"
-#include "stint_memory.h"
+#include "worker/reader.h"
+#include "common/containers/stint_memory.h"
+#include "common/os/stint_beside.h"
+#include "common/os/stint_children.h"
 
 #include <errno.h>
 #include <fcntl.h>

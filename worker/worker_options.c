@@ -1,15 +1,15 @@
 //  worker_options: the options of stint-worker
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "worker_options.h"
-#include "member.h"
-#include "pieces.h"
-#include "pool.h"
-#include "stint_memory.h"
-#include "stint_need.h"
-#include "stint_program.h"
-#include "stint_units.h"
-#include "stint_wire.h"
+#include "worker/worker_options.h"
+#include "common/containers/stint_memory.h"
+#include "common/net/stint_program.h"
+#include "common/proto/stint_need.h"
+#include "common/proto/stint_wire.h"
+#include "common/text/stint_units.h"
+#include "worker/exec/pieces.h"
+#include "worker/pool/member.h"
+#include "worker/pool/pool.h"
 #include <assert.h>
 #include <errno.h>
 #include <limits.h>

@@ -4,11 +4,11 @@
 #ifndef WORKER_OPTIONS_H
 #define WORKER_OPTIONS_H
 
-#include "exec.h"
-#include "pool.h"
-#include "post.h"
-#include "stint_need.h"
-#include "stint_program.h"
+#include "common/net/stint_program.h"
+#include "common/proto/stint_need.h"
+#include "worker/exec/exec.h"
+#include "worker/pool/pool.h"
+#include "worker/post/post.h"
 
 #define HOST_OFFER_SIZE (STINT_NEED_TEXT_MAX + 1)  //  Bytes of all offers
 #define WORKER_OPTIONS_GROUPS 16                   //  Limit of groups

@@ -1,9 +1,9 @@
 //  worker_post: the options of a worker that posts its tasks to a web application
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "stint_memory.h"
-#include "stint_program.h"
-#include "worker_options.h"
+#include "common/containers/stint_memory.h"
+#include "common/net/stint_program.h"
+#include "worker/worker_options.h"
 #include <strings.h>
 
 //  Returns the name of the first of some options that was given, or null.

@@ -1,8 +1,8 @@
 //  worker_program: the program of a worker, as the command line of stint-worker names it
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "fill.h"
-#include "worker_options.h"
+#include "worker/exec/fill.h"
+#include "worker/worker_options.h"
 #include <stdio.h>
 #include <string.h>
 

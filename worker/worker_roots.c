@@ -1,11 +1,11 @@
 //  worker_roots: reads --data, which says what files the tasks of a worker may name
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "pieces.h"
-#include "reader.h"
-#include "stint_memory.h"
-#include "stint_need.h"
-#include "worker_options.h"
+#include "common/containers/stint_memory.h"
+#include "common/proto/stint_need.h"
+#include "worker/exec/pieces.h"
+#include "worker/reader.h"
+#include "worker/worker_options.h"
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>

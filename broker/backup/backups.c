@@ -1,13 +1,13 @@
 //  backups: reads the blocks of a running broker's store for clients that copy them
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "backups.h"
+#include "broker/backup/backups.h"
 
-#include "journal_size.h"
-#include "query_write.h"
-#include "stint_log.h"
-#include "stint_memory.h"
-#include "word.h"
+#include "broker/core/journal/journal_size.h"
+#include "broker/core/journal/word.h"
+#include "broker/core/query/query_write.h"
+#include "common/containers/stint_memory.h"
+#include "common/os/stint_log.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -12,9 +12,9 @@
 #ifndef BROKER_BACKUPS_H
 #define BROKER_BACKUPS_H
 
-#include "journal.h"
-#include "stint_wire.h"
-#include "store.h"
+#include "broker/core/journal/journal.h"
+#include "broker/store/store.h"
+#include "common/proto/stint_wire.h"
 
 #define BACKUPS_MAX 8                       //  Most backups at the same time
 #define BACKUPS_MS 60000                    //  Silence after which a client has given up

@@ -1,17 +1,17 @@
 //  restore: makes a store from a backup, or from the rest of an incomplete store
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "restore.h"
+#include "broker/backup/restore.h"
 
-#include "own_clock.h"
-#include "record_members.h"
-#include "recover.h"
-#include "restore_place.h"
-#include "stint_backup.h"
-#include "stint_exit.h"
-#include "stint_memory.h"
-#include "store_directory.h"
-#include "store_witness.h"
+#include "broker/backup/restore_place.h"
+#include "broker/core/journal/record_members.h"
+#include "broker/core/policy/own_clock.h"
+#include "broker/store/recover.h"
+#include "broker/store/store_directory.h"
+#include "broker/store/store_witness.h"
+#include "common/containers/stint_memory.h"
+#include "common/os/stint_exit.h"
+#include "common/proto/stint_backup.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -8,8 +8,8 @@
 #ifndef BROKER_RESTORE_H
 #define BROKER_RESTORE_H
 
-#include "core.h"
-#include "store.h"
+#include "broker/core/core.h"
+#include "broker/store/store.h"
 
 typedef struct {
     const char *file;              //  Backup; "-": standard input; null: the present store

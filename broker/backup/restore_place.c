@@ -1,11 +1,11 @@
 //  restore_place: puts a restored store in the place of another one
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "restore_place.h"
+#include "broker/backup/restore_place.h"
 
-#include "stint_folder.h"
-#include "store_directory.h"
-#include "store_witness.h"
+#include "broker/store/store_directory.h"
+#include "broker/store/store_witness.h"
+#include "common/os/stint_folder.h"
 
 #include <errno.h>
 #include <fcntl.h>

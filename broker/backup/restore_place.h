@@ -4,7 +4,7 @@
 #ifndef BROKER_RESTORE_PLACE_H
 #define BROKER_RESTORE_PLACE_H
 
-#include "stint.h"
+#include "common/stint.h"
 
 //  Creates the directory PATH/restored for the new store, and deletes what an interrupted
 //  restore has left there. Returns its path, which the caller frees, or null and errno.

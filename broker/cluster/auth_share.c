@@ -1,13 +1,13 @@
 //  auth_share: keeps the folders of keys the same at all brokers of a cluster
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "auth_share.h"
+#include "broker/cluster/auth_share.h"
 
-#include "auth_keys.h"
-#include "stint_folder.h"
-#include "stint_key.h"
-#include "stint_log.h"
-#include "stint_memory.h"
+#include "broker/auth/auth_keys.h"
+#include "common/containers/stint_memory.h"
+#include "common/net/stint_key.h"
+#include "common/os/stint_folder.h"
+#include "common/os/stint_log.h"
 
 #include <dirent.h>
 #include <errno.h>

@@ -13,7 +13,7 @@
 #ifndef BROKER_AUTH_SHARE_H
 #define BROKER_AUTH_SHARE_H
 
-#include "access.h"
+#include "broker/core/state/access.h"
 
 typedef struct auth_share auth_share_t;
 

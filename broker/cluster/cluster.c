@@ -1,12 +1,12 @@
 //  cluster: the loop of a broker that belongs to a cluster
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "cluster_inside.h"
+#include "broker/cluster/cluster_inside.h"
 
-#include "cluster_watch.h"
-#include "stint_index.h"
-#include "stint_log.h"
-#include "stint_memory.h"
+#include "broker/cluster/cluster_watch.h"
+#include "common/containers/stint_index.h"
+#include "common/containers/stint_memory.h"
+#include "common/os/stint_log.h"
 
 #include <poll.h>
 #include <stdio.h>

@@ -10,9 +10,9 @@
 #ifndef BROKER_CLUSTER_H
 #define BROKER_CLUSTER_H
 
-#include "core.h"
-#include "stint_key.h"
-#include "store.h"
+#include "broker/core/core.h"
+#include "broker/store/store.h"
+#include "common/net/stint_key.h"
 
 typedef struct cluster cluster_t;
 

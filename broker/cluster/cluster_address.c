@@ -1,9 +1,9 @@
 //  cluster_address: finds out whether a broker can listen on an address of its cluster
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "cluster_address.h"
+#include "broker/cluster/cluster_address.h"
 
-#include "listen.h"
+#include "broker/net/listen.h"
 
 #include <errno.h>
 #include <netdb.h>

@@ -4,7 +4,7 @@
 #ifndef BROKER_CLUSTER_ADDRESS_H
 #define BROKER_CLUSTER_ADDRESS_H
 
-#include "stint_endpoint.h"
+#include "common/net/stint_endpoint.h"
 
 #define CLUSTER_ADDRESS_SIZE (STINT_ENDPOINT_MAX + 1)  //  Bytes of an endpoint and its null
 

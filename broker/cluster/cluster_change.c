@@ -1,12 +1,12 @@
 //  cluster_change: changes of the leader and of the members, by themselves and by order
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "cluster_inside.h"
+#include "broker/cluster/cluster_inside.h"
 
-#include "cluster_view.h"
-#include "record.h"
-#include "stint_log.h"
-#include "word.h"
+#include "broker/cluster/cluster_view.h"
+#include "broker/core/journal/record.h"
+#include "broker/core/journal/word.h"
+#include "common/os/stint_log.h"
 
 #include <poll.h>
 #include <stdio.h>

@@ -1,11 +1,11 @@
 //  cluster_discovery: how brokers hear of each other, and how a cluster begins
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "cluster_inside.h"
+#include "broker/cluster/cluster_inside.h"
 
-#include "cluster_address.h"
-#include "stint_index.h"
-#include "stint_log.h"
+#include "broker/cluster/cluster_address.h"
+#include "common/containers/stint_index.h"
+#include "common/os/stint_log.h"
 
 #include <signal.h>
 #include <stdio.h>

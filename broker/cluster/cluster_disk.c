@@ -1,12 +1,12 @@
 //  cluster_disk: the blocks and the hard state of a replica, in a store
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "cluster_disk.h"
+#include "broker/cluster/cluster_disk.h"
 
-#include "journal_size.h"
-#include "stint_log.h"
-#include "stint_memory.h"
-#include "store_directory.h"
+#include "broker/core/journal/journal_size.h"
+#include "broker/store/store_directory.h"
+#include "common/containers/stint_memory.h"
+#include "common/os/stint_log.h"
 
 #include <assert.h>
 #include <errno.h>

@@ -8,8 +8,8 @@
 #ifndef BROKER_CLUSTER_DISK_H
 #define BROKER_CLUSTER_DISK_H
 
-#include "hard_state_file.h"
-#include "store.h"
+#include "broker/cluster/hard_state_file.h"
+#include "broker/store/store.h"
 
 //  A block in memory.
 typedef struct {

@@ -1,8 +1,8 @@
 //  cluster_engine: the store of a leader, in which a majority makes a block durable
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "cluster_inside.h"
-#include "stint_memory.h"
+#include "broker/cluster/cluster_inside.h"
+#include "common/containers/stint_memory.h"
 
 #include <assert.h>
 #include <stdio.h>

@@ -16,9 +16,9 @@
 //  A running broker finds damage when it reads a block for another broker, for a worker, or
 //  to apply it. It then starts anew, as after a crash, and another broker leads.
 
-#include "cluster_inside.h"
+#include "broker/cluster/cluster_inside.h"
 
-#include "stint_log.h"
+#include "common/os/stint_log.h"
 
 #define PATIENCE_MS 30000  //  A leader usually sends blocks within this time
 

@@ -4,12 +4,12 @@
 #ifndef BROKER_CLUSTER_INSIDE_H
 #define BROKER_CLUSTER_INSIDE_H
 
-#include "cluster.h"
-#include "cluster_disk.h"
-#include "cluster_keys.h"
-#include "cluster_link.h"
-#include "discovery.h"
-#include "stint_clock.h"
+#include "broker/cluster/cluster.h"
+#include "broker/cluster/cluster_disk.h"
+#include "broker/cluster/cluster_keys.h"
+#include "broker/cluster/cluster_link.h"
+#include "broker/cluster/discovery.h"
+#include "common/os/stint_clock.h"
 
 //  A change of the members that an operator has asked for.
 

@@ -1,9 +1,9 @@
 //  cluster_io: the disk and the connections of a replica in a cluster
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "cluster_inside.h"
+#include "broker/cluster/cluster_inside.h"
 
-#include "stint_log.h"
+#include "common/os/stint_log.h"
 
 #define MESSAGE_BYTES (1 << 20)  //  After so many bytes a message takes no further block
 #define FRAMES_MAX CLUSTER_LINK_FRAMES

@@ -1,13 +1,13 @@
 //  cluster_keys: shares the keys of clients between the brokers of a cluster
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "cluster_keys.h"
+#include "broker/cluster/cluster_keys.h"
 
-#include "auth_share.h"
-#include "cluster_inside.h"
-#include "core_access.h"
-#include "stint_key_news.h"
-#include "stint_memory.h"
+#include "broker/cluster/auth_share.h"
+#include "broker/cluster/cluster_inside.h"
+#include "broker/core/commands/core_access.h"
+#include "common/containers/stint_memory.h"
+#include "common/net/stint_key_news.h"
 
 #include <assert.h>
 #include <stdio.h>

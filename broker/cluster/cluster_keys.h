@@ -8,7 +8,7 @@
 #ifndef BROKER_CLUSTER_KEYS_H
 #define BROKER_CLUSTER_KEYS_H
 
-#include "cluster.h"
+#include "broker/cluster/cluster.h"
 
 typedef struct cluster_keys cluster_keys_t;
 

@@ -13,18 +13,18 @@
 //  All brokers have the same key, so the key tells that a peer is a broker of this cluster,
 //  but not which one. The header of a message names the sender and the receiver.
 
-#include "cluster_link.h"
+#include "broker/cluster/cluster_link.h"
 
-#include "cluster_address.h"
-#include "cluster_monitor.h"
-#include "cluster_watch.h"
-#include "listen.h"
-#include "stint_clock.h"
-#include "stint_exit.h"
-#include "stint_log.h"
-#include "stint_memory.h"
-#include "stint_socket.h"
-#include "zap.h"
+#include "broker/auth/zap.h"
+#include "broker/cluster/cluster_address.h"
+#include "broker/cluster/cluster_monitor.h"
+#include "broker/cluster/cluster_watch.h"
+#include "broker/net/listen.h"
+#include "common/containers/stint_memory.h"
+#include "common/net/stint_socket.h"
+#include "common/os/stint_clock.h"
+#include "common/os/stint_exit.h"
+#include "common/os/stint_log.h"
 
 #include <assert.h>
 #include <errno.h>

@@ -9,7 +9,7 @@
 #ifndef BROKER_CLUSTER_LINK_H
 #define BROKER_CLUSTER_LINK_H
 
-#include "stint_key.h"
+#include "common/net/stint_key.h"
 
 #define CLUSTER_LINK_FRAMES 1024                      //  Most frames of a message
 #define CLUSTER_LINK_WAITING_MAX ((size_t) 16 << 20)  //  Bytes that may wait for a broker

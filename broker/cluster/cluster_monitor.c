@@ -1,7 +1,7 @@
 //  cluster_monitor: notices why another broker cannot be reached: its host name, or its key
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "cluster_monitor.h"
+#include "broker/cluster/cluster_monitor.h"
 
 #include <stdint.h>
 #include <stdio.h>

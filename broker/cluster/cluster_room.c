@@ -17,12 +17,12 @@
 //  A leader accepts a task once its own disk has it as well. So it also lets another broker
 //  lead when its disk has stored nothing for some time, although the others have.
 
-#include "cluster_inside.h"
-#include "cluster_view.h"
+#include "broker/cluster/cluster_inside.h"
+#include "broker/cluster/cluster_view.h"
 
-#include "disk_reserve.h"
-#include "stint_log.h"
-#include "store_watchdog.h"
+#include "broker/core/policy/disk_reserve.h"
+#include "broker/store/store_watchdog.h"
+#include "common/os/stint_log.h"
 
 #define LOOK_MS 100              //  Between two looks at the disk
 #define TRANSFER_AGAIN_MS 10000  //  Between two handovers because of the disk

@@ -1,11 +1,11 @@
 //  cluster_view: what a broker knows about the members of its cluster
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "cluster_view.h"
+#include "broker/cluster/cluster_view.h"
 
-#include "cluster_inside.h"
-#include "query_write.h"
-#include "spare.h"
+#include "broker/cluster/cluster_inside.h"
+#include "broker/cluster/raft/spare.h"
+#include "broker/core/query/query_write.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -8,8 +8,8 @@
 #ifndef BROKER_CLUSTER_VIEW_H
 #define BROKER_CLUSTER_VIEW_H
 
-#include "cluster.h"
-#include "members.h"
+#include "broker/cluster/cluster.h"
+#include "broker/cluster/raft/members.h"
 
 typedef struct {
     uint64_t blocks;      //  Last block in its store; 0: unknown

@@ -4,8 +4,8 @@
 #ifndef BROKER_CLUSTER_WATCH_H
 #define BROKER_CLUSTER_WATCH_H
 
-#include "stint_exit.h"
-#include "stint_log.h"
+#include "common/os/stint_exit.h"
+#include "common/os/stint_log.h"
 
 #include <errno.h>
 #include <sys/epoll.h>

@@ -1,10 +1,10 @@
 //  discovery: how the brokers of a new cluster find each other, and which one founds it
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "discovery.h"
+#include "broker/cluster/discovery.h"
 
-#include "stint_sum.h"
-#include "stint_text.h"
+#include "common/proto/stint_sum.h"
+#include "common/text/stint_text.h"
 
 #include <stdio.h>
 #include <stdlib.h>

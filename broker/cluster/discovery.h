@@ -18,9 +18,9 @@
 #ifndef BROKER_DISCOVERY_H
 #define BROKER_DISCOVERY_H
 
-#include "former.h"
-#include "members.h"
-#include "stint_endpoint.h"
+#include "broker/cluster/raft/former.h"
+#include "broker/cluster/raft/members.h"
+#include "common/net/stint_endpoint.h"
 
 #define DISCOVERY_HELLO_MS 500   //  Between two hellos
 #define DISCOVERY_LOST_MS 3000   //  A broker that was silent for so long does not run

@@ -1,14 +1,14 @@
 //  hard_state_file: the file in which a broker keeps its vote and its place in the cluster
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "hard_state_file.h"
+#include "broker/cluster/hard_state_file.h"
 
-#include "journal_form.h"
-#include "journal_size.h"
-#include "stint_folder.h"
-#include "stint_index.h"
-#include "stint_sum.h"
-#include "store_directory.h"
+#include "broker/core/journal/journal_form.h"
+#include "broker/core/journal/journal_size.h"
+#include "broker/store/store_directory.h"
+#include "common/containers/stint_index.h"
+#include "common/os/stint_folder.h"
+#include "common/proto/stint_sum.h"
 
 #include <errno.h>
 #include <fcntl.h>

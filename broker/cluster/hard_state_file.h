@@ -9,9 +9,9 @@
 #ifndef BROKER_HARD_STATE_FILE_H
 #define BROKER_HARD_STATE_FILE_H
 
-#include "former.h"
-#include "replica.h"
-#include "store.h"
+#include "broker/cluster/raft/former.h"
+#include "broker/cluster/raft/replica.h"
+#include "broker/store/store.h"
 
 //  Reads the hard state of a store. Returns 1, 0 when the store has none, -1 with one line
 //  in `error` when the file cannot be read, or with errno EBADMSG when it is damaged, lost

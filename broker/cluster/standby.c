@@ -1,13 +1,13 @@
 //  standby: tells clients and workers that this broker does not lead its cluster
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "standby.h"
+#include "broker/cluster/standby.h"
 
-#include "cluster_watch.h"
-#include "peers_foreign.h"
-#include "stint_memory.h"
-#include "stint_socket.h"
-#include "stint_wire.h"
+#include "broker/cluster/cluster_watch.h"
+#include "broker/net/peers_foreign.h"
+#include "common/containers/stint_memory.h"
+#include "common/net/stint_socket.h"
+#include "common/proto/stint_wire.h"
 
 #include <poll.h>
 #include <stdlib.h>

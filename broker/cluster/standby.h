@@ -8,7 +8,7 @@
 #ifndef BROKER_STANDBY_H
 #define BROKER_STANDBY_H
 
-#include "listen_all.h"
+#include "broker/net/listen_all.h"
 
 typedef struct standby standby_t;
 

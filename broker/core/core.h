@@ -13,9 +13,9 @@
 #ifndef BROKER_CORE_H
 #define BROKER_CORE_H
 
-#include "core_parts.h"
-#include "core_session.h"
-#include "keep.h"
+#include "broker/core/core_session.h"
+#include "broker/core/policy/keep.h"
+#include "broker/core/state/core_parts.h"
 
 #define CORE_ID_AHEAD ((uint64_t) 1 << 20)  //  Task numbers skipped after a crash
 

@@ -1,11 +1,11 @@
 //  core_hear: calls the function for each command
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "apply.h"
-#include "core_events.h"
-#include "history_tell.h"
-#include "room.h"
-#include "session_end.h"
+#include "broker/core/apply/apply.h"
+#include "broker/core/commands/core_events.h"
+#include "broker/core/history/policy_messages.h"
+#include "broker/core/policy/room.h"
+#include "broker/core/policy/session_end.h"
 
 //  Counts a push that was refused, for its group. A push that is refused only because an
 //  earlier one was (`sequence`) is not counted: the client repeats it with that one.

@@ -1,13 +1,13 @@
 //  core_session: what the broker tells the core about its peers
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "core_session.h"
+#include "broker/core/core_session.h"
 
-#include "breaker.h"
-#include "grant.h"
-#include "history_tell.h"
-#include "permission.h"
-#include "session_end.h"
+#include "broker/core/history/policy_messages.h"
+#include "broker/core/locks/policy.h"
+#include "broker/core/policy/permission.h"
+#include "broker/core/policy/session_end.h"
+#include "broker/core/state/breaker.h"
 
 uint32_t
 core_open (core_t *self, int64_t now, right_t *right)

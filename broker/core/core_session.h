@@ -4,10 +4,10 @@
 #ifndef BROKER_CORE_SESSION_H
 #define BROKER_CORE_SESSION_H
 
-#include "effects.h"
-#include "right.h"
-#include "state_limits.h"
-#include "subscription.h"
+#include "broker/core/policy/effects.h"
+#include "broker/core/state/right.h"
+#include "broker/core/state/state_limits.h"
+#include "broker/core/state/subscription.h"
 
 //  Opens a session for a peer that has just connected. Returns the slot of the new session,
 //  or 0 when there are too many sessions. `right` has the rights of the peer's key,

@@ -1,9 +1,9 @@
 //  core_size: estimates the address space of a core
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "core.h"
+#include "broker/core/core.h"
 
-#include "state.h"
+#include "broker/core/state/state.h"
 
 //  Size of the index entries for one element of a table: up to four entries of four bytes,
 //  twice as many in an index that grows; see stint_index.h and stint_growing.h.

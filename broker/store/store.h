@@ -9,8 +9,8 @@
 #ifndef BROKER_STORE_H
 #define BROKER_STORE_H
 
-#include "stint.h"
-#include "stint_stp.h"
+#include "common/proto/stint_stp.h"
+#include "common/stint.h"
 
 typedef struct store store_t;
 

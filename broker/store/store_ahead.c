@@ -1,9 +1,9 @@
 //  store_ahead: makes blocks durable in a log, before LMDB has them
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "store_ahead.h"
-#include "store_directory.h"
-#include "store_wal.h"
+#include "broker/store/store_ahead.h"
+#include "broker/store/store_directory.h"
+#include "broker/store/store_wal.h"
 
 #include <assert.h>
 #include <errno.h>

@@ -5,12 +5,12 @@
 //  versions did not write. It is written under another name and renamed, so it is complete
 //  or missing.
 
-#include "store_anchor.h"
-#include "stint_folder.h"
-#include "stint_log.h"
-#include "stint_sum.h"
-#include "store_directory.h"
-#include "store_witness.h"
+#include "broker/store/store_anchor.h"
+#include "broker/store/store_directory.h"
+#include "broker/store/store_witness.h"
+#include "common/os/stint_folder.h"
+#include "common/os/stint_log.h"
+#include "common/proto/stint_sum.h"
 
 #include <assert.h>
 #include <errno.h>

@@ -13,7 +13,7 @@
 #ifndef BROKER_STORE_ANCHOR_H
 #define BROKER_STORE_ANCHOR_H
 
-#include "store_verify.h"
+#include "broker/store/store_verify.h"
 
 //  Writes an anchor with the first head_size bytes of the file and the identifier of the
 //  running kernel. The whole file must be on the disk. Replaces the previous anchor

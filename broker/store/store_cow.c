@@ -1,7 +1,7 @@
 //  store_cow: file systems that need free space to overwrite a file
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "store_cow.h"
+#include "broker/store/store_cow.h"
 
 #include <errno.h>
 #include <fcntl.h>

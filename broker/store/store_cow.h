@@ -8,7 +8,7 @@
 #ifndef BROKER_STORE_COW_H
 #define BROKER_STORE_COW_H
 
-#include "stint.h"
+#include "common/stint.h"
 
 //  Gives NOCOW to the files that are created in a directory from now on, if it is on btrfs.
 void cow_disable (const char *directory);

@@ -1,8 +1,8 @@
 //  store_directory: the directory of a store, and its lock against other writers
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "store_directory.h"
-#include "stint_folder.h"
+#include "broker/store/store_directory.h"
+#include "common/os/stint_folder.h"
 
 #include <assert.h>
 #include <errno.h>

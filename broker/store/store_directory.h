@@ -4,7 +4,7 @@
 #ifndef BROKER_STORE_DIRECTORY_H
 #define BROKER_STORE_DIRECTORY_H
 
-#include "stint.h"
+#include "common/stint.h"
 
 //  Creates the directory, mode 0700, and its missing parents, durably. Returns 0 or errno;
 //  ENOTDIR when something else has that name.

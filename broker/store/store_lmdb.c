@@ -5,15 +5,15 @@
 //  go to a writer with a thread of its own; its commits are in store_lmdb_file.c. If every
 //  block is synced, another writer makes blocks durable in a log first: see store_ahead.h.
 
-#include "stint_clock.h"
-#include "stint_stp.h"
-#include "store_ahead.h"
-#include "store_cow.h"
-#include "store_directory.h"
-#include "store_lmdb_file.h"
-#include "store_lmdb_pieces.h"
-#include "store_lmdb_space.h"
-#include "store_touch.h"
+#include "broker/store/store_ahead.h"
+#include "broker/store/store_cow.h"
+#include "broker/store/store_directory.h"
+#include "broker/store/store_lmdb_file.h"
+#include "broker/store/store_lmdb_pieces.h"
+#include "broker/store/store_lmdb_space.h"
+#include "broker/store/store_touch.h"
+#include "common/os/stint_clock.h"
+#include "common/proto/stint_stp.h"
 
 #include <assert.h>
 #include <errno.h>

@@ -17,8 +17,8 @@
 //  Commits alternate between two heads, so the numbers of their transactions differ by one.
 //  The head with the even number comes first.
 
-#include "store_lmdb_check.h"
-#include "store_directory.h"
+#include "broker/store/store_lmdb_check.h"
+#include "broker/store/store_directory.h"
 
 #include <assert.h>
 #include <errno.h>

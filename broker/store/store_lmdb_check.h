@@ -12,7 +12,7 @@
 #ifndef BROKER_STORE_LMDB_CHECK_H
 #define BROKER_STORE_LMDB_CHECK_H
 
-#include "stint.h"
+#include "common/stint.h"
 
 //  Checks DIRECTORY/data.mdb, to which no process may write. Returns 0 when it is intact,
 //  empty or missing, errno when it cannot be read, or -1 with a few words in `fault` that

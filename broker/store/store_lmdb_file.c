@@ -6,13 +6,13 @@
 //  number in each commit, so that no commit takes long, even after a trim of ten thousand
 //  blocks.
 
-#include "store_lmdb_file.h"
-#include "stint_log.h"
-#include "store_anchor.h"
-#include "store_directory.h"
-#include "store_lmdb_pieces.h"
-#include "store_lmdb_space.h"
-#include "store_wal.h"
+#include "broker/store/store_lmdb_file.h"
+#include "broker/store/store_anchor.h"
+#include "broker/store/store_directory.h"
+#include "broker/store/store_lmdb_pieces.h"
+#include "broker/store/store_lmdb_space.h"
+#include "broker/store/store_wal.h"
+#include "common/os/stint_log.h"
 
 #include <assert.h>
 #include <errno.h>

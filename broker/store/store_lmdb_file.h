@@ -22,9 +22,9 @@
 #ifndef BROKER_STORE_LMDB_FILE_H
 #define BROKER_STORE_LMDB_FILE_H
 
-#include "store.h"
-#include "store_witness.h"
-#include "store_writer.h"
+#include "broker/store/store.h"
+#include "broker/store/store_witness.h"
+#include "broker/store/store_writer.h"
 
 #include <lmdb.h>
 #include <stdatomic.h>

@@ -1,17 +1,17 @@
 //  store_lmdb_open: opens and closes the file of an LMDB store
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "stint_folder.h"
-#include "stint_index.h"
-#include "stint_log.h"
-#include "store_anchor.h"
-#include "store_cow.h"
-#include "store_directory.h"
-#include "store_lmdb_check.h"
-#include "store_lmdb_file.h"
-#include "store_lmdb_pieces.h"
-#include "store_lmdb_space.h"
-#include "store_wal.h"
+#include "broker/store/store_anchor.h"
+#include "broker/store/store_cow.h"
+#include "broker/store/store_directory.h"
+#include "broker/store/store_lmdb_check.h"
+#include "broker/store/store_lmdb_file.h"
+#include "broker/store/store_lmdb_pieces.h"
+#include "broker/store/store_lmdb_space.h"
+#include "broker/store/store_wal.h"
+#include "common/containers/stint_index.h"
+#include "common/os/stint_folder.h"
+#include "common/os/stint_log.h"
 
 #include <assert.h>
 #include <errno.h>

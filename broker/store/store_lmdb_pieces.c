@@ -1,9 +1,9 @@
 //  store_lmdb_pieces: blocks of an LMDB store that are split over separate pages
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "store_lmdb_pieces.h"
+#include "broker/store/store_lmdb_pieces.h"
 
-#include "stint_stp.h"
+#include "common/proto/stint_stp.h"
 
 #include <string.h>
 

@@ -11,7 +11,7 @@
 #ifndef BROKER_STORE_LMDB_PIECES_H
 #define BROKER_STORE_LMDB_PIECES_H
 
-#include "stint.h"
+#include "common/stint.h"
 
 #include <lmdb.h>
 

@@ -1,8 +1,8 @@
 //  store_lmdb_space: allocates disk space for a file before it is written
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "store_lmdb_space.h"
-#include "store_cow.h"
+#include "broker/store/store_lmdb_space.h"
+#include "broker/store/store_cow.h"
 
 #include <errno.h>
 #include <fcntl.h>

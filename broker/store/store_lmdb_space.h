@@ -8,7 +8,7 @@
 #ifndef BROKER_STORE_LMDB_SPACE_H
 #define BROKER_STORE_LMDB_SPACE_H
 
-#include "stint.h"
+#include "common/stint.h"
 
 #include <lmdb.h>
 

@@ -5,7 +5,7 @@
 //  borrowed bytes until they are trimmed, in a ring of pointers: block n has the index n
 //  modulo the ring's capacity.
 
-#include "store.h"
+#include "broker/store/store.h"
 
 #include <assert.h>
 #include <stdlib.h>

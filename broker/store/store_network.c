@@ -1,7 +1,7 @@
 //  store_network: recognizes directories on network file systems
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "store_network.h"
+#include "broker/store/store_network.h"
 
 #include <stddef.h>
 #include <stdint.h>

@@ -1,9 +1,9 @@
 //  store_touch: loads memory in a thread of its own before another thread needs it
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "store_touch.h"
+#include "broker/store/store_touch.h"
 
-#include "stint_memory.h"
+#include "common/containers/stint_memory.h"
 
 #include <pthread.h>
 #include <signal.h>

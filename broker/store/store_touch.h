@@ -7,7 +7,7 @@
 #ifndef BROKER_STORE_TOUCH_H
 #define BROKER_STORE_TOUCH_H
 
-#include "stint.h"
+#include "common/stint.h"
 
 typedef struct touch touch_t;
 

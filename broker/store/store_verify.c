@@ -1,7 +1,7 @@
 //  store_verify: decides whether the files of a store belong together and are complete
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "store_verify.h"
+#include "broker/store/store_verify.h"
 
 //  Earlier versions chose odd marks, and did not sync the first page of the log. After a
 //  crash, an intact log of theirs may lack its mark.

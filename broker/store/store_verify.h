@@ -9,7 +9,7 @@
 #ifndef BROKER_STORE_VERIFY_H
 #define BROKER_STORE_VERIFY_H
 
-#include "stint.h"
+#include "common/stint.h"
 
 //  A point in the history of one store.
 

@@ -5,10 +5,10 @@
 //  bytes are free after the sync. Blocks are written past the kernel's cache, if the file
 //  system allows it, and each write returns when it is on the disk.
 
-#include "store_wal.h"
-#include "stint_folder.h"
-#include "stint_little.h"
-#include "store_directory.h"
+#include "broker/store/store_wal.h"
+#include "broker/store/store_directory.h"
+#include "common/os/stint_folder.h"
+#include "common/os/stint_little.h"
 
 #include <assert.h>
 #include <errno.h>

@@ -24,7 +24,7 @@
 #ifndef BROKER_STORE_WAL_H
 #define BROKER_STORE_WAL_H
 
-#include "store_verify.h"
+#include "broker/store/store_verify.h"
 
 #define WAL_NAME "stint.wal"
 #define WAL_SIZE ((uint64_t) 4 << 20)  //  Bytes of a new log

@@ -1,12 +1,12 @@
 //  store_watchdog: detects that the disk of a store does not respond
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "store_watchdog.h"
+#include "broker/store/store_watchdog.h"
 
-#include "stint_exit.h"
-#include "stint_log.h"
-#include "stint_memory.h"
-#include "store_lmdb_space.h"
+#include "broker/store/store_lmdb_space.h"
+#include "common/containers/stint_memory.h"
+#include "common/os/stint_exit.h"
+#include "common/os/stint_log.h"
 
 #include <assert.h>
 #include <errno.h>

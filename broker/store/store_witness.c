@@ -1,10 +1,10 @@
 //  store_witness: the file that records how far a store has come
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "store_witness.h"
-#include "stint_folder.h"
-#include "stint_little.h"
-#include "store_directory.h"
+#include "broker/store/store_witness.h"
+#include "broker/store/store_directory.h"
+#include "common/os/stint_folder.h"
+#include "common/os/stint_little.h"
 
 #include <errno.h>
 #include <fcntl.h>

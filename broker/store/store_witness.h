@@ -13,7 +13,7 @@
 #ifndef BROKER_STORE_WITNESS_H
 #define BROKER_STORE_WITNESS_H
 
-#include "store_verify.h"
+#include "broker/store/store_verify.h"
 
 #define WITNESS_NAME "stint.store"
 #define WITNESS_SIZE 40  //  Bytes of an encoded position

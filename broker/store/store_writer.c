@@ -1,8 +1,8 @@
 //  store_writer: a thread that commits all waiting blocks at once
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "store_writer.h"
-#include "stint_require.h"
+#include "broker/store/store_writer.h"
+#include "common/os/stint_require.h"
 
 #include <assert.h>
 #include <poll.h>

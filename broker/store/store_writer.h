@@ -13,8 +13,8 @@
 #ifndef BROKER_STORE_WRITER_H
 #define BROKER_STORE_WRITER_H
 
-#include "stint.h"
-#include "store_watchdog.h"
+#include "broker/store/store_watchdog.h"
+#include "common/stint.h"
 
 typedef struct writer writer_t;
 

@@ -1,17 +1,17 @@
 //  door_options: the options of stint-door
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "door_options.h"
+#include "client/door/door_options.h"
 
 #include <limits.h>
 #include <string.h>
 
-#include "door_name.h"
-#include "stint_group_settings.h"
-#include "stint_log.h"
-#include "stint_program.h"
-#include "stint_wire.h"
-#include "tcp_listen.h"
+#include "client/door/zguide/door_name.h"
+#include "client/shared/http/tcp_listen.h"
+#include "common/net/stint_program.h"
+#include "common/os/stint_log.h"
+#include "common/proto/stint_group_settings.h"
+#include "common/proto/stint_wire.h"
 
 static const stint_option_t s_options [] = {
     {"listen", STINT_OPTION_TEXT, "tcp://127.0.0.1:5555", 1, 255, NULL, "listen", 'l',

@@ -4,9 +4,9 @@
 #ifndef CLIENT_DOOR_OPTIONS_H
 #define CLIENT_DOOR_OPTIONS_H
 
-#include "door_lane.h"
-#include "sqs_service.h"
-#include "stint_program.h"
+#include "client/door/sqs/sqs_service.h"
+#include "client/door/zguide/door_lane.h"
+#include "common/net/stint_program.h"
 
 typedef struct {
     stint_config_t *config;     //  All options; contains the texts below

@@ -10,16 +10,16 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "door_body.h"
-#include "door_clients.h"
-#include "door_gate.h"
-#include "door_options.h"
-#include "door_worker.h"
-#include "sqs_server.h"
-#include "stint_clock.h"
-#include "stint_log.h"
-#include "stint_require.h"
-#include "stint_systemd.h"
+#include "client/door/door_options.h"
+#include "client/door/sqs/sqs_server.h"
+#include "client/door/zguide/door_body.h"
+#include "client/door/zguide/door_clients.h"
+#include "client/door/zguide/door_gate.h"
+#include "client/door/zguide/door_worker.h"
+#include "common/os/stint_clock.h"
+#include "common/os/stint_log.h"
+#include "common/os/stint_require.h"
+#include "common/os/stint_systemd.h"
 
 #define TURN_MAX 512  //  Most messages from a socket before a look at everything else
 #define WAIT_MS 1000  //  Longest wait

@@ -1,14 +1,14 @@
 //  stint_client: pushes tasks to a broker and fetches their results
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "stint_client_batch.h"
-#include "stint_client_calls.h"
-#include "stint_client_key.h"
-#include "stint_clock.h"
-#include "stint_error.h"
-#include "stint_key.h"
-#include "stint_memory.h"
-#include "stint_text.h"
+#include "client/library/stint_client_batch.h"
+#include "client/library/stint_client_calls.h"
+#include "client/library/stint_client_key.h"
+#include "common/containers/stint_memory.h"
+#include "common/net/stint_key.h"
+#include "common/os/stint_clock.h"
+#include "common/proto/stint_error.h"
+#include "common/text/stint_text.h"
 
 #include <assert.h>
 #include <errno.h>

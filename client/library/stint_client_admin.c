@@ -1,8 +1,8 @@
 //  stint_client_admin: requests about groups, workers and the cluster
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "stint_client_admin.h"
-#include "stint_client_self.h"
+#include "client/library/stint_client_admin.h"
+#include "client/library/stint_client_self.h"
 
 #include <assert.h>
 

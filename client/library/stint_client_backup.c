@@ -1,10 +1,10 @@
 //  stint_client_backup: reads the store of a running broker
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "stint_client_backup.h"
+#include "client/library/stint_client_backup.h"
 
-#include "stint_client_self.h"
-#include "stint_text.h"
+#include "client/library/stint_client_self.h"
+#include "common/text/stint_text.h"
 
 #include <string.h>
 

@@ -4,7 +4,7 @@
 #ifndef STINT_CLIENT_BACKUP_H
 #define STINT_CLIENT_BACKUP_H
 
-#include "stint_client.h"
+#include "client/library/stint_client.h"
 
 typedef struct {
     uint64_t first;     //  Number of the first block

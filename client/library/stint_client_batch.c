@@ -12,12 +12,12 @@
 //  of WINDOW results, after 1 MiB, or when no new result arrives. The client does not
 //  allocate memory for each task.
 
-#include "stint_client_batch.h"
+#include "client/library/stint_client_batch.h"
 
-#include "stint_clock.h"
-#include "stint_error.h"
-#include "stint_memory.h"
-#include "stint_text.h"
+#include "common/containers/stint_memory.h"
+#include "common/os/stint_clock.h"
+#include "common/proto/stint_error.h"
+#include "common/text/stint_text.h"
 
 #include <assert.h>
 #include <stdio.h>

@@ -4,7 +4,7 @@
 #ifndef STINT_CLIENT_BATCH_H
 #define STINT_CLIENT_BATCH_H
 
-#include "stint_client_self.h"
+#include "client/library/stint_client_self.h"
 
 //  Largest number of outcomes that the broker may send before the client acknowledges some
 //  of them.

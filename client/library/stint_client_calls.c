@@ -1,11 +1,11 @@
 //  stint_client_calls: any number of requests and pushes that wait for their answers
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "stint_client_calls.h"
-#include "stint_client_watch.h"
-#include "stint_clock.h"
-#include "stint_memory.h"
-#include "stint_text.h"
+#include "client/library/stint_client_calls.h"
+#include "client/library/stint_client_watch.h"
+#include "common/containers/stint_memory.h"
+#include "common/os/stint_clock.h"
+#include "common/text/stint_text.h"
 
 #include <limits.h>
 #include <sys/epoll.h>

@@ -11,8 +11,8 @@
 #ifndef STINT_CLIENT_CALLS_H
 #define STINT_CLIENT_CALLS_H
 
-#include "stint_client_loop.h"
-#include "stint_client_self.h"
+#include "client/library/stint_client_loop.h"
+#include "client/library/stint_client_self.h"
 
 typedef struct stint_call stint_call_t;
 

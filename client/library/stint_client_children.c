@@ -4,12 +4,12 @@
 #include <assert.h>
 #include <stdio.h>
 
-#include "stint_client_batch.h"
-#include "stint_client_key.h"
-#include "stint_client_sets.h"
-#include "stint_client_step_ask.h"
-#include "stint_client_tasks.h"
-#include "stint_index.h"
+#include "client/library/stint_client_batch.h"
+#include "client/library/stint_client_key.h"
+#include "client/library/stint_client_sets.h"
+#include "client/library/stint_client_step_ask.h"
+#include "client/library/stint_client_tasks.h"
+#include "common/containers/stint_index.h"
 
 //  Returns a checksum of the payloads and their order.
 

@@ -1,9 +1,9 @@
 //  stint_client_dealer: the client's connection: one DEALER, heartbeats, reconnecting
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "stint_client_dealer.h"
-#include "stint_clock.h"
-#include "stint_socket.h"
+#include "client/library/stint_client_dealer.h"
+#include "common/net/stint_socket.h"
+#include "common/os/stint_clock.h"
 
 #include <assert.h>
 #include <errno.h>

@@ -19,10 +19,10 @@
 #ifndef STINT_CLIENT_DEALER_H
 #define STINT_CLIENT_DEALER_H
 
-#include "stint_brokers.h"
-#include "stint_client_packet.h"
-#include "stint_monitor.h"
-#include "stint_peer.h"
+#include "client/library/stint_client_packet.h"
+#include "common/net/stint_brokers.h"
+#include "common/net/stint_monitor.h"
+#include "common/net/stint_peer.h"
 
 typedef struct {
     char *endpoint;            //  Endpoint of the broker in use

@@ -1,8 +1,8 @@
 //  stint_client_dealer_hear: handles the broker's messages about the connection itself
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "stint_client_dealer.h"
-#include "stint_clock.h"
+#include "client/library/stint_client_dealer.h"
+#include "common/os/stint_clock.h"
 
 //  One call of stint_dealer_receive skips at most this many messages.
 #define BURST 256

@@ -1,7 +1,7 @@
 //  stint_client_dealer_tell: the state of the connection, and the cause of a failure
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "stint_client_dealer.h"
+#include "client/library/stint_client_dealer.h"
 
 #include <stdio.h>
 #include <string.h>

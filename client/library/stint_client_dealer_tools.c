@@ -1,12 +1,12 @@
 //  stint_client_dealer_tools: clock, random numbers, packets and socket options
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "stint_client_dealer.h"
+#include "client/library/stint_client_dealer.h"
 
 #include <assert.h>
 #include <sys/random.h>
 
-#include "stint_clock.h"
+#include "common/os/stint_clock.h"
 
 //  After this many consecutive unreadable answers to repeated requests, the call fails.
 #define UNREADABLE_MAX 5

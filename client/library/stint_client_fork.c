@@ -7,14 +7,14 @@
 //  gets a connection and a producer of its own. The connection of the parent is not closed,
 //  only forgotten.
 
-#include "stint_client_calls.h"
+#include "client/library/stint_client_calls.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/mman.h>
 #include <unistd.h>
 
-#include "stint_clock.h"
+#include "common/os/stint_clock.h"
 
 //  An open batch remains with the parent. In the child, the client only reports that.
 

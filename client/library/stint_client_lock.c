@@ -1,9 +1,9 @@
 //  stint_client_lock: locks that programs on several machines share
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "stint_client_lock.h"
-#include "stint_client_self.h"
-#include "stint_memory.h"
+#include "client/library/stint_client_lock.h"
+#include "client/library/stint_client_self.h"
+#include "common/containers/stint_memory.h"
 
 #include <assert.h>
 #include <inttypes.h>

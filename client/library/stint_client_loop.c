@@ -1,9 +1,9 @@
 //  stint_client_loop: the public calls that do not block
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "stint_client_calls.h"
-#include "stint_memory.h"
-#include "stint_text.h"
+#include "client/library/stint_client_calls.h"
+#include "common/containers/stint_memory.h"
+#include "common/text/stint_text.h"
 
 //  The function and the task of a started call.
 

@@ -1,8 +1,8 @@
 //  stint_client_marks: marks on alerts and groups, and the history of the broker
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "stint_client_marks.h"
-#include "stint_client_self.h"
+#include "client/library/stint_client_marks.h"
+#include "client/library/stint_client_self.h"
 
 #include <assert.h>
 #include <string.h>

@@ -1,12 +1,12 @@
 //  stint_client_meta: the metadata of new tasks, and the trace that they belong to
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "stint_client_meta.h"
+#include "client/library/stint_client_meta.h"
 
-#include "stint_client_self.h"
-#include "stint_meta.h"
-#include "stint_need.h"
-#include "stint_text.h"
+#include "client/library/stint_client_self.h"
+#include "common/proto/stint_meta.h"
+#include "common/proto/stint_need.h"
+#include "common/text/stint_text.h"
 
 #include <assert.h>
 #include <stdio.h>

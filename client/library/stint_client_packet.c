@@ -1,8 +1,8 @@
 //  stint_client_packet: a message of several frames
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "stint_client_packet.h"
-#include "stint_memory.h"
+#include "client/library/stint_client_packet.h"
+#include "common/containers/stint_memory.h"
 
 #include <assert.h>
 

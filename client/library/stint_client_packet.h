@@ -8,8 +8,8 @@
 #ifndef STINT_CLIENT_PACKET_H
 #define STINT_CLIENT_PACKET_H
 
-#include "stint_buffers.h"
-#include "stint_route.h"
+#include "common/net/stint_buffers.h"
+#include "common/net/stint_route.h"
 
 #include <zmq.h>
 

@@ -4,9 +4,9 @@
 //  The broker sends as many payloads as fit into a message. The client keeps the message
 //  until another call replaces it by its own answer, and then requests the rest again.
 
-#include "stint_client_payloads.h"
+#include "client/library/stint_client_payloads.h"
 
-#include "stint_client_self.h"
+#include "client/library/stint_client_self.h"
 
 static stint_status_t
 s_ask (stint_client_t *self, stint_payloads_t *payloads)

@@ -4,7 +4,7 @@
 #ifndef STINT_CLIENT_PAYLOADS_H
 #define STINT_CLIENT_PAYLOADS_H
 
-#include "stint_client.h"
+#include "client/library/stint_client.h"
 
 typedef struct {
     const char *group;    //  Group of the tasks

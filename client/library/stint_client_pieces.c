@@ -4,12 +4,12 @@
 //  The list keeps the path and the size of each file. The texts of pieces are made one by
 //  one, so that the memory does not grow with their number.
 
-#include "stint_client_pieces.h"
+#include "client/library/stint_client_pieces.h"
 
-#include "stint_client_self.h"
-#include "stint_memory.h"
-#include "stint_piece.h"
-#include "stint_units.h"
+#include "client/library/stint_client_self.h"
+#include "common/containers/stint_memory.h"
+#include "common/proto/stint_piece.h"
+#include "common/text/stint_units.h"
 
 #include <assert.h>
 #include <dirent.h>

@@ -1,11 +1,11 @@
 //  stint_client_pushes: the unanswered pushes of a producer
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "stint_client_pushes.h"
+#include "client/library/stint_client_pushes.h"
 
-#include "stint_error.h"
-#include "stint_memory.h"
-#include "stint_text.h"
+#include "common/containers/stint_memory.h"
+#include "common/proto/stint_error.h"
+#include "common/text/stint_text.h"
 
 #include <assert.h>
 #include <stdlib.h>

@@ -3,8 +3,8 @@
 
 #include <assert.h>
 
-#include "stint_client_self.h"
-#include "stint_client_tasks.h"
+#include "client/library/stint_client_self.h"
+#include "client/library/stint_client_tasks.h"
 
 #define COUNT_AT 5  //  Offset of the number of fields, 0x80 to 0x8f, in a message
 

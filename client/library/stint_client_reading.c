@@ -7,12 +7,12 @@
 //  answer. The remaining results are then requested again, starting after the last result
 //  that was returned.
 
-#include "stint_client_sets.h"
+#include "client/library/stint_client_sets.h"
 
 #include <assert.h>
 
-#include "stint_client_self.h"
-#include "stint_client_tasks.h"
+#include "client/library/stint_client_self.h"
+#include "client/library/stint_client_tasks.h"
 
 //  Inserts a number into the sources from index `first` on, in ascending order.
 

@@ -4,8 +4,8 @@
 #ifndef STINT_CLIENT_REQUEST_H
 #define STINT_CLIENT_REQUEST_H
 
-#include "stint_client_schedule.h"
-#include "stint_wire.h"
+#include "client/library/stint_client_schedule.h"
+#include "common/proto/stint_wire.h"
 
 //  Returns a new request number.
 uint64_t stint_client_number (stint_client_t *self);

@@ -1,7 +1,7 @@
 //  stint_client_results: receives the results of a batch and returns them to the caller
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "stint_client_batch.h"
+#include "client/library/stint_client_batch.h"
 
 #include <assert.h>
 

@@ -1,9 +1,9 @@
 //  stint_client_schedule: requests about schedules
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "stint_client_schedule.h"
-#include "stint_client_self.h"
-#include "stint_client_zone.h"
+#include "client/library/stint_client_schedule.h"
+#include "client/library/stint_client_self.h"
+#include "client/library/stint_client_zone.h"
 
 #include <assert.h>
 #include <time.h>

@@ -8,9 +8,9 @@
 #ifndef STINT_CLIENT_SELF_H
 #define STINT_CLIENT_SELF_H
 
-#include "stint_client_pushes.h"
-#include "stint_client_request.h"
-#include "stint_client_sets.h"
+#include "client/library/stint_client_pushes.h"
+#include "client/library/stint_client_request.h"
+#include "client/library/stint_client_sets.h"
 
 #include <pthread.h>
 #include <sys/types.h>

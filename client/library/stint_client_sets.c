@@ -1,14 +1,14 @@
 //  stint_client_sets: requests about whole batches, and tasks that follow a batch
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "stint_client_sets.h"
+#include "client/library/stint_client_sets.h"
 
 #include <assert.h>
 #include <stdio.h>
 
-#include "stint_client_batch.h"
-#include "stint_stp.h"
-#include "stint_sum.h"
+#include "client/library/stint_client_batch.h"
+#include "common/proto/stint_stp.h"
+#include "common/proto/stint_sum.h"
 
 static_assert (STINT_SOURCES_MAX == STINT_AFTER_MAX, "a public header needs its own copy");
 

@@ -1,15 +1,15 @@
 //  stint_client_step: steps of a task, whose results its later attempts get
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "stint_client_step_ask.h"
+#include "client/library/stint_client_step_ask.h"
 
 #include <assert.h>
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "stint_client_self.h"
-#include "stint_clock.h"
-#include "stint_zone.h"
+#include "client/library/stint_client_self.h"
+#include "common/os/stint_clock.h"
+#include "common/text/stint_zone.h"
 
 #define FULL_MAX_MS 60000  //  Longest wait after the broker has answered FULL
 

@@ -4,7 +4,7 @@
 #ifndef STINT_CLIENT_STEP_ASK_H
 #define STINT_CLIENT_STEP_ASK_H
 
-#include "stint_client_step.h"
+#include "client/library/stint_client_step.h"
 
 //  Texts that are null and numbers that are 0 are not sent.
 

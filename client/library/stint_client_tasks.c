@@ -1,12 +1,12 @@
 //  stint_client_tasks: cancels, retries, deletes and reads tasks
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "stint_client_tasks.h"
+#include "client/library/stint_client_tasks.h"
 
 #include <assert.h>
 #include <string.h>
 
-#include "stint_client_self.h"
+#include "client/library/stint_client_self.h"
 
 //  Changes tasks that have failed for a reason, or that have a step, unless they are null.
 

@@ -1,9 +1,9 @@
 //  stint_client_terms: encodes the options of new tasks
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "stint_client_self.h"
-#include "stint_task_options.h"
-#include "stint_text.h"
+#include "client/library/stint_client_self.h"
+#include "common/proto/stint_task_options.h"
+#include "common/text/stint_text.h"
 
 #include <assert.h>
 #include <stddef.h>

@@ -1,8 +1,8 @@
 //  stint_client_watch: keeps the changing descriptors of a connection in an epoll set
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "stint_client_watch.h"
-#include "stint_socket.h"
+#include "client/library/stint_client_watch.h"
+#include "common/net/stint_socket.h"
 
 #include <sys/epoll.h>
 

@@ -4,7 +4,7 @@
 #ifndef STINT_CLIENT_WATCH_H
 #define STINT_CLIENT_WATCH_H
 
-#include "stint_client_dealer.h"
+#include "client/library/stint_client_dealer.h"
 
 //  Zeroed, apart from `epoll`, before the first call. The set has no other members.
 

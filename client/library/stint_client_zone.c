@@ -8,15 +8,15 @@
 //  and eight in the second. After both parts, between two line feeds, follows the rule for
 //  all times after the last clock change. All numbers in the file are big-endian.
 
-#include "stint_client_zone.h"
+#include "client/library/stint_client_zone.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
-#include "stint_memory.h"
-#include "stint_text.h"
+#include "common/containers/stint_memory.h"
+#include "common/text/stint_text.h"
 
 #define DIRECTORY "/usr/share/zoneinfo"
 #define FILE_MAX 65536  //  Largest file that is read; real files have up to 4 KiB

@@ -4,7 +4,7 @@
 #ifndef STINT_CLIENT_ZONE_H
 #define STINT_CLIENT_ZONE_H
 
-#include "stint_zone.h"
+#include "common/text/stint_zone.h"
 
 //  Finds the POSIX rule of a time zone such as Europe/Berlin in the tz database of this
 //  machine, which is in $TZDIR or /usr/share/zoneinfo. Returns null, or an error text if

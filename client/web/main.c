@@ -11,16 +11,16 @@
 #include <sys/signalfd.h>
 #include <unistd.h>
 
-#include "stint_client_key.h"
-#include "stint_clock.h"
-#include "stint_hangup.h"
-#include "stint_memory.h"
-#include "stint_require.h"
-#include "stint_systemd.h"
-#include "tcp_listen.h"
-#include "web_keeper.h"
-#include "web_options.h"
-#include "web_server.h"
+#include "client/library/stint_client_key.h"
+#include "client/shared/http/tcp_listen.h"
+#include "client/web/web_keeper.h"
+#include "client/web/web_options.h"
+#include "client/web/web_server.h"
+#include "common/containers/stint_memory.h"
+#include "common/os/stint_clock.h"
+#include "common/os/stint_hangup.h"
+#include "common/os/stint_require.h"
+#include "common/os/stint_systemd.h"
 
 //  Everything that runs.
 

@@ -1,15 +1,15 @@
 //  web_action: what a visitor wants to change, read from JSON
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "web_action.h"
+#include "client/web/web_action.h"
 
 #include <jansson.h>
 #include <stdio.h>
 #include <string.h>
 
-#include "stint_group_settings.h"
-#include "stint_text.h"
-#include "stint_wire.h"
+#include "common/proto/stint_group_settings.h"
+#include "common/proto/stint_wire.h"
+#include "common/text/stint_text.h"
 
 //  Members that an action can have, as bits.
 

@@ -18,9 +18,9 @@
 #ifndef CLIENT_WEB_ACTION_H
 #define CLIENT_WEB_ACTION_H
 
-#include "stint_client.h"
-#include "stint_units.h"
-#include "web_want.h"
+#include "client/library/stint_client.h"
+#include "client/web/web_want.h"
+#include "common/text/stint_units.h"
 
 #define WEB_BODY_MAX 8192   //  Longest text of an action in bytes
 #define WEB_VALUE_MAX 4096  //  Longest message or result of a step in bytes

@@ -1,12 +1,12 @@
 //  web_alerts: what needs a person, for the page and for Prometheus
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "web_alerts.h"
+#include "client/web/web_alerts.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-#include "stint_memory.h"
+#include "common/containers/stint_memory.h"
 
 #define LISTED 50  //  Most alerts that visitors get
 

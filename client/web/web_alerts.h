@@ -4,8 +4,8 @@
 #ifndef CLIENT_WEB_ALERTS_H
 #define CLIENT_WEB_ALERTS_H
 
-#include "alert.h"
-#include "stint_stp.h"
+#include "client/shared/alerts/alert.h"
+#include "common/proto/stint_stp.h"
 
 //  All alerts of one kind that concern the same group.
 

@@ -1,7 +1,7 @@
 //  web_ask: messages between the thread of the visitors and the thread of the broker
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "web_ask.h"
+#include "client/web/web_ask.h"
 
 #include <assert.h>
 #include <pthread.h>
@@ -9,8 +9,8 @@
 #include <sys/eventfd.h>
 #include <unistd.h>
 
-#include "stint_memory.h"
-#include "stint_require.h"
+#include "common/containers/stint_memory.h"
+#include "common/os/stint_require.h"
 
 struct web_mail {
     pthread_mutex_t mutex;             //  Guards the messages

@@ -9,10 +9,10 @@
 #ifndef CLIENT_WEB_ASK_H
 #define CLIENT_WEB_ASK_H
 
-#include "web_action.h"
-#include "web_alerts.h"
-#include "web_histogram.h"
-#include "web_want.h"
+#include "client/web/web_action.h"
+#include "client/web/web_alerts.h"
+#include "client/web/web_histogram.h"
+#include "client/web/web_want.h"
 
 #include <sys/queue.h>
 

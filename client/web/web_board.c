@@ -1,17 +1,17 @@
 //  web_board: what all visitors see: the latest snapshot, its history and its age
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "web_board.h"
+#include "client/web/web_board.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "answer.h"
-#include "json.h"
-#include "stint_memory.h"
-#include "text.h"
-#include "web_views.h"
+#include "client/shared/json/json.h"
+#include "client/shared/print/answer.h"
+#include "client/shared/print/text.h"
+#include "client/web/web_views.h"
+#include "common/containers/stint_memory.h"
 
 void
 web_board_take (web_board_t *self, web_ask_t *ask)

@@ -4,7 +4,7 @@
 #ifndef CLIENT_WEB_BOARD_H
 #define CLIENT_WEB_BOARD_H
 
-#include "web_ask.h"
+#include "client/web/web_ask.h"
 
 typedef struct {
     web_snapshot_t *snapshot;        //  What the broker has told last; null: nothing yet

@@ -1,18 +1,18 @@
 //  web_change: carries out the actions of visitors
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "web_change.h"
+#include "client/web/web_change.h"
 
 #include <inttypes.h>
 
-#include "answer.h"
-#include "stint_client_admin.h"
-#include "stint_client_lock.h"
-#include "stint_client_marks.h"
-#include "stint_client_schedule.h"
-#include "stint_client_sets.h"
-#include "stint_client_step.h"
-#include "stint_client_tasks.h"
+#include "client/library/stint_client_admin.h"
+#include "client/library/stint_client_lock.h"
+#include "client/library/stint_client_marks.h"
+#include "client/library/stint_client_schedule.h"
+#include "client/library/stint_client_sets.h"
+#include "client/library/stint_client_step.h"
+#include "client/library/stint_client_tasks.h"
+#include "client/shared/print/answer.h"
 
 stint_status_t
 web_change_can_select (stint_client_t *client)

@@ -6,8 +6,8 @@
 
 #include <stdio.h>
 
-#include "stint_client.h"
-#include "web_action.h"
+#include "client/library/stint_client.h"
+#include "client/web/web_action.h"
 
 //  Carries out an action and writes {"changed":N}, for a push also its `task`. *changed is
 //  the sum over all calls for this action. Returns STINT_ERR_PENDING if there are more

@@ -1,14 +1,14 @@
 //  web_histogram: how long tasks have waited and run, and how long the disk has taken
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "web_histogram.h"
+#include "client/web/web_histogram.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "answer.h"
-#include "stint_memory.h"
+#include "client/shared/print/answer.h"
+#include "common/containers/stint_memory.h"
 
 #define BOUNDS_MAX 40            //  Most bounds that are read
 #define VALUES (BOUNDS_MAX + 2)  //  Buckets, one more than bounds, and the sum

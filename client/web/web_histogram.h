@@ -10,7 +10,7 @@
 
 #include <stdio.h>
 
-#include "web_history.h"
+#include "client/web/web_history.h"
 
 typedef struct web_histograms web_histograms_t;
 

@@ -1,14 +1,14 @@
 //  web_history: what has happened in the last hour, and counters that never jump
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "web_history.h"
+#include "client/web/web_history.h"
 
 #include <assert.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "stint_memory.h"
+#include "common/containers/stint_memory.h"
 
 #define KEPT (WEB_RATES + 1)  //  Values of a step: those with rates, and ready tasks
 

@@ -23,8 +23,8 @@
 
 #include <stdio.h>
 
-#include "web_snapshot.h"
-#include "web_want.h"
+#include "client/web/web_snapshot.h"
+#include "client/web/web_want.h"
 
 #define WEB_STEP_MS 30000         //  Length of a step
 #define WEB_STEPS WEB_POINTS_MAX  //  Steps of the history: an hour

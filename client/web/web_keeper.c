@@ -1,7 +1,7 @@
 //  web_keeper: the thread that talks to the broker, for all visitors
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "web_keeper.h"
+#include "client/web/web_keeper.h"
 
 #include <assert.h>
 #include <poll.h>
@@ -11,13 +11,13 @@
 #include <stdlib.h>
 #include <time.h>
 
-#include "alert_report.h"
-#include "answer.h"
-#include "pages.h"
-#include "stint_clock.h"
-#include "stint_memory.h"
-#include "stint_require.h"
-#include "web_views.h"
+#include "client/shared/alerts/alert_report.h"
+#include "client/shared/print/answer.h"
+#include "client/shared/print/pages.h"
+#include "client/web/web_views.h"
+#include "common/containers/stint_memory.h"
+#include "common/os/stint_clock.h"
+#include "common/os/stint_require.h"
 
 #define ANSWER_MS 3000  //  Longest time for an answer of the broker
 #define KNOCK_MS 1000   //  The same while it is unreachable

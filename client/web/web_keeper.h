@@ -9,8 +9,8 @@
 #ifndef CLIENT_WEB_KEEPER_H
 #define CLIENT_WEB_KEEPER_H
 
-#include "stint_client.h"
-#include "web_ask.h"
+#include "client/library/stint_client.h"
+#include "client/web/web_ask.h"
 
 typedef struct web_keeper web_keeper_t;
 

@@ -4,7 +4,7 @@
 //  This is the generic cell rate algorithm (ITU-T I.371): one number for each address is
 //  enough, and no timer.
 
-#include "web_limit.h"
+#include "client/web/web_limit.h"
 
 #include <string.h>
 

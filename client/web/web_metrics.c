@@ -1,12 +1,12 @@
 //  web_metrics: the text for Prometheus
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "web_metrics.h"
+#include "client/web/web_metrics.h"
 
 #include <inttypes.h>
 #include <string.h>
 
-#include "answer.h"
+#include "client/shared/print/answer.h"
 
 #define OTHER "_other"  //  Stands for all groups without time series of their own
 

@@ -8,7 +8,7 @@
 #ifndef CLIENT_WEB_METRICS_H
 #define CLIENT_WEB_METRICS_H
 
-#include "web_board.h"
+#include "client/web/web_board.h"
 
 //  Writes all metrics. Without a snapshot, there are only those of this program.
 void web_metrics_print (const web_board_t *board, int64_t now, FILE *file);

@@ -1,7 +1,7 @@
 //  web_options: the options of stint-web
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "web_options.h"
+#include "client/web/web_options.h"
 
 #include <limits.h>
 #include <stdio.h>
@@ -9,11 +9,11 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "stint_log.h"
-#include "stint_memory.h"
-#include "stint_program.h"
-#include "tcp_listen.h"
-#include "web_action.h"
+#include "client/shared/http/tcp_listen.h"
+#include "client/web/web_action.h"
+#include "common/containers/stint_memory.h"
+#include "common/net/stint_program.h"
+#include "common/os/stint_log.h"
 
 #define FIRST_PORT "7119"  //  Port unless another one is given
 

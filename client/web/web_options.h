@@ -4,7 +4,7 @@
 #ifndef CLIENT_WEB_OPTIONS_H
 #define CLIENT_WEB_OPTIONS_H
 
-#include "stint_program.h"
+#include "common/net/stint_program.h"
 
 typedef struct {
     stint_config_t *config;     //  All options; contains the texts below

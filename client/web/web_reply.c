@@ -1,7 +1,7 @@
 //  web_reply: responses with the headers that protect a visitor
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "web_reply.h"
+#include "client/web/web_reply.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -9,9 +9,9 @@
 #include <string.h>
 #include <sys/random.h>
 
-#include "api.h"
-#include "stint_memory.h"
-#include "stint_require.h"
+#include "client/web/api/api.h"
+#include "common/containers/stint_memory.h"
+#include "common/os/stint_require.h"
 
 #define NONCE_SIZE 33           //  16 random octets as digits, and a null
 #define BLOCK_SIZE 16384        //  Size of the buffer of an event stream

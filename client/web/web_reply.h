@@ -7,7 +7,7 @@
 #include <microhttpd.h>
 #include <stdio.h>
 
-#include "stint.h"
+#include "common/stint.h"
 
 //  Creates a response, which the caller destroys after it was queued. Takes the text, which
 //  must come from malloc.

@@ -1,16 +1,16 @@
 //  web_server: answers visitors over HTTP
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "web_server.h"
+#include "client/web/web_server.h"
 
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
 
-#include "stint_clock.h"
-#include "stint_log.h"
-#include "stint_memory.h"
-#include "web_visit.h"
+#include "client/web/web_visit.h"
+#include "common/containers/stint_memory.h"
+#include "common/os/stint_clock.h"
+#include "common/os/stint_log.h"
 
 #define HEADERS_MAX ((size_t) 32 << 10)  //  Memory of a connection, for its headers
 #define SILENCE_S 30                     //  Longest time without an octet

@@ -8,10 +8,10 @@
 #ifndef CLIENT_WEB_SERVER_H
 #define CLIENT_WEB_SERVER_H
 
-#include "api.h"
-#include "tcp_peer.h"
-#include "web_access.h"
-#include "web_board.h"
+#include "client/shared/http/tcp_peer.h"
+#include "client/shared/http/web_access.h"
+#include "client/web/api/api.h"
+#include "client/web/web_board.h"
 
 typedef struct {
     int socket;                   //  Listening socket, which the server takes

@@ -5,11 +5,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "stint_log.h"
-#include "stint_memory.h"
-#include "web_reply.h"
-#include "web_views.h"
-#include "web_visit.h"
+#include "client/web/web_reply.h"
+#include "client/web/web_views.h"
+#include "client/web/web_visit.h"
+#include "common/containers/stint_memory.h"
+#include "common/os/stint_log.h"
 
 //  Answers are used again for FRESH_MS. For a view that is a lot of work, that is longer,
 //  so that the broker works for 1/FRESH_SHARE of the time on it; but not much longer, since

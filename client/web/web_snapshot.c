@@ -1,14 +1,14 @@
 //  web_snapshot: what the broker has told at one moment, for all visitors
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "web_snapshot.h"
+#include "client/web/web_snapshot.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-#include "answer.h"
-#include "stint_memory.h"
-#include "stint_text.h"
+#include "client/shared/print/answer.h"
+#include "common/containers/stint_memory.h"
+#include "common/text/stint_text.h"
 
 #define GAUGE_NAME(id, name, ...) name,
 #define COUNTER_NAME(name, ...) #name,

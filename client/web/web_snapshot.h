@@ -6,9 +6,9 @@
 #ifndef CLIENT_WEB_SNAPSHOT_H
 #define CLIENT_WEB_SNAPSHOT_H
 
-#include "stint_metrics.h"
-#include "stint_pack.h"
-#include "stint_stp.h"
+#include "common/proto/stint_metrics.h"
+#include "common/proto/stint_pack.h"
+#include "common/proto/stint_stp.h"
 
 //  Numbers of a group at the moment of the snapshot. Columns: the constant, the name in the
 //  broker's answer, and the metric for Prometheus: its place among all gauges, its name

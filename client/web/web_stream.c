@@ -4,10 +4,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "stint_memory.h"
-#include "web_reply.h"
-#include "web_views.h"
-#include "web_visit.h"
+#include "client/web/web_reply.h"
+#include "client/web/web_views.h"
+#include "client/web/web_visit.h"
+#include "common/containers/stint_memory.h"
 
 //  Called by the library when it can send more. Suspends the connection if there is nothing
 //  to send; web_stream_tell resumes it.

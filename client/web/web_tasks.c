@@ -1,18 +1,18 @@
 //  web_tasks: lists of tasks with parts of their payloads, and the search in the last tasks
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "web_tasks.h"
+#include "client/web/web_tasks.h"
 
 #include <inttypes.h>
 #include <string.h>
 
-#include "answer.h"
-#include "json.h"
-#include "pages.h"
-#include "stint_clock.h"
-#include "stint_pack.h"
-#include "stint_reason.h"
-#include "web_change.h"
+#include "client/shared/json/json.h"
+#include "client/shared/print/answer.h"
+#include "client/shared/print/pages.h"
+#include "client/web/web_change.h"
+#include "common/os/stint_clock.h"
+#include "common/proto/stint_pack.h"
+#include "common/proto/stint_reason.h"
 
 #define PAGES_MAX 10                        //  Most answers that are read for one list
 #define SEARCHED 1000                       //  A search covers so many numbers of tasks

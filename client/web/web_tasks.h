@@ -10,8 +10,8 @@
 
 #include <stdio.h>
 
-#include "stint_client.h"
-#include "web_want.h"
+#include "client/library/stint_client.h"
+#include "client/web/web_want.h"
 
 //  Writes {"rows":[...],"after":N,"more":B}: tasks in the order of their numbers. The
 //  broker stops looking after many tasks, so an answer can have fewer rows than wanted,

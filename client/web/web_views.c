@@ -1,22 +1,22 @@
 //  web_views: answers to the questions of visitors, from the broker
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "web_views.h"
+#include "client/web/web_views.h"
 
 #include <assert.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "answer.h"
-#include "json.h"
-#include "pages.h"
-#include "stint_client_key.h"
-#include "stint_client_tasks.h"
-#include "stint_memory.h"
-#include "stint_text.h"
-#include "web_change.h"
-#include "web_tasks.h"
+#include "client/library/stint_client_key.h"
+#include "client/library/stint_client_tasks.h"
+#include "client/shared/json/json.h"
+#include "client/shared/print/answer.h"
+#include "client/shared/print/pages.h"
+#include "client/web/web_change.h"
+#include "client/web/web_tasks.h"
+#include "common/containers/stint_memory.h"
+#include "common/text/stint_text.h"
 
 #define PAGES_MAX 10                    //  Most answers that are read for one list
 #define BODY_SHOWN ((size_t) 64 << 10)  //  Most bytes of a payload that are shown

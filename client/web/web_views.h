@@ -6,9 +6,9 @@
 
 #include <stdio.h>
 
-#include "api.h"
-#include "stint_client.h"
-#include "web_ask.h"
+#include "client/library/stint_client.h"
+#include "client/web/api/api.h"
+#include "client/web/web_ask.h"
 
 //  HTTP status codes that stand for an error of the broker or of the question.
 

@@ -1,7 +1,7 @@
 //  web_visit: a request: who may make it, and which part of the server answers it
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "web_visit.h"
+#include "client/web/web_visit.h"
 
 #include <pwd.h>
 #include <stdlib.h>
@@ -9,11 +9,11 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "json.h"
-#include "stint_memory.h"
-#include "web_metrics.h"
-#include "web_reply.h"
-#include "web_views.h"
+#include "client/shared/json/json.h"
+#include "client/web/web_metrics.h"
+#include "client/web/web_reply.h"
+#include "client/web/web_views.h"
+#include "common/containers/stint_memory.h"
 
 #define TEXT(number) #number
 #define MANY(number) TEXT (number)

@@ -7,8 +7,8 @@
 #include <microhttpd.h>
 #include <sys/queue.h>
 
-#include "web_limit.h"
-#include "web_server.h"
+#include "client/web/web_limit.h"
+#include "client/web/web_server.h"
 
 #define WEB_CONNECTIONS 512   //  Most connections at once
 #define WEB_PEER_LINES 384    //  Most connections of one address, if some of them are idle

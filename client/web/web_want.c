@@ -1,13 +1,13 @@
 //  web_want: what a visitor wants: the parts of an URL, read and checked
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "web_want.h"
+#include "client/web/web_want.h"
 
 #include <stdio.h>
 #include <string.h>
 
-#include "stint_text.h"
-#include "stint_wire.h"
+#include "common/proto/stint_wire.h"
+#include "common/text/stint_text.h"
 
 //  The part of an URL that follows its first word.
 

@@ -8,8 +8,8 @@
 #ifndef CLIENT_WEB_WANT_H
 #define CLIENT_WEB_WANT_H
 
-#include "stint.h"
-#include "stint_stp.h"
+#include "common/proto/stint_stp.h"
+#include "common/stint.h"
 
 #define WEB_ROWS_MAX 200      //  Most rows of a list
 #define WEB_EVENTS_MAX 1000   //  Most rows of the timeline

@@ -1,7 +1,7 @@
 //  execute: runs the command of a stint run task, on the side of the worker
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "execute.h"
+#include "common/run/execute.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -14,11 +14,11 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "frames.h"
-#include "run_place.h"
-#include "stint_beside.h"
-#include "stint_children.h"
-#include "stint_memory.h"
+#include "common/containers/stint_memory.h"
+#include "common/os/stint_beside.h"
+#include "common/os/stint_children.h"
+#include "common/run/frames.h"
+#include "common/run/run_place.h"
 
 #define PART_SIZE ((size_t) 64 << 10)  //  Size of a read from an output
 #define WORDS_MAX 1000000              //  Limit of words in a command

@@ -1,8 +1,8 @@
 //  frames: the format for the output and the exit code of a command
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "frames.h"
-#include "stint_text.h"
+#include "common/run/frames.h"
+#include "common/text/stint_text.h"
 
 #include <string.h>
 

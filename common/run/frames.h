@@ -12,7 +12,7 @@
 #ifndef FRAMES_H
 #define FRAMES_H
 
-#include "stint.h"
+#include "common/stint.h"
 
 #include <stdio.h>
 

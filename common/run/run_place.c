@@ -1,7 +1,7 @@
 //  run_place: the folder and the variables that stint run sends with a command
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "run_place.h"
+#include "common/run/run_place.h"
 
 #include <fnmatch.h>
 #include <stdbool.h>

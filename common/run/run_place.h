@@ -14,7 +14,7 @@
 #ifndef RUN_PLACE_H
 #define RUN_PLACE_H
 
-#include "stint.h"
+#include "common/stint.h"
 
 #include <stdio.h>
 

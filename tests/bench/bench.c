@@ -1,7 +1,7 @@
 //  bench: tasks with verifiable results
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "bench.h"
+#include "tests/bench/bench.h"
 
 #include <arpa/inet.h>
 #include <errno.h>

@@ -16,7 +16,7 @@
 #ifndef TESTS_BENCH_H
 #define TESTS_BENCH_H
 
-#include "stint.h"
+#include "common/stint.h"
 
 #include <sys/types.h>
 #include <time.h>

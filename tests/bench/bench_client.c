@@ -1,7 +1,7 @@
 //  bench_client: the client of a benchmark: warms up, measures, and checks all results
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "bench_server.h"
+#include "tests/bench/bench_server.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -10,8 +10,8 @@
 //  The durable variant appends all messages of a turn to a plain file, and calls fdatasync
 //  once before it forwards them.
 
-#include "bench_server.h"
-#include "bench_stream.h"
+#include "tests/bench/bench_server.h"
+#include "tests/bench/bench_stream.h"
 
 #include <arpa/inet.h>
 #include <errno.h>

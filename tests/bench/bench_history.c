@@ -8,8 +8,8 @@
 //  refuse as many pushes. `crowd` fills all tables of the history with the longest texts.
 //  Prints the bytes that were written to the journal, and its live bytes.
 
-#include "core.h"
-#include "history_note.h"
+#include "broker/core/core.h"
+#include "broker/core/history/policy.h"
 
 #include <stdio.h>
 

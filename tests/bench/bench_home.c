@@ -1,7 +1,7 @@
 //  bench_home: the directory for the files of a measured server
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "bench_home.h"
+#include "tests/bench/bench_home.h"
 
 #include <errno.h>
 #include <limits.h>

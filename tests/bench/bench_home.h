@@ -7,7 +7,7 @@
 #ifndef TESTS_BENCH_HOME_H
 #define TESTS_BENCH_HOME_H
 
-#include "bench.h"
+#include "tests/bench/bench.h"
 
 #define BENCH_HOME_MAX 512
 

@@ -11,9 +11,9 @@
 //         lock in the documentation of Redis, which has no fencing token.
 //  etcd   Lock and Unlock of v3lock with a lease, over the JSON gateway instead of gRPC.
 
-#include "bench.h"
-#include "bench_stream.h"
-#include "stint_client_lock.h"
+#include "client/library/stint_client_lock.h"
+#include "tests/bench/bench.h"
+#include "tests/bench/bench_stream.h"
 
 #include <stdatomic.h>
 #include <stdio.h>

@@ -5,7 +5,7 @@
 //  socket; each message has one or more tasks. The sockets have no high-water marks,
 //  because the window limits the tasks in flight, so no message is ever dropped.
 
-#include "bench.h"
+#include "tests/bench/bench.h"
 
 #include <errno.h>
 #include <stdio.h>

@@ -11,9 +11,9 @@
 //  line of JSON. With --answer, the program only waits until the broker answers, for at
 //  most a minute.
 
-#include "answer.h"
-#include "bench_server.h"
-#include "stint_client.h"
+#include "client/library/stint_client.h"
+#include "client/shared/print/answer.h"
+#include "tests/bench/bench_server.h"
 
 #include <errno.h>
 #include <getopt.h>

@@ -1,7 +1,7 @@
 //  bench_server: starts and ends the servers of a measured system
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "bench_server.h"
+#include "tests/bench/bench_server.h"
 
 #include <arpa/inet.h>
 #include <errno.h>

@@ -8,7 +8,7 @@
 #ifndef TESTS_BENCH_SERVER_H
 #define TESTS_BENCH_SERVER_H
 
-#include "bench.h"
+#include "tests/bench/bench.h"
 
 //  Starts all servers as child processes, and waits until clients can connect to each.
 void bench_server_start (bench_t *bench);

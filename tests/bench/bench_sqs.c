@@ -17,7 +17,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "bench_stream.h"
+#include "tests/bench/bench_stream.h"
 
 #define CONNECTIONS_MAX 256
 #define BACKLOG 5000  //  Most messages in the queue

@@ -4,11 +4,11 @@
 //  Three brokers can act as one. The leader acknowledges tasks and results when it and at
 //  least one other broker have synced them to the disk.
 
-#include "answer.h"
-#include "bench_home.h"
-#include "bench_server.h"
-#include "stint_client_key.h"
-#include "stint_worker_key.h"
+#include "client/library/stint_client_key.h"
+#include "client/shared/print/answer.h"
+#include "tests/bench/bench_home.h"
+#include "tests/bench/bench_server.h"
+#include "worker/library/stint_worker_key.h"
 
 #include <errno.h>
 #include <poll.h>

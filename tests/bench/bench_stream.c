@@ -5,7 +5,7 @@
 //  needs one system call instead of poll and recv. Sending does not block: if the other
 //  side accepts no more data, incoming data must be read first.
 
-#include "bench_stream.h"
+#include "tests/bench/bench_stream.h"
 
 #include <arpa/inet.h>
 #include <errno.h>

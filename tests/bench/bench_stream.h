@@ -14,7 +14,7 @@
 #ifndef TESTS_BENCH_STREAM_H
 #define TESTS_BENCH_STREAM_H
 
-#include "bench.h"
+#include "tests/bench/bench.h"
 
 typedef struct {
     uint8_t *data;  //  Memory, grown as needed; null before the first use

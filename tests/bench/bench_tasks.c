@@ -13,7 +13,7 @@
 //  window of 1 measures latency. Prints one line of JSON. If a result is missing, wrong or
 //  duplicate, it prints an error and exits with 1.
 
-#include "bench_server.h"
+#include "tests/bench/bench_server.h"
 
 #include <errno.h>
 #include <getopt.h>

@@ -12,9 +12,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "bench.h"
-#include "stint_client_step.h"
-#include "stint_worker.h"
+#include "client/library/stint_client_step.h"
+#include "tests/bench/bench.h"
+#include "worker/library/stint_worker.h"
 
 #define IDLE_MS 3000
 

@@ -6,8 +6,8 @@
 //  Prints the counts of judge.h in one line of NAME=NUMBER, which a shell can evaluate.
 //  Exits with 1 if a task was lost, duplicated or unexpected.
 
-#include "crash.h"
-#include "judge.h"
+#include "tests/chaos/crash.h"
+#include "tests/chaos/judge.h"
 
 #define NUMBER(name) printf (#name "=%llu ", (unsigned long long) found.name)
 

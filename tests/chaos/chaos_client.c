@@ -12,9 +12,9 @@
 //  $TEST_TIMEOUT. If PAUSE is given, the client acknowledges one result in 16 only after
 //  PAUSE milliseconds.
 
-#include "crash.h"
-#include "history.h"
-#include "stint_client.h"
+#include "client/library/stint_client.h"
+#include "tests/chaos/crash.h"
+#include "tests/chaos/history.h"
 
 #include <poll.h>
 

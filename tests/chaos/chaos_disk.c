@@ -5,7 +5,7 @@
 //  call and then call the kernel directly. A mutex ensures that the log has the same
 //  order as the operations on the disk.
 
-#include "chaos_disk.h"
+#include "tests/chaos/chaos_disk.h"
 
 #include <dirent.h>
 #include <errno.h>

@@ -13,7 +13,7 @@
 #ifndef TESTS_CHAOS_DISK_H
 #define TESTS_CHAOS_DISK_H
 
-#include "stint.h"
+#include "common/stint.h"
 
 #define CHAOS_DISK_NAME 32  //  Bytes of a file name, with its null
 

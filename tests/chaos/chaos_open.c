@@ -1,11 +1,11 @@
 //  chaos_open: opens a store like a broker, and checks its contents
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "chaos_open.h"
-#include "crash.h"
-#include "fetch.h"
-#include "recover.h"
-#include "state.h"
+#include "tests/chaos/chaos_open.h"
+#include "broker/core/state/state.h"
+#include "broker/store/fetch.h"
+#include "broker/store/recover.h"
+#include "tests/chaos/crash.h"
 
 #include <assert.h>
 #include <fcntl.h>

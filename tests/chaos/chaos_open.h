@@ -8,8 +8,8 @@
 #ifndef TESTS_CHAOS_OPEN_H
 #define TESTS_CHAOS_OPEN_H
 
-#include "history.h"
-#include "store.h"
+#include "broker/store/store.h"
+#include "tests/chaos/history.h"
 
 //  The times at which a task was pushed, accepted and so on, in the order of these
 //  events. INT64_MAX means never.

@@ -8,8 +8,8 @@
 //  (chaos_replica.h) at the time of the kill, with losses derived from CHANCE. Prints the
 //  number of writes that were not synced.
 
-#include "chaos_replica.h"
-#include "crash.h"
+#include "tests/chaos/chaos_replica.h"
+#include "tests/chaos/crash.h"
 
 #include <dirent.h>
 #include <errno.h>

@@ -17,9 +17,9 @@
 //  with a lost task is kept in WORK/bad. "durable" counts the images in which any accepted
 //  task had been synced.
 
-#include "chaos_open.h"
-#include "chaos_replica.h"
-#include "crash.h"
+#include "tests/chaos/chaos_open.h"
+#include "tests/chaos/chaos_replica.h"
+#include "tests/chaos/crash.h"
 
 #include <dirent.h>
 #include <sys/stat.h>

@@ -19,7 +19,7 @@
 //  Exits at the end of standard input. Data that was blocked by `cut` is forwarded when
 //  the fault ends, as with TCP.
 
-#include "crash.h"
+#include "tests/chaos/crash.h"
 
 #include <arpa/inet.h>
 #include <errno.h>

@@ -6,8 +6,8 @@
 //  kernel knows. After a kill of the broker the log contains the kernel's state, which
 //  settles unfinished writes, and reveals writes that the log has missed.
 
-#include "chaos_replica.h"
-#include "crash.h"
+#include "tests/chaos/chaos_replica.h"
+#include "tests/chaos/crash.h"
 
 #include <assert.h>
 #include <fcntl.h>

@@ -11,7 +11,7 @@
 #ifndef TESTS_CHAOS_REPLICA_H
 #define TESTS_CHAOS_REPLICA_H
 
-#include "chaos_disk.h"
+#include "tests/chaos/chaos_disk.h"
 
 typedef struct chaos_replica chaos_replica_t;
 

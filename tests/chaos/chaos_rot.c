@@ -15,8 +15,8 @@
 //  the first such copy is kept in WORK/bad. "crashed" counts processes ended by a signal,
 //  which lose no data but do not report the damage either.
 
-#include "chaos_open.h"
-#include "crash.h"
+#include "tests/chaos/chaos_open.h"
+#include "tests/chaos/crash.h"
 
 #include <fcntl.h>
 #include <sys/mman.h>

@@ -14,10 +14,10 @@
 //  Prints "row FAULT MET ACCEPTED EXECUTED" for each kind of fault, and a line of
 //  NAME=NUMBER. Exits with 1 if a check has failed.
 
-#include "crash.h"
-#include "history.h"
-#include "stint_client.h"
-#include "stint_worker.h"
+#include "client/library/stint_client.h"
+#include "tests/chaos/crash.h"
+#include "tests/chaos/history.h"
+#include "worker/library/stint_worker.h"
 
 #include <fcntl.h>
 #include <poll.h>

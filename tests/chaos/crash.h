@@ -8,8 +8,8 @@
 #ifndef TESTS_CRASH_H
 #define TESTS_CRASH_H
 
-#include "patience.h"
-#include "stint.h"
+#include "common/stint.h"
+#include "tests/chaos/patience.h"
 
 #include <fcntl.h>
 #include <poll.h>

@@ -10,7 +10,7 @@
 //  `lost`: tasks without a result; `doubled`: further results of a task. `twice`,
 //  `unrun`, `lost` and `doubled` must be 0.
 
-#include "crash.h"
+#include "tests/chaos/crash.h"
 
 typedef struct {
     void *lines;   //  Entries of the file

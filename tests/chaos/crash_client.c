@@ -11,8 +11,8 @@
 //  one correct result, else with 1 and an error message. Gives up if nothing was received
 //  for $TEST_TIMEOUT.
 
-#include "crash.h"
-#include "stint_client_key.h"
+#include "client/library/stint_client_key.h"
+#include "tests/chaos/crash.h"
 
 #include <fcntl.h>
 #include <signal.h>

@@ -6,8 +6,8 @@
 //  If GROUPS is given, the tasks are pushed in turn to the groups GROUP-1, GROUP-2 and so
 //  on. Exits with 0 if all tasks were accepted.
 
-#include "crash.h"
-#include "stint_client.h"
+#include "client/library/stint_client.h"
+#include "tests/chaos/crash.h"
 
 static stint_bytes_t
 s_payload (uint8_t *bytes, size_t size, uint64_t index)

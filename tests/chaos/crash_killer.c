@@ -6,7 +6,7 @@
 //  The handler simulates a bug: it calls abort if the payload is "kill", and otherwise
 //  returns the payload.
 
-#include "stint_worker.h"
+#include "worker/library/stint_worker.h"
 
 #include <stdio.h>
 #include <stdlib.h>

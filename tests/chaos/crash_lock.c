@@ -14,8 +14,8 @@
 //               microseconds
 //    suspend    the next holder removes this file, and suspends itself before it writes
 
-#include "crash.h"
-#include "stint_client_lock.h"
+#include "client/library/stint_client_lock.h"
+#include "tests/chaos/crash.h"
 
 #include <fcntl.h>
 #include <inttypes.h>

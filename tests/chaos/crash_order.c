@@ -12,10 +12,10 @@
 //  dependencies takes its place in the order when these have ended. Prints one line of
 //  NAME=NUMBER, or an error and exits with 1.
 
-#include "crash_plan.h"
-#include "history.h"
-#include "stint_client_sets.h"
-#include "stint_client_tasks.h"
+#include "client/library/stint_client_sets.h"
+#include "client/library/stint_client_tasks.h"
+#include "tests/chaos/crash_plan.h"
+#include "tests/chaos/history.h"
 
 //  A task of the test.
 

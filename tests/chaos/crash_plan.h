@@ -7,7 +7,7 @@
 #ifndef TESTS_CRASH_PLAN_H
 #define TESTS_CRASH_PLAN_H
 
-#include "crash.h"
+#include "tests/chaos/crash.h"
 
 #define PLAN_ORDERS 32  //  Number of different orders
 #define PLAN_AFTER 2    //  Most dependencies of a task

@@ -7,8 +7,8 @@
 //  push and repeats it later. The number of each accepted task is immediately appended to
 //  the file ACCEPTED. Exits with 0 if all tasks were accepted.
 
-#include "crash.h"
-#include "stint_client.h"
+#include "client/library/stint_client.h"
+#include "tests/chaos/crash.h"
 
 #include <fcntl.h>
 #include <inttypes.h>

@@ -8,8 +8,8 @@
 //  tasks of the batch with the dependencies of crash_plan.h, and seals the batch. Prints
 //  the numbers of the tasks that wait for the end of the batch.
 
-#include "crash_plan.h"
-#include "stint_client_sets.h"
+#include "client/library/stint_client_sets.h"
+#include "tests/chaos/crash_plan.h"
 
 static void
 s_check (const stint_client_t *client, const char *what, stint_status_t status)

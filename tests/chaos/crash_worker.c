@@ -9,9 +9,9 @@
 //  waiting or computing, so that some tasks are running at any kill. While the file PAUSE
 //  exists, no task ends. SIGTERM stops it properly.
 
-#include "crash.h"
-#include "history.h"
-#include "stint_worker_key.h"
+#include "tests/chaos/crash.h"
+#include "tests/chaos/history.h"
+#include "worker/library/stint_worker_key.h"
 
 #include <fcntl.h>
 #include <poll.h>

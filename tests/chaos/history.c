@@ -3,8 +3,8 @@
 //
 //  The history file is extended and mapped into memory one section at a time.
 
-#include "history.h"
-#include "crash.h"
+#include "tests/chaos/history.h"
+#include "tests/chaos/crash.h"
 
 #include <assert.h>
 #include <dirent.h>

@@ -10,7 +10,7 @@
 #ifndef TESTS_HISTORY_H
 #define TESTS_HISTORY_H
 
-#include "stint.h"
+#include "common/stint.h"
 
 //  The kinds of lines in a history. A push that was never answered may have succeeded.
 

@@ -4,8 +4,8 @@
 //  This file replaces the disk functions of the C library by functions that can fail on
 //  purpose, and otherwise call the kernel directly.
 
-#include "io_fault.h"
-#include "stint.h"
+#include "tests/chaos/io_fault.h"
+#include "common/stint.h"
 
 #include <errno.h>
 #include <fcntl.h>

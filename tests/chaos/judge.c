@@ -7,7 +7,7 @@
 //  killed in between loses the push, which is then repeated. Only one of the two numbers
 //  of such a task may have a result.
 
-#include "judge.h"
+#include "tests/chaos/judge.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -9,7 +9,7 @@
 #ifndef TESTS_JUDGE_H
 #define TESTS_JUDGE_H
 
-#include "history.h"
+#include "tests/chaos/history.h"
 
 typedef struct {
     uint64_t attempted;     //  Tasks that a client started to push

@@ -8,9 +8,9 @@
 #ifndef TESTS_SOAK_H
 #define TESTS_SOAK_H
 
-#include "patience.h"
-#include "stint_wire.h"
-#include "zmtp.h"
+#include "common/proto/stint_wire.h"
+#include "tests/chaos/patience.h"
+#include "tests/chaos/zmtp.h"
 
 #include <stdarg.h>
 #include <stdio.h>

@@ -6,8 +6,8 @@
 //  Each task takes a fixed time, so the number of tasks that several such workers can run
 //  per second is known, and does not depend on the CPU.
 
-#include "soak.h"
-#include "stint_worker.h"
+#include "tests/chaos/soak.h"
+#include "worker/library/stint_worker.h"
 
 #include <poll.h>
 

@@ -15,10 +15,10 @@
 //
 //  KEYFILE is a key file with the endpoint of the broker.
 
-#include "soak.h"
-#include "stint_client.h"
-#include "stint_client_key.h"
-#include "stint_key.h"
+#include "client/library/stint_client.h"
+#include "client/library/stint_client_key.h"
+#include "common/net/stint_key.h"
+#include "tests/chaos/soak.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -15,7 +15,7 @@
 //  Prints one line when everything was sent, or how much was sent before the broker
 //  disconnected. The program then stays connected until it is killed.
 
-#include "soak.h"
+#include "tests/chaos/soak.h"
 
 #include <errno.h>
 #include <inttypes.h>

@@ -17,7 +17,7 @@
 //  Prints one line of NAME=VALUE. Exits with 1 if an accepted task is lost or ends twice,
 //  or if a task ends that was never accepted.
 
-#include "soak.h"
+#include "tests/chaos/soak.h"
 
 #include <inttypes.h>
 #include <poll.h>

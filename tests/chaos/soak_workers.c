@@ -11,8 +11,8 @@
 //  p99 and maximum of the round trips in milliseconds since the start or the last
 //  SIGUSR1. Runs until it is killed; exits with 1 if a task is lost.
 
-#include "soak.h"
-#include "stint_peer.h"
+#include "common/net/stint_peer.h"
+#include "tests/chaos/soak.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -6,7 +6,7 @@
 //  (1: more frames follow, 2: the size has eight bytes, 4: a command), the size, and the
 //  body. The first command of each side is READY.
 
-#include "zmtp.h"
+#include "tests/chaos/zmtp.h"
 
 #include <arpa/inet.h>
 #include <errno.h>

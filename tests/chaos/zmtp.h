@@ -9,7 +9,7 @@
 #ifndef TESTS_ZMTP_H
 #define TESTS_ZMTP_H
 
-#include "stint.h"
+#include "common/stint.h"
 
 #define ZMTP_FRAMES 64  //  Most frames of a received message
 

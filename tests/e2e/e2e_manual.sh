@@ -78,7 +78,7 @@ says '^done: hello$' timeout "$TEST_TIMEOUT" "$home/push" || fail 'push.c of the
 
 # A declaration that the generator does not know is an error.
 printf '//  new: a header\n//\n\nextern int stint_new;\n' > "$home/new.h"
-says 'new.h:4: .* does not understand' awk -f common/manual.awk "$home/new.h" || fail 'no error'
+says 'new.h:4: .* does not understand' awk -f common/docs/tools/manual.awk "$home/new.h" || fail 'no error'
 [ "$code" = 1 ] || fail "exit code $code for an unknown declaration"
 
 # Released man pages keep their names.

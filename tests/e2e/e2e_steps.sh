@@ -163,7 +163,7 @@ timeout 1h bash -c 'stint step bad -- sh -c "echo no such card >&2; exit 65"' ||
 END
 [ ! -e "$home/on" ] || fail "a program went on: $(cat "$home/on")"
 
-#  Waits until a failed step begins to end the program; client/local/task_program.c has the lock
+#  Waits until a failed step begins to end the program; client/cli/local/task_program.c has the lock
 cat > "$home/await_end.py" << 'END'
 import fcntl, struct, time
 lock = struct.pack("hhqqi4x", fcntl.F_RDLCK, 0, 0, 1, 0)

@@ -1,7 +1,7 @@
 //  draw_mark: random messages about marks and the history, for fuzz_session
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "draw_mark.h"
+#include "tests/fuzz/draw_mark.h"
 
 #define ONE_OF(chance, list) ((list) [s_draw (chance, sizeof (list) / sizeof *(list))])
 

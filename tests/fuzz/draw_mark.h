@@ -4,7 +4,7 @@
 #ifndef DRAW_MARK_H
 #define DRAW_MARK_H
 
-#include "core_fixture.h"
+#include "tests/support/core_fixture.h"
 
 //  Builds a MARK message with any operation, or a query of the history, which the caller
 //  then sends. The seed decides its contents, of which some are invalid.

@@ -1,12 +1,12 @@
 //  draw_sqs: what the fuzz targets for SQS do with the values that they have parsed
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "draw_sqs.h"
+#include "tests/fuzz/draw_sqs.h"
 
 #include <stdlib.h>
 
-#include "fuzz.h"
-#include "stint_meta.h"
+#include "common/proto/stint_meta.h"
+#include "tests/fuzz/fuzz.h"
 
 //  Ends an answer in JSON, and checks that it can be parsed.
 

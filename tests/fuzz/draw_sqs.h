@@ -4,7 +4,7 @@
 #ifndef DRAW_SQS_H
 #define DRAW_SQS_H
 
-#include "sqs_message.h"
+#include "client/door/sqs/sqs_message.h"
 
 //  Checks that a refusal has an error, which both protocols can carry.
 void draw_sqs_fault (const sqs_fault_t *fault);

@@ -1,7 +1,7 @@
 //  draw_step: random messages about the steps of tasks, for fuzz_session
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "draw_step.h"
+#include "tests/fuzz/draw_step.h"
 
 #include <string.h>
 

@@ -4,7 +4,7 @@
 #ifndef DRAW_STEP_H
 #define DRAW_STEP_H
 
-#include "core_fixture.h"
+#include "tests/support/core_fixture.h"
 
 //  Builds a STEP message with any operation, a RETRY from a step, or the seal of a batch,
 //  which the caller then sends. The seed decides its contents. Most messages name a task

@@ -1,7 +1,7 @@
 //  fuzz: functions shared by the fuzz targets
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "fuzz.h"
+#include "tests/fuzz/fuzz.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -11,8 +11,8 @@
 #ifndef FUZZ_H
 #define FUZZ_H
 
-#include "must.h"
-#include "stint.h"
+#include "common/stint.h"
+#include "tests/support/must.h"
 
 //  Tries one input. Returns 0.
 typedef int (fuzz_fn) (const uint8_t *data, size_t size);

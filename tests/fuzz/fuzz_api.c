@@ -8,11 +8,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "api_route.h"
-#include "fuzz.h"
-#include "stint_key_token.h"
-#include "stint_memory.h"
-#include "stint_wire.h"
+#include "client/web/api/api_route.h"
+#include "common/containers/stint_memory.h"
+#include "common/net/stint_key_token.h"
+#include "common/proto/stint_wire.h"
+#include "tests/fuzz/fuzz.h"
 
 static void
 s_check_wish (const api_wish_t *wish)

@@ -5,11 +5,11 @@
 //  survive a line of JSON, and any other line must give a task or one line of text that
 //  says what is wrong.
 
-#include "fuzz.h"
-#include "journal_form.h"
-#include "json.h"
-#include "stint_backup.h"
-#include "task_line.h"
+#include "broker/core/journal/journal_form.h"
+#include "client/shared/json/json.h"
+#include "client/shared/jsonl/task_line.h"
+#include "common/proto/stint_backup.h"
+#include "tests/fuzz/fuzz.h"
 
 #include <stdlib.h>
 #include <string.h>

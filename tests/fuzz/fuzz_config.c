@@ -7,8 +7,8 @@
 //  broker must accept the settings, and they must stay the same after they were printed and
 //  loaded again.
 
-#include "fuzz.h"
-#include "settings.h"
+#include "broker/settings.h"
+#include "tests/fuzz/fuzz.h"
 
 #include <fcntl.h>
 #include <stdlib.h>

@@ -5,9 +5,9 @@
 //  that a simple reading of the whole input finds, and nothing after the first invalid
 //  frame.
 
-#include "fuzz.h"
-#include "stint_direct.h"
-#include "stint_stp.h"
+#include "common/net/stint_direct.h"
+#include "common/proto/stint_stp.h"
+#include "tests/fuzz/fuzz.h"
 
 #include <string.h>
 #include <sys/socket.h>

@@ -7,11 +7,11 @@
 //  must have a reason. The whole input is also split as a payload that comes from
 //  elsewhere.
 
-#include "door_body.h"
-#include "door_name.h"
-#include "door_speech.h"
-#include "fuzz.h"
-#include "stint_wire.h"
+#include "client/door/zguide/door_body.h"
+#include "client/door/zguide/door_name.h"
+#include "client/door/zguide/door_speech.h"
+#include "common/proto/stint_wire.h"
+#include "tests/fuzz/fuzz.h"
 
 #include <stdlib.h>
 #include <string.h>

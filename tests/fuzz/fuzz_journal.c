@@ -8,8 +8,8 @@
 //  must run for hours of simulated time, and a replay of the journal that it writes must
 //  give the same state.
 
-#include "core_fixture.h"
-#include "fuzz.h"
+#include "tests/fuzz/fuzz.h"
+#include "tests/support/core_fixture.h"
 
 #include <stdlib.h>
 #include <string.h>

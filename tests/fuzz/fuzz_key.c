@@ -5,9 +5,9 @@
 //  have the same contents after it was written and read again, and must give exactly the
 //  rights that it lists.
 
-#include "fuzz.h"
-#include "right.h"
-#include "stint_key.h"
+#include "broker/core/state/right.h"
+#include "common/net/stint_key.h"
+#include "tests/fuzz/fuzz.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -7,12 +7,12 @@
 //  client makes a call that does not wait, or the worker ends an attempt. The broker is a
 //  socket in this process, so each message arrives immediately.
 
-#include "fuzz.h"
-#include "stint_client_self.h"
-#include "stint_client_step.h"
-#include "stint_index.h"
-#include "stint_socket.h"
-#include "stint_worker_inside.h"
+#include "client/library/stint_client_self.h"
+#include "client/library/stint_client_step.h"
+#include "common/containers/stint_index.h"
+#include "common/net/stint_socket.h"
+#include "tests/fuzz/fuzz.h"
+#include "worker/library/stint_worker_inside.h"
 
 #include <errno.h>
 #include <stdio.h>

@@ -5,9 +5,9 @@
 //  others are the file: text, CSV, or a compressed file that may be damaged. If no piece
 //  reports an error, all pieces together must be the file as it is read at once.
 
-#include "data_records.h"
-#include "data_source.h"
-#include "fuzz.h"
+#include "tests/fuzz/fuzz.h"
+#include "worker/data/pieces/data_records.h"
+#include "worker/data/source/data_source.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -6,9 +6,9 @@
 //  limits, only a complete success may be a result, and every failure must have a text. The
 //  whole input is also read as a secret.
 
-#include "fuzz.h"
-#include "post_answer.h"
-#include "post_secret.h"
+#include "tests/fuzz/fuzz.h"
+#include "worker/post/post_answer.h"
+#include "worker/post/post_secret.h"
 
 #include <stdlib.h>
 #include <string.h>

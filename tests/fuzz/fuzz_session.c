@@ -8,9 +8,9 @@
 //  the end the tables of the core are checked, and two replays of the journal must both
 //  give the same state.
 
-#include "draw_mark.h"
-#include "draw_step.h"
-#include "fuzz.h"
+#include "tests/fuzz/draw_mark.h"
+#include "tests/fuzz/draw_step.h"
+#include "tests/fuzz/fuzz.h"
 
 #include <stdio.h>
 #include <string.h>

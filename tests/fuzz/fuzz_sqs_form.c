@@ -3,9 +3,9 @@
 
 #include <stdlib.h>
 
-#include "draw_sqs.h"
-#include "fuzz.h"
-#include "sqs_form.h"
+#include "client/door/sqs/sqs_form.h"
+#include "tests/fuzz/draw_sqs.h"
+#include "tests/fuzz/fuzz.h"
 
 int
 fuzz_sqs_form (const uint8_t *data, size_t size)

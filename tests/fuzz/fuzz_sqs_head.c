@@ -5,10 +5,10 @@
 //  that is admitted must match the signature that is computed for it, and must not match it
 //  with another body or secret.
 
-#include "draw_sqs.h"
-#include "fuzz.h"
-#include "sqs_access.h"
-#include "stint_memory.h"
+#include "client/door/sqs/sqs_access.h"
+#include "common/containers/stint_memory.h"
+#include "tests/fuzz/draw_sqs.h"
+#include "tests/fuzz/fuzz.h"
 
 #define WALL_S 1798200000  //  20261225T120000Z
 

@@ -3,9 +3,9 @@
 
 #include <stdlib.h>
 
-#include "draw_sqs.h"
-#include "fuzz.h"
-#include "sqs_request.h"
+#include "client/door/sqs/sqs_request.h"
+#include "tests/fuzz/draw_sqs.h"
+#include "tests/fuzz/fuzz.h"
 
 int
 fuzz_sqs_json (const uint8_t *data, size_t size)

@@ -1,10 +1,10 @@
 //  fuzz_sqs_receipt: a text as a receipt handle, and as the address of a queue
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "draw_sqs.h"
-#include "fuzz.h"
-#include "sqs_receipt.h"
-#include "stint_memory.h"
+#include "client/door/sqs/sqs_receipt.h"
+#include "common/containers/stint_memory.h"
+#include "tests/fuzz/draw_sqs.h"
+#include "tests/fuzz/fuzz.h"
 
 int
 fuzz_sqs_receipt (const uint8_t *data, size_t size)

@@ -6,10 +6,10 @@
 
 #include <stdlib.h>
 
-#include "draw_sqs.h"
-#include "fuzz.h"
-#include "stint_meta.h"
-#include "stint_text.h"
+#include "common/proto/stint_meta.h"
+#include "common/text/stint_text.h"
+#include "tests/fuzz/draw_sqs.h"
+#include "tests/fuzz/fuzz.h"
 
 //  Removes the lines with metadata from an input, and writes their map.
 

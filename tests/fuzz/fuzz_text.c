@@ -8,20 +8,20 @@
 //  checker, and valid UTF-8; a line for a terminal must have no control characters, and
 //  no more characters than requested.
 
-#include "answer.h"
-#include "frames.h"
-#include "fuzz.h"
-#include "input.h"
-#include "json.h"
-#include "span.h"
-#include "stint_csv.h"
-#include "stint_endpoint.h"
-#include "stint_pack.h"
-#include "stint_text.h"
-#include "stint_units.h"
-#include "stint_zone.h"
-#include "text.h"
-#include "typed.h"
+#include "client/cli/input/input.h"
+#include "client/cli/input/span.h"
+#include "client/cli/input/typed.h"
+#include "client/shared/json/json.h"
+#include "client/shared/print/answer.h"
+#include "client/shared/print/text.h"
+#include "common/net/stint_endpoint.h"
+#include "common/proto/stint_pack.h"
+#include "common/run/frames.h"
+#include "common/text/stint_csv.h"
+#include "common/text/stint_text.h"
+#include "common/text/stint_units.h"
+#include "common/text/stint_zone.h"
+#include "tests/fuzz/fuzz.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -6,12 +6,12 @@
 //  Authorization; 4 a line of /proc/net/tcp. An accepted action must have a valid
 //  selection, and what is refused must have a reason.
 
-#include "fuzz.h"
-#include "stint_text.h"
-#include "stint_wire.h"
-#include "tcp_peer.h"
-#include "web_access.h"
-#include "web_action.h"
+#include "client/shared/http/tcp_peer.h"
+#include "client/shared/http/web_access.h"
+#include "client/web/web_action.h"
+#include "common/proto/stint_wire.h"
+#include "common/text/stint_text.h"
+#include "tests/fuzz/fuzz.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -6,8 +6,8 @@
 //  file accepts, which follows the specification literally, and msgpack-c must unpack the
 //  same values. A message that was decoded and encoded again must have the same contents.
 
-#include "fuzz.h"
-#include "stint_wire.h"
+#include "common/proto/stint_wire.h"
+#include "tests/fuzz/fuzz.h"
 
 #include <msgpack.h>
 #include <stdlib.h>

@@ -6,11 +6,11 @@
 //  request, and accept only the one key that it knows. The authentication handler is
 //  created once and used for all inputs.
 
-#include "auth.h"
-#include "auth_keys.h"
-#include "fuzz.h"
-#include "listen.h"
-#include "stint_log.h"
+#include "broker/auth/auth.h"
+#include "broker/auth/auth_keys.h"
+#include "broker/net/listen.h"
+#include "common/os/stint_log.h"
+#include "tests/fuzz/fuzz.h"
 
 #include <stdio.h>
 #include <stdlib.h>

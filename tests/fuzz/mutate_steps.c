@@ -1,7 +1,7 @@
 //  mutate_steps: mutates whole steps of an input, so that later steps keep their meaning
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "fuzz.h"
+#include "tests/fuzz/fuzz.h"
 
 #include <string.h>
 

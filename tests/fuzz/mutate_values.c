@@ -1,8 +1,8 @@
 //  mutate_values: mutates single msgpack values, so that most inputs stay valid msgpack
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "fuzz.h"
-#include "stint_wire.h"
+#include "common/proto/stint_wire.h"
+#include "tests/fuzz/fuzz.h"
 
 #include <string.h>
 

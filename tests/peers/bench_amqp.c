@@ -5,7 +5,7 @@
 //  0xCE. A message consists of a frame with a method, one with properties, and one with
 //  the body. All numbers are big-endian. See www.rabbitmq.com/amqp-0-9-1-reference.html.
 
-#include "bench_amqp.h"
+#include "tests/peers/bench_amqp.h"
 
 #include <endian.h>
 #include <poll.h>

@@ -9,7 +9,7 @@
 #ifndef TESTS_BENCH_AMQP_H
 #define TESTS_BENCH_AMQP_H
 
-#include "bench_stream.h"
+#include "tests/bench/bench_stream.h"
 
 #define AMQP_OUT 1
 #define AMQP_IN 2

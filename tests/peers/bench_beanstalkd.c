@@ -7,8 +7,8 @@
 //  for the next batch are sent together. In the durable variant the log is synced at each
 //  write (-f0).
 
-#include "bench_server.h"
-#include "bench_stream.h"
+#include "tests/bench/bench_server.h"
+#include "tests/bench/bench_stream.h"
 
 #include <poll.h>
 #include <stdio.h>

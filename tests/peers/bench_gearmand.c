@@ -9,8 +9,8 @@
 //  A worker requests several jobs at a time, and doubles the number while jobs are
 //  available. The worker waits for a wake-up message when no jobs are available.
 
-#include "bench_server.h"
-#include "bench_stream.h"
+#include "tests/bench/bench_server.h"
+#include "tests/bench/bench_stream.h"
 
 #include <arpa/inet.h>
 #include <stdio.h>

@@ -16,9 +16,9 @@
 //  In a cluster each stream and consumer has three replicas. A message is acknowledged when
 //  two servers have received it.
 
-#include "bench_home.h"
-#include "bench_server.h"
-#include "bench_stream.h"
+#include "tests/bench/bench_home.h"
+#include "tests/bench/bench_server.h"
+#include "tests/bench/bench_stream.h"
 
 #include <poll.h>
 #include <stdio.h>

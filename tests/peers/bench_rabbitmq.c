@@ -19,9 +19,9 @@
 //  and ends with the first server. Memory and CPU time are measured for the virtual machine
 //  (beam.smp), which replaces the started process.
 
-#include "bench_amqp.h"
-#include "bench_home.h"
-#include "bench_server.h"
+#include "tests/bench/bench_home.h"
+#include "tests/bench/bench_server.h"
+#include "tests/peers/bench_amqp.h"
 
 #include <errno.h>
 #include <signal.h>

@@ -20,9 +20,9 @@
 //  client also calls WAIT 1 before it uses results, and the replicas sync each write. They
 //  do so before they confirm it, because Redis syncs its log before it sends anything.
 
-#include "bench_home.h"
-#include "bench_server.h"
-#include "bench_stream.h"
+#include "tests/bench/bench_home.h"
+#include "tests/bench/bench_server.h"
+#include "tests/bench/bench_stream.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -1,10 +1,10 @@
 //  core_audit: checks that the core's tables, lists, counts and accounts are consistent
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "core_audit.h"
+#include "tests/sim/core_audit.h"
 
-#include "group_rates.h"
-#include "session_needs.h"
+#include "broker/core/state/group_rates.h"
+#include "broker/core/state/session_needs.h"
 
 //  Number and size of the tasks of one group, batch or session.
 

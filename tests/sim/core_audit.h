@@ -4,7 +4,7 @@
 #ifndef CORE_AUDIT_H
 #define CORE_AUDIT_H
 
-#include "state.h"
+#include "broker/core/state/state.h"
 
 //  Checks all tables of a broker's core. Returns a description of the first
 //  inconsistency, or null if there is none.

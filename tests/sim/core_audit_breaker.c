@@ -1,7 +1,7 @@
 //  core_audit_breaker: checks that groups and workers agree on which workers are held back
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "core_audit.h"
+#include "tests/sim/core_audit.h"
 
 #include <string.h>
 

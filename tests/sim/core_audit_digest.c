@@ -6,7 +6,7 @@
 //  replay would be the same, and only the state would differ. The hash does not depend on
 //  the slots of rows.
 
-#include "core_audit.h"
+#include "tests/sim/core_audit.h"
 
 static uint64_t
 s_terms (const terms_t *self)

@@ -1,7 +1,7 @@
 //  core_audit_history: checks the tables of events, marks and periods, and hashes them
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "core_audit.h"
+#include "tests/sim/core_audit.h"
 
 //  The tables, each with the function that writes a row into a record.
 

@@ -1,7 +1,7 @@
 //  core_audit_lock: checks that locks, their holders and waiting clients agree
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "core_audit.h"
+#include "tests/sim/core_audit.h"
 
 //  A lock can be held by an attempt of a task. Checks that such an attempt is running,
 //  unless the worker that holds the lock is lost.

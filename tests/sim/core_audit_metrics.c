@@ -1,7 +1,7 @@
 //  core_audit_metrics: checks that counters and reasons agree with the tasks
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "core_audit.h"
+#include "tests/sim/core_audit.h"
 
 #include <string.h>
 

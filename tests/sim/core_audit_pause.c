@@ -1,8 +1,8 @@
 //  core_audit_pause: checks that paused batches and their suspended tasks agree
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "core_audit.h"
-#include "pause.h"
+#include "broker/core/apply/pause.h"
+#include "tests/sim/core_audit.h"
 
 //  Checks that each task set aside for a paused batch is ready, and that its batch is
 //  still paused or being resumed.

@@ -1,9 +1,9 @@
 //  core_audit_prefers: checks the table of preferred words against tasks and workers
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "core_audit.h"
-#include "group_prefers.h"
-#include "pause.h"
+#include "broker/core/apply/pause.h"
+#include "broker/core/state/group_prefers.h"
+#include "tests/sim/core_audit.h"
 
 uint32_t
 core_audit_prefers_aside (const core_t *core, uint32_t need)

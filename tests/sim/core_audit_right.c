@@ -1,7 +1,7 @@
 //  core_audit_right: checks that rights, their sessions and their accounts agree
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "core_audit.h"
+#include "tests/sim/core_audit.h"
 
 //  Checks that the account of each client key has the right number of unfinished tasks
 //  pushed with this key. The number of tasks is multiplied by a number that is unique to

@@ -1,7 +1,7 @@
 //  core_audit_room: checks the lists that order entries for eviction
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "core_audit.h"
+#include "tests/sim/core_audit.h"
 
 //  Ended tasks without a batch are in lists, one for dead tasks and one for all others,
 //  from which the core deletes the oldest first. Checks that no ended task is missing in

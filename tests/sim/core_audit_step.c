@@ -1,9 +1,9 @@
 //  core_audit_step: checks the table of steps
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "core_audit.h"
+#include "tests/sim/core_audit.h"
 
-#include "wait.h"
+#include "broker/core/steps/policy_wait.h"
 
 uint64_t
 core_audit_steps_live (const core_t *core)

@@ -67,7 +67,7 @@ try ()
         return
     fi
     #  shellcheck disable=SC2086
-    if ! $CC $COMPILE -I"${file%/*}" -O1 -g0 -w -c \
+    if ! $CC $COMPILE -O1 -g0 -w -c \
             -o "$dir/mutant.o" "$dir/$(basename "$file")" 2> "$dir/log" ||
         ! $CC $LINK -s -pie -o "$dir/sim" "$dir/mutant.o" \
             ${objects/"$build/${file%.c}.o"/} $LIBS 2>> "$dir/log"; then

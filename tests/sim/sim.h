@@ -12,10 +12,10 @@
 #ifndef SIM_H
 #define SIM_H
 
-#include "sim_counts.h"
-#include "sim_known.h"
-#include "sim_plan.h"
-#include "sim_wish.h"
+#include "tests/sim/sim_counts.h"
+#include "tests/sim/sim_known.h"
+#include "tests/sim/sim_plan.h"
+#include "tests/sim/sim_wish.h"
 
 #include <setjmp.h>
 

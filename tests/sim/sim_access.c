@@ -10,10 +10,10 @@
 //  K2   when the faults have ended, all folders soon have the same keys
 //  K3   without faults, each change holds on all machines as the operator has made it
 
-#include "sim_access.h"
+#include "tests/sim/sim_access.h"
 
-#include "core_access.h"
-#include "own_clock.h"
+#include "broker/core/commands/core_access.h"
+#include "broker/core/policy/own_clock.h"
 
 #include <stdlib.h>
 #include <string.h>

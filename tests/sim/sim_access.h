@@ -4,7 +4,7 @@
 #ifndef SIM_ACCESS_H
 #define SIM_ACCESS_H
 
-#include "sim_run.h"
+#include "tests/sim/sim_run.h"
 
 //  Simulates the keys of one cluster, derived from the seed, and reports the first broken
 //  promise.

@@ -7,9 +7,9 @@
 //       whichever they are, also with full disks and connections that lose all messages in
 //       one direction
 
-#include "former.h"
-#include "sim_part.h"
-#include "spare.h"
+#include "broker/cluster/raft/former.h"
+#include "broker/cluster/raft/spare.h"
+#include "tests/sim/sim_part.h"
 
 #include <string.h>
 

@@ -1,11 +1,11 @@
 //  sim_backup: copies the store of a simulated broker while it runs
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "sim_backup.h"
+#include "tests/sim/sim_backup.h"
 
-#include "backups.h"
-#include "disk_reserve.h"
-#include "stint_text.h"
+#include "broker/backup/backups.h"
+#include "broker/core/policy/disk_reserve.h"
+#include "common/text/stint_text.h"
 
 #include <string.h>
 

@@ -9,9 +9,9 @@
 #ifndef SIM_BACKUP_H
 #define SIM_BACKUP_H
 
-#include "sim_run.h"
+#include "tests/sim/sim_run.h"
 
-#include "stint_backup.h"
+#include "common/proto/stint_backup.h"
 
 //  Called when the broker has started, and when it has died, which ends a running backup.
 void sim_backup_open (sim_t *self);

@@ -4,7 +4,7 @@
 #ifndef SIM_BEFORE_H
 #define SIM_BEFORE_H
 
-#include "sim_world.h"
+#include "tests/sim/sim_world.h"
 
 //  The state of the broker before its core handles a message, for comparison with the
 //  state afterwards.

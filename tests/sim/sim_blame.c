@@ -1,9 +1,9 @@
 //  sim_blame: checks which tasks a simulated broker blames for the loss of a worker
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "quarantine.h"
-#include "sim_slow.h"
-#include "sim_truth.h"
+#include "broker/core/policy/quarantine.h"
+#include "tests/sim/sim_slow.h"
+#include "tests/sim/sim_truth.h"
 
 //  Tasks that workers held before the current run of the core. A run can charge a task
 //  with the loss of at most one worker.

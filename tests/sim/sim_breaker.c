@@ -1,10 +1,10 @@
 //  sim_breaker: checks that a simulated broker holds back failing workers only, never all
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "breaker.h"
-#include "lease.h"
-#include "sim_terms.h"
-#include "sim_truth.h"
+#include "broker/core/policy/lease.h"
+#include "broker/core/state/breaker.h"
+#include "tests/sim/sim_terms.h"
+#include "tests/sim/sim_truth.h"
 
 #include <string.h>
 

@@ -6,25 +6,25 @@
 //  commit runs at a time, and the broker stops immediately when the disk fails. The
 //  broker may be killed between any two steps.
 
-#include "sim_backup.h"
-#include "sim_depend.h"
-#include "sim_fence.h"
-#include "sim_full.h"
-#include "sim_lock.h"
-#include "sim_part.h"
-#include "sim_refused.h"
-#include "sim_restore.h"
-#include "sim_right.h"
-#include "sim_scope.h"
-#include "sim_stall.h"
-#include "sim_standby.h"
-#include "sim_terms.h"
-#include "sim_truth.h"
+#include "tests/sim/sim_backup.h"
+#include "tests/sim/sim_depend.h"
+#include "tests/sim/sim_fence.h"
+#include "tests/sim/sim_full.h"
+#include "tests/sim/sim_lock.h"
+#include "tests/sim/sim_part.h"
+#include "tests/sim/sim_refused.h"
+#include "tests/sim/sim_restore.h"
+#include "tests/sim/sim_right.h"
+#include "tests/sim/sim_scope.h"
+#include "tests/sim/sim_stall.h"
+#include "tests/sim/sim_standby.h"
+#include "tests/sim/sim_terms.h"
+#include "tests/sim/sim_truth.h"
 
-#include "core_events.h"
-#include "disk_reserve.h"
-#include "rights_review.h"
-#include "stint_clock.h"
+#include "broker/core/commands/core_events.h"
+#include "broker/core/policy/disk_reserve.h"
+#include "broker/core/policy/rights_review.h"
+#include "common/os/stint_clock.h"
 
 #include <string.h>
 

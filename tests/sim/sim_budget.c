@@ -1,9 +1,9 @@
 //  sim_budget: checks that the retries of a group stay within its retry budget
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "budget.h"
-#include "sim_terms.h"
-#include "sim_truth.h"
+#include "broker/core/policy/budget.h"
+#include "tests/sim/sim_terms.h"
+#include "tests/sim/sim_truth.h"
 
 #include <string.h>
 

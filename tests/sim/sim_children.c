@@ -1,10 +1,10 @@
 //  sim_children: simulated programs that push children, and the tasks above a child
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "sim_children.h"
+#include "tests/sim/sim_children.h"
 
-#include "sim_peer.h"
-#include "sim_truth.h"
+#include "tests/sim/sim_peer.h"
+#include "tests/sim/sim_truth.h"
 
 #include <stdlib.h>
 #include <string.h>

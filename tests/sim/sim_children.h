@@ -7,7 +7,7 @@
 #ifndef SIM_CHILDREN_H
 #define SIM_CHILDREN_H
 
-#include "sim_step_known.h"
+#include "tests/sim/sim_step_known.h"
 
 //  Fills in the group and the checksum of a request for children. Returns false if the
 //  task is to have none, or the world has had enough batches.

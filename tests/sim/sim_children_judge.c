@@ -1,10 +1,10 @@
 //  sim_children_judge: checks that parents wait for their children, and end with them
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "sim_children.h"
+#include "tests/sim/sim_children.h"
 
-#include "sim_part.h"
-#include "sim_truth.h"
+#include "tests/sim/sim_part.h"
+#include "tests/sim/sim_truth.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,13 +1,13 @@
 //  sim_clean_up: checks tasks that run after the failure of others
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "sim_clean_up.h"
+#include "tests/sim/sim_clean_up.h"
 
-#include "sim_children.h"
-#include "sim_part.h"
-#include "sim_truth.h"
+#include "tests/sim/sim_children.h"
+#include "tests/sim/sim_part.h"
+#include "tests/sim/sim_truth.h"
 
-#include "revoke.h"
+#include "broker/core/policy/revoke.h"
 
 #define PROGRAMS 32  //  Most cancelled programs that are known
 

@@ -8,7 +8,7 @@
 #ifndef SIM_CLEAN_UP_H
 #define SIM_CLEAN_UP_H
 
-#include "sim_run.h"
+#include "tests/sim/sim_run.h"
 
 //  Returns true if a worker promises to report the end of cancelled attempts.
 static inline bool

@@ -1,17 +1,17 @@
 //  sim_client: simulated clients that push, cancel, wait, collect and query
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "sim_depend.h"
-#include "sim_keep.h"
-#include "sim_lock.h"
-#include "sim_operate.h"
-#include "sim_part.h"
-#include "sim_peer.h"
-#include "sim_scope.h"
-#include "sim_step.h"
-#include "sim_terms.h"
+#include "tests/sim/sim_depend.h"
+#include "tests/sim/sim_keep.h"
+#include "tests/sim/sim_lock.h"
+#include "tests/sim/sim_operate.h"
+#include "tests/sim/sim_part.h"
+#include "tests/sim/sim_peer.h"
+#include "tests/sim/sim_scope.h"
+#include "tests/sim/sim_step.h"
+#include "tests/sim/sim_terms.h"
 
-#include "room.h"
+#include "broker/core/policy/room.h"
 
 #include <string.h>
 

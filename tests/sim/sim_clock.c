@@ -8,10 +8,10 @@
 //  is correct at these times. In a cluster, the next leader may run on another machine,
 //  whose wall clock differs, and continues with the time that the last leader has told it.
 
-#include "sim_clock.h"
+#include "tests/sim/sim_clock.h"
 
-#include "own_clock.h"
-#include "state.h"
+#include "broker/core/policy/own_clock.h"
+#include "broker/core/state/state.h"
 
 #include <stdlib.h>
 

@@ -4,7 +4,7 @@
 #ifndef SIM_CLOCK_H
 #define SIM_CLOCK_H
 
-#include "sim_run.h"
+#include "tests/sim/sim_run.h"
 
 //  Sets the clock of a broker after the replay of its journal, like recover.c. The
 //  simulated machine may also have restarted before.

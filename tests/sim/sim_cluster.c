@@ -12,9 +12,9 @@
 //  L1   within a minute after the last fault a leader has committed all its blocks, and all
 //       brokers but the removed ones vote and have these blocks
 
-#include "sim_part.h"
+#include "tests/sim/sim_part.h"
 
-#include "core.h"
+#include "broker/core/core.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -9,8 +9,8 @@
 #ifndef SIM_CLUSTER_H
 #define SIM_CLUSTER_H
 
-#include "replica.h"
-#include "sim_run.h"
+#include "broker/cluster/raft/replica.h"
+#include "tests/sim/sim_run.h"
 
 #define NODES 5           //  Most brokers in a cluster
 #define NODE_BLOCKS 4096  //  Most blocks on a broker's disk; a power of two

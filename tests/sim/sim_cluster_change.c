@@ -1,7 +1,7 @@
 //  sim_cluster_change: the members of a simulated cluster change, also by order
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "sim_cluster.h"
+#include "tests/sim/sim_cluster.h"
 
 //  An operator changes his mind about a broker. At least one broker stays.
 

@@ -6,8 +6,8 @@
 //  A rollback of a whole member can be detected only by a message of the leader. So it is
 //  injected into a healthy cluster, and further faults follow after the first such message.
 
-#include "sim_files.h"
-#include "sim_part.h"
+#include "tests/sim/sim_files.h"
+#include "tests/sim/sim_part.h"
 
 #define DOWN_US 6000000  //  Enough for the remaining members to attempt several elections
 #define STEPS_MAX 2000   //  Longest wait for a stage of a rollback

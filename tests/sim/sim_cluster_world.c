@@ -1,7 +1,7 @@
 //  sim_cluster_world: the disk and the network of a simulated replica
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "sim_cluster.h"
+#include "tests/sim/sim_cluster.h"
 
 #include <string.h>
 

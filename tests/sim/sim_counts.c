@@ -1,7 +1,7 @@
 //  sim_counts: prints what a run of the simulator has counted, and the promise it broke
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "sim_counts.h"
+#include "tests/sim/sim_counts.h"
 
 #include <stddef.h>
 #include <stdio.h>

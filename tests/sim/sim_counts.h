@@ -4,7 +4,7 @@
 #ifndef SIM_COUNTS_H
 #define SIM_COUNTS_H
 
-#include "sim_rare.h"
+#include "tests/sim/sim_rare.h"
 
 #include <stdint.h>
 

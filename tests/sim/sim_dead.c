@@ -1,10 +1,10 @@
 //  sim_dead: checks that only surplus dead tasks are deleted
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "sim_room.h"
-#include "sim_truth.h"
+#include "tests/sim/sim_room.h"
+#include "tests/sim/sim_truth.h"
 
-#include "room.h"
+#include "broker/core/policy/room.h"
 
 #define GROUPS 8
 

@@ -6,10 +6,10 @@
 //  checks that the dependencies of the task have ended. A dependency that was retried
 //  since then is not checked, because its earlier end is no longer known.
 
-#include "sim_depend.h"
+#include "tests/sim/sim_depend.h"
 
-#include "sim_restore.h"
-#include "sim_truth.h"
+#include "tests/sim/sim_restore.h"
+#include "tests/sim/sim_truth.h"
 
 #include <string.h>
 

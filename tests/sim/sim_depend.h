@@ -4,7 +4,7 @@
 #ifndef SIM_DEPEND_H
 #define SIM_DEPEND_H
 
-#include "sim_run.h"
+#include "tests/sim/sim_run.h"
 
 //  Returns random dependencies for the tasks of a push into a batch; most pushes have
 //  none.

@@ -1,9 +1,9 @@
 //  sim_disk: a simulated storage engine that may lose or damage unsynced blocks in a crash
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "sim_disk.h"
+#include "tests/sim/sim_disk.h"
 
-#include "sim.h"
+#include "tests/sim/sim.h"
 
 #include <stdlib.h>
 #include <string.h>

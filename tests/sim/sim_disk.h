@@ -10,7 +10,7 @@
 #ifndef SIM_DISK_H
 #define SIM_DISK_H
 
-#include "stint.h"
+#include "common/stint.h"
 
 #define SIM_BLOCKS 65536  //  Most blocks between two trims, a power of two
 

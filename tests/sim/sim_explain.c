@@ -1,16 +1,16 @@
 //  sim_explain: checks the reasons that the broker gives for a task that has not started
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "breaker.h"
-#include "core_events.h"
-#include "deferred.h"
-#include "disk_reserve.h"
-#include "explain.h"
-#include "group_prefers.h"
-#include "heartbeat.h"
-#include "pause.h"
-#include "quarantine.h"
-#include "sim_truth.h"
+#include "broker/core/apply/pause.h"
+#include "broker/core/commands/core_events.h"
+#include "broker/core/policy/deferred.h"
+#include "broker/core/policy/disk_reserve.h"
+#include "broker/core/policy/heartbeat.h"
+#include "broker/core/policy/quarantine.h"
+#include "broker/core/query/explain.h"
+#include "broker/core/state/breaker.h"
+#include "broker/core/state/group_prefers.h"
+#include "tests/sim/sim_truth.h"
 
 #define SELDOM 8  //  One run of the core in so many is checked
 

@@ -5,8 +5,8 @@
 //  the start of the attempt was not durable yet. The simulator therefore records the
 //  highest fence that workers have received for each task, over all restarts.
 
-#include "sim_fence.h"
-#include "sim_truth.h"
+#include "tests/sim/sim_fence.h"
+#include "tests/sim/sim_truth.h"
 
 void
 sim_fence_leaves (sim_t *self, const sim_said_t *said)

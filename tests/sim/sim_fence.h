@@ -4,7 +4,7 @@
 #ifndef SIM_FENCE_H
 #define SIM_FENCE_H
 
-#include "sim_run.h"
+#include "tests/sim/sim_run.h"
 
 //  Called when an attempt leaves the broker. Checks that the broker sends a task again only
 //  when the start of this attempt is durable: otherwise a crash could lose the start, and

@@ -1,9 +1,9 @@
 //  sim_files: loses, zeroes, truncates, rolls back or replaces one file of a closed store
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "sim_files.h"
+#include "tests/sim/sim_files.h"
 
-#include "store_verify.h"
+#include "broker/store/store_verify.h"
 
 #define STORE 7  //  Identity of the simulated store
 #define LAG 16   //  Most blocks by which one file is behind another

@@ -8,7 +8,7 @@
 #ifndef SIM_FILES_H
 #define SIM_FILES_H
 
-#include "sim_run.h"
+#include "tests/sim/sim_run.h"
 
 //  Damages one file of a store that has acknowledged all blocks up to `last`. Returns true
 //  if the store is refused. Breaks promise S1 if it opens without some of these blocks, and

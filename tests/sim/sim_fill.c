@@ -1,11 +1,11 @@
 //  sim_fill: a world in which results fill a disk that never grows
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "sim_fill.h"
+#include "tests/sim/sim_fill.h"
 
-#include "sim_truth.h"
+#include "tests/sim/sim_truth.h"
 
-#include "disk_reserve.h"
+#include "broker/core/policy/disk_reserve.h"
 
 #define TASKS 200         //  Tasks that run
 #define WORKERS 3         //  Number of workers

@@ -10,7 +10,7 @@
 #ifndef SIM_FILL_H
 #define SIM_FILL_H
 
-#include "sim_run.h"
+#include "tests/sim/sim_run.h"
 
 #define SIM_FILL_SEEDS 32  //  One seed in so many has this world
 #define SIM_FILL_REST 13   //  The remainder of these seeds

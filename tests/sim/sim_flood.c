@@ -1,9 +1,9 @@
 //  sim_flood: a world in which small tasks never end, and a few large ones want their turn
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "sim_flood.h"
+#include "tests/sim/sim_flood.h"
 
-#include "core_audit.h"
+#include "tests/sim/core_audit.h"
 
 #include <stdio.h>
 #include <string.h>

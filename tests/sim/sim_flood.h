@@ -9,7 +9,7 @@
 #ifndef SIM_FLOOD_H
 #define SIM_FLOOD_H
 
-#include "sim_run.h"
+#include "tests/sim/sim_run.h"
 
 #define SIM_FLOOD_SEEDS 32  //  One seed in so many has this world
 #define SIM_FLOOD_REST 5    //  The remainder of these seeds

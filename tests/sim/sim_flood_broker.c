@@ -1,7 +1,7 @@
 //  sim_flood_broker: the core of the world in sim_flood.h, without network and disk
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "sim_flood.h"
+#include "tests/sim/sim_flood.h"
 
 #include <stdio.h>
 

@@ -1,10 +1,10 @@
 //  sim_full: checks the behaviour of the broker while other programs fill the disk
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "sim_full.h"
-#include "sim_truth.h"
+#include "tests/sim/sim_full.h"
+#include "tests/sim/sim_truth.h"
 
-#include "disk_reserve.h"
+#include "broker/core/policy/disk_reserve.h"
 
 void
 sim_full_tell (sim_t *self)

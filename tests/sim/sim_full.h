@@ -4,7 +4,7 @@
 #ifndef SIM_FULL_H
 #define SIM_FULL_H
 
-#include "sim_run.h"
+#include "tests/sim/sim_run.h"
 
 //  The state of the broker before it handles a message while the disk is full.
 

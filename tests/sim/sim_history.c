@@ -4,11 +4,11 @@
 //  Clients set and remove a few marks, and report that a few alerts begin and end. The
 //  digest of the core shows that a recovery restores events, marks and periods.
 
-#include "sim_part.h"
-#include "sim_peer.h"
-#include "sim_truth.h"
+#include "tests/sim/sim_part.h"
+#include "tests/sim/sim_peer.h"
+#include "tests/sim/sim_truth.h"
 
-#include "history_note.h"
+#include "broker/core/history/policy.h"
 
 #include <string.h>
 

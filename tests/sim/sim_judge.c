@@ -1,19 +1,19 @@
 //  sim_judge: checks each message and each reply of the broker against its promises
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "sim_children.h"
-#include "sim_clean_up.h"
-#include "sim_depend.h"
-#include "sim_keep.h"
-#include "sim_refused.h"
-#include "sim_restore.h"
-#include "sim_room.h"
-#include "sim_schedule.h"
-#include "sim_stale.h"
-#include "sim_terms.h"
-#include "sim_truth.h"
+#include "tests/sim/sim_children.h"
+#include "tests/sim/sim_clean_up.h"
+#include "tests/sim/sim_depend.h"
+#include "tests/sim/sim_keep.h"
+#include "tests/sim/sim_refused.h"
+#include "tests/sim/sim_restore.h"
+#include "tests/sim/sim_room.h"
+#include "tests/sim/sim_schedule.h"
+#include "tests/sim/sim_stale.h"
+#include "tests/sim/sim_terms.h"
+#include "tests/sim/sim_truth.h"
 
-#include "core_events.h"
+#include "broker/core/commands/core_events.h"
 
 #include <string.h>
 

@@ -5,11 +5,11 @@
 //  checksum. Clients that collect the batch, the passing of time, crashes and the copying
 //  of journal blocks must not change that.
 
-#include "sim_keep.h"
+#include "tests/sim/sim_keep.h"
 
-#include "sim_truth.h"
+#include "tests/sim/sim_truth.h"
 
-#include "batch_alias.h"
+#include "broker/core/state/batch_alias.h"
 
 static const batch_t *
 s_batch (const sim_t *self, uint64_t number)

@@ -4,7 +4,7 @@
 #ifndef SIM_KEEP_H
 #define SIM_KEEP_H
 
-#include "sim_run.h"
+#include "tests/sim/sim_run.h"
 
 //  Returns true if clients leave the failed tasks of a batch in the broker when they
 //  collect its results.

@@ -1,8 +1,8 @@
 //  sim_keys: checks that a key has no more tasks than its group allows
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "sim_terms.h"
-#include "sim_truth.h"
+#include "tests/sim/sim_terms.h"
+#include "tests/sim/sim_truth.h"
 
 #include <string.h>
 

@@ -4,7 +4,7 @@
 #ifndef SIM_KNOWN_H
 #define SIM_KNOWN_H
 
-#include "sim_wish.h"
+#include "tests/sim/sim_wish.h"
 
 //  What the simulator knows of a task, independently of the broker (called the "truth" of
 //  the task).

@@ -6,8 +6,8 @@
 //  restart of the broker, the new one receives the messages that a client or worker had
 //  not yet passed to the kernel, unless the sender has closed its socket.
 
-#include "sim_peer.h"
-#include "sim_slow.h"
+#include "tests/sim/sim_peer.h"
+#include "tests/sim/sim_slow.h"
 
 static int64_t
 s_later (sim_t *self, uint64_t mean)

@@ -1,11 +1,11 @@
 //  sim_lock: simulated locks; checks that each has no more holders than allowed
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "sim_lock.h"
+#include "tests/sim/sim_lock.h"
 
 #include <string.h>
 
-#include "sim_truth.h"
+#include "tests/sim/sim_truth.h"
 
 static const struct {
     const char *name;

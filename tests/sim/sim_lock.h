@@ -4,7 +4,7 @@
 #ifndef SIM_LOCK_H
 #define SIM_LOCK_H
 
-#include "sim_run.h"
+#include "tests/sim/sim_run.h"
 
 //  sim_lock_act lets a client request, extend or release a lock, with the given request
 //  number; after the last simulated fault the client releases all locks. sim_lock_join is

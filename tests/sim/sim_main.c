@@ -12,8 +12,8 @@
 //  that simulation. --go-on counts all failing simulations instead of stopping at the
 //  first. --mutant prints the result in one line.
 
-#include "sim_shrink.h"
-#include "stint_log.h"
+#include "common/os/stint_log.h"
+#include "tests/sim/sim_shrink.h"
 
 #include <getopt.h>
 #include <malloc.h>

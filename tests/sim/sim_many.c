@@ -1,12 +1,12 @@
 //  sim_many: checks that CANCEL, RETRY and DROP change exactly the selected tasks
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "sim_children.h"
-#include "sim_clean_up.h"
-#include "sim_depend.h"
-#include "sim_scope.h"
-#include "sim_terms.h"
-#include "sim_truth.h"
+#include "tests/sim/sim_children.h"
+#include "tests/sim/sim_clean_up.h"
+#include "tests/sim/sim_depend.h"
+#include "tests/sim/sim_scope.h"
+#include "tests/sim/sim_terms.h"
+#include "tests/sim/sim_truth.h"
 
 #include <string.h>
 

@@ -1,8 +1,8 @@
 //  sim_needs: checks that tasks go only to workers that offer what they need
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "sim_terms.h"
-#include "sim_truth.h"
+#include "tests/sim/sim_terms.h"
+#include "tests/sim/sim_truth.h"
 
 #include <stdio.h>
 

@@ -1,8 +1,8 @@
 //  sim_nemesis: injects faults into a simulated world
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "sim_peer.h"
-#include "sim_restore.h"
+#include "tests/sim/sim_peer.h"
+#include "tests/sim/sim_restore.h"
 
 #define SECOND ((int64_t) 1000000)
 

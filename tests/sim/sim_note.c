@@ -1,7 +1,7 @@
 //  sim_note: checks that the broker shows the last progress report of each attempt
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "sim_truth.h"
+#include "tests/sim/sim_truth.h"
 
 #include <string.h>
 

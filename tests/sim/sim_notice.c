@@ -1,9 +1,9 @@
 //  sim_notice: records rare events that are visible only in the core's tables
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "sim_room.h"
-#include "sim_terms.h"
-#include "sim_truth.h"
+#include "tests/sim/sim_room.h"
+#include "tests/sim/sim_terms.h"
+#include "tests/sim/sim_truth.h"
 
 //  Records the rare events that a result causes, before the core handles this result.
 

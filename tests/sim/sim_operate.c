@@ -1,9 +1,9 @@
 //  sim_operate: operators change many tasks at once, resume groups, drain workers
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "sim_operate.h"
+#include "tests/sim/sim_operate.h"
 
-#include "sim_peer.h"
+#include "tests/sim/sim_peer.h"
 
 //  Returns the task number after which a client lists tasks. The number is usually
 //  recent, because a crash leaves a large gap in the task numbers, and a list from the

@@ -4,7 +4,7 @@
 #ifndef SIM_OPERATE_H
 #define SIM_OPERATE_H
 
-#include "sim_run.h"
+#include "tests/sim/sim_run.h"
 
 //  Returns the task number after which a client lists or changes tasks.
 uint64_t sim_operate_after (const sim_t *self, uint64_t *chance);

@@ -1,7 +1,7 @@
 //  sim_output: checks that the output shown for a task is that of the task
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "sim_peer.h"
+#include "tests/sim/sim_peer.h"
 
 #include <string.h>
 

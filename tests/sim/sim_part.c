@@ -1,7 +1,7 @@
 //  sim_part: parts of the simulation that send messages and check promises on their own
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "sim_part.h"
+#include "tests/sim/sim_part.h"
 
 //  Each part has a line in one of these tables, which end with null.
 

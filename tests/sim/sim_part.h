@@ -9,7 +9,7 @@
 #ifndef SIM_PART_H
 #define SIM_PART_H
 
-#include "sim_cluster.h"
+#include "tests/sim/sim_cluster.h"
 
 typedef struct {
     //  Begins a world: forgets what is known of the last one.

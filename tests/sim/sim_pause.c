@@ -1,8 +1,8 @@
 //  sim_pause: checks that no task of a paused batch starts
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "pause.h"
-#include "sim_truth.h"
+#include "broker/core/apply/pause.h"
+#include "tests/sim/sim_truth.h"
 
 void
 sim_pause_given (sim_t *self, const reply_t *reply)

@@ -1,8 +1,8 @@
 //  sim_peer: the common part of simulated clients and workers
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "sim_peer.h"
-#include "sim_slow.h"
+#include "tests/sim/sim_peer.h"
+#include "tests/sim/sim_slow.h"
 
 void
 sim_peer_begin (sim_t *self, uint32_t index)

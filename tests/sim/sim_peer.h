@@ -4,7 +4,7 @@
 #ifndef SIM_PEER_H
 #define SIM_PEER_H
 
-#include "sim_truth.h"
+#include "tests/sim/sim_truth.h"
 
 //  sim_act performs the next action of a client, worker or fault injector.
 //  sim_peer_begin, sim_peer_join and sim_peer_beat let a client or worker start, connect,

@@ -4,9 +4,9 @@
 #ifndef SIM_PLAN_H
 #define SIM_PLAN_H
 
-#include "core.h"
-#include "core_audit.h"
-#include "state.h"
+#include "broker/core/core.h"
+#include "broker/core/state/state.h"
+#include "tests/sim/core_audit.h"
 
 #define SIM_PEERS 14               //  Most clients and workers
 #define SIM_LINKS (SIM_PEERS * 2)  //  Each player's connection and its previous one

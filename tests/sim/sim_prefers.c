@@ -1,8 +1,8 @@
 //  sim_prefers: checks that tasks go to the workers that they prefer, or wait for them
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "sim_terms.h"
-#include "sim_truth.h"
+#include "tests/sim/sim_terms.h"
+#include "tests/sim/sim_truth.h"
 
 #include <string.h>
 

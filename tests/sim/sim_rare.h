@@ -7,14 +7,14 @@
 #ifndef SIM_RARE_H
 #define SIM_RARE_H
 
-#include "sim_rare_cluster.h"
-#include "sim_rare_depend.h"
-#include "sim_rare_disk.h"
-#include "sim_rare_lock.h"
-#include "sim_rare_message.h"
-#include "sim_rare_room.h"
-#include "sim_rare_step.h"
-#include "sim_rare_worker.h"
+#include "tests/sim/sim_rare_cluster.h"
+#include "tests/sim/sim_rare_depend.h"
+#include "tests/sim/sim_rare_disk.h"
+#include "tests/sim/sim_rare_lock.h"
+#include "tests/sim/sim_rare_message.h"
+#include "tests/sim/sim_rare_room.h"
+#include "tests/sim/sim_rare_step.h"
+#include "tests/sim/sim_rare_worker.h"
 
 #define SIM_RARE(X)                                                                        \
     SIM_RARE_WORKERS (X)                                                                   \

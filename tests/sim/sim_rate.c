@@ -1,9 +1,9 @@
 //  sim_rate: checks that tasks of a group or key start no faster than its rate allows
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "sim_terms.h"
+#include "tests/sim/sim_terms.h"
 
-#include "sim_truth.h"
+#include "tests/sim/sim_truth.h"
 
 #include <string.h>
 

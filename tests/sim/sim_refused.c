@@ -4,7 +4,7 @@
 //  The check compares digests of all state that the journal restores. A digest takes as
 //  long as many messages, so most simulations check only one message in 16.
 
-#include "sim_refused.h"
+#include "tests/sim/sim_refused.h"
 
 #include <string.h>
 

@@ -4,7 +4,7 @@
 #ifndef SIM_REFUSED_H
 #define SIM_REFUSED_H
 
-#include "sim_run.h"
+#include "tests/sim/sim_run.h"
 
 //  Digest of the broker's durable state before it handles a message.
 

@@ -1,18 +1,18 @@
 //  sim_restore: restores a backup in a simulated world, and checks the new life
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "sim_restore.h"
+#include "tests/sim/sim_restore.h"
 
-#include "sim_backup.h"
-#include "sim_clock.h"
-#include "sim_depend.h"
-#include "sim_part.h"
-#include "sim_standby.h"
-#include "sim_step.h"
-#include "sim_terms.h"
+#include "tests/sim/sim_backup.h"
+#include "tests/sim/sim_clock.h"
+#include "tests/sim/sim_depend.h"
+#include "tests/sim/sim_part.h"
+#include "tests/sim/sim_standby.h"
+#include "tests/sim/sim_step.h"
+#include "tests/sim/sim_terms.h"
 
-#include "batch_alias.h"
-#include "record_members.h"
+#include "broker/core/journal/record_members.h"
+#include "broker/core/state/batch_alias.h"
 
 #include <string.h>
 

@@ -13,7 +13,7 @@
 #ifndef SIM_RESTORE_H
 #define SIM_RESTORE_H
 
-#include "sim_run.h"
+#include "tests/sim/sim_run.h"
 
 //  Begins or continues a backup, or restores the last one.
 void sim_restore_act (sim_t *self, uint64_t *chance);

@@ -5,8 +5,8 @@
 //  key. Some keys are revoked for one or more seconds, at times that depend only on the
 //  seed.
 
-#include "sim_right.h"
-#include "sim_truth.h"
+#include "tests/sim/sim_right.h"
+#include "tests/sim/sim_truth.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -4,7 +4,7 @@
 #ifndef SIM_RIGHT_H
 #define SIM_RIGHT_H
 
-#include "sim_run.h"
+#include "tests/sim/sim_run.h"
 
 //  The rights and tasks of a sender's key before the broker handles a message.
 

@@ -6,11 +6,11 @@
 //  ended tasks may be evicted, but none that a client or another task still needs, and
 //  none while there was room.
 
-#include "sim_room.h"
+#include "tests/sim/sim_room.h"
 
-#include "sim_children.h"
-#include "sim_terms.h"
-#include "sim_truth.h"
+#include "tests/sim/sim_children.h"
+#include "tests/sim/sim_terms.h"
+#include "tests/sim/sim_truth.h"
 
 #define EVICTED_TASKS 1024   //  Most tasks that are checked; more than a small core holds
 #define SCHEDULED 1000       //  Most tasks that a schedule pushes at once, for missed runs

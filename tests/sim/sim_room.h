@@ -4,7 +4,7 @@
 #ifndef SIM_ROOM_H
 #define SIM_ROOM_H
 
-#include "sim_run.h"
+#include "tests/sim/sim_run.h"
 
 //  Called before and after each message that the core handles, and each run of the core
 //  (`message` is null). Check that the core evicts only unneeded entries, and only when a

@@ -4,7 +4,7 @@
 #ifndef SIM_RUN_H
 #define SIM_RUN_H
 
-#include "sim_before.h"
+#include "tests/sim/sim_before.h"
 
 //  Timers. Numbers of the simulation's timers. A timer that is set again replaces its
 //  previous time.

@@ -1,7 +1,7 @@
 //  sim_scale: checks that a simulated broker dismisses only workers that are not needed
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "sim_terms.h"
+#include "tests/sim/sim_terms.h"
 
 //  The worker in each session, and the time of its first registration.
 

@@ -7,12 +7,12 @@
 //  often it has run: in each turn of the core by the core's clock, and over the life of a
 //  schedule by the true time, whatever has happened to the brokers meanwhile.
 
-#include "sim_schedule.h"
+#include "tests/sim/sim_schedule.h"
 
-#include "sim_clock.h"
-#include "sim_part.h"
-#include "sim_peer.h"
-#include "sim_truth.h"
+#include "tests/sim/sim_clock.h"
+#include "tests/sim/sim_part.h"
+#include "tests/sim/sim_peer.h"
+#include "tests/sim/sim_truth.h"
 
 #include <stdio.h>
 #include <stdlib.h>

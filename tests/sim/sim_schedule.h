@@ -4,7 +4,7 @@
 #ifndef SIM_SCHEDULE_H
 #define SIM_SCHEDULE_H
 
-#include "sim_run.h"
+#include "tests/sim/sim_run.h"
 
 #define SIM_SCHEDULE_GROUP "eggs"  //  Group to which all schedules push
 

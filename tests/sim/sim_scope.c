@@ -5,8 +5,8 @@
 //  batches, and of tasks that a schedule has pushed, are taken from the core's own
 //  tables.
 
-#include "sim_scope.h"
-#include "sim_truth.h"
+#include "tests/sim/sim_scope.h"
+#include "tests/sim/sim_truth.h"
 
 #include <string.h>
 

@@ -4,7 +4,7 @@
 #ifndef SIM_SCOPE_H
 #define SIM_SCOPE_H
 
-#include "sim_run.h"
+#include "tests/sim/sim_run.h"
 
 //  Sometimes lets a client that may see only its own tasks send a request about tasks,
 //  most of which belong to other keys. Returns true if it has sent a request.

@@ -1,9 +1,9 @@
 //  sim_share: checks that each group gets its share of the workers
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "schedule.h"
-#include "sim_terms.h"
-#include "sim_truth.h"
+#include "broker/core/policy/schedule.h"
+#include "tests/sim/sim_terms.h"
+#include "tests/sim/sim_truth.h"
 
 #define WEIGHT_MAX 4  //  Largest weight of a group
 

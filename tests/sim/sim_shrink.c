@@ -8,7 +8,7 @@
 //  has random numbers of its own, so leaving out an action does not change the others.
 //  Actions after the failure are left out first.
 
-#include "sim_shrink.h"
+#include "tests/sim/sim_shrink.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -4,7 +4,7 @@
 #ifndef SIM_SHRINK_H
 #define SIM_SHRINK_H
 
-#include "sim_run.h"
+#include "tests/sim/sim_run.h"
 
 //  Runs a simulation like sim_live, and also reports a failed assertion, a crash or an
 //  endless loop of the tested code as a violated guarantee. Returns true if no guarantee

@@ -1,9 +1,9 @@
 //  sim_slow: simulated messages whose transfer takes longer than a lease
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "sim_slow.h"
+#include "tests/sim/sim_slow.h"
 
-#include "core_events.h"
+#include "broker/core/commands/core_events.h"
 
 #include <string.h>
 

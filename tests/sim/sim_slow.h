@@ -8,7 +8,7 @@
 #ifndef SIM_SLOW_H
 #define SIM_SLOW_H
 
-#include "sim_run.h"
+#include "tests/sim/sim_run.h"
 
 //  sim_slow_begin returns how many microseconds the transfer of a message takes that is
 //  sent now; usually 0. `way` is 0 for messages to the broker. sim_slow_forget forgets

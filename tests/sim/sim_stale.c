@@ -1,9 +1,9 @@
 //  sim_stale: checks that attempts which continue after a restart are not refused
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "sim_stale.h"
+#include "tests/sim/sim_stale.h"
 
-#include "sim_peer.h"
+#include "tests/sim/sim_peer.h"
 
 #define LAST_MS                                                                            \
     600  //  A late worker returns at most this long before the broker gives up its attempts

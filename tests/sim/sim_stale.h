@@ -4,7 +4,7 @@
 #ifndef SIM_STALE_H
 #define SIM_STALE_H
 
-#include "sim_truth.h"
+#include "tests/sim/sim_truth.h"
 
 //  Returns true while a worker holds an attempt that must continue after the broker's
 //  restart.

@@ -1,9 +1,9 @@
 //  sim_stall: checks the behaviour of the broker while its disk does not respond
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "sim_stall.h"
+#include "tests/sim/sim_stall.h"
 
-#include "disk_reserve.h"
+#include "broker/core/policy/disk_reserve.h"
 
 #define STALL_US 200000  //  Only a commit that the nemesis has delayed takes so long
 

@@ -4,7 +4,7 @@
 #ifndef SIM_STALL_H
 #define SIM_STALL_H
 
-#include "sim_run.h"
+#include "tests/sim/sim_run.h"
 
 //  Reports a very slow commit to the core as a stall, until this commit ends.
 void sim_stall_tell (sim_t *self);

@@ -1,9 +1,9 @@
 //  sim_standby: a second broker that applies the blocks of the first, and takes over
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "sim_standby.h"
+#include "tests/sim/sim_standby.h"
 
-#include "replica.h"
+#include "broker/cluster/raft/replica.h"
 
 #include <string.h>
 

@@ -9,7 +9,7 @@
 #ifndef SIM_STANDBY_H
 #define SIM_STANDBY_H
 
-#include "sim_run.h"
+#include "tests/sim/sim_run.h"
 
 //  Lets the second broker apply all committed blocks except the last one, and delete old
 //  blocks.

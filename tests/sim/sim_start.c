@@ -1,16 +1,16 @@
 //  sim_start: the recovery and the end of a simulated broker
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "sim_backup.h"
-#include "sim_clock.h"
-#include "sim_files.h"
-#include "sim_part.h"
-#include "sim_restore.h"
-#include "sim_right.h"
-#include "sim_room.h"
-#include "sim_stale.h"
-#include "sim_standby.h"
-#include "sim_truth.h"
+#include "tests/sim/sim_backup.h"
+#include "tests/sim/sim_clock.h"
+#include "tests/sim/sim_files.h"
+#include "tests/sim/sim_part.h"
+#include "tests/sim/sim_restore.h"
+#include "tests/sim/sim_right.h"
+#include "tests/sim/sim_room.h"
+#include "tests/sim/sim_stale.h"
+#include "tests/sim/sim_standby.h"
+#include "tests/sim/sim_truth.h"
 
 #include <string.h>
 

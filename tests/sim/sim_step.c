@@ -1,10 +1,10 @@
 //  sim_step: simulated programs that record steps, wait, and get messages
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "sim_step.h"
+#include "tests/sim/sim_step.h"
 
-#include "sim_children.h"
-#include "sim_truth.h"
+#include "tests/sim/sim_children.h"
+#include "tests/sim/sim_truth.h"
 
 #define PLAIN 0        //  First octet of the number of a command: see s_use
 #define SERIALS 30000  //  Values of a world

@@ -14,7 +14,7 @@
 #ifndef SIM_STEP_H
 #define SIM_STEP_H
 
-#include "sim_run.h"
+#include "tests/sim/sim_run.h"
 
 #define SIM_STEP_REQUEST 8  //  Highest octet of the request numbers of steps
 #define SIM_NAME_BITS 4     //  The nonce of a value contains its step, or its message

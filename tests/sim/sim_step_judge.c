@@ -1,10 +1,10 @@
 //  sim_step_judge: checks the answers of the broker to requests about steps
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "sim_children.h"
-#include "sim_clean_up.h"
-#include "sim_part.h"
-#include "sim_truth.h"
+#include "tests/sim/sim_children.h"
+#include "tests/sim/sim_clean_up.h"
+#include "tests/sim/sim_part.h"
+#include "tests/sim/sim_truth.h"
 
 #include <string.h>
 

@@ -1,9 +1,9 @@
 //  sim_step_known: what the simulator knows of the steps of each task, and of its messages
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "sim_step_known.h"
+#include "tests/sim/sim_step_known.h"
 
-#include "sim_truth.h"
+#include "tests/sim/sim_truth.h"
 
 #include <string.h>
 

@@ -13,7 +13,7 @@
 #ifndef SIM_STEP_KNOWN_H
 #define SIM_STEP_KNOWN_H
 
-#include "sim_step.h"
+#include "tests/sim/sim_step.h"
 
 #define SIM_MESSAGES 12             //  Messages to a task that are known
 #define SIM_LAST_UNKNOWN UINT8_MAX  //  It is unknown which step was recorded last

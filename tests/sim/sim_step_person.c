@@ -1,10 +1,10 @@
 //  sim_step_person: simulated persons who send messages to tasks, and decide about steps
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "sim_step.h"
+#include "tests/sim/sim_step.h"
 
-#include "sim_peer.h"
-#include "sim_truth.h"
+#include "tests/sim/sim_peer.h"
+#include "tests/sim/sim_truth.h"
 
 #define UNIQUES 3        //  Number of unique keys of messages, including none
 #define TRIES 8          //  Most tasks looked at to find a suitable one

@@ -1,8 +1,8 @@
 //  sim_step_wait: checks that tasks wait for messages and times, and not longer
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "sim_children.h"
-#include "sim_truth.h"
+#include "tests/sim/sim_children.h"
+#include "tests/sim/sim_truth.h"
 
 //  ---------------------------------------------------------------------------------
 //  Messages to tasks

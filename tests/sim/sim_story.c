@@ -1,7 +1,7 @@
 //  sim_story: prints the events of a simulated world, one per line
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "sim_step.h"
+#include "tests/sim/sim_step.h"
 
 #include <stdarg.h>
 #include <stdio.h>

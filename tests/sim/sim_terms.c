@@ -1,12 +1,12 @@
 //  sim_terms: checks that a simulated broker respects the terms of tasks
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "sim_terms.h"
+#include "tests/sim/sim_terms.h"
 
-#include "pause.h"
-#include "sim_depend.h"
-#include "sim_truth.h"
-#include "task_meta.h"
+#include "broker/core/apply/pause.h"
+#include "broker/core/state/task_meta.h"
+#include "tests/sim/sim_depend.h"
+#include "tests/sim/sim_truth.h"
 
 static const char *const s_names [SIM_NAMES] = {"", "ann", "bob", "carol"};
 

@@ -4,7 +4,7 @@
 #ifndef SIM_TERMS_H
 #define SIM_TERMS_H
 
-#include "sim_run.h"
+#include "tests/sim/sim_run.h"
 
 //  Returns random options (terms) for the tasks of a push, such as a priority or a key;
 //  most pushes have none.

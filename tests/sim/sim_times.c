@@ -5,7 +5,7 @@
 //  the true time of the simulation, whatever has happened to the brokers since the schedule
 //  was set: restarts, other leaders, and times without any broker.
 
-#include "sim_part.h"
+#include "tests/sim/sim_part.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,15 +1,15 @@
 //  sim_truth: checks the broker against the simulator's record of each task
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "sim_truth.h"
-#include "sim_keep.h"
-#include "sim_lock.h"
-#include "sim_part.h"
-#include "sim_step.h"
-#include "sim_terms.h"
+#include "tests/sim/sim_truth.h"
+#include "tests/sim/sim_keep.h"
+#include "tests/sim/sim_lock.h"
+#include "tests/sim/sim_part.h"
+#include "tests/sim/sim_step.h"
+#include "tests/sim/sim_terms.h"
 
-#include "core_audit.h"
-#include "room.h"
+#include "broker/core/policy/room.h"
+#include "tests/sim/core_audit.h"
 
 #define IDS (SIM_TRUTHS * 4)
 #define NONCE_UNKNOWN UINT32_MAX

@@ -4,7 +4,7 @@
 #ifndef SIM_TRUTH_H
 #define SIM_TRUTH_H
 
-#include "sim_run.h"
+#include "tests/sim/sim_run.h"
 
 //  Creates the simulator's record of a task that a client pushes, and returns the index
 //  of this record.

@@ -1,8 +1,8 @@
 //  sim_unique: checks that each unique key belongs to one task at a time
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "sim_terms.h"
-#include "sim_truth.h"
+#include "tests/sim/sim_terms.h"
+#include "tests/sim/sim_truth.h"
 
 //  The unfinished task that had the same unique key before the current push.
 

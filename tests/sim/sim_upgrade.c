@@ -4,9 +4,9 @@
 //  In some worlds with a standby, the cluster has a broker of the last version without
 //  steps, until that broker is upgraded. Programs that ask for steps must wait until then.
 
-#include "sim_part.h"
-#include "sim_step.h"
-#include "sim_truth.h"
+#include "tests/sim/sim_part.h"
+#include "tests/sim/sim_step.h"
+#include "tests/sim/sim_truth.h"
 
 #include <string.h>
 

@@ -1,15 +1,15 @@
 //  sim_wire: encodes and decodes messages and bodies of a simulated world
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "sim_clean_up.h"
-#include "sim_keep.h"
-#include "sim_lock.h"
-#include "sim_part.h"
-#include "sim_restore.h"
-#include "sim_schedule.h"
-#include "sim_step.h"
-#include "sim_terms.h"
-#include "sim_truth.h"
+#include "tests/sim/sim_clean_up.h"
+#include "tests/sim/sim_keep.h"
+#include "tests/sim/sim_lock.h"
+#include "tests/sim/sim_part.h"
+#include "tests/sim/sim_restore.h"
+#include "tests/sim/sim_schedule.h"
+#include "tests/sim/sim_step.h"
+#include "tests/sim/sim_terms.h"
+#include "tests/sim/sim_truth.h"
 
 #include <stdio.h>
 #include <string.h>

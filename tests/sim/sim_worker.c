@@ -1,12 +1,12 @@
 //  sim_worker: simulated workers, some of them slow, crashing or sending false results
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "sim_clean_up.h"
-#include "sim_fence.h"
-#include "sim_peer.h"
-#include "sim_schedule.h"
-#include "sim_step.h"
-#include "sim_terms.h"
+#include "tests/sim/sim_clean_up.h"
+#include "tests/sim/sim_fence.h"
+#include "tests/sim/sim_peer.h"
+#include "tests/sim/sim_schedule.h"
+#include "tests/sim/sim_step.h"
+#include "tests/sim/sim_terms.h"
 
 #define STOPS_US 15000000  //  Longest time that a cancelled program needs to end
 #define UNREACHED 1000     //  Attempts that do not start while a message is in transit

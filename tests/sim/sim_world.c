@@ -1,14 +1,14 @@
 //  sim_world: generates a simulated world from its seed, and runs it
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "sim_access.h"
-#include "sim_cluster.h"
-#include "sim_depend.h"
-#include "sim_fill.h"
-#include "sim_flood.h"
-#include "sim_part.h"
-#include "sim_peer.h"
-#include "sim_restore.h"
+#include "tests/sim/sim_access.h"
+#include "tests/sim/sim_cluster.h"
+#include "tests/sim/sim_depend.h"
+#include "tests/sim/sim_fill.h"
+#include "tests/sim/sim_flood.h"
+#include "tests/sim/sim_part.h"
+#include "tests/sim/sim_peer.h"
+#include "tests/sim/sim_restore.h"
 
 #include <stdarg.h>
 #include <stdio.h>

@@ -4,8 +4,8 @@
 #ifndef SIM_WORLD_H
 #define SIM_WORLD_H
 
-#include "sim.h"
-#include "sim_disk.h"
+#include "tests/sim/sim.h"
+#include "tests/sim/sim_disk.h"
 
 #define SIM_UP 32     //  Most messages in transit to the broker on one link
 #define SIM_DOWN 128  //  Most messages in transit to the peer on one link

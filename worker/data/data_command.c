@@ -1,7 +1,7 @@
 //  data_command: what the commands of stint-data share
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "data_command.h"
+#include "worker/data/data_command.h"
 
 #include <stdio.h>
 #include <string.h>

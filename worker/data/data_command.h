@@ -4,7 +4,7 @@
 #ifndef WORKER_DATA_COMMAND_H
 #define WORKER_DATA_COMMAND_H
 
-#include "data_exit.h"
+#include "worker/data/source/data_exit.h"
 
 #include <stdbool.h>
 

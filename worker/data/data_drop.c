@@ -7,11 +7,11 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "data_command.h"
-#include "data_source.h"
-#include "remote_hdfs.h"
-#include "remote_s3.h"
-#include "stint_folder.h"
+#include "common/os/stint_folder.h"
+#include "worker/data/data_command.h"
+#include "worker/data/source/data_source.h"
+#include "worker/data/source/remote_hdfs.h"
+#include "worker/data/source/remote_s3.h"
 
 #define RUN "stint-"   //  Beginning of the name of each run
 #define STALL_MS 2000  //  Longest silence of a server

@@ -1,8 +1,8 @@
 //  data_execute: runs the command of a stint run task, as stint execute does
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "data_command.h"
-#include "execute.h"
+#include "common/run/execute.h"
+#include "worker/data/data_command.h"
 
 #include <errno.h>
 #include <string.h>

@@ -10,11 +10,11 @@
 //  piece for the whole. The kernel kills the reader and the program if this process is
 //  killed.
 
-#include "data_command.h"
-#include "data_records.h"
-#include "data_source.h"
-#include "data_under.h"
-#include "stint_option.h"
+#include "common/config/stint_option.h"
+#include "worker/data/data_command.h"
+#include "worker/data/pieces/data_records.h"
+#include "worker/data/source/data_source.h"
+#include "worker/data/source/data_under.h"
 
 #include <errno.h>
 #include <fcntl.h>

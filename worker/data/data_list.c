@@ -1,11 +1,11 @@
 //  data_list: lists the pieces of files
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "data_command.h"
-#include "data_format.h"
-#include "data_under.h"
-#include "stint_arguments.h"
-#include "stint_piece.h"
+#include "common/config/stint_arguments.h"
+#include "common/proto/stint_piece.h"
+#include "worker/data/data_command.h"
+#include "worker/data/pieces/data_format.h"
+#include "worker/data/source/data_under.h"
 
 #include <errno.h>
 #include <stdio.h>

@@ -1,17 +1,17 @@
 //  data_map: runs a program over a piece, and stores its output in sorted partitions
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "data_command.h"
-#include "data_records.h"
-#include "data_source.h"
-#include "shuffle_file.h"
-#include "shuffle_options.h"
-#include "shuffle_program.h"
-#include "shuffle_records.h"
-#include "stint_children.h"
-#include "stint_memory.h"
-#include "stint_require.h"
-#include "stint_write.h"
+#include "common/containers/stint_memory.h"
+#include "common/os/stint_children.h"
+#include "common/os/stint_require.h"
+#include "common/os/stint_write.h"
+#include "worker/data/data_command.h"
+#include "worker/data/pieces/data_records.h"
+#include "worker/data/shuffle/shuffle_file.h"
+#include "worker/data/shuffle/shuffle_options.h"
+#include "worker/data/shuffle/shuffle_program.h"
+#include "worker/data/shuffle/shuffle_records.h"
+#include "worker/data/source/data_source.h"
 
 #include <assert.h>
 #include <errno.h>

@@ -4,9 +4,9 @@
 //  Standard input is the payload of a task: "SIZE RECORDS", then a location in each line.
 //  This command passes them to "stint-data list", which checks the locations.
 
-#include "data_command.h"
-#include "data_under.h"
-#include "stint_piece.h"
+#include "common/proto/stint_piece.h"
+#include "worker/data/data_command.h"
+#include "worker/data/source/data_under.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -1,8 +1,8 @@
 //  data_put: stores a local file under another location
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "data_command.h"
-#include "data_source.h"
+#include "worker/data/data_command.h"
+#include "worker/data/source/data_source.h"
 
 static int
 s_on_put (int count, char **words)

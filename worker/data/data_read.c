@@ -1,10 +1,10 @@
 //  data_read: writes the records of a piece of a file to standard output
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "data_command.h"
-#include "data_records.h"
-#include "data_source.h"
-#include "stint_option.h"
+#include "common/config/stint_option.h"
+#include "worker/data/data_command.h"
+#include "worker/data/pieces/data_records.h"
+#include "worker/data/source/data_source.h"
 
 #include <string.h>
 #include <unistd.h>

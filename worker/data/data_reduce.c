@@ -1,19 +1,19 @@
 //  data_reduce: merges a partition from many files, and runs a program over it
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "data_command.h"
-#include "data_source.h"
-#include "shuffle_ahead.h"
-#include "shuffle_fetch.h"
-#include "shuffle_file.h"
-#include "shuffle_join.h"
-#include "shuffle_number.h"
-#include "shuffle_options.h"
-#include "shuffle_program.h"
-#include "stint_memory.h"
-#include "stint_piece.h"
-#include "stint_units.h"
-#include "stint_write.h"
+#include "common/containers/stint_memory.h"
+#include "common/os/stint_write.h"
+#include "common/proto/stint_piece.h"
+#include "common/text/stint_units.h"
+#include "worker/data/data_command.h"
+#include "worker/data/shuffle/shuffle_ahead.h"
+#include "worker/data/shuffle/shuffle_fetch.h"
+#include "worker/data/shuffle/shuffle_file.h"
+#include "worker/data/shuffle/shuffle_join.h"
+#include "worker/data/shuffle/shuffle_number.h"
+#include "worker/data/shuffle/shuffle_options.h"
+#include "worker/data/shuffle/shuffle_program.h"
+#include "worker/data/source/data_source.h"
 
 #include <errno.h>
 #include <inttypes.h>

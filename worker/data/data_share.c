@@ -12,9 +12,9 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "data_command.h"
-#include "share_server.h"
-#include "stint_arguments.h"
+#include "common/config/stint_arguments.h"
+#include "worker/data/data_command.h"
+#include "worker/data/share/share_server.h"
 
 #define BACKLOG 128    //  Connections that the kernel holds
 #define SWEEP_MS 5000  //  Interval for measuring the files

@@ -1,9 +1,9 @@
 //  stint-data: reads, splits and shuffles files, for the tasks of a worker
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "data_command.h"
-#include "stint.h"
-#include "stint_memory.h"
+#include "common/containers/stint_memory.h"
+#include "common/stint.h"
+#include "worker/data/data_command.h"
 
 #include <malloc.h>
 #include <signal.h>

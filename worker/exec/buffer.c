@@ -1,8 +1,8 @@
 //  buffer: collects the output of a program from a pipe
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "buffer.h"
-#include "stint_memory.h"
+#include "worker/exec/buffer.h"
+#include "common/containers/stint_memory.h"
 
 #include <errno.h>
 #include <stdlib.h>

@@ -1,9 +1,9 @@
 //  coproc: encodes tasks for a resident program, and parses its answers; pure
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "coproc.h"
-#include "stint_text.h"
-#include "stint_units.h"
+#include "worker/exec/coproc.h"
+#include "common/text/stint_text.h"
+#include "common/text/stint_units.h"
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>

@@ -21,8 +21,8 @@
 #ifndef WORKER_COPROC_H
 #define WORKER_COPROC_H
 
-#include "program.h"
-#include "verdict.h"
+#include "worker/exec/program.h"
+#include "worker/exec/verdict.h"
 
 #define COPROC_ASK_MAX 384  //  Size of the line before a payload, with the final null
 

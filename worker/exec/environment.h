@@ -4,8 +4,8 @@
 #ifndef WORKER_ENVIRONMENT_H
 #define WORKER_ENVIRONMENT_H
 
-#include "stint.h"
-#include "stint_memory.h"
+#include "common/containers/stint_memory.h"
+#include "common/stint.h"
 #include <ctype.h>
 #include <stdbool.h>
 #include <string.h>

@@ -1,10 +1,10 @@
 //  exec: runs programs for tasks, in slots, from a poll loop
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "exec.h"
-#include "orphans.h"
-#include "stint_memory.h"
-#include "stint_require.h"
+#include "worker/exec/exec.h"
+#include "common/containers/stint_memory.h"
+#include "common/os/stint_require.h"
+#include "worker/exec/orphans.h"
 #include <assert.h>
 #include <signal.h>
 #include <stdlib.h>

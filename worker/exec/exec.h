@@ -29,10 +29,10 @@
 #ifndef WORKER_EXEC_H
 #define WORKER_EXEC_H
 
-#include "folder.h"
-#include "program.h"
-#include "stint_stp.h"
-#include "verdict.h"
+#include "common/proto/stint_stp.h"
+#include "worker/exec/folder.h"
+#include "worker/exec/program.h"
+#include "worker/exec/verdict.h"
 
 #define EXEC_NEVER INT64_MAX
 #define EXEC_SLOTS_MAX 4096

@@ -1,7 +1,7 @@
 //  fill: inserts a task into the arguments of its program
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "fill.h"
+#include "worker/exec/fill.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -9,8 +9,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "stint_csv.h"
-#include "stint_memory.h"
+#include "common/containers/stint_memory.h"
+#include "common/text/stint_csv.h"
 
 #define FIELD_DIGITS 9  //  Limit of digits in the number of a field
 

@@ -18,7 +18,7 @@
 #ifndef WORKER_FILL_H
 #define WORKER_FILL_H
 
-#include "program.h"
+#include "worker/exec/program.h"
 
 typedef enum {
     FILL_NOTHING,  //  No placeholder

@@ -1,10 +1,10 @@
 //  folder: creates a working directory for each program, and removes it afterwards
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "folder.h"
-#include "stint_folder.h"
-#include "stint_memory.h"
-#include "stint_write.h"
+#include "worker/exec/folder.h"
+#include "common/containers/stint_memory.h"
+#include "common/os/stint_folder.h"
+#include "common/os/stint_write.h"
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>

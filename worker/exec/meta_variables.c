@@ -1,10 +1,10 @@
 //  meta_variables: the metadata of a task as variables for its program
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "meta_variables.h"
-#include "environment.h"
-#include "stint_memory.h"
-#include "stint_text.h"
+#include "worker/exec/meta_variables.h"
+#include "common/containers/stint_memory.h"
+#include "common/text/stint_text.h"
+#include "worker/exec/environment.h"
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

@@ -8,7 +8,7 @@
 #ifndef WORKER_META_VARIABLES_H
 #define WORKER_META_VARIABLES_H
 
-#include "stint_meta.h"
+#include "common/proto/stint_meta.h"
 
 #define META_VARIABLES (STINT_META_ENTRIES + 1)  //  Most variables
 

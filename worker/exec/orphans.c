@@ -1,8 +1,8 @@
 //  orphans: ends processes that programs have left behind, also outside their group
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "orphans.h"
-#include "stint_children.h"
+#include "worker/exec/orphans.h"
+#include "common/os/stint_children.h"
 #include <dirent.h>
 #include <poll.h>
 #include <signal.h>

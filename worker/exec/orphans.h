@@ -11,7 +11,7 @@
 #ifndef WORKER_ORPHANS_H
 #define WORKER_ORPHANS_H
 
-#include "slot.h"
+#include "worker/exec/slot.h"
 
 #define ORPHANS_NAME SLOT_HOLDER  //  Size of the name of a process, with the final null
 

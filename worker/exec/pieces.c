@@ -1,11 +1,11 @@
 //  pieces: how a program gets a piece of a file that its task names
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "pieces.h"
+#include "worker/exec/pieces.h"
 
-#include "stint_memory.h"
-#include "stint_meta.h"
-#include "stint_piece.h"
+#include "common/containers/stint_memory.h"
+#include "common/proto/stint_meta.h"
+#include "common/proto/stint_piece.h"
 
 #include <string.h>
 

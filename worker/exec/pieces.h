@@ -14,7 +14,7 @@
 #ifndef WORKER_PIECES_H
 #define WORKER_PIECES_H
 
-#include "program.h"
+#include "worker/exec/program.h"
 
 #define PIECES_ROOTS_MAX 64  //  Limit of roots
 

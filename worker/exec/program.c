@@ -1,15 +1,15 @@
 //  program: starts a program for a task, with its pipes, arguments and environment
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "program.h"
-#include "environment.h"
-#include "fill.h"
-#include "meta_variables.h"
-#include "pieces.h"
-#include "script.h"
-#include "stint_memory.h"
-#include "stint_piece.h"
-#include "stint_write.h"
+#include "worker/exec/program.h"
+#include "common/containers/stint_memory.h"
+#include "common/os/stint_write.h"
+#include "common/proto/stint_piece.h"
+#include "worker/exec/environment.h"
+#include "worker/exec/fill.h"
+#include "worker/exec/meta_variables.h"
+#include "worker/exec/pieces.h"
+#include "worker/exec/script.h"
 #include <assert.h>
 #include <errno.h>
 #include <fcntl.h>

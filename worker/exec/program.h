@@ -4,7 +4,7 @@
 #ifndef WORKER_PROGRAM_H
 #define WORKER_PROGRAM_H
 
-#include "unit_variables.h"
+#include "worker/exec/unit_variables.h"
 #include <sys/types.h>
 
 #define PROGRAM_ARGUMENT_MAX ((size_t) 128 << 10)  //  Longest argument on Linux

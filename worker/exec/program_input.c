@@ -1,8 +1,8 @@
 //  program_input: what a program reads for its task on standard input
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "program_input.h"
-#include "meta_variables.h"
+#include "worker/exec/program_input.h"
+#include "worker/exec/meta_variables.h"
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>

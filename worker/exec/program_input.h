@@ -12,8 +12,8 @@
 #ifndef WORKER_PROGRAM_INPUT_H
 #define WORKER_PROGRAM_INPUT_H
 
-#include "coproc.h"
-#include "exec.h"
+#include "worker/exec/coproc.h"
+#include "worker/exec/exec.h"
 #include <sys/uio.h>
 
 #define PROGRAM_INPUT_PARTS 3

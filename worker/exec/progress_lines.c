@@ -1,8 +1,8 @@
 //  progress_lines: parses the lines in which a program reports its progress
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "progress_lines.h"
-#include "stint_text.h"
+#include "worker/exec/progress_lines.h"
+#include "common/text/stint_text.h"
 
 #include <errno.h>
 #include <string.h>

@@ -15,7 +15,7 @@
 #ifndef WORKER_PROGRESS_LINES_H
 #define WORKER_PROGRESS_LINES_H
 
-#include "stint_note.h"
+#include "common/proto/stint_note.h"
 
 #define PROGRESS_LINE_SIZE 160  //  Size of a line; the rest is ignored
 

@@ -1,10 +1,10 @@
 //  reach: logs when the broker is unreachable, once a minute, and when it answers again
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "reach.h"
-#include "stint_log.h"
-#include "stint_monitor.h"
-#include "stint_worker_key.h"
+#include "worker/exec/reach.h"
+#include "common/net/stint_monitor.h"
+#include "common/os/stint_log.h"
+#include "worker/library/stint_worker_key.h"
 #include <stdio.h>
 
 #define FIRST_MS 3000   //  Time without an answer before the first line

@@ -4,7 +4,7 @@
 #ifndef WORKER_REACH_H
 #define WORKER_REACH_H
 
-#include "stint_worker.h"
+#include "worker/library/stint_worker.h"
 
 #define REACH_NEVER INT64_MAX
 

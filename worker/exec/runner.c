@@ -1,7 +1,7 @@
 //  runner: the part of a worker that carries out its tasks
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "runner.h"
+#include "worker/exec/runner.h"
 
 static uint32_t
 s_room (const void *self)

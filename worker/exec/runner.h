@@ -7,7 +7,7 @@
 #ifndef WORKER_RUNNER_H
 #define WORKER_RUNNER_H
 
-#include "exec.h"
+#include "worker/exec/exec.h"
 
 typedef struct {
     void *self;        //  First argument of the functions

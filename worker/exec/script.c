@@ -1,8 +1,8 @@
 //  script: why a script that exists cannot be started
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "script.h"
-#include "stint_write.h"
+#include "worker/exec/script.h"
+#include "common/os/stint_write.h"
 #include <fcntl.h>
 #include <stdio.h>
 #include <string.h>

@@ -1,17 +1,17 @@
 //  serve: receives the tasks of a worker and runs them in the slots of a runner
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "serve.h"
-#include "reach.h"
-#include "spared.h"
-#include "stint_clock.h"
-#include "stint_log.h"
-#include "stint_memory.h"
-#include "stint_meta.h"
-#include "stint_reason.h"
-#include "stint_worker_meta.h"
-#include "stint_worker_peek.h"
-#include "usage.h"
+#include "worker/exec/serve.h"
+#include "common/containers/stint_memory.h"
+#include "common/os/stint_clock.h"
+#include "common/os/stint_log.h"
+#include "common/proto/stint_meta.h"
+#include "common/proto/stint_reason.h"
+#include "worker/exec/reach.h"
+#include "worker/exec/spared.h"
+#include "worker/exec/usage.h"
+#include "worker/library/stint_worker_meta.h"
+#include "worker/library/stint_worker_peek.h"
 #include <assert.h>
 #include <stdlib.h>
 #include <string.h>

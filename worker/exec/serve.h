@@ -17,8 +17,8 @@
 #ifndef WORKER_SERVE_H
 #define WORKER_SERVE_H
 
-#include "runner.h"
-#include "stint_worker.h"
+#include "worker/exec/runner.h"
+#include "worker/library/stint_worker.h"
 
 typedef struct serve serve_t;
 

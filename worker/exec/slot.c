@@ -1,12 +1,12 @@
 //  slot: runs one program at a time, from its start to its end
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "slot.h"
-#include "orphans.h"
-#include "pieces.h"
-#include "stint_clock.h"
-#include "stint_require.h"
-#include "stint_write.h"
+#include "worker/exec/slot.h"
+#include "common/os/stint_clock.h"
+#include "common/os/stint_require.h"
+#include "common/os/stint_write.h"
+#include "worker/exec/orphans.h"
+#include "worker/exec/pieces.h"
 #include <assert.h>
 #include <errno.h>
 #include <signal.h>

@@ -18,10 +18,10 @@
 #ifndef WORKER_SLOT_H
 #define WORKER_SLOT_H
 
-#include "buffer.h"
-#include "exec.h"
-#include "program_input.h"
-#include "progress_lines.h"
+#include "worker/exec/buffer.h"
+#include "worker/exec/exec.h"
+#include "worker/exec/program_input.h"
+#include "worker/exec/progress_lines.h"
 
 //  The channels of a slot: descriptors for a program.
 

@@ -1,8 +1,8 @@
 //  spared: delays failures that the end of the worker may have caused
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "spared.h"
-#include "stint_memory.h"
+#include "worker/exec/spared.h"
+#include "common/containers/stint_memory.h"
 
 #include <stdlib.h>
 #include <string.h>

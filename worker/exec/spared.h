@@ -11,8 +11,8 @@
 #ifndef WORKER_SPARED_H
 #define WORKER_SPARED_H
 
-#include "exec.h"
-#include "stint_worker.h"
+#include "worker/exec/exec.h"
+#include "worker/library/stint_worker.h"
 
 #define SPARED_MS 1000  //  Longest time between the end of a program and that of its worker
 

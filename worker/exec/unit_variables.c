@@ -1,10 +1,10 @@
 //  unit_variables: the GPUs and other units of a program, in its environment
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "unit_variables.h"
-#include "environment.h"
-#include "stint_memory.h"
-#include "stint_text.h"
+#include "worker/exec/unit_variables.h"
+#include "common/containers/stint_memory.h"
+#include "common/text/stint_text.h"
+#include "worker/exec/environment.h"
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>

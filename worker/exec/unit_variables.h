@@ -9,7 +9,7 @@
 #ifndef WORKER_UNIT_VARIABLES_H
 #define WORKER_UNIT_VARIABLES_H
 
-#include "stint_portion.h"
+#include "common/proto/stint_portion.h"
 
 #define UNIT_VARIABLES_GPU "gpu"  //  Name of the amount whose units are GPUs
 

@@ -1,13 +1,13 @@
 //  usage: measures the processor time and the memory of running programs
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "usage.h"
+#include "worker/exec/usage.h"
 
-#include "slot.h"
-#include "stint_children.h"
-#include "stint_memory.h"
-#include "stint_pack.h"
-#include "stint_worker_peek.h"
+#include "common/containers/stint_memory.h"
+#include "common/os/stint_children.h"
+#include "common/proto/stint_pack.h"
+#include "worker/exec/slot.h"
+#include "worker/library/stint_worker_peek.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -11,8 +11,8 @@
 #ifndef WORKER_USAGE_H
 #define WORKER_USAGE_H
 
-#include "exec.h"
-#include "stint_worker.h"
+#include "worker/exec/exec.h"
+#include "worker/library/stint_worker.h"
 
 #define USAGE_MS 3000
 

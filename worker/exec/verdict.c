@@ -1,15 +1,15 @@
 //  verdict: decides what the end of a program means for its task, and explains it; pure
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "verdict.h"
+#include "worker/exec/verdict.h"
 #include <errno.h>
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/wait.h>
 
-#include "stint_exit.h"
-#include "stint_reason.h"
+#include "common/os/stint_exit.h"
+#include "common/proto/stint_reason.h"
 
 #define PRINTED_MAX 4096  //  Most bytes of standard output behind those of standard error
 

@@ -4,8 +4,8 @@
 #ifndef WORKER_VERDICT_H
 #define WORKER_VERDICT_H
 
-#include "stint.h"
-#include "stint_stp.h"
+#include "common/proto/stint_stp.h"
+#include "common/stint.h"
 
 #define VERDICT_TEXT_MAX ((size_t) STINT_ERROR_MAX)  //  Size of the longest text
 

@@ -6,11 +6,11 @@
 //  message. Results are sent by stint_worker_attempt.c. While the caller works, a thread
 //  in stint_worker_keeper.c takes care of the line.
 
-#include "stint_clock.h"
-#include "stint_key.h"
-#include "stint_memory.h"
-#include "stint_worker_caller.h"
-#include "stint_worker_key.h"
+#include "common/containers/stint_memory.h"
+#include "common/net/stint_key.h"
+#include "common/os/stint_clock.h"
+#include "worker/library/stint_worker_caller.h"
+#include "worker/library/stint_worker_key.h"
 
 #include <assert.h>
 #include <errno.h>

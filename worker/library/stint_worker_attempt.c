@@ -6,12 +6,12 @@
 //  message is in self->slot, so that the keeper thread can send it if the caller works for
 //  long.
 
-#include "stint_clock.h"
-#include "stint_memory.h"
-#include "stint_meta.h"
-#include "stint_text.h"
-#include "stint_worker_caller.h"
-#include "stint_worker_meta.h"
+#include "common/containers/stint_memory.h"
+#include "common/os/stint_clock.h"
+#include "common/proto/stint_meta.h"
+#include "common/text/stint_text.h"
+#include "worker/library/stint_worker_caller.h"
+#include "worker/library/stint_worker_meta.h"
 
 #include <assert.h>
 #include <stdio.h>

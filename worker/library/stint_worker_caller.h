@@ -6,9 +6,9 @@
 #ifndef STINT_WORKER_CALLER_H
 #define STINT_WORKER_CALLER_H
 
-#include "stint_portion.h"
-#include "stint_worker.h"
-#include "stint_worker_link.h"
+#include "common/proto/stint_portion.h"
+#include "worker/library/stint_worker.h"
+#include "worker/library/stint_worker_link.h"
 
 #include <pthread.h>
 

@@ -3,8 +3,8 @@
 //
 //  Messages that this worker does not understand are ignored.
 
-#include "stint_text.h"
-#include "stint_worker_inside.h"
+#include "common/text/stint_text.h"
+#include "worker/library/stint_worker_inside.h"
 
 #include <string.h>
 

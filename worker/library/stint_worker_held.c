@@ -4,9 +4,9 @@
 //  The set of attempts is a hash table with linear probing, like that of stint_index.h,
 //  whose entries are the attempts themselves. It is at most half full.
 
-#include "stint_worker_held.h"
-#include "stint_index.h"
-#include "stint_memory.h"
+#include "worker/library/stint_worker_held.h"
+#include "common/containers/stint_index.h"
+#include "common/containers/stint_memory.h"
 
 #include <assert.h>
 #include <stdlib.h>

@@ -8,7 +8,7 @@
 #ifndef STINT_WORKER_HELD_H
 #define STINT_WORKER_HELD_H
 
-#include "stint.h"
+#include "common/stint.h"
 
 //  Identifies an attempt.
 

@@ -7,9 +7,9 @@
 #ifndef STINT_WORKER_INSIDE_H
 #define STINT_WORKER_INSIDE_H
 
-#include "stint_brokers.h"
-#include "stint_peer.h"
-#include "stint_worker_link.h"
+#include "common/net/stint_brokers.h"
+#include "common/net/stint_peer.h"
+#include "worker/library/stint_worker_link.h"
 
 #define READY_REQUESTS                                                                     \
     ((uint64_t) 1 << 63)  //  READY has request numbers from here on, RESULT lower ones

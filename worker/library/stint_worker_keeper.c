@@ -10,14 +10,14 @@
 //  Heartbeats therefore never stop, and cancellations are received even if a handler runs
 //  for hours.
 
-#include "stint_worker_caller.h"
+#include "worker/library/stint_worker_caller.h"
 
 #include <assert.h>
 #include <poll.h>
 #include <signal.h>
 #include <unistd.h>
 
-#include "stint_clock.h"
+#include "common/os/stint_clock.h"
 
 #define TICK_MS 100    //  After this time, the caller counts as away
 #define SLEEP_MS 1000  //  Longest sleep of the keeper

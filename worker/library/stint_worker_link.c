@@ -6,10 +6,10 @@
 //  fails, ends or is silent, the socket is closed, and a new socket is created after a
 //  wait. On the new connection, all unacknowledged results are sent again after READY.
 
-#include "stint_clock.h"
-#include "stint_memory.h"
-#include "stint_socket.h"
-#include "stint_worker_inside.h"
+#include "common/containers/stint_memory.h"
+#include "common/net/stint_socket.h"
+#include "common/os/stint_clock.h"
+#include "worker/library/stint_worker_inside.h"
 
 #include <assert.h>
 #include <errno.h>

@@ -13,10 +13,10 @@
 #ifndef STINT_WORKER_LINK_H
 #define STINT_WORKER_LINK_H
 
-#include "stint_monitor.h"
-#include "stint_worker_parcel.h"
-#include "stint_worker_peek.h"
-#include "stint_worker_word.h"
+#include "common/net/stint_monitor.h"
+#include "worker/library/stint_worker_parcel.h"
+#include "worker/library/stint_worker_peek.h"
+#include "worker/library/stint_worker_word.h"
 
 #define STINT_LINK_CONNECT_MS 10000  //  Longest wait for a connection
 #define STINT_LINK_LINGER_MS 1000    //  Time for sending the last messages

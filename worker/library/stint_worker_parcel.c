@@ -1,9 +1,9 @@
 //  stint_worker_parcel: messages that contain many tasks or many results
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "stint_worker_parcel.h"
-#include "stint_memory.h"
-#include "stint_meta.h"
+#include "worker/library/stint_worker_parcel.h"
+#include "common/containers/stint_memory.h"
+#include "common/proto/stint_meta.h"
 
 #include <assert.h>
 #include <stdlib.h>

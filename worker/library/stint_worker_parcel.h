@@ -9,8 +9,8 @@
 #ifndef STINT_WORKER_PARCEL_H
 #define STINT_WORKER_PARCEL_H
 
-#include "stint_route.h"
-#include "stint_worker_held.h"
+#include "common/net/stint_route.h"
+#include "worker/library/stint_worker_held.h"
 
 #include <stdatomic.h>
 #include <zmq.h>

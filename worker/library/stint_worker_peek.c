@@ -1,10 +1,10 @@
 //  stint_worker_peek: what only stint-worker tells its broker
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "stint_worker_peek.h"
-#include "stint_note.h"
-#include "stint_text.h"
-#include "stint_worker_caller.h"
+#include "worker/library/stint_worker_peek.h"
+#include "common/proto/stint_note.h"
+#include "common/text/stint_text.h"
+#include "worker/library/stint_worker_caller.h"
 
 #include <assert.h>
 #include <string.h>

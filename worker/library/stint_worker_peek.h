@@ -7,7 +7,7 @@
 #ifndef STINT_WORKER_PEEK_H
 #define STINT_WORKER_PEEK_H
 
-#include "stint_worker.h"
+#include "worker/library/stint_worker.h"
 
 #define STINT_PEEKS_MAX 16       //  Limit of waiting requests; further ones are dropped
 #define STINT_PEEK_BYTES 65536u  //  Limit in bytes for an answer

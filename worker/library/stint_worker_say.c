@@ -1,7 +1,7 @@
 //  stint_worker_say: messages of a worker to its broker, and news for its caller
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "stint_worker_inside.h"
+#include "worker/library/stint_worker_inside.h"
 
 #include <stdarg.h>
 #include <stdio.h>

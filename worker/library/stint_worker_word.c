@@ -1,8 +1,8 @@
 //  stint_worker_word: progress reports of attempts, until they are sent to the broker
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "stint_worker_word.h"
-#include "stint_memory.h"
+#include "worker/library/stint_worker_word.h"
+#include "common/containers/stint_memory.h"
 
 #include <assert.h>
 #include <stdlib.h>

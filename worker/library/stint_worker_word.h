@@ -8,8 +8,8 @@
 #ifndef STINT_WORKER_WORD_H
 #define STINT_WORKER_WORD_H
 
-#include "stint_note.h"
-#include "stint_wire.h"
+#include "common/proto/stint_note.h"
+#include "common/proto/stint_wire.h"
 
 #define STINT_WORDS_MS 1000  //  Shortest interval between two PROGRESS messages
 

@@ -1,7 +1,7 @@
 //  grow: decides how many workers a pool starts
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "grow.h"
+#include "worker/pool/grow.h"
 #include <assert.h>
 
 uint32_t

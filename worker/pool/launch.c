@@ -1,12 +1,12 @@
 //  launch: asks the broker for the workers that a pool has launched elsewhere
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "launch.h"
-#include "stint_client_admin.h"
-#include "stint_client_key.h"
-#include "stint_memory.h"
-#include "stint_pack.h"
-#include "stint_text.h"
+#include "worker/pool/launch.h"
+#include "client/library/stint_client_admin.h"
+#include "client/library/stint_client_key.h"
+#include "common/containers/stint_memory.h"
+#include "common/proto/stint_pack.h"
+#include "common/text/stint_text.h"
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

@@ -8,7 +8,7 @@
 #ifndef WORKER_LAUNCH_H
 #define WORKER_LAUNCH_H
 
-#include "pool.h"
+#include "worker/pool/pool.h"
 
 typedef struct launch launch_t;
 

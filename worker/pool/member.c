@@ -1,9 +1,9 @@
 //  member: starts a worker of a pool, here or by a launch command
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "member.h"
-#include "environment.h"
-#include "stint_memory.h"
+#include "worker/pool/member.h"
+#include "common/containers/stint_memory.h"
+#include "worker/exec/environment.h"
 #include <fcntl.h>
 #include <inttypes.h>
 #include <signal.h>

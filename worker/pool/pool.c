@@ -1,15 +1,15 @@
 //  pool: starts as many worker processes as the backlog needs, within limits
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "pool.h"
-#include "member.h"
-#include "orphans.h"
-#include "stint_children.h"
-#include "stint_memory.h"
-#include "stint_reason.h"
-#include "stint_require.h"
-#include "stint_units.h"
-#include "stint_write.h"
+#include "worker/pool/pool.h"
+#include "common/containers/stint_memory.h"
+#include "common/os/stint_children.h"
+#include "common/os/stint_require.h"
+#include "common/os/stint_write.h"
+#include "common/proto/stint_reason.h"
+#include "common/text/stint_units.h"
+#include "worker/exec/orphans.h"
+#include "worker/pool/member.h"
 #include <assert.h>
 #include <errno.h>
 #include <fcntl.h>

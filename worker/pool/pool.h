@@ -16,8 +16,8 @@
 #ifndef WORKER_POOL_H
 #define WORKER_POOL_H
 
-#include "grow.h"
-#include "stint.h"
+#include "common/stint.h"
+#include "worker/pool/grow.h"
 #include <stdio.h>
 
 #define POOL_NEVER INT64_MAX

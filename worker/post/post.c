@@ -1,14 +1,14 @@
 //  post: a runner that sends each task to a web application (stint-worker --post)
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "post.h"
-#include "data_source.h"
-#include "post_answer.h"
-#include "post_request.h"
-#include "remote_curl.h"
-#include "stint_clock.h"
-#include "stint_memory.h"
-#include "stint_require.h"
+#include "worker/post/post.h"
+#include "common/containers/stint_memory.h"
+#include "common/os/stint_clock.h"
+#include "common/os/stint_require.h"
+#include "worker/data/source/data_source.h"
+#include "worker/data/source/remote_curl.h"
+#include "worker/post/post_answer.h"
+#include "worker/post/post_request.h"
 
 #include <signal.h>
 #include <sys/epoll.h>

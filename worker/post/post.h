@@ -14,8 +14,8 @@
 #ifndef WORKER_POST_H
 #define WORKER_POST_H
 
-#include "post_secret.h"
-#include "runner.h"
+#include "worker/exec/runner.h"
+#include "worker/post/post_secret.h"
 
 //  The texts must exist as long as the runner.
 

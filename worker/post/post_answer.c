@@ -4,9 +4,9 @@
 //  libcurl divides the answer into lines and body. The meaning of statuses and headers is
 //  that of RFC 9110, and of RFC 6585 for 429.
 
-#include "post_answer.h"
-#include "stint_memory.h"
-#include "stint_text.h"
+#include "worker/post/post_answer.h"
+#include "common/containers/stint_memory.h"
+#include "common/text/stint_text.h"
 
 #include <strings.h>
 #include <time.h>

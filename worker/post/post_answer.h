@@ -4,8 +4,8 @@
 #ifndef WORKER_POST_ANSWER_H
 #define WORKER_POST_ANSWER_H
 
-#include "buffer.h"
-#include "verdict.h"
+#include "worker/exec/buffer.h"
+#include "worker/exec/verdict.h"
 
 #define POST_ANSWER_HEAD_MAX ((size_t) 256 << 10)      //  Most bytes of all headers
 #define POST_ANSWER_DELAY_MAX_S ((int64_t) 24 * 3600)  //  Longest delay by Retry-After

@@ -1,10 +1,10 @@
 //  post_request: the headers that describe and sign a task for a web application
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "post_request.h"
-#include "meta_variables.h"
-#include "stint_memory.h"
-#include "stint_text.h"
+#include "worker/post/post_request.h"
+#include "common/containers/stint_memory.h"
+#include "common/text/stint_text.h"
+#include "worker/exec/meta_variables.h"
 
 #include <inttypes.h>
 #include <sodium.h>

@@ -16,8 +16,8 @@
 #ifndef WORKER_POST_REQUEST_H
 #define WORKER_POST_REQUEST_H
 
-#include "post_secret.h"
-#include "program.h"
+#include "worker/exec/program.h"
+#include "worker/post/post_secret.h"
 
 #define POST_REQUEST_HEADERS 11  //  Most headers
 

@@ -1,10 +1,10 @@
 //  post_secret: the secret that a worker shares with a web application, and its file
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "post_secret.h"
-#include "stint_folder.h"
-#include "stint_memory.h"
-#include "stint_text.h"
+#include "worker/post/post_secret.h"
+#include "common/containers/stint_memory.h"
+#include "common/os/stint_folder.h"
+#include "common/text/stint_text.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -6,7 +6,7 @@
 #ifndef WORKER_POST_SECRET_H
 #define WORKER_POST_SECRET_H
 
-#include "stint.h"
+#include "common/stint.h"
 
 #define POST_SECRET_PREFIX "whsec_"
 #define POST_SECRET_LEAST 24  //  Size in bytes of the shortest secret

@@ -1,7 +1,7 @@
 //  former: which blocks a store has of a cluster that it has left
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "former.h"
+#include "broker/cluster/raft/former.h"
 
 #include <string.h>
 

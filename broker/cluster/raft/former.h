@@ -12,7 +12,7 @@
 #ifndef BROKER_FORMER_H
 #define BROKER_FORMER_H
 
-#include "stint_pack.h"
+#include "common/proto/stint_pack.h"
 
 #define FORMER_RUNS 8  //  Leaders that are remembered, the last one first
 

@@ -6,7 +6,7 @@
 //  copy can prove that the file is outdated or foreign, but cannot stand in for a lost
 //  file.
 
-#include "hard_state.h"
+#include "broker/cluster/raft/hard_state.h"
 
 #include <string.h>
 

@@ -8,8 +8,8 @@
 #ifndef BROKER_HARD_STATE_H
 #define BROKER_HARD_STATE_H
 
-#include "former.h"
-#include "members.h"
+#include "broker/cluster/raft/former.h"
+#include "broker/cluster/raft/members.h"
 
 //  An entry of Raft's log.
 

@@ -1,9 +1,9 @@
 //  members: the brokers that keep one journal together
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "members.h"
+#include "broker/cluster/raft/members.h"
 
-#include "record.h"
+#include "broker/core/journal/record.h"
 
 #include <string.h>
 

@@ -17,8 +17,8 @@
 #ifndef BROKER_MEMBERS_H
 #define BROKER_MEMBERS_H
 
-#include "record.h"
-#include "stint_pack.h"
+#include "broker/core/journal/record.h"
+#include "common/proto/stint_pack.h"
 
 #define MEMBERS_MAX 7                //  Brokers of a cluster, with those that are expected
 #define MEMBERS_ADDRESS 128          //  Bytes of an address, with its null

@@ -5,10 +5,10 @@
 //  (section 5.4.2). So each leader begins with "a blank no-op entry" (section 8): a block
 //  without records.
 
-#include "replica_inside.h"
+#include "broker/cluster/raft/replica_inside.h"
 
-#include "journal_size.h"
-#include "stint_memory.h"
+#include "broker/core/journal/journal_size.h"
+#include "common/containers/stint_memory.h"
 
 #include <assert.h>
 #include <stdlib.h>

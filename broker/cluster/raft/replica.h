@@ -18,10 +18,10 @@
 #ifndef BROKER_REPLICA_H
 #define BROKER_REPLICA_H
 
-#include "hard_state.h"
-#include "journal_form.h"
-#include "replica_io.h"
-#include "replica_message.h"
+#include "broker/cluster/raft/hard_state.h"
+#include "broker/cluster/raft/replica_io.h"
+#include "broker/cluster/raft/replica_message.h"
+#include "broker/core/journal/journal_form.h"
 
 #define REPLICA_HEARTBEAT_MS 100  //  Between two heartbeats of the leader
 #define REPLICA_ELECTION_MS 1000  //  Least silence of the leader before an election

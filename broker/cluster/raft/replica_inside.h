@@ -4,10 +4,10 @@
 #ifndef BROKER_REPLICA_INSIDE_H
 #define BROKER_REPLICA_INSIDE_H
 
-#include "replica.h"
-#include "replica_log.h"
-#include "replica_progress.h"
-#include "replica_raft.h"
+#include "broker/cluster/raft/replica.h"
+#include "broker/cluster/raft/replica_log.h"
+#include "broker/cluster/raft/replica_progress.h"
+#include "broker/cluster/raft/replica_raft.h"
 
 struct replica {
     struct raft raft;                //  Decides

@@ -4,7 +4,7 @@
 #ifndef BROKER_REPLICA_IO_H
 #define BROKER_REPLICA_IO_H
 
-#include "hard_state.h"
+#include "broker/cluster/raft/hard_state.h"
 
 //  Functions through which a replica writes to the disk and sends messages. Blocks are
 //  named by their number. The argument is the one that replica_new was given.

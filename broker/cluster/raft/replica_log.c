@@ -1,9 +1,9 @@
 //  replica_log: what a replica remembers of the blocks it has
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "replica_log.h"
+#include "broker/cluster/raft/replica_log.h"
 
-#include "stint_memory.h"
+#include "common/containers/stint_memory.h"
 
 #include <assert.h>
 #include <stdlib.h>

@@ -8,7 +8,7 @@
 #ifndef BROKER_REPLICA_LOG_H
 #define BROKER_REPLICA_LOG_H
 
-#include "members.h"
+#include "broker/cluster/raft/members.h"
 
 typedef struct {
     uint64_t from;  //  First block of this term

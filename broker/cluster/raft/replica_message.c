@@ -1,7 +1,7 @@
 //  replica_message: what the brokers of a cluster say to each other
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "replica_message.h"
+#include "broker/cluster/raft/replica_message.h"
 
 #include <string.h>
 

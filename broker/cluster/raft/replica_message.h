@@ -8,7 +8,7 @@
 #ifndef BROKER_REPLICA_MESSAGE_H
 #define BROKER_REPLICA_MESSAGE_H
 
-#include "members.h"
+#include "broker/cluster/raft/members.h"
 
 //  The remote procedure calls of the Raft paper and their results, and TimeoutNow of
 //  Ongaro's thesis.

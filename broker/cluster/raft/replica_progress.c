@@ -1,7 +1,7 @@
 //  replica_progress: which blocks a member has, and the next ones that it can take
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "replica_progress.h"
+#include "broker/cluster/raft/replica_progress.h"
 
 #include <assert.h>
 #include <string.h>

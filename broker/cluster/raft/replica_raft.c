@@ -1,14 +1,14 @@
 //  replica_raft: blocks, members and messages as libraft has them
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "replica_raft.h"
+#include "broker/cluster/raft/replica_raft.h"
 
-#include "replica.h"
+#include "broker/cluster/raft/replica.h"
 
-#include "journal_form.h"
-#include "journal_size.h"
-#include "record_members.h"
-#include "stint_memory.h"
+#include "broker/core/journal/journal_form.h"
+#include "broker/core/journal/journal_size.h"
+#include "broker/core/journal/record_members.h"
+#include "common/containers/stint_memory.h"
 
 #include <stdlib.h>
 

@@ -9,7 +9,7 @@
 #ifndef BROKER_REPLICA_RAFT_H
 #define BROKER_REPLICA_RAFT_H
 
-#include "replica_message.h"
+#include "broker/cluster/raft/replica_message.h"
 
 #include <raft.h>
 

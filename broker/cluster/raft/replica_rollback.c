@@ -15,7 +15,7 @@
 //  leader has reported as committed. A rollback stays undetected until the member hears a
 //  leader.
 
-#include "replica_inside.h"
+#include "broker/cluster/raft/replica_inside.h"
 
 bool
 replica_detect_rollback (replica_t *self, const replica_message_t *message)

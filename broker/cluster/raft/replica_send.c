@@ -1,7 +1,7 @@
 //  replica_send: what a replica sends to the other members
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "replica_inside.h"
+#include "broker/cluster/raft/replica_inside.h"
 
 static uint64_t
 s_send (replica_t *self, uint64_t member, const char *address, replica_message_t *message,

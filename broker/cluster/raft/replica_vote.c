@@ -8,7 +8,7 @@
 //  (thesis 4.1): the candidate decides whose votes count. libraft 0.22 refuses such votes,
 //  and a member without a vote never forgets a leader that has failed.
 
-#include "replica_inside.h"
+#include "broker/cluster/raft/replica_inside.h"
 
 static bool
 s_may_vote (const replica_t *self)

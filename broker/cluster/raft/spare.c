@@ -1,7 +1,7 @@
 //  spare: how many more brokers a cluster may lose
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "spare.h"
+#include "broker/cluster/raft/spare.h"
 
 //  Returns how many members of `left` this leader hears, and how many of them store its
 //  blocks.

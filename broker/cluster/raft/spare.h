@@ -11,7 +11,7 @@
 #ifndef BROKER_SPARE_H
 #define BROKER_SPARE_H
 
-#include "members.h"
+#include "broker/cluster/raft/members.h"
 
 typedef struct {
     bool votes;      //  Counts for majorities

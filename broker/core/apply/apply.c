@@ -1,0 +1,583 @@
+//  apply: the only code that changes durable state; this file has the records of tasks
+//  SPDX-License-Identifier: MPL-2.0
+
+#include "broker/core/steps/apply.h"
+#include "broker/core/apply/apply_body.h"
+#include "broker/core/apply/apply_depend.h"
+#include "broker/core/apply/apply_past.h"
+#include "broker/core/apply/apply_place.h"
+#include "broker/core/apply/apply_table.h"
+#include "broker/core/apply/hold.h"
+#include "broker/core/journal/record_items.h"
+
+static const char s_many_needs [] = "its tasks have too many different needs";
+
+//  Sets the group of a new task, whose slot takes 20 bits.
+
+static void
+s_join (task_t *task, uint64_t group)
+{
+    task->group = group & 0xfffff;
+}
+
+//  ---------------------------------------------------------------------------------
+//  Ends
+
+//  Ends a task. The task is kept until its outcome is collected or its retention time is
+//  over.
+
+static bool
+s_end (core_t *core, uint32_t slot, const record_t *record, uint64_t state)
+{
+    task_t *task = row_task (core, slot);
+    if (!place_move (core, slot, state))
+        return false;
+    place_unblock (core, slot);
+    task->until = record->until;
+    task->kept_for = place_kept_for (core, task->group, record);
+    task->holder = (uint32_t) record->position;
+    if (task->batch) {
+        batch_t *batch = row_batch (core, task->batch);
+        batch->done += state == STINT_DONE;
+        batch->dead += state == STINT_DEAD;
+        batch->cancelled += state == STINT_CANCELLED;
+        batches_end (&core->batches, core->tasks.tasks.pool, slot);
+        batches_limit (&core->batches, task->batch);
+    }
+    if (task->watched)
+        hold_tell (core, slot);
+    if (task->waits)
+        (state == STINT_DONE ? apply_no_more : apply_rest) (core, slot);
+    apply_met (core, after_key (task->id, false), state == STINT_DONE);
+    return true;
+}
+
+static void
+s_forget (core_t *core, uint32_t slot)
+{
+    task_t *task = row_task (core, slot);
+    tasks_expect_end (&core->tasks, slot);
+    place_unlink (core, slot);
+    if (task->batch)
+        batches_forget (&core->batches, core->tasks.tasks.pool, slot);
+    body_let_go (core, task->group, &task->payload);
+    body_let_go (core, task->group, &task->result);
+    apply_forget_attempts (core, task);
+    if (task->steps)
+        apply_no_steps (core, task->id);
+    groups_close_kind (&core->groups, task);
+    apply_no_more (core, slot);
+    tasks_remove (&core->tasks, slot);
+}
+
+//  ---------------------------------------------------------------------------------
+//  One function for each kind of record
+
+//  Returns true when the table of needs has the need in these terms of a task, or has room
+//  for it.
+
+static bool
+s_has_need_room (const core_t *core, const record_t *record, const terms_t *terms)
+{
+    return needs_room (&core->groups.needs, (uint32_t) record->group, terms->needs);
+}
+
+//  Creates the next task of a push. A task without terms of its own gets the terms of the
+//  whole push. Returns false when the push has no more tasks.
+
+static bool
+s_add (core_t *core, record_t *record, uint64_t index, uint32_t batch, uint32_t kind)
+{
+    record_item_t item;
+    if (!record_next (record, &item))
+        return false;
+    const terms_t *terms = item.own ? &item.terms : &record->terms;
+    if (terms->unique.size > 0
+        && !uniques_room (&core->uniques, (uint32_t) record->group, terms->unique)) {
+        record->fault = "it has more unique keys than limits/tasks allows";
+        return false;
+    }
+    if (item.own && terms->needs.size > 0 && !s_has_need_room (core, record, terms)) {
+        record->fault = s_many_needs;
+        return false;
+    }
+    uint32_t slot = tasks_add (&core->tasks, record->id + index);
+    task_t *task = row_task (core, slot);
+    s_join (task, record->group);
+    task->batch = batch;
+    task->number = batch ? (uint32_t) (record->number + index) : 0;
+    task_push (task, record->at);
+    task->until = item.delay > 0 ? record->at + item.delay : 0;
+    if (item.own && terms_any (&item.terms))
+        task->kind = groups_open_kind (&core->groups, task->group, &item.terms);
+    else if (!item.own && kind) {
+        task->kind = kind;
+        core->groups.kinds.kinds.pool [kind].tasks++;
+    }
+    if (!item.apart)
+        body_keep (core, task->group, &task->payload, item.payload);
+    uint32_t sum = item.apart ? body_take (core, task) : 0;
+    if (record->number >> RECORD_SUM_AT)
+        task->sum = (item.apart ? sum : stint_sum (item.payload)) & TASK_SUM_MASK;
+    record->fault = apply_after (core, slot, item.after);
+    return !record->fault
+           && place_wait (core, slot, item.delay > 0 ? STINT_DELAYED : STINT_READY);
+}
+
+static const char *
+s_on_pushed (core_t *core, record_t *record)
+{
+    uint32_t count = record->item_count;
+    if (count == 0)
+        return apply_found (core, record);
+    if (record->group == 0 || record->group > core->limits.groups)
+        return "it has more groups than limits/groups allows";
+    if (core->tasks.tasks.capacity - core->tasks.tasks.count < count)
+        return "it holds more tasks than limits/tasks allows";
+    if (apply_producer_full (core, record))
+        return "it has more producers than limits/producers allows";
+    if (record->batch && !batches_find (&core->batches, record->batch)
+        && core->batches.batches.count == core->batches.batches.capacity)
+        return "it has more batches than limits/batches allows";
+    if (!s_has_need_room (core, record, &record->terms))
+        return s_many_needs;
+
+    groups_ensure (&core->groups, (uint32_t) record->group);
+    uint32_t batch = record->batch ? batches_ensure (&core->batches, record->batch) : 0;
+    uint64_t index = 0;
+    task_t any = {.id = 0};
+    s_join (&any, record->group);
+    if (terms_any (&record->terms))
+        any.kind = groups_open_kind (&core->groups, any.group, &record->terms);
+    while (s_add (core, record, index, batch, any.kind))
+        index++;
+    groups_close_kind (&core->groups, &any);
+    if (batch) {
+        row_batch (core, batch)->pushed += count;
+        batches_hold (&core->batches, batch, record->id, count);
+    }
+    row_group (core, (uint32_t) record->group)->pushed += count;
+    if (record->id + count > core->next_id)
+        core->next_id = record->id + count;
+    if (record->producer)
+        apply_producer_pushed (core, record, count);
+    const char *fault = record->fault ? record->fault : "a push in it is malformed";
+    return index == count ? NULL : fault;
+}
+
+//  Begins the attempt with this index in a record of started attempts, counted from 0.
+
+static bool
+s_start (core_t *core, const record_t *record, uint64_t index, uint64_t id)
+{
+    if (core->at_tasks)
+        core->tasks.guess = core->at_tasks [index];
+    uint32_t slot = tasks_find (&core->tasks, id);
+    if (!slot)
+        return true;
+    task_t *task = row_task (core, slot);
+    core->tasks.guess = task->node.next;  //  Attempts often begin in line order
+    if (!place_run (core, slot))
+        return false;
+    if (task->waits)
+        depends_start (&core->depends, depends_find (&core->depends, id));
+    task->fence = record->fence + index;
+    task->until = record->at;
+    if (task->attempts < UINT16_MAX)
+        task->attempts++;
+    return true;
+}
+
+static const char *
+s_on_started (core_t *core, const record_t *record)
+{
+    uint64_t row = record->further + 1;
+    if (record->further >= RECORD_STARTS || row + record->other_count > RECORD_STARTS)
+        return "it starts more tasks at once than a record may";
+    for (uint64_t index = 0; index < row + record->other_count; index++) {
+        uint64_t id = index < row ? record->id + index : record->others [index - row];
+        if (!s_start (core, record, index, id))
+            return "it starts a task that has ended";
+    }
+    return NULL;
+}
+
+//  Returns the slot of the task whose attempt ends with a record, or 0 when a later attempt
+//  of the task has begun.
+
+static uint32_t
+s_attempt (core_t *core, const record_t *record)
+{
+    uint32_t slot = tasks_find (&core->tasks, record->id);
+    return slot && row_task (core, slot)->fence == record->fence ? slot : 0;
+}
+
+//  Adds a failed attempt to the counts of its group, if the group exists. An attempt that
+//  was lost with its worker leaves a ready task, or a dead task that has caused too many
+//  such losses. Any other failed attempt leaves a delayed or dead task.
+
+static void
+s_count_failure (core_t *core, const record_t *record)
+{
+    group_t *group = row_group (core, record->group);
+    bool dead = record->state == STINT_DEAD;
+    if (record->group > core->groups.groups.used || !group->used)
+        return;
+    group->failed += dead;
+    group->retried += record->state == STINT_DELAYED;
+    group->lost += record->state == STINT_READY || (dead && record->blame > 0);
+}
+
+static const char *
+s_on_failed (core_t *core, const record_t *record)
+{
+    uint32_t slot = s_attempt (core, record);
+    uint32_t batch = batches_find (&core->batches, record->batch);
+    s_count_failure (core, record);
+    if (!slot) {
+        if (record->state == STINT_DEAD && !tasks_find (&core->tasks, record->id))
+            apply_met (core, after_key (record->id, false), false);
+        if (batch && record->state == STINT_DEAD) {
+            row_batch (core, batch)->dead++;
+            batches_limit (&core->batches, batch);
+        }
+        return NULL;
+    }
+    task_t *task = row_task (core, slot);
+    if (task_ended (task->state))
+        return "it fails a task that was not running";
+    apply_note_attempt (core, task, record);
+    task->attempts = (uint16_t) record->attempts;
+    task->failures = (uint16_t) record->failures;
+    task->lost = (uint16_t) record->lost;
+    task->until = record->until;
+    task->blame = record->blame & 15;
+    body_keep (core, task->group, &task->result, record->result);
+    bool legal = record->state == STINT_DEAD ? s_end (core, slot, record, STINT_DEAD)
+                                             : place_wait (core, slot, record->state);
+    apply_reason (core, slot, record->result);
+    return legal ? NULL : "it fails a task that was not running";
+}
+
+static const char *
+s_on_returned (core_t *core, const record_t *record)
+{
+    uint32_t slot = s_attempt (core, record);
+    if (!slot)
+        return NULL;
+    task_t *task = row_task (core, slot);
+    if (task_ended (task->state))
+        return "it returns a task that has ended";
+    if (task->attempts > 0)
+        task->attempts--;
+    if (!task->blame)
+        task->until = 0;
+    return place_wait (core, slot, STINT_READY) ? NULL : "it returns a task that has ended";
+}
+
+static const char *
+s_on_collected (core_t *core, const record_t *record)
+{
+    uint32_t slot = batches_find (&core->batches, record->batch);
+    if (!slot)
+        return NULL;
+    batch_t *batch = row_batch (core, slot);
+    while (batch->outcomes.head
+           && row_task (core, batch->outcomes.head)->holder <= record->position) {
+        const task_t *task = row_task (core, batch->outcomes.head);
+        if (batch_stays (record->state, task->state))
+            batches_pass (&core->batches, core->tasks.tasks.pool, slot, task->holder);
+        else
+            s_forget (core, batch->outcomes.head);
+    }
+    batch->at = record->at;
+    batches_advance (&core->batches, slot, record->position);
+    return NULL;
+}
+
+static const char *
+s_on_dropped (core_t *core, const record_t *record)
+{
+    uint32_t slot = tasks_find (&core->tasks, record->id);
+    if (slot && !task_ended (row_task (core, slot)->state))
+        return "it forgets a task that has not ended";
+    if (slot)
+        s_forget (core, slot);
+    return NULL;
+}
+
+//  Makes a dead or cancelled task ready again and resets its count of failures. The error
+//  text of its last failure is kept.
+
+static const char *
+s_on_retried (core_t *core, const record_t *record)
+{
+    uint32_t slot = tasks_find (&core->tasks, record->id);
+    if (record->group <= core->groups.groups.used && row_group (core, record->group)->used)
+        row_group (core, record->group)->reactivated++;
+    if (!slot) {
+        uint32_t batch = batches_find (&core->batches, record->batch);
+        if (batch)
+            batches_uncount (&core->batches, batch, record->state);
+        return NULL;
+    }
+    task_t *task = row_task (core, slot);
+    if (task->state != record->state)
+        return "it retries a task whose state differs from the record";
+    if (!uniques_room (&core->uniques, task->group,
+                       kinds_terms (&core->groups.kinds, task->kind)->unique))
+        return "it has more unique keys than limits/tasks allows";
+    const char *fault = apply_after (core, slot, record->after);
+    if (fault)
+        return fault;
+    if (task->batch)
+        batches_reopen (&core->batches, core->tasks.tasks.pool, slot);
+    if (task->result.size == 0)
+        body_let_go (core, task->group, &task->result);
+    task->failures = task->lost = 0;
+    task->blame = 0;
+    task->holder = 0;
+    //  Retention and deadlines of a retried task are counted from now. It stands in line
+    //  before all tasks that were never tried
+    task_push (task, record->at);
+    task->until = record->at;
+    if (task->tried)
+        task_past_arrange (&core->past, task->id, task->group, record->at);
+    place_wait (core, slot, STINT_READY);
+    return NULL;
+}
+
+//  Returns true when the table of unique keys has the key of the task in a record, or has
+//  room for it.
+
+static bool
+s_has_key_room (const core_t *core, const record_t *record)
+{
+    return uniques_room (&core->uniques, (uint32_t) record->group, record->terms.unique);
+}
+
+//  Creates a task from its full record, when the recovered part of the journal begins after
+//  the record of its push. An ended task is added to the counts of its batch by the record
+//  of its end.
+
+static const char *
+s_restore (core_t *core, const record_t *record)
+{
+    if (record->state < STINT_DELAYED || record->state >= TASK_STATES)
+        return "it has a task in an invalid state";
+    if (core->tasks.tasks.count == core->tasks.tasks.capacity)
+        return "it holds more tasks than limits/tasks allows";
+    if (record->group == 0 || record->group > core->limits.groups)
+        return "it has more groups than limits/groups allows";
+    if (record->batch && !batches_find (&core->batches, record->batch)
+        && core->batches.batches.count == core->batches.batches.capacity)
+        return "it has more batches than limits/batches allows";
+    if (!task_ended ((uint8_t) record->state) && !s_has_key_room (core, record))
+        return "it has more unique keys than limits/tasks allows";
+    if (!s_has_need_room (core, record, &record->terms))
+        return s_many_needs;
+    groups_ensure (&core->groups, (uint32_t) record->group);
+    uint32_t slot = tasks_add (&core->tasks, record->id);
+    task_t *task = row_task (core, slot);
+    task->fence = record->fence;
+    s_join (task, record->group);
+    task->batch = record->batch ? batches_ensure (&core->batches, record->batch) : 0;
+    task->number = (uint32_t) record->number;
+    task->sum = record->number >> RECORD_SUM_AT & TASK_SUM_MASK;
+    task_push (task, record->at);
+    task->until = record->until;
+    task->attempts = (uint16_t) record->attempts;
+    task->failures = (uint16_t) record->failures;
+    task->lost = (uint16_t) record->lost;
+    task->blame = record->blame & 15;
+    if (terms_any (&record->terms))
+        task->kind = groups_open_kind (&core->groups, task->group, &record->terms);
+    const char *fault = apply_after (core, slot, record->after);
+    if (task_ended ((uint8_t) record->state))
+        apply_rest (core, slot);
+    else if (task->waits && record->state != STINT_BLOCKED)
+        depends_start (&core->depends, depends_find (&core->depends, task->id));
+    place_bring (core, slot, record->state);
+    if (task->batch)
+        batches_hold (&core->batches, task->batch, task->id, 1);
+    if (task_ended (task->state)) {
+        task->kept_for = place_kept_for (core, task->group, record);
+        task->holder = (uint32_t) record->position;
+        if (task->batch)
+            batches_end (&core->batches, core->tasks.tasks.pool, slot);
+    }
+    if (record->id >= core->next_id)
+        core->next_id = record->id + 1;
+    apply_steps_join (core, slot);
+    return fault;
+}
+
+//  Takes the checksum of the payload from the record of a task whose push was recovered
+//  without the payload.
+
+static void
+s_recall_sum (task_t *task, const record_t *record)
+{
+    if (task->sum == 0)
+        task->sum = record->number >> RECORD_SUM_AT & TASK_SUM_MASK;
+}
+
+//  Ends a task as done or cancelled. If the block with the task's push has been trimmed,
+//  the record of the end first creates the task again, as a running task.
+
+static const char *
+s_on_ended (core_t *core, record_t *record, uint64_t state)
+{
+    uint32_t slot = tasks_find (&core->tasks, record->id);
+    if (!slot) {
+        record->state = STINT_RUNNING;
+        record->terms.by = record->owner;
+        const char *fault = s_restore (core, record);
+        if (fault)
+            return fault;
+        slot = tasks_find (&core->tasks, record->id);
+    }
+    task_t *task = row_task (core, slot);
+    task->blame = 0;
+    s_recall_sum (task, record);
+    if (!s_end (core, slot, record, state))
+        return "it ends a task with an invalid state transition";
+    if (state == STINT_DONE) {
+        apply_forget_attempts (core, task);
+        if (task->steps)
+            apply_no_steps (core, task->id);
+        task->steps = false;
+        if (task->meta > 0)
+            body_keep_meta (core, task);
+        else
+            body_let_go (core, task->group, &task->payload);
+        groups_keep_owner (&core->groups, task, record->owner);
+        row_group (core, task->group)->finished++;
+    }
+    else {
+        row_group (core, task->group)->cancellations++;
+        if (task->tried)
+            task_past_arrange (&core->past, task->id, 0, task->at);
+    }
+    body_keep (core, task->group, &task->result, record->result);
+    apply_blame (core, slot, record->result);
+    return NULL;
+}
+
+//  Gives a task the terms from its full record, after the record of its end has created it
+//  without terms.
+
+static void
+s_make_kind (core_t *core, uint32_t slot, const terms_t *terms)
+{
+    task_t *task = row_task (core, slot);
+    uint8_t state = task->state;
+    if (task->kind || state == STINT_DONE || !terms_any (terms))
+        return;
+    if (!task_ended (state))
+        place_unlink (core, slot);
+    task->kind = groups_open_kind (&core->groups, task->group, terms);
+    if (task_ended (state))
+        return;
+    task->state = 0;
+    place_bring (core, slot, state);
+}
+
+static const char *
+s_on_kept_task (core_t *core, const record_t *record)
+{
+    if (!tasks_find (&core->tasks, record->id)) {
+        const char *fault = s_restore (core, record);
+        if (fault)
+            return fault;
+    }
+    uint32_t slot = tasks_find (&core->tasks, record->id);
+    task_t *task = row_task (core, slot);
+    if (!task->kind && !task_ended (task->state) && !s_has_key_room (core, record))
+        return "it has more unique keys than limits/tasks allows";
+    if (!task->kind && !s_has_need_room (core, record, &record->terms))
+        return s_many_needs;
+    s_recall_sum (task, record);
+    s_make_kind (core, slot, &record->terms);
+    if (task_ended (task->state) && !task->waits) {
+        //  The record of its end created it again, without its dependencies
+        const char *fault = apply_after (core, slot, record->after);
+        if (fault)
+            return fault;
+        apply_rest (core, slot);
+    }
+    body_restore (core, task, record);
+    if (task->state != STINT_DONE) {
+        task->tried |= record->past.size > 0;
+        if (!task_past_unpack (&core->past, record->id, record->past))
+            return "it has an invalid attempt history";
+        if (task->tried)
+            task_past_arrange (&core->past, task->id,
+                               task_ended (task->state) ? 0 : task->group, task->at);
+    }
+    if (record->result.size > 0 || task_ended (task->state))
+        body_keep (core, task->group, &task->result, record->result);
+    else
+        body_let_go (core, task->group, &task->result);
+    apply_reason (core, slot, record->result);
+    apply_blame (core, slot, record->result);
+    return NULL;
+}
+
+static const char *
+s_on_closed (core_t *core, const record_t *record)
+{
+    if (record->id > core->next_id)
+        core->next_id = record->id;
+    core->doubted_id = record->further;
+    return NULL;
+}
+
+const char *
+apply_record (core_t *core, record_t *record)
+{
+    core->closed = record->kind == RECORD_CLOSED;
+    switch ((int) record->kind) {
+        case RECORD_PUSHED:
+            return s_on_pushed (core, record);
+        case RECORD_STARTED:
+            return s_on_started (core, record);
+        case RECORD_DONE:
+            return s_on_ended (core, record, STINT_DONE);
+        case RECORD_FAILED:
+            return s_on_failed (core, record);
+        case RECORD_RETURNED:
+            return s_on_returned (core, record);
+        case RECORD_CANCELLED:
+            return s_on_ended (core, record, STINT_CANCELLED);
+        case RECORD_COLLECTED:
+            return s_on_collected (core, record);
+        case RECORD_DROPPED:
+            return s_on_dropped (core, record);
+        case RECORD_KEPT_TASK:
+            return s_on_kept_task (core, record);
+        case RECORD_TIMETABLE_RUN: {
+            const char *fault = s_on_pushed (core, record);
+            return fault ? fault : apply_timetable_run (core, record);
+        }
+        case RECORD_CLOSED:
+            return s_on_closed (core, record);
+        case RECORD_RETRIED:
+            return s_on_retried (core, record);
+        case RECORD_BODY:
+        case RECORD_BODY_META:
+            return body_note (core, record);
+        default:
+            return apply_to_table (core, record);
+    }
+}
+
+void
+apply_now (core_t *core, record_t *record)
+{
+    record_write (record, core->journal);
+    core->at_block = journal_open (core->journal);
+    core->at_data = journal_open_data (core->journal);
+    const char *fault = apply_record (core, record);
+    assert (!fault);
+}

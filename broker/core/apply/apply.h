@@ -1,0 +1,21 @@
+//  apply: the only code that changes durable state
+//  SPDX-License-Identifier: MPL-2.0
+
+#ifndef BROKER_APPLY_H
+#define BROKER_APPLY_H
+
+#include "broker/core/state/state.h"
+
+//  Applies a record that lies in the block core->at_block. Skips tasks, groups and other
+//  items that do not exist: see record.h. Returns null, or an error message.
+const char *apply_record (core_t *core, record_t *record);
+
+//  Writes a record and applies it.
+void apply_now (core_t *core, record_t *record);
+
+//  Returns an error message for a record that this broker never writes, because it contains
+//  numbers, times or names that were never given out; otherwise null. Such a record may
+//  have a correct checksum if another program has written it.
+const char *apply_check (const core_t *core, const record_t *record);
+
+#endif

@@ -1,0 +1,185 @@
+//  apply_body: locations of the payloads and results of tasks in the journal
+//  SPDX-License-Identifier: MPL-2.0
+
+#include "broker/core/apply/apply_body.h"
+
+#include "broker/core/apply/apply.h"
+#include "broker/core/journal/record_items.h"
+
+#define META_MASK 0xfff  //  Bits of task_t.meta, which hold STINT_META_SIZE_MAX
+
+static journal_place_t
+s_place (const core_t *core, stint_bytes_t bytes)
+{
+    return (journal_place_t){core->at_block, (uint32_t) (bytes.data - core->at_data),
+                             (uint32_t) bytes.size};
+}
+
+void
+body_let_go (core_t *core, uint32_t group, journal_place_t *place)
+{
+    if (!place->block)
+        return;
+    journal_drop (core->journal, *place);
+    row_group (core, group)->bytes -= place->size;
+    *place = (journal_place_t){0};
+}
+
+static void
+s_keep (core_t *core, uint32_t group, journal_place_t *place, journal_place_t kept)
+{
+    body_let_go (core, group, place);
+    journal_hold (core->journal, kept);
+    *place = kept;
+    row_group (core, group)->bytes += kept.size;
+}
+
+void
+body_keep (core_t *core, uint32_t group, journal_place_t *place, stint_bytes_t bytes)
+{
+    s_keep (core, group, place, s_place (core, bytes));
+}
+
+//  Returns the location of the payload and of the metadata behind it.
+
+static journal_place_t
+s_both (const core_t *core, const record_t *record)
+{
+    return s_place (core, (stint_bytes_t){record->payload.data,
+                                          record->payload.size + record->meta.size});
+}
+
+//  Payloads that the journal has in records of their own, before the record of their task.
+//  The list is sorted by task number, because task numbers grow within a push. Payloads for
+//  the number of a new task or higher numbers were left by a crash.
+
+const char *
+body_note (core_t *core, const record_t *record)
+{
+    bodies_t *bodies = &core->bodies;
+    if (bodies->taken)
+        bodies->count = 0;
+    bodies->taken = false;
+    while (bodies->count > 0 && bodies->list [bodies->count - 1].id >= record->id)
+        bodies->count--;
+    if (bodies->count == STINT_LIST_MAX)
+        return "it has more payloads than one push may have";
+    if (!bodies->list)
+        bodies->list = stint_reserve (STINT_LIST_MAX, sizeof (body_t));
+    body_t *body = &bodies->list [bodies->count++];
+    body->id = record->id;
+    body->place = s_both (core, record);
+    body->meta = (uint32_t) record->meta.size;
+    body->sum = stint_sum (record->payload);
+    return NULL;
+}
+
+static const body_t *
+s_find (const bodies_t *bodies, uint64_t id)
+{
+    uint32_t low = 0, high = bodies->count;
+    while (low < high) {
+        uint32_t middle = (low + high) / 2;
+        if (bodies->list [middle].id < id)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    return low < bodies->count && bodies->list [low].id == id ? &bodies->list [low] : NULL;
+}
+
+uint32_t
+body_take (core_t *core, task_t *task)
+{
+    const body_t *body = s_find (&core->bodies, task->id);
+    core->bodies.taken = true;
+    if (!body) {
+        core->bodies.missing = true;
+        body_let_go (core, task->group, &task->payload);
+        task->meta = 0;
+        return 0;
+    }
+    s_keep (core, task->group, &task->payload, body->place);
+    task->meta = body->meta & META_MASK;
+    return body->sum;
+}
+
+void
+body_keep_meta (core_t *core, task_t *task)
+{
+    //  Hold the metadata first: a block without live bytes would leave the memory
+    journal_place_t whole = task->payload;
+    task->payload.offset += whole.size - task->meta;
+    task->payload.size = task->meta;
+    journal_hold (core->journal, task->payload);
+    journal_drop (core->journal, whole);
+    row_group (core, task->group)->bytes -= whole.size - task->meta;
+}
+
+//  The record of a task that is done has a payload of its own only for the metadata. While
+//  a task has not ended, its payload counts towards the limits of its key.
+
+void
+body_restore (core_t *core, task_t *task, const record_t *record)
+{
+    bool pending = !task_ended (task->state);
+    bool done = task->state == STINT_DONE;
+    const body_t *body = record->apart ? s_find (&core->bodies, task->id) : NULL;
+    core->bodies.taken |= record->apart;
+    if (done && (!body || body->meta == 0))
+        return;
+    if (pending)
+        groups_count_pending (&core->groups, task, false);
+    if (record->apart)
+        body_take (core, task);
+    else {
+        body_keep (core, task->group, &task->payload, record->payload);
+        task->meta = 0;
+    }
+    if (pending)
+        groups_count_pending (&core->groups, task, true);
+}
+
+const char *
+body_missing (const core_t *core)
+{
+    const task_t *pool = core->tasks.tasks.pool;
+    for (uint32_t slot = 1; core->bodies.missing && slot <= core->tasks.tasks.used;
+         slot++) {
+        if (pool [slot].id && !task_ended (pool [slot].state) && !pool [slot].payload.block)
+            return "the journal has a task without its payload";
+    }
+    return NULL;
+}
+
+//  ---------------------------------------------------------------------------------
+//  Writing
+
+static void
+s_write (core_t *core, uint64_t id, stint_bytes_t meta, stint_bytes_t payload)
+{
+    record_t record;
+    record_clear (&record, meta.size > 0 ? RECORD_BODY_META : RECORD_BODY);
+    record.id = id;
+    record.meta = meta;
+    record.payload = payload;
+    apply_now (core, &record);
+}
+
+void
+body_write_push (core_t *core, record_t *record, bool whole)
+{
+    record->apart = whole;
+    for (uint32_t index = 0; index < record->item_count; index++) {
+        const record_task_t *task = &record->tasks [index];
+        if (record_is_apart (record, task))
+            s_write (core, record->id + index, task->meta, task->body);
+    }
+}
+
+void
+body_write_task (core_t *core, record_t *record)
+{
+    s_write (core, record->id, record->meta, record->payload);
+    record->apart = true;
+}

@@ -1,0 +1,331 @@
+//  apply_place: moves tasks between lanes, workers, orders and the lists of ended tasks
+//  SPDX-License-Identifier: MPL-2.0
+
+#include "broker/core/apply/apply_place.h"
+
+#include "broker/core/apply/hold.h"
+#include "broker/core/apply/pause.h"
+
+//  Adds a task that begins to run to the running tasks of its group and batch, or removes a
+//  task that stops running.
+
+static void
+s_count_running (core_t *core, const task_t *task, bool runs)
+{
+    groups_count_running (&core->groups, task, runs);
+    uint32_t *running = &row_batch (core, task->batch)->running;
+    if (task->batch)
+        *running = runs ? *running + 1 : *running - 1;
+}
+
+//  Returns true while a task waits for its dependencies.
+
+static bool
+s_is_held (const core_t *core, const task_t *task)
+{
+    return task->waits
+           && depends_blocks (&core->depends, depends_find (&core->depends, task->id));
+}
+
+//  Puts an ended task on the list of ended tasks of its group. An ended task without a
+//  batch also goes on the list for all groups.
+
+static void
+s_link_ended (core_t *core, uint32_t slot)
+{
+    task_t *task = row_task (core, slot);
+    task_t *pool = core->tasks.tasks.pool;
+    group_t *group = row_group (core, task->group);
+    bool dead = task->state == STINT_DEAD;
+    if (task->due)
+        task_dues_remove (&core->tasks.dues, pool, slot);
+    task->due = 0;
+    task->kept_for = 0;
+    if (task->batch) {
+        task_list_append (&group->results, pool, slot);
+        return;
+    }
+    task_list_append (dead ? &group->dead : &group->ended, pool, slot);
+    task_aging_append (dead ? &core->tasks.dead : &core->tasks.done, pool, slot);
+}
+
+static void
+s_unlink_ended (core_t *core, uint32_t slot)
+{
+    task_t *task = row_task (core, slot);
+    task_t *pool = core->tasks.tasks.pool;
+    group_t *group = row_group (core, task->group);
+    bool dead = task->state == STINT_DEAD;
+    if (dead)
+        reasons_take (&core->reasons, slot);
+    if (task->batch)
+        task_list_remove (&group->results, pool, slot);
+    else {
+        task_list_remove (dead ? &group->dead : &group->ended, pool, slot);
+        task_aging_remove (dead ? &core->tasks.dead : &core->tasks.done, pool, slot);
+    }
+    task->due = 0;
+    task->due_place = 0;
+}
+
+//  Removes a task from the list of tasks in its state.
+
+void
+place_unlink (core_t *core, uint32_t slot)
+{
+    task_t *task = row_task (core, slot);
+    task_t *pool = core->tasks.tasks.pool;
+    switch ((stint_state_t) task->state) {
+        case STINT_DELAYED:
+            tallies_take (&core->tallies, task->group, slot);
+            if (task->apart)
+                groups_leave_retries (&core->groups, pool, slot);
+            else
+                task_delays_remove (&core->tasks.delays, pool, slot);
+            break;
+        case STINT_READY:
+            if (pause_has_aside (core, slot))
+                pause_take_away (core, slot);
+            else
+                groups_dequeue (&core->groups, pool, slot);
+            break;
+        case STINT_RUNNING:
+            hold_take (core, slot);
+            task_notes_forget (&core->notes, task->id);
+            task_uses_forget (&core->uses, task->id);
+            s_count_running (core, task, false);
+            break;
+        case STINT_BLOCKED:
+            //  A task that waits for dependencies is on no list
+            if (task_list_linked (pool, slot))
+                task_list_remove (&groups_order (&core->groups, task)->blocked, pool, slot);
+            break;
+        case STINT_DONE:
+        case STINT_DEAD:
+        case STINT_CANCELLED:
+            s_unlink_ended (core, slot);
+            break;
+        default:
+            break;
+    }
+    row_group (core, task->group)->counts [task->state]--;
+}
+
+static void
+s_link (core_t *core, uint32_t slot, uint8_t before)
+{
+    task_t *task = row_task (core, slot);
+    task_t *pool = core->tasks.tasks.pool;
+    switch ((stint_state_t) task->state) {
+        case STINT_DELAYED:
+            task_delays_push (&core->tasks.delays, pool, slot);
+            break;
+        case STINT_READY:
+            place_call (core, task->group);
+            groups_enqueue (&core->groups, pool, slot, before == STINT_BLOCKED);
+            break;
+        case STINT_RUNNING:
+            hold_put (core, slot, core->at_session);
+            s_count_running (core, task, true);
+            break;
+        case STINT_BLOCKED:
+            if (!s_is_held (core, task))
+                order_block (groups_order (&core->groups, task), pool, slot);
+            break;
+        case STINT_DONE:
+        case STINT_DEAD:
+        case STINT_CANCELLED:
+            s_link_ended (core, slot);
+            break;
+        default:
+            assert (false);
+    }
+    row_group (core, task->group)->counts [task->state]++;
+}
+
+//  Returns the time at which an unfinished task expires or misses its deadline, or 0 for
+//  never.
+
+static int64_t
+s_due (const core_t *core, const task_t *task)
+{
+    const terms_t *terms = kinds_terms (&core->groups.kinds, task->kind);
+    int64_t due = terms->deadline ? task->at + (int64_t) terms->deadline : 0;
+    if (terms->expires && task->attempts == 0 && task->state != STINT_RUNNING)
+        due = task->at + (int64_t) terms->expires;
+    return due;
+}
+
+static void
+s_update_due (core_t *core, uint32_t slot)
+{
+    task_t *task = row_task (core, slot);
+    task_t *pool = core->tasks.tasks.pool;
+    if (task_ended (task->state))
+        return;
+    int64_t due = s_due (core, task);
+    if (due == task->due)
+        return;
+    if (task->due)
+        task_dues_remove (&core->tasks.dues, pool, slot);
+    task->due = due;
+    if (due)
+        task_dues_push (&core->tasks.dues, pool, slot);
+}
+
+//  Counts a task as unfinished for its key from its creation to its end, and reserves its
+//  unique key for that time. The state `before` is 0 for a new task.
+
+static void
+s_count_pending (core_t *core, const task_t *task, uint8_t before)
+{
+    stint_bytes_t unique = kinds_terms (&core->groups.kinds, task->kind)->unique;
+    bool was = before && !task_ended (before);
+    bool is = !task_ended (task->state);
+    if (was == is)
+        return;
+    groups_count_pending (&core->groups, task, is);
+    if (unique.size > 0 && is)
+        uniques_take (&core->uniques, task->group, unique, task->id);
+    else if (unique.size > 0)
+        uniques_leave (&core->uniques, task->group, unique);
+}
+
+//  Moves a task to another state. Returns false when the transition is illegal, which means
+//  that the journal is damaged.
+
+bool
+place_move (core_t *core, uint32_t slot, uint64_t state)
+{
+    task_t *task = row_task (core, slot);
+    uint8_t before = task->state;
+    if (state < STINT_DELAYED || state >= TASK_STATES
+        || !task_may (before, (uint8_t) state))
+        return false;
+    if (before)
+        place_unlink (core, slot);
+    task->state = state & 15;
+    s_link (core, slot, before);
+    groups_update (&core->groups, task->group);
+    const kind_t *kind = &core->groups.kinds.kinds.pool [task->kind];
+    if (kind->key || kind->wish)
+        s_count_pending (core, task, before);
+    if (kind->wish)
+        s_update_due (core, slot);
+    return true;
+}
+
+//  ---------------------------------------------------------------------------------
+//  Orders: one task of each is ready, delayed or running; the others are blocked
+
+static bool
+s_waits (const task_t *task)
+{
+    return task->state == STINT_READY || task->state == STINT_DELAYED;
+}
+
+//  Blocks a task until the current task of its order has ended. A task that waited for
+//  dependencies is blocked already.
+
+static bool
+s_block (core_t *core, uint32_t slot)
+{
+    task_t *task = row_task (core, slot);
+    if (task->state != STINT_BLOCKED)
+        return place_move (core, slot, STINT_BLOCKED);
+    order_block (groups_order (&core->groups, task), core->tasks.tasks.pool, slot);
+    return true;
+}
+
+//  Makes a task ready or delayed, or blocks it while it has dependencies or an earlier task
+//  of its order has not ended. During a recovery, the record of an earlier task of an order
+//  may follow the records of later tasks.
+
+bool
+place_wait (core_t *core, uint32_t slot, uint64_t state)
+{
+    order_t *order = groups_order (&core->groups, row_task (core, slot));
+    if (s_is_held (core, row_task (core, slot)))
+        return place_move (core, slot, STINT_BLOCKED);
+    if (!order)
+        return place_move (core, slot, state);
+    uint32_t current = order->current;
+    if (current && current != slot) {
+        const task_t *other = row_task (core, current);
+        if (!s_waits (other) || other->attempts > 0
+            || other->id < row_task (core, slot)->id)
+            return s_block (core, slot);
+        place_move (core, current, STINT_BLOCKED);
+    }
+    order->current = slot;
+    return place_move (core, slot, state);
+}
+
+void
+place_release (core_t *core, uint32_t slot)
+{
+    const task_t *task = row_task (core, slot);
+    if (slot && task->state == STINT_BLOCKED && !s_is_held (core, task))
+        place_wait (core, slot, task->until > 0 ? STINT_DELAYED : STINT_READY);
+}
+
+//  Marks a task as running, and as the current task of its order. Only during a recovery
+//  can the order have another current task.
+
+bool
+place_run (core_t *core, uint32_t slot)
+{
+    order_t *order = groups_order (&core->groups, row_task (core, slot));
+    uint32_t current = order ? order->current : 0;
+    if (current && current != slot && s_waits (row_task (core, current)))
+        place_move (core, current, STINT_BLOCKED);
+    if (order)
+        order->current = slot;
+    return place_move (core, slot, STINT_RUNNING);
+}
+
+//  Releases the next task of an order when the current task has ended.
+
+void
+place_unblock (core_t *core, uint32_t slot)
+{
+    order_t *order = groups_order (&core->groups, row_task (core, slot));
+    if (!order || order->current != slot)
+        return;
+    order->current = order->blocked.head;
+    order->gate = core->at_block;
+    if (order->current)
+        place_move (core, order->current,
+                    row_task (core, order->current)->until > 0 ? STINT_DELAYED
+                                                               : STINT_READY);
+}
+
+//  Puts a recovered task into the state in its full record. A waiting task is blocked if an
+//  earlier task of its order has not ended.
+
+void
+place_bring (core_t *core, uint32_t slot, uint64_t state)
+{
+    if (state == STINT_BLOCKED)
+        state = row_task (core, slot)->until > 0 ? STINT_DELAYED : STINT_READY;
+    if (state == STINT_DELAYED || state == STINT_READY)
+        place_wait (core, slot, state);
+    else if (state == STINT_RUNNING)
+        place_run (core, slot);
+    else
+        place_move (core, slot, state);
+}
+
+uint32_t
+place_kept_for (const core_t *core, uint32_t group, const record_t *record)
+{
+    uint64_t keep = GROUPS_SETTING (&core->groups, group, keep_results);
+    if (record->kind == RECORD_KEPT_TASK && record->keep > 0)
+        keep = record->keep;
+    else if (core->replaying) {
+        int64_t left = record->until - core->replayed_until;
+        if (record->kind != RECORD_KEPT_TASK || left > (int64_t) keep)
+            keep = left > 0 ? (uint64_t) left : 0;
+    }
+    return (uint32_t) ((keep + TASK_KEPT_MS - 1) / TASK_KEPT_MS);
+}

@@ -1,0 +1,383 @@
+//  apply_table: the records of groups, batches, producers and workers
+//  SPDX-License-Identifier: MPL-2.0
+
+#include "broker/core/apply/apply_table.h"
+
+#include "broker/core/apply/apply_depend.h"
+#include "broker/core/apply/pause.h"
+#include "broker/core/history/apply.h"
+#include "broker/core/journal/word.h"
+#include "broker/core/state/batch_alias.h"
+#include "broker/core/state/group_rates.h"
+#include "broker/core/steps/apply.h"
+
+void
+apply_drop_record (core_t *core, journal_place_t *kept)
+{
+    if (kept->block)
+        journal_drop (core->journal, *kept);
+    *kept = (journal_place_t){0};
+}
+
+void
+apply_keep_record (core_t *core, journal_place_t *kept)
+{
+    apply_drop_record (core, kept);
+    *kept = (journal_place_t){core->at_block, 0, 0};
+    journal_hold (core->journal, *kept);
+}
+
+//  Each RECORD_GROUP stores the counts of what the group has had at its time. Later records
+//  of pushes, ends and failures add to them, live and in a recovery, even when the task
+//  itself is missing. So the counts are right after a crash, and when the first blocks of
+//  the journal were trimmed.
+
+static const char *
+s_on_group (core_t *core, const record_t *record)
+{
+    if (record->group == 0 || record->group > core->limits.groups)
+        return "it has more groups than limits/groups allows";
+    uint32_t slot = (uint32_t) record->group;
+    groups_ensure (&core->groups, slot);
+    groups_name (&core->groups, slot, record->name);
+    group_t *group = row_group (core, slot);
+    group_note_set (&group->note, record->at, record->by, record->result);
+    period_counts_t open = periods_counts (&core->history.periods, &core->groups, slot);
+    group->pushed = record->pushed;
+    group->finished = record->done;
+    group->failed = record->dead;
+    group->retried = record->failures;
+    group->lost = record->lost;
+    group->cancellations = record->cancelled;
+    group->reactivated = record->again;
+    periods_rebase (&core->history.periods, &core->groups, slot, &open);
+    group->bucket.at = record->until;
+    group->bucket.level = record->level;
+    apply_keep_record (core, &group->kept);
+    group_kept_renew (&core->groups.kept, core->groups.groups.pool, slot);
+    groups_set (&core->groups, slot, &record->settings);
+    return NULL;
+}
+
+static const char *
+s_on_group_gone (core_t *core, const record_t *record)
+{
+    uint32_t slot = (uint32_t) record->group;
+    group_t *group = row_group (core, slot);
+    if (record->group > core->groups.groups.used || !group->used)
+        return NULL;
+    if (group_held (group) > 0 || timetable_of_group (&core->timetable, slot))
+        return "it removes a group that holds tasks or that a schedule pushes to";
+    if (core->uniques.groups [slot] > 0)
+        return "it removes a group that keeps unique keys";
+    if (group->batches.count > 0)
+        return "it removes a group that has batches";
+    apply_drop_record (core, &group->kept);
+    periods_lose_group (&core->history.periods, &core->groups, slot);
+    groups_remove (&core->groups, slot);
+    return NULL;
+}
+
+static const char *
+s_on_batch (core_t *core, const record_t *record)
+{
+    if (!batches_find (&core->batches, record->batch)
+        && core->batches.batches.count == core->batches.batches.capacity)
+        return "it has more batches than limits/batches allows";
+    if (record->group == 0 || record->group > core->limits.groups)
+        return "it has more groups than limits/groups allows";
+    uint32_t slot = batches_ensure (&core->batches, record->batch);
+    batch_t *pool = core->batches.batches.pool;
+    groups_ensure (&core->groups, (uint32_t) record->group);
+    if (!pool [slot].key)
+        batch_siblings_append (&row_group (core, record->group)->batches, pool, slot);
+    batches_name (&core->batches, slot, (uint32_t) record->group, record->name);
+    word_copy (pool [slot].owner, sizeof pool [slot].owner, record->owner);
+    pool [slot].at = pool [slot].opened = record->at;
+    if (record->kind != RECORD_BATCH) {
+        batch_alias_set (&core->batches, slot, record->id);
+        pool [slot].opened = record->until;
+        pool [slot].pushed = record->pushed;
+        pool [slot].done = record->done;
+        pool [slot].dead = record->dead;
+        pool [slot].cancelled = record->cancelled;
+        pool [slot].again = record->again;
+        pause_set (core, slot, record);
+        pool [slot].most = record->failures;
+        word_copy (pool [slot].labels, sizeof pool [slot].labels, record->result);
+        batches_pass (&core->batches, core->tasks.tasks.pool, slot, record->position);
+        batches_advance (&core->batches, slot, record->position);
+    }
+    apply_keep_record (core, &pool [slot].kept);
+    batch_kept_renew (&core->batches.kept, pool, slot);
+    batches_limit (&core->batches, slot);
+    return NULL;
+}
+
+//  Releases the tasks that depend on a batch. The record of a batch's end has no other
+//  effect.
+
+static const char *
+s_on_batch_ended (core_t *core, const record_t *record)
+{
+    apply_met (core, after_key (record->batch, true), record->state == STINT_DONE);
+    return NULL;
+}
+
+static const char *
+s_on_batch_gone (core_t *core, const record_t *record)
+{
+    uint32_t slot = batches_find (&core->batches, record->batch);
+    batch_t *batch = row_batch (core, slot);
+    if (!slot)
+        return NULL;
+    if (batch->held > 0)
+        return "it forgets a batch that holds tasks";
+    apply_drop_record (core, &batch->kept);
+    if (batch->key)
+        batch_siblings_remove (&row_group (core, batch->group)->batches,
+                               core->batches.batches.pool, slot);
+    batches_remove (&core->batches, slot);
+    return NULL;
+}
+
+static const char *
+s_on_producer (core_t *core, const record_t *record)
+{
+    if (apply_producer_full (core, record))
+        return "it has more producers than limits/producers allows";
+    uint32_t slot = producers_bring (&core->producers, record);
+    producer_t *pool = core->producers.producers.pool;
+    apply_keep_record (core, &pool [slot].kept);
+    producer_kept_renew (&core->producers.kept, pool, slot);
+    return NULL;
+}
+
+static const char *
+s_on_producer_gone (core_t *core, const record_t *record)
+{
+    uint32_t slot = producers_find (&core->producers, record->producer);
+    if (!slot)
+        return NULL;
+    apply_drop_record (core, &core->producers.producers.pool [slot].kept);
+    producers_remove (&core->producers, slot);
+    return NULL;
+}
+
+static const char *
+s_on_worker (core_t *core, const record_t *record)
+{
+    if (!roster_find (&core->roster, record->id)
+        && core->roster.workers.count == core->roster.workers.capacity)
+        return "it has more workers than limits/sessions allows";
+    uint32_t slot = roster_ensure (&core->roster, record->id);
+    roster_entry_t *pool = core->roster.workers.pool;
+    apply_keep_record (core, &pool [slot].kept);
+    roster_kept_renew (&core->roster.kept, pool, slot);
+    return NULL;
+}
+
+static const char *
+s_on_worker_gone (core_t *core, const record_t *record)
+{
+    uint32_t slot = roster_find (&core->roster, record->id);
+    if (!slot)
+        return NULL;
+    apply_drop_record (core, &core->roster.workers.pool [slot].kept);
+    roster_remove (&core->roster, slot);
+    return NULL;
+}
+
+//  Deletes the token bucket of a key. Full token buckets are not stored.
+
+static void
+s_forget_bucket (core_t *core, uint32_t slot)
+{
+    lane_key_t *pool = core->groups.lanes.keys.pool;
+    if (!slot || pool [slot].bucket.level == 0)
+        return;
+    apply_drop_record (core, &pool [slot].kept);
+    lane_key_kept_remove (&core->groups.lanes.kept, pool, slot);
+    pool [slot].bucket.level = 0;
+    groups_renew_key (&core->groups, slot);
+    lanes_close_key (&core->groups.lanes, slot);
+}
+
+static const char *
+s_set_bucket (core_t *core, const record_t *record)
+{
+    lanes_t *lanes = &core->groups.lanes;
+    lane_key_t *pool = lanes->keys.pool;
+    uint32_t slot = lanes_find_key (lanes, (uint32_t) record->group, record->by);
+    if (!slot || pool [slot].bucket.level == 0) {
+        if (lanes->kept.count >= lanes->paced_max)
+            return "it has more per-key token buckets than limits/tasks allows";
+        slot = lanes_open_key (lanes, (uint32_t) record->group, record->by);
+    }
+    pool [slot].bucket.at = record->at;
+    pool [slot].bucket.level = record->key_level;
+    apply_keep_record (core, &pool [slot].kept);
+    lane_key_kept_renew (&lanes->kept, pool, slot);
+    groups_renew_key (&core->groups, slot);
+    return NULL;
+}
+
+//  Sets the token buckets of a group and a key. During a recovery, a group that does not
+//  exist yet gets its token bucket later, from its own record.
+
+static const char *
+s_on_rate (core_t *core, const record_t *record)
+{
+    if (record->group > core->limits.groups)
+        return "it has more groups than limits/groups allows";
+    uint32_t slot = (uint32_t) record->group;
+    group_t *group = row_group (core, slot);
+    if (record->level > 0 && group->used) {
+        group->bucket.at = record->at;
+        group->bucket.level = record->level;
+        groups_renew_group (&core->groups, slot);
+    }
+    if (record->key_level > 0)
+        return s_set_bucket (core, record);
+    s_forget_bucket (core, lanes_find_key (&core->groups.lanes, slot, record->by));
+    return NULL;
+}
+
+static const char *
+s_on_unique (core_t *core, const record_t *record)
+{
+    if (record->group == 0 || record->group > core->limits.groups)
+        return "it has more groups than limits/groups allows";
+    uint32_t group = (uint32_t) record->group;
+    if (!uniques_room (&core->uniques, group, record->name))
+        return "it has more unique keys than limits/tasks allows";
+    groups_ensure (&core->groups, group);
+    uint32_t slot =
+        uniques_keep (&core->uniques, group, record->name, record->id, record->until);
+    unique_t *pool = core->uniques.keys.pool;
+    apply_keep_record (core, &pool [slot].kept);
+    unique_kept_renew (&core->uniques.kept, pool, slot);
+    return NULL;
+}
+
+static const char *
+s_on_unique_gone (core_t *core, const record_t *record)
+{
+    uint32_t slot = uniques_find (&core->uniques, (uint32_t) record->group, record->name);
+    if (!slot || core->uniques.keys.pool [slot].until == 0)
+        return NULL;
+    apply_drop_record (core, &core->uniques.keys.pool [slot].kept);
+    uniques_free (&core->uniques, slot);
+    return NULL;
+}
+
+static const char *
+s_on_clock (core_t *core, const record_t *record)
+{
+    clocks_known_t *known = &core->clock;
+    known->clocks = (stint_clocks_t){record->id, (int64_t) record->delay, record->until};
+    known->at = record->at;
+    if (record->fence > core->life.fence)
+        core->life.fence = record->fence;
+    apply_keep_record (core, &known->kept);
+    return NULL;
+}
+
+static const char *
+s_on_access (core_t *core, const record_t *record)
+{
+    access_t *access = &core->access;
+    if (access->rows.count == ACCESS_MAX)
+        return "it has more access keys than a cluster allows";
+    uint32_t slot = access_set (access, record);
+    if (!slot)
+        return NULL;
+    if (record->state != ACCESS_FORGOTTEN) {
+        apply_keep_record (core, &access->rows.pool [slot].kept);
+        access_kept_renew (&access->kept, access->rows.pool, slot);
+        return NULL;
+    }
+    apply_drop_record (core, &access->rows.pool [slot].kept);
+    access_remove (access, slot);
+    return NULL;
+}
+
+bool
+apply_producer_full (const core_t *core, const record_t *record)
+{
+    return record->producer && !producers_find (&core->producers, record->producer)
+           && core->producers.producers.count == core->producers.producers.capacity;
+}
+
+const char *
+apply_found (core_t *core, const record_t *record)
+{
+    if (apply_producer_full (core, record))
+        return "it has more producers than limits/producers allows";
+    apply_producer_pushed (core, record, 0);
+    return NULL;
+}
+
+void
+apply_producer_pushed (core_t *core, const record_t *record, uint32_t count)
+{
+    uint32_t slot = producers_ensure (&core->producers, record->producer);
+    producer_t *pool = core->producers.producers.pool;
+    record_push_t push = {record->sequence, record->id, count};
+    producers_push (&core->producers, slot, push, record->at);
+    pool [slot].gate = core->replaying ? 0 : core->at_block;
+    if (!pool [slot].kept.block) {
+        apply_keep_record (core, &pool [slot].kept);
+        producer_kept_append (&core->producers.kept, pool, slot);
+    }
+}
+
+//  Records of members matter to the replica only.
+
+static const char *
+s_on_members (core_t *core, const record_t *record)
+{
+    (void) core;
+    (void) record;
+    return NULL;
+}
+
+static apply_fn *const s_kinds [RECORD_NEWEST + 1] = {
+    [RECORD_GROUP] = s_on_group,
+    [RECORD_GROUP_GONE] = s_on_group_gone,
+    [RECORD_BATCH] = s_on_batch,
+    [RECORD_KEPT_BATCH] = s_on_batch,
+    [RECORD_BATCH_ALIAS] = s_on_batch,
+    [RECORD_BATCH_GONE] = s_on_batch_gone,
+    [RECORD_BATCH_ENDED] = s_on_batch_ended,
+    [RECORD_KEPT_PRODUCER] = s_on_producer,
+    [RECORD_PRODUCER_GONE] = s_on_producer_gone,
+    [RECORD_WORKER] = s_on_worker,
+    [RECORD_WORKER_GONE] = s_on_worker_gone,
+    [RECORD_RATE] = s_on_rate,
+    [RECORD_TIMETABLE] = apply_timetable,
+    [RECORD_TIMETABLE_META] = apply_timetable,
+    [RECORD_TIMETABLE_GONE] = apply_timetable_gone,
+    [RECORD_UNIQUE] = s_on_unique,
+    [RECORD_UNIQUE_GONE] = s_on_unique_gone,
+    [RECORD_LOCK] = apply_lock,
+    [RECORD_LOCK_GONE] = apply_lock_gone,
+    [RECORD_LOCK_VALUE] = apply_lock_value,
+    [RECORD_CLOCK] = s_on_clock,
+    [RECORD_MEMBERS] = s_on_members,
+    [RECORD_ACCESS] = s_on_access,
+    [RECORD_STEP] = apply_step,
+    [RECORD_STEPS_GONE] = apply_steps_gone,
+    [RECORD_WAITING] = apply_waiting,
+    [RECORD_EVENT] = apply_event,
+    [RECORD_MARK] = apply_mark,
+    [RECORD_PERIOD] = apply_period,
+};
+
+const char *
+apply_to_table (core_t *core, const record_t *record)
+{
+    apply_fn *apply = record->kind <= RECORD_NEWEST ? s_kinds [record->kind] : NULL;
+    return apply ? apply (core, record)
+                 : "it has a record of a kind that this version does not know";
+}

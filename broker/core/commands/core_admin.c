@@ -1,0 +1,76 @@
+//  core_admin: the commands WORKER, which tells workers to finish and leave, and CLUSTER
+//  SPDX-License-Identifier: MPL-2.0
+
+#include "broker/core/commands/core_events.h"
+#include "broker/core/journal/word.h"
+#include "broker/core/policy/session_end.h"
+
+#include <string.h>
+
+//  Returns true when a message names the worker of a session, by its name or its number.
+
+static bool
+s_is_meant (const session_t *session, const stint_message_t *message)
+{
+    if (!session->worker)
+        return false;
+    bool named = message->name.size > 0 && word_is (message->name, session->name);
+    return named || session->worker == message->worker;
+}
+
+void
+core_on_worker (core_t *core, int64_t now, stint_message_t *message, effects_t *out)
+{
+    (void) now;
+    const session_t *pool = core->sessions.sessions.pool;
+    uint64_t found = 0;
+    uint32_t told = 0;
+    if (!word_is (message->operation, "drain")) {
+        effects_refuse (out, "invalid", "o is \"drain\"");
+        return;
+    }
+    for (uint32_t slot = core->sessions.heard.head; slot;
+         slot = pool [slot].heard_node.next) {
+        if (!s_is_meant (&pool [slot], message))
+            continue;
+        found++;
+        if (!pool [slot].draining && told < STINT_LIST_MAX) {
+            session_drain (core, slot, out);
+            told++;
+        }
+    }
+    if (found == 0)
+        effects_refuse (out, "unknown", "no worker of this name or number is connected");
+    else
+        effects_accept (out)->count = found;
+}
+
+void
+core_tell_cluster (core_t *self, stint_bytes_t map, const char *refusal)
+{
+    self->cluster = map;
+    self->stays = refusal;
+}
+
+void
+core_on_cluster (core_t *core, int64_t now, stint_message_t *message, effects_t *out)
+{
+    (void) now;
+    stint_bytes_t operation = message->operation;
+    bool known = word_is (operation, "handover") || word_is (operation, "add")
+                 || word_is (operation, "remove");
+    const char *fault = !known ? "o is \"handover\", \"add\" or \"remove\""
+                        : core->cluster.size == 0
+                            ? "this broker does not belong to a cluster"
+                            : core->stays;
+    if (fault)
+        effects_refuse (out, "invalid", fault);
+    else
+        effects_accept (out);
+}
+
+const totals_t *
+core_counters (const core_t *self)
+{
+    return &self->totals;
+}

@@ -1,0 +1,567 @@
+//  core_batch: the commands BATCH and COLLECT, and the delivery of outcomes
+//  SPDX-License-Identifier: MPL-2.0
+
+#include "broker/core/apply/apply.h"
+#include "broker/core/commands/core_events.h"
+#include "broker/core/journal/word.h"
+#include "broker/core/policy/dependency.h"
+#include "broker/core/policy/lease.h"
+#include "broker/core/policy/permission.h"
+#include "broker/core/policy/room.h"
+#include "broker/core/policy/scope.h"
+#include "broker/core/state/batch_alias.h"
+#include "broker/core/state/task_meta.h"
+#include "broker/core/steps/policy_children.h"
+#include "broker/core/steps/policy_wait.h"
+
+#define ABORT_LOOKS (1 << 14)  //  Task numbers checked in one turn to abort a batch
+#define ABORT_MAX 256          //  Tasks cancelled in one turn to abort a batch
+#define READ_LOOKS (1 << 17)   //  Task numbers checked for one answer with results
+#define READ_MAX 1000          //  Most results in one answer
+#define READ_BYTES (1 << 18)   //  Bytes of results after which an answer ends
+
+static void
+s_forget_batch (core_t *core, uint32_t slot)
+{
+    apply_now (core,
+               &(record_t){.kind = RECORD_BATCH_GONE, .batch = row_batch (core, slot)->id});
+}
+
+//  Returns true when all tasks of a batch were deleted and no task depends on the batch.
+
+static bool
+s_is_spent (const core_t *core, const batch_t *batch)
+{
+    return batch->held == 0 && batch->pushed > 0
+           && !depends_source (&core->depends, after_key (batch->id, true));
+}
+
+//  The changes of a batch that a BATCH message asks for.
+
+typedef struct {
+    uint32_t set;    //  Flags to set
+    uint32_t clear;  //  Flags to clear
+    bool anew;       //  A batch of this name without tasks is replaced by a new one
+    bool limits;     //  The message sets a limit of dead tasks
+    uint64_t most;   //  Limit of dead tasks, plus 1
+    bool labelled;   //  The message sets labels
+    stint_bytes_t labels;
+    stint_bytes_t by;      //  User that pauses the batch
+    stint_bytes_t reason;  //  Reason for the pause
+} s_wishes_t;
+
+static const char *
+s_read_operation (stint_bytes_t operation, s_wishes_t *wishes)
+{
+    wishes->set = word_is (operation, "seal")    ? BATCH_SEALED
+                  : word_is (operation, "pause") ? BATCH_PAUSED
+                                                 : 0;
+    wishes->clear = word_is (operation, "resume") ? BATCH_PAUSED : 0;
+    wishes->anew = word_is (operation, "anew");
+    return operation.size == 0 || wishes->set || wishes->clear || wishes->anew
+               ? NULL
+               : "o of a batch is \"seal\", \"anew\", \"pause\" or \"resume\", or is left "
+                 "out";
+}
+
+//  Reads the value of one setting of a batch. Returns false when the name of the setting is
+//  unknown.
+
+static bool
+s_take_wish (s_wishes_t *wishes, stint_bytes_t name, stint_reader_t *reader)
+{
+    if (word_is (name, "max_failures")) {
+        wishes->limits = true;
+        uint64_t most = stint_read_number (reader);
+        reader->bad |= most >= UINT32_MAX;
+        wishes->most = most + 1;
+    }
+    else if (word_is (name, "labels")) {
+        wishes->labelled = true;
+        wishes->labels = stint_read_bytes (reader);
+    }
+    else if (word_is (name, "keep"))
+        wishes->set |= stint_read_number (reader) > 0 ? BATCH_KEEPS : 0;
+    else if (word_is (name, "by"))
+        wishes->by = stint_read_bytes (reader);
+    else if (word_is (name, "reason"))
+        wishes->reason = stint_read_bytes (reader);
+    else
+        return false;
+    return true;
+}
+
+static const char *
+s_read_wishes (const stint_message_t *message, s_wishes_t *wishes)
+{
+    const char *fault = s_read_operation (message->operation, wishes);
+    if (fault || message->fields.size == 0)
+        return fault;
+    stint_reader_t reader = stint_reader_of (message->fields);
+    uint32_t pairs = stint_read_map (&reader);
+    for (uint32_t pair = 0; pair < pairs && !reader.bad; pair++) {
+        stint_bytes_t name = stint_read_bytes (&reader);
+        if (!s_take_wish (wishes, name, &reader))
+            return "f of a batch has keep, max_failures, labels, by and reason, and "
+                   "nothing else";
+    }
+    if ((wishes->by.size > 0 || wishes->reason.size > 0) && !(wishes->set & BATCH_PAUSED))
+        return "by and reason of a batch have an effect only with a pause";
+    if (wishes->by.size > STINT_GROUP_MAX || !group_note_valid (wishes->by)
+        || !group_note_valid (wishes->reason))
+        return "by is the user and reason the reason: at most 64 and 256 bytes of UTF-8 "
+               "without control characters";
+    if (reader.bad || wishes->labels.size > BATCH_LABELS_MAX
+        || !group_note_valid (wishes->labels))
+        return "max_failures of a batch is a number, its labels are a text of at most 128 "
+               "bytes without control characters";
+    return NULL;
+}
+
+//  Records who pauses a batch and why, or clears both when the batch resumes. A repeated
+//  pause without a user and a reason keeps the recorded ones. Returns false when the batch
+//  is already in this state.
+
+static bool
+s_note_pause (int64_t now, const s_wishes_t *wishes, record_t *record)
+{
+    bool paused = record->state & BATCH_PAUSED;
+    bool says = wishes->by.size > 0 || wishes->reason.size > 0;
+    if (wishes->clear & BATCH_PAUSED) {
+        record->stopped = 0;
+        record->by = record->payload = (stint_bytes_t){NULL, 0};
+        return paused;
+    }
+    if (!(wishes->set & BATCH_PAUSED) || (paused && !says))
+        return false;
+    record->stopped = now;
+    record->by = wishes->by;
+    record->payload = wishes->reason;
+    return true;
+}
+
+//  Lets clients collect a restored batch again, under an alias. Brokers of a cluster that
+//  are too old for aliases would lose it; then the number of the batch has to do.
+
+static void
+s_reopen_batch (core_t *core, int64_t now, record_t *record)
+{
+    record->at = now;
+    if (!core_may_write (core, RECORD_BATCH_ALIAS))
+        return;
+    record->kind = RECORD_BATCH_ALIAS;
+    record->id = core->batches.next_id;
+}
+
+//  Changes a batch as requested, unless the batch is in that state already. The first
+//  client that opens a batch after a restore makes it usable again.
+
+static void
+s_fulfil (core_t *core, int64_t now, uint32_t slot, const s_wishes_t *wishes)
+{
+    record_t record = {.kind = RECORD_KEPT_BATCH};
+    batches_describe (&core->batches, slot, &record);
+    uint64_t flags = (record.state | wishes->set) & ~(uint64_t) wishes->clear;
+    bool same =
+        !s_note_pause (now, wishes, &record) && flags == record.state
+        && record.at != BATCH_RESTORED
+        && (!wishes->limits || wishes->most == record.failures)
+        && (!wishes->labelled || word_is (wishes->labels, row_batch (core, slot)->labels));
+    if (same)
+        return;
+    if (wishes->limits && wishes->most != record.failures) {
+        record.failures = wishes->most;
+        flags &= ~(uint64_t) (BATCH_ABORTING | BATCH_ABORTED);
+    }
+    if (wishes->labelled)
+        record.result = wishes->labels;
+    if (record.at == BATCH_RESTORED)
+        s_reopen_batch (core, now, &record);
+    record.state = flags;
+    dependency_reserve (core, 0);
+    apply_now (core, &record);
+    dependency_batch_ended (core, slot);
+    wait_batch_ended (core, now, slot);
+}
+
+//  A batch that is refused must not create a group, and must not cause deletions.
+
+uint32_t
+core_batch (core_t *core, int64_t now, stint_bytes_t group, stint_bytes_t name)
+{
+    record_t record = {.kind = RECORD_BATCH, .batch = core->batches.next_id, .at = now};
+    record.group = room_has_batch (core, now) ? core_group (core, group) : 0;
+    if (!record.group || !room_for_batch (core, now))
+        return 0;
+    record.name = name;
+    record.owner = permission_who (core, (stint_bytes_t){NULL, 0});
+    apply_now (core, &record);
+    return batches_find (&core->batches, record.batch);
+}
+
+void
+core_on_batch (core_t *core, int64_t now, stint_message_t *message, effects_t *out)
+{
+    s_wishes_t wishes = {.set = 0};
+    const char *fault = s_read_wishes (message, &wishes);
+    if (fault) {
+        effects_refuse (out, "invalid", fault);
+        return;
+    }
+    wishes.by = permission_who (core, wishes.by);
+    uint32_t group = groups_find (&core->groups, message->group);
+    uint32_t slot = group ? batches_find_name (&core->batches, group, message->name) : 0;
+    if (slot && wishes.anew && s_is_spent (core, row_batch (core, slot))) {
+        s_forget_batch (core, slot);
+        slot = 0;
+    }
+    if (!slot)
+        slot = core_batch (core, now, message->group, message->name);
+    if (!slot) {
+        effects_full (out, "the broker has as many groups or batches as its limits allow");
+        return;
+    }
+    s_fulfil (core, now, slot, &wishes);
+    batch_t *batch = row_batch (core, slot);
+    uint64_t most = groups_settings (&core->groups, batch->group).max_tasks;
+    reply_t *reply = effects_accept (out);
+    reply->id = most < STINT_LIST_MAX ? most : STINT_LIST_MAX;
+    reply->batch = batch_alias (batch);
+    reply->count = batch->pushed;
+    reply->cursor = batch->collected;
+    reply->state = batch->flags & BATCH_SEALED;
+    reply->number = batch->again < UINT32_MAX ? (uint32_t) batch->again : UINT32_MAX;
+}
+
+void
+core_read_alias (core_t *core, stint_message_t *message)
+{
+    uint32_t slot = batch_alias_find (&core->batches, message->batch);
+    const batch_t *batch = row_batch (core, slot);
+    core->outdated =
+        slot && (batch->at == BATCH_RESTORED || message->batch != batch_alias (batch));
+    if (slot)
+        message->batch = batch->id;
+}
+
+static void
+s_collect_batch (core_t *core, int64_t now, uint32_t session,
+                 const stint_message_t *message, effects_t *out)
+{
+    uint32_t slot = batches_find (&core->batches, message->batch);
+    if (!slot || core->outdated) {
+        //  A client from before may have outcomes that the backup does not have
+        effects_refuse (out, "unknown",
+                        slot ? "the broker was restored from a backup: open the batch again"
+                             : "no such batch");
+        return;
+    }
+    batch_t *batch = row_batch (core, slot);
+    if (message->count < 1 || message->count > CORE_WINDOW_MAX
+        || message->cursor > batch_places (batch)) {
+        effects_refuse (
+            out, "invalid",
+            "the window is not from 1 to 65536, or the cursor is ahead of the batch");
+        return;
+    }
+    batches_collect (&core->batches, slot, session, message->request, message->count);
+    if (message->cursor > batch->collected) {
+        record_t record = {.kind = RECORD_COLLECTED, .batch = batch->id, .at = now};
+        record.position = message->cursor;
+        record.state = (batch->flags & BATCH_KEEPS)
+                       || dependency_keeps_batch (core, batch, message->cursor);
+        if (!record.state && word_is (message->operation, "keep"))
+            record.state = BATCH_FAILED_STAY;
+        apply_now (core, &record);
+    }
+}
+
+static void
+s_outcome (const task_t *task, reply_t *reply)
+{
+    reply->durable = true;
+    reply->id = task->id;
+    reply->number = task->number;
+    reply->state = task->state;
+    reply->attempts = task->attempts;
+    reply->place = task->result;
+}
+
+//  Selects the results of a batch, or the payloads of a group's tasks.
+
+typedef struct {
+    uint32_t batch;  //  Slot of the batch; 0: payloads
+    uint32_t group;  //  Slot of the group
+    uint64_t state;  //  State of the tasks with these payloads; 0: all that have not ended
+} s_choice_t;
+
+static bool
+s_is_chosen (const core_t *core, const s_choice_t *choice, uint32_t slot)
+{
+    const task_t *task = row_task (core, slot);
+    if (!slot || choice->batch)
+        return slot && task->batch == choice->batch && task_ended (task->state);
+    return task->group == choice->group && scope_task (core, core->asker, slot)
+           && (choice->state ? task->state == choice->state : !task_ended (task->state));
+}
+
+//  Returns true when an element with these bytes must wait for the disk.
+
+static bool
+s_waits (const core_t *core, journal_place_t place)
+{
+    reply_t reply = {.command = STP_OUTCOME, .durable = true, .place = place};
+    return effects_waits (&reply, core->journal, 0);
+}
+
+//  Sends results or payloads in the order of task numbers, as many as time and room allow.
+//  An empty element at the end tells the client up to which task number the broker has
+//  looked, and whether more remain. The answer must be one message, so either all elements
+//  wait for the disk behind the first, or it ends before the first that would wait.
+
+static void
+s_read_chosen (core_t *core, const stint_message_t *message, const s_choice_t *choice,
+               effects_t *out)
+{
+    uint64_t end = core->next_id;
+    uint64_t after = message->after < end ? message->after : end - 1;
+    const batch_t *batch = row_batch (core, choice->batch);
+    uint64_t id = batch_skip (batch, &core->tasks, after + 1, end);
+    uint64_t last = 0;  //  Block of the last element
+    size_t rows = 0;
+    size_t bytes = 0;
+    bool waits = false;
+    for (int count = 0;
+         id < end && count < READ_LOOKS && rows < READ_MAX && bytes < READ_BYTES; count++) {
+        uint32_t slot = tasks_find (&core->tasks, id);
+        const task_t *task = row_task (core, slot);
+        id = batch_skip (batch, &core->tasks, id + 1, end);
+        if (!s_is_chosen (core, choice, slot))
+            continue;
+        journal_place_t place = choice->batch ? task->result : task_payload (task);
+        if (!waits && s_waits (core, place)) {
+            if (rows > 0) {
+                id = task->id;
+                break;
+            }
+            waits = true;
+        }
+        reply_t *reply = effects_answer (out, STP_OUTCOME);
+        s_outcome (task, reply);
+        reply->place = place;
+        last = place.block;
+        bytes += place.size;
+        rows++;
+    }
+    reply_t *reply = effects_answer (out, STP_OUTCOME);
+    reply->id = id - 1;
+    reply->number = id < end;
+    reply->durable = rows > 0;  //  Send the end with the results
+    reply->place.block = last;
+}
+
+//  Answers a QUERY for the results of a batch, or for the payloads of a group.
+
+static void
+s_read_many (core_t *core, const stint_message_t *message, bool payloads, effects_t *out)
+{
+    s_choice_t choice = {.state = message->state};
+    if (payloads)
+        choice.group = groups_find (&core->groups, message->group);
+    else
+        choice.batch = batches_find (&core->batches, message->batch);
+    if (choice.group || choice.batch)
+        s_read_chosen (core, message, &choice, out);
+    else
+        effects_refuse (out, "unknown", payloads ? "no such group" : "no such batch");
+}
+
+bool
+core_on_read (core_t *core, const stint_message_t *message, effects_t *out)
+{
+    bool payloads = word_is (message->operation, "payloads");
+    if (payloads || word_is (message->operation, "results")) {
+        s_read_many (core, message, payloads, out);
+        return true;
+    }
+    bool payload = word_is (message->operation, "payload");
+    if (!payload && !word_is (message->operation, "result"))
+        return false;
+    uint32_t slot = tasks_find (&core->tasks, message->id);
+    const task_t *task = row_task (core, slot);
+    if (!slot) {
+        effects_refuse (out, "unknown", "no such task");
+        return true;
+    }
+    reply_t *reply = effects_answer (out, STP_OUTCOME);
+    s_outcome (task, reply);
+    reply->place = payload ? task_payload (task) : task->result;
+    return true;
+}
+
+//  Makes a client wait for the end of one task. When the task has already ended, answers at
+//  once.
+
+static void
+s_collect_task (core_t *core, uint32_t session, const stint_message_t *message,
+                effects_t *out)
+{
+    uint32_t slot = tasks_find (&core->tasks, message->id);
+    if (!slot) {
+        effects_refuse (out, "unknown",
+                        "no such task; its result may have been collected or be too old");
+        return;
+    }
+    task_t *task = row_task (core, slot);
+    if (task_ended (task->state)) {
+        reply_t *reply = effects_answer (out, STP_OUTCOME);
+        s_outcome (task, reply);
+        return;
+    }
+    if (core->watches.count == core->watches.capacity) {
+        effects_full (out, "too many clients wait for single tasks");
+        return;
+    }
+    uint32_t watch = watch_pool_add (&core->watches);
+    watch_t *pool = core->watches.pool;
+    pool [watch].id = task->id;
+    pool [watch].request = message->request;
+    pool [watch].session = session;
+    watch_list_append (&core->watching, pool, watch);
+    task->watched = true;
+}
+
+//  Deletes the wait of a client for one task. There is no answer.
+
+static void
+s_forget_wait (core_t *core, uint32_t session, uint64_t request)
+{
+    watch_t *pool = core->watches.pool;
+    uint32_t slot = core->watching.head;
+    while (slot && (pool [slot].session != session || pool [slot].request != request))
+        slot = pool [slot].node.next;
+    if (!slot)
+        return;
+    watch_list_remove (&core->watching, pool, slot);
+    watch_pool_remove (&core->watches, slot);
+}
+
+void
+core_on_collect (core_t *core, int64_t now, stint_message_t *message, effects_t *out)
+{
+    uint32_t session = out->session;
+    row_session (core, session)->attached = true;
+    if (stint_wire_has (message, 'b'))
+        s_collect_batch (core, now, session, message, out);
+    else if (word_is (message->operation, "forget"))
+        s_forget_wait (core, session, message->request);
+    else
+        s_collect_task (core, session, message, out);
+}
+
+//  Records that the abort of a batch, which cancels its remaining tasks, has begun or
+//  ended. Also seals the batch, so that tasks that depend on the batch do not wait for
+//  ever.
+
+static void
+s_mark_abort (core_t *core, uint32_t batch, uint32_t flag)
+{
+    record_t record = {.kind = RECORD_KEPT_BATCH};
+    batches_describe (&core->batches, batch, &record);
+    uint64_t lasting = BATCH_KEEPS | BATCH_PAUSED;
+    record.state = (record.state & lasting) | BATCH_SEALED | flag;
+    dependency_reserve (core, 0);
+    apply_now (core, &record);
+    if (flag == BATCH_ABORTING)
+        dependency_batch_ended (core, batch);
+}
+
+//  Aborts batches. To find the tasks of an aborted batch, task numbers are checked
+//  once, some at a time. The beginning of the abort is recorded, so that a retry cannot
+//  stop the abort, and its end is recorded as well.
+
+bool
+core_abort (core_t *core, int64_t now, effects_t *out)
+{
+    uint32_t batch = core->batches.aborts.head;
+    uint64_t end = core->next_id;
+    if (!batch)
+        return false;
+    if (core->aborted != row_batch (core, batch)->id)
+        core->aborted_to = 0;
+    core->aborted = row_batch (core, batch)->id;
+    if (!(row_batch (core, batch)->flags & BATCH_ABORTING))
+        s_mark_abort (core, batch, BATCH_ABORTING);
+    const batch_t *row = row_batch (core, batch);
+    uint64_t id = batch_skip (row, &core->tasks, core->aborted_to + 1, end);
+    for (int count = 0, done = 0; id < end && count < ABORT_LOOKS && done < ABORT_MAX;
+         count++) {
+        uint32_t slot = tasks_find (&core->tasks, id);
+        const task_t *task = row_task (core, slot);
+        id = batch_skip (row, &core->tasks, id + 1, end);
+        if (!slot || task->batch != batch || task_ended (task->state))
+            continue;
+        lease_cancel (core, now, slot,
+                      row->parent ? "its parent does not wait for it any more"
+                                  : "too many tasks of its batch died",
+                      out);
+        done++;
+    }
+    core->aborted_to = id < end ? id - 1 : 0;
+    if (id >= end)
+        s_mark_abort (core, batch, BATCH_ABORTED);
+    wait_batch_ended (core, now, batch);
+    return true;
+}
+
+bool
+core_tell (core_t *core, effects_t *out)
+{
+    watch_t *pool = core->watches.pool;
+    while (core->told.head && !effects_due (out)) {
+        uint32_t slot = core->told.head;
+        uint32_t task = tasks_find (&core->tasks, pool [slot].id);
+        if (task && !task_ended (row_task (core, task)->state)) {
+            //  The task was retried before the client was told, so the end is still to come
+            watch_list_remove (&core->told, pool, slot);
+            watch_list_append (&core->watching, pool, slot);
+            row_task (core, task)->watched = true;
+            continue;
+        }
+        if (task) {
+            reply_t *reply = effects_add (out, STP_OUTCOME, pool [slot].session);
+            reply->request = pool [slot].request;
+            s_outcome (row_task (core, task), reply);
+        }
+        else
+            effects_error (out, pool [slot].session, pool [slot].request, "unknown",
+                           "the task is gone");
+        watch_list_remove (&core->told, pool, slot);
+        watch_pool_remove (&core->watches, slot);
+    }
+    return core->told.head != 0;
+}
+
+bool
+core_deliver (core_t *core, effects_t *out)
+{
+    batches_t *batches = &core->batches;
+    while (batches->news.head && !effects_due (out)) {
+        uint32_t slot = batches->news.head;
+        const batch_t *batch = &batches->batches.pool [slot];
+        uint32_t task;
+        while (!effects_due (out)
+               && batches_deliver (batches, core->tasks.tasks.pool, slot, &task)) {
+            reply_t *reply = effects_add (out, STP_OUTCOME, batch->collector);
+            reply->batch = batch_alias (batch);
+            reply->again = batch->again;
+            reply->cursor = batch->delivered;
+            if (task)
+                s_outcome (row_task (core, task), reply);
+            else
+                reply->durable = true;
+        }
+        batches_update (batches, slot);
+    }
+    return batches->news.head != 0;
+}

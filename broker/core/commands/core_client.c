@@ -1,0 +1,462 @@
+//  core_client: the commands PUSH and QUERY
+//  SPDX-License-Identifier: MPL-2.0
+
+#include "broker/core/apply/apply.h"
+#include "broker/core/apply/apply_body.h"
+#include "broker/core/commands/core_events.h"
+#include "broker/core/journal/record_items.h"
+#include "broker/core/policy/clean_up.h"
+#include "broker/core/policy/dependency.h"
+#include "broker/core/policy/disk_reserve.h"
+#include "broker/core/policy/key_limits.h"
+#include "broker/core/policy/permission.h"
+#include "broker/core/policy/room.h"
+#include "broker/core/policy/unique_key.h"
+#include "broker/core/query/query.h"
+#include "broker/core/steps/policy_children.h"
+#include "common/containers/stint_reserve.h"
+#include "common/proto/stint_cause.h"
+
+#include <string.h>
+
+static const char s_many_needs [] = "the broker's tasks have as many different needs as it "
+                                    "can tell apart";
+
+uint32_t
+core_group (core_t *core, stint_bytes_t name)
+{
+    uint32_t slot = groups_find (&core->groups, name);
+    if (slot)
+        return slot;
+    if (!room_for_group (core, core->swept_at, 0))
+        return 0;
+    slot = groups_next (&core->groups);
+    apply_now (core, &(record_t){.kind = RECORD_GROUP, .group = slot, .name = name});
+    return slot;
+}
+
+//  ---------------------------------------------------------------------------------
+//  PUSH
+
+//  A push, and the results of the checks so far.
+
+typedef struct {
+    core_t *core;
+    int64_t now;
+    uint32_t session;  //  Session of the client
+    const stint_message_t *message;
+    uint64_t list_bytes;  //  Bytes of the list, with small payloads
+    uint64_t bytes;       //  Bytes of the list and all payloads
+    uint32_t group;       //  Slot of the group; 0: a new group
+    uint32_t batch;       //  Slot of the batch; 0: none
+    record_t record;      //  Tasks of the push, and the terms that they share
+    unique_key_t unique;
+    dependency_t depend;
+} s_push_t;
+
+static void
+s_measure (s_push_t *push)
+{
+    const stint_message_t *message = push->message;
+    push->list_bytes = (uint64_t) (message->list.end - message->list.at);
+    push->bytes = push->list_bytes;
+    for (size_t index = 0; index < message->frame_count; index++)
+        push->bytes += message->frames [index].size;
+}
+
+//  Returns an error message when the push alone exceeds a limit of the group, so that
+//  waiting would not help; otherwise null.
+
+static const char *
+s_too_large (const s_push_t *push)
+{
+    const core_t *core = push->core;
+    record_settings_t settings = groups_settings (&core->groups, push->group);
+    if (push->message->list_count > settings.max_tasks)
+        return "one push has more tasks than the group's max_tasks: use smaller pushes";
+    if (push->bytes > settings.max_bytes)
+        return "one push has more bytes than the group's max_bytes: use smaller pushes";
+    if (push->bytes > CORE_PUSH_MAX)
+        return "one push has more than 1 GiB: push fewer tasks at once";
+    if (push->bytes > disk_most (core))
+        return "one push has more bytes than the broker's store can take: push fewer at "
+               "once, or raise store/size_max";
+    return permission_too_large (core, push->message->list_count, push->bytes);
+}
+
+//  Returns null when the disk has room for the push; otherwise the name of the limit that
+//  the push would exceed.
+
+static const char *
+s_disk_full_of (const s_push_t *push)
+{
+    core_t *core = push->core;
+    journal_totals_t journal = journal_totals (core->journal);
+    if (journal.waiting > core->limits.waiting_max)
+        return stint_cause_words (STINT_CAUSE_SLOW_DISK);
+    if (core->limits.store_max && journal.bytes + push->bytes > core->limits.store_max)
+        return "the store is nearly as large as its store/size_max allows";
+    if (!room_for_producer (core, push->now, push->message->producer))
+        return "the broker remembers as many producers as its limits/producers allows";
+    return NULL;
+}
+
+//  Returns null when the group and the broker have room for a push; otherwise the name of
+//  the limit that the push would exceed.
+
+static const char *
+s_full_of (const s_push_t *push)
+{
+    core_t *core = push->core;
+    const stint_message_t *message = push->message;
+    const unique_key_t *unique = &push->unique;
+    uint64_t bytes = push->bytes + (unique->task ? UNIQUE_KEY_REPLACED_MAX : 0);
+    if (unique->asks && !unique->slot
+        && core->uniques.keys.count == core->uniques.keys.capacity)
+        return "the broker keeps as many unique keys as its limits/tasks allows";
+    if (unique->asks && !needs_room (&core->groups.needs, push->group, unique->needs))
+        return s_many_needs;
+    const char *full = permission_full (core, message->list_count, bytes);
+    if (!full)
+        full = s_disk_full_of (push);
+    if (full || room_for_tasks (core, push->now, push->group, message, bytes))
+        return full;
+    const char *limit =
+        room_note_full (core, push->now, push->group, message->list_count, bytes);
+    if (strcmp (limit, "max_tasks") == 0)
+        return "the group holds as many tasks as its max_tasks allows";
+    if (strcmp (limit, "max_bytes") == 0)
+        return "the group holds as many bytes as its max_bytes allows";
+    return "the broker holds as many tasks as its limits/tasks allows";
+}
+
+//  Answers a push whose sequence number is not the next one. Returns false, without an
+//  answer, when the sequence number is the next one.
+
+static bool
+s_out_of_order (core_t *core, const stint_message_t *message, effects_t *out)
+{
+    uint32_t slot = producers_find (&core->producers, message->producer);
+    const producer_t *producer = &core->producers.producers.pool [slot];
+    uint64_t next = slot ? producer->next : 1;
+    if (message->sequence == next)
+        return false;
+
+    const record_push_t *push = slot ? producer_recent (producer, message->sequence) : NULL;
+    if (push && record_push_span (push) == message->list_count) {
+        reply_t *reply = effects_accept (out);
+        reply->id = push->id;
+        reply->count = message->list_count;
+        reply->state = push->count > 0 ? 0 : EFFECTS_FOUND;
+    }
+    else if (!slot)
+        effects_refuse (out, "unknown",
+                        "no such producer: it was silent too long; begin a new one with 1");
+    else
+        effects_refuse (out, "sequence", "this push is not the next one of its producer")
+            ->sequence = next;
+    return true;
+}
+
+//  Reads the terms that all tasks of a push share. Returns null, or an error message when
+//  the terms are invalid.
+
+static const char *
+s_read_terms (s_push_t *push)
+{
+    const stint_message_t *message = push->message;
+    terms_t *terms = &push->record.terms;
+    permission_sign (push->core, terms);
+    if (message->terms.size == 0)
+        return NULL;
+    const char *fault = terms_read (terms, message->terms);
+    if (!fault && terms->after)
+        fault = after_read (&push->record.ask, message->terms);
+    if (!fault && message->list_count > 1 && terms->unique.size > 0)
+        return "a push with a unique task has only that one";
+    if (!fault && terms->meta)
+        fault = terms_read_meta (&push->record.meta, message->terms);
+    terms->meta = push->record.meta.size > 0;  //  The map may be empty
+    push->bytes += push->record.meta.size * message->list_count;
+    return fault ? fault : terms_check (terms, 0);
+}
+
+//  Returns an error message when the push is invalid, so that it would also be refused
+//  later; otherwise null. Sets the error code of the refusal.
+
+static const char *
+s_fault_of (s_push_t *push, const char **code)
+{
+    const core_t *core = push->core;
+    const stint_message_t *message = push->message;
+    const batch_t *batch = row_batch (core, push->batch);
+    *code = "unknown";
+    if (message->batch && !push->batch)
+        return "no such batch";
+    *code = "moved";
+    if (stint_wire_has (message, 'k') && message->cursor != batch->pushed)
+        return "the number of tasks in the batch has changed: another client pushes to it";
+    *code = "aborted";
+    if (batch_aborted (batch))
+        return "more tasks of the batch are dead than its max_failures allows: it accepts "
+               "no more";
+    *code = "sealed";
+    if (batch->flags & BATCH_SEALED)
+        return "the batch is sealed: it accepts no more tasks";
+    *code = "invalid";
+    const char *fault = s_read_terms (push);
+    if (!fault)
+        fault = s_too_large (push);
+    if (fault || !row_group (core, push->group)->settings.draining
+        || children_of_group (core, push->batch, push->group))
+        return fault;
+    *code = "draining";
+    return "the group drains: it accepts no tasks until it is resumed";
+}
+
+//  Refuses a push with an invalid task, or with dependencies that are not allowed.
+
+static void
+s_refuse (const s_push_t *push, effects_t *out)
+{
+    const char *fault = push->record.fault;
+    if (push->depend.full) {
+        effects_full (out, fault);
+        return;
+    }
+    reply_t *reply =
+        fault ? effects_refuse (out, "invalid", fault)
+              : effects_refuse (out, "malformed",
+                                "the tasks of the push are not as PROTOCOL.md says");
+    reply->id = push->depend.named;
+    reply->brief = push->record.terms.meta;
+}
+
+//  Reads the tasks of a push. Returns false when a task of the push is invalid; the record
+//  then has the error message.
+
+static bool
+s_read_tasks (s_push_t *push)
+{
+    core_t *core = push->core;
+    bool apart = push->bytes > journal_whole (core->journal);
+    if (!apart && !key_limits_exist (core, push->group)
+        && record_copy_tasks (&push->record, push->message))
+        return true;
+    if (!core->parsed)
+        core->parsed = stint_reserve (STINT_LIST_MAX, sizeof (record_task_t));
+    bool valid = record_parse_tasks (&push->record, push->message, core->parsed);
+    if (valid && push->record.terms.meta)
+        push->record.fault = core_refuse_meta (core);
+    return valid && !push->record.fault;
+}
+
+//  Returns the terms of the task when a push has only one task, or null when it has
+//  several.
+
+static const terms_t *
+s_only_terms (const record_t *record)
+{
+    bool own = record->item_count == 1 && record->tasks && record->tasks->own;
+    return record->item_count != 1 ? NULL : own ? &record->tasks->terms : &record->terms;
+}
+
+//  Makes room in the table for what a task needs from its worker (--needs). When the group
+//  of the push is new, its needs cannot be added to the table yet.
+
+static bool
+s_reserve_needs (s_push_t *push, stint_bytes_t text)
+{
+    needs_t *needs = &push->core->groups.needs;
+    return push->group ? needs_reserve (needs, push->group, text)
+                       : needs_room (needs, 0, text);
+}
+
+//  Returns an error message when the table has no room for the needs of all tasks of a
+//  push, or the push has dependencies that are not allowed; otherwise null.
+
+static const char *
+s_place_fault (s_push_t *push)
+{
+    record_t *record = &push->record;
+    if (children_wait_for_parent (push->core, push->batch, push->group, record))
+        return "a child with the order of a task that waits for it would never run";
+    needs_begin (&push->core->groups.needs);
+    bool room = s_reserve_needs (push, record->terms.needs);
+    for (uint32_t index = 0; record->tasks && room && index < record->item_count; index++) {
+        if (record->tasks [index].own)
+            room = s_reserve_needs (push, record->tasks [index].terms.needs);
+    }
+    push->depend.full = !room;
+    return room ? dependency_resolve (&push->depend, record) : s_many_needs;
+}
+
+//  Records the tasks of a push. A task that the push replaces is cancelled only after all
+//  other checks of the push. Returns false when the push is refused.
+
+static bool
+s_write (s_push_t *push, effects_t *out)
+{
+    core_t *core = push->core;
+    record_t *record = &push->record;
+    record->fault = s_place_fault (push);
+    if (record->fault)
+        return false;
+    bool whole = push->bytes > journal_whole (core->journal);
+    if (whole || record->terms.meta)
+        body_write_push (core, record, whole);
+    if (push->unique.slot) {
+        uint64_t size = record->apart ? push->list_bytes : push->bytes;
+        unique_key_replace (core, &push->unique, push->now,
+                            size + push->message->terms.size, out);
+        //  Check again: the new task may depend on the one that has just been cancelled
+        record->fault = dependency_resolve (&push->depend, record);
+        if (record->fault)
+            return false;
+    }
+    apply_now (core, record);
+    for (uint32_t index = 0; core->waits.size > 0 && index < push->message->list_count;
+         index++)
+        clean_up_mark_failed (core, push->now, record->id + index);
+    return true;
+}
+
+//  Fills in the record of an accepted push; the group follows later.
+
+static void
+s_prepare (s_push_t *push)
+{
+    core_t *core = push->core;
+    record_t *record = &push->record;
+    const batch_t *batch = row_batch (core, push->batch);
+    record->producer = push->message->producer;
+    record->sequence = push->message->sequence;
+    record->id = core->next_id;
+    record->batch = push->message->batch;
+    record->number = push->batch ? batch->pushed + 1 : 0;
+    if (push->batch && batch->flags & BATCH_KEEPS)
+        record->number |= UINT64_C (1) << RECORD_SUM_AT;
+    push->depend =
+        (dependency_t){.core = core, .first = record->id, .batch = record->batch};
+}
+
+//  Adds the tasks of a push to its group, which exists.
+
+static void
+s_take (s_push_t *push, effects_t *out)
+{
+    core_t *core = push->core;
+    push->record.group = push->group;
+    core->producers.pushers [push->session] = push->message->producer;
+    if (!s_write (push, out)) {
+        s_refuse (push, out);
+        return;
+    }
+    const batch_t *batch = row_batch (core, push->batch);
+    reply_t *reply = effects_accept (out);
+    reply->id = push->record.id;
+    reply->count = push->message->list_count;
+    reply->patient = push->batch && batch->collector == push->session;
+    row_group (core, push->group)->full.at = 0;
+    room_make (core, push->now, push->group);
+}
+
+//  Creates the group of a push, if the tasks of the push are valid. Returns false when the
+//  push was refused.
+
+static bool
+s_make_group (s_push_t *push, effects_t *out)
+{
+    core_t *core = push->core;
+    const batch_t *batch = row_batch (core, push->batch);
+    push->record.fault = s_place_fault (push);
+    if (push->record.fault) {
+        s_refuse (push, out);
+        return false;
+    }
+    if (room_for_group (core, push->now, batch->group))
+        push->group = core_group (core, push->message->group);
+    if (!push->group)
+        effects_full (out, "the broker has as many groups as its limits/groups allows");
+    return push->group != 0;
+}
+
+void
+core_on_push (core_t *core, int64_t now, stint_message_t *message, effects_t *out)
+{
+    uint32_t session = out->session;
+    if (message->producer == 0 || message->sequence == 0 || message->list_count == 0) {
+        effects_refuse (out, "malformed",
+                        "a push needs a producer, a sequence number from 1, and tasks");
+        return;
+    }
+    if (core->draining) {
+        effects_refuse (out, "stopping", "the broker is stopping");
+        return;
+    }
+    if (s_out_of_order (core, message, out))
+        return;
+    if (disk_is_stalled (core)) {
+        effects_full (out, stint_cause_words (STINT_CAUSE_DISK_STALLED));
+        return;
+    }
+    s_push_t push = {.core = core, .now = now, .session = session, .message = message};
+    push.record.kind = RECORD_PUSHED;
+    push.record.at = now;
+    s_measure (&push);
+    //  A new group has slot 0, with the default settings, until the push is accepted: a
+    //  refused push creates no group
+    push.group = groups_find (&core->groups, message->group);
+    push.batch = batches_find (&core->batches, message->batch);
+    const char *code;
+    const char *fault = s_fault_of (&push, &code);
+    if (fault) {
+        effects_refuse (out, code, fault);
+        return;
+    }
+    bool valid = s_read_tasks (&push);
+    push.unique =
+        unique_key_look (core, now, push.group, valid ? s_only_terms (&push.record) : NULL);
+    if (unique_key_taken (&push.unique)) {
+        unique_key_answer (core, &push.unique, now, message, s_disk_full_of (&push), out);
+        if (core->producers.producers.count > core->limits.producers)
+            room_make (core, now, 0);
+        return;
+    }
+    if (key_limits_refuse (core, push.group, message, &push.record, push.unique.task,
+                           out)) {
+        if (push.group && disk_lacks (core, push.bytes))
+            row_group (core, push.group)->full = (group_full_t){now, "disk"};
+        return;
+    }
+    const char *full = s_full_of (&push);
+    if (full) {
+        effects_full (out, full);
+        return;
+    }
+    if (!valid) {
+        s_refuse (&push, out);
+        return;
+    }
+    s_prepare (&push);
+    if (push.group || s_make_group (&push, out))
+        s_take (&push, out);
+}
+
+//  ---------------------------------------------------------------------------------
+//  QUERY
+
+void
+core_on_query (core_t *core, int64_t now, stint_message_t *message, effects_t *out)
+{
+    if (core_on_read (core, message, out) || core_on_peek (core, message, out))
+        return;
+    const char *code = query_answer (core, now, message);
+    if (code) {
+        effects_refuse (out, code,
+                        code [0] == 'u' ? "no such task or group"
+                                        : "there is no query of that name");
+        return;
+    }
+    effects_answer (out, STP_STATE)->fields = stint_writer_bytes (&core->state);
+}

@@ -1,0 +1,237 @@
+//  core_group: the command GROUP, and the deletion of items whose retention is over
+//  SPDX-License-Identifier: MPL-2.0
+
+#include "broker/core/apply/apply.h"
+#include "broker/core/commands/core_events.h"
+#include "broker/core/history/policy_messages.h"
+#include "broker/core/journal/word.h"
+#include "broker/core/policy/dependency.h"
+#include "broker/core/policy/permission.h"
+#include "broker/core/policy/room.h"
+
+#define LOOKS_MAX 4096  //  Most ended tasks of a list checked in one sweep
+#define DROPS_MAX 256   //  Most tasks of a list deleted in one sweep
+
+#define NAME_NUMBER(name, ...) " " #name
+#define NAME_SWITCH(name, ...) " " #name
+
+//  Reads the settings of a group from a message. Settings that the message lacks keep their
+//  present values. Notes whether the message pauses, drains or resumes the group.
+
+static bool
+s_read_settings (const stint_message_t *message, record_settings_t *settings, bool *stops)
+{
+    if (message->fields.size == 0)
+        return true;
+    stint_reader_t reader = stint_reader_of (message->fields);
+    uint32_t pairs = stint_read_map (&reader);
+    for (uint32_t pair = 0; pair < pairs; pair++) {
+        stint_bytes_t name = stint_read_bytes (&reader);
+        uint64_t value = stint_read_number (&reader);
+        size_t index = record_setting (name);
+        if (reader.bad || index == RECORD_SETTINGS
+            || value > record_setting_table [index].most)
+            return false;
+        settings->list [index] = value;
+        *stops |= group_note_setting (index);
+    }
+    return true;
+}
+
+//  Records who pauses or drains the group and why. A repeated request without a user and a
+//  reason keeps the recorded ones.
+
+static void
+s_note (const core_t *core, int64_t now, const stint_message_t *message, uint32_t found,
+        record_t *record)
+{
+    const record_settings_t *before = &row_group (core, found)->settings;
+    bool stopped = record->settings.paused || record->settings.draining;
+    bool says = stint_wire_has (message, 'm') || stint_wire_has (message, 'n');
+    if (stopped && !says && found && (before->paused || before->draining))
+        return;
+    record->result = stopped ? message->text : (stint_bytes_t){NULL, 0};
+    record->by = stopped ? permission_who (core, message->name) : (stint_bytes_t){NULL, 0};
+    record->at = stopped ? now : 0;
+}
+
+static void
+s_set_group (core_t *core, int64_t now, const stint_message_t *message, effects_t *out)
+{
+    bool stops = false;
+    uint32_t found = groups_find (&core->groups, message->group);
+    record_t record = {.kind = RECORD_GROUP, .name = message->group};
+    if (found)
+        groups_describe (&core->groups, found, &record);
+    else
+        record.group = groups_next (&core->groups);
+    if (!s_read_settings (message, &record.settings, &stops))
+        effects_refuse (out, "invalid",
+                        "a group has no such setting, or it is out of its range; there "
+                        "are" STINT_GROUP_SETTINGS (NAME_NUMBER, NAME_SWITCH));
+    else if (!group_note_valid (message->text) || !group_note_valid (message->name))
+        effects_refuse (out, "invalid",
+                        "m is the reason and n the user: at most 256 and 64 bytes of UTF-8 "
+                        "without control characters");
+    else if (!record.group)
+        effects_full (out, "the broker has as many groups as its limits/groups allows");
+    else {
+        if (stops)
+            s_note (core, now, message, found, &record);
+        const record_settings_t before = row_group (core, found)->settings;
+        const history_note_t note = {.groups = message->group,
+                                     .by = permission_who (core, message->name)};
+        apply_now (core, &record);
+        history_settings (core, now, &note, found ? &before : NULL, &record.settings,
+                          message->text);
+        row_group (core, record.group)->full.at = 0;
+        effects_accept (out);
+    }
+}
+
+//  Returns true when a group cannot be deleted: a batch of the group contains tasks of
+//  other groups, or a task depends on a batch of the group.
+
+static bool
+s_batches_hold (const core_t *core, uint32_t group)
+{
+    const batch_t *batches = core->batches.batches.pool;
+    uint32_t slot = row_group (core, group)->batches.head;
+    while (slot && batches [slot].held == 0
+           && !depends_source (&core->depends, after_key (batches [slot].id, true)))
+        slot = batches [slot].age.sibling.next;
+    return slot != 0;
+}
+
+//  Deletes the batches of a group.
+
+static void
+s_remove_batches (core_t *core, uint32_t group)
+{
+    const batch_siblings_t *batches = &row_group (core, group)->batches;
+    while (batches->head) {
+        apply_now (core, &(record_t){.kind = RECORD_BATCH_GONE,
+                                     .batch = row_batch (core, batches->head)->id});
+    }
+}
+
+static void
+s_remove_group (core_t *core, const stint_message_t *message, effects_t *out)
+{
+    uint32_t slot = groups_find (&core->groups, message->group);
+    const group_t *group = row_group (core, slot);
+    if (!slot)
+        effects_refuse (out, "unknown", "no such group");
+    else if (group_held (group) > 0 || group->subscribers > 0
+             || s_batches_hold (core, slot))
+        effects_refuse (
+            out, "occupied",
+            "the group or one of its batches holds tasks, tasks of others wait for "
+            "such a batch, or workers serve the group");
+    else if (timetable_of_group (&core->timetable, slot))
+        effects_refuse (out, "occupied",
+                        "a schedule pushes to the group: remove that first");
+    else if (core->uniques.groups [slot] > 0)
+        effects_refuse (out, "occupied",
+                        "the group keeps unique keys until their unique_for is over");
+    else {
+        s_remove_batches (core, slot);
+        apply_now (core, &(record_t){.kind = RECORD_GROUP_GONE, .group = slot});
+        effects_accept (out);
+    }
+}
+
+void
+core_on_group (core_t *core, int64_t now, stint_message_t *message, effects_t *out)
+{
+    if (word_is (message->operation, "set"))
+        s_set_group (core, now, message, out);
+    else if (word_is (message->operation, "remove"))
+        s_remove_group (core, message, out);
+    else
+        effects_refuse (out, "invalid", "o is \"set\" or \"remove\"");
+}
+
+//  ---------------------------------------------------------------------------------
+//  Deletion of old items
+
+//  Returns true while an ended task must be kept, because another task or a batch needs its
+//  result.
+
+static bool
+s_is_kept (const core_t *core, int64_t now, const task_t *task)
+{
+    const batch_t *batch = row_batch (core, task->batch);
+    return dependency_keeps (core, task)
+           || (batch->flags & BATCH_KEEPS
+               && batch_keeps (batch, now,
+                               groups_settings (&core->groups, batch->group).keep_results));
+}
+
+//  Deletes the ended tasks in a list whose retention time is over, and also the oldest
+//  tasks while the list has more than `most`. A task whose result is still needed moves to
+//  the end of the list, and is checked again when it is the first, at most once in each
+//  sweep.
+
+static bool
+s_sweep_list (core_t *core, int64_t now, group_t *group, task_list_t *list, uint64_t most)
+{
+    task_t *tasks = core->tasks.tasks.pool;
+    uint32_t looks = list->count < LOOKS_MAX ? list->count : LOOKS_MAX;
+    uint32_t drops = 0;
+    for (; looks > 0 && drops < DROPS_MAX; looks--) {
+        uint32_t task = list->head;
+        bool many = room_kept_until (core, &tasks [task]) > now;
+        if (many && list->count <= most)
+            return false;
+        if (s_is_kept (core, now, &tasks [task])) {
+            task_list_rotate (list, tasks, task);
+            continue;
+        }
+        apply_now (core, &(record_t){.kind = RECORD_DROPPED, .id = tasks [task].id});
+        group->forgotten += many;
+        core->totals.forgotten += many;
+        drops++;
+    }
+    return drops > 0;
+}
+
+//  Deletes ended tasks of a group whose retention time is over. Before dead tasks in excess
+//  of max_dead are deleted, the clients that wait for the end of these tasks are notified.
+
+static bool
+s_sweep_group (core_t *core, int64_t now, uint32_t slot)
+{
+    group_t *group = row_group (core, slot);
+    uint64_t most = groups_settings (&core->groups, slot).max_dead;
+    bool many = most > 0 && group->dead.count > most;
+    bool waits = many && core->told.head;
+    bool more = s_sweep_list (core, now, group, &group->ended, UINT64_MAX);
+    more |= s_sweep_list (core, now, group, &group->results, UINT64_MAX);
+    more |=
+        s_sweep_list (core, now, group, &group->dead, many && !waits ? most : UINT64_MAX);
+    return more || waits;
+}
+
+bool
+core_sweep (core_t *core, int64_t now)
+{
+    bool more = false;
+    for (uint32_t count = 0; count < 64 && count < core->groups.groups.used; count++) {
+        core->sweep_group = core->sweep_group % core->groups.groups.used + 1;
+        if (row_group (core, core->sweep_group)->used)
+            more |= s_sweep_group (core, now, core->sweep_group);
+    }
+    const producers_t *producers = &core->producers;
+    for (int count = 0; count < 512; count++) {
+        uint32_t slot = count & 1 ? producers->left.head : producers->idle.head;
+        const producer_t *producer = &producers->producers.pool [slot];
+        //  The time without a broker does not count: the producer could not push then
+        if (!slot || producer->at + CORE_PRODUCER_IDLE_MS > now
+            || core->started_at + CORE_PRODUCER_IDLE_MS > now)
+            continue;
+        apply_now (core,
+                   &(record_t){.kind = RECORD_PRODUCER_GONE, .producer = producer->id});
+    }
+    return more;
+}

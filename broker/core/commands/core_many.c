@@ -1,0 +1,291 @@
+//  core_many: the commands CANCEL, RETRY and DROP, for one task or for many
+//  SPDX-License-Identifier: MPL-2.0
+//
+//  CANCEL, RETRY and DROP can select many tasks: the tasks of a group, optionally only in
+//  one state or of one batch. The selected tasks are processed in the order of their
+//  numbers, a limited number for each message. The answer tells the client the last task
+//  number that was checked, and the client repeats its request from there.
+
+#include "broker/core/apply/apply.h"
+#include "broker/core/commands/core_events.h"
+#include "broker/core/policy/clean_up.h"
+#include "broker/core/policy/dependency.h"
+#include "broker/core/policy/lease.h"
+#include "broker/core/policy/permission.h"
+#include "broker/core/policy/scope.h"
+#include "broker/core/policy/unique_key.h"
+#include "broker/core/steps/policy_rewind.h"
+
+#define MANY_MAX 256           //  Most tasks changed by one request
+#define LOOKUPS_MAX (1 << 17)  //  Most task numbers checked for one request
+
+#define S(state) (1u << STINT_##state)
+
+//  Returns in which states a task can be cancelled, retried or dropped, as a set of bits.
+
+static unsigned
+s_states (stp_command_t command)
+{
+    if (command == STP_RETRY)
+        return S (DEAD) | S (CANCELLED);
+    if (command == STP_DROP)
+        return S (DONE) | S (DEAD) | S (CANCELLED);
+    return S (DELAYED) | S (READY) | S (RUNNING) | S (BLOCKED);
+}
+
+//  Returns true when a task can be cancelled, retried or dropped, as the message asks. A
+//  cancelled task without a payload cannot be retried; older versions deleted these
+//  payloads.
+
+static bool
+s_may (const task_t *task, stp_command_t command, unsigned states)
+{
+    return (states & 1u << task->state) != 0
+           && (command != STP_RETRY || task->payload.block > 0);
+}
+
+//  Returns the reason that is stored with a cancelled task: the name of the API key that
+//  cancelled the task.
+
+static const char *
+s_cancelled_by (core_t *core)
+{
+    stint_bytes_t who = permission_who (core, (stint_bytes_t){NULL, 0});
+    core->words.size = 0;
+    stint_words_add (&core->words, who.size > 0 ? "cancelled by " : "");
+    stint_words_add (&core->words, who.size > 0 ? core->asker->name : "");
+    return core->words.text;
+}
+
+//  Selects tasks. A message that names one task selects all tasks that change with it.
+
+typedef struct {
+    uint32_t group;   //  Slot of the group; 0: any
+    uint32_t batch;   //  Slot of the batch; 0: any
+    unsigned states;  //  Bit for each state
+    bool failed;      //  Only dead tasks with the reason `reason`
+    reason_pick_t reason;
+    stint_bytes_t from;  //  RETRY: name of the first step to be run again; empty: none
+    uint64_t use;        //  Random number of such a request; 0: none
+} s_choice_t;
+
+static bool
+s_has_step (const core_t *core, const task_t *task, const s_choice_t *choice)
+{
+    return choice->from.size == 0
+           || (rewind_has_step (core, task, choice->from)
+               && !rewind_is_repeated (core, task, choice->use));
+}
+
+//  Returns true when a retry would let a task go on after steps that may have been undone.
+
+static bool
+s_is_undone (const core_t *core, const task_t *task, const s_choice_t *choice)
+{
+    return choice->from.size == 0 && clean_up_find (core, task);
+}
+
+//  Changes a task. Returns how many selected tasks have changed: a retry also brings back
+//  those that were cancelled because of the task.
+
+static uint64_t
+s_carry_out (core_t *core, int64_t now, uint32_t slot, stp_command_t command,
+             const s_choice_t *choice, effects_t *out)
+{
+    const task_t *task = row_task (core, slot);
+    if (command == STP_RETRY && choice->from.size > 0)
+        rewind_to (core, now, task, choice->from, choice->use);
+    if (command == STP_RETRY)
+        return 1 + dependency_retry (core, now, slot, choice->group, choice->batch);
+    if (command == STP_DROP) {
+        apply_now (core, &(record_t){.kind = RECORD_DROPPED, .id = task->id});
+        core->disk.dropped = true;
+    }
+    else
+        lease_cancel (core, now, slot, s_cancelled_by (core), out);
+    return 1;
+}
+
+static void
+s_accept (effects_t *out, uint64_t count, uint64_t id, effects_many_t many)
+{
+    reply_t *reply = effects_accept (out);
+    reply->count = count;
+    reply->id = id;
+    reply->state = (uint8_t) many;
+}
+
+//  ---------------------------------------------------------------------------------
+//  One task
+
+//  Returns true when a task is already in the state that the command would put it in.
+
+static bool
+s_is_so (const task_t *task, stp_command_t command)
+{
+    if (command == STP_CANCEL)
+        return task->state == STINT_CANCELLED;
+    return command == STP_RETRY && !task_ended (task->state);
+}
+
+static void
+s_refuse (const stint_message_t *message, const task_t *task, effects_t *out)
+{
+    if (message->command == STP_DROP)
+        effects_refuse (out, "invalid",
+                        "the task has not ended: cancel it before it is dropped");
+    else if (message->command == STP_CANCEL)
+        effects_refuse (out, "ended", "the task has ended already");
+    else if (task->state == STINT_DONE)
+        effects_refuse (
+            out, "ended",
+            "the task has ended well: only a dead or cancelled one is tried again");
+    else
+        effects_refuse (out, "invalid",
+                        "the task was cancelled by an older broker, which let go of its "
+                        "payload: push it again");
+}
+
+static void
+s_on_one (core_t *core, int64_t now, const stint_message_t *message, effects_t *out)
+{
+    stp_command_t command = message->command;
+    uint32_t slot = tasks_find (&core->tasks, message->id);
+    if (!slot) {
+        effects_refuse (out, "unknown", "no such task");
+        return;
+    }
+    const task_t *task = row_task (core, slot);
+    if (message->state && task->state != reason_state (message->state)) {
+        s_accept (out, 0, message->id, EFFECTS_ALL);
+        return;
+    }
+    s_choice_t any = {.use = message->worker};
+    if (!rewind_is_repeated (core, task, any.use))
+        any.from = message->name;
+    if (!s_has_step (core, task, &any)) {
+        effects_refuse (out, "unknown", "the task has no step of this name");
+        return;
+    }
+    if (any.from.size > 0 && !task_ended (task->state)) {
+        effects_refuse (out, "invalid", "the task has not ended: cancel it before that");
+        return;
+    }
+    bool may = s_may (task, command, s_states (command));
+    if (!may && !s_is_so (task, command)) {
+        s_refuse (message, task, out);
+        return;
+    }
+    if (may && command == STP_RETRY && !unique_key_may_retry (core, now, task)) {
+        unique_key_refuse_retry (core, now, task, out);
+        return;
+    }
+    bool undone = s_is_undone (core, task, &any);
+    if (may && command == STP_RETRY && (undone || dependency_bars (core, task))) {
+        core->words.size = 0;
+        (undone ? rewind_say : dependency_say) (core, task, &core->words);
+        effects_refuse (out, "invalid", core->words.text)->brief = true;
+        return;
+    }
+    uint64_t count = may ? s_carry_out (core, now, slot, command, &any, out) : 0;
+    s_accept (out, count, message->id,
+              count > 1 && core->depends.revived.head ? EFFECTS_MORE : EFFECTS_ALL);
+}
+
+//  ---------------------------------------------------------------------------------
+//  Many tasks
+
+//  Reads from a message for which reason the selected tasks have failed. Returns false when
+//  the command is not for dead tasks.
+
+static bool
+s_choose_reason (const core_t *core, const stint_message_t *message, s_choice_t *choice)
+{
+    choice->failed = stint_wire_has (message, 'm');
+    if (!choice->failed)
+        return true;
+    choice->states &= S (DEAD);
+    choice->reason = reasons_pick (&core->reasons, message->text);
+    return choice->states != 0;
+}
+
+//  Reads from a message which tasks are selected. Returns false when the selection was
+//  invalid; the message has then been refused.
+
+static bool
+s_choose (const core_t *core, const stint_message_t *message, s_choice_t *choice,
+          effects_t *out)
+{
+    uint64_t state = reason_state (message->state);
+    choice->states = s_states (message->command);
+    choice->from = message->name;
+    choice->use = message->worker;
+    if (state >= TASK_STATES || (state && !(choice->states & 1u << state))) {
+        effects_refuse (out, "invalid",
+                        "x is a state in which this is not possible for a task");
+        return false;
+    }
+    if (state)
+        choice->states = 1u << state;
+    choice->group = groups_find (&core->groups, message->group);
+    choice->batch = batches_find (&core->batches, message->batch);
+    if (!choice->group || (message->batch && !choice->batch)) {
+        effects_refuse (out, "unknown", choice->group ? "no such batch" : "no such group");
+        return false;
+    }
+    if (s_choose_reason (core, message, choice))
+        return true;
+    effects_refuse (out, "invalid", "m selects dead tasks, for which this is not possible");
+    return false;
+}
+
+//  Returns true when a task is selected and the sender may see it. When several selected
+//  tasks have the same unique key, only the first of them is retried, if the key is free. A
+//  task is not retried while one that it depends on rules it out.
+
+static bool
+s_chosen (const core_t *core, int64_t now, uint32_t slot, stp_command_t command,
+          const s_choice_t *choice)
+{
+    const task_t *task = row_task (core, slot);
+    return task->group == choice->group && (!choice->batch || task->batch == choice->batch)
+           && s_may (task, command, choice->states)
+           && (!choice->failed || reasons_picks (&core->reasons, slot, &choice->reason))
+           && scope_task (core, core->asker, slot) && s_has_step (core, task, choice)
+           && (command != STP_RETRY
+               || (unique_key_may_retry (core, now, task) && !dependency_bars (core, task)
+                   && !s_is_undone (core, task, choice)));
+}
+
+static void
+s_on_all (core_t *core, int64_t now, const stint_message_t *message, effects_t *out)
+{
+    s_choice_t choice;
+    if (!s_choose (core, message, &choice, out))
+        return;
+    uint64_t end = core->next_id;
+    uint64_t after = message->after < end ? message->after : end - 1;
+    const batch_t *batch = row_batch (core, choice.batch);
+    uint64_t id = batch_skip (batch, &core->tasks, after + 1, end);
+    uint64_t done = 0;
+    for (int count = 0; id < end && done < MANY_MAX && count < LOOKUPS_MAX; count++) {
+        uint32_t slot = tasks_find (&core->tasks, id);
+        id = batch_skip (batch, &core->tasks, id + 1, end);
+        if (!slot || !s_chosen (core, now, slot, message->command, &choice))
+            continue;
+        done += s_carry_out (core, now, slot, message->command, &choice, out);
+    }
+    s_accept (out, done, id - 1, id < end ? EFFECTS_MORE : EFFECTS_ALL);
+}
+
+void
+core_on_many (core_t *core, int64_t now, stint_message_t *message, effects_t *out)
+{
+    if (stint_wire_has (message, 'i'))
+        s_on_one (core, now, message, out);
+    else if (stint_wire_has (message, 'g'))
+        s_on_all (core, now, message, out);
+    else
+        effects_refuse (out, "invalid",
+                        "it names neither a task, with i, nor a group, with g");
+}

@@ -1,0 +1,66 @@
+//  core_version: refuses commands whose records an older broker of the cluster cannot read
+//  SPDX-License-Identifier: MPL-2.0
+
+#include "broker/core/commands/core_events.h"
+#include "broker/core/policy/scope.h"
+#include "broker/core/state/task_meta.h"
+
+#include <string.h>
+
+//  Returns the newest kind of record that a command may write. All versions know the kinds
+//  of the commands that are not named here.
+
+static record_kind_t
+s_newest (const stint_message_t *message)
+{
+    return message->command == STP_SCHEDULE ? RECORD_TIMETABLE_RUN
+           : message->command == STP_STEP   ? RECORD_WAITING
+           : message->command == STP_MARK   ? RECORD_PERIOD
+           : message->command == STP_LOCK   ? RECORD_LOCK_VALUE
+                                            : RECORD_GROUP;
+}
+
+void
+core_tell_records (core_t *self, uint64_t newest, const char *oldest)
+{
+    self->records = newest;
+    self->oldest = oldest;
+}
+
+bool
+core_may_write (const core_t *core, record_kind_t kind)
+{
+    return core->records == 0 || (uint64_t) kind <= core->records;
+}
+
+static const char *
+s_too_old (core_t *core, const char *what)
+{
+    memset (&core->words, 0, sizeof core->words);
+    stint_words_add (&core->words, "the broker at ");
+    stint_words_add (&core->words, core->oldest);
+    stint_words_add (&core->words, " is too old for ");
+    stint_words_add (&core->words, what);
+    stint_words_add (&core->words, "; upgrade it first");
+    return core->words.text;
+}
+
+const char *
+core_refuse_meta (core_t *core)
+{
+    return task_meta_may (core) ? NULL : s_too_old (core, "metadata of tasks");
+}
+
+bool
+core_refuse_newer (core_t *core, const stint_message_t *message, effects_t *out)
+{
+    if (core_may_write (core, s_newest (message)))
+        return false;
+    const char *text = s_too_old (core, "this command");
+    //  The program of a task waits for the upgrade: its task must not fail for that
+    if (scope_is_program (message))
+        effects_full (out, text)->brief = true;
+    else
+        effects_refuse (out, "invalid", text)->brief = true;
+    return true;
+}

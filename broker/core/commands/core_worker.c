@@ -1,0 +1,417 @@
+//  core_worker: the commands of workers
+//  SPDX-License-Identifier: MPL-2.0
+
+#include "broker/core/apply/apply.h"
+#include "broker/core/apply/hold.h"
+#include "broker/core/commands/core_events.h"
+#include "broker/core/history/policy_messages.h"
+#include "broker/core/journal/word.h"
+#include "broker/core/policy/deferred.h"
+#include "broker/core/policy/lease.h"
+#include "broker/core/policy/permission.h"
+#include "broker/core/policy/revoke.h"
+#include "broker/core/policy/session_end.h"
+#include "broker/core/state/breaker.h"
+
+#include <string.h>
+
+#define WORKER_BYTES ((uint64_t) 16 << 20)  //  Default limit of payload bytes at a worker
+
+const char *
+core_needs_text (const core_t *self, uint32_t need)
+{
+    return self->groups.needs.rows.pool [need].text;
+}
+
+//  Answers that an attempt is outdated, and counts this for the group of the task. When the
+//  task has been deleted, the attempt has most likely ended the task successfully, so
+//  nothing is counted.
+
+static void
+s_stale (core_t *core, effects_t *out, uint32_t session, const stint_item_t *item)
+{
+    reply_t *reply = effects_add (out, STP_STALE, session);
+    reply->id = item->id;
+    reply->fence = item->fence;
+    uint32_t slot = tasks_find (&core->tasks, item->id);
+    if (!slot)
+        return;
+    core->totals.stale++;
+    row_group (core, row_task (core, slot)->group)->stale++;
+}
+
+//  ---------------------------------------------------------------------------------
+//  READY
+
+//  The values that a worker sends in field `f` of a READY message.
+
+typedef struct {
+    stint_bytes_t offers;  //  Offers, as a text
+    uint64_t idle;         //  Idle time in ms after which the worker may leave
+} s_words_t;
+
+//  Returns true when one of the first `count` groups in a READY message has this name.
+
+static bool
+s_named_before (stint_message_t message, uint32_t count, stint_bytes_t name)
+{
+    stint_bytes_t other;
+    while (count-- > 0 && stint_wire_next_group (&message, &other)) {
+        if (other.size == name.size && memcmp (other.data, name.data, name.size) == 0)
+            return true;
+    }
+    return false;
+}
+
+//  Returns an error message when the session cannot serve all groups in a READY message;
+//  otherwise null. Changes nothing.
+
+static const char *
+s_check_groups (const core_t *core, uint32_t slot, stint_message_t message)
+{
+    const stint_message_t whole = message;
+    const group_pool_t *groups = &core->groups.groups;
+    uint32_t served = row_session (core, slot)->groups, made = 0;
+    stint_bytes_t name;
+    for (uint32_t count = 0; stint_wire_next_group (&message, &name); count++) {
+        uint32_t group = groups_find (&core->groups, name);
+        if (s_named_before (whole, count, name)
+            || (group && breaker_slot (&core->sessions, slot, group)))
+            continue;
+        served++;
+        made += !group;
+    }
+    if (message.groups.bad)
+        return "h is not a list of groups";
+    if (served == 0)
+        return "a worker serves at least one group";
+    if (served > STINT_GROUPS_MAX)
+        return "a worker serves at most 16 groups";
+    return made <= groups->capacity - groups->count
+               ? NULL
+               : "the broker has as many groups as its limits/groups allows";
+}
+
+//  Reads what a worker offers, and its idle time, from a READY message. Returns null, or an
+//  error message when a value is invalid.
+
+static const char *
+s_read_words (const core_t *core, const stint_message_t *message, s_words_t *words)
+{
+    *words = (s_words_t){.idle = 0};
+    stint_reader_t reader = stint_reader_of (message->fields);
+    uint32_t pairs = message->fields.size > 0 ? stint_read_map (&reader) : 0;
+    for (uint32_t pair = 0; pair < pairs; pair++) {
+        stint_bytes_t name = stint_read_bytes (&reader);
+        if (word_is (name, "offers"))
+            words->offers = stint_read_bytes (&reader);
+        else if (word_is (name, "idle"))
+            words->idle = stint_read_number (&reader);
+        else
+            return "f of READY has offers and idle, and nothing else";
+    }
+    if (reader.bad || words->idle > RECORD_SPAN_MAX)
+        return "offers of a worker is a text, and idle is milliseconds";
+    stint_need_t offers;
+    return stint_need_read (&offers, words->offers, core->groups.needs.salt);
+}
+
+//  Returns an error message when a READY message must be refused; otherwise null. Changes
+//  nothing.
+
+static const char *
+s_fault_of (const core_t *core, uint32_t slot, const stint_message_t *message,
+            s_words_t *words)
+{
+    const session_t *session = row_session (core, slot);
+    if (message->worker == 0 || (session->worker && session->worker != message->worker))
+        return "w is the worker's own number, not 0 and always the same";
+    if (core->roster.workers.count == core->roster.workers.capacity
+        && !roster_find (&core->roster, message->worker))
+        return "the broker knows as many workers as its limits/sessions allows";
+    const char *fault = s_check_groups (core, slot, *message);
+    return fault ? fault : s_read_words (core, message, words);
+}
+
+//  Subscribes the session to the groups in a READY message. The tables must have room for
+//  them.
+
+static void
+s_serve (core_t *core, uint32_t slot, stint_message_t *message)
+{
+    stint_bytes_t name;
+    while (stint_wire_next_group (message, &name)) {
+        bool served =
+            sessions_serve (&core->sessions, &core->groups, slot, core_group (core, name));
+        assert (served);
+        (void) served;
+    }
+}
+
+//  Assigns a session to a worker, as the worker's newest session.
+
+static void
+s_become_worker (core_t *core, uint32_t slot, const stint_message_t *message)
+{
+    session_t *session = row_session (core, slot);
+    session->worker = message->worker;
+    word_copy (session->name, sizeof session->name, message->name);
+
+    if (!roster_find (&core->roster, message->worker)) {
+        apply_now (core, &(record_t){.kind = RECORD_WORKER,
+                                     .id = message->worker,
+                                     .name = message->name});
+        history_worker (core, session->heard_at, EVENT_CAME, slot);
+    }
+    roster_entry_t *entry =
+        &core->roster.workers.pool [roster_find (&core->roster, message->worker)];
+    session->former = entry->session;
+    session->gate = entry->kept.block;
+    session->needed_at = session->heard_at;
+    entry->session = slot;
+    entry->sessions++;
+    session->draining = entry->draining;
+}
+
+//  Closes older sessions of a worker that has reconnected. Attempts that the worker held in
+//  an older session and has not reported again are given up.
+
+static void
+s_end_former (core_t *core, uint32_t slot, effects_t *out)
+{
+    while (row_session (core, slot)->former) {
+        uint32_t former = row_session (core, slot)->former;
+        session_end (core, former);
+        if (effects_room (out) > 1)  //  Otherwise the session gets BYE with its next
+                                     //  message
+            effects_add (out, STP_BYE, former);
+    }
+}
+
+void
+core_on_ready (core_t *core, int64_t now, stint_message_t *message, effects_t *out)
+{
+    uint32_t slot = out->session;
+    session_t *session = row_session (core, slot);
+    s_words_t words;
+    const char *fault = s_fault_of (core, slot, message, &words);
+    if (fault) {
+        effects_refuse (out, "invalid", fault);
+        return;
+    }
+    s_serve (core, slot, message);
+    session->idle_ms = (int64_t) words.idle;
+    hold_offer (core, slot, words.offers);
+    if (message->cursor == 0)  //  The worker names again what it has still to report
+        revoke_detach (core, slot);
+    session->confirms = word_is (message->operation, "confirm");
+    //  Write the worker's record before its attempts: after a crash between the two, a
+    //  restarted broker must know the worker to wait for it
+    if (!session->worker)
+        s_become_worker (core, slot, message);
+    stint_item_t item;
+    while (stint_wire_next (message, &item)) {
+        if (!permission_claims (core, slot, item.id)
+            || !lease_adopt (core, now, slot, item.id, item.fence))
+            s_stale (core, out, slot, &item);
+    }
+    //  A worker whose attempts do not fit into one READY sends several, all but the last
+    //  with x = 1
+    if (message->state == 0) {
+        roster_back (&core->roster, roster_find (&core->roster, message->worker));
+        s_end_former (core, slot, out);
+    }
+    session->bytes_max = message->bytes > 0 ? message->bytes : WORKER_BYTES;
+    session->capacity = message->count < STINT_CAPACITY_MAX ? (uint32_t) message->count
+                                                            : STINT_CAPACITY_MAX;
+    sessions_update (&core->sessions, &core->groups, slot);
+    sessions_note_starter (&core->sessions, slot);
+    reply_t *reply = effects_answer (out, STP_ACCEPTED);
+    reply->delay_ms = core->sessions.pace.told_ms;
+    if (session->draining && message->state == 0)
+        effects_add (out, STP_DRAIN, slot);
+}
+
+//  Notes why a worker can run no task, or with an empty text that it can.
+
+static void
+s_note_unable (session_t *session, stint_bytes_t why)
+{
+    if (why.size > STINT_NOTE_MAX || !group_note_valid (why))
+        why.size = 0;
+    if (why.size == 0)
+        session->unable.at = 0;
+    else {
+        session->unable.at = session->unable.at ? session->unable.at : session->heard_at;
+        memcpy (session->unable.text, why.data, why.size);
+    }
+    session->unable.text [why.size] = 0;
+}
+
+void
+core_on_credit (core_t *core, int64_t now, stint_message_t *message, effects_t *out)
+{
+    uint32_t slot = out->session;
+    (void) now;
+    s_note_unable (row_session (core, slot), message->text);
+    row_session (core, slot)->capacity = message->count < STINT_CAPACITY_MAX
+                                             ? (uint32_t) message->count
+                                             : STINT_CAPACITY_MAX;
+    sessions_update (&core->sessions, &core->groups, slot);
+}
+
+//  ---------------------------------------------------------------------------------
+//  RESULT, RETURN and PROGRESS
+
+//  Returns the slot of the task whose running attempt is named in an item of a message, if
+//  the session holds this attempt; otherwise 0.
+
+static uint32_t
+s_attempt (core_t *core, uint32_t session, const stint_item_t *item)
+{
+    core->tasks.guess = row_session (core, session)->held.head;  //  The oldest attempt ends
+                                                                 //  first
+    uint32_t slot = tasks_find (&core->tasks, item->id);
+    const task_t *task = row_task (core, slot);
+    bool matches = slot && task->state == STINT_RUNNING && task->fence == item->fence
+                   && task->holder == session;
+    return matches ? slot : 0;
+}
+
+//  Prefetches the memory of a worker's next tasks while the result of one task is
+//  processed. Attempts end in about the order in which they began, and their tasks are no
+//  longer in the cache.
+
+static void
+s_expect (const core_t *core, uint32_t slot)
+{
+    const task_t *tasks = core->tasks.tasks.pool;
+    uint32_t next = tasks [slot].node.next, later = tasks [next].node.next;
+    const task_t *last = &tasks [tasks [later].node.next];
+    __builtin_prefetch (last, 1);
+    __builtin_prefetch ((const char *) last + 64, 1);
+    groups_expect_end (&core->groups, &tasks [next], &tasks [later]);
+}
+
+static void
+s_on_item (core_t *core, int64_t now, uint32_t session, const stint_item_t *item,
+           effects_t *out)
+{
+    uint32_t slot = s_attempt (core, session, item);
+    if (!slot) {
+        revoke_end (core, session, item->fence);
+        //  The worker repeats the result, because it missed the acknowledgement
+        if (lease_ended (core, item->id, item->fence))
+            return;
+        s_stale (core, out, session, item);
+        return;
+    }
+    s_expect (core, slot);
+    const task_t *task = row_task (core, slot);
+    if (task->steps && steps_wait (&core->steps, task->id, task->fence))
+        lease_wait (core, now, slot);  //  The program was ended for it, whatever it says
+    else if (item->verdict == 0)
+        lease_done (core, now, slot, item->body);
+    else
+        lease_fail (core, now, slot, (lease_end_t) item->verdict, item->delay, item->body);
+}
+
+//  Returns true when all elements of a RESULT or PROGRESS message are valid. All elements
+//  are checked before the first one is processed, so that a refused message has no effect.
+
+static bool
+s_is_sound (stint_message_t message)
+{
+    bool result = message.command == STP_RESULT;
+    stint_item_t item;
+    while (stint_wire_next (&message, &item)) {
+        if (result ? item.verdict > LEASE_REFUSED || item.delay > RECORD_SPAN_MAX
+                   : item.number > STINT_NOTE_DONE || item.body.size > STINT_NOTE_MAX)
+            return false;
+    }
+    return !message.list.bad;
+}
+
+void
+core_on_result (core_t *core, int64_t now, stint_message_t *message, effects_t *out)
+{
+    uint32_t session = out->session;
+    stint_item_t item;
+    if (!s_is_sound (*message)) {
+        effects_refuse (out, "malformed", "the results are not as PROTOCOL.md says");
+        return;
+    }
+    bool fit = deferred_all_fit (core, session, message);
+    while (stint_wire_next (message, &item)) {
+        if (!fit && s_attempt (core, session, &item) && deferred_add (core, session, &item))
+            return;
+        s_on_item (core, now, session, &item, out);
+    }
+    effects_accept (out)->patient = message->state != 1;
+}
+
+void
+core_on_return (core_t *core, int64_t now, stint_message_t *message, effects_t *out)
+{
+    uint32_t session = out->session;
+    (void) now;
+    stint_item_t item;
+    while (stint_wire_next (message, &item)) {
+        uint32_t slot = s_attempt (core, session, &item);
+        if (slot)
+            lease_return (core, slot);
+        else
+            revoke_end (core, session, item.fence);
+    }
+}
+
+//  Stores the elements of a list `usage`, up to the first one that is malformed.
+
+static void
+s_note_usage (core_t *core, uint32_t session, stint_reader_t *reader)
+{
+    for (uint32_t left = stint_read_array (reader); left > 0 && !reader->bad; left--) {
+        uint64_t values [4] = {0};
+        uint32_t count = stint_read_array (reader);
+        for (uint32_t index = 0; index < count; index++) {
+            if (index < 4)
+                values [index] = stint_read_number (reader);
+            else
+                stint_read_skip (reader);
+        }
+        stint_item_t item = {.id = values [0], .fence = values [1]};
+        if (!reader->bad && s_attempt (core, session, &item))
+            task_uses_put (&core->uses, &(task_use_t){.id = item.id,
+                                                      .processor = values [2],
+                                                      .memory_bytes = values [3]});
+    }
+}
+
+//  Stores the progress of running attempts. Ignores progress reports of outdated attempts,
+//  without an answer.
+
+void
+core_on_progress (core_t *core, int64_t now, stint_message_t *message, effects_t *out)
+{
+    uint32_t session = out->session;
+    stint_item_t item;
+    if (!s_is_sound (*message)) {
+        effects_refuse (
+            out, "malformed",
+            "progress is [task, fence, thousandths up to 1000, text of at most 128 "
+            "bytes]");
+        return;
+    }
+    while (stint_wire_next (message, &item)) {
+        if (s_attempt (core, session, &item))
+            task_notes_put (&core->notes, now, &item);
+    }
+    stint_reader_t reader = stint_reader_of (message->fields);
+    uint32_t pairs = message->fields.size > 0 ? stint_read_map (&reader) : 0;
+    for (; pairs > 0 && !reader.bad; pairs--) {
+        if (word_is (stint_read_bytes (&reader), "usage"))
+            s_note_usage (core, session, &reader);
+        else
+            stint_read_skip (&reader);
+    }
+}

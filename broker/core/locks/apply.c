@@ -1,0 +1,92 @@
+//  locks/apply: applies the records of lock holders and of the values of locks
+//  SPDX-License-Identifier: MPL-2.0
+
+#include "broker/core/apply/apply_table.h"
+
+const char *
+apply_lock_check (const core_t *core, const record_t *record)
+{
+    if (!stint_wire_name_valid (record->name))
+        return "it has a lock with an invalid name";
+    if (record->fence == 0 || record->fence >> 40 > core->epoch)
+        return "it has a lock with a token that was never given out";
+    if (record->payload.size > STINT_LOCK_VALUE_MAX)
+        return "it has a lock with a value that is too long";
+    if (record->kind != RECORD_LOCK)
+        return NULL;
+    if (record->most == 0 || record->most > STINT_LOCK_HOLDERS_MAX
+        || record->delay > STINT_LOCK_DELAY_MAX)
+        return "it has a lock with invalid terms";
+    if (record->by.size > STINT_GROUP_MAX || !group_note_valid (record->by))
+        return "it has a lock whose holder has an invalid name";
+    return NULL;
+}
+
+//  Returns null when a record may give a lock to a client: the client does not hold the
+//  lock yet, and fewer clients hold the lock than may hold it at once. A client that was
+//  lost may have returned and hold the lock a second time.
+
+static const char *
+s_check_place (const locks_t *locks, uint32_t lock, const record_t *record)
+{
+    bool lost = record->until != 0;
+    uint32_t waiter = lock && !lost ? locks_locker (locks, lock, record->id) : 0;
+    if (waiter && locks->lockers.pool [waiter].token)
+        return "it grants a lock to a client that already holds it";
+    const lock_t *row = &locks->locks.pool [lock];
+    if (row->holders.count > 0 && row->holders.count >= row->most)
+        return "it grants a lock to too many holders";
+    if ((!waiter && locks->lockers.count == locks->lockers.capacity)
+        || (!lock && locks->locks.count == locks->locks.capacity))
+        return "it has more holders of locks than limits/locks allows";
+    return NULL;
+}
+
+const char *
+apply_lock (core_t *core, const record_t *record)
+{
+    locks_t *locks = &core->locks;
+    locker_t *pool = locks->lockers.pool;
+    uint32_t lock = locks_find (locks, record->name);
+    uint32_t slot = lock ? locks_holder (locks, lock, record->fence) : 0;
+    const char *fault = slot ? NULL : s_check_place (locks, lock, record);
+    if (slot && pool [slot].until && pool [slot].until != record->until)
+        fault = "it loses the holder of a lock twice";
+    if (fault)
+        return fault;
+    slot = locks_hold (locks, record);
+    apply_keep_record (core, &pool [slot].kept);
+    locker_kept_renew (&locks->kept, pool, slot);
+    return NULL;
+}
+
+const char *
+apply_lock_gone (core_t *core, const record_t *record)
+{
+    uint32_t lock = locks_find (&core->locks, record->name);
+    uint32_t slot = lock ? locks_holder (&core->locks, lock, record->fence) : 0;
+    if (!slot)
+        return NULL;
+    apply_drop_record (core, &row_locker (core, slot)->kept);
+    locks_drop (&core->locks, slot);
+    return NULL;
+}
+
+const char *
+apply_lock_value (core_t *core, const record_t *record)
+{
+    locks_t *locks = &core->locks;
+    uint32_t slot = locks_find (locks, record->name);
+    if (!slot && record->payload.size == 0)
+        return NULL;
+    if (!slot && locks->locks.count == locks->locks.capacity)
+        return "it has more locks than limits/locks allows";
+    if (record->payload.size == 0)
+        apply_drop_record (core, &locks->locks.pool [slot].kept);
+    slot = locks_write (locks, record);
+    if (!slot)
+        return NULL;
+    apply_keep_record (core, &locks->locks.pool [slot].kept);
+    lock_kept_renew (&locks->values, locks->locks.pool, slot);
+    return NULL;
+}

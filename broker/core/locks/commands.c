@@ -1,0 +1,235 @@
+//  locks/commands: the command LOCK: take, keep, put, release and break locks
+//  SPDX-License-Identifier: MPL-2.0
+
+#include <string.h>
+
+#include "broker/core/apply/apply.h"
+#include "broker/core/commands/core_events.h"
+#include "broker/core/journal/word.h"
+#include "broker/core/locks/policy.h"
+#include "broker/core/policy/heartbeat.h"
+#include "broker/core/policy/permission.h"
+
+static const char s_stale [] = "the lock is not held under this token any more";
+
+//  Reads the client and the lock from a message. Returns null, or an error message when a
+//  field is invalid.
+
+static const char *
+s_read (const stint_message_t *message, record_t *record)
+{
+    record->name = message->name;
+    record->id = message->worker;
+    record->most = message->count > 0 ? message->count : 1;
+    stint_reader_t reader = stint_reader_of (message->fields);
+    uint32_t pairs = message->fields.size > 0 ? stint_read_map (&reader) : 0;
+    for (uint32_t pair = 0; pair < pairs && !reader.bad; pair++) {
+        stint_bytes_t name = stint_read_bytes (&reader);
+        if (word_is (name, "delay"))
+            record->delay = stint_read_number (&reader);
+        else if (word_is (name, "by"))
+            record->by = stint_read_bytes (&reader);
+        else if (word_is (name, "value"))
+            record->payload = stint_read_bytes (&reader);
+        else if (word_is (name, "task"))
+            record->task = stint_read_number (&reader);
+        else if (word_is (name, "fence"))
+            record->attempt = stint_read_number (&reader);
+        else
+            return "f of a lock has delay, by, value, task and fence, and nothing else";
+    }
+    if (record->payload.size > STINT_LOCK_VALUE_MAX)
+        return "the value of a lock has at most 4096 bytes: put the name of a file there";
+    if (reader.bad || record->by.size > STINT_GROUP_MAX || !group_note_valid (record->by))
+        return "the name of a lock holder has at most 64 bytes of UTF-8 without control "
+               "characters";
+    if (record->delay > STINT_LOCK_DELAY_MAX)
+        return "the delay of a lock is at most an hour";
+    if (record->most > STINT_LOCK_HOLDERS_MAX)
+        return "a lock has at most 1000 holders at once";
+    return NULL;
+}
+
+//  Returns the name of a holder. The name of its key replaces the name that it has sent,
+//  but keeps a last word such as "web1/4711", which is the machine and the process.
+
+static stint_bytes_t
+s_holder (const core_t *core, stint_bytes_t said, uint8_t name [STINT_GROUP_MAX])
+{
+    static const char on [] = {' ', 'o', 'n', ' '};
+    stint_bytes_t who = permission_who (core, said);
+    size_t size = 0;
+    bool place = false;
+    for (; size < said.size && said.data [said.size - 1 - size] != ' '; size++)
+        place |= said.data [said.size - 1 - size] == '/';
+    if (!core->asker || !place || who.size + sizeof on + size > STINT_GROUP_MAX)
+        return who;
+    memcpy (name, who.data, who.size);
+    memcpy (name + who.size, on, sizeof on);
+    memcpy (name + who.size + sizeof on, said.data + said.size - size, size);
+    return (stint_bytes_t){name, who.size + sizeof on + size};
+}
+
+static void
+s_take (core_t *core, int64_t now, uint32_t session, const stint_message_t *message,
+        effects_t *out)
+{
+    record_t record = {.kind = RECORD_LOCK, .at = now};
+    const char *fault = s_read (message, &record);
+    uint8_t name [STINT_GROUP_MAX];
+    record.by = s_holder (core, record.by, name);
+    locks_t *locks = &core->locks;
+    uint32_t lock = locks_find (locks, message->name);
+    uint32_t slot = lock ? locks_locker (locks, lock, message->worker) : 0;
+    const lock_t *row = &locks->locks.pool [lock];
+    if (!fault && row->holders.count + row->waiters.count > 0 && row->most != record.most)
+        fault = "the lock is in use with another count of holders";
+    bool busy = row->waiters.count > 0 || !lock_has_place (row);
+    bool holds = slot && row_locker (core, slot)->token;
+    if (fault)
+        effects_refuse (out, "invalid", fault);
+    else if (busy && !holds && message->state) {
+        if (slot)
+            grant_free (core, slot);
+        effects_refuse (out, "held", "others hold the lock");
+    }
+    else if ((!slot && locks->lockers.count == locks->lockers.capacity)
+             || (!lock && locks->locks.count == locks->locks.capacity))
+        effects_full (
+            out,
+            "the number of locks, or of clients that use them, has reached limits/locks");
+    else {
+        if (!slot)
+            slot = locks_ask (locks, &record);
+        locks_seat (locks, slot, session, message->request);
+        if (holds)
+            grant_tell (core, slot, out);
+    }
+}
+
+//  Takes a lock away from its holder, and notifies the holder if the holder has asked for
+//  that.
+
+static void
+s_break (core_t *core, uint32_t slot, effects_t *out)
+{
+    const locker_t *locker = row_locker (core, slot);
+    if (locker->request)
+        effects_error (out, locker->session, locker->request, "stale",
+                       "the lock was broken by another client");
+    grant_free (core, slot);
+}
+
+static void
+s_break_all (core_t *core, const stint_message_t *message, uint32_t lock, effects_t *out)
+{
+    uint64_t count = 0;
+    uint32_t slot = lock ? core->locks.locks.pool [lock].holders.head : 0;
+    while (slot) {
+        uint32_t next = row_locker (core, slot)->node.next;
+        if (!message->id || row_locker (core, slot)->token == message->id) {
+            s_break (core, slot, out);
+            count++;
+        }
+        slot = next;
+    }
+    if (count == 0)
+        effects_refuse (out, "unknown", "nobody holds this lock");
+    else
+        effects_accept (out)->count = count;
+}
+
+//  Writes the value of a lock. Only the present holder of the lock may write its value.
+
+static void
+s_put (core_t *core, int64_t now, const stint_message_t *message, uint32_t lock,
+       effects_t *out)
+{
+    record_t record = {.kind = RECORD_LOCK_VALUE, .at = now, .fence = message->id};
+    const char *fault = s_read (message, &record);
+    uint32_t slot =
+        lock && message->id ? locks_holder (&core->locks, lock, message->id) : 0;
+    if (fault)
+        effects_refuse (out, "invalid", fault);
+    else if (!slot || row_locker (core, slot)->until)
+        effects_refuse (out, "stale", s_stale);
+    else {
+        apply_now (core, &record);
+        effects_accept (out);
+    }
+}
+
+//  Returns true when a client repeats the release of a lock, because it missed the answer.
+//  After a restart the broker does not know earlier releases: until all holders have had
+//  time to reconnect, an old token counts as released.
+
+static bool
+s_again (const core_t *core, int64_t now, uint64_t token)
+{
+    return locks_was_released (&core->locks, token)
+           || (token > 0 && token >> 40 < core->epoch
+               && now < heartbeat_patience (core, core->orphans_until));
+}
+
+//  Lets the next client have a lock before the delay is over, when its lost holder has
+//  returned to release the lock.
+
+static void
+s_release_lost (core_t *core, uint32_t lock, const stint_message_t *message)
+{
+    uint32_t slot = lock ? locks_holder (&core->locks, lock, message->id) : 0;
+    if (slot && row_locker (core, slot)->owner == message->worker)
+        grant_free (core, slot);
+}
+
+static void
+s_release (core_t *core, int64_t now, uint32_t slot)
+{
+    const locker_t *locker = row_locker (core, slot);
+    if (slot && locker->token) {
+        locks_note_release (&core->locks, locker->token);
+        lock_times_add (&core->lock_times, core->locks.locks.pool [locker->lock].key,
+                        now - locker->at);
+    }
+    if (slot)
+        grant_free (core, slot);
+}
+
+void
+core_on_lock (core_t *core, int64_t now, stint_message_t *message, effects_t *out)
+{
+    uint32_t session = out->session;
+    stint_bytes_t what = message->operation;
+    uint32_t lock = locks_find (&core->locks, message->name);
+    uint32_t slot = lock ? locks_locker (&core->locks, lock, message->worker) : 0;
+    bool holds = slot && message->id && row_locker (core, slot)->token == message->id;
+    bool keeps = word_is (what, "keep");
+    if (!stint_wire_name_valid (message->name))
+        effects_refuse (out, "invalid",
+                        "the name of a lock is 1 to 64 of A-Z a-z 0-9 . _ -, not beginning "
+                        "with . or -");
+    else if (word_is (what, "break"))
+        s_break_all (core, message, lock, out);
+    else if (word_is (what, "put"))
+        s_put (core, now, message, lock, out);
+    else if (message->worker == 0)
+        effects_refuse (out, "invalid", "w is the number of who asks, and not 0");
+    else if (word_is (what, "take"))
+        s_take (core, now, session, message, out);
+    else if (!keeps && !word_is (what, "release"))
+        effects_refuse (out, "invalid",
+                        "o is \"take\", \"keep\", \"put\", \"release\" or \"break\"");
+    else if (!keeps && !holds && s_again (core, now, message->id))
+        effects_accept (out);
+    else if (!holds && (keeps || message->id)) {
+        if (!keeps)
+            s_release_lost (core, lock, message);
+        effects_refuse (out, "stale", s_stale);
+    }
+    else if (keeps)
+        locks_seat (&core->locks, slot, session, message->request);
+    else {
+        s_release (core, now, slot);
+        effects_accept (out);
+    }
+}

@@ -1,0 +1,78 @@
+//  dependency: checks the dependencies of a push, and cancels or releases dependent tasks
+//  SPDX-License-Identifier: MPL-2.0
+
+#ifndef BROKER_DEPENDENCY_H
+#define BROKER_DEPENDENCY_H
+
+#include "broker/core/policy/effects.h"
+#include "broker/core/state/state.h"
+
+//  The state of a push while its dependencies are checked.
+
+typedef struct {
+    core_t *core;    //  The core
+    uint64_t first;  //  Number of the push's first task
+    uint64_t batch;  //  Number of the push's batch; 0: none
+    uint32_t waits;  //  Dependencies of the push so far
+    bool full;       //  The push is refused because the table of dependencies is full
+    uint64_t named;  //  Task or batch because of which the push is refused; 0: none
+} dependency_t;
+
+//  Looks up the dependencies of the tasks of a push, and adds to each task which of its
+//  dependencies have ended. Returns null, or an error message. Refuses dependencies on
+//  tasks and batches that do not exist, and possible cycles: once a task waits for a batch,
+//  the tasks of that batch can only wait for each other. So a task can wait for a later
+//  task only through a batch, and never for a task that could wait for it.
+const char *dependency_resolve (dependency_t *self, record_t *record);
+
+//  Writes the dependencies of a task that is retried, and which of them have ended, in the
+//  format of the journal. Writes nothing for a task without dependencies.
+void dependency_again (const core_t *core, const task_t *task, stint_writer_t *out);
+
+//  Returns true when a retry of a task would be in vain, because its dependencies have
+//  ended in a way that rules it out.
+bool dependency_bars (const core_t *core, const task_t *task);
+
+//  Writes why a retry of such a task would be in vain, and which task to retry instead.
+//  Does not name tasks and batches that the sender may not see.
+void dependency_say (const core_t *core, const task_t *task, stint_words_t *out);
+
+//  Retries a dead or cancelled task, and the tasks that were cancelled because of it or of
+//  its batch, and so on: as many at once as dependency_doom, which retries the others.
+//  Returns how many of the other tasks were retried at once, and are of the group and batch
+//  with these slots (batch 0: any); tasks that the sender may not see do not count.
+uint64_t dependency_retry (core_t *core, int64_t now, uint32_t slot, uint32_t group,
+                           uint32_t batch);
+
+//  Continues retries that a crash has interrupted: dependency_doom retries the tasks that
+//  are still cancelled because of a retried one. Called when all blocks are replayed.
+void dependency_recovered (core_t *core);
+
+//  Cancels tasks that can never run because of the outcome of their dependencies, and
+//  retries those that were cancelled because of a task that has been retried since, some at
+//  a time. Returns true when more such tasks remain.
+bool dependency_doom (core_t *core, int64_t now, effects_t *out);
+
+//  Makes tasks ready whose dependencies have ended, some at a time. Returns true when more
+//  such tasks remain. dependency_may_release returns true when there is something to do.
+bool dependency_release (core_t *core, int64_t now);
+bool dependency_may_release (const core_t *core);
+
+//  Makes room in the open block for two records: the end of a task or the change of a
+//  batch, with `bytes` bytes of payload, and the end of the batch. A crash must not lose
+//  only the record of the batch's end, so both records must be in one block.
+void dependency_reserve (core_t *core, size_t bytes);
+
+//  Notifies the tasks that wait for a batch, if the batch is complete now. The caller has
+//  just recorded that the last task of the batch has ended, or that the batch was sealed.
+void dependency_batch_ended (core_t *core, uint32_t batch);
+
+//  Returns true while the result of a task must be kept: another task depends on this task
+//  or its batch, or depended on them and may still read the result.
+bool dependency_keeps (const core_t *core, const task_t *task);
+
+//  Returns true while the results of a batch up to a cursor must be kept, because another
+//  task may read them.
+bool dependency_keeps_batch (const core_t *core, const batch_t *batch, uint64_t cursor);
+
+#endif

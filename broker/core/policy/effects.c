@@ -1,0 +1,65 @@
+//  effects: builds common replies, and tells which of them must wait for the disk
+//  SPDX-License-Identifier: MPL-2.0
+
+#include "broker/core/policy/effects.h"
+
+#define RETRY_AFTER_MS 100  //  Delay that FULL asks for
+
+reply_t *
+effects_answer (effects_t *self, stp_command_t command)
+{
+    reply_t *reply = effects_add (self, command, self->session);
+    reply->request = self->request;
+    return reply;
+}
+
+void
+effects_error (effects_t *self, uint32_t session, uint64_t request, const char *code,
+               const char *text)
+{
+    reply_t *reply = effects_add (self, STP_ERROR, session);
+    reply->request = request;
+    reply->code = code;
+    reply->text = text;
+}
+
+reply_t *
+effects_refuse (effects_t *self, const char *code, const char *text)
+{
+    effects_error (self, self->session, self->request, code, text);
+    return &self->replies [self->count - 1];
+}
+
+reply_t *
+effects_full (effects_t *self, const char *text)
+{
+    reply_t *reply = effects_answer (self, STP_FULL);
+    reply->delay_ms = RETRY_AFTER_MS;
+    reply->text = text;
+    return reply;
+}
+
+reply_t *
+effects_accepted (effects_t *self, uint32_t session, uint64_t request)
+{
+    reply_t *reply = effects_add (self, STP_ACCEPTED, session);
+    reply->durable = true;
+    reply->request = request;
+    return reply;
+}
+
+reply_t *
+effects_accept (effects_t *self)
+{
+    return effects_accepted (self, self->session, self->request);
+}
+
+bool
+effects_waits (const reply_t *reply, const journal_t *journal, uint64_t gate)
+{
+    if (!reply->durable || reply->command != STP_OUTCOME)
+        return reply->durable;
+    //  An outcome without a location waits for all records written so far
+    uint64_t block = reply->place.block ? reply->place.block : journal_gate (journal);
+    return !journal_is_durable (journal, block) || !journal_is_durable (journal, gate);
+}

@@ -1,0 +1,189 @@
+//  keep: copies the live records of the oldest block forward, so that it can be trimmed
+//  SPDX-License-Identifier: MPL-2.0
+
+#include "broker/core/policy/keep.h"
+
+#include "broker/core/apply/apply.h"
+#include "broker/core/apply/apply_body.h"
+#include "broker/core/policy/own_clock.h"
+
+#include <string.h>
+
+#define KEEP(kind_of_record, table, list, rows, describe)                                  \
+    for (uint32_t slot; (slot = core->table.list.head) != 0                                \
+                        && core->table.rows.pool [slot].kept.block <= number;) {           \
+        record_t record = {.kind = kind_of_record};                                        \
+        describe (&core->table, slot, &record);                                            \
+        apply_now (core, &record);                                                         \
+    }
+
+void
+keep_records (core_t *core, uint64_t number)
+{
+    own_clock_keep (core, number);
+    KEEP_TABLES (KEEP)
+}
+
+//  ---------------------------------------------------------------------------------
+//  Tasks
+
+typedef struct {
+    core_t *core;          //  The core
+    uint64_t number;       //  Number of the block to be trimmed
+    stint_bytes_t block;   //  Bytes of that block
+    core_fetch_fn *fetch;  //  Loads bytes that are not in memory
+    void *argument;        //  Passed to `fetch`
+    stint_writer_t spare;  //  Buffer for the payload and result of a task
+} s_keeper_t;
+
+static stint_bytes_t
+s_bytes (const s_keeper_t *self, journal_place_t place)
+{
+    if (!place.block)
+        return (stint_bytes_t){NULL, 0};
+    if (place.block == self->number)
+        return (stint_bytes_t){self->block.data + place.offset, place.size};
+    stint_bytes_t bytes = journal_bytes (self->core->journal, place);
+    return bytes.data ? bytes : self->fetch (place, self->argument);
+}
+
+void
+keep_describe (const core_t *core, uint32_t slot, record_t *record)
+{
+    const task_t *task = row_task (core, slot);
+    record->id = task->id;
+    record->fence = task->fence;
+    record->group = task->group;
+    record->batch = task->batch ? row_batch (core, task->batch)->id : 0;
+    record->number = task->number | (uint64_t) task->sum << RECORD_SUM_AT;
+    record->at = task->at;
+    record->until = task->until;
+    record->state = task->state;
+    record->attempts = task->attempts;
+    record->failures = task->failures;
+    record->lost = task->lost;
+    record->blame = task->blame;
+    record->position = task_ended (task->state) ? task->holder : 0;
+    record->keep = task_ended (task->state) ? (uint64_t) task->kept_for * TASK_KEPT_MS : 0;
+}
+
+//  Borrows the terms of the task.
+
+static void
+s_describe_terms (const core_t *core, uint32_t slot, record_t *record)
+{
+    record->terms = groups_terms (&core->groups, row_task (core, slot));
+}
+
+//  Adds the dependencies of the task to the buffer, behind its payload and result.
+
+static void
+s_describe_after (s_keeper_t *self, uint32_t waiter, record_t *record)
+{
+    if (!waiter)
+        return;
+    size_t before = self->spare.size;
+    depends_pack (&self->core->depends, waiter, &self->spare);
+    record->after = (stint_bytes_t){self->spare.data + before, self->spare.size - before};
+}
+
+//  Adds the failed attempts of the task to the buffer.
+
+static void
+s_describe_past (s_keeper_t *self, const task_t *task, record_t *record)
+{
+    size_t before = self->spare.size;
+    if (!task->tried)
+        return;
+    task_past_pack (&self->core->past, task->id, &self->spare);
+    record->past = (stint_bytes_t){self->spare.data + before, self->spare.size - before};
+}
+
+//  Writes the full record of a task again, if its payload or result lies in the block.
+
+static void
+s_keep_task (s_keeper_t *self, uint64_t id)
+{
+    core_t *core = self->core;
+    uint32_t slot = tasks_find (&core->tasks, id);
+    const task_t *task = row_task (core, slot);
+    if (!slot
+        || (task->payload.block != self->number && task->result.block != self->number))
+        return;
+
+    //  Copy payload and result first: to make room for the record, their block may be
+    //  sealed and its memory reused
+    record_t record = {.kind = RECORD_KEPT_TASK};
+    keep_describe (core, slot, &record);
+    s_describe_terms (core, slot, &record);
+    uint32_t waiter = task->waits ? depends_find (&core->depends, id) : 0;
+    size_t payload = task->payload.size;
+    size_t meta = task->meta;
+    self->spare.size = 0;
+    stint_writer_reserve (&self->spare,
+                          payload + task->result.size + AFTER_SIZE_MAX + TASK_PAST_SIZE);
+    stint_write_raw (&self->spare, s_bytes (self, task->payload));
+    stint_write_raw (&self->spare, s_bytes (self, task->result));
+    record.payload = (stint_bytes_t){self->spare.data, payload - meta};
+    record.meta = (stint_bytes_t){self->spare.data + payload - meta, meta};
+    record.result = (stint_bytes_t){self->spare.data + payload, task->result.size};
+    s_describe_after (self, waiter, &record);
+    s_describe_past (self, task, &record);
+    if (meta > 0 || payload + record.result.size > journal_whole (core->journal))
+        body_write_task (core, &record);
+    apply_now (core, &record);
+}
+
+//  Returns how many tasks, from the record's number on, have their payload or result from
+//  this record.
+
+static uint64_t
+s_tasks_of (const record_t *record)
+{
+    record_kind_t kind = record->kind;
+    if (kind == RECORD_PUSHED)
+        return record->item_count;
+    return kind == RECORD_DONE || kind == RECORD_FAILED || kind == RECORD_CANCELLED
+           || kind == RECORD_KEPT_TASK || kind == RECORD_TIMETABLE_RUN
+           || kind == RECORD_BODY || kind == RECORD_BODY_META;
+}
+
+//  Writes the record of a step or message again, if it still has its value from this
+//  record. What else has happened with the record is not repeated.
+
+static void
+s_keep_step (const s_keeper_t *self, const record_t *record)
+{
+    core_t *core = self->core;
+    uint32_t slot = steps_find_record (&core->steps, record);
+    const step_t *step = steps_row (&core->steps, slot);
+    journal_place_t name = step_name (step);
+    if (!slot || name.block != self->number
+        || self->block.data + name.offset != record->name.data)
+        return;
+    record_t copy = *record;
+    copy.state = step->kind;
+    copy.further = 0;
+    if (step->kind == STEP_TAKEN)
+        copy.payload.size = 0;
+    copy.fence = step->fence;
+    copy.sequence = step->use;
+    apply_now (core, &copy);
+}
+
+void
+keep_tasks (core_t *core, uint64_t number, stint_bytes_t block, core_fetch_fn *fetch,
+            void *argument)
+{
+    s_keeper_t self = {core, number, block, fetch, argument, {NULL, 0, 0}};
+    stint_reader_t reader = stint_reader_of (
+        (stint_bytes_t){block.data + JOURNAL_HEADER, block.size - JOURNAL_HEADER});
+    record_t record;
+    while (record_read (&record, &reader) == 1) {
+        if (record.kind == RECORD_STEP)
+            s_keep_step (&self, &record);
+        for (uint64_t index = 0; index < s_tasks_of (&record); index++)
+            s_keep_task (&self, record.id + index);
+    }
+    stint_writer_clear (&self.spare);
+}

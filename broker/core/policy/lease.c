@@ -1,0 +1,404 @@
+//  lease: gives attempts to workers, and decides what follows their end
+//  SPDX-License-Identifier: MPL-2.0
+
+#include "broker/core/policy/lease.h"
+
+#include "broker/core/apply/apply.h"
+#include "broker/core/apply/charge.h"
+#include "broker/core/apply/hold.h"
+#include "broker/core/history/policy_messages.h"
+#include "broker/core/policy/budget.h"
+#include "broker/core/policy/clean_up.h"
+#include "broker/core/policy/dependency.h"
+#include "broker/core/policy/keep.h"
+#include "broker/core/policy/revoke.h"
+#include "broker/core/policy/unique_key.h"
+#include "broker/core/state/breaker.h"
+#include "broker/core/steps/policy_children.h"
+#include "broker/core/steps/policy_wait.h"
+
+//  Lists the tasks that begin in a record: as a count if their numbers follow the first
+//  one, otherwise by their numbers.
+
+static void
+s_list_starts (const core_t *core, const uint32_t *tasks, uint32_t count, record_t *record)
+{
+    uint32_t index = 1;
+    record->id = row_task (core, tasks [0])->id;
+    while (index < count && row_task (core, tasks [index])->id == record->id + index)
+        index++;
+    record->further = index - 1;
+    for (record->other_count = 0; index < count; index++)
+        record->others [record->other_count++] = row_task (core, tasks [index])->id;
+}
+
+//  Counts how long tasks waited for their first attempt: from the push, or from the end of
+//  their delay.
+
+static void
+s_count_waits (const core_t *core, int64_t now, const uint32_t *tasks, uint32_t count,
+               group_t *group)
+{
+    for (uint32_t index = 0; index < count; index++) {
+        const task_t *task = row_task (core, tasks [index]);
+        if (task->attempts == 0)
+            histogram_add (&group->waited, &histogram_of_tasks,
+                           now - (task->until > task->at ? task->until : task->at));
+    }
+}
+
+//  Notes how long an attempt ran that has ended by itself.
+
+static inline void
+s_count_run (const core_t *core, int64_t now, const task_t *task)
+{
+    group_t *group = row_group (core, task->group);
+    demand_end (&group->demand, task->until, now);
+    histogram_add (&group->ran, &histogram_of_tasks, now - task->until);
+    uint32_t need = groups_need (&core->groups, task);
+    if (need)
+        usual_add (&row_need (core, need)->usual, now - task->until);
+}
+
+void
+lease_start (core_t *core, int64_t now, const uint32_t *tasks, uint32_t count,
+             uint32_t session)
+{
+    assert (count > 0 && count <= RECORD_STARTS);
+    charge_start (core, now, row_task (core, tasks [0]), count);
+    record_t record;
+    record_clear (&record, RECORD_STARTED);
+    s_list_starts (core, tasks, count, &record);
+    record.at = now;
+    record.fence = core_fence (core->epoch, core->attempts + 1);
+    core->attempts += count;
+    group_t *group = row_group (core, row_task (core, tasks [0])->group);
+    if (group->counts [STINT_RUNNING] == 0)
+        demand_begin (&group->demand, now);
+    s_count_waits (core, now, tasks, count, group);
+    core->at_session = session;
+    core->at_tasks = tasks;
+    apply_now (core, &record);
+    core->at_session = 0;
+    core->at_tasks = NULL;
+    if (group->waiting.count == 0)
+        group->demand.full_at = now;
+    breaker_give (&core->sessions, &core->groups, row_task (core, tasks [0]));
+}
+
+//  Fills in the members that the record of each ended task has: the place of the task among
+//  the ended tasks of its batch, and the time when the task is deleted. Room for the record
+//  of the batch's end is needed only if the batch is sealed.
+
+static void
+s_ending (core_t *core, int64_t now, const task_t *task, record_t *record)
+{
+    record->until =
+        now + (int64_t) GROUPS_SETTING (&core->groups, task->group, keep_results);
+    if (!task->batch)
+        return;
+    const batch_t *batch = row_batch (core, task->batch);
+    record->position = batch_places (batch) + 1;
+    if (batch->flags & BATCH_SEALED)
+        dependency_reserve (core, record->result.size);
+}
+
+//  Records the end of an attempt or a task, and the end of its batch if the task was the
+//  last one. No child outlives its parent.
+
+static void
+s_end (core_t *core, int64_t now, const task_t *task, record_t *record)
+{
+    uint32_t batch = task->batch;
+    apply_now (core, record);
+    if (batch && row_batch (core, batch)->flags & BATCH_SEALED) {
+        dependency_batch_ended (core, batch);
+        wait_batch_ended (core, now, batch);
+    }
+    if (task->steps && task_ended (task->state))
+        children_cancel_all (core, task->id);
+}
+
+//  Adds the attempt that ends now to the log of its batch, if a client reads that log
+//  (--joblog).
+
+static void
+s_log (core_t *core, int64_t now, const task_t *task, task_past_end_t end)
+{
+    if (!task->batch || !row_batch (core, task->batch)->logged || !task->holder)
+        return;
+    const char *worker = row_session (core, task->holder)->name;
+    task_attempt_t attempt = {task->until, now, end, ""};
+    task_past_note (&core->runs, task->id, &attempt, stint_bytes_of (worker));
+    task_past_log (&core->runs, task->id, row_batch (core, task->batch)->id);
+}
+
+void
+lease_done (core_t *core, int64_t now, uint32_t slot, stint_bytes_t result)
+{
+    const task_t *task = row_task (core, slot);
+    record_t record;
+    if (task->steps)  //  The record of a success deletes the steps
+        children_cancel_all (core, task->id);
+    if (task->kind)
+        unique_key_keep (core, now, task, result.size);
+    record_clear (&record, RECORD_DONE);
+    keep_describe (core, slot, &record);
+    record.result = result;
+    record.owner = kinds_terms (&core->groups.kinds, task->kind)->by;
+    s_ending (core, now, task, &record);
+    if (task->holder)
+        row_session (core, task->holder)->done++;
+    breaker_succeed (&core->sessions, &core->groups, task);
+    budget_earn (core, task->group);
+    usual_add (&row_group (core, task->group)->usual, now - task->until);
+    s_count_run (core, now, task);
+    s_log (core, now, task, TASK_PAST_DONE);
+    s_end (core, now, task, &record);
+}
+
+//  Returns an exponential back-off, randomly changed by up to a quarter, so that tasks that
+//  failed together are not retried together. The longest back-off is never exceeded, not
+//  even by the random part. When the task itself sets a back-off that exceeds the limit of
+//  its group, the back-off of the task is used.
+
+static int64_t
+s_backoff (core_t *core, const task_t *task, uint32_t failures)
+{
+    const terms_t *own = kinds_terms (&core->groups.kinds, task->kind);
+    record_settings_t settings = groups_settings (&core->groups, task->group);
+    uint64_t wait = own->backoff ? own->backoff : settings.backoff;
+    uint64_t longest = own->backoff_max ? own->backoff_max : settings.backoff_max;
+    if (own->backoff + own->backoff / 4 > longest && !own->backoff_max)
+        longest = own->backoff + own->backoff / 4;
+    for (uint32_t count = 1; count < failures && wait < longest; count++)
+        wait *= 2;
+    uint64_t most = longest - longest / 5;
+    if (wait > most)
+        wait = most;
+    core->chance += 0x9e3779b97f4a7c15u;
+    return (int64_t) (wait - wait / 4 + stint_index_mix (core->chance) % (wait / 2 + 1));
+}
+
+//  Returns the record for an attempt that ended without success.
+
+static record_t
+s_failing (const core_t *core, int64_t now, const task_t *task, stint_bytes_t text)
+{
+    record_t record = {
+        .kind = RECORD_FAILED, .id = task->id, .fence = task->fence, .at = now};
+    record.group = task->group;
+    record.attempts = task->attempts;
+    record.failures = task->failures;
+    record.lost = task->lost;
+    record.batch = task->batch ? row_batch (core, task->batch)->id : 0;
+    record.result = text;
+    if (record.result.size > STINT_ERROR_MAX)
+        record.result.size = STINT_ERROR_MAX;
+    if (task->holder)
+        record.by = stint_bytes_of (row_session (core, task->holder)->name);
+    return record;
+}
+
+static void
+s_die (core_t *core, int64_t now, const task_t *task, record_t *record)
+{
+    record->state = STINT_DEAD;
+    clean_up_mark (core, now, task);
+    s_ending (core, now, task, record);
+    news_dead (core, task, record);
+    unique_key_keep (core, now, task, record->result.size);
+}
+
+static void
+s_end_failed (core_t *core, int64_t now, const task_t *task, record_t *record,
+              stint_bytes_t text)
+{
+    uint32_t session = task->holder;
+    s_end (core, now, task, record);
+    if (record->state == STINT_DEAD)
+        history_dead (core, now, record, session, text);
+}
+
+void
+lease_fail (core_t *core, int64_t now, uint32_t slot, lease_end_t end, uint64_t delay_ms,
+            stint_bytes_t text)
+{
+    const task_t *task = row_task (core, slot);
+    record_t record = s_failing (core, now, task, text);
+    if (end == LEASE_RETRY && task->holder)
+        breaker_fail (&core->sessions, &core->groups, now, task);
+    //  A task with steps has begun: it must not expire, nor be replaced or overtaken
+    if (end != LEASE_LATER)
+        record.failures++;
+    else if (task->attempts > 1 || !task->steps || !steps_last (&core->steps, task->id))
+        record.attempts--;
+    s_count_run (core, now, task);
+    s_log (core, now, task, end == LEASE_LATER ? TASK_PAST_LATER : TASK_PAST_FAILED);
+
+    uint64_t own = kinds_terms (&core->groups.kinds, task->kind)->max_attempts;
+    uint64_t most = own ? own : groups_settings (&core->groups, task->group).max_attempts;
+    if (end == LEASE_REFUSED || (end == LEASE_RETRY && record.failures >= most))
+        s_die (core, now, task, &record);
+    else {
+        int64_t wait = delay_ms > 0 ? (int64_t) delay_ms
+                                    : s_backoff (core, task, (uint32_t) record.failures);
+        record.state = STINT_DELAYED;
+        record.until = now + wait;
+    }
+    s_end_failed (core, now, task, &record, text);
+}
+
+void
+lease_lose (core_t *core, int64_t now, uint32_t slot, uint32_t blame, stint_bytes_t text)
+{
+    const task_t *task = row_task (core, slot);
+    uint64_t most = groups_settings (&core->groups, task->group).max_kills;
+    record_t record = s_failing (core, now, task, text);
+    record.lost += record.lost < UINT16_MAX;
+    record.blame = blame;
+    record.state = STINT_READY;
+    record.until = blame ? now : 0;
+    if (most > 0 && blame > most && blame > task->blame)
+        s_die (core, now, task, &record);
+    s_log (core, now, task, TASK_PAST_LOST);
+    core->totals.lost++;
+    s_end_failed (core, now, task, &record, text);
+}
+
+void
+lease_wait (core_t *core, int64_t now, uint32_t slot)
+{
+    const task_t *task = row_task (core, slot);
+    s_count_run (core, now, task);
+    s_log (core, now, task, TASK_PAST_LATER);
+    wait_renew (core, now, slot);
+}
+
+void
+lease_return (core_t *core, uint32_t slot)
+{
+    const task_t *task = row_task (core, slot);
+    record_t record = {.kind = RECORD_RETURNED, .id = task->id, .fence = task->fence};
+    apply_now (core, &record);
+}
+
+void
+lease_replace (core_t *core, int64_t now, uint32_t slot, const char *text, effects_t *out)
+{
+    const task_t *task = row_task (core, slot);
+    record_t record = {.kind = RECORD_CANCELLED};
+    if (task->state == STINT_RUNNING)
+        revoke_begin (core, now, slot, task->holder);
+    if (task->state == STINT_RUNNING && task->holder) {
+        s_log (core, now, task, TASK_PAST_CANCELLED);
+        reply_t *reply = effects_add (out, STP_REVOKE, task->holder);
+        reply->id = task->id;
+        reply->fence = task->fence;
+    }
+    keep_describe (core, slot, &record);
+    record.result = stint_bytes_of (text);
+    s_ending (core, now, task, &record);
+    s_end (core, now, task, &record);
+}
+
+void
+lease_cancel (core_t *core, int64_t now, uint32_t slot, const char *text, effects_t *out)
+{
+    clean_up_mark (core, now, row_task (core, slot));
+    unique_key_keep (core, now, row_task (core, slot), strlen (text));
+    lease_replace (core, now, slot, text, out);
+}
+
+//  Returns true when a task has dependencies that do not allow it to run.
+
+static bool
+s_blocked (const core_t *core, const task_t *task)
+{
+    return task->waits
+           && !depends_met (&core->depends, depends_find (&core->depends, task->id));
+}
+
+void
+lease_expire (core_t *core, int64_t now, uint32_t slot, effects_t *out)
+{
+    const task_t *task = row_task (core, slot);
+    const terms_t *terms = kinds_terms (&core->groups.kinds, task->kind);
+    bool late = terms->deadline && now >= task->at + (int64_t) terms->deadline;
+    const char *text = "it expired before a worker was free for it";
+    if (s_blocked (core, task))
+        text = "it expired before what it waits for had ended";
+    lease_cancel (core, now, slot, late ? "its deadline was over before it ended" : text,
+                  out);
+}
+
+void
+lease_retry (core_t *core, int64_t now, uint32_t slot)
+{
+    const task_t *task = row_task (core, slot);
+    record_t record = {.kind = RECORD_RETRIED, .id = task->id, .at = now};
+    record.group = task->group;
+    record.batch = task->batch ? row_batch (core, task->batch)->id : 0;
+    record.state = task->state;
+    stint_writer_t after = {NULL, 0, 0};
+    dependency_again (core, task, &after);
+    record.after = stint_writer_bytes (&after);
+    apply_now (core, &record);
+    stint_writer_clear (&after);
+}
+
+//  The task existed before the restart, and the fence is higher than its last known fence.
+//  A task that waits for dependencies cannot have been leased. An attempt from before the
+//  store was restored is void.
+
+bool
+lease_unrecorded (const core_t *core, uint32_t slot, uint64_t fence)
+{
+    const task_t *task = row_task (core, slot);
+    return fence > task->fence && fence >= core->life.fence && fence >> 40 < core->epoch
+           && task->id < core->known_id && !task_ended (task->state)
+           && (task->state != STINT_RUNNING || task->holder == 0)
+           && !s_blocked (core, task);
+}
+
+bool
+lease_adopt (core_t *core, int64_t now, uint32_t session, uint64_t id, uint64_t fence)
+{
+    uint32_t slot = tasks_find (&core->tasks, id);
+    if (!slot)
+        return false;
+    task_t *task = row_task (core, slot);
+    if (task->state == STINT_RUNNING && task->fence == fence) {
+        if (task->holder != session) {
+            core->totals.adopted += task->holder == 0;
+            hold_take (core, slot);
+            hold_put (core, slot, session);
+        }
+        return true;
+    }
+    if (task->state == STINT_CANCELLED && task->fence == fence && fence > 0)
+        revoke_begin (core, now, slot, session);
+    if (!lease_unrecorded (core, slot, fence))
+        return lease_ended (core, id, fence);
+
+    charge_start (core, now, task, 1);
+    record_t record = {.kind = RECORD_STARTED, .id = id, .fence = fence, .at = now};
+    core->at_session = session;
+    apply_now (core, &record);
+    core->at_session = 0;
+    core->totals.adopted++;
+    return true;
+}
+
+bool
+lease_ended (const core_t *core, uint64_t id, uint64_t fence)
+{
+    uint32_t slot = tasks_find (&core->tasks, id);
+    if (!slot)
+        return false;
+    const task_t *task = row_task (core, slot);
+    //  A dead task with blame was ended by lost workers, not by a result
+    bool by_result =
+        task->state == STINT_DONE || (task->state == STINT_DEAD && !task->blame);
+    return by_result && task->fence == fence;
+}

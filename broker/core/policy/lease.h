@@ -1,0 +1,79 @@
+//  lease: gives attempts to workers, and decides what follows their end
+//  SPDX-License-Identifier: MPL-2.0
+//
+//  A lease, the right of a worker to run a task, lasts as long as the worker sends
+//  heartbeats; single tasks have no timer. The fence of an attempt consists of the epoch
+//  and a counter, so that each fence is greater than all earlier ones, also over restarts.
+//  Only the attempt with the task's current fence may record anything (Kleppmann's fencing
+//  tokens).
+
+#ifndef BROKER_LEASE_H
+#define BROKER_LEASE_H
+
+#include "broker/core/policy/effects.h"
+#include "broker/core/state/state.h"
+
+//  How an attempt ended without success.
+
+typedef enum {
+    LEASE_RETRY = 1,   //  The handler failed
+    LEASE_LATER = 2,   //  The handler asked for a later time; this does not count as an
+                       //  attempt
+    LEASE_REFUSED = 3  //  The handler says that the task can never succeed
+} lease_end_t;
+
+//  Leases ready tasks of a group to a session, at most RECORD_STARTS. If the group has a
+//  rate limit, all of these tasks must have the same key. Records the attempts.
+void lease_start (core_t *core, int64_t now, const uint32_t *tasks, uint32_t count,
+                  uint32_t session);
+
+//  Ends an attempt with success.
+void lease_done (core_t *core, int64_t now, uint32_t task, stint_bytes_t result);
+
+//  Ends an attempt without success. The task is retried after its back-off, or after
+//  delay_ms if that is not zero, or is dead. The error text is cut at STINT_ERROR_MAX.
+void lease_fail (core_t *core, int64_t now, uint32_t task, lease_end_t end,
+                 uint64_t delay_ms, stint_bytes_t text);
+
+//  Ends an attempt whose worker was lost. The task is retried on another worker, or is dead
+//  after max_kills losses of workers on which it ran alone. `blame` counts these losses:
+//  see quarantine.h.
+void lease_lose (core_t *core, int64_t now, uint32_t task, uint32_t blame,
+                 stint_bytes_t text);
+
+//  Ends an attempt whose steps wait, as if it had been put off.
+void lease_wait (core_t *core, int64_t now, uint32_t task);
+
+//  Ends an attempt as if the task had never been given to a worker.
+void lease_return (core_t *core, uint32_t task);
+
+//  Cancels an unfinished task, and tells its worker to stop it. The text is the reason that
+//  is shown to users; it may be empty.
+void lease_cancel (core_t *core, int64_t now, uint32_t task, const char *text,
+                   effects_t *out);
+
+//  Cancels a task that has not begun, because a push with the same unique key replaces it.
+//  The unique key of a replaced task is not reserved after its end.
+void lease_replace (core_t *core, int64_t now, uint32_t task, const char *text,
+                    effects_t *out);
+
+//  Cancels a task that has expired or missed its deadline.
+void lease_expire (core_t *core, int64_t now, uint32_t task, effects_t *out);
+
+//  Makes a dead or cancelled task ready again. The payload of the task must still exist.
+void lease_retry (core_t *core, int64_t now, uint32_t task);
+
+//  Assigns a running attempt to the session of a worker that has reconnected and says that
+//  it holds the attempt. Returns false when the attempt has ended or belongs to another
+//  session: the caller then answers STALE.
+bool lease_adopt (core_t *core, int64_t now, uint32_t session, uint64_t id, uint64_t fence);
+
+//  Returns true for an attempt whose start was lost in a crash of the broker. The attempt
+//  continues when its worker reconnects.
+bool lease_unrecorded (const core_t *core, uint32_t task, uint64_t fence);
+
+//  Returns true when the attempt with this fence was the last one of its task and has
+//  ended: its result, sent a second time, is then not stale.
+bool lease_ended (const core_t *core, uint64_t id, uint64_t fence);
+
+#endif

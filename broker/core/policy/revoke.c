@@ -1,0 +1,111 @@
+//  revoke: knows when the programs of cancelled attempts have ended
+//  SPDX-License-Identifier: MPL-2.0
+
+#include "broker/core/policy/revoke.h"
+
+#include "broker/core/policy/permission.h"
+#include "broker/core/steps/policy_children.h"
+
+void
+revoke_init (revoked_t *self, uint32_t capacity, uint64_t salt)
+{
+    revoked_attempts_init (&self->attempts, capacity, salt);
+    revoked_keys_init (&self->keys, capacity * REVOKED_KEYS, salt);
+}
+
+void
+revoke_clear (revoked_t *self)
+{
+    revoked_attempts_clear (&self->attempts);
+    revoked_keys_clear (&self->keys);
+}
+
+//  Counts an attempt for a task or batch, and returns the key.
+
+static uint64_t
+s_count (revoked_t *self, uint64_t key)
+{
+    uint32_t slot = revoked_keys_find (&self->keys, key);
+    self->keys.pool [slot ? slot : revoked_keys_add (&self->keys, key)].count++;
+    return key;
+}
+
+static uint32_t
+s_add (core_t *core, uint32_t task)
+{
+    revoked_t *self = &core->revoked;
+    uint32_t slot = revoked_attempts_add (&self->attempts, row_task (core, task)->fence);
+    uint64_t *keys = self->attempts.pool [slot].keys;
+    for (int level = 0; task && level <= STEPS_DEPTH; level++) {
+        const task_t *row = row_task (core, task);
+        *keys++ = s_count (self, after_key (row->id, false));
+        if (row->batch)
+            *keys++ = s_count (self, after_key (row_batch (core, row->batch)->id, true));
+        task = children_parent (core, row->batch);
+    }
+    return slot;
+}
+
+static void
+s_remove (revoked_t *self, uint32_t slot)
+{
+    const uint64_t *keys = self->attempts.pool [slot].keys;
+    for (int index = 0; index < REVOKED_KEYS && keys [index]; index++) {
+        uint32_t key = revoked_keys_find (&self->keys, keys [index]);
+        if (--self->keys.pool [key].count == 0)
+            revoked_keys_remove (&self->keys, key);
+    }
+    revoked_attempts_remove (&self->attempts, slot);
+    self->changed = true;
+}
+
+void
+revoke_begin (core_t *core, int64_t now, uint32_t task, uint32_t session)
+{
+    revoked_attempts_t *attempts = &core->revoked.attempts;
+    uint32_t slot = revoked_attempts_find (attempts, row_task (core, task)->fence);
+    if (!slot && attempts->count == attempts->capacity)
+        return;
+    revoked_attempt_t *attempt = &attempts->pool [slot ? slot : s_add (core, task)];
+    const session_t *worker = row_session (core, session);
+    attempt->session = worker->confirms && !worker->gone ? session : 0;
+    attempt->until = now + REVOKE_MS;
+}
+
+void
+revoke_end (core_t *core, uint32_t session, uint64_t fence)
+{
+    revoked_t *self = &core->revoked;
+    uint32_t slot = self->attempts.count > 0 && fence > 0
+                        ? revoked_attempts_find (&self->attempts, fence)
+                        : 0;
+    const revoked_attempt_t *attempt = &self->attempts.pool [slot];
+    if (slot && (attempt->session == session || !attempt->session)
+        && permission_claims (core, session, attempt->keys [0] >> 1))
+        s_remove (self, slot);
+}
+
+void
+revoke_detach (core_t *core, uint32_t session)
+{
+    revoked_attempts_t *attempts = &core->revoked.attempts;
+    if (attempts->count == 0 || !row_session (core, session)->confirms)
+        return;
+    for (uint32_t slot = 1; slot <= attempts->used; slot++) {
+        if (attempts->pool [slot].session == session)
+            attempts->pool [slot].session = 0;
+    }
+}
+
+void
+revoke_sweep (core_t *core, int64_t now)
+{
+    revoked_attempts_t *attempts = &core->revoked.attempts;
+    for (uint32_t slot = 1; attempts->count > 0 && slot <= attempts->used; slot++) {
+        revoked_attempt_t *attempt = &attempts->pool [slot];
+        if (attempt->session)
+            attempt->until = now + REVOKE_MS;
+        else if (attempt->fence && attempt->until <= now)
+            s_remove (&core->revoked, slot);
+    }
+}

@@ -1,0 +1,38 @@
+//  revoke: knows when the programs of cancelled attempts have ended
+//  SPDX-License-Identifier: MPL-2.0
+//
+//  A worker that has said `confirm` in READY sends RETURN or RESULT when such a program has
+//  ended. For another worker, and after the loss of a worker, the broker waits REVOKE_MS.
+
+#ifndef BROKER_REVOKE_H
+#define BROKER_REVOKE_H
+
+#include "broker/core/state/state.h"
+
+#define REVOKE_MS 10000
+
+//  Reserve address space for up to `capacity` attempts, and free it. The broker does not
+//  wait for further attempts.
+void revoke_init (revoked_t *self, uint32_t capacity, uint64_t salt);
+void revoke_clear (revoked_t *self);
+
+//  Notes that the worker of a session is ending the last attempt of a task.
+void revoke_begin (core_t *core, int64_t now, uint32_t task, uint32_t session);
+
+//  Notes that a worker has reported the end of an attempt.
+void revoke_end (core_t *core, uint32_t session, uint64_t fence);
+
+//  Notes that a worker will not report the ends that it has announced in a session.
+void revoke_detach (core_t *core, uint32_t session);
+
+//  Gives up the attempts whose time is over.
+void revoke_sweep (core_t *core, int64_t now);
+
+//  Returns true while a program of a task or batch, or of their children, may still run.
+static inline bool
+revoke_runs (const core_t *core, uint64_t key)
+{
+    return core->revoked.keys.count > 0 && revoked_keys_find (&core->revoked.keys, key);
+}
+
+#endif

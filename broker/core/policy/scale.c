@@ -1,0 +1,150 @@
+//  scale: computes how many worker slots are needed, and which workers may leave
+//  SPDX-License-Identifier: MPL-2.0
+
+#include "broker/core/policy/scale.h"
+
+#include "broker/core/policy/session_end.h"
+#include "broker/core/state/session_needs.h"
+
+//  The slots of several groups, which may share workers. The slots of these groups suffice
+//  when there are as many as all groups need together, and each group has enough by itself.
+
+typedef struct {
+    uint64_t wanted;  //  Slots that all groups need
+    uint64_t shares;  //  Existing slots: sum of each group's share, in SUBSCRIPTION_SHARES
+    int64_t least;    //  Least surplus of slots in any group; below 0: a group lacks slots
+} s_sum_t;
+
+//  Returns how many ready tasks of a group can run on the worker of a session, because the
+//  worker offers what they need. With session 0, returns the number of all ready tasks.
+
+static uint64_t
+s_ready (const core_t *core, uint32_t session, uint32_t group)
+{
+    uint64_t ready = group_in_line (row_group (core, group));
+    const need_row_t *needs = core->groups.needs.rows.pool;
+    for (uint32_t need = session ? core->groups.needs.lists [group].head : 0; need;
+         need = needs [need].group_node.next) {
+        if (needs [need].ready > 0
+            && !sessions_need_room (&core->sessions, &core->groups, session, need, true))
+            ready -= needs [need].ready;
+    }
+    return ready;
+}
+
+static uint64_t
+s_wanted (const core_t *core, int64_t now, uint32_t session, uint32_t slot)
+{
+    const group_t *group = row_group (core, slot);
+    uint64_t ready = s_ready (core, session, slot);
+    uint64_t room = groups_room (&core->groups, slot);
+    uint64_t running = group->counts [STINT_RUNNING];
+    return demand_slots (&group->demand, (ready < room ? ready : room) + running, running,
+                         GROUPS_SETTING (&core->groups, slot, goal), now);
+}
+
+//  Adds a group that needs `wanted` slots.
+
+static void
+s_add (s_sum_t *sum, const group_t *group, uint64_t wanted)
+{
+    int64_t left = (int64_t) group->slots - (int64_t) wanted;
+    sum->wanted += wanted;
+    sum->shares += group->shares;
+    sum->least = left < sum->least ? left : sum->least;
+}
+
+//  Returns how many slots of the groups are not needed; a negative number says how many
+//  slots are missing.
+
+static int64_t
+s_left (const s_sum_t *sum)
+{
+    int64_t left = (int64_t) (sum->shares / SUBSCRIPTION_SHARES) - (int64_t) sum->wanted;
+    return left < sum->least ? left : sum->least;
+}
+
+static scale_t
+s_scale (const s_sum_t *sum)
+{
+    return (scale_t){sum->wanted, (uint64_t) ((int64_t) sum->wanted + s_left (sum))};
+}
+
+scale_t
+scale_of_session (const core_t *core, int64_t now, uint32_t session)
+{
+    const subscription_t *own = sessions_subscriptions (&core->sessions, session);
+    s_sum_t sum = {.least = INT64_MAX};
+    for (uint32_t at = 0; at < row_session (core, session)->groups; at++) {
+        uint64_t wanted = s_wanted (core, now, session, own [at].group);
+        s_add (&sum, row_group (core, own [at].group), wanted);
+    }
+    return s_scale (&sum);
+}
+
+scale_t
+scale_of_group (const core_t *core, int64_t now, uint32_t group)
+{
+    return (scale_t){s_wanted (core, now, 0, group), row_group (core, group)->slots};
+}
+
+//  Returns true when the groups of a worker would have enough slots without this worker.
+//  Slots in use count as needed.
+
+static bool
+s_is_spare (const core_t *core, int64_t now, uint32_t slot)
+{
+    const session_t *session = row_session (core, slot);
+    const subscription_t *own = sessions_subscriptions (&core->sessions, slot);
+    s_sum_t sum = {.least = INT64_MAX};
+    for (uint32_t at = 0; at < session->groups; at++) {
+        const group_t *group = row_group (core, own [at].group);
+        uint64_t wanted = s_wanted (core, now, slot, own [at].group);
+        uint64_t running = group->counts [STINT_RUNNING];
+        s_add (&sum, group, wanted > running ? wanted : running);
+    }
+    return s_left (&sum) >= (int64_t) session->counted;
+}
+
+//  Returns true when all slots of a worker's group were recently in use. Such a worker is
+//  kept, because the tasks may come in bursts between two checks, or one at a time to the
+//  last worker.
+
+static bool
+s_was_full (const core_t *core, int64_t now, uint32_t slot)
+{
+    const session_t *session = row_session (core, slot);
+    const subscription_t *own = sessions_subscriptions (&core->sessions, slot);
+    int64_t since = now - session->idle_ms;
+    for (uint32_t at = 0; at < session->groups; at++) {
+        const group_t *group = row_group (core, own [at].group);
+        const demand_t *demand = &group->demand;
+        if ((demand->full_at && demand->full_at > since)
+            || (group->workers == 1 && demand->known && demand->moved_at > since))
+            return true;
+    }
+    return false;
+}
+
+//  Returns true while a worker has another connection, from which it may still report or
+//  return attempts: the worker is reconnecting, not idle.
+
+static bool
+s_comes_back (const core_t *core, uint32_t slot)
+{
+    uint64_t worker = row_session (core, slot)->worker;
+    return core->roster.workers.pool [roster_find (&core->roster, worker)].sessions > 1;
+}
+
+void
+scale_spare (core_t *core, int64_t now, uint32_t slot, effects_t *out)
+{
+    session_t *session = row_session (core, slot);
+    if (session->idle_ms == 0 || session->counted == 0)
+        return;
+    if (s_comes_back (core, slot) || !s_is_spare (core, now, slot))
+        session->needed_at = now;
+    else if (now - session->needed_at >= session->idle_ms && session->held.count == 0
+             && !s_was_full (core, now, slot) && effects_room (out) > 0)
+        session_drain (core, slot, out);
+}

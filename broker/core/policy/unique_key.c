@@ -1,0 +1,182 @@
+//  unique_key: handles pushes whose unique key is taken, and the reservation of such keys
+//  SPDX-License-Identifier: MPL-2.0
+
+#include "broker/core/policy/unique_key.h"
+
+#include "broker/core/apply/apply.h"
+#include "broker/core/policy/lease.h"
+#include "broker/core/policy/scope.h"
+#include "common/text/stint_words.h"
+
+#define RECORD_BYTES 1024  //  Most bytes of a record without its payload
+#define SWEEP_MAX 256      //  Most keys released at a time
+
+//  Records that a unique key is no longer reserved.
+
+static void
+s_free (core_t *core, uint32_t slot)
+{
+    const unique_t *key = &core->uniques.keys.pool [slot];
+    apply_now (core, &(record_t){.kind = RECORD_UNIQUE_GONE,
+                                 .group = key->group,
+                                 .name = stint_bytes_of (key->text)});
+}
+
+//  ---------------------------------------------------------------------------------
+//  Pushes
+
+//  Returns the slot of the task that has a unique key, if the task has not begun and the
+//  sender may see the task; otherwise 0.
+
+static uint32_t
+s_waiting (const core_t *core, const unique_t *key)
+{
+    uint32_t slot = tasks_find (&core->tasks, key->task);
+    const task_t *task = row_task (core, slot);
+    bool waits = task->state == STINT_READY || task->state == STINT_DELAYED
+                 || task->state == STINT_BLOCKED;
+    bool may = slot && scope_task (core, core->asker, slot);
+    return key->uses == 1 && may && waits && task->attempts == 0 ? slot : 0;
+}
+
+unique_key_t
+unique_key_look (const core_t *core, int64_t now, uint32_t group, const terms_t *terms)
+{
+    unique_key_t self = {.asks = terms && terms->unique.size > 0};
+    if (!self.asks)
+        return self;
+    self.then = terms->unique_then;
+    self.needs = terms->needs;
+    self.slot = group ? uniques_find (&core->uniques, group, terms->unique) : 0;
+    const unique_t *key = &core->uniques.keys.pool [self.slot];
+    //  An expired reservation of a unique key does not count. The next sweep
+    //  records its end, because a push that is refused must not change anything
+    if (self.slot && key->uses == 0 && key->until <= now)
+        self.slot = 0;
+    if (self.slot && self.then == TERMS_REPLACE)
+        self.task = s_waiting (core, key);
+    return self;
+}
+
+bool
+unique_key_taken (const unique_key_t *self)
+{
+    return self->slot && !self->task;
+}
+
+void
+unique_key_answer (core_t *core, const unique_key_t *self, int64_t now,
+                   const stint_message_t *message, const char *full, effects_t *out)
+{
+    uint64_t task = core->uniques.keys.pool [self->slot].task;
+    if (self->then == TERMS_REFUSE) {
+        effects_refuse (out, "taken", "another task of the group has this unique key")->id =
+            task;
+        return;
+    }
+    if (full) {
+        effects_full (out, full);
+        return;
+    }
+    record_t record = {.kind = RECORD_PUSHED, .id = task, .at = now};
+    record.producer = message->producer;
+    record.sequence = message->sequence;
+    apply_now (core, &record);
+    reply_t *reply = effects_accept (out);
+    reply->id = task;
+    reply->count = 1;
+    reply->state = EFFECTS_FOUND;
+}
+
+void
+unique_key_replace (core_t *core, const unique_key_t *self, int64_t now, uint64_t bytes,
+                    effects_t *out)
+{
+    stint_words_t words = {.size = 0};
+    if (core->uniques.keys.pool [self->slot].until > 0)
+        s_free (core, self->slot);
+    stint_words_add (&words, "replaced by task ");
+    stint_words_number (&words, core->next_id);
+    assert (words.size <= UNIQUE_KEY_REPLACED_MAX);
+    journal_begin (core->journal, bytes * 2 + AFTER_SIZE_MAX + RECORD_BYTES * 3);
+    lease_replace (core, now, self->task, words.text, out);
+}
+
+uint64_t
+unique_key_task (const core_t *core, uint32_t group, stint_bytes_t text)
+{
+    uint32_t key = group ? uniques_find (&core->uniques, group, text) : 0;
+    uint32_t slot = tasks_find (&core->tasks, core->uniques.keys.pool [key].task);
+    return slot && scope_task (core, core->asker, slot) ? row_task (core, slot)->id : 0;
+}
+
+//  ---------------------------------------------------------------------------------
+//  Retries of ended tasks
+
+//  Returns the number of another task that has the unique key of an ended task, or for
+//  which the key is still reserved; 0 when the key is free.
+
+static uint64_t
+s_other (const core_t *core, int64_t now, const task_t *task)
+{
+    stint_bytes_t text = kinds_terms (&core->groups.kinds, task->kind)->unique;
+    if (text.size == 0)
+        return 0;
+    uint32_t slot = uniques_find (&core->uniques, task->group, text);
+    const unique_t *key = &core->uniques.keys.pool [slot];
+    bool taken = slot && (key->uses > 0 || (key->task != task->id && key->until > now));
+    return taken ? key->task : 0;
+}
+
+bool
+unique_key_may_retry (const core_t *core, int64_t now, const task_t *task)
+{
+    return s_other (core, now, task) == 0
+           && uniques_room (&core->uniques, task->group,
+                            kinds_terms (&core->groups.kinds, task->kind)->unique);
+}
+
+void
+unique_key_refuse_retry (const core_t *core, int64_t now, const task_t *task,
+                         effects_t *out)
+{
+    uint64_t other = s_other (core, now, task);
+    if (!other) {
+        effects_full (out,
+                      "the broker keeps as many unique keys as its limits/tasks allows");
+        return;
+    }
+    effects_refuse (out, "taken",
+                    "another task of the group has the unique key of this one")
+        ->id = other;
+}
+
+//  ---------------------------------------------------------------------------------
+//  Reservation of keys after the end of their task
+
+void
+unique_key_keep (core_t *core, int64_t now, const task_t *task, uint64_t bytes)
+{
+    const terms_t *terms = kinds_terms (&core->groups.kinds, task->kind);
+    if (terms->unique_for == 0)
+        return;
+    record_t record = {.kind = RECORD_UNIQUE, .id = task->id, .group = task->group};
+    record.name = terms->unique;
+    record.until = now + (int64_t) terms->unique_for;
+    //  Room for this record, the end of the task, and perhaps the end of its batch
+    journal_begin (core->journal, bytes + RECORD_BYTES * 3);
+    apply_now (core, &record);
+}
+
+bool
+unique_key_sweep (core_t *core, int64_t now)
+{
+    const unique_t *pool = core->uniques.keys.pool;
+    for (int count = 0; count < SWEEP_MAX; count++) {
+        uint32_t slot = uniques_first (&core->uniques);
+        if (!slot || pool [slot].until > now)
+            return false;
+        s_free (core, slot);
+    }
+    return true;
+}

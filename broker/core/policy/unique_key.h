@@ -1,0 +1,62 @@
+//  unique_key: handles pushes whose unique key is taken, and the reservation of such keys
+//  SPDX-License-Identifier: MPL-2.0
+
+#ifndef BROKER_UNIQUE_KEY_H
+#define BROKER_UNIQUE_KEY_H
+
+#include "broker/core/policy/effects.h"
+#include "broker/core/state/state.h"
+
+#define UNIQUE_KEY_REPLACED_MAX 40  //  Most bytes of the text for a replaced task
+
+//  The state of the unique key that a push asks for.
+
+typedef struct {
+    bool asks;            //  The push has a unique key
+    uint32_t slot;        //  Slot of the unique key, if it is taken
+    uint64_t then;        //  What happens to the push when the key is taken, a terms_then_t
+    uint32_t task;        //  Slot of the task that the push replaces, or 0
+    stint_bytes_t needs;  //  Needs of the push's task; borrowed
+} unique_key_t;
+
+//  Looks up the unique key of a push with one task. A reservation of the key that has
+//  expired does not count. `terms` is null for a push of several tasks, which has no unique
+//  key. Changes nothing.
+unique_key_t unique_key_look (const core_t *core, int64_t now, uint32_t group,
+                              const terms_t *terms);
+
+//  Returns true when a push must not create a task, because its unique key is taken.
+bool unique_key_taken (const unique_key_t *self);
+
+//  Answers a push whose unique key is taken: with ERROR, or with the number of the task
+//  that has the key, which is recorded as the answer. If `full` is not null, answers FULL
+//  with that text instead.
+void unique_key_answer (core_t *core, const unique_key_t *self, int64_t now,
+                        const stint_message_t *message, const char *full, effects_t *out);
+
+//  Cancels the task that a push of `bytes` bytes replaces. The end of the replaced task and
+//  the push are recorded in one block, so that a crash loses both or none.
+void unique_key_replace (core_t *core, const unique_key_t *self, int64_t now,
+                         uint64_t bytes, effects_t *out);
+
+//  Returns true when an ended task may be retried: it has no unique key, or its unique key
+//  is free and the table has room for the key.
+bool unique_key_may_retry (const core_t *core, int64_t now, const task_t *task);
+
+//  Refuses a RETRY because of the task's unique key: with ERROR and the number of the task
+//  that has the key, or with FULL.
+void unique_key_refuse_retry (const core_t *core, int64_t now, const task_t *task,
+                              effects_t *out);
+
+//  Reserves the unique key of a task that is about to end, if its terms ask for that, in
+//  the same block as the record of its end, which has `bytes` bytes.
+void unique_key_keep (core_t *core, int64_t now, const task_t *task, uint64_t bytes);
+
+//  Releases unique keys whose reservation has expired, some at a time. Returns true when
+//  more expired reservations remain.
+bool unique_key_sweep (core_t *core, int64_t now);
+
+//  Returns the number of the task that has a unique key, if the sender may see it; or 0.
+uint64_t unique_key_task (const core_t *core, uint32_t group, stint_bytes_t text);
+
+#endif

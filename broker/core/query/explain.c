@@ -1,0 +1,485 @@
+//  explain: finds out why a task does not run now, or why tasks of a group do not
+//  SPDX-License-Identifier: MPL-2.0
+
+#include "broker/core/query/explain.h"
+
+#include "broker/core/apply/pause.h"
+#include "broker/core/policy/budget.h"
+#include "broker/core/policy/disk_reserve.h"
+#include "broker/core/policy/heartbeat.h"
+#include "broker/core/policy/room.h"
+#include "broker/core/policy/scope.h"
+#include "broker/core/query/explain_inside.h"
+#include "broker/core/query/query_inside.h"
+
+//  ---------------------------------------------------------------------------------
+//  Gates of a task
+
+static void
+s_ended (explain_t *self)
+{
+    const task_t *task = self->task;
+    if (!task_ended (task->state))
+        return;
+    int64_t at = room_ended_at (self->core, task);
+    at = at < task->at ? task->at : at > self->now ? self->now : at;
+    uint64_t left = query_span (self->now, room_kept_until (self->core, task));
+    const char *state = stint_state_name ((stint_state_t) task->state);
+    explain_add (self, "it ended ");
+    stint_words_span (&self->words, query_span (at, self->now));
+    explain_add (self, " ago, ");
+    explain_add (self, state);
+    explain_add (self, " after ");
+    stint_words_count (&self->words, task->attempts, "attempt");
+    explain_add (self, "; the broker keeps it for ");
+    stint_words_span (&self->words, left);
+    explain_gate (self, "ended", 4);
+    explain_text (self, "state", state);
+    explain_number (self, "attempts", task->attempts);
+    explain_number (self, "since", query_span (at, self->now));
+    explain_number (self, "kept", left);
+}
+
+//  `until` is 0 when an older version copied the record of the task forward; the start of
+//  the attempt is then unknown.
+
+static void
+s_running (explain_t *self)
+{
+    const task_t *task = self->task;
+    if (task->state != STINT_RUNNING)
+        return;
+    const char *worker = row_session (self->core, task->holder)->name;
+    uint64_t since = task->until > 0 ? query_span (task->until, self->now) : 0;
+    explain_add (self, "attempt ");
+    stint_words_number (&self->words, task->attempts);
+    if (task->holder) {
+        explain_add (self, " is at worker ");
+        explain_add (self, *worker ? worker : "?");
+    }
+    else
+        explain_add (self,
+                     " is at a worker that has not returned since the broker's restart");
+    if (task->until > 0) {
+        explain_add (self, ", for ");
+        stint_words_span (&self->words, since);
+    }
+    explain_gate (self, "running", 3);
+    explain_text (self, "worker", task->holder ? worker : "");
+    explain_number (self, "attempt", task->attempts);
+    explain_number (self, "since", since);
+}
+
+static void
+s_delayed (explain_t *self)
+{
+    const task_t *task = self->task;
+    if (task->state != STINT_DELAYED || task->until <= self->now)
+        return;
+    if (explain_waits (self))  //  explain_steps says more
+        return;
+    explain_add (self,
+                 task->attempts > 0 ? "it backs off after attempt " : "it is delayed");
+    if (task->attempts > 0)
+        stint_words_number (&self->words, task->attempts);
+    explain_add (self, ", for ");
+    stint_words_span (&self->words, query_span (self->now, task->until));
+    explain_add (self, " more");
+    explain_gate (self, task->attempts > 0 ? "backoff" : "delayed", 1);
+    explain_until (self, task->until);
+}
+
+//  Reports that failed tasks wait for the retry budget of their group.
+
+static void
+s_budget (explain_t *self)
+{
+    const group_t *group = self->group;
+    if ((self->task && (self->task->state != STINT_DELAYED || !self->task->apart))
+        || group->retries.count == 0
+        || !budget_is_spent (self->core, self->now, self->slot))
+        return;
+    uint64_t percent = groups_settings (&self->core->groups, self->slot).retry_budget;
+    explain_add (self, "retry_budget is spent: ");
+    stint_words_count (&self->words, group->retries.count, "task");
+    explain_add (self, group->retries.count == 1 ? " that has failed waits; "
+                                                 : " that have failed wait; ");
+    stint_words_number (&self->words, percent);
+    explain_add (self, " are retried for each hundred that succeed, and one per second");
+    explain_gate (self, "retry_budget", 2);
+    explain_number (self, "waiting", group->retries.count);
+    explain_number (self, "percent", percent);
+}
+
+static void
+s_group_budget (explain_t *self)
+{
+    if (!self->task)
+        s_budget (self);
+}
+
+//  Names the earlier task of the same order that has not ended, unless the client that asks
+//  may not see that task.
+
+static void
+s_order (explain_t *self)
+{
+    const task_t *task = self->task;
+    const order_t *order = groups_order (&self->core->groups, task);
+    const task_t *pool = self->core->tasks.tasks.pool;
+    if (task->state != STINT_BLOCKED || !task_list_linked (pool, (uint32_t) (task - pool)))
+        return;
+    const task_t *before = &pool [order->current];
+    bool named = scope_task (self->core, self->core->asker, order->current);
+    explain_add (self, named ? "task " : "another task");
+    if (named)
+        stint_words_number (&self->words, before->id);
+    explain_add (self, " of its order \"");
+    explain_add (self, order->text);
+    explain_add (self, "\" has not ended: it is ");
+    explain_add (self, stint_state_name ((stint_state_t) before->state));
+    explain_gate (self, "order", 2);
+    explain_text (self, "order", order->text);
+    explain_number (self, "task", named ? before->id : 0);
+}
+
+static void
+s_key (explain_t *self)
+{
+    const groups_t *groups = &self->core->groups;
+    uint32_t slot = groups->kinds.kinds.pool [self->task->kind].key;
+    const lane_key_t *key = &groups->lanes.keys.pool [slot];
+    uint64_t most = groups_settings (groups, self->slot).key_running;
+    if (self->task->state != STINT_READY || !slot || most == 0 || key->running < most)
+        return;
+    explain_add (self, "key_running is reached: ");
+    stint_words_count (&self->words, key->running, "task");
+    explain_add (self, " of key \"");
+    explain_add (self, key->text);
+    explain_add (self, key->running == 1 ? "\" runs" : "\" run");
+    explain_gate (self, "key_running", 2);
+    explain_text (self, "key", key->text);
+    explain_number (self, "running", key->running);
+}
+
+//  Adds to the sentence when the token bucket gets its next token, and writes the reason.
+
+static void
+s_next_token (explain_t *self, const char *gate, int64_t wake)
+{
+    explain_add (self, ": the next token comes in ");
+    stint_words_span (&self->words, query_span (self->now, wake));
+    explain_gate (self, gate, 1);
+    explain_until (self, wake);
+}
+
+static void
+s_key_rate (explain_t *self)
+{
+    const groups_t *groups = &self->core->groups;
+    uint32_t slot = groups->kinds.kinds.pool [self->task->kind].key;
+    const lane_key_t *key = &groups->lanes.keys.pool [slot];
+    if (self->task->state != STINT_READY || !key->bucket.dry
+        || key->bucket.wake <= self->now)
+        return;
+    explain_add (self, "key_rate of key \"");
+    explain_add (self, key->text);
+    explain_add (self, "\"");
+    s_next_token (self, "key_rate", key->bucket.wake);
+}
+
+//  ---------------------------------------------------------------------------------
+//  Gates of all waiting tasks of a group
+
+static void
+s_paused (explain_t *self)
+{
+    if (!self->group->settings.paused)
+        return;
+    explain_add (self, "the group ");
+    explain_say (self, STINT_CAUSE_PAUSED);
+    explain_stopped (self, "paused", &self->group->note, 0);
+}
+
+//  A draining group only refuses new tasks, so draining never holds up an existing task.
+
+static void
+s_draining (explain_t *self)
+{
+    if (self->task || !self->group->settings.draining)
+        return;
+    explain_add (self, "the group ");
+    explain_say (self, STINT_CAUSE_DRAINING);
+    explain_stopped (self, "draining", &self->group->note, 0);
+}
+
+static void
+s_max_running (explain_t *self)
+{
+    uint32_t running = self->group->counts [STINT_RUNNING];
+    uint64_t most = groups_settings (&self->core->groups, self->slot).max_running;
+    if (most == 0 || running < most)
+        return;
+    explain_add (self, "max_running is reached: ");
+    stint_words_number (&self->words, running);
+    explain_add (self, " of ");
+    stint_words_number (&self->words, most);
+    explain_add (self, " run");
+    explain_gate (self, "max_running", 2);
+    explain_number (self, "running", running);
+    explain_number (self, "most", most);
+}
+
+static void
+s_rate (explain_t *self)
+{
+    const rate_t *bucket = &self->group->bucket;
+    if (!bucket->dry || bucket->wake <= self->now)
+        return;
+    explain_add (self, "rate");
+    s_next_token (self, "rate", bucket->wake);
+}
+
+//  Returns when the first key of a group with ready tasks gets a token to start a task; 0
+//  when a key has a token now and is held up by key_running.
+
+static int64_t
+s_first_token (const explain_t *self)
+{
+    const lanes_t *lanes = &self->core->groups.lanes;
+    int64_t first = INT64_MAX;
+    uint32_t lane = self->group->lanes.all.head;
+    for (int looks = 0; lane && looks < EXPLAIN_LOOKS_MAX; looks++) {
+        const lane_t *row = &lanes->lanes.pool [lane];
+        const rate_t *bucket = &lanes->keys.pool [row->key].bucket;
+        int64_t next = bucket->dry ? bucket->wake : 0;
+        if (lane_first (row) && next < first)
+            first = next;
+        lane = row->group_node.next;
+    }
+    return first;
+}
+
+//  For a whole group: reports that no key with ready tasks may start a task.
+
+static void
+s_keys (explain_t *self)
+{
+    const group_t *group = self->group;
+    if (self->task || group_in_line (group) == group->suspects.count + group->prefers.aside
+        || groups_levels (&self->core->groups, self->slot) != 0)
+        return;
+    int64_t first = s_first_token (self);
+    if (first == 0) {
+        explain_add (self, "key_running is reached by each key that has tasks ready");
+        explain_gate (self, "key_running", 0);
+    }
+    else if (first > self->now) {
+        explain_add (self, "key_rate of each key that has tasks ready");
+        s_next_token (self, "key_rate", first);
+    }
+}
+
+static void
+s_awaiting (explain_t *self)
+{
+    const core_t *core = self->core;
+    if (!core->awaiting)
+        return;
+    int64_t until = heartbeat_patience (core, core->orphans_until);
+    explain_add (self, "after its restart the broker waits for ");
+    stint_words_count (&self->words, core->roster.awaited, "worker");
+    explain_add (self, " that it knew, for ");
+    stint_words_span (&self->words, query_span (self->now, until));
+    explain_add (self, " more at most");
+    explain_gate (self, "awaiting", 2);
+    explain_number (self, "workers", core->roster.awaited);
+    explain_number (self, "until", query_span (self->now, until));
+}
+
+static void
+s_disk (explain_t *self)
+{
+    uint64_t behind = journal_behind (self->core->journal);
+    if (behind <= self->core->limits.waiting_max / 4)
+        return;
+    explain_say (self, STINT_CAUSE_SLOW_DISK);
+    explain_add (self, ": ");
+    stint_words_count (&self->words, behind, "byte");
+    explain_add (self, " wait to be written");
+    explain_gate (self, "disk", 1);
+    explain_number (self, "bytes", behind);
+}
+
+static void
+s_disk_stalled (explain_t *self)
+{
+    if (!disk_is_stalled (self->core))
+        return;
+    explain_say (self, STINT_CAUSE_DISK_STALLED);
+    explain_gate (self, "disk_stalled", 1);
+    explain_number (self, "since", self->core->disk.stalled_ms);
+}
+
+static void
+s_stopping (explain_t *self)
+{
+    if (!self->core->draining)
+        return;
+    explain_add (self, "the broker is stopping");
+    explain_gate (self, "stopping", 0);
+}
+
+//  For a whole group: reports that ended tasks were deleted early to make room. Deleted
+//  tasks hold up no other task, but explain missing results.
+
+static void
+s_evicted (explain_t *self)
+{
+    if (self->task || self->group->evicted == 0)
+        return;
+    stint_words_count (&self->words, self->group->evicted, "ended task");
+    explain_add (self, " was evicted with its outcome, because there was no room for new "
+                       "ones: raise max_tasks or max_bytes of the group or the broker's "
+                       "limits/tasks, or set a shorter keep_results");
+    explain_gate (self, "evicted", 1);
+    explain_number (self, "tasks", self->group->evicted);
+}
+
+//  ---------------------------------------------------------------------------------
+//  The tables of gates (reasons why a task does not run). A new reason takes one line.
+
+typedef void (s_gate_fn) (explain_t *self);
+
+static s_gate_fn *const s_of_task [] = {
+    s_ended,         s_running, explain_put_off,      s_delayed, explain_steps,
+    explain_after,   s_order,   explain_batch_paused, s_key,     s_key_rate,
+    explain_suspect, s_budget,  explain_doubts};
+
+static s_gate_fn *const s_of_group [] = {s_disk_stalled, s_paused,
+                                         s_draining,     explain_no_worker,
+                                         explain_full,   explain_held_back,
+                                         explain_needs,  explain_prefers,
+                                         s_max_running,  s_rate,
+                                         s_keys,         s_awaiting,
+                                         s_disk,         s_stopping,
+                                         s_group_budget, explain_keys,
+                                         explain_aside,  explain_all_put_off,
+                                         s_evicted,      explain_all_steps};
+
+static void
+s_gates (explain_t *self)
+{
+    stint_writer_t *out = &self->core->state;
+    bool waits = !self->task
+                 || (self->task->state != STINT_RUNNING && !task_ended (self->task->state));
+    stint_write_text (out, "gates");
+    size_t where = stint_write_array_open (out);
+    for (size_t at = 0; self->task && at < sizeof s_of_task / sizeof *s_of_task; at++)
+        s_of_task [at](self);
+    for (size_t at = 0; waits && at < sizeof s_of_group / sizeof *s_of_group; at++)
+        s_of_group [at](self);
+    stint_write_array_close (out, where, self->gates);
+    explain_number (self, "start", self->start);
+}
+
+//  Returns how many tasks with the same key and priority are before a ready task in their
+//  queue.
+
+static uint32_t
+s_ahead_in_lane (const explain_t *self, const lane_t *lane)
+{
+    const task_t *pool = self->core->tasks.tasks.pool;
+    uint32_t slot = (uint32_t) (self->task - pool);
+    bool first_time = task_list_linked (pool, slot);
+    uint32_t ahead = first_time ? lane->again.count : 0;
+    for (uint32_t at = 0; !first_time && at < lane->again.count && at < EXPLAIN_LOOKS_MAX;
+         at++)
+        ahead += pool [lane->again.slots [at]].id < self->task->id;
+    if (!first_time && lane->again.count > EXPLAIN_LOOKS_MAX)
+        return EXPLAIN_LOOKS_MAX;
+    while (first_time && ahead < EXPLAIN_LOOKS_MAX
+           && (slot = task_list_before (pool, slot)) != 0)
+        ahead++;
+    return ahead;
+}
+
+//  Returns how many ready tasks of the group start before a ready task: tasks with a higher
+//  priority, and earlier tasks in the same queue, up to EXPLAIN_LOOKS_MAX.
+
+static uint32_t
+s_ahead (const explain_t *self)
+{
+    const lane_t *pool = self->core->groups.lanes.lanes.pool;
+    const lane_t *own = &pool [groups_lane (&self->core->groups, self->task)];
+    uint64_t ahead = s_ahead_in_lane (self, own);
+    uint32_t lane = self->group->lanes.all.head;
+    for (int looks = 0; lane && looks < EXPLAIN_LOOKS_MAX; looks++) {
+        if (pool [lane].priority > own->priority)
+            ahead += pool [lane].ready.count + pool [lane].again.count;
+        lane = pool [lane].group_node.next;
+    }
+    return lane || ahead > EXPLAIN_LOOKS_MAX ? EXPLAIN_LOOKS_MAX : (uint32_t) ahead;
+}
+
+static explain_t
+s_begin (core_t *core, int64_t now, uint32_t group)
+{
+    core->state.size = 0;
+    return (explain_t){
+        .core = core, .now = now, .slot = group, .group = row_group (core, group)};
+}
+
+uint32_t
+explain_task (core_t *core, int64_t now, uint32_t slot)
+{
+    const task_t *task = row_task (core, slot);
+    explain_t self = s_begin (core, now, task->group);
+    self.task = task;
+    record_settings_t settings = groups_settings (&core->groups, task->group);
+    stint_write_map (&core->state, 13);
+    explain_number (&self, "task", task->id);
+    explain_text (&self, "group", self.group->name);
+    explain_text (&self, "state", stint_state_name ((stint_state_t) task->state));
+    explain_number (&self, "attempts", task->attempts);
+    explain_number (&self, "failures", task->failures);
+    uint64_t own = kinds_terms (&core->groups.kinds, task->kind)->max_attempts;
+    explain_number (&self, "max_attempts", own ? own : settings.max_attempts);
+    explain_number (&self, "pushed", query_span (task->at, now));
+    bool in_line =
+        task->state == STINT_READY && !task->apart && !pause_has_aside (core, slot);
+    uint32_t ahead = in_line ? s_ahead (&self) : 0;
+    explain_number (&self, "ahead", ahead);
+    explain_number (&self, "ahead_most", EXPLAIN_LOOKS_MAX);
+    explain_number (&self, "running", self.group->counts [STINT_RUNNING]);
+    explain_number (&self, "max_running", settings.max_running);
+    s_gates (&self);
+    return self.gates;
+}
+
+static void
+s_explain_group (core_t *core, int64_t now, uint32_t slot)
+{
+    explain_t self = s_begin (core, now, slot);
+    stint_write_map (&core->state, 9);
+    explain_text (&self, "group", self.group->name);
+    explain_number (&self, "delayed", self.group->counts [STINT_DELAYED]);
+    explain_number (&self, "waits", query_waits (core, slot, now).count);
+    explain_number (&self, "blocked", self.group->counts [STINT_BLOCKED]);
+    explain_number (&self, "ready", self.group->counts [STINT_READY]);
+    explain_number (&self, "running", self.group->counts [STINT_RUNNING]);
+    explain_number (&self, "max_running",
+                    groups_settings (&core->groups, slot).max_running);
+    s_gates (&self);
+}
+
+bool
+explain_answer (core_t *core, int64_t now, uint64_t id, uint32_t group)
+{
+    uint32_t slot = tasks_find (&core->tasks, id);
+    if (slot)
+        explain_task (core, now, slot);
+    else if (id == 0 && group)
+        s_explain_group (core, now, group);
+    return slot || (id == 0 && group);
+}

@@ -1,0 +1,48 @@
+//  explain_inside: functions shared by explain*.c
+//  SPDX-License-Identifier: MPL-2.0
+
+#include "broker/core/query/explain_inside.h"
+
+#include "broker/core/query/query_write.h"
+
+void
+explain_number (explain_t *self, const char *name, uint64_t value)
+{
+    query_number (&self->core->state, name, value);
+}
+
+void
+explain_text (explain_t *self, const char *name, const char *value)
+{
+    query_text (&self->core->state, name, value);
+}
+
+void
+explain_gate (explain_t *self, const char *gate, uint32_t numbers)
+{
+    self->gates++;
+    stint_write_map (&self->core->state, 2 + numbers);
+    explain_text (self, "gate", gate);
+    explain_text (self, "text", self->words.text);
+    self->words.size = 0;
+}
+
+void
+explain_until (explain_t *self, int64_t until)
+{
+    uint64_t span = query_span (self->now, until);
+    self->start = self->start > span ? self->start : span;
+    explain_number (self, "until", span);
+}
+
+void
+explain_say (explain_t *self, stint_cause_t cause)
+{
+    stint_words_add (&self->words, stint_cause_words (cause));
+}
+
+void
+explain_add (explain_t *self, const char *text)
+{
+    stint_words_add (&self->words, text);
+}

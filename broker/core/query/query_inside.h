@@ -1,0 +1,98 @@
+//  query_inside: the parts that write the answers to QUERY
+//  SPDX-License-Identifier: MPL-2.0
+
+#ifndef BROKER_QUERY_INSIDE_H
+#define BROKER_QUERY_INSIDE_H
+
+#include "broker/core/query/query_write.h"
+#include "broker/core/state/state.h"
+
+//  Write the rows of a group that a message asks for; group 0 stands for all groups:
+//  reasons for which tasks are dead, how long tasks wait and run, schedules, and tasks.
+void query_failures (core_t *core, uint32_t group, const stint_message_t *message,
+                     int64_t now);
+void query_histograms (core_t *core, uint32_t group, const stint_message_t *message);
+void query_schedules (core_t *core, uint32_t group, const stint_message_t *message,
+                      int64_t now);
+void query_tasks (core_t *core, uint32_t group, const stint_message_t *message,
+                  int64_t now);
+
+//  Writes all locks. With a name, writes only the lock with this name, its holders, and the
+//  clients that wait for it.
+void query_locks (core_t *core, const stint_message_t *message, int64_t now);
+
+//  Writes the steps of a task, in the order in which they were recorded, beginning with the
+//  first one whose number is above `a`. Returns false when the task does not exist.
+bool query_steps (core_t *core, const stint_message_t *message, int64_t now);
+
+//  Return the name of a step, and of the message for which it waits; nothing when they
+//  cannot be read. Valid until the next bytes of the journal are read.
+stint_bytes_t query_step_name (const core_t *core, const step_t *step);
+stint_bytes_t query_step_message (const core_t *core, const step_t *step);
+
+//  Returns the batch of a step's children, or null: there is none that the asker may see.
+const batch_t *query_step_batch (const core_t *core, const step_t *step);
+
+//  Writes the checksums of a batch's payloads, beginning with the first task whose number
+//  is above `a`. Returns null, or an error code.
+const char *query_sums (core_t *core, const stint_message_t *message);
+
+//  Writes the terms of a task, without its dependencies, as pairs of a map. There are
+//  terms_count of them.
+void query_terms (const terms_t *terms, stint_writer_t *out);
+
+//  Writes the full state of a task, and its failed attempts if `past` is not null.
+void query_task (core_t *core, uint32_t slot, const task_past_row_t *past, int64_t now);
+
+//  Writes the attempts of a task in a logged batch, and deletes them from the log. A
+//  request without a task starts the log of the batch. Returns null or an error code.
+const char *query_runs (core_t *core, const stint_message_t *message, int64_t now);
+
+//  query_longest returns the task of a group that has run longest at a connected worker, or
+//  null. `searched` is false at the begin of an answer, which searches the workers at most
+//  once. query_write_longest writes FIELDS_OF_LONGEST for such a task.
+const task_t *query_longest (core_t *core, uint32_t group, bool *searched);
+void query_write_longest (core_t *core, const task_t *task, int64_t now);
+
+//  The tasks of a group that their program puts off again and again.
+typedef struct {
+    uint32_t count;    //  Number of tasks that are put off (task_past.h); 0: none
+    uint64_t longest;  //  How long the first of them has been put off, in ms
+    uint64_t over;     //  By how much that exceeds put_off_max of the group, in ms
+    uint64_t task;     //  Number of that task; 0: the asker may not see it
+} query_put_off_t;
+
+//  Finds these tasks. Only compares the first 256 of them, in the order in which their
+//  programs began with it, or after a restart in the order of the journal.
+query_put_off_t query_put_off (const core_t *core, uint32_t group);
+
+//  Writes the members above, or nothing if no task is put off. Returns the number of
+//  members; without a writer, only counts them.
+uint32_t query_write_put_off (const query_put_off_t *found, stint_writer_t *out);
+
+//  Returns the step that holds a task up, the one that may last longest; or null.
+const step_t *query_wait (const core_t *core, uint32_t task, int64_t now);
+
+//  Returns the slot of a step's task if its last attempt has recorded a new step without
+//  using this one, and has failed or was put off; otherwise 0.
+uint32_t query_renamed (const core_t *core, const step_t *step, int64_t now);
+
+//  Returns what a step waits for: "time", "message" or "children".
+const char *query_wait_word (tally_kind_t kind);
+
+//  The tasks of a group whose steps wait or need a person.
+typedef struct {
+    uint32_t count;    //  Number of tasks whose steps wait
+    uint32_t endless;  //  Number of these tasks that wait for a message without a limit
+    uint64_t longest;  //  How long the first of them has waited, in ms
+    uint64_t over;     //  By how much that exceeds put_off_max of the group, in ms
+    uint64_t task;     //  Number of that task; 0: the asker may not see it
+    uint64_t denied;   //  Number of a task whose program may not record steps; 0: none
+    uint64_t renamed;  //  Number of a task whose step may have been renamed; 0: none
+} query_waits_t;
+
+//  Find these tasks, and write the members above, like the two functions before.
+query_waits_t query_waits (const core_t *core, uint32_t group, int64_t now);
+uint32_t query_write_waits (const query_waits_t *found, stint_writer_t *out);
+
+#endif

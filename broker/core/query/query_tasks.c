@@ -1,0 +1,303 @@
+//  query_tasks: writes the answers to QUERY that describe tasks
+//  SPDX-License-Identifier: MPL-2.0
+
+#include "broker/core/query/query_inside.h"
+
+#include "broker/core/journal/word.h"
+#include "broker/core/policy/permission.h"
+#include "broker/core/policy/room.h"
+#include "broker/core/policy/scope.h"
+#include "broker/core/state/group_prefers.h"
+#include "broker/core/state/task_meta.h"
+
+#define ROWS_DEFAULT 100  //  Default number of rows
+#define READS_MAX 8       //  Most blocks read for the metadata of one answer
+
+//  Bytes after which an answer gets no further task. Clients refuse a message with more
+//  than 64 * STINT_LIST_MAX values, and a task may have hundreds of dependencies.
+#define ANSWER_BYTES ((size_t) 60 * STINT_LIST_MAX)
+
+#define WRITE_NUMBER(name, ...)                                                            \
+    if (terms->name > 0)                                                                   \
+        query_number (out, #name, terms->name);
+#define WRITE_TEXT(name, ...)                                                              \
+    if (terms->name.size > 0) {                                                            \
+        stint_write_text (out, #name);                                                     \
+        stint_write_string (out, terms->name);                                             \
+    }
+#define WRITE_CHOICE(name, bit, words, ...)                                                \
+    if (terms->name > 0) {                                                                 \
+        stint_write_text (out, #name);                                                     \
+        stint_write_string (out, word_at (words, terms->name));                            \
+    }
+
+void
+query_terms (const terms_t *terms, stint_writer_t *out)
+{
+    TERMS_ROWS (WRITE_NUMBER, WRITE_TEXT, WRITE_CHOICE)
+}
+
+//  Writes the last progress report of the running attempt, if any.
+
+static void
+s_note (stint_writer_t *out, const task_note_t *note, int64_t now)
+{
+    if (!note)
+        return;
+    query_number (out, "progress", note->done);
+    stint_write_text (out, "note");
+    stint_write_string (out, (stint_bytes_t){(const uint8_t *) note->text, note->size});
+    query_number (out, "noted", query_span (note->at, now));
+}
+
+//  Writes how long a task has run, how long the tasks of its group usually do, and the
+//  report about its program in the slot `use`, if any.
+
+static void
+s_running (core_t *core, const task_t *task, uint32_t use, int64_t now)
+{
+    if (use) {
+        query_number (&core->state, "processor", core->uses.pool [use].processor);
+        query_number (&core->state, "memory", core->uses.pool [use].memory_bytes);
+    }
+    query_number (&core->state, "ran", query_span (task->until, now));
+    query_number (&core->state, "usual",
+                  usual_mean (&row_group (core, task->group)->usual));
+}
+
+//  Writes the dependencies of a task, ended ones included.
+
+static void
+s_waits (stint_writer_t *out, const depends_t *depends, uint32_t waiter)
+{
+    static const char *const names [] = {"after", "after_batches"};
+    const waiter_t *row = &depends->waiters.pool [waiter];
+    const edge_t *edges = depends->edges.pool;
+    if (!waiter)
+        return;
+    for (uint64_t kind = 0; kind < 2; kind++) {
+        uint32_t count = 0;
+        stint_write_text (out, names [kind]);
+        size_t where = stint_write_array_open (out);
+        for (uint32_t edge = row->first; edge; edge = edges [edge].next) {
+            uint64_t key = depends->sources.pool [edges [edge].source].key;
+            if ((key & 1) != kind)
+                continue;
+            stint_write_number (out, key >> 1);
+            count++;
+        }
+        stint_write_array_close (out, where, count);
+    }
+    query_text (out, "when", after_when (row->when));
+    query_number (out, "waiting", row->waiting);
+}
+
+//  Writes the last failed attempts of a task.
+
+static void
+s_past (stint_writer_t *out, const task_past_row_t *past, int64_t now)
+{
+    static const char *const ends [] = {"failed", "lost", "later", "done", "cancelled"};
+    if (!past)
+        return;
+    stint_write_text (out, "past");
+    stint_write_array (out, past->count);
+    for (uint32_t index = 0; index < past->count; index++) {
+        const task_attempt_t *attempt = &past->list [index];
+        stint_write_map (out, 4);
+        query_number (out, "began", query_span (attempt->began, now));
+        query_number (out, "ran", query_span (attempt->began, attempt->ended));
+        query_text (out, "end", ends [attempt->end]);
+        query_text (out, "worker", attempt->worker);
+    }
+}
+
+//  Writes the attempts of a task in a logged batch, and deletes them from the log. A
+//  request without a task starts the log of the batch.
+
+const char *
+query_runs (core_t *core, const stint_message_t *message, int64_t now)
+{
+    uint32_t batch = batches_find (&core->batches, message->batch);
+    const task_past_row_t *past = task_past_find (&core->runs, message->id);
+    if (message->id == 0 && !batch)
+        return "unknown";
+    if (message->id == 0)
+        row_batch (core, batch)->logged = true;
+    stint_write_map (&core->state, past ? 1 : 0);
+    s_past (&core->state, past, now);
+    task_past_forget (&core->runs, message->id);
+    return NULL;
+}
+
+static void
+s_ended (core_t *core, const task_t *task, int64_t now)
+{
+    if (!task_ended (task->state))
+        return;
+    int64_t at = room_ended_at (core, task);
+    query_number (&core->state, "ended", query_span (at < task->at ? task->at : at, now));
+}
+
+//  Writes the full state of a task, and its failed attempts if given.
+
+void
+query_task (core_t *core, uint32_t slot, const task_past_row_t *past, int64_t now)
+{
+    stint_writer_t *out = &core->state;
+    const task_t *task = row_task (core, slot);
+    const task_note_t *note = task_notes_find (&core->notes, task->id);
+    bool running = task->state == STINT_RUNNING && task->holder;
+    uint32_t use = running ? task_uses_slot (&core->uses, task->id) : 0;
+    const terms_t terms = groups_terms (&core->groups, task);
+    uint32_t waiter = task->waits ? depends_find (&core->depends, task->id) : 0;
+    stint_bytes_t meta = task_meta (core, task);
+    const tally_t *tally = tallies_of (&core->tallies, slot);
+    int64_t prefers =
+        groups_prefers_until (&core->groups, core->tasks.tasks.pool, slot, now);
+    uint32_t steps = task->steps ? steps_next (&core->steps, task->id) - 1 : 0;
+    stint_write_map (out, 14u + (prefers ? 1 : 0) + terms_count (&terms)
+                              + (meta.size > 0 ? 1 : 0) + (note ? 3 : 0) + (waiter ? 4 : 0)
+                              + (task->blame ? 1 : 0) + (past ? 1 : 0) + (tally ? 1 : 0)
+                              + (steps ? 1 : 0) + (running ? 2 : 0) + (use ? 2 : 0)
+                              + (task_ended (task->state) ? 1 : 0));
+    query_number (out, "task", task->id);
+    query_text (out, "group", row_group (core, task->group)->name);
+    query_text (out, "state", stint_state_name ((stint_state_t) task->state));
+    query_number (out, "attempts", task->attempts);
+    query_number (out, "failures", task->failures);
+    query_number (out, "lost", task->lost);
+    if (task->blame)
+        query_number (out, "kills", task->blame - 1u);
+    if (steps)
+        query_number (out, "last_step", steps);
+    query_number (out, "fence", task->fence);
+    query_number (out, "batch", task->batch ? row_batch (core, task->batch)->id : 0);
+    query_number (out, "number", task->number);
+    query_number (out, "payload", task->payload.size - task->meta);
+    query_number (out, "result", task->result.size);
+    query_number (out, "pushed", query_span (task->at, now));
+    bool later = (task->state == STINT_DELAYED || task->state == STINT_BLOCKED)
+                 && task->until < STEPS_NEVER;
+    query_number (out, "until", later ? query_span (now, task->until) : 0);
+    if (tally)
+        query_text (out, "waits", query_wait_word (tally->kind));
+    query_text (out, "worker", running ? row_session (core, task->holder)->name : "");
+    if (running)
+        s_running (core, task, use, now);
+    query_terms (&terms, out);
+    if (prefers)
+        query_number (out, "prefers_until", query_span (now, prefers));
+    if (meta.size > 0) {
+        stint_write_text (out, "meta");
+        stint_write_raw (out, meta);
+    }
+    s_waits (out, &core->depends, waiter);
+    s_note (out, note, now);
+    s_past (out, past, now);
+    s_ended (core, task, now);
+}
+
+typedef struct {
+    uint64_t ids [QUERY_ROWS_MAX + 1];  //  Tasks in the order of their numbers; then the
+                                        //  number at which the next search continues
+    uint32_t count;                     //  Number of tasks
+} s_held_t;
+
+//  Inserts a number at its place. When there is no room, the greatest number is left out. A
+//  worker gets most tasks in the order of their numbers, so few numbers must be moved.
+
+static void
+s_insert (s_held_t *held, uint64_t id)
+{
+    uint32_t at = held->count;
+    if (at == QUERY_ROWS_MAX && held->ids [at - 1] < id)
+        return;
+    if (at == QUERY_ROWS_MAX)
+        at--;
+    else
+        held->count++;
+    uint32_t last = at;
+    while (at > 0 && held->ids [at - 1] > id)
+        at--;
+    memmove (&held->ids [at + 1], &held->ids [at], (last - at) * sizeof (uint64_t));
+    held->ids [at] = id;
+}
+
+//  Finds the first QUERY_ROWS_MAX tasks above the number `after` that a worker holds.
+
+static void
+s_held (const core_t *core, uint64_t worker, uint64_t after, s_held_t *held)
+{
+    const task_t *tasks = core->tasks.tasks.pool;
+    uint32_t entry = worker ? roster_find (&core->roster, worker) : 0;
+    uint32_t session = core->roster.workers.pool [entry].session;
+    const stint_list_t *list = &row_session (core, session)->held;
+    uint32_t left = 0;
+    held->count = 0;
+    for (uint32_t slot = session ? list->head : 0; slot; slot = tasks [slot].node.next) {
+        if (tasks [slot].id <= after)
+            continue;
+        s_insert (held, tasks [slot].id);
+        left++;
+    }
+    held->ids [held->count] =
+        left > held->count ? held->ids [held->count - 1] + 1 : core->next_id;
+}
+
+//  Returns true when a message asks for a task and the sender may see it.
+
+static bool
+s_wants_task (const core_t *core, const stint_message_t *message, uint32_t group,
+              const reason_pick_t *reason, uint32_t slot)
+{
+    const task_t *task = row_task (core, slot);
+    uint64_t state = reason_state (message->state);
+    return slot && (!group || task->group == group) && permission_sees (core, task->group)
+           && scope_task (core, core->asker, slot) && (!state || task->state == state)
+           && (!stint_wire_has (message, 'm')
+               || reasons_picks (&core->reasons, slot, reason))
+           && (!message->batch || row_batch (core, task->batch)->id == message->batch);
+}
+
+//  Lists tasks in the order of their numbers, which are looked up one by one. Stops after
+//  QUERY_LOOKUPS_MAX numbers, when the answer is long, or when the metadata of the tasks is
+//  in many blocks that are not in memory. Writes how far it has come, so that the client
+//  can ask for the rest. The tasks of a worker are found without looking up others.
+
+void
+query_tasks (core_t *core, uint32_t group, const stint_message_t *message, int64_t now)
+{
+    uint64_t limit = query_limit (message->count, ROWS_DEFAULT);
+    uint64_t end = core->next_id;
+    uint64_t after = message->after < end ? message->after : end - 1;
+    bool held = stint_wire_has (message, 'w');
+    reason_pick_t reason = reasons_pick (&core->reasons, message->text);
+    s_held_t tasks;
+    if (held)
+        s_held (core, message->worker, after, &tasks);
+
+    uint32_t most = held ? tasks.count : QUERY_LOOKUPS_MAX;
+    uint32_t reads = 0;
+    stint_write_map (&core->state, 3);
+    query_rows_t rows = query_open (&core->state, "tasks", after, end - 1);
+    uint64_t id = held ? tasks.ids [0] : tasks_skip (&core->tasks, after + 1, end);
+    for (uint32_t count = 0;
+         id < end && rows.count < limit && count < most && core->state.size < ANSWER_BYTES;
+         count++) {
+        uint32_t slot = tasks_find (&core->tasks, id);
+        id = held ? tasks.ids [count + 1] : tasks_skip (&core->tasks, id + 1, end);
+        if (!s_wants_task (core, message, group, &reason, slot))
+            continue;
+        const task_t *task = row_task (core, slot);
+        reads += !task_meta_is_near (core, task);
+        if (reads > READS_MAX) {
+            id = task->id;
+            break;
+        }
+        query_task (core, slot, NULL, now);
+        rows.count++;
+    }
+    rows.slot = id - 1;
+    query_close (&rows);
+}

@@ -1,0 +1,119 @@
+//  schedules/query: writes the state of schedules for QUERY
+//  SPDX-License-Identifier: MPL-2.0
+
+#include "broker/core/query/query_inside.h"
+
+#include "broker/core/policy/permission.h"
+#include "broker/core/policy/scope.h"
+#include "broker/core/query/fields_lists.h"
+
+#define THEN_MAX 3  //  Runs that are told besides the next one
+
+static const char *const s_missed [RECORD_MISSED_WAYS] = {"skip", "once", "all"};
+
+//  Returns the time of a schedule's next run by the wall clock.
+
+static uint64_t
+s_next_at (const timetable_t *timetable, const timetable_row_t *row)
+{
+    bool line = row->cron.every_ms == 0;
+    return (uint64_t) (line ? row->shown : row->next + timetable->offset);
+}
+
+//  Returns the time of a schedule's last run by the wall clock, as the clock is set now.
+//  While the clock is being adjusted, this time may differ by milliseconds from the minute
+//  in the schedule; the exact minute is returned.
+
+static uint64_t
+s_ran_at (const timetable_t *timetable, const timetable_row_t *row)
+{
+    const record_schedule_t *state = &row->state;
+    int64_t at = (int64_t) state->ran + timetable->offset;
+    int64_t off = (int64_t) state->shown - at;
+    if (state->ran == 0)
+        return 0;
+    return state->ran == state->from && off < 1000 && off > -1000 ? state->shown
+                                                                  : (uint64_t) at;
+}
+
+//  Returns the state of the task that a schedule has pushed last, or an empty text when
+//  there is none or it was deleted.
+
+static const char *
+s_last_state (const core_t *core, uint64_t id)
+{
+    uint32_t task = id ? tasks_find (&core->tasks, id) : 0;
+    return task ? stint_state_name ((stint_state_t) row_task (core, task)->state) : "";
+}
+
+//  Writes the task that each run of a schedule pushes.
+
+static void
+s_push (stint_writer_t *out, const timetable_row_t *row)
+{
+    stint_reader_t reader = stint_reader_of ((stint_bytes_t){row->terms, row->terms_size});
+    terms_t terms = {.after = false};
+    if (row->terms_size > 0)
+        terms_unpack (&terms, &reader);
+    stint_write_map (out, 1 + terms_count (&terms) + (row->meta_size > 0));
+    stint_write_text (out, "payload");
+    stint_write_bytes (out, (stint_bytes_t){row->body, row->body_size});
+    query_terms (&terms, out);
+    if (row->meta_size > 0) {
+        stint_write_text (out, "meta");
+        stint_write_raw (out, (stint_bytes_t){row->meta, row->meta_size});
+    }
+}
+
+//  Writes the times of the runs after the next one by the wall clock.
+
+static void
+s_then (core_t *core, const timetable_row_t *row)
+{
+    stint_writer_t *out = &core->state;
+    int64_t at = row->state.paused ? 0 : (int64_t) s_next_at (&core->timetable, row);
+    stint_write_array (out, at ? THEN_MAX : 0);
+    for (int count = 0; at && count < THEN_MAX; count++) {
+        at = row->cron.every_ms ? at + row->cron.every_ms : cron_next (&row->cron, at);
+        stint_write_number (out, (uint64_t) at);
+    }
+}
+
+static void
+s_schedule (core_t *core, const timetable_row_t *row, int64_t now, bool full)
+{
+    stint_writer_t *out = &core->state;
+    const record_schedule_t *state = &row->state;
+    stint_write_map (out, QUERY_COUNT (FIELDS_OF_SCHEDULE)
+                              + (full ? QUERY_COUNT (FIELDS_OF_NAMED_SCHEDULE) : 0));
+    QUERY_WRITE (FIELDS_OF_SCHEDULE)
+    if (full) {
+        QUERY_WRITE (FIELDS_OF_NAMED_SCHEDULE)
+    }
+}
+
+//  Lists schedules in the order of their slots, beginning after slot `a`. Describes the
+//  task only of a schedule that the message names, because of its size.
+
+void
+query_schedules (core_t *core, uint32_t group, const stint_message_t *message, int64_t now)
+{
+    const timetable_t *timetable = &core->timetable;
+    bool full = message->name.size > 0;
+    stint_write_map (&core->state, 3);
+    query_rows_t rows =
+        query_open (&core->state, "schedules", message->after, timetable->rows.used);
+    rows.limit = query_limit (message->count, QUERY_ROWS_MAX);
+    if (full)
+        query_only (&rows, timetable_find (timetable, message->name));
+    for (uint32_t slot; (slot = query_next (&rows));) {
+        const timetable_row_t *row = &timetable->rows.pool [slot];
+        if (!row->key || (group && row->group != group)
+            || !permission_sees (core, row->group)
+            || !scope_schedule (core, core->asker, slot))
+            continue;
+        s_schedule (core, row, now, full);
+        rows.count++;
+    }
+    query_close (&rows);
+}

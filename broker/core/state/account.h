@@ -1,0 +1,43 @@
+//  account: unfinished tasks and bytes that each API key has pushed
+//  SPDX-License-Identifier: MPL-2.0
+//
+//  An account counts the unfinished tasks of one API key. It exists while the broker holds
+//  tasks that were pushed with this key. A task refers to the account of its API key
+//  through its terms: see kind.h.
+
+#ifndef BROKER_ACCOUNT_H
+#define BROKER_ACCOUNT_H
+
+#include "broker/core/journal/terms.h"
+#include "common/containers/stint_table.h"
+
+typedef struct {
+    uint64_t hash;                   //  Hash of the name; 0 when the slot is free
+    char name [TERMS_TEXT_MAX + 1];  //  Name of the key
+    uint32_t uses;                   //  Wishes that refer to the account
+    uint64_t tasks;                  //  Unfinished tasks
+    uint64_t bytes;                  //  Bytes of the payloads of unfinished tasks
+    uint32_t link;                   //  Next free slot
+} account_t;
+
+STINT_GROWING_TABLE_DEFINE (account_pool, account_t, hash, stint_index_mix, link);
+
+typedef struct {
+    account_pool_t rows;  //  All accounts
+    uint64_t salt;        //  Salt of the hashes
+} accounts_t;
+
+//  Reserves address space for up to `capacity` accounts. Memory is used only as accounts
+//  are created.
+void accounts_init (accounts_t *self, uint32_t capacity, uint64_t salt);
+
+//  Returns the slot of the account with a name, or 0.
+uint32_t accounts_find (const accounts_t *self, stint_bytes_t name);
+
+//  accounts_open returns the account with a name, and creates the account if necessary; 0
+//  for an empty name. The account is deleted when accounts_close was called as often as
+//  accounts_open.
+uint32_t accounts_open (accounts_t *self, stint_bytes_t name);
+void accounts_close (accounts_t *self, uint32_t slot);
+
+#endif

@@ -1,0 +1,150 @@
+//  group: named queues of tasks, with their settings and counts
+//  SPDX-License-Identifier: MPL-2.0
+
+#ifndef BROKER_GROUP_H
+#define BROKER_GROUP_H
+
+#include "broker/core/state/demand.h"
+#include "broker/core/state/group_note.h"
+#include "broker/core/state/histogram.h"
+#include "broker/core/state/kind.h"
+#include "broker/core/state/prefer_table.h"
+#include "broker/core/state/usual.h"
+#include "common/proto/stint_metrics.h"
+
+#define GROUP_METRIC(name, ...) uint64_t name;
+
+typedef struct {
+    uint64_t key;                     //  Hash of the name; 0 when only the number is known
+    char name [STINT_GROUP_MAX + 1];  //  Name; empty when only the number is known
+    journal_place_t kept;             //  Location of the last full record
+    stint_node_t kept_node;           //  Link in the list of all groups, by `kept`
+    stint_node_t run_node;            //  Link in the list of groups that can start tasks
+    record_settings_t settings;       //  Settings of the group; 0: the broker's default
+    lane_set_t lanes;                 //  Lanes of ready tasks
+    uint32_t aside;                   //  Ready tasks in no lane: see pause.h
+    uint32_t levels;  //  Bit for each priority with runnable lanes without a need
+    lane_turns_t turns [TERMS_PRIORITIES];  //  Runnable lanes without a need, by priority
+    need_met_t met;                         //  Needs with runnable lanes and free workers
+    prefer_group_t prefers;                 //  Tasks that prefer workers
+    task_list_t dead;       //  Dead tasks without a batch, in order of their end
+    task_list_t ended;      //  Other ended tasks without a batch, in order of their end
+    task_list_t results;    //  Ended tasks of batches, in order of their end
+    stint_list_t batches;   //  Batches of the group
+    stint_node_t age_node;  //  Link in the list of all groups, by last use
+    uint32_t counts [TASK_STATES];  //  Tasks by state
+    uint64_t bytes;                 //  Bytes of all payloads and results
+    stint_list_t waiting;           //  Subscriptions of workers with free slots
+    stint_list_t held_back;         //  Subscriptions of workers whose breaker is open
+    stint_node_t holds_node;        //  Link in the list of groups with held-back workers
+    uint32_t failing;      //  Sum of failure rates of workers not held back: see breaker.h
+    uint32_t failers;      //  Number of workers in `failing` with a rate above 0
+    uint32_t subscribers;  //  Sessions that serve the group, drained ones included
+    uint32_t workers;      //  Workers that take tasks
+    uint64_t slots;        //  Slots of the workers in `workers`
+    uint64_t shares;       //  The group's share of these slots, in SUBSCRIPTION_SHARES
+    demand_t demand;       //  Estimates how many slots the group needs
+    int64_t manned_at;     //  When the first of the present workers came
+    int64_t served_at;     //  Without workers: when the last one was heard
+    char served_by [STINT_GROUP_MAX + 1];  //  Name of the last one; empty: none
+    METRICS_OF_GROUP (GROUP_METRIC)
+    group_full_t full;       //  The last task that was refused for lack of room
+    histogram_t waited;      //  How long tasks could start until they did, in ms
+    histogram_t ran;         //  How long attempts ran, in ms
+    usual_t usual;           //  How long the last successful attempts ran
+    uint32_t longest;        //  Slot of the task that has run longest: see query_running.c
+    uint64_t longest_fence;  //  Fence of its attempt
+    uint64_t named;          //  First task of the last push that depends on the group
+    uint64_t denied;         //  Last task whose program may not record steps; 0: none
+    uint32_t skipped;        //  Slot of the step that an attempt has skipped last
+    group_note_t note;       //  User that paused or drained the group, and the reason
+    rate_t bucket;           //  Token bucket of the group's rate limit
+    bool rated;              //  The group or its keys have a rate limit
+    task_list_t suspects;    //  Ready tasks that must run alone
+    stint_node_t suspect_node;  //  Link in the list of groups with suspects
+    task_list_t retries;        //  Delayed tasks that wait for the retry budget
+    stint_node_t retry_node;    //  Link in the list of groups with waiting retries
+    int64_t budget_at;          //  When the last retry was paid from the budget
+    uint32_t budget;            //  Retry budget: see budget.h
+    uint32_t reserved;          //  Session last reserved for suspects
+    uint32_t link;              //  Next free slot
+    bool used;                  //  The slot is in use
+} group_t;
+
+STINT_LIST_DEFINE (group_kept, group_t, kept_node);
+STINT_LIST_DEFINE (group_runs, group_t, run_node);
+STINT_LIST_DEFINE (group_suspects, group_t, suspect_node);
+STINT_LIST_DEFINE (group_retries, group_t, retry_node);
+STINT_LIST_DEFINE (group_holds, group_t, holds_node);
+STINT_LIST_DEFINE (group_ages, group_t, age_node);
+STINT_INDEX_DEFINE (group_index, group_t, key, stint_index_mix);
+STINT_POOL_DEFINE (group_pool, group_t, link);
+STINT_HEAP_DEFINE (group_dry, group_t, bucket.wake, bucket.place);
+
+typedef struct {
+    group_pool_t groups;         //  All groups; the slot is the number in the journal
+    group_index_t index;         //  Groups by name
+    group_kept_t kept;           //  Groups by location of their record, oldest first
+    group_runs_t runnable;       //  Groups with runnable tasks and free workers
+    group_retries_t retrying;    //  Groups with retries that wait: see budget.h
+    group_suspects_t suspected;  //  Groups with suspects: see quarantine.h
+    group_holds_t holding;       //  Groups that hold workers back: see breaker.h
+    group_ages_t ages;           //  All groups, the least recently used first
+    lanes_t lanes;               //  Lanes of all groups
+    kinds_t kinds;               //  Kinds of tasks of all groups
+    needs_t needs;               //  Needs of tasks of all groups
+    prefers_t prefers;           //  Preferred workers of tasks of all groups
+    group_dry_t dry;             //  Groups without a token, by the time of the next one
+    lane_key_dry_t dry_keys;  //  Keys of all groups without a token, by the next one's time
+    uint32_t hand;            //  Key at which the next search for full buckets begins
+    record_settings_t defaults;  //  Default settings
+    uint64_t salt;               //  Salt of the hashes of names
+} groups_t;
+
+//  Reserves address space for `capacity` groups, `tasks` tasks and `sessions` workers.
+void groups_init (groups_t *self, uint32_t capacity, uint32_t tasks, uint32_t sessions,
+                  const record_settings_t *defaults, uint64_t salt);
+void groups_clear (groups_t *self);
+
+//  Returns the slot of the group with a name, or 0.
+uint32_t groups_find (const groups_t *self, stint_bytes_t name);
+
+//  Returns the slot that the next new group gets, or 0 when the table is full.
+uint32_t groups_next (const groups_t *self);
+
+//  Creates a group without a name in a slot, if the slot is free. A recovery may find tasks
+//  of a group before the record of the group.
+void groups_ensure (groups_t *self, uint32_t slot);
+
+//  Sets the name of the group in a slot.
+void groups_name (groups_t *self, uint32_t slot, stint_bytes_t name);
+
+//  Writes the full state of a group into a record, which borrows the texts of the group.
+void groups_describe (const groups_t *self, uint32_t slot, record_t *record);
+
+//  Deletes a group without tasks.
+void groups_remove (groups_t *self, uint32_t slot);
+
+//  Returns how many tasks the group has, ended ones included.
+uint32_t group_held (const group_t *self);
+
+//  Returns how many ready tasks of the group wait for a worker.
+static inline uint32_t
+group_in_line (const group_t *self)
+{
+    return self->counts [STINT_READY] - self->aside;
+}
+
+//  Returns the settings of a group, with defaults for settings that the group does not set.
+record_settings_t groups_settings (const groups_t *self, uint32_t slot);
+
+//  Returns one setting of a group, or its default, without copying all settings.
+#define GROUPS_SETTING(self, slot, name)                                                   \
+    ((self)->groups.pool [slot].settings.name ? (self)->groups.pool [slot].settings.name   \
+                                              : (self)->defaults.name)
+
+//  Returns how many more tasks of the group may start now: max_running less its running
+//  tasks, or 0 while the group is paused or its rate limit allows no start.
+uint64_t groups_room (const groups_t *self, uint32_t slot);
+
+#endif

@@ -1,0 +1,39 @@
+//  revoked: attempts that were cancelled, and whose programs may still run
+//  SPDX-License-Identifier: MPL-2.0
+//
+//  Nothing of this is durable. After a restart, workers name such attempts in READY again.
+
+#ifndef BROKER_REVOKED_H
+#define BROKER_REVOKED_H
+
+#include "broker/core/steps/state.h"
+
+//  A task and its batch, and the same for each task above it
+#define REVOKED_KEYS (2 * (STEPS_DEPTH + 1))
+
+typedef struct {
+    uint64_t fence;                //  The attempt; 0 when the slot is free
+    uint64_t keys [REVOKED_KEYS];  //  Tasks and batches that it works for, as in after.h;
+                                   //  the first one is its task, and 0 ends the list
+    int64_t until;                 //  When it counts as ended, if `session` is 0
+    uint32_t session;              //  Worker that will report its end; 0: none will
+    uint32_t link;                 //  Next free slot
+} revoked_attempt_t;
+
+typedef struct {
+    uint64_t key;    //  A task or batch; 0 when the slot is free
+    uint32_t count;  //  Revoked attempts that work for it
+    uint32_t link;   //  Next free slot
+} revoked_key_t;
+
+STINT_GROWING_TABLE_DEFINE (revoked_attempts, revoked_attempt_t, fence, stint_index_mix,
+                            link);
+STINT_GROWING_TABLE_DEFINE (revoked_keys, revoked_key_t, key, stint_index_mix, link);
+
+typedef struct {
+    revoked_attempts_t attempts;  //  The attempts, by fence
+    revoked_keys_t keys;          //  Their keys
+    bool changed;                 //  Tasks that were held back may be able to begin
+} revoked_t;
+
+#endif

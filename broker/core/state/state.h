@@ -1,0 +1,142 @@
+//  state: the tables of the core, and its state since the last start
+//  SPDX-License-Identifier: MPL-2.0
+
+#ifndef BROKER_STATE_H
+#define BROKER_STATE_H
+
+#include "broker/core/history/state.h"
+#include "broker/core/locks/lock_times.h"
+#include "broker/core/locks/state.h"
+#include "broker/core/schedules/state.h"
+#include "broker/core/state/access.h"
+#include "broker/core/state/batch.h"
+#include "broker/core/state/core_parts.h"
+#include "broker/core/state/depend.h"
+#include "broker/core/state/group_lanes.h"
+#include "broker/core/state/news.h"
+#include "broker/core/state/producer.h"
+#include "broker/core/state/reason.h"
+#include "broker/core/state/revoked.h"
+#include "broker/core/state/right.h"
+#include "broker/core/state/roster.h"
+#include "broker/core/state/session.h"
+#include "broker/core/state/task.h"
+#include "broker/core/state/task_note.h"
+#include "broker/core/state/task_past.h"
+#include "broker/core/state/task_use.h"
+#include "broker/core/state/unique.h"
+#include "broker/core/steps/state.h"
+#include "common/text/stint_words.h"
+
+#define CORE_SWEEP_MS 1000  //  Time between two searches for expired items
+#define CORE_PRODUCER_IDLE_MS                                                              \
+    STINT_PRODUCER_MS                       //  How long a silent producer is remembered
+#define CORE_WINDOW_MAX 65536               //  Most outcomes ahead of a cursor
+#define CORE_PUSH_MAX ((uint64_t) 1 << 30)  //  Most bytes of one push
+
+//  A client that waits for the end of one task.
+
+typedef struct {
+    uint64_t id;        //  The task; 0 when the slot is free
+    uint64_t request;   //  Number of the request
+    uint32_t session;   //  Session of the client
+    stint_node_t node;  //  Link in the list of all watches, or of those to be answered
+    uint32_t link;      //  Next free slot
+} watch_t;
+
+STINT_LIST_DEFINE (watch_list, watch_t, node);
+STINT_POOL_DEFINE (watch_pool, watch_t, link);
+
+struct core {
+    //  Durable: a replay of the journal restores these members
+    tasks_t tasks;
+    groups_t groups;
+    batches_t batches;
+    producers_t producers;
+    roster_t roster;
+    timetable_t timetable;
+    locks_t locks;  //  Locks and their holders; waiting clients are not durable
+    uniques_t uniques;
+    depends_t depends;
+    steps_t steps;  //  Their `use` and `fence`, and steps without a record, are not durable
+    task_past_t past;
+    clocks_known_t clock;
+    access_t access;  //  Keys of clients that all brokers of a cluster accept
+    bodies_t bodies;
+    history_tables_t history;
+    uint64_t next_id;  //  Next task number
+    bool closed;       //  The journal ends with RECORD_CLOSED
+
+    //  Not durable
+    reasons_t reasons;        //  Dead tasks by the reason of their failure
+    tallies_t tallies;        //  Tasks whose steps wait, by the names of these steps
+    revoked_t revoked;        //  Cancelled attempts whose programs may still run
+    task_past_t runs;         //  Attempts of tasks in logged batches
+    lock_times_t lock_times;  //  How long locks are usually held
+    journal_t *journal;       //  Receives the records
+    core_fetch_fn *fetch;     //  Reads blocks that are not in memory; or null
+    void *fetch_argument;     //  Last argument of `fetch`
+    disk_space_t disk;        //  Free space of the engine
+    state_limits_t limits;    //  Configured limits
+    sessions_t sessions;      //  Connected peers
+    right_t **rights;         //  Rights by session; null: the session may do everything
+    right_t crowded;          //  Rights of sessions above their key's max_sessions
+    bool reviewing;           //  Some rights have changed: see rights_review.h
+    int64_t reviewed_at;      //  Last check for changed rights
+    const right_t *asker;     //  Rights of the session whose message is being answered
+    bool outdated;          //  This message names a batch by a number from before a restore
+    task_list_t orphans;    //  Running tasks whose worker has not reconnected
+    int64_t orphans_until;  //  When the core gives up the orphans
+    int64_t unread_since;  //  Since when messages of peers are unread; CORE_NEVER: none are
+    bool deserted;         //  A task became ready in a group without workers
+    bool awaiting;         //  No task is leased until the workers have reconnected
+    int64_t started_at;    //  When the broker started
+    bool draining;         //  No push is accepted, and no task leased
+    uint64_t epoch;        //  Number of the broker's start
+    uint64_t attempts;     //  Attempts since the start; part of the fences
+    uint64_t known_id;     //  Tasks below this number are older than the start
+    uint64_t doubted_id;   //  A crash may have lost the first start of tasks below this
+                           //  number
+    uint64_t chance;       //  State of the random numbers
+    int64_t swept_at;      //  Last search for expired items
+    uint32_t sweep_group;  //  Group at which the next search begins
+    int64_t suspects_at;   //  Last check of suspects that wait too long
+    task_notes_t notes;    //  Progress of running attempts
+    task_uses_t uses;      //  Processor and memory of running attempts
+    uint64_t aborted;      //  Batch that is being aborted
+    uint64_t aborted_to;   //  Tasks of that batch up to this number were checked
+    watch_pool_t watches;  //  Clients that wait for single tasks
+    watch_list_t watching;  //  Watches whose task has not ended
+    watch_list_t told;      //  Watches to be answered
+    stint_writer_t state;   //  The answer to a QUERY
+    stint_bytes_t cluster;  //  Description of the cluster, a packed map; empty: none
+    uint64_t records;       //  Newest kind that all brokers can read; 0: all kinds
+    const char *oldest;     //  Address of a broker that can read no newer ones
+    const char *stays;      //  Why the broker named in a CLUSTER cannot lead; or null
+    record_task_t *parsed;  //  Tasks of the current push; null before the first push
+    stint_writer_t waits;   //  Dependencies of these tasks, in the format of the journal
+    stint_words_t words;    //  Text of an answer that is being written
+    totals_t totals;        //  Counters since the start
+    life_t life;            //  Life of the store: its fence is durable
+    newsroom_t news;        //  Events for the broker's log
+
+    //  The record that is being applied
+    uint64_t at_block;         //  Number of the record's block
+    const uint8_t *at_data;    //  First byte of the record's block
+    uint32_t at_session;       //  Session that gets the attempts being started; 0: none
+    const uint32_t *at_tasks;  //  Slots of the tasks that begin; null: unknown
+    int64_t replayed_until;    //  Time of the last block replayed
+    bool replaying;            //  A recovery is in progress
+};
+
+//  Returns the fence of an attempt: the epoch, and a count within it.
+
+static inline uint64_t
+core_fence (uint64_t epoch, uint64_t count)
+{
+    return epoch << 40 | count;
+}
+
+#include "broker/core/state/row.h"
+
+#endif

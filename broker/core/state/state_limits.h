@@ -1,0 +1,38 @@
+//  state_limits: how much a core may hold, and how often its peers send heartbeats
+//  SPDX-License-Identifier: MPL-2.0
+
+#ifndef BROKER_STATE_LIMITS_H
+#define BROKER_STATE_LIMITS_H
+
+#include "broker/core/journal/record.h"
+
+#define CORE_NEVER INT64_MAX  //  A time that is never reached
+
+typedef struct core core_t;  //  The state of the core: see state.h
+
+typedef struct {
+    uint32_t tasks;              //  Most tasks held at once, ended ones included
+    uint32_t above;              //  Further tasks while a push makes room; 0:
+                                 //  STINT_LIST_MAX, the most tasks of a push
+    uint32_t groups;             //  Most groups
+    uint32_t batches;            //  Most batches
+    uint32_t producers;          //  Most producers
+    uint32_t schedules;          //  Most schedules
+    uint32_t locks;              //  Most holders of locks and clients that wait for one
+    uint32_t sessions;           //  Most connected peers
+    uint32_t notes;              //  Most running attempts whose progress is stored
+    uint32_t pasts;              //  Most tasks whose failed attempts are stored
+    uint32_t events;             //  Most events; 0: the core has no history and no marks
+    uint32_t heartbeat_ms;       //  Time between two heartbeats
+    uint32_t liveness;           //  Heartbeats that a peer may miss
+    uint32_t heartbeats_max;     //  Most heartbeats a second in each direction; 0: no limit
+    uint64_t waiting_max;        //  Bytes not yet durable at which a push is answered FULL;
+                                 //  at a quarter of them no task is leased
+    uint64_t store_max;          //  Bytes of the journal at which a push is answered FULL;
+                                 //  0: no limit
+    uint64_t memory_max;         //  Most bytes of blocks in memory
+    uint32_t block;              //  Bytes after which a block is sealed; 0: JOURNAL_BLOCK
+    record_settings_t defaults;  //  Default settings of groups
+} state_limits_t;
+
+#endif

@@ -1,0 +1,207 @@
+//  task_past: the last failed attempts of tasks
+//  SPDX-License-Identifier: MPL-2.0
+//
+//  The journal stores the failed attempts of a task as an array with four elements for each
+//  attempt: when it began, how long it ran, a task_past_end_t, and the name of its worker.
+
+#include "broker/core/state/task_past.h"
+
+#include "common/containers/stint_memory.h"
+
+void
+task_past_init (task_past_t *self, uint32_t capacity, uint32_t groups)
+{
+    *self = (task_past_t){0};
+    self->put_off = stint_make ((size_t) groups + 1, sizeof (task_past_put_off_t));
+    task_past_pool_init (&self->rows, capacity, 0);
+}
+
+void
+task_past_clear (task_past_t *self)
+{
+    task_past_pool_clear (&self->rows);
+    free (self->put_off);
+}
+
+static uint32_t
+s_find (const task_past_t *self, uint64_t id)
+{
+    if (self->rows.count == 0)
+        return 0;
+    return task_past_pool_find (&self->rows, id);
+}
+
+static void
+s_unlist (task_past_t *self, uint32_t slot)
+{
+    task_past_row_t *row = &self->rows.pool [slot];
+    if (row->group)
+        task_past_put_off_remove (&self->put_off [row->group], self->rows.pool, slot);
+    row->group = 0;
+}
+
+static void
+s_remove (task_past_t *self, uint32_t slot)
+{
+    s_unlist (self, slot);
+    task_past_list_remove (&self->by_age, self->rows.pool, slot);
+    task_past_pool_remove (&self->rows, slot);
+}
+
+//  Returns the entry with a task's failed attempts, and marks it as the one that was
+//  updated last. Creates the entry if necessary; when the table is full, the entry that was
+//  updated longest ago is deleted.
+
+static task_past_row_t *
+s_ensure (task_past_t *self, uint64_t id)
+{
+    uint32_t slot = s_find (self, id);
+    if (!slot) {
+        if (self->rows.count == self->rows.capacity)
+            s_remove (self, self->by_age.head);
+        slot = task_past_pool_add (&self->rows, id);
+    }
+    task_past_list_renew (&self->by_age, self->rows.pool, slot);
+    return &self->rows.pool [slot];
+}
+
+//  Returns the index of the attempt that first put the task off, among the attempts since
+//  the last failure; `count` if there is none. Lost attempts change nothing.
+
+static uint32_t
+s_first_put_off (const task_past_row_t *row)
+{
+    uint32_t first = row->count;
+    for (uint32_t at = row->count; at-- > 0;) {
+        if (row->list [at].end == TASK_PAST_FAILED || row->list [at].began < row->since)
+            break;
+        if (row->list [at].end == TASK_PAST_LATER)
+            first = at;
+    }
+    return first;
+}
+
+//  Returns the time from the beginning of the first attempt that put the task off to the
+//  end of the last one; 0 if there were fewer than two.
+
+static uint64_t
+s_put_off (const task_past_row_t *row)
+{
+    uint32_t first = s_first_put_off (row);
+    uint32_t last = row->count;
+    while (last > first && row->list [last - 1].end != TASK_PAST_LATER)
+        last--;
+    if (last < first + 2)
+        return 0;
+    int64_t span = row->list [last - 1].ended - row->list [first].began;
+    return span > 0 ? (uint64_t) span : 1;
+}
+
+//  Adds an attempt. When the row is full, the oldest attempt is deleted; but the second one
+//  if the first one tells since when the task is put off.
+
+static void
+s_add (task_past_row_t *row, const task_attempt_t *attempt, stint_bytes_t worker)
+{
+    if (row->count == TASK_PAST_LAST) {
+        uint32_t gone = s_first_put_off (row) == 0 ? 1 : 0;
+        memmove (row->list + gone, row->list + gone + 1,
+                 (TASK_PAST_LAST - 1 - gone) * sizeof row->list [0]);
+        row->count--;
+    }
+    task_attempt_t *last = &row->list [row->count++];
+    *last = *attempt;
+    memset (last->worker, 0, sizeof last->worker);
+    if (worker.size > 0)
+        memcpy (last->worker, worker.data, worker.size);
+}
+
+void
+task_past_note (task_past_t *self, uint64_t id, const task_attempt_t *attempt,
+                stint_bytes_t worker)
+{
+    assert (worker.size <= STINT_GROUP_MAX);
+    if (self->rows.capacity > 0)
+        s_add (s_ensure (self, id), attempt, worker);
+}
+
+void
+task_past_log (task_past_t *self, uint64_t id, uint64_t batch)
+{
+    uint32_t slot = s_find (self, id);
+    if (slot)
+        self->rows.pool [slot].batch = batch;
+}
+
+void
+task_past_arrange (task_past_t *self, uint64_t id, uint32_t group, int64_t since)
+{
+    uint32_t slot = s_find (self, id);
+    if (!slot)
+        return;
+    task_past_row_t *row = &self->rows.pool [slot];
+    row->since = since > row->since ? since : row->since;
+    row->put_off = group ? s_put_off (row) : 0;
+    if (row->put_off == 0)
+        s_unlist (self, slot);
+    else if (!row->group) {
+        task_past_put_off_append (&self->put_off [group], self->rows.pool, slot);
+        row->group = group;
+    }
+}
+
+const task_past_row_t *
+task_past_find (const task_past_t *self, uint64_t id)
+{
+    uint32_t slot = s_find (self, id);
+    return slot ? &self->rows.pool [slot] : NULL;
+}
+
+void
+task_past_pack (const task_past_t *self, uint64_t id, stint_writer_t *out)
+{
+    const task_past_row_t *row = task_past_find (self, id);
+    if (!row)
+        return;
+    stint_write_array (out, row->count * 4);
+    for (uint32_t index = 0; index < row->count; index++) {
+        const task_attempt_t *attempt = &row->list [index];
+        stint_write_signed (out, attempt->began);
+        stint_write_signed (out, attempt->ended - attempt->began);
+        stint_write_number (out, attempt->end);
+        stint_write_bytes (out, stint_bytes_of (attempt->worker));
+    }
+}
+
+bool
+task_past_unpack (task_past_t *self, uint64_t id, stint_bytes_t packed)
+{
+    stint_reader_t reader = stint_reader_of (packed);
+    if (packed.size == 0 || self->rows.capacity == 0)
+        return true;
+    uint32_t count = stint_read_array (&reader);
+    if (count % 4 != 0 || count > TASK_PAST_LAST * 4)
+        return false;
+    task_past_row_t *row = s_ensure (self, id);
+    row->count = 0;
+    for (uint32_t index = 0; index < count / 4; index++) {
+        task_attempt_t attempt = {.began = stint_read_signed (&reader)};
+        int64_t ran = stint_read_signed (&reader);
+        attempt.end = stint_read_number (&reader);
+        stint_bytes_t worker = stint_read_bytes (&reader);
+        if (reader.bad || ran < 0 || ran > INT64_MAX / 4 || attempt.began > INT64_MAX / 4
+            || attempt.end >= TASK_PAST_ENDS || worker.size > STINT_GROUP_MAX)
+            return false;
+        attempt.ended = attempt.began + ran;
+        s_add (row, &attempt, worker);
+    }
+    return !reader.bad;
+}
+
+void
+task_past_forget (task_past_t *self, uint64_t id)
+{
+    uint32_t slot = s_find (self, id);
+    if (slot)
+        s_remove (self, slot);
+}

@@ -1,0 +1,102 @@
+//  task_past: the last failed attempts of tasks
+//  SPDX-License-Identifier: MPL-2.0
+//
+//  The last failed attempts of a task are not part of task_t, because most tasks never
+//  fail. After a restart, the table of failed attempts is restored from the records of
+//  attempts and from the full records of tasks. When the table is full, the entry that was
+//  updated longest ago is deleted.
+//
+//  A task is put off when its program asks for a later time. Such attempts count as no
+//  failure, so a program can put its task off for ever. The table lists the tasks of each
+//  group that were put off repeatedly, and knows since when.
+
+#ifndef BROKER_TASK_PAST_H
+#define BROKER_TASK_PAST_H
+
+#include "common/containers/stint_list.h"
+#include "common/containers/stint_table.h"
+#include "common/proto/stint_pack.h"
+#include "common/proto/stint_wire.h"
+
+#define TASK_PAST_LAST 8  //  Most attempts stored for a task
+
+//  How an attempt ended.
+
+typedef enum {
+    TASK_PAST_FAILED,  //  The attempt failed
+    TASK_PAST_LOST,    //  The attempt was lost with its worker
+    TASK_PAST_LATER,   //  The attempt asked for a later time
+    TASK_PAST_ENDS,
+    TASK_PAST_DONE = TASK_PAST_ENDS,  //  The attempt succeeded; only in the log of a batch
+    TASK_PAST_CANCELLED               //  The task was cancelled; only in the log of a batch
+} task_past_end_t;
+
+typedef struct {
+    int64_t began;                      //  When the attempt began
+    int64_t ended;                      //  When the attempt ended
+    uint64_t end;                       //  Outcome, a task_past_end_t
+    char worker [STINT_GROUP_MAX + 1];  //  Name of the worker; empty: unknown
+} task_attempt_t;
+
+typedef struct {
+    uint64_t id;                //  The task; 0 when the slot is free
+    uint64_t batch;             //  Batch whose log needs the entry; 0: none
+    stint_node_t node;          //  Link in the list of all entries, by last update
+    stint_node_t put_off_node;  //  Link in the list of the group's tasks that are put off
+    uint32_t group;             //  Slot of that group; 0: the task is on no such list
+    uint64_t put_off;           //  For how long it was put off, in ms; 0: it is on no list
+    int64_t since;              //  Earlier attempts do not count for that
+    uint32_t count;             //  Number of attempts
+    task_attempt_t list [TASK_PAST_LAST];  //  Attempts, the oldest first. The first one is
+                                           //  kept as long as the task is put off
+} task_past_row_t;
+
+//  Most bytes of a task's failed attempts in the journal.
+#define TASK_PAST_SIZE (TASK_PAST_LAST * (STINT_GROUP_MAX + 24) + 8)
+
+STINT_LIST_DEFINE (task_past_list, task_past_row_t, node);
+STINT_LIST_DEFINE (task_past_put_off, task_past_row_t, put_off_node);
+STINT_TABLE_DEFINE (task_past_pool, task_past_row_t, id, stint_index_next, node.next);
+
+typedef struct {
+    task_past_pool_t rows;         //  All entries
+    task_past_list_t by_age;       //  Entries by last update, the oldest first
+    task_past_put_off_t *put_off;  //  Tasks that are put off, by the slot of their group
+} task_past_t;
+
+//  Reserves address space for the failed attempts of up to `capacity` tasks in `groups`
+//  groups. Memory is used only as attempts are added. With capacity 0, no failed attempts
+//  are stored.
+void task_past_init (task_past_t *self, uint32_t capacity, uint32_t groups);
+void task_past_clear (task_past_t *self);
+
+//  Adds an ended attempt of a task. Copies the name of the worker.
+void task_past_note (task_past_t *self, uint64_t id, const task_attempt_t *attempt,
+                     stint_bytes_t worker);
+
+//  Sets the batch whose log (--joblog) needs the attempts of a task.
+void task_past_log (task_past_t *self, uint64_t id, uint64_t batch);
+
+//  Finds out for how long the program of an unfinished task has put it off, and lists the
+//  task in its group if that has happened at least twice since its last failure. Only
+//  attempts from `since` on count: the time of the push, of the last retry by a user, or of
+//  a wait, whichever is the latest. With group 0, for a task that has ended or waits, only
+//  removes it from the list.
+void task_past_arrange (task_past_t *self, uint64_t id, uint32_t group, int64_t since);
+
+//  Returns the entry with a task's failed attempts, or null. The entry is valid until the
+//  next change of the table.
+const task_past_row_t *task_past_find (const task_past_t *self, uint64_t id);
+
+//  Writes the failed attempts of a task in the format of the journal, or nothing when there
+//  are none.
+void task_past_pack (const task_past_t *self, uint64_t id, stint_writer_t *out);
+
+//  Restores the failed attempts of a task that task_past_pack has written. Returns false
+//  when the bytes are malformed.
+bool task_past_unpack (task_past_t *self, uint64_t id, stint_bytes_t packed);
+
+//  Deletes the stored attempts of a task, if any.
+void task_past_forget (task_past_t *self, uint64_t id);
+
+#endif

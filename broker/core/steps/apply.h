@@ -1,0 +1,25 @@
+//  steps/apply: the records of steps, and what follows for them from the records of tasks
+//  SPDX-License-Identifier: MPL-2.0
+
+#ifndef STEPS_APPLY_H
+#define STEPS_APPLY_H
+
+#include "broker/core/apply/apply_table.h"
+
+//  Returns an error message for the record of a step that the broker never writes.
+const char *apply_step_check (const record_t *record);
+
+//  Apply the record of a step or message, of the removal of steps, and of a task that waits
+//  until a time without a worker.
+apply_fn apply_step, apply_steps_gone, apply_waiting;
+
+//  Connects a task that a recovery has just created with its steps, which came before it.
+void apply_steps_join (core_t *core, uint32_t task);
+
+//  Deletes all steps of a task that has succeeded or is deleted.
+void apply_no_steps (core_t *core, uint64_t task);
+
+//  Deletes the steps of tasks that do not exist, at the end of a recovery.
+void apply_lost_steps (core_t *core);
+
+#endif

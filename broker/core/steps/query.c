@@ -1,0 +1,174 @@
+//  steps/query: writes the steps of a task for QUERY
+//  SPDX-License-Identifier: MPL-2.0
+
+#include "broker/core/query/query_inside.h"
+
+#include "broker/core/policy/permission.h"
+#include "broker/core/policy/scope.h"
+#include "broker/core/steps/policy_children.h"
+#include "broker/core/steps/policy_wait_tally.h"
+#include "common/text/stint_text.h"
+
+#define ROWS 100   //  Most steps of an answer
+#define TEXT 200u  //  Most bytes of a value in an answer
+
+//  The steps with the lowest numbers above the one that the client has named, in order.
+
+typedef struct {
+    const step_t *steps [ROWS + 1];
+    uint32_t count;
+} s_page_t;
+
+//  Inserts a step at its place. Most steps come in the order of their numbers, so few must
+//  be moved.
+
+static void
+s_insert (s_page_t *page, const step_t *step)
+{
+    uint32_t at = page->count;
+    if (at == ROWS) {
+        if (page->steps [at - 1]->number < step->number)
+            return;
+        page->count--;
+        at--;
+    }
+    for (; at > 0 && page->steps [at - 1]->number > step->number; at--)
+        page->steps [at] = page->steps [at - 1];
+    page->steps [at] = step;
+    page->count++;
+}
+
+//  Adds the steps and messages of a list whose numbers are above `after`.
+
+static void
+s_add (const core_t *core, uint32_t slot, uint64_t after, s_page_t *page)
+{
+    while (slot) {
+        const step_t *step = steps_row (&core->steps, slot);
+        if (step->kind != STEP_ASKED && step->kind != STEP_TAKEN
+            && step->kind != STEP_DECIDED && step->number > after)
+            s_insert (page, step);
+        slot = step->node.next;
+    }
+}
+
+//  Returns the name of a step and the beginning of its value, or nothing when they cannot
+//  be read.
+
+static stint_bytes_t
+s_bytes (const core_t *core, const step_t *step)
+{
+    journal_place_t place = step->place;
+    uint32_t most = step->value_at + TEXT;
+    place.size = place.size < most ? place.size : most;
+    stint_bytes_t bytes = journal_bytes (core->journal, place);
+    if (!bytes.data && core->fetch)
+        bytes = core->fetch (place, core->fetch_argument);
+    return bytes.data ? bytes : (stint_bytes_t){NULL, 0};
+}
+
+stint_bytes_t
+query_step_name (const core_t *core, const step_t *step)
+{
+    stint_bytes_t bytes = s_bytes (core, step);
+    return (stint_bytes_t){bytes.data, bytes.data ? step->name_size : 0};
+}
+
+//  The name of the message stands in the journal between the name of the step and its
+//  value, behind two bytes with its type and size.
+
+stint_bytes_t
+query_step_message (const core_t *core, const step_t *step)
+{
+    stint_bytes_t bytes = s_bytes (core, step);
+    if (!bytes.data)
+        return bytes;
+    const uint8_t *at = bytes.data + step->name_size;
+    return (stint_bytes_t){at + 2, at [1]};
+}
+
+const batch_t *
+query_step_batch (const core_t *core, const step_t *step)
+{
+    uint32_t slot = children_batch (core, step);
+    const batch_t *batch = row_batch (core, slot);
+    return slot && permission_sees (core, batch->group)
+                   && scope_batch (core, core->asker, slot)
+               ? batch
+               : NULL;
+}
+
+//  Writes what a step waits for.
+
+static void
+s_write_wait (core_t *core, const task_t *task, const step_t *step, int64_t now)
+{
+    stint_writer_t *out = &core->state;
+    query_text (out, "waits", query_wait_word (wait_kind (step)));
+    query_number (out, "until",
+                  step->until < STEPS_NEVER ? query_span (now, step->until) : 0);
+    query_number (out, "over",
+                  task_ended (task->state) || task->fence != step->fence
+                      || wait_is_over (core, now, step));
+    stint_write_text (out, "message");
+    stint_write_string (out, query_step_message (core, step));
+}
+
+//  Writes the batch of a step's children.
+
+static void
+s_write_batch (core_t *core, const batch_t *batch)
+{
+    stint_writer_t *out = &core->state;
+    query_number (out, "batch", batch->id);
+    query_text (out, "batch_group", row_group (core, batch->group)->name);
+    query_text (out, "batch_name", batch->name);
+}
+
+static void
+s_write (core_t *core, const task_t *task, const step_t *step, int64_t now)
+{
+    static const char *const kinds [STEP_KINDS] = {
+        "",        "step", "checkpoint", "begun",   "waits",
+        "message", "",     "children",   "cleanup", ""};
+    bool waits = step->kind == STEP_WAITS;
+    stint_writer_t *out = &core->state;
+    const batch_t *batch = query_step_batch (core, step);
+    stint_write_map (out, 6u + (waits ? 4 : 0) + (batch ? 3 : 0));
+    query_number (out, "number", step->number);
+    stint_write_text (out, "name");
+    stint_write_string (out, query_step_name (core, step));
+    query_text (out, "kind", kinds [step->kind]);
+    query_number (out, "recorded", query_span (step->at, now));
+    query_number (out, "size", step_value (step).size);
+    stint_write_text (out, "value");
+    stint_bytes_t bytes = s_bytes (core, step);
+    stint_write_bytes (out, bytes.data ? stint_text_skip (bytes, step->value_at) : bytes);
+    if (batch)
+        s_write_batch (core, batch);
+    if (waits)
+        s_write_wait (core, task, step, now);
+}
+
+bool
+query_steps (core_t *core, const stint_message_t *message, int64_t now)
+{
+    uint32_t task = tasks_find (&core->tasks, message->id);
+    if (!task)
+        return false;
+    const step_task_t *entry = steps_of (&core->steps, message->id);
+    s_page_t page = {.count = 0};
+    s_add (core, entry->steps.head, message->after, &page);
+    s_add (core, entry->open.head, message->after, &page);
+    uint32_t last = steps_row (&core->steps, entry->last)->number;
+    stint_write_map (&core->state, 4);
+    query_number (&core->state, "task", message->id);
+    stint_write_text (&core->state, "steps");
+    stint_write_array (&core->state, page.count);
+    for (uint32_t index = 0; index < page.count; index++)
+        s_write (core, row_task (core, task), page.steps [index], now);
+    query_number (&core->state, "after",
+                  page.count < ROWS ? last : page.steps [ROWS - 1]->number);
+    query_number (&core->state, "last", last);
+    return true;
+}

@@ -1,0 +1,144 @@
+//  steps/state: what the programs of tasks have recorded, and the messages to these tasks
+//  SPDX-License-Identifier: MPL-2.0
+//
+//  A step of a task has a name and one result. Every later attempt gets this result instead
+//  of doing the work again. A checkpoint is a value that the program overwrites. A step can
+//  also wait for a time or for a message; its task then holds no worker. Names and values
+//  stay in the journal; the table has their location.
+//
+//  Steps outlive the end of their task unless it has succeeded. During a recovery, a step
+//  may come before its task, when the block of the task's push was copied forward.
+
+#ifndef STEPS_STATE_H
+#define STEPS_STATE_H
+
+#include "broker/core/journal/record.h"
+#include "broker/core/steps/step_kind.h"
+#include "broker/core/steps/tally.h"
+#include "common/containers/stint_list.h"
+#include "common/containers/stint_table.h"
+
+typedef struct {
+    uint64_t key;           //  Hash of the task's number and of the name
+    uint64_t use;           //  Random number of the command that used the step last; of a
+                            //  message: 1 if it has a unique key; of a mark: the clean-up
+    uint64_t fence;         //  Attempt that used the step last
+    uint64_t word;          //  Hash of the name of a message, or of the awaited one; number
+                            //  of the batch of its children; or 0
+    int64_t at;             //  When it was recorded
+    int64_t until;          //  When a wait ends without a message
+    journal_place_t place;  //  Location of the name and, behind it, the value; a block 0
+                            //  means that nothing is recorded
+    uint32_t number;        //  Place among all records of the task, from 1
+    uint32_t owner;         //  Slot of the task's entry
+    stint_node_t node;      //  Link in a list of the task's entry
+    union {
+        uint32_t sum;   //  Checksum of the payloads of its children
+        uint32_t link;  //  Next free slot
+    };
+    uint32_t title;     //  Of a wait: hash of its name and of that of its message, which
+                        //  is the same for all tasks
+    uint8_t kind;       //  A step_kind_t
+    uint8_t name_size;  //  Bytes of the name
+    uint8_t value_at;   //  Bytes from the beginning of the name to the value
+    bool of_batch;      //  It owns a batch: see children.h
+    bool skipped;       //  It was the last step when the last attempt recorded a new
+                        //  one, and this attempt has not used it; not durable
+} step_t;
+
+STINT_LIST_DEFINE (step_list, step_t, node);
+STINT_GROWING_TABLE_DEFINE (step_pool, step_t, key, stint_index_mix, link);
+
+//  The entry of a task that has steps or messages.
+
+typedef struct {
+    uint64_t id;        //  The task; 0 when the slot is free
+    uint64_t bytes;     //  Bytes of all names and values
+    uint64_t fence;     //  Last attempt that asked for a step
+    step_list_t steps;  //  Steps and taken messages, in no certain order
+    step_list_t open;   //  What step_is_open accepts
+    uint32_t last;      //  Slot of what was recorded last
+    uint32_t asked;     //  Number of steps without a record
+    uint32_t left;      //  Recorded steps that the last attempt has not asked for
+    uint32_t group;     //  Group that counts the bytes; 0: the task does not exist yet
+    uint32_t link;      //  Next free slot
+    bool recorded;      //  The last attempt has recorded a new step
+} step_task_t;
+
+STINT_GROWING_TABLE_DEFINE (step_task_pool, step_task_t, id, stint_index_next, link);
+
+typedef struct {
+    step_pool_t steps;       //  All steps and messages
+    step_task_pool_t tasks;  //  Tasks that have some
+    uint32_t parents;        //  Steps that own a batch
+    uint64_t salt;           //  Salt of the hashes
+} steps_t;
+
+//  Reserves address space for up to `capacity` steps, which takes no memory yet.
+void steps_init (steps_t *self, uint32_t capacity, uint64_t salt);
+void steps_clear (steps_t *self);
+
+//  Return the entry of a task, which is all zero if it has no steps, and a step by its
+//  slot.
+static inline step_task_t *
+steps_of (const steps_t *self, uint64_t task)
+{
+    uint32_t slot = self->tasks.count > 0 ? step_task_pool_find (&self->tasks, task) : 0;
+    return &self->tasks.pool [slot];
+}
+
+static inline step_t *
+steps_row (const steps_t *self, uint32_t slot)
+{
+    return &self->steps.pool [slot];
+}
+
+//  Return the slot of the step or message that a record is about, or 0. A step is
+//  identified by its name, a message by its unique key (`by`) or its number.
+uint32_t steps_find_record (const steps_t *self, const record_t *record);
+uint32_t steps_find (const steps_t *self, uint64_t task, stint_bytes_t name);
+
+//  Returns the slot of the step or message of a record, which is created if necessary, as
+//  STEP_ASKED; 0 when the table is full. steps_ensure creates a step by its name.
+uint32_t steps_ensure_record (steps_t *self, const record_t *record);
+uint32_t steps_ensure (steps_t *self, uint64_t task, stint_bytes_t name);
+
+//  Applies the record of a step or message, whose name and value lie at `place`.
+void steps_record (steps_t *self, uint32_t step, const record_t *record,
+                   journal_place_t place);
+
+//  Notes which command of which attempt uses a step. steps_begin notes before that which
+//  attempt runs now, and forgets steps that earlier ones have asked for, but not recorded.
+void steps_use (steps_t *self, uint32_t step, uint64_t use, uint64_t fence);
+void steps_begin (steps_t *self, uint64_t task, uint64_t fence);
+
+//  Deletes a step or message, and the entry of its task when that has nothing else.
+void steps_remove (steps_t *self, uint32_t step);
+
+//  Return the number for the next record of a task, and the slot of its last step, or 0.
+uint32_t steps_next (const steps_t *self, uint64_t task);
+uint32_t steps_last (const steps_t *self, uint64_t task);
+
+//  Return the slot of the first message with a name, or of the one with a number, or 0.
+uint32_t steps_message (const steps_t *self, uint64_t task, stint_bytes_t name);
+uint32_t steps_message_at (const steps_t *self, uint64_t task, uint64_t number);
+
+//  Returns true when an attempt has a step that waits.
+bool steps_wait (const steps_t *self, uint64_t task, uint64_t fence);
+
+//  Returns true when a message has come for a step that waits for one.
+bool steps_has_message (const steps_t *self, uint32_t step);
+
+//  Returns when all steps that wait in an attempt have what they wait for, except batches:
+//  0 if that is so now, STEPS_NEVER if a message is missing. A wait of an earlier attempt
+//  does not count, because the program may have another name for it by now.
+int64_t steps_wake (const steps_t *self, uint64_t task, uint64_t fence);
+
+//  Notes that a step has taken a message. One with a unique key is never accepted again.
+void steps_take_message (steps_t *self, uint32_t message);
+
+//  Return the locations of the name and the value of a recorded step.
+journal_place_t step_name (const step_t *self);
+journal_place_t step_value (const step_t *self);
+
+#endif

@@ -1,0 +1,135 @@
+//  recover: restores the core from the blocks of a store
+//  SPDX-License-Identifier: MPL-2.0
+
+#include "broker/store/recover.h"
+
+#include "broker/core/journal/record_members.h"
+#include "broker/core/policy/own_clock.h"
+#include "broker/store/store_touch.h"
+#include "common/os/stint_log.h"
+
+#include <stdio.h>
+#include <string.h>
+#include <sys/mman.h>
+
+#define S_MANY 100000                //  Tasks from which on memory is provided ahead
+#define S_AHEAD ((size_t) 64 << 20)  //  Bytes that are provided ahead
+#define S_PIECE ((size_t) 2 << 20)   //  Bytes that are provided at once: a large page
+#define S_PIECES(address) (((address) + S_PIECE - 1) & ~(S_PIECE - 1))
+#define LIVES_MAX (UINT64_C (1) << 23)  //  Most openings of a store since its last block
+
+typedef struct {
+    core_t *core;        //  The core to be restored
+    const char *fault;   //  Error in a block
+    uint64_t block;      //  Number of that block, or of the last one read
+    uint64_t last;       //  Number of the engine's last block
+    uint64_t epoch;      //  Epoch of the last block read
+    bool torn;           //  The damaged block is the last one and may be incomplete
+    touch_t *touch;      //  Provides memory for the next tasks; null: there are few
+    uintptr_t provided;  //  End of this memory
+} s_recovery_t;
+
+//  Has memory provided for the next tasks, if there are many: clearing it takes as long as
+//  applying the records.
+
+static void
+s_provide (s_recovery_t *self)
+{
+    stint_bytes_t next = core_next_tasks (self->core);
+    if (core_totals (self->core).tasks < S_MANY || next.size < S_AHEAD)
+        return;
+    if (!self->touch)
+        self->touch = touch_new ();
+    if (self->provided < (uintptr_t) next.data)
+        self->provided = S_PIECES ((uintptr_t) next.data);
+    for (; self->provided < (uintptr_t) next.data + S_AHEAD - S_PIECE;
+         self->provided += S_PIECE)
+        touch_write (self->touch,
+                     (stint_bytes_t){(const uint8_t *) self->provided, S_PIECE});
+}
+
+//  Returns the provided memory that was not used to the system.
+
+static void
+s_return_rest (s_recovery_t *self)
+{
+    touch_destroy (&self->touch);
+    uintptr_t rest = S_PIECES ((uintptr_t) core_next_tasks (self->core).data);
+    if (self->provided > rest)
+        madvise ((void *) rest, self->provided - rest, MADV_DONTNEED);
+}
+
+static bool
+s_on_block (uint64_t number, stint_bytes_t block, void *argument)
+{
+    s_recovery_t *self = argument;
+    if (self->fault) {
+        self->torn = false;
+        return false;
+    }
+    s_provide (self);
+    self->fault = core_replay (self->core, number, block);
+    self->block = number;
+    journal_header_t header;
+    self->torn = self->fault && journal_check (block, &header);
+    if (!self->fault && number == self->last && !journal_check (block, &header))
+        self->epoch = header.epoch - record_none_of_broker (block);
+    return true;
+}
+
+static int
+s_broken (const char *directory, uint64_t block, const char *fault, char *error,
+          size_t error_size)
+{
+    const char *advice = strstr (fault, "limits/")
+                             ? "raise that limit"
+                             : "data.mdb is damaged, so restore a backup: see stint backup";
+    snprintf (error, error_size, "store %s, block %llu: %s; nothing was changed; %s",
+              directory, (unsigned long long) block, fault, advice);
+    return STINT_PROGRAM_CONFIG;
+}
+
+//  Compares the engine's metadata with the last block. The epoch, and the mark up to which
+//  blocks are trimmed, are stored outside of the blocks, so no checksum protects them. The
+//  last block is never trimmed.
+
+static const char *
+s_compare (const s_recovery_t *self, uint64_t epoch)
+{
+    if (self->block != self->last)
+        return "it is the last block, but is marked as obsolete";
+    if (epoch <= self->epoch || epoch - self->epoch > LIVES_MAX)
+        return "the store and this block disagree about the number of restarts";
+    return NULL;
+}
+
+int
+recover_core (core_t *core, const store_engine_t *engine, store_t *store,
+              const char *directory, stint_clock_t *clock, char *error, size_t error_size)
+{
+    s_recovery_t recovery = {.core = core, .last = engine->durable (store)};
+    int rc = engine->replay (store, s_on_block, &recovery, error, error_size);
+    s_return_rest (&recovery);
+    if (rc < 0)
+        return STINT_PROGRAM_FILE;
+    if (recovery.fault && (!recovery.torn || engine->whole))
+        return s_broken (directory, recovery.block, recovery.fault, error, error_size);
+    if (recovery.fault) {
+        engine->cut (store, recovery.block - 1);
+        stint_log (STINT_LOG_WARNING, "store.tail_cut",
+                   stint_field_number ("block", recovery.block),
+                   stint_field_text ("fault", recovery.fault));
+    }
+    const char *fault =
+        recovery.fault ? NULL : s_compare (&recovery, engine->epoch (store));
+    if (fault)
+        return s_broken (directory, recovery.last, fault, error, error_size);
+    stint_clocks_t clocks = stint_clock_begin (clock);
+    int64_t now = own_clock_resume (core, &clocks, engine->time ? engine->time (store) : 0);
+    clock->offset = now - clocks.up;
+    fault = core_recovered (core, now, engine->epoch (store));
+    if (fault)
+        return s_broken (directory, recovery.block, fault, error, error_size);
+    own_clock_tell (core, now, &clocks);
+    return 0;
+}

@@ -1,0 +1,96 @@
+//  command_list: prints lists of the broker as tables, or as lines of JSON
+//  SPDX-License-Identifier: MPL-2.0
+
+#include "client/cli/call/command_list.h"
+
+#include "client/cli/call/command_call.h"
+#include "client/shared/print/answer.h"
+#include "client/shared/print/pages.h"
+#include "client/shared/print/text.h"
+#include "common/proto/stint_group_settings.h"
+
+//  In JSON, the names of settings end in their unit: _ms for durations, _hourly for rates.
+
+#define UNIT_COUNT ""
+#define UNIT_SIZE ""
+#define UNIT_DURATION "_ms"
+#define UNIT_RATE "_hourly"
+#define UNIT_PERCENT ""
+#define WITH_UNIT(name, kind, ...) {#name, #name UNIT_##kind},
+#define NO_UNIT(...)
+
+// clang-format off
+const json_name_t command_names [] = {
+    {"uptime", "uptime_ms"},
+    {"heartbeat", "heartbeat_ms"},
+    {"oldest", "oldest_ms"},
+    {"longest_ran", "longest_ran_ms"},
+    {"usual", "usual_ms"},
+    {"usual_most", "usual_most_ms"},
+    {"put_off_for", "put_off_for_ms"},
+    {"put_off_over", "put_off_over_ms"},
+    {"unanswered_for", "unanswered_for_ms"},
+    {"unanswered_over", "unanswered_over_ms"},
+    {"heard", "heard_ms"},
+    {"stalled", "stalled_ms"},
+    {"paused_at", "paused_at_ms"},
+    STINT_GROUP_SETTINGS (WITH_UNIT, NO_UNIT)
+    {NULL, NULL}};
+// clang-format on
+
+void
+command_print_json (stint_bytes_t map, const json_name_t *names)
+{
+    json_put_packed (stdout, map, names);
+    putchar ('\n');
+}
+
+void
+list_text (table_t *table, stint_bytes_t row, const char *name)
+{
+    char text [512];
+    answer_text (row, name, text, sizeof text);
+    table_add (table, *text ? text : "-");
+}
+
+void
+list_number (table_t *table, stint_bytes_t row, const char *name, bool grouped)
+{
+    char text [TEXT_NUMBER_SIZE];
+    table_add (table, text_number (answer_number (row, name), grouped, text));
+}
+
+void
+list_span (table_t *table, stint_bytes_t row, const char *name)
+{
+    char text [TEXT_NUMBER_SIZE];
+    table_add (table, text_span ((int64_t) answer_number (row, name), text));
+}
+
+void
+list_end (const command_call_t *call, table_t **table)
+{
+    if (table_rows (*table) > 0)
+        table_print (*table, stdout, call->colored);
+    table_destroy (table);
+}
+
+int
+command_list (command_call_t *call, const stint_query_t *query, const command_list_t *list)
+{
+    pages_t pages = {.client = call->client, .query = *query};
+    table_t *table = table_new (list->head);
+    bool none = true;
+    for (stint_bytes_t row; pages_row (&pages, &row); none = false) {
+        if (!call->json)
+            list->add (table, call, row);
+        else if (list->print_json)
+            list->print_json (row);
+        else
+            command_print_json (row, list->names);
+    }
+    if (none && pages.status == STINT_OK)
+        command_notice (call, "%s", list->none);
+    list_end (call, &table);
+    return command_queried (call, query, pages.status);
+}

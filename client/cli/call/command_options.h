@@ -1,0 +1,76 @@
+//  command_options: macros for tables of options, and the tables that commands share
+//  SPDX-License-Identifier: MPL-2.0
+
+#ifndef CLIENT_COMMAND_OPTIONS_H
+#define CLIENT_COMMAND_OPTIONS_H
+
+#include "client/cli/call/command.h"
+
+#include <limits.h>
+#include <stddef.h>
+
+//  A row of a table of options. The arguments of this macro are the type, the long name,
+//  the letter or 0, the member of command_call_t for the value, the name of the value in
+//  the help, the smallest and the largest value, and a line of help.
+
+#define OPTION_ROW(kind, name, short, property, value, least, most, text)                  \
+    {                                                                                      \
+        .row = {.type = STINT_OPTION_##kind,                                               \
+                .flag = name,                                                              \
+                .letter = short,                                                           \
+                .argument = value,                                                         \
+                .minimum = least,                                                          \
+                .maximum = most,                                                           \
+                .help = text},                                                             \
+        .offset = offsetof (command_call_t, property)                                      \
+    }
+
+//  An option without a value, stored as a bool.
+#define OPTION_SWITCH(name, letter, property, help)                                        \
+    OPTION_ROW (BOOLEAN, name, letter, property, NULL, 0, 0, help)
+
+//  A text of at least one byte, stored as a const char *.
+#define OPTION_TEXT(name, letter, property, value, help)                                   \
+    OPTION_ROW (TEXT, name, letter, property, value, 1, INT_MAX, help)
+
+//  A path of at least one byte, stored as a const char *. A "~" at the beginning of the
+//  path is replaced by the home directory.
+#define OPTION_PATH(name, letter, property, value, help)                                   \
+    OPTION_ROW (PATH, name, letter, property, value, 1, PATH_MAX, help)
+
+//  A number, stored as an int64_t.
+#define OPTION_COUNT(name, letter, property, value, least, most, help)                     \
+    OPTION_ROW (COUNT, name, letter, property, value, least, most, help)
+
+//  A size in bytes above 0, stored as an int64_t.
+#define OPTION_SIZE(name, letter, property, help)                                          \
+    OPTION_ROW (SIZE, name, letter, property, "SIZE", 1, INT64_MAX / 4, help)
+
+//  A duration above 0, stored as an int64_t in milliseconds.
+#define OPTION_TIME(name, letter, property, most, help)                                    \
+    OPTION_ROW (DURATION, name, letter, property, "TIME", 1, most, help)
+
+//  The last row of each table of options.
+#define OPTIONS_END                                                                        \
+    {                                                                                      \
+        .row = {.flag = NULL }                                                             \
+    }
+
+//  Mistakes in a command line. command_check prints an error message about the first one
+//  that was made, and returns an exit code.
+
+typedef struct {
+    bool made;         //  The command line has this mistake
+    const char *what;  //  What the mistake is
+    const char *hint;  //  What helps, or null
+} command_mistake_t;
+
+int command_check (const command_call_t *call, const command_mistake_t *mistakes,
+                   size_t count);
+
+extern const command_option_t options_common [];  //  Options of all commands
+extern const command_option_t options_terms [];   //  Properties of new tasks
+extern const command_option_t options_unique [];  //  Unique keys, which only push has
+extern const command_option_t options_waits [];   //  Tasks before and after new ones
+
+#endif

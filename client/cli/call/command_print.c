@@ -1,0 +1,209 @@
+//  command_print: messages, hints and results of all commands
+//  SPDX-License-Identifier: MPL-2.0
+
+#include "client/cli/call/command_call.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "client/shared/alerts/alert_list.h"
+#include "client/shared/json/json.h"
+#include "client/shared/print/ending.h"
+#include "client/shared/print/text.h"
+
+#define ERROR_SIZE 4096  //  Size of an error message
+
+static bool s_json;             //  True if errors are printed as lines of JSON
+static const char *s_broker;    //  Value of --broker for commands in hints; null: none
+static const char *s_key_file;  //  Value of --key-file, likewise
+
+void
+command_talk_json (void)
+{
+    s_json = true;
+}
+
+void
+command_talk_of (const command_call_t *call)
+{
+    s_broker = call->broker;
+    s_key_file = call->key_file;
+}
+
+//  Prints an option of this call, if it was given.
+
+static void
+s_put_option (FILE *file, const char *option, const char *value)
+{
+    char word [ALERT_TEXT_SIZE];
+    if (value && *value)
+        fprintf (file, " %s %s", option, alert_quote (value, word));
+}
+
+char *
+command_same_broker (char *text, size_t size)
+{
+    memset (text, 0, size);
+    FILE *file = fmemopen (text, size - 1, "w");
+    s_put_option (file, "-b", s_broker);
+    s_put_option (file, "-k", s_key_file);
+    if (fclose (file) != 0)
+        *text = 0;
+    return text;
+}
+
+//  Returns true if a word of a hint is a program that takes these options, and is not
+//  followed by another broker.
+
+static bool
+s_takes_options (const char *word, size_t size)
+{
+    bool takes = (size == 5 && strncmp (word, "stint", size) == 0)
+                 || (size == 12 && strncmp (word, "stint-worker", size) == 0);
+    return takes && strncmp (word + size, " -b", 3) != 0
+           && strncmp (word + size, " -k", 3) != 0;
+}
+
+void
+command_put_hint (FILE *file, const char *hint)
+{
+    const char *at = hint;
+    for (const char *next = hint; (next = strstr (next, "stint"));) {
+        size_t size = strcspn (next, " ");
+        bool begins = next == hint
+                      || (next >= hint + 2 && next [-1] == ' '
+                          && (next [-2] == ':' || next [-2] == ';'));
+        begins &= s_takes_options (next, size);
+        next += size;
+        if (!begins)
+            continue;
+        fwrite (at, 1, (size_t) (next - at), file);
+        s_put_option (file, "-b", s_broker);
+        s_put_option (file, "-k", s_key_file);
+        at = next;
+    }
+    fputs (at, file);
+}
+
+int
+command_fail (int code, const char *hint, const char *format, ...)
+{
+    fflush (stdout);
+    char text [ERROR_SIZE];
+    va_list arguments;
+    va_start (arguments, format);
+    vsnprintf (text, sizeof text, format, arguments);
+    va_end (arguments);
+    if (s_json) {
+        fputs ("{\"error\":", stderr);
+        json_put_text (stderr, stint_bytes_of (text));
+        fprintf (stderr, ",\"code\":%d}\n", code);
+        return code;
+    }
+    fprintf (stderr, "stint: %s\n", text);
+    if (hint) {
+        fputs ("       ", stderr);
+        command_put_hint (stderr, hint);
+        putc ('\n', stderr);
+    }
+    return code;
+}
+
+void
+command_notice (const command_call_t *call, const char *format, ...)
+{
+    if (call->quiet)
+        return;
+
+    char text [ERROR_SIZE];
+    va_list arguments;
+    va_start (arguments, format);
+    vsnprintf (text, sizeof text, format, arguments);
+    va_end (arguments);
+    fputs ("stint: ", stderr);
+    command_put_hint (stderr, text);
+    putc ('\n', stderr);
+}
+
+void
+command_print_line (const char *format, ...)
+{
+    char text [ERROR_SIZE];
+    va_list arguments;
+    va_start (arguments, format);
+    vsnprintf (text, sizeof text, format, arguments);
+    va_end (arguments);
+    command_put_hint (stdout, text);
+    putchar ('\n');
+}
+
+void
+command_print_json_result (const stint_result_t *result, const char *file)
+{
+    putchar ('{');
+    if (result->number > 0)
+        printf ("\"number\":%" PRIu32 ",", result->number);
+    printf ("\"task\":%" PRIu64 ",\"state\":\"%s\",\"attempts\":%" PRIu32, result->id,
+            stint_state_name (result->state), result->attempts);
+    if (result->state == STINT_DONE || result->result.size > 0) {
+        putchar (',');
+        if (result->state != STINT_DONE)
+            json_put_body (stdout, "error", result->result);
+        else if (file)
+            json_put_body (stdout, "file", stint_bytes_of (file));
+        else
+            json_put_body (stdout, "result", result->result);
+    }
+    fputs ("}\n", stdout);
+}
+
+void
+command_print_failure (const stint_result_t *result)
+{
+    fflush (stdout);
+    fprintf (stderr, "stint: task %" PRIu64 " is %s after %" PRIu32 " attempt%s%s\n",
+             result->id, stint_state_name (result->state), result->attempts,
+             result->attempts == 1 ? "" : "s", result->result.size > 0 ? ":" : "");
+    char meaning [ENDING_SIZE];
+    stint_bytes_t rest = result->result;
+    ending_explain (rest, meaning);
+    while (rest.size > 0) {
+        char line [1024];
+        fprintf (stderr, "       %s\n", text_next_line (&rest, line, sizeof line));
+    }
+    if (*meaning)
+        fprintf (stderr, "       %s\n", meaning);
+}
+
+int
+command_print_result (const command_call_t *call, const stint_result_t *result)
+{
+    stint_bytes_t bytes = result->result;
+    if (call->json)
+        command_print_json_result (result, NULL);
+    else if (result->state != STINT_DONE)
+        command_print_failure (result);
+    else {
+        if (bytes.size > 0)
+            fwrite (bytes.data, 1, bytes.size, stdout);
+        if (call->terminal && bytes.size > 0 && bytes.data [bytes.size - 1] != '\n')
+            putchar ('\n');
+    }
+    return result->state == STINT_DONE ? COMMAND_OK : COMMAND_FAILED;
+}
+
+int
+command_finish (int code)
+{
+    if (fflush (stdout) == 0 && !ferror (stdout))
+        return code;
+
+    //  A reader such as head closes the pipe when it has enough; this is not an error
+    if (errno == EPIPE)
+        return COMMAND_DISK;
+    return command_fail (COMMAND_DISK, NULL, "cannot write to standard output: %s",
+                         strerror (errno));
+}

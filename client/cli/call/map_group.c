@@ -1,0 +1,81 @@
+//  map_group: asks for the state of a map's group
+//  SPDX-License-Identifier: MPL-2.0
+
+#include "client/cli/call/map_group.h"
+
+#include "client/cli/call/command_call.h"
+#include "client/shared/print/answer.h"
+#include "client/shared/print/text.h"
+#include "common/proto/stint_cause.h"
+
+stint_status_t
+map_group_ask (stint_client_t *client, const char *name, map_group_t *group)
+{
+    stint_query_t query = {.what = "groups", .group = name};
+    stint_bytes_t map;
+    group->max_tasks = 0;
+    stint_status_t status = stint_client_query (client, &query, &map);
+    if (status != STINT_OK)
+        return status;
+
+    stint_bytes_t row = answer_find (map, "groups", "group", name);
+    if (row.size == 0)
+        return STINT_OK;
+    group->running = answer_number (row, "running");
+    group->workers = answer_number (row, "workers");
+    group->slots = answer_number (row, "slots");
+    group->max_tasks = answer_number (row, "max_tasks");
+    group->paused = answer_number (row, "paused") > 0;
+    group->keep_ms = answer_number (row, "keep_results");
+    return STINT_OK;
+}
+
+//  Copies why the connected workers of a group take no tasks: they pause, or drain. Returns
+//  false if no worker is connected, or if the broker does not tell.
+
+static bool
+s_find_reason (const command_call_t *call, const char *name, char *reason, size_t size)
+{
+    stint_query_t query = {.what = "explain", .group = name};
+    stint_bytes_t map;
+    if (stint_client_query (call->client, &query, &map) != STINT_OK)
+        return false;
+    char text [1040];
+    stint_bytes_t gate = answer_find (map, "gates", "gate", "no_worker");
+    if (answer_number (gate, "connected") == 0)
+        return false;
+    answer_text (gate, "text", text, sizeof text);
+    text_first_line (stint_bytes_of (text), size - 1, reason, size);
+    return true;
+}
+
+bool
+map_group_say_idle (const command_call_t *call, const char *name, const map_group_t *group,
+                    const char *program)
+{
+    char reason [400];
+    if (group->paused)
+        command_notice (call,
+                        "group \"%s\" %s\n"
+                        "       details: stint status      resume: stint group resume %s",
+                        name, stint_cause_words (STINT_CAUSE_PAUSED), name);
+    else if (group->workers == 0 && s_find_reason (call, name, reason, sizeof reason))
+        command_notice (call,
+                        "group \"%s\" waits: %s\n"
+                        "       workers: stint worker list",
+                        name, reason);
+    else if (group->workers == 0)
+        command_notice (call,
+                        "group \"%s\" waits: %s\n"
+                        "       start one: stint-worker %s --exec %s",
+                        name, stint_cause_words (STINT_CAUSE_NO_WORKER), name, program);
+    return group->paused || group->workers == 0;
+}
+
+size_t
+map_group_window (const map_group_t *group, int64_t wanted)
+{
+    uint64_t half = group->max_tasks > 1 ? group->max_tasks / 2 : 1;
+    return (size_t) (group->max_tasks > 0 && half < (uint64_t) wanted ? half
+                                                                      : (uint64_t) wanted);
+}

@@ -1,0 +1,29 @@
+//  peek: asks a worker what the program of a running task has written so far
+//  SPDX-License-Identifier: MPL-2.0
+
+#include "client/cli/call/peek.h"
+
+#include "client/shared/print/answer.h"
+#include "client/shared/print/task_view.h"
+#include "common/proto/stint_pack.h"
+
+#define PATIENCE_MS 1000  //  Timeout for a worker that may not answer
+
+stint_status_t
+peek_ask (stint_client_t *client, uint64_t task, bool error, uint64_t from, peek_t *peek)
+{
+    stint_query_t query = {.what = error ? "error" : "output", .task = task, .after = from};
+    stint_bytes_t map;
+    stint_client_set_timeout (client, PATIENCE_MS);
+    stint_status_t status = stint_client_query (client, &query, &map);
+    if (status != STINT_OK)
+        return status;
+    stint_reader_t reader = stint_reader_of (answer_value (map, "bytes"));
+    *peek = (peek_t){.attempt = answer_number (map, "attempt"),
+                     .from = answer_number (map, "from")};
+    if (peek->attempt > 0)
+        peek->bytes = stint_read_bytes (&reader);
+    answer_text (map, "state", peek->state, sizeof peek->state);
+    peek->ended = task_view_ended (map);
+    return STINT_OK;
+}

@@ -1,0 +1,20 @@
+//  task_steps: lists the steps and checkpoints of a task
+//  SPDX-License-Identifier: MPL-2.0
+
+#ifndef CLIENT_TASK_STEPS_H
+#define CLIENT_TASK_STEPS_H
+
+#include "client/library/stint_client.h"
+#include "common/proto/stint_pack.h"
+
+//  Appends all steps of a task to `rows`, as packed maps. Returns their number, or 0 if the
+//  broker cannot tell, because it is older than steps.
+uint32_t task_steps_read (stint_client_t *client, uint64_t task, stint_writer_t *rows);
+
+//  Prints the last ones of these rows for people, a line for each.
+void task_steps_print (stint_bytes_t rows, uint32_t count);
+
+//  Returns true if a task has a step or checkpoint with this name.
+bool task_steps_has (stint_client_t *client, uint64_t task, const char *name);
+
+#endif

@@ -1,0 +1,173 @@
+//  command_events: prints what has happened, and how many tasks have ended meanwhile
+//  SPDX-License-Identifier: MPL-2.0
+
+#include <poll.h>
+#include <signal.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "client/cli/call/command_call.h"
+#include "client/cli/call/command_options.h"
+#include "client/cli/call/command_wait.h"
+#include "client/cli/command/command_table.h"
+#include "client/shared/print/answer.h"
+#include "client/shared/print/text.h"
+#include "client/shared/print/timeline.h"
+#include "common/proto/stint_group_settings.h"
+#include "common/proto/stint_pack.h"
+#include "common/proto/stint_stp.h"
+
+#define DAY_MS INT64_C (86400000)  //  Default of --since; the finest rates last so long
+#define PAGE 1000                  //  Events of one answer
+#define LOOK_MS 500                //  Time between two queries of --follow
+
+typedef struct {
+    command_call_t *call;  //  The command line
+    stint_query_t query;   //  Asks for the events that are not printed yet
+    int64_t since_ms;      //  How far the timeline reaches back
+    int64_t from;          //  The time at which it begins; 0 before the first answer
+    timeline_t timeline;   //  Prints the lines
+} s_events_t;
+
+//  Copies the periods of the timeline from the broker into `copy`.
+
+static stint_status_t
+s_read_rates (s_events_t *self, stint_writer_t *copy)
+{
+    stint_bytes_t map, period;
+    const stint_query_t query = {.what = "rates", .group = self->query.group};
+    stint_status_t status = stint_client_query (self->call->client, &query, &map);
+    if (status != STINT_OK)
+        return status;
+    stint_bytes_t scale = answer_value (map, self->since_ms > DAY_MS ? "month" : "day");
+    int64_t span = (int64_t) answer_number (scale, "span");
+    self->from = (int64_t) answer_number (map, "now") - self->since_ms;
+    for (stint_bytes_t rest = answer_elements (scale, "periods");
+         answer_next (&rest, &period);) {
+        if ((int64_t) answer_number (period, "at") + span > self->from)
+            stint_write_raw (copy, period);
+    }
+    self->timeline.periods = stint_writer_bytes (copy);
+    self->timeline.span_ms = span;
+    return STINT_OK;
+}
+
+//  Prints the events that the broker has after the last one. Adds their number to *count.
+
+static stint_status_t
+s_print_events (s_events_t *self, uint64_t *count)
+{
+    stint_bytes_t map, event;
+    do {
+        stint_status_t status = stint_client_query (self->call->client, &self->query, &map);
+        if (status != STINT_OK)
+            return status;
+        if (self->from == 0)
+            self->from = (int64_t) answer_number (map, "now") - self->since_ms;
+        for (stint_bytes_t rest = answer_elements (map, "events");
+             answer_next (&rest, &event);) {
+            self->query.after = answer_number (event, "number");
+            if ((int64_t) answer_number (event, "last") < self->from)
+                continue;
+            timeline_event (&self->timeline, event);
+            ++*count;
+        }
+    } while (answer_count (map, "events") == PAGE);
+    return STINT_OK;
+}
+
+//  Prints the timeline up to now.
+
+static stint_status_t
+s_print_past (s_events_t *self)
+{
+    const watch_wish_t *wish = &self->call->watch_for;
+    char span [TEXT_NUMBER_SIZE];
+    stint_writer_t periods = {NULL, 0, 0};
+    uint64_t count = 0;
+    stint_status_t status =
+        wish->worker || wish->task ? STINT_OK : s_read_rates (self, &periods);
+    if (status == STINT_OK)
+        status = s_print_events (self, &count);
+    if (status == STINT_OK)
+        timeline_end (&self->timeline);
+    if (status == STINT_OK && count == 0 && !self->call->follow)
+        command_notice (self->call, "no such events in the last %s",
+                        text_span (self->since_ms, span));
+    stint_writer_clear (&periods);
+    return status;
+}
+
+//  Prints new events until nobody reads them, or the broker stays away.
+
+static stint_status_t
+s_follow (s_events_t *self)
+{
+    int64_t away = 0;
+    uint64_t count = 0;
+    while (fflush (stdout) == 0) {
+        struct pollfd output = {fileno (stdout), 0, 0};
+        if (poll (&output, 1, LOOK_MS) > 0)
+            break;
+        stint_status_t status = s_print_events (self, &count);
+        if (status == STINT_OK)
+            away = 0;
+        else if (!command_patient (self->call, status, &away))
+            return status;
+    }
+    return STINT_OK;
+}
+
+static int
+s_on_events (command_call_t *call)
+{
+    const watch_wish_t *wish = &call->watch_for;
+    s_events_t self = {.call = call,
+                       .query = {"events", call->count > 0 ? call->words [0] : NULL,
+                                 wish->worker, .task = (uint64_t) wish->task, .after = 1,
+                                 .limit = PAGE},
+                       .since_ms = wish->since_ms ? wish->since_ms : DAY_MS,
+                       .timeline = {.json = call->json}};
+    if (wish->worker && strlen (wish->worker) > STINT_GROUP_MAX)
+        return command_fail (COMMAND_USAGE, "workers: stint worker",
+                             "--worker: a name has at most %d bytes", STINT_GROUP_MAX);
+    signal (SIGPIPE, SIG_IGN);
+    stint_status_t status = s_print_past (&self);
+    if (status == STINT_OK && call->follow)
+        status = s_follow (&self);
+    if (status == STINT_ERR_INVALID
+        && strstr (stint_client_error (call->client), "no query"))
+        return command_fail (COMMAND_UNREACHABLE, "instead: read the log of the broker",
+                             "the broker is too old to keep events");
+    return command_finish (command_code (call, status));
+}
+
+//  ---------------------------------------------------------------------------------
+//  The command
+
+static const command_option_t s_options [] = {
+    OPTION_TEXT ("worker", 0, watch_for.worker, "NAME", "only events of this worker"),
+    OPTION_COUNT ("task", 0, watch_for.task, "ID", 1, INT64_MAX,
+                  "only events that concern this task"),
+    OPTION_TIME ("since", 0, watch_for.since_ms, STINT_YEAR_MS,
+                 "how far back to start (default 24h)"),
+    OPTION_SWITCH ("follow", 'f', follow, "keep printing new events"),
+    OPTIONS_END,
+};
+
+static const char s_events_text [] =
+    "Lists events and their impact, oldest first: worker connections and losses,\n"
+    "broker starts and crashes, dead tasks, limits reached, pauses, changes to\n"
+    "settings and keys, and alerts. Lines that start with -- count the tasks that\n"
+    "ended in a period.\n\n"
+    "    stint events resize --since 12h\n";
+
+const command_t command_events = {
+    .name = "events",
+    .arguments = "[GROUP]",
+    .summary = "show the event log",
+    .text = s_events_text,
+    .words_max = 1,
+    .options = {s_options},
+    .run = s_on_events,
+};

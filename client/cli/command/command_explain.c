@@ -1,0 +1,254 @@
+//  command_explain: prints why a task, or the tasks of a group, do not run
+//  SPDX-License-Identifier: MPL-2.0
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "client/cli/call/command_call.h"
+#include "client/cli/call/command_list.h"
+#include "client/cli/command/command_table.h"
+#include "client/library/stint_client_tasks.h"
+#include "client/shared/alerts/alert_gate.h"
+#include "client/shared/json/json.h"
+#include "client/shared/print/answer.h"
+#include "client/shared/print/ending.h"
+#include "client/shared/print/text.h"
+
+//  Prints the sentence of each gate. Returns the number of gates.
+
+static uint32_t
+s_print_gates (stint_bytes_t map)
+{
+    stint_bytes_t gates = answer_elements (map, "gates");
+    for (stint_bytes_t gate; answer_next (&gates, &gate);) {
+        char text [1040];
+        char shown [1040];
+        answer_text (gate, "text", text, sizeof text);
+        printf ("  %s\n",
+                text_first_line (stint_bytes_of (text), sizeof text, shown, sizeof shown));
+    }
+    return answer_count (map, "gates");
+}
+
+static bool
+s_has_gate (stint_bytes_t map, const char *name)
+{
+    return answer_find (map, "gates", "gate", name).size > 0;
+}
+
+//  Prints facts that a user would check first, although they do not stop the task: the
+//  group is not paused, and how many of its tasks are running.
+
+static void
+s_print_open (const command_call_t *call, stint_bytes_t map)
+{
+    char running [TEXT_NUMBER_SIZE];
+    char most [TEXT_NUMBER_SIZE];
+    if (s_has_gate (map, "paused") || s_has_gate (map, "max_running"))
+        return;
+    uint64_t limit = answer_number (map, "max_running");
+    text_number (answer_number (map, "running"), call->terminal, running);
+    if (limit > 0)
+        printf ("  the group is not paused; %s of %s running\n", running,
+                text_number (limit, call->terminal, most));
+    else
+        printf ("  the group is not paused; %s running\n", running);
+}
+
+static void
+s_print_task_head (stint_bytes_t map, const char *group)
+{
+    char state [32];
+    char span [TEXT_NUMBER_SIZE];
+    answer_text (map, "state", state, sizeof state);
+    printf ("task %" PRIu64 " \"%s\" %s, pushed %s ago", answer_number (map, "task"), group,
+            state, text_span ((int64_t) answer_number (map, "pushed"), span));
+    bool waits = strcmp (state, "ready") == 0 || strcmp (state, "delayed") == 0;
+    if (waits)
+        printf (", attempt %" PRIu64 " of %" PRIu64, answer_number (map, "failures") + 1,
+                answer_number (map, "max_attempts"));
+    putchar ('\n');
+}
+
+static void
+s_print_task_tail (const command_call_t *call, stint_bytes_t map, uint32_t gates)
+{
+    char number [TEXT_NUMBER_SIZE];
+    uint64_t ahead = answer_number (map, "ahead");
+    uint64_t start = answer_number (map, "start");
+    bool waits = answer_is (map, "state", "ready") || answer_is (map, "state", "delayed");
+    if (ahead > 0)
+        printf ("  %s%s task%s ahead of it in the queue\n",
+                ahead >= answer_number (map, "ahead_most") ? "at least " : "",
+                text_number (ahead, call->terminal, number), ahead == 1 ? " is" : "s are");
+    if (waits && gates == 0)
+        puts ("  nothing prevents it from starting: it is being sent to a worker");
+    else if (waits)
+        s_print_open (call, map);
+    if (start > 0)
+        printf ("it starts in %s at the earliest\n", text_span ((int64_t) start, number));
+}
+
+static void
+s_print_group_head (const command_call_t *call, stint_bytes_t map, const char *group)
+{
+    static const char *const states [] = {"ready", "delayed", "blocked", "running"};
+    printf ("group \"%s\":", group);
+    for (size_t at = 0; at < sizeof states / sizeof states [0]; at++) {
+        char number [TEXT_NUMBER_SIZE];
+        printf ("%s %s %s", at > 0 ? "," : "",
+                text_number (answer_number (map, states [at]), call->terminal, number),
+                states [at]);
+    }
+    putchar ('\n');
+}
+
+//  Prints what is true of the tasks of a group besides its gates.
+
+static void
+s_print_group_tail (const command_call_t *call, stint_bytes_t map, const char *group,
+                    uint32_t gates)
+{
+    char number [TEXT_NUMBER_SIZE];
+    uint64_t delayed = answer_number (map, "delayed") - answer_number (map, "waits");
+    if (gates == 0 && (delayed == 0 || answer_number (map, "ready") > 0))
+        puts ("  nothing prevents its tasks from starting");
+    if (delayed > 0)
+        printf ("  %s task%s for the end of a delay or back-off: stint ls --state delayed "
+                "%s\n",
+                text_number (delayed, call->terminal, number),
+                delayed == 1 ? " waits" : "s wait", group);
+}
+
+//  Prints how many tasks of a group are dead: they do not run either, although no gate
+//  stops them. The broker's earlier answer is gone afterwards.
+
+static void
+s_print_dead (command_call_t *call, const char *group)
+{
+    stint_bytes_t map;
+    char number [TEXT_NUMBER_SIZE];
+    stint_query_t query = {.what = "groups", .group = group};
+    if (stint_client_query (call->client, &query, &map) != STINT_OK)
+        return;
+    uint64_t dead = answer_number (answer_first (map, "groups"), "dead");
+    if (dead > 0)
+        command_print_line ("%s task%s dead: stint failures %s",
+                            text_number (dead, call->terminal, number),
+                            dead == 1 ? " is" : "s are", group);
+}
+
+//  Prints the reason of a task's last error, and what its exit status means. The broker's
+//  earlier answer is gone afterwards.
+
+static void
+s_print_error (command_call_t *call, uint64_t task)
+{
+    stint_result_t result;
+    char text [ENDING_SIZE];
+    if (stint_client_read (call->client, task, false, &result) != STINT_OK
+        || result.state != STINT_DEAD || result.result.size == 0)
+        return;
+    printf ("  %s\n", text_error_line (result.result, ENDING_SIZE, text, sizeof text));
+    if (*ending_explain (result.result, text))
+        printf ("  %s\n", text);
+}
+
+//  Prints the two commands between which a person chooses for a step that may run only
+//  once.
+
+static void
+s_print_choice (stint_bytes_t gate)
+{
+    char step [80];
+    uint64_t task = answer_number (gate, "task");
+    answer_text (gate, "step", step, sizeof step);
+    command_print_line ("if it has happened: stint retry %" PRIu64 " --step %s=RESULT",
+                        task, step);
+    command_print_line ("if it has not: stint retry %" PRIu64 " --from %s", task, step);
+}
+
+//  Prints the command that helps against the first gate, and against each gate about a step
+//  of a task, because the task goes on only when all of them are open.
+
+static void
+s_print_advice (stint_bytes_t map, const char *group, bool task)
+{
+    char advice [ALERT_TEXT_SIZE];
+    bool first = true;
+    stint_bytes_t gates = answer_elements (map, "gates");
+    for (stint_bytes_t gate; answer_next (&gates, &gate); first = false) {
+        if (answer_is (gate, "gate", "begun"))
+            s_print_choice (gate);
+        else if ((first || (task && answer_value (gate, "step").size > 0))
+                 && *alert_gate_advice (gate, group, advice))
+            command_print_line ("try: %s", advice);
+    }
+}
+
+static void
+s_print (command_call_t *call, stint_bytes_t map, bool task)
+{
+    char group [80];
+    answer_text (map, "group", group, sizeof group);
+    if (task)
+        s_print_task_head (map, group);
+    else
+        s_print_group_head (call, map, group);
+    uint32_t gates = s_print_gates (map);
+    if (task)
+        s_print_task_tail (call, map, gates);
+    else
+        s_print_group_tail (call, map, group, gates);
+    s_print_advice (map, group, task);
+    if (!task)
+        s_print_dead (call, group);
+    else if (answer_is (map, "state", "dead"))
+        s_print_error (call, answer_number (map, "task"));
+}
+
+static int
+s_on_explain (command_call_t *call)
+{
+    static const json_name_t names [] = {{"pushed", "pushed_ms"},     {"start", "start_ms"},
+                                         {"expected", "expected_ms"}, {"since", "since_ms"},
+                                         {"until", "until_ms"},       {"kept", "kept_ms"},
+                                         {"for", "for_ms"},           {NULL, NULL}};
+    stint_query_t query = {.what = "explain"};
+    const char *word = call->words [0];
+    bool task = strspn (word, "0123456789") == strlen (word);
+    if (task && !command_task_number (word, &query.task))
+        return COMMAND_INPUT;
+
+    stint_bytes_t map;
+    query.group = task ? NULL : word;
+    int code = command_query (call, &query, &map);
+    if (code != COMMAND_OK)
+        return code;
+    if (call->json)
+        command_print_json (map, names);
+    else
+        s_print (call, map, task);
+    return command_finish (COMMAND_OK);
+}
+
+//  ---------------------------------------------------------------------------------
+//  The command
+
+static const char s_explain_text [] =
+    "Lists everything that prevents a start: missing or busy workers, a pause,\n"
+    "max_running, a delay or back-off, or a waiting step. For a running or ended\n"
+    "task, shows where and when it ran. A numeric argument is always a task id.\n\n"
+    "    stint explain 812\n"
+    "    stint explain resize\n";
+
+const command_t command_explain = {
+    .name = "explain",
+    .arguments = "ID|GROUP",
+    .summary = "explain why a task or a group is not running",
+    .text = s_explain_text,
+    .words_min = 1,
+    .words_max = 1,
+    .run = s_on_explain,
+};

@@ -1,0 +1,373 @@
+//  command_export: writes the tasks of groups as lines of JSON
+//  SPDX-License-Identifier: MPL-2.0
+
+#include <inttypes.h>
+#include <signal.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "client/cli/call/command_call.h"
+#include "client/cli/call/command_options.h"
+#include "client/cli/call/known_batch.h"
+#include "client/cli/call/query_all.h"
+#include "client/cli/command/command_table.h"
+#include "client/cli/export/export_schedules.h"
+#include "client/cli/export/export_waiting.h"
+#include "client/library/stint_client_payloads.h"
+#include "client/library/stint_client_tasks.h"
+#include "client/shared/jsonl/settings_line.h"
+#include "client/shared/jsonl/task_line.h"
+#include "client/shared/print/answer.h"
+#include "client/shared/print/task_view.h"
+
+#define PAGE 1000    //  Tasks of one answer
+#define BATCHES 256  //  Batches whose names are kept
+
+typedef struct {
+    uint64_t number;  //  Number of the batch
+    char name [80];   //  Its name
+} s_batch_t;
+
+typedef struct {
+    command_call_t *call;
+    stint_state_t state;          //  State of the tasks; 0: all that have not ended
+    stint_writer_t page;          //  Descriptions of some tasks
+    s_batch_t batches [BATCHES];  //  Known batches, by the remainder of their numbers
+    uint64_t written;             //  Tasks that were written
+    uint64_t running;             //  Written tasks that run
+    uint64_t with_steps;          //  Tasks that were left out because of their steps
+    export_waiting_t waiting;     //  Tasks that wait for others
+} s_export_t;
+
+//  Repeats a call while the broker is away. Returns COMMAND_OPEN to repeat it.
+
+static int
+s_judge (const s_export_t *self, stint_status_t status, int64_t *away)
+{
+    if (status == STINT_OK) {
+        *away = 0;
+        return COMMAND_OK;
+    }
+    return command_patient (self->call, status, away) ? COMMAND_OPEN
+                                                      : command_code (self->call, status);
+}
+
+//  Asks for the descriptions of the next tasks. Copies them, because payloads are read
+//  next.
+
+static int
+s_ask_page (s_export_t *self, const char *group, stint_state_t state, uint64_t after,
+            stint_bytes_t *page)
+{
+    stint_query_t query = {.what = "tasks", .group = group, .state = state};
+    query.after = after;
+    query.limit = PAGE;
+    stint_bytes_t map = {NULL, 0};
+    int code = export_ask (self->call, &query, &map);
+    if (code == COMMAND_INPUT)
+        return command_code (self->call, STINT_ERR_NOT_FOUND);
+    if (code != COMMAND_OK)
+        return code;
+    self->page.size = 0;
+    stint_write_raw (&self->page, map);
+    *page = stint_writer_bytes (&self->page);
+    return COMMAND_OK;
+}
+
+//  Returns the name of a task's batch, or "" if it has none. Sets *asked to true when the
+//  broker was asked, so that a payload that was read before is not valid any more.
+
+static const char *
+s_name_batch (s_export_t *self, uint64_t number, bool *asked)
+{
+    stint_bytes_t batch;
+    s_batch_t *known = &self->batches [number % BATCHES];
+    *asked = number > 0 && known->number != number;
+    if (*asked) {
+        *known = (s_batch_t){.number = number};
+        if (known_batch_number (self->call, number, &batch) == COMMAND_OK)
+            answer_text (batch, "name", known->name, sizeof known->name);
+    }
+    return number > 0 ? known->name : "";
+}
+
+//  Returns true for a task that belongs into the output.
+
+static bool
+s_is_wanted (s_export_t *self, stint_bytes_t row)
+{
+    bool ended = task_view_ended (row);
+    if (answer_number (row, "waiting") > 0 && !ended) {
+        export_waiting_add (&self->waiting, answer_number (row, "task"));
+        return false;
+    }
+    return self->state || !ended;
+}
+
+//  Writes a task, whose batch was named before.
+
+static int
+s_write (s_export_t *self, stint_bytes_t row, stint_bytes_t payload, const char *batch,
+         const stint_terms_t *waits)
+{
+    if (answer_number (row, "last_step") > 0 && !self->call->forget_steps) {
+        self->with_steps++;
+        return COMMAND_OK;
+    }
+    task_line_write (stdout, row, payload, batch, waits);
+    self->written++;
+    self->running += answer_is (row, "state", "running");
+    return ferror (stdout) ? COMMAND_DISK : COMMAND_OK;
+}
+
+//  Writes the tasks of one page, whose payloads are read in the same order. A task without
+//  a payload has ended since the page was sent.
+
+static int
+s_write_page (s_export_t *self, stint_payloads_t *payloads, stint_bytes_t page)
+{
+    stint_result_t task = {.id = 0};
+    int64_t away = 0;
+    stint_bytes_t rows = answer_elements (page, "tasks");
+    for (stint_bytes_t row; answer_next (&rows, &row);) {
+        uint64_t id = answer_number (row, "task");
+        if (!s_is_wanted (self, row))
+            continue;
+        bool asked;
+        const char *batch = s_name_batch (self, answer_number (row, "batch"), &asked);
+        if (asked) {
+            payloads->after = id - 1;
+            payloads->last = false;
+            task.id = 0;
+        }
+        while (task.id < id && !payloads->last) {
+            int code = s_judge (
+                self, stint_client_next_payload (self->call->client, payloads, &task),
+                &away);
+            if (code != COMMAND_OK && code != COMMAND_OPEN)
+                return code;
+            if (code == COMMAND_OPEN)
+                task.id = 0;
+        }
+        if (task.id != id)
+            continue;
+        int code = s_write (self, row, task.result, batch, NULL);
+        if (code != COMMAND_OK)
+            return code;
+    }
+    return COMMAND_OK;
+}
+
+//  Writes the settings of a group, and of its batches that are not complete.
+
+static int
+s_write_settings (s_export_t *self, const char *group)
+{
+    stint_bytes_t map;
+    stint_writer_t list = {NULL, 0, 0};
+    int code =
+        export_ask (self->call, &(stint_query_t){.what = "groups", .group = group}, &map);
+    if (code != COMMAND_OK || answer_count (map, "groups") == 0)
+        return code == COMMAND_INPUT ? COMMAND_OK : code;
+    settings_line_write_group (stdout, answer_first (map, "groups"));
+    map = (stint_bytes_t){NULL, 0};
+    code = query_all (self->call, &(stint_query_t){.what = "batches", .group = group},
+                      "batches", &list, &map);
+    stint_bytes_t rows = answer_elements (map, "batches");
+    for (stint_bytes_t batch; answer_next (&rows, &batch);) {
+        if (answer_number (batch, "complete") == 0)
+            settings_line_write_batch (stdout, batch);
+    }
+    stint_writer_clear (&list);
+    return code;
+}
+
+//  Reads a task, or returns COMMAND_INPUT without a message if it is gone.
+
+static int
+s_read (const s_export_t *self, uint64_t id, bool payload, stint_result_t *task)
+{
+    int64_t away = 0;
+    int code = COMMAND_OPEN;
+    while (code == COMMAND_OPEN) {
+        stint_status_t status = stint_client_read (self->call->client, id, payload, task);
+        if (status == STINT_ERR_NOT_FOUND)
+            return COMMAND_INPUT;
+        code = s_judge (self, status, &away);
+    }
+    return code;
+}
+
+//  Writes the results of a group's tasks that are done.
+
+static int
+s_write_results (s_export_t *self, const char *group)
+{
+    uint64_t after = 0, last = 1;
+    int code = COMMAND_OK;
+    while (code == COMMAND_OK && after < last) {
+        stint_bytes_t page = {NULL, 0};
+        code = s_ask_page (self, group, STINT_DONE, after, &page);
+        stint_bytes_t rows = answer_elements (page, "tasks");
+        for (stint_bytes_t row; code == COMMAND_OK && answer_next (&rows, &row);) {
+            stint_result_t task;
+            code = s_read (self, answer_number (row, "task"), false, &task);
+            if (code == COMMAND_OK)
+                task_line_write_result (stdout, group, &task);
+            code = code == COMMAND_INPUT ? COMMAND_OK
+                   : ferror (stdout)     ? COMMAND_DISK
+                                         : code;
+        }
+        after = code == COMMAND_OK ? answer_number (page, "after") : after;
+        last = code == COMMAND_OK ? answer_number (page, "last") : last;
+    }
+    return code;
+}
+
+static int
+s_export_group (s_export_t *self, const char *group)
+{
+    stint_payloads_t payloads = {.group = group, .state = self->state};
+    uint64_t after = 0, last = 1;
+    int code = self->call->settings ? s_write_settings (self, group) : COMMAND_OK;
+    while (code == COMMAND_OK && after < last) {
+        stint_bytes_t page = {NULL, 0};
+        code = s_ask_page (self, group, self->state, after, &page);
+        if (code != COMMAND_OK)
+            break;
+        payloads.after = after;
+        payloads.last = false;
+        payloads.request = 0;
+        after = answer_number (page, "after");
+        last = answer_number (page, "last");
+        if (self->waiting.newest == 0)
+            self->waiting.newest = last;
+        code = s_write_page (self, &payloads, page);
+    }
+    return code == COMMAND_OK && self->call->results ? s_write_results (self, group) : code;
+}
+
+//  Exports all groups, in the order in which the broker lists them.
+
+static int
+s_export_all (s_export_t *self)
+{
+    stint_writer_t list = {NULL, 0, 0};
+    stint_bytes_t map = {NULL, 0};
+    int code =
+        query_all (self->call, &(stint_query_t){.what = "groups"}, "groups", &list, &map);
+    stint_bytes_t rows = answer_elements (map, "groups");
+    for (stint_bytes_t row; code == COMMAND_OK && answer_next (&rows, &row);) {
+        char name [80];
+        code = s_export_group (self, answer_text (row, "group", name, sizeof name));
+    }
+    stint_writer_clear (&list);
+    return code;
+}
+
+//  Writes a task that waited for others when its group was read.
+
+static int
+s_write_waiting (void *argument, stint_bytes_t row, const stint_terms_t *waits)
+{
+    bool asked;
+    s_export_t *self = argument;
+    stint_result_t task = {.id = 0};
+    const char *batch = s_name_batch (self, answer_number (row, "batch"), &asked);
+    int code = s_read (self, answer_number (row, "task"), true, &task);
+    if (code == COMMAND_INPUT)
+        return COMMAND_OK;
+    bool ended = task.state == STINT_DONE || task.state == STINT_DEAD
+                 || task.state == STINT_CANCELLED;
+    return code != COMMAND_OK || ended ? code
+                                       : s_write (self, row, task.result, batch, waits);
+}
+
+static void
+s_say_end (const s_export_t *self)
+{
+    if (self->waiting.left > 0)
+        command_notice (self->call,
+                        "%zu task%s for tasks or batches that are not exported, and "
+                        "%s left out\n"
+                        "       to include all tasks: stint export --settings",
+                        self->waiting.left, self->waiting.left == 1 ? " waits" : "s wait",
+                        self->waiting.left == 1 ? "was" : "were");
+    if (self->running > 0)
+        command_notice (self->call,
+                        "%" PRIu64 " of %" PRIu64
+                        " tasks run now; imported elsewhere, they "
+                        "run a second time",
+                        self->running, self->written);
+}
+
+static int
+s_on_export (command_call_t *call)
+{
+    s_export_t self = {.call = call};
+    int code = call->state ? command_state (call->state, &self.state) : COMMAND_OK;
+    if (code != COMMAND_OK)
+        return code;
+    if (self.state == STINT_DONE)
+        return command_fail (COMMAND_USAGE, "their results: stint result",
+                             "export: tasks that are done have no payload any more");
+    signal (SIGPIPE, SIG_IGN);
+    self.waiting =
+        (export_waiting_t){.call = call, .write = s_write_waiting, .argument = &self};
+    if (call->count == 0)
+        code = s_export_all (&self);
+    for (int index = 0; code == COMMAND_OK && index < call->count; index++)
+        code = s_export_group (&self, call->words [index]);
+    if (code == COMMAND_OK && self.state)
+        self.waiting.left = self.waiting.count;
+    else if (code == COMMAND_OK)
+        code = export_waiting_write (&self.waiting);
+    if (code == COMMAND_OK && call->settings)
+        code = export_schedules (call);
+    if (code == COMMAND_OK)
+        s_say_end (&self);
+    if (code == COMMAND_OK && self.with_steps > 0)
+        code = command_fail (
+            COMMAND_INPUT,
+            "stint backup keeps steps; to repeat them: stint export --without-steps",
+            "left out %" PRIu64
+            " task%s with steps or messages, which an import cannot create",
+            self.with_steps, self.with_steps == 1 ? "" : "s");
+    export_waiting_clear (&self.waiting);
+    stint_writer_clear (&self.page);
+    return command_finish (code);
+}
+
+//  ---------------------------------------------------------------------------------
+//  The command
+
+static const command_option_t s_options [] = {
+    OPTION_TEXT ("state", 0, state, "STATE", "only tasks in this state, such as dead"),
+    OPTION_SWITCH ("settings", 0, settings,
+                   "include group settings, schedules and open batches"),
+    OPTION_SWITCH ("results", 0, results,
+                   "include the results of successful tasks; import ignores them"),
+    OPTION_SWITCH ("without-steps", 0, forget_steps,
+                   "include tasks with steps; all their steps run again after an import"),
+    OPTIONS_END,
+};
+
+static const char s_text [] =
+    "Writes one JSON line for each unfinished task, with its group, payload and\n"
+    "options. Without GROUP, exports all groups. The tasks remain on the broker. To\n"
+    "move a group, drain and pause it first:\n\n"
+    "    stint group drain mail; stint group pause mail\n"
+    "    stint export mail --settings | stint -b tcp://new:5570 import\n"
+    "    stint schedule remove NAME; stint group purge mail\n\n"
+    "Schedules do not run while their group is draining, and resume on the new\n"
+    "broker.\n";
+
+const command_t command_export = {
+    .name = "export",
+    .arguments = "[GROUP...]",
+    .summary = "export tasks as JSON Lines",
+    .text = s_text,
+    .words_max = 1000,
+    .options = {s_options},
+    .run = s_on_export,
+};

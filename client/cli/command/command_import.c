@@ -1,0 +1,455 @@
+//  command_import: pushes tasks from lines of JSON
+//  SPDX-License-Identifier: MPL-2.0
+//
+//  The tasks of each group become a batch, whose name depends on the first line. The broker
+//  keeps a checksum of each payload. So a command that was interrupted can be repeated: it
+//  compares the lines that the batch has, and goes on with the others.
+//
+//  A line can name tasks of earlier lines that its task waits for. Their new numbers are
+//  found by their places in the batches.
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "client/cli/call/command_call.h"
+#include "client/cli/call/command_options.h"
+#include "client/cli/command/command_table.h"
+#include "client/cli/export/export_waiting.h"
+#include "client/cli/export/import_sets.h"
+#include "client/shared/print/answer.h"
+#include "common/containers/stint_index.h"
+
+#define LINE_MAX_SIZE ((size_t) 6 * STINT_PAYLOAD_MAX + 65536)  //  Each byte as \u0000
+
+//  ---------------------------------------------------------------------------------
+//  Calls of the library, which are repeated while the broker is away or full
+
+static stint_status_t
+s_push_one (import_t *self)
+{
+    return stint_batch_push (self->batch, self->task.payload);
+}
+
+//  Pushes a task with a unique key. Such a task cannot belong to a batch, and the key keeps
+//  it from being doubled.
+
+static stint_status_t
+s_push_unique (import_t *self)
+{
+    stint_status_t status = stint_client_push (self->call->client, self->task.group,
+                                               self->task.payload, &self->single);
+    return status == STINT_ERR_TAKEN ? STINT_OK : status;
+}
+
+static stint_status_t
+s_check (import_t *self)
+{
+    import_set_t *set = &self->sets [self->present];
+    return map_resume_check (set->resume, set->place, self->task.payload);
+}
+
+//  Names the batches after the first task, which is the same when the command is repeated.
+
+static void
+s_name (import_t *self)
+{
+    const task_line_t *task = &self->task;
+    if (self->call->batch) {
+        snprintf (self->name, sizeof self->name, "%s", self->call->batch);
+        return;
+    }
+    uint64_t hash = stint_index_text (task->payload.data, task->payload.size, task->origin);
+    hash = stint_index_text ((const uint8_t *) task->group, strlen (task->group), hash);
+    snprintf (self->name, sizeof self->name, "import-%016" PRIx64, hash);
+}
+
+//  ---------------------------------------------------------------------------------
+//  Lines
+
+static int
+s_fail_line (const import_t *self, const char *fault)
+{
+    return command_fail (COMMAND_INPUT, "correct the line and repeat the command",
+                         "%s:%" PRIu64 ": %s", self->file, self->line, fault);
+}
+
+//  Compares a line with the task that the batch already has in its place.
+
+static int
+s_compare (import_t *self)
+{
+    stint_status_t status;
+    int code = import_try (self, s_check, &status);
+    self->known += code == COMMAND_OK;
+    if (code != COMMAND_OPEN)
+        return code;
+    const char *what = status == STINT_ERR_INVALID ? "differs from what was imported before"
+                       : status == STINT_ERR_CLOSED
+                           ? "is new, but an earlier import ended before it"
+                           : "belongs to a task that is gone";
+    if (status != STINT_ERR_INVALID && status != STINT_ERR_CLOSED
+        && status != STINT_ERR_NOT_FOUND)
+        return command_code (self->call, status);
+    return command_fail (
+        COMMAND_INPUT, "to import all lines as new tasks, add --batch NAME",
+        "%s:%" PRIu64 ": the line %s as batch %s/%s", self->file, self->line, what,
+        self->task.group, self->sets [self->present].name);
+}
+
+//  Replaces the batches that the present task waits for by their new numbers.
+
+static int
+s_resolve_batches (import_t *self)
+{
+    task_line_t *task = &self->task;
+    for (size_t index = 0; index < task->batch_count; index++) {
+        uint64_t batch = import_find_batch (self, task->after_batches [index]);
+        if (batch == 0) {
+            char fault [80];
+            snprintf (fault, sizeof fault,
+                      "it waits for batch %" PRIu64 ", which no earlier line defines",
+                      task->after_batches [index]);
+            return s_fail_line (self, fault);
+        }
+        task->after_batches [index] = batch;
+    }
+    task->terms.after_batches = task->after_batches;
+    task->terms.after_batches_count = task->batch_count;
+    return COMMAND_OK;
+}
+
+//  Replaces the tasks that the present one waits for by their new numbers. A task that was
+//  deleted meanwhile counts as succeeded, as it does for the broker.
+
+static int
+s_resolve (import_t *self)
+{
+    task_line_t *task = &self->task;
+    size_t count = 0;
+    for (size_t index = 0; index < task->after_count; index++) {
+        uint32_t group;
+        uint64_t place;
+        if (!import_places_find (&self->places, (uint64_t) task->after [index], &group,
+                                 &place)) {
+            char fault [80];
+            snprintf (fault, sizeof fault,
+                      "it waits for task %" PRId64 ", which no earlier line defines",
+                      task->after [index]);
+            return s_fail_line (self, fault);
+        }
+        int code = COMMAND_OK;
+        if (self->batch && group == self->present && place > self->sure) {
+            code = import_do (self, import_flush);
+            //  Earlier lines are durable now; a unique task has no place in the batch
+            self->sure = self->sets [group].place - (task->terms.unique ? 0 : 1);
+        }
+        uint64_t id = place;
+        if (code == COMMAND_OK && group != IMPORT_SINGLE)
+            code = import_find (self, &self->sets [group], place, &id);
+        if (code != COMMAND_OK)
+            return code;
+        if (id > 0)
+            task->after [count++] = (int64_t) id;
+    }
+    task->terms.after = task->after;
+    task->terms.after_count = count;
+    if (count + task->batch_count == 0)
+        task->terms.when = NULL;
+    return s_resolve_batches (self);
+}
+
+//  Gives the options and the metadata of the present line to the client.
+
+static int
+s_set_terms (import_t *self)
+{
+    const task_line_t *task = &self->task;
+    stint_client_t *client = self->call->client;
+    int code = s_resolve (self);
+    if (code != COMMAND_OK)
+        return code;
+    stint_client_set_terms (client, &task->terms);
+    if (task->meta_count == 0 && !self->has_meta)
+        return COMMAND_OK;
+    self->has_meta = task->meta_count > 0;
+    return stint_client_set_meta (client, task->meta, task->meta_count) == STINT_OK
+               ? COMMAND_OK
+               : s_fail_line (self, stint_client_error (client));
+}
+
+//  Remembers where the task of the present line is, because later ones may wait for it.
+
+static int
+s_remember (import_t *self, uint32_t group, uint64_t place, int code)
+{
+    if (code == COMMAND_OK && self->task.origin > 0)
+        import_places_add (&self->places, self->task.origin, group, place);
+    return code;
+}
+
+static int
+s_take_unique (import_t *self)
+{
+    int code = s_set_terms (self);
+    if (code == COMMAND_OK)
+        code = import_do (self, s_push_unique);
+    bool found = code == COMMAND_OK && stint_client_found (self->call->client);
+    self->known += found;
+    self->pushed += code == COMMAND_OK && !found;
+    return s_remember (self, IMPORT_SINGLE, self->single, code);
+}
+
+static stint_status_t
+s_move_schedule (import_t *self)
+{
+    stint_schedule_t *schedule = &self->settings.schedule;
+    schedule->name = self->task.schedule;
+    schedule->group = self->task.group;
+    schedule->payload = self->task.payload;
+    return stint_client_schedule_move (self->call->client, schedule,
+                                       self->settings.paused ? 0 : self->settings.next_at);
+}
+
+//  Reports that the broker has refused a schedule. A broker that does not know `next` names
+//  all that it knows, "and nothing else".
+
+static int
+s_fail_schedule (import_t *self, stint_status_t status)
+{
+    const char *text = stint_client_error (self->call->client);
+    if (status != STINT_ERR_INVALID || !*text)
+        return command_code (self->call, status);
+    if (strstr (text, "nothing else"))
+        return command_fail (COMMAND_INPUT, "upgrade it and repeat the command",
+                             "the broker is too old to continue schedules of another one");
+    return s_fail_line (self, text);
+}
+
+//  Creates a schedule. One that exists was created by an earlier import, or has already run
+//  here, and stays as it is.
+
+static int
+s_take_schedule (import_t *self)
+{
+    stint_bytes_t map;
+    if (!settings_line_read (&self->settings, &self->task.settings, SETTINGS_OF_SCHEDULE))
+        return s_fail_line (self, self->settings.fault);
+    int code = export_ask (
+        self->call, &(stint_query_t){.what = "schedules", .name = self->task.schedule},
+        &map);
+    if (code != COMMAND_OK)
+        return code;
+    if (answer_count (map, "schedules") > 0) {
+        stint_bytes_t row = answer_first (map, "schedules");
+        if (!answer_is (row, "group", self->task.group)
+            || !answer_is (row, "line", self->settings.schedule.line))
+            command_notice (self->call,
+                            "there is another schedule %s, which was not changed",
+                            self->task.schedule);
+        return COMMAND_OK;
+    }
+    stint_status_t status = STINT_OK;
+    code = s_set_terms (self);
+    if (code == COMMAND_OK)
+        code = import_try (self, s_move_schedule, &status);
+    self->schedules += code == COMMAND_OK;
+    return code == COMMAND_OPEN ? s_fail_schedule (self, status) : code;
+}
+
+static int
+s_take_settings (import_t *self)
+{
+    const task_line_t *task = &self->task;
+    settings_kind_t kind = task->batch ? SETTINGS_OF_BATCH : SETTINGS_OF_GROUP;
+    return settings_line_read (&self->settings, &task->settings, kind)
+               ? import_settings (self)
+               : s_fail_line (self, self->settings.fault);
+}
+
+static int
+s_take_line (import_t *self, char *line)
+{
+    if (!task_line_read (&self->task, line))
+        return s_fail_line (self, self->task.fault);
+    if (strlen (self->task.group) > STINT_GROUP_MAX)
+        return s_fail_line (self, "the name of the group is too long");
+    if (self->task.schedule)
+        return s_take_schedule (self);
+    if (self->task.settings.object)
+        return s_take_settings (self);
+    if (!self->task.payload.data) {
+        self->results++;
+        return COMMAND_OK;
+    }
+    if (!self->name [0])
+        s_name (self);
+    if (self->task.terms.unique)
+        return s_take_unique (self);
+    int code = import_enter (self);
+    if (code != COMMAND_OK)
+        return code;
+    import_set_t *set = &self->sets [self->present];
+    set->place++;
+    if (map_resume_knows (set->resume, set->place))
+        code = s_compare (self);
+    else {
+        code = s_set_terms (self);
+        if (code == COMMAND_OK)
+            code = import_do (self, s_push_one);
+        self->pushed += code == COMMAND_OK;
+        set->place -= code != COMMAND_OK;
+    }
+    return s_remember (self, (uint32_t) self->present, set->place, code);
+}
+
+static bool
+s_is_blank (const char *line)
+{
+    return line [strspn (line, " \t\r\n")] == 0;
+}
+
+static int
+s_take_all (import_t *self, FILE *file)
+{
+    char *line = NULL;
+    size_t capacity = 0;
+    ssize_t size;
+    int code = COMMAND_OK;
+    while (code == COMMAND_OK && (size = getline (&line, &capacity, file)) >= 0) {
+        self->line++;
+        if ((size_t) size > LINE_MAX_SIZE)
+            code = s_fail_line (self, "it exceeds the maximum task size");
+        else if (!s_is_blank (line))
+            code = s_take_line (self, line);
+        if (code == COMMAND_OK && command_interrupted ())
+            code = COMMAND_INTERRUPTED;
+    }
+    if (code == COMMAND_OK && ferror (file))
+        code = command_fail (COMMAND_INPUT, NULL, "cannot read %s: %s", self->file,
+                             strerror (errno));
+    free (line);
+    return code;
+}
+
+static void
+s_report (const import_t *self, int code)
+{
+    const char *known = self->known > 0 ? "; the others were there before" : "";
+    char count [48] = "the task";
+    if (self->results > 0)
+        command_notice (self->call,
+                        "left out %" PRIu64 " result%s: a broker takes only tasks",
+                        self->results, self->results == 1 ? "" : "s");
+    if (self->schedules > 0)
+        command_notice (self->call, "created %" PRIu64 " schedule%s", self->schedules,
+                        self->schedules == 1 ? "" : "s");
+    if (self->known != 1)
+        snprintf (count, sizeof count, "all %" PRIu64 " tasks", self->known);
+    if (self->call->json)
+        printf ("{\"imported\":%" PRIu64 ",\"known\":%" PRIu64 ",\"batch\":\"%s\","
+                "\"schedules\":%" PRIu64 "}\n",
+                self->pushed, self->known, self->name, self->schedules);
+    else if (self->pushed == 0 && self->known > 0 && code == COMMAND_OK)
+        command_notice (self->call,
+                        "%s %s imported before, as batch %s\n"
+                        "       to import all lines once more, add --batch NAME",
+                        count, self->known == 1 ? "was" : "were", self->name);
+    else
+        command_notice (self->call, "imported %" PRIu64 " task%s%s%s", self->pushed,
+                        self->pushed == 1 ? "" : "s", known,
+                        code == COMMAND_OK ? "" : "; the same command continues there");
+}
+
+//  Corrects the number of pushed tasks after the broker has refused the last ones. It may
+//  have accepted more tasks than the client has heard of.
+
+static void
+s_count_accepted (import_t *self)
+{
+    stint_bytes_t map;
+    if (!self->batch)
+        return;
+    stint_query_t query = {.what = "batches", .batch = stint_batch_number (self->batch)};
+    if (stint_client_query (self->call->client, &query, &map) != STINT_OK
+        || answer_count (map, "batches") != 1)
+        return;
+    uint64_t accepted = answer_number (answer_first (map, "batches"), "pushed");
+    uint64_t place = self->sets [self->present].place;
+    uint64_t refused = place > accepted ? place - accepted : 0;
+    self->pushed -= refused < self->pushed ? refused : self->pushed;
+}
+
+static int
+s_import (import_t *self, FILE *file)
+{
+    stint_status_t status;
+    command_hold_interrupt ();
+    int code = s_take_all (self, file);
+    //  Tasks before a bad line stay, so make sure that they are there
+    int rc = code == COMMAND_OK ? import_do (self, import_flush)
+                                : import_try (self, import_flush, &status);
+    if (rc != COMMAND_OK && rc != COMMAND_INTERRUPTED)
+        s_count_accepted (self);
+    stint_batch_close (&self->batch);
+    if (code == COMMAND_OK)
+        code = rc;
+    if (code == COMMAND_OK)
+        code = import_seal_all (self);
+    s_report (self, code);
+    return code;
+}
+
+static int
+s_on_import (command_call_t *call)
+{
+    import_t self = {.call = call, .file = "standard input"};
+    FILE *file = stdin;
+    if (call->count > 0 && strcmp (call->words [0], "-") != 0) {
+        self.file = call->words [0];
+        file = fopen (self.file, "re");
+    }
+    if (!file)
+        return command_fail (COMMAND_INPUT, NULL, "cannot read %s: %s", self.file,
+                             strerror (errno));
+    if (file == stdin && isatty (STDIN_FILENO))
+        command_notice (call,
+                        "reads tasks such as {\"group\":\"mail\",\"payload\":\"...\"}, "
+                        "one a line, until Ctrl-D");
+    int code = s_import (&self, file);
+    import_clear (&self);
+    if (file != stdin)
+        fclose (file);
+    return command_finish (code);
+}
+
+//  ---------------------------------------------------------------------------------
+//  The command
+
+static const command_option_t s_options [] = {
+    OPTION_TEXT ("batch", 0, batch, "NAME",
+                 "batch for the imported tasks; use a new name to import them again"),
+    OPTIONS_END,
+};
+
+static const char s_text [] =
+    "Each line is a JSON object in the format of stint export. Only \"group\" and\n"
+    "\"payload\" are required. Options are named as in stint push, with _ for - and\n"
+    "the suffix _ms for durations. \"meta\" is an object of strings.\n\n"
+    "    echo '{\"group\":\"mail\",\"payload\":\"hello\",\"priority\":7}' | stint "
+    "import\n\n"
+    "Repeat an interrupted import to resume it. A task is pushed twice only if it\n"
+    "has a \"unique\" key and has already ended.\n";
+
+const command_t command_import = {
+    .name = "import",
+    .arguments = "[FILE|-]",
+    .summary = "import tasks from JSON Lines",
+    .text = s_text,
+    .words_max = 1,
+    .options = {s_options},
+    .run = s_on_import,
+};

@@ -1,0 +1,213 @@
+//  command_ls: lists tasks
+//  SPDX-License-Identifier: MPL-2.0
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+#include "client/cli/call/command_call.h"
+#include "client/cli/call/command_list.h"
+#include "client/cli/call/command_options.h"
+#include "client/cli/call/known_batch.h"
+#include "client/cli/command/command_table.h"
+#include "client/library/stint_client_tasks.h"
+#include "client/shared/print/answer.h"
+#include "client/shared/print/pages.h"
+#include "client/shared/print/task_view.h"
+#include "client/shared/print/text.h"
+#include "common/containers/stint_memory.h"
+#include "common/proto/stint_note.h"
+#include "common/proto/stint_pack.h"
+#include "common/run/run_place.h"
+
+#define LIMIT 100       //  Default of --limit
+#define PAGE 1000       //  Tasks per query when only the newest ones are listed
+#define INPUT_SHOWN 40  //  Characters of a payload in a list of dead tasks
+#define ERROR_SHOWN 80  //  Characters of an error in a list of dead tasks
+
+#define COLUMNS ">TASK GROUP STATE ?WAITS >ATTEMPTS ?>PROGRESS >AGE >PAYLOAD >RESULT WORKER"
+
+static void
+s_add_task (table_t *table, const command_call_t *call, stint_bytes_t task)
+{
+    char number [TEXT_NUMBER_SIZE];
+    list_number (table, task, "task", false);
+    list_text (table, task, "group");
+    list_text (table, task, "state");
+    list_text (table, task, "waits");
+    list_number (table, task, "attempts", false);
+    table_add (table, task_view_percent (task, number));
+    list_span (table, task, "pushed");
+    if (task_view_has_payload (task))
+        list_number (table, task, "payload", call->terminal);
+    else
+        table_add (table, "-");
+    if (answer_is (task, "state", "done") || answer_is (task, "state", "dead"))
+        list_number (table, task, "result", call->terminal);
+    else
+        table_add (table, "-");
+    list_text (table, task, "worker");
+}
+
+//  Adds how long a task has run, how long its like usually do, and what its program uses.
+
+static void
+s_add_running (table_t *table, stint_bytes_t task)
+{
+    char text [TEXT_NUMBER_SIZE];
+    bool measured = answer_has_number (task, "memory");
+    int64_t ran = (int64_t) answer_number (task, "ran");
+    int64_t usual = (int64_t) answer_number (task, "usual");
+    table_add (table, answer_has_number (task, "ran") ? text_span (ran, text) : "-");
+    table_add (table, usual > 0 ? text_span (usual, text) : "-");
+    snprintf (text, sizeof text, "%" PRIu64 " %%", answer_number (task, "processor"));
+    table_add (table, measured ? text : "-");
+    table_add (table, measured ? text_size (answer_number (task, "memory"), text) : "-");
+}
+
+//  Prints the tasks of one answer, or adds them to the table. Returns their number.
+
+static uint32_t
+s_take_tasks (const command_call_t *call, stint_bytes_t map, bool running, table_t *table)
+{
+    const stint_bytes_t none = {NULL, 0};
+    stint_bytes_t tasks = answer_elements (map, "tasks");
+    for (stint_bytes_t task; answer_next (&tasks, &task);) {
+        if (call->json)
+            task_view_put_json (stdout, task, none, none);
+        else
+            s_add_task (table, call, task);
+        if (running && !call->json)
+            s_add_running (table, task);
+    }
+    return answer_count (map, "tasks");
+}
+
+//  Lists tasks with several queries, because one answer covers a limited range of task
+//  numbers. Stops when the requested number of tasks was found, and then sets *more if
+//  there may be further tasks.
+
+static int
+s_collect (command_call_t *call, stint_query_t *query, table_t *table, bool *more)
+{
+    int code = COMMAND_OK;
+    uint32_t limit = query->limit;
+    *more = true;
+    while (code == COMMAND_OK && query->limit > 0 && *more) {
+        stint_bytes_t map;
+        code = command_query (call, query, &map);
+        if (code != COMMAND_OK)
+            break;
+        uint32_t count = s_take_tasks (call, map, query->state == STINT_RUNNING, table);
+        query->limit -= count < query->limit ? count : query->limit;
+        *more = answer_continues (map, &query->after);
+    }
+    if (code == COMMAND_OK && query->limit == limit)
+        command_notice (call, "no such tasks");
+    return code;
+}
+
+//  ---------------------------------------------------------------------------------
+//  Dead tasks: the newest first, with their errors
+
+//  Adds the beginning of the task's payload and its last error to the table, or "-" if the
+//  task was deleted.
+
+static void
+s_add_cause (table_t *table, command_call_t *call, uint64_t id)
+{
+    char text [256];
+    stint_result_t result;
+    bool there = stint_client_read (call->client, id, true, &result) == STINT_OK;
+    text_first_line (run_place_skip (result.result), INPUT_SHOWN, text, sizeof text);
+    table_add (table, there && *text ? text : "-");
+    there = stint_client_read (call->client, id, false, &result) == STINT_OK;
+    text_error_line (result.result, ERROR_SHOWN, text, sizeof text);
+    table_add (table, there && *text ? text : "-");
+}
+
+static int
+s_list_dead (command_call_t *call, stint_query_t *query)
+{
+    const uint32_t room = query->limit;
+    uint64_t count = 0;
+    stint_writer_t *last = stint_make (room, sizeof *last);  //  A ring of the last tasks
+    pages_t pages = {.client = call->client, .query = *query};
+    pages.query.limit = PAGE;
+    for (stint_bytes_t task; pages_row (&pages, &task);) {
+        stint_writer_t *place = &last [count++ % room];
+        place->size = 0;
+        stint_write_raw (place, task);
+    }
+    int code = command_queried (call, query, pages.status);
+    table_t *table = table_new (COLUMNS " INPUT ERROR");
+    uint64_t shown = count < room ? count : room;
+    for (uint64_t at = 0; at < shown && code == COMMAND_OK; at++) {
+        stint_bytes_t task = stint_writer_bytes (&last [(count - 1 - at) % room]);
+        s_add_task (table, call, task);
+        s_add_cause (table, call, answer_number (task, "task"));
+    }
+    list_end (call, &table);
+    for (uint32_t at = 0; at < room; at++)
+        stint_writer_clear (&last [at]);
+    free (last);
+    code = command_finish (code);
+    if (code == COMMAND_OK && count == 0)
+        command_notice (call, "no such tasks");
+    if (code == COMMAND_OK && count > shown)
+        command_notice (call, "%" PRIu64 " older ones: add --limit %" PRIu64, count - shown,
+                        count);
+    return code;
+}
+
+static int
+s_on_ls (command_call_t *call)
+{
+    stint_query_t query = {.what = "tasks"};
+    query.group = call->count > 0 ? call->words [0] : NULL;
+    query.limit = call->limit > 0 ? (uint32_t) call->limit : LIMIT;
+    query.after = (uint64_t) call->after;
+    int code = call->state ? command_state (call->state, &query.state) : COMMAND_OK;
+    if (code == COMMAND_OK && call->batch)
+        code = known_batch_id (call, NULL, &query.batch);
+    if (code != COMMAND_OK)
+        return code;
+    if (query.state == STINT_DEAD && !call->json && call->after == 0)
+        return s_list_dead (call, &query);
+
+    bool more;
+    table_t *table = table_new (
+        query.state == STINT_RUNNING ? COLUMNS " >RAN ?>USUAL ?>CPU ?>MEMORY" : COLUMNS);
+    code = s_collect (call, &query, table, &more);
+    list_end (call, &table);
+    code = command_finish (code);
+    if (code == COMMAND_OK && more)
+        command_notice (call, "there may be more: add --after %" PRIu64, query.after);
+    return code;
+}
+
+//  ---------------------------------------------------------------------------------
+//  The command
+
+static const command_option_t s_ls_options [] = {
+    OPTION_TEXT ("state", 's', state, "STATE", "only tasks in this state, such as dead"),
+    OPTION_TEXT ("batch", 0, batch, "NAME", "only tasks of this batch"),
+    OPTION_COUNT ("limit", 'n', limit, "N", 1, 1000,
+                  "at most N tasks, 1 to 1000 (default 100)"),
+    OPTION_COUNT ("after", 0, after, "ID", 0, INT64_MAX, "only tasks with a higher id"),
+    OPTIONS_END,
+};
+
+static const char s_ls_text [] =
+    "The states are delayed, blocked, ready, running, done, dead and cancelled.\n"
+    "\n"
+    "    stint ls resize --state dead\n";
+
+const command_t command_ls = {
+    .name = "ls",
+    .arguments = "[GROUP]",
+    .summary = "list tasks by id",
+    .text = s_ls_text,
+    .words_max = 1,
+    .options = {s_ls_options},
+    .run = s_on_ls,
+};

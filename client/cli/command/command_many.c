@@ -1,0 +1,510 @@
+//  command_many: the commands that change tasks: cancel, retry, drop, and group purge
+//  SPDX-License-Identifier: MPL-2.0
+
+#include <inttypes.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "client/cli/call/change_all.h"
+#include "client/cli/call/command_call.h"
+#include "client/cli/call/command_options.h"
+#include "client/cli/call/known_batch.h"
+#include "client/cli/call/task_steps.h"
+#include "client/cli/command/command_table.h"
+#include "client/library/stint_client_step.h"
+#include "client/shared/alerts/failed.h"
+#include "client/shared/json/json.h"
+#include "client/shared/print/answer.h"
+#include "client/shared/print/pages.h"
+#include "client/shared/print/task_view.h"
+#include "common/containers/stint_memory.h"
+
+#define PAGE 1000  //  Tasks per query
+
+//  The words that messages use for each kind of change.
+
+static const struct {
+    const char *verb;     //  "retry"
+    const char *past;     //  "retried"
+    const char *usual;    //  Default of --state; null: all states
+    const char *becomes;  //  State of a changed task
+    const char *already;  //  State of a task that needed no change
+} s_words [] = {
+    [STINT_CHANGE_CANCEL] = {"cancel", "cancelled", NULL, "cancelled", "cancelled already"},
+    [STINT_CHANGE_RETRY] = {"retry", "retried", "dead", "ready again",
+                            "waiting or running already"},
+    [STINT_CHANGE_DROP] = {"drop", "dropped", "dead", "dropped", "dropped already"},
+};
+
+//  Returns the change that a command such as "retry" makes.
+
+static stint_change_t
+s_change_of (const char *verb)
+{
+    stint_change_t change = STINT_CHANGE_CANCEL;
+    while (strcmp (s_words [change].verb, verb) != 0)
+        change++;
+    return change;
+}
+
+//  ---------------------------------------------------------------------------------
+//  Tasks given by their numbers
+
+//  Prints whether one task was changed, and how many others a retry has brought back.
+
+static void
+s_tell_one (const command_call_t *call, stint_change_t change, uint64_t id,
+            const stint_changed_t *changed)
+{
+    uint64_t others = changed->count > 1 ? changed->count - 1 : 0;
+    if (call->json)
+        printf ("{\"task\":%" PRIu64 ",\"%s\":%s}\n", id, s_words [change].past,
+                changed->count > 0 ? "true" : "false");
+    else if (call->step.given && changed->count == 0)
+        command_notice (call, "the step of task %" PRIu64 " has its result now", id);
+    else if (others > 0)
+        command_notice (call,
+                        "task %" PRIu64 " is %s, and so %s %s%" PRIu64
+                        " task%s that %s cancelled because of it",
+                        id, s_words [change].becomes, others == 1 ? "is" : "are",
+                        changed->more ? "more than " : "", others, others == 1 ? "" : "s",
+                        others == 1 ? "was" : "were");
+    else
+        command_notice (call, "task %" PRIu64 " is %s", id,
+                        changed->count > 0 ? s_words [change].becomes
+                                           : s_words [change].already);
+}
+
+//  Changes one task. Returns COMMAND_OK; COMMAND_INPUT if the state of the task does not
+//  allow the change; COMMAND_FULL if another task has its unique key; or another exit
+//  code.
+
+static int
+s_change_one (command_call_t *call, stint_change_t change, uint64_t id)
+{
+    stint_changed_t changed;
+    stint_selection_t selection = {.task = id};
+    stint_status_t status =
+        change_one (call->client, change, &selection, call->step.from, &changed);
+    if (status == STINT_ERR_NOT_FOUND || status == STINT_ERR_INVALID)
+        return command_fail (COMMAND_INPUT, NULL, "cannot %s task %" PRIu64 ": %s",
+                             s_words [change].verb, id, stint_client_error (call->client));
+    if (status == STINT_ERR_TAKEN)
+        return command_fail (COMMAND_FULL, NULL, "cannot %s task %" PRIu64 ": %s",
+                             s_words [change].verb, id, stint_client_error (call->client));
+    if (status != STINT_OK)
+        return command_code (call, status);
+    s_tell_one (call, change, id, &changed);
+    return COMMAND_OK;
+}
+
+//  Returns true if the command continues with the next task after this exit code.
+
+static bool
+s_goes_on (int code)
+{
+    return code == COMMAND_OK || code == COMMAND_INPUT || code == COMMAND_FULL;
+}
+
+static int
+s_change_named (command_call_t *call, stint_change_t change)
+{
+    int code = COMMAND_OK;
+    int worst = COMMAND_OK;
+    uint64_t *ids = command_task_numbers (call);
+    if (!ids)
+        return COMMAND_INPUT;
+    for (int at = 0; at < call->count && s_goes_on (code); at++) {
+        code = s_change_one (call, change, ids [at]);
+        worst = code > worst ? code : worst;
+    }
+    free (ids);
+    return command_finish (worst);
+}
+
+//  Records the result of a step that --step names, as NAME=RESULT.
+
+static int
+s_give_step (command_call_t *call)
+{
+    uint64_t id;
+    const char *hint = "as in: stint retry 17 --step charge=RESULT      or  charge=-";
+    const char *equals = strchr (call->step.given, '=');
+    if (call->count != 1 || !equals || call->step.from)
+        return command_fail (COMMAND_USAGE, hint,
+                             "%s: --step requires one task id and NAME=RESULT, and cannot "
+                             "be used with --from",
+                             call->command->name);
+    if (!command_task_number (call->words [0], &id))
+        return COMMAND_INPUT;
+    stint_bytes_t result = stint_bytes_of (equals + 1);
+    bool reads = strcmp (equals + 1, "-") == 0;
+    int code =
+        reads ? command_read_file (STDIN_FILENO, "standard input", &result) : COMMAND_OK;
+    char *name = stint_copy_part (call->step.given, (size_t) (equals - call->step.given));
+    if (code == COMMAND_OK)
+        code = command_code (call, stint_client_give_step (call->client, id, name, result));
+    free (name);
+    if (reads)
+        free ((void *) (uintptr_t) result.data);
+    return code;
+}
+
+//  ---------------------------------------------------------------------------------
+//  Tasks of a group
+
+//  Sets *last to the highest task number assigned so far. Tasks that are pushed later are
+//  not changed.
+
+static int
+s_find_last (command_call_t *call, const char *group, uint64_t *last)
+{
+    stint_query_t query = {.what = "tasks", .group = group, .limit = 1};
+    stint_bytes_t map;
+    int code = command_query (call, &query, &map);
+    if (code == COMMAND_OK)
+        *last = answer_number (map, "last");
+    return code;
+}
+
+//  Works like change_all, but prints an error message and returns an exit code.
+
+static int
+s_change_all (command_call_t *call, stint_change_t change, stint_selection_t selection,
+              uint64_t last, uint64_t *count)
+{
+    return command_code (call, change_all_from (call->client, change, selection,
+                                                call->step.from, last, count));
+}
+
+//  Checks that the broker lists the text of --reason, and prints an error message
+//  otherwise.
+
+static int
+s_check_reason (command_call_t *call)
+{
+    char hint [128];
+    stint_status_t status = failed_find (call->client, call->group, call->why);
+    snprintf (hint, sizeof hint, "reasons: stint failures %s", call->group);
+    if (status == STINT_ERR_NOT_FOUND)
+        return command_fail (COMMAND_INPUT, hint,
+                             "no dead task of \"%s\" has exactly this --reason",
+                             call->group);
+    if (status == STINT_ERR_INVALID)
+        return command_fail (COMMAND_UNREACHABLE, "instead: --error-like TEXT",
+                             "the broker is too old for --reason");
+    return command_code (call, status);
+}
+
+//  Returns true if the last error of a dead task contains the text of --error-like.
+
+static bool
+s_error_is_like (command_call_t *call, uint64_t id)
+{
+    stint_result_t result;
+    return stint_client_wait (call->client, id, &result) == STINT_OK
+           && result.state == STINT_DEAD
+           && memmem (result.result.data, result.result.size, call->error_like,
+                      strlen (call->error_like))
+                  != NULL;
+}
+
+//  Changes the tasks with the numbers in `page` one by one. With --dry-run, only prints the
+//  numbers of the tasks.
+
+static int
+s_change_page (command_call_t *call, stint_change_t change, const uint64_t *page,
+               size_t size, uint64_t *count)
+{
+    for (size_t at = 0; at < size; at++) {
+        stint_changed_t changed = {.count = 1};
+        stint_selection_t selection = {.task = page [at]};
+        if (call->error_like && !s_error_is_like (call, page [at]))
+            continue;
+        if (call->step.from && !task_steps_has (call->client, page [at], call->step.from))
+            continue;
+        if (call->dry_run)
+            printf (call->json ? "{\"task\":%" PRIu64 "}\n" : "%" PRIu64 "\n", page [at]);
+        else {
+            stint_status_t status =
+                change_one (call->client, change, &selection, call->step.from, &changed);
+            //  Another client may have changed the task, or another task may have its
+            //  unique key
+            if (status == STINT_ERR_NOT_FOUND || status == STINT_ERR_INVALID
+                || status == STINT_ERR_TAKEN)
+                continue;
+            if (status != STINT_OK)
+                return command_code (call, status);
+        }
+        *count += changed.count;
+    }
+    return COMMAND_OK;
+}
+
+//  Returns true if a listed task has the state and the batch that the command selects.
+
+static bool
+s_is_meant (const stint_selection_t *selection, stint_change_t change, stint_bytes_t task)
+{
+    bool ended = task_view_ended (task);
+    bool possible = change == STINT_CHANGE_CANCEL ? !ended
+                    : change == STINT_CHANGE_RETRY
+                        ? ended && !answer_is (task, "state", "done")
+                        : ended;
+    return possible
+           && (!selection->batch || answer_number (task, "batch") == selection->batch);
+}
+
+//  Changes tasks like s_change_all, for --error-like and --dry-run. The broker cannot
+//  select tasks by their error, so this function lists the tasks and checks each of them.
+
+static int
+s_change_listed (command_call_t *call, stint_change_t change, stint_selection_t selection,
+                 uint64_t last, uint64_t *count)
+{
+    const stint_query_t query = {
+        .what = "tasks", .group = selection.group, .limit = PAGE, .state = selection.state};
+    pages_t pages = {.client = call->client, .query = query, .reason = call->why};
+    int code = COMMAND_OK;
+    for (stint_bytes_t map;
+         code == COMMAND_OK && pages.query.after < last && pages_next (&pages, &map);) {
+        uint64_t page [PAGE];
+        size_t size = 0;
+        stint_bytes_t list = answer_elements (map, "tasks");
+        for (stint_bytes_t task; size < PAGE && answer_next (&list, &task);) {
+            if (s_is_meant (&selection, change, task))
+                page [size++] = answer_number (task, "task");
+        }
+        code = s_change_page (call, change, page, size, count);
+    }
+    return code == COMMAND_OK ? command_queried (call, &query, pages.status) : code;
+}
+
+//  Prints how many tasks of a group or of a batch were changed. `kind` is "group" or
+//  "batch".
+
+static void
+s_tell_count (const command_call_t *call, stint_change_t change, const char *kind,
+              const char *name, uint64_t count)
+{
+    if (call->json && !call->dry_run) {
+        printf ("{\"%s\":", kind);
+        json_put_text (stdout, stint_bytes_of (name));
+        printf (",\"%s\":%" PRIu64 "}\n", s_words [change].past, count);
+    }
+    else if (call->dry_run)
+        command_notice (call, "would %s %" PRIu64 " task%s of %s", s_words [change].verb,
+                        count, count == 1 ? "" : "s", name);
+    else
+        command_notice (call, "%s %" PRIu64 " task%s of %s%s", s_words [change].past, count,
+                        count == 1 ? "" : "s", name,
+                        count > 0 || change != STINT_CHANGE_RETRY
+                            ? ""
+                            : "\n"
+                              "       to see why a task was skipped: stint retry NUMBER");
+}
+
+static int
+s_change_selected (command_call_t *call, stint_change_t change)
+{
+    stint_selection_t selection = {.group = call->group};
+    const char *state = call->state ? call->state : s_words [change].usual;
+    uint64_t last = 0;
+    uint64_t count = 0;
+    int code = state ? command_state (state, &selection.state) : COMMAND_OK;
+    if (code == COMMAND_OK)
+        code = s_find_last (call, call->group, &last);
+    if (code == COMMAND_OK && call->batch)
+        code = known_batch_id (call, call->group, &selection.batch);
+    if (code == COMMAND_OK && call->why)
+        code = s_check_reason (call);
+    if (code == COMMAND_OK)
+        code = call->dry_run || call->error_like
+                   ? s_change_listed (call, change, selection, last, &count)
+               : call->why
+                   ? command_code (call, failed_change (call->client, change, &selection,
+                                                        call->why, &count))
+                   : s_change_all (call, change, selection, last, &count);
+    if (code == COMMAND_OK || count > 0)
+        s_tell_count (call, change, "group", call->group, count);
+    return command_finish (code);
+}
+
+static int
+s_on_change (command_call_t *call)
+{
+    const char *verb = call->command->name;
+    stint_change_t change = s_change_of (verb);
+    bool dead = call->error_like || call->why;
+    bool narrows = call->batch || dead || call->dry_run || call->state;
+    char hint [64];
+    snprintf (hint, sizeof hint, "as in: stint %s 17      or  stint %s --group resize",
+              verb, verb);
+    if (call->count > 0 && (call->group || narrows))
+        return command_fail (COMMAND_USAGE, hint,
+                             "%s: give either task ids, or --group with optional filters",
+                             verb);
+    if (call->count == 0 && !call->group)
+        return command_fail (COMMAND_USAGE, hint, "%s: which tasks?", verb);
+    if (call->why && call->step.from)
+        return command_fail (COMMAND_USAGE, "instead: --error-like TEXT",
+                             "%s: --reason and --from cannot be used together", verb);
+    if (dead && call->state && strcmp (call->state, "dead") != 0)
+        return command_fail (COMMAND_USAGE, NULL, "--%s: only dead tasks have a last error",
+                             call->why ? "reason" : "error-like");
+    int code = call->step.given ? s_give_step (call) : COMMAND_OK;
+    if (code != COMMAND_OK)
+        return code;
+    return call->count > 0 ? s_change_named (call, change)
+                           : s_change_selected (call, change);
+}
+
+int
+command_change_batch (command_call_t *call, stint_bytes_t batch)
+{
+    stint_change_t change = s_change_of (call->words [0]);
+    char group [80];
+    char word [BATCH_WORD_SIZE];
+    stint_selection_t selection = {.batch = answer_number (batch, "batch")};
+    uint64_t last = 0;
+    uint64_t count = 0;
+    known_batch_word (batch, word);
+    selection.group = answer_text (batch, "group", group, sizeof group);
+    int code = s_find_last (call, group, &last);
+    if (code == COMMAND_OK)
+        code = s_change_all (call, change, selection, last, &count);
+    if (code == COMMAND_OK)
+        s_tell_count (call, change, "batch", word, count);
+    return code;
+}
+
+//  Checks whether the broker allows the user to make this kind of change in the group. The
+//  request selects tasks with a number above UINT64_MAX, so it changes no task. Returns an
+//  exit code.
+
+static int
+s_try_change (command_call_t *call, stint_change_t change, const char *group)
+{
+    stint_selection_t none = {.group = group, .after = UINT64_MAX};
+    stint_changed_t changed;
+    return command_code (call, stint_client_change (call->client, change, &none, &changed));
+}
+
+int
+command_purge (command_call_t *call)
+{
+    const char *group = call->words [1];
+    static const stint_state_t states [] = {STINT_BLOCKED, STINT_DELAYED, STINT_READY,
+                                            STINT_RUNNING};
+    uint64_t last = 0;
+    uint64_t cancelled = 0;
+    uint64_t dropped = 0;
+    int code = s_find_last (call, group, &last);
+    //  Deleting tasks needs another right than cancelling them. Without both rights, cancel
+    //  nothing
+    if (code == COMMAND_OK)
+        code = s_try_change (call, STINT_CHANGE_DROP, group);
+    for (size_t at = 0; at < (call->running ? 4 : 3) && code == COMMAND_OK; at++)
+        code = s_change_all (call, STINT_CHANGE_CANCEL,
+                             (stint_selection_t){.group = group, .state = states [at]},
+                             last, &cancelled);
+    if (code == COMMAND_OK)
+        code = s_change_all (call, STINT_CHANGE_DROP, (stint_selection_t){.group = group},
+                             last, &dropped);
+    if (code != COMMAND_OK)
+        return code;
+    if (call->json) {
+        fputs ("{\"group\":", stdout);
+        json_put_text (stdout, stint_bytes_of (group));
+        printf (",\"cancelled\":%" PRIu64 ",\"dropped\":%" PRIu64 "}\n", cancelled,
+                dropped);
+    }
+    else
+        command_notice (call, "cancelled %" PRIu64 " and dropped %" PRIu64 " tasks of %s",
+                        cancelled, dropped, group);
+    return command_finish (COMMAND_OK);
+}
+
+//  ---------------------------------------------------------------------------------
+//  The commands
+
+static const command_option_t s_options [] = {
+    OPTION_TEXT ("group", 'g', group, "GROUP", "select all eligible tasks in this group"),
+    OPTION_TEXT ("batch", 0, batch, "NAME", "with --group: only tasks in this batch"),
+    OPTION_TEXT ("state", 's', state, "STATE", "with --group: only tasks in this state"),
+    OPTION_TEXT ("error-like", 0, error_like, "TEXT",
+                 "with --group: only dead tasks whose last error contains this text"),
+    OPTION_TEXT (
+        "reason", 0, why, "TEXT",
+        "with --group: only dead tasks with this reason, as listed by stint failures"),
+    OPTION_SWITCH ("dry-run", 'n', dry_run,
+                   "print the ids of the selected tasks, and change nothing"),
+    OPTIONS_END,
+};
+
+static const command_option_t s_step_options [] = {
+    OPTION_TEXT ("from", 0, step.from, "STEP",
+                 "discard this step and all later steps before retrying"),
+    OPTION_TEXT ("step", 0, step.given, "NAME=RESULT",
+                 "set a step's result before retrying; - reads standard input"),
+    OPTIONS_END,
+};
+
+static const char s_cancel_text [] =
+    "Running tasks are stopped. A cancelled task is kept for the group's\n"
+    "keep_results and can be retried. Exits with 65 if a task has already ended or\n"
+    "does not exist.\n\n"
+    "    stint cancel --group resize --state ready\n";
+
+const command_t command_cancel = {
+    .name = "cancel",
+    .arguments = "ID... | --group GROUP",
+    .summary = "cancel unfinished tasks",
+    .text = s_cancel_text,
+    .words_max = INT_MAX,
+    .options = {s_options},
+    .run = s_on_change,
+};
+
+static const char s_retry_text [] =
+    "Requeues the tasks ahead of new ones and resets their failure counts.\n"
+    "Dependent tasks that the failure cancelled are restored too, so one retry\n"
+    "repairs a whole chain. --else and --finally tasks that have already run do not\n"
+    "run again.\n\n"
+    "    stint retry 17 18\n"
+    "    stint retry --group resize --reason 'exit 1: No space left on device'\n"
+    "    stint retry --group resize --error-like 'No space left' --dry-run\n"
+    "    stint retry 17 --from mail\n\n"
+    "--group selects dead tasks, or cancelled tasks with --state cancelled. A task\n"
+    "is skipped if its --unique key is taken, a dependency has failed, or it lacks\n"
+    "the --from step. Exits with 65 if a task has succeeded, has a failed\n"
+    "dependency or does not exist, and with 75 if its --unique key is taken.\n";
+
+const command_t command_retry = {
+    .name = "retry",
+    .arguments = "ID... | --group GROUP",
+    .summary = "retry dead or cancelled tasks",
+    .text = s_retry_text,
+    .words_max = INT_MAX,
+    .options = {s_options, s_step_options},
+    .run = s_on_change,
+};
+
+static const char s_drop_text [] =
+    "Permanently deletes the tasks with their payloads, results and errors. --group\n"
+    "selects dead tasks; use --state for done or cancelled tasks. Exits with 65 if\n"
+    "a task is unfinished or does not exist.\n\n"
+    "    stint drop --group resize --batch monday\n";
+
+const command_t command_drop = {
+    .name = "drop",
+    .arguments = "ID... | --group GROUP",
+    .summary = "delete ended tasks",
+    .text = s_drop_text,
+    .words_max = INT_MAX,
+    .options = {s_options},
+    .run = s_on_change,
+};

@@ -1,0 +1,497 @@
+//  command_map: pushes a task for each line of input, and prints the results in order
+//  SPDX-License-Identifier: MPL-2.0
+//
+//  A single loop repeats three steps: push tasks from the input while the number of
+//  unfinished tasks is below its limit, fetch results, and print each result as soon as all
+//  earlier results are printed. No step of the loop waits for long, so that the progress
+//  display and Ctrl-C keep working.
+
+#include <inttypes.h>
+#include <limits.h>
+#include <poll.h>
+#include <signal.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "client/cli/call/command_call.h"
+#include "client/cli/call/command_options.h"
+#include "client/cli/call/meta_option.h"
+#include "client/cli/command/command_table.h"
+#include "client/cli/map/map_batch.h"
+#include "client/cli/map/map_check.h"
+#include "client/cli/map/map_claim.h"
+#include "client/cli/map/map_detach.h"
+#include "client/cli/map/map_inside.h"
+#include "client/cli/map/map_log.h"
+#include "client/library/stint_client_sets.h"
+#include "common/os/stint_clock.h"
+
+#define WINDOW 4096                    //  Default of --window: tasks in progress at once
+#define HELD_MAX ((size_t) 256 << 20)  //  Limit of results that wait for an earlier one
+#define LARGE_PIECE (32 << 20)  //  Results of such pieces may be too long for a broker
+#define CALL_MS 1000            //  Longest call of the library after the batch was opened
+#define FETCH_MS 100            //  Longest wait for results
+#define TRICKLE_MS 10           //  Longest wait for results while more input may arrive
+
+//  Waits for more input for a short time, when neither tasks nor results can be processed.
+
+static void
+s_wait_for_input (const map_t *self)
+{
+    struct pollfd item = {.fd = input_descriptor (self->input), .events = POLLIN};
+    poll (&item, item.fd >= 0, FETCH_MS);
+}
+
+//  Seals the batch after the last task was pushed, so that tasks that follow the batch can
+//  start. The batch is not sealed before the broker has accepted all of its tasks.
+
+static void
+s_seal (map_t *self)
+{
+    stint_progress_t progress = {.pushed = 0};
+    stint_batch_progress (self->batch, &progress);
+    if (!self->seals || progress.pushed < self->pushed)
+        return;
+    stint_status_t status = stint_batch_seal (self->batch);
+    self->seals = status != STINT_OK;
+    if (self->seals)
+        map_endure (self, status);
+}
+
+static void
+s_run (map_t *self)
+{
+    while (self->code == COMMAND_OK && !command_interrupted ()) {
+        feed_t feed = self->halted_at ? FEED_END : map_feed (self);
+        if (feed == FEED_END)
+            s_seal (self);
+        if (feed == FEED_STOP || self->code != COMMAND_OK)
+            return;
+
+        self->code = command_check_local (self->call);
+        bool more = map_fetch_old (self) || feed == FEED_MORE;
+        int wait_ms = more ? 0 : feed == FEED_LATER ? TRICKLE_MS : FETCH_MS;
+        bool expects = map_fetch (self, wait_ms);
+        map_let_out (self);
+        map_look (self);
+        map_halt (self);
+        if (self->code == COMMAND_OK && map_is_unread (self))
+            self->code = COMMAND_DISK;
+        //  If another map has collected the last outcomes, this map has read them with
+        //  `resume`
+        bool whole = feed == FEED_END && self->resume && reorder_count (self->reorder) == 0;
+        if ((expects && !whole) || self->code != COMMAND_OK)
+            continue;
+        if (feed == FEED_END && reorder_count (self->reorder) > 0) {
+            map_report_hide (self->report);
+            self->code = command_fail (COMMAND_FAILED, NULL,
+                                       "the broker has no results for %zu tasks",
+                                       reorder_count (self->reorder));
+        }
+        if (feed == FEED_END && !self->seals)
+            return;
+        if (feed == FEED_LATER)
+            s_wait_for_input (self);
+    }
+}
+
+//  Ends the map: prints the failed tasks, or how many tasks continue without this
+//  program.
+
+static int
+s_finish (map_t *self)
+{
+    progress_counts_t counts;
+    map_count (self, &counts);
+    if (self->code == COMMAND_OK && command_interrupted ())
+        self->code = COMMAND_INTERRUPTED;
+    bool stopped = self->code == COMMAND_INTERRUPTED || self->code == COMMAND_DISK
+                   || self->code == COMMAND_INPUT;
+    if (self->code != COMMAND_OK)
+        map_report_hide (self->report);
+    if (stopped && !self->lost && self->batch && !self->call->local)
+        map_leave (self);
+    if (self->code != COMMAND_OK)
+        return self->code;
+
+    map_report_end (self->report, &counts, stint_clock_ms ());
+    if (self->halted_at)
+        map_say_halted (self, &counts);
+    bool wanted = self->halted_at && self->halt.why == HALT_SUCCESS;
+    if (wanted && !self->call->batch)
+        stint_batch_seal (self->batch);  //  Lets the broker delete the other results
+    else
+        map_batch_say_failed (self->call, &self->batch, self->failure);
+    return command_finish (self->failed > 0 && !wanted ? COMMAND_FAILED : COMMAND_OK);
+}
+
+//  Reserves the directory of --out for the results of this batch. `begun`: an earlier map
+//  has pushed tasks of the batch, and may have written results.
+
+static int
+s_claim (map_t *self, bool begun)
+{
+    stint_bytes_t batch;
+    char run [MAP_CLAIM_SIZE];
+    if (!self->call->out)
+        return COMMAND_OK;
+    int code = known_batch_number (self->call, stint_batch_number (self->batch), &batch);
+    return code == COMMAND_OK ? map_claim (self->call->out, map_claim_name (batch, run),
+                                           begun, &self->output.claim)
+                              : code;
+}
+
+//  Opens the batch, and pushes its follow-up tasks, unless follow_late delays them.
+
+static int
+s_open (map_t *self)
+{
+    command_call_t *call = self->call;
+    stint_progress_t progress = {.pushed = 0};
+    int code = map_batch_open (call, &self->batch, &self->resume);
+    if (code == COMMAND_OK)
+        stint_batch_progress (self->batch, &progress);
+    if (code == COMMAND_OK)
+        code = s_claim (self, progress.pushed > 0);
+    if (code == COMMAND_OK)
+        code = map_log_open (&self->output.log_file, call->joblog);
+    if (code == COMMAND_OK && progress.pushed == 0 && !follow_late (call))
+        code = follow_batch (call, self->batch);
+    self->seals = call->batch || call->detach || follow_wanted (call);
+    self->latest = self->resume == NULL;
+    self->output.client = call->client;
+    self->call_ms = command_timeout (call) < CALL_MS ? command_timeout (call) : CALL_MS;
+    stint_client_set_timeout (call->client, self->call_ms);
+    if (code == COMMAND_OK && call->joblog)
+        map_log_begin (call->client, stint_batch_number (self->batch));
+    return code;
+}
+
+//  Starts the broker and the worker of --local. With --csv, this happens when the first
+//  task is ready, because the names of the fields are not known before.
+
+static int
+s_start_local (map_t *self)
+{
+    bool named = self->call->csv && !self->split;  //  The first row has the names
+    input_status_t status = named ? INPUT_LATER : INPUT_END;
+    while (status == INPUT_LATER && !command_interrupted ()) {
+        status = input_next (self->input, &self->task);
+        if (status == INPUT_LATER)
+            s_wait_for_input (self);
+    }
+    self->holds_task = status == INPUT_TASK;
+    if (status == INPUT_LATER)
+        return COMMAND_INTERRUPTED;
+    if (status == INPUT_FAULT)
+        return map_fail_input (self->input);
+    map_say_note (self->call, self->input, NULL);
+    return map_local_start (self->local, self->call, input_header (self->input),
+                            self->holds_task ? self->task : (stint_bytes_t){NULL, 0});
+}
+
+//  Checks the options, connects, and opens the batch.
+
+static int
+s_begin (map_t *self, size_t *window)
+{
+    command_call_t *call = self->call;
+    if (!input_check (self->input))
+        return map_fail_input (self->input);
+    int code = follow_check (call);
+    if (code == COMMAND_OK && follow_late (call) && !call->detach)
+        return command_fail (
+            COMMAND_USAGE,
+            "the results: stint batch wait NAME; stint "
+            "result --batch NAME",
+            "map: --after together with --then, --else or --finally needs --detach");
+    if (code == COMMAND_OK)
+        code = map_output_open (&self->output);
+    if (code == COMMAND_OK && call->out && !call->batch)
+        code = map_claim_check (call->out);
+    if (code == COMMAND_OK && self->local)
+        code = s_start_local (self);
+    if (code == COMMAND_OK)
+        code = command_connect (call);
+    if (code == COMMAND_OK)
+        code = meta_option_apply (call, true);
+    if (code == COMMAND_OK)
+        code = follow_wait (call, &self->after);
+    if (code == COMMAND_OK && self->split)
+        code = map_split_begin (self->split);
+    if (code != COMMAND_OK)
+        return code;
+
+    stint_status_t status = map_group_ask (call->client, self->group, &self->state);
+    if (status != STINT_OK && status != STINT_ERR_NOT_FOUND)
+        return command_code (call, status);
+    *window = map_group_window (&self->state, call->window > 0 ? call->window : WINDOW);
+    return s_open (self);
+}
+
+//  Reads the separator of the fields. Sets 0 if no separator was given, so that the
+//  separator is detected in the first row.
+
+static bool
+s_read_separator (const char *text, char *separator)
+{
+    text = command_separator (text);
+    *separator = text ? *text : 0;
+    return !text || (text [0] && !text [1] && !strchr ("\"\r\n", *text));
+}
+
+//  Opens an input whose tasks are pieces of the named files.
+
+static int
+s_open_pieces (map_t *self, char *const *names, size_t count)
+{
+    if (self->call->numbers || (self->call->files && !self->local))
+        return command_fail (COMMAND_USAGE, NULL,
+                             "%s: use only one of --split, --files and array",
+                             self->call->command->name);
+    int code = map_split_new (self->call, names, count, &self->split);
+    if (code == COMMAND_OK)
+        self->input = map_split_input (self->split);
+    return code;
+}
+
+//  Opens the input that the options and arguments describe.
+
+static int
+s_open_input (map_t *self)
+{
+    command_call_t *call = self->call;
+    char **names = call->words + 1;
+    size_t count = (size_t) call->count - 1;
+    char separator = 0;
+    if (call->split > 0)
+        return s_open_pieces (self, names, count);
+    if (call->at_worker)
+        return command_fail (COMMAND_USAGE, "as in: --split 64M --at-worker",
+                             "--at-worker requires --split");
+    if ((call->header || call->separator) && !call->csv)
+        return command_fail (COMMAND_USAGE, NULL, "--%s requires --csv",
+                             call->header ? "header" : "separator");
+    if (!s_read_separator (call->separator, &separator))
+        return command_fail (COMMAND_USAGE, "as in: --separator ';'   or   --separator tab",
+                             "--separator: \"%s\" is not a single character",
+                             call->separator);
+    if (call->csv && (call->null || (call->files && !call->local)))
+        return command_fail (COMMAND_USAGE, NULL,
+                             "map: use only one of --csv, --files and -0");
+    if (call->numbers && count == 0)
+        return command_fail (COMMAND_USAGE, "as in: 1-100 1-100:2 3,5,8 001-100",
+                             "array: which numbers?");
+    if (call->numbers)
+        self->input = input_new_numbers (names, count);
+    else if (call->files && count > 0)
+        self->input = input_new_words (names, count);
+    else
+        self->input = input_new_lines (names, count, call->null ? 0 : '\n');
+    if (self->local && map_local_fills (self->local))
+        input_skip_blank (self->input);
+    if (call->csv)
+        input_set_csv (self->input, call->header, separator);
+    if (self->local && map_local_names (self->local))
+        input_set_names (self->input, map_local_accepts, self->local);
+    if (count == 0 && isatty (STDIN_FILENO))
+        command_notice (call,
+                        "reading tasks from the terminal, one per line; end with Ctrl-D");
+    return COMMAND_OK;
+}
+
+//  Treats the loss of the terminal like Ctrl-C, for which command_interrupted looks.
+
+static void
+s_on_hangup (int number)
+{
+    (void) number;
+    kill (getpid (), SIGINT);
+}
+
+static int
+s_on_map (command_call_t *call)
+{
+    size_t window = WINDOW;
+    map_t self = {.call = call, .moved_at = stint_clock_ms ()};
+    self.output =
+        (map_output_t){.json = call->json, .out = call->out, .terminal = call->terminal};
+    command_hold_interrupt ();
+    signal (SIGPIPE, SIG_IGN);  //  If the reader closes the pipe, end with a message
+    if (signal (SIGHUP, s_on_hangup) == SIG_IGN)
+        signal (SIGHUP, SIG_IGN);
+    int code = map_check_options (call);
+    if (code == COMMAND_OK)
+        code = map_halt_read (call->halt, &self.halt);
+    if (code == COMMAND_OK && call->local)
+        code = map_local_new (call, &self.local);
+    self.output.exact = self.local && map_local_fills (self.local);
+    self.output.files = self.local && call->split >= LARGE_PIECE;
+    if (code == COMMAND_OK && self.output.files)
+        code = map_local_use_files (self.local);
+    self.group = call->words [0];
+    if (code == COMMAND_OK)
+        code = s_open_input (&self);
+    if (code == COMMAND_OK)
+        code = s_begin (&self, &window);
+    if (code == COMMAND_OK && call->detach)
+        code = map_detach (call, self.input, &self.batch, self.resume);
+    else if (code == COMMAND_OK) {
+        self.ordered = !call->unordered && (!call->out || call->json);
+        self.reorder = reorder_new (window, HELD_MAX, self.ordered);
+        self.report = map_report_new (self.group, !call->quiet, self.moved_at);
+        s_run (&self);
+        code = s_finish (&self);
+    }
+    code = map_output_close (&self.output, code);
+    stint_batch_close (&self.batch);
+    map_resume_destroy (&self.resume);
+    map_report_destroy (&self.report);
+    reorder_destroy (&self.reorder);
+    input_destroy (&self.input);
+    map_split_destroy (&self.split);
+    stint_client_destroy (&call->client);
+    map_local_destroy (&self.local);
+    return code;
+}
+
+static int
+s_on_array (command_call_t *call)
+{
+    call->numbers = true;
+    return s_on_map (call);
+}
+
+//  ---------------------------------------------------------------------------------
+//  The commands
+
+static const command_option_t s_shared_options [] = {
+    OPTION_SWITCH ("unordered", 'u', unordered,
+                   "print each result as soon as its task has ended"),
+    OPTION_COUNT ("window", 0, window, "N", 1, 1000000,
+                  "maximum tasks in flight, 1 to 1000000 (default 4096)"),
+    OPTION_PATH ("out", 'o', out, "DIR",
+                 "write the result of input N to DIR/N instead of printing it"),
+    OPTION_PATH ("joblog", 0, joblog, "FILE",
+                 "write a job log in the format of GNU parallel"),
+    OPTION_SWITCH ("local", 0, local, "use a temporary broker and worker"),
+    OPTION_COUNT ("jobs", 'j', jobs, "N", 1, 1000,
+                  "maximum concurrent tasks (default with --local: one per CPU)"),
+    OPTION_TEXT ("batch", 0, batch, "NAME",
+                 "name the batch, so that the map can be resumed"),
+    OPTION_COUNT ("max-failures", 0, max_failures, "N", 0, 4000000000,
+                  "cancel the rest when more than N tasks are dead"),
+    OPTION_TEXT ("halt", 0, halt, "WHEN,WHY=N",
+                 "stop early on a condition, such as soon,fail=10%"),
+    OPTION_SWITCH ("detach", 'd', detach,
+                   "push all tasks, print the batch's name and exit"),
+    OPTIONS_END,
+};
+
+static const char s_array_text [] =
+    "Each number becomes the payload of one task. NUMBERS is a comma-separated list\n"
+    "of ranges, each with an optional step; leading zeros are kept. In other\n"
+    "respects, array works like map: see stint help map.\n\n"
+    "    stint array simulate 1-1000 --batch seeds > energies.txt\n"
+    "    stint array frames 0001-2400:10,2400\n"
+    "    stint array --local -- ./simulate --seed {} ::: 1-1000\n";
+
+const command_t command_array = {
+    .name = "array",
+    .arguments = "GROUP NUMBERS...",
+    .summary = "push a task for each number in a range",
+    .text = s_array_text,
+    .timeout = "how long to wait for the broker, such as 500ms or 2m (default 5s)",
+    .words_min = 1,
+    .words_max = INT_MAX,
+    .options = {s_shared_options, options_terms, options_waits},
+    .alone = true,
+    .run = s_on_array,
+};
+
+static const command_option_t s_map_options [] = {
+    OPTION_SWITCH ("files", 0, files, "push each FILE's name as one task"),
+    OPTION_SIZE ("split", 0, split,
+                 "split each FILE into pieces of about this size, such as 64M"),
+    OPTION_SWITCH ("at-worker", 0, at_worker,
+                   "with --split: the FILEs are accessible only to the workers"),
+    OPTION_SWITCH ("null", '0', null,
+                   "input items end in a null byte instead of a newline"),
+    OPTION_SWITCH ("csv", 0, csv, "tasks are rows of CSV; {2} is the second field"),
+    OPTION_SWITCH ("header", 0, header,
+                   "with --csv: the first row names the fields; with --split: repeat the "
+                   "first row in each piece"),
+    OPTION_TEXT (
+        "separator", 0, separator, "CHARACTER",
+        "with --csv: field separator (default: detected); with --split: record terminator"),
+    OPTIONS_END,
+};
+
+static const char s_map_text [] =
+    "Reads the FILEs, or standard input. Each line becomes the payload of a task,\n"
+    "and each result is printed with a final newline. Only --window tasks are in\n"
+    "flight at a time, so the input may be unbounded.\n\n"
+    "    printf 'one\\ntwo\\n' | stint map upper\n"
+    "    find photos -name '*.jpg' -print0 | stint map -0 --out small resize\n\n"
+    "Failed tasks are listed at the end, with commands to inspect and retry them,\n"
+    "and the exit code is 1. With --json, failures appear among the results.\n\n"
+    "--out writes each result to a file as soon as its task ends, and refuses a\n"
+    "directory with results from another run. --files pushes file names, from the\n"
+    "arguments or standard input, for workers that share the file system.\n\n"
+    "If the output pipe closes, as in stint map ... | head, the remaining tasks are\n"
+    "cancelled unless the map has a --batch. If the broker is unreachable, map\n"
+    "waits for one minute, or for --timeout if that is longer. The timeout does not\n"
+    "limit how long tasks run.\n\n"
+    "With --batch, a map survives a crash of this command, a worker or the broker:\n"
+    "repeat the command to resume. Ended tasks do not run again, but all results\n"
+    "are printed again, so redirect with > rather than >>. Results are kept for the\n"
+    "group's keep_results after the last task ends (24 hours by default), or until\n"
+    "stint batch drop. After that, the same command runs every task again.\n\n"
+    "    stint map resize --batch album < photos.txt > small.txt\n\n"
+    "--halt stops a map early, as in GNU parallel. \"soon\" lets running tasks\n"
+    "finish; \"now\" cancels them. The condition is fail=N, success=N or done=N\n"
+    "(either outcome), where N is a count or a percentage of the input. Waiting\n"
+    "tasks are cancelled; stint batch retry requeues them.\n\n"
+    "    stint map resize --halt soon,fail=10% < photos.txt\n"
+    "    stint map --local --halt now,success=1 -- ping -c 1 {} ::: alpha beta gamma\n\n"
+    "--local runs PROGRAM on a temporary broker and worker:\n\n"
+    "    stint map --local [-j N] -- PROGRAM [ARGUMENT...] [::: TASK...]\n\n"
+    "The payloads are the input lines, or the words after \":::\". If the arguments\n"
+    "contain {}, the payload replaces it and blank input lines are skipped.\n"
+    "Otherwise, the payload goes to standard input. Each task gets one attempt\n"
+    "unless you set --attempts. {.} is the payload without its extension, {/} its\n"
+    "base name, {//} its directory, {/.} its base name without the extension, {#}\n"
+    "its sequence number and {%} its slot. If you use a placeholder, results are\n"
+    "printed without an added newline.\n\n"
+    "    ls *.wav | stint map --local -j8 -- flac -s {} -o {.}.flac\n"
+    "    stint map --local -- gzip {} ::: *.log\n\n"
+    "With --csv, each row is a task; quoted fields may contain newlines. {2} is the\n"
+    "second field and {2/} its base name. With --header, {size} is the field named\n"
+    "size. A separate stint-worker needs its own --csv, and supports only numbered\n"
+    "fields.\n\n"
+    "    stint map --local --csv --header -- convert {file} -resize {size} {file/} < "
+    "list\n\n"
+    "With --split, each task is a piece of a FILE, which may also be a directory or\n"
+    "URL. The worker, started with --data, reads the piece and feeds it to the\n"
+    "program's standard input. Pieces end at record boundaries: newlines by\n"
+    "default, or as set by -0, --separator or --csv. With --header, each piece\n"
+    "begins with the first record of its FILE.\n\n"
+    "    stint-worker count --slots 4 --data /data --exec 'wc -l' &\n"
+    "    stint map count --split 64M /data/access.log\n"
+    "    stint map --local --split 64M -- wc -l ::: access.log\n\n"
+    "--then, --else and --finally tasks run after all tasks of the map have ended,\n"
+    "even if this command has exited. They read the results with stint inputs.\n\n"
+    "    ls *.txt | stint map count --batch words --then 'sum all' --detach\n";
+
+const command_t command_map = {
+    .name = "map",
+    .arguments = "GROUP [FILE...]",
+    .summary = "push a task for each input line and print the results in order",
+    .text = s_map_text,
+    .timeout = "how long to wait for the broker, such as 500ms or 2m (default 5s)",
+    .words_min = 1,
+    .words_max = INT_MAX,
+    .options = {s_map_options, s_shared_options, options_terms, options_waits},
+    .alone = true,
+    .run = s_on_map,
+};

@@ -1,0 +1,346 @@
+//  command_push: the commands about single tasks: push, wait, result
+//  SPDX-License-Identifier: MPL-2.0
+
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "client/cli/call/command_call.h"
+#include "client/cli/call/command_options.h"
+#include "client/cli/call/follow.h"
+#include "client/cli/call/meta_option.h"
+#include "client/cli/command/command_table.h"
+#include "client/cli/input/given.h"
+#include "client/library/stint_client_key.h"
+#include "client/library/stint_client_sets.h"
+#include "client/shared/print/task_view.h"
+#include "common/os/stint_clock.h"
+
+#define OPEN_SHOWN 20  //  Limit of unfinished tasks in the message after a timeout
+
+//  Reads the payload from the argument, a file or standard input. Sets *owned to memory
+//  that the caller must free, or to null.
+
+static int
+s_payload (const command_call_t *call, stint_bytes_t *payload, const uint8_t **owned)
+{
+    const char *word = call->count > 1 ? call->words [1] : "";
+    if (call->file && call->count > 1)
+        return command_fail (COMMAND_USAGE, NULL,
+                             "push: give either a payload or --file, not both");
+
+    int code = COMMAND_OK;
+    *payload = stint_bytes_of (word);
+    given_t given = call->file || call->count > 1 ? GIVEN_NOTHING : given_input ();
+    if (given == GIVEN_DOUBTFUL && isatty (STDERR_FILENO))
+        command_notice (call,
+                        "the payload is empty; if it is on standard input: stint "
+                        "push %s -",
+                        call->words [0]);
+    if (given == GIVEN_INPUT || (!call->file && strcmp (word, "-") == 0)) {
+        code = command_read_file (STDIN_FILENO, "standard input", payload);
+        *owned = payload->data;
+    }
+    else if (call->file) {
+        int file = open (call->file, O_RDONLY | O_CLOEXEC);
+        if (file < 0)
+            return command_fail (COMMAND_INPUT, NULL, "cannot read %s: %s", call->file,
+                                 strerror (errno));
+        code = command_read_file (file, call->file, payload);
+        *owned = payload->data;
+        close (file);
+    }
+    return code;
+}
+
+//  Prints which tasks have not ended at the timeout. Returns COMMAND_TIMEOUT.
+
+static int
+s_fail_open (const uint64_t *ids, int count)
+{
+    char list [OPEN_SHOWN * 24 + 32] = "";
+    for (int at = 0; at < count && at < OPEN_SHOWN; at++) {
+        size_t end = strlen (list);
+        snprintf (list + end, sizeof list - end, " %" PRIu64, ids [at]);
+    }
+    char hint [sizeof list + 32];
+    snprintf (hint, sizeof hint, "wait for %s: stint wait%s", count == 1 ? "it" : "them",
+              list);
+    if (count > OPEN_SHOWN) {
+        size_t end = strlen (list);
+        snprintf (list + end, sizeof list - end, " and %d more", count - OPEN_SHOWN);
+    }
+    return command_fail (COMMAND_TIMEOUT, count > OPEN_SHOWN ? NULL : hint,
+                         "task%s%s %s not ended yet", count == 1 ? "" : "s", list,
+                         count == 1 ? "has" : "have");
+}
+
+//  Waits until one task has ended, and prints its result.
+
+static int
+s_wait_and_print (command_call_t *call, uint64_t id, bool forever)
+{
+    stint_result_t result;
+    int code = command_wait_for (call, id, command_deadline (call, forever), &result);
+    if (code == COMMAND_OPEN)
+        return s_fail_open ((const uint64_t []){id}, 1);
+    return code == COMMAND_OK ? command_print_result (call, &result) : code;
+}
+
+static int
+s_fail_taken (const command_call_t *call, uint64_t id)
+{
+    char hint [64];
+    snprintf (hint, sizeof hint, "details: stint show %" PRIu64, id);
+    return command_fail (COMMAND_FULL, hint,
+                         "task %" PRIu64 " of group \"%s\" has the unique key \"%s\"", id,
+                         call->words [0], call->terms.unique);
+}
+
+//  Opens the batch in --batch, and leaves its results at the broker.
+
+static stint_status_t
+s_open_batch (command_call_t *call, stint_batch_t **batch)
+{
+    const char *group = call->words [0];
+    stint_set_t as_it_is = {.seal = false};
+    stint_status_t status =
+        stint_client_set_batch (call->client, group, call->batch, &as_it_is, NULL);
+    if (status != STINT_OK)
+        return status;
+    *batch = stint_batch_open (call->client, group, call->batch);
+    if (!*batch)
+        return stint_client_failure (call->client);
+    stint_batch_leave_results (*batch);
+    return STINT_OK;
+}
+
+//  Pushes the task and sets *id to its number. Returns an exit code.
+
+static int
+s_push_task (command_call_t *call, stint_bytes_t payload, uint64_t *id)
+{
+    stint_status_t status;
+    stint_batch_t *batch = NULL;
+    if (!call->batch)
+        status = command_push_patiently (call, call->words [0], payload, id);
+    else if ((status = s_open_batch (call, &batch)) == STINT_OK
+             && (status = stint_batch_push (batch, payload)) == STINT_OK
+             && (status = stint_batch_flush (batch)) == STINT_OK)
+        *id = stint_batch_latest (batch);
+    int code = status == STINT_ERR_TAKEN ? s_fail_taken (call, *id)
+                                         : command_pushed (call, call->words [0], status);
+    stint_batch_close (&batch);
+    return code;
+}
+
+static int
+s_push (command_call_t *call, stint_bytes_t payload)
+{
+    follow_after_t after;
+    uint64_t id = 0;
+    if (call->wait)
+        command_hold_interrupt ();
+    int code = follow_check (call);
+    if (code == COMMAND_OK)
+        code = meta_option_apply (call, true);
+    if (code == COMMAND_OK)
+        code = follow_wait (call, &after);
+    if (code == COMMAND_OK)
+        code = s_push_task (call, payload, &id);
+    if (code != COMMAND_OK)
+        return code;
+
+    bool found = !call->batch && stint_client_found (call->client);
+    if (!call->wait && call->json)
+        printf ("{\"task\":%" PRIu64 "%s}\n", id, found ? ",\"existing\":true" : "");
+    else if (!call->wait)
+        printf ("%" PRIu64 "\n", id);
+    code = follow_task (call, id);
+    if (call->wait && code == COMMAND_OK)
+        code = s_wait_and_print (call, id, true);
+    return command_finish (code);
+}
+
+static int
+s_on_push (command_call_t *call)
+{
+    stint_bytes_t payload = {NULL, 0};
+    const uint8_t *owned = NULL;
+    int code = s_payload (call, &payload, &owned);
+    if (code == COMMAND_OK)
+        code = s_push (call, payload);
+    free ((void *) (uintptr_t) owned);
+    return code;
+}
+
+//  Returns true if the command continues with the next task after this exit code.
+
+static bool
+s_goes_on (int code)
+{
+    return code == COMMAND_OK || code == COMMAND_FAILED || code == COMMAND_INPUT
+           || code == COMMAND_OPEN;
+}
+
+//  Returns true if the task has not ended. The broker answers this query immediately, even
+//  if the task is running.
+
+static bool
+s_is_open (command_call_t *call, uint64_t id)
+{
+    stint_bytes_t task;
+    stint_query_t query = {.what = "task", .task = id};
+    stint_client_set_timeout (call->client, command_timeout (call));
+    return stint_client_query (call->client, &query, &task) == STINT_OK
+           && !task_view_ended (task);
+}
+
+//  Waits for one of several tasks. `until` is the deadline for all tasks together. After
+//  the deadline, only checks whether the task has ended.
+
+static int
+s_wait_for_one (command_call_t *call, uint64_t id, int64_t until)
+{
+    bool late = stint_clock_ms () >= until;
+    if (late && s_is_open (call, id))
+        return COMMAND_OPEN;
+
+    stint_result_t result;
+    int code =
+        command_wait_for (call, id, late ? command_deadline (call, false) : until, &result);
+    if (code == COMMAND_OK && call->json)
+        return command_print_result (call, &result);
+    if (code == COMMAND_OK && result.state != STINT_DONE) {
+        command_print_failure (&result);
+        return COMMAND_FAILED;
+    }
+    return code;
+}
+
+static int
+s_on_wait (command_call_t *call)
+{
+    int code = COMMAND_OK;
+    int worst = COMMAND_OK;
+    int open = 0;
+    int64_t until = command_deadline (call, true);
+    uint64_t *ids = command_task_numbers (call);
+    if (!ids)
+        return COMMAND_INPUT;
+    command_hold_interrupt ();
+    for (int at = 0; at < call->count && s_goes_on (code); at++) {
+        code = s_wait_for_one (call, ids [at], until);
+        if (code == COMMAND_OPEN)
+            ids [open++] = ids [at];
+        worst = code > worst ? code : worst;
+    }
+    if (open > 0) {
+        code = s_fail_open (ids, open);
+        worst = code > worst ? code : worst;
+    }
+    free (ids);
+    return command_finish (worst);
+}
+
+static int
+s_on_result (command_call_t *call)
+{
+    if (call->batch ? call->count > 0 : call->count == 0)
+        return command_fail (COMMAND_USAGE,
+                             "as in: stint result 17 or stint result --batch "
+                             "photos",
+                             "result: a task id or --batch is required");
+    if (call->batch)
+        return command_batch_results (call);
+    uint64_t id = 0;
+    if (!command_task_number (call->words [0], &id))
+        return COMMAND_INPUT;
+    return command_finish (s_wait_and_print (call, id, false));
+}
+
+//  ---------------------------------------------------------------------------------
+//  The commands
+
+static const command_option_t s_push_options [] = {
+    OPTION_PATH ("file", 'f', file, "FILE", "use the contents of this file as the payload"),
+    OPTION_SWITCH ("wait", 'w', wait, "wait for the result and print it"),
+    OPTION_TEXT ("batch", 0, batch, "NAME", "add the task to this batch of the group"),
+    OPTIONS_END,
+};
+
+static const char s_push_text [] =
+    "PAYLOAD is literal text: given photos/cat.jpg, the worker receives that name.\n"
+    "Use --file to send a file's contents, or \"-\" to send standard input. Without\n"
+    "PAYLOAD, piped or redirected input is sent; otherwise the payload is empty.\n"
+    "The task id is printed once the task is durable.\n\n"
+    "    stint push resize photos/cat.jpg\n"
+    "    stint push --wait upper - < letter.txt\n"
+    "    stint push --order cart-7 --deadline 10m shop 'add a pear'\n\n"
+    "A task pushed with --after reads the results of its dependencies with stint\n"
+    "inputs. The ids of --then, --else and --finally tasks are printed below the\n"
+    "first id.\n\n"
+    "    stint push index all --after 17,18 --after-batch photos --when any\n"
+    "    stint push fetch example.com --then 'parse html' --else 'mail ann'\n\n"
+    "--meta customer=42 reaches the task's program as $STINT_META_CUSTOMER and\n"
+    "appears in stint show. $TRACEPARENT is propagated automatically.\n";
+
+const command_t command_push = {
+    .name = "push",
+    .arguments = "GROUP [PAYLOAD|-]",
+    .summary = "push one task and print its id",
+    .text = s_push_text,
+    .timeout = "timeout for the push (default 5s, more for large payloads), then for "
+               "--wait (default: none)",
+    .words_min = 1,
+    .words_max = 2,
+    .options = {s_push_options, options_unique, options_terms, options_waits},
+    .run = s_on_push,
+};
+
+static const char s_wait_text [] =
+    "Exits with 1 if a task failed. On a timeout, lists the unfinished tasks and\n"
+    "exits with 124.\n\n"
+    "    stint wait 17 18 --timeout 5m\n";
+
+const command_t command_wait = {
+    .name = "wait",
+    .arguments = "ID...",
+    .summary = "wait until tasks have ended",
+    .text = s_wait_text,
+    .timeout = "maximum time to wait for all tasks, such as 2m (default: no limit)",
+    .words_min = 1,
+    .words_max = INT_MAX,
+    .run = s_on_wait,
+};
+
+static const command_option_t s_result_options [] = {
+    OPTION_TEXT ("batch", 0, batch, "NAME",
+                 "print the results of all ended tasks of this batch"),
+    OPTION_PATH ("out", 'o', out, "DIR", "with --batch: write each result to DIR/NUMBER"),
+    OPTIONS_END,
+};
+
+static const char s_result_text [] =
+    "Prints the result byte for byte. The broker keeps a result for the group's\n"
+    "keep_results, and for as long as a dependent task needs it. The results of a\n"
+    "batch are printed in order, each with a final newline; failed tasks are listed\n"
+    "on standard error.\n\n"
+    "    stint result 17\n"
+    "    stint result --batch photos --out small\n";
+
+const command_t command_result = {
+    .name = "result",
+    .arguments = "ID | --batch NAME",
+    .summary = "print the result of a task, or the results of a batch",
+    .text = s_result_text,
+    .timeout = "maximum time to wait for the task to end, such as 2m (default 5s)",
+    .words_max = 1,
+    .options = {s_result_options},
+    .run = s_on_result,
+};

@@ -1,0 +1,197 @@
+//  command_results: prints the results of a batch, or of all dependencies of a task
+//  SPDX-License-Identifier: MPL-2.0
+
+#include <inttypes.h>
+#include <signal.h>
+#include <stdlib.h>
+
+#include "client/cli/call/command_call.h"
+#include "client/cli/call/command_options.h"
+#include "client/cli/call/known_batch.h"
+#include "client/cli/command/command_table.h"
+#include "client/cli/map/map_claim.h"
+#include "client/cli/map/map_output.h"
+#include "client/library/stint_client_sets.h"
+#include "client/shared/print/answer.h"
+
+//  Prints one result, or the error of a failed task. Returns COMMAND_OK or
+//  COMMAND_FAILED, or another exit code if the command cannot continue.
+
+static int
+s_put (const command_call_t *call, map_output_t *output, const stint_result_t *result,
+       uint64_t place)
+{
+    reorder_task_t task = {.number = place,
+                           .id = result->id,
+                           .attempts = result->attempts,
+                           .state = result->state,
+                           .result = result->result,
+                           .label = ""};
+    int code = map_output_stores (output, result->state)
+                   ? map_output_store (output, place, result->result)
+                   : COMMAND_OK;
+    if (code == COMMAND_OK)
+        code = map_output_put (output, &task);
+    if (code != COMMAND_OK || result->state == STINT_DONE)
+        return code;
+    if (!call->json)
+        command_print_failure (result);
+    return COMMAND_FAILED;
+}
+
+//  Prints all results of `reading`, also across restarts of the broker. Adds the number
+//  of results from batches to *count. `run` names the batch for map_claim, or is null for
+//  the inputs of a task: a program may read those of one task after another into a
+//  directory.
+
+static int
+s_print_all (command_call_t *call, stint_reading_t *reading, const char *run,
+             uint64_t *count)
+{
+    map_output_t output = {.json = call->json, .out = call->out};
+    int worst = map_output_open (&output);
+    if (worst == COMMAND_OK && call->out)
+        worst = map_claim (call->out, run ? run : "inputs", true, &output.claim);
+    int64_t away = 0;
+    uint64_t place = 0;
+    while (worst == COMMAND_OK || worst == COMMAND_FAILED) {
+        stint_result_t result;
+        stint_status_t status = stint_client_read_next (call->client, reading, &result);
+        if (status == STINT_OK && reading->count == 0)
+            return command_fail (COMMAND_INPUT, NULL,
+                                 "task %" PRIu64 " waits for nothing, or has ended",
+                                 reading->task);
+        if (status == STINT_OK && result.id == 0) {
+            int rest =
+                run || !call->out ? worst : map_claim_check_rest (call->out, output.claim);
+            return rest > worst ? rest : worst;
+        }
+        if (status == STINT_OK) {
+            place = reading->batch ? result.number : place + 1;
+            int code = s_put (call, &output, &result, place);
+            worst = code > worst ? code : worst;
+            away = 0;
+            *count += reading->batch || place > reading->tasks;
+        }
+        else if (status == STINT_ERR_NOT_FOUND)
+            return command_fail (COMMAND_INPUT, NULL, "%s",
+                                 reading->begun ? "a task that it waited for was dropped"
+                                                : "there is no such task");
+        else if (!command_patient (call, status, &away))
+            return command_code (call, status);
+    }
+    return worst;
+}
+
+//  Reports how many results of the batch are missing, because a program that processes all
+//  results must know this. Returns the exit code.
+
+static int
+s_check_count (int code, uint64_t count, uint64_t ended)
+{
+    if (count >= ended || (code != COMMAND_OK && code != COMMAND_FAILED))
+        return code;
+    return command_fail (
+        COMMAND_INPUT,
+        "results are kept for tasks that wait for the batch, and with stint map --detach",
+        "%" PRIu64 " of %" PRIu64 " results are gone: they were collected, "
+        "as stint map does, or dropped",
+        ended - count, ended);
+}
+
+//  Returns true if results are missing only because a map has already printed them, and its
+//  failed tasks were retried. A map without --batch removes all results from the broker,
+//  but leaves the failed tasks. After the failed tasks were retried, the batch has `count`
+//  results: those of the retried tasks, and up to one for each task that failed again.
+
+static bool
+s_is_second_try (stint_bytes_t batch, uint64_t count)
+{
+    uint64_t retried = answer_number (batch, "retried");
+    uint64_t places = known_batch_ended (batch) + retried;
+    uint64_t again = places - answer_number (batch, "collected");
+    return retried > 0 && count >= again && count <= again + known_batch_failed (batch);
+}
+
+int
+command_batch_results (command_call_t *call)
+{
+    stint_bytes_t batch;
+    char run [MAP_CLAIM_SIZE];
+    uint64_t count = 0;
+    signal (SIGPIPE, SIG_IGN);  //  A reader that closes the pipe ends this program
+    int code = known_batch_find (call, call->batch, &batch);
+    if (code != COMMAND_OK)
+        return code;
+    uint64_t ended = known_batch_ended (batch);
+    uint64_t number = answer_number (batch, "batch");
+    stint_reading_t reading = {.batch = number};
+    code = s_print_all (call, &reading, map_claim_name (batch, run), &count);
+    bool whole = code == COMMAND_OK || code == COMMAND_FAILED;
+    if (!whole || count >= ended || known_batch_number (call, number, &batch) != COMMAND_OK
+        || !s_is_second_try (batch, count))
+        return command_finish (s_check_count (code, count, ended));
+    command_notice (call,
+                    "these are from tasks that were tried again; the other %" PRIu64
+                    " results were collected before",
+                    ended - count);
+    return command_finish (code);
+}
+
+//  Returns the number of ended tasks in the batches of `reading`. A task starts only
+//  after all tasks of these batches have ended.
+
+static uint64_t
+s_count_ended (command_call_t *call, const stint_reading_t *reading)
+{
+    uint64_t ended = 0;
+    for (uint32_t at = reading->tasks; at < reading->count; at++) {
+        stint_bytes_t batch;
+        if (known_batch_number (call, reading->sources [at], &batch) == COMMAND_OK
+            && answer_number (batch, "complete") > 0)
+            ended += known_batch_ended (batch);
+    }
+    return ended;
+}
+
+static int
+s_on_inputs (command_call_t *call)
+{
+    stint_reading_t reading = {.batch = 0};
+    const char *word = call->count > 0 ? call->words [0] : getenv ("STINT_TASK_ID");
+    if (!word)
+        return command_fail (COMMAND_USAGE, "as in: stint inputs 812",
+                             "inputs: a task id is required outside a task's program");
+    if (!command_task_number (word, &reading.task))
+        return COMMAND_INPUT;
+    uint64_t count = 0;
+    signal (SIGPIPE, SIG_IGN);
+    int code = s_print_all (call, &reading, NULL, &count);
+    if (code == COMMAND_OK || code == COMMAND_FAILED)
+        code = s_check_count (code, count, s_count_ended (call, &reading));
+    return command_finish (code);
+}
+
+//  ---------------------------------------------------------------------------------
+//  The command
+
+static const command_option_t s_options [] = {
+    OPTION_PATH ("out", 'o', out, "DIR", "write the results to DIR/1, DIR/2 and so on"),
+    OPTIONS_END,
+};
+
+static const char s_inputs_text [] =
+    "Dependencies are set with --after or --then. Their results are printed in id\n"
+    "order, as by stint result --batch. ID defaults to $STINT_TASK_ID, which the\n"
+    "worker sets. Exits with 1 if a dependency failed.\n\n"
+    "    stint-worker sum --exec 'stint inputs | paste -sd+ | bc'\n";
+
+const command_t command_inputs = {
+    .name = "inputs",
+    .arguments = "[ID]",
+    .summary = "print the results of a task's dependencies",
+    .text = s_inputs_text,
+    .words_max = 1,
+    .options = {s_options},
+    .run = s_on_inputs,
+};

@@ -1,0 +1,280 @@
+//  command_run: runs a command on a worker as if it ran here
+//  SPDX-License-Identifier: MPL-2.0
+
+#include <inttypes.h>
+#include <limits.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "client/cli/call/command_call.h"
+#include "client/cli/call/command_options.h"
+#include "client/cli/call/map_group.h"
+#include "client/cli/call/meta_option.h"
+#include "client/cli/call/peek.h"
+#include "client/cli/command/command_table.h"
+#include "client/shared/json/json.h"
+#include "common/containers/stint_memory.h"
+#include "common/os/stint_clock.h"
+#include "common/run/frames.h"
+#include "common/run/run_place.h"
+#include "common/text/stint_text.h"
+
+#define GROUP "commands"  //  Default of --group
+#define LOOK_MS 100       //  Interval for fetching the output of the command
+#define STALL_MS 2000     //  After this time, explain why the command has not started
+
+typedef struct {
+    command_call_t *call;  //  The parsed command line
+    const char *group;     //  Group whose workers run the command
+    uint64_t id;           //  Number of the task
+    uint64_t attempt;      //  Attempt whose output was printed; 0: none
+    frames_t frames;       //  Position in the output of this attempt
+    FILE *output;          //  Destination of the command's standard output
+    FILE *error;           //  Destination of the command's standard error
+    int code;              //  Exit code of the command; -1: it has not ended
+    int64_t tell_at;       //  When to report that there is no worker; 0: done
+} s_run_t;
+
+//  Prints the output in all frames that were not printed yet.
+
+static frames_status_t
+s_print_frames (s_run_t *self, stint_bytes_t bytes)
+{
+    frames_status_t status = FRAMES_OUTPUT;
+    while (status == FRAMES_OUTPUT || status == FRAMES_ERROR) {
+        stint_bytes_t part = {NULL, 0};
+        size_t before = self->frames.at;
+        status = frames_next (&self->frames, bytes, &part, &self->code);
+        if (status == FRAMES_ERROR)
+            fflush (self->output);  //  Keeps the order of the two outputs
+        if (part.size > 0)
+            fwrite (part.data, 1, part.size,
+                    status == FRAMES_OUTPUT ? self->output : self->error);
+        bytes = stint_text_skip (bytes, self->frames.at - before);
+    }
+    fflush (self->output);
+    return status;
+}
+
+//  Starts printing the output of an attempt. The output of a new attempt is printed from
+//  its beginning, even if output of an earlier attempt was printed.
+
+static void
+s_begin_attempt (s_run_t *self, uint64_t attempt)
+{
+    if (self->attempt && self->attempt != attempt) {
+        command_notice (self->call, "it runs again, from its beginning");
+        self->frames = (frames_t){.at = 0};
+        self->code = -1;
+    }
+    self->attempt = attempt;
+}
+
+//  Tells the user once if the command has not started because there is no worker.
+
+static void
+s_look_for_worker (s_run_t *self)
+{
+    map_group_t group = {.workers = 0};
+    if (self->tell_at == 0 || stint_clock_ms () < self->tell_at)
+        return;
+    self->tell_at = 0;
+    if (map_group_ask (self->call->client, self->group, &group) == STINT_OK)
+        map_group_say_idle (self->call, self->group, &group, "'stint execute'");
+}
+
+//  Prints new output of the command. Returns how long the caller should wait for the end of
+//  the task: a moment, or, if the task has already ended, the time for receiving a large
+//  result.
+
+static int
+s_look (s_run_t *self)
+{
+    peek_t peek;
+    size_t before;
+    do {
+        before = self->frames.at;
+        if (peek_ask (self->call->client, self->id, false, before, &peek) != STINT_OK)
+            return LOOK_MS;
+        if (peek.ended)
+            return command_timeout (self->call);
+        if (peek.attempt == 0) {
+            s_look_for_worker (self);
+            return LOOK_MS;
+        }
+        s_begin_attempt (self, peek.attempt);
+        if (peek.from == self->frames.at)
+            s_print_frames (self, peek.bytes);
+    } while (self->frames.at > before && !command_interrupted ());
+    return LOOK_MS;
+}
+
+//  Handles the end of the task. Returns the exit code of the command, or of this program
+//  if the task has failed.
+
+static int
+s_end (s_run_t *self, const stint_result_t *result)
+{
+    if (result->state != STINT_DONE)
+        return command_print_result (self->call, result);
+    if (self->attempt)
+        s_begin_attempt (self, result->attempts);
+    size_t at = self->frames.at;
+    stint_bytes_t rest = {result->result.data, result->result.size};
+    if (at > 0 && at <= rest.size)
+        rest = (stint_bytes_t){rest.data + at, rest.size - at};
+    if (self->code >= 0 || s_print_frames (self, rest) == FRAMES_EXIT)
+        return self->code;
+    return command_fail_workers (self->group);
+}
+
+//  Handles Ctrl-C: cancels the task, which ends the command.
+
+static int
+s_cancel (s_run_t *self)
+{
+    stint_client_set_timeout (self->call->client, command_timeout (self->call));
+    stint_status_t status = stint_client_cancel (self->call->client, self->id);
+    if (status != STINT_OK && status != STINT_ERR_NOT_FOUND)
+        command_code (self->call, status);
+    return COMMAND_INTERRUPTED;
+}
+
+static int
+s_await (s_run_t *self)
+{
+    int64_t away = 0;
+    int wait_ms = LOOK_MS;
+    stint_client_t *client = self->call->client;
+    while (!command_interrupted ()) {
+        stint_result_t result;
+        stint_client_set_timeout (client, wait_ms);
+        stint_status_t status = stint_client_wait (client, self->id, &result);
+        if (status == STINT_OK)
+            return s_end (self, &result);
+        if (status == STINT_ERR_PENDING) {
+            away = 0;
+            wait_ms = s_look (self);
+        }
+        else if (!command_patient (self->call, status, &away))
+            return command_code (self->call, status);
+    }
+    return s_cancel (self);
+}
+
+//  Waits for the end of the task like s_await, but prints all output in one line of JSON at
+//  the end.
+
+static int
+s_await_json (s_run_t *self)
+{
+    char *texts [2];
+    size_t sizes [2];
+    self->output = stint_open_text (&texts [0], &sizes [0]);
+    self->error = stint_open_text (&texts [1], &sizes [1]);
+    int code = s_await (self);
+    fclose (self->output);
+    fclose (self->error);
+    if (self->code >= 0) {
+        printf ("{\"task\":%" PRIu64 ",\"exit\":%d,", self->id, self->code);
+        json_put_body (stdout, "output", (stint_bytes_t){(uint8_t *) texts [0], sizes [0]});
+        putchar (',');
+        json_put_body (stdout, "error", (stint_bytes_t){(uint8_t *) texts [1], sizes [1]});
+        puts ("}");
+    }
+    free (texts [0]);
+    free (texts [1]);
+    return code;
+}
+
+//  Pushes a task whose payload has the number of words with the place of the command, the
+//  words of the command, each terminated by a null byte, and then the standard input for
+//  the command.
+
+static int
+s_push (s_run_t *self, stint_bytes_t input)
+{
+    char *payload = NULL;
+    size_t size = 0;
+    FILE *stream = stint_open_text (&payload, &size);
+    fprintf (stream, "%d", self->call->count);
+    run_place_put (stream, self->call->folder, self->call->variables);
+    fputc (0, stream);
+    for (int at = 0; at < self->call->count; at++)
+        fwrite (self->call->words [at], 1, strlen (self->call->words [at]) + 1, stream);
+    if (input.size > 0)
+        fwrite (input.data, 1, input.size, stream);
+    fclose (stream);
+    stint_status_t status = command_push_patiently (
+        self->call, self->group, (stint_bytes_t){(uint8_t *) payload, size}, &self->id);
+    free (payload);
+    return command_pushed (self->call, self->group, status);
+}
+
+static int
+s_on_run (command_call_t *call)
+{
+    s_run_t self = {.call = call, .output = stdout, .error = stderr, .code = -1};
+    self.group = call->group ? call->group : GROUP;
+    self.tell_at = stint_clock_ms () + STALL_MS;
+    if (call->terms.max_attempts == 0)
+        call->terms.max_attempts = 1;
+    stint_bytes_t input = {NULL, 0};
+    int code = call->input ? command_read_file (STDIN_FILENO, "standard input", &input)
+                           : COMMAND_OK;
+    command_hold_interrupt ();
+    signal (SIGPIPE, SIG_IGN);
+    stint_client_set_terms (call->client, &call->terms);
+    if (code == COMMAND_OK)
+        code = meta_option_apply (call, true);
+    if (code == COMMAND_OK)
+        code = s_push (&self, input);
+    free ((void *) (uintptr_t) input.data);
+    if (code == COMMAND_OK)
+        code = call->json ? s_await_json (&self) : s_await (&self);
+    return command_finish (code);
+}
+
+//  ---------------------------------------------------------------------------------
+//  The command
+
+static const command_option_t s_options [] = {
+    OPTION_TEXT ("group", 'g', group, "GROUP",
+                 "the group whose workers run it (default " GROUP ")"),
+    OPTION_SWITCH ("stdin", 0, input, "pass standard input to the command"),
+    OPTION_TEXT ("dir", 0, folder, "DIR",
+                 "working directory on the worker; \".\" means the worker's own (default: "
+                 "your current directory if it exists there, otherwise an empty one)"),
+    OPTION_TEXT ("env", 0, variables, "NAMES",
+                 "comma-separated environment variables to send, or all (except "
+                 "session-specific ones); the broker stores them with the command"),
+    OPTIONS_END,
+};
+
+static const char s_run_text [] =
+    "Prints the command's output and exits with its exit code, or with 128 plus the\n"
+    "signal number if it was killed. Ctrl-C cancels the command. Standard input is\n"
+    "empty without --stdin. The command gets one attempt unless you set --attempts,\n"
+    "but runs again if its worker is lost.\n\n"
+    "    stint run --needs gpu=1 -- python3 train.py --epochs 3\n\n"
+    "The command runs in your working directory, with the worker's environment plus\n"
+    "--env. A remote worker needs the same files at the same path.\n\n"
+    "The worker must run stint execute, as shown below. Such a worker runs any\n"
+    "command that it receives, so restrict access to the broker.\n\n"
+    "    stint-worker commands --slots 4 --exec 'stint execute' &\n";
+
+const command_t command_run = {
+    .name = "run",
+    .arguments = "PROGRAM [ARGUMENT...]",
+    .summary = "run a command on a worker and print its output",
+    .text = s_run_text,
+    .timeout = "how long to wait for the broker, such as 500ms or 2m (default 5s)",
+    .words_min = 1,
+    .words_max = INT_MAX,
+    .options = {s_options, options_terms},
+    .takes_program = true,
+    .run = s_on_run,
+};

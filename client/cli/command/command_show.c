@@ -1,0 +1,381 @@
+//  command_show: prints all details of a task
+//  SPDX-License-Identifier: MPL-2.0
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "client/cli/call/command_call.h"
+#include "client/cli/call/command_options.h"
+#include "client/cli/call/known_batch.h"
+#include "client/cli/call/task_steps.h"
+#include "client/cli/command/command_table.h"
+#include "client/library/stint_client_tasks.h"
+#include "client/shared/print/answer.h"
+#include "client/shared/print/ending.h"
+#include "client/shared/print/task_view.h"
+#include "client/shared/print/text.h"
+#include "common/containers/stint_memory.h"
+#include "common/proto/stint_meta.h"
+#include "common/proto/stint_note.h"
+#include "common/proto/stint_pack.h"
+#include "common/proto/stint_task_options.h"
+#include "common/run/run_place.h"
+#include "common/text/stint_units.h"
+
+#define TEXT_SHOWN 200  //  Characters of a payload that are shown
+
+static void
+s_print_line (const char *name, const char *value)
+{
+    char shown [160];
+    text_first_line (stint_bytes_of (value), 120, shown, sizeof shown);
+    printf ("%-10s%s\n", name, shown);
+}
+
+//  Prints one number of a task with its unit, if the broker has sent this number.
+
+static void
+s_print_number (stint_bytes_t task, const char *name, const char *title, const char *unit)
+{
+    if (answer_has_number (task, name))
+        printf ("%-10s%" PRIu64 "%s\n", title, answer_number (task, name), unit);
+}
+
+//  Prints the text of an error with its lines indented, and what the exit status means.
+
+static void
+s_print_error (stint_bytes_t error)
+{
+    char meaning [ENDING_SIZE];
+    const char *title = "error";
+    ending_explain (error, meaning);
+    while (error.size > 0) {
+        char line [1024];
+        printf ("%-10s%s\n", title, text_next_line (&error, line, sizeof line));
+        title = "";
+    }
+    if (*meaning)
+        printf ("%-10s%s\n", "meaning", meaning);
+}
+
+#define ROW(name, bit, unit, flag, value, least, most, largest, title, tail, ...)          \
+    {#name, STINT_UNIT_##unit, title, tail},
+#define TEXT_ROW(name, bit, unit, flag, value, least, most, largest, title, ...)           \
+    {#name, STINT_UNIT_COUNT, title, ""},
+
+//  Prints the options of a task that are set: texts, times and numbers.
+
+static void
+s_print_terms (stint_bytes_t task)
+{
+    static const struct {
+        const char *field;  //  Name in the protocol
+        stint_unit_t unit;  //  Unit of a number
+        const char *title;  //  Title for users
+        const char *tail;   //  Text after a number
+    } terms [] = {
+        {"by", STINT_UNIT_COUNT, "by", ""},
+        STINT_OPTIONS_TURN (ROW, TEXT_ROW)  //
+        {"prefers_until", STINT_UNIT_DURATION, "", " from now, any worker gets it"},
+        STINT_OPTIONS_UNIQUE (ROW, TEXT_ROW, TEXT_ROW)  //
+        STINT_OPTIONS_LIMITS (ROW)};
+    char text [160];
+    char span [TEXT_NUMBER_SIZE];
+    for (size_t at = 0; at < sizeof terms / sizeof terms [0]; at++) {
+        const char *field = terms [at].field;
+        uint64_t number = answer_number (task, field);
+        if (*answer_text (task, field, text, sizeof text))
+            s_print_line (terms [at].title, text);
+        else if (number > 0 && terms [at].unit == STINT_UNIT_DURATION)
+            printf ("%-10s%s%s\n", terms [at].title, text_span ((int64_t) number, span),
+                    terms [at].tail);
+        else if (number > 0)
+            s_print_number (task, field, terms [at].title, terms [at].tail);
+    }
+}
+
+//  Prints the metadata of a task, one name and value per line.
+
+static void
+s_print_meta (stint_bytes_t task)
+{
+    uint32_t count;
+    stint_reader_t reader = stint_meta_open (answer_value (task, "meta"), &count);
+    for (uint32_t at = 0; at < count && !reader.bad; at++) {
+        char name [STINT_META_BYTES + 1];
+        char value [STINT_META_BYTES + 1];
+        text_first_line (stint_read_bytes (&reader), STINT_META_BYTES, name, sizeof name);
+        text_first_line (stint_read_bytes (&reader), STINT_META_BYTES, value, sizeof value);
+        printf ("%-10s%s=%s\n", at == 0 ? "meta" : "", name, value);
+    }
+}
+
+//  Prints the last progress report of the running attempt: "40 % (page 4 of 10), 2 s
+//  ago".
+
+static void
+s_print_progress (stint_bytes_t task)
+{
+    char note [STINT_NOTE_MAX + 1];
+    char shown [160];
+    char number [TEXT_NUMBER_SIZE];
+    char span [TEXT_NUMBER_SIZE];
+    if (!answer_has_number (task, "progress"))
+        return;
+    answer_text (task, "note", note, sizeof note);
+    text_first_line (stint_bytes_of (note), STINT_NOTE_MAX, shown, sizeof shown);
+    printf ("%-10s%s%s%s%s, %s ago\n", "progress", task_view_percent (task, number),
+            *shown ? " (" : "", shown, *shown ? ")" : "",
+            text_span ((int64_t) answer_number (task, "noted"), span));
+}
+
+//  Prints how long a task has run, and what its program uses.
+
+static void
+s_print_running (stint_bytes_t task)
+{
+    char text [TEXT_NUMBER_SIZE];
+    int64_t usual = (int64_t) answer_number (task, "usual");
+    if (!answer_has_number (task, "ran"))
+        return;
+    printf ("%-10s%s", "ran", text_span ((int64_t) answer_number (task, "ran"), text));
+    if (usual > 0)
+        printf ("; usually %s", text_span (usual, text));
+    putchar ('\n');
+    if (answer_has_number (task, "memory"))
+        printf ("%-10s%" PRIu64 " %% of a processor, %s\n", "uses",
+                answer_number (task, "processor"),
+                text_size (answer_number (task, "memory"), text));
+}
+
+//  Prints the dependencies of a task: "tasks 17 18, batch resize/photos; if all end well;
+//  1 left".
+
+static void
+s_print_waits (command_call_t *call, stint_bytes_t task)
+{
+    static const char *const names [] = {"after", "after_batches"};
+    const char *condition = answer_is (task, "when", "any")       ? "in any case"
+                            : answer_is (task, "when", "failure") ? "unless all succeed"
+                                                                  : "if all succeed";
+    if (answer_count (task, names [0]) + answer_count (task, names [1]) == 0)
+        return;
+    printf ("%-10s", "after");
+    for (size_t kind = 0; kind < 2; kind++) {
+        stint_bytes_t list = answer_elements (task, names [kind]);
+        for (stint_bytes_t element; answer_next (&list, &element);) {
+            char word [BATCH_WORD_SIZE];
+            stint_bytes_t batch;
+            stint_reader_t reader = stint_reader_of (element);
+            uint64_t number = stint_read_number (&reader);
+            if (kind == 0 || known_batch_number (call, number, &batch) != COMMAND_OK)
+                snprintf (word, sizeof word, "%" PRIu64, number);
+            else
+                known_batch_word (batch, word);
+            printf ("%s ", word);
+        }
+    }
+    printf ("%s", condition);
+    uint64_t left = answer_number (task, "waiting");
+    if (left > 0)
+        printf (", %" PRIu64 " unfinished", left);
+    putchar ('\n');
+}
+
+//  Prints the last unsuccessful attempts, one per line.
+
+static void
+s_print_past (stint_bytes_t task)
+{
+    const char *title = "past";
+    stint_bytes_t attempts = answer_elements (task, title);
+    for (stint_bytes_t attempt; answer_next (&attempts, &attempt); title = "") {
+        char end [16];
+        char worker [80];
+        char began [TEXT_NUMBER_SIZE];
+        char ran [TEXT_NUMBER_SIZE];
+        answer_text (attempt, "worker", worker, sizeof worker);
+        printf ("%-10s%s after %s%s%s, began %s ago\n", title,
+                answer_text (attempt, "end", end, sizeof end),
+                text_span ((int64_t) answer_number (attempt, "ran"), ran),
+                *worker ? " at " : "", worker,
+                text_span ((int64_t) answer_number (attempt, "began"), began));
+    }
+}
+
+//  Prints when a delayed task becomes ready.
+
+static void
+s_print_ready (stint_bytes_t task)
+{
+    char span [TEXT_NUMBER_SIZE];
+    int64_t until = (int64_t) answer_number (task, "until");
+    text_span (until, span);
+    if (answer_is (task, "waits", "children"))
+        s_print_line ("ready", "after the end of its children");
+    else if (!answer_is (task, "waits", "message"))
+        printf ("%-10sin %s\n", "ready", span);
+    else if (until > 0)
+        printf ("%-10sin %s at the latest; it waits for a message\n", "ready", span);
+    else
+        s_print_line ("ready", "after a message");
+}
+
+static void
+s_print_task (command_call_t *call, stint_bytes_t task)
+{
+    char text [160];
+    char span [TEXT_NUMBER_SIZE];
+    s_print_number (task, "task", "task", "");
+    s_print_line ("group", answer_text (task, "group", text, sizeof text));
+    s_print_line ("state", answer_text (task, "state", text, sizeof text));
+    if (strcmp (text, "delayed") == 0)
+        s_print_ready (task);
+    if (*answer_text (task, "worker", text, sizeof text))
+        s_print_line ("worker", text);
+    s_print_running (task);
+    s_print_progress (task);
+    printf ("%-10s%s ago\n", "pushed",
+            text_span ((int64_t) answer_number (task, "pushed"), span));
+    printf ("%-10s%" PRIu64 ", %" PRIu64 " failed, %" PRIu64 " lost with their worker\n",
+            "attempts", answer_number (task, "attempts"), answer_number (task, "failures"),
+            answer_number (task, "lost"));
+    s_print_past (task);
+    if (answer_has_number (task, "kills"))
+        printf ("%-10sof killing its worker; charged with %" PRIu64 "\n", "suspect",
+                answer_number (task, "kills"));
+    s_print_number (task, "fence", "fence", "");
+    s_print_terms (task);
+    s_print_meta (task);
+    s_print_waits (call, task);
+    if (answer_number (task, "batch") > 0)
+        printf ("%-10s%" PRIu64 ", number %" PRIu64 "\n", "batch",
+                answer_number (task, "batch"), answer_number (task, "number"));
+    if (task_view_has_payload (task))
+        s_print_number (task, "payload", "payload", " bytes");
+    else
+        s_print_line ("payload", "-");
+    if (answer_is (task, "state", "done"))
+        s_print_number (task, "result", "result", " bytes");
+}
+
+//  Returns the last error of a task that has not succeeded. The returned text is empty if
+//  the task has no error, or was deleted in the meantime.
+
+static stint_bytes_t
+s_last_error (command_call_t *call, uint64_t id)
+{
+    stint_result_t result;
+    if (stint_client_read (call->client, id, false, &result) != STINT_OK
+        || result.state == STINT_DONE)
+        return (stint_bytes_t){NULL, 0};
+    return result.result;
+}
+
+//  Prints the beginning of the payload of the task.
+
+static void
+s_print_payload (command_call_t *call, uint64_t id)
+{
+    char line [TEXT_SHOWN * 4 + 8];
+    stint_result_t result;
+    if (stint_client_read (call->client, id, true, &result) == STINT_OK
+        && result.result.size > 0)
+        printf ("%-10s%s\n", "",
+                text_first_line (run_place_skip (result.result), TEXT_SHOWN, line,
+                                 sizeof line));
+}
+
+//  Writes the payload of the task into the file that --payload names.
+
+static int
+s_save_payload (command_call_t *call, uint64_t id)
+{
+    stint_result_t result;
+    stint_status_t status = stint_client_read (call->client, id, true, &result);
+    if (status != STINT_OK)
+        return command_code (call, status);
+    if (result.state == STINT_DONE)
+        return command_fail (COMMAND_INPUT, NULL,
+                             "task %" PRIu64 " is done: its payload is gone", id);
+    return command_write_file (call->payload, result.result)
+               ? COMMAND_OK
+               : command_fail (COMMAND_DISK, NULL, "cannot write %s: %s", call->payload,
+                               strerror (errno));
+}
+
+//  Prints the broker's description of a task, and fetches its payload, steps and last
+//  error.
+
+static void
+s_show (command_call_t *call, stint_bytes_t task, uint64_t id)
+{
+    bool done = answer_is (task, "state", "done");
+    bool failed = !done && answer_number (task, "result") > 0;
+    stint_bytes_t none = {NULL, 0};
+    stint_writer_t steps = {NULL, 0, 0};
+    uint32_t count = done ? 0 : task_steps_read (call->client, id, &steps);
+    stint_bytes_t rows = stint_writer_bytes (&steps);
+    if (call->json)
+        task_view_put_json (stdout, task, failed ? s_last_error (call, id) : none, rows);
+    else {
+        s_print_task (call, task);
+        if (!done)
+            s_print_payload (call, id);
+        task_steps_print (rows, count);
+        if (failed)
+            s_print_error (s_last_error (call, id));
+    }
+    stint_writer_clear (&steps);
+}
+
+static int
+s_on_show (command_call_t *call)
+{
+    stint_query_t query = {.what = "task"};
+    if (!command_task_number (call->words [0], &query.task))
+        return COMMAND_INPUT;
+
+    stint_bytes_t map;
+    if (call->payload)
+        return s_save_payload (call, query.task);
+    int code = command_query (call, &query, &map);
+    if (code != COMMAND_OK)
+        return code;
+
+    //  The next request overwrites the answer, so copy it
+    uint8_t *bytes = stint_resize (NULL, map.size);
+    memcpy (bytes, map.data, map.size);
+    s_show (call, (stint_bytes_t){bytes, map.size}, query.task);
+    free (bytes);
+    return command_finish (COMMAND_OK);
+}
+
+//  ---------------------------------------------------------------------------------
+//  The command
+
+static const command_option_t s_show_options [] = {
+    OPTION_PATH ("payload", 0, payload, "FILE",
+                 "write the payload to this file, and print nothing"),
+    OPTIONS_END,
+};
+
+static const char s_show_text [] =
+    "Includes the start of the payload, the last error and the last lines of\n"
+    "standard error. The payload of a successful task is not kept.\n\n"
+    "    stint show 812\n"
+    "    stint show 812 --payload input.bin\n";
+
+const command_t command_show = {
+    .name = "show",
+    .arguments = "ID",
+    .summary = "show the details of a task",
+    .text = s_show_text,
+    .words_min = 1,
+    .words_max = 1,
+    .options = {s_show_options},
+    .run = s_on_show,
+};

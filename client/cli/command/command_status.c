@@ -1,0 +1,310 @@
+//  command_status: the commands about the broker as a whole: status and ping
+//  SPDX-License-Identifier: MPL-2.0
+
+#include <inttypes.h>
+#include <poll.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "client/cli/call/command_call.h"
+#include "client/cli/call/command_list.h"
+#include "client/cli/call/command_options.h"
+#include "client/cli/call/query_all.h"
+#include "client/cli/command/command_table.h"
+#include "client/library/stint_client_key.h"
+#include "client/shared/alerts/alert.h"
+#include "client/shared/json/json.h"
+#include "client/shared/print/answer.h"
+#include "client/shared/print/stopped.h"
+#include "client/shared/print/text.h"
+#include "common/os/stint_clock.h"
+#include "common/proto/stint_cause.h"
+
+#define WATCH_MS 1000
+#define WATCH_STEP_MS 100  //  Interval for checking for Ctrl-C
+#define RED "\033[31m"
+#define PLAIN "\033[0m"
+
+//  Prints a line if the store is stalled, full or nearly full.
+
+static void
+s_print_space (stint_bytes_t store)
+{
+    alerts_t alerts = {.late_ms = 0};
+    alert_store (&alerts, store);
+    for (size_t at = 0; at < alerts.count; at++)
+        puts (alerts.list [at].text);
+    alerts_clear (&alerts);
+}
+
+//  Prints the line about the broker:
+//  stint-broker 0.2.0  up 3 d 4 h  store 41.2 MB  12 workers
+
+static void
+s_print_broker (const command_call_t *call, stint_bytes_t map)
+{
+    char text [64];
+    char number [TEXT_NUMBER_SIZE];
+    stint_bytes_t store = answer_value (map, "store");
+    printf ("stint-broker %s", answer_text (map, "version", text, sizeof text));
+    printf ("  up %s", text_span ((int64_t) answer_number (map, "uptime"), number));
+    printf ("  store %s", text_size (answer_number (store, "bytes"), number));
+    uint64_t workers = answer_number (map, "workers");
+    printf ("  %s worker%s\n", text_number (workers, call->terminal, number),
+            workers == 1 ? "" : "s");
+    s_print_space (store);
+}
+
+//  Prints a line about the cluster that the broker leads, if there is one: "all well", or
+//  the sentence with which stint cluster ends. An earlier broker has no such sentence.
+
+static void
+s_print_cluster (stint_bytes_t cluster)
+{
+    char text [1024];
+    uint32_t count = answer_count (cluster, "members"), gone = 0, well = 0;
+    stint_bytes_t members = answer_elements (cluster, "members");
+    for (stint_bytes_t member; answer_next (&members, &member);) {
+        gone += answer_is (member, "role", "gone");
+        well += !*answer_text (member, "trouble", text, sizeof text)
+                && (answer_is (member, "role", "leader")
+                    || answer_is (member, "role", "standby"));
+    }
+    if (count == 0)
+        return;
+    if (gone > 0)
+        printf ("%" PRIu32 " of %" PRIu32 " brokers run", count - gone, count);
+    else
+        printf ("cluster of %" PRIu32, count);
+    answer_text (cluster, "summary", text, sizeof text);
+    if (well == count && answer_number (cluster, "spare") > 0)
+        puts (", all well");
+    else
+        command_print_line (": %s", *text ? text : "stint cluster");
+}
+
+//  Returns true if the group is paused or draining.
+
+static bool
+s_stands (stint_bytes_t group)
+{
+    return answer_number (group, "paused") > 0 || answer_number (group, "draining") > 0;
+}
+
+//  Columns of the table of groups. Each word is the name of a field in the broker's answer.
+//  table.h explains the signs before the names.
+
+static const char s_columns [] =
+    "group >delayed ?>blocked >ready >oldest >running >done >dead ?>forgotten >finished "
+    "?>failed >retried >workers ?>wanted";
+
+static void
+s_add_group (table_t *table, const command_call_t *call, stint_bytes_t group)
+{
+    char text [80];
+    char name [80];
+    snprintf (name, sizeof name, "%s%s",
+              answer_text (group, "group", text, sizeof text - 1),
+              s_stands (group) ? "*" : "");
+    table_add (table, name);
+    for (const char *at = strchr (s_columns, ' '); at; at = strchr (at, ' ')) {
+        at += strspn (at, " ?>");
+        snprintf (name, sizeof name, "%.*s", (int) strcspn (at, " "), at);
+        if (strcmp (name, "oldest") != 0)
+            list_number (table, group, name, call->terminal);
+        else if (answer_number (group, "ready") > answer_number (group, "aside"))
+            list_span (table, group, name);
+        else
+            table_add (table, "-");
+    }
+}
+
+//  Prints a line about each paused or draining group: since when, which user has stopped
+//  it, and why.
+
+static void
+s_print_stops (const command_call_t *call, stint_bytes_t groups)
+{
+    uint32_t stops = 0;
+    for (stint_bytes_t group; answer_next (&groups, &group);) {
+        char name [80];
+        char stop [STOPPED_SIZE];
+        char span [TEXT_NUMBER_SIZE];
+        if (!*stopped_text (group, stop))
+            continue;
+        stops++;
+        printf ("*%s, for %s: %s\n", answer_text (group, "group", name, sizeof name),
+                text_span ((int64_t) answer_number (group, "paused_at"), span), stop);
+    }
+    if (stops > 0 && call->terminal)
+        command_print_line ("resume with: stint group resume GROUP");
+}
+
+//  Prints what the broker has deleted early to free space, and which setting prevents
+//  this.
+
+static void
+s_print_evicted (stint_bytes_t map)
+{
+    static const struct {
+        const char *name;
+        const char *one;
+        const char *many;
+        const char *advice;
+    } kinds [] = {
+        {"evicted_tasks", "ended task was", "ended tasks were",
+         "raise limits/tasks, or max_tasks and max_bytes of the group; or shorten "
+         "keep_results"},
+        {"evicted_batches", "ended batch was", "ended batches were",
+         "raise limits/batches"},
+        {"evicted_groups", "idle group was", "idle groups were", "raise limits/groups"},
+        {"evicted_producers", "silent producer was", "silent producers were",
+         "raise limits/producers, or let clients say BYE"}};
+    for (size_t at = 0; at < sizeof kinds / sizeof kinds [0]; at++) {
+        uint64_t count = answer_number (map, kinds [at].name);
+        if (count > 0)
+            printf ("%" PRIu64 " %s deleted early to free space: %s\n", count,
+                    count == 1 ? kinds [at].one : kinds [at].many, kinds [at].advice);
+    }
+}
+
+static void
+s_print_status (const command_call_t *call, stint_bytes_t map)
+{
+    s_print_broker (call, map);
+    s_print_cluster (answer_value (map, "cluster"));
+    const stint_bytes_t all = answer_elements (map, "groups");
+    if (all.size == 0) {
+        bool hides = answer_number (map, "hides") > 0;
+        puts (hides ? "no groups that this key may see" : "no groups yet");
+        command_notice (call, "the first task creates its group: stint push GROUP PAYLOAD");
+        return;
+    }
+    table_t *table = table_new (s_columns);
+    uint64_t dead = 0;
+    uint64_t deserted = 0;
+    stint_bytes_t groups = all;
+    for (stint_bytes_t group; answer_next (&groups, &group);) {
+        s_add_group (table, call, group);
+        dead += answer_number (group, "dead");
+        deserted += answer_number (group, "ready") > answer_number (group, "aside")
+                    && answer_number (group, "workers") == 0;
+    }
+    list_end (call, &table);
+    s_print_stops (call, all);
+    s_print_evicted (map);
+    if (!call->terminal)
+        return;
+    if (dead > 0)
+        command_print_line ("%s%" PRIu64 " dead%s: stint failures",
+                            call->colored ? RED : "", dead, call->colored ? PLAIN : "");
+    if (deserted > 0)
+        command_print_line (
+            "tasks wait in a group without workers: stint-worker GROUP --exec ...");
+}
+
+static int
+s_status_once (command_call_t *call)
+{
+    stint_query_t query = {.what = "status"};
+    stint_writer_t all = {NULL, 0, 0};
+    stint_bytes_t map = {NULL, 0};
+    int code = query_all (call, &query, "groups", &all, &map);
+    if (code == COMMAND_OK) {
+        if (call->watch && call->terminal && !call->json)
+            fputs ("\033[H\033[J", stdout);
+        if (call->json)
+            command_print_json (map, command_names);
+        else
+            s_print_status (call, map);
+        code = command_finish (COMMAND_OK);
+    }
+    stint_writer_clear (&all);
+    return code;
+}
+
+//  Waits until the next update of --watch. Returns false after Ctrl-C.
+
+static bool
+s_wait_for_next (int64_t until)
+{
+    while (stint_clock_ms () < until && !command_interrupted ())
+        poll (NULL, 0, WATCH_STEP_MS);
+    return !command_interrupted ();
+}
+
+static int
+s_on_status (command_call_t *call)
+{
+    if (call->watch)
+        command_hold_interrupt ();
+    int code = s_status_once (call);
+    int64_t next = stint_clock_ms ();
+    while (code == COMMAND_OK && call->watch) {
+        next += WATCH_MS;
+        if (!s_wait_for_next (next))
+            return COMMAND_INTERRUPTED;
+
+        code = s_status_once (call);
+    }
+    return code;
+}
+
+static int
+s_on_ping (command_call_t *call)
+{
+    stint_bytes_t answer = {NULL, 0};
+    int64_t took_us = 0;
+    stint_status_t status = stint_client_ping (call->client, &took_us);
+    if (status == STINT_OK)  //  stint_client_ping does not return the fields of its answer
+        status =
+            stint_client_query (call->client, &(stint_query_t){.what = "ping"}, &answer);
+    if (status != STINT_OK)
+        return command_code (call, status);
+    if (answer_number (answer, "stalled") > 0)
+        return command_fail (COMMAND_FULL, "check the disk on the broker's machine: dmesg",
+                             "%s answered, but %s", stint_client_broker (call->client),
+                             stint_cause_words (STINT_CAUSE_DISK_STALLED));
+
+    if (call->json) {
+        fputs ("{\"endpoint\":", stdout);
+        json_put_text (stdout, stint_bytes_of (stint_client_broker (call->client)));
+        printf (",\"took_us\":%" PRId64 "}\n", took_us);
+    }
+    else
+        printf ("%s answered in %" PRId64 ".%02" PRId64 " ms\n",
+                stint_client_broker (call->client), took_us / 1000, took_us % 1000 / 10);
+    return command_finish (COMMAND_OK);
+}
+
+//  ---------------------------------------------------------------------------------
+//  The commands
+
+static const command_option_t s_status_options [] = {
+    OPTION_SWITCH ("watch", 'w', watch, "repeat every second, until Ctrl-C"),
+    OPTIONS_END,
+};
+
+static const char s_status_text [] =
+    "This is the default command.\n\n"
+    "    stint status --watch\n\n"
+    "    OLDEST    how long the first ready task has waited for a worker; - if none\n"
+    "    DONE      successful tasks whose results are still stored\n"
+    "    FINISHED  tasks that have succeeded since the group was created\n"
+    "    FAILED    tasks that have died since the group was created\n"
+    "    WANTED    slots needed to finish the backlog within the group's goal\n";
+
+const command_t command_status = {
+    .name = "status",
+    .summary = "show the status of the broker and its groups",
+    .text = s_status_text,
+    .options = {s_status_options},
+    .run = s_on_status,
+};
+
+const command_t command_ping = {
+    .name = "ping",
+    .summary = "check whether the broker and its disk respond",
+    .text = "    stint ping --timeout 1s\n",
+    .run = s_on_ping,
+};

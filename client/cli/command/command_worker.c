@@ -1,0 +1,184 @@
+//  command_worker: lists and drains workers
+//  SPDX-License-Identifier: MPL-2.0
+
+#include <inttypes.h>
+#include <poll.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "client/cli/call/command_call.h"
+#include "client/cli/call/command_list.h"
+#include "client/cli/call/command_options.h"
+#include "client/cli/command/command_line.h"
+#include "client/cli/command/command_table.h"
+#include "client/library/stint_client_admin.h"
+#include "client/shared/print/answer.h"
+#include "client/shared/print/text.h"
+#include "common/os/stint_clock.h"
+#include "common/proto/stint_cause.h"
+#include "common/proto/stint_pack.h"
+#include "common/proto/stint_stp.h"
+#include "common/text/stint_text.h"
+
+#define NAME_MOST STINT_GROUP_MAX  //  Bytes of a worker's name
+#define LOOK_MS 200                //  Interval for checking whether a worker has exited
+
+static void
+s_add_groups (table_t *table, stint_bytes_t worker)
+{
+    char names [256] = "";
+    stint_bytes_t groups = answer_elements (worker, "groups");
+    for (stint_bytes_t group; answer_next (&groups, &group);) {
+        char name [80];
+        stint_reader_t reader = stint_reader_of (group);
+        stint_bytes_t bytes = stint_read_bytes (&reader);
+        size_t end = strlen (names);
+        snprintf (names + end, sizeof names - end, "%s%s", end > 0 ? "," : "",
+                  text_first_line (bytes, NAME_MOST, name, sizeof name));
+    }
+    table_add (table, *names ? names : "-");
+}
+
+//  Adds the state of a worker to the table, and how long the worker will get no tasks of
+//  some of its groups.
+
+static void
+s_add_state (table_t *table, stint_bytes_t worker)
+{
+    char text [64];
+    char span [TEXT_NUMBER_SIZE];
+    int64_t until = (int64_t) answer_number (worker, "until");
+    bool held_back = answer_number (worker, "held_back") > 0;
+    snprintf (text, sizeof text, "held back, %s",
+              until > 0 ? text_span (until, span) : "on trial");
+    table_add (table, answer_number (worker, "draining") > 0   ? "draining"
+                      : answer_number (worker, "reserved") > 0 ? "reserved"
+                      : held_back                              ? text
+                      : answer_has_number (worker, "unable_for")
+                          ? stint_cause_words (STINT_CAUSE_UNABLE)
+                      : answer_number (worker, "pool") > 0      ? "pool supervisor"
+                      : answer_number (worker, "capacity") == 0 ? "no slots"
+                      : answer_number (worker, "held") > 0      ? "busy"
+                                                                : "idle");
+}
+
+static void
+s_add_worker (table_t *table, const command_call_t *call, stint_bytes_t worker)
+{
+    static const char *const numbers [] = {"held", "capacity", "done"};
+    list_text (table, worker, "name");
+    list_number (table, worker, "worker", false);
+    s_add_groups (table, worker);
+    for (size_t at = 0; at < sizeof numbers / sizeof numbers [0]; at++)
+        list_number (table, worker, numbers [at], call->terminal);
+    list_span (table, worker, "heard");
+    list_text (table, worker, "offers");
+    s_add_state (table, worker);
+}
+
+static int
+s_list (command_call_t *call)
+{
+    static const json_name_t names [] = {
+        {"heard", "heard_ms"}, {"until", "until_ms"}, {NULL, NULL}};
+    static const command_list_t list = {
+        .head = "NAME >NUMBER GROUPS >HELD >SLOTS >DONE >HEARD ?OFFERS STATE",
+        .add = s_add_worker,
+        .names = names,
+        .none = "no workers are connected"};
+    return command_finish (command_list (call, &(stint_query_t){.what = "workers"}, &list));
+}
+
+//  Waits until none of the drained workers is connected any more, by repeating the drain
+//  request until it fails with STINT_ERR_NOT_FOUND.
+
+static int
+s_wait_for_end (command_call_t *call, const char *name, uint64_t number)
+{
+    int64_t until = command_deadline (call, true);
+    uint64_t count = 0;
+    stint_status_t status = STINT_OK;
+    while (status == STINT_OK && stint_clock_ms () < until && !command_interrupted ()) {
+        poll (NULL, 0, LOOK_MS);
+        status = stint_client_worker_drain (call->client, name, number, &count);
+    }
+    if (status == STINT_ERR_NOT_FOUND)
+        return COMMAND_OK;
+    if (status != STINT_OK)
+        return command_code (call, status);
+    if (command_interrupted ())
+        return COMMAND_INTERRUPTED;
+    return command_fail (COMMAND_TIMEOUT, "what they run: stint worker list",
+                         "%" PRIu64 " worker%s of \"%s\" still there", count,
+                         count == 1 ? " is" : "s are", name);
+}
+
+static int
+s_drain (command_call_t *call)
+{
+    const char *name = call->words [1];
+    if (strlen (name) > NAME_MOST)
+        return command_fail (COMMAND_INPUT, "list them: stint worker list",
+                             "a worker's name has at most %d bytes", NAME_MOST);
+    uint64_t number;
+    if (!stint_text_number (stint_bytes_of (name), UINT64_MAX, &number))
+        number = 0;
+    if (call->wait)
+        command_hold_interrupt ();
+    int code = COMMAND_OK;
+    uint64_t count = 0;
+    stint_status_t status = stint_client_worker_drain (call->client, name, number, &count);
+    if (status == STINT_ERR_NOT_FOUND)
+        return command_fail (COMMAND_INPUT, "list them: stint worker list",
+                             "no worker \"%s\" is connected", name);
+    if (status != STINT_OK)
+        return command_code (call, status);
+    if (call->wait)
+        code = s_wait_for_end (call, name, number);
+    if (call->json && code == COMMAND_OK)
+        printf ("{\"workers\":%" PRIu64 "}\n", count);
+    return command_finish (code);
+}
+
+static int
+s_on_worker (command_call_t *call)
+{
+    static const command_action_t actions [] = {
+        {"list", 0, 1, s_list}, {"drain", 2, 2, s_drain}, {.name = NULL}};
+
+    const command_action_t *action = command_find_action (call, actions);
+    if (!action)
+        return COMMAND_USAGE;
+    if (call->wait && action->run != s_drain)
+        return command_fail (COMMAND_USAGE, "as in: stint worker drain NAME --wait",
+                             "worker list: --wait is for drain");
+    return action->run (call);
+}
+
+//  ---------------------------------------------------------------------------------
+//  The command
+
+static const command_option_t s_options [] = {
+    OPTION_SWITCH ("wait", 'w', wait, "drain: wait until the workers have exited"),
+    OPTIONS_END,
+};
+
+static const char s_worker_text [] =
+    "Without arguments, lists the workers. To start one, run stint-worker.\n\n"
+    "    stint worker drain alpha/1 --wait\n\n"
+    "drain is a graceful shutdown: the worker returns its prefetched tasks,\n"
+    "finishes the running ones and exits with 0. To drain a whole pool, give the\n"
+    "pool's name, such as alpha instead of alpha/1. A name shared by several\n"
+    "workers drains them all.\n";
+
+const command_t command_worker = {
+    .name = "worker",
+    .arguments = "[list | drain NAME|NUMBER]",
+    .summary = "list or drain workers",
+    .text = s_worker_text,
+    .timeout = "timeout for each request (default 5s) and for --wait (default: none)",
+    .words_max = 2,
+    .options = {s_options},
+    .run = s_on_worker,
+};

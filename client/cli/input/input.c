@@ -1,0 +1,588 @@
+//  input: reads the tasks of a map one by one, from files or standard input
+//  SPDX-License-Identifier: MPL-2.0
+
+#include "client/cli/input/input.h"
+
+#include <assert.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "client/cli/input/rows.h"
+#include "client/cli/input/source.h"
+#include "client/cli/input/span.h"
+#include "common/containers/stint_memory.h"
+#include "common/text/stint_text.h"
+
+#define RETURNS_SIZE ((size_t) 1 << 20)  //  If there is no LF in this size, lines end in CR
+
+struct input {
+    char *const *names;            //  Names of the files, or the tasks themselves
+    size_t count;                  //  Number of names or tasks in `names`
+    size_t at;                     //  Index of the next name or task
+    bool words;                    //  `names` has tasks, or lists of numbers
+    bool lists;                    //  `names` has lists of numbers
+    uint64_t total;                //  Number of tasks in `names`
+    const input_maker_t *maker;    //  Makes the tasks; null: the input reads them
+    void *argument;                //  First argument of the maker
+    stint_bytes_t made;            //  The last task that was made
+    span_t span;                   //  Rest of the current list of numbers
+    char number [SPAN_TEXT_SIZE];  //  The last number, as text
+    rows_t *rows;                  //  Parser for CSV rows; null if tasks are not rows
+    char separator;                //  Byte that ends a task
+    char ends;                     //  Byte that ends a task in the current file
+    source_t source;               //  The current file
+    bool ended;                    //  All files were read
+    size_t searched;               //  Bytes of the unread rest without a separator
+    size_t blank;                  //  Blank bytes at the beginning of the unread rest
+    uint64_t taken;                //  Tasks read from this file; for CSV, lines
+    uint64_t consumed;             //  Size of all tasks so far, with separators
+    uint64_t bytes;                //  Size of all files; 0 if unknown
+    char error [512];              //  Error text
+    const char *advice;            //  Remedy for the error; null if it is obvious
+    char note [400];               //  Warning that a task may be read wrongly
+    unsigned noted;                //  Bit set of the warnings given so far
+    bool skips;                    //  Blank lines are not tasks
+};
+
+//  Warnings that are given only once.
+
+enum {
+    NOTE_ENCODING = 1,
+    NOTE_BLANK = 2
+};
+
+static char *const s_standard_input [] = {"-"};
+
+input_t *
+input_new_lines (char *const *names, size_t count, char separator)
+{
+    input_t *self = stint_make (1, sizeof *self);
+    self->names = count > 0 ? names : s_standard_input;
+    self->count = count > 0 ? count : 1;
+    self->separator = separator;
+    self->source.file = -1;
+    return self;
+}
+
+input_t *
+input_new_words (char *const *words, size_t count)
+{
+    input_t *self = input_new_lines (words, count, 0);
+    self->count = count;
+    self->total = count;
+    self->words = true;
+    return self;
+}
+
+input_t *
+input_new_numbers (char *const *lists, size_t count)
+{
+    input_t *self = input_new_words (lists, count);
+    self->lists = true;
+    return self;
+}
+
+input_t *
+input_new_made (const input_maker_t *maker, void *argument)
+{
+    input_t *self = input_new_words (NULL, 0);
+    self->maker = maker;
+    self->argument = argument;
+    return self;
+}
+
+void
+input_set_csv (input_t *self, bool header, char separator)
+{
+    self->rows = rows_new (header, self->words && !separator ? ',' : separator);
+    if (!self->words)
+        return;
+    rows_begin (self->rows);
+    self->total -= header && self->total > 0;
+}
+
+void
+input_set_names (input_t *self, rows_judge_fn *judge, void *argument)
+{
+    if (self->rows)
+        rows_set_judge (self->rows, judge, argument);
+}
+
+void
+input_skip_blank (input_t *self)
+{
+    self->skips = self->separator == '\n';
+}
+
+void
+input_destroy (input_t **self_p)
+{
+    assert (self_p);
+    input_t *self = *self_p;
+    if (!self)
+        return;
+
+    source_close (&self->source);
+    rows_destroy (&self->rows);
+    free (self);
+    *self_p = NULL;
+}
+
+static bool
+s_is_standard_input (const char *name)
+{
+    return name [0] == '-' && name [1] == 0;
+}
+
+static bool
+s_fail (input_t *self, const char *name)
+{
+    snprintf (self->error, sizeof self->error, "cannot read %s: %s",
+              s_is_standard_input (name) ? "standard input" : name, strerror (errno));
+    return false;
+}
+
+//  Sets the error text for a binary file. The user may have meant the name of the file as
+//  the task, or a table in the file.
+
+static bool
+s_fail_binary (input_t *self, const char *name)
+{
+    snprintf (self->error, sizeof self->error,
+              "%.256s is not text: it has null bytes and no %s to use as tasks",
+              s_is_standard_input (name) ? "standard input" : name,
+              self->rows ? "rows" : "lines");
+    self->advice = self->rows ? "for a workbook: save the sheet as CSV"
+                              : "if its name is the task: stint map --files GROUP FILE...";
+    return false;
+}
+
+//  Counts the numbers in all lists such as "1-100". Returns false, with an error text, if a
+//  list is invalid.
+
+static bool
+s_check_lists (input_t *self)
+{
+    self->total = 0;
+    for (size_t at = 0; at < self->count; at++) {
+        uint64_t count = 0;
+        if (!span_begin (&self->span, self->names [at], &count)
+            || self->total + count > INT64_MAX) {
+            snprintf (self->error, sizeof self->error,
+                      "\"%.200s\" is not a list of numbers", self->names [at]);
+            self->advice = "a range, a step and a list are as in: 1-1000 1-100:2 3,5,8";
+            return false;
+        }
+        if (span_is_doubtful (self->names [at]))
+            snprintf (self->note, sizeof self->note,
+                      "%.200s has %" PRIu64
+                      " numbers: commas separate numbers, not thousands",
+                      self->names [at], count);
+        self->total += count;
+    }
+    self->span = (span_t){.rest = "", .next = 1};
+    return true;
+}
+
+bool
+input_check (input_t *self)
+{
+    if (self->words)
+        return !self->lists || s_check_lists (self);
+
+    bool known = true;
+    uint64_t bytes = 0;
+    for (size_t at = 0; at < self->count; at++) {
+        const char *name = self->names [at];
+        bool standard = s_is_standard_input (name);
+        struct stat about;
+        if (standard ? fstat (STDIN_FILENO, &about) : stat (name, &about)) {
+            self->advice = "if that is the task itself: stint map --files GROUP TASK...";
+            return s_fail (self, name);
+        }
+        if (!standard && access (name, R_OK))
+            return s_fail (self, name);
+        if (S_ISDIR (about.st_mode)) {
+            errno = EISDIR;
+            return s_fail (self, name);
+        }
+        if (!standard && S_ISREG (about.st_mode) && self->separator
+            && !source_is_text (name))
+            return s_fail_binary (self, name);
+        off_t begin = standard ? lseek (STDIN_FILENO, 0, SEEK_CUR) : 0;
+        known = known && S_ISREG (about.st_mode) && begin >= 0;
+        if (known && about.st_size > begin)
+            bytes += (uint64_t) (about.st_size - begin);
+    }
+    self->bytes = known ? bytes : 0;
+    return true;
+}
+
+//  Opens the next file. Returns INPUT_TASK if a file was opened, or INPUT_END after the
+//  last file.
+
+static input_status_t
+s_open (input_t *self)
+{
+    if (self->at == self->count) {
+        self->ended = true;
+        return INPUT_END;
+    }
+    const char *name = self->names [self->at];
+    if (!source_open (&self->source, name, self->separator == '\n')) {
+        s_fail (self, name);
+        return INPUT_FAULT;
+    }
+    self->at++;
+    self->taken = 0;
+    self->searched = 0;
+    self->blank = 0;
+    self->ends = self->separator;
+    if (self->rows)
+        rows_begin (self->rows);
+    return INPUT_TASK;
+}
+
+//  Reads more of the current file. Returns INPUT_TASK if there are new bytes to search.
+
+static input_status_t
+s_read (input_t *self)
+{
+    const char *name = self->names [self->at - 1];
+    source_status_t status = source_read (&self->source);
+    if (status == SOURCE_LATER)
+        return INPUT_LATER;
+    stint_bytes_t rest = source_rest (&self->source);
+    if (status == SOURCE_ERROR)
+        s_fail (self, name);
+    else if (self->rows && self->taken == 0 && rest.size > 0
+             && memchr (rest.data, 0,
+                        rest.size < SOURCE_BEGIN_SIZE ? rest.size : SOURCE_BEGIN_SIZE))
+        s_fail_binary (self, name);
+    else
+        return INPUT_TASK;
+    return INPUT_FAULT;
+}
+
+//  Sets a warning about the last task, if this kind of warning was not given before.
+
+static void
+s_note (input_t *self, unsigned about, const char *what)
+{
+    char where [INPUT_WHERE_SIZE];
+    if (self->noted & about)
+        return;
+    self->noted |= about;
+    snprintf (self->note, sizeof self->note, "%s %s", input_where (self, where), what);
+}
+
+//  Warns if a task is not UTF-8, because the file may have been saved in another
+//  encoding.
+
+static void
+s_check_encoding (input_t *self, stint_bytes_t task)
+{
+    if ((self->noted & NOTE_ENCODING) || !(self->source.regular || self->rows))
+        return;
+    while (task.size > 0 && *task.data < 0x80)
+        task = stint_text_skip (task, 1);
+    if (!stint_text_is_utf8 (task))
+        s_note (self, NOTE_ENCODING,
+                "is not UTF-8 and is pushed unchanged; to convert a file from Windows: "
+                "iconv -f WINDOWS-1252 -t UTF-8 FILE");
+}
+
+//  Returns a task of this size, and removes it and its separator from the unread bytes.
+
+static input_status_t
+s_take (input_t *self, size_t size, size_t separator, stint_bytes_t *task)
+{
+    bool wide = self->source.text.form > STINT_TEXT_PLAIN;
+    *task = (stint_bytes_t){source_rest (&self->source).data, size};
+    task->size -= self->ends == '\n' && size > 0 && task->data [size - 1] == '\r';
+    self->taken++;
+    self->consumed += (size + separator) << wide;
+    self->source.start += size + separator;
+    self->searched = 0;
+    self->blank -= self->blank < size + separator ? self->blank : size + separator;
+    s_check_encoding (self, *task);
+    return INPUT_TASK;
+}
+
+//  Sets the error text for an invalid row.
+
+static input_status_t
+s_fail_row (input_t *self)
+{
+    const char *name = self->names [self->at - 1];
+    if (self->words)
+        snprintf (self->error, sizeof self->error, "task %zu, \"%.256s\", %s", self->at,
+                  name, rows_fault (self->rows));
+    else
+        snprintf (self->error, sizeof self->error, "%.256s: line %" PRIu64 " %s",
+                  s_is_standard_input (name) ? "standard input" : name, self->taken + 1,
+                  rows_fault (self->rows));
+    self->advice = rows_advice (self->rows);
+    return INPUT_FAULT;
+}
+
+//  Searches the unread bytes for a row that is a task.
+
+static input_status_t
+s_find_row (input_t *self, stint_bytes_t *task)
+{
+    stint_bytes_t rest;
+    while ((rest = source_rest (&self->source)).size > 0) {
+        size_t taken;
+        stint_bytes_t row;
+        rows_status_t status =
+            rows_find (self->rows, rest, self->source.whole, &row, &taken);
+        if (status == ROWS_MORE)
+            return INPUT_LATER;
+        if (status == ROWS_FAULT)
+            return s_fail_row (self);
+        for (size_t at = 0; at + 1 < taken; at++)
+            self->taken += rest.data [at] == '\n';
+        s_take (self, taken, 0, task);
+        *task = row;
+        const char *note = rows_note (self->rows);
+        if (note)
+            snprintf (self->note, sizeof self->note, "%s", note);
+        if (status == ROWS_TASK)
+            return INPUT_TASK;
+    }
+    if (self->source.whole)
+        rows_end (self->rows);
+    return INPUT_LATER;
+}
+
+//  Returns the number of blank bytes at the beginning of the unread bytes, of which `known`
+//  were counted before.
+
+static size_t
+s_blank (stint_bytes_t bytes, size_t known)
+{
+    while (known < bytes.size && memchr (" \t\r\n", bytes.data [known], 4))
+        known++;
+    return known;
+}
+
+//  Takes a line as a task. Blank lines at the end of a file are no tasks, because editors
+//  add them.
+
+static input_status_t
+s_take_line (input_t *self, size_t size, size_t separator, stint_bytes_t *task)
+{
+    stint_bytes_t rest = source_rest (&self->source);
+    bool blank = self->source.regular && self->ends != 0 && self->taken > 0
+                 && s_blank ((stint_bytes_t){rest.data, size}, 0) == size;
+    if (blank && rest.size <= INPUT_TASK_MAX) {
+        self->blank = s_blank (rest, self->blank);
+        if (self->blank == rest.size) {
+            self->source.start += self->source.whole ? rest.size : 0;
+            return INPUT_LATER;
+        }
+    }
+    s_take (self, size, separator, task);
+    if (blank && !self->skips)
+        s_note (self, NOTE_BLANK, "is blank: a task without payload");
+    return INPUT_TASK;
+}
+
+//  Searches the unread bytes for a line, or for a task that ends in another separator.
+
+static input_status_t
+s_find_line (input_t *self, stint_bytes_t *task)
+{
+    const source_t *source = &self->source;
+    stint_bytes_t rest = source_rest (source);
+    if (rest.size == 0)
+        return INPUT_LATER;
+    const uint8_t *end =
+        memchr (rest.data + self->searched, self->ends, rest.size - self->searched);
+    if (end)
+        return s_take_line (self, (size_t) (end - rest.data), 1, task);
+    if ((source->whole || rest.size > RETURNS_SIZE) && source->regular && self->taken == 0
+        && self->ends == '\n' && memchr (rest.data, '\r', rest.size)) {
+        self->ends = '\r';
+        self->searched = 0;
+        return s_find_line (self, task);
+    }
+    self->searched = rest.size;
+    return source->whole ? s_take_line (self, rest.size, 0, task) : INPUT_LATER;
+}
+
+//  Returns true if a line is blank and not a task.
+
+static bool
+s_is_skipped (input_t *self, stint_bytes_t line)
+{
+    if (!self->skips || s_blank (line, 0) < line.size)
+        return false;
+    s_note (self, NOTE_BLANK, "is blank and is skipped; an empty task is as in: ::: ''");
+    return true;
+}
+
+//  Searches the unread bytes for a whole task. Returns INPUT_LATER if no whole task was
+//  read yet.
+
+static input_status_t
+s_find (input_t *self, stint_bytes_t *task)
+{
+    input_status_t status;
+    do
+        status = self->rows ? s_find_row (self, task) : s_find_line (self, task);
+    while (status == INPUT_TASK && s_is_skipped (self, *task));
+    if (status != INPUT_LATER || source_rest (&self->source).size <= INPUT_TASK_MAX)
+        return status;
+
+    const char *name = self->names [self->at - 1];
+    snprintf (self->error, sizeof self->error,
+              "%.256s: %s %" PRIu64 " is longer than %zu MiB, the limit for a task",
+              s_is_standard_input (name) ? "standard input" : name,
+              self->separator == '\n' ? "line" : "task", self->taken + 1,
+              INPUT_TASK_MAX >> 20);
+    self->advice = "keep such tasks in files and push their names: stint map --files "
+                   "GROUP FILE...";
+    return INPUT_FAULT;
+}
+
+static input_status_t
+s_next_line (input_t *self, stint_bytes_t *task)
+{
+    while (!self->ended) {
+        input_status_t status = s_find (self, task);
+        if (status != INPUT_LATER)
+            return status;
+
+        status = self->source.file < 0 ? s_open (self) : s_read (self);
+        if (status != INPUT_TASK)
+            return status;
+    }
+    return INPUT_END;
+}
+
+//  Sets *task to the next number of the lists.
+
+static input_status_t
+s_next_number (input_t *self, stint_bytes_t *task)
+{
+    uint64_t count;
+    while (!span_next (&self->span, self->number)) {
+        if (self->at == self->count)
+            return INPUT_END;
+        span_begin (&self->span, self->names [self->at++], &count);
+    }
+    *task = stint_bytes_of (self->number);
+    return INPUT_TASK;
+}
+
+static input_status_t
+s_next_word (input_t *self, stint_bytes_t *task)
+{
+    while (self->at < self->count) {
+        size_t taken;
+        *task = stint_bytes_of (self->names [self->at++]);
+        rows_status_t status =
+            self->rows ? rows_find (self->rows, *task, true, task, &taken) : ROWS_TASK;
+        if (status == ROWS_FAULT)
+            return s_fail_row (self);
+        if (status == ROWS_TASK)
+            return INPUT_TASK;
+    }
+    return INPUT_END;
+}
+
+static input_status_t
+s_next_made (input_t *self, stint_bytes_t *task)
+{
+    if (!self->maker->next (self->argument, task))
+        return INPUT_END;
+    self->at++;
+    self->made = *task;
+    return INPUT_TASK;
+}
+
+input_status_t
+input_next (input_t *self, stint_bytes_t *task)
+{
+    return self->maker   ? s_next_made (self, task)
+           : self->lists ? s_next_number (self, task)
+           : self->words ? s_next_word (self, task)
+                         : s_next_line (self, task);
+}
+
+stint_bytes_t
+input_header (const input_t *self)
+{
+    return self->rows ? rows_header (self->rows) : (stint_bytes_t){NULL, 0};
+}
+
+char *
+input_where (const input_t *self, char *text)
+{
+    const char *name = self->at > 0 && !self->maker ? self->names [self->at - 1] : "";
+    if (self->maker)
+        snprintf (text, INPUT_WHERE_SIZE, "task %zu, \"%.*s\",", self->at,
+                  self->made.size < 256 ? (int) self->made.size : 256,
+                  (const char *) self->made.data);
+    else if (self->words)
+        snprintf (text, INPUT_WHERE_SIZE, "task %zu, \"%.256s\",", self->at, name);
+    else
+        snprintf (text, INPUT_WHERE_SIZE, "%s %" PRIu64 " of %.256s",
+                  self->separator == '\n' ? "line" : "task", self->taken,
+                  s_is_standard_input (name) ? "standard input" : name);
+    return text;
+}
+
+const char *
+input_note (input_t *self, char *text)
+{
+    if (!*self->note)
+        return NULL;
+    snprintf (text, INPUT_NOTE_SIZE, "%s", self->note);
+    *self->note = 0;
+    return text;
+}
+
+int
+input_descriptor (const input_t *self)
+{
+    return self->source.file;
+}
+
+uint64_t
+input_total (const input_t *self, uint64_t brought, bool *exact)
+{
+    *exact = self->words || self->ended;
+    if (self->maker)
+        return self->maker->count (self->argument);
+    if (self->words)
+        return self->total;
+    if (self->ended)
+        return brought;
+    if (self->bytes == 0 || self->consumed == 0)
+        return 0;
+
+    double share = (double) self->consumed / (double) self->bytes;
+    uint64_t total = (uint64_t) ((double) brought / share + 0.5);
+    return total > brought ? total : brought;
+}
+
+const char *
+input_error (const input_t *self)
+{
+    return self->error;
+}
+
+const char *
+input_advice (const input_t *self)
+{
+    return self->advice;
+}

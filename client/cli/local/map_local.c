@@ -1,0 +1,544 @@
+//  map_local: a temporary broker and worker for a single map (--local)
+//  SPDX-License-Identifier: MPL-2.0
+
+#include "client/cli/local/map_local.h"
+
+#include <assert.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <poll.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/pidfd.h>
+#include <sys/prctl.h>
+#include <sys/resource.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "client/cli/call/command_call.h"
+#include "client/cli/input/fields.h"
+#include "client/cli/local/map_parts.h"
+#include "common/containers/stint_memory.h"
+#include "common/net/stint_shm_pass.h"
+#include "common/os/stint_beside.h"
+#include "common/os/stint_children.h"
+#include "common/os/stint_folder.h"
+#include "common/os/stint_slots.h"
+
+#define GROUP "local"
+#define SOCKET "broker.sock"
+#define GRACE_MS 1000       //  Time between SIGTERM and SIGKILL for remaining programs
+#define LOOK_MS 5           //  Interval for checking whether the programs have ended
+#define ROOTS_MAX 64        //  Limit of places to read from with --split
+#define OWN_WORDS 10        //  Words in the worker's command line before the program
+#define TASKS_MAX 4000000   //  Default of the broker's limits/tasks
+#define SESSIONS_MAX 16384  //  Default of its limits/sessions
+#define TASK_SPACE 8192  //  Where address space is limited: how much there is for each task
+
+struct map_local {
+    char directory [PATH_MAX];  //  Directory of the broker's sockets
+    char endpoint [PATH_MAX];   //  Endpoint of the broker
+    char parts [PATH_MAX];      //  Directory for files of the tasks; "": none
+    int parts_lock;             //  Keeps the lock of this directory
+    bool files;                 //  The results are files in this directory
+    char slots [24];            //  Number of programs at once, as text
+    char **command;             //  Command for the worker
+    int count;                  //  Number of words in `command`
+    char **words;               //  New arguments of the call: the group and the tasks
+    bool csv;                   //  Tasks are rows of CSV
+    char **roots;               //  Folders that tasks may read with --split, or null
+    int pipe;                   //  Closed when the map ends; -1: not started
+    pid_t keeper;               //  Process that waits for the end of the pipe
+};
+
+//  ---------------------------------------------------------------------------------
+//  Functions of the keeper process
+
+//  Replaces this process by stint-broker or stint-worker, which the kernel kills when the
+//  keeper ends.
+
+static void
+s_become (const char *name, char **words)
+{
+    char path [PATH_MAX];
+    prctl (PR_SET_PDEATHSIG, SIGKILL);
+    words [0] = (char *) (uintptr_t) stint_beside_find (name, path);
+    execvp (words [0], words);
+    fprintf (stderr, "stint: cannot run %s: %s\n", words [0], strerror (errno));
+    _exit (COMMAND_CONFIG);
+}
+
+//  Writes the settings of the broker to a file in memory, and its path to `path`. The
+//  broker reserves address space for all tasks that it may hold, and expects an open file
+//  for each session, so it may have fewer where `ulimit` allows little.
+
+static void
+s_write_settings (char path [40])
+{
+    struct rlimit space;
+    struct rlimit files;
+    int file = memfd_create ("settings", 0);
+    snprintf (path, 40, "/proc/self/fd/%d", file);
+    getrlimit (RLIMIT_AS, &space);
+    getrlimit (RLIMIT_NOFILE, &files);
+    dprintf (file, "limits\n");
+    if (space.rlim_cur / TASK_SPACE < TASKS_MAX)
+        dprintf (file, "    tasks = %llu\n",
+                 (unsigned long long) space.rlim_cur / TASK_SPACE + 1);
+    if (files.rlim_max / 4 < SESSIONS_MAX)
+        dprintf (file, "    sessions = %llu\n",
+                 (unsigned long long) files.rlim_max / 4 + 1);
+}
+
+static pid_t
+s_start_broker (map_local_t *self)
+{
+    char settings [40];
+    pid_t pid = fork ();
+    if (pid != 0)
+        return pid;
+    s_write_settings (settings);
+    char *words [] = {NULL,    "--ephemeral", "--listen", self->endpoint, "--drain", "0s",
+                      "--log", "error",       "--config", settings,       NULL};
+    s_become ("stint-broker", words);
+    return -1;
+}
+
+//  Starts the worker. With the log level "warning", the program prints errors, but no start
+//  message.
+
+static pid_t
+s_start_worker (map_local_t *self)
+{
+    pid_t pid = fork ();
+    if (pid != 0)
+        return pid;
+    char *own [OWN_WORDS] = {NULL,      GROUP,       "--broker", self->endpoint,
+                             "--slots", self->slots, "--log",    "warning"};
+    char **words =
+        stint_make (OWN_WORDS + 2 * ROOTS_MAX + (size_t) self->count + 3, sizeof *words);
+    int at = 0;
+    for (; !at || own [at]; at++)
+        words [at] = own [at];
+    if (self->csv)
+        words [at++] = "--csv";
+    for (char **root = self->roots; root && *root; root++) {
+        words [at++] = "--data";
+        words [at++] = *root;
+    }
+    if (self->files) {
+        words [at++] = "--results";
+        words [at++] = self->parts;
+    }
+    words [at++] = "--";
+    for (int word = 0; word < self->count; word++)
+        words [at++] = self->command [word];
+    s_become ("stint-worker", words);
+    return -1;
+}
+
+static bool
+s_is_there (const map_local_t *self)
+{
+    return access (self->endpoint + strlen ("ipc://"), F_OK) == 0;
+}
+
+//  Waits until the broker listens or has ended: a worker without a broker logs a warning.
+
+static void
+s_await_socket (const map_local_t *self, pid_t broker)
+{
+    siginfo_t about = {.si_pid = 0};
+    while (!s_is_there (self)
+           && waitid (P_PID, (id_t) broker, &about, WEXITED | WNOHANG | WNOWAIT) == 0
+           && about.si_pid == 0)
+        poll (NULL, 0, LOOK_MS);
+}
+
+//  Waits until the map has closed the pipe, or one of the programs has ended.
+
+static void
+s_wait (int end, pid_t broker, pid_t worker)
+{
+    struct pollfd items [] = {{.fd = end, .events = POLLIN},
+                              {.fd = pidfd_open (broker, 0), .events = POLLIN},
+                              {.fd = pidfd_open (worker, 0), .events = POLLIN}};
+    while (poll (items, 3, -1) < 0 && errno == EINTR)
+        ;
+}
+
+static void
+s_keep (map_local_t *self, int end)
+{
+    sigset_t none;
+    setsid ();  //  Protects the broker and the worker from Ctrl-C
+    prctl (PR_SET_CHILD_SUBREAPER, 1);
+    sigemptyset (&none);
+    sigprocmask (SIG_SETMASK, &none, NULL);
+    int nothing = open ("/dev/null", O_RDWR);
+    dup2 (nothing, STDIN_FILENO);
+    dup2 (nothing, STDOUT_FILENO);
+    pid_t broker = s_start_broker (self);
+    s_await_socket (self, broker);
+    pid_t worker = s_start_worker (self);
+    s_wait (end, broker, worker);
+    close (end);  //  The map then knows why its broker does not answer
+    if (broker > 0)
+        kill (broker, SIGKILL);
+    if (worker > 0 && kill (worker, SIGKILL) == 0)
+        waitpid (worker, NULL, 0);  //  The keeper then adopts the worker's programs
+    stint_children_end (GRACE_MS);
+    stint_folder_remove (self->directory);
+    if (*self->parts)
+        stint_folder_remove (self->parts);
+    _exit (0);
+}
+
+//  ---------------------------------------------------------------------------------
+//  Functions of the map process
+
+static bool
+s_is_program (const char *name)
+{
+    const char *rest = getenv ("PATH");
+    if (strchr (name, '/'))
+        return access (name, X_OK) == 0;
+    if (!rest)
+        rest = "/bin:/usr/bin";  //  Without PATH, execvp (3) searches these
+    while (*rest) {
+        char path [PATH_MAX];
+        size_t size = strcspn (rest, ":");
+        snprintf (path, sizeof path, "%.*s/%s", (int) size, rest, name);
+        if (access (path, X_OK) == 0)
+            return true;
+        rest += size + (rest [size] == ':');
+    }
+    return false;
+}
+
+static int
+s_fail (const char *what)
+{
+    return command_fail (COMMAND_DISK, NULL, "cannot start a broker: %s: %s", what,
+                         strerror (errno));
+}
+
+//  Separates the words of the program from the tasks after ":::", which become the
+//  arguments of the call.
+
+static void
+s_part (map_local_t *self, command_call_t *call)
+{
+    self->words = stint_make ((size_t) call->count + 1, sizeof *self->words);
+    while (self->count < call->count && strcmp (call->words [self->count], ":::") != 0)
+        self->count++;
+    self->command = call->words;
+    int tasks = call->count - self->count - 1;
+    self->words [0] = GROUP;
+    for (int at = 0; at < tasks; at++)
+        self->words [at + 1] = call->words [self->count + 1 + at];
+    call->files = tasks >= 0;
+    call->words = self->words;
+    call->count = tasks > 0 ? tasks + 1 : 1;
+}
+
+//  Lists what the worker may read: all files of this machine, which the user may read
+//  anyway, and the servers that the tasks name.
+
+static int
+s_find_roots (map_local_t *self, const command_call_t *call)
+{
+    size_t count = 1;
+    for (int word = 0; word < self->count; word++) {
+        if (strcmp (self->command [word], "{}") == 0)
+            command_notice (call, "with --split, the program reads its piece from standard "
+                                  "input; {} only names the piece, and {/} the file");
+    }
+    self->roots = stint_make (ROOTS_MAX + 1, sizeof *self->roots);
+    self->roots [0] = strdup ("/");
+    for (int at = 1; at < call->count; at++) {
+        const char *host = strstr (call->words [at], "://");
+        size_t size = host ? (size_t) (host - call->words [at]) + 3 : 0;
+        size_t old = 0;
+        size += host ? strcspn (host + 3, "/?#") : 0;
+        while (old < count
+               && (strlen (self->roots [old]) != size
+                   || strncmp (self->roots [old], call->words [at], size) != 0))
+            old++;
+        if (!host || old < count)
+            continue;
+        if (count == ROOTS_MAX)
+            return command_fail (COMMAND_USAGE, "a permanent broker: stint-broker &",
+                                 "map: --local --split reads from at most %d servers",
+                                 ROOTS_MAX - 1);
+        self->roots [count++] = strndup (call->words [at], size);
+    }
+    return COMMAND_OK;
+}
+
+static int
+s_check (const command_call_t *call)
+{
+    if (call->batch || call->detach || call->broker)
+        return command_fail (COMMAND_USAGE, "a permanent broker: stint-broker &",
+                             "%s: --local uses a temporary broker, so --batch, --detach "
+                             "and --broker cannot be used",
+                             call->command->name);
+    if (strcmp (call->words [0], ":::") == 0)
+        return command_fail (COMMAND_USAGE, "as in: stint map --local -- gzip {} ::: *.log",
+                             "%s: --local needs a program", call->command->name);
+    if (!s_is_program (call->words [0]))
+        return command_fail (
+            COMMAND_INPUT,
+            call->split ? "as in: stint map --local --split 64M -- wc -l ::: FILE..."
+                        : NULL,
+            "there is no program \"%s\"", call->words [0]);
+    return COMMAND_OK;
+}
+
+//  Returns how many programs can run at once with the open files that are allowed.
+
+static long
+s_allowed_slots (const command_call_t *call, long slots)
+{
+    struct rlimit limit;
+    rlim_t needed = (rlim_t) slots * STINT_SLOTS_FILES + STINT_SLOTS_SPARE;
+    slots = slots > 0 ? slots : 1;
+    if (getrlimit (RLIMIT_NOFILE, &limit) != 0 || needed <= limit.rlim_max)
+        return slots;
+    if (limit.rlim_max < STINT_SLOTS_SPARE + STINT_SLOTS_FILES)
+        return 1;  //  The worker says that this is too little
+    long most = (long) (limit.rlim_max - STINT_SLOTS_SPARE) / STINT_SLOTS_FILES;
+    command_notice (call, "only %ld of %ld programs run at once, as ulimit -n is %llu",
+                    most, slots, (unsigned long long) limit.rlim_max);
+    return most;
+}
+
+int
+map_local_new (command_call_t *call, map_local_t **self_p)
+{
+    int code = s_check (call);
+    if (code != COMMAND_OK)
+        return code;
+    map_local_t *self = stint_make (1, sizeof *self);
+    *self_p = self;
+    self->pipe = -1;
+    self->csv = call->csv && !call->split;
+    s_part (self, call);
+    long slots = call->jobs > 0 ? (long) call->jobs : sysconf (_SC_NPROCESSORS_ONLN);
+    snprintf (self->slots, sizeof self->slots, "%ld", s_allowed_slots (call, slots));
+    if (call->terms.max_attempts == 0)
+        call->terms.max_attempts = 1;
+    return call->split ? s_find_roots (self, call) : COMMAND_OK;
+}
+
+const char *
+map_local_parts (map_local_t *self, const char *place)
+{
+    const char *usual = getenv ("TMPDIR");
+    place = place ? place : usual && *usual ? usual : "/tmp";
+    self->parts_lock = map_parts_new (place, self->parts);
+    if (self->parts_lock >= 0)
+        return self->parts;
+    command_fail (COMMAND_DISK, NULL, "cannot create %s: %s", self->parts,
+                  strerror (errno));
+    *self->parts = 0;
+    return NULL;
+}
+
+int
+map_local_use_files (map_local_t *self)
+{
+    self->files = map_local_parts (self, NULL) != NULL;
+    return self->files ? COMMAND_OK : COMMAND_DISK;
+}
+
+//  Creates the directory of the broker's sockets, whose paths have at most 107 bytes: in
+//  $TMPDIR, or elsewhere if that is too long or cannot be written.
+
+static bool
+s_make_directory (map_local_t *self)
+{
+    const char *const places [] = {getenv ("TMPDIR"), "/tmp", getenv ("XDG_RUNTIME_DIR")};
+    int error = ENAMETOOLONG;
+    for (size_t at = 0; at < sizeof places / sizeof *places; at++) {
+        struct sockaddr_un address;
+        if (!places [at] || !*places [at])
+            continue;
+        snprintf (self->directory, sizeof self->directory, "%.3000s/stint-XXXXXX",
+                  places [at]);
+        snprintf (self->endpoint, sizeof self->endpoint, "%.4000s/" SOCKET,
+                  self->directory);
+        if (!stint_shm_pass_address (self->endpoint, &address))
+            continue;
+        if (mkdtemp (self->directory))
+            return true;
+        error = errno;
+    }
+    errno = error;
+    return false;
+}
+
+//  Waits until the broker listens.
+
+static int
+s_await_broker (const map_local_t *self, const command_call_t *call)
+{
+    while (!s_is_there (self)) {
+        int code =
+            command_interrupted () ? COMMAND_INTERRUPTED : command_check_local (call);
+        if (code != COMMAND_OK)
+            return code;
+        poll (NULL, 0, LOOK_MS);
+    }
+    return COMMAND_OK;
+}
+
+//  Creates the directory and starts the keeper, which starts the broker and the worker.
+
+static int
+s_begin (map_local_t *self, command_call_t *call)
+{
+    int ends [2];
+    if (!s_make_directory (self))
+        return s_fail (self->directory);
+    snprintf (self->endpoint, sizeof self->endpoint, "ipc://%.4000s/" SOCKET,
+              self->directory);
+    fflush (NULL);
+    if (pipe (ends) != 0 || fcntl (ends [0], F_SETFD, FD_CLOEXEC) != 0
+        || fcntl (ends [1], F_SETFD, FD_CLOEXEC) != 0 || (self->keeper = fork ()) < 0) {
+        int error = errno;
+        stint_folder_remove (self->directory);
+        errno = error;
+        return s_fail ("a process for it");
+    }
+    if (self->keeper == 0) {
+        close (ends [1]);
+        s_keep (self, ends [0]);
+    }
+    close (ends [0]);
+    call->keeper = self->pipe = ends [1];
+    return s_await_broker (self, call);
+}
+
+bool
+map_local_fills (const map_local_t *self)
+{
+    bool fills = false;
+    for (int word = 0; word < self->count; word++) {
+        const char *open = strchr (self->command [word], '{');
+        fills |= open && strchr (open, '}');
+    }
+    return fills;
+}
+
+bool
+map_local_names (const map_local_t *self)
+{
+    bool names = false;
+    for (int word = 0; word < self->count && !names; word++)
+        names = fields_wanted (self->command [word]);
+    return names;
+}
+
+//  Returns an error text for invalid field names in the arguments, or null. The caller
+//  frees it.
+
+static char *
+s_fault (const map_local_t *self, const fields_t *fields)
+{
+    char *fault = NULL;
+    for (int word = 0; word < self->count && !fault; word++)
+        fault = fields_fault (fields, self->command [word]);
+    return fault;
+}
+
+bool
+map_local_accepts (void *self, stint_bytes_t header)
+{
+    fields_t *fields = fields_new (header);
+    char *fault = s_fault (self, fields);
+    bool accepts = !fault;
+    free (fault);
+    fields_destroy (&fields);
+    return accepts;
+}
+
+//  Reports invalid field names, which would otherwise reach the program literally.
+
+static int
+s_check_names (const map_local_t *self, const fields_t *fields, stint_bytes_t header,
+               stint_bytes_t first)
+{
+    if (header.size > 0) {
+        char *fault = s_fault (self, fields);
+        int code =
+            fault ? command_fail (COMMAND_USAGE,
+                                  "for literal braces, add a space, as in awk '{ print }'",
+                                  "%s", fault)
+                  : COMMAND_OK;
+        free (fault);
+        return code;
+    }
+    fields_t *row = fields_new (first);
+    bool used = false;
+    for (int word = 0; word < self->count && !used; word++)
+        used = fields_used (row, self->command [word]);
+    fields_destroy (&row);
+    return used
+               ? command_fail (COMMAND_USAGE, "as in: stint map --local --csv --header ...",
+                               "to use the names in the first row, add --header")
+               : COMMAND_OK;
+}
+
+int
+map_local_start (map_local_t *self, command_call_t *call, stint_bytes_t header,
+                 stint_bytes_t first)
+{
+    size_t count = self->count > 0 ? (size_t) self->count : 0;
+    fields_t *fields = fields_new (header);
+    int wrong = self->csv ? s_check_names (self, fields, header, first) : COMMAND_OK;
+    if (wrong != COMMAND_OK) {
+        fields_destroy (&fields);
+        return wrong;
+    }
+    char **command = calloc (count + 1, sizeof *command);
+    char **given = self->command;
+    assert (command);
+    for (size_t at = 0; at < count; at++)
+        command [at] = fields_to_numbers (fields, given [at]);
+    fields_destroy (&fields);
+    self->command = command;
+    int code = s_begin (self, call);
+    call->broker = self->endpoint;
+    for (size_t at = 0; at < count; at++)
+        free (command [at]);
+    free (command);
+    self->command = given;
+    return code;
+}
+
+void
+map_local_destroy (map_local_t **self_p)
+{
+    assert (self_p);
+    map_local_t *self = *self_p;
+    if (!self)
+        return;
+    if (self->pipe >= 0) {
+        close (self->pipe);
+        waitpid (self->keeper, NULL, 0);
+    }
+    if (*self->parts)
+        close (self->parts_lock);
+    for (char **root = self->roots; root && *root; root++)
+        free (*root);
+    free (self->roots);
+    free (self->words);
+    free (self);
+    *self_p = NULL;
+}

@@ -1,0 +1,52 @@
+//  map_local: a temporary broker and worker for a single map (--local)
+//  SPDX-License-Identifier: MPL-2.0
+//
+//  The map starts a process, the keeper, which starts the broker and the worker and waits
+//  for the end of a pipe. When the map ends for any reason, the pipe is closed. The
+//  keeper then ends both programs and removes the directory with their socket. It does the
+//  same when one of them ends, which the map learns from the pipe.
+
+#ifndef CLIENT_MAP_LOCAL_H
+#define CLIENT_MAP_LOCAL_H
+
+#include "client/cli/call/command.h"
+
+typedef struct map_local map_local_t;
+
+//  Reads the arguments of a call with --local: a program and its arguments, and
+//  optionally ":::" and the tasks. Replaces the arguments of the call by a group and the
+//  tasks, which are valid until map_local_destroy. Returns COMMAND_OK, or another exit
+//  code after an error message.
+int map_local_new (command_call_t *call, map_local_t **self_p);
+
+//  Creates a directory for files of the tasks, in `place`, or in $TMPDIR if it is null. The
+//  directory is removed when the map has ended in any way. Call map_local_parts before
+//  map_local_start. Returns the path, or null after an error message.
+const char *map_local_parts (map_local_t *self, const char *place);
+
+//  Makes the worker write each result to a file, whose name is the result of the task: a
+//  broker keeps no result of more than 64 MiB. Has the same return values as map_local_new.
+//  Call it before map_local_start.
+int map_local_use_files (map_local_t *self);
+
+//  Returns true if the program gets its tasks as arguments, not on standard input.
+bool map_local_fills (const map_local_t *self);
+
+//  Returns true if the arguments contain anything that looks like a field name.
+bool map_local_names (const map_local_t *self);
+
+//  A rows_judge_fn whose argument is a map_local_t. Returns true if the header has all
+//  field names that the arguments contain.
+bool map_local_accepts (void *self, stint_bytes_t header);
+
+//  Starts the broker and the worker of --local, and sets `broker` and `keeper` of the call.
+//  `header` has the names of the fields. If `header` is empty, the function uses the row
+//  `first` to detect that --header is missing. Both `header` and `first` may be empty. Has
+//  the same return values as map_local_new.
+int map_local_start (map_local_t *self, command_call_t *call, stint_bytes_t header,
+                     stint_bytes_t first);
+
+//  Ends the broker and the worker, if started, and sets the caller's pointer to null.
+void map_local_destroy (map_local_t **self_p);
+
+#endif

@@ -1,0 +1,101 @@
+//  map_children: runs a task for each line, as the children of a step
+//  SPDX-License-Identifier: MPL-2.0
+
+#include "client/cli/map/map_children.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "client/cli/call/meta_option.h"
+#include "client/cli/call/step_answer.h"
+#include "client/library/stint_client_sets.h"
+#include "client/shared/print/text.h"
+#include "common/os/stint_exit.h"
+#include "common/proto/stint_reason.h"
+
+//  Adds the result of a child and a line end. Returns false if the child has failed, and
+//  there is no value for that.
+
+static bool
+s_add (const command_call_t *call, const stint_result_t *child, stint_writer_t *results)
+{
+    const char *other = call->step.other;
+    if (child->state != STINT_DONE && !other)
+        return false;
+    stint_bytes_t value =
+        child->state == STINT_DONE ? child->result : stint_bytes_of (other);
+    if (results->size > STINT_PAYLOAD_MAX)  //  The step refuses so much
+        return true;
+    stint_write_raw (results, value);
+    if (value.size == 0 || value.data [value.size - 1] != '\n')
+        stint_write_raw (results, stint_bytes_of ("\n"));
+    return true;
+}
+
+static int
+s_give_up (const stint_step_t *step, uint64_t failed, uint64_t count, const char *reason)
+{
+    char hint [96];
+    snprintf (hint, sizeof hint, "retry them and continue: stint retry %" PRIu64,
+              step->task);
+    return command_fail (COMMAND_INPUT, hint,
+                         "%" PRIu64 " of %" PRIu64 " tasks of the step \"%s\" failed: %s",
+                         failed, count, step->name, reason);
+}
+
+static int
+s_collect (command_call_t *call, const stint_step_t *step, const stint_children_t *children,
+           stint_writer_t *results)
+{
+    uint64_t count = 0, failed = 0;
+    char reason [STINT_REASON_MAX + 1] = "";
+    stint_reading_t reading = {.batch = children->batch};
+    for (; count < children->pushed; count++) {
+        stint_result_t child;
+        stint_status_t status;
+        do
+            status = stint_client_read_next (call->client, &reading, &child);
+        while (step_answer_again (call, status));
+        if (status != STINT_OK || child.id == 0)
+            return command_fail (STINT_EXIT_LATER, NULL,
+                                 "children of the step \"%s\" were retried or deleted",
+                                 step->name);
+        if (!s_add (call, &child, results) && failed++ == 0)
+            stint_reason_line (child.result, reason);
+    }
+    return failed > 0 ? s_give_up (step, failed, count, reason) : COMMAND_OK;
+}
+
+//  The program does not wait for room, because it holds a slot that children may need. The
+//  next attempt goes on where this one has stopped.
+
+int
+map_children_run (command_call_t *call, stint_step_t *step, stint_bytes_t lines,
+                  stint_writer_t *results)
+{
+    stint_bytes_t recorded;
+    stint_writer_t payloads = {NULL, 0, 0};
+    int code = meta_option_apply (call, true);
+    if (code != COMMAND_OK)
+        return code;
+    step_answer_allow (call, lines.size);
+    while (lines.size > 0) {
+        stint_bytes_t line = text_take_line (&lines);
+        stint_write_raw (&payloads, (stint_bytes_t){(const uint8_t *) &line, sizeof line});
+    }
+    stint_children_t children = {.group = call->step.map,
+                                 .payloads = (const void *) payloads.data,
+                                 .count = payloads.size / sizeof (stint_bytes_t)};
+    stint_status_t status =
+        stint_client_run_children (call->client, step, &children, &recorded);
+    stint_writer_clear (&payloads);
+    if (status == STINT_ERR_INVALID)  //  No other attempt would fare better
+        return command_fail (COMMAND_INPUT, NULL, "%s", stint_client_error (call->client));
+    if (status != STINT_OK)
+        return step_answer_fail (call, step, status);
+    if (!step->recorded)
+        return s_collect (call, step, &children, results);
+    stint_write_raw (results, recorded);
+    return COMMAND_OK;
+}

@@ -1,0 +1,129 @@
+//  map_claim: keeps the results of two runs apart in the folder of --out
+//  SPDX-License-Identifier: MPL-2.0
+
+#include "client/cli/map/map_claim.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <limits.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "client/cli/call/command_call.h"
+#include "client/shared/print/answer.h"
+
+#define MARK ".stint-run"  //  Name of the link to the name of the run
+#define DIGITS "0123456789"
+
+//  Returns true if a file has the name of a result: 17, or part-00017 of stint mapreduce.
+
+static bool
+s_is_result (const char *name)
+{
+    const char *digits = strncmp (name, "part-", 5) == 0 ? name + 5 : name;
+    bool number = digits != name || *name != '0';
+    return number && *digits && digits [strspn (digits, DIGITS)] == 0;
+}
+
+static bool
+s_is_before (struct timespec one, struct timespec other)
+{
+    return one.tv_sec < other.tv_sec
+           || (one.tv_sec == other.tv_sec && one.tv_nsec < other.tv_nsec);
+}
+
+//  Finds a result in the folder, and writes its name. If `before` is not null, finds only
+//  an older one. Returns false if there is none.
+
+static bool
+s_find_result (const char *folder, const struct timespec *before, char name [NAME_MAX + 1])
+{
+    struct stat about;
+    bool found = false;
+    DIR *list = opendir (folder);
+    for (struct dirent *entry; list && !found && (entry = readdir (list));) {
+        found = s_is_result (entry->d_name)
+                && fstatat (dirfd (list), entry->d_name, &about, 0) == 0
+                && S_ISREG (about.st_mode)
+                && (!before || s_is_before (about.st_mtim, *before));
+        if (found)
+            snprintf (name, NAME_MAX + 1, "%s", entry->d_name);
+    }
+    if (list)
+        closedir (list);
+    return found;
+}
+
+int
+map_claim_check (const char *folder)
+{
+    char name [NAME_MAX + 1];
+    if (!s_find_result (folder, NULL, name))
+        return COMMAND_OK;
+    return command_fail (COMMAND_USAGE, "delete them, or choose another location",
+                         "%s already has results, such as %s", folder, name);
+}
+
+char *
+map_claim_name (stint_bytes_t batch, char run [MAP_CLAIM_SIZE])
+{
+    char word [BATCH_WORD_SIZE];
+    snprintf (run, MAP_CLAIM_SIZE, "%s %" PRIu64, known_batch_word (batch, word),
+              answer_number (batch, "batch"));
+    return run;
+}
+
+static int
+s_fail (const char *folder)
+{
+    return command_fail (COMMAND_DISK, NULL, "cannot write into %s: %s", folder,
+                         strerror (errno));
+}
+
+//  The name of the run is the target of a symbolic link, so that programs that read all
+//  files of the folder do not take it for a result. Some file systems have no links.
+
+int
+map_claim (const char *folder, const char *run, bool begun, int *lock)
+{
+    char path [PATH_MAX];
+    char part [PATH_MAX];
+    char old [MAP_CLAIM_SIZE + 1] = "";
+    snprintf (path, sizeof path, "%s/" MARK, folder);
+    snprintf (part, sizeof part, "%s/" MARK ".part", folder);
+    *lock = open (folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    if (*lock < 0)
+        return s_fail (folder);
+    //  A file system without locks returns another error
+    if (flock (*lock, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK)
+        return command_fail (COMMAND_FULL, "choose another location",
+                             "another command writes its results into %s", folder);
+    bool unnamed = readlink (path, old, sizeof old - 1) < 0 && errno == ENOENT;
+    bool own = begun && (unnamed || strcmp (old, run) == 0);
+    int code = own ? COMMAND_OK : map_claim_check (folder);
+    if (code != COMMAND_OK)
+        return code;
+    //  A new link has the time of this run. It replaces the old one at once, so that the
+    //  results have a name also after a crash.
+    unlink (part);
+    if (symlink (run, part) != 0)
+        return errno == EPERM || errno == EOPNOTSUPP ? COMMAND_OK : s_fail (folder);
+    return rename (part, path) == 0 ? COMMAND_OK : s_fail (folder);
+}
+
+int
+map_claim_check_rest (const char *folder, int lock)
+{
+    char name [NAME_MAX + 1];
+    struct stat about;
+    if (fstatat (lock, MARK, &about, AT_SYMLINK_NOFOLLOW) != 0
+        || !s_find_result (folder, &about.st_mtim, name))
+        return COMMAND_OK;
+    return command_fail (COMMAND_INPUT, "delete them first, or choose another location",
+                         "%s also has results of another run, such as %s", folder, name);
+}

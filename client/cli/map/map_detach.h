@@ -1,0 +1,22 @@
+//  map_detach: pushes the tasks of a map and leaves them to the broker (--detach)
+//  SPDX-License-Identifier: MPL-2.0
+
+#ifndef CLIENT_MAP_DETACH_H
+#define CLIENT_MAP_DETACH_H
+
+#include "client/cli/call/command.h"
+#include "client/cli/input/input.h"
+#include "client/cli/map/map_resume.h"
+
+//  Pushes all tasks of the input to an open batch, seals the batch and prints its name.
+//  Pushes the follow-up tasks if map_batch_open has not done so. With `resume`, tasks that
+//  an earlier map has pushed are skipped; but if the first task differs, all tasks are
+//  added to the batch. The function may open the batch again and change *batch. Returns the
+//  exit code, after an error message.
+int map_detach (command_call_t *call, input_t *input, stint_batch_t **batch,
+                map_resume_t *resume);
+
+//  Prints that a batch was not sealed, and how to seal or cancel it.
+void map_detach_say_open (const command_call_t *call, const stint_batch_t *batch);
+
+#endif

@@ -1,0 +1,134 @@
+//  map_output: writes the results of a map: to standard output, as JSON, or to files
+//  SPDX-License-Identifier: MPL-2.0
+
+#include "client/cli/map/map_output.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <limits.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "client/cli/call/command_call.h"
+#include "client/cli/map/map_log.h"
+
+int
+map_output_open (map_output_t *self)
+{
+    struct stat about;
+    if (!self->out || mkdir (self->out, 0777) == 0)
+        return COMMAND_OK;
+    if (errno == EEXIST && stat (self->out, &about) == 0 && !S_ISDIR (about.st_mode))
+        errno = ENOTDIR;
+    if (errno == EEXIST && access (self->out, W_OK | X_OK) == 0)
+        return COMMAND_OK;
+
+    return command_fail (COMMAND_DISK, NULL, "cannot write into %s: %s", self->out,
+                         strerror (errno));
+}
+
+int
+map_output_read (const map_output_t *self, stint_state_t state, stint_bytes_t *result)
+{
+    char path [PATH_MAX];
+    struct stat about;
+    if (!self->files || state != STINT_DONE)
+        return COMMAND_OK;
+    snprintf (path, sizeof path, "%.*s", (int) result->size, (const char *) result->data);
+    *result = (stint_bytes_t){NULL, 0};
+    int file = open (path, O_RDONLY | O_CLOEXEC);
+    bool opened = file >= 0 && fstat (file, &about) == 0;
+    void *bytes = opened && about.st_size > 0
+                      ? mmap (NULL, (size_t) about.st_size, PROT_READ, MAP_PRIVATE, file, 0)
+                      : NULL;
+    int error = errno;
+    if (file >= 0)
+        close (file);
+    if (!opened || bytes == MAP_FAILED)
+        return command_fail (COMMAND_DISK, NULL, "cannot read the result %s: %s", path,
+                             strerror (error));
+    *result = (stint_bytes_t){bytes, (size_t) about.st_size};
+    unlink (path);
+    return COMMAND_OK;
+}
+
+void
+map_output_release (const map_output_t *self, stint_state_t state, stint_bytes_t result)
+{
+    if (self->files && state == STINT_DONE && result.size > 0)
+        munmap ((void *) (uintptr_t) result.data, result.size);
+}
+
+bool
+map_output_stores (const map_output_t *self, stint_state_t state)
+{
+    return self->out && state == STINT_DONE;
+}
+
+//  Writes a temporary file and renames it, so that a result file is always complete.
+
+int
+map_output_store (const map_output_t *self, uint64_t number, stint_bytes_t result)
+{
+    char path [PATH_MAX];
+    char part [PATH_MAX];
+    int size = snprintf (part, sizeof part, "%s/.%" PRIu64 ".part", self->out, number);
+    if (size < 0 || (size_t) size >= sizeof part)
+        return command_fail (COMMAND_DISK, NULL, "the name of the directory is too long");
+    snprintf (path, sizeof path, "%s/%" PRIu64, self->out, number);
+    if (command_write_file (part, result) && rename (part, path) == 0)
+        return COMMAND_OK;
+    int error = errno;
+    unlink (part);
+    return command_fail (COMMAND_DISK, NULL, "cannot write %s: %s", path, strerror (error));
+}
+
+static int
+s_put_json (const reorder_task_t *task, const char *path)
+{
+    stint_result_t result = {.id = task->id,
+                             .number = (uint32_t) task->number,
+                             .attempts = task->attempts,
+                             .state = task->state,
+                             .result = task->result};
+    command_print_json_result (&result, path);
+    return COMMAND_OK;
+}
+
+int
+map_output_put (map_output_t *self, const reorder_task_t *task)
+{
+    char path [PATH_MAX];
+    bool stored = map_output_stores (self, task->state);
+    map_log_put (self->log_file, self->client, task);
+    if (stored)
+        snprintf (path, sizeof path, "%s/%" PRIu64, self->out, task->number);
+    if (self->json)
+        return s_put_json (task, stored ? path : NULL);
+
+    stint_bytes_t bytes = task->result;
+    if (!self->out && task->state == STINT_DONE) {
+        if (self->open)
+            putchar ('\n');
+        if (bytes.size > 0)
+            fwrite (bytes.data, 1, bytes.size, stdout);
+        bool ended = bytes.size > 0 ? bytes.data [bytes.size - 1] == '\n' : self->terminal;
+        self->open = self->files && !ended && !self->terminal;
+        if (!ended && !self->open && (self->terminal || !self->exact))
+            putchar ('\n');
+    }
+    return ferror (stdout) ? command_finish (COMMAND_OK) : COMMAND_OK;
+}
+
+int
+map_output_close (map_output_t *self, int code)
+{
+    if (self->claim > 0)
+        close (self->claim);
+    self->claim = 0;
+    return map_log_close (&self->log_file, code);
+}

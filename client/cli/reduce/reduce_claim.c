@@ -1,0 +1,92 @@
+//  reduce_claim: reserves the place of --out for the results of a run
+//  SPDX-License-Identifier: MPL-2.0
+
+#include "client/cli/reduce/reduce_claim.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "client/cli/call/command_call.h"
+#include "client/cli/reduce/reduce_inside.h"
+#include "client/shared/print/text.h"
+#include "common/containers/stint_memory.h"
+
+#define TAKEN 73  //  Exit code of the script: the place has results of another run
+
+//  The arguments are $1 the place, $2 the name of the run, and $3 "again" if an earlier
+//  command has begun the run. Its name ends in a checksum, which reduce_resume compares.
+//  Prints the numbers of the stored partitions. Those without a byte are not listed.
+
+static const char s_script [] =
+    "old=$(stint-data read \"0+* bytes $1/.stint-run\" 2> /dev/null)\n"
+    "list=$(stint-data list --records bytes --split 1024G \"$1/\" 2>&1) || {\n"
+    "    [ $? = 66 ] || { echo \"$list\" >&2; exit 75; }\n"
+    "    list=\n"
+    "}\n"
+    "parts=$(echo \"$list\" | while read -r piece kind place; do\n"
+    "    case $place in \"${1#file://}\"/part-*) echo \"${place##*/part-}\" ;; esac\n"
+    "done)\n"
+    "case $parts:$3:$old in\n"
+    "    :* | *:again: | *:again:\"${2%-*}\"-*) ;;\n"
+    "    *) exit 73 ;;\n"
+    "esac\n"
+    "file=$(mktemp -p \"${STINT_SHARE_DIR:-${TMPDIR:-/tmp}}\") || exit 75\n"
+    "echo \"$2\" > \"$file\" && stint-data put \"$file\" \"$1/.stint-run\"\n"
+    "code=$?\n"
+    "rm -f \"$file\"\n"
+    "echo \"$parts\"\n"
+    "exit $code\n";
+
+static int
+s_fail_taken (const reduce_t *self)
+{
+    return command_fail (COMMAND_USAGE, "delete it, or choose another location",
+                         "%s already has results", self->terms.out);
+}
+
+int
+reduce_claim (reduce_t *self)
+{
+    if (!self->terms.named)
+        return COMMAND_OK;
+    const char *const words [] = {"sh",
+                                  "-c",
+                                  s_script,
+                                  "mapreduce",
+                                  self->terms.out,
+                                  self->terms.run,
+                                  self->before > 0 ? "again" : ""};
+    int code = reduce_ask (self, words, sizeof words / sizeof *words);
+    const reduce_answer_t *answer = &self->answer;
+    if (code != COMMAND_OK)
+        return code;
+    if (answer->code == TAKEN)
+        return s_fail_taken (self);
+    if (answer->code != 0) {
+        char line [400];
+        return command_fail (COMMAND_DISK, NULL, "--out %s: %s cannot write there: %s",
+                             self->terms.out, self->local ? "this machine" : "a worker",
+                             text_error_line (answer->error, 300, line, sizeof line));
+    }
+    self->stored = stint_format ("\n%.*s", (int) answer->output.size,
+                                 (const char *) answer->output.data);
+    return COMMAND_OK;
+}
+
+bool
+reduce_claim_has (const reduce_t *self)
+{
+    char number [16];
+    const stint_bytes_t output = self->answer.output;
+    const uint8_t *tab = memrchr (output.data, '\t', output.size);
+    bool empty = tab && strtoull ((const char *) tab + 1, NULL, 10) == 0;
+    snprintf (number, sizeof number, "\n%05" PRIu32 "\n", self->answer.step.index);
+    return !self->stored || empty || strstr (self->stored, number);
+}
+
+int
+reduce_claim_anew (const reduce_t *self)
+{
+    return self->stored && strlen (self->stored) > 2 ? s_fail_taken (self) : COMMAND_OK;
+}

@@ -1,0 +1,43 @@
+//  sqs_action: the calls of SQS by their names, and the first step of each
+//  SPDX-License-Identifier: MPL-2.0
+
+#ifndef CLIENT_SQS_ACTION_H
+#define CLIENT_SQS_ACTION_H
+
+#include "client/door/sqs/sqs_lookup.h"
+
+//  Runs a call whose request is set. `name` is that of the action, or null. `target` is the
+//  path of the request, which names the queue if there is no parameter QueueUrl.
+void sqs_action_run (sqs_call_t *call, const char *name, const char *target);
+
+//  Reads the name of the call's queue from a parameter with a name or an URL. Returns false
+//  with an error of the call.
+bool sqs_action_name (sqs_call_t *call, const char *parameter);
+
+//  Adds the URL of a queue to the answer.
+void sqs_action_url (sqs_call_t *call, const char *member, const char *queue);
+
+//  sqs_send.c
+sqs_step_fn sqs_send_one, sqs_send_batch;
+
+//  sqs_receive.c
+sqs_step_fn sqs_receive;
+
+//  sqs_settle.c
+sqs_step_fn sqs_settle_delete, sqs_settle_delete_batch, sqs_settle_hide,
+    sqs_settle_hide_batch;
+
+//  sqs_change.c
+sqs_step_fn sqs_change_create, sqs_change_set, sqs_change_tag, sqs_change_untag;
+
+//  sqs_remove.c
+sqs_step_fn sqs_remove_messages, sqs_remove_queue;
+
+//  sqs_list.c
+sqs_step_fn sqs_list_url, sqs_list_attributes, sqs_list_tags, sqs_list_queues,
+    sqs_list_sources;
+
+//  sqs_move.c
+sqs_step_fn sqs_move_start, sqs_move_list, sqs_move_cancel;
+
+#endif

@@ -1,0 +1,182 @@
+//  sqs_list: the calls that find and describe queues
+//  SPDX-License-Identifier: MPL-2.0
+//
+//  A list first gets the names of all groups, and then looks at some of them at a time, in
+//  the order of their names, until its page is full. NextToken is the last name of a page.
+
+#include "client/door/sqs/sqs_action.h"
+#include "client/shared/print/answer.h"
+#include "common/containers/stint_memory.h"
+
+#define PAGE_MAX 1000  //  Most queues of an answer
+#define LOOKS 64       //  Groups that are looked at together
+
+void
+sqs_list_url (sqs_call_t *call)
+{
+    if (!sqs_action_name (call, "QueueName"))
+        return;
+    sqs_action_url (call, "QueueUrl", call->queue.name);
+    sqs_lookup (call, 0);
+}
+
+void
+sqs_list_attributes (sqs_call_t *call)
+{
+    sqs_queue_write (call->found.record, call->queue.name, &call->found.counts,
+                     call->region,
+                     sqs_request_texts (call->request, "AttributeNames", &call->fault),
+                     &call->answer, &call->fault);
+}
+
+void
+sqs_list_tags (sqs_call_t *call)
+{
+    const char *key;
+    json_t *value, *tags = json_object_get (call->found.record, "tags");
+    if (json_object_size (tags) == 0)
+        return;
+    sqs_answer_map (&call->answer, "Tags", "Tag", "Key");
+    json_object_foreach (tags, key, value)
+    {
+        sqs_answer_bytes (&call->answer, key, sqs_request_bytes (value));
+    }
+    sqs_answer_close (&call->answer);
+}
+
+//  ---------------------------------------------------------------------------------
+//  Lists of queues
+
+typedef struct {
+    char name [SQS_NAME_SIZE];  //  Name of the group
+    bool listed;                //  It belongs into the list
+} candidate_t;
+
+typedef struct {
+    const char *prefix;       //  Beginning of the names
+    const char *token;        //  The names sort behind this one
+    bool sources;             //  Only queues whose dead letters go to the call's queue
+    int64_t most;             //  MaxResults; 0: the client does not read pages
+    uint64_t after;           //  Place in the broker's list of groups
+    candidate_t *candidates;  //  Groups with such names
+    size_t count;             //  Their number
+    size_t looked;            //  Candidates that were looked at
+    size_t listed;            //  Of these, queues for the list
+} list_t;
+
+static void
+s_clear (void *state)
+{
+    free (((list_t *) state)->candidates);
+}
+
+static size_t
+s_room (const list_t *self)
+{
+    return self->most > 0 ? (size_t) self->most : PAGE_MAX;
+}
+
+static void
+s_answer (sqs_call_t *call)
+{
+    const list_t *self = call->state;
+    const char *last = NULL;
+    if (self->listed == 0 && !self->sources)
+        return;
+    sqs_answer_list (&call->answer, self->sources ? "queueUrls" : "QueueUrls", "QueueUrl");
+    for (size_t at = 0, count = 0; at < self->looked && count < s_room (self); at++) {
+        if (!self->candidates [at].listed)
+            continue;
+        last = self->candidates [at].name;
+        sqs_action_url (call, NULL, last);
+        count++;
+    }
+    sqs_answer_close (&call->answer);
+    if (self->most > 0 && self->listed > s_room (self))
+        sqs_answer_text (&call->answer, "NextToken", last);
+}
+
+static void
+s_on_look (sqs_call_t *branch)
+{
+    sqs_call_t *call = branch->parent;
+    list_t *self = call->state;
+    candidate_t *candidate = branch->owner;
+    if (branch->fault.error == SQS_UNAVAILABLE)
+        call->fault = branch->fault;
+    candidate->listed =
+        !branch->fault.error
+        && (!self->sources || strcmp (branch->queue.dead_letters, call->queue.name) == 0);
+    self->listed += candidate->listed;
+}
+
+static void
+s_look (sqs_call_t *call)
+{
+    list_t *self = call->state;
+    bool more = self->looked < self->count && self->listed <= s_room (self);
+    for (int count = 0; more && count < LOOKS && self->looked < self->count; count++) {
+        candidate_t *candidate = &self->candidates [self->looked++];
+        sqs_call_t *branch = sqs_call_branch (call, candidate->name, s_on_look, candidate);
+        sqs_lookup (branch, 0);
+        sqs_call_run (branch, NULL);
+    }
+    call->next = more ? s_look : s_answer;
+}
+
+static int
+s_compare (const void *one, const void *other)
+{
+    return strcmp (((const candidate_t *) one)->name, ((const candidate_t *) other)->name);
+}
+
+static void
+s_on_groups (sqs_call_t *call, const sqs_heard_t *heard)
+{
+    char name [SQS_NAME_SIZE];
+    list_t *self = call->state;
+    stint_bytes_t groups = answer_elements (heard->fields, "groups"), group;
+    if (!sqs_heard_well (heard, &call->fault))
+        return;
+    while (answer_next (&groups, &group)) {
+        answer_text (group, "group", name, sizeof name);
+        if (strncmp (name, self->prefix, strlen (self->prefix)) != 0
+            || strcmp (name, self->token) <= 0)
+            continue;
+        self->candidates = stint_grow (self->candidates, self->count, sizeof (candidate_t));
+        memcpy (self->candidates [self->count++].name, name, sizeof name);
+    }
+    if (answer_continues (heard->fields, &self->after))
+        sqs_call_query (call, &(stint_query_t){.what = "groups", .after = self->after},
+                        s_on_groups, 0);
+    else if (self->candidates)
+        qsort (self->candidates, self->count, sizeof (candidate_t), s_compare);
+}
+
+static void
+s_list (sqs_call_t *call, bool sources)
+{
+    list_t *self = sqs_call_state (call, sizeof *self, s_clear);
+    const char *prefix = sqs_request_text (call->request, "QueueNamePrefix", &call->fault);
+    const char *token = sqs_request_text (call->request, "NextToken", &call->fault);
+    self->prefix = prefix ? prefix : "";
+    self->token = token ? token : "";
+    self->sources = sources;
+    self->most =
+        sqs_request_number (call->request, "MaxResults", 1, PAGE_MAX, 0, &call->fault);
+    if (!call->fault.error)
+        sqs_call_query (call, &(stint_query_t){.what = "groups"}, s_on_groups, 0);
+    call->next = s_look;
+}
+
+void
+sqs_list_queues (sqs_call_t *call)
+{
+    s_list (call, false);
+}
+
+void
+sqs_list_sources (sqs_call_t *call)
+{
+    s_list (call, true);
+}

@@ -1,0 +1,89 @@
+//  sqs_queue: the attributes and tags of a queue
+//  SPDX-License-Identifier: MPL-2.0
+//
+//  A queue is a group. The broker has no place for attributes and tags in a group, so they
+//  are the value of the lock with the same name, which is durable and common to all doors.
+//  This value is the record of the queue:
+//
+//      {"sqs": 1, "created": MS, "modified": MS, "attributes": {NAME: TEXT}, "tags": {...}}
+//
+//  The record of a FIFO queue that was purged also has "purged": MS.
+//
+//  A group without a record is a queue with the default attributes. The record of a deleted
+//  queue whose group could not be removed has "deleted": the number of tasks that had been
+//  pushed to the group. With the next push, the group is a queue again.
+
+#ifndef CLIENT_SQS_QUEUE_H
+#define CLIENT_SQS_QUEUE_H
+
+#include "client/door/sqs/sqs_answer.h"
+#include "client/door/sqs/sqs_request.h"
+#include "common/proto/stint_stp.h"
+
+#define SQS_ACCOUNT "000000000000"           //  The account in addresses and ARNs of queues
+#define SQS_NAME_SIZE (STINT_GROUP_MAX + 1)  //  Size of the name of a queue, with its null
+#define SQS_ARN_SIZE 128                     //  Size of an ARN, with its null
+
+//  The attributes of a queue that calls for messages use.
+
+typedef struct {
+    char name [SQS_NAME_SIZE];  //  Name of the queue and its group
+    bool exists;                //  The group exists, and the queue is not deleted
+    bool fifo;                  //  The name ends in ".fifo"
+    bool by_content;            //  ContentBasedDeduplication
+    bool by_group;              //  DeduplicationScope is messageGroup
+    uint64_t created;           //  Time of CreateQueue in ms since 1970, or 0
+    uint64_t purged;            //  Time of the last PurgeQueue of a FIFO queue, or 0
+    int64_t delay_s;            //  DelaySeconds
+    int64_t size_max;           //  MaximumMessageSize
+    int64_t retention_s;        //  MessageRetentionPeriod
+    int64_t wait_s;             //  ReceiveMessageWaitTimeSeconds
+    int64_t hidden_s;           //  VisibilityTimeout
+    int64_t receives_max;       //  maxReceiveCount of RedrivePolicy; 0: no policy
+    char dead_letters [SQS_NAME_SIZE];  //  Queue that RedrivePolicy names, or ""
+} sqs_queue_t;
+
+//  The numbers of the tasks of a group.
+
+typedef struct {
+    uint64_t visible;  //  Tasks that are ready, or wait for other tasks
+    uint64_t hidden;   //  Running tasks
+    uint64_t delayed;  //  Delayed tasks
+    uint64_t pushed;   //  Tasks that were ever pushed
+} sqs_counts_t;
+
+//  Returns true if a name is that of a FIFO queue.
+bool sqs_queue_is_fifo (const char *name);
+
+//  Reads the name of a queue from the end of an URL, a path or an ARN; a bare name is
+//  accepted too. Returns false if that is not the name of a group.
+bool sqs_queue_name (const char *address, char name [SQS_NAME_SIZE]);
+
+//  Writes the ARN of a queue, and returns it.
+const char *sqs_queue_arn (const char *region, const char *name, char arn [SQS_ARN_SIZE]);
+
+//  Returns a new record without attributes and tags.
+json_t *sqs_queue_record (int64_t created);
+
+//  Returns a new, checked record from the value of the lock; null if the value is not one.
+json_t *sqs_queue_parse (const char *name, stint_bytes_t value);
+
+//  Sets all members but `name` and `exists` from a record.
+void sqs_queue_read (sqs_queue_t *self, const json_t *record);
+
+//  Check attributes or tags from a request, which may be null, and put them into the record
+//  of a queue. An empty text removes a policy or a key. Return false with an error in
+//  `fault`; the record may then have some of the changes.
+bool sqs_queue_set (json_t *record, const char *name, json_t *given, sqs_fault_t *fault);
+bool sqs_queue_tag (json_t *record, json_t *given, sqs_fault_t *fault);
+
+//  Returns the name of an attribute that has different values in two records, or null.
+const char *sqs_queue_differs (const json_t *one, const json_t *other, const char *name);
+
+//  Adds the attributes that a list of names asks for to an answer. Returns false, with an
+//  error in `fault`, for an unknown name.
+bool sqs_queue_write (const json_t *record, const char *name, const sqs_counts_t *counts,
+                      const char *region, const json_t *names, sqs_answer_t *answer,
+                      sqs_fault_t *fault);
+
+#endif

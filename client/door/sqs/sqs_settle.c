@@ -1,0 +1,223 @@
+//  sqs_settle: DeleteMessage and ChangeMessageVisibility, and their batches
+//  SPDX-License-Identifier: MPL-2.0
+//
+//  A receipt handle deletes its message until somebody else receives the message. If the
+//  door no longer holds the attempt, it cannot send a result, and cancels the task instead.
+
+#include "client/door/sqs/sqs_action.h"
+#include "client/door/sqs/sqs_batch.h"
+#include "client/door/sqs/sqs_receipt.h"
+#include "client/shared/print/answer.h"
+#include "client/shared/print/task_view.h"
+#include "common/text/stint_text.h"
+
+typedef struct {
+    sqs_batch_t batch;                       //  The entries
+    sqs_receipt_t receipts [SQS_BATCH_MAX];  //  Their handles
+    int64_t hidden_s [SQS_BATCH_MAX];        //  Their new visibility time-outs
+    const char *element;                     //  Name of a successful entry in XML
+} settle_t;
+
+static sqs_fault_t *
+s_fault (sqs_call_t *call, size_t index)
+{
+    return &((settle_t *) call->state)->batch.entries [index].fault;
+}
+
+static proxy_attempt_t
+s_attempt (const sqs_call_t *call, size_t index)
+{
+    const sqs_receipt_t *receipt = &((settle_t *) call->state)->receipts [index];
+    return (proxy_attempt_t){call->queue.name, receipt->id, receipt->fence};
+}
+
+//  Returns true if the answer to a query describes an unfinished task of the queue. If it
+//  does not, the message is deleted, or the entry has an error.
+
+static bool
+s_is_left (sqs_call_t *call, const sqs_heard_t *heard)
+{
+    stint_bytes_t task = heard->fields;
+    return heard->status != STINT_ERR_NOT_FOUND
+           && sqs_heard_well (heard, s_fault (call, heard->index))
+           && answer_is (task, "group", call->queue.name) && !task_view_ended (task);
+}
+
+//  Handles the proxy's answer. If it does not hold the attempt, `late` gets the task.
+
+static void
+s_conclude (sqs_call_t *call, const sqs_heard_t *heard, sqs_heard_fn *late)
+{
+    stint_query_t query = {.what = "task", .task = s_attempt (call, heard->index).id};
+    if (heard->status == STINT_ERR_NOT_FOUND)
+        sqs_call_query (call, &query, late, heard->index);
+    else
+        sqs_heard_well (heard, s_fault (call, heard->index));
+}
+
+//  ---------------------------------------------------------------------------------
+//  DeleteMessage
+
+//  A task that has ended meanwhile is as good as deleted.
+
+static void
+s_on_cancel (sqs_call_t *call, const sqs_heard_t *heard)
+{
+    if (heard->status != STINT_ERR_NOT_FOUND
+        && !(heard->message && stint_text_is (heard->message->error, "ended")))
+        sqs_heard_well (heard, s_fault (call, heard->index));
+}
+
+//  A key that may not cancel tasks has no cancel of its own to wait for.
+
+static void
+s_on_confirm (sqs_call_t *call, const sqs_heard_t *heard)
+{
+    if (heard->status != STINT_ERR_DENIED)
+        s_on_cancel (call, heard);
+}
+
+//  Waits until the cancel of a task is durable, which a query does not tell. A CANCEL that
+//  selects only cancelled tasks changes nothing, and its answer waits for the disk.
+
+static void
+s_confirm_cancel (sqs_call_t *call, size_t index)
+{
+    stint_client_t *client = sqs_call_request (call, STP_CANCEL);
+    stint_client_value (client, 'i', s_attempt (call, index).id);
+    stint_client_value (client, 'x', STINT_CANCELLED);
+    sqs_call_ask (call, s_on_confirm, index);
+}
+
+static void
+s_on_late_delete (sqs_call_t *call, const sqs_heard_t *heard)
+{
+    proxy_attempt_t attempt = s_attempt (call, heard->index);
+    if (answer_is (heard->fields, "state", "cancelled"))
+        s_confirm_cancel (call, heard->index);
+    if (!s_is_left (call, heard))
+        return;
+    if (answer_number (heard->fields, "fence") == attempt.fence) {
+        stint_client_value (sqs_call_request (call, STP_CANCEL), 'i', attempt.id);
+        sqs_call_ask (call, s_on_cancel, heard->index);
+    }
+    else if (call->queue.fifo)
+        sqs_fail (s_fault (call, heard->index), SQS_BAD_VALUE,
+                  "The receipt handle has expired: the message was received again. Use a "
+                  "longer VisibilityTimeout.");
+}
+
+static void
+s_on_delete (sqs_call_t *call, const sqs_heard_t *heard)
+{
+    s_conclude (call, heard, s_on_late_delete);
+}
+
+static void
+s_delete (sqs_call_t *call, size_t index)
+{
+    sqs_call_end (call, s_attempt (call, index), 0, "", s_on_delete, index);
+}
+
+//  ---------------------------------------------------------------------------------
+//  ChangeMessageVisibility
+
+static void
+s_on_late_hide (sqs_call_t *call, const sqs_heard_t *heard)
+{
+    const settle_t *self = call->state;
+    sqs_fault_t *fault = s_fault (call, heard->index);
+    if (!s_is_left (call, heard))
+        sqs_fail (fault, SQS_BAD_VALUE, "The message of this ReceiptHandle was deleted.");
+    else if (self->hidden_s [heard->index] > 0
+             || !answer_is (heard->fields, "state", "ready"))
+        sqs_fail (fault, SQS_NOT_IN_FLIGHT,
+                  "The message is not in flight with this handle: its visibility time-out "
+                  "has ended, or another door or key has received it.");
+}
+
+static void
+s_on_hide (sqs_call_t *call, const sqs_heard_t *heard)
+{
+    s_conclude (call, heard, s_on_late_hide);
+}
+
+static void
+s_hide (sqs_call_t *call, size_t index)
+{
+    settle_t *self = call->state;
+    sqs_fault_t *fault = s_fault (call, index);
+    int64_t hidden_s =
+        sqs_request_number (self->batch.entries [index].request, "VisibilityTimeout", 0,
+                            SQS_HIDDEN_MAX_S, -1, fault);
+    uint64_t end_s = (uint64_t) (sqs_wall_ms () / 1000 + hidden_s);
+    self->hidden_s [index] = hidden_s;
+    if (hidden_s < 0)
+        sqs_fail (fault, SQS_MISSING,
+                  "The request must contain the parameter VisibilityTimeout.");
+    else if (hidden_s == 0)
+        sqs_call_end (call, s_attempt (call, index), STINT_RETRY,
+                      "the receiver has made the message visible again", s_on_hide, index);
+    else if (end_s > self->receipts [index].received_s + SQS_HIDDEN_MAX_S)
+        sqs_fail (fault, SQS_BAD_VALUE,
+                  "VisibilityTimeout is too long: a message stays hidden for at most %d "
+                  "seconds from its receive.",
+                  SQS_HIDDEN_MAX_S);
+    else
+        sqs_call_keep (call, s_attempt (call, index), hidden_s * 1000, s_on_hide, index);
+}
+
+//  ---------------------------------------------------------------------------------
+//  The calls
+
+static void
+s_answer (sqs_call_t *call)
+{
+    const settle_t *self = call->state;
+    sqs_batch_answer (&self->batch, call, self->element, NULL);
+}
+
+//  Starts `settle` for each valid entry. `element` is null for a single message.
+
+static void
+s_settle (sqs_call_t *call, const char *element, sqs_entry_fn *settle)
+{
+    settle_t *self = sqs_call_state (call, sizeof *self, NULL);
+    self->element = element;
+    if (!sqs_batch_read (&self->batch, call, element != NULL))
+        return;
+    for (size_t at = 0; at < self->batch.count; at++) {
+        sqs_entry_t *entry = &self->batch.entries [at];
+        const char *handle =
+            sqs_request_need (entry->request, "ReceiptHandle", &entry->fault);
+        if (handle
+            && sqs_receipt_read (&self->receipts [at], call->queue.name, handle,
+                                 &entry->fault))
+            settle (call, at);
+    }
+    call->next = s_answer;
+}
+
+void
+sqs_settle_delete (sqs_call_t *call)
+{
+    s_settle (call, NULL, s_delete);
+}
+
+void
+sqs_settle_delete_batch (sqs_call_t *call)
+{
+    s_settle (call, "DeleteMessageBatchResultEntry", s_delete);
+}
+
+void
+sqs_settle_hide (sqs_call_t *call)
+{
+    s_settle (call, NULL, s_hide);
+}
+
+void
+sqs_settle_hide_batch (sqs_call_t *call)
+{
+    s_settle (call, "ChangeMessageVisibilityBatchResultEntry", s_hide);
+}

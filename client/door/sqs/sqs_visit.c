@@ -1,0 +1,290 @@
+//  sqs_visit: one request over HTTP, from its first line to its answer
+//  SPDX-License-Identifier: MPL-2.0
+
+#include "client/door/sqs/sqs_visit.h"
+
+#include <unistd.h>
+
+#include "client/door/sqs/sqs_access.h"
+#include "client/door/sqs/sqs_action.h"
+#include "client/door/sqs/sqs_form.h"
+#include "client/door/sqs/sqs_limits.h"
+#include "client/door/sqs/sqs_receipt.h"
+#include "client/shared/http/tcp_listen.h"
+#include "common/containers/stint_memory.h"
+#include "common/os/stint_log.h"
+#include "common/text/stint_text.h"
+
+#define TARGET_PREFIX "AmazonSQS."  //  What precedes the action in the header X-Amz-Target
+#define SMALL_MAX 16384             //  Bytes of a body for which there is always room
+
+typedef struct {
+    sqs_visits_t *visits;                    //  The server
+    struct MHD_Connection *connection;       //  The connection
+    sqs_line_t *line;                        //  What the server knows of it
+    char *target;                            //  Path and query, as they were sent
+    sqs_header_t headers [SQS_HEADERS_MAX];  //  The headers
+    sqs_head_t head;                         //  All of that; its method is null at first
+    sqs_signature_t signature;               //  The header Authorization
+    sqs_account_t *account;                  //  The key that it names
+    stint_writer_t body;                     //  The body so far
+    size_t size;                             //  Bytes of the body that have arrived
+    size_t charged;                          //  Part of them that counts as buffered
+    sqs_fault_t fault;                       //  Why the request is refused
+    struct MHD_Response *response;           //  The answer, until the library has it
+    unsigned status;                         //  Its status
+    bool suspended;                          //  The connection waits for the call
+} visit_t;
+
+void
+sqs_line_settle (sqs_line_t *self, sqs_visits_t *visits)
+{
+    if (self->deadline)
+        TAILQ_REMOVE (&visits->strangers, self, link);
+    self->deadline = 0;
+}
+
+//  ---------------------------------------------------------------------------------
+//  The answer
+
+//  Ends an answer, and takes its bytes.
+
+static void
+s_respond (visit_t *self, sqs_answer_t *answer, const sqs_fault_t *fault)
+{
+    char id [SQS_UUID_SIZE], code [96];
+    const sqs_error_row_t *row = sqs_fault_row (fault);
+    sqs_receipt_uuid (self->visits->salt, ++self->visits->requests, id);
+    sqs_answer_end (answer, fault, id);
+    self->status = row->status;
+    self->response = MHD_create_response_from_buffer (answer->out.size, answer->out.data,
+                                                      MHD_RESPMEM_MUST_FREE);
+    assert (self->response);
+    answer->out = (stint_writer_t){NULL, 0, 0};
+    MHD_add_response_header (self->response, "Content-Type",
+                             answer->json ? "application/x-amz-json-1.0" : "text/xml");
+    MHD_add_response_header (self->response, "x-amzn-RequestId", id);
+    if (!fault->error)
+        return;
+    snprintf (code, sizeof code, "%s;%s", row->code,
+              row->status < 500 ? "Sender" : "Receiver");
+    MHD_add_response_header (self->response, "x-amzn-query-error", code);
+    if (fault->error == SQS_BAD_METHOD)
+        MHD_add_response_header (self->response, "Allow", "POST");
+}
+
+static void
+s_on_done (sqs_call_t *call)
+{
+    visit_t *self = call->owner;
+    s_respond (self, &call->answer, &call->fault);
+    if (self->suspended)
+        MHD_resume_connection (self->connection);
+    self->visits->resumed |= self->suspended;
+}
+
+static void
+s_refuse (visit_t *self)
+{
+    char peer [TCP_PEER_SIZE];
+    sqs_answer_t answer = {.json = sqs_head_find (&self->head, "X-Amz-Target")};
+    stint_log (STINT_LOG_WARNING, "sqs.refused",
+               stint_field_text ("peer", tcp_peer_print (&self->line->peer, peer)),
+               stint_field_text ("why", self->fault.text));
+    s_respond (self, &answer, &self->fault);
+}
+
+//  ---------------------------------------------------------------------------------
+//  The request
+
+static enum MHD_Result
+s_on_header (void *argument, enum MHD_ValueKind kind, const char *name, const char *value)
+{
+    visit_t *self = argument;
+    (void) kind;
+    if (self->head.count == SQS_HEADERS_MAX) {
+        sqs_fail (&self->fault, SQS_TOO_LARGE, "A request has at most %d headers.",
+                  SQS_HEADERS_MAX);
+        return MHD_NO;
+    }
+    self->headers [self->head.count++] = (sqs_header_t){name, value ? value : ""};
+    return MHD_YES;
+}
+
+static bool
+s_is_own_user (const sqs_line_t *line)
+{
+    uid_t user;
+    tcp_peer_t own = tcp_listen_address (line->fd);
+    return tcp_peer_user (&line->peer, &own, &user) && (user == 0 || user == geteuid ());
+}
+
+static void
+s_read_head (visit_t *self, const char *method)
+{
+    const sqs_service_t *service = &self->visits->service;
+    bool keyed = service->settings.keys;
+    self->head = (sqs_head_t){method, self->target, self->headers, 0};
+    MHD_get_connection_values (self->connection, MHD_HEADER_KIND, s_on_header, self);
+    if (!keyed && !self->line->trusted)
+        self->line->trusted = service->settings.everyone || s_is_own_user (self->line);
+    if (self->fault.error
+        || !sqs_access_admit (&self->head, keyed, self->line->trusted,
+                              sqs_wall_ms () / 1000, &self->signature, &self->fault))
+        return;
+    self->account =
+        keyed ? sqs_service_find (service, self->signature.key) : service->accounts;
+    if (!self->account)
+        sqs_fail (
+            &self->fault, SQS_NO_KEY,
+            "The door has no key with this name. The access key id must be the name of "
+            "a key in its folder --sqs-keys.");
+}
+
+//  Keeps a part of the body. After an error, the rest of the body is dropped. The bytes
+//  count until the answer, because the call keeps them in another form.
+
+static void
+s_read_part (visit_t *self, stint_bytes_t part)
+{
+    self->size += part.size;
+    size_t charge = self->size > SMALL_MAX ? part.size : 0;
+    if (self->size > SQS_REQUEST_MAX)
+        sqs_fail (&self->fault, SQS_TOO_LARGE, "A request has at most %zu bytes.",
+                  SQS_REQUEST_MAX);
+    else if (self->visits->buffered + charge > SQS_BUFFERED_MAX)
+        sqs_fail (&self->fault, SQS_UNAVAILABLE,
+                  "The door has too many large requests at once. Repeat this one.");
+    if (self->fault.error)
+        return;
+    stint_write_raw (&self->body, part);
+    self->visits->buffered += charge;
+    self->charged += charge;
+}
+
+//  Parses the request of a call, and returns the name of its action, or null.
+
+static const char *
+s_parse (const visit_t *self, sqs_call_t *call)
+{
+    const char *target = sqs_head_find (&self->head, "X-Amz-Target");
+    const char *query = strchr (self->target, '?');
+    stint_bytes_t body = stint_writer_bytes (&self->body);
+    call->answer.json = target;
+    if (target) {
+        call->request = sqs_request_parse (body, &call->fault);
+        bool ours = strncmp (target, TARGET_PREFIX, strlen (TARGET_PREFIX)) == 0;
+        return ours ? target + strlen (TARGET_PREFIX) : target;
+    }
+    call->request = sqs_form_parse (
+        body.size == 0 && query ? stint_bytes_of (query + 1) : body, &call->fault);
+    return sqs_request_text (call->request, "Action", &call->fault);
+}
+
+static void
+s_call (visit_t *self)
+{
+    sqs_service_t *service = &self->visits->service;
+    const char *scheme = sqs_head_find (&self->head, "X-Forwarded-Proto");
+    bool secure =
+        service->settings.certificate || (scheme && strcmp (scheme, "https") == 0);
+    sqs_call_t *call = sqs_call_new (service, self->account);
+    call->fd = self->line->fd;
+    call->trace = sqs_head_find (&self->head, "X-Amzn-Trace-Id");
+    call->owner = self;
+    call->done = s_on_done;
+    snprintf (call->base, sizeof call->base, "%s://%s", secure ? "https" : "http",
+              sqs_head_find (&self->head, "Host"));
+    memcpy (call->region, self->signature.region, sizeof call->region);
+    const char *action = s_parse (self, call);
+    stint_writer_clear (&self->body);
+    if (call->fault.error)
+        sqs_call_run (call, NULL);
+    else
+        sqs_action_run (call, action, self->target);
+}
+
+static void
+s_read_end (visit_t *self)
+{
+    if (!self->fault.error && self->visits->service.settings.keys)
+        sqs_signature_check (&self->signature, &self->head,
+                             stint_writer_bytes (&self->body), self->account->secret,
+                             &self->fault);
+    if (self->fault.error) {
+        s_refuse (self);
+        return;
+    }
+    sqs_line_settle (self->line, self->visits);
+    s_call (self);
+    self->suspended = !self->response;
+    if (self->suspended)
+        MHD_suspend_connection (self->connection);
+}
+
+//  ---------------------------------------------------------------------------------
+//  The library's functions
+
+void *
+sqs_visit_on_target (void *argument, const char *target, struct MHD_Connection *connection)
+{
+    visit_t *self = stint_make (1, sizeof *self);
+    self->visits = argument;
+    self->connection = connection;
+    self->line = MHD_get_connection_info (connection, MHD_CONNECTION_INFO_SOCKET_CONTEXT)
+                     ->socket_context;
+    self->target = stint_copy (target ? target : "");
+    return self;
+}
+
+//  A client that is refused while it sends its body may not read the answer. The body of a
+//  refused request is therefore read and dropped, unless it is announced as too large. A
+//  body without an end ends the connection.
+
+enum MHD_Result
+sqs_visit_on_request (void *argument, struct MHD_Connection *connection, const char *path,
+                      const char *method, const char *version, const char *part,
+                      size_t *size, void **visit_p)
+{
+    visit_t *self = *visit_p;
+    (void) argument;
+    (void) path;
+    (void) version;
+    if ((self->visits->stopped && !self->response) || self->size > 2 * SQS_REQUEST_MAX)
+        return MHD_NO;
+    if (!self->head.method) {
+        s_read_head (self, method);
+        if (self->fault.error == SQS_TOO_LARGE)
+            s_refuse (self);
+    }
+    else if (*size > 0)
+        s_read_part (self, (stint_bytes_t){(const uint8_t *) part, *size});
+    else if (!self->status)
+        s_read_end (self);
+    *size = 0;
+    if (!self->response)
+        return MHD_YES;
+    enum MHD_Result result = MHD_queue_response (connection, self->status, self->response);
+    MHD_destroy_response (self->response);
+    self->response = NULL;
+    return result;
+}
+
+void
+sqs_visit_on_end (void *argument, struct MHD_Connection *connection, void **visit_p,
+                  enum MHD_RequestTerminationCode code)
+{
+    visit_t *self = *visit_p;
+    (void) argument;
+    (void) connection;
+    (void) code;
+    if (!self)
+        return;
+    if (self->response)
+        MHD_destroy_response (self->response);
+    self->visits->buffered -= self->charged;
+    stint_writer_clear (&self->body);
+    free (self->target);
+    free (self);
+    *visit_p = NULL;
+}

@@ -1,0 +1,230 @@
+//  settings_line: the settings of a group, a batch or a schedule as a line of JSON
+//  SPDX-License-Identifier: MPL-2.0
+
+#include "client/shared/jsonl/settings_line.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+#include "client/shared/json/json.h"
+#include "client/shared/print/answer.h"
+#include "client/shared/print/text.h"
+#include "common/proto/stint_group_settings.h"
+#include "common/text/stint_text.h"
+#include "common/text/stint_units.h"
+
+#define ONE(...) +1
+#define ROW(name, kind, least, most, largest, preset, ...)                                 \
+    {#name, STINT_UNIT_##kind, preset},
+#define NOTHING(...)
+
+enum {
+    SETTINGS = STINT_GROUP_SETTINGS (ONE, NOTHING)
+};
+
+_Static_assert(SETTINGS <= SETTINGS_LINE_MAX, "a group has more settings");
+
+static const struct {
+    const char *name;    //  Name in the protocol and the commands
+    stint_unit_t unit;   //  Unit in which users write the value
+    const char *preset;  //  Default value
+} s_settings [SETTINGS] = {STINT_GROUP_SETTINGS (ROW, NOTHING)};
+
+//  ---------------------------------------------------------------------------------
+//  Writing
+
+static void
+s_begin (FILE *file, stint_bytes_t row, const char *name, const char *value)
+{
+    char text [80];
+    json_put_string (file, "{\"group\":", answer_text (row, "group", text, sizeof text));
+    if (value)
+        fprintf (file, ",\"%s\":\"%s\"", name, value);
+    fputs (",\"settings\":{", file);
+}
+
+void
+settings_line_write_group (FILE *file, stint_bytes_t row)
+{
+    bool begun = false;
+    for (size_t at = 0; at < SETTINGS; at++) {
+        char text [STINT_UNITS_SIZE];
+        int64_t preset = 0;
+        int64_t value = (int64_t) answer_number (row, s_settings [at].name);
+        stint_units_parse (s_settings [at].unit, s_settings [at].preset, &preset);
+        if (value == preset || value < 0)
+            continue;
+        if (!begun)
+            s_begin (file, row, NULL, NULL);
+        fprintf (file, "%s\"%s\":\"%s\"", begun ? "," : "", s_settings [at].name,
+                 stint_units_format (s_settings [at].unit, value, text));
+        begun = true;
+    }
+    if (begun)
+        fputs ("}}\n", file);
+}
+
+//  Writes a text of a batch, if it has one.
+
+static void
+s_write_text (FILE *file, stint_bytes_t row, const char *name)
+{
+    char text [300];
+    if (!*answer_text (row, name, text, sizeof text))
+        return;
+    fprintf (file, ",\"%s\":", name);
+    json_put_text (file, stint_bytes_of (text));
+}
+
+void
+settings_line_write_batch (FILE *file, stint_bytes_t row)
+{
+    char name [80];
+    s_begin (file, row, "batch", answer_text (row, "name", name, sizeof name));
+    fprintf (file, "\"number\":%" PRIu64, answer_number (row, "batch"));
+    if (answer_number (row, "max_failures") != UINT32_MAX)
+        fprintf (file, ",\"max_failures\":%" PRIu64, answer_number (row, "max_failures"));
+    s_write_text (file, row, "labels");
+    if (answer_number (row, "sealed") > 0)
+        fputs (",\"sealed\":true", file);
+    if (answer_number (row, "paused") > 0)
+        fputs (",\"paused\":true", file);
+    s_write_text (file, row, "paused_by");
+    s_write_text (file, row, "paused_reason");
+    fputs ("}}\n", file);
+}
+
+void
+settings_line_write_schedule (FILE *file, stint_bytes_t row, bool paused)
+{
+    char line [160];
+    json_put_string (
+        file, "\"settings\":{\"line\":", answer_text (row, "line", line, sizeof line));
+    s_write_text (file, row, "zone");
+    s_write_text (file, row, "missed");
+    s_write_text (file, row, "by");
+    if (paused)
+        fputs (",\"paused\":true", file);
+    else
+        fprintf (file, ",\"next_at\":%" PRIu64, answer_number (row, "next_at"));
+    putc ('}', file);
+}
+
+//  ---------------------------------------------------------------------------------
+//  Reading
+
+static bool
+s_fail (settings_line_t *self, const json_member_t *member, const char *text)
+{
+    char name [40];
+    snprintf (self->fault, sizeof self->fault, "the setting \"%s\" %s",
+              text_first_line (member->name, 30, name, sizeof name), text);
+    return false;
+}
+
+static bool
+s_take_group (settings_line_t *self, const json_member_t *member)
+{
+    size_t at = 0;
+    while (at < SETTINGS && !stint_text_is (member->name, s_settings [at].name))
+        at++;
+    if (at == SETTINGS)
+        return s_fail (self, member, "does not exist; there are: stint help group");
+    if (self->count == SETTINGS_LINE_MAX)
+        return s_fail (self, member, "is one too many");
+    stint_setting_t *setting = &self->group [self->count++];
+    setting->name = s_settings [at].name;
+    return (member->kind == JSON_TEXT
+            && stint_units_parse (s_settings [at].unit, (const char *) member->text.data,
+                                  &setting->value))
+           || s_fail (self, member, "must be a string with a value as for stint group set");
+}
+
+static bool
+s_take_batch (settings_line_t *self, const json_member_t *member)
+{
+    bool failures = stint_text_is (member->name, "max_failures");
+    if (!failures && !stint_text_is (member->name, "number"))
+        return s_fail (self, member, "is not one of a batch");
+    if (member->kind != JSON_NUMBER || member->number < 0
+        || (failures && member->number >= UINT32_MAX))
+        return s_fail (self, member, "must be a whole number, and not below 0");
+    if (!failures)
+        self->number = (uint64_t) member->number;
+    else {
+        self->batch.limits = true;
+        self->batch.max_failures = (uint32_t) member->number;
+    }
+    return true;
+}
+
+static bool
+s_take_schedule (settings_line_t *self, const json_member_t *member)
+{
+    if (!stint_text_is (member->name, "next_at"))
+        return s_fail (self, member, "is not one of a schedule");
+    self->next_at = (uint64_t) member->number;
+    return (member->kind == JSON_NUMBER && member->number > 0)
+           || s_fail (self, member, "must be a time in milliseconds since 1970");
+}
+
+//  Reads a setting: texts and flags here, and numbers and all settings of groups by the
+//  function for this kind.
+
+static bool
+s_take (settings_line_t *self, const json_member_t *member, settings_kind_t kind)
+{
+    static bool (*const others []) (settings_line_t *, const json_member_t *) = {
+        [SETTINGS_OF_GROUP] = s_take_group,
+        [SETTINGS_OF_BATCH] = s_take_batch,
+        [SETTINGS_OF_SCHEDULE] = s_take_schedule};
+    const struct {
+        settings_kind_t kind;
+        const char *name;
+        const char **text;
+        bool *flag;
+    } known [] = {{SETTINGS_OF_BATCH, "labels", &self->batch.labels, NULL},
+                  {SETTINGS_OF_BATCH, "paused_by", &self->by, NULL},
+                  {SETTINGS_OF_BATCH, "paused_reason", &self->reason, NULL},
+                  {SETTINGS_OF_BATCH, "sealed", NULL, &self->sealed},
+                  {SETTINGS_OF_BATCH, "paused", NULL, &self->paused},
+                  {SETTINGS_OF_SCHEDULE, "line", &self->schedule.line, NULL},
+                  {SETTINGS_OF_SCHEDULE, "zone", &self->schedule.zone, NULL},
+                  {SETTINGS_OF_SCHEDULE, "missed", &self->schedule.missed, NULL},
+                  {SETTINGS_OF_SCHEDULE, "by", &self->schedule.by, NULL},
+                  {SETTINGS_OF_SCHEDULE, "paused", NULL, &self->paused}};
+    for (size_t at = 0; at < sizeof known / sizeof known [0]; at++) {
+        if (known [at].kind != kind || !stint_text_is (member->name, known [at].name))
+            continue;
+        if (known [at].flag) {
+            *known [at].flag = member->number == 1;
+            return member->kind == JSON_BOOLEAN
+                   || s_fail (self, member, "must be true or false");
+        }
+        *known [at].text = (const char *) member->text.data;
+        return member->kind == JSON_TEXT || s_fail (self, member, "must be a string");
+    }
+    return others [kind](self, member);
+}
+
+bool
+settings_line_read (settings_line_t *self, const json_member_t *object,
+                    settings_kind_t kind)
+{
+    json_member_t member;
+    json_reader_t reader = json_read_within (object);
+    memset (self, 0, sizeof *self);
+    while (json_read_next (&reader, &member)) {
+        if (!s_take (self, &member, kind))
+            return false;
+    }
+    if (reader.fault)
+        snprintf (self->fault, sizeof self->fault, "\"settings\" is not valid: %s",
+                  reader.fault);
+    else if (kind == SETTINGS_OF_SCHEDULE
+             && (!self->schedule.line || (!self->paused && self->next_at == 0)))
+        snprintf (self->fault, sizeof self->fault,
+                  "\"settings\" of a schedule need a \"line\", and \"next_at\" or "
+                  "\"paused\"");
+    return !self->fault [0];
+}

@@ -1,0 +1,36 @@
+//  task_view: prints what stint ls and stint show have in common
+//  SPDX-License-Identifier: MPL-2.0
+//
+//  The task_view functions get a task as the packed map from the broker's answer to a
+//  query.
+
+#ifndef CLIENT_TASK_VIEW_H
+#define CLIENT_TASK_VIEW_H
+
+#include "client/shared/json/json.h"
+
+//  Returns false if the broker has deleted the payload of the task, which it does when a
+//  task succeeds.
+bool task_view_has_payload (stint_bytes_t task);
+
+//  Returns true if the task has ended, successfully or not.
+bool task_view_ended (stint_bytes_t task);
+
+//  Writes a task as one line of JSON, with the text of its last error and its steps, a
+//  packed map for each, unless they are empty.
+void task_view_put_json (FILE *file, stint_bytes_t task, stint_bytes_t error,
+                         stint_bytes_t steps);
+
+#define TASK_VIEW_UNLIMITED UINT32_MAX  //  max_failures of a batch that has no limit
+
+//  Writes the members of a batch in JSON, without braces.
+void task_view_put_batch (FILE *file, stint_bytes_t batch);
+
+//  Names of the members of a schedule in JSON.
+extern const json_name_t task_view_schedule_names [];
+
+//  Writes the progress of a task in percent, or "-" if the task has not reported progress.
+//  Returns `line`, which must have TEXT_NUMBER_SIZE bytes.
+char *task_view_percent (stint_bytes_t task, char *line);
+
+#endif

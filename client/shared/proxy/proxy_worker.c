@@ -1,0 +1,346 @@
+//  proxy_worker: serves the takes, keeps and ends of one group
+//  SPDX-License-Identifier: MPL-2.0
+
+#include "client/shared/proxy/proxy_worker.h"
+
+#include <sys/epoll.h>
+#include <unistd.h>
+
+#include "client/shared/print/answer.h"
+#include "common/containers/stint_memory.h"
+#include "common/os/stint_clock.h"
+
+#define IDLE_MS 5000      //  A worker without work disconnects after this time
+#define ADOPTED_MS 30000  //  Least time for which an adopted task is held
+#define RETRY_MS 500      //  Longest back-off, well below the patience of a new broker
+
+//  ---------------------------------------------------------------------------------
+//  Waits
+
+//  Answers a wait whose deadline has passed.
+
+static void
+s_tell_late (proxy_worker_t *self, proxy_wait_t *wait, bool unknown)
+{
+    stint_status_t status;
+    const char *cause = stint_dealer_cause (&self->dealer, &status);
+    proxy_wait_answer (wait, &(proxy_answer_t){unknown ? STINT_ERR_TIMEOUT : status, cause,
+                                               stint_dealer_hint (&self->dealer), NULL, 0});
+}
+
+static void
+s_fail_list (proxy_waits_t *list, const proxy_answer_t *answer)
+{
+    for (proxy_wait_t *wait = TAILQ_FIRST (list), *next; wait; wait = next) {
+        if (answer)
+            proxy_wait_answer (wait, answer);
+        next = TAILQ_NEXT (wait, link);
+        proxy_wait_remove (wait, list);
+    }
+}
+
+static void
+s_fail_all (proxy_worker_t *self, const proxy_answer_t *answer)
+{
+    self->over = true;
+    s_fail_list (&self->asks, answer);
+    s_fail_list (&self->takes, answer);
+    s_fail_list (&self->ends, answer);
+    s_fail_list (&self->checks, answer);
+}
+
+void
+proxy_worker_fail (proxy_worker_t *self, stint_status_t status, const char *error,
+                   const char *hint)
+{
+    s_fail_all (self, &(proxy_answer_t){status, error, hint, NULL, 0});
+}
+
+//  ---------------------------------------------------------------------------------
+//  Ends
+
+static void
+s_add_end (proxy_worker_t *self, proxy_wait_t *end, proxy_hold_t *hold)
+{
+    TAILQ_INSERT_TAIL (&self->ends, end, link);
+    self->end_count++;
+    proxy_held_remove (self->held, hold);
+}
+
+//  Ends a held attempt for which no peer waits.
+
+static void
+s_end_alone (proxy_worker_t *self, proxy_hold_t *hold, stint_verdict_t verdict,
+             int64_t delay_ms, const char *reason)
+{
+    proxy_wait_t *end = stint_make (1, sizeof *end);
+    end->worker = self;
+    end->kind = PROXY_END;
+    end->item =
+        (stint_item_t){.id = hold->id,
+                       .fence = hold->fence,
+                       .verdict = verdict,
+                       .delay = (uint64_t) delay_ms,
+                       .body = {(const uint8_t *) stint_copy (reason), strlen (reason)}};
+    s_add_end (self, end, hold);
+}
+
+//  Lets the attempts fail whose deadlines have passed, a list at a time.
+
+static void
+s_expire (proxy_worker_t *self, int64_t now)
+{
+    while (proxy_held_count (self->held) > 0 && self->end_count < STINT_LIST_MAX) {
+        proxy_hold_t *hold = proxy_held_at (self->held, 0);
+        if (now < hold->until)
+            return;
+        s_end_alone (self, hold, STINT_RETRY, self->at_once,
+                     hold->until == hold->limit_at
+                         ? "the attempt has reached its time limit"
+                         : "the lease has run out: the receiver has neither ended nor kept "
+                           "the task");
+    }
+}
+
+void
+proxy_worker_leave (proxy_worker_t *self)
+{
+    int64_t now = stint_clock_ms ();
+    proxy_wait_t *end;
+    s_fail_list (&self->asks, NULL);
+    s_fail_list (&self->takes, NULL);
+    s_fail_list (&self->checks, NULL);
+    TAILQ_FOREACH (end, &self->ends, link)
+    {
+        end->done = NULL;
+    }
+    while (proxy_held_count (self->held) > 0) {
+        proxy_hold_t *hold = proxy_held_at (self->held, 0);
+        s_end_alone (self, hold, STINT_LATER, hold->until > now ? hold->until - now : 1,
+                     "the server that held the task for its receiver has stopped");
+    }
+}
+
+void
+proxy_worker_return (proxy_worker_t *self, uint64_t id, uint64_t fence)
+{
+    if (self->return_count == STINT_LIST_MAX)
+        proxy_say (self, stint_clock_ms ());
+    stint_wire_put (&self->returns, STP_RETURN, &(stint_item_t){.id = id, .fence = fence});
+    self->return_count++;
+}
+
+//  The answer to a query does not wait for the disk. The end of an attempt that has
+//  succeeded is therefore sent again: the broker accepts it when the first one is durable.
+
+static void
+s_on_check (const stint_answer_t *answer, void *argument)
+{
+    proxy_wait_t *end = argument;
+    proxy_worker_t *self = end->worker;
+    stint_bytes_t task = answer->message ? answer->message->fields : stint_bytes_of ("");
+    end->call = NULL;
+    if (answer->status == STINT_OK && answer_is (task, "state", "done")
+        && answer_is (task, "group", self->group)
+        && answer_number (task, "fence") == end->item.fence) {
+        TAILQ_REMOVE (&self->checks, end, link);
+        s_add_end (self, end, NULL);
+        self->due = 0;
+        return;
+    }
+    if (answer->status == STINT_OK || answer->status == STINT_ERR_NOT_FOUND)
+        proxy_wait_tell (end, STINT_ERR_NOT_FOUND, NULL);
+    else
+        proxy_wait_tell (end, answer->status, answer->error);
+    proxy_wait_remove (end, &self->checks);
+}
+
+//  Asks whether the attempt of an end has succeeded: its peer has then missed the answer.
+
+static void
+s_check (proxy_worker_t *self, proxy_wait_t *end)
+{
+    TAILQ_INSERT_TAIL (&self->checks, end, link);
+    stint_client_write_query (
+        self->client, &(stint_query_t){.what = "task", .task = end->item.id}, 0, NULL);
+    end->call = stint_calls_ask (self->client, end->deadline, s_on_check, end);
+}
+
+static bool
+s_is_ending (const proxy_worker_t *self, uint64_t id)
+{
+    const proxy_wait_t *end;
+    TAILQ_FOREACH (end, &self->ends, link)
+    {
+        if (end->item.id == id)
+            return true;
+    }
+    return false;
+}
+
+//  Handles a keep or an end, unless it has to wait for the broker.
+
+static void
+s_serve (proxy_worker_t *self, proxy_wait_t *ask, int64_t now)
+{
+    proxy_hold_t *hold = proxy_held_find (self->held, ask->item.id, ask->item.fence);
+    bool repeats = !hold && ask->kind == PROXY_END && ask->item.verdict == 0;
+    if ((!hold && !self->adopted) || (repeats && s_is_ending (self, ask->item.id))) {
+        self->due = stint_clock_earlier (self->due, ask->deadline);
+        if (now < ask->deadline)
+            return;
+        s_tell_late (self, ask, self->adopted);
+    }
+    else if (ask->kind == PROXY_END && (hold || repeats)) {
+        TAILQ_REMOVE (&self->asks, ask, link);
+        if (hold)
+            s_add_end (self, ask, hold);
+        else
+            s_check (self, ask);
+        return;
+    }
+    else if (hold) {
+        hold->hold_ms = ask->hold_ms == PROXY_AS_BEFORE ? hold->hold_ms : ask->hold_ms;
+        proxy_held_renew (self->held, hold, now);
+        proxy_wait_tell (ask, STINT_OK, "");
+    }
+    else
+        proxy_wait_tell (ask, STINT_ERR_NOT_FOUND, NULL);
+    proxy_wait_remove (ask, &self->asks);
+}
+
+//  ---------------------------------------------------------------------------------
+//  The turn
+
+static void
+s_look_at_take (proxy_worker_t *self, proxy_wait_t *take, int64_t now)
+{
+    if (take->done && self->spare && !self->draining)
+        proxy_spare_give (self, take, now);
+    if (self->draining)
+        proxy_wait_tell (take, STINT_ERR_CLOSED,
+                         "the broker has told the worker of this group to drain");
+    else if (proxy_held_count (self->held) == PROXY_HELD_MAX)
+        proxy_wait_tell (take, STINT_ERR_FULL,
+                         "this server holds as many tasks of the group as it can");
+    else if (now >= take->until && self->pings >= take->pings)
+        proxy_wait_tell (take, STINT_OK, "");
+    else if (now >= take->deadline)
+        s_tell_late (self, take, false);
+    if (!take->done) {
+        proxy_wait_remove (take, &self->takes);
+        return;
+    }
+    self->pinging |= now >= take->until;
+    self->due =
+        stint_clock_earlier (self->due, now < take->until ? take->until : take->deadline);
+}
+
+static void
+s_look_at_waits (proxy_worker_t *self, int64_t now)
+{
+    proxy_wait_t *wait, *next;
+    for (wait = TAILQ_FIRST (&self->asks); wait; wait = next) {
+        next = TAILQ_NEXT (wait, link);
+        s_serve (self, wait, now);
+    }
+    //  A task that a take gets now expires in a later turn, so its function can keep it
+    s_expire (self, now);
+    self->pinging = false;
+    for (wait = TAILQ_FIRST (&self->takes); wait; wait = next) {
+        next = TAILQ_NEXT (wait, link);
+        s_look_at_take (self, wait, now);
+    }
+    TAILQ_FOREACH (wait, &self->ends, link)
+    {
+        if (wait->done && now >= wait->deadline)
+            s_tell_late (self, wait, true);
+        else if (wait->done)
+            self->due = stint_clock_earlier (self->due, wait->deadline);
+    }
+}
+
+bool
+proxy_worker_is_idle (const proxy_worker_t *self)
+{
+    return proxy_held_count (self->held) == 0 && TAILQ_EMPTY (&self->asks)
+           && TAILQ_EMPTY (&self->takes) && TAILQ_EMPTY (&self->ends)
+           && TAILQ_EMPTY (&self->checks);
+}
+
+void
+proxy_worker_turn (proxy_worker_t *self)
+{
+    stint_dealer_t *dealer = &self->dealer;
+    int64_t now = stint_clock_ms ();
+    self->due = INT64_MAX;
+    stint_dealer_excuse (dealer, now);
+    stint_dealer_hurry (dealer, now + RETRY_MS);
+    proxy_hear (self);
+    if (dealer->refused || dealer->invalid)
+        proxy_worker_fail (self, dealer->refused ? dealer->status : STINT_ERR_INVALID,
+                           dealer->cause, dealer->hint);
+    if (self->leaving) {
+        self->over = true;
+        s_fail_list (&self->takes, &(proxy_answer_t){STINT_OK, "", "", NULL, 0});
+        proxy_worker_fail (self, STINT_ERR_NOT_FOUND, "the group is being removed", "");
+    }
+    if (self->over)
+        return;
+    s_look_at_waits (self, now);
+    if (proxy_held_count (self->held) > 0 && self->end_count < STINT_LIST_MAX)
+        self->due = stint_clock_earlier (self->due, proxy_held_at (self->held, 0)->until);
+    if (now >= self->spare_until || self->greeting != dealer->greeting)
+        proxy_spare_return (self);
+    if (self->spare)
+        self->due = stint_clock_earlier (self->due, self->spare_until);
+    proxy_say (self, now);
+    if (!proxy_worker_is_idle (self))
+        self->used_at = now;
+    self->over = proxy_worker_is_idle (self)
+                 && (self->draining || !self->ready || now >= self->used_at + IDLE_MS);
+    if (self->noted && self->ready)
+        self->due = stint_clock_earlier (self->due, self->noted_at + PROXY_NOTE_MS);
+    self->due = stint_clock_earlier (self->due, stint_dealer_watch (dealer, &self->watch));
+    if (self->greeting != dealer->greeting || dealer->invalid)
+        self->due = 0;
+}
+
+proxy_worker_t *
+proxy_worker_new (const proxy_worker_t *pattern, const char *broker, const char *key_file)
+{
+    int epoll = epoll_create1 (EPOLL_CLOEXEC);
+    if (epoll < 0)
+        return NULL;
+    proxy_worker_t *self = stint_make (1, sizeof *self);
+    *self = *pattern;
+    self->watch.epoll = epoll;
+    self->held = proxy_held_new ();
+    self->hold_ms = ADOPTED_MS;
+    self->used_at = stint_clock_ms ();
+    TAILQ_INIT (&self->asks);
+    TAILQ_INIT (&self->takes);
+    TAILQ_INIT (&self->ends);
+    TAILQ_INIT (&self->checks);
+    stint_dealer_start (&self->dealer, broker);
+    self->dealer.route.lazy = true;
+    //  The first socket reads the file, and is refused if the file cannot be used
+    self->dealer.key_file = key_file ? stint_copy (key_file) : NULL;
+    return self;
+}
+
+void
+proxy_worker_destroy (proxy_worker_t **self_p)
+{
+    proxy_worker_t *self = *self_p;
+    s_fail_all (self, NULL);
+    self->dealer.route.lazy = false;
+    proxy_spare_return (self);
+    stint_dealer_stop (&self->dealer);
+    close (self->watch.epoll);
+    proxy_held_destroy (&self->held);
+    stint_writer_clear (&self->out);
+    stint_writer_clear (&self->returns);
+    free (self);
+    *self_p = NULL;
+}

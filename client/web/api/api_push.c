@@ -1,0 +1,369 @@
+//  api_push: pushes one task, or one for each line of JSON
+//  SPDX-License-Identifier: MPL-2.0
+
+#include <czmq.h>
+#include <inttypes.h>
+
+#include "client/shared/json/json.h"
+#include "client/web/api/api_reply.h"
+#include "common/containers/stint_memory.h"
+#include "common/text/stint_text.h"
+
+#define REPEAT_MS (24 * (int64_t) API_HOUR_MS)  //  How long after its task a key is known
+#define LIKE "a line is like {\"payload\":\"hello\",\"priority\":7,\"delay_ms\":500}"
+#define UNIQUE_SIZE 48  //  Bytes of a unique key from a header
+#define TASK_BYTES 32   //  Most bytes of a task in a push, besides its payload and terms
+
+//  A task that waits for its push.
+
+typedef struct {
+    stint_bytes_t payload;  //  Its payload, in the body of the request
+    size_t terms_at;        //  Offset of its terms in `terms` of the request
+    size_t terms_size;      //  Size of its terms
+    uint64_t delay;         //  Its delay in milliseconds
+    uint64_t id;            //  Its number, when it is accepted
+    bool alone;             //  It has a unique key, and so needs a push of its own
+} s_task_t;
+
+typedef struct {
+    s_task_t *tasks;       //  Tasks of the request
+    uint32_t count;        //  Number of tasks
+    uint32_t accepted;     //  Number of accepted tasks, which are the first ones
+    uint32_t existed;      //  Accepted tasks whose unique keys had a task already
+    stint_writer_t terms;  //  Terms of all tasks
+    bool many;             //  The request has lines
+} s_push_t;
+
+bool
+api_set_terms (api_visit_t *self, task_line_t *line)
+{
+    stint_client_t *client = api_client (self);
+    line->terms.after = line->after;
+    line->terms.after_count = line->after_count;
+    line->terms.after_batches = line->after_batches;
+    line->terms.after_batches_count = line->batch_count;
+    if (stint_client_set_meta (client, line->meta, line->meta_count) != STINT_OK)
+        return false;
+    stint_client_set_terms (client, &line->terms);
+    return true;
+}
+
+//  ---------------------------------------------------------------------------------
+//  Answers
+
+static void
+s_print_tasks (const api_visit_t *self, FILE *file)
+{
+    const s_push_t *push = self->state;
+    fputs ("\"tasks\":[", file);
+    for (uint32_t at = 0; at < push->accepted; at++)
+        fprintf (file, "%s%" PRIu64, at > 0 ? "," : "", push->tasks [at].id);
+    putc (']', file);
+}
+
+static void
+s_reply (api_visit_t *self)
+{
+    const s_push_t *push = self->state;
+    api_text_t text;
+    FILE *file = api_text_open (&text);
+    putc ('{', file);
+    if (push->many)
+        s_print_tasks (self, file);
+    else
+        fprintf (file, "\"task\":%" PRIu64, push->tasks->id);
+    if (push->existed > 0)
+        fprintf (file, ",\"existed\":%u", push->existed);
+    if (self->batch)
+        fprintf (file, ",\"batch\":%" PRIu64, self->batch);
+    fputs ("}\n", file);
+    struct MHD_Response *response = api_response (&text, API_JSON);
+    if (!push->many)
+        api_add_number (response, "Stint-Task", push->tasks->id);
+    api_reply (self, MHD_HTTP_ACCEPTED, response);
+}
+
+//  Answers a refusal. The error of a request with lines names the tasks before it.
+
+static void
+s_on_refusal (api_visit_t *self, const stint_answer_t *answer)
+{
+    const s_push_t *push = self->state;
+    api_text_t text;
+    FILE *file = api_text_open (&text);
+    json_put_string (file, "{\"error\":", answer->error);
+    json_put_string (file, ",\"advice\":", api_advice_of (self, answer));
+    if (push->many) {
+        putc (',', file);
+        s_print_tasks (self, file);
+    }
+    fputs ("}\n", file);
+    struct MHD_Response *response = api_response (&text, API_JSON);
+    if (answer->status == STINT_ERR_TAKEN)
+        api_add_number (response, "Stint-Task", answer->message->id);
+    api_reply (self, api_status_of (answer), response);
+}
+
+//  ---------------------------------------------------------------------------------
+//  Pushing
+
+//  Returns how many of the next tasks fit into one push.
+
+static uint32_t
+s_fitting (const s_push_t *push)
+{
+    const s_task_t *tasks = push->tasks + push->accepted;
+    size_t bytes = 0;
+    uint32_t count = 0, frames = 0;
+    for (; count < push->count - push->accepted && count < STINT_LIST_MAX; count++) {
+        size_t size = tasks [count].payload.size;
+        frames += size >= STINT_INLINE_MAX / 16;
+        bytes +=
+            TASK_BYTES + tasks [count].terms_size + (size > STINT_INLINE_MAX ? 0 : size);
+        if (count > 0
+            && (tasks->alone || tasks [count].alone || frames >= STINT_FRAMES_MAX - 1
+                || bytes > STINT_HEADER_MAX - STINT_INLINE_MAX))
+            break;
+    }
+    return count;
+}
+
+static void s_send (api_visit_t *self);
+
+static void
+s_on_accepted (api_visit_t *self, stint_message_t *answer)
+{
+    s_push_t *push = self->state;
+    uint32_t count = s_fitting (push);
+    for (uint32_t at = 0; at < count; at++)
+        push->tasks [push->accepted++].id = answer->id + at;
+    push->existed += answer->state == 1;
+    s_send (self);
+}
+
+//  Pushes the next tasks, or answers if there are none.
+
+static void
+s_send (api_visit_t *self)
+{
+    const s_push_t *push = self->state;
+    uint32_t count = s_fitting (push);
+    if (count == 0 && self->wish.numbers [API_WAIT] > 0) {
+        self->wish.task = push->tasks->id;
+        api_await_result (self);
+        return;
+    }
+    if (count == 0) {
+        s_reply (self);
+        return;
+    }
+    stint_item_t *items = stint_make (count, sizeof *items);
+    for (uint32_t at = 0; at < count; at++) {
+        const s_task_t *task = &push->tasks [push->accepted + at];
+        items [at].body = task->payload;
+        items [at].delay = task->delay;
+        if (task->terms_size > 0)
+            items [at].terms =
+                (stint_bytes_t){push->terms.data + task->terms_at, task->terms_size};
+    }
+    api_expect (self, s_on_accepted, s_on_refusal);
+    self->call = stint_calls_push (api_client (self), self->wish.group, self->batch, items,
+                                   count, api_deadline (), api_on_answer, self);
+    free (items);
+}
+
+static void
+s_on_batch (api_visit_t *self, stint_message_t *answer)
+{
+    self->batch = answer->batch;
+    s_send (self);
+}
+
+//  Opens the batch, if the request names one, and pushes the tasks.
+
+static void
+s_start (api_visit_t *self)
+{
+    const char *batch = self->wish.texts [API_BATCH];
+    if (!batch) {
+        s_send (self);
+        return;
+    }
+    stint_client_t *client = api_client (self);
+    stint_client_request (client, STP_BATCH);
+    stint_client_name (client, 'g', self->wish.group);
+    stint_client_name (client, 'n', batch);
+    api_ask (self, api_deadline (), s_on_batch, s_on_refusal);
+}
+
+//  ---------------------------------------------------------------------------------
+//  Reading the request
+
+static void
+s_clear (api_visit_t *self)
+{
+    s_push_t *push = self->state;
+    free (push->tasks);
+    stint_writer_clear (&push->terms);
+}
+
+//  Adds the trace in the headers to the metadata of the request, unless that has one.
+
+static void
+s_take_trace (api_visit_t *self)
+{
+    task_line_t *line = &self->wish.line;
+    const char *parent = api_header (self, STINT_TRACE_PARENT);
+    size_t bytes = 0;
+    if (!parent || !stint_meta_is_trace (stint_bytes_of (parent)))
+        return;
+    for (size_t at = 0; at < line->meta_count; at++) {
+        if (strcmp (line->meta [at].name, STINT_TRACE_PARENT) == 0)
+            return;
+        bytes += strlen (line->meta [at].name) + strlen (line->meta [at].value);
+    }
+    if (line->meta_count < STINT_META_ENTRIES
+        && bytes + strlen (STINT_TRACE_PARENT) + strlen (parent) <= STINT_META_BYTES)
+        line->meta [line->meta_count++] = (stint_meta_t){STINT_TRACE_PARENT, parent};
+}
+
+static s_push_t *
+s_begin (api_visit_t *self)
+{
+    self->clear = s_clear;
+    s_take_trace (self);
+    return api_state (self, sizeof (s_push_t));
+}
+
+//  Makes the unique key of a task from the header Idempotency-Key and the place of the task
+//  in its request. Callers with different keys never get the same one.
+
+static void
+s_make_unique (const api_visit_t *self, const char *header, char unique [UNIQUE_SIZE])
+{
+    const s_push_t *push = self->state;
+    char before [STINT_KEY_SIZE + 16];
+    snprintf (before, sizeof before, "%s %u ", self->caller->public_key, push->count);
+    zdigest_t *digest = zdigest_new ();
+    zdigest_update (digest, (const byte *) before, strlen (before));
+    zdigest_update (digest, (const byte *) header, strlen (header));
+    snprintf (unique, UNIQUE_SIZE, "http-%s", zdigest_string (digest));
+    zdigest_destroy (&digest);
+}
+
+//  Adds a task to the request. Returns null, or why the task is invalid.
+
+static const char *
+s_add (api_visit_t *self, task_line_t *line)
+{
+    s_push_t *push = self->state;
+    char unique [UNIQUE_SIZE];
+    const char *header = api_header (self, API_REPEAT);
+    if (header && (line->terms.unique || line->terms.unique_then))
+        return "a task has either the header Idempotency-Key or a unique key";
+    if (header && !*header)
+        return "the header Idempotency-Key is empty";
+    if (header) {
+        s_make_unique (self, header, unique);
+        line->terms.unique = unique;
+        line->terms.unique_for =
+            line->terms.unique_for ? line->terms.unique_for : REPEAT_MS;
+    }
+    bool alone = line->terms.unique, valid = api_set_terms (self, line);
+    line->terms.unique = NULL;
+    if (!valid)
+        return stint_client_error (api_client (self));
+    stint_item_t item = stint_client_item (api_client (self), line->payload);
+    if (push->terms.size + item.terms.size > STINT_PAYLOAD_MAX)
+        return "the options of all tasks together have more than 64 MiB";
+    push->tasks = stint_grow (push->tasks, push->count, sizeof *push->tasks);
+    push->tasks [push->count++] =
+        (s_task_t){item.body, push->terms.size, item.terms.size, item.delay, 0, alone};
+    if (item.terms.size > 0)
+        stint_write_raw (&push->terms, item.terms);
+    return NULL;
+}
+
+static void
+s_push_one (api_visit_t *self)
+{
+    s_begin (self);
+    self->wish.line.payload = stint_writer_bytes (&self->body);
+    const char *fault = s_add (self, &self->wish.line);
+    if (fault)
+        api_fail (self, MHD_HTTP_BAD_REQUEST, fault, NULL);
+    else
+        s_start (self);
+}
+
+//  Adds the task of a line, which ends in a null. Returns null, or why the line is invalid.
+
+static const char *
+s_add_line (api_visit_t *self, task_line_t *line, char *text)
+{
+    const s_push_t *push = self->state;
+    *line = self->wish.line;
+    line->group = self->wish.group;
+    if (!task_line_amend (line, text))
+        return line->fault;
+    if (strcmp (line->group, self->wish.group) != 0)
+        return "its group differs from the group in the URL";
+    if (line->batch || line->schedule || !line->payload.data)
+        return "it has fields that are not task options; set the batch with the batch "
+               "parameter";
+    if (push->count < API_LINES_MAX)
+        return s_add (self, line);
+    snprintf (line->fault, sizeof line->fault, "a request has at most %d tasks",
+              API_LINES_MAX);
+    return line->fault;
+}
+
+static void
+s_push_lines (api_visit_t *self)
+{
+    char error [STINT_CAUSE_MAX];
+    task_line_t line;
+    s_begin (self)->many = true;
+    char *text = (char *) self->body.data, *end = text + self->body.size;
+    size_t mark = 0;
+    if (stint_text_form (stint_writer_bytes (&self->body), true, &mark) == STINT_TEXT_PLAIN)
+        text += mark;
+    for (size_t number = 1; text < end; number++) {
+        size_t size = strcspn (text, "\n");
+        const char *fault = text + size < end && !text [size] ? "it has a null byte" : NULL;
+        text [size] = 0;
+        if (!fault && text [strspn (text, " \t\r")])
+            fault = s_add_line (self, &line, text);
+        if (fault) {
+            snprintf (error, sizeof error, "nothing was pushed, because of line %zu: %s",
+                      number, fault);
+            api_fail (self, MHD_HTTP_BAD_REQUEST, error,
+                      number == 1 && text + size == end ? LIKE
+                          "; curl keeps line ends with --data-binary, not with -d"
+                                                        : LIKE);
+            return;
+        }
+        text += size + 1;
+    }
+    s_start (self);
+}
+
+const api_route_t api_push_routes [] = {
+    {"POST",
+     "push/{group}",
+     API_HAS (WAIT) | API_HAS (BATCH) | API_HAS (OPTIONS),
+     API_BYTES,
+     "pushes the body as a task; with wait, returns the task's result",
+     {{200, API_BYTES, "the result"}, {202, API_JSON, "the task id; the task is durable"}},
+     s_push_one,
+     false},
+    {"POST",
+     "push-lines/{group}",
+     API_HAS (BATCH) | API_HAS (OPTIONS),
+     API_LINES,
+     "pushes a task for each line of JSON",
+     {{202, API_JSON, "the task ids; all tasks are durable"}},
+     s_push_lines,
+     false},
+    {.method = NULL},
+};

@@ -1,0 +1,267 @@
+//  api_reply: the answers to a request, whole or as a stream
+//  SPDX-License-Identifier: MPL-2.0
+
+#include "client/web/api/api_reply.h"
+
+#include <inttypes.h>
+
+#include "client/shared/json/json.h"
+#include "common/containers/stint_memory.h"
+#include "common/os/stint_log.h"
+#include "common/text/stint_text.h"
+
+#define BLOCK_SIZE 65536  //  Size of the buffer of a stream
+
+struct MHD_Response *
+api_protect (struct MHD_Response *response, const char *type)
+{
+    static const char *const headers [][2] = {
+        {"Cache-Control", "no-store"},
+        {"X-Content-Type-Options", "nosniff"},
+        {"Referrer-Policy", "no-referrer"},
+        {"Cross-Origin-Resource-Policy", "same-origin"}};
+    assert (response);
+    MHD_add_response_header (response, "Content-Type", type);
+    for (size_t at = 0; at < sizeof headers / sizeof headers [0]; at++)
+        MHD_add_response_header (response, headers [at][0], headers [at][1]);
+    //  nginx would otherwise keep the events until it has enough of them
+    if (strcmp (type, API_EVENTS) == 0)
+        MHD_add_response_header (response, "X-Accel-Buffering", "no");
+    return response;
+}
+
+void
+api_print_error (FILE *file, const char *error, const char *advice)
+{
+    json_put_string (file, "{\"error\":", error);
+    json_put_string (file, ",\"advice\":", advice ? advice : "");
+    putc ('}', file);
+}
+
+FILE *
+api_text_open (api_text_t *self)
+{
+    self->file = stint_open_text (&self->text, &self->size);
+    return self->file;
+}
+
+struct MHD_Response *
+api_response (api_text_t *text, const char *type)
+{
+    fclose (text->file);
+    return api_protect (
+        MHD_create_response_from_buffer (text->size, text->text, MHD_RESPMEM_MUST_FREE),
+        type);
+}
+
+struct MHD_Response *
+api_response_bytes (stint_bytes_t bytes)
+{
+    return api_protect (MHD_create_response_from_buffer (bytes.size,
+                                                         (void *) (uintptr_t) bytes.data,
+                                                         MHD_RESPMEM_MUST_COPY),
+                        API_BYTES);
+}
+
+struct MHD_Response *
+api_response_error (const char *error, const char *advice)
+{
+    api_text_t text;
+    api_print_error (api_text_open (&text), error, advice);
+    putc ('\n', text.file);
+    return api_response (&text, API_JSON);
+}
+
+void
+api_add_number (struct MHD_Response *response, const char *name, uint64_t number)
+{
+    char digits [24];
+    snprintf (digits, sizeof digits, "%" PRIu64, number);
+    MHD_add_response_header (response, name, digits);
+}
+
+static void
+s_log (const api_visit_t *self, unsigned status)
+{
+    char print [STINT_KEY_PRINT_SIZE];
+    assert (self->caller);
+    const char *key = self->caller->public_key;
+    stint_log (STINT_LOG_INFO, "web.call",
+               *key ? stint_field_text ("key", stint_key_print (key, print))
+                    : stint_field_text ("who", self->user),
+               stint_field_text ("path", self->url), stint_field_number ("status", status));
+}
+
+void
+api_reply (api_visit_t *self, unsigned status, struct MHD_Response *response)
+{
+    assert (!self->answered);
+    const api_route_t *route = self->wish.route;
+    if (status == MHD_HTTP_UNAUTHORIZED)
+        MHD_add_response_header (response, "WWW-Authenticate", "Bearer");
+    if (status == MHD_HTTP_METHOD_NOT_ALLOWED)
+        MHD_add_response_header (response, "Allow", route->method);
+    if (status == MHD_HTTP_TOO_MANY_REQUESTS || status == MHD_HTTP_SERVICE_UNAVAILABLE)
+        MHD_add_response_header (response, "Retry-After", "1");
+    //  The key may have been revoked: its next request is tested, and counts for the limit
+    if (status == MHD_HTTP_FORBIDDEN && self->caller && *self->caller->token)
+        self->caller->proved = false;
+    if (self->admitted && route && route->logged)
+        s_log (self, status);
+    self->answered = true;
+    MHD_queue_response (self->connection, status, response);
+    MHD_destroy_response (response);
+    api_visit_resume (self);
+}
+
+void
+api_reply_nothing (api_visit_t *self)
+{
+    api_reply (self, MHD_HTTP_NO_CONTENT,
+               MHD_create_response_from_buffer (0, NULL, MHD_RESPMEM_PERSISTENT));
+}
+
+void
+api_reply_accepted (api_visit_t *self, stint_message_t *answer)
+{
+    (void) answer;
+    api_reply_nothing (self);
+}
+
+//  ---------------------------------------------------------------------------------
+//  Errors
+
+void
+api_fail (api_visit_t *self, unsigned status, const char *error, const char *advice)
+{
+    api_reply (self, status, api_response_error (error, advice));
+}
+
+unsigned
+api_status_of (const stint_answer_t *answer)
+{
+    static const unsigned statuses [] = {[-STINT_ERR_TIMEOUT] = MHD_HTTP_GATEWAY_TIMEOUT,
+                                         [-STINT_ERR_FULL] = MHD_HTTP_TOO_MANY_REQUESTS,
+                                         [-STINT_ERR_DENIED] = MHD_HTTP_FORBIDDEN,
+                                         [-STINT_ERR_NOT_FOUND] = MHD_HTTP_NOT_FOUND,
+                                         [-STINT_ERR_STALE] = MHD_HTTP_CONFLICT,
+                                         [-STINT_ERR_PROTOCOL] = MHD_HTTP_BAD_GATEWAY,
+                                         [-STINT_ERR_UNREACHABLE] =
+                                             MHD_HTTP_SERVICE_UNAVAILABLE,
+                                         [-STINT_ERR_INVALID] = MHD_HTTP_BAD_REQUEST,
+                                         [-STINT_ERR_CLOSED] = MHD_HTTP_SERVICE_UNAVAILABLE,
+                                         [-STINT_ERR_PENDING] = MHD_HTTP_CONFLICT,
+                                         [-STINT_ERR_TAKEN] = MHD_HTTP_CONFLICT};
+    const stint_message_t *message = answer->message;
+    if (answer->status == STINT_ERR_INVALID && message
+        && !stint_text_is (message->error, "invalid")
+        && !stint_text_is (message->error, "malformed"))
+        return MHD_HTTP_CONFLICT;
+    return statuses [-answer->status];
+}
+
+const char *
+api_advice_of (const api_visit_t *self, const stint_answer_t *answer)
+{
+    if (answer->status == STINT_ERR_TIMEOUT && api_is_push (self->wish.route)
+        && self->admitted)
+        return "the task may exist; a push with the header " API_REPEAT " can be repeated";
+    if (answer->status == STINT_ERR_DENIED && self->caller && *self->caller->token)
+        return "rights of the keys, on the broker's machine: stint key list";
+    if (answer->status == STINT_ERR_NOT_FOUND && self->wish.task)
+        return "an ended task is deleted after keep_results of its group, 24h by default";
+    if ((answer->status == STINT_ERR_FULL || answer->status == STINT_ERR_UNREACHABLE)
+        && !*answer->hint)
+        return "send the request again later";
+    return answer->hint;
+}
+
+void
+api_fail_answer (api_visit_t *self, const stint_answer_t *answer)
+{
+    api_fail (self, api_status_of (answer), answer->error, api_advice_of (self, answer));
+}
+
+//  ---------------------------------------------------------------------------------
+//  Streams
+
+static void
+s_clear (api_visit_t *self)
+{
+    api_stream_t *stream = self->state;
+    free (stream->part.text);
+    stream->part.text = NULL;
+    stream->part.size = stream->sent = 0;
+    stream->ready = false;
+}
+
+//  Called by libmicrohttpd when it can send more.
+
+static ssize_t
+s_read (void *argument, uint64_t position, char *buffer, size_t most)
+{
+    api_visit_t *self = argument;
+    api_stream_t *stream = self->state;
+    (void) position;
+    if (self->abandoned)
+        return MHD_CONTENT_READER_END_WITH_ERROR;
+    if (stream->ready && stream->sent == stream->part.size) {
+        if (!stream->more)
+            return stream->broken ? MHD_CONTENT_READER_END_WITH_ERROR
+                                  : MHD_CONTENT_READER_END_OF_STREAM;
+        s_clear (self);
+        stream->more (self);
+    }
+    if (!stream->ready) {
+        self->suspended = true;
+        MHD_suspend_connection (self->connection);
+        return 0;
+    }
+    size_t size = stream->part.size - stream->sent;
+    size = size < most ? size : most;
+    memcpy (buffer, stream->part.text + stream->sent, size);
+    stream->sent += size;
+    return (ssize_t) size;
+}
+
+FILE *
+api_stream_open (api_visit_t *self)
+{
+    api_stream_t *stream = self->state;
+    assert (!stream->ready);
+    self->clear = s_clear;
+    return api_text_open (&stream->part);
+}
+
+void
+api_stream_send (api_visit_t *self, api_step_fn *more)
+{
+    api_stream_t *stream = self->state;
+    fclose (stream->part.file);
+    stream->more = more;
+    stream->ready = true;
+    if (self->answered) {
+        api_visit_resume (self);
+        return;
+    }
+    struct MHD_Response *response = MHD_create_response_from_callback (
+        MHD_SIZE_UNKNOWN, BLOCK_SIZE, s_read, self, NULL);
+    api_reply (self, MHD_HTTP_OK,
+               api_protect (response, stream->events ? API_EVENTS : API_LINES));
+}
+
+void
+api_stream_fail (api_visit_t *self, const stint_answer_t *answer)
+{
+    api_stream_t *stream = self->state;
+    if (!self->answered) {
+        api_fail_answer (self, answer);
+        return;
+    }
+    FILE *file = api_stream_open (self);
+    fputs (stream->events ? "event: error\ndata: " : "", file);
+    api_print_error (file, answer->error, api_advice_of (self, answer));
+    fputs (stream->events ? "\n\n" : "\n", file);
+    stream->broken = !stream->events;
+    api_stream_send (self, NULL);
+}

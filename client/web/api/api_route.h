@@ -1,0 +1,128 @@
+//  api_route: the calls of the api with their parameters, and the reader of their URLs
+//  SPDX-License-Identifier: MPL-2.0
+//
+//  To add a call, add a row to the routes at the end of the file of its topic. The rows
+//  generate the description in OpenAPI and, by `make tables`, the lists in stint-http(7).
+
+#ifndef CLIENT_API_ROUTE_H
+#define CLIENT_API_ROUTE_H
+
+#include "client/shared/jsonl/task_line.h"
+#include "client/web/api/api.h"
+#include "common/proto/stint_stp.h"
+#include "common/proto/stint_task_options.h"
+
+#define API_HOUR_MS 3600000
+
+typedef enum {
+    API_COUNT,     //  A whole number
+    API_DURATION,  //  "10s", read as milliseconds
+    API_SWITCH,    //  "yes" or "no"
+    API_NAME,      //  The name of a group or a batch
+    API_TEXT,      //  A text of `least` to `most` bytes
+    API_NUMBERS    //  Numbers of tasks or batches, with commas
+} api_kind_t;
+
+//  Parameters in the query, besides the options of tasks. Columns: constant, name, kind,
+//  least and greatest value, default, help.
+
+#define API_PARAMETERS(ROW)                                                                \
+    ROW (WAIT, "wait", API_DURATION, 0, API_HOUR_MS, "0s", "maximum time to wait")         \
+    ROW (LEASE, "lease", API_DURATION, 1, API_HOUR_MS, "30s",                              \
+         "lease duration of the task or lock; renew it with keep")                         \
+    ROW (MOST, "count", API_COUNT, 1, 1000, "1",                                           \
+         "maximum number of tasks, or of lock holders")                                    \
+    ROW (PERCENT, "percent", API_COUNT, 0, 100, NULL, "progress of the attempt")           \
+    ROW (NOTE, "note", API_TEXT, 0, 128, NULL, "free-form progress text")                  \
+    ROW (AGAIN, "again", API_DURATION, 0, STINT_SPAN_MAX, NULL,                            \
+         "time until the next attempt, instead of the back-off")                           \
+    ROW (FINAL, "final", API_SWITCH, 0, 1, "no", "yes: fail permanently, without retries") \
+    ROW (BATCH, "batch", API_NAME, 0, 0, NULL, "name of a batch of the group")             \
+    ROW (ABOVE, "above", API_COUNT, 0, INT64_MAX, "0", "only tasks with higher ids")       \
+    ROW (GROUP, "group", API_NAME, 0, 0, NULL, "group of the schedule's tasks")            \
+    ROW (LINE, "line", API_TEXT, 1, 128, NULL,                                             \
+         "cron expression or interval, such as 0+7+*+*+mon-fri or @every+90s")             \
+    ROW (ZONE, "zone", API_TEXT, 1, 64, NULL,                                              \
+         "time zone, such as Europe/Berlin (default UTC)")                                 \
+    ROW (MISSED, "missed", API_TEXT, 1, 16, NULL, "missed runs: skip, once or all")
+
+#define API_CONSTANT(constant, ...) API_##constant,
+enum {
+    API_PARAMETERS (API_CONSTANT) API_OPTIONS  //  The last one stands for all task options
+};
+#define API_HAS(parameter) (1u << API_##parameter)
+
+typedef struct {
+    const char *name;     //  Name in the query
+    const char *flag;     //  Of an option: its name on the command line, which works too
+    api_kind_t kind;      //  Type of the value
+    int64_t least, most;  //  Its limits
+    const char *initial;  //  Its default; null: none
+    const char *help;     //  One line for people
+    size_t offset;        //  Of an option: offset of its member in stint_terms_t
+} api_parameter_t;
+
+//  Both lists end in a row without a name. The first one is in the order of the constants.
+extern const api_parameter_t api_parameters [];
+extern const api_parameter_t api_options [];
+
+//  An answer of a call that is not an error.
+
+typedef struct {
+    unsigned status;   //  HTTP status; 0: the end of a list
+    const char *type;  //  Type of the body; null: there is none
+    const char *help;  //  What the answer means
+} api_outcome_t;
+
+#define API_BYTES "application/octet-stream"
+#define API_JSON "application/json"
+#define API_LINES "application/jsonl"
+#define API_EVENTS "text/event-stream"
+#define API_PLAIN "text/plain"
+
+typedef struct {
+    const char *method;           //  "GET" or "POST"; null: the end of a list
+    const char *path;             //  Path behind "/api/", as "push/{group}"
+    unsigned parameters;          //  Its parameters, a set of API_HAS
+    const char *takes;            //  Type of the request's body; null: it has none
+    const char *help;             //  What the call does
+    api_outcome_t answers [3];    //  Its answers
+    void (*run) (api_visit_t *);  //  Starts the call; see api_visit.h
+    bool logged;                  //  Each call is a line in the log
+} api_route_t;
+
+//  Returns the routes one after the other, from 0, and then null.
+const api_route_t *api_route_at (size_t index);
+
+//  Return true for a variable of a path that is a number, as "{task}", and for a route that
+//  pushes tasks, and so has the header API_REPEAT.
+bool api_is_number (stint_bytes_t variable);
+bool api_is_push (const api_route_t *route);
+
+#define API_REPEAT "Idempotency-Key"
+
+//  The call and the parameters that an URL names.
+
+typedef struct {
+    const api_route_t *route;          //  The call
+    char group [STINT_GROUP_MAX + 1];  //  {group} of the path
+    char name [STINT_GROUP_MAX + 1];   //  {batch}, {lock} or {schedule} of the path
+    uint64_t task;                     //  {task} of the path
+    uint64_t fence;                    //  {fence} or {token} of the path
+    int64_t numbers [API_OPTIONS];     //  Parameters that are numbers
+    const char *texts [API_OPTIONS];   //  All given parameters as texts; borrowed
+    uint32_t options;                  //  Given options, by their places in api_options
+    task_line_t line;                  //  Options and metadata of new tasks; borrowed
+    unsigned status;                   //  After a failure: its HTTP status
+    char error [256];                  //  After a failure: what is wrong
+    char advice [512];                 //  After a failure: what helps
+} api_wish_t;
+
+//  Reads the path of an URL for which api_has is true, into a zeroed wish. Returns false if
+//  no call has this path and method.
+bool api_wish_path (api_wish_t *self, const char *method, const char *url);
+
+//  Reads one parameter of the query, whose value may be null. Returns false if it is wrong.
+bool api_wish_value (api_wish_t *self, const char *name, const char *value);
+
+#endif

@@ -1,0 +1,201 @@
+//  stint_brokers: a list of brokers, and the order in which a peer tries them
+//  SPDX-License-Identifier: MPL-2.0
+
+#include "common/net/stint_brokers.h"
+
+#include "common/containers/stint_memory.h"
+#include "common/net/stint_peer.h"
+#include "common/text/stint_text.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define PATIENCE_MS 1000  //  First wait for a connection while there are other brokers
+#define PATIENCE_TWICE 6  //  Most times that this wait doubles
+#define ELECTION_WAITS 2  //  Longest back-off while standbys answer: 200 ms, doubled twice
+
+//  ---------------------------------------------------------------------------------
+//  The list
+
+//  Returns the comma at the end of an endpoint, or null.
+
+static char *
+s_end (char *item)
+{
+    char *comma = strchr (item, ',');
+    while (comma && strncmp (item, "ipc://", 6) == 0) {
+        const char *next = comma + 1 + strspn (comma + 1, " ");
+        if (strncmp (next, "ipc://", 6) == 0 || strncmp (next, "tcp://", 6) == 0)
+            break;
+        comma = strchr (comma + 1, ',');
+    }
+    return comma;
+}
+
+void
+stint_brokers_start (stint_brokers_t *self, const char *list)
+{
+    *self = (stint_brokers_t){.text = stint_copy (list)};
+    char *item = self->text;
+    while (item && self->count <= STINT_BROKERS_MAX) {
+        self->items [self->count++] = item;
+        item = s_end (item);
+        if (item) {
+            *item++ = '\0';
+            item += strspn (item, " ");
+        }
+    }
+    self->given = self->count;
+}
+
+void
+stint_brokers_stop (stint_brokers_t *self)
+{
+    free (self->text);
+    *self = (stint_brokers_t){.text = NULL};
+}
+
+const char *
+stint_brokers_fault (const stint_brokers_t *self, const char **item)
+{
+    for (uint32_t index = 0; index < self->count; index++) {
+        if (index < STINT_BROKERS_MAX && stint_endpoint_is_valid (self->items [index]))
+            continue;
+        *item = self->items [index];
+        return index < STINT_BROKERS_MAX ? "is not an endpoint"
+                                         : "is one too many: a list has at most 7 brokers";
+    }
+    return NULL;
+}
+
+//  ---------------------------------------------------------------------------------
+//  The order
+
+const char *
+stint_brokers_endpoint (const stint_brokers_t *self)
+{
+    return self->items [self->at];
+}
+
+const char *
+stint_brokers_last (const stint_brokers_t *self)
+{
+    return self->items [self->served];
+}
+
+uint32_t
+stint_brokers_tried (const stint_brokers_t *self)
+{
+    uint32_t tried = self->tried | 1u << self->at;
+    return self->failed > 0 ? self->count : (uint32_t) __builtin_popcount (tried);
+}
+
+int64_t
+stint_brokers_patience (const stint_brokers_t *self, int64_t most)
+{
+    int64_t patience = PATIENCE_MS
+                       << (self->failed < PATIENCE_TWICE ? self->failed : PATIENCE_TWICE);
+    return self->count > 1 && patience < most ? patience : most;
+}
+
+void
+stint_brokers_serve (stint_brokers_t *self)
+{
+    self->served = self->at;
+    self->leader = self->tried = self->refused = self->failed = 0;
+    self->standby = false;
+}
+
+int64_t
+stint_brokers_next (stint_brokers_t *self, uint64_t chance)
+{
+    self->tried |= 1u << self->at;
+    uint32_t next = self->leader ? self->leader - 1 : self->at;
+    for (uint32_t count = 0; count < self->given; count++) {
+        self->at = (next + count) % self->given;
+        if (!(self->tried & 1u << self->at))
+            return 0;
+    }
+    if (self->count > self->given && !(self->tried & 1u << self->given)) {
+        self->at = self->given;
+        return 0;
+    }
+    self->at = self->leader ? self->leader - 1 : self->served;
+    if (self->standby && self->failed > ELECTION_WAITS)
+        self->failed = ELECTION_WAITS;
+    self->leader = self->tried = 0;
+    self->standby = false;
+    return stint_peer_backoff (self->failed++, chance);
+}
+
+bool
+stint_brokers_refuse (stint_brokers_t *self)
+{
+    self->refused |= 1u << self->at;
+    if (self->refused != (1u << self->count) - 1)
+        return false;
+    self->refused = self->tried = 0;
+    return true;
+}
+
+//  ---------------------------------------------------------------------------------
+//  Standbys
+
+//  Returns true for an endpoint that no other machine can pretend to be.
+
+static bool
+s_is_here (const char *endpoint)
+{
+    if (strncmp (endpoint, "tcp://127.", 10) == 0)
+        return endpoint [6 + strspn (endpoint + 6, "0123456789.")] == ':';  //  No name
+    return strncmp (endpoint, "ipc://", 6) == 0
+           || strncmp (endpoint, "tcp://localhost:", 16) == 0
+           || strncmp (endpoint, "tcp://[::1]:", 12) == 0;
+}
+
+//  Adds the leader that the broker in use has named. Without a key, a peer only uses its
+//  own machine, and must not be led away from it. Returns false if the peer must not
+//  connect there.
+
+static bool
+s_learn (stint_brokers_t *self, const char *leader)
+{
+    const char *present = stint_brokers_endpoint (self);
+    if (!stint_endpoint_is_valid (leader) || s_is_here (present) != s_is_here (leader))
+        return false;
+    bool second = self->items [self->given] == self->learned [0];
+    if (self->count == self->given || strcmp (self->items [self->given], leader) != 0) {
+        memcpy (self->learned [second], leader, strlen (leader) + 1);
+        self->items [self->given] = self->learned [second];
+    }
+    self->count = self->given + 1;
+    return true;
+}
+
+bool
+stint_brokers_bye (stint_brokers_t *self, const stint_message_t *message, char *cause,
+                   size_t cause_size, char *hint, size_t hint_size)
+{
+    if (!stint_text_is (message->operation, "standby"))
+        return false;
+    self->standby = true;
+    self->leader = 0;
+    for (uint32_t index = 0; index < self->given; index++) {
+        if (stint_text_is (message->name, self->items [index]))
+            self->leader = index + 1;
+    }
+    char text [3 * STINT_ENDPOINT_MAX];
+    bool named = message->name.size > 0;
+    stint_text_copy_line (text, sizeof text, named ? message->name : message->text);
+    snprintf (cause, cause_size, "%s is a standby%s%s", stint_brokers_endpoint (self),
+              named      ? "; the leader is "
+              : text [0] ? ": "
+                         : "",
+              text);
+    bool known = !named || self->leader || s_learn (self, text);
+    snprintf (hint, hint_size, "%s",
+              !known ? "name all brokers of the cluster, separated by commas, in --broker"
+                     : "");
+    return true;
+}

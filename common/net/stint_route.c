@@ -1,0 +1,283 @@
+//  stint_route: the way of a client's or worker's messages to its broker, and back
+//  SPDX-License-Identifier: MPL-2.0
+
+#include "common/net/stint_route.h"
+#include "common/containers/stint_memory.h"
+#include "common/net/stint_shm_pass.h"
+#include "common/net/stint_socket.h"
+
+#include <poll.h>
+#include <unistd.h>
+
+#define DIRECT_FROM 8     //  Messages after which a direct connection is worth its costs
+#define PATIENCE_MS 1000  //  Longest wait for a broker that does not read
+
+void
+stint_route_begin (stint_route_t *self, void *socket, const char *endpoint, uint64_t salt)
+{
+    self->salt = salt;
+    self->socket = socket;
+    self->endpoint = endpoint;
+    if (!self->frames)
+        self->frames = stint_resize (NULL, (STINT_FRAMES_MAX + 1) * sizeof *self->frames);
+}
+
+void
+stint_route_reset (stint_route_t *self)
+{
+    stint_shm_link_reset (&self->shm);
+    stint_direct_destroy (&self->direct);
+    if (self->state == STINT_ROUTE_ASKED)
+        close (self->passing);
+    self->state = STINT_ROUTE_SOCKET;
+    self->sent = 0;
+}
+
+void
+stint_route_end (stint_route_t *self)
+{
+    stint_route_reset (self);
+    free (self->frames);
+    self->frames = NULL;
+    self->socket = NULL;
+}
+
+//  ---------------------------------------------------------------------------------
+//  Agreeing on a direct connection
+
+//  Connects to the second socket of the broker, and asks for a direct connection over the
+//  first one. No other process can name the number, and get the connection.
+
+static bool
+s_ask (stint_route_t *self)
+{
+    self->token = ~self->salt ? ~self->salt : 1;
+    self->passing = stint_socket_has_room ()
+                        ? stint_shm_pass_request (self->endpoint, self->token)
+                        : -1;
+    self->state = self->passing >= 0 ? STINT_ROUTE_ASKED : STINT_ROUTE_NONE;
+    if (self->passing < 0)
+        return true;
+    stint_writer_t out = {NULL, 0, 0};
+    stint_wire_begin (&out, STP_DIRECT, 1);
+    stint_wire_number (&out, 'w', self->token);
+    bool sent = stint_route_send_bytes (self, stint_writer_bytes (&out));
+    stint_writer_clear (&out);
+    return sent;
+}
+
+//  Handles the answer of the broker, which has passed a direct connection if it repeats the
+//  number. Confirms that, as the last message over libzmq's socket.
+
+static void
+s_on_direct (stint_route_t *self, const stint_message_t *message)
+{
+    static const uint8_t confirmation [] = {'S', 'T', 'P', STINT_WIRE_VERSION, STP_DIRECT};
+    if (self->state != STINT_ROUTE_ASKED)
+        return;
+    bool passed = message->worker == self->token;
+    int file = passed ? stint_shm_pass_receive (self->passing) : -1;
+    close (self->passing);
+    self->state = passed ? STINT_ROUTE_LOST : STINT_ROUTE_NONE;
+    if (file < 0)
+        return;
+    self->direct = stint_direct_new (file);
+    if (stint_socket_send_bytes (self->socket, confirmation, sizeof confirmation,
+                                 ZMQ_DONTWAIT)
+        >= 0)
+        self->state = STINT_ROUTE_DIRECT;
+}
+
+void
+stint_route_hear (stint_route_t *self, const stint_message_t *message)
+{
+    if (message->command == STP_DIRECT) {
+        s_on_direct (self, message);
+        return;
+    }
+    stint_shm_link_hear (&self->shm, self->endpoint, message);
+    if (message->command != STP_MEMORY && self->shm.from > 0 && message->state > 0
+        && self->state == STINT_ROUTE_SOCKET)
+        self->state = STINT_ROUTE_OFFERED;
+}
+
+bool
+stint_route_agree (stint_route_t *self)
+{
+    if (self->state == STINT_ROUTE_OFFERED && self->sent >= DIRECT_FROM)
+        return s_ask (self);
+    if (!stint_shm_link_wants (&self->shm))
+        return true;
+    stint_writer_t out = {NULL, 0, 0};
+    bool sent = !stint_shm_link_offer (&self->shm, self->salt, &out)
+                || stint_route_send_bytes (self, stint_writer_bytes (&out));
+    stint_writer_clear (&out);
+    return sent;
+}
+
+bool
+stint_route_is_lost (stint_route_t *self)
+{
+    if (self->state == STINT_ROUTE_DIRECT && stint_direct_ended (self->direct))
+        self->state = STINT_ROUTE_LOST;
+    return self->state == STINT_ROUTE_LOST;
+}
+
+int
+stint_route_file (const stint_route_t *self)
+{
+    return self->state == STINT_ROUTE_DIRECT ? stint_direct_file (self->direct) : -1;
+}
+
+//  ---------------------------------------------------------------------------------
+//  Sending
+
+bool
+stint_route_flush (stint_route_t *self)
+{
+    return self->state != STINT_ROUTE_DIRECT || stint_direct_flush (self->direct) == 0;
+}
+
+//  Sends the frames that were added to the direct connection. If the broker does not read,
+//  waits, unless messages waited already, and leaves the rest to stint_route_flush.
+
+static void
+s_push (stint_route_t *self, bool waits)
+{
+    struct pollfd item = {stint_direct_file (self->direct), POLLOUT, 0};
+    while (!stint_route_flush (self) && waits)
+        waits = poll (&item, 1, PATIENCE_MS) == 1;
+}
+
+//  Sends a copy of a frame. Returns false if libzmq refuses.
+
+static bool
+s_add (stint_route_t *self, zmq_msg_t *frame, bool more)
+{
+    if (self->state == STINT_ROUTE_DIRECT) {
+        stint_direct_share (self->direct, frame, more);
+        return true;
+    }
+    zmq_msg_t copy;
+    zmq_msg_init (&copy);
+    zmq_msg_copy (&copy, frame);
+    int rc =
+        stint_socket_send (self->socket, &copy, ZMQ_DONTWAIT | (more ? ZMQ_SNDMORE : 0));
+    if (rc < 0)
+        zmq_msg_close (&copy);
+    return rc >= 0;
+}
+
+//  Sends a MEMORY with the places of the payloads. Returns false if libzmq refuses.
+
+static bool
+s_add_places (stint_route_t *self, zmq_msg_t *payloads, size_t count)
+{
+    stint_writer_t out = {NULL, 0, 0};
+    zmq_msg_t places;
+    bool added = true;
+    if (stint_shm_fold (self->shm.memory, payloads, count, &out)) {
+        if (zmq_msg_init_size (&places, out.size) != 0)
+            abort ();
+        memcpy (zmq_msg_data (&places), out.data, out.size);
+        added = s_add (self, &places, true);
+        zmq_msg_close (&places);
+    }
+    stint_writer_clear (&out);
+    return added;
+}
+
+//  Sends all frames of a message, except for payloads in the shared memory.
+
+static stint_sent_t
+s_add_all (stint_route_t *self, zmq_msg_t *header, zmq_msg_t *payloads, size_t count)
+{
+    size_t left = 0;  //  Payloads that are not in the shared memory
+    for (size_t index = 0; index < count; index++)
+        left += !stint_shm_link_has (&self->shm, &payloads [index]);
+    bool folded = left < count;
+    if (folded && !s_add_places (self, payloads, count))
+        return STINT_UNSENT;
+    if (!s_add (self, header, left > 0))
+        return folded ? STINT_TORN : STINT_UNSENT;
+    for (size_t index = 0; left > 0; index++) {
+        if (folded && stint_shm_link_has (&self->shm, &payloads [index]))
+            continue;
+        if (!s_add (self, &payloads [index], --left > 0))
+            return STINT_TORN;
+    }
+    return STINT_SENT;
+}
+
+stint_sent_t
+stint_route_send (stint_route_t *self, zmq_msg_t *header, zmq_msg_t *payloads, size_t count)
+{
+    bool waits = !self->lazy && stint_route_flush (self);
+    stint_sent_t sent = s_add_all (self, header, payloads, count);
+    if (self->state != STINT_ROUTE_DIRECT)
+        self->sent++;
+    else if (!self->lazy)
+        s_push (self, waits);
+    return sent;
+}
+
+bool
+stint_route_send_bytes (stint_route_t *self, stint_bytes_t bytes)
+{
+    if (self->state == STINT_ROUTE_DIRECT) {
+        bool waits = stint_route_flush (self);
+        stint_direct_add (self->direct, bytes, false);
+        s_push (self, waits);
+        return true;
+    }
+    self->sent++;
+    return stint_socket_send_bytes (self->socket, bytes.data, bytes.size, ZMQ_DONTWAIT)
+           >= 0;
+}
+
+//  ---------------------------------------------------------------------------------
+//  Receiving
+
+//  Receives a message from libzmq's socket.
+
+static size_t
+s_receive (stint_route_t *self)
+{
+    zmq_msg_t beyond = {0};
+    size_t count = 0;
+    bool more = true;
+    while (more) {
+        bool fits = count <= STINT_FRAMES_MAX;
+        zmq_msg_t *frame = fits ? &self->frames [count] : &beyond;
+        zmq_msg_init (frame);
+        int rc = stint_socket_receive (self->socket, frame, ZMQ_DONTWAIT);
+        more = rc >= 0 && zmq_msg_more (frame);
+        if (rc < 0 || !fits)
+            zmq_msg_close (frame);
+        else
+            count++;
+    }
+    return count;
+}
+
+size_t
+stint_route_receive (stint_route_t *self, zmq_msg_t **frames)
+{
+    size_t count = 0;
+    if (self->state == STINT_ROUTE_DIRECT) {
+        zmq_msg_t *direct;
+        count = stint_direct_receive (self->direct, &direct);
+        if (count > 0)
+            memcpy (self->frames, direct, count * sizeof *direct);
+    }
+    else
+        count = s_receive (self);
+    if (count > 0 && stint_shm_frames (&self->frames [0]) > 0) {
+        size_t all =
+            stint_shm_unfold (self->shm.memory, self->frames, count, STINT_FRAMES_MAX);
+        count = all > 0 ? all : count;
+    }
+    self->unread = count > 0;
+    *frames = self->frames;
+    return count;
+}

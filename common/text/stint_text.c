@@ -1,0 +1,202 @@
+//  stint_text: converts text files of various systems to UTF-8
+//  SPDX-License-Identifier: MPL-2.0
+
+#include "common/text/stint_text.h"
+
+#include <assert.h>
+#include <string.h>
+
+#define BROKEN 0xfffd  //  Replaces what cannot be decoded
+
+//  The first bytes of a text in each encoding. The value 1 stands for any byte except null:
+//  UTF-16 without a byte order mark is recognized by two ASCII characters at the beginning.
+
+static const struct {
+    const char *bytes;
+    size_t size;
+    size_t mark;
+    stint_text_form_t form;
+} s_beginnings [] = {
+    {"\xef\xbb\xbf", 3, 3, STINT_TEXT_PLAIN}, {"\xff\xfe", 2, 2, STINT_TEXT_UTF16_LITTLE},
+    {"\xfe\xff", 2, 2, STINT_TEXT_UTF16_BIG}, {"\1\0\1\0", 4, 0, STINT_TEXT_UTF16_LITTLE},
+    {"\0\1\0\1", 4, 0, STINT_TEXT_UTF16_BIG},
+};
+
+#define BEGINNINGS (sizeof s_beginnings / sizeof s_beginnings [0])
+
+static bool
+s_begins (stint_bytes_t bytes, const char *with, size_t size)
+{
+    for (size_t at = 0; at < size && at < bytes.size; at++) {
+        if (with [at] == 1 ? bytes.data [at] == 0 : bytes.data [at] != (uint8_t) with [at])
+            return false;
+    }
+    return true;
+}
+
+stint_text_form_t
+stint_text_form (stint_bytes_t bytes, bool last, size_t *mark)
+{
+    *mark = 0;
+    bool open = bytes.size == 0;
+    for (size_t at = 0; at < BEGINNINGS && bytes.size > 0; at++) {
+        if (!s_begins (bytes, s_beginnings [at].bytes, s_beginnings [at].size))
+            continue;
+        if (bytes.size >= s_beginnings [at].size) {
+            *mark = s_beginnings [at].mark;
+            return s_beginnings [at].form;
+        }
+        open = true;
+    }
+    return open && !last ? STINT_TEXT_UNKNOWN : STINT_TEXT_PLAIN;
+}
+
+size_t
+stint_text_put (uint32_t letter, uint8_t *out)
+{
+    if (letter < 0x80) {
+        out [0] = (uint8_t) letter;
+        return 1;
+    }
+    size_t size = letter < 0x800 ? 2 : letter < 0x10000 ? 3 : 4;
+    for (size_t at = size - 1; at > 0; at--, letter >>= 6)
+        out [at] = (uint8_t) (0x80 | (letter & 0x3f));
+    out [0] = (uint8_t) (0xf00 >> size | letter);
+    return size;
+}
+
+//  Decodes one 16-bit unit of UTF-16.
+
+static size_t
+s_take (stint_text_t *self, uint32_t unit, uint8_t *out)
+{
+    uint32_t high = self->high;
+    bool second = unit >= 0xdc00 && unit < 0xe000;
+    self->high = 0;
+    if (high && second)
+        return stint_text_put (0x10000 + ((high - 0xd800) << 10) + (unit - 0xdc00), out);
+    size_t size = high ? stint_text_put (BROKEN, out) : 0;
+    if (unit >= 0xd800 && unit < 0xdc00)
+        self->high = unit;
+    else
+        size += stint_text_put (second ? BROKEN : unit, out + size);
+    return size;
+}
+
+size_t
+stint_text_decode (stint_text_t *self, stint_bytes_t bytes, bool last, uint8_t *out)
+{
+    size_t size = 0;
+    for (size_t at = 0; at < bytes.size; at++) {
+        uint8_t byte = bytes.data [at];
+        if (self->has_half)
+            size += s_take (self,
+                            self->form == STINT_TEXT_UTF16_BIG
+                                ? (uint32_t) self->half << 8 | byte
+                                : (uint32_t) byte << 8 | self->half,
+                            out + size);
+        self->half = byte;
+        self->has_half = !self->has_half;
+    }
+    if (last && (self->has_half || self->high)) {
+        size += stint_text_put (BROKEN, out + size);
+        self->has_half = false;
+        self->high = 0;
+    }
+    return size;
+}
+
+//  ---------------------------------------------------------------------------------
+//  UTF-8
+
+//  Returns how many bytes follow the first byte of a character, and the valid range of the
+//  second byte (Unicode 15, table 3-7). Returns -1 if a character cannot begin with this
+//  byte.
+static int
+s_follow (uint8_t first, uint8_t *low, uint8_t *high)
+{
+    *low = 0x80;
+    *high = 0xbf;
+    if (first < 0x80)
+        return 0;
+    if (first >= 0xc2 && first <= 0xdf)
+        return 1;
+    if (first >= 0xe0 && first <= 0xef) {
+        *low = first == 0xe0 ? 0xa0 : 0x80;
+        *high = first == 0xed ? 0x9f : 0xbf;
+        return 2;
+    }
+    if (first >= 0xf0 && first <= 0xf4) {
+        *low = first == 0xf0 ? 0x90 : 0x80;
+        *high = first == 0xf4 ? 0x8f : 0xbf;
+        return 3;
+    }
+    return -1;
+}
+
+size_t
+stint_text_take (stint_bytes_t bytes, uint32_t *code)
+{
+    assert (bytes.size > 0);
+    uint8_t low;
+    uint8_t high;
+    int follow = s_follow (bytes.data [0], &low, &high);
+    uint32_t sum = follow > 0 ? bytes.data [0] & (0x3fu >> follow) : bytes.data [0];
+    size_t size = 1;
+    while (follow > 0 && size < bytes.size && bytes.data [size] >= low
+           && bytes.data [size] <= high) {
+        low = 0x80;
+        high = 0xbf;
+        sum = sum << 6 | (bytes.data [size] & 0x3fu);
+        size++;
+        follow--;
+    }
+    *code = follow == 0 ? sum : STINT_TEXT_BROKEN;
+    return size;
+}
+
+bool
+stint_text_is_utf8 (stint_bytes_t bytes)
+{
+    uint32_t code = 0;
+    while (bytes.size > 0 && code != STINT_TEXT_BROKEN)
+        bytes = stint_text_skip (bytes, stint_text_take (bytes, &code));
+    return code != STINT_TEXT_BROKEN;
+}
+
+bool
+stint_text_number (stint_bytes_t text, uint64_t most, uint64_t *number)
+{
+    *number = 0;
+    for (size_t at = 0; at < text.size; at++) {
+        uint64_t digit = (uint64_t) text.data [at] - '0';
+        if (digit > 9 || digit > most || *number > (most - digit) / 10)
+            return false;
+        *number = *number * 10 + digit;
+    }
+    return true;
+}
+
+bool
+stint_text_is (stint_bytes_t text, const char *word)
+{
+    return text.size == strlen (word) && memcmp (text.data, word, text.size) == 0;
+}
+
+void
+stint_text_copy_line (char *to, size_t size, stint_bytes_t text)
+{
+    size_t length = text.size < size - 1 ? text.size : size - 1;
+    for (size_t index = 0; index < length; index++) {
+        uint8_t letter = text.data [index];
+        to [index] = letter < 0x20 || letter == 0x7f ? '?' : (char) letter;
+    }
+    to [length] = '\0';
+}
+
+stint_bytes_t
+stint_bytes_of (const char *text)
+{
+    assert (text);
+    return (stint_bytes_t){(const uint8_t *) text, strlen (text)};
+}

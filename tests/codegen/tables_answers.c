@@ -1,0 +1,101 @@
+//  tables_answers: the fields of the answers to QUERY, for common/PROTOCOL.md
+//  SPDX-License-Identifier: MPL-2.0
+
+#include "broker/core/query/fields_lists.h"
+#include "broker/core/query/fields_status.h"
+#include "common/proto/stint_metrics.h"
+#include "tests/codegen/tables.h"
+
+#define HEAD "| name | meaning |\n|---|---|\n"
+#define ROW(name, meaning) "| `" #name "` | " meaning " |\n"
+
+#define ALWAYS(name, value, meaning) ROW (name, meaning)
+#define IF_PAUSED(name, value, meaning) ROW (name, "if it is paused or drains: " meaning)
+#define IF_FULL(name, value, meaning)                                                      \
+    ROW (name, "after a push was refused for lack of room: " meaning)
+#define IF_RUNNING(name, value, meaning) ROW (name, "while tasks run: " meaning)
+#define IF_PUT_OFF(name, value, meaning) ROW (name, "while tasks are deferred: " meaning)
+#define IF_WAITS(name, value, meaning)                                                     \
+    ROW (name, "while steps wait or need an operator: " meaning)
+#define IF_UNABLE(name, value, meaning)                                                    \
+    ROW (name, "if it can run no task at present: " meaning)
+#define IF_NAMED(name, value, meaning) ROW (name, "if `n` names it: " meaning)
+
+#define PRINT(fields, when) fputs (fields (when, when, when), out)
+
+#define PRINT_BROKER_METRIC(member, name, metric, help) ROW (name, help)
+#define PRINT_GROUP_METRIC(name, place, metric, label, help, meaning) ROW (name, meaning)
+
+void
+table_answer_status (FILE *out)
+{
+    fputs (HEAD, out);
+    PRINT (FIELDS_OF_BROKER, ALWAYS);
+    fputs (METRICS_OF_BROKER (PRINT_BROKER_METRIC), out);
+}
+
+void
+table_answer_store (FILE *out)
+{
+    fputs (HEAD, out);
+    PRINT (FIELDS_OF_STORE, ALWAYS);
+}
+
+void
+table_answer_groups (FILE *out)
+{
+    fputs (HEAD, out);
+    PRINT (FIELDS_OF_GROUP, ALWAYS);
+    fputs (METRICS_OF_GROUP (PRINT_GROUP_METRIC), out);
+    PRINT (FIELDS_OF_LONGEST, IF_RUNNING);
+    PRINT (FIELDS_OF_FULL, IF_FULL);
+    PRINT (FIELDS_OF_PUT_OFF, IF_PUT_OFF);
+    PRINT (FIELDS_OF_WAITS, IF_WAITS);
+    PRINT (FIELDS_OF_PAUSE, IF_PAUSED);
+}
+
+void
+table_answer_workers (FILE *out)
+{
+    fputs (HEAD, out);
+    PRINT (FIELDS_OF_WORKER, ALWAYS);
+    PRINT (FIELDS_OF_UNABLE, IF_UNABLE);
+}
+
+void
+table_answer_batches (FILE *out)
+{
+    fputs (HEAD, out);
+    PRINT (FIELDS_OF_BATCH, ALWAYS);
+    PRINT (FIELDS_OF_PAUSE, IF_PAUSED);
+}
+
+void
+table_answer_schedules (FILE *out)
+{
+    fputs (HEAD, out);
+    PRINT (FIELDS_OF_SCHEDULE, ALWAYS);
+    PRINT (FIELDS_OF_NAMED_SCHEDULE, IF_NAMED);
+}
+
+void
+table_answer_locks (FILE *out)
+{
+    fputs (HEAD, out);
+    PRINT (FIELDS_OF_LOCK, ALWAYS);
+    PRINT (FIELDS_OF_NAMED_LOCK, IF_NAMED);
+}
+
+void
+table_answer_lockers (FILE *out)
+{
+    fputs (HEAD, out);
+    PRINT (FIELDS_OF_LOCKER, ALWAYS);
+}
+
+void
+table_answer_failures (FILE *out)
+{
+    fputs (HEAD, out);
+    PRINT (FIELDS_OF_FAILURE, ALWAYS);
+}

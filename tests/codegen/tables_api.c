@@ -1,0 +1,93 @@
+//  tables_api: the calls, parameters and limits in common/docs/http.md
+//  SPDX-License-Identifier: MPL-2.0
+
+#include <ctype.h>
+
+#include "client/web/api/api_visit.h"
+#include "common/text/stint_units.h"
+#include "tests/codegen/tables.h"
+#include "tests/codegen/tables_markdown.h"
+
+static void
+s_call (FILE *out, const api_route_t *route)
+{
+    bool variable = false;
+    const char *before = "?";
+    fprintf (out, "| `%s ", route->method);
+    for (const char *at = route->path; *at; at++) {
+        variable = *at == '{' || (variable && *at != '}');
+        if (*at != '{' && *at != '}')
+            fputc (variable ? toupper ((unsigned char) *at) : *at, out);
+    }
+    for (size_t at = 0; at <= API_OPTIONS; at++) {
+        if (route->parameters & 1u << at) {
+            fprintf (out, "%s%s", before,
+                     at < API_OPTIONS ? api_parameters [at].name : "OPTIONS");
+            before = "&";
+        }
+    }
+    fputs ("` | ", out);
+    markdown_cell (out, route->help);
+    fputs (" |", out);
+    for (const api_outcome_t *answer = route->answers; answer->status; answer++) {
+        fprintf (out, " **%u** ", answer->status);
+        markdown_cell (out, answer->help);
+        fputc ('.', out);
+    }
+    fputs (" |\n", out);
+}
+
+void
+table_api_calls_manual (FILE *out)
+{
+    markdown_table (out, "Request | Description | Responses");
+    for (size_t at = 0; api_route_at (at); at++)
+        s_call (out, api_route_at (at));
+    fputc ('\n', out);
+}
+
+static void
+s_parameters (FILE *out, const api_parameter_t *parameter, bool limits)
+{
+    char most [STINT_UNITS_SIZE];
+    markdown_table (out, "Parameter | Description");
+    for (; parameter->name; parameter++) {
+        bool lasts = parameter->kind == API_DURATION;
+        fprintf (out, "| `%s` | ", parameter->name);
+        markdown_cell (out, parameter->help);
+        if (limits && (lasts || parameter->kind == API_COUNT)
+            && parameter->most < STINT_SPAN_MAX)
+            fprintf (out, "; at most %s",
+                     stint_units_format (lasts ? STINT_UNIT_DURATION : STINT_UNIT_COUNT,
+                                         parameter->most, most));
+        if (parameter->initial)
+            fprintf (out, " (default `%s`)", parameter->initial);
+        fputs (" |\n", out);
+    }
+    fputc ('\n', out);
+}
+
+void
+table_api_parameters_manual (FILE *out)
+{
+    s_parameters (out, api_parameters, true);
+}
+
+void
+table_api_options_manual (FILE *out)
+{
+    s_parameters (out, api_options, false);
+}
+
+void
+table_api_limits_manual (FILE *out)
+{
+    fprintf (
+        out,
+        "A request body is limited to %zu MiB and %d lines, and all concurrent "
+        "bodies to %zu MiB.\n"
+        "At most %d requests can wait or stream, and %d tokens can be in use at once.\n"
+        "One token can take tasks from %d groups, and hold %u tasks of each.\n",
+        STINT_PAYLOAD_MAX >> 20, API_LINES_MAX, API_BODIES_MAX >> 20, API_WAITING,
+        API_CALLERS, PROXY_GROUPS_MAX, PROXY_HELD_MAX);
+}

@@ -1,0 +1,90 @@
+//  tables_packages: the constants of the packages for Python and Node
+//  SPDX-License-Identifier: MPL-2.0
+
+#include "common/proto/stint_wire.h"
+#include "tests/codegen/tables.h"
+
+#define COLUMNS 4  //  Names in a line
+
+//  Prints the numbers of all commands, as in "PUSH, BATCH = 0x01, 0x02\n". The texts stand
+//  before the names, between both lists, and behind the numbers.
+
+static void
+s_put_commands (FILE *out, const char *before, const char *between, const char *behind)
+{
+    stp_command_t row [COLUMNS];
+    size_t count = 0;
+    for (unsigned octet = 0; octet <= UINT8_MAX; octet++) {
+        if (*stint_wire_name ((stp_command_t) octet) != '?')
+            row [count++] = (stp_command_t) octet;
+        if (count < (octet < UINT8_MAX ? COLUMNS : 1))
+            continue;
+        fputs (before, out);
+        for (size_t at = 0; at < count; at++)
+            fprintf (out, "%s%s", at ? ", " : "", stint_wire_name (row [at]));
+        fputs (between, out);
+        for (size_t at = 0; at < count; at++)
+            fprintf (out, "%s0x%02x", at ? ", " : "", row [at]);
+        fputs (behind, out);
+        count = 0;
+    }
+}
+
+//  Prints the names of the states of tasks, in the order of their numbers.
+
+static void
+s_put_states (FILE *out, const char *between)
+{
+    for (stint_state_t state = STINT_DELAYED; state <= STINT_BLOCKED; state++)
+        fprintf (out, "%s\"%s\"", state > STINT_DELAYED ? between : "",
+                 stint_state_name (state));
+}
+
+void
+table_wire_python (FILE *out)
+{
+    s_put_commands (out, "", " = ", "\n");
+    fprintf (out, "LIST_MAX = %d  # elements of a list\n", STINT_LIST_MAX);
+    fprintf (out, "AFTER_MAX = %d  # tasks and batches that a task can wait for\n",
+             STINT_AFTER_MAX);
+}
+
+void
+table_states_python (FILE *out)
+{
+    fprintf (out,
+             "BODY_MAX = %zu << 20  # bytes of a payload or a result\nSTATES = "
+             "dict(enumerate((\n    ",
+             STINT_PAYLOAD_MAX >> 20);
+    s_put_states (out, ", ");
+    fputs ("), 1))\n", out);
+}
+
+void
+table_wire_node (FILE *out)
+{
+    s_put_commands (out, "export const [", "] = [", "];\n");
+    fputs ("\n//  States of a task, by number\nexport const STATES = [\"\",\n    ", out);
+    s_put_states (out, ", ");
+    fprintf (
+        out,
+        "];\n\n"
+        "export const HEADER_MOST = %zu << 20; //  Bytes of the first frame of a message\n"
+        "export const BODY_MOST = %zu << 20; //  Bytes of a payload or a result\n"
+        "export const REASON_MOST = %d << 10; //  Bytes of the text of a failure\n"
+        "export const LIST_MOST = %d; //  Elements of a list\n",
+        STINT_HEADER_MAX >> 20, STINT_PAYLOAD_MAX >> 20, STINT_ERROR_MAX >> 10,
+        STINT_LIST_MAX);
+    fprintf (
+        out,
+        "export const AFTER_MOST = %d; //  Tasks and batches that a task can wait for\n",
+        STINT_AFTER_MAX);
+}
+
+void
+table_states_types (FILE *out)
+{
+    fputs ("export type State = ", out);
+    s_put_states (out, " | ");
+    fputs (";\n", out);
+}

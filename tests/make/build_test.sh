@@ -1,0 +1,64 @@
+#!/bin/bash
+#  Tests the Makefile in a copy of the tree: what it compiles again, and a build without libraft.
+#  SPDX-License-Identifier: MPL-2.0
+#
+#  Tier: source
+#  Needs: cluster
+#  shellcheck disable=SC2016
+
+set -uo pipefail
+cd "$(dirname "$0")/../.." || exit
+. tests/e2e/scene.sh build_test
+copy="$home/two words"
+mkdir -p "$copy/.build/release" "$home/mocks"
+cp -a Makefile common broker worker client tests "$copy"
+cp -a "$bin"/{flags.*,raft,common,broker} "$copy/.build/release"
+PATH=$copy/.build/release:$PATH
+
+#  Builds the broker or another target, and sets $compiled to the number of compiled files.
+build ()
+{
+    make -C "$copy" PACKAGES= "${1:-.build/release/stint-broker}" > "$home/make.log" 2>&1 || fail "make $*"
+    compiled=$(count_log make '^  cc ')
+}
+
+sed -i 's/^#  /#  changed /' "$copy/Makefile"
+MODE=production B=$home/other build
+[ "$compiled" -eq 0 ] || fail "a change of comments compiles $compiled files"
+
+#  A machine whose libraft is too old
+printf 'Name: raft\nDescription: old\nVersion: 0.11.3\nLibs: -lnone\n' > "$home/mocks/raft.pc"
+echo '#error this libraft is too old' > "$home/mocks/raft.h"
+rm "$copy/.build/release/raft"
+PKG_CONFIG_PATH=$home/mocks:${PKG_CONFIG_PATH:-} CPATH=$home/mocks build
+grep -q 'building without libraft' "$home/make.log" || fail 'make does not say that libraft is missing'
+! says libraft readelf -d "$copy/.build/release/stint-broker" || fail 'the broker needs libraft'
+cluster=(stint-broker --store "$home/store" --listen "$STINT_BROKER" --cluster "ipc://$home/link")
+says 'cluster.*built without libraft' "${cluster[@]}" || fail "--cluster: $(cat "$home/said")"
+[[ $code -eq 64 && ! -e $home/store ]] || fail "--cluster exits with $code, or creates a store"
+start_broker --log info
+start_worker upper --exec 'tr a-z A-Z'
+[ "$(stint --timeout "${TEST_TIMEOUT}s" push upper one --wait)" = ONE ] || fail 'the single broker does not serve'
+murder "$broker"
+
+build
+"${cluster[@]}" --check-config > "$home/config.log" 2>&1 || fail 'a later libraft is not used'
+
+sed -i 's/^WARNINGS := /&-Wundef /' "$copy/Makefile"
+build .build/release/common/proto/stint_sum.o
+[ "$compiled" -eq 1 ] || fail 'a change of the flags compiles nothing'
+make -C "$copy" PACKAGES= clean .build/release/common/proto/stint_sum.o > "$home/make.log" 2>&1
+[ -e "$copy/.build/release/common/proto/stint_sum.o" ] || fail 'make clean removes what the next goal builds'
+
+#  make must not ask pkg-config before the packages are installed: it would keep the empty answer.
+#  The installation fails here, and -k makes all targets that do not wait for it.
+printf '#!/bin/sh\necho "$*" >> "$0.asked"\n' > "$home/mocks/pkg-config"
+chmod +x "$home/mocks/pkg-config"
+echo 'exit 1' > "$copy/tests/packages.sh"
+for goal in demo test-all lint planted; do
+    PATH=$home/mocks:$PATH says ' packages\] Error 1' make -k -C "$copy" B=.build/new "$goal" ||
+        fail "make $goal installs no packages"
+    [ ! -e "$home/mocks/pkg-config.asked" ] || fail "make $goal asks pkg-config before the installation"
+done
+
+echo 'comments and flags of the Makefile, a broker without libraft, packages before pkg-config'

@@ -1,0 +1,28 @@
+//  shuffle_records: makes lines of the records of a piece
+//  SPDX-License-Identifier: MPL-2.0
+//
+//  Without a map program, the records are the lines that are sorted. All get a newline as
+//  their end: those that end in CR LF, so that files of Windows and others have the same
+//  keys, those that end in another byte, and rows of CSV. A record that contains a newline
+//  cannot be a line.
+
+#ifndef WORKER_SHUFFLE_RECORDS_H
+#define WORKER_SHUFFLE_RECORDS_H
+
+#include "common/proto/stint_piece.h"
+#include "worker/data/shuffle/shuffle_feed.h"
+
+typedef struct {
+    const stint_piece_t *piece;  //  Tells how the records end
+    shuffle_feed_t *feed;        //  Receives the lines
+    int place;                   //  Place within a row of CSV; private
+    bool returned;               //  The last byte was a CR: it has ended a row, or waits
+    bool begun;                  //  The first bytes were seen
+    const char *fault;           //  Why a record cannot be a line, or null
+} shuffle_records_t;
+
+//  Passes the next bytes of the records on. Returns false if the feed has stopped, or if
+//  `fault` is set. The first argument is a shuffle_records_t.
+bool shuffle_records_take (void *argument, const uint8_t *bytes, size_t size);
+
+#endif
