@@ -520,3 +520,32 @@ stint_write_array_close (stint_writer_t *self, size_t where, uint32_t count)
     for (size_t index = 0; index < 4; index++)
         self->data [where + 1 + index] = (uint8_t) (count >> (24 - 8 * index));
 }
+
+size_t
+stint_write_map_open (stint_writer_t *self)
+{
+    s_pack_map (self, 0);
+    return self->size - 1;
+}
+
+void
+stint_write_map_close (stint_writer_t *self, size_t where)
+{
+    assert (where < self->size && self->data [where] == 0x80);
+    size_t size = self->size - where - 1;
+    stint_reader_t reader = stint_reader_of ((stint_bytes_t){self->data + where + 1, size});
+    size_t values = 0;
+    for (; reader.at < reader.end && !reader.bad; values++)
+        stint_read_skip (&reader);
+    assert (!reader.bad && values % 2 == 0);
+
+    uint8_t bytes [STINT_PUT_MAX];
+    stint_writer_t header = {bytes, 0, sizeof bytes};
+    s_pack_map (&header, values / 2);
+    if (header.size > 1) {
+        stint_writer_reserve (self, header.size - 1);
+        memmove (self->data + where + header.size, self->data + where + 1, size);
+        self->size += header.size - 1;
+    }
+    memcpy (self->data + where, bytes, header.size);
+}
