@@ -154,9 +154,21 @@ s_judge_dropped (sim_t *self, const task_t *before, const task_t *task)
         truth->dropped = true;
 }
 
+//  Returns true if the core has decided to cancel a task because of its dependencies.
+
+static bool
+s_is_doomed (const depends_t *depends, uint64_t id)
+{
+    const waiter_t *waiters = depends->waiters.pool;
+    uint32_t slot = depends->doomed.head;
+    while (slot && waiters [slot].id != id)
+        slot = waiters [slot].node.next;
+    return slot != 0;
+}
+
 //  Checks a task that remains cancelled after a RETRY: the task because of which it was
-//  cancelled must not have been retried, unless this task is about to follow, or another
-//  one may have its unique key.
+//  cancelled must not have been retried, unless this task is about to follow, another one
+//  may have its unique key, or the retried task is about to be cancelled again.
 
 static void
 s_judge_left_behind (sim_t *self, const task_t *task)
@@ -167,7 +179,9 @@ s_judge_left_behind (sim_t *self, const task_t *task)
     const task_t *source = broken && !(broken & 1) ? sim_task (self, broken >> 1) : NULL;
     bool follows = waiter && waiter_list_linked (core->depends.waiters.pool, waiter);
     bool unique = kinds_terms (&core->groups.kinds, task->kind)->unique.size > 0;
-    sim_check (self, !source || task_ended (source->state) || follows || unique, "S21",
+    bool over =
+        !source || task_ended (source->state) || s_is_doomed (&core->depends, source->id);
+    sim_check (self, over || follows || unique, "S21",
                "task %lu remains cancelled, and task %lu before it was retried", task->id,
                broken >> 1);
 }
