@@ -128,6 +128,43 @@ Test (pack, long_bytes_and_lists_come_back)
     free (data);
 }
 
+//  Writes pairs whose values are nested, so that their contents must not be counted.
+
+static void
+s_write_pairs (stint_writer_t *writer, uint32_t count)
+{
+    for (uint32_t index = 0; index < count; index++) {
+        stint_write_number (writer, index);
+        stint_write_array (writer, 1);
+        stint_write_text (writer, "value");
+    }
+}
+
+Test (pack, a_map_that_the_writer_counts_has_the_shortest_header)
+{
+    static const uint32_t counts [] = {0, 1, 15, 16, 65535, 65536};
+    for (size_t index = 0; index < sizeof counts / sizeof counts [0]; index++) {
+        stint_writer_t expected = {NULL, 0, 0};
+        stint_write_map (&expected, 1);
+        stint_write_text (&expected, "inner");
+        stint_write_map (&expected, counts [index]);
+        s_write_pairs (&expected, counts [index]);
+
+        stint_writer_t writer = {NULL, 0, 0};
+        size_t outer = stint_write_map_open (&writer);
+        stint_write_text (&writer, "inner");
+        size_t inner = stint_write_map_open (&writer);
+        s_write_pairs (&writer, counts [index]);
+        stint_write_map_close (&writer, inner);
+        stint_write_map_close (&writer, outer);
+
+        cr_assert_eq (writer.size, expected.size);
+        cr_assert_arr_eq (writer.data, expected.data, expected.size);
+        stint_writer_clear (&writer);
+        stint_writer_clear (&expected);
+    }
+}
+
 Test (pack, a_value_of_another_type_is_passed_over_and_bad)
 {
     stint_reader_t reader = stint_reader_of (BYTES ("\x93\x92\x01\xa1x\x02\x03"));
@@ -200,8 +237,9 @@ Test (pack, every_form_that_is_cut_is_refused)
 static void
 s_write_random (stint_writer_t *writer, uint64_t *state, unsigned depth)
 {
-    static const uint8_t forms [] = {0xc0, 0xc2, 0xc3, 0xc4, 0xc5, 0xc7, 0xca, 0xcb, 0xcc,
-                                     0xcd, 0xce, 0xcf, 0xd0, 0xd3, 0xd4, 0xd8, 0xd9, 0xda};
+    static const uint8_t forms [] = {0xc0, 0xc2, 0xc3, 0xc4, 0xc5, 0xc7, 0xca,
+                                     0xcb, 0xcc, 0xcd, 0xce, 0xcf, 0xd0, 0xd1,
+                                     0xd2, 0xd3, 0xd4, 0xd8, 0xd9, 0xda};
     uint64_t choice = s_chance (state) % 16;
     uint32_t count = (uint32_t) (s_chance (state) % 4);
     if (choice < 4 && depth < STINT_PACK_DEPTH) {
@@ -249,8 +287,59 @@ s_depth (const msgpack_object *value)
     return deepest + 1;
 }
 
+static bool
+s_reads_bytes (stint_reader_t *reader, const char *data, size_t size)
+{
+    stint_bytes_t bytes = stint_read_bytes (reader);
+    return bytes.size == size && (size == 0 || memcmp (bytes.data, data, size) == 0);
+}
+
+//  Reads the next value. Returns true if it has the type and contents that msgpack-c found.
+
+static bool
+s_reads_as (stint_reader_t *reader, const msgpack_object *value)
+{
+    const msgpack_object_union *via = &value->via;
+    stint_type_t type = stint_read_type (reader);
+    bool same = false;
+    switch (value->type) {
+        case MSGPACK_OBJECT_NIL:
+            return type == STINT_TYPE_NIL && stint_read_skip (reader).size == 1;
+        case MSGPACK_OBJECT_BOOLEAN:
+            return stint_read_boolean (reader) == via->boolean;
+        case MSGPACK_OBJECT_POSITIVE_INTEGER:
+            return stint_read_number (reader) == via->u64;
+        case MSGPACK_OBJECT_NEGATIVE_INTEGER:
+            return stint_read_signed (reader) == via->i64;
+        case MSGPACK_OBJECT_FLOAT32:
+        case MSGPACK_OBJECT_FLOAT64:
+            return type == STINT_TYPE_REAL && stint_read_skip (reader).size > 0;
+        case MSGPACK_OBJECT_EXT:
+            return type == STINT_TYPE_EXTENSION && stint_read_skip (reader).size > 0;
+        case MSGPACK_OBJECT_STR:
+            return type == STINT_TYPE_TEXT
+                   && s_reads_bytes (reader, via->str.ptr, via->str.size);
+        case MSGPACK_OBJECT_BIN:
+            return type == STINT_TYPE_BYTES
+                   && s_reads_bytes (reader, via->bin.ptr, via->bin.size);
+        case MSGPACK_OBJECT_ARRAY:
+            same = stint_read_array (reader) == via->array.size;
+            for (uint32_t index = 0; same && index < via->array.size; index++)
+                same = s_reads_as (reader, &via->array.ptr [index]);
+            break;
+        case MSGPACK_OBJECT_MAP:
+            same = stint_read_map (reader) == via->map.size;
+            for (uint32_t index = 0; same && index < via->map.size; index++)
+                same = s_reads_as (reader, &via->map.ptr [index].key)
+                       && s_reads_as (reader, &via->map.ptr [index].val);
+            break;
+    }
+    return same;
+}
+
 //  Returns true if msgpack-c reads the bytes as exactly one value. msgpack-c accepts more
-//  deeply nested values than stint, so this function also checks the depth.
+//  deeply nested values than stint, so this function also checks the depth. Fails the
+//  test if our reader finds other contents in a valid value.
 
 static bool
 s_msgpack_valid (stint_bytes_t bytes)
@@ -262,6 +351,10 @@ s_msgpack_valid (stint_bytes_t bytes)
         msgpack_unpack_next (&result, (const char *) bytes.data, bytes.size, &offset);
     bool valid = (status == MSGPACK_UNPACK_SUCCESS || status == MSGPACK_UNPACK_EXTRA_BYTES)
                  && offset == bytes.size && s_depth (&result.data) <= STINT_PACK_DEPTH;
+    stint_reader_t reader = stint_reader_of (bytes);
+    cr_assert (
+        !valid
+        || (s_reads_as (&reader, &result.data) && !reader.bad && reader.at == reader.end));
     msgpack_unpacked_destroy (&result);
     return valid;
 }
