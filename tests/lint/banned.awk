@@ -29,7 +29,7 @@ function list (kind, names,    name, count) {
 }
 
 FNR == 1 {
-    inner = FILENAME ~ /(^|\/)(broker|common)\//
+    inner = FILENAME ~ /^(broker|common)\//
     file = FILENAME
     sub (/.*\//, "", file)
     may ["seeds"] = file == "listen.c" || file == "door_socket.c"
