@@ -8,6 +8,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#define NS_PER_MS 1000000
+
 typedef struct {
     const char *name;  //  Suffix of the number
     int64_t worth;     //  Size in the smallest unit
@@ -64,21 +66,40 @@ s_add (int64_t *sum, int64_t number, int64_t worth)
     return true;
 }
 
-//  Reads the unit of a duration at *text. Units must become smaller from left to right, so
-//  the search starts at index `from`. Returns the index of the unit, or DURATIONS if *text
-//  has no such unit.
-static size_t
-s_take_duration_unit (const char **text, size_t from)
+//  Reads the unit of a duration at *text. Returns its milliseconds, or 0 if *text does not
+//  begin with a unit.
+static int64_t
+s_take_duration_unit (const char **text)
 {
     size_t length = strspn (*text, "dhms");
-    for (size_t at = from; at < DURATIONS; at++) {
+    for (size_t at = 0; at < DURATIONS; at++) {
         if (strlen (s_durations [at].name) == length
             && memcmp (s_durations [at].name, *text, length) == 0) {
             *text += length;
-            return at;
+            return s_durations [at].worth;
         }
     }
-    return DURATIONS;
+    return 0;
+}
+
+//  Reads one part of a duration, such as "1.5h". Adds its whole units to *ms, and its
+//  fraction, rounded up, to *ns. Integers keep "1.1h" exact, with any number of decimals.
+static bool
+s_take_duration_part (const char **text, int64_t *ms, int64_t *ns)
+{
+    int64_t whole;
+    if (!s_take_digits (text, &whole))
+        return false;
+
+    const char *point = *text;
+    size_t decimals = *point == '.' ? strspn (point + 1, "0123456789") : 0;
+    if (decimals > 0)
+        *text += 1 + decimals;
+    int64_t unit_ms = s_take_duration_unit (text);
+    int64_t fraction_ns = 0;
+    for (size_t at = decimals; at > 0; at--)
+        fraction_ns = ((point [at] - '0') * unit_ms * NS_PER_MS + fraction_ns + 9) / 10;
+    return unit_ms > 0 && s_add (ms, whole, unit_ms) && s_add (ns, fraction_ns, 1);
 }
 
 bool
@@ -90,18 +111,14 @@ stint_units_parse_duration (const char *text, int64_t *ms)
         return true;
     }
     int64_t sum = 0;
-    size_t from = 0;
+    int64_t ns = 0;
     do {
-        int64_t number;
-        if (!s_take_digits (&text, &number))
+        if (!s_take_duration_part (&text, &sum, &ns))
             return false;
-
-        size_t at = s_take_duration_unit (&text, from);
-        if (at == DURATIONS || !s_add (&sum, number, s_durations [at].worth))
-            return false;
-
-        from = at + 1;
     } while (*text);
+    if (!s_add (&sum, ns / NS_PER_MS + (ns % NS_PER_MS > 0), 1))
+        return false;
+
     *ms = sum;
     return true;
 }

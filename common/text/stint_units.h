@@ -29,10 +29,9 @@ typedef enum {
 bool stint_units_parse (stint_unit_t unit, const char *text, int64_t *number);
 char *stint_units_format (stint_unit_t unit, int64_t number, char *text);
 
-//  Parses a duration such as "500ms", "30s", "2h30m" or "7d" as milliseconds. The units of
-//  a duration are d, h, m, s and ms, each at most once, in this order. A number without a
-//  unit is invalid, except "0". If the text is invalid, returns false and leaves ms
-//  unchanged.
+//  Parses a duration such as "500ms", "1.5s" or "2h30m" as milliseconds. A duration is the
+//  sum of numbers with the units d, h, m, s and ms, rounded up. A number without a unit is
+//  invalid, except "0". If the text is invalid, returns false and leaves ms unchanged.
 bool stint_units_parse_duration (const char *text, int64_t *ms);
 
 //  Writes the duration that a text without a valid unit most likely means: "30s" for "30",

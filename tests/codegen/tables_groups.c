@@ -74,7 +74,8 @@ table_group_names_python (FILE *out)
     s_put (out, "SPANS = {", SETTING_DURATION, SPELL_PROTOCOL, "\n}\n");
     s_put (out, "SIZES = {", SETTING_SIZE, SPELL_PROTOCOL, "\n}\n");
     s_put (out, "RATES = {", SETTING_RATE, SPELL_PROTOCOL, "\n}\n");
-    s_put (out, "COUNTS = {", SETTING_COUNT | SETTING_PERCENT, SPELL_PROTOCOL, "\n}\n");
+    s_put (out, "PERCENTS = {", SETTING_PERCENT, SPELL_PROTOCOL, "\n}\n");
+    s_put (out, "COUNTS = {", SETTING_COUNT, SPELL_PROTOCOL, "\n}\n");
 }
 
 void
@@ -83,6 +84,11 @@ table_group_names_node (FILE *out)
     s_put (out, "export const GROUP = [\n    \"group\", \"paused\", \"draining\",",
            SETTING_ALL, SPELL_NODE, "\n];\n");
     s_put (out, "export const GROUP_SPANS = [", SETTING_DURATION, SPELL_PROTOCOL, "\n];\n");
+    s_put (out, "export const GROUP_SIZES = [", SETTING_SIZE, SPELL_PROTOCOL, "\n];\n");
+    s_put (out, "export const GROUP_RATES = [", SETTING_RATE, SPELL_PROTOCOL, "\n];\n");
+    s_put (out, "export const GROUP_PERCENTS = [", SETTING_PERCENT, SPELL_PROTOCOL,
+           "\n];\n");
+    s_put (out, "export const GROUP_COUNTS = [", SETTING_COUNT, SPELL_PROTOCOL, "\n];\n");
 }
 
 #define PAGE_ROW(name, kind, least, most, largest, preset, zero, column, example, purpose) \

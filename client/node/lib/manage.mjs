@@ -9,17 +9,6 @@ import { GROUP as GROUP_OPTIONS } from "./options.mjs";
 import { GROUP, SCHEDULE } from "./protocol.mjs";
 import { readTerms } from "./terms.mjs";
 
-const AN_HOUR = { s: 3600, m: 60, h: 1 }; //  Of a unit
-const RATES = ["rate", "key_rate"];
-
-//  Returns tasks in an hour, of a text such as "10/s".
-function toRate(value, name) {
-    if (Number.isInteger(value)) return value;
-    const [, count, unit] = /^(\d+)\/([smh])$/.exec(value) ?? [];
-    if (!unit) throw new TypeError(`${name}: ${value} is not a rate; use a string such as "10/s"`);
-    return count * AN_HOUR[unit];
-}
-
 //  A group of tasks. The broker makes it with its first task or setting.
 export class Group {
     #ask;
@@ -32,7 +21,6 @@ export class Group {
     //  Changes settings, and leaves the others as they are. 0 restores a default.
     async set(settings, options) {
         const f = readTerms(settings, GROUP_OPTIONS);
-        for (const name of RATES) if (name in f) f[name] = toRate(f[name], name);
         await this.#ask(GROUP, { g: this.name, o: "set", f }, options);
     }
 

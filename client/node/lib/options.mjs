@@ -28,6 +28,19 @@ export const GROUP = [
 export const GROUP_SPANS = [
     "backoff", "backoff_max", "keep_results", "time_limit", "goal", "put_off_max",
 ];
+export const GROUP_SIZES = [
+    "max_bytes", "key_bytes",
+];
+export const GROUP_RATES = [
+    "rate", "key_rate",
+];
+export const GROUP_PERCENTS = [
+    "retry_budget",
+];
+export const GROUP_COUNTS = [
+    "max_tasks", "max_attempts", "max_running", "weight", "key_running", "burst", "key_burst",
+    "max_kills", "max_dead", "key_tasks",
+];
 //  end table
 
 export const BATCH = ["batch", "maxFailures", "labels", "keep", "by", "reason"];

@@ -3,24 +3,39 @@
 //
 //  timeLimit, "time-limit" and time_limit are the same, and attempts is max_attempts.
 
-import { ALIASES, GROUP_SPANS, TASK, TASK_SPANS, misnamed, warn } from "./options.mjs";
+import {
+    ALIASES, GROUP_COUNTS, GROUP_PERCENTS, GROUP_RATES, GROUP_SIZES, GROUP_SPANS, TASK, TASK_SPANS,
+    misnamed, warn,
+} from "./options.mjs";
+import { parseCount, parseDuration, parsePercent, parseRate, parseSize } from "./units.mjs";
 
-const SPANS = new Set([...TASK_SPANS, ...GROUP_SPANS, "idle"]);
+const SPANS = [...TASK_SPANS, ...GROUP_SPANS, "idle"];
 const LISTS = new Set(["after", "after_batches"]);
-const UNITS = { ms: 1, s: 1000, m: 60_000, h: 3600_000, d: 86400_000 };
+
+//  Numbers that can be written as text: the options of each kind, its parser, and its description
+const DURATION = { words: SPANS, parse: parseDuration,
+    what: 'a duration; it must be a number of milliseconds, or a string such as "90s" or "1h30m"' };
+const KINDS = [
+    DURATION,
+    { words: GROUP_SIZES, parse: parseSize, what: 'a size; use bytes, or a string such as "10M"' },
+    { words: GROUP_RATES, parse: parseRate, what: 'a rate; use a string such as "10/s"' },
+    { words: GROUP_PERCENTS, parse: parsePercent, what: 'a percentage such as "20%"' },
+    { words: GROUP_COUNTS, parse: parseCount, what: "a whole number" },
+];
 
 const toWord = (name) =>
     name.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`).replaceAll("-", "_");
 
+function fromText(value, name, { parse, what }) {
+    const number = typeof value === "string" ? parse(value) : undefined;
+    if (number === undefined) throw new TypeError(`${name}: ${String(value)} is not ${what}`);
+    return number;
+}
+
 //  Returns milliseconds, of a number or a text such as "1h30m".
 export function toSpan(value, name) {
     if (typeof value === "number" && value >= 0) return Math.ceil(value);
-    const parts = typeof value === "string" ? value.match(/\d+(?:\.\d+)?(?:ms|[smhd])/g) : null;
-    if (parts?.join("") !== value)
-        throw new TypeError(`${name}: ${String(value)} is not a duration; ` +
-            'it must be a number of milliseconds, or a string such as "90s" or "1h30m"');
-    return Math.ceil(parts.reduce(
-        (sum, part) => sum + parseFloat(part) * UNITS[part.replace(/[\d.]+/, "")], 0));
+    return Number(fromText(value, name, DURATION));
 }
 
 //  Returns metadata as it is, after a check: JSON.parse and others also make numbers.
@@ -40,9 +55,11 @@ function warnOfSeconds(value, name) {
 }
 
 function toTerm(word, value, name) {
-    if (SPANS.has(word) && typeof value === "number") warnOfSeconds(value, name);
+    const kind = KINDS.find(({ words }) => words.includes(word));
+    if (kind === DURATION && typeof value === "number") warnOfSeconds(value, name);
     if (word === "prefers_for") return Math.max(1, toSpan(value, name)); //  0: not given
-    if (SPANS.has(word)) return toSpan(value, name);
+    if (kind && typeof value === "string") return fromText(value, name, kind);
+    if (kind === DURATION) return toSpan(value, name);
     if (LISTS.has(word)) return [value].flat().map((one) => one?.number ?? one);
     if (word === "meta") return toMeta(value);
     if (typeof value === "number" && !Number.isSafeInteger(value))

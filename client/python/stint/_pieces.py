@@ -10,7 +10,7 @@ import subprocess
 from typing import Any, BinaryIO, Callable, Iterable, Iterator, Optional, Union, cast
 
 from ._errors import Later, Refused
-from ._terms import count_bytes
+from ._units import parse_size
 from ._values import Body, Payload, several
 
 NAME, NEED = "stint.piece", "pieces"  # in the metadata and the needs of such tasks
@@ -24,7 +24,7 @@ Path = Union[str, "os.PathLike[str]"]
 
 
 def _bytes(size: Size) -> int:
-    if count := count_bytes(size):
+    if count := parse_size(str(size)):
         return count
     raise ValueError(f"the size of a piece is a number of bytes or text as '64M', not {size!r}")
 

@@ -6,7 +6,8 @@ import os
 import re
 from typing import Any
 
-from ._terms import check_options, count_bytes, milliseconds
+from ._terms import check_options, milliseconds
+from ._units import parse_count, parse_percent, parse_rate, parse_size
 
 #  begin table group_names_python: make tables
 SPANS = {
@@ -18,13 +19,15 @@ SIZES = {
 RATES = {
     "rate", "key_rate",
 }
+PERCENTS = {
+    "retry_budget",
+}
 COUNTS = {
     "max_tasks", "max_attempts", "max_running", "weight", "key_running", "burst", "key_burst",
-    "max_kills", "max_dead", "retry_budget", "key_tasks",
+    "max_kills", "max_dead", "key_tasks",
 }
 #  end table
-NAMES = SPANS | SIZES | RATES | COUNTS
-PER_HOUR = {"/s": 3600, "/m": 60, "/h": 1}
+NAMES = SPANS | SIZES | RATES | PERCENTS | COUNTS
 
 
 def settings(given: dict[str, Any]) -> dict[str, int]:
@@ -41,15 +44,13 @@ def _setting(name: str, value: Any) -> int:
         return milliseconds(value, name)
     if isinstance(value, int) and not isinstance(value, bool) and value >= 0:
         return value
-    text = str(value)
-    if name in SIZES and (size := count_bytes(text)) is not None:
-        return size
-    if name in RATES and (rate := re.fullmatch(r"(\d+)(/[smh])", text)):
-        return int(rate[1]) * PER_HOUR[rate[2]]
-    if name == "retry_budget" and (share := re.fullmatch(r"(\d+)%", text)):
-        return int(share[1])
-    example = "10M" if name in SIZES else "100/s" if name in RATES else "10"
-    raise ValueError(f"{name} is written as {example}, not {value!r}")
+    parse, example = ((parse_size, "10M") if name in SIZES
+                      else (parse_rate, "100/s") if name in RATES
+                      else (parse_percent, "20%") if name in PERCENTS
+                      else (parse_count, "10"))
+    if (number := parse(str(value))) is None:
+        raise ValueError(f"{name} is written as {example}, not {value!r}")
+    return number
 
 
 def user() -> str:

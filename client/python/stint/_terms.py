@@ -7,12 +7,11 @@ import re
 from typing import Any, Iterable, Mapping, Optional, Union
 
 from ._caller import misnamed, warn
+from ._units import NUMBER_MAX, parse_duration
 
 Span = Union[int, float, str, datetime.timedelta]  # a number counts milliseconds
 Limit = Union[float, str, datetime.timedelta]  # a number counts seconds
 
-UNITS = {"d": 86400000, "h": 3600000, "m": 60000, "s": 1000, "ms": 1}
-SIZES = {"": 0, "k": 10, "M": 20, "G": 30, "T": 40}  # powers of 2
 #  begin table task_names_python: make tables
 SPANS = {
     "delay", "prefers_for", "unique_for", "backoff", "backoff_max", "time_limit", "expires",
@@ -57,25 +56,18 @@ def milliseconds(span: Span, what: str = "a duration") -> int:
     if isinstance(span, datetime.timedelta):
         span = span / datetime.timedelta(milliseconds=1)
     elif isinstance(span, str):
-        if not re.fullmatch(r"(\d+(ms|[dhms]))+", span):
+        if (parsed := parse_duration(span)) is None:
             raise ValueError(f"{what} is written as 500ms, 90s or 1h30m, not {span!r}")
-        parts = re.findall(r"(\d+)(ms|[dhms])", span)
-        span = sum(int(count) * UNITS[unit] for count, unit in parts)
+        return parsed
     elif isinstance(span, bool) or not isinstance(span, (int, float)):
         raise TypeError(f"{what} is a number of milliseconds, text as '90s', or a timedelta,"
                         f" not {type(span).__name__}")
     elif _may_be_seconds(span):
         warn(f"{what}={span} means {span} milliseconds: write '{span}ms', or '{span}s' for"
              " seconds")
-    if not 0 <= span < 1 << 62:
+    if not 0 <= span <= NUMBER_MAX:
         raise ValueError(f"{what} is from 0 on, not {span}")
     return round(span)
-
-
-def count_bytes(size: Union[int, str]) -> Optional[int]:
-    """Returns a number of bytes from text as "64M", or None if it is written otherwise."""
-    found = re.fullmatch(r"(\d+)([kMGT]?)", str(size))
-    return int(found[1]) << SIZES[found[2]] if found else None
 
 
 def check_options(given: Iterable[str], known: Iterable[str]) -> None:

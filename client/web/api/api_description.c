@@ -7,7 +7,7 @@
 #include "client/shared/json/json.h"
 #include "client/web/api/api_reply.h"
 
-#define DURATION "^(0|([0-9]+(ms|s|m|h|d))+)$"
+#define DURATION "^(0|([0-9]+([.][0-9]+)?(ms|s|m|h|d))+)$"
 #define NAME "^[A-Za-z0-9_][A-Za-z0-9._-]{0,63}$"
 
 static const char s_head [] =
