@@ -24,7 +24,11 @@ stint_client_find_rule (stint_client_t *self, const char *zone, char *rule)
 stint_status_t
 stint_client_schedule_set (stint_client_t *self, const stint_schedule_t *schedule)
 {
-    return stint_client_schedule_move (self, schedule, STINT_NEXT_OPEN);
+    assert (schedule);
+    char zone [STINT_ZONE_OFFSET_SIZE];
+    stint_schedule_t normalized = *schedule;
+    normalized.zone = stint_client_zone_normalize (schedule->zone, zone);
+    return stint_client_schedule_move (self, &normalized, STINT_NEXT_OPEN);
 }
 
 stint_status_t

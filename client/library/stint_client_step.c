@@ -8,8 +8,8 @@
 #include <stdio.h>
 
 #include "client/library/stint_client_self.h"
+#include "client/library/stint_client_zone.h"
 #include "common/os/stint_clock.h"
-#include "common/text/stint_zone.h"
 
 #define FULL_MAX_MS 60000  //  Longest wait after the broker has answered FULL
 
@@ -194,12 +194,15 @@ stint_client_wait_step (stint_client_t *self, stint_step_t *step, const stint_wa
     char rule [STINT_ZONE_MAX + 1] = "";
     assert (wait);
     *result = s_nothing;
-    stint_status_t status = stint_client_find_rule (self, wait->zone, rule);
+    char zone [STINT_ZONE_OFFSET_SIZE];
+    stint_wait_t normalized = *wait;
+    normalized.zone = stint_client_zone_normalize (wait->zone, zone);
+    stint_status_t status = stint_client_find_rule (self, normalized.zone, rule);
     if (status != STINT_OK)
         return status;
     stint_step_request_t request = {.operation = "wait",
                                     .payload = &wait->other,
-                                    .wait = wait,
+                                    .wait = &normalized,
                                     .rule = *rule ? rule : NULL};
     return stint_step_look_up (self, step, &request, result);
 }

@@ -1,4 +1,4 @@
-//  stint_client_zone: reads the rules of time zones from the tz database
+//  stint_client_zone: normalizes time zones, and reads their rules from the tz database
 //  SPDX-License-Identifier: MPL-2.0
 //
 //  A file of the tz database (RFC 9636) has two similar parts. Each part has a header of 44
@@ -22,6 +22,7 @@
 #define FILE_MAX 65536  //  Largest file that is read; real files have up to 4 KiB
 #define HEADER_SIZE 44
 #define TYPE_SIZE 6
+#define DIGITS "0123456789"
 
 static const char s_broken [] = "its file in the tz database of this machine is broken, or "
                                 "older than 2005: reinstall the package tzdata";
@@ -156,4 +157,43 @@ stint_client_zone_find (const char *name, int64_t now, char rule [STINT_ZONE_MAX
         fclose (file);
     free (bytes);
     return fault;
+}
+
+//  Reads an offset such as "+2", "-3:30" or "+0530". Returns false if the offset is
+//  invalid.
+
+static bool
+s_offset (const char *text, char zone [STINT_ZONE_OFFSET_SIZE])
+{
+    if (*text != '+' && *text != '-')
+        return false;
+    const char *hours = text + 1;
+    size_t size = strspn (hours, DIGITS);
+    const char *rest = hours + size;
+    bool colon = *rest == ':' && size <= 2 && strspn (rest + 1, DIGITS) == 2 && !rest [3];
+    if (size < 1 || size > 4 || (*rest && !colon))
+        return false;
+    unsigned long number = strtoul (hours, NULL, 10);
+    unsigned long minutes = colon ? strtoul (rest + 1, NULL, 10) : 0;
+    if (size <= 2)
+        number = number * 100 + minutes;
+    snprintf (zone, STINT_ZONE_OFFSET_SIZE, "%c%02lu:%02lu", *text, number / 100 % 100,
+              number % 100);
+    return true;
+}
+
+const char *
+stint_client_zone_normalize (const char *text, char zone [STINT_ZONE_OFFSET_SIZE])
+{
+    static const char *const prefixes [] = {"UTC", "GMT", "Z", ""};
+    if (!text)
+        return NULL;
+    const char *const *prefix = prefixes;
+    while (strncasecmp (text, *prefix, strlen (*prefix)) != 0)
+        prefix++;
+    const char *offset = text + strlen (*prefix);
+    offset += strspn (offset, " ");
+    if (**prefix && !*offset)
+        return "UTC";
+    return s_offset (offset, zone) ? zone : text;
 }

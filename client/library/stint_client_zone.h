@@ -1,10 +1,18 @@
-//  stint_client_zone: reads the rules of time zones from the tz database
+//  stint_client_zone: normalizes time zones, and reads their rules from the tz database
 //  SPDX-License-Identifier: MPL-2.0
 
 #ifndef STINT_CLIENT_ZONE_H
 #define STINT_CLIENT_ZONE_H
 
 #include "common/text/stint_zone.h"
+
+#define STINT_ZONE_OFFSET_SIZE 8  //  Bytes for an offset such as "+02:00"
+
+//  Returns a time zone as the broker spells it. "gmt" and "Z" become "UTC". "UTC+2" and
+//  "+2" become "+02:00", which is written into `zone`: two hours ahead of UTC, although
+//  POSIX reads "UTC+2" as behind it. All other texts, and null, are returned unchanged.
+const char *stint_client_zone_normalize (const char *text,
+                                         char zone [STINT_ZONE_OFFSET_SIZE]);
 
 //  Finds the POSIX rule of a time zone such as Europe/Berlin in the tz database of this
 //  machine, which is in $TZDIR or /usr/share/zoneinfo. Returns null, or an error text if

@@ -9,7 +9,7 @@ import unittest
 
 import stint
 from stint import _address as address
-from stint import _settings, _terms
+from stint import _settings, _terms, _zone
 from stint import _wire as wire
 from stint._values import to_bytes
 
@@ -88,12 +88,12 @@ class Messages(unittest.TestCase):
                 _settings.settings(wrong)
 
     def test_a_named_time_zone_has_its_rule(self):
-        self.assertEqual(_settings.zone_rule("Europe/Berlin"), "CET-1CEST,M3.5.0,M10.5.0/3")
-        self.assertEqual([_settings.zone_rule(zone) for zone in ("UTC", "+02:00", "CET-1")],
-                         ["", "", ""])
+        self.assertEqual(_zone.read_zone("Europe/Berlin")["rule"], "CET-1CEST,M3.5.0,M10.5.0/3")
+        for zone in "UTC", "+02:00", "CET-1":
+            self.assertEqual(_zone.read_zone(zone), {"zone": zone})
         for zone in "Europe/Nowhere", "Europe/../../etc/passwd":
             with self.assertRaisesRegex(ValueError, "no time zone"):
-                _settings.zone_rule(zone)
+                _zone.read_zone(zone)
 
     def test_brokers_are_a_list_of_endpoints(self):
         self.assertEqual(address.split_brokers("tcp://a:1, tcp://[::1]:2,ipc:///a,b"),

@@ -13,6 +13,7 @@
 #include <time.h>
 
 #include "client/cli/input/span.h"
+#include "client/library/stint_client_zone.h"
 #include "common/containers/stint_memory.h"
 #include "common/text/stint_units.h"
 
@@ -21,49 +22,18 @@
 #define BETWEEN ", \t\r\n"  //  Characters between the tasks in a word
 #define TASKS_MAX 1000000   //  Limit of tasks in a range
 
-//  Reads an offset such as "+2", "-3:30" or "+0530". Returns false if the offset is
-//  invalid.
-
-static bool
-s_offset (const char *text, char zone [TYPED_ZONE_SIZE])
-{
-    if (*text != '+' && *text != '-')
-        return false;
-    const char *hours = text + 1;
-    size_t size = strspn (hours, DIGITS);
-    const char *rest = hours + size;
-    bool colon = *rest == ':' && size <= 2 && strspn (rest + 1, DIGITS) == 2 && !rest [3];
-    if (size < 1 || size > 4 || (*rest && !colon))
-        return false;
-    unsigned long number = strtoul (hours, NULL, 10);
-    unsigned long minutes = colon ? strtoul (rest + 1, NULL, 10) : 0;
-    if (size <= 2)
-        number = number * 100 + minutes;
-    snprintf (zone, TYPED_ZONE_SIZE, "%c%02lu:%02lu", *text, number / 100 % 100,
-              number % 100);
-    return true;
-}
-
 const char *
 typed_zone (const char *text, char zone [TYPED_ZONE_SIZE])
 {
-    static const char *const names [] = {"UTC", "GMT", "Z"};
-    size_t letters = 0;
-    while ((text [letters] | 0x20) >= 'a' && (text [letters] | 0x20) <= 'z')
-        letters++;
-    const char *offset = text + letters + strspn (text + letters, " ");
-    bool universal = letters == 0;
-    for (size_t at = 0; at < sizeof names / sizeof names [0]; at++)
-        universal |=
-            strlen (names [at]) == letters && strncasecmp (names [at], text, letters) == 0;
-    if (universal && letters > 0 && !*offset)
-        return "UTC";
-    if (universal && s_offset (offset, zone))
-        return zone;
-    bool bare = *offset && strspn (offset + 1, DIGITS ":") == strlen (offset + 1);
-    bool doubtful = letters > 0 && bare
-                    && (universal ? strchr (DIGITS, *offset) != NULL : *offset == '+');
-    return doubtful ? NULL : text;
+    const char *found = stint_client_zone_normalize (text, zone);
+    const char *offset = found + strcspn (found, "+-" DIGITS);
+    if (offset == found || !*offset || strpbrk (found, "/<")
+        || offset [1 + strspn (offset + 1, DIGITS ":")])
+        return found;
+    bool universal =
+        strncasecmp (found, "UTC", 3) == 0 || strncasecmp (found, "GMT", 3) == 0;
+    bool ambiguous = universal ? strchr (DIGITS, *offset) != NULL : *offset == '+';
+    return ambiguous ? NULL : found;
 }
 
 const char *

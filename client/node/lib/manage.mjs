@@ -1,13 +1,11 @@
 //  manage: settings of groups, and schedules
 //  SPDX-License-Identifier: MPL-2.0
 
-import { readFileSync } from "node:fs";
-
 import { packBodies, toBytes } from "./bodies.mjs";
-import { Refused } from "./errors.mjs";
 import { GROUP as GROUP_OPTIONS } from "./options.mjs";
 import { GROUP, SCHEDULE } from "./protocol.mjs";
 import { readTerms } from "./terms.mjs";
+import { readZone } from "./zone.mjs";
 
 //  A group of tasks. The broker makes it with its first task or setting.
 export class Group {
@@ -47,18 +45,6 @@ export class Group {
     }
 }
 
-//  Returns the rule of a time zone, from the last line of its file (RFC 9636). The broker has
-//  no such files.
-function findRule(zone) {
-    if (!/^[A-Z][A-Za-z_]+(\/[\w+-]+)+$/.test(zone)) return undefined;
-    const folder = process.env.TZDIR || "/usr/share/zoneinfo";
-    try {
-        return readFileSync(`${folder}/${zone}`, "latin1").split("\n").at(-2);
-    } catch (cause) {
-        throw new Refused(`there is no time zone ${zone} in ${folder}`, { cause });
-    }
-}
-
 //  Pushes a task at certain times.
 export class Schedule {
     #ask;
@@ -75,7 +61,7 @@ export class Schedule {
         if (frames.length)
             throw new RangeError(`the payload of a schedule has ${frames[0].length} bytes, ` +
                 "and at most 4096 are possible");
-        const f = { line, zone, rule: zone && findRule(zone), missed };
+        const f = { line, ...readZone(zone), missed };
         const fields = { n: this.name, o: "set", g: group, f, t, q: readTerms(terms) };
         await this.#ask(SCHEDULE, fields, { timeout, signal });
     }

@@ -14,6 +14,7 @@ import { RECEIVE, SLEEP, STEP, misnamed } from "./options.mjs";
 import { random } from "./producers.mjs";
 import { toSpan } from "./terms.mjs";
 import { fromRecord, toRecord } from "./values.mjs";
+import { readZone } from "./zone.mjs";
 
 const PAUSE = 60_000; //  Milliseconds until a task starts again that cannot have steps now
 
@@ -119,7 +120,7 @@ export class Steps {
             if (typeof time !== "object") return [{ delay: toSpan(time, "sleep") }];
             const { at: line, zone, ...others } = time;
             checkOptions(others, SLEEP);
-            return [{ line, zone }];
+            return [{ line, ...readZone(zone) }];
         });
     }
 

@@ -8,9 +8,10 @@ from typing import Any, Mapping
 from . import _tasks
 from . import _wire as wire
 from ._session import Session
-from ._settings import user, zone_rule
+from ._settings import user
 from ._terms import check_name, terms
 from ._values import Body, Result, to_bytes
+from ._zone import read_zone
 
 SCHEDULE_MAX = 4096  # bytes of the payload of a schedule
 
@@ -37,9 +38,7 @@ def describe_schedule(name: str, group: str, line: str, payload: Body, zone: str
     if len(body) > SCHEDULE_MAX:
         raise ValueError(f"the payload of a schedule has at most {SCHEDULE_MAX} bytes, and"
                          f" this one has {len(body)}")
-    times = {"line": line, "zone": zone, "missed": missed, "by": user()}
-    if rule := zone_rule(zone):
-        times["rule"] = rule
+    times = {"line": line, **read_zone(zone), "missed": missed, "by": user()}
     task = {"t": [body], "q": terms(options)}
     return check_name(name, "schedule"), "set", {"g": check_name(group), "f": times, **task}
 

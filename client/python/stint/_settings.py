@@ -1,9 +1,8 @@
-"""The settings of groups, and time zones, as the command line reads them."""
+"""The settings of groups, as the command line reads them."""
 #  SPDX-License-Identifier: MPL-2.0
 from __future__ import annotations
 
 import os
-import re
 from typing import Any
 
 from ._terms import check_options, milliseconds
@@ -60,20 +59,3 @@ def user() -> str:
         return (os.environ.get("STINT_USER") or getpass.getuser())[:64]
     except (KeyError, OSError, ImportError):  # a user without a name
         return ""
-
-
-def zone_rule(zone: str) -> str:
-    """Returns the POSIX rule of a named time zone; it is the last line of its file (RFC 9636)."""
-    if not re.match(r"[A-Za-z]+(/|$)", zone) or zone == "UTC":
-        return ""  # an offset or a rule
-    import zoneinfo  # likewise
-    try:
-        if ".." in zone:
-            raise ValueError(zone)
-        file = next(file for file in (os.path.join(folder, *zone.split("/"))
-                                      for folder in zoneinfo.TZPATH) if os.path.isfile(file))
-        with open(file, "rb") as lines:
-            return lines.read().rstrip(b"\n").rpartition(b"\n")[2].decode("ascii")
-    except (StopIteration, ValueError):
-        raise ValueError(f"this machine knows no time zone {zone!r}; as in Europe/Berlin, or"
-                         " give an offset as +01:00") from None

@@ -261,12 +261,12 @@ class Payload(bytes):
         ...     payload.sleep("week", "7d")
         ...     payload.step("ask-again", ask, payload.decode())
         """
-        from ._settings import zone_rule
         from ._steps import Use, run
+        from ._zone import read_zone
         if (duration is None) == (not at):
             raise TypeError("sleep() needs either a duration or at=, as in at='0 9 * * mon'")
         return run(Use(self, name).wait(None, (
-            {"line": at, "zone": zone, "rule": zone_rule(zone)} if duration is None
+            {"line": at, **read_zone(zone)} if duration is None
             else {"delay": count_milliseconds(duration)})))
 
     def receive(self, name: str, message: str, *, within: Optional[Limit] = None,

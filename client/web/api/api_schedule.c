@@ -1,6 +1,7 @@
 //  api_schedule: sets, shows, pauses and removes schedules
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "client/library/stint_client_zone.h"
 #include "client/shared/print/answer.h"
 #include "client/shared/print/task_view.h"
 #include "client/web/api/api_reply.h"
@@ -10,10 +11,11 @@ s_set (api_visit_t *self)
 {
     const char *const *texts = self->wish.texts;
     stint_client_t *client = api_client (self);
+    char zone [STINT_ZONE_OFFSET_SIZE];
     stint_schedule_t schedule = {self->wish.name,
                                  texts [API_GROUP],
                                  texts [API_LINE],
-                                 texts [API_ZONE],
+                                 stint_client_zone_normalize (texts [API_ZONE], zone),
                                  texts [API_MISSED],
                                  *self->caller->token ? NULL : self->user,
                                  stint_writer_bytes (&self->body)};
