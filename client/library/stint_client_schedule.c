@@ -16,7 +16,7 @@ stint_client_find_rule (stint_client_t *self, const char *zone, char *rule)
     if (!zone || !stint_zone_parse (&parsed, stint_bytes_of (zone)))
         return STINT_OK;
     const char *fault = stint_client_zone_find (zone, (int64_t) time (NULL) * 1000, rule);
-    if (!fault)
+    if (*rule)
         return STINT_OK;
     return stint_client_fail (self, STINT_ERR_INVALID, "time zone \"%s\": %s", zone, fault);
 }

@@ -115,16 +115,18 @@ const char *
 stint_client_zone_read (stint_bytes_t file, int64_t now, char rule [STINT_ZONE_MAX + 1])
 {
     s_part_t part;
+    *rule = '\0';
     if (!s_take_part (&file, 4, &part) || !s_take_part (&file, 8, &part))
         return s_broken;
     const uint8_t *end = file.size > 1 ? memchr (file.data + 1, '\n', file.size - 1) : NULL;
     if (!end || *file.data != '\n' || end - file.data - 1 > STINT_ZONE_MAX)
         return s_broken;
     stint_bytes_t text = {file.data + 1, (size_t) (end - file.data - 1)};
-    memcpy (rule, text.data, text.size);
-    rule [text.size] = '\0';
     stint_zone_t zone;
-    if (text.size == 0 || stint_zone_parse (&zone, text) || !s_is_ruled (&part, &zone, now))
+    if (!stint_zone_parse (&zone, text))
+        snprintf (rule, STINT_ZONE_MAX + 1, "%.*s", (int) text.size,
+                  (const char *) text.data);
+    if (!*rule || !s_is_ruled (&part, &zone, now))
         return "its future clock changes do not follow a single rule: use a fixed offset, "
                "such as +01:00, and set the schedule again when they change";
     return NULL;
@@ -136,6 +138,7 @@ stint_client_zone_find (const char *name, int64_t now, char rule [STINT_ZONE_MAX
     const char *given = getenv ("TZDIR");
     const char *directory = given && *given ? given : DIRECTORY;
     char path [4096];
+    *rule = '\0';
     if (!stint_zone_is_name (stint_bytes_of (name)))
         return "a zone is UTC, a fixed offset such as +02:00, a name such as "
                "Europe/Berlin, "

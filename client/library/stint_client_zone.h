@@ -17,7 +17,8 @@ const char *stint_client_zone_normalize (const char *text,
 //  Finds the POSIX rule of a time zone such as Europe/Berlin in the tz database of this
 //  machine, which is in $TZDIR or /usr/share/zoneinfo. Returns null, or an error text if
 //  the zone or the database does not exist, or if the future clock changes of the zone do
-//  not follow a single rule, for example because they depend on Ramadan.
+//  not follow a single rule, for example because they depend on Ramadan. `rule` is then
+//  empty, unless the zone has a rule that only misses some of the changes.
 const char *stint_client_zone_find (const char *name, int64_t now,
                                     char rule [STINT_ZONE_MAX + 1]);
 

@@ -142,8 +142,8 @@ has err 'stint map --files GROUP FILE'
 
 run 0 schedule set ahead odd '0 7 * * sat-sun' --zone UTC+2 --json
 has out '"zone":"\+02:00"'
-run 64 schedule set ahead odd '0 7 * * *' --zone CET+1
-has err '"CET\+1" is ambiguous: it may be ahead of UTC or behind it'
+run 0 schedule set ahead odd '0 7 * * *' --zone CET+1
+has err '"CET\+1": it is behind UTC, as in POSIX'
 run 64 schedule set often odd '@every 1h30'
 has err '"1h30" is not a duration'
 run 65 array odd 1:1000

@@ -11,6 +11,7 @@
 #include "client/cli/input/input.h"
 #include "client/cli/input/span.h"
 #include "client/cli/input/typed.h"
+#include "client/library/stint_client_zone.h"
 #include "client/shared/json/json.h"
 #include "client/shared/print/answer.h"
 #include "client/shared/print/text.h"
@@ -354,11 +355,11 @@ s_try_typed (const char *text)
             count--;
         must (count == 0, "a list with %zd numbers more", (ssize_t) count);
     }
-    char zone [TYPED_ZONE_SIZE];
+    char zone [STINT_ZONE_OFFSET_SIZE];
     stint_zone_t parsed;
-    const char *found = typed_zone (text, zone);
+    const char *found = stint_client_zone_normalize (text, zone);
     must (found != zone || (strlen (zone) == 6 && zone [3] == ':'), "a zone as %s", zone);
-    if (found && found != text && found != zone)
+    if (found != text && found != zone)
         must (!stint_zone_parse (&parsed, stint_bytes_of (found)), "no zone: %s", found);
     char *words [] = {(char *) (uintptr_t) text};
     int tasks = strlen (text) < 16 && !strchr (text, '-');

@@ -182,26 +182,23 @@ s_advise (const command_call_t *call, const char *line)
 //  print a more helpful error message.
 
 static int
-s_check_times (const command_call_t *call, char zone [TYPED_ZONE_SIZE],
-               stint_schedule_t *schedule)
+s_check_times (const command_call_t *call, stint_schedule_t *schedule)
 {
     const char *span = typed_bad_span (call->words [3]);
     schedule->line = call->words [3];
-    schedule->zone = call->zone ? typed_zone (call->zone, zone) : NULL;
+    schedule->zone = call->zone;
     if (span)
         return command_fail (COMMAND_USAGE, "as in: @every 90s   or   @every 1h30m",
                              "schedule set: \"%s\" is not a duration", span);
-    if (call->zone && !schedule->zone)
-        return command_fail (
-            COMMAND_USAGE, "as in: +01:00 for one hour ahead of UTC, or Europe/Berlin",
-            "--zone: \"%s\" is ambiguous: it may be ahead of UTC or behind it", call->zone);
+    const char *warning = typed_zone_warning (call->zone, (int64_t) time (NULL) * 1000);
+    if (warning)
+        command_notice (call, "time zone \"%s\": %s", call->zone, warning);
     return s_advise (call, schedule->line);
 }
 
 static int
 s_set (command_call_t *call)
 {
-    char zone [TYPED_ZONE_SIZE];
     stint_schedule_t schedule = {.name = call->words [1]};
     if (call->count < 4)
         return command_fail (
@@ -216,7 +213,7 @@ s_set (command_call_t *call)
     schedule.group = call->words [2];
     schedule.missed = call->missed;
     schedule.payload = stint_bytes_of (call->count > 4 ? call->words [4] : "");
-    int code = s_check_times (call, zone, &schedule);
+    int code = s_check_times (call, &schedule);
     if (code == COMMAND_OK)
         code = meta_option_apply (call, false);  //  Later runs belong to no trace of today
     if (code != COMMAND_OK)

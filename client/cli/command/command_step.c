@@ -16,6 +16,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "client/cli/call/command_call.h"
@@ -310,7 +311,6 @@ s_wait_by_hand (const s_step_t *self)
 static int
 s_wait (s_step_t *self)
 {
-    char zone [TYPED_ZONE_SIZE];
     stint_bytes_t result;
     stint_status_t status;
     const command_call_t *call = self->call;
@@ -319,12 +319,11 @@ s_wait (s_step_t *self)
     const stint_wait_t wait = {.message = wish->message,
                                .until_ms = wish->delay_ms > 0 ? wish->delay_ms : within_ms,
                                .line = wish->at,
-                               .zone = call->zone ? typed_zone (call->zone, zone) : NULL,
+                               .zone = call->zone,
                                .other = stint_bytes_of (wish->other ? wish->other : "")};
-    if (call->zone && !wait.zone)
-        return command_fail (
-            COMMAND_USAGE, "as in: +01:00 or Europe/Berlin",
-            "--zone: \"%s\" is ambiguous: it may be ahead of UTC or behind it", call->zone);
+    const char *warning = typed_zone_warning (call->zone, (int64_t) time (NULL) * 1000);
+    if (warning)
+        command_notice (call, "time zone \"%s\": %s", call->zone, warning);
     if (self->trial)
         return s_wait_by_hand (self);
     step_answer_allow (self->call, 0);

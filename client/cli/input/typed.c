@@ -1,4 +1,4 @@
-//  typed: converts time zones, intervals and task numbers from the command line
+//  typed: checks time zones and intervals, converts moments and task numbers
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "client/cli/input/typed.h"
@@ -18,22 +18,33 @@
 #include "common/text/stint_units.h"
 
 #define EVERY "@every"
-#define DIGITS "0123456789"
 #define BETWEEN ", \t\r\n"  //  Characters between the tasks in a word
 #define TASKS_MAX 1000000   //  Limit of tasks in a range
 
-const char *
-typed_zone (const char *text, char zone [TYPED_ZONE_SIZE])
+//  Returns true for a POSIX rule that is behind UTC but looks ahead of it: "CET+1", "UTC2".
+
+static bool
+s_is_ambiguous (const char *text, const stint_zone_t *zone)
 {
-    const char *found = stint_client_zone_normalize (text, zone);
-    const char *offset = found + strcspn (found, "+-" DIGITS);
-    if (offset == found || !*offset || strpbrk (found, "/<")
-        || offset [1 + strspn (offset + 1, DIGITS ":")])
-        return found;
-    bool universal =
-        strncasecmp (found, "UTC", 3) == 0 || strncasecmp (found, "GMT", 3) == 0;
-    bool ambiguous = universal ? strchr (DIGITS, *offset) != NULL : *offset == '+';
-    return ambiguous ? NULL : found;
+    bool universal = strncasecmp (text, "UTC", 3) == 0 || strncasecmp (text, "GMT", 3) == 0;
+    return !zone->changes && zone->ahead_ms [0] < 0 && (universal || strchr (text, '+'));
+}
+
+const char *
+typed_zone_warning (const char *text, int64_t now)
+{
+    char offset [STINT_ZONE_OFFSET_SIZE];
+    char rule [STINT_ZONE_MAX + 1];
+    stint_zone_t zone;
+    if (!text)
+        return NULL;
+    text = stint_client_zone_normalize (text, offset);
+    if (!stint_zone_parse (&zone, stint_bytes_of (text)))
+        return s_is_ambiguous (text, &zone) ? "it is behind UTC, as in POSIX; for a zone "
+                                              "ahead of UTC, write +01:00 or Europe/Berlin"
+                                            : NULL;
+    const char *fault = stint_client_zone_find (text, now, rule);
+    return *rule ? fault : NULL;
 }
 
 const char *

@@ -1,4 +1,4 @@
-//  typed: converts time zones, intervals and task numbers from the command line
+//  typed: checks time zones and intervals, converts moments and task numbers
 //  SPDX-License-Identifier: MPL-2.0
 
 #ifndef CLIENT_TYPED_H
@@ -8,13 +8,10 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define TYPED_ZONE_SIZE 8  //  Size of a converted time zone
-
-//  Converts a time zone to the format of the broker. "UTC+2" and "+2" become "+02:00",
-//  which is two hours ahead of UTC; in POSIX, "UTC+2" is two hours behind UTC. A converted
-//  time zone is written into `zone`. All other texts are returned unchanged. Returns null
-//  if the text is ambiguous, like "CET+1".
-const char *typed_zone (const char *text, char zone [TYPED_ZONE_SIZE]);
+//  Returns a warning about a valid time zone that may not do what the user expects: "CET+1"
+//  is behind UTC, and the rule of Asia/Gaza misses clock changes after `now`. Returns null
+//  for all other texts, and for null.
+const char *typed_zone_warning (const char *text, int64_t now);
 
 //  Returns the interval after "@every" if the interval is invalid, like "1h30", where the
 //  second number has no unit. Returns null if the interval is valid, and for all other

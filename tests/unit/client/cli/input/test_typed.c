@@ -7,18 +7,18 @@
 #include <string.h>
 
 #include "client/cli/input/typed.h"
+#include "client/library/stint_client_zone.h"
 
 //  Copies the text to the heap, where AddressSanitizer detects reads beyond its end.
 
 static void
 s_expect_zone (const char *typed, const char *expected)
 {
-    char zone [TYPED_ZONE_SIZE];
+    char zone [STINT_ZONE_OFFSET_SIZE];
     char *text = strdup (typed);
-    const char *found = typed_zone (text, zone);
-    cr_assert_eq (found != NULL, expected != NULL, "%s is %s", text, found);
-    if (expected)
-        cr_expect_str_eq (found, expected, "%s is %s", text, found);
+    const char *found = stint_client_zone_normalize (text, zone);
+    cr_expect_null (typed_zone_warning (text, INT64_C (1800000000000)), "%s", text);
+    cr_expect_str_eq (found, expected, "%s is %s", text, found);
     free (text);
 }
 
@@ -54,11 +54,19 @@ Test (typed, names_and_rules_stay)
         s_expect_zone (texts [at], texts [at]);
 }
 
-Test (typed, a_zone_that_may_be_ahead_or_behind_is_none)
+Test (typed, a_zone_that_looks_ahead_but_is_behind_gets_a_warning)
 {
-    s_expect_zone ("CET+1", NULL);
-    s_expect_zone ("MSK+3", NULL);
-    s_expect_zone ("UTC2", NULL);
+    cr_expect_not_null (typed_zone_warning ("CET+1", 0));
+    cr_expect_not_null (typed_zone_warning ("MSK+3", 0));
+    cr_expect_not_null (typed_zone_warning ("UTC2", 0));
+    cr_expect_null (typed_zone_warning ("UTC0", 0));
+}
+
+Test (typed, a_zone_whose_rule_misses_clock_changes_gets_a_warning)
+{
+    //  The rule of today does not describe 1970
+    cr_expect_not_null (typed_zone_warning ("Europe/Berlin", 0));
+    cr_expect_null (typed_zone_warning ("Europe/Nowhere", 0));
 }
 
 Test (typed, each_number_of_a_span_has_a_unit)
