@@ -1,23 +1,14 @@
-//  address: finds the broker, and reads key files
+//  address: finds the broker
 //  SPDX-License-Identifier: MPL-2.0
 
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 
 import { Refused } from "./errors.mjs";
+import { readKey } from "./key.mjs";
 
 const ENDPOINT = /^(?:ipc:\/\/(.+)|tcp:\/\/\[?([^,]+?)\]?:(\d+))$/;
 const HERE = /^(?:ipc:|tcp:\/\/(?:127(?:\.\d+){3}|localhost|\[::1\]):)/;
 const BROKERS_MOST = 7;
-
-//  Returns the texts of a key file by their names.
-export function readKey(file) {
-    const lines = String(readFileSync(file)).matchAll(/^ +(\S+) = "(.*)"$/gm);
-    const key = Object.fromEntries(Array.from(lines, ([, name, text]) => [name, text]));
-    const missing = ["broker-key", "public-key", "secret-key"]
-        .find((name) => key[name]?.length !== 40);
-    if (missing) throw new Refused(`${file} is not a stint key file: it has no ${missing}`);
-    return key;
-}
 
 //  Returns the broker that is meant when the program names none, as the command line does.
 export function findBroker(keyFile) {

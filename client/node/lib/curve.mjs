@@ -7,9 +7,7 @@ import { createRequire } from "node:module";
 import { pathToFileURL } from "node:url";
 
 import { HERE } from "./files.mjs";
-
-const LETTERS = "0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ" +
-    ".-:+=^!/*?&<>()[]{}@%$#";
+import { decodeKey } from "./key.mjs";
 
 //  Where the package is: beside this one, in the folder of the program if npm has made only a
 //  link to this one, or installed by Debian.
@@ -36,17 +34,6 @@ function load() {
     throw new Error("a connection with a key needs the package tweetnacl: npm install tweetnacl");
 }
 
-//  Z85 (ZeroMQ RFC 32): five letters for four octets.
-function decode(text) {
-    const bytes = Buffer.alloc((text.length / 5) * 4);
-    for (let at = 0; at < text.length; at += 5) {
-        const group = [...text.slice(at, at + 5)];
-        const number = group.reduce((sum, letter) => sum * 85 + LETTERS.indexOf(letter), 0);
-        bytes.writeUInt32BE(number, (at / 5) * 4);
-    }
-    return bytes;
-}
-
 //  One connection. The key is the content of a key file: texts by name.
 export class Curve {
     #count = 0n;
@@ -59,7 +46,7 @@ export class Curve {
     constructor(key) {
         nacl ??= load();
         [this.#broker, this.#half, this.#secret] =
-            ["broker-key", "public-key", "secret-key"].map((name) => decode(key[name]));
+            ["broker-key", "public-key", "secret-key"].map((name) => decodeKey(key[name]));
         this.#own = nacl.box.keyPair();
     }
 

@@ -5,8 +5,9 @@
 
 import net from "node:net";
 
-import { findBroker, mayFollow, parseEndpoint, readKey, splitBrokers } from "./address.mjs";
+import { findBroker, mayFollow, parseEndpoint, splitBrokers } from "./address.mjs";
 import { Curve } from "./curve.mjs";
+import { readKey } from "./key.mjs";
 import { pack, unpack } from "./msgpack.mjs";
 import { BYE, HEADER_MOST, HEARTBEAT } from "./protocol.mjs";
 import { COMMAND, Feeder, MORE, greet, head, listen, ready } from "./zmtp.mjs";
@@ -58,7 +59,7 @@ export class Peer {
         this.known = 0; //  When a broker was heard last, on any connection
         this.beat = 1000; //  Milliseconds between heartbeats
         this.patience = 3000; //  Milliseconds of silence until the broker counts as lost
-        if (keyFile) this.#secure(readKey(keyFile)); //  Throws if the key cannot be used
+        if (keyFile) this.#secure(readKey(keyFile, this.endpoint)); //  Throws for a bad key
         this.#connect(performance.now());
         this.clock = setInterval(() => this.tick(), TICK);
     }
@@ -94,7 +95,7 @@ export class Peer {
         [this.#served, this.#greeted, this.#leader] = [false, false, undefined];
         let key;
         try { //  The key is read each time, because it may have been replaced
-            key = this.keyFile && readKey(this.keyFile);
+            key = this.keyFile && readKey(this.keyFile, this.endpoint);
             this.#curve = key && this.#secure(key);
         } catch (error) {
             this.#fault = error.message;

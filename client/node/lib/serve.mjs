@@ -5,9 +5,10 @@
 
 import os from "node:os";
 
-import { findBroker, readKey, splitBrokers } from "./address.mjs";
+import { findBroker, splitBrokers } from "./address.mjs";
 import { join, split, toBytes } from "./bodies.mjs";
 import { Later, Refused, tell, unpackError } from "./errors.mjs";
+import { readKey } from "./key.mjs";
 import { checkName } from "./names.mjs";
 import { SERVE, warnMisnamed } from "./options.mjs";
 import { watchOrphans } from "./orphans.mjs";
@@ -155,7 +156,7 @@ function readSettings(groups, options) {
         throw new RangeError(`slots is ${slots}; it must be a number from 1 to ${LIST_MOST}`);
     const key = keyFile ?? process.env.STINT_KEY_FILE;
     const brokers = endpoint ?? findBroker(key);
-    if (key && splitBrokers(brokers).some((one) => one.startsWith("tcp:"))) readKey(key);
+    if (key) for (const broker of splitBrokers(brokers)) readKey(key, broker);
     return {
         groups: [groups].flat().map((group) => checkName(group, "group")),
         slots,

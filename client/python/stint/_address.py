@@ -7,22 +7,11 @@ import re
 import socket
 from typing import Optional
 
+from ._key import read_key
+
 BROKERS_MAX = 7
 ENDPOINT = re.compile(r"ipc://.+|tcp://[^,]+:\d+")
 HERE = re.compile(r"ipc://.+|tcp://(127(\.\d+){3}|localhost|\[::1\]):\d+")
-
-
-def read_key(file: Optional[str]) -> dict[str, str]:
-    """Returns the values of a key file by name; nothing without a file."""
-    if not file:
-        return {}
-    with open(file, encoding="utf-8") as lines:
-        key = dict(re.findall(r'^ +(\S+) = "(.*)"$', lines.read(), re.M))
-    for name in ("public-key", "secret-key", "broker-key"):
-        if name not in key:
-            raise ValueError(f"{file} is not a stint key file, because it has no {name};"
-                             " make one on the broker's machine: stint key new NAME")
-    return key
 
 
 def split_brokers(text: str) -> list[str]:
@@ -73,7 +62,8 @@ class Address:
         self.brokers = split_brokers(
             endpoint or os.environ.get("STINT_BROKER")
             or read_key(self.key_file).get("broker") or _local())
-        read_key(self.key_file)  # a wrong file is reported here, and not by the first call
+        for broker in self.brokers:  # a wrong file is reported here, and not by the first call
+            read_key(self.key_file, broker)
 
     def __str__(self) -> str:
         return ",".join(self.brokers)

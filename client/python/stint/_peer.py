@@ -18,7 +18,8 @@ from typing import Any, Optional
 import zmq
 
 from . import _wire as wire
-from ._address import Address, may_follow, read_key
+from ._address import Address, may_follow
+from ._key import read_key
 from ._pulse import Pulse
 from ._route import CONTEXT_FILES, SOCKET_FILES, Route, has_room
 from ._share import Share
@@ -194,7 +195,7 @@ class Peer:
 
         Over ipc it only names the key, to get no more than its rights.
         """
-        key = read_key(self.address.key_file)
+        key = read_key(self.address.key_file, endpoint)
         if key and endpoint.startswith("ipc:"):
             socket.setsockopt(METADATA, f"X-Stint-Key:{key['public-key']}".encode())
         elif key:
