@@ -9,20 +9,7 @@
 #include "client/library/stint_client_sets.h"
 #include "client/library/stint_client_step_ask.h"
 #include "client/library/stint_client_tasks.h"
-#include "common/containers/stint_index.h"
-
-//  Returns a checksum of the payloads and their order.
-
-static uint32_t
-s_sum (const stint_children_t *children)
-{
-    uint64_t sum = 0;
-    for (size_t index = 0; index < children->count; index++) {
-        stint_bytes_t payload = children->payloads [index];
-        sum = stint_index_text (payload.data, payload.size, sum + 1);
-    }
-    return (uint32_t) sum;
-}
+#include "common/proto/stint_sum.h"
 
 //  Pushes the payloads that the batch does not have yet, and seals it.
 
@@ -64,7 +51,9 @@ stint_client_run_children (stint_client_t *self, stint_step_t *step,
     assert (children && children->group);
     char name [STINT_GROUP_MAX + 1];
     stint_step_request_t request = {
-        .operation = "children", .group = children->group, .sum = s_sum (children)};
+        .operation = "children",
+        .group = children->group,
+        .sum = stint_sum_children (children->payloads, children->count)};
     stint_status_t status = stint_step_look_up (self, step, &request, result);
     if (status != STINT_OK || step->recorded)
         return status;

@@ -3,8 +3,6 @@
 //
 //  The children are a batch, which the broker creates for the step: see PROTOCOL.md.
 
-import { createHash } from "node:crypto";
-
 import { countFitting, toBytes } from "./bodies.mjs";
 import { Later, Refused } from "./errors.mjs";
 import { sweep } from "./map.mjs";
@@ -14,6 +12,21 @@ import { readTerms } from "./terms.mjs";
 
 const CHUNK = 1000; //  Tasks in a push
 const PUSHING = 5000; //  Milliseconds for a push. Another attempt can go on when there is room
+
+const CRC_POLYNOMIAL = 0xedb88320; //  Of CRC-32, with the lowest bit first
+const CRC_TABLE = Int32Array.from({ length: 256 }, (_, octet) => {
+    let crc = octet;
+    for (let bit = 0; bit < 8; bit++) crc = (crc >>> 1) ^ (crc & 1 ? CRC_POLYNOMIAL : 0);
+    return crc;
+});
+
+//  Works like zlib.crc32, which Node 18 lacks.
+function crc32(bytes, before) {
+    let crc = ~before;
+    for (let at = 0; at < bytes.length; at++)
+        crc = (crc >>> 8) ^ CRC_TABLE[(crc ^ bytes[at]) & 0xff];
+    return ~crc >>> 0;
+}
 
 export class Children {
     #recorder;
@@ -31,9 +44,8 @@ export class Children {
 
     //  A checksum of the payloads and their order.
     get sum() {
-        const hash = createHash("sha256");
-        for (const body of this.#bodies) hash.update(`${body.length} `).update(body);
-        return hash.digest().readUInt32BE();
+        return this.#bodies.reduce(
+            (sum, body) => crc32(body, crc32(Buffer.from(`${body.length} `), sum)), 0);
     }
 
     //  Returns the results as texts, and `other` instead of those of failed children. Throws what
