@@ -11,9 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define PATIENCE_MS 1000  //  First wait for a connection while there are other brokers
-#define PATIENCE_TWICE 6  //  Most times that this wait doubles
-#define ELECTION_WAITS 2  //  Longest back-off while standbys answer: 200 ms, doubled twice
+#define PATIENCE_TWICE 6  //  Most times that the wait for a connection doubles
 
 //  ---------------------------------------------------------------------------------
 //  The list
@@ -94,7 +92,7 @@ stint_brokers_tried (const stint_brokers_t *self)
 int64_t
 stint_brokers_patience (const stint_brokers_t *self, int64_t most)
 {
-    int64_t patience = PATIENCE_MS
+    int64_t patience = STINT_CONNECT_MS
                        << (self->failed < PATIENCE_TWICE ? self->failed : PATIENCE_TWICE);
     return self->count > 1 && patience < most ? patience : most;
 }
@@ -122,8 +120,8 @@ stint_brokers_next (stint_brokers_t *self, uint64_t chance)
         return 0;
     }
     self->at = self->leader ? self->leader - 1 : self->served;
-    if (self->standby && self->failed > ELECTION_WAITS)
-        self->failed = ELECTION_WAITS;
+    if (self->standby && self->failed > STINT_ELECTION_WAITS)
+        self->failed = STINT_ELECTION_WAITS;
     self->leader = self->tried = 0;
     self->standby = false;
     return stint_peer_backoff (self->failed++, chance);

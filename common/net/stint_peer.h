@@ -12,6 +12,8 @@
 
 #include "common/stint.h"
 
+//  `make tables` copies these times into the packages for Python and Node.
+
 #define STINT_HEARTBEAT_MS 1000     //  Default interval between two heartbeats
 #define STINT_LIVENESS 3            //  Default number of heartbeats that may be missed
 #define STINT_HEARTBEAT_MIN 10      //  Shortest interval that a peer adopts
@@ -20,6 +22,8 @@
 #define STINT_TIMEOUT_MS 5000       //  Default time that a call waits for its answer
 #define STINT_RECONNECT_MS 200      //  First wait before a new connection
 #define STINT_RECONNECT_MAX 8000    //  Longest wait before a new connection
+#define STINT_ELECTION_WAITS 2  //  Most times that the wait doubles while standbys answer
+#define STINT_CONNECT_MS 1000   //  First wait for a connection if there are other brokers
 
 typedef struct {
     int64_t heard_at;       //  Time when the last message arrived from the peer

@@ -1,6 +1,7 @@
 //  tables_packages: the constants of the packages for Python and Node
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "common/net/stint_peer.h"
 #include "common/proto/stint_wire.h"
 #include "tests/codegen/tables.h"
 
@@ -30,6 +31,33 @@ s_put_commands (FILE *out, const char *before, const char *between, const char *
     }
 }
 
+#define TIMER(name) #name, STINT_##name
+
+static const struct {
+    const char *name;     //  Name in the packages
+    int value;            //  Value in stint_peer.h
+    const char *comment;  //  Its meaning
+} s_timers [] = {
+    {TIMER (HEARTBEAT_MS), "Between heartbeats, until the broker announces its own"},
+    {TIMER (LIVENESS), "Heartbeats that may be missed, likewise"},
+    {TIMER (RECONNECT_MS), "First wait before a new connection"},
+    {TIMER (RECONNECT_MAX), "Longest wait before a new connection"},
+    {TIMER (ELECTION_WAITS), "Most times that the wait doubles while standbys answer"},
+    {TIMER (CONNECT_MS), "First wait for a connection if there are other brokers"},
+};
+
+//  Prints the constants of heartbeats and reconnects. The texts stand before the name, and
+//  between the value and its comment.
+
+static void
+s_put_timers (FILE *out, const char *before, const char *between)
+{
+    fputs ("\n", out);
+    for (size_t at = 0; at < sizeof s_timers / sizeof s_timers [0]; at++)
+        fprintf (out, "%s%s = %d%s%s\n", before, s_timers [at].name, s_timers [at].value,
+                 between, s_timers [at].comment);
+}
+
 //  Prints the names of the states of tasks, in the order of their numbers.
 
 static void
@@ -47,6 +75,7 @@ table_wire_python (FILE *out)
     fprintf (out, "LIST_MAX = %d  # elements of a list\n", STINT_LIST_MAX);
     fprintf (out, "AFTER_MAX = %d  # tasks and batches that a task can wait for\n",
              STINT_AFTER_MAX);
+    s_put_timers (out, "", "  # ");
 }
 
 void
@@ -79,6 +108,7 @@ table_wire_node (FILE *out)
         out,
         "export const AFTER_MOST = %d; //  Tasks and batches that a task can wait for\n",
         STINT_AFTER_MAX);
+    s_put_timers (out, "export const ", "; //  ");
 }
 
 void

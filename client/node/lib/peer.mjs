@@ -9,16 +9,23 @@ import { findBroker, mayFollow, parseEndpoint, splitBrokers } from "./address.mj
 import { Curve } from "./curve.mjs";
 import { readKey } from "./key.mjs";
 import { pack, unpack } from "./msgpack.mjs";
-import { BYE, HEADER_MOST, HEARTBEAT } from "./protocol.mjs";
+import {
+    BYE, CONNECT_MS, ELECTION_WAITS, HEADER_MOST, HEARTBEAT, HEARTBEAT_MS, LIVENESS, RECONNECT_MAX,
+    RECONNECT_MS,
+} from "./protocol.mjs";
 import { COMMAND, Feeder, MORE, greet, head, listen, ready } from "./zmtp.mjs";
 
 const TICK = 100; //  Milliseconds between two looks at the clock
-const PAUSE = 200; //  Milliseconds before the second connection; doubled for each further one
-const PAUSE_MOST = 8000;
-const STANDBY_PAUSE_MOST = 800; //  While standbys answer, a leader will be elected soon
 const FAILURES_SILENT = 4; //  Pauses before the user is told
 
 const uncork = (socket) => socket.uncork();
+
+//  Returns the milliseconds before the next connection, after `failed` earlier pauses. `chance` is
+//  any random whole number, and changes the wait by up to a fifth.
+export function backoff(failed, chance = Math.floor(Math.random() * 2 ** 32)) {
+    const wait = Math.min(RECONNECT_MS * 2 ** failed, RECONNECT_MAX);
+    return wait - Math.floor(wait / 5) + (chance % (Math.floor((wait * 2) / 5) + 1));
+}
 
 //  Returns the first frame of a message.
 export function encode(command, fields) {
@@ -57,8 +64,8 @@ export class Peer {
         this.log = log;
         this.ready = false; //  Whether messages can be sent
         this.known = 0; //  When a broker was heard last, on any connection
-        this.beat = 1000; //  Milliseconds between heartbeats
-        this.patience = 3000; //  Milliseconds of silence until the broker counts as lost
+        this.beat = HEARTBEAT_MS; //  Milliseconds between heartbeats
+        this.patience = HEARTBEAT_MS * LIVENESS; //  Silence until the broker counts as lost
         if (keyFile) this.#secure(readKey(keyFile, this.endpoint)); //  Throws for a bad key
         this.#connect(performance.now());
         this.clock = setInterval(() => this.tick(), TICK);
@@ -79,7 +86,7 @@ export class Peer {
         if (!this.#socket && now >= this.#again) this.#connect(now);
         const several = this.brokers.length > 1 || this.#learned;
         const other = !this.ready && several; //  It may answer sooner
-        const patience = other ? Math.min(1000 * 2 ** this.#failed, this.patience) : this.patience;
+        const patience = Math.min(other ? CONNECT_MS * 2 ** this.#failed : Infinity, this.patience);
         if (now > this.#heard + patience) this.#fail("it is silent");
         if (now > this.#sent + this.beat) this.remind();
         return !late;
@@ -141,9 +148,8 @@ export class Peer {
             this.#connect(performance.now());
             return;
         }
-        const pause =
-            Math.min(PAUSE * 2 ** this.#failed, this.#standby ? STANDBY_PAUSE_MOST : PAUSE_MOST);
-        this.#again = performance.now() + pause * (0.8 + 0.4 * Math.random());
+        const failed = this.#standby ? Math.min(this.#failed, ELECTION_WAITS) : this.#failed;
+        this.#again = performance.now() + backoff(failed);
         if (++this.#failed === FAILURES_SILENT) this.log?.warn(`stint: ${this.explain()}`);
     }
 
@@ -214,7 +220,7 @@ export class Peer {
             return;
         }
         this.known = this.#heard;
-        this.#served = this.#heard > this.#began + 200; //  One that is stopping is not tried again
+        this.#served = this.#heard > this.#began + RECONNECT_MS; //  Skips a broker that is stopping
         [this.#failed, this.#standby] = [0, ""];
         if (fields.u) [this.beat, this.patience] = [fields.u, fields.u * fields.y];
         if (command === BYE || fields.e === "stopping") this.#fail(fields.m || "it is stopping");

@@ -21,6 +21,13 @@ export const BODY_MOST = 64 << 20; //  Bytes of a payload or a result
 export const REASON_MOST = 16 << 10; //  Bytes of the text of a failure
 export const LIST_MOST = 4096; //  Elements of a list
 export const AFTER_MOST = 256; //  Tasks and batches that a task can wait for
+
+export const HEARTBEAT_MS = 1000; //  Between heartbeats, until the broker announces its own
+export const LIVENESS = 3; //  Heartbeats that may be missed, likewise
+export const RECONNECT_MS = 200; //  First wait before a new connection
+export const RECONNECT_MAX = 8000; //  Longest wait before a new connection
+export const ELECTION_WAITS = 2; //  Most times that the wait doubles while standbys answer
+export const CONNECT_MS = 1000; //  First wait for a connection if there are other brokers
 //  end table
 
 //  Verdicts of an attempt

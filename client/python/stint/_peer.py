@@ -29,6 +29,15 @@ METADATA = 95  # ZMQ_METADATA, which older versions of pyzmq do not name
 log = logging.getLogger("stint")
 
 
+def backoff(failed: int, chance: int) -> int:
+    """Returns the milliseconds before the next connection, after `failed` earlier pauses.
+
+    chance is any random number, and changes the wait by up to a fifth.
+    """
+    wait = min(wire.RECONNECT_MS << failed, wire.RECONNECT_MAX)
+    return wait - wait // 5 + chance % (wait * 2 // 5 + 1)
+
+
 async def _only_six(endpoint: str) -> bool:
     """Returns whether the host of an endpoint has only IPv6 addresses.
 
@@ -50,7 +59,8 @@ class Peer:
     def __init__(self, address: Address) -> None:
         self.address = address
         self.endpoint = address.brokers[0]  # in use
-        self.beat, self.patience = 1.0, 3.0  # seconds between heartbeats, and of silence
+        self.beat = wire.HEARTBEAT_MS / 1000  # seconds between heartbeats
+        self.patience = self.beat * wire.LIVENESS  # seconds of silence until the broker is lost
         self.known = 0.0  # when the broker was heard last, on any connection
         self.ready = False  # True while there is a connection
         self.reads = False  # True if _read() follows in this turn of the event loop
@@ -134,17 +144,22 @@ class Peer:
         return len(self.address.brokers) > 1 or self._learned != ""
 
     async def _live(self) -> None:
-        pause, began, warned = 0.2, time.monotonic(), -1.0
+        failed, began, warned = 0, time.monotonic(), -1.0
         while True:
-            served = await self._connect(5 * pause if self._several() else self.patience)
+            connecting = min(wire.CONNECT_MS << failed, 1000 * self.patience) / 1000
+            served = await self._connect(connecting if self._several() else self.patience)
+            if served:
+                failed = 0
             if self._turn(served):
                 continue
-            pause = 0.2 if served else min(2 * pause, 0.8 if self._about or self._starved else 8)
+            if self._about or self._starved:
+                failed = min(failed, wire.ELECTION_WAITS)
             away = time.monotonic() - max(began, self.known)
             if not served and away >= self.patience and warned != self.known:
                 warned = self.known
                 log.warning("%s", self.absence())
-            await asyncio.sleep(pause * self._random.uniform(0.8, 1.2))
+            await asyncio.sleep(backoff(failed, self._random.getrandbits(32)) / 1000)
+            failed += 1
 
     async def _connect(self, patience: float) -> bool:
         """Makes one connection, and returns at its end whether the broker has served."""
@@ -264,7 +279,7 @@ class Peer:
             self._read()  # messages that have arrived while this process was stopped
         if self._over.done():
             self._over.result()  # raises the exception that has ended it
-        short = 0.2 * self._several()  # do not alternate between brokers that stop
+        short = wire.RECONNECT_MS / 1000 * self._several()  # skips a broker that is stopping
         return self._leader is None and self._heard > began + short
 
     def _end(self) -> None:

@@ -18,6 +18,13 @@ STATE, REVOKE, STALE, FULL = 0x64, 0x65, 0x66, 0x67
 ERROR, DRAIN, PEEK = 0x68, 0x69, 0x6a
 LIST_MAX = 4096  # elements of a list
 AFTER_MAX = 256  # tasks and batches that a task can wait for
+
+HEARTBEAT_MS = 1000  # Between heartbeats, until the broker announces its own
+LIVENESS = 3  # Heartbeats that may be missed, likewise
+RECONNECT_MS = 200  # First wait before a new connection
+RECONNECT_MAX = 8000  # Longest wait before a new connection
+ELECTION_WAITS = 2  # Most times that the wait doubles while standbys answer
+CONNECT_MS = 1000  # First wait for a connection if there are other brokers
 #  end table
 
 DONE, FAILED, LATER, REFUSED = 0, 1, 2, 3  # verdicts of an attempt
