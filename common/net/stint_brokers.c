@@ -16,34 +16,11 @@
 //  ---------------------------------------------------------------------------------
 //  The list
 
-//  Returns the comma at the end of an endpoint, or null.
-
-static char *
-s_end (char *item)
-{
-    char *comma = strchr (item, ',');
-    while (comma && strncmp (item, "ipc://", 6) == 0) {
-        const char *next = comma + 1 + strspn (comma + 1, " ");
-        if (strncmp (next, "ipc://", 6) == 0 || strncmp (next, "tcp://", 6) == 0)
-            break;
-        comma = strchr (comma + 1, ',');
-    }
-    return comma;
-}
-
 void
 stint_brokers_start (stint_brokers_t *self, const char *list)
 {
     *self = (stint_brokers_t){.text = stint_copy (list)};
-    char *item = self->text;
-    while (item && self->count <= STINT_BROKERS_MAX) {
-        self->items [self->count++] = item;
-        item = s_end (item);
-        if (item) {
-            *item++ = '\0';
-            item += strspn (item, " ");
-        }
-    }
+    self->count = stint_endpoint_split (self->text, self->items);
     self->given = self->count;
 }
 
@@ -57,14 +34,7 @@ stint_brokers_stop (stint_brokers_t *self)
 const char *
 stint_brokers_fault (const stint_brokers_t *self, const char **item)
 {
-    for (uint32_t index = 0; index < self->count; index++) {
-        if (index < STINT_BROKERS_MAX && stint_endpoint_is_valid (self->items [index]))
-            continue;
-        *item = self->items [index];
-        return index < STINT_BROKERS_MAX ? "is not an endpoint"
-                                         : "is one too many: a list has at most 7 brokers";
-    }
-    return NULL;
+    return stint_endpoint_list_fault (self->items, self->count, item);
 }
 
 //  ---------------------------------------------------------------------------------

@@ -2,7 +2,7 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "common/net/stint_endpoint.h"
-#include "common/net/stint_brokers.h"
+#include "common/containers/stint_memory.h"
 #include "common/text/stint_path.h"
 #include "common/text/stint_units.h"
 #include <arpa/inet.h>
@@ -44,6 +44,50 @@ stint_endpoint_is_valid (const char *address)
     int64_t number;
     return port && port != host && stint_units_parse_count (port + 1, &number)
            && number >= 1 && number <= 65535;
+}
+
+//  Returns the comma at the end of an endpoint, or null.
+
+static char *
+s_separator (char *item)
+{
+    char *comma = strchr (item, ',');
+    while (comma && s_starts_with (item, IPC)) {
+        const char *next = comma + 1 + strspn (comma + 1, " ");
+        if (s_starts_with (next, IPC) || s_starts_with (next, TCP))
+            break;
+        comma = strchr (comma + 1, ',');
+    }
+    return comma;
+}
+
+uint32_t
+stint_endpoint_split (char *list, const char *items [STINT_BROKERS_MAX + 1])
+{
+    uint32_t count = 0;
+    char *item = list;
+    while (item && count <= STINT_BROKERS_MAX) {
+        items [count++] = item;
+        item = s_separator (item);
+        if (item) {
+            *item++ = '\0';
+            item += strspn (item, " ");
+        }
+    }
+    return count;
+}
+
+const char *
+stint_endpoint_list_fault (const char *const *items, uint32_t count, const char **item)
+{
+    for (uint32_t index = 0; index < count; index++) {
+        if (index < STINT_BROKERS_MAX && stint_endpoint_is_valid (items [index]))
+            continue;
+        *item = items [index];
+        return index < STINT_BROKERS_MAX ? "is not an endpoint"
+                                         : "is one too many: a list has at most 7 brokers";
+    }
+    return NULL;
 }
 
 void
@@ -180,16 +224,17 @@ s_search (stint_endpoint_t *self)
 static stint_status_t
 s_take (stint_endpoint_t *self, const char *source, const char *list)
 {
-    stint_brokers_t given;
-    stint_brokers_start (&given, list);
+    const char *items [STINT_BROKERS_MAX + 1];
+    char *copy = stint_copy (list);
+    uint32_t count = stint_endpoint_split (copy, items);
     *self = (stint_endpoint_t){.source = source};
     size_t size = 0;
     const char *item = NULL;
-    if (given.count > 1)
-        self->fault = stint_brokers_fault (&given, &item);
-    for (uint32_t index = 0; index < given.count && !self->fault; index++) {
+    if (count > 1)
+        self->fault = stint_endpoint_list_fault (items, count, &item);
+    for (uint32_t index = 0; index < count && !self->fault; index++) {
         char address [STINT_ENDPOINT_MAX + 1];
-        item = given.items [index];
+        item = items [index];
         if (!stint_path_expand (item, address, sizeof address)
             || !stint_endpoint_is_valid (address))
             self->fault = "is not an endpoint";
@@ -198,7 +243,7 @@ s_take (stint_endpoint_t *self, const char *source, const char *list)
     }
     if (self->fault)
         snprintf (self->address, STINT_ENDPOINT_MAX + 1, "%s", item);
-    stint_brokers_stop (&given);
+    free (copy);
     return self->fault ? STINT_ERR_INVALID : STINT_OK;
 }
 

@@ -74,4 +74,13 @@ void stint_endpoint_tidy (const char *text, size_t length, char *address, size_t
 //  Returns true when the text is an endpoint to connect to.
 bool stint_endpoint_is_valid (const char *address);
 
+//  Splits a list of endpoints in place, and returns their number. Stops after the first
+//  endpoint beyond the limit.
+uint32_t stint_endpoint_split (char *list, const char *items [STINT_BROKERS_MAX + 1]);
+
+//  Returns null if a list is valid. Otherwise sets *item to the first invalid endpoint, and
+//  returns what is wrong with it, as in "is not an endpoint".
+const char *stint_endpoint_list_fault (const char *const *items, uint32_t count,
+                                       const char **item);
+
 #endif
