@@ -279,6 +279,24 @@ scenario("a task gets the results of its children, and holds no worker meanwhile
     await stop(worker);
 });
 
+scenario("a push of children that began with the legacy checksum is continued", async () => {
+    const recorder = new URL("../../client/node/lib/recorder.mjs", import.meta.url);
+    const worker = startNode(`${RUN} import { Recorder } from "${recorder}";
+    await serve("legacy", async (task) => {
+        if (!String(task).includes(" ")) return String(task).toUpperCase();
+        if (run("legacy" + task) > 1)
+            return (await task.children("parts", "legacy", String(task).split(" "))).join();
+        const old = new Recorder();
+        const f = { fence: task.fence, sum: 0x7dc2784f }; //  Of "a" and "b"
+        await old.ask({ o: "children", i: task.task, n: "parts", w: 1, g: "legacy", f });
+        old.close();
+        throw new Error("stopped before the push");
+    });`);
+    assert.equal(String(await client.wait(await client.push("legacy", "a b", again))), "A,B");
+    await assert.rejects(client.wait(await client.push("legacy", "a c", again)), /other children/);
+    await stop(worker);
+});
+
 scenario("a test can call a function with steps", async () => {
     const count = async (task) => {
         await task.checkpoint("size", task.length);

@@ -3,6 +3,8 @@
 //
 //  The children are a batch, which the broker creates for the step: see PROTOCOL.md.
 
+import { createHash } from "node:crypto";
+
 import { countFitting, toBytes } from "./bodies.mjs";
 import { Later, Refused } from "./errors.mjs";
 import { sweep } from "./map.mjs";
@@ -46,6 +48,13 @@ export class Children {
     get sum() {
         return this.#bodies.reduce(
             (sum, body) => crc32(body, crc32(Buffer.from(`${body.length} `), sum)), 0);
+    }
+
+    //  The checksum with which an earlier version of this package may have begun the push.
+    get legacySum() {
+        const hash = createHash("sha256");
+        for (const body of this.#bodies) hash.update(`${body.length} `).update(body);
+        return hash.digest().readUInt32BE();
     }
 
     //  Returns the results as texts, and `other` instead of those of failed children. Throws what

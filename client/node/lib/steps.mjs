@@ -149,7 +149,7 @@ export class Steps {
         return this.#begin(name, async (step) => {
             const children = new Children(this.#recorder, group, payloads, terms);
             step.g = children.group;
-            const answer = await this.#ask(step, "children", { sum: children.sum });
+            const answer = await this.#openChildren(step, children);
             if (answer.state === "done") return fromRecord(answer.body);
             let results;
             try {
@@ -212,12 +212,25 @@ export class Steps {
         return this.#over && !this.#begun.has(outer);
     }
 
-    async #ask(step, o, options, body) {
+    #request({ n, w, g }, o, options, body) {
         const { task: i, fence } = this.#attempt;
-        const { n, w, g } = step;
+        return this.#recorder.ask({ o, i, n, w, g, f: { fence, ...options } }, body);
+    }
+
+    async #ask(step, o, options, body) {
         try {
-            return await this.#recorder.ask({ o, i, n, w, g, f: { fence, ...options } }, body);
+            return await this.#request(step, o, options, body);
         } catch (error) {
+            return this.#leave(step, toReason(this.#attempt, step, error));
+        }
+    }
+
+    async #openChildren(step, children) {
+        try {
+            return await this.#request(step, "children", { sum: children.sum });
+        } catch (error) {
+            if (error.code === "ended")
+                return this.#ask(step, "children", { sum: children.legacySum });
             return this.#leave(step, toReason(this.#attempt, step, error));
         }
     }
