@@ -3,11 +3,10 @@
 //
 //  A block counts as stored by a majority because certain members have it. A member that
 //  has lost one of its blocks must not vote any more: with its vote, a broker could become
-//  the leader that never had the block. "If a server loses any of its persistent state, it
-//  cannot safely rejoin the cluster with its prior identity" (Ongaro's thesis, 3.8). So the
-//  broker takes a new number, as if its disk
-//  were empty. The leader then replaces the former member, which needs a majority of the
-//  others, and sends all blocks.
+//  the leader that never had the block. Raft therefore treats a member with lost state as a
+//  new one (Ongaro's thesis, 3.8): the broker takes a new number, as if its disk were
+//  empty. The leader then replaces the former member, which needs a majority of the others,
+//  and sends all blocks.
 //
 //  The damaged store stays as it is until then. When too many brokers have lost blocks to
 //  elect a leader, nothing was deleted. After a crash in between, the next start finds the

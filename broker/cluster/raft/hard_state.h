@@ -2,8 +2,8 @@
 //  SPDX-License-Identifier: MPL-2.0
 //
 //  This is the persistent state of figure 2 of the Raft paper. It is on the disk before a
-//  replica answers a message (section 5.2: each server votes for at most one candidate in a
-//  term). Entries are named by the numbers of their blocks: see replica_raft.h.
+//  replica answers a message, so that a restart cannot lead to a second vote in one term
+//  (section 5.2). Entries are named by the numbers of their blocks: see replica_raft.h.
 
 #ifndef BROKER_HARD_STATE_H
 #define BROKER_HARD_STATE_H

@@ -11,8 +11,8 @@
 //  has removed never joins again.
 //
 //  The members are the configuration of the Raft paper. They change as in Ongaro's thesis:
-//  "only one server can be added or removed from the cluster at a time" (4.1), and "a new
-//  server joins the cluster as a non-voting member" until it "has caught up" (4.2.1).
+//  each change concerns a single broker, so that the old and the new majority overlap
+//  (4.1), and a new member gets its vote only after it has copied the log (4.2.1).
 
 #ifndef BROKER_MEMBERS_H
 #define BROKER_MEMBERS_H

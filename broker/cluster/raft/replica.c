@@ -1,9 +1,9 @@
 //  replica: one broker's part in keeping the journal on several machines
 //  SPDX-License-Identifier: MPL-2.0
 //
-//  "Only log entries from the leader's current term are committed by counting replicas"
-//  (section 5.4.2). So each leader begins with "a blank no-op entry" (section 8): a block
-//  without records.
+//  A majority of copies commits a block only if the present leader wrote it; older blocks
+//  are committed along with it (section 5.4.2). So a new leader first writes a block
+//  without records (section 8).
 
 #include "broker/cluster/raft/replica_inside.h"
 
@@ -61,8 +61,8 @@ s_append_no_op (replica_t *self, uint64_t term)
     self->io->append (self->argument, last + 1, (stint_bytes_t){block, sizeof block});
 }
 
-//  "If an existing entry conflicts with a new one (same index but different terms), delete
-//  the existing entry and all that follow it" (figure 2).
+//  Appends blocks to the log. Where the leader has a block of another term under the same
+//  number, the own log is first truncated before that number (section 5.3).
 
 static void
 s_append (replica_t *self, const struct raft_update *update, const s_blocks_t *blocks)
@@ -309,8 +309,8 @@ replica_start (replica_t *self, int64_t now)
 //  ---------------------------------------------------------------------------------
 //  Events: time, stored blocks, submitted blocks, and messages
 
-//  Passes the submitted blocks to libraft, which refuses them during a transfer: "the prior
-//  leader stops accepting new client requests" (thesis 3.10).
+//  Passes the submitted blocks to libraft, which refuses them during a transfer, so that
+//  the successor can catch up (thesis 3.10).
 
 static void
 s_submit (replica_t *self)
@@ -333,8 +333,8 @@ s_submit (replica_t *self)
     }
 }
 
-//  Sets the time. Ends the leadership of a replica that was away: it sees a later term, by
-//  which a leader "immediately reverts to follower state" (section 5.1).
+//  Sets the time. A leader that was away is shown a later term, because that ends any
+//  leadership (section 5.1).
 
 static void
 s_note_time (replica_t *self, int64_t now)

@@ -11,7 +11,7 @@
 //  replica_io_t, which must not call the replica. libraft decides about votes and
 //  majorities, and only the files replica*.c know libraft.
 //
-//  Names are those of the Raft paper (Ongaro and Ousterhout, 2014), and comments quote its
+//  Names are those of the Raft paper (Ongaro and Ousterhout, 2014), and comments state its
 //  rules where the code keeps them: "section" is one of the paper, "thesis" one of Ongaro's
 //  thesis, which has changes of the members, pre-votes and the transfer of the leadership.
 
@@ -103,8 +103,8 @@ replica_role_t replica_role (const replica_t *self);
 uint64_t replica_term (const replica_t *self);
 uint64_t replica_leader (const replica_t *self);  //  0: unknown
 
-//  Returns the current members, committed or not: "each server always uses the latest
-//  configuration found in its log" (thesis 4.1). Valid until the next call.
+//  Returns the current members. A change takes effect when it is appended, even before its
+//  commit (thesis 4.1). Valid until the next call.
 const members_t *replica_members (const replica_t *self);
 
 //  Returns true when the leader may submit a block that changes the members: the previous

@@ -4,9 +4,9 @@
 //  When a leader adds a voting member, the leader needs the new member's vote as soon as it
 //  has written this change. When the leader loses its connections before other members have
 //  received the change, it can only be elected again with the vote of the new member. So
-//  "servers process incoming RPC requests without consulting their current configurations"
-//  (thesis 4.1): the candidate decides whose votes count. libraft 0.22 refuses such votes,
-//  and a member without a vote never forgets a leader that has failed.
+//  a member must answer a candidate whatever its own list of members says (thesis 4.1): the
+//  candidate decides whose votes count. libraft 0.22 refuses such votes, and a member
+//  without a vote never forgets a leader that has failed.
 
 #include "broker/cluster/raft/replica_inside.h"
 
@@ -27,21 +27,21 @@ replica_grants_vote (replica_t *self)
     const replica_message_t *request = &self->received;
     struct raft *raft = &self->raft;
     uint64_t last_term = replica_log_term (&self->log, self->log.last);
-    //  A server that hears a leader "does not update its term or grant its vote", except
-    //  during a transfer (thesis 4.2.3)
+    //  Candidates are ignored while a leader is heard, unless that leader has asked for the
+    //  election (thesis 4.2.3)
     bool led = raft->follower_state.current_leader.id != 0 && !request->disrupt_leader;
     if (request->command != REPLICA_REQUEST_VOTE || s_may_vote (self)
         || self->hard_state.cluster == 0 || raft->state != RAFT_FOLLOWER
         || raft->snapshot.installing || led)
         return false;
-    //  "The voter denies its vote if its own log is more up-to-date" (section 5.4.1)
+    //  A candidate whose log ends before ours may lack committed blocks (section 5.4.1)
     if (request->last_log_term < last_term
         || (request->last_log_term == last_term
             && request->last_log_index < INDEX (self->log.last)))
         return false;
     if (request->pre_vote)
         return request->term >= raft->current_term;
-    //  "Each server will vote for at most one candidate in a given term" (section 5.2)
+    //  A second vote in one term could elect a second leader (section 5.2)
     if (request->term != raft->current_term
         || (raft->voted_for && raft->voted_for != request->from))
         return false;
