@@ -281,7 +281,7 @@ $(B)/raft: packages
 	[ $$new = "$$old" ] || echo $$new > $@
 
 #  The answer comes after make has chosen the objects, so those of the other answer are empty.
-WITH_RAFT := $(patsubst %,$(B)/broker/cluster/raft/replica%,.o _raft.o _rollback.o _send.o _vote.o)
+WITH_RAFT := $(addprefix $(B)/broker/cluster/raft/,replica.o replica_raft.o)
 WITHOUT_RAFT := $(B)/broker/cluster/raft/replica_absent.o
 source_if_raft = $(if $(filter $1,$(file < $(B)/raft)),$<,-w -x c - < /dev/null)
 $(WITH_RAFT): SOURCE = $(call source_if_raft,yes)

@@ -13,7 +13,7 @@
 
 #include <raft.h>
 
-//  libraft has no functions to cast a vote or to forget a leader, so replica_vote.c writes
+//  libraft has no functions to cast a vote or to forget a leader, so replica.c writes
 //  fields of struct raft. Check these fields, and which side frees entries, before another
 //  version is allowed here.
 #if RAFT_VERSION_NUMBER < 2200 || RAFT_VERSION_NUMBER > 2201
