@@ -3,6 +3,7 @@
 
 #include "broker/cluster/cluster_inside.h"
 
+#include "broker/cluster/cluster_view.h"
 #include "broker/cluster/cluster_watch.h"
 #include "common/containers/stint_index.h"
 #include "common/containers/stint_memory.h"
@@ -250,18 +251,20 @@ cluster_turn (cluster_t *self)
     s_set_timer (self, count ? now : at);
 }
 
-bool
-cluster_leads (const cluster_t *self)
+void
+cluster_transfer_leadership (cluster_t *self)
 {
-    return replica_role (self->replica) == REPLICA_LEADER;
-}
-
-const char *
-cluster_leader (const cluster_t *self)
-{
-    const member_t *leader =
-        members_find (replica_members (self->replica), replica_leader (self->replica));
-    return leader ? leader->address : NULL;
+    const member_t *successor = cluster_leads (self) ? cluster_successor (self) : NULL;
+    if (!successor)
+        return;
+    cluster_let_lead (self, successor);
+    //  No new blocks are written any more, so a broker that lacks some soon has all
+    int64_t until = stint_clock_ms () + REPLICA_ELECTION_MS * (self->transfer.id ? 2 : 1);
+    while (cluster_leads (self) && stint_clock_ms () < until) {
+        struct pollfd item = {self->poll_fd, POLLIN, 0};
+        poll (&item, 1, 100);
+        cluster_turn (self);
+    }
 }
 
 void

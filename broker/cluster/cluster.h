@@ -51,11 +51,8 @@ core_t *cluster_take_core (cluster_t *self);
 //  Only the leader knows the state of the others. Valid until the next call.
 stint_bytes_t cluster_describe (cluster_t *self);
 
-//  Returns the newest kind of record that all brokers can read, and the address of one that
-//  can read no newer ones, valid until the next call.
-uint64_t cluster_records (const cluster_t *self, const char **oldest);
-
-//  Tells that to a core. Does nothing for a null cluster.
+//  Tells a core the newest kind of record that all brokers can read, and the address of one
+//  that can read no newer ones. Does nothing for a null cluster.
 void cluster_tell_records (const cluster_t *self, core_t *core);
 
 //  Returns null when this leader can carry out an operation of the command CLUSTER (see

@@ -8,7 +8,6 @@
 #include "broker/core/journal/word.h"
 #include "common/os/stint_log.h"
 
-#include <poll.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -16,35 +15,6 @@
 
 //  ---------------------------------------------------------------------------------
 //  The leader
-
-//  Returns true when the first of two brokers should rather lead.
-
-static bool
-s_is_better (const cluster_look_t *one, const cluster_look_t *other)
-{
-    if (!one->trouble != !other->trouble)
-        return !one->trouble;
-    return one->ready == other->ready ? one->blocks > other->blocks : one->ready;
-}
-
-const member_t *
-cluster_successor (const cluster_t *self)
-{
-    const members_t *members = replica_members (self->replica);
-    const member_t *successor = NULL;
-    cluster_look_t best = {.trouble = "none found yet"};
-    for (uint32_t index = 0; index < members->count; index++) {
-        const member_t *member = &members->list [index];
-        cluster_look_t state = cluster_look (self, member);
-        if (member->id == replica_leader (self->replica) || !state.near)
-            continue;
-        if (s_is_better (&state, &best)) {
-            successor = member;
-            best = state;
-        }
-    }
-    return successor;
-}
 
 void
 cluster_let_lead (cluster_t *self, const member_t *member)
@@ -94,22 +64,6 @@ cluster_begin_transfer (cluster_t *self)
     if (successor && !self->transfer.id && !replica_is_transferring (self->replica))
         cluster_let_lead (self, successor);
     return successor != NULL;
-}
-
-void
-cluster_transfer_leadership (cluster_t *self)
-{
-    const member_t *successor = cluster_leads (self) ? cluster_successor (self) : NULL;
-    if (!successor)
-        return;
-    cluster_let_lead (self, successor);
-    //  No new blocks are written any more, so a broker that lacks some soon has all
-    int64_t until = stint_clock_ms () + REPLICA_ELECTION_MS * (self->transfer.id ? 2 : 1);
-    while (cluster_leads (self) && stint_clock_ms () < until) {
-        struct pollfd item = {self->poll_fd, POLLIN, 0};
-        poll (&item, 1, 100);
-        cluster_turn (self);
-    }
 }
 
 //  ---------------------------------------------------------------------------------
@@ -291,16 +245,10 @@ cluster_make_change (cluster_t *self, uint64_t epoch, stint_writer_t *block)
     return header.number;
 }
 
-uint64_t
-cluster_records (const cluster_t *self, const char **oldest)
-{
-    return members_records (replica_members (self->replica), oldest);
-}
-
 void
 cluster_tell_records (const cluster_t *self, core_t *core)
 {
     const char *oldest = NULL;
-    uint64_t newest = self ? cluster_records (self, &oldest) : 0;
+    uint64_t newest = self ? members_records (replica_members (self->replica), &oldest) : 0;
     core_tell_records (core, newest, oldest);
 }

@@ -13,7 +13,8 @@
 //  damage again.
 //
 //  A running broker finds damage when it reads a block for another broker, for a worker, or
-//  to apply it. It then starts anew, as after a crash, and another broker leads.
+//  to apply it (cluster_block). It then starts anew, as after a crash, and another broker
+//  leads.
 
 #include "broker/cluster/cluster_inside.h"
 
@@ -41,23 +42,6 @@ cluster_begin (cluster_t *self)
         cluster_disk_give_up (self->disk);
     cluster_rewind (self);
     return cluster_make_replica (self);
-}
-
-stint_bytes_t
-cluster_block (cluster_t *self, uint64_t number)
-{
-    stint_bytes_t block = cluster_disk_block (self->disk, number);
-    if (block.data)
-        return block;
-    stint_log (STINT_LOG_ERROR, "store.damaged",
-               stint_field_text ("store", self->options.store.directory),
-               stint_field_text ("fault", self->disk->fault),
-               stint_field_text ("now", "restarting to replace the blocks; the other "
-                                        "brokers go on"));
-    if (self->options.restart)
-        self->options.restart (self->options.argument);
-    stint_log_fatal (74, "cluster.stopped", stint_field_text ("why", "a block is damaged"),
-                     stint_field_text ("do", "start this broker again"));
 }
 
 void

@@ -1,5 +1,9 @@
 //  cluster_inside: the state of a broker in a cluster, for its own files
 //  SPDX-License-Identifier: MPL-2.0
+//
+//  Each of these files calls only later ones: cluster_engine.c, cluster.c, cluster_room.c,
+//  cluster_discovery.c, cluster_keys.c, cluster_change.c, cluster_view.c, cluster_heal.c,
+//  cluster_io.c.
 
 #ifndef BROKER_CLUSTER_INSIDE_H
 #define BROKER_CLUSTER_INSIDE_H
@@ -136,10 +140,6 @@ stint_bytes_t cluster_next_change (cluster_t *self);
 
 //  Writes the next block, with the record in self->change. Returns the number of the block.
 uint64_t cluster_make_change (cluster_t *self, uint64_t epoch, stint_writer_t *block);
-
-//  Returns the member that would lead next, or null when none can lead soon: the one with
-//  the most blocks, but one with a full disk only if there is no other.
-const member_t *cluster_successor (const cluster_t *self);
 
 //  Lets a member lead as soon as it has all but the last blocks.
 void cluster_let_lead (cluster_t *self, const member_t *member);

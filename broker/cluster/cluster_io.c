@@ -14,6 +14,23 @@ cluster_rewind (cluster_t *self)
     self->applied = self->trim_to = self->disk->hard_state.last_included;
 }
 
+stint_bytes_t
+cluster_block (cluster_t *self, uint64_t number)
+{
+    stint_bytes_t block = cluster_disk_block (self->disk, number);
+    if (block.data)
+        return block;
+    stint_log (STINT_LOG_ERROR, "store.damaged",
+               stint_field_text ("store", self->options.store.directory),
+               stint_field_text ("fault", self->disk->fault),
+               stint_field_text ("now", "restarting to replace the blocks; the other "
+                                        "brokers go on"));
+    if (self->options.restart)
+        self->options.restart (self->options.argument);
+    stint_log_fatal (74, "cluster.stopped", stint_field_text ("why", "a block is damaged"),
+                     stint_field_text ("do", "start this broker again"));
+}
+
 static void
 s_save (void *argument, const hard_state_t *hard_state, bool restart)
 {

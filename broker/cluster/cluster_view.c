@@ -13,6 +13,20 @@
 #define TROUBLE_SIZE 600  //  Bytes of a text about all members, with its null
 #define NEAR_BLOCKS 2000  //  Blocks that a member usually stores within seconds
 
+bool
+cluster_leads (const cluster_t *self)
+{
+    return replica_role (self->replica) == REPLICA_LEADER;
+}
+
+const char *
+cluster_leader (const cluster_t *self)
+{
+    const member_t *leader =
+        members_find (replica_members (self->replica), replica_leader (self->replica));
+    return leader ? leader->address : NULL;
+}
+
 static bool
 s_is_own (const cluster_t *self, const member_t *member)
 {
@@ -171,6 +185,35 @@ cluster_spare (const cluster_t *self, bool roomy, bool *accepts)
     }
     *accepts = spare_goes_on (list, members->count, ~0U);
     return spare_count (list, members->count);
+}
+
+//  Returns true when the first of two brokers should rather lead.
+
+static bool
+s_is_better (const cluster_look_t *one, const cluster_look_t *other)
+{
+    if (!one->trouble != !other->trouble)
+        return !one->trouble;
+    return one->ready == other->ready ? one->blocks > other->blocks : one->ready;
+}
+
+const member_t *
+cluster_successor (const cluster_t *self)
+{
+    const members_t *members = replica_members (self->replica);
+    const member_t *successor = NULL;
+    cluster_look_t best = {.trouble = "none found yet"};
+    for (uint32_t index = 0; index < members->count; index++) {
+        const member_t *member = &members->list [index];
+        cluster_look_t state = cluster_look (self, member);
+        if (member->id == replica_leader (self->replica) || !state.near)
+            continue;
+        if (s_is_better (&state, &best)) {
+            successor = member;
+            best = state;
+        }
+    }
+    return successor;
 }
 
 //  Writes what is wrong with each member that could not take over, as in "tcp://a:5571 does

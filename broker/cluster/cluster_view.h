@@ -36,4 +36,8 @@ uint32_t cluster_running (const cluster_t *self, bool able);
 //  if they had room.
 uint32_t cluster_spare (const cluster_t *self, bool roomy, bool *accepts);
 
+//  Returns the member that would lead next, or null when none can lead soon: the one with
+//  the most blocks, but one with a full disk only if there is no other.
+const member_t *cluster_successor (const cluster_t *self);
+
 #endif
