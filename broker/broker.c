@@ -13,7 +13,6 @@
 #include "broker/core/policy/own_clock.h"
 #include "broker/net/admit.h"
 #include "broker/net/audit.h"
-#include "broker/net/audit_news.h"
 #include "broker/net/host.h"
 #include "broker/net/libc.h"
 #include "broker/net/listen_all.h"

@@ -4,6 +4,7 @@
 #include "broker/net/audit.h"
 
 #include "broker/core/journal/word.h"
+#include "broker/core/state/news.h"
 #include "common/os/stint_log.h"
 
 #include <string.h>
@@ -69,6 +70,35 @@ audit_core (audit_t *self, core_t *core, int64_t now)
                 STINT_LOG_INFO, "worker.let_in", stint_field_text ("worker", news.worker),
                 stint_field_text ("group", group), stint_field_text ("why", news.why));
     }
+}
+
+static void
+s_log_event (const core_t *core, const news_t *news)
+{
+    if (news->task)
+        stint_log (STINT_LOG_WARNING, "task.dead",
+                   stint_field_text ("group", core_group_name (core, news->group)),
+                   stint_field_number ("id", news->task),
+                   stint_field_number ("attempts", news->count),
+                   stint_field_text ("worker", news->worker),
+                   stint_field_text ("reason", news->reason),
+                   news->meta [0] ? stint_field_text ("meta", news->meta)
+                                  : stint_field_end ());
+    else
+        stint_log (STINT_LOG_WARNING, "worker.lost",
+                   stint_field_text ("worker", news->worker),
+                   stint_field_number ("tasks", news->count));
+    if (news->further)
+        stint_log (STINT_LOG_WARNING, "log.further",
+                   stint_field_number ("events", news->further));
+}
+
+void
+audit_news (core_t *core)
+{
+    const news_t *news;
+    while ((news = news_next (core)))
+        s_log_event (core, news);
 }
 
 //  ---------------------------------------------------------------------------------

@@ -19,6 +19,10 @@ typedef struct {
 //  surplus dead tasks, or any entries to make room, were deleted early.
 void audit_core (audit_t *self, core_t *core, int64_t now);
 
+//  Logs dead tasks and lost workers. The log limits the number of these lines, escapes
+//  control characters and cuts long texts.
+void audit_news (core_t *core);
+
 //  Logs a command that may change more than the sender's own tasks, or that was refused for
 //  lack of rights, with its outcome. `right` is null for a local user. `replies` are those
 //  that the message caused.
