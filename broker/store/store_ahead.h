@@ -11,7 +11,7 @@
 #ifndef BROKER_STORE_AHEAD_H
 #define BROKER_STORE_AHEAD_H
 
-#include "broker/store/store_lmdb_file.h"
+#include "broker/store/lmdb_file.h"
 
 typedef struct ahead ahead_t;
 

@@ -2,13 +2,13 @@
 //  SPDX-License-Identifier: MPL-2.0
 //
 //  The functions here run on the broker's thread and only read the file. Appends and trims
-//  go to a writer with a thread of its own; its commits are in store_lmdb_file.c. If every
+//  go to a writer with a thread of its own; its commits are in lmdb_file.c. If every
 //  block is synced, another writer makes blocks durable in a log first: see store_ahead.h.
 
+#include "broker/store/lmdb_file.h"
 #include "broker/store/store_ahead.h"
 #include "broker/store/store_cow.h"
 #include "broker/store/store_directory.h"
-#include "broker/store/store_lmdb_file.h"
 #include "broker/store/store_lmdb_pieces.h"
 #include "broker/store/store_lmdb_space.h"
 #include "broker/store/store_touch.h"

@@ -59,7 +59,7 @@ free { next }
     header = part [2]
     if (clean && header ~ impure)
         wrong("a pure file may not include <" header ">")
-    if (header ~ /^lmdb/ && FILENAME !~ /(^|\/)store_lmdb[a-z_]*[.][ch]$/)
+    if (header ~ /^lmdb/ && FILENAME !~ /(^|\/)(store_lmdb[a-z_]*|lmdb_file)[.][ch]$/)
         wrong("only the LMDB engine may include <" header ">")
     if (header ~ /^raft[.]/ && FILENAME !~ /broker\/cluster\/raft\//)
         wrong("only a replica may include <" header ">")

@@ -1,8 +1,8 @@
 //  test_store_faults: the LMDB engine after failures of disk, broker or machine
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "broker/store/lmdb_file.h"
 #include "broker/store/store_lmdb_check.h"
-#include "broker/store/store_lmdb_file.h"
 #include "tests/chaos/io_fault.h"
 #include "tests/support/check.h"
 #include "tests/support/store_fixture.h"

@@ -1,7 +1,7 @@
 //  test_store_limit: a store reuses freed space before it reports its size limit
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "broker/store/store_lmdb_file.h"
+#include "broker/store/lmdb_file.h"
 #include "tests/support/store_fixture.h"
 
 #include <criterion/criterion.h>

@@ -1,4 +1,4 @@
-//  store_lmdb_file: the file of an LMDB store, and all writes to it
+//  lmdb_file: opens and recovers the file of an LMDB store, and makes all writes to it
 //  SPDX-License-Identifier: MPL-2.0
 //
 //  A store is a directory:
@@ -19,8 +19,8 @@
 //  map, because a full disk would cause SIGBUS, and not to skip the sync of its meta page,
 //  because a crash could then revert the last commit.
 
-#ifndef BROKER_STORE_LMDB_FILE_H
-#define BROKER_STORE_LMDB_FILE_H
+#ifndef BROKER_LMDB_FILE_H
+#define BROKER_LMDB_FILE_H
 
 #include "broker/store/store.h"
 #include "broker/store/store_witness.h"
@@ -114,18 +114,8 @@ bool lmdb_file_is_lost (const lmdb_file_t *self);
 bool lmdb_file_must_rewrite (const lmdb_file_t *self, const char *name, bool lost,
                              bool *was_lost);
 
-//  Commits a write transaction. Returns 0 or an LMDB error.
-int lmdb_file_end (lmdb_file_t *self, MDB_txn *txn);
-
 //  Writes into `failure` what could not be done, where, why, and what to do.
 void lmdb_file_tell (lmdb_file_t *self, const char *operation, int error);
-
-//  Writes the metadata. Returns 0 or an LMDB error.
-int lmdb_file_put_meta (lmdb_file_t *self, MDB_txn *txn);
-
-//  Notes how many bytes the next commit cannot use. Pages freed by this commit can only be
-//  reused by the commit after the next one.
-void lmdb_file_note_taken (lmdb_file_t *self, uint64_t taken);
 
 //  Returns the key of a block. Borrows the number while the key is used.
 MDB_val lmdb_file_key (uint64_t *number);
