@@ -18,26 +18,10 @@
 
 #define ASIDE_MAX 1000  //  Most stores that are kept aside
 
-//  The files of a store. stint.store stays in its directory, so that a broker that starts
-//  between two moves does not begin with an empty store.
-
-static const char *const s_files [] = {
-    "data.mdb",      "stint.wal",         "stint.anchor",
-    "stint.cluster", "stint.cluster.new", "lock.mdb",
-};
-
-#define FILES (sizeof s_files / sizeof s_files [0])
-
 void
 restore_place_remove (const char *fresh)
 {
-    static const char *const others [] = {"stint.store", "stint.lock", "stint.anchor.new"};
-    for (size_t index = 0; index < FILES + 3; index++) {
-        char *path = directory_file (fresh, index < FILES ? s_files [index]
-                                                          : others [index - FILES]);
-        unlink (path);
-        free (path);
-    }
+    directory_remove (fresh, DIRECTORY_SCRATCH);
     rmdir (fresh);
 }
 
@@ -58,8 +42,9 @@ bool
 restore_place_taken (const char *path)
 {
     bool taken = false;
-    for (size_t index = 0; index < FILES; index++) {
-        char *file = directory_file (path, s_files [index]);
+    const char *name;
+    for (size_t at = 0; (name = directory_name (DIRECTORY_CONTENTS, at)); at++) {
+        char *file = directory_file (path, name);
         taken |= access (file, F_OK) == 0;
         free (file);
     }
@@ -98,8 +83,9 @@ int
 restore_place_copy (const char *path, const char *fresh)
 {
     int rc = s_copy (path, fresh, WITNESS_NAME);
-    for (size_t index = 0; rc == 0 && index < FILES; index++)
-        rc = s_copy (path, fresh, s_files [index]);
+    const char *name;
+    for (size_t at = 0; rc == 0 && (name = directory_name (DIRECTORY_CONTENTS, at)); at++)
+        rc = s_copy (path, fresh, name);
     return rc;
 }
 
@@ -158,8 +144,10 @@ restore_place_swap (const char *path, const char *fresh, char *aside, size_t siz
     *aside = 0;
     if (rc == 0 && restore_place_taken (path))
         rc = s_make_aside (path, aside, size);
-    for (size_t index = 0; rc == 0 && *aside && index < FILES; index++)
-        rc = s_move (path, aside, s_files [index]);
+    const char *name;
+    for (size_t at = 0;
+         rc == 0 && *aside && (name = directory_name (DIRECTORY_CONTENTS, at)); at++)
+        rc = s_move (path, aside, name);
     if (rc == 0 && *aside)
         rc = witness_read (path, &witness) ? stint_folder_sync (aside)
                                            : witness_save (aside, &witness);

@@ -34,20 +34,6 @@ s_fail (const cluster_disk_t *self, const char *what, const char *why)
     abort ();
 }
 
-//  Deletes the blocks of a closed store.
-
-static void
-s_remove_blocks (const char *directory)
-{
-    static const char *const names [] = {"stint.store", "stint.anchor", "data.mdb",
-                                         "stint.wal", "lock.mdb"};
-    for (size_t index = 0; index < sizeof names / sizeof names [0]; index++) {
-        char *path = directory_file (directory, names [index]);
-        unlink (path);
-        free (path);
-    }
-}
-
 static bool
 s_on_oldest (uint64_t number, stint_bytes_t block, void *argument)
 {
@@ -107,7 +93,7 @@ s_load (cluster_disk_t *self, char *error, size_t error_size)
         return false;
     }
     if (restart)
-        s_remove_blocks (directory);
+        directory_remove (directory, DIRECTORY_BLOCKS);
     else if (self->hard_state.cluster && !directory_is_marked (directory)) {
         snprintf (error, error_size, "store %s has lost its blocks", directory);
         errno = EBADMSG;
@@ -403,7 +389,7 @@ cluster_disk_save (cluster_disk_t *self, const hard_state_t *hard_state, bool re
     int rc = hard_state_write (directory, hard_state, &self->left, restart);
     if (rc == 0 && restart) {
         s_close_store (self);
-        s_remove_blocks (directory);
+        directory_remove (directory, DIRECTORY_BLOCKS);
         s_reopen (self);
         rc = hard_state_write (directory, hard_state, &self->left, false);
     }

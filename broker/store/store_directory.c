@@ -17,6 +17,47 @@
 #include <sys/statvfs.h>
 #include <unistd.h>
 
+//  The files of a store. Each list has its own order, because a crash may interrupt the
+//  moves or deletions. stint.store is never moved aside, so that a broker that starts
+//  between two moves does not begin with an empty store.
+
+static const struct {
+    size_t rank [DIRECTORY_LISTS];  //  In CONTENTS, SCRATCH, BLOCKS, OWNED; 0: not listed
+    const char *name;               //  Name in the directory
+} s_files [] = {
+    {{1, 1, 3, 2}, "data.mdb"},           //  Blocks
+    {{2, 2, 4, 5}, "stint.wal"},          //  Write-ahead log
+    {{3, 3, 2, 6}, "stint.anchor"},       //  Last synced state
+    {{4, 4, 0, 7}, "stint.cluster"},      //  Hard state of a member
+    {{5, 5, 0, 8}, "stint.cluster.new"},  //  Second copy of the hard state
+    {{6, 6, 5, 3}, "lock.mdb"},           //  LMDB's table of readers
+    {{0, 7, 1, 4}, "stint.store"},        //  Identity and last acknowledged block
+    {{0, 8, 0, 1}, "stint.lock"},         //  Lock against other brokers
+    {{0, 9, 0, 0}, "stint.anchor.new"},   //  Anchor that is being written
+    {{0, 0, 0, 0}, "stint.wal.new"},      //  Log that is being rewritten
+};
+
+const char *
+directory_name (directory_list_t list, size_t index)
+{
+    for (size_t row = 0; row < sizeof s_files / sizeof s_files [0]; row++) {
+        if (s_files [row].rank [list] == index + 1)
+            return s_files [row].name;
+    }
+    return NULL;
+}
+
+void
+directory_remove (const char *path, directory_list_t list)
+{
+    const char *name;
+    for (size_t at = 0; (name = directory_name (list, at)); at++) {
+        char *file = directory_file (path, name);
+        unlink (file);
+        free (file);
+    }
+}
+
 //  Creates one directory, whose parent exists.
 
 static int
@@ -222,9 +263,6 @@ s_tell_owner (const char *place, char *text, size_t size)
 bool
 directory_tell_owner (const char *path, char *text, size_t size)
 {
-    static const char *const files [] = {
-        "stint.lock", "data.mdb",     "lock.mdb",      "stint.store",
-        "stint.wal",  "stint.anchor", "stint.cluster", "stint.cluster.new"};
     char place [PATH_MAX];
     struct stat known;
     snprintf (place, sizeof place, "%s", path);
@@ -237,8 +275,9 @@ directory_tell_owner (const char *path, char *text, size_t size)
     }
     if (s_tell_owner (place, text, size))
         return true;
-    for (size_t at = 0; at < sizeof files / sizeof files [0]; at++) {
-        char *file = directory_file (path, files [at]);
+    const char *name;
+    for (size_t at = 0; (name = directory_name (DIRECTORY_OWNED, at)); at++) {
+        char *file = directory_file (path, name);
         bool told = s_tell_owner (file, text, size);
         free (file);
         if (told)

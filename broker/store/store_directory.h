@@ -6,6 +6,22 @@
 
 #include "common/stint.h"
 
+//  Ordered lists of the files of a store. store_directory.c has the table.
+
+typedef enum {
+    DIRECTORY_CONTENTS,  //  Moved aside when a restored store replaces this one
+    DIRECTORY_SCRATCH,   //  Deleted with the temporary store of a restore
+    DIRECTORY_BLOCKS,    //  Deleted when a member gets all blocks from its leader
+    DIRECTORY_OWNED,     //  Checked for another owner after a permission error
+    DIRECTORY_LISTS      //  Number of lists
+} directory_list_t;
+
+//  Returns the name of the file at an index of a list, from 0 on; null after the last one.
+const char *directory_name (directory_list_t list, size_t index);
+
+//  Deletes the files of a list from the directory. Ignores errors.
+void directory_remove (const char *path, directory_list_t list);
+
 //  Creates the directory, mode 0700, and its missing parents, durably. Returns 0 or errno;
 //  ENOTDIR when something else has that name.
 int directory_make (const char *path);
