@@ -6,44 +6,37 @@
 #include "broker/store/store_directory.h"
 #include "common/os/stint_log.h"
 
-#include <errno.h>
+#include <assert.h>
+#include <fcntl.h>
 #include <stdlib.h>
-#include <sys/stat.h>
+#include <string.h>
+#include <unistd.h>
 
 void
 missing_start (missing_t *self, const char *directory)
 {
-    struct stat known;
-    char *path = directory_file (directory, "data.mdb");
-    if (stat (path, &known) == 0)
-        *self = (missing_t){path, known.st_dev, known.st_ino, false};
-    else
-        free (path);
+    self->fd = directory_open (directory, "data.mdb", O_PATH);
+    if (self->fd < 0)
+        return;
+    self->path = directory_file (directory, "data.mdb");
+    self->directory = strdup (directory);
+    assert (self->directory);
 }
 
 void
 missing_stop (missing_t *self)
 {
+    if (self->path)
+        close (self->fd);
     free (self->path);
-    self->path = NULL;
-}
-
-//  Returns true if the path has no file or another one. Any other error says nothing about
-//  the journal.
-
-static bool
-s_is_gone (const missing_t *self)
-{
-    struct stat known;
-    if (stat (self->path, &known) != 0)
-        return errno == ENOENT || errno == ENOTDIR;
-    return known.st_ino != self->node || known.st_dev != self->device;
+    free (self->directory);
+    *self = (missing_t){0};
 }
 
 bool
 missing_look (missing_t *self)
 {
-    bool gone = self->path && s_is_gone (self);
+    bool gone = self->path && directory_has_lost (self->directory, "data.mdb", self->fd);
     if (gone == self->gone)
         return gone;
     self->gone = gone;

@@ -10,21 +10,20 @@
 
 #include <stdbool.h>
 #include <stdint.h>
-#include <sys/types.h>
 
 //  Initialize with zeros for a store without files.
 
 typedef struct {
-    char *path;    //  Path of the journal; null: none
-    dev_t device;  //  File system of the journal
-    ino_t node;    //  Inode of the journal
-    bool gone;     //  The path belongs to no file, or to another one
+    char *path;       //  Path of the journal; null: none
+    char *directory;  //  Directory of the store
+    int fd;           //  O_PATH descriptor of the journal
+    bool gone;        //  The path belongs to no file, or to another one
 } missing_t;
 
 //  Notes which file is the journal of the open store in this directory.
 void missing_start (missing_t *self, const char *directory);
 
-//  Frees the path.
+//  Closes the descriptor and frees the paths.
 void missing_stop (missing_t *self);
 
 //  Returns true if the journal is not at its path any more. Logs when it is gone, and when
