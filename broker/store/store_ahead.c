@@ -39,6 +39,19 @@ struct ahead {
     char failure [512];     //  Message of a failed write to the log
 };
 
+//  Returns true if `error` is 0, and otherwise notes that a file cannot be written.
+
+static bool
+s_written (ahead_t *self, const char *name, int error)
+{
+    const char *directory = self->file->options.directory;
+    if (error)
+        snprintf (self->failure, sizeof self->failure,
+                  "cannot write %s of store %s: %s (%s)", name, directory, strerror (error),
+                  directory_advice (directory, error));
+    return error == 0;
+}
+
 //  Gives up the log after an error. Returns false if the error is one of the disk, which
 //  ends the broker. Other errors leave blocks to LMDB, which reports them if it has them,
 //  too: a lack of space, which some file systems need also for writing in place, or a
@@ -52,11 +65,7 @@ s_on_error (ahead_t *self, int error)
     if (error == ENOSPC)
         failed = directory_free_bytes (directory) >= WAL_SPARE;
     self->state = S_REFUSED;
-    if (failed)
-        snprintf (self->failure, sizeof self->failure,
-                  "cannot write the log of store %s: %s (%s)", directory, strerror (error),
-                  directory_advice (directory, error));
-    return !failed;
+    return !failed || s_written (self, "the log", error);
 }
 
 //  Creates the log when it is worth it. Returns false if the disk has failed.
@@ -138,19 +147,6 @@ s_make_durable (ahead_t *self, writer_commit_t *commit)
     }
     s_commit_directly (self, commit);
     return !writer_failed (self->second);
-}
-
-//  Returns true if `error` is 0, and otherwise notes that a file cannot be written.
-
-static bool
-s_written (ahead_t *self, const char *name, int error)
-{
-    const char *directory = self->file->options.directory;
-    if (error)
-        snprintf (self->failure, sizeof self->failure,
-                  "cannot write %s of store %s: %s (%s)", name, directory, strerror (error),
-                  directory_advice (directory, error));
-    return error == 0;
 }
 
 static bool
