@@ -294,7 +294,7 @@ s_write_member (const cluster_t *self, const member_t *member, stint_writer_t *o
 {
     cluster_look_t look = cluster_look (self, member);
     uint64_t last = replica_last (self->replica);
-    stint_write_map (out, 6);
+    size_t map = stint_write_map_open (out);
     query_text (out, "address", member->address);
     query_text (out, "role", look.role);
     query_number (out, "votes", member->votes);
@@ -302,6 +302,7 @@ s_write_member (const cluster_t *self, const member_t *member, stint_writer_t *o
                    look.blocks < last ? last - look.blocks : 0);
     s_write_known (out, "heard", look.silence >= 0, (uint64_t) look.silence);
     query_text (out, "trouble", look.trouble ? look.trouble : "");
+    stint_write_map_close (out, map);
 }
 
 //  Writes the addresses of brokers that run and could be added.
@@ -339,7 +340,7 @@ cluster_describe (cluster_t *self)
     bool changing = self->request.term == replica_term (self->replica)
                     || !replica_may_change (self->replica);
     out->size = 0;
-    stint_write_map (out, 7);
+    size_t map = stint_write_map_open (out);
     query_text (out, "leader", leader ? leader : "");
     query_text (out, "heir", successor ? successor->address : "");
     query_number (out, "spare", cluster_spare (self, false, &accepts));
@@ -353,5 +354,6 @@ cluster_describe (cluster_t *self)
     query_number (out, "changing", changing);
     stint_write_text (out, "waiting");
     s_write_waiting (self, out);
+    stint_write_map_close (out, map);
     return stint_writer_bytes (out);
 }

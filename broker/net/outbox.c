@@ -515,9 +515,10 @@ s_open (outbox_t *self, s_parcel_t *parcel, const reply_t *reply, uint64_t peer)
         stint_wire_text (out, 'g', core_group_name (self->with.core, reply->group));
         if (parcel->need > 0) {
             stint_wire_field (out, 'q');
-            stint_write_map (out, 1);
+            size_t map = stint_write_map_open (out);
             stint_write_text (out, "needs");
             stint_write_text (out, core_needs_text (self->with.core, parcel->need));
+            stint_write_map_close (out, map);
         }
     }
     else if (parcel->batch) {
