@@ -173,7 +173,6 @@ ORDER := $(COMMON_ORDER) $(PURE_FOLDERS) $(addprefix broker/,store backup auth n
          $(CLIENT_ORDER) $(WEB_ORDER), $(CLIENT_ORDER) $(DOOR_ORDER), \
          $(COMMON_ORDER) common/run $(addprefix worker/,library exec pool data/source data/pieces \
              data/share data/shuffle data post) worker, \
-         broker/net broker/auth, \
          client/library worker/pool, worker/library client/shared/proxy client/web/api, \
          worker/library $(DOOR_ORDER), \
          broker/core broker/core/commands

@@ -3,6 +3,8 @@
 
 #include "broker/auth/auth_peers.h"
 
+#include <unistd.h>
+
 void
 auth_peers_start (auth_peers_t *self, auth_t *door, const char *folder, const char *group)
 {
@@ -31,11 +33,13 @@ s_proven (const auth_peers_t *self, zmq_msg_t *frame, bool *keyed)
 }
 
 bool
-auth_peers_may_connect (const auth_peers_t *self, peers_message_t *message)
+auth_peers_may_connect (const auth_peers_t *self, zmq_msg_t *frame)
 {
     bool keyed;
-    return s_proven (self, &message->frames [0], &keyed)
-           || peers_allowed (message, !self->door);
+    uid_t user;
+    if (s_proven (self, frame, &keyed))
+        return true;
+    return auth_users_sender (frame, &user) ? user == 0 || user == geteuid () : !self->door;
 }
 
 right_t *
@@ -43,6 +47,6 @@ auth_peers_right (const auth_peers_t *self, zmq_msg_t *frame, bool *keyed)
 {
     uid_t user;
     right_t *named = auth_named (self->keys, frame);
-    *keyed = named && peers_user (frame, &user);
+    *keyed = named && auth_users_sender (frame, &user);
     return *keyed ? named : s_proven (self, frame, keyed);
 }

@@ -10,7 +10,6 @@
 
 #include "broker/auth/auth.h"
 #include "broker/auth/auth_users.h"
-#include "broker/net/peers.h"
 
 typedef struct {
     auth_t *door;         //  Keys of tcp peers; null: they need none, or there are none
@@ -25,8 +24,9 @@ void auth_peers_start (auth_peers_t *self, auth_t *door, const char *folder,
                        const char *group);
 void auth_peers_stop (auth_peers_t *self);
 
-//  Returns true if the sender of a message may open a session.
-bool auth_peers_may_connect (const auth_peers_t *self, peers_message_t *message);
+//  Returns true if the sender of a frame may open a session. Without a key or a shared
+//  socket, ipc admits the broker's own user and root, and tcp only if it needs no keys.
+bool auth_peers_may_connect (const auth_peers_t *self, zmq_msg_t *frame);
 
 //  Returns the rights of the sender of a frame; null: all rights. Sets *keyed if they are
 //  those of a key.

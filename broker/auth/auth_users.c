@@ -3,7 +3,7 @@
 
 #include "broker/auth/auth_users.h"
 
-#include "broker/net/peers.h"
+#include "common/proto/stint_wire.h"
 
 #include <pwd.h>
 #include <stdio.h>
@@ -83,11 +83,26 @@ s_free_row (auth_users_t *self)
     return row;
 }
 
+//  libzmq reports the credentials of an ipc peer as "localhost:UID:GID:PID", and the
+//  address of a tcp peer as an IP address, only with the frames after the routing id.
+
+bool
+auth_users_sender (zmq_msg_t *frame, uid_t *user)
+{
+    const char *address = zmq_msg_gets (frame, "Peer-Address");
+    if (!address || strncmp (address, "localhost:", 10) != 0)
+        return false;
+    char *end;
+    unsigned long number = strtoul (address + 10, &end, 10);
+    *user = *end == ':' ? (uid_t) number : (uid_t) -1;
+    return true;
+}
+
 right_t *
 auth_users_right (auth_users_t *self, zmq_msg_t *frame)
 {
     uid_t user;
-    if (!peers_user (frame, &user) || user == (uid_t) -1)
+    if (!auth_users_sender (frame, &user) || user == (uid_t) -1)
         return NULL;
     for (size_t index = 0; index < self->count; index++) {
         if (self->rows [index]->user == user)

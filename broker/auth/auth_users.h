@@ -10,9 +10,14 @@
 
 #include "broker/core/state/right.h"
 
+#include <sys/types.h>
 #include <zmq.h>
 
 typedef struct auth_users auth_users_t;
+
+//  Sets the user of the process that has sent a frame over ipc, as the kernel reports it.
+//  Returns false for a tcp peer.
+bool auth_users_sender (zmq_msg_t *frame, uid_t *user);
 
 //  Creates an empty table.
 auth_users_t *auth_users_new (void);

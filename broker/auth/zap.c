@@ -3,7 +3,6 @@
 
 #include "broker/auth/zap.h"
 
-#include "broker/net/listen.h"
 #include "common/net/stint_key.h"
 #include "common/net/stint_socket.h"
 #include "common/os/stint_log.h"
@@ -63,7 +62,7 @@ const uint8_t *
 zap_key (const zap_request_t *request)
 {
     bool sound = request->count == ASKED && s_is (request, 0, "1.0")
-                 && s_is (request, 2, LISTEN_DOMAIN) && s_is (request, 5, "CURVE")
+                 && s_is (request, 2, ZAP_DOMAIN) && s_is (request, 5, "CURVE")
                  && request->sizes [6] == ZAP_KEY_SIZE;
     return sound ? request->bytes [6] : NULL;
 }
@@ -72,7 +71,7 @@ bool
 zap_needs_no_key (const zap_request_t *request)
 {
     return request->count == ASKED - 1 && s_is (request, 0, "1.0")
-           && s_is (request, 2, LISTEN_DOMAIN) && s_is (request, 5, "NULL");
+           && s_is (request, 2, ZAP_DOMAIN) && s_is (request, 5, "NULL");
 }
 
 static void

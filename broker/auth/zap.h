@@ -2,7 +2,7 @@
 //  SPDX-License-Identifier: MPL-2.0
 //
 //  For each handshake, libzmq sends one request through a socket of its own context, and
-//  the peer waits for the answer. All requests have the domain LISTEN_DOMAIN (listen.h).
+//  the peer waits for the answer.
 
 #ifndef BROKER_ZAP_H
 #define BROKER_ZAP_H
@@ -11,8 +11,9 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define ZAP_FRAMES 8     //  Most frames of a request that are kept
-#define ZAP_KEY_SIZE 32  //  Bytes of a public key
+#define ZAP_DOMAIN "stint"  //  Domain of all requests
+#define ZAP_FRAMES 8        //  Most frames of a request that are kept
+#define ZAP_KEY_SIZE 32     //  Bytes of a public key
 
 //  Version, request number, domain, address, identity, mechanism, credentials.
 

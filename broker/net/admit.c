@@ -8,7 +8,8 @@ static uint32_t
 s_open (const admit_t *self, int64_t now, peers_message_t *message, right_t *right,
         bool keyed)
 {
-    if (message->peer == 0 || !auth_peers_may_connect (self->entrants, message)) {
+    if (message->peer == 0 || message->count == 0
+        || !auth_peers_may_connect (self->entrants, &message->frames [0])) {
         audit_refusal ("the peer is another user, or sets its own routing id");
         return 0;
     }

@@ -3,6 +3,7 @@
 
 #include "broker/net/listen.h"
 
+#include "broker/auth/zap.h"
 #include "broker/net/libc.h"
 #include "broker/net/listen_share.h"
 #include "common/containers/stint_index.h"
@@ -217,13 +218,12 @@ listen_use_key (void *router, const stint_key_t *key)
     const int yes = 1;
     const uint64_t second = 2;
     const int64_t largest = (int64_t) (STINT_PAYLOAD_MAX + STINT_CURVE_SIZE);
-    int rc =
-        zmq_setsockopt (router, ZMQ_AFFINITY, &second, sizeof second)
-        | zmq_setsockopt (router, ZMQ_MAXMSGSIZE, &largest, sizeof largest)
-        | zmq_setsockopt (router, ZMQ_CURVE_SECRETKEY, key->secret_key, STINT_KEY_SIZE)
-        | zmq_setsockopt (router, ZMQ_CURVE_SERVER, &yes, sizeof yes)
-        | zmq_setsockopt (router, ZMQ_ZAP_DOMAIN, LISTEN_DOMAIN, strlen (LISTEN_DOMAIN))
-        | zmq_setsockopt (router, ENFORCE_DOMAIN, &yes, sizeof yes);
+    int rc = zmq_setsockopt (router, ZMQ_AFFINITY, &second, sizeof second)
+             | zmq_setsockopt (router, ZMQ_MAXMSGSIZE, &largest, sizeof largest)
+             | zmq_setsockopt (router, ZMQ_CURVE_SECRETKEY, key->secret_key, STINT_KEY_SIZE)
+             | zmq_setsockopt (router, ZMQ_CURVE_SERVER, &yes, sizeof yes)
+             | zmq_setsockopt (router, ZMQ_ZAP_DOMAIN, ZAP_DOMAIN, strlen (ZAP_DOMAIN))
+             | zmq_setsockopt (router, ENFORCE_DOMAIN, &yes, sizeof yes);
     return rc == 0;
 }
 

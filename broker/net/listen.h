@@ -11,8 +11,6 @@
 #include <stdbool.h>
 #include <sys/types.h>
 
-#define LISTEN_DOMAIN "stint"  //  ZAP domain
-
 //  Describes valid endpoints, for error messages.
 #define LISTEN_ENDPOINTS                                                                   \
     "an endpoint is ipc://PATH, of at most 107 bytes, or tcp://HOST:PORT, with a port "    \

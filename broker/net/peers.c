@@ -3,12 +3,12 @@
 
 #include "broker/net/peers.h"
 
+#include "broker/auth/auth_users.h"
 #include "broker/net/libc.h"
 #include "common/containers/stint_index.h"
 #include "common/net/stint_socket.h"
 
 #include <string.h>
-#include <unistd.h>
 
 typedef struct {
     uint64_t id;       //  Routing id as a number; 0: the session has no peer
@@ -160,25 +160,10 @@ peers_done (peers_message_t *message)
     message->count = 0;
 }
 
-//  libzmq reports the credentials of an ipc peer as "localhost:UID:GID:PID", and the
-//  address of a tcp peer as an IP address, only with the frames after the routing id.
-
-bool
-peers_user (zmq_msg_t *frame, uid_t *user)
-{
-    const char *address = zmq_msg_gets (frame, "Peer-Address");
-    if (!address || strncmp (address, "localhost:", 10) != 0)
-        return false;
-    char *end;
-    unsigned long number = strtoul (address + 10, &end, 10);
-    *user = *end == ':' ? (uid_t) number : (uid_t) -1;
-    return true;
-}
-
 static pid_t
 s_process (zmq_msg_t *frame, uid_t *user)
 {
-    if (!peers_user (frame, user))
+    if (!auth_users_sender (frame, user))
         return 0;
     const char *last = strrchr (zmq_msg_gets (frame, "Peer-Address"), ':');
     return (pid_t) strtol (last + 1, NULL, 10);
@@ -191,15 +176,6 @@ peers_process (const peers_t *self, peers_message_t *message, uid_t *user)
         return s_process (&message->frames [0], user);
     *user = self->peers [message->direct].user;
     return self->peers [message->direct].process;
-}
-
-bool
-peers_allowed (peers_message_t *message, bool tcp)
-{
-    uid_t user;
-    if (message->count == 0)
-        return false;
-    return peers_user (&message->frames [0], &user) ? user == 0 || user == geteuid () : tcp;
 }
 
 uint32_t

@@ -50,17 +50,9 @@ void peers_wake (peers_t *self);
 //  Returns the direct connections to peers.
 directs_t *peers_directs (const peers_t *self);
 
-//  Sets the user of the process that has sent a frame over ipc, as the kernel reports it.
-//  Returns false for a tcp peer.
-bool peers_user (zmq_msg_t *frame, uid_t *user);
-
 //  Returns the process that has sent a message over ipc, and sets its user. Returns 0 for a
 //  tcp peer, and for a process that the broker cannot see, as in another container.
 pid_t peers_process (const peers_t *self, peers_message_t *message, uid_t *user);
-
-//  Returns true when a peer without a key may connect: over ipc when the kernel reports the
-//  broker's own user or root, over tcp when `tcp` is true.
-bool peers_allowed (peers_message_t *message, bool tcp);
 
 //  Returns the session of a peer, or 0.
 uint32_t peers_session (const peers_t *self, uint64_t peer);
