@@ -9,7 +9,7 @@
 #include "broker/core/core.h"
 #include "broker/net/host.h"
 #include "broker/net/listen.h"
-#include "broker/net/listen_share.h"
+#include "broker/net/socket_file.h"
 #include "broker/service.h"
 #include "broker/settings.h"
 #include "broker/store/store_cow.h"
@@ -63,7 +63,7 @@ s_check_endpoints (stint_config_t *config)
     const char *group = stint_config_text (config, "broker/socket_group");
     for (size_t at = 0; at < stint_config_list_size (config, "broker/listen"); at++) {
         const char *endpoint = stint_config_list_at (config, "broker/listen", at);
-        const char *unshared = group ? listen_share_fault (endpoint, group) : NULL;
+        const char *unshared = group ? socket_file_share_fault (endpoint, group) : NULL;
         if (unshared) {
             snprintf (fault, sizeof fault, "\"%.64s\" for %.128s: %s", group, endpoint,
                       unshared);

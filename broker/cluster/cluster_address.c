@@ -4,6 +4,7 @@
 #include "broker/cluster/cluster_address.h"
 
 #include "broker/net/listen.h"
+#include "broker/net/socket_file.h"
 
 #include <errno.h>
 #include <netdb.h>
@@ -124,7 +125,7 @@ cluster_address_try (const char *address, char *bound)
         return strerror (code);
     if (stint_endpoint_has_file (address))
         return LISTEN_FILE;
-    return listen_is_taken (address + strlen ("ipc://")) ? TAKEN : NULL;
+    return socket_file_is_taken (address + strlen ("ipc://")) ? TAKEN : NULL;
 }
 
 void

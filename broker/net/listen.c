@@ -5,7 +5,7 @@
 
 #include "broker/auth/zap.h"
 #include "broker/net/libc.h"
-#include "broker/net/listen_share.h"
+#include "broker/net/socket_file.h"
 #include "common/containers/stint_index.h"
 #include "common/net/stint_endpoint.h"
 #include "common/net/stint_socket.h"
@@ -128,27 +128,6 @@ s_refuse (char *error, size_t error_size, int code, const char *endpoint, const 
     return code;
 }
 
-bool
-listen_is_taken (const char *path)
-{
-    struct sockaddr_un address = {.sun_family = AF_UNIX};
-    size_t size = strlen (path);
-    if (size > sizeof address.sun_path)
-        return false;
-    memcpy (address.sun_path, path, size);
-    if (path [0] == '@')
-        address.sun_path [0] = 0;
-    int handle = socket (AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
-    if (handle < 0)
-        return false;
-    //  EAGAIN: a process listens, but has not accepted earlier connections
-    size += offsetof (struct sockaddr_un, sun_path);
-    bool taken = connect (handle, (struct sockaddr *) &address, (socklen_t) size) == 0
-                 || errno == EAGAIN;
-    close (handle);
-    return taken;
-}
-
 //  Refuses a folder that belongs to another user, who could replace the socket, and names
 //  the owner.
 
@@ -186,7 +165,7 @@ s_prepare_ipc (const char *endpoint, char *error, size_t error_size)
         return s_refuse (error, error_size, STINT_PROGRAM_CONFIG, endpoint, strerror (rc));
     if (stint_endpoint_has_file (endpoint))
         return s_refuse (error, error_size, STINT_PROGRAM_CONFIG, endpoint, LISTEN_FILE);
-    if (listen_is_taken (path))
+    if (socket_file_is_taken (path))
         return s_refuse (error, error_size, STINT_PROGRAM_LISTEN, endpoint,
                          "another program listens there; stop it, or give --listen");
     return 0;
@@ -363,7 +342,8 @@ s_bind_ipc (void *router, const char *endpoint, listen_bound_t *bound, char *err
     if (!code)
         code = s_bind (router, endpoint, bound, error, error_size);
     if (!code && bound->group
-        && !listen_share (endpoint + strlen ("ipc://"), bound->group, error, error_size))
+        && !socket_file_share (endpoint + strlen ("ipc://"), bound->group, error,
+                               error_size))
         code = STINT_PROGRAM_CONFIG;
     if (!code && bound->shares)
         s_bind_memory (endpoint, bound);

@@ -58,10 +58,6 @@ bool listen_use_key (void *router, const stint_key_t *key);
 int listen_bind (void *router, const char *endpoint, uint64_t salt, listen_bound_t *bound,
                  char *error, size_t error_size);
 
-//  Returns true when a process listens on the path of an ipc endpoint: libzmq would bind
-//  the path all the same, and that process would get no more connections.
-bool listen_is_taken (const char *path);
-
 //  listen_is_tcp returns true for a tcp endpoint. listen_is_local returns true for a tcp
 //  endpoint on the loopback, the only place where tcp without keys is allowed.
 bool listen_is_tcp (const char *endpoint);

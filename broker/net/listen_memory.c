@@ -4,7 +4,7 @@
 #include "broker/net/listen_memory.h"
 
 #include "broker/net/handshakes.h"
-#include "broker/net/listen.h"
+#include "broker/net/socket_file.h"
 #include "common/net/stint_shm_pass.h"
 
 #include <assert.h>
@@ -60,7 +60,7 @@ s_bind (listen_memory_t *self, const char *path)
         return ENAMETOOLONG;
     //  A broker's second socket is of another type than those of other programs
     if (own [0] && lstat (own, &known) == 0 && S_ISSOCK (known.st_mode)
-        && !listen_is_taken (own))
+        && !socket_file_is_taken (own))
         unlink (own);
     self->file = socket (AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
     if (self->file < 0)

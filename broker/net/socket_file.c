@@ -1,7 +1,7 @@
-//  listen_share: lets the members of a group use the broker's socket
+//  socket_file: finds out whether a Unix socket is in use, and shares it with a group
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "broker/net/listen_share.h"
+#include "broker/net/socket_file.h"
 
 #include "common/os/stint_log.h"
 #include "common/text/stint_units.h"
@@ -12,8 +12,31 @@
 #include <pwd.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/socket.h>
 #include <sys/stat.h>
+#include <sys/un.h>
 #include <unistd.h>
+
+bool
+socket_file_is_taken (const char *path)
+{
+    struct sockaddr_un address = {.sun_family = AF_UNIX};
+    size_t size = strlen (path);
+    if (size > sizeof address.sun_path)
+        return false;
+    memcpy (address.sun_path, path, size);
+    if (path [0] == '@')
+        address.sun_path [0] = 0;
+    int handle = socket (AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+    if (handle < 0)
+        return false;
+    //  EAGAIN: a process listens, but has not accepted earlier connections
+    size += offsetof (struct sockaddr_un, sun_path);
+    bool taken = connect (handle, (struct sockaddr *) &address, (socklen_t) size) == 0
+                 || errno == EAGAIN;
+    close (handle);
+    return taken;
+}
 
 //  Finds a group by its name or number.
 
@@ -32,7 +55,7 @@ s_find (const char *name, gid_t *number)
 }
 
 const char *
-listen_share_fault (const char *endpoint, const char *group)
+socket_file_share_fault (const char *endpoint, const char *group)
 {
     gid_t number;
     if (strncmp (endpoint, "ipc://@", 7) == 0)
@@ -114,7 +137,7 @@ s_refuse (const char *path, const char *group, int why, char *error, size_t erro
 }
 
 bool
-listen_share (const char *path, const char *group, char *error, size_t error_size)
+socket_file_share (const char *path, const char *group, char *error, size_t error_size)
 {
     char folder [PATH_MAX];
     struct stat state;

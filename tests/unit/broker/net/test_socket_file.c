@@ -1,7 +1,7 @@
-//  Tests of listen_share: which files a group gets, and which endpoints cannot be shared
+//  Tests of socket_file: which files a group gets, and which endpoints cannot be shared
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "broker/net/listen_share.h"
+#include "broker/net/socket_file.h"
 #include "tests/support/check.h"
 #include <criterion/criterion.h>
 #include <fcntl.h>
@@ -24,7 +24,7 @@ s_share_in (const char *pattern)
     cr_assert (mkdtemp (folder));
     snprintf (path, sizeof path, "%s/broker.sock", folder);
     close (open (path, O_CREAT | O_WRONLY, 0600));
-    cr_assert (listen_share (path, group, error, sizeof error), "%s", error);
+    cr_assert (socket_file_share (path, group, error, sizeof error), "%s", error);
     cr_assert (stat (path, &state) == 0 && state.st_gid == getgid ());
     cr_assert ((state.st_mode & 07777) == 0660);
     cr_assert (stat (folder, &state) == 0);
@@ -33,19 +33,19 @@ s_share_in (const char *pattern)
     return state.st_mode & 07777;
 }
 
-Test (listen_share, a_group_gets_the_socket_and_a_folder_of_the_broker_only)
+Test (socket_file, a_group_gets_the_socket_and_a_folder_of_the_broker_only)
 {
     cr_assert (s_share_in ("stint-share-XXXXXX") == 0750);
     cr_assert (s_share_in ("share-XXXXXX") == 0700);
 }
 
-Test (listen_share, a_missing_group_and_an_abstract_socket_are_refused)
+Test (socket_file, a_missing_group_and_an_abstract_socket_are_refused)
 {
     char error [512] = "";
-    cr_assert_null (listen_share_fault ("ipc:///run/stint/broker.sock", "root"));
-    cr_assert (strstr (listen_share_fault ("ipc://@stint", "root"), "name a path"));
-    cr_assert (strstr (listen_share_fault ("ipc:///a", "no such group"), "groupadd"));
-    cr_assert (!listen_share ("/nonexistent/socket", "root", error, sizeof error));
+    cr_assert_null (socket_file_share_fault ("ipc:///run/stint/broker.sock", "root"));
+    cr_assert (strstr (socket_file_share_fault ("ipc://@stint", "root"), "name a path"));
+    cr_assert (strstr (socket_file_share_fault ("ipc:///a", "no such group"), "groupadd"));
+    cr_assert (!socket_file_share ("/nonexistent/socket", "root", error, sizeof error));
     cr_assert_str_eq (
         error,
         "cannot give /nonexistent/socket to the group root: No such file or directory");
