@@ -118,8 +118,10 @@ members_remove (members_t *self, uint64_t id)
     }
 }
 
-void
-members_expect (members_t *self, const char *address)
+//  Lets a broker join by itself at an address that no member has.
+
+static void
+s_expect (members_t *self, const char *address)
 {
     size_t size = strlen (address);
     if (size == 0 || size >= MEMBERS_ADDRESS || self->expected_count == MEMBERS_MAX
@@ -142,7 +144,7 @@ members_bootstrap (members_t *self, const char *const *list, uint32_t count)
     self->bootstrapped = true;
     self->formed = members_voters (self) > count / 2;
     for (uint32_t index = 0; index < count; index++)
-        members_expect (self, list [index]);
+        s_expect (self, list [index]);
 }
 
 bool
@@ -235,7 +237,7 @@ s_join (members_t *self, const members_running_t *broker)
         return members_expects (self, broker->address)
                && members_join (self, broker->id, broker->address, broker->records);
     members_remove (self, other->id);
-    members_expect (self, broker->address);
+    s_expect (self, broker->address);
     return true;
 }
 
@@ -368,7 +370,7 @@ s_read_expected (members_t *self, stint_reader_t *reader)
         if (text.size == 0 || text.size >= MEMBERS_ADDRESS)
             return false;
         memcpy (address, text.data, text.size);
-        members_expect (self, address);
+        s_expect (self, address);
     }
     return count <= MEMBERS_MAX;
 }

@@ -65,8 +65,7 @@ void members_bootstrap (members_t *self, const char *const *list, uint32_t count
 //  takes no tasks: they would be on too few disks. `count` is the length of the list.
 bool members_formed (const members_t *self, uint32_t count);
 
-//  Lets a broker join by itself at an address that no member has.
-void members_expect (members_t *self, const char *address);
+//  Returns true if a broker may join by itself at this address.
 bool members_expects (const members_t *self, const char *address);
 
 //  Removes the broker at an address for good: no broker joins there by itself.
