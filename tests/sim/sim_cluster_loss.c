@@ -99,14 +99,20 @@ s_isolate (sim_cluster_t *self)
 static bool
 s_roll_back (sim_cluster_t *self, node_t *node)
 {
+    static node_block_t blocks [NODE_BLOCKS];  //  The leader may replace some of them
     const node_t copy = *node;
+    for (uint64_t number = copy.trimmed + 1; number <= copy.durable; number++)
+        blocks [number % NODE_BLOCKS] = node->blocks [number % NODE_BLOCKS];
     uint64_t last =
         self->nodes [self->leader].offered + 1 + sim_random (&self->sim->chance, 30);
     if (!s_await (self, &self->known, last) || node->appended - copy.trimmed >= NODE_BLOCKS)
         return false;
     s_kill (node, 0);
+    for (uint64_t number = copy.trimmed + 1; number <= copy.durable; number++)
+        node->blocks [number % NODE_BLOCKS] = blocks [number % NODE_BLOCKS];
     node->hard_state = copy.hard_state;
     node->trimmed = copy.trimmed;
+    node->compared = copy.compared;
     node->appended = node->durable = copy.durable;
     node->rolled_back = true;
     for (uint32_t index = 0; index < self->parcel_high; index++)
