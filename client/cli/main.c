@@ -86,6 +86,28 @@ s_leave (const command_call_t *call, int code)
     return code;
 }
 
+static int
+s_run (command_call_t *call)
+{
+    if (call->json)
+        command_talk_json ();
+    call->terminal = isatty (STDOUT_FILENO);
+    call->colored = s_colored (call);
+    if (call->version)
+        call->command = command_find ("version");
+    else if (call->help) {
+        command_print_help (call->command);
+        call->command = command_find ("help");  //  Unlike the named command, not essential
+        return command_finish (COMMAND_OK);
+    }
+    if (!call->command)
+        command_select (call, command_find ("status"));
+    int code = call->command->alone ? COMMAND_OK : command_connect (call);
+    if (code == COMMAND_OK)
+        code = call->command->run (call);
+    return code;
+}
+
 int
 main (int argc, char **argv)
 {
@@ -94,24 +116,9 @@ main (int argc, char **argv)
     if (s_wants_json (argc, argv))
         command_talk_json ();
     int code = command_parse (&call, argc, argv);
-    if (code != COMMAND_OK)
-        return s_leave (&call, code);
-
-    if (call.json)
-        command_talk_json ();
-    call.terminal = isatty (STDOUT_FILENO);
-    call.colored = s_colored (&call);
-    if (call.version)
-        call.command = command_find ("version");
-    else if (call.help) {
-        command_print_help (call.command);
-        return command_finish (COMMAND_OK);
-    }
-    if (!call.command)
-        call.command = command_find ("status");
-    code = call.command->alone ? COMMAND_OK : command_connect (&call);
     if (code == COMMAND_OK)
-        code = call.command->run (&call);
+        code = s_run (&call);
     stint_client_destroy (&call.client);
+    free (call.options);
     return s_leave (&call, code == COMMAND_INTERRUPTED && s_signal ? 128 + s_signal : code);
 }

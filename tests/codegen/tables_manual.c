@@ -2,7 +2,7 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "broker/settings.h"
-#include "client/cli/call/command_options.h"
+#include "client/cli/call/task_options.h"
 #include "client/cli/command/command_line.h"
 #include "client/cli/command/command_table.h"
 #include "client/door/door_options.h"
@@ -197,12 +197,12 @@ s_command_options (FILE *out, const command_t *command)
 {
     markdown_table (out, OPTION_COLUMNS);
     for (size_t at = 0; at < COMMAND_TABLES; at++) {
-        if (command->options [at] == options_terms)
+        if (command->options [at].rows == options_terms)
             fputs ("| Task options | Priority, retries, time limits and more: see "
                    "[Tasks](tasks.md) |\n",
                    out);
         else
-            s_options (out, command->options [at]);
+            s_options (out, command->options [at].rows);
     }
     if (command->timeout) {
         fputs ("| `--timeout TIME` | ", out);
@@ -215,7 +215,7 @@ static void
 s_command (FILE *out, const command_t *command)
 {
     fprintf (out, "\n### stint %s\n\n`stint %s%s%s%s`\n\n", command->name, command->name,
-             command->options [0] ? " [OPTION...]" : "", command->arguments ? " " : "",
+             command->options [0].rows ? " [OPTION...]" : "", command->arguments ? " " : "",
              command->arguments ? command->arguments : "");
     markdown_cell (out, command->summary);
     fputs (command->text ? ".\n\n" : ".\n", out);
@@ -223,7 +223,7 @@ s_command (FILE *out, const command_t *command)
         s_help_text (out, command->text);
     if (command == &command_group)
         fputs ("See [Group settings](settings.md#group-settings).\n", out);
-    if (command->options [0] || command->timeout)
+    if (command->options [0].rows || command->timeout)
         s_command_options (out, command);
 }
 

@@ -9,7 +9,6 @@
 #ifndef CLIENT_COMMAND_H
 #define CLIENT_COMMAND_H
 
-#include "client/cli/call/command_wish.h"
 #include "client/cli/call/exit_codes.h"
 #include "client/library/stint_client.h"
 #include "common/config/stint_option.h"
@@ -26,12 +25,19 @@ typedef struct {
     int count;                            //  Number of values
 } command_meta_t;
 
-//  An option of a command. The value of the option is stored in command_call_t at `offset`.
+//  An option of a command. See command_options.h.
 
 typedef struct {
     stint_option_t row;  //  Name, type and help of the option; `path` is null
-    size_t offset;       //  Offset of the property, as in offsetof (command_call_t, window)
+    size_t offset;       //  Offset of its value in the struct that the table fills
 } command_option_t;
+
+//  A table of options, and the part of a command's struct of options that it fills.
+
+typedef struct {
+    const command_option_t *rows;  //  The table; null: unused
+    size_t offset;  //  Offset of the embedded struct; 0 for the command's own table
+} command_option_table_t;
 
 //  One call of the program: the parsed command line. All texts in it are borrowed from the
 //  command line.
@@ -51,72 +57,9 @@ typedef struct {
     bool help;             //  --help
     bool version;          //  --version
 
-    bool wait;                   //  push: --wait
-    const char *file;            //  push: --file
-    stint_terms_t terms;         //  push, map: options of the new tasks
-    command_meta_t meta;         //  push, map, run, schedule: --meta
-    const char *after_tasks;     //  push, map: --after
-    const char *after_batches;   //  push, map: --after-batch
-    const char *follow_success;  //  push, map: --then
-    const char *follow_failure;  //  push, map: --else
-    const char *follow_any;      //  push, map: --finally
-    int64_t max_failures;        //  map: --max-failures; -1 if not given
-    const char *halt;            //  map: --halt
-    bool detach;                 //  map: --detach
-    bool files;                  //  map: --files
-    bool null;                   //  map: --null
-    bool numbers;                //  True for the command array, whose tasks are numbers
-    bool csv;                    //  map: --csv
-    bool header;                 //  map: --header
-    const char *separator;       //  map: --separator
-    int64_t split;               //  map: --split; 0 if not given
-    bool at_worker;              //  map: --at-worker
-    bool unordered;              //  map: --unordered
-    int64_t window;              //  map: --window
-    const char *joblog;          //  map: --joblog
-    bool local;                  //  map: --local
-    int64_t jobs;                //  map: --jobs
-    const char *out;             //  map: --out
-    bool input;                  //  run, step: --stdin
-    const char *folder;          //  run: --dir
-    const char *variables;       //  run: --env
-    bool follow;                 //  logs: --follow
-    bool output;                 //  logs: --output
-    bool watch;                  //  status: --watch
-    const char *why;             //  group, batch, retry, drop: --reason
-    const char *zone;            //  schedule, step: --zone
-    const char *missed;          //  schedule: --missed
-    const char *state;           //  ls, cancel, retry, drop: --state
-    int64_t limit;               //  ls: --limit
-    int64_t after;               //  ls: --after
-
-    int64_t holders;      //  lock: --count
-    int64_t patience_ms;  //  lock: --wait
-    int64_t delay_ms;     //  lock: --delay
-    bool at_once;         //  lock: --no-wait
-
-    key_wish_t key;  //  key: all options of this command
-
-    reduce_wish_t reduce;  //  mapreduce: options that only this command has
-
-    step_wish_t step;  //  step, retry: options about steps
-
-    bool check;  //  backup: --check
-
-    const char *group;       //  cancel, retry, drop: --group
-    const char *batch;       //  --batch of push, map, ls, result, cancel, retry and drop
-    const char *error_like;  //  --error-like
-    bool dry_run;            //  --dry-run
-    const char *payload;     //  show: --payload
-    bool running;            //  group purge: --running
-    bool settings;           //  export: --settings
-    bool results;            //  export: --results
-    bool forget_steps;       //  export: --without-steps
-    watch_wish_t watch_for;  //  alerts, notify, top: all options of these commands
-    mark_wish_t mark;        //  seen, note, maintenance: all options of these commands
-
-    char **words;  //  Arguments after the name of the command
-    int count;     //  Number of these arguments
+    void *options;  //  The command's own struct of options; null if it has none
+    char **words;   //  Arguments after the name of the command
+    int count;      //  Number of these arguments
 
     stint_endpoint_t endpoint;  //  Endpoint of the broker, and the source of this endpoint
     stint_client_t *client;     //  Null until command_connect
@@ -140,11 +83,13 @@ struct command {
     const char *timeout;    //  Help of --timeout; null: the time for each answer
     int words_min;          //  Fewest arguments
     int words_max;          //  Most arguments
-    const command_option_t *options [COMMAND_TABLES];  //  Options of the command
-    bool takes_program;  //  The arguments are a command line: do not read options in it
-    bool alone;          //  It needs no broker, or connects by itself
-    bool essential;      //  If it fails in a task, the program of the task ends, too
-    command_fn *run;     //  Runs the command
+    command_option_table_t options [COMMAND_TABLES];  //  Options of the command
+    size_t options_size;                              //  Size of its struct of options
+    const void *defaults;  //  Initial contents of this struct; null: zeros
+    bool takes_program;    //  The arguments are a command line: do not read options in it
+    bool alone;            //  It needs no broker, or connects by itself
+    bool essential;        //  If it fails in a task, the program of the task ends, too
+    command_fn *run;       //  Runs the command
 };
 
 #endif

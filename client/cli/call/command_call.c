@@ -89,7 +89,6 @@ command_connect (command_call_t *call)
     if (call->key_file && stint_client_set_key (call->client, call->key_file) != STINT_OK)
         return command_fail (COMMAND_DENIED, NULL, "%s", stint_client_error (call->client));
     stint_client_set_timeout (call->client, command_timeout (call));
-    stint_client_set_terms (call->client, &call->terms);
     return COMMAND_OK;
 }
 

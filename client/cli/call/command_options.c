@@ -1,12 +1,13 @@
-//  command_options: options that several commands share
+//  command_options: the options of all commands, and checks of a command line
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "client/cli/call/command_options.h"
 #include "client/cli/call/command_call.h"
-#include "common/proto/stint_task_options.h"
 
 #include <limits.h>
 #include <stddef.h>
+
+#define OPTIONS_TYPE command_call_t
 
 const command_option_t options_common [] = {
     OPTION_TEXT (
@@ -25,43 +26,9 @@ const command_option_t options_common [] = {
              .choices = "auto|always|never",
              .argument = "WHEN",
              .help = "auto, always or never; $NO_COLOR means never"},
-     .offset = offsetof (command_call_t, color)},
+     .offset = OPTION_OFFSET (color, OPTION_TYPE_CHOICE)},
     OPTION_SWITCH ("help", 'h', help, "print this help"),
     OPTION_SWITCH ("version", 'V', version, "print the version"),
-    OPTIONS_END,
-};
-
-//  The rows of stint_task_options.h.
-
-#define TERM_NUMBER(name, bit, unit, flag, value, least, most, largest, title, tail, help, \
-                    ...)                                                                   \
-    OPTION_ROW (unit, flag, 0, terms.name, value, least, most, help),
-#define TERM_TEXT(name, bit, unit, flag, value, least, most, largest, title, tail, help,   \
-                  ...)                                                                     \
-    OPTION_TEXT (flag, 0, terms.name, value, help),
-
-const command_option_t options_unique [] = {
-    STINT_OPTIONS_UNIQUE (TERM_NUMBER, TERM_TEXT, TERM_TEXT) OPTIONS_END,
-};
-
-const command_option_t options_terms [] = {
-    OPTION_TIME ("delay", 0, terms.delay, STINT_SPAN_MAX, STINT_HELP_DELAY),
-    STINT_OPTIONS_TURN (TERM_NUMBER, TERM_TEXT) STINT_OPTIONS_LIMITS (TERM_NUMBER)
-        OPTION_ROW (LIST, "meta", 0, meta, "NAME=VALUE", 1, INT_MAX,
-                    "metadata for the task's program; can be repeated"),
-    OPTIONS_END,
-};
-
-const command_option_t options_waits [] = {
-    OPTION_TEXT ("after", 0, after_tasks, "ID,...", STINT_HELP_AFTER),
-    OPTION_TEXT ("after-batch", 0, after_batches, "NAME,...", STINT_HELP_AFTER_BATCH),
-    OPTION_TEXT ("when", 0, terms.when, "HOW", STINT_HELP_WHEN),
-    OPTION_TEXT ("then", 0, follow_success, "TASK",
-                 "push 'GROUP PAYLOAD' to run if all tasks succeed"),
-    OPTION_TEXT ("else", 0, follow_failure, "TASK",
-                 "push 'GROUP PAYLOAD' to run if any task does not succeed"),
-    OPTION_TEXT ("finally", 0, follow_any, "TASK",
-                 "push 'GROUP PAYLOAD' to run whatever the outcome"),
     OPTIONS_END,
 };
 

@@ -1,5 +1,11 @@
 //  command_options: macros for tables of options, and the tables that commands share
 //  SPDX-License-Identifier: MPL-2.0
+//
+//  A command has a struct for the values of its options, and defines OPTIONS_TYPE as this
+//  struct before the table. A row does not compile unless its member has the type that the
+//  parser stores. The command finds the struct in call->options. Texts in it are borrowed
+//  from the command line, and an option that was not given is null, 0 or false, unless the
+//  command has `defaults`.
 
 #ifndef CLIENT_COMMAND_OPTIONS_H
 #define CLIENT_COMMAND_OPTIONS_H
@@ -9,8 +15,22 @@
 #include <limits.h>
 #include <stddef.h>
 
+//  The type of the member for each kind of option.
+#define OPTION_TYPE_BOOLEAN bool
+#define OPTION_TYPE_TEXT const char *
+#define OPTION_TYPE_PATH const char *
+#define OPTION_TYPE_CHOICE const char *
+#define OPTION_TYPE_COUNT int64_t
+#define OPTION_TYPE_DURATION int64_t
+#define OPTION_TYPE_SIZE int64_t
+#define OPTION_TYPE_LIST command_meta_t
+
+//  The offset of a member of OPTIONS_TYPE, which must have this type.
+#define OPTION_OFFSET(member, type)                                                        \
+    _Generic(((OPTIONS_TYPE *) NULL)->member, type : offsetof (OPTIONS_TYPE, member))
+
 //  A row of a table of options. The arguments of this macro are the type, the long name,
-//  the letter or 0, the member of command_call_t for the value, the name of the value in
+//  the letter or 0, the member of OPTIONS_TYPE for the value, the name of the value in
 //  the help, the smallest and the largest value, and a line of help.
 
 #define OPTION_ROW(kind, name, short, property, value, least, most, text)                  \
@@ -22,7 +42,7 @@
                 .minimum = least,                                                          \
                 .maximum = most,                                                           \
                 .help = text},                                                             \
-        .offset = offsetof (command_call_t, property)                                      \
+        .offset = OPTION_OFFSET (property, OPTION_TYPE_##kind)                             \
     }
 
 //  An option without a value, stored as a bool.
@@ -69,8 +89,5 @@ int command_check (const command_call_t *call, const command_mistake_t *mistakes
                    size_t count);
 
 extern const command_option_t options_common [];  //  Options of all commands
-extern const command_option_t options_terms [];   //  Properties of new tasks
-extern const command_option_t options_unique [];  //  Unique keys, which only push has
-extern const command_option_t options_waits [];   //  Tasks before and after new ones
 
 #endif

@@ -45,66 +45,67 @@ s_fail_many (void)
 }
 
 static int
-s_take_tasks (command_call_t *call, follow_after_t *after)
+s_take_tasks (task_options_t *options, follow_after_t *after)
 {
     char word [WORD_SIZE];
-    const char *list = call->after_tasks;
+    const char *list = options->after_tasks;
     while (s_next_word (&list, word)) {
         uint64_t id;
         if (!command_task_number (word, &id))
             return COMMAND_INPUT;
-        if (call->terms.after_count == FOLLOW_MAX)
+        if (options->terms.after_count == FOLLOW_MAX)
             return s_fail_many ();
-        after->tasks [call->terms.after_count++] = (int64_t) id;
+        after->tasks [options->terms.after_count++] = (int64_t) id;
     }
     return COMMAND_OK;
 }
 
 static int
-s_take_batches (command_call_t *call, follow_after_t *after)
+s_take_batches (command_call_t *call, task_options_t *options, follow_after_t *after)
 {
     char word [WORD_SIZE];
-    const char *list = call->after_batches;
+    const char *list = options->after_batches;
     while (s_next_word (&list, word)) {
         stint_bytes_t batch;
         int code = known_batch_find (call, word, &batch);
         if (code != COMMAND_OK)
             return code;
-        if (call->terms.after_batches_count == FOLLOW_MAX)
+        if (options->terms.after_batches_count == FOLLOW_MAX)
             return s_fail_many ();
         if (answer_number (batch, "sealed") == 0)
             command_notice (call,
                             "batch %s takes tasks until it is sealed: stint batch seal %s",
                             word, word);
-        after->batches [call->terms.after_batches_count++] = answer_number (batch, "batch");
+        after->batches [options->terms.after_batches_count++] =
+            answer_number (batch, "batch");
     }
     return COMMAND_OK;
 }
 
-static int s_try_all (command_call_t *call);
+static int s_try_all (command_call_t *call, const task_options_t *options);
 
 int
-follow_wait (command_call_t *call, follow_after_t *after)
+follow_wait (command_call_t *call, task_options_t *options, follow_after_t *after)
 {
-    int code = s_try_all (call);
+    int code = s_try_all (call, options);
     if (code != COMMAND_OK)
         return code;
-    if (!call->after_tasks && !call->after_batches && !call->terms.when)
+    if (!options->after_tasks && !options->after_batches && !options->terms.when)
         return COMMAND_OK;
-    if (!call->after_tasks && !call->after_batches)
+    if (!options->after_tasks && !options->after_batches)
         return command_fail (COMMAND_USAGE, "as in: --after 17,18 --when any",
                              "--when needs --after or --after-batch");
-    call->terms.after = after->tasks;
-    call->terms.after_batches = after->batches;
-    code = s_take_tasks (call, after);
+    options->terms.after = after->tasks;
+    options->terms.after_batches = after->batches;
+    code = s_take_tasks (options, after);
     if (code == COMMAND_OK)
-        code = s_take_batches (call, after);
+        code = s_take_batches (call, options, after);
     if (code != COMMAND_OK)
         return code;
-    if (call->terms.after_count + call->terms.after_batches_count == 0)
+    if (options->terms.after_count + options->terms.after_batches_count == 0)
         return command_fail (COMMAND_USAGE, "as in: --after 17,18 or --after-batch photos",
                              "--after: the list is empty");
-    stint_client_set_terms (call->client, &call->terms);
+    stint_client_set_terms (call->client, &options->terms);
     return COMMAND_OK;
 }
 
@@ -126,13 +127,13 @@ typedef struct {
 //  invalid group name, and sets *bad to this option.
 
 static bool
-s_read (const command_call_t *call, s_sequel_t sequels [SEQUELS], const s_sequel_t **bad)
+s_read (const task_options_t *options, s_sequel_t sequels [SEQUELS], const s_sequel_t **bad)
 {
     const stint_bytes_t none = {NULL, 0};
     const s_sequel_t all [SEQUELS] = {
-        {"then", "success", " if all succeed", call->follow_success, "", none},
-        {"else", "failure", " if not all succeed", call->follow_failure, "", none},
-        {"finally", "any", " when all have ended", call->follow_any, "", none}};
+        {"then", "success", " if all succeed", options->follow_success, "", none},
+        {"else", "failure", " if not all succeed", options->follow_failure, "", none},
+        {"finally", "any", " when all have ended", options->follow_any, "", none}};
     for (size_t at = 0; at < SEQUELS; at++) {
         s_sequel_t *sequel = &sequels [at];
         *sequel = all [at];
@@ -151,23 +152,23 @@ s_read (const command_call_t *call, s_sequel_t sequels [SEQUELS], const s_sequel
 }
 
 bool
-follow_wanted (const command_call_t *call)
+follow_wanted (const task_options_t *options)
 {
-    return call->follow_success || call->follow_failure || call->follow_any;
+    return options->follow_success || options->follow_failure || options->follow_any;
 }
 
 bool
-follow_late (const command_call_t *call)
+follow_late (const task_options_t *options)
 {
-    return follow_wanted (call) && (call->after_tasks || call->after_batches);
+    return follow_wanted (options) && (options->after_tasks || options->after_batches);
 }
 
 int
-follow_check (const command_call_t *call)
+follow_check (const task_options_t *options)
 {
     s_sequel_t sequels [SEQUELS];
     const s_sequel_t *bad;
-    if (s_read (call, sequels, &bad))
+    if (s_read (options, sequels, &bad))
         return COMMAND_OK;
     return command_fail (COMMAND_USAGE, "as in: --then 'index photos/2026'",
                          "--%s: \"%s\" does not begin with the name of a group",
@@ -237,12 +238,12 @@ s_try (command_call_t *call, const s_sequel_t *sequel)
 //  Checks the groups of all follow-up tasks with s_try.
 
 static int
-s_try_all (command_call_t *call)
+s_try_all (command_call_t *call, const task_options_t *options)
 {
     s_sequel_t sequels [SEQUELS];
     const s_sequel_t *bad;
     int code = COMMAND_OK;
-    s_read (call, sequels, &bad);
+    s_read (options, sequels, &bad);
     for (size_t at = 0; at < SEQUELS && code == COMMAND_OK; at++)
         code = sequels [at].words ? s_try (call, &sequels [at]) : COMMAND_OK;
     return code;
@@ -276,13 +277,13 @@ s_undo (const command_call_t *call, uint64_t task, const uint64_t pushed [SEQUEL
 }
 
 int
-follow_task (command_call_t *call, uint64_t task)
+follow_task (command_call_t *call, const task_options_t *options, uint64_t task, bool found,
+             bool waits)
 {
-    bool found = !call->batch && stint_client_found (call->client);
     uint64_t pushed [SEQUELS] = {0};
     s_sequel_t sequels [SEQUELS];
     const s_sequel_t *bad;
-    s_read (call, sequels, &bad);
+    s_read (options, sequels, &bad);
     for (size_t at = 0; at < SEQUELS; at++) {
         const s_sequel_t *sequel = &sequels [at];
         uint64_t id = 0;
@@ -299,7 +300,7 @@ follow_task (command_call_t *call, uint64_t task)
             return code;
         }
         pushed [at] = id;
-        if (call->wait)
+        if (waits)
             s_tell (call, sequel, id);
         else
             printf (call->json ? "{\"task\":%" PRIu64 ",\"after\":[%" PRIu64 "]}\n"
@@ -310,11 +311,11 @@ follow_task (command_call_t *call, uint64_t task)
 }
 
 int
-follow_batch (command_call_t *call, stint_batch_t *batch)
+follow_batch (command_call_t *call, const task_options_t *options, stint_batch_t *batch)
 {
     s_sequel_t sequels [SEQUELS];
     const s_sequel_t *bad;
-    s_read (call, sequels, &bad);
+    s_read (options, sequels, &bad);
     for (const s_sequel_t *sequel = sequels; sequel < sequels + SEQUELS; sequel++) {
         uint64_t id = 0;
         if (!sequel->words)

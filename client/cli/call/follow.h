@@ -4,7 +4,7 @@
 #ifndef CLIENT_FOLLOW_H
 #define CLIENT_FOLLOW_H
 
-#include "client/cli/call/command.h"
+#include "client/cli/call/task_options.h"
 #include "common/proto/stint_stp.h"
 
 #define FOLLOW_MAX STINT_AFTER_MAX  //  Limit of tasks that a task can wait for
@@ -21,29 +21,31 @@ typedef struct {
 //  Sets the dependencies of all following pushes, from --after, --after-batch and --when.
 //  The client must be connected. Also checks whether the broker would accept the follow-up
 //  tasks. Returns COMMAND_OK, or another exit code after an error message.
-int follow_wait (command_call_t *call, follow_after_t *after);
+int follow_wait (command_call_t *call, task_options_t *options, follow_after_t *after);
 
 //  Returns true if --then, --else or --finally is given.
-bool follow_wanted (const command_call_t *call);
+bool follow_wanted (const task_options_t *options);
 
 //  Returns true if the tasks of a batch have both dependencies and follow-up tasks. Such
 //  follow-up tasks must be pushed after the tasks of the batch: as soon as a task depends
 //  on a batch, the broker refuses new tasks in the batch that depend on anything outside
 //  it, because this could create a cycle.
-bool follow_late (const command_call_t *call);
+bool follow_late (const task_options_t *options);
 
 //  Checks the options --then, --else and --finally before any task is pushed. Has the same
 //  return values as follow_wait.
-int follow_check (const command_call_t *call);
+int follow_check (const task_options_t *options);
 
-//  Pushes the follow-up tasks of `task`, which must be the last pushed task, and prints
-//  their numbers. If the broker refuses a follow-up task, cancels the other follow-up
-//  tasks, and also `task` unless its push had found an existing task, so that the user can
-//  repeat the command. Has the same return values as follow_wait.
-int follow_task (command_call_t *call, uint64_t task);
+//  Pushes the follow-up tasks of `task` and prints their numbers, as notices if the command
+//  `waits` for a result. If the broker refuses a follow-up task, cancels the other
+//  follow-up tasks, and also `task` unless its push had `found` an existing task, so that
+//  the user can repeat the command. Has the same return values as follow_wait.
+int follow_task (command_call_t *call, const task_options_t *options, uint64_t task,
+                 bool found, bool waits);
 
 //  Pushes the follow-up tasks of a batch, and prints a notice about each of them. Has the
 //  same return values as follow_wait.
-int follow_batch (command_call_t *call, stint_batch_t *batch);
+int follow_batch (command_call_t *call, const task_options_t *options,
+                  stint_batch_t *batch);
 
 #endif

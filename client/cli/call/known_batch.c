@@ -72,12 +72,11 @@ known_batch_find (command_call_t *call, const char *word, stint_bytes_t *batch)
 }
 
 int
-known_batch_id (command_call_t *call, const char *group, uint64_t *number)
+known_batch_id (command_call_t *call, const char *group, const char *name, uint64_t *number)
 {
     char word [BATCH_WORD_SIZE];
     stint_bytes_t batch = {NULL, 0};
-    snprintf (word, sizeof word, "%s%s%s", group ? group : "", group ? "/" : "",
-              call->batch);
+    snprintf (word, sizeof word, "%s%s%s", group ? group : "", group ? "/" : "", name);
     int code = known_batch_find (call, word, &batch);
     if (code == COMMAND_OK)
         *number = answer_number (batch, "batch");

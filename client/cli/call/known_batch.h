@@ -28,9 +28,10 @@ int batch_name_read (const char *word, batch_name_t *name);
 //  error message if there is no such batch or more than one.
 int known_batch_find (command_call_t *call, const char *word, stint_bytes_t *batch);
 
-//  Finds the number of the batch in --batch, which is one of this group, unless it is null.
+//  Finds the number of the batch `name`, in `group` unless that is null.
 //  Has the same return values.
-int known_batch_id (command_call_t *call, const char *group, uint64_t *number);
+int known_batch_id (command_call_t *call, const char *group, const char *name,
+                    uint64_t *number);
 
 //  Finds the batch with this number, and sets *batch like known_batch_find. Returns
 //  COMMAND_INPUT, without a message, if the batch does not exist.

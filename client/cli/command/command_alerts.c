@@ -13,6 +13,18 @@
 
 #define SHOWN_MAX 100  //  Most alerts printed, unless as JSON
 
+typedef struct {
+    int64_t late_ms;  //  --late
+} s_options_t;
+
+#define OPTIONS_TYPE s_options_t
+
+static const command_option_t s_options [] = {
+    OPTION_TIME ("late", 0, late_ms, INT64_MAX / 4,
+                 "also alert when a group's oldest ready task has waited this long"),
+    OPTIONS_END,
+};
+
 //  A colour and an exit code for each severity.
 
 static const struct {
@@ -95,9 +107,10 @@ s_select (const command_call_t *call, alerts_t *alerts)
 static int
 s_on_alerts (command_call_t *call)
 {
-    char options [ALERT_TEXT_SIZE];
-    alerts_t alerts = {.late_ms = (uint64_t) call->watch_for.late_ms};
-    alerts.options = command_same_broker (options, sizeof options);
+    const s_options_t *options = call->options;
+    char broker_flags [ALERT_TEXT_SIZE];
+    alerts_t alerts = {.late_ms = (uint64_t) options->late_ms};
+    alerts.options = command_same_broker (broker_flags, sizeof broker_flags);
     stint_status_t status = alerts_read (&alerts, call->client);
     if (status == STINT_ERR_DENIED || status == STINT_ERR_PROTOCOL) {
         alerts_clear (&alerts);
@@ -114,12 +127,6 @@ s_on_alerts (command_call_t *call)
 
 //  ---------------------------------------------------------------------------------
 //  The command
-
-static const command_option_t s_options [] = {
-    OPTION_TIME ("late", 0, watch_for.late_ms, INT64_MAX / 4,
-                 "also alert when a group's oldest ready task has waited this long"),
-    OPTIONS_END,
-};
 
 static const char s_alerts_text [] =
     "Prints one line per cause, most urgent first. Replace the words in capitals\n"
@@ -139,6 +146,7 @@ const command_t command_alerts = {
     .words_max = 1,
     .summary = "list active alerts, with suggested commands",
     .text = s_alerts_text,
-    .options = {s_options},
+    .options = {{.rows = s_options}},
+    .options_size = sizeof (s_options_t),
     .run = s_on_alerts,
 };

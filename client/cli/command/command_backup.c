@@ -27,6 +27,17 @@
 #define PIECE ((size_t) 256 << 10)  //  Bytes that are read at once to check a file
 
 typedef struct {
+    bool check;  //  --check
+} s_options_t;
+
+#define OPTIONS_TYPE s_options_t
+
+static const command_option_t s_options [] = {
+    OPTION_SWITCH ("check", 0, check, "verify FILE instead of writing it"),
+    OPTIONS_END,
+};
+
+typedef struct {
     command_call_t *call;
     const char *name;      //  Name of the file, for people
     char *path;            //  The file; null: standard output
@@ -295,10 +306,11 @@ s_read (s_backup_t *self)
 static int
 s_on_backup (command_call_t *call)
 {
+    const s_options_t *options = call->options;
     s_backup_t self = {.call = call, .file = -1};
     signal (SIGPIPE, SIG_IGN);
     stint_backup_start (&self.check);
-    int code = call->check ? s_read (&self) : s_write (&self);
+    int code = options->check ? s_read (&self) : s_write (&self);
     stint_backup_stop (&self.check);
     free (self.path);
     free (self.part);
@@ -307,11 +319,6 @@ s_on_backup (command_call_t *call)
 
 //  ---------------------------------------------------------------------------------
 //  The command
-
-static const command_option_t s_options [] = {
-    OPTION_SWITCH ("check", 0, check, "verify FILE instead of writing it"),
-    OPTIONS_END,
-};
 
 static const char s_text [] =
     "The backup contains everything that the broker acknowledged before the backup\n"
@@ -331,7 +338,8 @@ const command_t command_backup = {
     .text = s_text,
     .words_min = 1,
     .words_max = 1,
-    .options = {s_options},
+    .options = {{.rows = s_options}},
+    .options_size = sizeof (s_options_t),
     .alone = true,
     .run = s_on_backup,
 };

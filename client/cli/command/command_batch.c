@@ -25,6 +25,17 @@
 #define LOOK_MS 100           //  Interval for checking whether a batch has ended
 #define LIMIT_MAX 4000000000  //  Highest max_failures that a user can set
 
+typedef struct {
+    const char *why;  //  --reason
+} s_options_t;
+
+#define OPTIONS_TYPE s_options_t
+
+static const command_option_t s_options [] = {
+    OPTION_TEXT ("reason", 0, why, "TEXT", "pause: the reason, at most 256 bytes"),
+    OPTIONS_END,
+};
+
 //  ---------------------------------------------------------------------------------
 //  The state of a batch
 
@@ -216,14 +227,16 @@ s_seal (command_call_t *call)
 static int
 s_pause (command_call_t *call)
 {
+    const s_options_t *options = call->options;
     const char *user;
     batch_name_t name;
     if (!command_user (&user))
         return COMMAND_INPUT;
     int code = s_find (call, &name);
     if (code == COMMAND_OK)
-        code = command_code (call, stint_client_pause_batch (call->client, name.group,
-                                                             name.name, user, call->why));
+        code =
+            command_code (call, stint_client_pause_batch (call->client, name.group,
+                                                          name.name, user, options->why));
     return code;
 }
 
@@ -421,6 +434,7 @@ s_change_tasks (command_call_t *call)
 static int
 s_on_batch (command_call_t *call)
 {
+    const s_options_t *options = call->options;
     static const command_action_t actions [] = {{"list", 0, 2, s_list},
                                                 {"show", 2, 2, s_show},
                                                 {"set", 2, 4, s_set},
@@ -436,7 +450,7 @@ s_on_batch (command_call_t *call)
     const command_action_t *action = command_find_action (call, actions);
     if (!action)
         return COMMAND_USAGE;
-    if (call->why && action->run != s_pause)
+    if (options->why && action->run != s_pause)
         return command_fail (COMMAND_USAGE, "as in: stint batch pause NAME --reason TEXT",
                              "batch %s: --reason is for pause", action->name);
     return command_finish (action->run (call));
@@ -444,11 +458,6 @@ s_on_batch (command_call_t *call)
 
 //  ---------------------------------------------------------------------------------
 //  The command
-
-static const command_option_t s_options [] = {
-    OPTION_TEXT ("reason", 0, why, "TEXT", "pause: the reason, at most 256 bytes"),
-    OPTIONS_END,
-};
 
 static const char s_batch_text [] =
     "A batch is a named set of tasks. Without arguments, lists the batches. NAME is\n"
@@ -476,6 +485,7 @@ const command_t command_batch = {
     .text = s_batch_text,
     .timeout = "timeout for each request (default 5s) and for wait (default: none)",
     .words_max = 4,
-    .options = {s_options},
+    .options = {{.rows = s_options}},
+    .options_size = sizeof (s_options_t),
     .run = s_on_batch,
 };

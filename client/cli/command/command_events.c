@@ -22,11 +22,31 @@
 #define LOOK_MS 500                //  Time between two queries of --follow
 
 typedef struct {
-    command_call_t *call;  //  The command line
-    stint_query_t query;   //  Asks for the events that are not printed yet
-    int64_t since_ms;      //  How far the timeline reaches back
-    int64_t from;          //  The time at which it begins; 0 before the first answer
-    timeline_t timeline;   //  Prints the lines
+    const char *worker;  //  --worker
+    int64_t task;        //  --task
+    int64_t since_ms;    //  --since
+    bool follow;         //  --follow
+} s_options_t;
+
+#define OPTIONS_TYPE s_options_t
+
+static const command_option_t s_options [] = {
+    OPTION_TEXT ("worker", 0, worker, "NAME", "only events of this worker"),
+    OPTION_COUNT ("task", 0, task, "ID", 1, INT64_MAX,
+                  "only events that concern this task"),
+    OPTION_TIME ("since", 0, since_ms, STINT_YEAR_MS,
+                 "how far back to start (default 24h)"),
+    OPTION_SWITCH ("follow", 'f', follow, "keep printing new events"),
+    OPTIONS_END,
+};
+
+typedef struct {
+    command_call_t *call;        //  The command line
+    const s_options_t *options;  //  Options of the command
+    stint_query_t query;         //  Asks for the events that are not printed yet
+    int64_t since_ms;            //  How far the timeline reaches back
+    int64_t from;                //  The time at which it begins; 0 before the first answer
+    timeline_t timeline;         //  Prints the lines
 } s_events_t;
 
 //  Copies the periods of the timeline from the broker into `copy`.
@@ -81,17 +101,17 @@ s_print_events (s_events_t *self, uint64_t *count)
 static stint_status_t
 s_print_past (s_events_t *self)
 {
-    const watch_wish_t *wish = &self->call->watch_for;
+    const s_options_t *options = self->options;
     char span [TEXT_NUMBER_SIZE];
     stint_writer_t periods = {NULL, 0, 0};
     uint64_t count = 0;
     stint_status_t status =
-        wish->worker || wish->task ? STINT_OK : s_read_rates (self, &periods);
+        options->worker || options->task ? STINT_OK : s_read_rates (self, &periods);
     if (status == STINT_OK)
         status = s_print_events (self, &count);
     if (status == STINT_OK)
         timeline_end (&self->timeline);
-    if (status == STINT_OK && count == 0 && !self->call->follow)
+    if (status == STINT_OK && count == 0 && !options->follow)
         command_notice (self->call, "no such events in the last %s",
                         text_span (self->since_ms, span));
     stint_writer_clear (&periods);
@@ -121,19 +141,20 @@ s_follow (s_events_t *self)
 static int
 s_on_events (command_call_t *call)
 {
-    const watch_wish_t *wish = &call->watch_for;
+    const s_options_t *options = call->options;
     s_events_t self = {.call = call,
+                       .options = call->options,
                        .query = {"events", call->count > 0 ? call->words [0] : NULL,
-                                 wish->worker, .task = (uint64_t) wish->task, .after = 1,
-                                 .limit = PAGE},
-                       .since_ms = wish->since_ms ? wish->since_ms : DAY_MS,
+                                 options->worker, .task = (uint64_t) options->task,
+                                 .after = 1, .limit = PAGE},
+                       .since_ms = options->since_ms ? options->since_ms : DAY_MS,
                        .timeline = {.json = call->json}};
-    if (wish->worker && strlen (wish->worker) > STINT_GROUP_MAX)
+    if (options->worker && strlen (options->worker) > STINT_GROUP_MAX)
         return command_fail (COMMAND_USAGE, "workers: stint worker",
                              "--worker: a name has at most %d bytes", STINT_GROUP_MAX);
     signal (SIGPIPE, SIG_IGN);
     stint_status_t status = s_print_past (&self);
-    if (status == STINT_OK && call->follow)
+    if (status == STINT_OK && options->follow)
         status = s_follow (&self);
     if (status == STINT_ERR_INVALID
         && strstr (stint_client_error (call->client), "no query"))
@@ -144,16 +165,6 @@ s_on_events (command_call_t *call)
 
 //  ---------------------------------------------------------------------------------
 //  The command
-
-static const command_option_t s_options [] = {
-    OPTION_TEXT ("worker", 0, watch_for.worker, "NAME", "only events of this worker"),
-    OPTION_COUNT ("task", 0, watch_for.task, "ID", 1, INT64_MAX,
-                  "only events that concern this task"),
-    OPTION_TIME ("since", 0, watch_for.since_ms, STINT_YEAR_MS,
-                 "how far back to start (default 24h)"),
-    OPTION_SWITCH ("follow", 'f', follow, "keep printing new events"),
-    OPTIONS_END,
-};
 
 static const char s_events_text [] =
     "Lists events and their impact, oldest first: worker connections and losses,\n"
@@ -168,6 +179,7 @@ const command_t command_events = {
     .summary = "show the event log",
     .text = s_events_text,
     .words_max = 1,
-    .options = {s_options},
+    .options = {{.rows = s_options}},
+    .options_size = sizeof (s_options_t),
     .run = s_on_events,
 };

@@ -24,12 +24,33 @@
 #define BATCHES 256  //  Batches whose names are kept
 
 typedef struct {
+    const char *state;  //  --state
+    bool settings;      //  --settings
+    bool results;       //  --results
+    bool forget_steps;  //  --without-steps
+} s_options_t;
+
+#define OPTIONS_TYPE s_options_t
+
+static const command_option_t s_options [] = {
+    OPTION_TEXT ("state", 0, state, "STATE", "only tasks in this state, such as dead"),
+    OPTION_SWITCH ("settings", 0, settings,
+                   "include group settings, schedules and open batches"),
+    OPTION_SWITCH ("results", 0, results,
+                   "include the results of successful tasks; import ignores them"),
+    OPTION_SWITCH ("without-steps", 0, forget_steps,
+                   "include tasks with steps; all their steps run again after an import"),
+    OPTIONS_END,
+};
+
+typedef struct {
     uint64_t number;  //  Number of the batch
     char name [80];   //  Its name
 } s_batch_t;
 
 typedef struct {
     command_call_t *call;
+    const s_options_t *options;   //  Options of the command
     stint_state_t state;          //  State of the tasks; 0: all that have not ended
     stint_writer_t page;          //  Descriptions of some tasks
     s_batch_t batches [BATCHES];  //  Known batches, by the remainder of their numbers
@@ -110,7 +131,7 @@ static int
 s_write (s_export_t *self, stint_bytes_t row, stint_bytes_t payload, const char *batch,
          const stint_terms_t *waits)
 {
-    if (answer_number (row, "last_step") > 0 && !self->call->forget_steps) {
+    if (answer_number (row, "last_step") > 0 && !self->options->forget_steps) {
         self->with_steps++;
         return COMMAND_OK;
     }
@@ -229,7 +250,7 @@ s_export_group (s_export_t *self, const char *group)
 {
     stint_payloads_t payloads = {.group = group, .state = self->state};
     uint64_t after = 0, last = 1;
-    int code = self->call->settings ? s_write_settings (self, group) : COMMAND_OK;
+    int code = self->options->settings ? s_write_settings (self, group) : COMMAND_OK;
     while (code == COMMAND_OK && after < last) {
         stint_bytes_t page = {NULL, 0};
         code = s_ask_page (self, group, self->state, after, &page);
@@ -244,7 +265,8 @@ s_export_group (s_export_t *self, const char *group)
             self->waiting.newest = last;
         code = s_write_page (self, &payloads, page);
     }
-    return code == COMMAND_OK && self->call->results ? s_write_results (self, group) : code;
+    return code == COMMAND_OK && self->options->results ? s_write_results (self, group)
+                                                        : code;
 }
 
 //  Exports all groups, in the order in which the broker lists them.
@@ -304,16 +326,19 @@ s_say_end (const s_export_t *self)
 static int
 s_on_export (command_call_t *call)
 {
-    s_export_t self = {.call = call};
-    int code = call->state ? command_state (call->state, &self.state) : COMMAND_OK;
+    const s_options_t *options = call->options;
+    s_export_t self = {.call = call, .options = call->options};
+    int code = options->state ? command_state (options->state, &self.state) : COMMAND_OK;
     if (code != COMMAND_OK)
         return code;
     if (self.state == STINT_DONE)
         return command_fail (COMMAND_USAGE, "their results: stint result",
                              "export: tasks that are done have no payload any more");
     signal (SIGPIPE, SIG_IGN);
-    self.waiting =
-        (export_waiting_t){.call = call, .write = s_write_waiting, .argument = &self};
+    self.waiting = (export_waiting_t){.call = call,
+                                      .write = s_write_waiting,
+                                      .argument = &self,
+                                      .settings = options->settings};
     if (call->count == 0)
         code = s_export_all (&self);
     for (int index = 0; code == COMMAND_OK && index < call->count; index++)
@@ -322,7 +347,7 @@ s_on_export (command_call_t *call)
         self.waiting.left = self.waiting.count;
     else if (code == COMMAND_OK)
         code = export_waiting_write (&self.waiting);
-    if (code == COMMAND_OK && call->settings)
+    if (code == COMMAND_OK && options->settings)
         code = export_schedules (call);
     if (code == COMMAND_OK)
         s_say_end (&self);
@@ -341,17 +366,6 @@ s_on_export (command_call_t *call)
 //  ---------------------------------------------------------------------------------
 //  The command
 
-static const command_option_t s_options [] = {
-    OPTION_TEXT ("state", 0, state, "STATE", "only tasks in this state, such as dead"),
-    OPTION_SWITCH ("settings", 0, settings,
-                   "include group settings, schedules and open batches"),
-    OPTION_SWITCH ("results", 0, results,
-                   "include the results of successful tasks; import ignores them"),
-    OPTION_SWITCH ("without-steps", 0, forget_steps,
-                   "include tasks with steps; all their steps run again after an import"),
-    OPTIONS_END,
-};
-
 static const char s_text [] =
     "Writes one JSON line for each unfinished task, with its group, payload and\n"
     "options. Without GROUP, exports all groups. The tasks remain on the broker. To\n"
@@ -368,6 +382,7 @@ const command_t command_export = {
     .summary = "export tasks as JSON Lines",
     .text = s_text,
     .words_max = 1000,
-    .options = {s_options},
+    .options = {{.rows = s_options}},
+    .options_size = sizeof (s_options_t),
     .run = s_on_export,
 };

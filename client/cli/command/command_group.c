@@ -25,6 +25,19 @@
     [column] = {#name, STINT_UNIT_##kind, least, most, preset, #name "=" example, purpose},
 #define NOTHING(...)
 
+typedef struct {
+    const char *why;  //  --reason
+    bool running;     //  --running
+} s_options_t;
+
+#define OPTIONS_TYPE s_options_t
+
+static const command_option_t s_options [] = {
+    OPTION_TEXT ("reason", 0, why, "TEXT", "pause, drain: the reason, at most 256 bytes"),
+    OPTION_SWITCH ("running", 0, running, "purge: cancel running tasks too"),
+    OPTIONS_END,
+};
+
 enum {
     SETTINGS = STINT_GROUP_SETTINGS (ONE, NOTHING)
 };
@@ -122,11 +135,13 @@ s_no_setting (void)
 static int
 s_change_by (command_call_t *call, const stint_setting_t *settings, size_t count)
 {
+    const s_options_t *options = call->options;
     const char *by;
     if (!command_user (&by))
         return COMMAND_INPUT;
-    return command_code (call, stint_client_group_set_by (call->client, call->words [1],
-                                                          settings, count, by, call->why));
+    return command_code (call,
+                         stint_client_group_set_by (call->client, call->words [1], settings,
+                                                    count, by, options->why));
 }
 
 static int
@@ -220,18 +235,26 @@ s_list (command_call_t *call)
 }
 
 static int
+s_purge (command_call_t *call)
+{
+    const s_options_t *options = call->options;
+    return command_purge (call, options->running);
+}
+
+static int
 s_on_group (command_call_t *call)
 {
+    const s_options_t *options = call->options;
     static const command_action_t actions [] = {
         {"list", 0, 1, s_list},     {"set", 2, INT_MAX, s_set},
         {"pause", 2, 2, s_stop},    {"drain", 2, 2, s_stop},
-        {"resume", 2, 2, s_resume}, {"purge", 2, 2, command_purge},
+        {"resume", 2, 2, s_resume}, {"purge", 2, 2, s_purge},
         {"remove", 2, 2, s_remove}, {.name = NULL}};
 
     const command_action_t *action = command_find_action (call, actions);
     if (!action)
         return COMMAND_USAGE;
-    if (call->why && action->run != s_stop)
+    if (options->why && action->run != s_stop)
         return command_fail (COMMAND_USAGE, "as in: stint group pause GROUP --reason TEXT",
                              "group %s: --reason is for pause and drain", action->name);
     return action->run (call);
@@ -239,12 +262,6 @@ s_on_group (command_call_t *call)
 
 //  ---------------------------------------------------------------------------------
 //  The command
-
-static const command_option_t s_options [] = {
-    OPTION_TEXT ("reason", 0, why, "TEXT", "pause, drain: the reason, at most 256 bytes"),
-    OPTION_SWITCH ("running", 0, running, "purge: cancel running tasks too"),
-    OPTIONS_END,
-};
 
 static const char s_group_text [] =
     "A group is a named queue, created by its first push or by set. Without\n"
@@ -276,6 +293,7 @@ const command_t command_group = {
     .text = s_group_text,
     .list = s_print_settings,
     .words_max = INT_MAX,
-    .options = {s_options},
+    .options = {{.rows = s_options}},
+    .options_size = sizeof (s_options_t),
     .run = s_on_group,
 };

@@ -17,7 +17,7 @@
 #include <unistd.h>
 
 #include "client/cli/call/command_call.h"
-#include "client/cli/command/command_table.h"
+#include "client/cli/command/command_hold.h"
 #include "client/cli/local/lock_keeper.h"
 #include "client/library/stint_client_lock.h"
 #include "client/shared/alerts/alert_list.h"
@@ -36,6 +36,7 @@
 
 typedef struct {
     command_call_t *call;                //  The parsed command line
+    const hold_options_t *options;       //  Options of the command
     stint_lock_t lock;                   //  The lock
     char holder [COMMAND_USER_MAX + 1];  //  Name of the holder: "ann on web1/4711"
     uint64_t token;                      //  Token of the lock, kept after the lock is lost
@@ -172,7 +173,7 @@ s_take (s_hold_t *self)
 {
     int64_t took_us;
     stint_client_t *client = self->call->client;
-    int64_t patience = self->call->patience_ms;
+    int64_t patience = self->options->patience_ms;
     //  The broker is silent while a client waits for a lock, so first check that there is
     //  a broker
     stint_status_t there = stint_client_ping (client, &took_us);
@@ -184,7 +185,7 @@ s_take (s_hold_t *self)
         left = left < 0 ? 0 : left;
         stint_client_set_timeout (client, left < CHUNK_MS ? (int) left : CHUNK_MS);
         stint_status_t status =
-            stint_client_lock (client, &self->lock, !self->call->at_once);
+            stint_client_lock (client, &self->lock, !self->options->at_once);
         s_hear_signals (self);
         if (self->interrupted && status == STINT_ERR_PENDING)
             status = s_look_again (self);
@@ -309,12 +310,12 @@ s_name_holder (s_hold_t *self)
 }
 
 int
-command_hold (command_call_t *call)
+command_hold (command_call_t *call, const hold_options_t *options)
 {
-    s_hold_t self = {.call = call, .code = -1};
+    s_hold_t self = {.call = call, .options = options, .code = -1};
     self.lock.name = call->words [0];
-    self.lock.most = (uint32_t) call->holders;
-    self.lock.delay_ms = call->delay_ms > 0 ? call->delay_ms : DELAY_MS;
+    self.lock.most = (uint32_t) options->holders;
+    self.lock.delay_ms = options->delay_ms > 0 ? options->delay_ms : DELAY_MS;
     if (!command_user (&self.lock.by))
         return COMMAND_INPUT;
     s_name_holder (&self);

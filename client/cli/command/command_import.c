@@ -25,6 +25,18 @@
 
 #define LINE_MAX_SIZE ((size_t) 6 * STINT_PAYLOAD_MAX + 65536)  //  Each byte as \u0000
 
+typedef struct {
+    const char *batch;  //  --batch
+} s_options_t;
+
+#define OPTIONS_TYPE s_options_t
+
+static const command_option_t s_options [] = {
+    OPTION_TEXT ("batch", 0, batch, "NAME",
+                 "batch for the imported tasks; use a new name to import them again"),
+    OPTIONS_END,
+};
+
 //  ---------------------------------------------------------------------------------
 //  Calls of the library, which are repeated while the broker is away or full
 
@@ -58,8 +70,8 @@ static void
 s_name (import_t *self)
 {
     const task_line_t *task = &self->task;
-    if (self->call->batch) {
-        snprintf (self->name, sizeof self->name, "%s", self->call->batch);
+    if (self->prefix) {
+        snprintf (self->name, sizeof self->name, "%s", self->prefix);
         return;
     }
     uint64_t hash = stint_index_text (task->payload.data, task->payload.size, task->origin);
@@ -406,7 +418,8 @@ s_import (import_t *self, FILE *file)
 static int
 s_on_import (command_call_t *call)
 {
-    import_t self = {.call = call, .file = "standard input"};
+    const s_options_t *options = call->options;
+    import_t self = {.call = call, .prefix = options->batch, .file = "standard input"};
     FILE *file = stdin;
     if (call->count > 0 && strcmp (call->words [0], "-") != 0) {
         self.file = call->words [0];
@@ -429,12 +442,6 @@ s_on_import (command_call_t *call)
 //  ---------------------------------------------------------------------------------
 //  The command
 
-static const command_option_t s_options [] = {
-    OPTION_TEXT ("batch", 0, batch, "NAME",
-                 "batch for the imported tasks; use a new name to import them again"),
-    OPTIONS_END,
-};
-
 static const char s_text [] =
     "Each line is a JSON object in the format of stint export. Only \"group\" and\n"
     "\"payload\" are required. Options are named as in stint push, with _ for - and\n"
@@ -450,6 +457,7 @@ const command_t command_import = {
     .summary = "import tasks from JSON Lines",
     .text = s_text,
     .words_max = 1,
-    .options = {s_options},
+    .options = {{.rows = s_options}},
+    .options_size = sizeof (s_options_t),
     .run = s_on_import,
 };

@@ -13,6 +13,7 @@
 #include "client/cli/command/command_table.h"
 #include "client/shared/print/text.h"
 #include "common/config/stint_arguments.h"
+#include "common/containers/stint_memory.h"
 #include "common/text/stint_path.h"
 
 #define OPTIONS_MAX 64
@@ -21,15 +22,17 @@
 //  The options that are allowed at the current position of the command line.
 
 typedef struct {
-    const stint_option_t *rows [OPTIONS_MAX];  //  Each in a command_option_t
+    const stint_option_t *rows [OPTIONS_MAX];  //  The options
+    void *values [OPTIONS_MAX];                //  Where the value of each is stored
     size_t count;                              //  Number of rows
 } options_t;
 
 static void
-s_add_options (options_t *self, const command_option_t *options)
+s_add_options (options_t *self, const command_option_t *options, char *values)
 {
     for (; options && options->row.flag; options++) {
         assert (self->count < OPTIONS_MAX);
+        self->values [self->count] = values + options->offset;
         self->rows [self->count++] = &options->row;
     }
 }
@@ -78,9 +81,12 @@ s_take_meta (command_meta_t *to, const char *text)
 //  Stores the value of an option in the property that belongs to the option.
 
 static int
-s_take_option (command_call_t *call, const stint_option_t *option, const char *text)
+s_take_option (const options_t *options, const stint_option_t *option, const char *text)
 {
-    void *to = (char *) call + ((const command_option_t *) option)->offset;
+    size_t index = 0;
+    while (options->rows [index] != option)
+        index++;
+    void *to = options->values [index];
     int64_t number;
     char problem [STINT_OPTION_PROBLEM_MAX];
     if (!stint_option_read (option, text, &number, problem))
@@ -106,7 +112,8 @@ s_take_option (command_call_t *call, const stint_option_t *option, const char *t
 //  run, whose own options must not be read.
 
 static int
-s_take_options (command_call_t *call, stint_arguments_t *line, char **argv, bool to_first)
+s_take_options (command_call_t *call, const options_t *options, stint_arguments_t *line,
+                char **argv, bool to_first)
 {
     char hint [HINT_SIZE];
     stint_argument_t found;
@@ -114,7 +121,7 @@ s_take_options (command_call_t *call, stint_arguments_t *line, char **argv, bool
         if (found == STINT_ARGUMENT_WRONG)
             return command_fail (COMMAND_USAGE, s_help_hint (call, hint), "%s", line->text);
         if (found == STINT_ARGUMENT_OPTION) {
-            int code = s_take_option (call, line->option, line->text);
+            int code = s_take_option (options, line->option, line->text);
             if (code != COMMAND_OK)
                 return code;
         }
@@ -211,32 +218,43 @@ s_check (command_call_t *call)
     return COMMAND_OK;
 }
 
+void
+command_select (command_call_t *call, const command_t *command)
+{
+    call->command = command;
+    if (command->options_size == 0)
+        return;
+    call->options = stint_make (1, command->options_size);
+    if (command->defaults)
+        memcpy (call->options, command->defaults, command->options_size);
+}
+
 int
 command_parse (command_call_t *call, int argc, char **argv)
 {
     assert (call && argc > 0);
-    call->max_failures = -1;
-    call->reduce.key = -1;
     options_t options = {.count = 0};
-    s_add_options (&options, options_common);
+    s_add_options (&options, options_common, (char *) call);
     stint_arguments_t line = {.argv = argv,
                               .argc = argc,
                               .at = 1,
                               .options = options.rows,
                               .count = options.count};
-    int code = s_take_options (call, &line, argv, true);
+    int code = s_take_options (call, &options, &line, argv, true);
     if (code != COMMAND_OK || line.at == argc)
         return code;
 
-    call->command = command_find (argv [line.at]);
-    if (!call->command)
+    const command_t *command = command_find (argv [line.at]);
+    if (!command)
         return s_unknown (argv [line.at]);
 
-    for (size_t at = 0; at < COMMAND_TABLES; at++)
-        s_add_options (&options, call->command->options [at]);
+    command_select (call, command);
+    for (size_t at = 0; at < COMMAND_TABLES && command->options [at].rows; at++)
+        s_add_options (&options, command->options [at].rows,
+                       (char *) call->options + command->options [at].offset);
     line.count = options.count;
     call->words = argv + ++line.at;
-    code = s_take_options (call, &line, argv, call->command->takes_program);
+    code = s_take_options (call, &options, &line, argv, call->command->takes_program);
     if (code != COMMAND_OK)
         return code;
 
@@ -266,17 +284,17 @@ static void
 s_print_command (const command_t *command)
 {
     printf ("usage: stint %s%s%s%s\n\n%c%s.\n", command->name,
-            command->options [0] ? " [OPTION...]" : "", command->arguments ? " " : "",
+            command->options [0].rows ? " [OPTION...]" : "", command->arguments ? " " : "",
             command->arguments ? command->arguments : "", command->summary [0] - 'a' + 'A',
             command->summary + 1);
     if (command->text)
         printf ("\n%s", command->text);
     if (command->list)
         command->list ();
-    if (command->options [0])
+    if (command->options [0].rows)
         puts ("\nOptions:");
     for (size_t at = 0; at < COMMAND_TABLES; at++)
-        s_print_options (command->options [at], NULL);
+        s_print_options (command->options [at].rows, NULL);
 }
 
 //  Prints the summary of each command, in sections.

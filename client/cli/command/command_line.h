@@ -9,8 +9,11 @@
 //  Returns the command with this name, or null.
 const command_t *command_find (const char *name);
 
+//  Sets the command of a call that has none, and allocates its options with their defaults.
+void command_select (command_call_t *call, const command_t *command);
+
 //  Fills in `call` from the command line. Returns COMMAND_OK, or another exit code after
-//  an error message.
+//  an error message. The caller frees call->options in any case.
 int command_parse (command_call_t *call, int argc, char **argv);
 
 //  An action of a command, selected by the first argument: "pause" in stint group pause.

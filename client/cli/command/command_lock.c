@@ -11,6 +11,7 @@
 #include "client/cli/call/command_call.h"
 #include "client/cli/call/command_list.h"
 #include "client/cli/call/command_options.h"
+#include "client/cli/command/command_hold.h"
 #include "client/cli/command/command_line.h"
 #include "client/cli/command/command_table.h"
 #include "client/library/stint_client_lock.h"
@@ -19,6 +20,19 @@
 #include "client/shared/print/text.h"
 #include "common/proto/stint_stp.h"
 #include "common/text/stint_units.h"
+
+#define OPTIONS_TYPE hold_options_t
+
+static const command_option_t s_options [] = {
+    OPTION_TIME ("wait", 'w', patience_ms, INT64_MAX / 4,
+                 "maximum time to wait for the lock, such as 30s (default: no limit)"),
+    OPTION_SWITCH ("no-wait", 'n', at_once, "fail unless the lock is free now"),
+    OPTION_COUNT ("count", 'c', holders, "N", 1, STINT_LOCK_HOLDERS_MAX,
+                  "number of concurrent holders, 1 to 1000 (default 1)"),
+    OPTION_TIME ("delay", 0, delay_ms, STINT_LOCK_DELAY_MAX,
+                 "how long the lock stays reserved after its holder is lost (default 10s)"),
+    OPTIONS_END,
+};
 
 static const json_name_t s_names [] = {{"since", "since_ms"},
                                        {"until", "until_ms"},
@@ -213,24 +227,13 @@ s_on_lock (command_call_t *call)
     while (call->count > 1 && action->name && strcmp (action->name, call->words [0]) != 0)
         action++;
     if (!action->name)
-        return command_hold (call);
+        return command_hold (call, call->options);
     action = command_find_action (call, actions);
     return action ? action->run (call) : COMMAND_USAGE;
 }
 
 //  ---------------------------------------------------------------------------------
 //  The command
-
-static const command_option_t s_options [] = {
-    OPTION_TIME ("wait", 'w', patience_ms, INT64_MAX / 4,
-                 "maximum time to wait for the lock, such as 30s (default: no limit)"),
-    OPTION_SWITCH ("no-wait", 'n', at_once, "fail unless the lock is free now"),
-    OPTION_COUNT ("count", 'c', holders, "N", 1, STINT_LOCK_HOLDERS_MAX,
-                  "number of concurrent holders, 1 to 1000 (default 1)"),
-    OPTION_TIME ("delay", 0, delay_ms, STINT_LOCK_DELAY_MAX,
-                 "how long the lock stays reserved after its holder is lost (default 10s)"),
-    OPTIONS_END,
-};
 
 static const char s_lock_text [] =
     "Works like flock(1) across all machines that reach the broker. Clients acquire\n"
@@ -258,6 +261,7 @@ const command_t command_lock = {
     .summary = "run a command under a distributed lock",
     .text = s_lock_text,
     .words_max = INT_MAX,
-    .options = {s_options},
+    .options = {{.rows = s_options}},
+    .options_size = sizeof (hold_options_t),
     .run = s_on_lock,
 };

@@ -17,12 +17,26 @@
 #define LOOK_MS 250  //  Interval of the queries with --follow
 
 typedef struct {
-    command_call_t *call;  //  The parsed command line
-    uint64_t id;           //  The task
-    uint64_t attempt;      //  Attempt that was printed last; 0: none
-    uint64_t at;           //  Printed or discarded bytes of `attempt`
-    bool more;             //  More output may be available at once
-    int64_t away;          //  Since when the broker is away; see command_patient
+    bool follow;  //  --follow
+    bool output;  //  --output
+} s_options_t;
+
+#define OPTIONS_TYPE s_options_t
+
+static const command_option_t s_options [] = {
+    OPTION_SWITCH ("follow", 'f', follow, "follow the output until the task ends"),
+    OPTION_SWITCH ("output", 0, output, "print standard output instead"),
+    OPTIONS_END,
+};
+
+typedef struct {
+    command_call_t *call;        //  The parsed command line
+    const s_options_t *options;  //  Options of the command
+    uint64_t id;                 //  The task
+    uint64_t attempt;            //  Attempt that was printed last; 0: none
+    uint64_t at;                 //  Printed or discarded bytes of `attempt`
+    bool more;                   //  More output may be available at once
+    int64_t away;                //  Since when the broker is away; see command_patient
 } s_logs_t;
 
 static void
@@ -31,7 +45,7 @@ s_print (const s_logs_t *self, uint64_t from, stint_bytes_t bytes)
     if (self->call->json) {
         printf ("{\"task\":%" PRIu64 ",\"attempt\":%" PRIu64 ",\"from\":%" PRIu64 ",",
                 self->id, self->attempt, from);
-        json_put_body (stdout, self->call->output ? "output" : "error", bytes);
+        json_put_body (stdout, self->options->output ? "output" : "error", bytes);
         puts ("}");
     }
     else
@@ -71,13 +85,13 @@ s_on_silence (s_logs_t *self, stint_status_t status)
     int64_t took_us;
     stint_client_t *client = self->call->client;
     if (status == STINT_ERR_TIMEOUT && stint_client_ping (client, &took_us) == STINT_OK) {
-        if (self->call->follow)
+        if (self->options->follow)
             return COMMAND_OPEN;
         return command_fail (COMMAND_TIMEOUT, NULL,
                              "the worker of task %" PRIu64 " does not provide logs",
                              self->id);
     }
-    if (self->call->follow && command_patient (self->call, status, &self->away))
+    if (self->options->follow && command_patient (self->call, status, &self->away))
         return COMMAND_OPEN;
     return status == STINT_ERR_NOT_FOUND
                ? command_fail (COMMAND_INPUT, NULL, "there is no task %" PRIu64, self->id)
@@ -90,7 +104,7 @@ static int
 s_look (s_logs_t *self)
 {
     peek_t peek;
-    bool output = self->call->output;
+    bool output = self->options->output;
     stint_status_t status =
         peek_ask (self->call->client, self->id, !output, self->at, &peek);
     self->more = false;
@@ -99,7 +113,7 @@ s_look (s_logs_t *self)
     self->away = 0;
     if (peek.ended)
         return s_end (self, peek.state);
-    if (peek.attempt == 0 && !self->call->follow)
+    if (peek.attempt == 0 && !self->options->follow)
         command_notice (self->call, "task %" PRIu64 " does not run now: it is %s", self->id,
                         peek.state);
     else if (peek.attempt > 0 && self->attempt > 0 && peek.attempt != self->attempt) {
@@ -114,13 +128,13 @@ s_look (s_logs_t *self)
     }
     if (peek.attempt > 0)
         self->attempt = peek.attempt;
-    return self->more || self->call->follow ? COMMAND_OPEN : COMMAND_OK;
+    return self->more || self->options->follow ? COMMAND_OPEN : COMMAND_OK;
 }
 
 static int
 s_on_logs (command_call_t *call)
 {
-    s_logs_t self = {.call = call};
+    s_logs_t self = {.call = call, .options = call->options};
     if (!command_task_number (call->words [0], &self.id))
         return COMMAND_INPUT;
     signal (SIGPIPE, SIG_IGN);
@@ -134,12 +148,6 @@ s_on_logs (command_call_t *call)
 
 //  ---------------------------------------------------------------------------------
 //  The command
-
-static const command_option_t s_options [] = {
-    OPTION_SWITCH ("follow", 'f', follow, "follow the output until the task ends"),
-    OPTION_SWITCH ("output", 0, output, "print standard output instead"),
-    OPTIONS_END,
-};
 
 static const char s_logs_text [] =
     "For a running task, fetches the last 16 KiB from its worker. A failed task\n"
@@ -155,6 +163,7 @@ const command_t command_logs = {
     .text = s_logs_text,
     .words_min = 1,
     .words_max = 1,
-    .options = {s_options},
+    .options = {{.rows = s_options}},
+    .options_size = sizeof (s_options_t),
     .run = s_on_logs,
 };

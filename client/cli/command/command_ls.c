@@ -26,6 +26,24 @@
 
 #define COLUMNS ">TASK GROUP STATE ?WAITS >ATTEMPTS ?>PROGRESS >AGE >PAYLOAD >RESULT WORKER"
 
+typedef struct {
+    const char *state;  //  --state
+    const char *batch;  //  --batch
+    int64_t limit;      //  --limit
+    int64_t after;      //  --after
+} s_options_t;
+
+#define OPTIONS_TYPE s_options_t
+
+static const command_option_t s_ls_options [] = {
+    OPTION_TEXT ("state", 's', state, "STATE", "only tasks in this state, such as dead"),
+    OPTION_TEXT ("batch", 0, batch, "NAME", "only tasks of this batch"),
+    OPTION_COUNT ("limit", 'n', limit, "N", 1, 1000,
+                  "at most N tasks, 1 to 1000 (default 100)"),
+    OPTION_COUNT ("after", 0, after, "ID", 0, INT64_MAX, "only tasks with a higher id"),
+    OPTIONS_END,
+};
+
 static void
 s_add_task (table_t *table, const command_call_t *call, stint_bytes_t task)
 {
@@ -162,16 +180,17 @@ s_list_dead (command_call_t *call, stint_query_t *query)
 static int
 s_on_ls (command_call_t *call)
 {
+    const s_options_t *options = call->options;
     stint_query_t query = {.what = "tasks"};
     query.group = call->count > 0 ? call->words [0] : NULL;
-    query.limit = call->limit > 0 ? (uint32_t) call->limit : LIMIT;
-    query.after = (uint64_t) call->after;
-    int code = call->state ? command_state (call->state, &query.state) : COMMAND_OK;
-    if (code == COMMAND_OK && call->batch)
-        code = known_batch_id (call, NULL, &query.batch);
+    query.limit = options->limit > 0 ? (uint32_t) options->limit : LIMIT;
+    query.after = (uint64_t) options->after;
+    int code = options->state ? command_state (options->state, &query.state) : COMMAND_OK;
+    if (code == COMMAND_OK && options->batch)
+        code = known_batch_id (call, NULL, options->batch, &query.batch);
     if (code != COMMAND_OK)
         return code;
-    if (query.state == STINT_DEAD && !call->json && call->after == 0)
+    if (query.state == STINT_DEAD && !call->json && options->after == 0)
         return s_list_dead (call, &query);
 
     bool more;
@@ -188,15 +207,6 @@ s_on_ls (command_call_t *call)
 //  ---------------------------------------------------------------------------------
 //  The command
 
-static const command_option_t s_ls_options [] = {
-    OPTION_TEXT ("state", 's', state, "STATE", "only tasks in this state, such as dead"),
-    OPTION_TEXT ("batch", 0, batch, "NAME", "only tasks of this batch"),
-    OPTION_COUNT ("limit", 'n', limit, "N", 1, 1000,
-                  "at most N tasks, 1 to 1000 (default 100)"),
-    OPTION_COUNT ("after", 0, after, "ID", 0, INT64_MAX, "only tasks with a higher id"),
-    OPTIONS_END,
-};
-
 static const char s_ls_text [] =
     "The states are delayed, blocked, ready, running, done, dead and cancelled.\n"
     "\n"
@@ -208,6 +218,7 @@ const command_t command_ls = {
     .summary = "list tasks by id",
     .text = s_ls_text,
     .words_max = 1,
-    .options = {s_ls_options},
+    .options = {{.rows = s_ls_options}},
+    .options_size = sizeof (s_options_t),
     .run = s_on_ls,
 };

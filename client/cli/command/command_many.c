@@ -24,6 +24,41 @@
 
 #define PAGE 1000  //  Tasks per query
 
+typedef struct {
+    const char *group;       //  --group
+    const char *batch;       //  --batch
+    const char *state;       //  --state
+    const char *error_like;  //  --error-like
+    const char *why;         //  --reason
+    bool dry_run;            //  --dry-run
+    const char *from;        //  --from
+    const char *given;       //  --step
+} s_options_t;
+
+#define OPTIONS_TYPE s_options_t
+
+static const command_option_t s_options [] = {
+    OPTION_TEXT ("group", 'g', group, "GROUP", "select all eligible tasks in this group"),
+    OPTION_TEXT ("batch", 0, batch, "NAME", "with --group: only tasks in this batch"),
+    OPTION_TEXT ("state", 's', state, "STATE", "with --group: only tasks in this state"),
+    OPTION_TEXT ("error-like", 0, error_like, "TEXT",
+                 "with --group: only dead tasks whose last error contains this text"),
+    OPTION_TEXT (
+        "reason", 0, why, "TEXT",
+        "with --group: only dead tasks with this reason, as listed by stint failures"),
+    OPTION_SWITCH ("dry-run", 'n', dry_run,
+                   "print the ids of the selected tasks, and change nothing"),
+    OPTIONS_END,
+};
+
+static const command_option_t s_step_options [] = {
+    OPTION_TEXT ("from", 0, from, "STEP",
+                 "discard this step and all later steps before retrying"),
+    OPTION_TEXT ("step", 0, given, "NAME=RESULT",
+                 "set a step's result before retrying; - reads standard input"),
+    OPTIONS_END,
+};
+
 //  The words that messages use for each kind of change.
 
 static const struct {
@@ -59,11 +94,12 @@ static void
 s_tell_one (const command_call_t *call, stint_change_t change, uint64_t id,
             const stint_changed_t *changed)
 {
+    const s_options_t *options = call->options;
     uint64_t others = changed->count > 1 ? changed->count - 1 : 0;
     if (call->json)
         printf ("{\"task\":%" PRIu64 ",\"%s\":%s}\n", id, s_words [change].past,
                 changed->count > 0 ? "true" : "false");
-    else if (call->step.given && changed->count == 0)
+    else if (options->given && changed->count == 0)
         command_notice (call, "the step of task %" PRIu64 " has its result now", id);
     else if (others > 0)
         command_notice (call,
@@ -85,10 +121,11 @@ s_tell_one (const command_call_t *call, stint_change_t change, uint64_t id,
 static int
 s_change_one (command_call_t *call, stint_change_t change, uint64_t id)
 {
+    const s_options_t *options = call->options;
     stint_changed_t changed;
     stint_selection_t selection = {.task = id};
     stint_status_t status =
-        change_one (call->client, change, &selection, call->step.from, &changed);
+        change_one (call->client, change, &selection, options->from, &changed);
     if (status == STINT_ERR_NOT_FOUND || status == STINT_ERR_INVALID)
         return command_fail (COMMAND_INPUT, NULL, "cannot %s task %" PRIu64 ": %s",
                              s_words [change].verb, id, stint_client_error (call->client));
@@ -130,10 +167,11 @@ s_change_named (command_call_t *call, stint_change_t change)
 static int
 s_give_step (command_call_t *call)
 {
+    const s_options_t *options = call->options;
     uint64_t id;
     const char *hint = "as in: stint retry 17 --step charge=RESULT      or  charge=-";
-    const char *equals = strchr (call->step.given, '=');
-    if (call->count != 1 || !equals || call->step.from)
+    const char *equals = strchr (options->given, '=');
+    if (call->count != 1 || !equals || options->from)
         return command_fail (COMMAND_USAGE, hint,
                              "%s: --step requires one task id and NAME=RESULT, and cannot "
                              "be used with --from",
@@ -144,7 +182,7 @@ s_give_step (command_call_t *call)
     bool reads = strcmp (equals + 1, "-") == 0;
     int code =
         reads ? command_read_file (STDIN_FILENO, "standard input", &result) : COMMAND_OK;
-    char *name = stint_copy_part (call->step.given, (size_t) (equals - call->step.given));
+    char *name = stint_copy_part (options->given, (size_t) (equals - options->given));
     if (code == COMMAND_OK)
         code = command_code (call, stint_client_give_step (call->client, id, name, result));
     free (name);
@@ -176,8 +214,7 @@ static int
 s_change_all (command_call_t *call, stint_change_t change, stint_selection_t selection,
               uint64_t last, uint64_t *count)
 {
-    return command_code (call, change_all_from (call->client, change, selection,
-                                                call->step.from, last, count));
+    return command_code (call, change_all (call->client, change, selection, last, count));
 }
 
 //  Checks that the broker lists the text of --reason, and prints an error message
@@ -186,13 +223,14 @@ s_change_all (command_call_t *call, stint_change_t change, stint_selection_t sel
 static int
 s_check_reason (command_call_t *call)
 {
+    const s_options_t *options = call->options;
     char hint [128];
-    stint_status_t status = failed_find (call->client, call->group, call->why);
-    snprintf (hint, sizeof hint, "reasons: stint failures %s", call->group);
+    stint_status_t status = failed_find (call->client, options->group, options->why);
+    snprintf (hint, sizeof hint, "reasons: stint failures %s", options->group);
     if (status == STINT_ERR_NOT_FOUND)
         return command_fail (COMMAND_INPUT, hint,
                              "no dead task of \"%s\" has exactly this --reason",
-                             call->group);
+                             options->group);
     if (status == STINT_ERR_INVALID)
         return command_fail (COMMAND_UNREACHABLE, "instead: --error-like TEXT",
                              "the broker is too old for --reason");
@@ -204,11 +242,12 @@ s_check_reason (command_call_t *call)
 static bool
 s_error_is_like (command_call_t *call, uint64_t id)
 {
+    const s_options_t *options = call->options;
     stint_result_t result;
     return stint_client_wait (call->client, id, &result) == STINT_OK
            && result.state == STINT_DEAD
-           && memmem (result.result.data, result.result.size, call->error_like,
-                      strlen (call->error_like))
+           && memmem (result.result.data, result.result.size, options->error_like,
+                      strlen (options->error_like))
                   != NULL;
 }
 
@@ -219,18 +258,19 @@ static int
 s_change_page (command_call_t *call, stint_change_t change, const uint64_t *page,
                size_t size, uint64_t *count)
 {
+    const s_options_t *options = call->options;
     for (size_t at = 0; at < size; at++) {
         stint_changed_t changed = {.count = 1};
         stint_selection_t selection = {.task = page [at]};
-        if (call->error_like && !s_error_is_like (call, page [at]))
+        if (options->error_like && !s_error_is_like (call, page [at]))
             continue;
-        if (call->step.from && !task_steps_has (call->client, page [at], call->step.from))
+        if (options->from && !task_steps_has (call->client, page [at], options->from))
             continue;
-        if (call->dry_run)
+        if (options->dry_run)
             printf (call->json ? "{\"task\":%" PRIu64 "}\n" : "%" PRIu64 "\n", page [at]);
         else {
             stint_status_t status =
-                change_one (call->client, change, &selection, call->step.from, &changed);
+                change_one (call->client, change, &selection, options->from, &changed);
             //  Another client may have changed the task, or another task may have its
             //  unique key
             if (status == STINT_ERR_NOT_FOUND || status == STINT_ERR_INVALID
@@ -265,9 +305,10 @@ static int
 s_change_listed (command_call_t *call, stint_change_t change, stint_selection_t selection,
                  uint64_t last, uint64_t *count)
 {
+    const s_options_t *options = call->options;
     const stint_query_t query = {
         .what = "tasks", .group = selection.group, .limit = PAGE, .state = selection.state};
-    pages_t pages = {.client = call->client, .query = query, .reason = call->why};
+    pages_t pages = {.client = call->client, .query = query, .reason = options->why};
     int code = COMMAND_OK;
     for (stint_bytes_t map;
          code == COMMAND_OK && pages.query.after < last && pages_next (&pages, &map);) {
@@ -290,14 +331,11 @@ static void
 s_tell_count (const command_call_t *call, stint_change_t change, const char *kind,
               const char *name, uint64_t count)
 {
-    if (call->json && !call->dry_run) {
+    if (call->json) {
         printf ("{\"%s\":", kind);
         json_put_text (stdout, stint_bytes_of (name));
         printf (",\"%s\":%" PRIu64 "}\n", s_words [change].past, count);
     }
-    else if (call->dry_run)
-        command_notice (call, "would %s %" PRIu64 " task%s of %s", s_words [change].verb,
-                        count, count == 1 ? "" : "s", name);
     else
         command_notice (call, "%s %" PRIu64 " task%s of %s%s", s_words [change].past, count,
                         count == 1 ? "" : "s", name,
@@ -310,52 +348,64 @@ s_tell_count (const command_call_t *call, stint_change_t change, const char *kin
 static int
 s_change_selected (command_call_t *call, stint_change_t change)
 {
-    stint_selection_t selection = {.group = call->group};
-    const char *state = call->state ? call->state : s_words [change].usual;
+    const s_options_t *options = call->options;
+    stint_selection_t selection = {.group = options->group};
+    const char *state = options->state ? options->state : s_words [change].usual;
     uint64_t last = 0;
     uint64_t count = 0;
     int code = state ? command_state (state, &selection.state) : COMMAND_OK;
     if (code == COMMAND_OK)
-        code = s_find_last (call, call->group, &last);
-    if (code == COMMAND_OK && call->batch)
-        code = known_batch_id (call, call->group, &selection.batch);
-    if (code == COMMAND_OK && call->why)
+        code = s_find_last (call, options->group, &last);
+    if (code == COMMAND_OK && options->batch)
+        code = known_batch_id (call, options->group, options->batch, &selection.batch);
+    if (code == COMMAND_OK && options->why)
         code = s_check_reason (call);
-    if (code == COMMAND_OK)
-        code = call->dry_run || call->error_like
-                   ? s_change_listed (call, change, selection, last, &count)
-               : call->why
-                   ? command_code (call, failed_change (call->client, change, &selection,
-                                                        call->why, &count))
-                   : s_change_all (call, change, selection, last, &count);
-    if (code == COMMAND_OK || count > 0)
-        s_tell_count (call, change, "group", call->group, count);
+    if (code != COMMAND_OK)
+        return command_finish (code);
+
+    if (options->dry_run || options->error_like)
+        code = s_change_listed (call, change, selection, last, &count);
+    else if (options->why)
+        code = command_code (
+            call, failed_change (call->client, change, &selection, options->why, &count));
+    else
+        code = command_code (call, change_all_from (call->client, change, selection,
+                                                    options->from, last, &count));
+    if (code != COMMAND_OK && count == 0)
+        return command_finish (code);
+
+    if (options->dry_run)
+        command_notice (call, "would %s %" PRIu64 " task%s of %s", s_words [change].verb,
+                        count, count == 1 ? "" : "s", options->group);
+    else
+        s_tell_count (call, change, "group", options->group, count);
     return command_finish (code);
 }
 
 static int
 s_on_change (command_call_t *call)
 {
+    const s_options_t *options = call->options;
     const char *verb = call->command->name;
     stint_change_t change = s_change_of (verb);
-    bool dead = call->error_like || call->why;
-    bool narrows = call->batch || dead || call->dry_run || call->state;
+    bool dead = options->error_like || options->why;
+    bool narrows = options->batch || dead || options->dry_run || options->state;
     char hint [64];
     snprintf (hint, sizeof hint, "as in: stint %s 17      or  stint %s --group resize",
               verb, verb);
-    if (call->count > 0 && (call->group || narrows))
+    if (call->count > 0 && (options->group || narrows))
         return command_fail (COMMAND_USAGE, hint,
                              "%s: give either task ids, or --group with optional filters",
                              verb);
-    if (call->count == 0 && !call->group)
+    if (call->count == 0 && !options->group)
         return command_fail (COMMAND_USAGE, hint, "%s: which tasks?", verb);
-    if (call->why && call->step.from)
+    if (options->why && options->from)
         return command_fail (COMMAND_USAGE, "instead: --error-like TEXT",
                              "%s: --reason and --from cannot be used together", verb);
-    if (dead && call->state && strcmp (call->state, "dead") != 0)
+    if (dead && options->state && strcmp (options->state, "dead") != 0)
         return command_fail (COMMAND_USAGE, NULL, "--%s: only dead tasks have a last error",
-                             call->why ? "reason" : "error-like");
-    int code = call->step.given ? s_give_step (call) : COMMAND_OK;
+                             options->why ? "reason" : "error-like");
+    int code = options->given ? s_give_step (call) : COMMAND_OK;
     if (code != COMMAND_OK)
         return code;
     return call->count > 0 ? s_change_named (call, change)
@@ -394,7 +444,7 @@ s_try_change (command_call_t *call, stint_change_t change, const char *group)
 }
 
 int
-command_purge (command_call_t *call)
+command_purge (command_call_t *call, bool running)
 {
     const char *group = call->words [1];
     static const stint_state_t states [] = {STINT_BLOCKED, STINT_DELAYED, STINT_READY,
@@ -407,7 +457,7 @@ command_purge (command_call_t *call)
     //  nothing
     if (code == COMMAND_OK)
         code = s_try_change (call, STINT_CHANGE_DROP, group);
-    for (size_t at = 0; at < (call->running ? 4 : 3) && code == COMMAND_OK; at++)
+    for (size_t at = 0; at < (running ? 4 : 3) && code == COMMAND_OK; at++)
         code = s_change_all (call, STINT_CHANGE_CANCEL,
                              (stint_selection_t){.group = group, .state = states [at]},
                              last, &cancelled);
@@ -431,28 +481,6 @@ command_purge (command_call_t *call)
 //  ---------------------------------------------------------------------------------
 //  The commands
 
-static const command_option_t s_options [] = {
-    OPTION_TEXT ("group", 'g', group, "GROUP", "select all eligible tasks in this group"),
-    OPTION_TEXT ("batch", 0, batch, "NAME", "with --group: only tasks in this batch"),
-    OPTION_TEXT ("state", 's', state, "STATE", "with --group: only tasks in this state"),
-    OPTION_TEXT ("error-like", 0, error_like, "TEXT",
-                 "with --group: only dead tasks whose last error contains this text"),
-    OPTION_TEXT (
-        "reason", 0, why, "TEXT",
-        "with --group: only dead tasks with this reason, as listed by stint failures"),
-    OPTION_SWITCH ("dry-run", 'n', dry_run,
-                   "print the ids of the selected tasks, and change nothing"),
-    OPTIONS_END,
-};
-
-static const command_option_t s_step_options [] = {
-    OPTION_TEXT ("from", 0, step.from, "STEP",
-                 "discard this step and all later steps before retrying"),
-    OPTION_TEXT ("step", 0, step.given, "NAME=RESULT",
-                 "set a step's result before retrying; - reads standard input"),
-    OPTIONS_END,
-};
-
 static const char s_cancel_text [] =
     "Running tasks are stopped. A cancelled task is kept for the group's\n"
     "keep_results and can be retried. Exits with 65 if a task has already ended or\n"
@@ -465,7 +493,8 @@ const command_t command_cancel = {
     .summary = "cancel unfinished tasks",
     .text = s_cancel_text,
     .words_max = INT_MAX,
-    .options = {s_options},
+    .options = {{.rows = s_options}},
+    .options_size = sizeof (s_options_t),
     .run = s_on_change,
 };
 
@@ -489,7 +518,8 @@ const command_t command_retry = {
     .summary = "retry dead or cancelled tasks",
     .text = s_retry_text,
     .words_max = INT_MAX,
-    .options = {s_options, s_step_options},
+    .options = {{.rows = s_options}, {.rows = s_step_options}},
+    .options_size = sizeof (s_options_t),
     .run = s_on_change,
 };
 
@@ -505,6 +535,7 @@ const command_t command_drop = {
     .summary = "delete ended tasks",
     .text = s_drop_text,
     .words_max = INT_MAX,
-    .options = {s_options},
+    .options = {{.rows = s_options}},
+    .options_size = sizeof (s_options_t),
     .run = s_on_change,
 };

@@ -15,14 +15,14 @@
 
 #include "client/cli/call/command_call.h"
 #include "client/cli/call/command_options.h"
-#include "client/cli/call/meta_option.h"
+#include "client/cli/call/task_options.h"
 #include "client/cli/command/command_table.h"
 #include "client/cli/map/map_batch.h"
-#include "client/cli/map/map_check.h"
 #include "client/cli/map/map_claim.h"
 #include "client/cli/map/map_detach.h"
 #include "client/cli/map/map_inside.h"
 #include "client/cli/map/map_log.h"
+#include "client/cli/map/map_options.h"
 #include "client/library/stint_client_sets.h"
 #include "common/os/stint_clock.h"
 
@@ -109,7 +109,7 @@ s_finish (map_t *self)
                    || self->code == COMMAND_INPUT;
     if (self->code != COMMAND_OK)
         map_report_hide (self->report);
-    if (stopped && !self->lost && self->batch && !self->call->local)
+    if (stopped && !self->lost && self->batch && !self->options->local)
         map_leave (self);
     if (self->code != COMMAND_OK)
         return self->code;
@@ -118,7 +118,7 @@ s_finish (map_t *self)
     if (self->halted_at)
         map_say_halted (self, &counts);
     bool wanted = self->halted_at && self->halt.why == HALT_SUCCESS;
-    if (wanted && !self->call->batch)
+    if (wanted && !self->options->batch)
         stint_batch_seal (self->batch);  //  Lets the broker delete the other results
     else
         map_batch_say_failed (self->call, &self->batch, self->failure);
@@ -133,10 +133,10 @@ s_claim (map_t *self, bool begun)
 {
     stint_bytes_t batch;
     char run [MAP_CLAIM_SIZE];
-    if (!self->call->out)
+    if (!self->options->out)
         return COMMAND_OK;
     int code = known_batch_number (self->call, stint_batch_number (self->batch), &batch);
-    return code == COMMAND_OK ? map_claim (self->call->out, map_claim_name (batch, run),
+    return code == COMMAND_OK ? map_claim (self->options->out, map_claim_name (batch, run),
                                            begun, &self->output.claim)
                               : code;
 }
@@ -146,6 +146,7 @@ s_claim (map_t *self, bool begun)
 static int
 s_open (map_t *self)
 {
+    const map_options_t *options = self->options;
     command_call_t *call = self->call;
     stint_progress_t progress = {.pushed = 0};
     int code = map_batch_open (call, &self->batch, &self->resume);
@@ -154,17 +155,36 @@ s_open (map_t *self)
     if (code == COMMAND_OK)
         code = s_claim (self, progress.pushed > 0);
     if (code == COMMAND_OK)
-        code = map_log_open (&self->output.log_file, call->joblog);
-    if (code == COMMAND_OK && progress.pushed == 0 && !follow_late (call))
-        code = follow_batch (call, self->batch);
-    self->seals = call->batch || call->detach || follow_wanted (call);
+        code = map_log_open (&self->output.log_file, options->joblog);
+    if (code == COMMAND_OK && progress.pushed == 0 && !follow_late (&options->task))
+        code = follow_batch (call, &options->task, self->batch);
+    self->seals = options->batch || options->detach || follow_wanted (&options->task);
     self->latest = self->resume == NULL;
     self->output.client = call->client;
     self->call_ms = command_timeout (call) < CALL_MS ? command_timeout (call) : CALL_MS;
     stint_client_set_timeout (call->client, self->call_ms);
-    if (code == COMMAND_OK && call->joblog)
+    if (code == COMMAND_OK && options->joblog)
         map_log_begin (call->client, stint_batch_number (self->batch));
     return code;
+}
+
+//  Reads the program and the tasks of --local, whose tasks get one attempt by default.
+
+static int
+s_new_local (map_t *self)
+{
+    map_options_t *options = self->options;
+    const map_local_options_t local = {.jobs = options->jobs,
+                                       .csv = options->csv,
+                                       .split = options->split > 0,
+                                       .durable = options->batch || options->detach};
+    int code = map_local_new (self->call, &local, &self->local);
+    if (code != COMMAND_OK)
+        return code;
+    options->files = map_local_has_tasks (self->local);
+    if (options->task.terms.max_attempts == 0)
+        options->task.terms.max_attempts = 1;
+    return COMMAND_OK;
 }
 
 //  Starts the broker and the worker of --local. With --csv, this happens when the first
@@ -173,7 +193,7 @@ s_open (map_t *self)
 static int
 s_start_local (map_t *self)
 {
-    bool named = self->call->csv && !self->split;  //  The first row has the names
+    bool named = self->options->csv && !self->split;  //  The first row has the names
     input_status_t status = named ? INPUT_LATER : INPUT_END;
     while (status == INPUT_LATER && !command_interrupted ()) {
         status = input_next (self->input, &self->task);
@@ -195,11 +215,12 @@ s_start_local (map_t *self)
 static int
 s_begin (map_t *self, size_t *window)
 {
+    map_options_t *options = self->options;
     command_call_t *call = self->call;
     if (!input_check (self->input))
         return map_fail_input (self->input);
-    int code = follow_check (call);
-    if (code == COMMAND_OK && follow_late (call) && !call->detach)
+    int code = follow_check (&options->task);
+    if (code == COMMAND_OK && follow_late (&options->task) && !options->detach)
         return command_fail (
             COMMAND_USAGE,
             "the results: stint batch wait NAME; stint "
@@ -207,16 +228,16 @@ s_begin (map_t *self, size_t *window)
             "map: --after together with --then, --else or --finally needs --detach");
     if (code == COMMAND_OK)
         code = map_output_open (&self->output);
-    if (code == COMMAND_OK && call->out && !call->batch)
-        code = map_claim_check (call->out);
+    if (code == COMMAND_OK && options->out && !options->batch)
+        code = map_claim_check (options->out);
     if (code == COMMAND_OK && self->local)
         code = s_start_local (self);
     if (code == COMMAND_OK)
         code = command_connect (call);
     if (code == COMMAND_OK)
-        code = meta_option_apply (call, true);
+        code = task_options_apply (call, &options->task, true);
     if (code == COMMAND_OK)
-        code = follow_wait (call, &self->after);
+        code = follow_wait (call, &options->task, &self->after);
     if (code == COMMAND_OK && self->split)
         code = map_split_begin (self->split);
     if (code != COMMAND_OK)
@@ -225,7 +246,8 @@ s_begin (map_t *self, size_t *window)
     stint_status_t status = map_group_ask (call->client, self->group, &self->state);
     if (status != STINT_OK && status != STINT_ERR_NOT_FOUND)
         return command_code (call, status);
-    *window = map_group_window (&self->state, call->window > 0 ? call->window : WINDOW);
+    *window =
+        map_group_window (&self->state, options->window > 0 ? options->window : WINDOW);
     return s_open (self);
 }
 
@@ -245,7 +267,7 @@ s_read_separator (const char *text, char *separator)
 static int
 s_open_pieces (map_t *self, char *const *names, size_t count)
 {
-    if (self->call->numbers || (self->call->files && !self->local))
+    if (self->options->numbers || (self->options->files && !self->local))
         return command_fail (COMMAND_USAGE, NULL,
                              "%s: use only one of --split, --files and array",
                              self->call->command->name);
@@ -260,38 +282,39 @@ s_open_pieces (map_t *self, char *const *names, size_t count)
 static int
 s_open_input (map_t *self)
 {
+    const map_options_t *options = self->options;
     command_call_t *call = self->call;
     char **names = call->words + 1;
     size_t count = (size_t) call->count - 1;
     char separator = 0;
-    if (call->split > 0)
+    if (options->split > 0)
         return s_open_pieces (self, names, count);
-    if (call->at_worker)
+    if (options->at_worker)
         return command_fail (COMMAND_USAGE, "as in: --split 64M --at-worker",
                              "--at-worker requires --split");
-    if ((call->header || call->separator) && !call->csv)
+    if ((options->header || options->separator) && !options->csv)
         return command_fail (COMMAND_USAGE, NULL, "--%s requires --csv",
-                             call->header ? "header" : "separator");
-    if (!s_read_separator (call->separator, &separator))
+                             options->header ? "header" : "separator");
+    if (!s_read_separator (options->separator, &separator))
         return command_fail (COMMAND_USAGE, "as in: --separator ';'   or   --separator tab",
                              "--separator: \"%s\" is not a single character",
-                             call->separator);
-    if (call->csv && (call->null || (call->files && !call->local)))
+                             options->separator);
+    if (options->csv && (options->null || (options->files && !options->local)))
         return command_fail (COMMAND_USAGE, NULL,
                              "map: use only one of --csv, --files and -0");
-    if (call->numbers && count == 0)
+    if (options->numbers && count == 0)
         return command_fail (COMMAND_USAGE, "as in: 1-100 1-100:2 3,5,8 001-100",
                              "array: which numbers?");
-    if (call->numbers)
+    if (options->numbers)
         self->input = input_new_numbers (names, count);
-    else if (call->files && count > 0)
+    else if (options->files && count > 0)
         self->input = input_new_words (names, count);
     else
-        self->input = input_new_lines (names, count, call->null ? 0 : '\n');
+        self->input = input_new_lines (names, count, options->null ? 0 : '\n');
     if (self->local && map_local_fills (self->local))
         input_skip_blank (self->input);
-    if (call->csv)
-        input_set_csv (self->input, call->header, separator);
+    if (options->csv)
+        input_set_csv (self->input, options->header, separator);
     if (self->local && map_local_names (self->local))
         input_set_names (self->input, map_local_accepts, self->local);
     if (count == 0 && isatty (STDIN_FILENO))
@@ -312,21 +335,22 @@ s_on_hangup (int number)
 static int
 s_on_map (command_call_t *call)
 {
+    const map_options_t *options = call->options;
     size_t window = WINDOW;
-    map_t self = {.call = call, .moved_at = stint_clock_ms ()};
+    map_t self = {.call = call, .options = call->options, .moved_at = stint_clock_ms ()};
     self.output =
-        (map_output_t){.json = call->json, .out = call->out, .terminal = call->terminal};
+        (map_output_t){.json = call->json, .out = options->out, .terminal = call->terminal};
     command_hold_interrupt ();
     signal (SIGPIPE, SIG_IGN);  //  If the reader closes the pipe, end with a message
     if (signal (SIGHUP, s_on_hangup) == SIG_IGN)
         signal (SIGHUP, SIG_IGN);
-    int code = map_check_options (call);
+    int code = map_options_check (call);
     if (code == COMMAND_OK)
-        code = map_halt_read (call->halt, &self.halt);
-    if (code == COMMAND_OK && call->local)
-        code = map_local_new (call, &self.local);
+        code = map_halt_read (options->halt, &self.halt);
+    if (code == COMMAND_OK && options->local)
+        code = s_new_local (&self);
     self.output.exact = self.local && map_local_fills (self.local);
-    self.output.files = self.local && call->split >= LARGE_PIECE;
+    self.output.files = self.local && options->split >= LARGE_PIECE;
     if (code == COMMAND_OK && self.output.files)
         code = map_local_use_files (self.local);
     self.group = call->words [0];
@@ -334,10 +358,10 @@ s_on_map (command_call_t *call)
         code = s_open_input (&self);
     if (code == COMMAND_OK)
         code = s_begin (&self, &window);
-    if (code == COMMAND_OK && call->detach)
+    if (code == COMMAND_OK && options->detach)
         code = map_detach (call, self.input, &self.batch, self.resume);
     else if (code == COMMAND_OK) {
-        self.ordered = !call->unordered && (!call->out || call->json);
+        self.ordered = !options->unordered && (!options->out || call->json);
         self.reorder = reorder_new (window, HELD_MAX, self.ordered);
         self.report = map_report_new (self.group, !call->quiet, self.moved_at);
         s_run (&self);
@@ -355,38 +379,10 @@ s_on_map (command_call_t *call)
     return code;
 }
 
-static int
-s_on_array (command_call_t *call)
-{
-    call->numbers = true;
-    return s_on_map (call);
-}
-
 //  ---------------------------------------------------------------------------------
 //  The commands
 
-static const command_option_t s_shared_options [] = {
-    OPTION_SWITCH ("unordered", 'u', unordered,
-                   "print each result as soon as its task has ended"),
-    OPTION_COUNT ("window", 0, window, "N", 1, 1000000,
-                  "maximum tasks in flight, 1 to 1000000 (default 4096)"),
-    OPTION_PATH ("out", 'o', out, "DIR",
-                 "write the result of input N to DIR/N instead of printing it"),
-    OPTION_PATH ("joblog", 0, joblog, "FILE",
-                 "write a job log in the format of GNU parallel"),
-    OPTION_SWITCH ("local", 0, local, "use a temporary broker and worker"),
-    OPTION_COUNT ("jobs", 'j', jobs, "N", 1, 1000,
-                  "maximum concurrent tasks (default with --local: one per CPU)"),
-    OPTION_TEXT ("batch", 0, batch, "NAME",
-                 "name the batch, so that the map can be resumed"),
-    OPTION_COUNT ("max-failures", 0, max_failures, "N", 0, 4000000000,
-                  "cancel the rest when more than N tasks are dead"),
-    OPTION_TEXT ("halt", 0, halt, "WHEN,WHY=N",
-                 "stop early on a condition, such as soon,fail=10%"),
-    OPTION_SWITCH ("detach", 'd', detach,
-                   "push all tasks, print the batch's name and exit"),
-    OPTIONS_END,
-};
+#define OPTIONS_TYPE map_options_t
 
 static const char s_array_text [] =
     "Each number becomes the payload of one task. NUMBERS is a comma-separated list\n"
@@ -404,27 +400,13 @@ const command_t command_array = {
     .timeout = "how long to wait for the broker, such as 500ms or 2m (default 5s)",
     .words_min = 1,
     .words_max = INT_MAX,
-    .options = {s_shared_options, options_terms, options_waits},
+    .options = {{.rows = map_options_shared},
+                TASK_OPTIONS (options_terms),
+                TASK_OPTIONS (options_waits)},
+    .options_size = sizeof (map_options_t),
     .alone = true,
-    .run = s_on_array,
-};
-
-static const command_option_t s_map_options [] = {
-    OPTION_SWITCH ("files", 0, files, "push each FILE's name as one task"),
-    OPTION_SIZE ("split", 0, split,
-                 "split each FILE into pieces of about this size, such as 64M"),
-    OPTION_SWITCH ("at-worker", 0, at_worker,
-                   "with --split: the FILEs are accessible only to the workers"),
-    OPTION_SWITCH ("null", '0', null,
-                   "input items end in a null byte instead of a newline"),
-    OPTION_SWITCH ("csv", 0, csv, "tasks are rows of CSV; {2} is the second field"),
-    OPTION_SWITCH ("header", 0, header,
-                   "with --csv: the first row names the fields; with --split: repeat the "
-                   "first row in each piece"),
-    OPTION_TEXT (
-        "separator", 0, separator, "CHARACTER",
-        "with --csv: field separator (default: detected); with --split: record terminator"),
-    OPTIONS_END,
+    .defaults = &(const map_options_t){.max_failures = -1, .numbers = true},
+    .run = s_on_map,
 };
 
 static const char s_map_text [] =
@@ -491,7 +473,12 @@ const command_t command_map = {
     .timeout = "how long to wait for the broker, such as 500ms or 2m (default 5s)",
     .words_min = 1,
     .words_max = INT_MAX,
-    .options = {s_map_options, s_shared_options, options_terms, options_waits},
+    .options = {{.rows = map_options_input},
+                {.rows = map_options_shared},
+                TASK_OPTIONS (options_terms),
+                TASK_OPTIONS (options_waits)},
+    .options_size = sizeof (map_options_t),
     .alone = true,
+    .defaults = &(const map_options_t){.max_failures = -1},
     .run = s_on_map,
 };

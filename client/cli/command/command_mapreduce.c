@@ -18,9 +18,9 @@
 #include "client/cli/call/command_options.h"
 #include "client/cli/call/known_batch.h"
 #include "client/cli/command/command_table.h"
-#include "client/cli/reduce/reduce_check.h"
 #include "client/cli/reduce/reduce_claim.h"
 #include "client/cli/reduce/reduce_inside.h"
+#include "client/cli/reduce/reduce_options.h"
 #include "client/library/stint_client_key.h"
 #include "client/library/stint_client_sets.h"
 #include "client/shared/print/answer.h"
@@ -28,8 +28,7 @@
 #include "common/os/stint_beside.h"
 #include "common/text/stint_units.h"
 
-#define GROUP "commands"  //  Default of --group
-#define WINDOW 4096       //  Tasks at the broker at once
+#define WINDOW 4096  //  Tasks at the broker at once
 
 //  ---------------------------------------------------------------------------------
 //  Options
@@ -56,22 +55,23 @@ s_absolute (const char *place)
 static int
 s_read_options (reduce_t *self)
 {
+    const reduce_options_t *options = self->options;
     command_call_t *call = self->call;
     reduce_terms_t *terms = &self->terms;
-    int code = reduce_check_options (call);
+    int code = reduce_options_check (call);
     if (code != COMMAND_OK)
         return code;
     if (self->form == REDUCE_VERSIONS)
-        reduce_check_places (call);
-    terms->wish = &call->reduce;
-    terms->tab = command_separator (call->separator);
+        reduce_options_warn (call);
+    terms->options = options;
+    terms->tab = command_separator (options->separator);
     if (terms->tab && (!terms->tab [0] || terms->tab [1]))
         return command_fail (COMMAND_USAGE, "as in: --separator ';'   or   --separator tab",
                              "--separator: \"%s\" is not a single character", terms->tab);
-    if (call->reduce.shuffle)
-        terms->shuffle = self->shuffle = s_absolute (call->reduce.shuffle);
-    if (call->out) {
-        terms->out = self->result = s_absolute (call->out);
+    if (options->shuffle)
+        terms->shuffle = self->shuffle = s_absolute (options->shuffle);
+    if (options->out) {
+        terms->out = self->result = s_absolute (options->out);
         terms->named = true;
     }
     return COMMAND_OK;
@@ -93,8 +93,8 @@ s_start_local (reduce_t *self)
                       "execute", NULL};
     inner.words = words;
     inner.count = 2;
-    inner.csv = false;
-    int code = map_local_new (&inner, &self->local);
+    const map_local_options_t local = {.jobs = self->options->jobs};
+    int code = map_local_new (&inner, &local, &self->local);
     if (code != COMMAND_OK)
         return code;
     const char *place = map_local_parts (self->local, self->terms.shuffle);
@@ -131,8 +131,8 @@ s_lasting_number (const reduce_t *self)
 {
     uint64_t number = stint_batch_number (self->batch);
     stint_bytes_t batch;
-    bool known =
-        self->call->batch && known_batch_number (self->call, number, &batch) == COMMAND_OK;
+    bool known = self->options->batch
+                 && known_batch_number (self->call, number, &batch) == COMMAND_OK;
     return known ? answer_number (batch, "batch") : number;
 }
 
@@ -141,15 +141,16 @@ s_lasting_number (const reduce_t *self)
 static int
 s_open (reduce_t *self)
 {
+    const reduce_options_t *options = self->options;
     command_call_t *call = self->call;
     stint_set_t set = {.anew = true, .keep = true};
     stint_status_t status = STINT_OK;
     stint_progress_t progress = {.pushed = 0};
-    if (call->batch)
+    if (options->batch)
         status =
-            stint_client_set_batch (call->client, self->group, call->batch, &set, NULL);
+            stint_client_set_batch (call->client, self->group, options->batch, &set, NULL);
     if (status == STINT_OK)
-        self->batch = stint_batch_open (call->client, self->group, call->batch);
+        self->batch = stint_batch_open (call->client, self->group, options->batch);
     if (!self->batch)
         return command_code (
             call, status != STINT_OK ? status : stint_client_failure (call->client));
@@ -160,11 +161,11 @@ s_open (reduce_t *self)
     snprintf (self->terms.run, sizeof self->terms.run, "stint-%s-%" PRIu64 "-%08" PRIx32,
               stint_batch_name (self->batch), self->number, self->terms.sum);
     reduce_guard_tell_batch (self->guard, self);
-    if (call->batch)
+    if (options->batch)
         stint_batch_go_on (self->batch);
     int code = reduce_claim (self);
-    self->differs = code != COMMAND_OK && call->batch;
-    if (code == COMMAND_OK && call->batch && self->before > 0)
+    self->differs = code != COMMAND_OK && options->batch;
+    if (code == COMMAND_OK && options->batch && self->before > 0)
         code = reduce_resume (self);
     if (code == COMMAND_OK)
         s_protect (self);
@@ -180,10 +181,10 @@ s_prepare (reduce_t *self)
         return COMMAND_OK;
     uint64_t slots = self->state.slots;
     if (self->local)
-        slots = self->call->jobs > 0 ? (uint64_t) self->call->jobs
-                                     : (uint64_t) sysconf (_SC_NPROCESSORS_ONLN);
-    reduce_prepare (self, self->terms.wish->partitions > 0
-                              ? (uint32_t) self->terms.wish->partitions
+        slots = self->options->jobs > 0 ? (uint64_t) self->options->jobs
+                                        : (uint64_t) sysconf (_SC_NPROCESSORS_ONLN);
+    reduce_prepare (self, self->options->partitions > 0
+                              ? (uint32_t) self->options->partitions
                               : reduce_plan_partitions (self->plan.size_bytes, slots));
     return COMMAND_OK;
 }
@@ -193,14 +194,16 @@ s_begin (reduce_t *self)
 {
     command_call_t *call = self->call;
     int code = s_read_options (self);
-    if (code == COMMAND_OK && self->local == NULL && call->local)
+    if (code == COMMAND_OK && self->local == NULL && self->options->local)
         code = s_start_local (self);
-    if (code == COMMAND_OK && !call->local)
+    if (code == COMMAND_OK && !self->options->local)
         self->guard = reduce_guard_new (self);
     if (code == COMMAND_OK)
         code = command_connect (call);
-    if (code == COMMAND_OK)
-        code = reduce_list (self);
+    if (code != COMMAND_OK)
+        return code;
+    stint_client_set_terms (call->client, &self->options->terms);
+    code = reduce_list (self);
     if (code != COMMAND_OK)
         return code;
     stint_client_set_timeout (call->client, command_timeout (call));
@@ -244,7 +247,7 @@ static void
 s_say_kept (reduce_t *self)
 {
     char span [STINT_UNITS_SIZE];
-    const char *name = self->call->batch;
+    const char *name = self->options->batch;
     if (self->state.keep_ms == 0)
         map_group_ask (self->call->client, self->group, &self->state);
     uint64_t keep_ms = self->state.keep_ms;
@@ -269,7 +272,7 @@ s_end (reduce_t *self)
     bool finished = self->code == COMMAND_OK;
     if (!self->batch || self->differs)
         return self->code;
-    if (!finished && call->batch) {
+    if (!finished && self->options->batch) {
         s_say_kept (self);
         return self->code;
     }
@@ -283,7 +286,7 @@ s_end (reduce_t *self)
                         "repeat the command",
                         self->terms.out, parts, self->terms.partitions);
     stint_batch_seal (self->batch);
-    if (finished && self->fetched && call->batch)
+    if (finished && self->fetched && self->options->batch)
         return self->code;  //  The same command prints the result again for a day
     if (reduce_clean (self) && !finished)
         reduce_clean_later (self, REDUCE_AGAIN_MS);
@@ -319,8 +322,11 @@ s_free (reduce_t *self)
 static int
 s_run (command_call_t *call, reduce_form_t *form)
 {
-    reduce_t self = {
-        .call = call, .group = call->group ? call->group : GROUP, .form = *form};
+    const reduce_options_t *options = call->options;
+    reduce_t self = {.call = call,
+                     .options = call->options,
+                     .group = options->group ? options->group : REDUCE_GROUP,
+                     .form = *form};
     self.code = s_begin (&self);
     if (self.code == COMMAND_OK)
         reduce_run (&self);
@@ -348,47 +354,6 @@ s_on_mapreduce (command_call_t *call)
 
 //  ---------------------------------------------------------------------------------
 //  The command
-
-static const command_option_t s_options [] = {
-    OPTION_TEXT ("map", 'm', reduce.map, "SHELL",
-                 "program to run on each piece (default: copy its lines)"),
-    OPTION_TEXT ("map2", 0, reduce.map2, "SHELL",
-                 "map program for the second input, after \":::\""),
-    OPTION_TEXT ("reduce", 'r', reduce.reduce, "SHELL",
-                 "program for the sorted lines of each partition"),
-    OPTION_SWITCH ("count", 'c', reduce.count, "count the lines of each key"),
-    OPTION_SWITCH ("sum", 's', reduce.sum, "add up the last field of each key"),
-    OPTION_TEXT ("combine", 0, reduce.combine, "SHELL",
-                 "program that pre-aggregates the output of --map"),
-    OPTION_COUNT ("key", 0, reduce.key, "N", 0, 1000,
-                  "number of key fields (default 1); 0: the whole line"),
-    OPTION_TEXT ("separator", 't', separator, "CHAR", "field separator (default tab)"),
-    OPTION_PATH ("out", 'o', out, "PLACE",
-                 "write result files to this location, and print their names"),
-    OPTION_PATH ("shuffle", 0, reduce.shuffle, "PLACE",
-                 "directory or URL for temporary files, shared by all workers"),
-    OPTION_SWITCH ("local", 0, local, "start a broker and a worker for this run"),
-    OPTION_COUNT ("jobs", 'j', jobs, "N", 1, 1000,
-                  "maximum concurrent programs (default with --local: one per CPU)"),
-    OPTION_TEXT ("group", 'g', group, "GROUP",
-                 "the group of the workers (default " GROUP ")"),
-    OPTION_TEXT ("batch", 0, batch, "NAME",
-                 "name the batch, so that the run can be resumed"),
-    OPTION_COUNT ("attempts", 0, terms.max_attempts, "N", 1, 1000,
-                  "maximum attempts for each task (default 1)"),
-    OPTION_TEXT ("needs", 0, terms.needs, "WORDS",
-                 "resources and labels that workers must offer, such as 'mem=4 zone=eu'"),
-    OPTION_TEXT (
-        "records", 0, reduce.records, "KIND",
-        "record format: lines (default), rows or end=HEX, optionally with ,header"),
-    OPTION_ROW (SIZE, "split", 0, reduce.split, "SIZE", 1, INT64_MAX,
-                "size of a piece (default: up to 64M)"),
-    OPTION_COUNT ("partitions", 0, reduce.partitions, "N", 1, REDUCE_PARTITIONS_MAX,
-                  "number of partitions (default: based on input size and workers)"),
-    OPTION_ROW (SIZE, "memory", 0, reduce.memory, "SIZE", 1 << 20, INT64_MAX,
-                "memory for sorting in each program"),
-    OPTIONS_END,
-};
 
 static const char s_text [] =
     "Splits the FILEs into pieces, runs --map on each piece, groups the output\n"
@@ -418,7 +383,9 @@ const command_t command_mapreduce = {
     .timeout = "how long to wait for the broker, such as 500ms or 2m (default 5s)",
     .words_min = 1,
     .words_max = INT_MAX,
-    .options = {s_options},
+    .options = {{.rows = reduce_options}},
+    .options_size = sizeof (reduce_options_t),
     .alone = true,
+    .defaults = &(const reduce_options_t){.key = -1},
     .run = s_on_mapreduce,
 };

@@ -34,17 +34,51 @@
 #define KILL_MS 5000       //  Time from SIGTERM to SIGKILL
 
 typedef struct {
-    command_call_t *call;   //  The parsed command line
-    alerts_t alerts;        //  Alerts of the last query
-    told_t told;            //  Alerts that people know of
-    alert_report_t report;  //  What the history of the broker lacks
-    bool warned;            //  The user knows that the broker keeps no marks
-    sigset_t before;        //  Signals that were blocked when this program started
-    pid_t pid;              //  The running command; 0: none
-    int64_t started;        //  When it was started
-    int64_t next_query;     //  Time of the next query
-    int64_t next_call;      //  Earliest time of the next command
-    int64_t pause_ms;       //  Pause after the last command; 0: it has succeeded
+    const char *program;  //  --exec
+    int64_t hold_ms;      //  --hold
+    int64_t gap_ms;       //  --gap
+    int64_t repeat_ms;    //  --repeat
+    bool once;            //  --once
+    int64_t every_ms;     //  --every
+    int64_t late_ms;      //  --late
+    bool all;             //  --all
+    const char *file;     //  --state
+} s_options_t;
+
+#define OPTIONS_TYPE s_options_t
+
+static const command_option_t s_options [] = {
+    OPTION_TEXT ("exec", 0, program, "COMMAND",
+                 "shell command to run (default: print the alerts)"),
+    OPTION_TIME ("hold", 0, hold_ms, INT64_MAX / 4,
+                 "debounce: report only changes that last this long (default 10s)"),
+    OPTION_TIME ("gap", 0, gap_ms, INT64_MAX / 4,
+                 "minimum time between notifications (default 1m)"),
+    OPTION_TIME ("repeat", 0, repeat_ms, INT64_MAX / 4,
+                 "repeat unacknowledged alerts at this interval (default 1h)"),
+    OPTION_SWITCH ("once", 0, once, "do not repeat unacknowledged alerts"),
+    OPTION_TIME ("every", 0, every_ms, INT64_MAX / 4, "polling interval (default 5s)"),
+    OPTION_TIME ("late", 0, late_ms, INT64_MAX / 4,
+                 "also alert when a group's oldest ready task has waited this long"),
+    OPTION_SWITCH ("all", 0, all, "also report deliberate pauses"),
+    OPTION_PATH ("state", 0, file, "FILE",
+                 "file that records sent notifications across restarts"),
+    OPTIONS_END,
+};
+
+typedef struct {
+    command_call_t *call;        //  The parsed command line
+    const s_options_t *options;  //  Options of the command
+    alerts_t alerts;             //  Alerts of the last query
+    told_t told;                 //  Alerts that people know of
+    alert_report_t report;       //  What the history of the broker lacks
+    bool warned;                 //  The user knows that the broker keeps no marks
+    sigset_t before;             //  Signals that were blocked when this program started
+    pid_t pid;                   //  The running command; 0: none
+    int64_t started;             //  When it was started
+    int64_t next_query;          //  Time of the next query
+    int64_t next_call;           //  Earliest time of the next command
+    int64_t pause_ms;            //  Pause after the last command; 0: it has succeeded
 } s_notify_t;
 
 //  ---------------------------------------------------------------------------------
@@ -66,7 +100,7 @@ s_ahead (void)
 static int
 s_save (const s_notify_t *self)
 {
-    const char *name = self->call->watch_for.file;
+    const char *name = self->options->file;
     if (!name)
         return COMMAND_OK;
     char *path = stint_format ("%s.new", name);
@@ -84,7 +118,7 @@ s_save (const s_notify_t *self)
 static int
 s_load (s_notify_t *self)
 {
-    const char *name = self->call->watch_for.file;
+    const char *name = self->options->file;
     FILE *file = name ? fopen (name, "re") : NULL;
     if (!file && name && errno != ENOENT)
         return command_fail (COMMAND_DISK, NULL, "cannot read --state %s: %s", name,
@@ -138,17 +172,17 @@ s_set_environment (const s_notify_t *self, const told_message_t *message)
 static void
 s_end (s_notify_t *self, const char *what, int number)
 {
-    const watch_wish_t *wish = &self->call->watch_for;
+    const s_options_t *options = self->options;
     int64_t now = stint_clock_ms ();
     self->pid = 0;
     if (!what) {
         told_confirm (&self->told, now);
         self->pause_ms = 0;
-        self->next_call = now + wish->gap_ms;
+        self->next_call = now + options->gap_ms;
         s_save (self);
         return;
     }
-    int64_t first = wish->gap_ms < AGAIN_MS ? wish->gap_ms : AGAIN_MS;
+    int64_t first = options->gap_ms < AGAIN_MS ? options->gap_ms : AGAIN_MS;
     self->pause_ms = self->pause_ms > 0 ? 2 * self->pause_ms : first;
     if (self->pause_ms > PAUSE_MAX)
         self->pause_ms = PAUSE_MAX;
@@ -170,7 +204,7 @@ s_start (s_notify_t *self, const told_message_t *message)
         setpgid (0, 0);
         dup2 (input, STDIN_FILENO);
         sigprocmask (SIG_SETMASK, &self->before, NULL);
-        execl ("/bin/sh", "sh", "-c", self->call->watch_for.program, (char *) NULL);
+        execl ("/bin/sh", "sh", "-c", self->options->program, (char *) NULL);
         _exit (127);
     }
     int why = errno;
@@ -232,7 +266,7 @@ s_tell (s_notify_t *self)
     if (self->pid != 0 || now < self->next_call || told_collect (&self->told, now) == 0)
         return COMMAND_OK;
     told_message_init (&message, &self->told);
-    if (self->call->watch_for.program)
+    if (self->options->program)
         s_start (self, &message);
     else
         code = s_print (self, &message);
@@ -267,7 +301,7 @@ s_wait (const s_notify_t *self)
 static void
 s_look (s_notify_t *self)
 {
-    const watch_wish_t *wish = &self->call->watch_for;
+    const s_options_t *options = self->options;
     bool answered = alerts_read (&self->alerts, self->call->client) == STINT_OK;
     if (answered)
         alerts_report (&self->report, &self->alerts, self->call->client);
@@ -277,10 +311,10 @@ s_look (s_notify_t *self)
             self->call,
             "alerts cannot be acknowledged or recorded in the event log; " ALERT_UNMARKED);
     }
-    if (wish->repeat_ms == 0 && !wish->once)
+    if (options->repeat_ms == 0 && !options->once)
         self->told.repeat_ms = self->alerts.marked ? REPEAT_MS : 0;
     told_take (&self->told, &self->alerts, stint_clock_ms ());
-    self->next_query = stint_clock_ms () + wish->every_ms;
+    self->next_query = stint_clock_ms () + options->every_ms;
 }
 
 static int
@@ -306,27 +340,29 @@ s_run (s_notify_t *self)
 }
 
 static void
-s_set_defaults (watch_wish_t *wish)
+s_set_defaults (s_options_t *options)
 {
-    wish->every_ms = wish->every_ms > 0 ? wish->every_ms : EVERY_MS;
-    wish->hold_ms = wish->hold_ms > 0 ? wish->hold_ms : HOLD_MS;
-    wish->gap_ms = wish->gap_ms > 0 ? wish->gap_ms : GAP_MS;
+    options->every_ms = options->every_ms > 0 ? options->every_ms : EVERY_MS;
+    options->hold_ms = options->hold_ms > 0 ? options->hold_ms : HOLD_MS;
+    options->gap_ms = options->gap_ms > 0 ? options->gap_ms : GAP_MS;
 }
 
 static int
 s_on_notify (command_call_t *call)
 {
-    watch_wish_t *wish = &call->watch_for;
-    if (wish->once && wish->repeat_ms > 0)
+    s_options_t *options = call->options;
+    if (options->once && options->repeat_ms > 0)
         return command_fail (COMMAND_USAGE, "leave out one of them",
                              "notify: --once contradicts --repeat");
-    s_set_defaults (wish);
-    s_notify_t self = {.call = call, .alerts = {.late_ms = (uint64_t) wish->late_ms}};
-    self.told.hold_ms = wish->hold_ms;
-    self.told.repeat_ms = wish->repeat_ms;
-    self.told.least = wish->all ? ALERT_STOPPED : ALERT_WAITS;
-    char options [ALERT_TEXT_SIZE];
-    self.alerts.options = command_same_broker (options, sizeof options);
+    s_set_defaults (options);
+    s_notify_t self = {.call = call,
+                       .options = call->options,
+                       .alerts = {.late_ms = (uint64_t) options->late_ms}};
+    self.told.hold_ms = options->hold_ms;
+    self.told.repeat_ms = options->repeat_ms;
+    self.told.least = options->all ? ALERT_STOPPED : ALERT_WAITS;
+    char broker_flags [ALERT_TEXT_SIZE];
+    self.alerts.options = command_same_broker (broker_flags, sizeof broker_flags);
     sigset_t child;
     sigemptyset (&child);
     sigaddset (&child, SIGCHLD);
@@ -342,26 +378,6 @@ s_on_notify (command_call_t *call)
 
 //  ---------------------------------------------------------------------------------
 //  The command
-
-static const command_option_t s_options [] = {
-    OPTION_TEXT ("exec", 0, watch_for.program, "COMMAND",
-                 "shell command to run (default: print the alerts)"),
-    OPTION_TIME ("hold", 0, watch_for.hold_ms, INT64_MAX / 4,
-                 "debounce: report only changes that last this long (default 10s)"),
-    OPTION_TIME ("gap", 0, watch_for.gap_ms, INT64_MAX / 4,
-                 "minimum time between notifications (default 1m)"),
-    OPTION_TIME ("repeat", 0, watch_for.repeat_ms, INT64_MAX / 4,
-                 "repeat unacknowledged alerts at this interval (default 1h)"),
-    OPTION_SWITCH ("once", 0, watch_for.once, "do not repeat unacknowledged alerts"),
-    OPTION_TIME ("every", 0, watch_for.every_ms, INT64_MAX / 4,
-                 "polling interval (default 5s)"),
-    OPTION_TIME ("late", 0, watch_for.late_ms, INT64_MAX / 4,
-                 "also alert when a group's oldest ready task has waited this long"),
-    OPTION_SWITCH ("all", 0, watch_for.all, "also report deliberate pauses"),
-    OPTION_PATH ("state", 0, watch_for.file, "FILE",
-                 "file that records sent notifications across restarts"),
-    OPTIONS_END,
-};
 
 static const char s_notify_text [] =
     "Runs until stopped, and calls COMMAND when an alert begins, worsens or ends.\n"
@@ -382,6 +398,7 @@ const command_t command_notify = {
     .name = "notify",
     .summary = "run a command when alerts change",
     .text = s_notify_text,
-    .options = {s_options},
+    .options = {{.rows = s_options}},
+    .options_size = sizeof (s_options_t),
     .run = s_on_notify,
 };

@@ -13,7 +13,7 @@
 #include "client/cli/call/command_call.h"
 #include "client/cli/call/command_options.h"
 #include "client/cli/call/follow.h"
-#include "client/cli/call/meta_option.h"
+#include "client/cli/call/task_options.h"
 #include "client/cli/command/command_table.h"
 #include "client/cli/input/given.h"
 #include "client/library/stint_client_key.h"
@@ -23,35 +23,52 @@
 
 #define OPEN_SHOWN 20  //  Limit of unfinished tasks in the message after a timeout
 
+typedef struct {
+    const char *file;     //  --file
+    bool wait;            //  --wait
+    const char *batch;    //  --batch
+    task_options_t task;  //  Options of the new tasks
+} s_push_options_t;
+
+#define OPTIONS_TYPE s_push_options_t
+
+static const command_option_t s_push_options [] = {
+    OPTION_PATH ("file", 'f', file, "FILE", "use the contents of this file as the payload"),
+    OPTION_SWITCH ("wait", 'w', wait, "wait for the result and print it"),
+    OPTION_TEXT ("batch", 0, batch, "NAME", "add the task to this batch of the group"),
+    OPTIONS_END,
+};
+
 //  Reads the payload from the argument, a file or standard input. Sets *owned to memory
 //  that the caller must free, or to null.
 
 static int
 s_payload (const command_call_t *call, stint_bytes_t *payload, const uint8_t **owned)
 {
+    const s_push_options_t *options = call->options;
     const char *word = call->count > 1 ? call->words [1] : "";
-    if (call->file && call->count > 1)
+    if (options->file && call->count > 1)
         return command_fail (COMMAND_USAGE, NULL,
                              "push: give either a payload or --file, not both");
 
     int code = COMMAND_OK;
     *payload = stint_bytes_of (word);
-    given_t given = call->file || call->count > 1 ? GIVEN_NOTHING : given_input ();
+    given_t given = options->file || call->count > 1 ? GIVEN_NOTHING : given_input ();
     if (given == GIVEN_DOUBTFUL && isatty (STDERR_FILENO))
         command_notice (call,
                         "the payload is empty; if it is on standard input: stint "
                         "push %s -",
                         call->words [0]);
-    if (given == GIVEN_INPUT || (!call->file && strcmp (word, "-") == 0)) {
+    if (given == GIVEN_INPUT || (!options->file && strcmp (word, "-") == 0)) {
         code = command_read_file (STDIN_FILENO, "standard input", payload);
         *owned = payload->data;
     }
-    else if (call->file) {
-        int file = open (call->file, O_RDONLY | O_CLOEXEC);
+    else if (options->file) {
+        int file = open (options->file, O_RDONLY | O_CLOEXEC);
         if (file < 0)
-            return command_fail (COMMAND_INPUT, NULL, "cannot read %s: %s", call->file,
+            return command_fail (COMMAND_INPUT, NULL, "cannot read %s: %s", options->file,
                                  strerror (errno));
-        code = command_read_file (file, call->file, payload);
+        code = command_read_file (file, options->file, payload);
         *owned = payload->data;
         close (file);
     }
@@ -95,11 +112,12 @@ s_wait_and_print (command_call_t *call, uint64_t id, bool forever)
 static int
 s_fail_taken (const command_call_t *call, uint64_t id)
 {
+    const s_push_options_t *options = call->options;
     char hint [64];
     snprintf (hint, sizeof hint, "details: stint show %" PRIu64, id);
     return command_fail (COMMAND_FULL, hint,
                          "task %" PRIu64 " of group \"%s\" has the unique key \"%s\"", id,
-                         call->words [0], call->terms.unique);
+                         call->words [0], options->task.terms.unique);
 }
 
 //  Opens the batch in --batch, and leaves its results at the broker.
@@ -107,13 +125,14 @@ s_fail_taken (const command_call_t *call, uint64_t id)
 static stint_status_t
 s_open_batch (command_call_t *call, stint_batch_t **batch)
 {
+    const s_push_options_t *options = call->options;
     const char *group = call->words [0];
     stint_set_t as_it_is = {.seal = false};
     stint_status_t status =
-        stint_client_set_batch (call->client, group, call->batch, &as_it_is, NULL);
+        stint_client_set_batch (call->client, group, options->batch, &as_it_is, NULL);
     if (status != STINT_OK)
         return status;
-    *batch = stint_batch_open (call->client, group, call->batch);
+    *batch = stint_batch_open (call->client, group, options->batch);
     if (!*batch)
         return stint_client_failure (call->client);
     stint_batch_leave_results (*batch);
@@ -125,9 +144,10 @@ s_open_batch (command_call_t *call, stint_batch_t **batch)
 static int
 s_push_task (command_call_t *call, stint_bytes_t payload, uint64_t *id)
 {
+    const s_push_options_t *options = call->options;
     stint_status_t status;
     stint_batch_t *batch = NULL;
-    if (!call->batch)
+    if (!options->batch)
         status = command_push_patiently (call, call->words [0], payload, id);
     else if ((status = s_open_batch (call, &batch)) == STINT_OK
              && (status = stint_batch_push (batch, payload)) == STINT_OK
@@ -142,27 +162,28 @@ s_push_task (command_call_t *call, stint_bytes_t payload, uint64_t *id)
 static int
 s_push (command_call_t *call, stint_bytes_t payload)
 {
+    s_push_options_t *options = call->options;
     follow_after_t after;
     uint64_t id = 0;
-    if (call->wait)
+    if (options->wait)
         command_hold_interrupt ();
-    int code = follow_check (call);
+    int code = follow_check (&options->task);
     if (code == COMMAND_OK)
-        code = meta_option_apply (call, true);
+        code = task_options_apply (call, &options->task, true);
     if (code == COMMAND_OK)
-        code = follow_wait (call, &after);
+        code = follow_wait (call, &options->task, &after);
     if (code == COMMAND_OK)
         code = s_push_task (call, payload, &id);
     if (code != COMMAND_OK)
         return code;
 
-    bool found = !call->batch && stint_client_found (call->client);
-    if (!call->wait && call->json)
+    bool found = !options->batch && stint_client_found (call->client);
+    if (!options->wait && call->json)
         printf ("{\"task\":%" PRIu64 "%s}\n", id, found ? ",\"existing\":true" : "");
-    else if (!call->wait)
+    else if (!options->wait)
         printf ("%" PRIu64 "\n", id);
-    code = follow_task (call, id);
-    if (call->wait && code == COMMAND_OK)
+    code = follow_task (call, &options->task, id, found, options->wait);
+    if (options->wait && code == COMMAND_OK)
         code = s_wait_and_print (call, id, true);
     return command_finish (code);
 }
@@ -248,31 +269,8 @@ s_on_wait (command_call_t *call)
     return command_finish (worst);
 }
 
-static int
-s_on_result (command_call_t *call)
-{
-    if (call->batch ? call->count > 0 : call->count == 0)
-        return command_fail (COMMAND_USAGE,
-                             "as in: stint result 17 or stint result --batch "
-                             "photos",
-                             "result: a task id or --batch is required");
-    if (call->batch)
-        return command_batch_results (call);
-    uint64_t id = 0;
-    if (!command_task_number (call->words [0], &id))
-        return COMMAND_INPUT;
-    return command_finish (s_wait_and_print (call, id, false));
-}
-
 //  ---------------------------------------------------------------------------------
-//  The commands
-
-static const command_option_t s_push_options [] = {
-    OPTION_PATH ("file", 'f', file, "FILE", "use the contents of this file as the payload"),
-    OPTION_SWITCH ("wait", 'w', wait, "wait for the result and print it"),
-    OPTION_TEXT ("batch", 0, batch, "NAME", "add the task to this batch of the group"),
-    OPTIONS_END,
-};
+//  The commands push and wait
 
 static const char s_push_text [] =
     "PAYLOAD is literal text: given photos/cat.jpg, the worker receives that name.\n"
@@ -299,7 +297,11 @@ const command_t command_push = {
                "--wait (default: none)",
     .words_min = 1,
     .words_max = 2,
-    .options = {s_push_options, options_unique, options_terms, options_waits},
+    .options = {{.rows = s_push_options},
+                TASK_OPTIONS (options_unique),
+                TASK_OPTIONS (options_terms),
+                TASK_OPTIONS (options_waits)},
+    .options_size = sizeof (s_push_options_t),
     .run = s_on_push,
 };
 
@@ -319,12 +321,40 @@ const command_t command_wait = {
     .run = s_on_wait,
 };
 
+//  ---------------------------------------------------------------------------------
+//  The command result
+
+typedef struct {
+    const char *batch;  //  --batch
+    const char *out;    //  --out
+} s_result_options_t;
+
+#undef OPTIONS_TYPE
+#define OPTIONS_TYPE s_result_options_t
+
 static const command_option_t s_result_options [] = {
     OPTION_TEXT ("batch", 0, batch, "NAME",
                  "print the results of all ended tasks of this batch"),
     OPTION_PATH ("out", 'o', out, "DIR", "with --batch: write each result to DIR/NUMBER"),
     OPTIONS_END,
 };
+
+static int
+s_on_result (command_call_t *call)
+{
+    const s_result_options_t *options = call->options;
+    if (options->batch ? call->count > 0 : call->count == 0)
+        return command_fail (COMMAND_USAGE,
+                             "as in: stint result 17 or stint result --batch "
+                             "photos",
+                             "result: a task id or --batch is required");
+    if (options->batch)
+        return command_batch_results (call, options->batch, options->out);
+    uint64_t id = 0;
+    if (!command_task_number (call->words [0], &id))
+        return COMMAND_INPUT;
+    return command_finish (s_wait_and_print (call, id, false));
+}
 
 static const char s_result_text [] =
     "Prints the result byte for byte. The broker keeps a result for the group's\n"
@@ -341,6 +371,7 @@ const command_t command_result = {
     .text = s_result_text,
     .timeout = "maximum time to wait for the task to end, such as 2m (default 5s)",
     .words_max = 1,
-    .options = {s_result_options},
+    .options = {{.rows = s_result_options}},
+    .options_size = sizeof (s_result_options_t),
     .run = s_on_result,
 };

@@ -14,6 +14,17 @@
 #include "client/library/stint_client_sets.h"
 #include "client/shared/print/answer.h"
 
+typedef struct {
+    const char *out;  //  --out
+} s_options_t;
+
+#define OPTIONS_TYPE s_options_t
+
+static const command_option_t s_options [] = {
+    OPTION_PATH ("out", 'o', out, "DIR", "write the results to DIR/1, DIR/2 and so on"),
+    OPTIONS_END,
+};
+
 //  Prints one result, or the error of a failed task. Returns COMMAND_OK or
 //  COMMAND_FAILED, or another exit code if the command cannot continue.
 
@@ -46,12 +57,12 @@ s_put (const command_call_t *call, map_output_t *output, const stint_result_t *r
 
 static int
 s_print_all (command_call_t *call, stint_reading_t *reading, const char *run,
-             uint64_t *count)
+             const char *out, uint64_t *count)
 {
-    map_output_t output = {.json = call->json, .out = call->out};
+    map_output_t output = {.json = call->json, .out = out};
     int worst = map_output_open (&output);
-    if (worst == COMMAND_OK && call->out)
-        worst = map_claim (call->out, run ? run : "inputs", true, &output.claim);
+    if (worst == COMMAND_OK && out)
+        worst = map_claim (out, run ? run : "inputs", true, &output.claim);
     int64_t away = 0;
     uint64_t place = 0;
     while (worst == COMMAND_OK || worst == COMMAND_FAILED) {
@@ -62,8 +73,7 @@ s_print_all (command_call_t *call, stint_reading_t *reading, const char *run,
                                  "task %" PRIu64 " waits for nothing, or has ended",
                                  reading->task);
         if (status == STINT_OK && result.id == 0) {
-            int rest =
-                run || !call->out ? worst : map_claim_check_rest (call->out, output.claim);
+            int rest = run || !out ? worst : map_claim_check_rest (out, output.claim);
             return rest > worst ? rest : worst;
         }
         if (status == STINT_OK) {
@@ -114,19 +124,19 @@ s_is_second_try (stint_bytes_t batch, uint64_t count)
 }
 
 int
-command_batch_results (command_call_t *call)
+command_batch_results (command_call_t *call, const char *name, const char *out)
 {
     stint_bytes_t batch;
     char run [MAP_CLAIM_SIZE];
     uint64_t count = 0;
     signal (SIGPIPE, SIG_IGN);  //  A reader that closes the pipe ends this program
-    int code = known_batch_find (call, call->batch, &batch);
+    int code = known_batch_find (call, name, &batch);
     if (code != COMMAND_OK)
         return code;
     uint64_t ended = known_batch_ended (batch);
     uint64_t number = answer_number (batch, "batch");
     stint_reading_t reading = {.batch = number};
-    code = s_print_all (call, &reading, map_claim_name (batch, run), &count);
+    code = s_print_all (call, &reading, map_claim_name (batch, run), out, &count);
     bool whole = code == COMMAND_OK || code == COMMAND_FAILED;
     if (!whole || count >= ended || known_batch_number (call, number, &batch) != COMMAND_OK
         || !s_is_second_try (batch, count))
@@ -157,6 +167,7 @@ s_count_ended (command_call_t *call, const stint_reading_t *reading)
 static int
 s_on_inputs (command_call_t *call)
 {
+    const s_options_t *options = call->options;
     stint_reading_t reading = {.batch = 0};
     const char *word = call->count > 0 ? call->words [0] : getenv ("STINT_TASK_ID");
     if (!word)
@@ -166,7 +177,7 @@ s_on_inputs (command_call_t *call)
         return COMMAND_INPUT;
     uint64_t count = 0;
     signal (SIGPIPE, SIG_IGN);
-    int code = s_print_all (call, &reading, NULL, &count);
+    int code = s_print_all (call, &reading, NULL, options->out, &count);
     if (code == COMMAND_OK || code == COMMAND_FAILED)
         code = s_check_count (code, count, s_count_ended (call, &reading));
     return command_finish (code);
@@ -174,11 +185,6 @@ s_on_inputs (command_call_t *call)
 
 //  ---------------------------------------------------------------------------------
 //  The command
-
-static const command_option_t s_options [] = {
-    OPTION_PATH ("out", 'o', out, "DIR", "write the results to DIR/1, DIR/2 and so on"),
-    OPTIONS_END,
-};
 
 static const char s_inputs_text [] =
     "Dependencies are set with --after or --then. Their results are printed in id\n"
@@ -192,6 +198,7 @@ const command_t command_inputs = {
     .summary = "print the results of a task's dependencies",
     .text = s_inputs_text,
     .words_max = 1,
-    .options = {s_options},
+    .options = {{.rows = s_options}},
+    .options_size = sizeof (s_options_t),
     .run = s_on_inputs,
 };

@@ -12,8 +12,8 @@
 #include "client/cli/call/command_call.h"
 #include "client/cli/call/command_options.h"
 #include "client/cli/call/map_group.h"
-#include "client/cli/call/meta_option.h"
 #include "client/cli/call/peek.h"
+#include "client/cli/call/task_options.h"
 #include "client/cli/command/command_table.h"
 #include "client/shared/json/json.h"
 #include "common/containers/stint_memory.h"
@@ -27,15 +27,39 @@
 #define STALL_MS 2000     //  After this time, explain why the command has not started
 
 typedef struct {
-    command_call_t *call;  //  The parsed command line
-    const char *group;     //  Group whose workers run the command
-    uint64_t id;           //  Number of the task
-    uint64_t attempt;      //  Attempt whose output was printed; 0: none
-    frames_t frames;       //  Position in the output of this attempt
-    FILE *output;          //  Destination of the command's standard output
-    FILE *error;           //  Destination of the command's standard error
-    int code;              //  Exit code of the command; -1: it has not ended
-    int64_t tell_at;       //  When to report that there is no worker; 0: done
+    const char *group;      //  --group
+    bool input;             //  --stdin
+    const char *folder;     //  --dir
+    const char *variables;  //  --env
+    task_options_t task;    //  Options of the new tasks
+} s_options_t;
+
+#define OPTIONS_TYPE s_options_t
+
+static const command_option_t s_options [] = {
+    OPTION_TEXT ("group", 'g', group, "GROUP",
+                 "the group whose workers run it (default " GROUP ")"),
+    OPTION_SWITCH ("stdin", 0, input, "pass standard input to the command"),
+    OPTION_TEXT ("dir", 0, folder, "DIR",
+                 "working directory on the worker; \".\" means the worker's own (default: "
+                 "your current directory if it exists there, otherwise an empty one)"),
+    OPTION_TEXT ("env", 0, variables, "NAMES",
+                 "comma-separated environment variables to send, or all (except "
+                 "session-specific ones); the broker stores them with the command"),
+    OPTIONS_END,
+};
+
+typedef struct {
+    command_call_t *call;        //  The parsed command line
+    const s_options_t *options;  //  Options of the command
+    const char *group;           //  Group whose workers run the command
+    uint64_t id;                 //  Number of the task
+    uint64_t attempt;            //  Attempt whose output was printed; 0: none
+    frames_t frames;             //  Position in the output of this attempt
+    FILE *output;                //  Destination of the command's standard output
+    FILE *error;                 //  Destination of the command's standard error
+    int code;                    //  Exit code of the command; -1: it has not ended
+    int64_t tell_at;             //  When to report that there is no worker; 0: done
 } s_run_t;
 
 //  Prints the output in all frames that were not printed yet.
@@ -201,7 +225,7 @@ s_push (s_run_t *self, stint_bytes_t input)
     size_t size = 0;
     FILE *stream = stint_open_text (&payload, &size);
     fprintf (stream, "%d", self->call->count);
-    run_place_put (stream, self->call->folder, self->call->variables);
+    run_place_put (stream, self->options->folder, self->options->variables);
     fputc (0, stream);
     for (int at = 0; at < self->call->count; at++)
         fwrite (self->call->words [at], 1, strlen (self->call->words [at]) + 1, stream);
@@ -217,19 +241,23 @@ s_push (s_run_t *self, stint_bytes_t input)
 static int
 s_on_run (command_call_t *call)
 {
-    s_run_t self = {.call = call, .output = stdout, .error = stderr, .code = -1};
-    self.group = call->group ? call->group : GROUP;
+    s_options_t *options = call->options;
+    s_run_t self = {.call = call,
+                    .options = call->options,
+                    .output = stdout,
+                    .error = stderr,
+                    .code = -1};
+    self.group = options->group ? options->group : GROUP;
     self.tell_at = stint_clock_ms () + STALL_MS;
-    if (call->terms.max_attempts == 0)
-        call->terms.max_attempts = 1;
+    if (options->task.terms.max_attempts == 0)
+        options->task.terms.max_attempts = 1;
     stint_bytes_t input = {NULL, 0};
-    int code = call->input ? command_read_file (STDIN_FILENO, "standard input", &input)
-                           : COMMAND_OK;
+    int code = options->input ? command_read_file (STDIN_FILENO, "standard input", &input)
+                              : COMMAND_OK;
     command_hold_interrupt ();
     signal (SIGPIPE, SIG_IGN);
-    stint_client_set_terms (call->client, &call->terms);
     if (code == COMMAND_OK)
-        code = meta_option_apply (call, true);
+        code = task_options_apply (call, &options->task, true);
     if (code == COMMAND_OK)
         code = s_push (&self, input);
     free ((void *) (uintptr_t) input.data);
@@ -240,19 +268,6 @@ s_on_run (command_call_t *call)
 
 //  ---------------------------------------------------------------------------------
 //  The command
-
-static const command_option_t s_options [] = {
-    OPTION_TEXT ("group", 'g', group, "GROUP",
-                 "the group whose workers run it (default " GROUP ")"),
-    OPTION_SWITCH ("stdin", 0, input, "pass standard input to the command"),
-    OPTION_TEXT ("dir", 0, folder, "DIR",
-                 "working directory on the worker; \".\" means the worker's own (default: "
-                 "your current directory if it exists there, otherwise an empty one)"),
-    OPTION_TEXT ("env", 0, variables, "NAMES",
-                 "comma-separated environment variables to send, or all (except "
-                 "session-specific ones); the broker stores them with the command"),
-    OPTIONS_END,
-};
 
 static const char s_run_text [] =
     "Prints the command's output and exits with its exit code, or with 128 plus the\n"
@@ -274,7 +289,8 @@ const command_t command_run = {
     .timeout = "how long to wait for the broker, such as 500ms or 2m (default 5s)",
     .words_min = 1,
     .words_max = INT_MAX,
-    .options = {s_options, options_terms},
+    .options = {{.rows = s_options}, TASK_OPTIONS (options_terms)},
+    .options_size = sizeof (s_options_t),
     .takes_program = true,
     .run = s_on_run,
 };

@@ -11,7 +11,7 @@
 #include "client/cli/call/command_call.h"
 #include "client/cli/call/command_list.h"
 #include "client/cli/call/command_options.h"
-#include "client/cli/call/meta_option.h"
+#include "client/cli/call/task_options.h"
 #include "client/cli/command/command_line.h"
 #include "client/cli/command/command_table.h"
 #include "client/cli/input/cron_advice.h"
@@ -24,6 +24,22 @@
 #include "common/text/stint_zone.h"
 
 #define TIME_SIZE (STINT_ZONE_MAX + 25)  //  Size of a formatted time with its zone
+
+typedef struct {
+    const char *zone;     //  --zone
+    const char *missed;   //  --missed
+    task_options_t task;  //  Options of the new tasks
+} s_options_t;
+
+#define OPTIONS_TYPE s_options_t
+
+static const command_option_t s_options [] = {
+    OPTION_TEXT ("zone", 0, zone, "ZONE",
+                 "set: time zone: UTC (default), +02:00, or a name such as Europe/Berlin"),
+    OPTION_TEXT ("missed", 0, missed, "WAY",
+                 "set: policy for missed runs: skip (default), once or all"),
+    OPTIONS_END,
+};
 
 //  Formats a time in the time zone of the schedule: "2026-05-04 07:30:00 +02:00".
 
@@ -157,6 +173,7 @@ s_local_zone (char zone [STINT_ZONE_MAX + 1])
 static int
 s_advise (const command_call_t *call, const char *line)
 {
+    const s_options_t *options = call->options;
     cron_advice_t advice;
     cron_advice_read (&advice, line);
     char hint [CRON_ADVICE_SIZE + 16] = "";
@@ -171,7 +188,7 @@ s_advise (const command_call_t *call, const char *line)
         command_notice (call, "%s%s%s%s", advice.what, *advice.instead ? " (or '" : "",
                         advice.instead, *advice.instead ? "')" : "");
     char zone [STINT_ZONE_MAX + 1] = "";
-    if (!call->zone && cron_advice_needs_zone (line))
+    if (!options->zone && cron_advice_needs_zone (line))
         s_local_zone (zone);
     if (*zone)
         command_notice (call, "times are in UTC; for local time: --zone %s", zone);
@@ -184,38 +201,41 @@ s_advise (const command_call_t *call, const char *line)
 static int
 s_check_times (const command_call_t *call, stint_schedule_t *schedule)
 {
+    const s_options_t *options = call->options;
     const char *span = typed_bad_span (call->words [3]);
     schedule->line = call->words [3];
-    schedule->zone = call->zone;
+    schedule->zone = options->zone;
     if (span)
         return command_fail (COMMAND_USAGE, "as in: @every 90s   or   @every 1h30m",
                              "schedule set: \"%s\" is not a duration", span);
-    const char *warning = typed_zone_warning (call->zone, (int64_t) time (NULL) * 1000);
+    const char *warning = typed_zone_warning (options->zone, (int64_t) time (NULL) * 1000);
     if (warning)
-        command_notice (call, "time zone \"%s\": %s", call->zone, warning);
+        command_notice (call, "time zone \"%s\": %s", options->zone, warning);
     return s_advise (call, schedule->line);
 }
 
 static int
 s_set (command_call_t *call)
 {
+    const s_options_t *options = call->options;
     stint_schedule_t schedule = {.name = call->words [1]};
     if (call->count < 4)
         return command_fail (
             COMMAND_USAGE, "as in: stint schedule set nightly reports '30 2 * * *'",
             "schedule set: %s",
             call->count < 3 ? "which group?" : "a cron expression is required");
-    if (call->terms.delay)
+    if (options->task.terms.delay)
         return command_fail (COMMAND_USAGE, "leave out --delay",
                              "schedule set: scheduled tasks cannot have a delay");
     if (!command_user (&schedule.by))
         return COMMAND_INPUT;
     schedule.group = call->words [2];
-    schedule.missed = call->missed;
+    schedule.missed = options->missed;
     schedule.payload = stint_bytes_of (call->count > 4 ? call->words [4] : "");
     int code = s_check_times (call, &schedule);
     if (code == COMMAND_OK)
-        code = meta_option_apply (call, false);  //  Later runs belong to no trace of today
+        code = task_options_apply (call, &options->task,
+                                   false);  //  Later runs belong to no trace of today
     if (code != COMMAND_OK)
         return code;
     stint_status_t status = stint_client_schedule_set (call->client, &schedule);
@@ -249,14 +269,6 @@ s_on_schedule (command_call_t *call)
 //  ---------------------------------------------------------------------------------
 //  The command
 
-static const command_option_t s_options [] = {
-    OPTION_TEXT ("zone", 0, zone, "ZONE",
-                 "set: time zone: UTC (default), +02:00, or a name such as Europe/Berlin"),
-    OPTION_TEXT ("missed", 0, missed, "WAY",
-                 "set: policy for missed runs: skip (default), once or all"),
-    OPTIONS_END,
-};
-
 static const char s_schedule_text [] =
     "Without arguments, lists the schedules. set creates or replaces a schedule\n"
     "that pushes a task to GROUP, with a payload of up to 4096 bytes.\n\n"
@@ -283,6 +295,7 @@ const command_t command_schedule = {
     .summary = "push tasks on a cron schedule or at an interval",
     .text = s_schedule_text,
     .words_max = 5,
-    .options = {s_options, options_terms},
+    .options = {{.rows = s_options}, TASK_OPTIONS (options_terms)},
+    .options_size = sizeof (s_options_t),
     .run = s_on_schedule,
 };

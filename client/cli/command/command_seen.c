@@ -18,6 +18,40 @@
 #define NOTE_MS (30 * 86400000LL)  //  Default duration of a note
 #define MAINTENANCE_MS 3600000     //  Default duration of maintenance
 
+typedef struct {
+    const char *until;  //  --until
+    bool remove;        //  --remove
+    const char *from;   //  --from
+} s_options_t;
+
+#define OPTIONS_TYPE s_options_t
+
+#define OPTION_UNTIL(usual)                                                                \
+    OPTION_TEXT ("until", 0, until, "TIME",                                                \
+                 "end time, such as 9:00, 2h or '2027-01-31 9:00' (default " usual ")")
+#define OPTION_REMOVE                                                                      \
+    OPTION_SWITCH ("remove", 0, remove, "remove the acknowledgement, note or silence")
+
+static const command_option_t s_seen_options [] = {
+    OPTION_UNTIL ("4h"),
+    OPTION_REMOVE,
+    OPTIONS_END,
+};
+
+static const command_option_t s_note_options [] = {
+    OPTION_UNTIL ("30d"),
+    OPTION_REMOVE,
+    OPTIONS_END,
+};
+
+static const command_option_t s_maintenance_options [] = {
+    OPTION_TEXT ("from", 0, from, "TIME",
+                 "start time, in the same formats as --until (default: now)"),
+    OPTION_UNTIL ("1h"),
+    OPTION_REMOVE,
+    OPTIONS_END,
+};
+
 //  Sets or removes a mark, or lists those of its kind. The list has the marks of the
 //  broker.
 
@@ -94,24 +128,24 @@ static int
 s_change (command_call_t *call, const alerts_t *alerts, stint_mark_t *mark,
           int64_t usual_ms, const char *about)
 {
+    const s_options_t *options = call->options;
     char from [32];
     char until [32];
     int64_t now = alerts_now (alerts), begins = now;
     mark->kind = call->command->name;
-    if (call->mark.remove) {
+    if (options->remove) {
         stint_status_t status = stint_client_mark_remove (call->client, mark);
         if (status != STINT_ERR_NOT_FOUND)
             return command_code (call, status);
         return command_fail (COMMAND_INPUT, NULL, "%s: there is no such mark for %s",
                              mark->kind, about);
     }
-    if (!command_user (&mark->by)
-        || !s_read_moment ("--from", call->mark.from, now, &begins))
+    if (!command_user (&mark->by) || !s_read_moment ("--from", options->from, now, &begins))
         return COMMAND_USAGE;
-    mark->from = call->mark.from ? begins : 0;
+    mark->from = options->from ? begins : 0;
     if (__builtin_add_overflow (begins, usual_ms, &mark->until))
         mark->until = INT64_MAX;
-    if (!s_read_moment ("--until", call->mark.until, begins, &mark->until))
+    if (!s_read_moment ("--until", options->until, begins, &mark->until))
         return COMMAND_USAGE;
     int code = command_code (call, stint_client_mark_set (call->client, mark));
     if (code == COMMAND_OK)
@@ -125,11 +159,12 @@ s_change (command_call_t *call, const alerts_t *alerts, stint_mark_t *mark,
 static int
 s_with_marks (command_call_t *call, s_mark_fn *run)
 {
+    const s_options_t *options = call->options;
     alerts_t alerts = {.late_ms = 0};
-    const mark_wish_t *wish = &call->mark;
     const command_mistake_t mistakes [] = {
-        {wish->remove && (wish->from || wish->until), "--remove takes no times", NULL},
-        {call->count == 0 && (wish->remove || wish->from || wish->until),
+        {options->remove && (options->from || options->until), "--remove takes no times",
+         NULL},
+        {call->count == 0 && (options->remove || options->from || options->until),
          "these options require a name", NULL}};
     int code = command_check (call, mistakes, sizeof mistakes / sizeof mistakes [0]);
     if (code == COMMAND_OK)
@@ -204,10 +239,11 @@ s_find (const alerts_t *alerts, const char *word)
 static int
 s_see (command_call_t *call, alerts_t *alerts)
 {
+    const s_options_t *options = call->options;
     char key [ALERT_KEY_SIZE];
     const char *word = call->words [0];
     const alert_mark_t *old = alerts_find_mark (alerts, "seen", word);
-    if (call->mark.remove && old)
+    if (options->remove && old)
         return command_code (call, alert_mark_remove (call->client, old));
     alerts->late_ms = strcmp (alert_kind (word), "late") == 0;
     int code = command_code (call, alerts_read (alerts, call->client));
@@ -216,7 +252,7 @@ s_see (command_call_t *call, alerts_t *alerts)
     const alert_t *alert = s_find (alerts, word);
     if (!alert)
         return COMMAND_INPUT;
-    if (call->mark.remove && alert->seen)
+    if (options->remove && alert->seen)
         return command_code (call, alert_mark_remove (call->client, alert->seen));
     stint_mark_t mark = {.alert = alert_key (alert->id, key),
                          .group = *alert->group ? alert->group : NULL,
@@ -236,11 +272,12 @@ s_on_seen (command_call_t *call)
 static int
 s_note (command_call_t *call, alerts_t *alerts)
 {
+    const s_options_t *options = call->options;
     stint_mark_t mark = {.group = call->words [0],
                          .text = call->count > 1 ? call->words [1] : NULL};
-    if (mark.text || call->mark.remove)
+    if (mark.text || options->remove)
         return s_change (call, alerts, &mark, NOTE_MS, mark.group);
-    if (call->mark.until)
+    if (options->until)
         return command_fail (COMMAND_USAGE, "as in: stint note GROUP TEXT --until 7d",
                              "note: --until needs a text");
     return s_list (call, alerts, mark.group);
@@ -282,18 +319,6 @@ s_on_maintenance (command_call_t *call)
 //  ---------------------------------------------------------------------------------
 //  The commands
 
-#define OPTION_UNTIL(usual)                                                                \
-    OPTION_TEXT ("until", 0, mark.until, "TIME",                                           \
-                 "end time, such as 9:00, 2h or '2027-01-31 9:00' (default " usual ")")
-#define OPTION_REMOVE                                                                      \
-    OPTION_SWITCH ("remove", 0, mark.remove, "remove the acknowledgement, note or silence")
-
-static const command_option_t s_seen_options [] = {
-    OPTION_UNTIL ("4h"),
-    OPTION_REMOVE,
-    OPTIONS_END,
-};
-
 static const char s_seen_text [] =
     "NAME is an alert id, or the group, worker, schedule or lock in the alert. An\n"
     "acknowledged alert is listed last, with your name, and stint notify stops\n"
@@ -306,14 +331,9 @@ const command_t command_seen = {
     .summary = "acknowledge an alert",
     .text = s_seen_text,
     .words_max = 2,
-    .options = {s_seen_options},
+    .options = {{.rows = s_seen_options}},
+    .options_size = sizeof (s_options_t),
     .run = s_on_seen,
-};
-
-static const command_option_t s_note_options [] = {
-    OPTION_UNTIL ("30d"),
-    OPTION_REMOVE,
-    OPTIONS_END,
 };
 
 static const char s_note_text [] =
@@ -327,16 +347,9 @@ const command_t command_note = {
     .summary = "leave a note on a group",
     .text = s_note_text,
     .words_max = 2,
-    .options = {s_note_options},
+    .options = {{.rows = s_note_options}},
+    .options_size = sizeof (s_options_t),
     .run = s_on_note,
-};
-
-static const command_option_t s_maintenance_options [] = {
-    OPTION_TEXT ("from", 0, mark.from, "TIME",
-                 "start time, in the same formats as --until (default: now)"),
-    OPTION_UNTIL ("1h"),
-    OPTION_REMOVE,
-    OPTIONS_END,
 };
 
 static const char s_maintenance_text [] =
@@ -352,6 +365,7 @@ const command_t command_maintenance = {
     .summary = "silence alerts during planned maintenance",
     .text = s_maintenance_text,
     .words_max = 3,
-    .options = {s_maintenance_options},
+    .options = {{.rows = s_maintenance_options}},
+    .options_size = sizeof (s_options_t),
     .run = s_on_maintenance,
 };

@@ -12,14 +12,28 @@
 #include "client/library/stint_client_step.h"
 #include "common/proto/stint_stp.h"
 
+typedef struct {
+    const char *unique;  //  --unique
+} s_options_t;
+
+#define OPTIONS_TYPE s_options_t
+
+static const command_option_t s_options [] = {
+    OPTION_TEXT (
+        "unique", 0, unique, "KEY",
+        "deduplication key: send nothing if the task has already received this key"),
+    OPTIONS_END,
+};
+
 //  Sends the message to the task that the first word names by its number, or as GROUP/KEY.
 
 static int
 s_send (const command_call_t *call, uint64_t task, stint_bytes_t value)
 {
+    const s_options_t *options = call->options;
     bool found;
     char group [2 * STINT_GROUP_MAX];
-    const char *to = call->words [0], *name = call->words [1], *unique = call->terms.unique;
+    const char *to = call->words [0], *name = call->words [1], *unique = options->unique;
     size_t size = strcspn (to, "/");
     snprintf (group, sizeof group, "%.*s", (int) size, to);
     stint_status_t status =
@@ -54,13 +68,6 @@ s_on_send (command_call_t *call)
 //  ---------------------------------------------------------------------------------
 //  The command
 
-static const command_option_t s_options [] = {
-    OPTION_TEXT (
-        "unique", 0, terms.unique, "KEY",
-        "deduplication key: send nothing if the task has already received this key"),
-    OPTIONS_END,
-};
-
 static const char s_send_text [] =
     "The broker keeps the message until the task reads it with stint step STEP\n"
     "--message NAME. Messages are consumed once, in order. Exits with 65 if the\n"
@@ -76,6 +83,7 @@ const command_t command_send = {
     .text = s_send_text,
     .words_min = 2,
     .words_max = 3,
-    .options = {s_options},
+    .options = {{.rows = s_options}},
+    .options_size = sizeof (s_options_t),
     .run = s_on_send,
 };

@@ -27,6 +27,18 @@
 
 #define TEXT_SHOWN 200  //  Characters of a payload that are shown
 
+typedef struct {
+    const char *payload;  //  --payload
+} s_options_t;
+
+#define OPTIONS_TYPE s_options_t
+
+static const command_option_t s_show_options [] = {
+    OPTION_PATH ("payload", 0, payload, "FILE",
+                 "write the payload to this file, and print nothing"),
+    OPTIONS_END,
+};
+
 static void
 s_print_line (const char *name, const char *value)
 {
@@ -294,6 +306,7 @@ s_print_payload (command_call_t *call, uint64_t id)
 static int
 s_save_payload (command_call_t *call, uint64_t id)
 {
+    const s_options_t *options = call->options;
     stint_result_t result;
     stint_status_t status = stint_client_read (call->client, id, true, &result);
     if (status != STINT_OK)
@@ -301,9 +314,9 @@ s_save_payload (command_call_t *call, uint64_t id)
     if (result.state == STINT_DONE)
         return command_fail (COMMAND_INPUT, NULL,
                              "task %" PRIu64 " is done: its payload is gone", id);
-    return command_write_file (call->payload, result.result)
+    return command_write_file (options->payload, result.result)
                ? COMMAND_OK
-               : command_fail (COMMAND_DISK, NULL, "cannot write %s: %s", call->payload,
+               : command_fail (COMMAND_DISK, NULL, "cannot write %s: %s", options->payload,
                                strerror (errno));
 }
 
@@ -335,12 +348,13 @@ s_show (command_call_t *call, stint_bytes_t task, uint64_t id)
 static int
 s_on_show (command_call_t *call)
 {
+    const s_options_t *options = call->options;
     stint_query_t query = {.what = "task"};
     if (!command_task_number (call->words [0], &query.task))
         return COMMAND_INPUT;
 
     stint_bytes_t map;
-    if (call->payload)
+    if (options->payload)
         return s_save_payload (call, query.task);
     int code = command_query (call, &query, &map);
     if (code != COMMAND_OK)
@@ -357,12 +371,6 @@ s_on_show (command_call_t *call)
 //  ---------------------------------------------------------------------------------
 //  The command
 
-static const command_option_t s_show_options [] = {
-    OPTION_PATH ("payload", 0, payload, "FILE",
-                 "write the payload to this file, and print nothing"),
-    OPTIONS_END,
-};
-
 static const char s_show_text [] =
     "Includes the start of the payload, the last error and the last lines of\n"
     "standard error. The payload of a successful task is not kept.\n\n"
@@ -376,6 +384,7 @@ const command_t command_show = {
     .text = s_show_text,
     .words_min = 1,
     .words_max = 1,
-    .options = {s_show_options},
+    .options = {{.rows = s_show_options}},
+    .options_size = sizeof (s_options_t),
     .run = s_on_show,
 };

@@ -25,6 +25,17 @@
 #define RED "\033[31m"
 #define PLAIN "\033[0m"
 
+typedef struct {
+    bool watch;  //  --watch
+} s_options_t;
+
+#define OPTIONS_TYPE s_options_t
+
+static const command_option_t s_status_options [] = {
+    OPTION_SWITCH ("watch", 'w', watch, "repeat every second, until Ctrl-C"),
+    OPTIONS_END,
+};
+
 //  Prints a line if the store is stalled, full or nearly full.
 
 static void
@@ -206,12 +217,13 @@ s_print_status (const command_call_t *call, stint_bytes_t map)
 static int
 s_status_once (command_call_t *call)
 {
+    const s_options_t *options = call->options;
     stint_query_t query = {.what = "status"};
     stint_writer_t all = {NULL, 0, 0};
     stint_bytes_t map = {NULL, 0};
     int code = query_all (call, &query, "groups", &all, &map);
     if (code == COMMAND_OK) {
-        if (call->watch && call->terminal && !call->json)
+        if (options->watch && call->terminal && !call->json)
             fputs ("\033[H\033[J", stdout);
         if (call->json)
             command_print_json (map, command_names);
@@ -236,11 +248,12 @@ s_wait_for_next (int64_t until)
 static int
 s_on_status (command_call_t *call)
 {
-    if (call->watch)
+    const s_options_t *options = call->options;
+    if (options->watch)
         command_hold_interrupt ();
     int code = s_status_once (call);
     int64_t next = stint_clock_ms ();
-    while (code == COMMAND_OK && call->watch) {
+    while (code == COMMAND_OK && options->watch) {
         next += WATCH_MS;
         if (!s_wait_for_next (next))
             return COMMAND_INTERRUPTED;
@@ -280,11 +293,6 @@ s_on_ping (command_call_t *call)
 //  ---------------------------------------------------------------------------------
 //  The commands
 
-static const command_option_t s_status_options [] = {
-    OPTION_SWITCH ("watch", 'w', watch, "repeat every second, until Ctrl-C"),
-    OPTIONS_END,
-};
-
 static const char s_status_text [] =
     "This is the default command.\n\n"
     "    stint status --watch\n\n"
@@ -298,7 +306,8 @@ const command_t command_status = {
     .name = "status",
     .summary = "show the status of the broker and its groups",
     .text = s_status_text,
-    .options = {s_status_options},
+    .options = {{.rows = s_status_options}},
+    .options_size = sizeof (s_options_t),
     .run = s_on_status,
 };
 

@@ -38,10 +38,47 @@
 #define TOGETHER_MS 100  //  Time in which steps that wait at the same time begin
 
 typedef struct {
-    command_call_t *call;  //  The parsed command line
-    stint_step_t step;     //  The step or checkpoint
-    bool trial;            //  $STINT_TASK_ID is 0: record nothing, and need no broker
-    sigset_t before;       //  Signals that were blocked when this program started
+    bool input;           //  --stdin
+    bool once;            //  --at-most-once
+    const char *map;      //  --map
+    int64_t delay_ms;     //  --delay
+    const char *at;       //  --at
+    const char *zone;     //  --zone
+    const char *message;  //  --message
+    int64_t within_ms;    //  --within
+    const char *other;    //  --default
+} s_options_t;
+
+#define OPTIONS_TYPE s_options_t
+
+static const command_option_t s_options [] = {
+    OPTION_SWITCH ("stdin", 0, input, "pass standard input to the command"),
+    OPTION_SWITCH (
+        "at-most-once", 0, once,
+        "never run the command twice; an operator must resolve an unknown outcome"),
+    OPTION_TEXT ("map", 0, map, "GROUP",
+                 "run a child task in this group for each input line"),
+    OPTION_TIME ("delay", 0, delay_ms, STINT_SPAN_MAX, "sleep for this duration"),
+    OPTION_TEXT ("at", 0, at, "LINE",
+                 "sleep until this cron expression matches, such as '0 9 * * mon'"),
+    OPTION_TEXT (
+        "zone", 0, zone, "ZONE",
+        "time zone for --at: UTC (default), +02:00, or a name such as Europe/Berlin"),
+    OPTION_TEXT ("message", 0, message, "NAME",
+                 "wait for this message from stint send, and print it"),
+    OPTION_TIME ("within", 0, within_ms, STINT_SPAN_MAX,
+                 "timeout for --message (default: none)"),
+    OPTION_TEXT ("default", 0, other, "VALUE",
+                 "output to use if --message times out or a --map task fails"),
+    OPTIONS_END,
+};
+
+typedef struct {
+    command_call_t *call;        //  The parsed command line
+    const s_options_t *options;  //  Options of the command
+    stint_step_t step;           //  The step or checkpoint
+    bool trial;                  //  $STINT_TASK_ID is 0: record nothing, and need no broker
+    sigset_t before;             //  Signals that were blocked when this program started
 } s_step_t;
 
 static void
@@ -66,7 +103,8 @@ s_begin (s_step_t *self, command_call_t *call)
     const char *command = call->command->name;
     const char *id = getenv ("STINT_TASK_ID");
     const char *attempt = getenv ("STINT_FENCE");
-    *self = (s_step_t){.call = call, .step = {.name = call->words [0]}};
+    *self = (s_step_t){
+        .call = call, .options = call->options, .step = {.name = call->words [0]}};
     if (!id)
         return command_fail (COMMAND_USAGE,
                              "to try a program by hand: STINT_TASK_ID=0 ./program",
@@ -89,7 +127,6 @@ s_begin (s_step_t *self, command_call_t *call)
                              "%s: $STINT_TASK_ID or $STINT_FENCE is invalid", command);
     self->step.task = (uint64_t) task;
     self->step.fence = (uint64_t) fence;
-    self->step.once = call->step.once;
     return command_connect (call);
 }
 
@@ -153,7 +190,7 @@ s_spawn (const s_step_t *self, int output, pid_t *pid)
     posix_spawnattr_t attributes;
     int error = posix_spawn_file_actions_init (&actions);
     error |= posix_spawnattr_init (&attributes);
-    if (!self->call->input)
+    if (!self->options->input)
         error |= posix_spawn_file_actions_addopen (&actions, STDIN_FILENO, "/dev/null",
                                                    O_RDONLY, 0);
     error |= posix_spawn_file_actions_adddup2 (&actions, output, STDOUT_FILENO);
@@ -179,7 +216,7 @@ s_run (const s_step_t *self, stint_writer_t *output)
                              strerror (errno));
     int error = s_spawn (self, ends [1], &pid);
     close (ends [1]);
-    bool piped = self->call->input && lseek (STDIN_FILENO, 0, SEEK_CUR) < 0;
+    bool piped = self->options->input && lseek (STDIN_FILENO, 0, SEEK_CUR) < 0;
     if (!error)
         s_read_all (ends [0], piped, output);
     close (ends [0]);
@@ -271,7 +308,8 @@ s_run_children (s_step_t *self)
         stint_write_raw (&output, lines);
     else if (code == COMMAND_OK) {
         task_program_enter ();
-        code = map_children_run (self->call, &self->step, lines, &output);
+        code = map_children_run (self->call, &self->step, self->options->map,
+                                 self->options->other, lines, &output);
     }
     if (code == COMMAND_OK && !self->step.recorded)
         code = s_record (self, stint_writer_bytes (&output));
@@ -288,13 +326,13 @@ s_run_children (s_step_t *self)
 static int
 s_wait_by_hand (const s_step_t *self)
 {
+    const s_options_t *options = self->options;
     char *line = NULL;
     size_t room = 0;
-    const step_wish_t *wish = &self->call->step;
-    stint_bytes_t value = stint_bytes_of (wish->other ? wish->other : "");
-    FILE *terminal = wish->message ? fopen ("/dev/tty", "re") : NULL;
+    stint_bytes_t value = stint_bytes_of (options->other ? options->other : "");
+    FILE *terminal = options->message ? fopen ("/dev/tty", "re") : NULL;
     if (terminal) {
-        fprintf (stderr, "message \"%s\": ", wish->message);
+        fprintf (stderr, "message \"%s\": ", options->message);
         ssize_t size = getline (&line, &room, terminal);
         if (size > 1)
             value = (stint_bytes_t){(const uint8_t *) line, (size_t) size - 1};
@@ -314,16 +352,17 @@ s_wait (s_step_t *self)
     stint_bytes_t result;
     stint_status_t status;
     const command_call_t *call = self->call;
-    const step_wish_t *wish = &call->step;
-    int64_t within_ms = wish->within_ms > 0 ? wish->within_ms : -1;
-    const stint_wait_t wait = {.message = wish->message,
-                               .until_ms = wish->delay_ms > 0 ? wish->delay_ms : within_ms,
-                               .line = wish->at,
-                               .zone = call->zone,
-                               .other = stint_bytes_of (wish->other ? wish->other : "")};
-    const char *warning = typed_zone_warning (call->zone, (int64_t) time (NULL) * 1000);
+    const s_options_t *options = self->options;
+    int64_t within_ms = options->within_ms > 0 ? options->within_ms : -1;
+    const stint_wait_t wait = {
+        .message = options->message,
+        .until_ms = options->delay_ms > 0 ? options->delay_ms : within_ms,
+        .line = options->at,
+        .zone = options->zone,
+        .other = stint_bytes_of (options->other ? options->other : "")};
+    const char *warning = typed_zone_warning (options->zone, (int64_t) time (NULL) * 1000);
     if (warning)
-        command_notice (call, "time zone \"%s\": %s", call->zone, warning);
+        command_notice (call, "time zone \"%s\": %s", options->zone, warning);
     if (self->trial)
         return s_wait_by_hand (self);
     step_answer_allow (self->call, 0);
@@ -340,28 +379,30 @@ s_wait (s_step_t *self)
 static int
 s_on_step (command_call_t *call)
 {
+    const s_options_t *options = call->options;
     s_step_t self;
-    const step_wish_t *wish = &call->step;
     bool runs = call->count > 1;
-    int ways = runs + (wish->delay_ms > 0) + !!wish->at + !!wish->message + !!wish->map;
+    int ways = runs + (options->delay_ms > 0) + !!options->at + !!options->message
+               + !!options->map;
     const command_mistake_t mistakes [] = {
         {ways == 0, "a command, --delay, --at, --message or --map is required",
          "as in: stint step charge -- ./charge 42      or  stint step pause --delay 3d"},
         {ways > 1, "choose a command, --map, --delay, --at or --message", NULL},
-        {!wish->message && wish->within_ms > 0, "--within requires --message", NULL},
-        {!wish->message && !wish->map && wish->other,
+        {!options->message && options->within_ms > 0, "--within requires --message", NULL},
+        {!options->message && !options->map && options->other,
          "--default requires --message or --map", NULL},
-        {call->zone && !wish->at, "--zone requires --at", NULL},
-        {!runs && (call->input || wish->once),
+        {options->zone && !options->at, "--zone requires --at", NULL},
+        {!runs && (options->input || options->once),
          "--stdin and --at-most-once require a command", NULL}};
     int code = command_check (call, mistakes, sizeof mistakes / sizeof mistakes [0]);
     if (code == COMMAND_OK)
         code = s_begin (&self, call);
     if (code != COMMAND_OK)
         return code;
+    self.step.once = options->once && !self.trial;
     if (runs)
         return s_run_once (&self);
-    code = wish->map ? s_run_children (&self) : s_wait (&self);
+    code = options->map ? s_run_children (&self) : s_wait (&self);
     if (code == STINT_EXIT_LATER)  //  Let other waits begin before the program ends
         poll (NULL, 0, TOGETHER_MS);
     return code;
@@ -417,28 +458,6 @@ s_on_checkpoint (command_call_t *call)
 //  ---------------------------------------------------------------------------------
 //  The commands
 
-static const command_option_t s_options [] = {
-    OPTION_SWITCH ("stdin", 0, input, "pass standard input to the command"),
-    OPTION_SWITCH (
-        "at-most-once", 0, step.once,
-        "never run the command twice; an operator must resolve an unknown outcome"),
-    OPTION_TEXT ("map", 0, step.map, "GROUP",
-                 "run a child task in this group for each input line"),
-    OPTION_TIME ("delay", 0, step.delay_ms, STINT_SPAN_MAX, "sleep for this duration"),
-    OPTION_TEXT ("at", 0, step.at, "LINE",
-                 "sleep until this cron expression matches, such as '0 9 * * mon'"),
-    OPTION_TEXT (
-        "zone", 0, zone, "ZONE",
-        "time zone for --at: UTC (default), +02:00, or a name such as Europe/Berlin"),
-    OPTION_TEXT ("message", 0, step.message, "NAME",
-                 "wait for this message from stint send, and print it"),
-    OPTION_TIME ("within", 0, step.within_ms, STINT_SPAN_MAX,
-                 "timeout for --message (default: none)"),
-    OPTION_TEXT ("default", 0, step.other, "VALUE",
-                 "output to use if --message times out or a --map task fails"),
-    OPTIONS_END,
-};
-
 static const char s_step_text [] =
     "Runs COMMAND inside a task, records its output under NAME, and prints it.\n"
     "Later attempts get the recorded output without running the command again.\n\n"
@@ -462,7 +481,8 @@ const command_t command_step = {
     .text = s_step_text,
     .words_min = 1,
     .words_max = INT_MAX,
-    .options = {s_options},
+    .options = {{.rows = s_options}},
+    .options_size = sizeof (s_options_t),
     .alone = true,
     .essential = true,
     .run = s_on_step,

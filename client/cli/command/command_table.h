@@ -62,16 +62,14 @@ COMMANDS (COMMAND_ROW)
 //  Functions that several commands use. All of these functions return an exit code and
 //  print error messages. command_change_batch cancels, retries or drops all tasks of a
 //  batch, as the first argument says; `batch` is the broker's description of the batch.
-//  command_purge cancels and deletes the tasks of the group in the second argument. Both
-//  are in command_many.c.
+//  command_purge cancels and deletes the tasks of the group in the second argument, with
+//  or without the `running` ones. Both are in command_many.c.
 int command_change_batch (command_call_t *call, stint_bytes_t batch);
-int command_purge (command_call_t *call);
+int command_purge (command_call_t *call, bool running);
 
-//  Prints the results of the batch in --batch. In command_results.c.
-int command_batch_results (command_call_t *call);
-
-//  Holds a lock while a command runs. In command_hold.c.
-int command_hold (command_call_t *call);
+//  Prints the results of a batch, or writes them to the directory `out` if it is not null.
+//  In command_results.c.
+int command_batch_results (command_call_t *call, const char *name, const char *out);
 
 //  Returns the rows of all commands. The last element is null.
 const command_t *const *command_table (void);

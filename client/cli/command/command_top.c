@@ -29,15 +29,34 @@
 #define PLAIN_WIDTH 160   //  Width of the output if it is no terminal
 
 typedef struct {
-    command_call_t *call;  //  The parsed command line
-    top_state_t state;     //  What is shown
-    top_act_t act;         //  What happens if the user presses y
-    const char *by;        //  Name of the user
-    top_screen_t *screen;  //  The terminal; null if there is none
-    int signals;           //  Descriptor that reports signals
-    int64_t next;          //  Time of the next sample
-    bool ends;             //  The user wants to leave
-    int code;              //  Exit code
+    const char *sort;  //  --sort
+    int64_t every_ms;  //  --every
+    int64_t late_ms;   //  --late
+} s_options_t;
+
+#define OPTIONS_TYPE s_options_t
+
+static const command_option_t s_options [] = {
+    OPTION_TEXT (
+        "sort", 0, sort, "COLUMN",
+        "sort groups by this column; \"name\" sorts alphabetically (default ready)"),
+    OPTION_TIME ("every", 0, every_ms, INT_MAX, "refresh interval (default 2s)"),
+    OPTION_TIME ("late", 0, late_ms, INT64_MAX / 4,
+                 "also alert when a group's oldest ready task has waited this long"),
+    OPTIONS_END,
+};
+
+typedef struct {
+    command_call_t *call;        //  The parsed command line
+    const s_options_t *options;  //  Options of the command
+    top_state_t state;           //  What is shown
+    top_act_t act;               //  What happens if the user presses y
+    const char *by;              //  Name of the user
+    top_screen_t *screen;        //  The terminal; null if there is none
+    int signals;                 //  Descriptor that reports signals
+    int64_t next;                //  Time of the next sample
+    bool ends;                   //  The user wants to leave
+    int code;                    //  Exit code
 } s_top_t;
 
 //  ---------------------------------------------------------------------------------
@@ -356,7 +375,7 @@ s_hold_signals (s_top_t *self)
 static void
 s_run (s_top_t *self)
 {
-    int64_t every = self->call->watch_for.every_ms;
+    int64_t every = self->options->every_ms;
     bool first = true;
     self->screen = top_screen_new ();
     while (!self->ends) {
@@ -374,24 +393,24 @@ s_run (s_top_t *self)
 static int
 s_on_top (command_call_t *call)
 {
-    s_top_t self = {.call = call, .code = COMMAND_OK};
+    s_options_t *options = call->options;
+    s_top_t self = {.call = call, .options = call->options, .code = COMMAND_OK};
     const char *term = getenv ("TERM");
-    const char *sort = call->watch_for.sort;
+    const char *sort = options->sort;
     bool drawn = call->terminal && term && strcmp (term, "dumb") != 0;
     self.state.tables [TOP_GROUPS] = top_groups;
     self.state.tables [TOP_WORKERS] = top_workers;
     self.state.tables [TOP_BATCHES] = top_batches;
-    char options [ALERT_TEXT_SIZE];
-    self.state.alerts.late_ms = (uint64_t) call->watch_for.late_ms;
-    self.state.alerts.options = command_same_broker (options, sizeof options);
+    char broker_flags [ALERT_TEXT_SIZE];
+    self.state.alerts.late_ms = (uint64_t) options->late_ms;
+    self.state.alerts.options = command_same_broker (broker_flags, sizeof broker_flags);
     top_state_sort_by (&self.state, "ready");
     if (sort && !top_state_sort_by (&self.state, sort))
         return command_fail (COMMAND_USAGE, "as in: stint top --sort dead",
                              "--sort: there is no column \"%s\"", sort);
     if (!command_user (&self.by))
         return COMMAND_INPUT;
-    call->watch_for.every_ms =
-        call->watch_for.every_ms ? call->watch_for.every_ms : EVERY_MS;
+    options->every_ms = options->every_ms ? options->every_ms : EVERY_MS;
     if (drawn)
         s_hold_signals (&self);
     if (drawn && call->timeout_ms == 0)
@@ -410,16 +429,6 @@ s_on_top (command_call_t *call)
 //  ---------------------------------------------------------------------------------
 //  The command
 
-static const command_option_t s_options [] = {
-    OPTION_TEXT (
-        "sort", 0, watch_for.sort, "COLUMN",
-        "sort groups by this column; \"name\" sorts alphabetically (default ready)"),
-    OPTION_TIME ("every", 0, watch_for.every_ms, INT_MAX, "refresh interval (default 2s)"),
-    OPTION_TIME ("late", 0, watch_for.late_ms, INT64_MAX / 4,
-                 "also alert when a group's oldest ready task has waited this long"),
-    OPTIONS_END,
-};
-
 static const char s_top_text [] =
     "Shows alerts, followed by groups, workers or batches. Press q to quit. If the\n"
     "output is not a terminal, prints one frame and exits.\n\n"
@@ -437,6 +446,7 @@ const command_t command_top = {
     .name = "top",
     .summary = "monitor and manage groups, workers and alerts interactively",
     .text = s_top_text,
-    .options = {s_options},
+    .options = {{.rows = s_options}},
+    .options_size = sizeof (s_options_t),
     .run = s_on_top,
 };

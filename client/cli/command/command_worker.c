@@ -24,6 +24,17 @@
 #define NAME_MOST STINT_GROUP_MAX  //  Bytes of a worker's name
 #define LOOK_MS 200                //  Interval for checking whether a worker has exited
 
+typedef struct {
+    bool wait;  //  --wait
+} s_options_t;
+
+#define OPTIONS_TYPE s_options_t
+
+static const command_option_t s_options [] = {
+    OPTION_SWITCH ("wait", 'w', wait, "drain: wait until the workers have exited"),
+    OPTIONS_END,
+};
+
 static void
 s_add_groups (table_t *table, stint_bytes_t worker)
 {
@@ -117,6 +128,7 @@ s_wait_for_end (command_call_t *call, const char *name, uint64_t number)
 static int
 s_drain (command_call_t *call)
 {
+    const s_options_t *options = call->options;
     const char *name = call->words [1];
     if (strlen (name) > NAME_MOST)
         return command_fail (COMMAND_INPUT, "list them: stint worker list",
@@ -124,7 +136,7 @@ s_drain (command_call_t *call)
     uint64_t number;
     if (!stint_text_number (stint_bytes_of (name), UINT64_MAX, &number))
         number = 0;
-    if (call->wait)
+    if (options->wait)
         command_hold_interrupt ();
     int code = COMMAND_OK;
     uint64_t count = 0;
@@ -134,7 +146,7 @@ s_drain (command_call_t *call)
                              "no worker \"%s\" is connected", name);
     if (status != STINT_OK)
         return command_code (call, status);
-    if (call->wait)
+    if (options->wait)
         code = s_wait_for_end (call, name, number);
     if (call->json && code == COMMAND_OK)
         printf ("{\"workers\":%" PRIu64 "}\n", count);
@@ -144,13 +156,14 @@ s_drain (command_call_t *call)
 static int
 s_on_worker (command_call_t *call)
 {
+    const s_options_t *options = call->options;
     static const command_action_t actions [] = {
         {"list", 0, 1, s_list}, {"drain", 2, 2, s_drain}, {.name = NULL}};
 
     const command_action_t *action = command_find_action (call, actions);
     if (!action)
         return COMMAND_USAGE;
-    if (call->wait && action->run != s_drain)
+    if (options->wait && action->run != s_drain)
         return command_fail (COMMAND_USAGE, "as in: stint worker drain NAME --wait",
                              "worker list: --wait is for drain");
     return action->run (call);
@@ -158,11 +171,6 @@ s_on_worker (command_call_t *call)
 
 //  ---------------------------------------------------------------------------------
 //  The command
-
-static const command_option_t s_options [] = {
-    OPTION_SWITCH ("wait", 'w', wait, "drain: wait until the workers have exited"),
-    OPTIONS_END,
-};
 
 static const char s_worker_text [] =
     "Without arguments, lists the workers. To start one, run stint-worker.\n\n"
@@ -179,6 +187,7 @@ const command_t command_worker = {
     .text = s_worker_text,
     .timeout = "timeout for each request (default 5s) and for --wait (default: none)",
     .words_max = 2,
-    .options = {s_options},
+    .options = {{.rows = s_options}},
+    .options_size = sizeof (s_options_t),
     .run = s_on_worker,
 };

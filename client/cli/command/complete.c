@@ -171,7 +171,8 @@ s_offer_value (const s_line_t *self, const char *value, size_t size)
         s_offer_columns (self);
     else if (strcmp (name, "STATE") == 0)
         s_offer_states (self);
-    else if (strcmp (name, "COMMAND") == 0 && self->command && !self->command->options [0])
+    else if (strcmp (name, "COMMAND") == 0 && self->command
+             && !self->command->options [0].rows)
         s_offer_commands (self);
     else if (strcmp (name, "COMMAND") == 0)
         puts (":programs");
@@ -336,7 +337,7 @@ s_read (s_line_t *self, char **words, int count)
         }
         else if ((self->command = command_find (word))) {
             for (size_t table = 0; table < COMMAND_TABLES; table++)
-                s_add_options (self, self->command->options [table]);
+                s_add_options (self, self->command->options [table].rows);
         }
         else
             self->unknown = true;

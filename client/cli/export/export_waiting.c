@@ -100,7 +100,7 @@ s_look_at_batch (const export_waiting_t *self, uint64_t number, s_waits_t *waits
     stint_bytes_t batch = answer_first (map, "batches");
     if (answer_number (batch, "complete") > 0)
         waits->failed |= known_batch_failed (batch) > 0;
-    else if (!self->call->settings || !s_is_exported (self, batch))
+    else if (!self->settings || !s_is_exported (self, batch))
         waits->absent = true;
     else if (waits->batch_count < STINT_SOURCES_MAX)
         waits->batches [waits->batch_count++] = number;

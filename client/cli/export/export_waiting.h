@@ -23,6 +23,7 @@ typedef struct {
     command_call_t *call;    //  The command; its words are the exported groups, or none
     export_write_fn *write;  //  Writes a task
     void *argument;          //  First argument of `write`
+    bool settings;           //  Settings and batches are exported, too
     uint64_t newest;         //  Tasks with higher numbers were pushed during the export
     uint64_t *tasks;         //  Numbers of the noted tasks
     size_t count;            //  How many

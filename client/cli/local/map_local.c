@@ -241,7 +241,6 @@ s_part (map_local_t *self, command_call_t *call)
     self->words [0] = GROUP;
     for (int at = 0; at < tasks; at++)
         self->words [at + 1] = call->words [self->count + 1 + at];
-    call->files = tasks >= 0;
     call->words = self->words;
     call->count = tasks > 0 ? tasks + 1 : 1;
 }
@@ -281,9 +280,9 @@ s_find_roots (map_local_t *self, const command_call_t *call)
 }
 
 static int
-s_check (const command_call_t *call)
+s_check (const command_call_t *call, const map_local_options_t *options)
 {
-    if (call->batch || call->detach || call->broker)
+    if (options->durable || call->broker)
         return command_fail (COMMAND_USAGE, "a permanent broker: stint-broker &",
                              "%s: --local uses a temporary broker, so --batch, --detach "
                              "and --broker cannot be used",
@@ -294,8 +293,8 @@ s_check (const command_call_t *call)
     if (!s_is_program (call->words [0]))
         return command_fail (
             COMMAND_INPUT,
-            call->split ? "as in: stint map --local --split 64M -- wc -l ::: FILE..."
-                        : NULL,
+            options->split ? "as in: stint map --local --split 64M -- wc -l ::: FILE..."
+                           : NULL,
             "there is no program \"%s\"", call->words [0]);
     return COMMAND_OK;
 }
@@ -319,21 +318,20 @@ s_allowed_slots (const command_call_t *call, long slots)
 }
 
 int
-map_local_new (command_call_t *call, map_local_t **self_p)
+map_local_new (command_call_t *call, const map_local_options_t *options,
+               map_local_t **self_p)
 {
-    int code = s_check (call);
+    int code = s_check (call, options);
     if (code != COMMAND_OK)
         return code;
     map_local_t *self = stint_make (1, sizeof *self);
     *self_p = self;
     self->pipe = -1;
-    self->csv = call->csv && !call->split;
+    self->csv = options->csv && !options->split;
     s_part (self, call);
-    long slots = call->jobs > 0 ? (long) call->jobs : sysconf (_SC_NPROCESSORS_ONLN);
+    long slots = options->jobs > 0 ? (long) options->jobs : sysconf (_SC_NPROCESSORS_ONLN);
     snprintf (self->slots, sizeof self->slots, "%ld", s_allowed_slots (call, slots));
-    if (call->terms.max_attempts == 0)
-        call->terms.max_attempts = 1;
-    return call->split ? s_find_roots (self, call) : COMMAND_OK;
+    return options->split ? s_find_roots (self, call) : COMMAND_OK;
 }
 
 const char *
@@ -423,6 +421,12 @@ s_begin (map_local_t *self, command_call_t *call)
     close (ends [0]);
     call->keeper = self->pipe = ends [1];
     return s_await_broker (self, call);
+}
+
+bool
+map_local_has_tasks (const map_local_t *self)
+{
+    return self->command [self->count] != NULL;
 }
 
 bool

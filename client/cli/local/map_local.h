@@ -13,11 +13,19 @@
 
 typedef struct map_local map_local_t;
 
+typedef struct {
+    int64_t jobs;  //  Slots of the worker; 0: one for each processor
+    bool csv;      //  The input is CSV
+    bool split;    //  The tasks are pieces of files
+    bool durable;  //  The tasks must outlive the command, which map_local_new refuses
+} map_local_options_t;
+
 //  Reads the arguments of a call with --local: a program and its arguments, and
 //  optionally ":::" and the tasks. Replaces the arguments of the call by a group and the
 //  tasks, which are valid until map_local_destroy. Returns COMMAND_OK, or another exit
 //  code after an error message.
-int map_local_new (command_call_t *call, map_local_t **self_p);
+int map_local_new (command_call_t *call, const map_local_options_t *options,
+                   map_local_t **self_p);
 
 //  Creates a directory for files of the tasks, in `place`, or in $TMPDIR if it is null. The
 //  directory is removed when the map has ended in any way. Call map_local_parts before
@@ -28,6 +36,9 @@ const char *map_local_parts (map_local_t *self, const char *place);
 //  broker keeps no result of more than 64 MiB. Has the same return values as map_local_new.
 //  Call it before map_local_start.
 int map_local_use_files (map_local_t *self);
+
+//  Returns true if the tasks are the arguments after ":::".
+bool map_local_has_tasks (const map_local_t *self);
 
 //  Returns true if the program gets its tasks as arguments, not on standard input.
 bool map_local_fills (const map_local_t *self);

@@ -13,6 +13,7 @@
 #include "client/cli/call/known_batch.h"
 #include "client/cli/call/map_group.h"
 #include "client/cli/map/map_detach.h"
+#include "client/cli/map/map_options.h"
 #include "client/library/stint_client_key.h"
 #include "client/library/stint_client_tasks.h"
 #include "client/shared/print/answer.h"
@@ -25,10 +26,11 @@
 static const char *
 s_anew (const command_call_t *call, const char *before, char hint [HINT_SIZE])
 {
+    const map_options_t *options = call->options;
     const char *group = call->words [0];
     snprintf (hint, HINT_SIZE,
               "%sstart again: stint batch cancel %s/%s; stint batch drop %s/%s", before,
-              group, call->batch, group, call->batch);
+              group, options->batch, group, options->batch);
     return hint;
 }
 
@@ -42,6 +44,7 @@ map_batch_is_other (stint_status_t status)
 int
 map_batch_differs (const command_call_t *call, stint_status_t status, const char *where)
 {
+    const map_options_t *options = call->options;
     const char *what =
         status == STINT_ERR_INVALID  ? "differs from the original input"
         : status == STINT_ERR_CLOSED ? "is new, but the batch is sealed"
@@ -51,17 +54,18 @@ map_batch_differs (const command_call_t *call, stint_status_t status, const char
     char hint [HINT_SIZE];
     return command_fail (COMMAND_INPUT, s_anew (call, "use the original input, or ", hint),
                          "batch %s/%s cannot be continued: %s %s", call->words [0],
-                         call->batch, where, what);
+                         options->batch, where, what);
 }
 
 int
 map_batch_fail (const command_call_t *call, stint_status_t status)
 {
-    if (status != STINT_ERR_TAKEN || !call->batch)
+    const map_options_t *options = call->options;
+    if (status != STINT_ERR_TAKEN || !options->batch)
         return command_code (call, status);
     return command_fail (COMMAND_FULL, "repeat the command to continue",
                          "another client pushes to batch %s/%s", call->words [0],
-                         call->batch);
+                         options->batch);
 }
 
 //  Prints how to continue a batch with a name, and until when: a command that is repeated
@@ -70,6 +74,7 @@ map_batch_fail (const command_call_t *call, stint_status_t status)
 static void
 s_say_continue (const command_call_t *call, uint64_t keep_ms)
 {
+    const map_options_t *options = call->options;
     char span [STINT_UNITS_SIZE];
     const char *group = call->words [0];
     map_group_t state = {.keep_ms = keep_ms};
@@ -80,17 +85,18 @@ s_say_continue (const command_call_t *call, uint64_t keep_ms)
                     "       continue: repeat the command, at most %s after the batch is "
                     "complete\n"
                     "       cancel: stint batch cancel %s/%s",
-                    group, call->batch,
+                    group, options->batch,
                     state.keep_ms > 0
                         ? stint_units_format_duration ((int64_t) state.keep_ms, span)
                         : "the group's keep_results",
-                    group, call->batch);
+                    group, options->batch);
 }
 
 void
 map_batch_say_left (const command_call_t *call, stint_batch_t *batch, bool open,
                     uint64_t keep_ms)
 {
+    const map_options_t *options = call->options;
     const char *group = call->words [0];
     const char *name = stint_batch_name (batch);
     stint_progress_t progress = {.pushed = 0};
@@ -98,7 +104,7 @@ map_batch_say_left (const command_call_t *call, stint_batch_t *batch, bool open,
     stint_batch_progress (batch, &progress);
     uint64_t brought = progress.done + progress.dead + progress.cancelled;
     uint64_t left = progress.pushed > brought ? progress.pushed - brought : 0;
-    if (call->batch)
+    if (options->batch)
         s_say_continue (call, keep_ms);
     else if (!open)
         command_notice (
@@ -109,7 +115,7 @@ map_batch_say_left (const command_call_t *call, stint_batch_t *batch, bool open,
     else
         command_notice (call, "stopped; %" PRIu64 " task%s at the broker", left,
                         left == 1 ? " continues" : "s continue");
-    if (!call->batch && open)
+    if (!options->batch && open)
         map_detach_say_open (call, batch);
 }
 
@@ -119,15 +125,16 @@ map_batch_say_left (const command_call_t *call, stint_batch_t *batch, bool open,
 static int
 s_check_output (const command_call_t *call)
 {
+    const map_options_t *options = call->options;
     struct stat about;
     bool appends = (fcntl (STDOUT_FILENO, F_GETFL) & O_APPEND) != 0;
-    if (call->out || !appends || fstat (STDOUT_FILENO, &about) != 0
+    if (options->out || !appends || fstat (STDOUT_FILENO, &about) != 0
         || !S_ISREG (about.st_mode) || about.st_size == 0)
         return COMMAND_OK;
     return command_fail (COMMAND_USAGE, "as in: stint map ... > FILE",
                          "batch %s/%s continues and prints all of its results again, so "
                          "the output must not be appended to the file",
-                         call->words [0], call->batch);
+                         call->words [0], options->batch);
 }
 
 //  Tells the user that the batch continues, and how many tasks it has. Sets *sealed if
@@ -136,6 +143,7 @@ s_check_output (const command_call_t *call)
 static int
 s_tell (command_call_t *call, uint64_t number, uint64_t tasks, bool *sealed)
 {
+    const map_options_t *options = call->options;
     stint_bytes_t batch;
     int code = s_check_output (call);
     if (code == COMMAND_OK)
@@ -144,7 +152,7 @@ s_tell (command_call_t *call, uint64_t number, uint64_t tasks, bool *sealed)
         command_notice (call,
                         "batch %s/%s continues: it has %" PRIu64 " tasks, of which %" PRIu64
                         " have ended",
-                        call->words [0], call->batch, tasks, known_batch_ended (batch));
+                        call->words [0], options->batch, tasks, known_batch_ended (batch));
     *sealed = code == COMMAND_OK && answer_number (batch, "sealed") > 0;
     return code;
 }
@@ -155,13 +163,14 @@ s_tell (command_call_t *call, uint64_t number, uint64_t tasks, bool *sealed)
 static int
 s_check_sealed (command_call_t *call, uint64_t number)
 {
+    const map_options_t *options = call->options;
     stint_bytes_t batch;
     char hint [HINT_SIZE];
     int code = known_batch_number (call, number, &batch);
     if (code == COMMAND_OK && answer_number (batch, "sealed") > 0)
         return command_fail (COMMAND_INPUT, s_anew (call, "use another name, or ", hint),
                              "batch \"%s\" is sealed: it accepts no more tasks",
-                             call->batch);
+                             options->batch);
     return code;
 }
 
@@ -179,9 +188,10 @@ s_tasks (stint_batch_t *batch)
 static uint64_t
 s_had (command_call_t *call)
 {
+    const map_options_t *options = call->options;
     stint_bytes_t map;
     stint_query_t query = {
-        .what = "batches", .group = call->words [0], .name = call->batch};
+        .what = "batches", .group = call->words [0], .name = options->batch};
     if (stint_client_query (call->client, &query, &map) != STINT_OK)
         return 0;
     return answer_number (answer_first (map, "batches"), "pushed");
@@ -190,21 +200,22 @@ s_had (command_call_t *call)
 int
 map_batch_open (command_call_t *call, stint_batch_t **batch, map_resume_t **resume)
 {
+    const map_options_t *options = call->options;
     const char *group = call->words [0];
     stint_set_t set = {.anew = true,
                        .keep = true,
-                       .limits = call->max_failures >= 0,
-                       .max_failures = (uint32_t) call->max_failures};
+                       .limits = options->max_failures >= 0,
+                       .max_failures = (uint32_t) options->max_failures};
     stint_status_t status = STINT_OK;
-    uint64_t had = call->batch ? s_had (call) : 0;
-    if (call->batch)
-        status = stint_client_set_batch (call->client, group, call->batch, &set, NULL);
+    uint64_t had = options->batch ? s_had (call) : 0;
+    if (options->batch)
+        status = stint_client_set_batch (call->client, group, options->batch, &set, NULL);
     if (status != STINT_OK)
         return command_code (call, status);
-    *batch = stint_batch_open (call->client, group, call->batch);
+    *batch = stint_batch_open (call->client, group, options->batch);
     if (!*batch)
         return command_code (call, stint_client_failure (call->client));
-    if (!call->batch && set.limits) {
+    if (!options->batch && set.limits) {
         set = (stint_set_t){.limits = true, .max_failures = set.max_failures};
         status = stint_client_set_batch (call->client, group, stint_batch_name (*batch),
                                          &set, NULL);
@@ -216,19 +227,19 @@ map_batch_open (command_call_t *call, stint_batch_t **batch, map_resume_t **resu
         command_notice (call,
                         "the results of an earlier batch %s/%s were deleted: all tasks of "
                         "this map run again",
-                        group, call->batch);
+                        group, options->batch);
     int code = COMMAND_OK;
     uint64_t number = stint_batch_number (*batch);
     bool sealed = false;
-    if (call->detach)
+    if (options->detach)
         stint_batch_leave_results (*batch);
-    else if (!call->batch)
+    else if (!options->batch)
         stint_batch_keep_failed (*batch);
-    if (tasks > 0 && call->detach)
+    if (tasks > 0 && options->detach)
         code = s_check_sealed (call, number);
-    else if (tasks > 0 && call->batch)
+    else if (tasks > 0 && options->batch)
         code = s_tell (call, number, tasks, &sealed);
-    if (call->batch) {
+    if (options->batch) {
         stint_batch_go_on (*batch);
         *resume = map_resume_new (call->client, number, tasks, sealed);
     }
@@ -238,11 +249,12 @@ map_batch_open (command_call_t *call, stint_batch_t **batch, map_resume_t **resu
 int
 map_batch_again (command_call_t *call, stint_batch_t **batch, map_resume_t *resume)
 {
+    const map_options_t *options = call->options;
     int64_t away = 0;
     stint_batch_close (batch);
     while (!command_interrupted ()) {
-        *batch = stint_batch_open (call->client, call->words [0], call->batch);
-        if (*batch && call->detach)
+        *batch = stint_batch_open (call->client, call->words [0], options->batch);
+        if (*batch && options->detach)
             stint_batch_leave_results (*batch);
         if (*batch && resume) {
             stint_batch_go_on (*batch);
@@ -275,12 +287,13 @@ s_leave_failed (const command_call_t *call, stint_batch_t **batch, uint64_t task
 void
 map_batch_say_failed (const command_call_t *call, stint_batch_t **batch, uint64_t task)
 {
+    const map_options_t *options = call->options;
     const char *group = call->words [0];
     char name [BATCH_WORD_SIZE];
-    if (task == 0 || call->local)
+    if (task == 0 || options->local)
         return;
     snprintf (name, sizeof name, "%s", stint_batch_name (*batch));
-    if (call->batch)
+    if (options->batch)
         command_notice (call,
                         "list: stint ls --batch %s/%s --state dead\n"
                         "       retry: stint batch retry %s/%s; then repeat the command",

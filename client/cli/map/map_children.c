@@ -7,8 +7,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "client/cli/call/meta_option.h"
+#include "client/cli/call/command_call.h"
 #include "client/cli/call/step_answer.h"
+#include "client/library/stint_client_meta.h"
 #include "client/library/stint_client_sets.h"
 #include "client/shared/print/text.h"
 #include "common/os/stint_exit.h"
@@ -18,13 +19,12 @@
 //  there is no value for that.
 
 static bool
-s_add (const command_call_t *call, const stint_result_t *child, stint_writer_t *results)
+s_add (const stint_result_t *child, const char *fallback, stint_writer_t *results)
 {
-    const char *other = call->step.other;
-    if (child->state != STINT_DONE && !other)
+    if (child->state != STINT_DONE && !fallback)
         return false;
     stint_bytes_t value =
-        child->state == STINT_DONE ? child->result : stint_bytes_of (other);
+        child->state == STINT_DONE ? child->result : stint_bytes_of (fallback);
     if (results->size > STINT_PAYLOAD_MAX)  //  The step refuses so much
         return true;
     stint_write_raw (results, value);
@@ -46,7 +46,7 @@ s_give_up (const stint_step_t *step, uint64_t failed, uint64_t count, const char
 
 static int
 s_collect (command_call_t *call, const stint_step_t *step, const stint_children_t *children,
-           stint_writer_t *results)
+           const char *fallback, stint_writer_t *results)
 {
     uint64_t count = 0, failed = 0;
     char reason [STINT_REASON_MAX + 1] = "";
@@ -61,7 +61,7 @@ s_collect (command_call_t *call, const stint_step_t *step, const stint_children_
             return command_fail (STINT_EXIT_LATER, NULL,
                                  "children of the step \"%s\" were retried or deleted",
                                  step->name);
-        if (!s_add (call, &child, results) && failed++ == 0)
+        if (!s_add (&child, fallback, results) && failed++ == 0)
             stint_reason_line (child.result, reason);
     }
     return failed > 0 ? s_give_up (step, failed, count, reason) : COMMAND_OK;
@@ -71,12 +71,12 @@ s_collect (command_call_t *call, const stint_step_t *step, const stint_children_
 //  next attempt goes on where this one has stopped.
 
 int
-map_children_run (command_call_t *call, stint_step_t *step, stint_bytes_t lines,
-                  stint_writer_t *results)
+map_children_run (command_call_t *call, stint_step_t *step, const char *group,
+                  const char *fallback, stint_bytes_t lines, stint_writer_t *results)
 {
     stint_bytes_t recorded;
     stint_writer_t payloads = {NULL, 0, 0};
-    int code = meta_option_apply (call, true);
+    int code = command_code (call, stint_client_take_trace (call->client));
     if (code != COMMAND_OK)
         return code;
     step_answer_allow (call, lines.size);
@@ -84,7 +84,7 @@ map_children_run (command_call_t *call, stint_step_t *step, stint_bytes_t lines,
         stint_bytes_t line = text_take_line (&lines);
         stint_write_raw (&payloads, (stint_bytes_t){(const uint8_t *) &line, sizeof line});
     }
-    stint_children_t children = {.group = call->step.map,
+    stint_children_t children = {.group = group,
                                  .payloads = (const void *) payloads.data,
                                  .count = payloads.size / sizeof (stint_bytes_t)};
     stint_status_t status =
@@ -95,7 +95,7 @@ map_children_run (command_call_t *call, stint_step_t *step, stint_bytes_t lines,
     if (status != STINT_OK)
         return step_answer_fail (call, step, status);
     if (!step->recorded)
-        return s_collect (call, step, &children, results);
+        return s_collect (call, step, &children, fallback, results);
     stint_write_raw (results, recorded);
     return COMMAND_OK;
 }

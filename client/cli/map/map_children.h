@@ -8,12 +8,12 @@
 #include "client/library/stint_client_step.h"
 #include "common/proto/stint_pack.h"
 
-//  Pushes a task for each line to the group of --map, unless an earlier attempt has done
+//  Pushes a task for each line to `group`, unless an earlier attempt has done
 //  it. Returns COMMAND_OK when all have ended: `results` then has a line for each, in the
 //  order of the input, and step->recorded says whether it is recorded already. Otherwise
 //  returns the exit code with which the program must end: STINT_EXIT_LATER while children
-//  run.
-int map_children_run (command_call_t *call, stint_step_t *step, stint_bytes_t lines,
-                      stint_writer_t *results);
+//  run. Unless `fallback` is null, it stands for the result of each failed child.
+int map_children_run (command_call_t *call, stint_step_t *step, const char *group,
+                      const char *fallback, stint_bytes_t lines, stint_writer_t *results);
 
 #endif

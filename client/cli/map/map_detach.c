@@ -31,14 +31,15 @@ map_detach_say_open (const command_call_t *call, const stint_batch_t *batch)
 //  The state of a detached map, which pushes all tasks and does not wait for results.
 
 typedef struct {
-    command_call_t *call;   //  The parsed command line
-    input_t *input;         //  Source of the tasks
-    stint_batch_t **batch;  //  The batch of the tasks
-    map_resume_t *resume;   //  Earlier tasks of the batch; null: ignore them
-    stint_bytes_t task;     //  The last task read from the input
-    uint64_t place;         //  Its place
-    bool begun;             //  A task was pushed that the batch did not have
-    bool taken;             //  Another client pushes to the batch
+    command_call_t *call;          //  The parsed command line
+    const map_options_t *options;  //  Options of the command
+    input_t *input;                //  Source of the tasks
+    stint_batch_t **batch;         //  The batch of the tasks
+    map_resume_t *resume;          //  Earlier tasks of the batch; null: ignore them
+    stint_bytes_t task;            //  The last task read from the input
+    uint64_t place;                //  Its place
+    bool begun;                    //  A task was pushed that the batch did not have
+    bool taken;                    //  Another client pushes to the batch
 } s_way_t;
 
 //  A function that calls the library, so that the call can be repeated.
@@ -116,7 +117,7 @@ s_pass (s_way_t *self, bool *known)
     if (*known && self->place == 1 && code == COMMAND_OK && status == STINT_OK) {
         uint64_t tasks = map_resume_tasks (self->resume);
         command_notice (self->call, "batch %s/%s continues: it has %" PRIu64 " task%s",
-                        self->call->words [0], self->call->batch, tasks,
+                        self->call->words [0], self->options->batch, tasks,
                         tasks == 1 ? "" : "s");
     }
     if (code != COMMAND_OK || status == STINT_OK)
@@ -191,15 +192,20 @@ int
 map_detach (command_call_t *call, input_t *input, stint_batch_t **batch_p,
             map_resume_t *resume)
 {
+    const map_options_t *options = call->options;
     stint_progress_t progress;
     stint_status_t status;
-    s_way_t way = {.call = call, .input = input, .batch = batch_p, .resume = resume};
+    s_way_t way = {.call = call,
+                   .options = call->options,
+                   .input = input,
+                   .batch = batch_p,
+                   .resume = resume};
     int code = s_push_all (&way);
     stint_batch_t *batch = *batch_p;
-    if (code == COMMAND_OK && follow_late (call)) {
+    if (code == COMMAND_OK && follow_late (&options->task)) {
         code = s_try (&way, s_flush, false, &status);
         if (code == COMMAND_OK)
-            code = follow_batch (call, batch);
+            code = follow_batch (call, &options->task, batch);
     }
     if (code == COMMAND_OK)
         code = s_try (&way, s_seal, false, &status);

@@ -56,7 +56,7 @@ s_pushed (map_t *self)
     else
         text_first_line (self->task, LABEL_MOST, label, sizeof label);
     reorder_push (self->reorder, label, self->task.size);
-    if (self->call->joblog && self->task.size <= MAP_LOG_PAYLOAD_MAX)
+    if (self->options->joblog && self->task.size <= MAP_LOG_PAYLOAD_MAX)
         reorder_keep (self->reorder, self->task);
     self->holds_task = self->pushing = false;
     self->pushed++;
@@ -126,7 +126,7 @@ s_push_task (map_t *self)
 static bool
 s_is_busy (const map_t *self)
 {
-    uint64_t most = self->call->local ? 0 : (uint64_t) self->call->jobs;
+    uint64_t most = self->options->local ? 0 : (uint64_t) self->options->jobs;
     bool known = self->resume && map_resume_knows (self->resume, self->pushed + 1);
     return most > 0 && !known && self->pushed - self->ended >= most;
 }

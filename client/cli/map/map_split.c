@@ -14,6 +14,7 @@
 
 #include "client/cli/call/command_call.h"
 #include "client/cli/map/map_hosts.h"
+#include "client/cli/map/map_options.h"
 #include "client/library/stint_client_pieces.h"
 #include "client/shared/print/answer.h"
 #include "client/shared/print/text.h"
@@ -27,18 +28,19 @@
 #define STANDARD_INPUT "/proc/self/fd/0"
 
 struct map_split {
-    command_call_t *call;         //  The parsed command line
-    char records [RECORDS_SIZE];  //  How records end, as in the text of a piece
-    char *const *names;           //  The files
-    size_t count;                 //  Number of files
-    char standard [PATH_MAX];     //  Path of the file that is standard input
-    char *only [1];               //  `names` if standard input is the only file
-    bool far;                     //  A worker lists the files
-    stint_pieces_t *pieces;       //  Pieces of files that this program sees
-    char *list;                   //  Pieces that the worker has listed, one in each line
-    char *next;                   //  Next line in `list`
-    uint64_t listed;              //  Number of lines in `list`
-    char hosts [MAP_HOSTS_SIZE];  //  What the last task prefers
+    command_call_t *call;          //  The parsed command line
+    const map_options_t *options;  //  Options of the command
+    char records [RECORDS_SIZE];   //  How records end, as in the text of a piece
+    char *const *names;            //  The files
+    size_t count;                  //  Number of files
+    char standard [PATH_MAX];      //  Path of the file that is standard input
+    char *only [1];                //  `names` if standard input is the only file
+    bool far;                      //  A worker lists the files
+    stint_pieces_t *pieces;        //  Pieces of files that this program sees
+    char *list;                    //  Pieces that the worker has listed, one in each line
+    char *next;                    //  Next line in `list`
+    uint64_t listed;               //  Number of lines in `list`
+    char hosts [MAP_HOSTS_SIZE];   //  What the last task prefers
     char use [sizeof "read " + STINT_PIECE_VERSION_SIZE];  //  How its worker uses the piece
     char text [STINT_PIECE_TEXT_SIZE];                     //  The piece
 };
@@ -87,21 +89,22 @@ s_write_end (const char *text, char records [RECORDS_SIZE])
 static int
 s_read_records (map_split_t *self)
 {
-    const command_call_t *call = self->call;
-    if (call->null && (call->csv || call->separator))
+    const map_options_t *options = self->options;
+    if (options->null && (options->csv || options->separator))
         return command_fail (COMMAND_USAGE, NULL, "map: use only one of -0 and --csv");
     snprintf (self->records, RECORDS_SIZE, "%s",
-              call->csv    ? "rows"
-              : call->null ? "end=00"
-                           : "lines");
-    if (call->separator && !call->csv && !s_write_end (call->separator, self->records))
+              options->csv    ? "rows"
+              : options->null ? "end=00"
+                              : "lines");
+    if (options->separator && !options->csv
+        && !s_write_end (options->separator, self->records))
         return command_fail (COMMAND_USAGE,
                              "as in: --separator '\\n\\n'   or   --separator '\\x1e'",
                              "--separator: \"%s\" is not 1 to %d bytes that end a record",
-                             call->separator, STINT_PIECE_END_MAX);
+                             options->separator, STINT_PIECE_END_MAX);
     size_t size = strlen (self->records);
     snprintf (self->records + size, RECORDS_SIZE - size, "%s",
-              call->header ? ",header" : "");
+              options->header ? ",header" : "");
     return COMMAND_OK;
 }
 
@@ -124,7 +127,7 @@ s_take_standard (map_split_t *self)
     struct stat other;
     ssize_t size = readlink (STANDARD_INPUT, self->standard, sizeof self->standard - 1);
     self->standard [size > 0 ? size : 0] = 0;
-    const char *hint = self->call->local
+    const char *hint = self->options->local
                            ? "as in: stint map --local --split 64M -- wc -l ::: FILE..."
                            : "as in: stint map GROUP --split 64M FILE...";
     if (isatty (STDIN_FILENO))
@@ -147,7 +150,7 @@ s_take_standard (map_split_t *self)
 static int
 s_fail_file (const map_split_t *self, stint_status_t status)
 {
-    bool missing = status == STINT_ERR_NOT_FOUND && !self->call->local;
+    bool missing = status == STINT_ERR_NOT_FOUND && !self->options->local;
     return command_fail (COMMAND_INPUT,
                          missing ? "if only the workers see it: add --at-worker" : NULL,
                          "--split: %s", stint_pieces_error (self->pieces));
@@ -161,16 +164,17 @@ s_fail_file (const map_split_t *self, stint_status_t status)
 static uint64_t
 s_piece_size (const command_call_t *call)
 {
-    uint64_t size = (uint64_t) call->split;
+    const map_options_t *options = call->options;
+    uint64_t size = (uint64_t) options->split;
     bool near = size > PIECE_MOST && size <= STINT_PAYLOAD_MAX;
-    return near && !call->batch && !call->local ? PIECE_MOST : size;
+    return near && !options->batch && !options->local ? PIECE_MOST : size;
 }
 
 static int
 s_find_files (map_split_t *self)
 {
     int code = self->count == 0 ? s_take_standard (self) : COMMAND_OK;
-    self->far = self->call->at_worker;
+    self->far = self->options->at_worker;
     for (size_t at = 0; at < self->count && code == COMMAND_OK; at++)
         self->far |= s_is_url (self->names [at]);
     self->pieces = stint_pieces_new (s_piece_size (self->call), self->records);
@@ -189,6 +193,7 @@ map_split_new (command_call_t *call, char *const *names, size_t count, map_split
     map_split_t *self = stint_make (1, sizeof *self);
     *self_p = self;
     self->call = call;
+    self->options = call->options;
     self->names = names;
     self->count = count;
     int code = s_read_records (self);
@@ -233,13 +238,13 @@ s_prefer (map_split_t *self, stint_bytes_t task)
     char prefers [MAP_HOSTS_SIZE];
     const char *hosts = (const char *) task.data + task.size;
     const command_call_t *call = self->call;
-    if (call->terms.prefers)
+    if (self->options->task.terms.prefers)
         return;
     map_hosts_write ((stint_bytes_t){(const uint8_t *) hosts, strcspn (hosts, "\n")},
                      prefers);
     if (strcmp (prefers, self->hosts) == 0)
         return;
-    stint_terms_t terms = call->terms;
+    stint_terms_t terms = self->options->task.terms;
     terms.prefers = prefers;
     stint_client_set_terms (call->client, &terms);
     snprintf (self->hosts, sizeof self->hosts, "%s", prefers);
@@ -375,7 +380,8 @@ s_ask_worker (map_split_t *self, stint_bytes_t order)
     int64_t away = 0;
     stint_result_t result;
     command_call_t *call = self->call;
-    stint_terms_t terms = {.needs = call->terms.needs, .priority = call->terms.priority};
+    stint_terms_t terms = {.needs = self->options->task.terms.needs,
+                           .priority = self->options->task.terms.priority};
     stint_client_set_terms (call->client, &terms);
     stint_client_set_pieces (call->client, "list 1");
     stint_status_t status;
@@ -395,7 +401,7 @@ s_ask_worker (map_split_t *self, stint_bytes_t order)
         command_notice (call, "task %" PRIu64 ", which lists the files, is cancelled", id);
     if (code == COMMAND_OK)
         code = s_take_list (self, &result);
-    stint_client_set_terms (call->client, &call->terms);
+    stint_client_set_terms (call->client, &self->options->task.terms);
     return code;
 }
 

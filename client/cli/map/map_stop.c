@@ -49,7 +49,7 @@ map_halt (map_t *self)
     if (self->halted_at ? now - self->halted_at < HALT_MS || self->ended == self->pushed
                         : !map_halt_due (&self->halt, &counts))
         return;
-    if (!self->halted_at && !follow_wanted (self->call))
+    if (!self->halted_at && !follow_wanted (&self->options->task))
         self->seals = false;
     self->halted_at = now;
     s_cancel_rest (self);
@@ -60,11 +60,11 @@ map_say_halted (const map_t *self, const progress_counts_t *counts)
 {
     uint64_t done = self->ended - self->failed - self->given_up;
     bool whole = counts->exact && counts->total == self->pushed;
-    bool names = !self->call->batch && !self->call->local && self->failed > 0;
+    bool names = !self->options->batch && !self->options->local && self->failed > 0;
     command_notice (self->call,
                     "stopped by --halt %s: %" PRIu64 " done, %" PRIu64 " failed, %" PRIu64
                     " cancelled%s%s",
-                    self->call->halt, done, self->failed, self->given_up,
+                    self->options->halt, done, self->failed, self->given_up,
                     whole ? "" : ", and the rest of the input was not pushed",
                     names
                         ? "\n"
@@ -98,7 +98,7 @@ void
 map_leave (map_t *self)
 {
     command_call_t *call = self->call;
-    bool needed = call->batch || follow_wanted (call);
+    bool needed = self->options->batch || follow_wanted (&self->options->task);
     int code = self->code;
     if (needed || !(map_is_unread (self) || s_is_closed (STDERR_FILENO))) {
         map_batch_say_left (call, self->batch, self->seals, self->state.keep_ms);

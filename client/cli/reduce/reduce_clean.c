@@ -39,7 +39,7 @@ s_push (reduce_t *self, int64_t delay_ms, uint64_t *id)
     snprintf (key, sizeof key, "mapreduce-%" PRIu64 "-%08" PRIx32, self->number,
               self->terms.sum);
     const stint_terms_t terms = {.delay = delay_ms,
-                                 .needs = self->call->terms.needs,
+                                 .needs = self->options->terms.needs,
                                  .unique = key,
                                  .unique_then = "replace"};
     const char **words = calloc (self->folder_count + 2, sizeof *words);

@@ -103,12 +103,14 @@ s_try (const reduce_t *self, reduce_step_t step, stint_bytes_t error)
     size_t size = 0;
     char line [STINT_PIECE_TEXT_SIZE];
     stint_piece_t piece;
-    const reduce_wish_t *wish = self->terms.wish;
+    const reduce_options_t *options = self->options;
     if (step.kind == REDUCE_REDUCE)
-        return wish->reduce ? strdup ("the same command without --reduce prints the lines "
-                                      "that the program gets")
-                            : NULL;
-    const char *map = self->plan.pieces [step.index].side == 2 ? wish->map2 : wish->map;
+        return options->reduce
+                   ? strdup ("the same command without --reduce prints the lines "
+                             "that the program gets")
+                   : NULL;
+    const char *map =
+        self->plan.pieces [step.index].side == 2 ? options->map2 : options->map;
     if (!map)
         return NULL;
     s_find_piece (self, step, error, &piece);
@@ -169,7 +171,7 @@ s_hint (const reduce_t *self, reduce_kind_t kind, int code, stint_bytes_t error)
     if (code == REDUCE_LATER && s_has (error, strerror (ENOSPC)))
         return "free disk space, or use another disk: --shuffle DIR for the output of the "
                "steps,\n       and TMPDIR, in the environment of the worker, for sorting";
-    if (s_has (error, "does not end in a whole number") && self->terms.wish->sum)
+    if (s_has (error, "does not end in a whole number") && self->options->sum)
         return "leave out a header: --records lines,header --map 'tail -n +2'\n"
                "       add up other numbers with a program: --reduce SHELL";
     if (s_has (error, "{}") && kind == REDUCE_MAP)
@@ -178,7 +180,7 @@ s_hint (const reduce_t *self, reduce_kind_t kind, int code, stint_bytes_t error)
     if (kind == REDUCE_MAP && code == 1 && error.size == 0)
         return "a program that finds nothing in its piece, such as grep, must end with 0, "
                "as in:\n       --map 'grep WORD || [ $? = 1 ]'";
-    if (s_has (error, CHANGED) && !self->call->batch)
+    if (s_has (error, CHANGED) && !self->options->batch)
         return "repeat the command when the input no longer changes";
     if (kind == REDUCE_REDUCE || !s_has (error, "stint-data: map: "))
         return NULL;
@@ -234,7 +236,7 @@ reduce_fail_step (reduce_t *self, reduce_step_t step, int code, stint_bytes_t er
         fputc ('\n', stderr);
     }
     free (alone);
-    if (self->call->batch && s_has (error, CHANGED))
+    if (self->options->batch && s_has (error, CHANGED))
         self->code = reduce_fail_batch (self, "cannot continue with another input");
 }
 
@@ -242,7 +244,7 @@ int
 reduce_fail_batch (reduce_t *self, const char *why)
 {
     char hint [320];
-    const char *name = self->call->batch;
+    const char *name = self->options->batch;
     snprintf (hint, sizeof hint,
               "start again: stint batch cancel %s/%s; stint batch drop %s/%s", self->group,
               name, self->group, name);

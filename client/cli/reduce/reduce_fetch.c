@@ -33,7 +33,7 @@ s_push (reduce_t *self, const char *piece, uint64_t *id)
     const char *const words [] = {"env", "STINT_REMOTE_TRIES=2", "stint-data", "read",
                                   piece};
     size_t skip = self->terms.shuffle ? 2 : 0;
-    const stint_terms_t terms = {.priority = PRIORITY, .needs = self->call->terms.needs};
+    const stint_terms_t terms = {.priority = PRIORITY, .needs = self->options->terms.needs};
     stint_client_t *client = self->call->client;
     stint_bytes_t task =
         reduce_task_command (words + skip, 5 - skip, (stint_bytes_t){NULL, 0});

@@ -142,7 +142,7 @@ s_guard (reduce_t *run, int end)
             stint_client_destroy (&run->call->client);
         }
     }
-    if (s_learn (run, &told, name, sizeof name) && !run->call->batch && s_connect (run))
+    if (s_learn (run, &told, name, sizeof name) && !run->options->batch && s_connect (run))
         s_clean (run, name);
     _exit (0);
 }

@@ -49,13 +49,14 @@ typedef enum {
 } reduce_form_t;
 
 typedef struct reduce {
-    command_call_t *call;        //  The parsed command line
-    const char *group;           //  Group of the tasks
-    map_local_t *local;          //  Broker and worker of --local; null without --local
-    reduce_plan_t plan;          //  Pieces of the input
-    reduce_terms_t terms;        //  Terms of all tasks
-    char *shuffle;               //  Memory of the text in `terms`
-    char *result;                //  The same for the place of --out
+    command_call_t *call;             //  The parsed command line
+    const reduce_options_t *options;  //  Options of the command
+    const char *group;                //  Group of the tasks
+    map_local_t *local;               //  Broker and worker of --local; null without --local
+    reduce_plan_t plan;               //  Pieces of the input
+    reduce_terms_t terms;             //  Terms of all tasks
+    char *shuffle;                    //  Memory of the text in `terms`
+    char *result;                     //  The same for the place of --out
     char *stored;                //  Partitions that were there: "\n00000\n00003\n"; or null
     reduce_work_t *work;         //  Steps, and their results so far
     reduce_output_t *output;     //  Prints the partitions in order

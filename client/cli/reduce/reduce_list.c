@@ -158,7 +158,7 @@ s_list (reduce_t *self, const s_input_t *input, uint64_t split)
         "env",        self->form == REDUCE_VERSIONS ? VERSIONS "=1" : VERSIONS "=",
         "stint-data", "list",
         "--split",    size,
-        "--records",  self->terms.wish->records ? self->terms.wish->records : "lines"};
+        "--records",  self->options->records ? self->options->records : "lines"};
     for (; count < sizeof own / sizeof *own; count++)
         words [count] = own [count];
     for (size_t at = 0; at < input->count; at++)
@@ -227,11 +227,11 @@ int
 reduce_list (reduce_t *self)
 {
     s_input_t inputs [2];
-    uint64_t split = (uint64_t) self->terms.wish->split;
+    uint64_t split = (uint64_t) self->options->split;
     s_part (self->call, inputs);
-    int code = s_find (&inputs [0], self->call->local);
+    int code = s_find (&inputs [0], self->options->local);
     if (code == COMMAND_OK)
-        code = s_find (&inputs [1], self->call->local);
+        code = s_find (&inputs [1], self->options->local);
     for (int side = 0; side < 2 && code == COMMAND_OK; side++)
         s_check_out (self, &inputs [side]);
     uint64_t first = split ? split : reduce_plan_split (UINT32_MAX);

@@ -33,7 +33,7 @@ reduce_choose (reduce_t *self)
     if (self->chosen)
         return;
     self->chosen = true;
-    if (self->terms.named || self->call->json || self->call->batch || !location
+    if (self->terms.named || self->call->json || self->options->batch || !location
         || access (location, R_OK) != 0)
         return;
     snprintf (self->out, sizeof self->out, "%.*s",

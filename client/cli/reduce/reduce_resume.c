@@ -131,7 +131,7 @@ reduce_resume (reduce_t *self)
     command_notice (self->call,
                     "batch %s/%s continues: %" PRIu32 " of %zu pieces and %" PRIu32
                     " partitions have ended",
-                    self->group, self->call->batch,
+                    self->group, self->options->batch,
                     self->work ? reduce_work_count (self->work, REDUCE_MAP) : 0,
                     self->plan.count,
                     self->work ? reduce_work_count (self->work, REDUCE_REDUCE) : 0);

@@ -52,7 +52,7 @@ static bool
 s_is_taken (reduce_t *self)
 {
     stint_bytes_t batch;
-    return self->call->batch
+    return self->options->batch
            && known_batch_number (self->call, stint_batch_number (self->batch), &batch)
                   == COMMAND_OK
            && answer_number (batch, "pushed") > self->before + self->pushed_count;
@@ -66,7 +66,7 @@ s_fail_cancelled (reduce_t *self)
 {
     int64_t until = stint_clock_ms () + TAKEN_MS;
     map_report_hide (self->report);
-    while (self->call->batch && !command_interrupted () && stint_clock_ms () < until) {
+    while (self->options->batch && !command_interrupted () && stint_clock_ms () < until) {
         if (s_is_taken (self))
             return s_fail_taken (self);
         poll (NULL, 0, FETCH_MS);
@@ -111,7 +111,7 @@ s_pushed (reduce_t *self)
 static stint_status_t
 s_push_task (reduce_t *self)
 {
-    stint_terms_t terms = self->call->terms;
+    stint_terms_t terms = self->options->terms;
     terms.delay = self->trials [self->step.kind][self->step.index].delay_ms;
     if (self->step.kind == REDUCE_MAP && !terms.prefers)
         terms.prefers = self->plan.pieces [self->step.index].prefers;
@@ -144,7 +144,8 @@ s_has_room (const reduce_t *self)
     if (self->doubtful && reduces && self->open > 0 && self->open >= self->state.slots)
         return false;
     //  With --local, the worker has this limit
-    if (self->call->jobs > 0 && !self->local && self->open >= (size_t) self->call->jobs)
+    if (self->options->jobs > 0 && !self->local
+        && self->open >= (size_t) self->options->jobs)
         return false;
     uint64_t least =
         2 * self->state.slots > OPEN_LEAST ? 2 * self->state.slots : OPEN_LEAST;
@@ -191,13 +192,13 @@ static bool
 s_part (reduce_t *self)
 {
     if (reduce_work_count (self->work, REDUCE_REDUCE) > 0
-        || (self->call->batch && reduce_work_count (self->work, REDUCE_MAP) > 0))
+        || (self->options->batch && reduce_work_count (self->work, REDUCE_MAP) > 0))
         return false;
     map_report_hide (self->report);
     command_notice (self->call,
                     "a worker has an older stint: each small file has its own task");
     self->form = REDUCE_APART;
-    self->differs = self->call->batch != NULL;
+    self->differs = self->options->batch != NULL;
     self->code = COMMAND_FAILED;
     return true;
 }
@@ -227,8 +228,9 @@ s_on_failure (reduce_t *self, reduce_step_t step, int code, stint_bytes_t error)
         && (s_leave_versions (self, step) || s_part (self)))
         return;
     reduce_trial_t *trial = &self->trials [step.kind][step.index];
-    uint32_t most =
-        self->call->terms.max_attempts > 0 ? (uint32_t) self->call->terms.max_attempts : 1;
+    uint32_t most = self->options->terms.max_attempts > 0
+                        ? (uint32_t) self->options->terms.max_attempts
+                        : 1;
     bool final = (code >= 64 && code <= 66) || (code >= 76 && code <= 78) || code == 100
                  || code == 126 || code == 127;
     if (code == REDUCE_LATER && most < LATER_MAX)
@@ -509,7 +511,7 @@ s_look_at_batch (reduce_t *self)
         map_report_hide (self->report);
         self->code = s_fail_taken (self);
     }
-    else if (self->call->batch
+    else if (self->options->batch
              && known_batch_number (self->call, number, &batch) == COMMAND_OK
              && known_batch_ended (batch) > self->before + self->pushed_count - self->open)
         s_read_missed (self);

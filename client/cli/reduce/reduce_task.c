@@ -134,13 +134,13 @@ s_begin (s_words_t *self, const reduce_terms_t *terms, reduce_step_t step,
         s_add (self, words [at]);
     if (third)
         s_add (self, third);
-    if (terms->wish->key >= 0)
-        s_add_number (self, "--key", (uint64_t) terms->wish->key);
+    if (terms->options->key >= 0)
+        s_add_number (self, "--key", (uint64_t) terms->options->key);
     s_add_option (self, "--tab", terms->tab);
-    if (terms->wish->memory > 0)
-        s_add_number (self, "--memory", (uint64_t) terms->wish->memory);
-    if (terms->wish->count || terms->wish->sum)
-        s_add (self, terms->wish->count ? "--count" : "--sum");
+    if (terms->options->memory > 0)
+        s_add_number (self, "--memory", (uint64_t) terms->options->memory);
+    if (terms->options->count || terms->options->sum)
+        s_add (self, terms->options->count ? "--count" : "--sum");
 }
 
 //  Copies pieces without the versions of their files: see stint_piece.h. The caller frees
@@ -172,8 +172,9 @@ s_write_map (const reduce_terms_t *terms, const reduce_piece_t *piece, reduce_st
     s_add_option (&words, "--piece", plain ? plain : piece->text);
     s_add_number (&words, "--partitions", terms->partitions);
     s_add_option (&words, "--name", name);
-    s_add_option (&words, "--map", piece->side == 2 ? terms->wish->map2 : terms->wish->map);
-    s_add_option (&words, "--combine", terms->wish->combine);
+    s_add_option (&words, "--map",
+                  piece->side == 2 ? terms->options->map2 : terms->options->map);
+    s_add_option (&words, "--combine", terms->options->combine);
     stint_bytes_t payload =
         reduce_task_command (words.words, words.count, (stint_bytes_t){NULL, 0});
     free (plain);
@@ -194,7 +195,7 @@ s_write_reduce (const reduce_terms_t *terms, const reduce_work_t *work, reduce_s
         s_begin (&words, terms, step, s_file_script, name);
     else
         s_begin (&words, terms, step, s_reduce_script, NULL);
-    s_add_option (&words, "--reduce", terms->wish->reduce);
+    s_add_option (&words, "--reduce", terms->options->reduce);
     if (terms->named)
         snprintf (name, sizeof name, "part-%05" PRIu32, step.index);
     snprintf (out, sizeof out, "%s/%s", terms->out ? terms->out : "", name);
@@ -231,7 +232,7 @@ s_sum (uint32_t *sum, const char *text)
 uint32_t
 reduce_task_sum (const reduce_plan_t *plan, const reduce_terms_t *terms)
 {
-    const reduce_wish_t *wish = terms->wish;
+    const reduce_options_t *options = terms->options;
     uint32_t sum = 2166136261U;
     char numbers [96];
     for (size_t at = 0; at < plan->count; at++) {
@@ -240,14 +241,14 @@ reduce_task_sum (const reduce_plan_t *plan, const reduce_terms_t *terms)
         free (text);
         s_sum (&sum, plan->pieces [at].side == 2 ? "2" : "1");
     }
-    snprintf (numbers, sizeof numbers, "%d %d %" PRId64 " %" PRId64, wish->count, wish->sum,
-              wish->key, wish->partitions);
+    snprintf (numbers, sizeof numbers, "%d %d %" PRId64 " %" PRId64, options->count,
+              options->sum, options->key, options->partitions);
     if (terms->changes)
         snprintf (numbers + strlen (numbers), 24, " %" PRIx64, terms->changes);
-    const char *texts [] = {wish->map,
-                            wish->map2,
-                            wish->reduce,
-                            wish->combine,
+    const char *texts [] = {options->map,
+                            options->map2,
+                            options->reduce,
+                            options->combine,
                             terms->tab,
                             numbers,
                             terms->named ? terms->out : NULL};

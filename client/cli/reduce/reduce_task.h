@@ -14,7 +14,7 @@
 #ifndef CLIENT_REDUCE_TASK_H
 #define CLIENT_REDUCE_TASK_H
 
-#include "client/cli/call/command_wish.h"
+#include "client/cli/reduce/reduce_options.h"
 #include "client/cli/reduce/reduce_work.h"
 #include "common/proto/stint_pack.h"
 #include "common/run/frames.h"
@@ -22,20 +22,20 @@
 //  The terms of all tasks of a run.
 
 typedef struct {
-    const reduce_wish_t *wish;  //  Options of the user
-    const char *tab;            //  Separator of fields; null: a tab
-    const char *shuffle;        //  Folder for the output of map steps; null: the
-                                //  shelf of each worker
-    const char *out;            //  Folder for the output of reduce steps; null: it is
-                                //  the result of the task
-    bool named;                 //  Files in `out` are for the user: part-00000
-    bool filed;                 //  Without `out`: the next reduce step stores its output
-                                //  beside that of map steps
-    uint64_t changes;           //  Differs after a change of the input; 0: unknown
-    bool plain;                 //  Pieces do not name the version of their file
-    char run [160];             //  Name of the folder for temporary files
-    uint32_t sum;               //  Checksum of the input and the options
-    uint32_t partitions;        //  Number of partitions
+    const reduce_options_t *options;  //  Options of the user
+    const char *tab;                  //  Separator of fields; null: a tab
+    const char *shuffle;              //  Folder for the output of map steps; null: the
+                                      //  shelf of each worker
+    const char *out;                  //  Folder for the output of reduce steps; null: it is
+                                      //  the result of the task
+    bool named;                       //  Files in `out` are for the user: part-00000
+    bool filed;           //  Without `out`: the next reduce step stores its output
+                          //  beside that of map steps
+    uint64_t changes;     //  Differs after a change of the input; 0: unknown
+    bool plain;           //  Pieces do not name the version of their file
+    char run [160];       //  Name of the folder for temporary files
+    uint32_t sum;         //  Checksum of the input and the options
+    uint32_t partitions;  //  Number of partitions
 } reduce_terms_t;
 
 //  The answer of a task. Begin with all members zero.

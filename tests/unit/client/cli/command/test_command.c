@@ -5,10 +5,13 @@
 #include <criterion/redirect.h>
 #include <stddef.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
+#include "client/cli/command/command_hold.h"
 #include "client/cli/command/command_line.h"
 #include "client/cli/command/command_table.h"
+#include "client/cli/map/map_options.h"
 
 #define WORDS_MAX 16
 
@@ -30,8 +33,32 @@ s_parse (const char *line)
             *at++ = 0;
     }
     words [count] = NULL;
+    free (s_call.options);
     s_call = (command_call_t){.command = NULL};
     return command_parse (&s_call, count, words);
+}
+
+static const map_options_t *
+s_map (void)
+{
+    return s_call.options;
+}
+
+static const hold_options_t *
+s_lock (void)
+{
+    return s_call.options;
+}
+
+//  Returns the value of an option of a command whose struct is private.
+
+static const void *
+s_value (const char *flag)
+{
+    const command_option_t *option = s_call.command->options [0].rows;
+    while (strcmp (option->row.flag, flag) != 0)
+        option++;
+    return (const char *) s_call.options + option->offset;
 }
 
 static void
@@ -55,7 +82,8 @@ Test (command, options_stand_before_and_behind_the_command)
                   COMMAND_OK);
     s_expect_command ("push", 2);
     cr_expect_str_eq (s_call.broker, "ipc:///x");
-    cr_expect (s_call.json && s_call.verbose && s_call.wait && !s_call.quiet);
+    cr_expect (s_call.json && s_call.verbose && *(const bool *) s_value ("wait")
+               && !s_call.quiet);
     cr_expect_str_eq (s_call.words [0], "resize");
     cr_expect_str_eq (s_call.words [1], "a.jpg");
 }
@@ -65,19 +93,19 @@ Test (command, values_have_units_and_ranges)
     cr_assert_eq (s_parse ("stint map g --timeout=2m --window 10 -0u -oout"), COMMAND_OK);
     s_expect_command ("map", 1);
     cr_expect_eq (s_call.timeout_ms, 120000);
-    cr_expect_eq (s_call.window, 10);
-    cr_expect (s_call.null && s_call.unordered && !s_call.files);
-    cr_expect_str_eq (s_call.out, "out");
+    cr_expect_eq (s_map ()->window, 10);
+    cr_expect (s_map ()->null && s_map ()->unordered && !s_map ()->files);
+    cr_expect_str_eq (s_map ()->out, "out");
 }
 
 Test (command, that_no_task_may_die_is_not_the_same_as_no_limit)
 {
     cr_assert_eq (s_parse ("stint map g --max-failures 0 --then x -d"), COMMAND_OK);
-    cr_expect_eq (s_call.max_failures, 0);
-    cr_expect_str_eq (s_call.follow_success, "x");
-    cr_expect (s_call.detach);
+    cr_expect_eq (s_map ()->max_failures, 0);
+    cr_expect_str_eq (s_map ()->task.follow_success, "x");
+    cr_expect (s_map ()->detach);
     cr_assert_eq (s_parse ("stint map g"), COMMAND_OK);
-    cr_expect_eq (s_call.max_failures, -1);
+    cr_expect_eq (s_map ()->max_failures, -1);
 }
 
 Test (command, behind_two_dashes_nothing_is_an_option)
@@ -85,7 +113,7 @@ Test (command, behind_two_dashes_nothing_is_an_option)
     cr_assert_eq (s_parse ("stint push g -- --wait"), COMMAND_OK);
     s_expect_command ("push", 2);
     cr_expect_str_eq (s_call.words [1], "--wait");
-    cr_expect_not (s_call.wait);
+    cr_expect_not (*(const bool *) s_value ("wait"));
     cr_assert_eq (s_parse ("stint push g -"), COMMAND_OK);
     cr_expect_str_eq (s_call.words [1], "-");
 }
@@ -99,7 +127,7 @@ Test (command, words_among_options_keep_their_order)
     cr_expect_str_eq (s_call.words [2], "-x");
     cr_expect_str_eq (s_call.words [3], "c");
     cr_expect_null (s_call.words [4]);
-    cr_expect (s_call.at_once);
+    cr_expect (s_lock ()->at_once);
 }
 
 Test (command, long_options_may_be_abbreviated)
@@ -107,8 +135,8 @@ Test (command, long_options_may_be_abbreviated)
     cr_assert_eq (s_parse ("stint --vers"), COMMAND_OK);
     cr_expect (s_call.version);
     cr_assert_eq (s_parse ("stint lock a --no --del=1s"), COMMAND_OK);
-    cr_expect (s_call.at_once);
-    cr_expect_eq (s_call.delay_ms, 1000);
+    cr_expect (s_lock ()->at_once);
+    cr_expect_eq (s_lock ()->delay_ms, 1000);
     cr_assert_eq (s_parse ("stint --quiet push --no-quiet g"), COMMAND_OK);
     cr_expect_not (s_call.quiet);
 }
@@ -117,7 +145,7 @@ Test (command, behind_a_program_nothing_is_an_option)
 {
     cr_assert_eq (s_parse ("stint run -g gpus ls --json -q"), COMMAND_OK);
     s_expect_command ("run", 3);
-    cr_expect_str_eq (s_call.group, "gpus");
+    cr_expect_str_eq (*(const char *const *) s_value ("group"), "gpus");
     cr_expect_str_eq (s_call.words [1], "--json");
     cr_expect (!s_call.json && !s_call.quiet);
 }
@@ -207,12 +235,12 @@ Test (command, an_argument_too_many_is_told)
 }
 
 static void
-s_expect_options (const command_option_t *option)
+s_expect_options (const command_option_t *option, size_t size)
 {
     for (; option->row.flag; option++) {
         cr_expect_eq (option->row.argument == NULL,
                       option->row.type == STINT_OPTION_BOOLEAN);
-        cr_expect_lt (option->offset, sizeof (command_call_t));
+        cr_expect_lt (option->offset, size);
         cr_expect_not_null (option->row.help, "%s", option->row.flag);
     }
 }
@@ -235,7 +263,8 @@ Test (command, the_table_is_sound)
         cr_expect_leq (strlen (command->summary), 66, "%s", command->name);
         cr_expect (command->summary [0] >= 'a' && command->summary [0] <= 'z');
         s_expect_lines (command);
-        for (size_t at = 0; at < COMMAND_TABLES && command->options [at]; at++)
-            s_expect_options (command->options [at]);
+        for (size_t at = 0; at < COMMAND_TABLES && command->options [at].rows; at++)
+            s_expect_options (command->options [at].rows,
+                              command->options_size - command->options [at].offset);
     }
 }

@@ -55,17 +55,17 @@ Test (reduce_task, other_answers_are_recognized)
 Test (reduce_task, the_checksum_depends_on_input_and_programs)
 {
     reduce_plan_t plan = {.count = 0};
-    reduce_wish_t wish = {.key = -1, .map = "cat"};
-    reduce_terms_t terms = {.wish = &wish};
+    reduce_options_t options = {.key = -1, .map = "cat"};
+    reduce_terms_t terms = {.options = &options};
     reduce_plan_add (&plan, 1, stint_bytes_of ("0+1 lines /a\n"));
     uint32_t sum = reduce_task_sum (&plan, &terms);
     cr_expect_eq (reduce_task_sum (&plan, &terms), sum);
-    wish.map = "tac";
+    options.map = "tac";
     cr_expect_neq (reduce_task_sum (&plan, &terms), sum);
-    wish.map = "cat";
-    wish.key = 2;
+    options.map = "cat";
+    options.key = 2;
     cr_expect_neq (reduce_task_sum (&plan, &terms), sum);
-    wish.key = -1;
+    options.key = -1;
     plan.pieces [0].side = 2;
     cr_expect_neq (reduce_task_sum (&plan, &terms), sum);
     reduce_plan_clear (&plan);
@@ -74,8 +74,8 @@ Test (reduce_task, the_checksum_depends_on_input_and_programs)
 Test (reduce_task, an_older_worker_gets_pieces_without_versions)
 {
     reduce_plan_t plan = {.count = 0};
-    reduce_wish_t wish = {.key = -1};
-    reduce_terms_t terms = {.wish = &wish, .partitions = 1, .plain = true};
+    reduce_options_t options = {.key = -1};
+    reduce_terms_t terms = {.options = &options, .partitions = 1, .plain = true};
     char text [] = "0+9@9.a1.7 lines /a@b c\n9+1@9.a1.7 lines /d";
     plan.pieces = &(reduce_piece_t){.text = text, .side = 1};
     plan.count = 1;

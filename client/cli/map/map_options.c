@@ -1,0 +1,86 @@
+//  map_options: the options of map and array, and checks that they fit together
+//  SPDX-License-Identifier: MPL-2.0
+
+#include "client/cli/map/map_options.h"
+
+#include <string.h>
+
+#include "client/cli/call/command_options.h"
+#include "client/cli/call/follow.h"
+
+#define BROKER "a permanent broker: stint-broker &"
+#define RUNNING "stint group set GROUP max_running=N"
+#define CLASH(option, other) option " does not work with " other
+
+#define OPTIONS_TYPE map_options_t
+
+const command_option_t map_options_shared [] = {
+    OPTION_SWITCH ("unordered", 'u', unordered,
+                   "print each result as soon as its task has ended"),
+    OPTION_COUNT ("window", 0, window, "N", 1, 1000000,
+                  "maximum tasks in flight, 1 to 1000000 (default 4096)"),
+    OPTION_PATH ("out", 'o', out, "DIR",
+                 "write the result of input N to DIR/N instead of printing it"),
+    OPTION_PATH ("joblog", 0, joblog, "FILE",
+                 "write a job log in the format of GNU parallel"),
+    OPTION_SWITCH ("local", 0, local, "use a temporary broker and worker"),
+    OPTION_COUNT ("jobs", 'j', jobs, "N", 1, 1000,
+                  "maximum concurrent tasks (default with --local: one per CPU)"),
+    OPTION_TEXT ("batch", 0, batch, "NAME",
+                 "name the batch, so that the map can be resumed"),
+    OPTION_COUNT ("max-failures", 0, max_failures, "N", 0, 4000000000,
+                  "cancel the rest when more than N tasks are dead"),
+    OPTION_TEXT ("halt", 0, halt, "WHEN,WHY=N",
+                 "stop early on a condition, such as soon,fail=10%"),
+    OPTION_SWITCH ("detach", 'd', detach,
+                   "push all tasks, print the batch's name and exit"),
+    OPTIONS_END,
+};
+
+const command_option_t map_options_input [] = {
+    OPTION_SWITCH ("files", 0, files, "push each FILE's name as one task"),
+    OPTION_SIZE ("split", 0, split,
+                 "split each FILE into pieces of about this size, such as 64M"),
+    OPTION_SWITCH ("at-worker", 0, at_worker,
+                   "with --split: the FILEs are accessible only to the workers"),
+    OPTION_SWITCH ("null", '0', null,
+                   "input items end in a null byte instead of a newline"),
+    OPTION_SWITCH ("csv", 0, csv, "tasks are rows of CSV; {2} is the second field"),
+    OPTION_SWITCH ("header", 0, header,
+                   "with --csv: the first row names the fields; with --split: repeat the "
+                   "first row in each piece"),
+    OPTION_TEXT (
+        "separator", 0, separator, "CHARACTER",
+        "with --csv: field separator (default: detected); with --split: record terminator"),
+    OPTIONS_END,
+};
+
+int
+map_options_check (const command_call_t *call)
+{
+    const map_options_t *options = call->options;
+    const stint_terms_t *terms = &options->task.terms;
+    bool after = options->task.after_tasks || options->task.after_batches;
+    bool once = options->local && terms->max_attempts == 0;
+    const command_mistake_t mistakes [] = {
+        //  A detached map does not wait for results
+        {options->detach && options->out, CLASH ("--out", "--detach"),
+         "the results: stint batch wait NAME; stint result --batch NAME --out DIR"},
+        {options->detach && options->joblog, CLASH ("--joblog", "--detach"),
+         "the tasks: stint ls --batch NAME"},
+        {options->detach && options->halt && strcmp (options->halt, "never") != 0,
+         CLASH ("--halt", "--detach"), "use --max-failures N, which the broker enforces"},
+        {options->detach && options->window > 0, CLASH ("--window", "--detach"), RUNNING},
+        {options->detach && options->jobs > 0, CLASH ("--jobs", "--detach"), RUNNING},
+        //  A temporary broker has no other tasks, groups or workers, and ends with the map
+        {options->local && after, CLASH ("--after", "--local"), BROKER},
+        {options->local && follow_wanted (&options->task),
+         CLASH ("--then, --else or --finally", "--local"),
+         "as in: stint map --local ... && NEXT"},
+        {options->local && terms->needs, CLASH ("--needs", "--local"), BROKER},
+        {once && (terms->backoff > 0 || terms->backoff_max > 0),
+         CLASH ("--backoff", "--local"),
+         "tasks are tried once; more often with --attempts N"},
+    };
+    return command_check (call, mistakes, sizeof mistakes / sizeof *mistakes);
+}
