@@ -8,6 +8,7 @@
 
 #include "client/cli/call/command_call.h"
 #include "client/cli/command/command_line.h"
+#include "client/cli/command/command_table.h"
 #include "client/cli/local/task_program.h"
 
 static volatile sig_atomic_t s_signal;  //  Signal that has ended the command; 0: none
@@ -94,14 +95,14 @@ s_run (command_call_t *call)
     call->terminal = isatty (STDOUT_FILENO);
     call->colored = s_colored (call);
     if (call->version)
-        call->command = command_find ("version");
+        call->command = &command_version;
     else if (call->help) {
         command_print_help (call->command);
-        call->command = command_find ("help");  //  Unlike the named command, not essential
+        call->command = &command_help;  //  Unlike the named command, not essential
         return command_finish (COMMAND_OK);
     }
     if (!call->command)
-        command_select (call, command_find ("status"));
+        command_select (call, &command_status);
     int code = call->command->alone ? COMMAND_OK : command_connect (call);
     if (code == COMMAND_OK)
         code = call->command->run (call);

@@ -45,7 +45,8 @@ typedef struct {
 typedef struct command command_t;
 
 typedef struct {
-    const command_t *command;  //  The command; null if none was named
+    const command_t *const *commands;  //  All commands; the last element is null
+    const command_t *command;          //  The command; null if none was named
 
     const char *broker;    //  --broker: the broker's endpoint; null if not given
     const char *key_file;  //  --key-file; null if not given

@@ -7,10 +7,10 @@
 #include <string.h>
 
 #include "client/cli/call/command_call.h"
+#include "client/cli/call/command_find.h"
 #include "client/cli/call/command_list.h"
 #include "client/cli/call/command_options.h"
 #include "client/cli/call/known_batch.h"
-#include "client/cli/command/command_line.h"
 #include "client/cli/command/command_table.h"
 #include "client/cli/map/map_report.h"
 #include "client/library/stint_client_sets.h"

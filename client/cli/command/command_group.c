@@ -6,9 +6,9 @@
 #include <string.h>
 
 #include "client/cli/call/command_call.h"
+#include "client/cli/call/command_find.h"
 #include "client/cli/call/command_list.h"
 #include "client/cli/call/command_options.h"
-#include "client/cli/command/command_line.h"
 #include "client/cli/command/command_table.h"
 #include "client/library/stint_client_admin.h"
 #include "client/shared/print/answer.h"

@@ -8,9 +8,9 @@
 #include <unistd.h>
 
 #include "client/cli/call/command_call.h"
+#include "client/cli/call/command_find.h"
 #include "client/cli/call/command_list.h"
 #include "client/cli/call/command_options.h"
-#include "client/cli/command/command_line.h"
 #include "client/cli/command/command_table.h"
 #include "client/cli/local/key_folder.h"
 #include "client/cli/local/key_spread.h"

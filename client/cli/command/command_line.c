@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "client/cli/call/command_call.h"
+#include "client/cli/call/command_find.h"
 #include "client/cli/call/command_options.h"
 #include "client/cli/command/command_table.h"
 #include "client/shared/print/text.h"
@@ -17,7 +18,6 @@
 #include "common/text/stint_path.h"
 
 #define OPTIONS_MAX 64
-#define HINT_SIZE 256
 
 //  The options that are allowed at the current position of the command line.
 
@@ -35,21 +35,6 @@ s_add_options (options_t *self, const command_option_t *options, char *values)
         self->values [self->count] = values + options->offset;
         self->rows [self->count++] = &options->row;
     }
-}
-
-//  Writes and returns a hint with the usage of the command, or of the program.
-
-static const char *
-s_help_hint (const command_call_t *call, char *hint)
-{
-    if (call->command)
-        snprintf (hint, HINT_SIZE, "usage: stint %s%s%s      more: stint help %s",
-                  call->command->name, call->command->arguments ? " " : "",
-                  call->command->arguments ? call->command->arguments : "",
-                  call->command->name);
-    else
-        snprintf (hint, HINT_SIZE, "all commands: stint help");
-    return hint;
 }
 
 //  Stores a path. Expands a path that begins with "~"; the expanded copy is never freed.
@@ -115,11 +100,12 @@ static int
 s_take_options (command_call_t *call, const options_t *options, stint_arguments_t *line,
                 char **argv, bool to_first)
 {
-    char hint [HINT_SIZE];
+    char hint [COMMAND_USAGE_SIZE];
     stint_argument_t found;
     while ((found = stint_arguments_next (line)) != STINT_ARGUMENT_END) {
         if (found == STINT_ARGUMENT_WRONG)
-            return command_fail (COMMAND_USAGE, s_help_hint (call, hint), "%s", line->text);
+            return command_fail (COMMAND_USAGE, command_usage (call, hint), "%s",
+                                 line->text);
         if (found == STINT_ARGUMENT_OPTION) {
             int code = s_take_option (options, line->option, line->text);
             if (code != COMMAND_OK)
@@ -143,16 +129,6 @@ command_table (void)
     return rows;
 }
 
-const command_t *
-command_find (const char *name)
-{
-    for (const command_t *const *row = command_table (); *row; row++) {
-        if (strcmp ((*row)->name, name) == 0)
-            return *row;
-    }
-    return NULL;
-}
-
 //  Prints that a command does not exist, and the command with the most similar name.
 //  Returns COMMAND_USAGE.
 
@@ -170,32 +146,6 @@ s_unknown (const char *name)
                          near ? "; did you mean \"" : "", nearest.best, near ? "\"?" : "");
 }
 
-const command_action_t *
-command_find_action (const command_call_t *call, const command_action_t *actions)
-{
-    char usage [HINT_SIZE];
-    s_help_hint (call, usage);
-    const char *command = call->command->name;
-    const char *word = call->count > 0 ? call->words [0] : "list";
-    size_t count = 0;
-    for (const command_action_t *action = actions; action->name; action++, count++) {
-        if (strcmp (action->name, word) != 0)
-            continue;
-        if (call->count >= action->words_min && call->count <= action->words_max)
-            return action;
-        if (call->count < action->words_min)
-            command_fail (COMMAND_USAGE, usage, "%s %s: which %s?", command, word, command);
-        else
-            command_fail (COMMAND_USAGE, usage, "%s %s: \"%s\" is an unexpected argument",
-                          command, word, call->words [action->words_max]);
-        return NULL;
-    }
-    const char *near = text_nearest (word, &actions [0].name, count, sizeof actions [0]);
-    command_fail (COMMAND_USAGE, usage, "%s: \"%s\" is not known%s%s%s", command, word,
-                  near ? "; did you mean \"" : "", near ? near : "", near ? "\"?" : "");
-    return NULL;
-}
-
 //  Checks the number of arguments of the command.
 
 static int
@@ -207,8 +157,8 @@ s_check (command_call_t *call)
     if (!command || call->help || call->version)
         return COMMAND_OK;
 
-    char hint [HINT_SIZE];
-    s_help_hint (call, hint);
+    char hint [COMMAND_USAGE_SIZE];
+    command_usage (call, hint);
     if (call->count < command->words_min)
         return command_fail (COMMAND_USAGE, hint, "%s: an argument is missing",
                              command->name);
@@ -233,6 +183,7 @@ int
 command_parse (command_call_t *call, int argc, char **argv)
 {
     assert (call && argc > 0);
+    call->commands = command_table ();
     options_t options = {.count = 0};
     s_add_options (&options, options_common, (char *) call);
     stint_arguments_t line = {.argv = argv,
@@ -244,7 +195,7 @@ command_parse (command_call_t *call, int argc, char **argv)
     if (code != COMMAND_OK || line.at == argc)
         return code;
 
-    const command_t *command = command_find (argv [line.at]);
+    const command_t *command = command_find (call->commands, argv [line.at]);
     if (!command)
         return s_unknown (argv [line.at]);
 
@@ -362,7 +313,7 @@ s_on_help (command_call_t *call)
 {
     const command_t *command = NULL;
     if (call->count > 0) {
-        command = command_find (call->words [0]);
+        command = command_find (call->commands, call->words [0]);
         if (!command)
             return s_unknown (call->words [0]);
     }

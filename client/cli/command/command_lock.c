@@ -9,10 +9,10 @@
 #include <unistd.h>
 
 #include "client/cli/call/command_call.h"
+#include "client/cli/call/command_find.h"
 #include "client/cli/call/command_list.h"
 #include "client/cli/call/command_options.h"
 #include "client/cli/command/command_hold.h"
-#include "client/cli/command/command_line.h"
 #include "client/cli/command/command_table.h"
 #include "client/library/stint_client_lock.h"
 #include "client/shared/json/json.h"

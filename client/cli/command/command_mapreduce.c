@@ -118,7 +118,7 @@ s_protect (reduce_t *self)
         return;
     char folder [PATH_MAX];
     snprintf (folder, sizeof folder, "%s/%s", self->terms.shuffle, self->terms.run);
-    reduce_remember (self, stint_bytes_of (folder));
+    reduce_guard_add_folder (self, stint_bytes_of (folder));
     reduce_clean_later (self, REDUCE_GUARD_KEEP_MS);
 }
 

@@ -7,9 +7,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "client/cli/call/command_find.h"
 #include "client/cli/call/command_options.h"
-#include "client/cli/command/command_line.h"
-#include "client/cli/command/command_table.h"
 #include "client/cli/top/top_table.h"
 #include "client/shared/print/answer.h"
 #include "client/shared/print/pages.h"
@@ -98,7 +97,7 @@ s_offer_names (const s_line_t *self, const char *command)
 static void
 s_offer_commands (const s_line_t *self)
 {
-    for (const command_t *const *row = command_table (); *row; row++)
+    for (const command_t *const *row = self->call->commands; *row; row++)
         s_offer (self, (*row)->name, (*row)->summary);
 }
 
@@ -335,7 +334,7 @@ s_read (s_line_t *self, char **words, int count)
             words [given++] = words [at];
             program |= self->command->takes_program;
         }
-        else if ((self->command = command_find (word))) {
+        else if ((self->command = command_find (self->call->commands, word))) {
             for (size_t table = 0; table < COMMAND_TABLES; table++)
                 s_add_options (self, self->command->options [table].rows);
         }

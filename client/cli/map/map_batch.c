@@ -12,7 +12,6 @@
 #include "client/cli/call/command_call.h"
 #include "client/cli/call/known_batch.h"
 #include "client/cli/call/map_group.h"
-#include "client/cli/map/map_detach.h"
 #include "client/cli/map/map_options.h"
 #include "client/library/stint_client_key.h"
 #include "client/library/stint_client_tasks.h"
@@ -93,6 +92,18 @@ s_say_continue (const command_call_t *call, uint64_t keep_ms)
 }
 
 void
+map_batch_say_open (const command_call_t *call, const stint_batch_t *batch)
+{
+    const char *group = call->words [0];
+    const char *name = stint_batch_name (batch);
+    command_notice (
+        call,
+        "batch %s/%s is open: dependent tasks wait until it is sealed\n"
+        "       seal it: stint batch seal %s/%s      cancel: stint batch cancel %s/%s",
+        group, name, group, name, group, name);
+}
+
+void
 map_batch_say_left (const command_call_t *call, stint_batch_t *batch, bool open,
                     uint64_t keep_ms)
 {
@@ -116,7 +127,7 @@ map_batch_say_left (const command_call_t *call, stint_batch_t *batch, bool open,
         command_notice (call, "stopped; %" PRIu64 " task%s at the broker", left,
                         left == 1 ? " continues" : "s continue");
     if (!options->batch && open)
-        map_detach_say_open (call, batch);
+        map_batch_say_open (call, batch);
 }
 
 //  Checks the output before a map is continued. A continued map prints all results again,

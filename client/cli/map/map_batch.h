@@ -40,4 +40,7 @@ void map_batch_say_left (const command_call_t *call, stint_batch_t *batch, bool 
 void map_batch_say_failed (const command_call_t *call, stint_batch_t **batch,
                            uint64_t task);
 
+//  Prints that a batch was not sealed, and how to seal or cancel it.
+void map_batch_say_open (const command_call_t *call, const stint_batch_t *batch);
+
 #endif

@@ -16,18 +16,6 @@
 #define FULL_MS 60000  //  Longest wait for a group that is full
 #define INPUT_MS 100   //  Interval for checking for Ctrl-C while there is no input
 
-void
-map_detach_say_open (const command_call_t *call, const stint_batch_t *batch)
-{
-    const char *group = call->words [0];
-    const char *name = stint_batch_name (batch);
-    command_notice (
-        call,
-        "batch %s/%s is open: dependent tasks wait until it is sealed\n"
-        "       seal it: stint batch seal %s/%s      cancel: stint batch cancel %s/%s",
-        group, name, group, name, group, name);
-}
-
 //  The state of a detached map, which pushes all tasks and does not wait for results.
 
 typedef struct {
@@ -212,7 +200,7 @@ map_detach (command_call_t *call, input_t *input, stint_batch_t **batch_p,
     if (code != COMMAND_OK) {
         if (batch && !way.taken) {
             stint_batch_flush (batch);
-            map_detach_say_open (call, batch);
+            map_batch_say_open (call, batch);
         }
         return code;
     }

@@ -16,7 +16,4 @@
 int map_detach (command_call_t *call, input_t *input, stint_batch_t **batch,
                 map_resume_t *resume);
 
-//  Prints that a batch was not sealed, and how to seal or cancel it.
-void map_detach_say_open (const command_call_t *call, const stint_batch_t *batch);
-
 #endif

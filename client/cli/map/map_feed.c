@@ -34,17 +34,6 @@ map_say_note (const command_call_t *call, input_t *input, map_report_t *report)
     command_notice (call, "%s", text);
 }
 
-void
-map_say_full (map_t *self)
-{
-    if (self->full_said)
-        return;
-    map_report_hide (self->report);
-    command_notice (self->call, "waiting for room in group \"%s\": %s", self->group,
-                    stint_client_error (self->call->client));
-    self->full_said = true;
-}
-
 //  Records that the current task was pushed.
 
 static feed_t

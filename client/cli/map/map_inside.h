@@ -77,7 +77,7 @@ typedef struct {
 bool map_endure (map_t *self, stint_status_t status);
 
 //  Pushes a limited number of tasks, as long as the input has tasks and the group has room.
-//  map_feed and the next three functions are in map_feed.c.
+//  map_feed and the next two functions are in map_feed.c.
 feed_t map_feed (map_t *self);
 
 //  Prints the error of an input. Returns COMMAND_INPUT.
@@ -88,7 +88,7 @@ int map_fail_input (const input_t *input);
 void map_say_note (const command_call_t *call, input_t *input, map_report_t *report);
 
 //  Tells the user once that the group is full, and that the map waits for room. map_look
-//  ends the wait if there is no progress.
+//  ends the wait if there is no progress. In map_look.c.
 void map_say_full (map_t *self);
 
 //  Reads results of tasks that ended before this map began. Returns false if there are no

@@ -196,3 +196,14 @@ map_endure (map_t *self, stint_status_t status)
     self->code = map_batch_fail (self->call, status);
     return false;
 }
+
+void
+map_say_full (map_t *self)
+{
+    if (self->full_said)
+        return;
+    map_report_hide (self->report);
+    command_notice (self->call, "waiting for room in group \"%s\": %s", self->group,
+                    stint_client_error (self->call->client));
+    self->full_said = true;
+}

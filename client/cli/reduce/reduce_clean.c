@@ -15,17 +15,17 @@
 #define CLEAN_MS 5000  //  Longest wait for a worker that deletes the files
 #define KEY_SIZE 64    //  Size of a unique key, with its final null
 
-void
+const char *
 reduce_remember (reduce_t *self, stint_bytes_t folder)
 {
     for (size_t at = 0; at < self->folder_count; at++) {
         if (stint_text_is (folder, self->folders [at]))
-            return;
+            return NULL;
     }
     self->folders = stint_grow (self->folders, self->folder_count, sizeof *self->folders);
     char *copy = stint_copy_part ((const char *) folder.data, folder.size);
     self->folders [self->folder_count++] = copy;
-    reduce_guard_tell (self->guard, copy);
+    return copy;
 }
 
 //  Pushes a task that deletes the folders after `delay_ms`. It replaces an earlier one of

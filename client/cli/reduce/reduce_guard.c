@@ -181,10 +181,11 @@ reduce_guard_tell_batch (reduce_guard_t *self, const struct reduce *run)
 }
 
 void
-reduce_guard_tell (reduce_guard_t *self, const char *folder)
+reduce_guard_add_folder (struct reduce *run, stint_bytes_t folder)
 {
-    if (self)
-        dprintf (self->pipe, "%s\n", folder);
+    const char *added = reduce_remember (run, folder);
+    if (added && run->guard)
+        dprintf (run->guard->pipe, "%s\n", added);
 }
 
 void

@@ -12,6 +12,8 @@
 #ifndef CLIENT_REDUCE_GUARD_H
 #define CLIENT_REDUCE_GUARD_H
 
+#include "common/stint.h"
+
 #define REDUCE_GUARD_KEEP_MS 86400000  //  Age at which files of a lost run are deleted
 
 struct reduce;
@@ -24,8 +26,8 @@ reduce_guard_t *reduce_guard_new (struct reduce *run);
 //  Tells the guard the number, the checksum and the name of the batch.
 void reduce_guard_tell_batch (reduce_guard_t *self, const struct reduce *run);
 
-//  Tells the guard about a folder with temporary files. Does nothing if `self` is null.
-void reduce_guard_tell (reduce_guard_t *self, const char *folder);
+//  Records a folder with temporary files, and tells the guard of the run, if it has one.
+void reduce_guard_add_folder (struct reduce *run, stint_bytes_t folder);
 
 //  Ends the guard, which then leaves everything as it is, and sets the caller's pointer to
 //  null.

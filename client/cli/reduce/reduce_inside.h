@@ -131,8 +131,9 @@ void reduce_choose (reduce_t *self);
 //  Creates the steps for this number of partitions.
 void reduce_prepare (reduce_t *self, uint32_t partitions);
 
-//  Records that a folder has temporary files. Copies the text. In reduce_clean.c.
-void reduce_remember (reduce_t *self, stint_bytes_t folder);
+//  Records that a folder has temporary files. Returns its copy of the text, or null if
+//  the folder was known. In reduce_clean.c.
+const char *reduce_remember (reduce_t *self, stint_bytes_t folder);
 
 //  Deletes the temporary files at the workers. Returns false if the task that does so still
 //  waits for a worker; reduce_clean_later would replace it. In reduce_clean.c.

@@ -323,7 +323,8 @@ reduce_take (reduce_t *self)
     bool valid = reduce_work_mapped (self->work, answer->step.index, place);
     const uint8_t *slash = memrchr (place.data, '/', place.size);
     if (valid && slash)
-        reduce_remember (self, (stint_bytes_t){place.data, (size_t) (slash - place.data)});
+        reduce_guard_add_folder (
+            self, (stint_bytes_t){place.data, (size_t) (slash - place.data)});
     free ((void *) (uintptr_t) place.data);
     return valid;
 }

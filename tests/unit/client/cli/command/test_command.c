@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "client/cli/call/command_find.h"
 #include "client/cli/command/command_hold.h"
 #include "client/cli/command/command_line.h"
 #include "client/cli/command/command_table.h"
@@ -258,7 +259,7 @@ Test (command, the_table_is_sound)
 {
     for (const command_t *const *row = command_table (); *row; row++) {
         const command_t *command = *row;
-        cr_expect_eq (command_find (command->name), command);
+        cr_expect_eq (command_find (command_table (), command->name), command);
         cr_expect_not_null (command->run);
         cr_expect_leq (strlen (command->summary), 66, "%s", command->name);
         cr_expect (command->summary [0] >= 'a' && command->summary [0] <= 'z');
