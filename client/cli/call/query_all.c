@@ -16,27 +16,22 @@ s_is_passed_over (stint_bytes_t name, const char *list)
            || stint_text_is (name, list);
 }
 
-//  Copies the entries of an answer, except for the list, `after` and `last`. Returns their
-//  number. If `writer` is null, only counts the entries.
+//  Copies the entries of an answer, except for the list, `after` and `last`.
 
-static uint32_t
+static void
 s_copy_entries (stint_bytes_t map, const char *list, stint_writer_t *writer)
 {
     stint_reader_t reader = stint_reader_of (map);
     uint32_t pairs = stint_read_map (&reader);
-    uint32_t count = 0;
     for (uint32_t pair = 0; pair < pairs && !reader.bad; pair++) {
         stint_bytes_t name = stint_read_bytes (&reader);
         stint_bytes_t value = stint_read_skip (&reader);
         if (reader.bad || s_is_passed_over (name, list))
             continue;
-        count++;
-        if (writer) {
-            stint_write_string (writer, name);
-            stint_write_raw (writer, value);
-        }
+
+        stint_write_string (writer, name);
+        stint_write_raw (writer, value);
     }
-    return count;
 }
 
 int
@@ -46,16 +41,17 @@ query_all (command_call_t *call, const stint_query_t *query, const char *list,
     stint_query_t next = *query;
     uint64_t last = 0;
     uint32_t count = 0;
-    size_t where = 0;
+    size_t where = 0;  //  Position of the list; 0 before the first answer
     bool more = true;
     writer->size = 0;
+    size_t start = stint_write_map_open (writer);
     while (more) {
         stint_bytes_t answer;
         int code = command_query (call, &next, &answer);
         if (code != COMMAND_OK)
             return code;
-        if (writer->size == 0) {
-            stint_write_map (writer, s_copy_entries (answer, list, NULL) + 3);
+        if (where == 0) {
+
             s_copy_entries (answer, list, writer);
             stint_write_text (writer, list);
             where = stint_write_array_open (writer);
@@ -72,6 +68,7 @@ query_all (command_call_t *call, const stint_query_t *query, const char *list,
     stint_write_number (writer, next.after);
     stint_write_text (writer, "last");
     stint_write_number (writer, last);
+    stint_write_map_close (writer, start);
     *map = stint_writer_bytes (writer);
     return COMMAND_OK;
 }
