@@ -143,7 +143,7 @@ s_on_events (command_call_t *call)
 {
     const s_options_t *options = call->options;
     s_events_t self = {.call = call,
-                       .options = call->options,
+                       .options = options,
                        .query = {"events", call->count > 0 ? call->words [0] : NULL,
                                  options->worker, .task = (uint64_t) options->task,
                                  .after = 1, .limit = PAGE},

@@ -327,7 +327,7 @@ static int
 s_on_export (command_call_t *call)
 {
     const s_options_t *options = call->options;
-    s_export_t self = {.call = call, .options = call->options};
+    s_export_t self = {.call = call, .options = options};
     int code = options->state ? command_state (options->state, &self.state) : COMMAND_OK;
     if (code != COMMAND_OK)
         return code;

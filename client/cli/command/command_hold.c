@@ -5,6 +5,8 @@
 //  any wait of the client. The lock is therefore released as soon as the command ends.
 //  After a signal, and when the lock is lost, all processes of the command end before.
 
+#include "client/cli/command/command_hold.h"
+
 #include <errno.h>
 #include <inttypes.h>
 #include <limits.h>
@@ -17,7 +19,6 @@
 #include <unistd.h>
 
 #include "client/cli/call/command_call.h"
-#include "client/cli/command/command_hold.h"
 #include "client/cli/local/lock_keeper.h"
 #include "client/library/stint_client_lock.h"
 #include "client/shared/alerts/alert_list.h"

@@ -70,8 +70,8 @@ static void
 s_name (import_t *self)
 {
     const task_line_t *task = &self->task;
-    if (self->prefix) {
-        snprintf (self->name, sizeof self->name, "%s", self->prefix);
+    if (self->batch_name) {
+        snprintf (self->name, sizeof self->name, "%s", self->batch_name);
         return;
     }
     uint64_t hash = stint_index_text (task->payload.data, task->payload.size, task->origin);
@@ -419,7 +419,7 @@ static int
 s_on_import (command_call_t *call)
 {
     const s_options_t *options = call->options;
-    import_t self = {.call = call, .prefix = options->batch, .file = "standard input"};
+    import_t self = {.call = call, .batch_name = options->batch, .file = "standard input"};
     FILE *file = stdin;
     if (call->count > 0 && strcmp (call->words [0], "-") != 0) {
         self.file = call->words [0];

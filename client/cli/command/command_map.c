@@ -335,9 +335,9 @@ s_on_hangup (int number)
 static int
 s_on_map (command_call_t *call)
 {
-    const map_options_t *options = call->options;
+    map_options_t *options = call->options;
     size_t window = WINDOW;
-    map_t self = {.call = call, .options = call->options, .moved_at = stint_clock_ms ()};
+    map_t self = {.call = call, .options = options, .moved_at = stint_clock_ms ()};
     self.output =
         (map_output_t){.json = call->json, .out = options->out, .terminal = call->terminal};
     command_hold_interrupt ();

@@ -324,7 +324,7 @@ s_run (command_call_t *call, reduce_form_t *form)
 {
     const reduce_options_t *options = call->options;
     reduce_t self = {.call = call,
-                     .options = call->options,
+                     .options = options,
                      .group = options->group ? options->group : REDUCE_GROUP,
                      .form = *form};
     self.code = s_begin (&self);

@@ -356,7 +356,7 @@ s_on_notify (command_call_t *call)
                              "notify: --once contradicts --repeat");
     s_set_defaults (options);
     s_notify_t self = {.call = call,
-                       .options = call->options,
+                       .options = options,
                        .alerts = {.late_ms = (uint64_t) options->late_ms}};
     self.told.hold_ms = options->hold_ms;
     self.told.repeat_ms = options->repeat_ms;

@@ -242,11 +242,8 @@ static int
 s_on_run (command_call_t *call)
 {
     s_options_t *options = call->options;
-    s_run_t self = {.call = call,
-                    .options = call->options,
-                    .output = stdout,
-                    .error = stderr,
-                    .code = -1};
+    s_run_t self = {
+        .call = call, .options = options, .output = stdout, .error = stderr, .code = -1};
     self.group = options->group ? options->group : GROUP;
     self.tell_at = stint_clock_ms () + STALL_MS;
     if (options->task.terms.max_attempts == 0)

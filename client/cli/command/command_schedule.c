@@ -233,9 +233,9 @@ s_set (command_call_t *call)
     schedule.missed = options->missed;
     schedule.payload = stint_bytes_of (call->count > 4 ? call->words [4] : "");
     int code = s_check_times (call, &schedule);
+    //  Later runs belong to no trace of today
     if (code == COMMAND_OK)
-        code = task_options_apply (call, &options->task,
-                                   false);  //  Later runs belong to no trace of today
+        code = task_options_apply (call, &options->task, false);
     if (code != COMMAND_OK)
         return code;
     stint_status_t status = stint_client_schedule_set (call->client, &schedule);

@@ -394,7 +394,7 @@ static int
 s_on_top (command_call_t *call)
 {
     s_options_t *options = call->options;
-    s_top_t self = {.call = call, .options = call->options, .code = COMMAND_OK};
+    s_top_t self = {.call = call, .options = options, .code = COMMAND_OK};
     const char *term = getenv ("TERM");
     const char *sort = options->sort;
     bool drawn = call->terminal && term && strcmp (term, "dumb") != 0;

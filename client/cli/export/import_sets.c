@@ -169,7 +169,7 @@ s_turn_to (import_t *self, const char *group, const char *name)
 static bool
 s_name (const import_t *self, char text [STINT_GROUP_MAX + 1])
 {
-    const char *before = self->prefix ? self->prefix : "";
+    const char *before = self->batch_name ? self->batch_name : "";
     const char *batch = self->task.batch ? self->task.batch : "";
     int size =
         snprintf (text, STINT_GROUP_MAX + 1, "%s%s%s", before, *before ? "." : "", batch);

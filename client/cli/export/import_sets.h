@@ -30,11 +30,11 @@ typedef struct {
 
 typedef struct {
     command_call_t *call;
-    const char *prefix;        //  --batch: prefix of the names of batches; may be null
-    const char *file;          //  Name of the input, for people
-    uint64_t line;             //  Number of the present line
-    task_line_t task;          //  Task in that line
-    settings_line_t settings;  //  Settings in that line
+    const char *batch_name;           //  --batch; null if not given
+    const char *file;                 //  Name of the input, for people
+    uint64_t line;                    //  Number of the present line
+    task_line_t task;                 //  Task in that line
+    settings_line_t settings;         //  Settings in that line
     char name [STINT_GROUP_MAX + 1];  //  Name of the import's own batches
     import_set_t *sets;               //  Batches so far
     size_t count;                     //  How many

@@ -184,7 +184,7 @@ map_detach (command_call_t *call, input_t *input, stint_batch_t **batch_p,
     stint_progress_t progress;
     stint_status_t status;
     s_way_t way = {.call = call,
-                   .options = call->options,
+                   .options = options,
                    .input = input,
                    .batch = batch_p,
                    .resume = resume};
