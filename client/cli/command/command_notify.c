@@ -23,6 +23,7 @@
 #include "client/shared/alerts/told_message.h"
 #include "common/containers/stint_memory.h"
 #include "common/os/stint_clock.h"
+#include "common/os/stint_process.h"
 
 #define EVERY_MS 5000      //  Default of --every
 #define HOLD_MS 10000      //  Default of --hold
@@ -199,11 +200,10 @@ s_start (s_notify_t *self, const told_message_t *message)
     int input = s_write_input (message, self->call->endpoint.address);
     s_set_environment (self, message);
     self->started = stint_clock_ms ();
-    self->pid = fork ();
+    const stint_process_options_t child = {
+        .fds = {STINT_FD (input)}, .set_group = true, .mask = &self->before};
+    self->pid = stint_process_fork (&child);
     if (self->pid == 0) {
-        setpgid (0, 0);
-        dup2 (input, STDIN_FILENO);
-        sigprocmask (SIG_SETMASK, &self->before, NULL);
         execl ("/bin/sh", "sh", "-c", self->options->program, (char *) NULL);
         _exit (127);
     }

@@ -12,7 +12,6 @@
 #include <limits.h>
 #include <poll.h>
 #include <signal.h>
-#include <spawn.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -28,6 +27,7 @@
 #include "client/cli/map/map_children.h"
 #include "common/os/stint_children.h"
 #include "common/os/stint_exit.h"
+#include "common/os/stint_process.h"
 #include "common/os/stint_write.h"
 #include "common/proto/stint_pack.h"
 #include "common/proto/stint_task_options.h"
@@ -180,31 +180,7 @@ s_read_all (int file, bool piped, stint_writer_t *output)
     }
 }
 
-//  Starts the command with an empty input, unless --stdin is given. Returns an errno.
-
-static int
-s_spawn (const s_step_t *self, int output, pid_t *pid)
-{
-    char *const *words = self->call->words + 1;
-    posix_spawn_file_actions_t actions;
-    posix_spawnattr_t attributes;
-    int error = posix_spawn_file_actions_init (&actions);
-    error |= posix_spawnattr_init (&attributes);
-    if (!self->options->input)
-        error |= posix_spawn_file_actions_addopen (&actions, STDIN_FILENO, "/dev/null",
-                                                   O_RDONLY, 0);
-    error |= posix_spawn_file_actions_adddup2 (&actions, output, STDOUT_FILENO);
-    error |= posix_spawnattr_setsigmask (&attributes, &self->before);
-    error |= posix_spawnattr_setflags (&attributes, POSIX_SPAWN_SETSIGMASK);
-    if (error)
-        abort ();  //  The calls above fail only if memory runs out
-    error = posix_spawnp (pid, words [0], &actions, &attributes, words, environ);
-    posix_spawnattr_destroy (&attributes);
-    posix_spawn_file_actions_destroy (&actions);
-    return error;
-}
-
-//  Runs the command, and returns its exit code.
+//  Runs the command with an empty input, unless --stdin is given. Returns its exit code.
 
 static int
 s_run (const s_step_t *self, stint_writer_t *output)
@@ -214,7 +190,10 @@ s_run (const s_step_t *self, stint_writer_t *output)
     if (pipe2 (ends, O_CLOEXEC) != 0)
         return command_fail (COMMAND_FULL, NULL, "cannot make a pipe: %s",
                              strerror (errno));
-    int error = s_spawn (self, ends [1], &pid);
+    const stint_process_options_t child = {
+        .fds = {self->options->input ? STINT_FD (-1) : STINT_FD_NULL, STINT_FD (ends [1])},
+        .mask = &self->before};
+    int error = stint_process_spawn (self->call->words + 1, &child, &pid);
     close (ends [1]);
     bool piped = self->options->input && lseek (STDIN_FILENO, 0, SEEK_CUR) < 0;
     if (!error)
@@ -225,7 +204,7 @@ s_run (const s_step_t *self, stint_writer_t *output)
         task_program_count (true);
         return code;
     }
-    return command_fail (error == ENOENT ? 127 : 126, NULL, "cannot run %s: %s",
+    return command_fail (stint_process_exec_code (error), NULL, "cannot run %s: %s",
                          self->call->words [1], strerror (error));
 }
 

@@ -3,6 +3,7 @@
 
 #include "client/cli/local/lock_keeper.h"
 #include "common/os/stint_children.h"
+#include "common/os/stint_process.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -18,20 +19,6 @@
 
 //  ---------------------------------------------------------------------------------
 //  Functions of the keeper process
-
-//  Becomes the command, in the process group of `stint lock`, which the terminal knows.
-
-static void
-s_become (char **words, const sigset_t *blocked, pid_t group)
-{
-    setpgid (0, group);
-    sigprocmask (SIG_SETMASK, blocked, NULL);
-    prctl (PR_SET_PDEATHSIG, SIGTERM);
-    execvp (words [0], words);
-    int why = errno;
-    fprintf (stderr, "stint: cannot run %s: %s\n", words [0], strerror (why));
-    _exit (why == ENOENT ? 127 : 126);
-}
 
 //  Closes all descriptors but two, so that neither a reader of the command's output nor the
 //  broker takes the keeper for `stint lock`. The two become 0 and 1.
@@ -92,19 +79,17 @@ s_attend (pid_t command, int orders, int ended, int64_t grace_ms)
 }
 
 static void
-s_keep (char **words, const sigset_t *blocked, int orders, int64_t grace_ms)
+s_keep (char **words, const stint_process_options_t *options, int orders, int64_t grace_ms)
 {
     sigset_t children;
-    pid_t group = getpgrp ();
     sigemptyset (&children);
     sigaddset (&children, SIGCHLD);
     int ended = signalfd (-1, &children, SFD_CLOEXEC | SFD_NONBLOCK);
-    setpgid (0, 0);  //  A signal to the group of `stint lock` must not end the keeper
     prctl (PR_SET_NAME, "stint-keeper");
     prctl (PR_SET_CHILD_SUBREAPER, 1);
-    pid_t command = fork ();
+    pid_t command = stint_process_fork (options);
     if (command == 0)
-        s_become (words, blocked, group);
+        stint_process_exec (words);
     if (command < 0) {
         fprintf (stderr, "stint: cannot run %s: %s\n", words [0], strerror (errno));
         _exit (126);
@@ -123,10 +108,14 @@ lock_keeper_start (lock_keeper_t *self, char **words, const sigset_t *blocked)
     if (pipe2 (ends, O_CLOEXEC) != 0)
         return false;
     prctl (PR_SET_CHILD_SUBREAPER, 1);  //  Adopts the command if the keeper is killed
-    self->pid = fork ();
+    //  The command joins the process group of `stint lock`, which the terminal knows. The
+    //  keeper leaves it, so that a signal to this group does not end the keeper
+    const stint_process_options_t command = {
+        .set_group = true, .group = getpgrp (), .mask = blocked, .death_signal = SIGTERM};
+    self->pid = stint_process_fork (&(stint_process_options_t){.set_group = true});
     if (self->pid == 0) {
         close (ends [1]);
-        s_keep (words, blocked, ends [0], self->grace_ms);
+        s_keep (words, &command, ends [0], self->grace_ms);
     }
     int error = errno;
     close (ends [0]);

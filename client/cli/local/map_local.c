@@ -27,6 +27,7 @@
 #include "common/os/stint_beside.h"
 #include "common/os/stint_children.h"
 #include "common/os/stint_folder.h"
+#include "common/os/stint_process.h"
 #include "common/os/stint_slots.h"
 
 #define GROUP "local"
@@ -58,18 +59,17 @@ struct map_local {
 //  ---------------------------------------------------------------------------------
 //  Functions of the keeper process
 
-//  Replaces this process by stint-broker or stint-worker, which the kernel kills when the
-//  keeper ends.
+//  The kernel kills the broker and the worker when the keeper ends.
+static const stint_process_options_t s_child = {.death_signal = SIGKILL};
+
+//  Replaces this process by stint-broker or stint-worker.
 
 static void
 s_become (const char *name, char **words)
 {
     char path [PATH_MAX];
-    prctl (PR_SET_PDEATHSIG, SIGKILL);
     words [0] = (char *) (uintptr_t) stint_beside_find (name, path);
-    execvp (words [0], words);
-    fprintf (stderr, "stint: cannot run %s: %s\n", words [0], strerror (errno));
-    _exit (COMMAND_CONFIG);
+    stint_process_exec (words);
 }
 
 //  Writes the settings of the broker to a file in memory, and its path to `path`. The
@@ -98,7 +98,7 @@ static pid_t
 s_start_broker (map_local_t *self)
 {
     char settings [40];
-    pid_t pid = fork ();
+    pid_t pid = stint_process_fork (&s_child);
     if (pid != 0)
         return pid;
     s_write_settings (settings);
@@ -114,7 +114,7 @@ s_start_broker (map_local_t *self)
 static pid_t
 s_start_worker (map_local_t *self)
 {
-    pid_t pid = fork ();
+    pid_t pid = stint_process_fork (&s_child);
     if (pid != 0)
         return pid;
     char *own [OWN_WORDS] = {NULL,      GROUP,       "--broker", self->endpoint,
@@ -174,14 +174,7 @@ s_wait (int end, pid_t broker, pid_t worker)
 static void
 s_keep (map_local_t *self, int end)
 {
-    sigset_t none;
-    setsid ();  //  Protects the broker and the worker from Ctrl-C
     prctl (PR_SET_CHILD_SUBREAPER, 1);
-    sigemptyset (&none);
-    sigprocmask (SIG_SETMASK, &none, NULL);
-    int nothing = open ("/dev/null", O_RDWR);
-    dup2 (nothing, STDIN_FILENO);
-    dup2 (nothing, STDOUT_FILENO);
     pid_t broker = s_start_broker (self);
     s_await_socket (self, broker);
     pid_t worker = s_start_worker (self);
@@ -406,9 +399,12 @@ s_begin (map_local_t *self, command_call_t *call)
         return s_fail (self->directory);
     snprintf (self->endpoint, sizeof self->endpoint, "ipc://%.4000s/" SOCKET,
               self->directory);
+    //  The new session protects the broker and the worker from Ctrl-C
+    const stint_process_options_t keeper = {.fds = {STINT_FD_NULL, STINT_FD_NULL},
+                                            .new_session = true,
+                                            .mask = &stint_process_unblocked};
     fflush (NULL);
-    if (pipe (ends) != 0 || fcntl (ends [0], F_SETFD, FD_CLOEXEC) != 0
-        || fcntl (ends [1], F_SETFD, FD_CLOEXEC) != 0 || (self->keeper = fork ()) < 0) {
+    if (pipe2 (ends, O_CLOEXEC) != 0 || (self->keeper = stint_process_fork (&keeper)) < 0) {
         int error = errno;
         stint_folder_remove (self->directory);
         errno = error;

@@ -23,6 +23,7 @@
 #include "client/library/stint_client_sets.h"
 #include "common/containers/stint_memory.h"
 #include "common/os/stint_children.h"
+#include "common/os/stint_process.h"
 
 #define PUT_OFF_MS (REDUCE_GUARD_KEEP_MS / 4)  //  Interval for putting off the deletion
 
@@ -109,30 +110,15 @@ s_clean (reduce_t *run, const char *name)
     stint_client_destroy (&run->call->client);
 }
 
-//  Leaves the terminal, and closes all files of the command: their readers wait for the
-//  end, and others for locks. Standard input becomes the pipe with the messages.
-
 static void
-s_detach (int end)
-{
-    int nothing = open ("/dev/null", O_RDWR | O_CLOEXEC);
-    setsid ();
-    signal (SIGINT, SIG_IGN);
-    signal (SIGTERM, SIG_IGN);
-    signal (SIGHUP, SIG_IGN);
-    dup2 (end, STDIN_FILENO);
-    dup2 (nothing, STDOUT_FILENO);
-    dup2 (nothing, STDERR_FILENO);
-    close_range (STDERR_FILENO + 1, ~0U, 0);
-}
-
-static void
-s_guard (reduce_t *run, int end)
+s_guard (reduce_t *run)
 {
     char name [128] = "";
     s_told_t told = {.size = 0};
     struct pollfd item = {.fd = STDIN_FILENO, .events = POLLIN};
-    s_detach (end);
+    signal (SIGINT, SIG_IGN);
+    signal (SIGTERM, SIG_IGN);
+    signal (SIGHUP, SIG_IGN);
     for (bool more = true; more;) {
         int ready = poll (&item, 1, PUT_OFF_MS);
         if (ready > 0)
@@ -156,12 +142,16 @@ reduce_guard_new (struct reduce *run)
     int ends [2];
     if (pipe2 (ends, O_CLOEXEC) != 0)
         return NULL;
+    //  The guard leaves the terminal, and closes all files of the command: their readers
+    //  wait for the end, and others for locks. Its standard input has the messages
+    const stint_process_options_t guard = {
+        .fds = {STINT_FD (ends [0]), STINT_FD_NULL, STINT_FD_NULL},
+        .close_from = STDERR_FILENO + 1,
+        .new_session = true};
     fflush (NULL);
-    pid_t process = fork ();
-    if (process == 0) {
-        close (ends [1]);
-        s_guard (run, ends [0]);
-    }
+    pid_t process = stint_process_fork (&guard);
+    if (process == 0)
+        s_guard (run);
     close (ends [0]);
     if (process < 0) {
         close (ends [1]);

@@ -21,6 +21,7 @@
 #include "common/containers/stint_memory.h"
 #include "common/os/stint_beside.h"
 #include "common/os/stint_children.h"
+#include "common/os/stint_process.h"
 #include "common/proto/stint_piece.h"
 
 #define WORDS 10  //  Words of the command before the locations, with the null at the end
@@ -88,10 +89,9 @@ s_check_out (const reduce_t *self, const s_input_t *input)
 //  Replaces this process by stint-data list.
 
 static void
-s_become (char **words, int output)
+s_become (char **words)
 {
     char program [PATH_MAX];
-    dup2 (output, STDOUT_FILENO);
     putenv (words [1]);
     execvp (stint_beside_find ("stint-data", program), words + 2);
     int why = errno;
@@ -108,9 +108,10 @@ s_list_here (char **words, stint_bytes_t *list)
     if (pipe (ends) != 0)
         return command_fail (COMMAND_FULL, NULL, "cannot open a pipe: %s",
                              strerror (errno));
-    pid_t pid = fork ();
+    const stint_process_options_t child = {.fds [STDOUT_FILENO] = STINT_FD (ends [1])};
+    pid_t pid = stint_process_fork (&child);
     if (pid == 0)
-        s_become (words, ends [1]);
+        s_become (words);
     close (ends [1]);
     int code = pid < 0 ? command_fail (COMMAND_FULL, NULL, "cannot start a process: %s",
                                        strerror (errno))
