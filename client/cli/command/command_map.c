@@ -1,14 +1,10 @@
 //  command_map: pushes a task for each line of input, and prints the results in order
 //  SPDX-License-Identifier: MPL-2.0
 //
-//  A single loop repeats three steps: push tasks from the input while the number of
-//  unfinished tasks is below its limit, fetch results, and print each result as soon as all
-//  earlier results are printed. No step of the loop waits for long, so that the progress
-//  display and Ctrl-C keep working.
+//  This file opens the input, the output and the batch. map_loop.c runs the tasks.
 
 #include <inttypes.h>
 #include <limits.h>
-#include <poll.h>
 #include <signal.h>
 #include <string.h>
 #include <unistd.h>
@@ -20,8 +16,8 @@
 #include "client/cli/map/map_batch.h"
 #include "client/cli/map/map_claim.h"
 #include "client/cli/map/map_detach.h"
-#include "client/cli/map/map_inside.h"
 #include "client/cli/map/map_log.h"
+#include "client/cli/map/map_loop.h"
 #include "client/cli/map/map_options.h"
 #include "client/library/stint_client_sets.h"
 #include "common/os/stint_clock.h"
@@ -30,100 +26,6 @@
 #define HELD_MAX ((size_t) 256 << 20)  //  Limit of results that wait for an earlier one
 #define LARGE_PIECE (32 << 20)  //  Results of such pieces may be too long for a broker
 #define CALL_MS 1000            //  Longest call of the library after the batch was opened
-#define FETCH_MS 100            //  Longest wait for results
-#define TRICKLE_MS 10           //  Longest wait for results while more input may arrive
-
-//  Waits for more input for a short time, when neither tasks nor results can be processed.
-
-static void
-s_wait_for_input (const map_t *self)
-{
-    struct pollfd item = {.fd = input_descriptor (self->input), .events = POLLIN};
-    poll (&item, item.fd >= 0, FETCH_MS);
-}
-
-//  Seals the batch after the last task was pushed, so that tasks that follow the batch can
-//  start. The batch is not sealed before the broker has accepted all of its tasks.
-
-static void
-s_seal (map_t *self)
-{
-    stint_progress_t progress = {.pushed = 0};
-    stint_batch_progress (self->batch, &progress);
-    if (!self->seals || progress.pushed < self->pushed)
-        return;
-    stint_status_t status = stint_batch_seal (self->batch);
-    self->seals = status != STINT_OK;
-    if (self->seals)
-        map_endure (self, status);
-}
-
-static void
-s_run (map_t *self)
-{
-    while (self->code == COMMAND_OK && !command_interrupted ()) {
-        feed_t feed = self->halted_at ? FEED_END : map_feed (self);
-        if (feed == FEED_END)
-            s_seal (self);
-        if (feed == FEED_STOP || self->code != COMMAND_OK)
-            return;
-
-        self->code = command_check_local (self->call);
-        bool more = map_fetch_old (self) || feed == FEED_MORE;
-        int wait_ms = more ? 0 : feed == FEED_LATER ? TRICKLE_MS : FETCH_MS;
-        bool expects = map_fetch (self, wait_ms);
-        map_let_out (self);
-        map_look (self);
-        map_halt (self);
-        if (self->code == COMMAND_OK && map_is_unread (self))
-            self->code = COMMAND_DISK;
-        //  If another map has collected the last outcomes, this map has read them with
-        //  `resume`
-        bool whole = feed == FEED_END && self->resume && reorder_count (self->reorder) == 0;
-        if ((expects && !whole) || self->code != COMMAND_OK)
-            continue;
-        if (feed == FEED_END && reorder_count (self->reorder) > 0) {
-            map_report_hide (self->report);
-            self->code = command_fail (COMMAND_FAILED, NULL,
-                                       "the broker has no results for %zu tasks",
-                                       reorder_count (self->reorder));
-        }
-        if (feed == FEED_END && !self->seals)
-            return;
-        if (feed == FEED_LATER)
-            s_wait_for_input (self);
-    }
-}
-
-//  Ends the map: prints the failed tasks, or how many tasks continue without this
-//  program.
-
-static int
-s_finish (map_t *self)
-{
-    progress_counts_t counts;
-    map_count (self, &counts);
-    if (self->code == COMMAND_OK && command_interrupted ())
-        self->code = COMMAND_INTERRUPTED;
-    bool stopped = self->code == COMMAND_INTERRUPTED || self->code == COMMAND_DISK
-                   || self->code == COMMAND_INPUT;
-    if (self->code != COMMAND_OK)
-        map_report_hide (self->report);
-    if (stopped && !self->lost && self->batch && !self->options->local)
-        map_leave (self);
-    if (self->code != COMMAND_OK)
-        return self->code;
-
-    map_report_end (self->report, &counts, stint_clock_ms ());
-    if (self->halted_at)
-        map_say_halted (self, &counts);
-    bool wanted = self->halted_at && self->halt.why == HALT_SUCCESS;
-    if (wanted && !self->options->batch)
-        stint_batch_seal (self->batch);  //  Lets the broker delete the other results
-    else
-        map_batch_say_failed (self->call, &self->batch, self->failure);
-    return command_finish (self->failed > 0 && !wanted ? COMMAND_FAILED : COMMAND_OK);
-}
 
 //  Reserves the directory of --out for the results of this batch. `begun`: an earlier map
 //  has pushed tasks of the batch, and may have written results.
@@ -198,7 +100,7 @@ s_start_local (map_t *self)
     while (status == INPUT_LATER && !command_interrupted ()) {
         status = input_next (self->input, &self->task);
         if (status == INPUT_LATER)
-            s_wait_for_input (self);
+            map_wait_for_input (self);
     }
     self->holds_task = status == INPUT_TASK;
     if (status == INPUT_LATER)
@@ -364,8 +266,7 @@ s_on_map (command_call_t *call)
         self.ordered = !options->unordered && (!options->out || call->json);
         self.reorder = reorder_new (window, HELD_MAX, self.ordered);
         self.report = map_report_new (self.group, !call->quiet, self.moved_at);
-        s_run (&self);
-        code = s_finish (&self);
+        code = map_loop_run (&self);
     }
     code = map_output_close (&self.output, code);
     stint_batch_close (&self.batch);

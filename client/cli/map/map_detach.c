@@ -9,7 +9,7 @@
 
 #include "client/cli/call/command_call.h"
 #include "client/cli/map/map_batch.h"
-#include "client/cli/map/map_inside.h"
+#include "client/cli/map/map_loop.h"
 #include "client/library/stint_client_sets.h"
 #include "common/os/stint_clock.h"
 

@@ -8,7 +8,7 @@
 #include <string.h>
 
 #include "client/cli/call/command_call.h"
-#include "client/cli/reduce/reduce_inside.h"
+#include "client/cli/reduce/reduce.h"
 #include "client/shared/print/text.h"
 #include "common/containers/stint_memory.h"
 

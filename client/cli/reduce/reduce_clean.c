@@ -8,7 +8,7 @@
 #include <string.h>
 
 #include "client/cli/call/command_call.h"
-#include "client/cli/reduce/reduce_inside.h"
+#include "client/cli/reduce/reduce.h"
 #include "common/containers/stint_memory.h"
 #include "common/text/stint_text.h"
 

@@ -7,8 +7,8 @@
 #include <string.h>
 
 #include "client/cli/call/command_call.h"
+#include "client/cli/reduce/reduce.h"
 #include "client/cli/reduce/reduce_failure.h"
-#include "client/cli/reduce/reduce_inside.h"
 #include "client/shared/print/text.h"
 #include "common/containers/stint_memory.h"
 #include "common/proto/stint_piece.h"

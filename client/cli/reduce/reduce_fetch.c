@@ -9,7 +9,7 @@
 #include <string.h>
 
 #include "client/cli/call/command_call.h"
-#include "client/cli/reduce/reduce_inside.h"
+#include "client/cli/reduce/reduce.h"
 #include "client/library/stint_client_tasks.h"
 #include "common/containers/stint_memory.h"
 

@@ -19,7 +19,7 @@
 
 #include "client/cli/call/change_all.h"
 #include "client/cli/call/command_call.h"
-#include "client/cli/reduce/reduce_inside.h"
+#include "client/cli/reduce/reduce.h"
 #include "client/library/stint_client_sets.h"
 #include "common/containers/stint_memory.h"
 #include "common/os/stint_children.h"

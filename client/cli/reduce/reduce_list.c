@@ -16,7 +16,7 @@
 #include <unistd.h>
 
 #include "client/cli/call/command_call.h"
-#include "client/cli/reduce/reduce_inside.h"
+#include "client/cli/reduce/reduce.h"
 #include "client/shared/print/text.h"
 #include "common/containers/stint_memory.h"
 #include "common/os/stint_beside.h"

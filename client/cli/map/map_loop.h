@@ -1,11 +1,8 @@
-//  map_inside: the state of a map, shared by the files that implement it
+//  map_loop: the main loop of a map, which pushes tasks and prints their results in order
 //  SPDX-License-Identifier: MPL-2.0
-//
-//  This header is private to command_map.c, which has the main loop, and the map_*.c files.
-//  A function that sets `code`, after an error message, ends the main loop.
 
-#ifndef CLIENT_MAP_INSIDE_H
-#define CLIENT_MAP_INSIDE_H
+#ifndef CLIENT_MAP_LOOP_H
+#define CLIENT_MAP_LOOP_H
 
 #include "client/cli/call/follow.h"
 #include "client/cli/call/map_group.h"
@@ -18,14 +15,6 @@
 #include "client/cli/map/map_resume.h"
 #include "client/cli/map/map_split.h"
 #include "client/cli/map/reorder.h"
-
-typedef enum {
-    FEED_MORE,   //  There may be more input, and there is room
-    FEED_FULL,   //  No room for now
-    FEED_LATER,  //  No input now
-    FEED_END,    //  The input has ended
-    FEED_STOP    //  An error has occurred; `code` is set
-} feed_t;
 
 typedef struct {
     command_call_t *call;    //  The parsed command line
@@ -72,13 +61,11 @@ typedef struct {
     follow_after_t after;    //  Dependencies of the tasks
 } map_t;
 
-//  Handles a failed call of the library. Returns true, after a short wait, if the broker
-//  may come back. Otherwise prints an error message and sets `code`. In map_look.c.
-bool map_endure (map_t *self, stint_status_t status);
+//  Runs the map until all results are printed, or it has to stop. Returns the exit code.
+int map_loop_run (map_t *self);
 
-//  Pushes a limited number of tasks, as long as the input has tasks and the group has room.
-//  map_feed and the next two functions are in map_feed.c.
-feed_t map_feed (map_t *self);
+//  Waits for more input for a short time, when neither tasks nor results can be processed.
+void map_wait_for_input (const map_t *self);
 
 //  Prints the error of an input. Returns COMMAND_INPUT.
 int map_fail_input (const input_t *input);
@@ -86,41 +73,5 @@ int map_fail_input (const input_t *input);
 //  Prints a warning that the input may be read differently than intended. `report` may be
 //  null.
 void map_say_note (const command_call_t *call, input_t *input, map_report_t *report);
-
-//  Tells the user once that the group is full, and that the map waits for room. map_look
-//  ends the wait if there is no progress. In map_look.c.
-void map_say_full (map_t *self);
-
-//  Reads results of tasks that ended before this map began. Returns false if there are no
-//  more such results for now. map_fetch_old and the next two functions are in map_fetch.c.
-bool map_fetch_old (map_t *self);
-
-//  Fetches all new results. Waits up to wait_ms for the first result. Returns false if no
-//  result is expected.
-bool map_fetch (map_t *self, int wait_ms);
-
-//  Prints each result as soon as the results of all earlier tasks are printed.
-void map_let_out (map_t *self);
-
-//  Stops the map when the condition of --halt is met. map_halt and the next three functions
-//  are in map_stop.c.
-void map_halt (map_t *self);
-
-//  Prints the outcome of a map that --halt has stopped.
-void map_say_halted (const map_t *self, const progress_counts_t *counts);
-
-//  Returns true if results are missing whose reader has closed the pipe, as head does.
-bool map_is_unread (const map_t *self);
-
-//  Ends the tasks of a map that has stopped, if nobody can get their results or read how to
-//  end them. Otherwise prints how many tasks continue.
-void map_leave (map_t *self);
-
-//  Sets the counts for the progress display. map_count and map_look are in map_look.c.
-void map_count (const map_t *self, progress_counts_t *counts);
-
-//  Checks the group once a second, finds out why there is no progress, and draws the
-//  progress display.
-void map_look (map_t *self);
 
 #endif

@@ -1,11 +1,11 @@
-//  reduce_inside: the state of a mapreduce, shared by the files that implement it
+//  reduce: the state of a mapreduce, and the operations that its phases share
 //  SPDX-License-Identifier: MPL-2.0
 //
 //  This header is private to command_mapreduce.c and the reduce_*.c files. A function that
 //  sets `code`, after an error message, ends the main loop.
 
-#ifndef CLIENT_REDUCE_INSIDE_H
-#define CLIENT_REDUCE_INSIDE_H
+#ifndef CLIENT_REDUCE_H
+#define CLIENT_REDUCE_H
 
 #include <limits.h>
 
@@ -100,7 +100,7 @@ typedef struct reduce {
 int reduce_list (reduce_t *self);
 
 //  Runs a command at a worker, and reads its result into self->answer. Returns an exit
-//  code, after an error message if the command has not run. In reduce_ask.c.
+//  code, after an error message if the command has not run.
 int reduce_ask (reduce_t *self, const char *const *words, size_t count);
 
 //  Continues an earlier run of the same batch: cancels its unfinished tasks, and takes over
@@ -125,7 +125,6 @@ void reduce_run (reduce_t *self);
 
 //  Selects how the results of reduce steps reach this program, before the first of them: by
 //  a file, if the workers store their files in a folder that this program sees.
-//  reduce_choose and the next function are in reduce_prepare.c.
 void reduce_choose (reduce_t *self);
 
 //  Creates the steps for this number of partitions.

@@ -1,0 +1,776 @@
+//  map_loop: the main loop of a map, which pushes tasks and prints their results in order
+//  SPDX-License-Identifier: MPL-2.0
+//
+//  A single loop repeats three steps: push tasks from the input while the number of
+//  unfinished tasks is below its limit, fetch results, and print each result as soon as all
+//  earlier results are printed. No step of the loop waits for long, so that the progress
+//  display and Ctrl-C keep working.
+//
+//  A function that sets `code`, after an error message, ends the loop.
+
+#include "client/cli/map/map_loop.h"
+
+#include <inttypes.h>
+#include <poll.h>
+#include <stdio.h>
+#include <unistd.h>
+
+#include "client/cli/call/change_all.h"
+#include "client/cli/call/command_call.h"
+#include "client/cli/call/known_batch.h"
+#include "client/cli/map/map_batch.h"
+#include "client/cli/map/map_log.h"
+#include "client/library/stint_client_sets.h"
+#include "client/shared/print/answer.h"
+#include "client/shared/print/text.h"
+#include "common/os/stint_clock.h"
+
+#define LOOK_MS 1000     //  Interval for checking the group
+#define STALL_MS 3000    //  After this time without progress, look for the reason
+#define FULL_MS 60000    //  Longest wait while the group is full of other clients' tasks
+#define TASKS_MAX 100    //  Delayed tasks that are compared
+#define PUSHES_MAX 1024  //  Tasks pushed before results are fetched again
+#define LABEL_MOST 120   //  Characters of the text that describes a task
+#define OLD_MAX 4096     //  Earlier results read before new ones are fetched
+#define HALT_MS 1000     //  Interval for cancelling the remaining tasks after --halt
+#define FETCH_MS 100     //  Longest wait for results
+#define TRICKLE_MS 10    //  Longest wait for results while more input may arrive
+
+typedef enum {
+    FEED_MORE,   //  There may be more input, and there is room
+    FEED_FULL,   //  No room for now
+    FEED_LATER,  //  No input now
+    FEED_END,    //  The input has ended
+    FEED_STOP    //  An error has occurred; `code` is set
+} feed_t;
+
+//  ---------------------------------------------------------------------------------
+//  Monitoring the broker and the group
+
+//  Handles a failed call of the library. Returns true, after a short wait, if the broker
+//  may come back. Otherwise prints an error message and sets `code`.
+
+static bool
+s_endure (map_t *self, stint_status_t status)
+{
+    map_report_hide (self->report);
+    if (command_patient (self->call, status, &self->away))
+        return true;
+    self->code = map_batch_fail (self->call, status);
+    return false;
+}
+
+//  Tells the user once that the group is full, and that the map waits for room. s_monitor
+//  ends the wait if there is no progress.
+
+static void
+s_say_full (map_t *self)
+{
+    if (self->full_said)
+        return;
+    map_report_hide (self->report);
+    command_notice (self->call, "waiting for room in group \"%s\": %s", self->group,
+                    stint_client_error (self->call->client));
+    self->full_said = true;
+}
+
+//  Describes when the first delayed task of the map starts. Returns false if there is none.
+
+static bool
+s_find_delayed (map_t *self)
+{
+    stint_query_t query = {.what = "tasks",
+                           .batch = stint_batch_number (self->batch),
+                           .state = STINT_DELAYED,
+                           .limit = TASKS_MAX};
+    stint_bytes_t map;
+    uint64_t soonest = UINT64_MAX;
+    uint64_t failed = 0;
+    if (stint_client_query (self->call->client, &query, &map) != STINT_OK)
+        return false;
+    stint_bytes_t tasks = answer_elements (map, "tasks");
+    for (stint_bytes_t task; answer_next (&tasks, &task);) {
+        uint64_t until = answer_number (task, "until");
+        if (answer_is (task, "waits", "message") || answer_is (task, "waits", "children"))
+            continue;  //  Nobody knows when it starts
+        soonest = until < soonest ? until : soonest;
+        failed += answer_number (task, "failures") > 0;
+    }
+    if (soonest == UINT64_MAX)
+        return false;
+    char span [TEXT_NUMBER_SIZE];
+    snprintf (self->note, sizeof self->note, "%s in %s",
+              failed > 0 ? "next retry" : "next start",
+              text_span ((int64_t) soonest, span));
+    return true;
+}
+
+//  Copies the broker's first reason why no task of the group starts.
+
+static void
+s_find_gate (map_t *self)
+{
+    char text [1040];
+    stint_query_t query = {.what = "explain", .group = self->group};
+    stint_bytes_t map;
+    if (stint_client_query (self->call->client, &query, &map) != STINT_OK
+        || answer_count (map, "gates") == 0)
+        return;
+    answer_text (answer_first (map, "gates"), "text", text, sizeof text);
+    text_first_line (stint_bytes_of (text), sizeof self->note - 1, self->note,
+                     sizeof self->note);
+}
+
+//  Finds out what the unfinished tasks wait for, and sets `note` if none of them is
+//  running.
+
+static void
+s_find_wait (map_t *self)
+{
+    stint_bytes_t batch;
+    if (self->pushed == self->ended
+        || known_batch_number (self->call, stint_batch_number (self->batch), &batch)
+               != COMMAND_OK
+        || answer_number (batch, "running") > 0)
+        return;
+    if (!s_find_delayed (self))
+        s_find_gate (self);
+}
+
+//  Reads results that the broker does not send to this map, because another client has
+//  fetched them, or an earlier map that was killed afterwards.
+
+static void
+s_look_for_others (map_t *self)
+{
+    stint_bytes_t batch;
+    if (!self->resume
+        || known_batch_number (self->call, stint_batch_number (self->batch), &batch))
+        return;
+    uint64_t known = known_batch_ended (batch);
+    if (known > self->ended && known != self->known)
+        map_resume_again (self->resume, self->out, UINT64_MAX);
+    self->known = known;
+}
+
+//  Tells what the tasks wait for. Returns false if a task is running.
+
+static bool
+s_say_note (const map_t *self)
+{
+    if (self->note [0])
+        command_notice (self->call,
+                        "no task of this map runs now: %s\n"
+                        "       details: stint explain %s",
+                        self->note, self->group);
+    return self->note [0] != 0;
+}
+
+//  Reports why no task has ended for a while. Usually the group has no worker, or is full.
+
+static void
+s_look_at_stall (map_t *self, int64_t now)
+{
+    stint_client_t *client = self->call->client;
+    s_look_for_others (self);
+    if (self->accepted > self->ended && !self->deserted_said) {
+        map_report_hide (self->report);
+        self->deserted_said = map_group_say_idle (self->call, self->group, &self->state,
+                                                  self->split ? "... --data FOLDER" : "...")
+                              || (self->split && map_split_say_missing (self->call))
+                              || s_say_note (self);
+    }
+    if (self->accepted == self->pushed)
+        return;
+
+    stint_client_set_timeout (client, 0);
+    stint_status_t status = stint_batch_flush (self->batch);
+    stint_client_set_timeout (client, self->call_ms);
+    if (status != STINT_ERR_FULL)
+        return;
+    s_say_full (self);
+    if (self->accepted == self->ended && now - self->moved_at > FULL_MS) {
+        map_report_hide (self->report);
+        self->code = command_pushed (self->call, self->group, status);
+    }
+}
+
+//  Checks the progress once a second while the broker is reachable.
+
+static void
+s_look (map_t *self, int64_t now)
+{
+    stint_progress_t progress = {.pushed = 0};
+    stint_batch_progress (self->batch, &progress);
+    if (progress.pushed != self->accepted)
+        self->moved_at = now;
+    self->accepted = progress.pushed;
+    if (self->away != 0 || now - self->looked_at < LOOK_MS)
+        return;
+
+    self->looked_at = now;
+    bool stalled = now - self->moved_at >= STALL_MS && self->pushed > self->ended;
+    if (stalled || map_report_progress (self->report)) {
+        map_group_ask (self->call->client, self->group, &self->state);
+        self->note [0] = 0;
+        if (now - self->moved_at >= LOOK_MS)
+            s_find_wait (self);
+    }
+    if (stalled)
+        s_look_at_stall (self, now);
+}
+
+//  Sets the counts for the progress display.
+
+static void
+s_count (const map_t *self, progress_counts_t *counts)
+{
+    uint64_t open = self->pushed - self->ended;
+    *counts = (progress_counts_t){
+        .pushed = self->pushed,
+        .ended = self->ended,
+        .failed = self->failed,
+        .running = self->state.running < open ? self->state.running : open,
+        .note = self->note [0] ? self->note : NULL};
+    counts->total =
+        input_total (self->input, self->pushed + self->holds_task, &counts->exact);
+}
+
+//  Checks the group once a second, finds out why there is no progress, and draws the
+//  progress display.
+
+static void
+s_monitor (map_t *self)
+{
+    int64_t now = stint_clock_ms ();
+    progress_counts_t counts;
+    s_look (self, now);
+    s_count (self, &counts);
+    map_report_draw (self->report, &counts, now);
+}
+
+//  ---------------------------------------------------------------------------------
+//  Pushing tasks
+
+static feed_t
+s_stop (map_t *self, int code)
+{
+    self->code = code;
+    return FEED_STOP;
+}
+
+int
+map_fail_input (const input_t *input)
+{
+    return command_fail (COMMAND_INPUT, input_advice (input), "%s", input_error (input));
+}
+
+void
+map_say_note (const command_call_t *call, input_t *input, map_report_t *report)
+{
+    char text [INPUT_NOTE_SIZE];
+    if (!input_note (input, text))
+        return;
+    if (report)
+        map_report_hide (report);
+    command_notice (call, "%s", text);
+}
+
+//  Records that the current task was pushed.
+
+static feed_t
+s_pushed (map_t *self)
+{
+    char label [REORDER_LABEL_SIZE];
+    if (self->split)
+        map_split_label (self->task, label);
+    else
+        text_first_line (self->task, LABEL_MOST, label, sizeof label);
+    reorder_push (self->reorder, label, self->task.size);
+    if (self->options->joblog && self->task.size <= MAP_LOG_PAYLOAD_MAX)
+        reorder_keep (self->reorder, self->task);
+    self->holds_task = self->pushing = false;
+    self->pushed++;
+    return FEED_MORE;
+}
+
+//  Pushes the first new task, and waits until the broker has accepted it. If an earlier map
+//  was killed, some of its pushes may arrive only now. If pushes of the earlier map arrive
+//  after this task, the broker refuses them. If they arrive before this task, the broker
+//  refuses this task, and the map compares their payloads with its input.
+
+static stint_status_t
+s_push_first (map_t *self)
+{
+    stint_status_t status = STINT_OK;
+    if (!self->pushing)
+        status = stint_batch_push (self->batch, self->task);
+    self->pushing = status == STINT_OK;
+    if (status == STINT_OK)
+        status = stint_batch_flush (self->batch);
+    self->latest = status == STINT_OK;
+    return status;
+}
+
+//  Ends the map because its input differs from the input that the batch was begun with.
+
+static feed_t
+s_differs (map_t *self, stint_status_t status)
+{
+    char where [INPUT_WHERE_SIZE];
+    map_report_hide (self->report);
+    self->lost = true;
+    input_where (self->input, where);
+    return s_stop (self, map_batch_differs (self->call, status, where));
+}
+
+static feed_t
+s_push_task (map_t *self)
+{
+    bool known = self->resume && map_resume_knows (self->resume, self->pushed + 1);
+    bool first = !known && !self->latest;
+    stint_status_t status =
+        known   ? map_resume_check (self->resume, self->pushed + 1, self->task)
+        : first ? s_push_first (self)
+                : stint_batch_push (self->batch, self->task);
+    if (known && map_batch_is_other (status))
+        return s_differs (self, status);
+    if (first && status == STINT_ERR_TAKEN) {
+        self->pushing = false;
+        self->code = map_batch_again (self->call, &self->batch, self->resume);
+        return self->code == COMMAND_OK ? FEED_MORE : FEED_STOP;
+    }
+    if (status == STINT_ERR_FULL) {
+        s_say_full (self);
+        return FEED_FULL;
+    }
+    if (status != STINT_OK) {
+        self->lost = status == STINT_ERR_NOT_FOUND;
+        return s_endure (self, status) ? FEED_FULL : FEED_STOP;
+    }
+    return s_pushed (self);
+}
+
+//  Returns true if --jobs allows no further task to run. With --local, the worker has this
+//  limit. Tasks that an earlier map has pushed are not limited.
+
+static bool
+s_is_busy (const map_t *self)
+{
+    uint64_t most = self->options->local ? 0 : (uint64_t) self->options->jobs;
+    bool known = self->resume && map_resume_knows (self->resume, self->pushed + 1);
+    return most > 0 && !known && self->pushed - self->ended >= most;
+}
+
+//  Pushes a limited number of tasks, as long as the input has tasks and the group has room.
+
+static feed_t
+s_feed (map_t *self)
+{
+    for (size_t count = 0; count < PUSHES_MAX; count++) {
+        if (reorder_full (self->reorder) || s_is_busy (self))
+            return FEED_FULL;
+
+        if (!self->holds_task) {
+            switch (input_next (self->input, &self->task)) {
+                case INPUT_LATER:
+                    return FEED_LATER;
+                case INPUT_END:
+                    return self->resume && map_resume_tasks (self->resume) > self->pushed
+                               ? s_differs (self, STINT_ERR_PENDING)
+                               : FEED_END;
+                case INPUT_FAULT:
+                    map_report_hide (self->report);
+                    return s_stop (self, map_fail_input (self->input));
+                case INPUT_TASK:
+                    self->holds_task = true;
+                    map_say_note (self->call, self->input, self->report);
+            }
+        }
+        feed_t feed = s_push_task (self);
+        if (feed != FEED_MORE)
+            return feed;
+    }
+    return FEED_MORE;
+}
+
+//  ---------------------------------------------------------------------------------
+//  Fetching and printing results
+
+//  Returns the number of results that the batch has returned.
+
+static uint64_t
+s_brought (const stint_progress_t *progress)
+{
+    return progress->done + progress->dead + progress->cancelled;
+}
+
+//  Handles a batch whose tasks have all ended, but whose results are partly missing because
+//  another client has collected them. Reads the missing results from the broker. Returns
+//  false, so that the map ends, if reading them a second time has brought no new result.
+
+static bool
+s_read_again (map_t *self)
+{
+    if (reorder_count (self->reorder) == 0 || (self->read && self->again))
+        return false;
+    if (self->read)
+        map_resume_again (self->resume, self->out, UINT64_MAX);
+    self->again |= self->read;
+    return true;
+}
+
+//  Handles a batch without further results: all tasks have ended, or the broker does not
+//  know the batch any more. Returns false if no result is expected.
+
+static bool
+s_fetch_none (map_t *self)
+{
+    stint_progress_t progress = {.pushed = 0};
+    stint_batch_progress (self->batch, &progress);
+    if (self->resume)
+        return s_read_again (self);
+    if (s_brought (&progress) < self->pushed) {
+        map_report_hide (self->report);
+        self->lost = true;
+        self->code = command_code (self->call, STINT_ERR_NOT_FOUND);
+    }
+    return false;
+}
+
+//  Returns true if a task was cancelled by --halt. A task that --halt has cancelled does
+//  not count as failed.
+
+static bool
+s_is_given_up (const map_t *self, stint_state_t state, stint_bytes_t text)
+{
+    return self->halted_at && state == STINT_CANCELLED && text.size == 0;
+}
+
+//  Records the result of a task. A result with a file of its own is stored at once, as it
+//  need not wait for the results of earlier tasks.
+
+static void
+s_end (map_t *self, const stint_result_t *result)
+{
+    bool stores = map_output_stores (&self->output, result->state);
+    stint_result_t whole = *result;
+    if (stores)
+        self->code = map_output_read (&self->output, result->state, &whole.result);
+    bool known = reorder_end (self->reorder, result->number, &whole, stores);
+    if (known && stores && self->code == COMMAND_OK)
+        self->code = map_output_store (&self->output, result->number, whole.result);
+    if (stores)
+        map_output_release (&self->output, result->state, whole.result);
+    if (!known)
+        return;
+    self->ended++;
+    self->again = false;
+    self->moved_at = stint_clock_ms ();
+    if (result->state != STINT_DONE)
+        self->failure = result->id;
+    if (s_is_given_up (self, result->state, result->result))
+        self->given_up++;
+    else
+        self->failed += result->state != STINT_DONE;
+}
+
+//  Reads results of tasks that ended before this map began. Returns false if there are no
+//  more such results for now.
+
+static bool
+s_fetch_old (map_t *self)
+{
+    stint_result_t result;
+    stint_status_t status = STINT_OK;
+    for (int count = 0;
+         self->resume && status == STINT_OK && self->code == COMMAND_OK && count < OLD_MAX;
+         count++) {
+        if (reorder_heavy (self->reorder) && self->old >= reorder_next (self->reorder))
+            return false;
+        status = map_resume_next (self->resume, self->pushed, &result);
+        if (status != STINT_OK)
+            continue;
+        self->old = result.number;
+        s_end (self, &result);
+    }
+    self->read = status == STINT_ERR_NOT_FOUND;
+    if (status == STINT_OK || status == STINT_ERR_PENDING || self->read)
+        return self->resume && status == STINT_OK;
+    s_endure (self, status);
+    return false;
+}
+
+//  Fetches all new results. Waits up to wait_ms for the first result. Returns false if no
+//  result is expected.
+
+static bool
+s_fetch (map_t *self, int wait_ms)
+{
+    while (self->code == COMMAND_OK) {
+        stint_result_t result;
+        stint_status_t status = stint_batch_next (self->batch, wait_ms, &result);
+        if (status == STINT_ERR_PENDING || status == STINT_ERR_NOT_FOUND) {
+            if (wait_ms > 0)
+                self->away = 0;  //  Only a call with time to wait notices a lost broker
+            return status == STINT_ERR_PENDING || s_fetch_none (self);
+        }
+        if (status != STINT_OK) {
+            s_endure (self, status);
+            return true;
+        }
+        self->away = 0;
+        wait_ms = 0;
+        s_end (self, &result);
+    }
+    return true;
+}
+
+//  Prints a task, with the bytes of its result, unless they were stored when the task
+//  ended.
+
+static int
+s_put (map_t *self, reorder_task_t task)
+{
+    map_output_t *output = &self->output;
+    if (!output->files || map_output_stores (output, task.state))
+        return map_output_put (output, &task);
+    int code = map_output_read (output, task.state, &task.result);
+    task.result_size = task.result.size;
+    if (code == COMMAND_OK)
+        code = map_output_put (output, &task);
+    map_output_release (output, task.state, task.result);
+    return code;
+}
+
+//  Prints each result as soon as the results of all earlier tasks are printed.
+
+static void
+s_print_results (map_t *self)
+{
+    const reorder_task_t *task = reorder_take (self->reorder);
+    if (!task)
+        return;
+    if (self->call->terminal)
+        map_report_hide (self->report);
+
+    for (; task && self->code == COMMAND_OK; task = reorder_take (self->reorder)) {
+        if (task->state != STINT_DONE && !s_is_given_up (self, task->state, task->result))
+            map_report_failure (self->report, task);
+        self->printed |= task->state == STINT_DONE && task->result.size > 0;
+        self->code = s_put (self, *task);
+        self->out = self->ordered ? task->id : 0;
+    }
+    //  Flush, so that a program that reads the output gets each result at once
+    if (self->code == COMMAND_OK)
+        self->code = command_finish (COMMAND_OK);
+}
+
+//  ---------------------------------------------------------------------------------
+//  Stopping before the end of the input
+
+//  Cancels the waiting tasks of the map, or all of its unfinished tasks if --halt contains
+//  "now". Repeated calls cancel tasks that have failed since the last call and wait for
+//  another attempt.
+
+static void
+s_cancel_rest (map_t *self)
+{
+    static const stint_state_t waiting [] = {STINT_READY, STINT_DELAYED, STINT_BLOCKED};
+    stint_status_t status = stint_batch_flush (self->batch);
+    stint_selection_t selection = {.group = self->group,
+                                   .batch = stint_batch_number (self->batch)};
+    for (size_t at = 0; at < (self->halt.now ? 1 : 3) && status != STINT_ERR_TIMEOUT
+                        && status != STINT_ERR_UNREACHABLE;
+         at++) {
+        uint64_t count = 0;
+        selection.state = self->halt.now ? 0 : waiting [at];
+        status = change_all (self->call->client, STINT_CHANGE_CANCEL, selection, UINT64_MAX,
+                             &count);
+    }
+    if (status != STINT_OK && status != STINT_ERR_FULL)
+        s_endure (self, status);
+}
+
+//  Stops the map when the condition of --halt is met.
+//  A batch that the user has named stays open, so that the rest of the input can be pushed
+//  later. But if other tasks wait for the end of the batch, it is sealed.
+
+static void
+s_halt (map_t *self)
+{
+    progress_counts_t counts;
+    int64_t now = stint_clock_ms ();
+    s_count (self, &counts);
+    if (self->halted_at ? now - self->halted_at < HALT_MS || self->ended == self->pushed
+                        : !map_halt_due (&self->halt, &counts))
+        return;
+    if (!self->halted_at && !follow_wanted (&self->options->task))
+        self->seals = false;
+    self->halted_at = now;
+    s_cancel_rest (self);
+}
+
+//  Prints the outcome of a map that --halt has stopped.
+
+static void
+s_say_halted (const map_t *self, const progress_counts_t *counts)
+{
+    uint64_t done = self->ended - self->failed - self->given_up;
+    bool whole = counts->exact && counts->total == self->pushed;
+    bool names = !self->options->batch && !self->options->local && self->failed > 0;
+    command_notice (self->call,
+                    "stopped by --halt %s: %" PRIu64 " done, %" PRIu64 " failed, %" PRIu64
+                    " cancelled%s%s",
+                    self->options->halt, done, self->failed, self->given_up,
+                    whole ? "" : ", and the rest of the input was not pushed",
+                    names
+                        ? "\n"
+                          "       with --batch NAME, a map can be continued: stint help map"
+                        : "");
+}
+
+//  Returns true if the reader of a pipe has closed it, as head does, or if a terminal is
+//  gone.
+
+static bool
+s_is_closed (int file)
+{
+    struct pollfd item = {.fd = file};
+    return poll (&item, 1, 0) > 0 && (item.revents & (POLLERR | POLLHUP));
+}
+
+//  Returns true if results are missing whose reader has closed the pipe, as head does.
+//  A reader that has closed the pipe before the first result may not want any, and tasks
+//  without output run on.
+
+static bool
+s_is_unread (const map_t *self)
+{
+    return self->printed && reorder_count (self->reorder) > 0
+           && s_is_closed (STDOUT_FILENO);
+}
+
+//  Ends the tasks of a map that has stopped, if nobody can get their results or read how to
+//  end them. Otherwise prints how many tasks continue.
+//  A batch with a name, or with follow-up tasks, does not need this program.
+
+static void
+s_leave (map_t *self)
+{
+    command_call_t *call = self->call;
+    bool needed = self->options->batch || follow_wanted (&self->options->task);
+    int code = self->code;
+    if (needed || !(s_is_unread (self) || s_is_closed (STDERR_FILENO))) {
+        map_batch_say_left (call, self->batch, self->seals, self->state.keep_ms);
+        return;
+    }
+    self->halt.now = true;
+    s_cancel_rest (self);
+    if (self->code == code)
+        command_notice (call,
+                        "stopped because the output was closed; cancelled tasks: %" PRIu64,
+                        self->pushed - self->ended);
+    stint_batch_seal (self->batch);
+    self->code = code;
+}
+
+//  ---------------------------------------------------------------------------------
+//  The loop
+
+void
+map_wait_for_input (const map_t *self)
+{
+    struct pollfd item = {.fd = input_descriptor (self->input), .events = POLLIN};
+    poll (&item, item.fd >= 0, FETCH_MS);
+}
+
+//  Seals the batch after the last task was pushed, so that tasks that follow the batch can
+//  start. The batch is not sealed before the broker has accepted all of its tasks.
+
+static void
+s_seal (map_t *self)
+{
+    stint_progress_t progress = {.pushed = 0};
+    stint_batch_progress (self->batch, &progress);
+    if (!self->seals || progress.pushed < self->pushed)
+        return;
+    stint_status_t status = stint_batch_seal (self->batch);
+    self->seals = status != STINT_OK;
+    if (self->seals)
+        s_endure (self, status);
+}
+
+static void
+s_run (map_t *self)
+{
+    while (self->code == COMMAND_OK && !command_interrupted ()) {
+        feed_t feed = self->halted_at ? FEED_END : s_feed (self);
+        if (feed == FEED_END)
+            s_seal (self);
+        if (feed == FEED_STOP || self->code != COMMAND_OK)
+            return;
+
+        self->code = command_check_local (self->call);
+        bool more = s_fetch_old (self) || feed == FEED_MORE;
+        int wait_ms = more ? 0 : feed == FEED_LATER ? TRICKLE_MS : FETCH_MS;
+        bool expects = s_fetch (self, wait_ms);
+        s_print_results (self);
+        s_monitor (self);
+        s_halt (self);
+        if (self->code == COMMAND_OK && s_is_unread (self))
+            self->code = COMMAND_DISK;
+        //  If another map has collected the last outcomes, this map has read them with
+        //  `resume`
+        bool whole = feed == FEED_END && self->resume && reorder_count (self->reorder) == 0;
+        if ((expects && !whole) || self->code != COMMAND_OK)
+            continue;
+        if (feed == FEED_END && reorder_count (self->reorder) > 0) {
+            map_report_hide (self->report);
+            self->code = command_fail (COMMAND_FAILED, NULL,
+                                       "the broker has no results for %zu tasks",
+                                       reorder_count (self->reorder));
+        }
+        if (feed == FEED_END && !self->seals)
+            return;
+        if (feed == FEED_LATER)
+            map_wait_for_input (self);
+    }
+}
+
+//  Ends the map: prints the failed tasks, or how many tasks continue without this
+//  program.
+
+static int
+s_finish (map_t *self)
+{
+    progress_counts_t counts;
+    s_count (self, &counts);
+    if (self->code == COMMAND_OK && command_interrupted ())
+        self->code = COMMAND_INTERRUPTED;
+    bool stopped = self->code == COMMAND_INTERRUPTED || self->code == COMMAND_DISK
+                   || self->code == COMMAND_INPUT;
+    if (self->code != COMMAND_OK)
+        map_report_hide (self->report);
+    if (stopped && !self->lost && self->batch && !self->options->local)
+        s_leave (self);
+    if (self->code != COMMAND_OK)
+        return self->code;
+
+    map_report_end (self->report, &counts, stint_clock_ms ());
+    if (self->halted_at)
+        s_say_halted (self, &counts);
+    bool wanted = self->halted_at && self->halt.why == HALT_SUCCESS;
+    if (wanted && !self->options->batch)
+        stint_batch_seal (self->batch);  //  Lets the broker delete the other results
+    else
+        map_batch_say_failed (self->call, &self->batch, self->failure);
+    return command_finish (self->failed > 0 && !wanted ? COMMAND_FAILED : COMMAND_OK);
+}
+
+int
+map_loop_run (map_t *self)
+{
+    s_run (self);
+    return s_finish (self);
+}
