@@ -1,14 +1,14 @@
-//  reader: finds and starts the program stint-data, which reads and serves files for a
-//  worker SPDX-License-Identifier: MPL-2.0
+//  reader: finds and starts stint-data, which reads and serves files for a worker
+//  SPDX-License-Identifier: MPL-2.0
 
 #include "worker/reader.h"
 #include "common/containers/stint_memory.h"
 #include "common/os/stint_beside.h"
 #include "common/os/stint_children.h"
+#include "common/os/stint_process.h"
 
 #include <errno.h>
 #include <fcntl.h>
-#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -34,14 +34,8 @@ reader_find (void)
 //  Replaces this process by the server.
 
 static void
-s_become (const char *address, const char *directory, int input, int output)
+s_become (const char *address, const char *directory)
 {
-    sigset_t none;
-    sigemptyset (&none);
-    sigprocmask (SIG_SETMASK, &none, NULL);
-    setpgid (0, 0);  //  Ctrl-C ends the server only when the worker has ended
-    dup2 (input, STDIN_FILENO);
-    dup2 (output, STDOUT_FILENO);
     char *const words [] = {READER,     "share",
                             "--listen", (char *) (uintptr_t) address,
                             "--dir",    (char *) (uintptr_t) directory,
@@ -67,10 +61,15 @@ reader_share (const char *address, const char *directory)
     directory = directory ? directory : usual;
     if (pipe2 (input, O_CLOEXEC) != 0 || pipe2 (output, O_CLOEXEC) != 0)
         return false;
-    pid_t pid = fork ();
+    //  In a group of its own, Ctrl-C ends the server only when the worker has ended
+    const stint_process_options_t server = {.fds [STDIN_FILENO] = STINT_FD (input [0]),
+                                            .fds [STDOUT_FILENO] = STINT_FD (output [1]),
+                                            .set_group = true,
+                                            .mask = &stint_process_unblocked};
+    pid_t pid = stint_process_fork (&(stint_process_options_t){0});
     if (pid == 0) {
-        if (fork () == 0)
-            s_become (address, directory, input [0], output [1]);
+        if (stint_process_fork (&server) == 0)
+            s_become (address, directory);
         _exit (0);
     }
     if (pid > 0)

@@ -73,7 +73,8 @@ stint_process_spawn (char *const *argv, const stint_process_options_t *options, 
     posix_spawn_file_actions_t actions;
     if (!s_init_attributes (&attributes, options) || !s_init_actions (&actions, options))
         abort ();  //  They fail only if memory runs out
-    int error = posix_spawnp (pid, argv [0], &actions, &attributes, argv,
+    const char *path = options->path ? options->path : argv [0];
+    int error = posix_spawnp (pid, path, &actions, &attributes, argv,
                               options->environment ? options->environment : environ);
     posix_spawn_file_actions_destroy (&actions);
     posix_spawnattr_destroy (&attributes);
@@ -114,7 +115,7 @@ s_redirect (int source, int fd)
 pid_t
 stint_process_fork (const stint_process_options_t *options)
 {
-    assert (!options->environment && !options->directory);
+    assert (!options->path && !options->environment && !options->directory);
     pid_t parent = getpid ();
     pid_t pid = fork ();
     if (pid != 0)

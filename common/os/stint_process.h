@@ -32,6 +32,7 @@ typedef struct {
     const sigset_t *mask;         //  Blocked signals
     int default_signals [STINT_PROCESS_SIGNALS];  //  Signals that get their default action
     int death_signal;          //  Fork only: sent to the child when the calling thread ends
+    const char *path;          //  Spawn only: the program, if argv [0] is only its name
     char *const *environment;  //  Spawn only: NAME=VALUE, and a null at the end
     const char *directory;     //  Spawn only: working directory
 } stint_process_options_t;

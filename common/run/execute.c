@@ -17,6 +17,7 @@
 #include "common/containers/stint_memory.h"
 #include "common/os/stint_beside.h"
 #include "common/os/stint_children.h"
+#include "common/os/stint_process.h"
 #include "common/run/frames.h"
 #include "common/run/run_place.h"
 
@@ -174,21 +175,6 @@ s_take_place (s_place_t *self, const char *head)
 
 //  ---------------------------------------------------------------------------------
 
-//  Replaces the child process by the command, with its outputs connected to the two
-//  pipes.
-
-static void
-s_become (char **words, const int output [2], const int error [2])
-{
-    signal (SIGPIPE, SIG_DFL);
-    dup2 (output [1], STDOUT_FILENO);
-    dup2 (error [1], STDERR_FILENO);
-    execvp (words [0], words);
-    int why = errno;
-    fprintf (stderr, "stint: cannot run %s: %s\n", words [0], strerror (why));
-    _exit (why == ENOENT ? 127 : 126);
-}
-
 //  Reads from one output of the command and writes a frame. Returns false if the command
 //  has closed this output, or if the frame cannot be written.
 
@@ -228,9 +214,12 @@ s_run (char **words)
     int error [2];
     if (pipe2 (output, O_CLOEXEC) != 0 || pipe2 (error, O_CLOEXEC) != 0)
         return -1;
-    pid_t pid = fork ();
+    const stint_process_options_t options = {.fds [STDOUT_FILENO] = STINT_FD (output [1]),
+                                             .fds [STDERR_FILENO] = STINT_FD (error [1]),
+                                             .default_signals = {SIGPIPE}};
+    pid_t pid = stint_process_fork (&options);
     if (pid == 0)
-        s_become (words, output, error);
+        stint_process_exec (words);
     close (output [1]);
     close (error [1]);
     if (pid < 0)

@@ -11,6 +11,7 @@
 //  killed.
 
 #include "common/config/stint_option.h"
+#include "common/os/stint_process.h"
 #include "worker/data/data_command.h"
 #include "worker/data/pieces/data_records.h"
 #include "worker/data/source/data_source.h"
@@ -22,15 +23,12 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
 
-#define GRACE_S 5              //  Time between SIGTERM and SIGKILL after a read error
-#define EXIT_NOT_FOUND 127     //  Exit codes as in a shell
-#define EXIT_NOT_RUNNABLE 126  //
+#define GRACE_S 5  //  Time between SIGTERM and SIGKILL after a read error
 #define VERSION "STINT_META_STINT_VERSION"  //  "stint.version" of the task
 #define UNSTARTED                                                                          \
     "unstarted\n"  //  Tells stint-worker that there is no program: progress_lines.h
@@ -81,36 +79,23 @@ s_read (const s_feed_t *self, int output)
 //  ---------------------------------------------------------------------------------
 //  Starting processes
 
-//  Prepares a new process. It does not outlive its parent, even if that is already gone.
-
-static void
-s_begin_child (pid_t parent)
-{
-    prctl (PR_SET_PDEATHSIG, SIGKILL);
-    if (getppid () != parent)
-        _exit (DATA_LATER);
-}
-
 //  Becomes the program. If there is no such program, stint-worker is told by a line on the
 //  progress descriptor, so that it waits instead of blaming the task.
 
 static void
-s_become (const s_feed_t *self, const sigset_t *before)
+s_become (const s_feed_t *self)
 {
     const char *progress = getenv ("STINT_PROGRESS_FD");
     stint_piece_t piece = self->piece;
     piece.location = stint_bytes_of (self->named);
     data_variables_set (&piece);
-    signal (SIGPIPE, SIG_DFL);
-    sigprocmask (SIG_SETMASK, before, NULL);
-    dup2 (self->input [0], STDIN_FILENO);
     execvp (self->words [0], self->words);
     int error = errno;
     data_fail (DATA_USAGE, "cannot start %s: %s", self->words [0], strerror (error));
     if (progress && strcmp (progress, "3") == 0
         && write (3, UNSTARTED, strlen (UNSTARTED)) < 0)
         error = errno;
-    _exit (error == ENOENT ? EXIT_NOT_FOUND : EXIT_NOT_RUNNABLE);
+    _exit (stint_process_exec_code (error));
 }
 
 //  Starts both processes. The reader ignores signals for the group: a program that finishes
@@ -119,17 +104,19 @@ s_become (const s_feed_t *self, const sigset_t *before)
 static bool
 s_start (s_feed_t *self, const sigset_t *before)
 {
-    pid_t parent = getpid ();
     if (pipe2 (self->input, O_CLOEXEC) != 0)
         return false;
-    self->program = fork ();
-    if (self->program == 0) {
-        s_begin_child (parent);
-        s_become (self, before);
-    }
-    self->reader = self->program > 0 ? fork () : -1;
+    const stint_process_options_t reader = {.death_signal = SIGKILL};
+    const stint_process_options_t program = {.fds [STDIN_FILENO] =
+                                                 STINT_FD (self->input [0]),
+                                             .mask = before,
+                                             .default_signals = {SIGPIPE},
+                                             .death_signal = SIGKILL};
+    self->program = stint_process_fork (&program);
+    if (self->program == 0)
+        s_become (self);
+    self->reader = self->program > 0 ? stint_process_fork (&reader) : -1;
     if (self->reader == 0) {
-        s_begin_child (parent);
         for (size_t at = 1; at < SIGNALS; at++)
             signal (s_signals [at], SIG_IGN);
         close (self->input [0]);

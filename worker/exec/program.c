@@ -3,6 +3,7 @@
 
 #include "worker/exec/program.h"
 #include "common/containers/stint_memory.h"
+#include "common/os/stint_process.h"
 #include "common/os/stint_write.h"
 #include "common/proto/stint_piece.h"
 #include "worker/exec/environment.h"
@@ -16,7 +17,6 @@
 #include <inttypes.h>
 #include <limits.h>
 #include <signal.h>
-#include <spawn.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -75,7 +75,6 @@ struct program {
     char **environment;         //  Environment of the worker, `variables`, metadata, null
     char **metadata;  //  Place of the metadata in `environment`; null: resident program
     char variables [VARIABLES][VARIABLE_SIZE];  //  Variables of the program being started
-    posix_spawnattr_t attributes;               //  Attributes for posix_spawn
 };
 
 //  The pipes of a program that is being started. [0] is the read end, [1] the write end.
@@ -120,32 +119,6 @@ s_free_environment (program_t *self)
     for (size_t index = 0; self->environment [index] != self->variables [0]; index++)
         free (self->environment [index]);
     free (self->environment);
-}
-
-//  Sets the session and the signals of new programs. A session of its own has no terminal:
-//  a program that asks for a password there fails, instead of waiting forever. The signals:
-//  they do not block any, and do not ignore those that the worker ignores or handles.
-//  Signals that the worker's parent ignores remain ignored, such as SIGHUP under nohup.
-
-static void
-s_set_attributes (program_t *self)
-{
-    static const int ours [] = {SIGPIPE, SIGINT,  SIGQUIT, SIGTERM,
-                                SIGCHLD, SIGUSR1, SIGUSR2};
-    sigset_t none;
-    sigset_t defaults;
-    sigemptyset (&none);
-    sigemptyset (&defaults);
-    for (size_t index = 0; index < sizeof ours / sizeof ours [0]; index++)
-        sigaddset (&defaults, ours [index]);
-
-    int failed = posix_spawnattr_init (&self->attributes);
-    failed |= posix_spawnattr_setflags (&self->attributes, POSIX_SPAWN_SETSID
-                                                               | POSIX_SPAWN_SETSIGMASK
-                                                               | POSIX_SPAWN_SETSIGDEF);
-    failed |= posix_spawnattr_setsigmask (&self->attributes, &none);
-    failed |= posix_spawnattr_setsigdefault (&self->attributes, &defaults);
-    assert (!failed);
 }
 
 //  Prepares the limits of new programs. posix_spawn cannot set them, and the worker must
@@ -223,7 +196,6 @@ program_new (const char *shell, char *const *argv, const char *worker, bool resi
     snprintf (self->variables [0], VARIABLE_SIZE, "STINT_WORKER=%s", worker);
     snprintf (self->variables [1], VARIABLE_SIZE, "STINT_PROGRESS_FD=%d",
               PROGRAM_PROGRESS_FD);
-    s_set_attributes (self);
     return self;
 }
 
@@ -245,7 +217,6 @@ program_destroy (program_t **self_p)
     program_t *self = *self_p;
     if (!self)
         return;
-    posix_spawnattr_destroy (&self->attributes);
     s_set_metadata (self, (stint_bytes_t){NULL, 0});
     s_free_environment (self);
     free (self->path);
@@ -347,6 +318,11 @@ s_open_pipes (bool takes_input, pipes_t *pipes)
     return error;
 }
 
+//  Starts a program in a session of its own, which has no terminal: a program that asks for
+//  a password there fails, instead of waiting forever. The program blocks no signals, and
+//  does not ignore those that the worker ignores or handles. Signals that the worker's
+//  parent ignores remain ignored, such as SIGHUP under nohup.
+
 static int
 s_spawn (const program_t *self, char *const *argv, const pipes_t *pipes,
          const program_task_t *task, pid_t *pid)
@@ -355,23 +331,21 @@ s_spawn (const program_t *self, char *const *argv, const pipes_t *pipes,
     if (task->portions)
         unit_variables_make (task->portions, task->portion, own);
     char **environment = environment_with (own, self->environment);
-    posix_spawn_file_actions_t actions;
-    int error = posix_spawn_file_actions_init (&actions);
-    error |= posix_spawn_file_actions_adddup2 (&actions, pipes->input [0], STDIN_FILENO);
-    error |= posix_spawn_file_actions_adddup2 (&actions, pipes->output [1], STDOUT_FILENO);
-    error |= posix_spawn_file_actions_adddup2 (&actions, pipes->error [1], STDERR_FILENO);
-    error |= posix_spawn_file_actions_adddup2 (&actions, pipes->progress [1],
-                                               PROGRAM_PROGRESS_FD);
-    error |= posix_spawn_file_actions_addclosefrom_np (&actions, PROGRAM_PROGRESS_FD + 1);
-    if (task->directory)
-        error |= posix_spawn_file_actions_addchdir_np (&actions, task->directory);
-    if (error)
-        abort ();  //  The calls above fail only if memory runs out
-    error = posix_spawnp (pid, argv [0], &actions, &self->attributes, argv, environment);
+    const stint_process_options_t options = {
+        .fds [STDIN_FILENO] = STINT_FD (pipes->input [0]),
+        .fds [STDOUT_FILENO] = STINT_FD (pipes->output [1]),
+        .fds [STDERR_FILENO] = STINT_FD (pipes->error [1]),
+        .fds [PROGRAM_PROGRESS_FD] = STINT_FD (pipes->progress [1]),
+        .close_from = PROGRAM_PROGRESS_FD + 1,
+        .new_session = true,
+        .mask = &stint_process_unblocked,
+        .default_signals = {SIGPIPE, SIGINT, SIGQUIT, SIGTERM, SIGCHLD, SIGUSR1, SIGUSR2},
+        .environment = environment,
+        .directory = task->directory};
+    int error = stint_process_spawn (argv, &options, pid);
     free (environment);
     for (char **variable = own; *variable; variable++)
         free (*variable);
-    posix_spawn_file_actions_destroy (&actions);
     return error;
 }
 

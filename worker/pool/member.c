@@ -3,11 +3,9 @@
 
 #include "worker/pool/member.h"
 #include "common/containers/stint_memory.h"
+#include "common/os/stint_process.h"
 #include "worker/exec/environment.h"
-#include <fcntl.h>
 #include <inttypes.h>
-#include <signal.h>
-#include <spawn.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -21,30 +19,15 @@ static int
 s_spawn (const char *path, char *const *argv, char *const *environment, int life, int error,
          pid_t *pid)
 {
-    sigset_t none;
-    sigemptyset (&none);
-    posix_spawnattr_t attributes;
-    posix_spawn_file_actions_t actions;
-    int failed = posix_spawnattr_init (&attributes);
-    failed |= posix_spawnattr_setflags (&attributes,
-                                        POSIX_SPAWN_SETPGROUP | POSIX_SPAWN_SETSIGMASK);
-    failed |= posix_spawnattr_setpgroup (&attributes, 0);
-    failed |= posix_spawnattr_setsigmask (&attributes, &none);
-    failed |= posix_spawn_file_actions_init (&actions);
-    failed |=
-        posix_spawn_file_actions_addopen (&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
-    if (life >= 0)
-        failed |= posix_spawn_file_actions_adddup2 (&actions, life, MEMBER_LIFE_FD);
-    if (error >= 0)
-        failed |= posix_spawn_file_actions_adddup2 (&actions, error, STDERR_FILENO);
-    failed |=
-        posix_spawn_file_actions_addclosefrom_np (&actions, MEMBER_LIFE_FD + (life >= 0));
-    if (failed)
-        abort ();  //  The calls above fail only if memory runs out
-    failed = posix_spawn (pid, path, &actions, &attributes, argv, environment);
-    posix_spawn_file_actions_destroy (&actions);
-    posix_spawnattr_destroy (&attributes);
-    return failed;
+    const stint_process_options_t options = {.fds [STDIN_FILENO] = STINT_FD_NULL,
+                                             .fds [STDERR_FILENO] = STINT_FD (error),
+                                             .fds [MEMBER_LIFE_FD] = STINT_FD (life),
+                                             .close_from = MEMBER_LIFE_FD + (life >= 0),
+                                             .set_group = true,
+                                             .mask = &stint_process_unblocked,
+                                             .path = path,
+                                             .environment = environment};
+    return stint_process_spawn (argv, &options, pid);
 }
 
 //  Writes the words of a command line for a shell, in single quotes if necessary.

@@ -4,13 +4,13 @@
 #include "worker/data/shuffle/shuffle_program.h"
 
 #include "common/os/stint_children.h"
+#include "common/os/stint_process.h"
 #include "common/os/stint_write.h"
 
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
-#include <spawn.h>
 #include <stddef.h>
 #include <stdlib.h>
 #include <sys/wait.h>
@@ -19,8 +19,6 @@
 #define LITTLE ((size_t) 64 << 10)  //  Fewer bytes are not worth a wake-up
 #define PAUSE_NS 200000             //  Time until there are probably more
 #define ABOVE 20                    //  Least descriptor of an end before the program starts
-
-extern char **environ;
 
 //  Both ends get high numbers, so that dup2 in the new process overwrites none of them.
 
@@ -66,26 +64,14 @@ shuffle_program_order (void)
 int
 shuffle_program_start (const char *shell, const shuffle_ends_t *ends, pid_t *process)
 {
-    const int from [] = {ends->input, ends->output, ends->side [0], ends->side [1]};
-    const int to [] = {STDIN_FILENO, STDOUT_FILENO, SHUFFLE_SIDE_FD, SHUFFLE_SIDE_FD + 1};
     char *words [] = {"/bin/sh", "-c", (char *) (uintptr_t) shell, NULL};
-    posix_spawn_file_actions_t actions;
-    posix_spawnattr_t attributes;
-    sigset_t pipe_signal;
-    sigemptyset (&pipe_signal);
-    sigaddset (&pipe_signal, SIGPIPE);
-    posix_spawn_file_actions_init (&actions);
-    posix_spawnattr_init (&attributes);
-    posix_spawnattr_setsigdefault (&attributes, &pipe_signal);
-    posix_spawnattr_setflags (&attributes, POSIX_SPAWN_SETSIGDEF);
-    for (int end = 0; end < 4; end++) {
-        if (from [end] >= 0)
-            posix_spawn_file_actions_adddup2 (&actions, from [end], to [end]);
-    }
-    int why = posix_spawn (process, words [0], &actions, &attributes, words, environ);
-    posix_spawn_file_actions_destroy (&actions);
-    posix_spawnattr_destroy (&attributes);
-    return why;
+    const stint_process_options_t options = {
+        .fds [STDIN_FILENO] = STINT_FD (ends->input),
+        .fds [STDOUT_FILENO] = STINT_FD (ends->output),
+        .fds [SHUFFLE_SIDE_FD] = STINT_FD (ends->side [0]),
+        .fds [SHUFFLE_SIDE_FD + 1] = STINT_FD (ends->side [1]),
+        .default_signals = {SIGPIPE}};
+    return stint_process_spawn (words, &options, process);
 }
 
 int

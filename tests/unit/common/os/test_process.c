@@ -104,6 +104,12 @@ Test (process, a_spawned_program_gets_its_environment_and_directory)
     cr_assert_eq (s_run_spawned (SHELL ("[ . -ef /dev ] && exit $CODE"), options), 7);
 }
 
+Test (process, the_name_of_a_spawned_program_may_differ_from_its_path)
+{
+    char *argv [] = {"other", "-c", "[ $0 = other ]", NULL};
+    cr_assert_eq (s_run_spawned (argv, (stint_process_options_t){.path = "/bin/sh"}), 0);
+}
+
 Test (process, a_program_that_cannot_be_executed_is_reported)
 {
     pid_t pid;
