@@ -3,13 +3,11 @@
 
 #include "common/os/stint_children.h"
 
-#include "common/containers/stint_memory.h"
+#include "common/os/stint_procfs.h"
 
 #include <errno.h>
-#include <glob.h>
 #include <poll.h>
 #include <signal.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <sys/types.h>
 #include <sys/wait.h>
@@ -33,31 +31,6 @@ stint_children_wait (pid_t pid)
     return stint_children_code (status);
 }
 
-//  Each thread has a list of its own.
-
-char *
-stint_children_list (pid_t pid)
-{
-    char pattern [64];
-    char *text = NULL;
-    size_t size = 0;
-    glob_t threads = {0};
-    snprintf (pattern, sizeof pattern, "/proc/%d/task/*/children", (int) pid);
-    FILE *list = stint_open_text (&text, &size);
-    glob (pattern, GLOB_NOSORT, NULL, &threads);
-    for (size_t at = 0; at < threads.gl_pathc; at++) {
-        int byte;
-        FILE *file = fopen (threads.gl_pathv [at], "re");
-        while (file && (byte = fgetc (file)) != EOF)
-            fputc (byte, list);
-        if (file)
-            fclose (file);
-    }
-    globfree (&threads);
-    fclose (list);
-    return text;
-}
-
 //  Signals a process and its descendants, except this process. Parents get the signal
 //  first: a shell then cannot start its next command because the current one has ended.
 //  Their children are listed before, because they are no longer their children afterwards.
@@ -65,12 +38,11 @@ stint_children_list (pid_t pid)
 static void
 s_signal (pid_t pid, int signal)
 {
-    char *children = stint_children_list (pid);
-    char *rest = children;
+    pid_t *children = stint_procfs_children (pid);
     if (pid != getpid ())
         kill (pid, signal);
-    for (long child; (child = strtol (rest, &rest, 10)) > 0;)
-        s_signal ((pid_t) child, signal);
+    for (const pid_t *child = children; *child; child++)
+        s_signal (*child, signal);
     free (children);
 }
 

@@ -18,10 +18,6 @@ int stint_children_code (int status);
 //  Waits for the end of a child. Returns its exit code.
 int stint_children_wait (pid_t pid);
 
-//  Returns the numbers of the children of a process, with a blank behind each. The text is
-//  empty if there are none, or if the kernel does not list them. The caller frees it.
-char *stint_children_list (pid_t pid);
-
 //  Ends all descendants: sends SIGTERM now, and SIGKILL after the grace period. Returns
 //  when all of them have ended. Waits for a process of another user, which it cannot
 //  signal.

@@ -2,8 +2,7 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "worker/exec/orphans.h"
-#include "common/os/stint_children.h"
-#include <dirent.h>
+#include "common/os/stint_procfs.h"
 #include <poll.h>
 #include <signal.h>
 #include <stdio.h>
@@ -11,35 +10,6 @@
 #include <string.h>
 #include <sys/wait.h>
 #include <unistd.h>
-
-//  Opens a file of a process in /proc. Returns null if the process has ended.
-
-static FILE *
-s_open (pid_t pid, const char *name)
-{
-    char path [80];
-    snprintf (path, sizeof path, "/proc/%d/%s", (int) pid, name);
-    return fopen (path, "re");
-}
-
-//  Returns the start time of a process in clock ticks since boot, or 0 if it has ended. In
-//  /proc/PID/stat, the name of the program precedes the start time, and may contain blanks
-//  and brackets.
-
-static uint64_t
-s_started (pid_t pid)
-{
-    char text [1024];
-    FILE *file = s_open (pid, "stat");
-    if (!file)
-        return 0;
-    text [fread (text, 1, sizeof text - 1, file)] = 0;
-    fclose (file);
-    const char *field = strrchr (text, ')');
-    for (int count = 0; field && count < 20; count++)
-        field = strchr (field + 1, ' ');
-    return field ? strtoull (field, NULL, 10) : 0;
-}
 
 //  Returns the number of the slot whose program has started a process, according to the
 //  environment of the process. Returns 0 if the environment does not contain the number of
@@ -54,7 +24,7 @@ s_slot_of (pid_t pid, const char *worker)
     size_t room = 0;
     uint64_t slot = 0;
     bool ours = false;
-    FILE *file = s_open (pid, "environ");
+    FILE *file = stint_procfs_open (pid, "environ");
     while (file && getdelim (&variable, &room, 0, file) > 0) {
         if (strncmp (variable, of_worker, sizeof of_worker - 1) == 0)
             ours = strcmp (variable + sizeof of_worker - 1, worker) == 0;
@@ -72,11 +42,12 @@ s_slot_of (pid_t pid, const char *worker)
 static bool
 s_has_home (const slot_t *slots, uint32_t count, const char *worker, pid_t pid)
 {
-    uint64_t started = s_started (pid);
+    uint64_t started = stint_procfs_stat (pid).start_ticks;
     uint64_t slot = s_slot_of (pid, worker);
     for (uint32_t index = 0; index < count; index++) {
         bool may = slot == 0 || slot == slots [index].number + 1;
-        if (may && slots [index].pid && s_started (slots [index].pid) <= started)
+        if (may && slots [index].pid
+            && stint_procfs_stat (slots [index].pid).start_ticks <= started)
             return true;
     }
     return false;
@@ -96,10 +67,9 @@ size_t
 orphans_each (pid_t parent, orphans_fn *fn, const void *argument)
 {
     size_t found = 0;
-    char *children = stint_children_list (parent);
-    char *rest = children;
-    for (long child; (child = strtol (rest, &rest, 10)) > 0;)
-        found += fn ((pid_t) child, argument);
+    pid_t *children = stint_procfs_children (parent);
+    for (const pid_t *child = children; *child; child++)
+        found += fn (*child, argument);
     free (children);
     return found;
 }
@@ -107,40 +77,13 @@ orphans_each (pid_t parent, orphans_fn *fn, const void *argument)
 //  ---------------------------------------------------------------------------------
 //  Orphans that may still write the output of an ended program
 
-//  Returns true if a thread runs or waits for the disk, not for an event.
-
-static bool
-s_thread_works (pid_t process, pid_t thread)
-{
-    char name [32];
-    char text [1024];
-    snprintf (name, sizeof name, "task/%d/stat", (int) thread);
-    FILE *file = s_open (process, name);
-    if (!file)
-        return false;
-    text [fread (text, 1, sizeof text - 1, file)] = 0;
-    fclose (file);
-    const char *state = strrchr (text, ')');
-    return state && (strncmp (state, ") R", 3) == 0 || strncmp (state, ") D", 3) == 0);
-}
-
 //  Returns true if a process or one of its descendants works.
 
 static bool
 s_works (pid_t pid, const void *argument)
 {
-    char path [32];
-    snprintf (path, sizeof path, "/proc/%d/task", (int) pid);
-    DIR *threads = opendir (path);
-    bool works = false;
-    for (const struct dirent *entry; threads && !works && (entry = readdir (threads));) {
-        pid_t thread = (pid_t) strtol (entry->d_name, NULL, 10);
-        works = thread > 0 && s_thread_works (pid, thread);
-    }
-    if (threads)
-        closedir (threads);
     (void) argument;
-    return works || orphans_each (pid, s_works, NULL);
+    return stint_procfs_is_busy (pid) || orphans_each (pid, s_works, NULL);
 }
 
 typedef struct {
@@ -157,7 +100,7 @@ s_rest_works (pid_t pid, const void *argument)
         || (getpgid (pid) != rest->slot->pid
             && s_slot_of (pid, rest->worker) != rest->slot->number + 1))
         return false;
-    FILE *file = s_open (pid, "comm");
+    FILE *file = stint_procfs_open (pid, "comm");
     if (file && fgets (rest->name, ORPHANS_NAME, file))
         rest->name [strcspn (rest->name, "\n")] = 0;
     if (file)

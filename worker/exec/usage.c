@@ -4,26 +4,16 @@
 #include "worker/exec/usage.h"
 
 #include "common/containers/stint_memory.h"
-#include "common/os/stint_children.h"
+#include "common/os/stint_procfs.h"
 #include "common/proto/stint_pack.h"
 #include "worker/exec/slot.h"
 #include "worker/library/stint_worker_peek.h"
 
-#include <stdio.h>
-#include <string.h>
 #include <unistd.h>
 
 #define TURN_MS 1000        //  Time between two turns
 #define TURN_PROCESSES 256  //  A turn ends with the program in which so many were read
 #define PROCESSES_MAX 1024  //  Most processes of a program that are read
-
-//  Fields of /proc/PID/stat, numbered as in proc(5). The processor times are those of the
-//  process, and of the children that it has waited for.
-
-#define FIELD_STATE 3
-#define FIELD_FIRST_TIME 14
-#define FIELD_LAST_TIME 17
-#define FIELD_RESIDENT 24
 
 //  A measurement of a program and its descendants.
 
@@ -68,27 +58,6 @@ usage_destroy (usage_t **self_p)
     *self_p = NULL;
 }
 
-//  Adds a process to a measurement, unless the process has ended.
-
-static void
-s_add_process (s_sample_t *sample, pid_t pid)
-{
-    char text [1024];
-    snprintf (text, sizeof text, "/proc/%d/stat", (int) pid);
-    FILE *file = fopen (text, "re");
-    if (!file)
-        return;
-    text [fread (text, 1, sizeof text - 1, file)] = 0;
-    fclose (file);
-    const char *field = strrchr (text, ')');  //  The name may contain blanks and brackets
-    for (int number = FIELD_STATE; field && (field = strchr (field + 1, ' ')); number++) {
-        if (number >= FIELD_FIRST_TIME && number <= FIELD_LAST_TIME)
-            sample->ticks += strtoull (field, NULL, 10);
-        else if (number == FIELD_RESIDENT)
-            sample->pages += strtoull (field, NULL, 10);
-    }
-}
-
 //  Measures a program. A parent is read before its children, so that the time of a child
 //  that ends meanwhile does not count twice.
 
@@ -98,12 +67,13 @@ s_measure (const slot_t *slot, int64_t now)
     pid_t pids [PROCESSES_MAX] = {slot->pid};
     s_sample_t sample = {.fence = slot->task.fence, .at = now, .processes = 1};
     for (uint32_t index = 0; index < sample.processes; index++) {
-        s_add_process (&sample, pids [index]);
-        char *children = stint_children_list (pids [index]);
-        char *rest = children;
-        for (long child;
-             sample.processes < PROCESSES_MAX && (child = strtol (rest, &rest, 10)) > 0;)
-            pids [sample.processes++] = (pid_t) child;
+        stint_procfs_stat_t stat = stint_procfs_stat (pids [index]);
+        sample.ticks += stat.cpu_ticks;
+        sample.pages += stat.resident_pages;
+        pid_t *children = stint_procfs_children (pids [index]);
+        for (const pid_t *child = children; *child && sample.processes < PROCESSES_MAX;
+             child++)
+            pids [sample.processes++] = *child;
         free (children);
     }
     return sample;
