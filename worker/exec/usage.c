@@ -102,7 +102,7 @@ usage_turn (usage_t *self, int64_t now)
         return;
     self->turn_at = now + TURN_MS;
     self->report.size = 0;
-    stint_write_map (&self->report, 1);
+    size_t map = stint_write_map_open (&self->report);
     stint_write_text (&self->report, "usage");
     size_t list = stint_write_array_open (&self->report);
     uint32_t reported = 0, processes = 0;
@@ -124,6 +124,7 @@ usage_turn (usage_t *self, int64_t now)
         reported++;
     }
     stint_write_array_close (&self->report, list, reported);
+    stint_write_map_close (&self->report, map);
     if (reported > 0)
         stint_worker_tell_usage (self->worker, stint_writer_bytes (&self->report));
 }

@@ -166,7 +166,7 @@ stint_line_written (stint_line_t *self, const stint_peek_t *peek, uint32_t numbe
     stint_wire_begin (out, STP_WRITTEN, 3);
     stint_wire_number (out, 'r', peek->request);
     stint_wire_field (out, 'f');
-    stint_write_map (out, 4);
+    size_t map = stint_write_map_open (out);
     stint_write_text (out, "task");
     stint_write_number (out, peek->id);
     stint_write_text (out, "attempt");
@@ -175,6 +175,7 @@ stint_line_written (stint_line_t *self, const stint_peek_t *peek, uint32_t numbe
     stint_write_number (out, from);
     stint_write_text (out, "bytes");
     stint_write_bytes (out, bytes);
+    stint_write_map_close (out, map);
     stint_refs_t refs = {NULL, 0, 0};
     stint_refs_add (&refs, peek->id, peek->fence);
     s_write_refs (self, STP_WRITTEN, &refs, 0, 1);
@@ -190,7 +191,7 @@ s_write_own (stint_line_t *self, bool offers, bool idle)
     if (!offers && !idle)
         return;
     stint_wire_field (&self->writer, 'f');
-    stint_write_map (&self->writer, offers + idle);
+    size_t map = stint_write_map_open (&self->writer);
     if (offers) {
         stint_write_text (&self->writer, "offers");
         stint_write_text (&self->writer, self->settings->offers);
@@ -199,6 +200,7 @@ s_write_own (stint_line_t *self, bool offers, bool idle)
         stint_write_text (&self->writer, "idle");
         stint_write_number (&self->writer, (uint64_t) self->settings->idle_ms);
     }
+    stint_write_map_close (&self->writer, map);
 }
 
 static void
