@@ -123,4 +123,13 @@ s_close (void *state)
     free (self);
 }
 
-const data_format_t data_bgzf = {s_is, s_open, s_next, s_close, data_format_splits};
+//  A block has at most 64 KiB, so every file can be split.
+
+static bool
+s_splits (data_input_t *input)
+{
+    (void) input;
+    return true;
+}
+
+const data_format_t data_bgzf = {s_is, s_open, s_next, s_close, s_splits};

@@ -262,4 +262,13 @@ s_close (void *state)
     free (self);
 }
 
-const data_format_t data_bzip2 = {s_is, s_open, s_next, s_close, data_format_splits};
+//  A block has at most about 900 kB, so every file can be split.
+
+static bool
+s_splits (data_input_t *input)
+{
+    (void) input;
+    return true;
+}
+
+const data_format_t data_bzip2 = {s_is, s_open, s_next, s_close, s_splits};

@@ -61,13 +61,6 @@ s_is_orc (const uint8_t *head, size_t size)
 }
 
 bool
-data_format_splits (data_input_t *input)
-{
-    (void) input;
-    return true;
-}
-
-bool
 data_format_check (data_input_t *input, const uint8_t *head, size_t size)
 {
     static const s_other_t orc = {0, 0, "", "an ORC file", EXPORT};

@@ -55,9 +55,6 @@ extern const data_format_t data_zstd;
 //  false after an error, for example if the format is known and not supported.
 bool data_format_find (data_input_t *input, const data_format_t **format);
 
-//  `splits` of the formats whose blocks are always small.
-bool data_format_splits (data_input_t *input);
-
 //  Returns false after an error if the content of a file begins as an archive or another
 //  format without records. `head` are its first bytes, decompressed.
 bool data_format_check (data_input_t *input, const uint8_t *head, size_t size);
