@@ -1,14 +1,18 @@
 //  shuffle_sorter: partitions and sorts any number of lines in limited memory
 //  SPDX-License-Identifier: MPL-2.0
+//
+//  Lines collect in a store, which is spilled as a sorted run when it is full. With sums, a
+//  table adds up equal keys before the store. With a combiner, each sorted partition passes
+//  through the user's program, whose output a second sorter sorts again.
 
 #include "worker/data/shuffle/shuffle_sorter.h"
 #include "common/containers/stint_memory.h"
 #include "common/os/stint_write.h"
 #include "worker/data/shuffle/shuffle_block.h"
-#include "worker/data/shuffle/shuffle_combine.h"
 #include "worker/data/shuffle/shuffle_file.h"
 #include "worker/data/shuffle/shuffle_merge.h"
 #include "worker/data/shuffle/shuffle_number.h"
+#include "worker/data/shuffle/shuffle_program.h"
 #include "worker/data/shuffle/shuffle_store.h"
 #include "worker/data/shuffle/shuffle_table.h"
 #include "worker/data/source/data_source.h"
@@ -17,7 +21,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define SHOWN 60  //  Most bytes of a line in an error message
+#define SHOWN 60                            //  Most bytes of a line in an error message
+#define COMBINER_BYTES ((size_t) 64 << 10)  //  Bytes written to a combiner at once
 
 struct shuffle_sorter {
     shuffle_plan_t plan;     //  Key, sums and limits
@@ -198,6 +203,98 @@ shuffle_sorter_add (void *argument, const uint8_t *bytes, size_t size)
 }
 
 //  ---------------------------------------------------------------------------------
+//  The combiner: a program of the user that shortens a sorted partition
+
+typedef struct {
+    const shuffle_plan_t *plan;  //  Plan of the sorter whose partition this is
+    uint32_t partition;          //  Number of the partition
+    char *fault;                 //  Receives error messages
+    shuffle_sorter_t *sorter;    //  Sorts the output of the program
+    shuffle_feed_t feed;         //  Divides the output into lines
+    shuffle_filter_t filter;     //  The program
+    uint8_t *lines;              //  Lines that were not written to the program yet
+    size_t size;                 //  Number of their bytes
+} s_combiner_t;
+
+//  Receives the output of the program. A key of another partition would be lost there.
+
+static bool
+s_on_combined (void *argument, const uint8_t *bytes, size_t size)
+{
+    s_combiner_t *self = argument;
+    shuffle_line_t line;
+    for (size_t at = 0; shuffle_line_find (&self->plan->key, bytes, size, &at, &line, 1);) {
+        if (shuffle_store_partition (bytes + line.from, line.key, self->plan->partitions)
+            != self->partition)
+            return data_fault (self->fault, DATA_INPUT,
+                               "the combine program has changed a key: \"%.*s\"",
+                               (int) (line.size < SHOWN ? line.size : SHOWN),
+                               (const char *) bytes + line.from);
+    }
+    return shuffle_sorter_add (self->sorter, bytes, size);
+}
+
+//  Starts the program for a partition. Returns false after an error. Borrows the plan and
+//  the fault.
+
+static bool
+s_combiner_start (s_combiner_t *self, const shuffle_plan_t *plan, uint32_t partition,
+                  char *fault)
+{
+    shuffle_plan_t sorted = {plan->key, SHUFFLE_LINES, 1, plan->memory / 4, NULL};
+    *self = (s_combiner_t){.plan = plan, .partition = partition, .fault = fault};
+    self->feed = (shuffle_feed_t){.take = s_on_combined, .argument = self};
+    int why = shuffle_filter_start (&self->filter, plan->combine, &self->feed);
+    if (why != 0)
+        return data_fault (fault, DATA_LATER, "cannot start the combine program: %s",
+                           strerror (why));
+    self->sorter = shuffle_sorter_new (&sorted, fault);
+    self->lines = stint_resize (NULL, COMBINER_BYTES);
+    return true;
+}
+
+//  Passes a line to the program. This function is a shuffle_take_fn.
+//  The program may end before it has read everything. The remaining lines are then dropped.
+
+static bool
+s_combiner_write (void *argument, const uint8_t *line, size_t size)
+{
+    s_combiner_t *self = argument;
+    if (self->size + size > COMBINER_BYTES) {
+        shuffle_filter_write (&self->filter, self->lines, self->size);
+        self->size = 0;
+    }
+    if (size > COMBINER_BYTES)
+        return shuffle_filter_write (&self->filter, line, size);
+    memcpy (self->lines + self->size, line, size);
+    self->size += size;
+    return !self->filter.stopped;
+}
+
+//  Waits for the program, and writes its sorted output to the file of the writer, which has
+//  no lines. Returns false after an error.
+
+static bool
+s_combiner_end (s_combiner_t *self, shuffle_writer_t *writer)
+{
+    uint64_t size = 0;
+    shuffle_filter_write (&self->filter, self->lines, self->size);
+    int code = shuffle_filter_end (&self->filter);
+    bool done = shuffle_feed_end (&self->feed);
+    if (!done && self->feed.too_long)
+        data_fault (self->fault, DATA_INPUT,
+                    "the combine program writes a line above 64 MiB");
+    else if (done && code != 0)
+        done = data_fault (self->fault, (data_exit_t) code,
+                           "the combine program has ended with exit code %d", code);
+    done = done && shuffle_sorter_write (self->sorter, writer->file, &size);
+    writer->written += size;
+    shuffle_sorter_destroy (&self->sorter);
+    free (self->lines);
+    return done;
+}
+
+//  ---------------------------------------------------------------------------------
 //  The final partitions
 
 //  Merges a partition of all runs.
@@ -256,10 +353,10 @@ static bool
 s_write_partition (shuffle_sorter_t *self, uint32_t partition, shuffle_writer_t *writer)
 {
     if (self->plan.combine) {
-        shuffle_combine_t combine;
-        return shuffle_combine_start (&combine, &self->plan, partition, self->fault)
-               && s_sort (self, partition, shuffle_combine_take, &combine)
-               && shuffle_combine_end (&combine, writer);
+        s_combiner_t combine;
+        return s_combiner_start (&combine, &self->plan, partition, self->fault)
+               && s_sort (self, partition, s_combiner_write, &combine)
+               && s_combiner_end (&combine, writer);
     }
     if (!self->table)
         return s_sort (self, partition, s_write_line, writer);
