@@ -2,26 +2,16 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 #include <errno.h>
-#include <limits.h>
-#include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 
 #include "common/os/stint_folder.h"
 #include "worker/data/data_command.h"
 #include "worker/data/source/data_source.h"
-#include "worker/data/source/remote_hdfs.h"
-#include "worker/data/source/remote_s3.h"
+#include "worker/data/source/remote_link.h"
 
 #define RUN "stint-"   //  Beginning of the name of each run
 #define STALL_MS 2000  //  Longest silence of a server
-
-//  The deletion of objects at an S3 server.
-
-typedef struct {
-    char *fault;  //  Receives error messages
-    bool failed;  //  An object could not be deleted
-} s_drop_t;
 
 //  Tells the server of a worker to delete its files. Files of a worker that has gone are no
 //  longer a concern of this run.
@@ -37,53 +27,6 @@ s_drop_shared (const char *folder, char *fault)
     return !answered || status == 204 || status == 404
            || data_fault (fault, DATA_LATER,
                           "the server of a worker answered with status %d", status);
-}
-
-//  Deletes an object of a run at an S3 server.
-
-static void
-s_drop_object (void *argument, const char *location, uint64_t size, const char *hosts)
-{
-    s_drop_t *self = argument;
-    remote_s3_t server;
-    remote_call_t call;
-    remote_text_t url = {0};
-    remote_text_t answer = {0};
-    (void) size;
-    (void) hosts;
-    if (!remote_s3_init (&server, location, self->fault))
-        return;
-    remote_s3_prepare (&server, &call, location);
-    remote_s3_add_url (&server, &url);
-    const remote_request_t request = {
-        .method = "DELETE", .url = url.data, .key = &server.key};
-    self->failed |= !remote_call_text (&call, &request, &answer, self->fault);
-    remote_text_clear (&answer);
-    remote_text_clear (&url);
-    remote_call_clear (&call);
-    remote_s3_clear (&server);
-}
-
-static bool
-s_drop_objects (const char *folder, char *fault)
-{
-    char prefix [PATH_MAX];
-    s_drop_t self = {.fault = fault};
-    snprintf (prefix, sizeof prefix, "%s/", folder);
-    return data_source_list (prefix, s_drop_object, &self, fault) && !self.failed;
-}
-
-static bool
-s_drop_hdfs (const char *folder, char *fault)
-{
-    remote_hdfs_t server;
-    if (!remote_hdfs_init (&server, folder, fault))
-        return false;
-    json_t *answer =
-        remote_hdfs_ask (&server, "DELETE", server.path, "DELETE&recursive=true", fault);
-    json_decref (answer);
-    remote_hdfs_clear (&server);
-    return answer != NULL;
 }
 
 //  Deletes a folder of this machine.
@@ -111,9 +54,10 @@ s_drop (const char *folder)
         return data_fail (DATA_USAGE, "drop: %s is not a folder of stint mapreduce",
                           folder);
     bool done = strncmp (folder, "http://", 7) == 0 ? s_drop_shared (folder, fault)
-                : strncmp (folder, "s3://", 5) == 0 ? s_drop_objects (folder, fault)
-                : strstr (folder, "webhdfs://")     ? s_drop_hdfs (folder, fault)
-                                                    : s_drop_here (folder, fault);
+                : strncmp (folder, "s3://", 5) == 0
+                    ? remote_s3_delete_folder (folder, fault)
+                : strstr (folder, "webhdfs://") ? remote_hdfs_delete_folder (folder, fault)
+                                                : s_drop_here (folder, fault);
     return done ? DATA_OK : data_fail (data_fault_exit (fault), "drop: %s", fault);
 }
 

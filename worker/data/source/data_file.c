@@ -10,6 +10,7 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -202,6 +203,18 @@ data_make_folders (const char *path, mode_t (*mode) (const char *folder))
         mkdir (folder, mode ? mode (folder) : 0777);
         *cut = '/';
     }
+}
+
+//  Processes on several machines may write into one folder.
+
+char *
+data_hidden (const char *path)
+{
+    uint64_t chance = 0;
+    if (getentropy (&chance, sizeof chance) != 0)
+        chance = (uint64_t) getpid ();
+    return stint_format ("%.*s.%016" PRIx64 ".part", (int) (strrchr (path, '/') + 1 - path),
+                         path, chance);
 }
 
 //  Copies all bytes of a file. The kernel copies them, without a buffer of this process.

@@ -5,12 +5,10 @@
 #include "common/containers/stint_memory.h"
 
 #include <errno.h>
-#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <unistd.h>
 
 struct data_source {
     const data_source_kind_t *kind;  //  Functions of this kind of source
@@ -109,18 +107,6 @@ data_source_list (const char *location, data_found_fn *found, void *argument, ch
 {
     const data_source_kind_t *kind = s_find (location, fault);
     return kind && kind->list (location, found, argument, fault);
-}
-
-//  Processes on several machines may write into one folder.
-
-char *
-data_hidden (const char *path)
-{
-    uint64_t chance = 0;
-    if (getentropy (&chance, sizeof chance) != 0)
-        chance = (uint64_t) getpid ();
-    return stint_format ("%.*s.%016" PRIx64 ".part", (int) (strrchr (path, '/') + 1 - path),
-                         path, chance);
 }
 
 bool

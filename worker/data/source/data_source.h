@@ -55,11 +55,15 @@ typedef struct {
 int data_file_descriptor (const void *state);
 
 //  Files of this machine, of web servers, S3 servers and WebHDFS: see data_file.c and
-//  ../remote.
+//  remote_*.c.
 extern const data_source_kind_t data_file;
 extern const data_source_kind_t remote_http;
 extern const data_source_kind_t remote_s3;
 extern const data_source_kind_t remote_hdfs;
+
+//  Delete the files below a location that does not end in "/". Return false after an error.
+bool remote_s3_delete_folder (const char *folder, char *fault);
+bool remote_hdfs_delete_folder (const char *folder, char *fault);
 
 //  Opens the file at a location. Returns null after an error. The source writes later
 //  errors to the same `fault`, which must exist as long as the source.
