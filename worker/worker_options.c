@@ -1,22 +1,30 @@
 //  worker_options: the options of stint-worker
 //  SPDX-License-Identifier: MPL-2.0
+//
+//  The table of options comes first, then the functions that read and check them, and last
+//  the command line that a pool passes to its workers.
 
 #include "worker/worker_options.h"
-#include "common/containers/stint_memory.h"
-#include "common/net/stint_program.h"
-#include "common/proto/stint_need.h"
-#include "common/proto/stint_wire.h"
-#include "common/text/stint_units.h"
-#include "worker/exec/pieces.h"
-#include "worker/pool/member.h"
-#include "worker/pool/pool.h"
+
 #include <assert.h>
 #include <errno.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 #include <unistd.h>
+
+#include "common/containers/stint_memory.h"
+#include "common/net/stint_program.h"
+#include "common/proto/stint_need.h"
+#include "common/proto/stint_wire.h"
+#include "common/text/stint_units.h"
+#include "worker/exec/fill.h"
+#include "worker/exec/pieces.h"
+#include "worker/pool/member.h"
+#include "worker/pool/pool.h"
+#include "worker/reader.h"
 
 #define SHELL_MAX 131071                          //  Longest argument on Linux
 #define URL_MAX 4096                              //  Longest address of --post
@@ -147,6 +155,404 @@ s_advise (const char *file, char *advice, size_t size)
     return advice;
 }
 
+//  ---------------------------------------------------------------------------------
+//  The program: --exec, --coproc, or the words after "--"
+
+#define PROGRAM_FOLLOWS "--"  //  Value of --coproc if the program follows
+
+//  Returns true for --coproc, which may be abbreviated to --co.
+
+static bool
+s_is_resident (const char *word)
+{
+    size_t size = strlen (word);
+    return size >= strlen ("--co") && strncmp ("--coproc", word, size) == 0;
+}
+
+//  Returns the index of the program after "--coproc --", or 0 if the command line does not
+//  contain these words. If other options are between both, moves --coproc behind them.
+//  No command line begins with a dash, so an option after --coproc is not its value.
+
+static int
+s_find_program (int argc, char **argv)
+{
+    int end = 1;
+    while (end < argc && strcmp (argv [end], PROGRAM_FOLLOWS) != 0)
+        end++;
+    for (int at = 1; at < end && end < argc; at++) {
+        if (!s_is_resident (argv [at]) || argv [at + 1][0] != '-')
+            continue;
+        char *word = argv [at];
+        memmove (&argv [at], &argv [at + 1], (size_t) (end - 1 - at) * sizeof *argv);
+        argv [end - 1] = word;
+        return end + 1;
+    }
+    return 0;
+}
+
+//  Returns an error text if the options contradict each other, or null.
+
+static const char *
+s_find_program_conflict (const worker_options_t *self, bool resident)
+{
+    const stint_config_t *config = self->config;
+    if (resident && stint_config_given (config, "worker/results"))
+        return "--results cannot be used with --coproc; let the program return a file name";
+    if (resident && stint_config_given (config, "worker/data"))
+        return "--data cannot be used with --coproc, because a piece is sent on standard "
+               "input";
+    if (!resident && stint_config_boolean (config, "worker/lines"))
+        return "--lines requires --coproc";
+    if (!resident && self->run.meta)
+        return "--with-meta requires --coproc; other programs find metadata in $STINT_META";
+    if (self->run.csv && (self->run.shell || resident))
+        return "--csv is for -- PROGRAM with {1}, {2} and so on in its arguments";
+    return NULL;
+}
+
+//  Reads how the worker runs its program: --exec, --coproc, or `rest`, the words after
+//  "--". Returns an error text, or null.
+
+static const char *
+s_take_program (worker_options_t *self, char *const *rest)
+{
+    const char *once = stint_config_text (self->config, "worker/exec");
+    const char *resident = stint_config_text (self->config, "worker/coproc");
+    bool follows = resident && strcmp (resident, PROGRAM_FOLLOWS) == 0;
+    self->run.shell = once ? once : follows ? NULL : resident;
+    self->run.argv = self->run.shell ? NULL : rest;
+    self->run.meta = stint_config_boolean (self->config, "worker/with-meta");
+    self->run.csv = stint_config_boolean (self->config, "worker/csv");
+    if (resident)
+        self->run.manner =
+            stint_config_boolean (self->config, "worker/lines") ? EXEC_LINES : EXEC_FRAMES;
+    if (self->run.shell && *self->run.shell == '-')
+        return "--exec and --coproc need a command line: --exec 'tr a-z A-Z'; for a "
+               "program "
+               "with its arguments: -- tr a-z A-Z, or --coproc -- PROGRAM";
+    if ((once && resident) || (self->run.shell && *rest))
+        return "--exec, --coproc and \"--\" are mutually exclusive";
+    const char *wrong = s_find_program_conflict (self, resident);
+    if (wrong || self->run.shell)
+        return wrong;
+    if (!*rest)
+        return "nothing to run; add --exec 'SHELL', -- PROGRAM or --post URL";
+    if (fill_find (*rest, self->run.csv) == FILL_PAYLOAD)
+        return "{} stands for an argument, never for the program itself";
+    for (size_t index = 1; resident && rest [index]; index++) {
+        if (fill_find (rest [index], self->run.csv) == FILL_PAYLOAD)
+            return "{} cannot be used with --coproc, which sends payloads on standard "
+                   "input";
+    }
+    return NULL;
+}
+
+//  Warns of a placeholder in the line of --exec. It remains as it is, because other
+//  programs have the same ones.
+
+static void
+s_warn_line (const char *line)
+{
+    size_t size = 0;
+    const char *place = fill_place (line, &size);
+    if (place && !strstr (line, "find") && !strstr (line, "xargs")
+        && !strstr (line, "parallel"))
+        fprintf (
+            stderr,
+            "stint-worker: %.*s is not replaced in a SHELL line, which reads the payload "
+            "from standard input\n"
+            "       as an argument: stint-worker GROUP -- PROGRAM %.*s\n",
+            (int) size, place, (int) size, place);
+}
+
+//  Warns of the first text in braces that looks like a field of a row and is none.
+
+static void
+s_warn_unknown (const worker_options_t *self)
+{
+    size_t size = 0;
+    const char *place = NULL;
+    for (char *const *word = self->run.argv; *word && !place; word++)
+        place = fill_unknown (*word, self->run.csv, &size);
+    if (place)
+        fprintf (stderr, "stint-worker: %.*s is passed to the program as it is; %s\n",
+                 (int) size, place,
+                 self->run.csv ? "the fields of a row are {1} {2} and so on"
+                               : "with --csv it stands for a field of the payload");
+}
+
+//  Warns of texts in braces that are not what they seem to be.
+//  In the program text of an interpreter, {} lets clients run commands on this machine.
+
+static void
+s_warn_placeholders (const worker_options_t *self)
+{
+    if (self->run.shell) {
+        s_warn_line (self->run.shell);
+        return;
+    }
+    s_warn_unknown (self);
+    const char *name = fill_code (self->run.argv, self->run.csv);
+    if (name)
+        fprintf (stderr,
+                 "stint-worker: {} is in the program text of %s, so payloads can contain "
+                 "commands\n"
+                 "       safe: an argument of its own, as in: sh -c 'wc \"$1\"' sh {}\n",
+                 name);
+}
+
+//  ---------------------------------------------------------------------------------
+//  --post: the web application that receives the tasks
+
+//  Returns the name of the first of some options that was given, or null.
+
+static const char *
+s_find_given (const stint_config_t *config, const char *const *names)
+{
+    for (; *names; names++) {
+        char path [32];
+        snprintf (path, sizeof path, "worker/%s", *names);
+        if (stint_config_given (config, path))
+            return *names;
+    }
+    return NULL;
+}
+
+//  Returns an error message if an option is only for programs, or only for --post, and the
+//  worker is of the other kind.
+
+static char *
+s_find_post_conflict (const worker_options_t *self, char *const *rest)
+{
+    static const char *const for_posts [] = {"post-secret-file", "post-type", NULL};
+    static const char *const programs [] = {"exec", "coproc", NULL};
+    static const char *const for_programs [] = {
+        "lines",     "with-meta",    "csv", "share",   "share-dir", "data",
+        "cpu-limit", "memory-limit", "dir", "results", "grace",     NULL};
+    const char *name =
+        s_find_given (self->config, self->post.url ? for_programs : for_posts);
+    if (!self->post.url)
+        return name ? stint_format ("--%s requires --post URL", name) : NULL;
+    if (*rest || s_find_given (self->config, programs))
+        return stint_copy ("--post sends tasks to a web application, so it cannot be used "
+                           "with --exec, --coproc or \"--\"");
+    return name ? stint_format ("--%s is for programs, and a worker with --post runs none",
+                                name)
+                : NULL;
+}
+
+static bool
+s_is_printable (const char *text)
+{
+    while (*text >= ' ' && *text <= '~')
+        text++;
+    return !*text;
+}
+
+//  Returns an error text if the value of an option is wrong. The text does not repeat the
+//  value, which may contain a secret.
+
+static const char *
+s_find_post_error (const worker_options_t *self, const char *file)
+{
+    const char *url = self->post.url;
+    if (strncasecmp (url, "http://", 7) != 0 && strncasecmp (url, "https://", 8) != 0)
+        return "--post needs an address that begins with http:// or https://";
+    const char *host = strstr (url, "://") + 3;
+    size_t size = strcspn (host, "/?#");
+    if (size == 0 || !s_is_printable (url) || strchr (url, ' '))
+        return "--post needs an address with a host, in ASCII and without blanks, as in "
+               "http://127.0.0.1:3000/jobs/my%20mail";
+    if (memchr (host, '@', size))
+        return "--post takes no user and password, which ps would show; the signature "
+               "tells "
+               "the application who sends a request";
+    if (!s_is_printable (self->post.type) || !strchr (self->post.type, '/'))
+        return "--post-type needs a media type, such as application/json";
+    if (file && strncmp (file, POST_SECRET_PREFIX, strlen (POST_SECRET_PREFIX)) == 0)
+        return "--post-secret-file needs the name of a file, not the secret, which ps "
+               "would "
+               "show";
+    if (!file && stint_config_given (self->config, "worker/launch"))
+        return "--post with --launch needs --post-secret-file, or each machine would "
+               "create "
+               "another secret";
+    return NULL;
+}
+
+//  Reads the secret: from the given file, or from the default one, which is created if it
+//  is missing. Returns an error message, or null.
+
+static char *
+s_take_secret (worker_options_t *self, const char *file)
+{
+    self->secret_file = file ? stint_copy (file) : post_secret_path ();
+    if (!self->secret_file)
+        return stint_copy ("--post needs --post-secret-file, because $HOME is not set");
+    int why = file ? 0 : post_secret_make (self->secret_file);
+    if (why)
+        return stint_format ("cannot create a secret in %s: %s; --post-secret-file names "
+                             "another file",
+                             self->secret_file, strerrordesc_np (why));
+    return post_secret_load (&self->post.secret, self->secret_file);
+}
+
+//  Reads --post and its options, and refuses options that do not go with them. `rest` are
+//  the words after "--". Returns false after an error message.
+
+static bool
+s_take_post (worker_options_t *self, char *const *rest)
+{
+    const char *file = stint_config_text (self->config, "worker/post-secret-file");
+    self->post.url = stint_config_text (self->config, "worker/post");
+    self->post.type = stint_config_text (self->config, "worker/post-type");
+    char *fault = s_find_post_conflict (self, rest);
+    const char *wrong = fault || !self->post.url ? fault : s_find_post_error (self, file);
+    if (wrong)
+        stint_program_usage ("stint-worker", wrong);
+    free (fault);
+    return !wrong;
+}
+
+//  Loads libcurl and the secret, unless the worker runs programs or the workers run on
+//  other machines. Returns false after an error message.
+
+static bool
+s_prepare_post (worker_options_t *self)
+{
+    if (!self->post.url || self->pool.launch)
+        return true;
+    char *fault = post_check (self->post.url);
+    if (!fault)
+        fault = s_take_secret (self,
+                               stint_config_text (self->config, "worker/post-secret-file"));
+    if (!fault)
+        return true;
+    fprintf (stderr, "stint-worker: %s\n", fault);
+    free (fault);
+    return false;
+}
+
+//  ---------------------------------------------------------------------------------
+//  --data: the files that tasks may name
+
+static bool
+s_refuse_root (const char *root, const char *why)
+{
+    fprintf (stderr, "stint-worker: --data \"%s\": %s\n", root, why);
+    return false;
+}
+
+//  Checks the beginning of a URL. Secrets do not belong there, because the command line of
+//  a process is public.
+
+static bool
+s_check_root_url (const char *root, const char *host)
+{
+    size_t size = strcspn (host, "/");
+    if (memchr (host, '@', size))
+        return s_refuse_root (root,
+                              "leave out the user name; the worker takes its credentials "
+                              "from its environment: man stint-worker");
+    if (size == 0 || strpbrk (root, "?#\\ "))
+        return s_refuse_root (root, "as in: --data https://example.org/logs");
+    return true;
+}
+
+//  Copies a root. A path becomes absolute, because programs may run in another directory.
+
+static bool
+s_take_root (const char *root, bool launched, char **taken)
+{
+    const char *mark = strstr (root, "://");
+    if (mark && strncmp (root, "file://", 7) != 0) {
+        *taken = s_check_root_url (root, mark + 3) ? stint_copy (root) : NULL;
+        return *taken != NULL;
+    }
+    const char *path = mark ? mark + 3 : root;
+    if (launched && *path != '/')
+        return s_refuse_root (root, "with --launch, the path must be absolute");
+    char *here = *path == '/' ? stint_copy ("") : getcwd (NULL, 0);
+    if (!here)
+        return s_refuse_root (
+            root, "the working directory is unavailable; give an absolute path");
+    *taken = stint_format ("%s%s%s", here, *path == '/' ? "" : "/", path);
+    free (here);
+    return launched || access (*taken, R_OK) == 0
+           || s_refuse_root (root, strerrordesc_np (errno));
+}
+
+//  Sets `roots` and `reader` of the limits, or leaves them null if --data was not given.
+//  Relative paths become absolute. `launched` is true if the workers run on other machines,
+//  whose files cannot be checked here. Returns false after an error message.
+
+static bool
+s_take_roots (const stint_config_t *config, bool launched, program_limits_t *limits)
+{
+    size_t count = stint_config_list_size (config, "worker/data");
+    if (count == 0)
+        return true;
+    if (count > PIECES_ROOTS_MAX)
+        return s_refuse_root (
+            stint_config_list_at (config, "worker/data", PIECES_ROOTS_MAX),
+            "there are more than 64 of them; name a common folder");
+    char **roots = stint_make (count + 1, sizeof *roots);
+    limits->roots = roots;
+    for (size_t at = 0; at < count; at++) {
+        if (!s_take_root (stint_config_list_at (config, "worker/data", at), launched,
+                          &roots [at]))
+            return false;
+    }
+    limits->reader = launched ? stint_copy (READER) : reader_find ();
+    if (limits->reader)
+        return true;
+    fputs ("stint-worker: --data needs the program " READER
+           ", which is neither beside this one nor in $PATH\n",
+           stderr);
+    return false;
+}
+
+//  Writes the offers of the worker with the word "pieces" into `text`, which must have
+//  STINT_NEED_TEXT_MAX + 1 bytes. `offers` may be null. Returns an error message or null.
+
+static const char *
+s_offer_pieces (const char *offers, char *text)
+{
+    stint_need_t read;
+    const char *before = offers ? offers : "";
+    const char *wrong = stint_need_read (&read, stint_bytes_of (before), 0);
+    if (wrong)
+        return wrong;
+    snprintf (text, STINT_NEED_TEXT_MAX + 1, "%s", before);
+    if (stint_need_names (stint_bytes_of (before), STINT_NEED_PIECES))
+        return NULL;  //  The user offers it already
+    if (strlen (before) + sizeof " " STINT_NEED_PIECES > STINT_NEED_TEXT_MAX + 1)
+        return "--data adds the word \"" STINT_NEED_PIECES
+               "\" to --offers, which has no room for it";
+    snprintf (text, STINT_NEED_TEXT_MAX + 1, "%s%s" STINT_NEED_PIECES, before,
+              *before ? " " : "");
+    return stint_need_read (&read, stint_bytes_of (text), 0)
+               ? "--data adds the word \"" STINT_NEED_PIECES
+                 "\" to --offers, which allows no further word with this name"
+               : NULL;
+}
+
+//  Frees what s_take_roots has set.
+
+static void
+s_free_roots (program_limits_t *limits)
+{
+    for (char *const *root = limits->roots; root && *root; root++)
+        free (*root);
+    free ((void *) limits->roots);
+    free ((char *) limits->reader);
+    limits->roots = NULL;
+    limits->reader = NULL;
+}
+
+//  ---------------------------------------------------------------------------------
+//  The other options, and the command line as a whole
+
 //  Splits the list of groups. Returns false, after an error message, if a name is
 //  invalid.
 
@@ -214,7 +620,7 @@ s_take_offers (worker_options_t *self)
     char offers [STINT_NEED_TEXT_MAX + 1];
     const char *given = stint_config_text (self->config, "worker/offers");
     bool data = stint_config_given (self->config, "worker/data");
-    const char *wrong = data ? worker_roots_offer (given, offers) : NULL;
+    const char *wrong = data ? s_offer_pieces (given, offers) : NULL;
     //  The machines of launched workers have other names
     return wrong ? wrong
                  : host_offer_write (self->offers, data ? offers : given,
@@ -249,7 +655,7 @@ s_take_directories (worker_options_t *self)
         || (results && !s_is_there (self, "--results", results, W_OK | X_OK)))
         return false;
     self->run.limits.results = results ? realpath (results, NULL) : NULL;
-    return worker_roots_read (self->config, self->pool.launch != NULL, &self->run.limits);
+    return s_take_roots (self->config, self->pool.launch != NULL, &self->run.limits);
 }
 
 //  Reads the limits of processes. Returns an error text, or null. A small number is mostly
@@ -320,9 +726,9 @@ s_take (worker_options_t *self, char *const *rest)
     self->run.slots = (uint32_t) stint_config_number (config, "worker/slots");
     self->run.worker = self->name;
     self->run.offers = self->offers;
-    if (!worker_post_read (self, rest))
+    if (!s_take_post (self, rest))
         return 64;
-    const char *wrong = self->post.url ? NULL : worker_program_read (self, rest);
+    const char *wrong = self->post.url ? NULL : s_take_program (self, rest);
     if (!wrong)
         wrong = s_take_pool (self);
     if (!wrong)
@@ -333,7 +739,7 @@ s_take (worker_options_t *self, char *const *rest)
         wrong = s_take_name (self);
     if (wrong)
         return stint_program_usage ("stint-worker", wrong);
-    if (!s_take_directories (self) || !worker_post_prepare (self))
+    if (!s_take_directories (self) || !s_prepare_post (self))
         return 64;
     self->run.time_limit_ms = stint_config_number (config, "worker/time-limit");
     self->run.grace_ms = stint_config_number (config, "worker/grace");
@@ -341,7 +747,7 @@ s_take (worker_options_t *self, char *const *rest)
     const char *place = self->member ? getenv (MEMBER_PLACE) : NULL;
     self->run.place = place ? (uint32_t) strtoul (place, NULL, 10) : 0;
     if (!self->member && !self->post.url)
-        worker_program_warn (self);
+        s_warn_placeholders (self);
     self->log = stint_config_text (config, "worker/log");
     return s_take_broker (self);
 }
@@ -351,7 +757,7 @@ worker_options_load (worker_options_t *self, int argc, char **argv)
 {
     memset (self, 0, sizeof *self);
     self->config = stint_config_new (s_options, sizeof s_options / sizeof s_options [0]);
-    int resident = worker_program_find (argc, argv);
+    int resident = s_find_program (argc, argv);
     int rest = stint_config_load_flags (self->config, resident ? resident : argc, argv);
     int code;
     char advice [2 * PATH_MAX + 32];
@@ -378,7 +784,7 @@ worker_options_unload (worker_options_t *self)
     self->run.limits.results = NULL;
     free (self->secret_file);
     self->secret_file = NULL;
-    worker_roots_free (&self->run.limits);
+    s_free_roots (&self->run.limits);
 }
 
 //  ---------------------------------------------------------------------------------
@@ -457,7 +863,7 @@ worker_options_for_member (const worker_options_t *self, bool stays, size_t *nam
         s_add (&line, "--coproc");
     else if (self->run.shell)
         s_add (&line, "--exec");
-    s_add (&line, self->run.shell ? self->run.shell : WORKER_PROGRAM_FOLLOWS);
+    s_add (&line, self->run.shell ? self->run.shell : PROGRAM_FOLLOWS);
     for (size_t index = 0; index < words; index++)
         s_add (&line, self->run.argv [index]);
     assert (line.count <= words + MEMBER_WORDS);

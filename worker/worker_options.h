@@ -50,49 +50,6 @@ void worker_options_free_member (char ***argv_p);
 void worker_options_unload (worker_options_t *self);
 
 //  ---------------------------------------------------------------------------------
-//  The program: worker_program.c
-
-#define WORKER_PROGRAM_FOLLOWS "--"  //  Value of --coproc if the program follows
-
-//  Returns the index of the program after "--coproc --", or 0 if the command line does not
-//  contain these words. If other options are between both, moves --coproc behind them.
-int worker_program_find (int argc, char **argv);
-
-//  Reads how the worker runs its program: --exec, --coproc, or `rest`, the words after
-//  "--". Returns an error text, or null.
-const char *worker_program_read (worker_options_t *self, char *const *rest);
-
-//  Warns of texts in braces that are not what they seem to be.
-void worker_program_warn (const worker_options_t *self);
-
-//  ---------------------------------------------------------------------------------
-//  --post: worker_post.c
-
-//  Reads --post and its options, and refuses options that do not go with them. `rest` are
-//  the words after "--". Returns false after an error message.
-bool worker_post_read (worker_options_t *self, char *const *rest);
-
-//  Loads libcurl and the secret, unless the worker runs programs or the workers run on
-//  other machines. Returns false after an error message.
-bool worker_post_prepare (worker_options_t *self);
-
-//  ---------------------------------------------------------------------------------
-//  --data: worker_roots.c
-
-//  Sets `roots` and `reader` of the limits, or leaves them null if --data was not given.
-//  Relative paths become absolute. `launched` is true if the workers run on other machines,
-//  whose files cannot be checked here. Returns false after an error message.
-bool worker_roots_read (const stint_config_t *config, bool launched,
-                        program_limits_t *limits);
-
-//  Writes the offers of the worker with the word "pieces" into `text`, which must have
-//  STINT_NEED_TEXT_MAX + 1 bytes. `offers` may be null. Returns an error message or null.
-const char *worker_roots_offer (const char *offers, char *text);
-
-//  Frees what worker_roots_read has set.
-void worker_roots_free (program_limits_t *limits);
-
-//  ---------------------------------------------------------------------------------
 //  The name of the machine among the offers: host_offer.c
 
 //  Writes the offers of a worker and host=NAME into `offers`, which has HOST_OFFER_SIZE
