@@ -12,7 +12,7 @@
 #include "common/containers/stint_index.h"
 #include "common/net/stint_socket.h"
 #include "tests/fuzz/fuzz.h"
-#include "worker/library/stint_worker_inside.h"
+#include "worker/library/stint_worker_connection.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -24,14 +24,14 @@
 #define CONTEXT_INPUTS 64  //  Number of inputs after which the context is replaced
 
 typedef struct {
-    void *broker;            //  Socket of the broker
-    char endpoint [64];      //  Endpoint of this socket
-    stint_client_t *client;  //  Client; null: the input tests a worker
-    stint_batch_t *batch;    //  Batch of the client; null: not open
-    stint_line_t *line;      //  Worker; null: the input tests a client
-    stint_writer_t out;      //  Message that is being written
-    size_t frames;           //  Number of payload frames after the message
-    uint64_t chance;         //  Random state, initialized by each step
+    void *broker;                     //  Socket of the broker
+    char endpoint [64];               //  Endpoint of this socket
+    stint_client_t *client;           //  Client; null: the input tests a worker
+    stint_batch_t *batch;             //  Batch of the client; null: not open
+    stint_worker_connection_t *line;  //  Worker; null: the input tests a client
+    stint_writer_t out;               //  Message that is being written
+    size_t frames;                    //  Number of payload frames after the message
+    uint64_t chance;                  //  Random state, initialized by each step
 } s_play_t;
 
 static void *s_context;  //  Shared by many inputs, because a context has threads
@@ -351,10 +351,10 @@ s_close_client (s_play_t *self)
 //  ---------------------------------------------------------------------------------
 //  The worker: its connection, without the background thread
 
-static const stint_link_settings_t s_settings = {.endpoint = "inproc://fuzz",
-                                                 .groups = (char [1][65]){"bread"},
-                                                 .group_count = 1,
-                                                 .worker = 7};
+static const stint_worker_settings_t s_settings = {.endpoint = "inproc://fuzz",
+                                                   .groups = (char [1][65]){"bread"},
+                                                   .group_count = 1,
+                                                   .worker = 7};
 
 static void
 s_open_line (s_play_t *self)
@@ -369,7 +369,7 @@ s_open_line (s_play_t *self)
     self->line->revoked = stint_held_new ();
     self->line->capacity = 5;
     self->line->link = STINT_LINK_UP;
-    self->line->peer.heartbeat_ms = 1000;
+    self->line->peer.heartbeat_ms = STINT_HEARTBEAT_MS;
     self->line->dealer = zmq_socket (s_context, ZMQ_DEALER);
     must (self->line->dealer && zmq_connect (self->line->dealer, self->endpoint) == 0,
           "cannot connect");
@@ -377,7 +377,7 @@ s_open_line (s_play_t *self)
     zmq_setsockopt (self->line->dealer, ZMQ_LINGER, &none, sizeof none);
     self->line->direct_fd = -1;
     stint_route_begin (&self->line->route, self->line->dealer, self->endpoint, 1);
-    stint_link_send_ready (self->line);
+    stint_worker_connection_send_ready (self->line);
 }
 
 //  Lets the worker take the tasks that have arrived first, and ends the attempt of the
@@ -398,14 +398,14 @@ s_work (s_play_t *self, uint8_t what)
     if (what % 4 == 0) {
         stint_refs_t refs = {NULL, 0, 0};
         stint_refs_add (&refs, task->id, task->fence);
-        stint_line_return (self->line, &refs);
+        stint_worker_connection_return (self->line, &refs);
         stint_refs_clear (&refs);
     }
     else {
         stint_outbox_t *outbox = stint_outbox_new (1 + s_draw (self, 6), 100);
         stint_item_t item = {.id = task->id, .fence = task->fence, .body = task->payload};
         stint_outbox_put (outbox, &item, NULL);
-        stint_line_results (self->line, outbox);
+        stint_worker_connection_send_results (self->line, outbox);
     }
     stint_parcel_destroy (&parcel);
 }
@@ -413,25 +413,25 @@ s_work (s_play_t *self, uint8_t what)
 static void
 s_hear (s_play_t *self)
 {
-    stint_line_t *line = self->line;
-    while (stint_link_receive (line))
+    stint_worker_connection_t *line = self->line;
+    while (stint_worker_connection_receive (line))
         continue;
     must (!strpbrk (line->cause, "\x1b\n"), "a cause with a control character");
     if (line->broken) {
         line->broken = line->ready = false;
         line->unsent = line->first;
-        stint_link_send_ready (line);
+        stint_worker_connection_send_ready (line);
     }
 }
 
 static void
 s_close_line (s_play_t *self)
 {
-    stint_line_t *line = self->line;
+    stint_worker_connection_t *line = self->line;
     stint_route_end (&line->route);
     zmq_close (line->dealer);
     line->dealer = NULL;
-    stint_line_destroy (&self->line);
+    stint_worker_connection_destroy (&self->line);
 }
 
 //  ---------------------------------------------------------------------------------

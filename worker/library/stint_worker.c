@@ -1,10 +1,10 @@
 //  stint_worker: receives tasks from a broker, runs them, and returns their results
 //  SPDX-License-Identifier: MPL-2.0
 //
-//  This file has the functions that the caller uses. The line to the broker
-//  (stint_worker_link.h) receives whole TASK messages, and each attempt points into its
-//  message. Results are sent by stint_worker_attempt.c. While the caller works, a thread
-//  in stint_worker_keeper.c takes care of the line.
+//  This file has the functions that the caller uses. The connection to the broker
+//  (stint_worker_connection.h) receives whole TASK messages, and each attempt points into
+//  its message. Results are sent by stint_worker_attempt.c. While the caller works, a
+//  thread in stint_worker_keeper.c takes care of the connection.
 
 #include "common/containers/stint_memory.h"
 #include "common/net/stint_key.h"
@@ -86,7 +86,7 @@ stint_worker_new (const char *endpoint)
 stint_status_t
 stint_worker_set_key (stint_worker_t *self, const char *file)
 {
-    assert (self && file && !self->line);
+    assert (self && file && !self->connection);
     stint_key_t key;
     char error [STINT_CAUSE_MAX];
     stint_status_t status = stint_key_load (&key, file, error, sizeof error);
@@ -102,7 +102,7 @@ stint_worker_set_key (stint_worker_t *self, const char *file)
 stint_status_t
 stint_worker_serve (stint_worker_t *self, const char *group)
 {
-    assert (self && group && !self->line);
+    assert (self && group && !self->connection);
     if (!stint_wire_name_valid (stint_bytes_of (group)))
         return STINT_ERR_INVALID;
     for (uint32_t index = 0; index < self->settings.group_count; index++) {
@@ -121,17 +121,17 @@ stint_worker_set_name (stint_worker_t *self, const char *name)
 {
     assert (self && name);
     snprintf (self->name, sizeof self->name, "%s", name);
-    if (!self->line)
+    if (!self->connection)
         return;
     pthread_mutex_lock (&self->lock);
-    stint_line_set_name (self->line, self->name);
+    stint_worker_connection_set_name (self->connection, self->name);
     pthread_mutex_unlock (&self->lock);
 }
 
 stint_status_t
 stint_worker_set_offers (stint_worker_t *self, const char *offers)
 {
-    assert (self && offers && !self->line);
+    assert (self && offers && !self->connection);
     stint_need_t read;
     if (stint_need_read (&read, stint_bytes_of (offers), 0))
         return STINT_ERR_INVALID;
@@ -142,7 +142,7 @@ stint_worker_set_offers (stint_worker_t *self, const char *offers)
 void
 stint_worker_set_idle (stint_worker_t *self, int64_t idle_ms)
 {
-    assert (self && idle_ms >= 0 && !self->line);
+    assert (self && idle_ms >= 0 && !self->connection);
     self->settings.idle_ms = idle_ms;
 }
 
@@ -154,10 +154,10 @@ stint_worker_set_capacity (stint_worker_t *self, uint32_t tasks)
     if (capacity == self->capacity)
         return;
     self->capacity = capacity;
-    if (!self->line)
+    if (!self->connection)
         return;
     pthread_mutex_lock (&self->lock);
-    stint_line_set_capacity (self->line, capacity);
+    stint_worker_connection_set_capacity (self->connection, capacity);
     pthread_mutex_unlock (&self->lock);
 }
 
@@ -174,7 +174,7 @@ void
 stint_worker_start (stint_worker_t *self)
 {
     assert (self);
-    if (self->line)
+    if (self->connection)
         return;
     assert (self->settings.group_count > 0);
     self->settings.worker = s_random_number ();
@@ -199,7 +199,7 @@ stint_worker_start (stint_worker_t *self)
 static bool
 s_await_start (stint_worker_t *self, int64_t deadline)
 {
-    for (stint_worker_start (self); !self->line; stint_worker_start (self)) {
+    for (stint_worker_start (self); !self->connection; stint_worker_start (self)) {
         int64_t span = deadline < 0 ? START_AGAIN_MS : deadline - stint_clock_ms ();
         if (span <= 0 || atomic_load (&self->stopped))
             return false;
@@ -209,7 +209,7 @@ s_await_start (stint_worker_t *self, int64_t deadline)
 }
 
 //  ---------------------------------------------------------------------------------
-//  News from the line to the broker
+//  News from the connection to the broker
 
 static int
 s_compare_refs (const void *one, const void *other)
@@ -263,17 +263,18 @@ s_on_lost (stint_worker_t *self, stint_refs_t *refs)
         self->lost_until = self->serial;
     }
     refs->count = 0;
-    stint_line_return (self->line, &ended);
+    stint_worker_connection_return (self->connection, &ended);
     stint_refs_clear (&running);
     stint_refs_clear (&ended);
 }
 
-//  Takes the news from the line to the broker. Returns true if it may have sent a message.
+//  Takes the news from the connection to the broker. Returns true if it may have sent a
+//  message.
 
 static bool
 s_take_news (stint_worker_t *self)
 {
-    stint_news_t *news = stint_line_news (self->line);
+    stint_news_t *news = stint_worker_connection_news (self->connection);
     if (self->told)
         stint_keeper_hush (self->news_fd);
     self->told = false;
@@ -298,21 +299,21 @@ s_take_news (stint_worker_t *self)
     return sends;
 }
 
-//  Takes a turn on the line, and its news. Sending can reset the descriptors, so another
-//  turn follows it. The caller must hold the lock.
+//  Takes a turn on the connection, and its news. Sending can reset the descriptors, so
+//  another turn follows it. The caller must hold the lock.
 
 static void
 s_turn (stint_worker_t *self, bool monitor)
 {
     do
-        stint_line_turn (self->line, monitor);
+        stint_worker_connection_turn (self->connection, monitor);
     while (s_take_news (self));
 }
 
 void
 stint_worker_look (stint_worker_t *self)
 {
-    if (!self->line)
+    if (!self->connection)
         return;
     pthread_mutex_lock (&self->lock);
     self->visits++;
@@ -388,7 +389,7 @@ stint_worker_fd (stint_worker_t *self)
 {
     assert (self);
     stint_worker_start (self);
-    return self->line ? self->poll_fd : -1;
+    return self->connection ? self->poll_fd : -1;
 }
 
 //  ---------------------------------------------------------------------------------
@@ -415,7 +416,7 @@ s_take_task (stint_worker_t *self)
     return NULL;
 }
 
-//  Returns the next received attempt, or null. Checks the line only every few
+//  Returns the next received attempt, or null. Checks the connection only every few
 //  milliseconds, which is enough while there are tasks.
 
 static stint_attempt_t *
@@ -438,8 +439,10 @@ s_take_attempt (stint_worker_t *self)
 static void
 s_wait (stint_worker_t *self, int64_t until, struct pollfd items [3])
 {
-    items [0] = (struct pollfd){stint_line_dealer_fd (self->line), POLLIN, 0};
-    items [1] = (struct pollfd){stint_line_monitor_fd (self->line), POLLIN, 0};
+    items [0] =
+        (struct pollfd){stint_worker_connection_dealer_fd (self->connection), POLLIN, 0};
+    items [1] =
+        (struct pollfd){stint_worker_connection_monitor_fd (self->connection), POLLIN, 0};
     items [2] = (struct pollfd){self->stop_fd, POLLIN, 0};
     int64_t span = until - stint_clock_ms ();
     span = span < 0 ? 0 : span < INT_MAX ? span : INT_MAX;
@@ -467,7 +470,7 @@ s_tend (stint_worker_t *self, int64_t deadline)
         s_turn (self, monitor);
         if (self->first || late || self->news.draining)
             break;
-        int64_t until = stint_line_due (self->line);
+        int64_t until = stint_worker_connection_due (self->connection);
         if (deadline >= 0 && deadline < until)
             until = deadline;
         struct pollfd items [3];
@@ -488,7 +491,7 @@ s_return_unstarted (stint_worker_t *self)
     const stint_parcel_task_t *task;
     while ((task = s_take_task (self)))
         stint_refs_add (&refs, task->id, task->fence);
-    stint_line_return (self->line, &refs);
+    stint_worker_connection_return (self->connection, &refs);
     stint_refs_clear (&refs);
 }
 
@@ -513,7 +516,7 @@ stint_worker_next (stint_worker_t *self, int timeout_ms)
 {
     assert (self);
     int64_t deadline = timeout_ms > 0 ? stint_clock_ms () + timeout_ms : timeout_ms;
-    if (!self->line && !s_await_start (self, deadline))
+    if (!self->connection && !s_await_start (self, deadline))
         return NULL;
     bool again = true;
     while (again && !self->news.draining && !atomic_load (&self->stopped)) {
@@ -566,18 +569,18 @@ stint_worker_stop (stint_worker_t *self)
 static void
 s_finish (stint_worker_t *self)
 {
-    stint_line_finish (self->line);
-    stint_line_turn (self->line, true);
-    while (!stint_line_finished (self->line)) {
+    stint_worker_connection_finish (self->connection);
+    stint_worker_connection_turn (self->connection, true);
+    while (!stint_worker_connection_finished (self->connection)) {
         struct pollfd items [] = {
-            {stint_line_dealer_fd (self->line), POLLIN, 0},
-            {stint_line_monitor_fd (self->line), POLLIN, 0},
+            {stint_worker_connection_dealer_fd (self->connection), POLLIN, 0},
+            {stint_worker_connection_monitor_fd (self->connection), POLLIN, 0},
         };
-        int64_t span = stint_line_due (self->line) - stint_clock_ms ();
+        int64_t span = stint_worker_connection_due (self->connection) - stint_clock_ms ();
         poll (items, 2, (int) (span > 0 ? span : 0));
-        stint_line_turn (self->line, true);
+        stint_worker_connection_turn (self->connection, true);
     }
-    stint_line_destroy (&self->line);
+    stint_worker_connection_destroy (&self->connection);
 }
 
 static void
@@ -611,7 +614,7 @@ stint_worker_destroy (stint_worker_t **self_p)
     stint_worker_t *self = *self_p;
     if (!self)
         return;
-    if (self->line) {
+    if (self->connection) {
         stint_keeper_stop (self);
         stint_worker_flush (self);
         stint_worker_look (self);

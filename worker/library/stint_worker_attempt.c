@@ -63,7 +63,9 @@ s_drop_word (stint_attempt_t *self)
 {
     stint_worker_t *worker = self->worker;
     pthread_mutex_lock (&worker->lock);
-    stint_word_destroy (worker->line ? stint_line_words (worker->line) : NULL, &self->word);
+    stint_word_destroy (
+        worker->connection ? stint_worker_connection_words (worker->connection) : NULL,
+        &self->word);
     pthread_mutex_unlock (&worker->lock);
 }
 
@@ -182,10 +184,10 @@ stint_attempt_progress (stint_attempt_t *self, double done, const char *text)
         return;
     pthread_mutex_lock (&worker->lock);
     if (!self->word)
-        self->word = stint_word_new (stint_line_words (worker->line), self->task->id,
-                                     self->task->fence);
+        self->word = stint_word_new (stint_worker_connection_words (worker->connection),
+                                     self->task->id, self->task->fence);
     stint_word_set (self->word, thousandths, cut);
-    bool sooner = stint_line_has_word (worker->line);
+    bool sooner = stint_worker_connection_has_word (worker->connection);
     pthread_mutex_unlock (&worker->lock);
     if (sooner)
         stint_keeper_ring (worker->wake_fd);
@@ -252,7 +254,7 @@ s_send_outbox (stint_worker_t *self, stint_outbox_t *outbox)
 {
     self->header_bytes = outbox->writer.size;
     pthread_mutex_lock (&self->lock);
-    stint_line_results (self->line, outbox);
+    stint_worker_connection_send_results (self->connection, outbox);
     pthread_mutex_unlock (&self->lock);
 }
 
@@ -264,7 +266,7 @@ stint_worker_flush (stint_worker_t *self)
     if (!outbox)
         return;
     self->header_bytes = outbox->writer.size;
-    stint_line_results (self->line, outbox);
+    stint_worker_connection_send_results (self->connection, outbox);
 }
 
 //  Returns true if the message has enough results to be sent. With the results of a quarter
@@ -316,7 +318,7 @@ s_put (stint_worker_t *self, stint_outbox_t *outbox, const stint_item_t *item)
     bool shared = false;
     if (item->verdict == 0 && item->body.size >= STINT_SHM_FROM) {
         pthread_mutex_lock (&self->lock);
-        shared = stint_line_fill (self->line, &frame, item->body);
+        shared = stint_worker_connection_fill (self->connection, &frame, item->body);
         pthread_mutex_unlock (&self->lock);
     }
     stint_outbox_put (outbox, item, shared ? &frame : NULL);
@@ -329,7 +331,7 @@ s_return (const stint_attempt_t *self)
 {
     stint_ref_t ref = {self->task->id, self->task->fence};
     pthread_mutex_lock (&self->worker->lock);
-    stint_line_return (self->worker->line, &(stint_refs_t){&ref, 1, 1});
+    stint_worker_connection_return (self->worker->connection, &(stint_refs_t){&ref, 1, 1});
     pthread_mutex_unlock (&self->worker->lock);
 }
 

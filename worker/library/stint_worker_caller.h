@@ -8,7 +8,7 @@
 
 #include "common/proto/stint_portion.h"
 #include "worker/library/stint_worker.h"
-#include "worker/library/stint_worker_link.h"
+#include "worker/library/stint_worker_connection.h"
 
 #include <pthread.h>
 
@@ -42,19 +42,18 @@ struct stint_worker {
     int poll_fd;                 //  Readable when there is news
     atomic_bool stopped;         //  stint_worker_stop was called
 
-    //  The line to the broker and the keeper thread
-    stint_link_settings_t
-        settings;          //  Settings of the line; the texts belong to the worker
-    pthread_t keeper;      //  Takes care of the line while the caller works
-    int wake_fd;           //  Event that wakes the keeper
-    int news_fd;           //  Event: the keeper has received news
-    pthread_mutex_t lock;  //  Protects the line and the members up to `told`
-    stint_line_t *line;    //  The line to the broker; null before the start
-    uint64_t visits;       //  Number of times that the caller has used the line
-    bool waiting;          //  The caller waits for tasks and takes care of the line
-    bool leaving;          //  The keeper must end
-    int64_t look_at;       //  When the keeper should check the slot; 0: never
-    bool told;             //  The event of news_fd is set
+    //  The connection to the broker and the keeper thread
+    stint_worker_settings_t settings;  //  The texts belong to the worker
+    pthread_t keeper;                  //  Polls the connection while the caller works
+    int wake_fd;                       //  Event that wakes the keeper
+    int news_fd;                       //  Event: the keeper has received news
+    pthread_mutex_t lock;  //  Protects the connection and the members up to `told`
+    stint_worker_connection_t *connection;  //  Null before the start
+    uint64_t visits;  //  Number of times that the caller has used the connection
+    bool waiting;     //  The caller waits for tasks and polls the connection
+    bool leaving;     //  The keeper must end
+    int64_t look_at;  //  When the keeper should check the slot; 0: never
+    bool told;        //  The event of news_fd is set
 
     //  Used only by the caller's thread
     stint_parcel_t *first;     //  Received TASK messages; the first one is in use
@@ -77,7 +76,7 @@ struct stint_worker {
     size_t header_bytes;       //  Size of the last RESULT header
 };
 
-//  Handles the line to the broker and fetches its news, without waiting.
+//  Handles the connection to the broker and fetches its news, without waiting.
 void stint_worker_look (stint_worker_t *self);
 
 //  Creates an attempt that the caller holds from now on.
@@ -103,7 +102,7 @@ void stint_worker_leave (stint_worker_t *self, int64_t now);
 //  ---------------------------------------------------------------------------------
 //  The keeper thread
 
-//  Start and end the keeper thread. stint_keeper_start also creates the line to the
+//  Start and end the keeper thread. stint_keeper_start also creates the connection to the
 //  broker; stint_keeper_stop leaves it open. A start returns 0 or an errno.
 int stint_keeper_start (stint_worker_t *self);
 void stint_keeper_stop (stint_worker_t *self);

@@ -1,14 +1,14 @@
-//  stint_worker_keeper: the thread that takes care of a worker's line to the broker
+//  stint_worker_keeper: the thread that takes care of a worker's connection
 //  SPDX-License-Identifier: MPL-2.0
 //
-//  A lock protects the line (the connection to the broker). While the caller of the library
-//  waits for tasks, it handles the line itself, so that receiving a task and sending its
-//  result need no second thread. The keeper thread wakes when something is due on the line,
+//  A lock protects the connection to the broker. While the caller of the library waits for
+//  tasks, it handles the connection itself, so that receiving a task and sending its result
+//  need no second thread. The keeper thread wakes when something is due on the connection,
 //  or after TICK_MS. If the caller is waiting for tasks, the keeper sleeps again. If the
-//  caller works, the keeper handles the line. If the caller has not used the line for
-//  TICK_MS, the keeper waits for messages until the caller calls the library again.
-//  Heartbeats therefore never stop, and cancellations are received even if a handler runs
-//  for hours.
+//  caller works, the keeper handles the connection. If the caller has not used the
+//  connection for TICK_MS, the keeper waits for messages until the caller calls the library
+//  again. Heartbeats therefore never stop, and cancellations are received even if a handler
+//  runs for hours.
 
 #include "worker/library/stint_worker_caller.h"
 
@@ -57,13 +57,13 @@ s_look_for_caller (const stint_worker_t *self, s_watch_t *watch, int64_t now)
 }
 
 //  Returns how many milliseconds the keeper may sleep. While the caller waits for tasks, it
-//  handles everything that is due on the line itself.
+//  handles everything that is due on the connection itself.
 
 static int
 s_span (const stint_worker_t *self, const s_watch_t *watch)
 {
     int64_t now = stint_clock_ms ();
-    int64_t until = stint_line_due (self->line);
+    int64_t until = stint_worker_connection_due (self->connection);
     if (self->waiting)
         until = until < now ? now + TICK_MS : until + 1;
     else if (!watch->alone)
@@ -81,8 +81,10 @@ s_sleep (stint_worker_t *self, const s_watch_t *watch)
 {
     struct pollfd items [] = {
         {.fd = self->wake_fd, .events = POLLIN},
-        {.fd = watch->alone ? stint_line_dealer_fd (self->line) : -1, .events = POLLIN},
-        {.fd = watch->alone ? stint_line_monitor_fd (self->line) : -1, .events = POLLIN},
+        {.fd = watch->alone ? stint_worker_connection_dealer_fd (self->connection) : -1,
+         .events = POLLIN},
+        {.fd = watch->alone ? stint_worker_connection_monitor_fd (self->connection) : -1,
+         .events = POLLIN},
     };
     int span = s_span (self, watch);
     pthread_mutex_unlock (&self->lock);
@@ -108,14 +110,14 @@ s_look_into_slot (stint_worker_t *self, int64_t now)
         outbox = atomic_exchange (&self->slot, outbox);
     }
     if (outbox)
-        stint_line_results (self->line, outbox);
+        stint_worker_connection_send_results (self->connection, outbox);
 }
 
 static void
 s_turn (stint_worker_t *self)
 {
-    stint_line_turn (self->line, true);
-    if (!self->told && stint_line_news (self->line)->fresh) {
+    stint_worker_connection_turn (self->connection, true);
+    if (!self->told && stint_worker_connection_news (self->connection)->fresh) {
         self->told = true;
         stint_keeper_ring (self->news_fd);
     }
@@ -134,15 +136,15 @@ s_keep (void *argument)
         if (self->waiting)
             continue;
         s_look_into_slot (self, now);
-        if (watch.alone || now >= stint_line_due (self->line))
+        if (watch.alone || now >= stint_worker_connection_due (self->connection))
             s_turn (self);
     }
     pthread_mutex_unlock (&self->lock);
     return NULL;
 }
 
-//  Creates the line and starts the keeper. The new thread blocks all signals, so that the
-//  caller's threads receive them.
+//  Creates the connection and starts the keeper. The new thread blocks all signals, so that
+//  the caller's threads receive them.
 
 int
 stint_keeper_start (stint_worker_t *self)
@@ -155,7 +157,8 @@ stint_keeper_start (stint_worker_t *self)
     int rc = pthread_create (&self->keeper, NULL, s_keep, self);
     pthread_sigmask (SIG_SETMASK, &before, NULL);
     if (rc == 0)
-        self->line = stint_line_new (&self->settings, self->name, self->capacity);
+        self->connection =
+            stint_worker_connection_new (&self->settings, self->name, self->capacity);
     pthread_mutex_unlock (&self->lock);
     return rc;
 }

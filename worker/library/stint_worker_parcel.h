@@ -1,10 +1,10 @@
 //  stint_worker_parcel: messages that contain many tasks or many results
 //  SPDX-License-Identifier: MPL-2.0
 //
-//  A parcel (received tasks) belongs to the line until the caller takes it. An outbox
-//  (results) belongs to the caller until the line gets it. An outbox whose results wait is
-//  in a slot that the caller and the keeper thread share: both can take the outbox by an
-//  atomic exchange, so that results are sent in time even if a handler runs for long.
+//  A parcel (received tasks) belongs to the connection until the caller takes it. An outbox
+//  (results) belongs to the caller until the connection gets it. An outbox whose results
+//  wait is in a slot that the caller and the keeper thread share: both can take the outbox
+//  by an atomic exchange, so that results are sent in time even if a handler runs for long.
 
 #ifndef STINT_WORKER_PARCEL_H
 #define STINT_WORKER_PARCEL_H
@@ -54,7 +54,7 @@ void stint_parcel_destroy (stint_parcel_t **self_p);
 #define STINT_OUTBOX_FRAMES 256  //  Limit of payload frames in a message
 
 typedef struct stint_outbox {
-    struct stint_outbox *next;  //  Next message in the list of the line
+    struct stint_outbox *next;  //  Next message in the list of the connection
     uint64_t request;           //  Number of the request
     stint_refs_t refs;          //  Attempts whose results are in the message
     stint_writer_t writer;      //  Header, until the message is sealed

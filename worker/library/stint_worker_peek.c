@@ -9,13 +9,6 @@
 #include <assert.h>
 #include <string.h>
 
-void
-stint_peeks_add (stint_peeks_t *self, const stint_peek_t *peek)
-{
-    if (self->count < STINT_PEEKS_MAX)
-        self->list [self->count++] = *peek;
-}
-
 bool
 stint_worker_next_peek (stint_worker_t *self, stint_peek_t *peek, stint_attempt_t **attempt)
 {
@@ -35,7 +28,7 @@ void
 stint_worker_tell_usage (stint_worker_t *self, stint_bytes_t fields)
 {
     pthread_mutex_lock (&self->lock);
-    stint_line_usage (self->line, fields);
+    stint_worker_connection_send_usage (self->connection, fields);
     pthread_mutex_unlock (&self->lock);
 }
 
@@ -46,7 +39,8 @@ stint_worker_answer_peek (stint_worker_t *self, const stint_peek_t *peek,
 {
     assert (bytes.size <= STINT_PEEK_BYTES);
     pthread_mutex_lock (&self->lock);
-    stint_line_written (self->line, peek, attempt ? attempt->task->number : 0, from, bytes);
+    stint_worker_connection_send_output (self->connection, peek,
+                                         attempt ? attempt->task->number : 0, from, bytes);
     pthread_mutex_unlock (&self->lock);
 }
 
@@ -78,9 +72,9 @@ stint_worker_set_unable (stint_worker_t *self, stint_bytes_t why)
     assert (self);
     char line [STINT_NOTE_MAX + 1];
     s_clean (why, line);
-    if (!self->line)
+    if (!self->connection)
         return;
     pthread_mutex_lock (&self->lock);
-    stint_line_set_unable (self->line, line);
+    stint_worker_connection_set_unable (self->connection, line);
     pthread_mutex_unlock (&self->lock);
 }

@@ -20,14 +20,6 @@ typedef struct {
     bool error;        //  Standard error instead of standard output
 } stint_peek_t;
 
-typedef struct {
-    stint_peek_t list [STINT_PEEKS_MAX];  //  Waiting requests, oldest first
-    uint32_t count;                       //  Number of waiting requests
-} stint_peeks_t;
-
-//  Adds a request for output, or drops it if the queue of requests is full.
-void stint_peeks_add (stint_peeks_t *self, const stint_peek_t *peek);
-
 //  Takes the oldest request for output, and returns true. Sets *attempt to the requested
 //  attempt, or to null if it has ended. Returns false if no request is waiting.
 bool stint_worker_next_peek (stint_worker_t *self, stint_peek_t *peek,

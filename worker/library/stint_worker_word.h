@@ -2,8 +2,8 @@
 //  SPDX-License-Identifier: MPL-2.0
 //
 //  Each attempt has one progress report, which only the attempt changes, while its thread
-//  holds the worker's lock. The line to the broker has a list of all reports, and sends new
-//  reports in one message, at most once a second.
+//  holds the worker's lock. The connection to the broker has a list of all reports, and
+//  sends new reports in one message, at most once a second.
 
 #ifndef STINT_WORKER_WORD_H
 #define STINT_WORKER_WORD_H

@@ -1,4 +1,4 @@
-//  test_worker_link: a worker whose broker falls silent, stops, restarts or misbehaves
+//  test_worker_connection: a worker whose broker is silent, stops, restarts or misbehaves
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "tests/support/check.h"
@@ -53,7 +53,7 @@ s_element (stint_message_t *message, uint64_t *fence)
     return item.id;
 }
 
-Test (worker_link, silence_ends_in_a_new_socket_with_claims_and_results)
+Test (worker_connection, silence_ends_in_a_new_socket_with_claims_and_results)
 {
     puppet_t *broker = puppet_new ();
     stint_worker_t *worker = s_worker (puppet_endpoint (broker), 4);
@@ -94,7 +94,7 @@ Test (worker_link, silence_ends_in_a_new_socket_with_claims_and_results)
     puppet_destroy (&broker);
 }
 
-Test (worker_link, a_broker_that_went_is_found_again_and_what_it_refuses_is_lost)
+Test (worker_connection, a_broker_that_went_is_found_again_and_what_it_refuses_is_lost)
 {
     puppet_t *broker = puppet_new ();
     stint_worker_t *worker = s_worker (puppet_endpoint (broker), 4);
@@ -136,7 +136,7 @@ Test (worker_link, a_broker_that_went_is_found_again_and_what_it_refuses_is_lost
     puppet_destroy (&broker);
 }
 
-Test (worker_link, goodbye_is_answered_with_ready_and_the_results_behind_it)
+Test (worker_connection, goodbye_is_answered_with_ready_and_the_results_behind_it)
 {
     puppet_t *broker = puppet_new ();
     stint_worker_t *worker = s_worker (puppet_endpoint (broker), 4);
@@ -181,7 +181,7 @@ s_refuse (puppet_t *broker, uint64_t request, const char *code, const char *text
     stint_writer_clear (&writer);
 }
 
-Test (worker_link, a_refusal_is_told_and_tried_again)
+Test (worker_connection, a_refusal_is_told_and_tried_again)
 {
     puppet_t *broker = puppet_new ();
     stint_worker_t *worker = s_worker (puppet_endpoint (broker), 4);
@@ -193,7 +193,7 @@ Test (worker_link, a_refusal_is_told_and_tried_again)
     puppet_destroy (&broker);
 }
 
-Test (worker_link, results_that_are_refused_are_handed_back)
+Test (worker_connection, results_that_are_refused_are_handed_back)
 {
     puppet_t *broker = puppet_new ();
     stint_worker_t *worker = s_worker (puppet_endpoint (broker), 4);
@@ -209,7 +209,7 @@ Test (worker_link, results_that_are_refused_are_handed_back)
     puppet_destroy (&broker);
 }
 
-Test (worker_link, another_version_is_named)
+Test (worker_connection, another_version_is_named)
 {
     puppet_t *broker = puppet_new ();
     stint_worker_t *worker = s_worker (puppet_endpoint (broker), 1);
@@ -221,7 +221,7 @@ Test (worker_link, another_version_is_named)
     puppet_destroy (&broker);
 }
 
-Test (worker_link, says_why_nobody_answers)
+Test (worker_connection, says_why_nobody_answers)
 {
     puppet_t *broker = puppet_new ();
     stint_worker_t *worker = s_worker ("ipc:///nonesuch/broker", 1);
@@ -239,7 +239,7 @@ Test (worker_link, says_why_nobody_answers)
     puppet_destroy (&broker);
 }
 
-Test (worker_link, more_claims_than_a_list_carries_take_several_messages)
+Test (worker_connection, more_claims_than_a_list_carries_take_several_messages)
 {
     enum {
         HELD = 5000
@@ -306,7 +306,7 @@ s_send_task (puppet_t *broker, const char *map, size_t size)
     puppet_send (broker, &frame, 1);
 }
 
-Test (worker_link, hostile_messages_are_ignored)
+Test (worker_connection, hostile_messages_are_ignored)
 {
     puppet_t *broker = puppet_new ();
     stint_worker_t *worker = s_worker (puppet_endpoint (broker), 16);
@@ -340,7 +340,7 @@ Test (worker_link, hostile_messages_are_ignored)
     puppet_destroy (&broker);
 }
 
-Test (worker_link, claims_beyond_a_list_say_how_many_came_before)
+Test (worker_connection, claims_beyond_a_list_say_how_many_came_before)
 {
     puppet_t *broker = puppet_new ();
     stint_worker_t *worker = s_worker (puppet_endpoint (broker), STINT_LIST_MAX + 2);
@@ -363,7 +363,7 @@ Test (worker_link, claims_beyond_a_list_say_how_many_came_before)
     puppet_destroy (&broker);
 }
 
-Test (worker_link, the_held_set_does_what_a_table_does)
+Test (worker_connection, the_held_set_does_what_a_table_does)
 {
     enum {
         TASKS = 300,
