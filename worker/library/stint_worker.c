@@ -1,16 +1,10 @@
 //  stint_worker: receives tasks from a broker, runs them, and returns their results
 //  SPDX-License-Identifier: MPL-2.0
 //
-//  This file has the functions that the caller uses. The connection to the broker
-//  (stint_worker_connection.h) receives whole TASK messages, and each attempt points into
-//  its message. Results are sent by stint_worker_attempt.c. While the caller works, a
-//  thread in stint_worker_keeper.c takes care of the connection.
-
-#include "common/containers/stint_memory.h"
-#include "common/net/stint_key.h"
-#include "common/os/stint_clock.h"
-#include "worker/library/stint_worker_caller.h"
-#include "worker/library/stint_worker_key.h"
+//  This file has the functions that the caller uses, for the worker and for its attempts.
+//  The connection (stint_worker_connection.h) receives whole TASK messages, and each
+//  attempt points into its message. While the caller works, a thread in
+//  stint_worker_keeper.c takes care of the connection.
 
 #include <assert.h>
 #include <errno.h>
@@ -24,7 +18,19 @@
 #include <sys/random.h>
 #include <unistd.h>
 
+#include "common/containers/stint_memory.h"
+#include "common/net/stint_key.h"
+#include "common/os/stint_clock.h"
+#include "common/proto/stint_meta.h"
+#include "common/text/stint_text.h"
+#include "worker/library/stint_worker_caller.h"
+#include "worker/library/stint_worker_key.h"
+#include "worker/library/stint_worker_meta.h"
+
 #define START_AGAIN_MS 100  //  Time between attempts to get descriptors and a thread
+#define RESULTS_MAX 1024    //  Limit of results in a message
+#define RESULTS_BYTES ((size_t) 256 << 10)  //  Size from which a message of results is full
+#define RESULTS_WAIT_MS 2                   //  Time to wait for further results
 
 //  ---------------------------------------------------------------------------------
 //  Creating and starting
@@ -230,7 +236,7 @@ s_is_among (const stint_refs_t *refs, uint64_t id, uint64_t fence)
 }
 
 static void
-s_sort (stint_refs_t *refs)
+s_sort_refs (stint_refs_t *refs)
 {
     if (refs->count > 1)
         qsort (refs->items, refs->count, sizeof *refs->items, s_compare_refs);
@@ -244,14 +250,14 @@ static void
 s_on_lost (stint_worker_t *self, stint_refs_t *refs)
 {
     stint_refs_t running = {NULL, 0, 0}, ended = {NULL, 0, 0};
-    s_sort (refs);
+    s_sort_refs (refs);
     for (stint_attempt_t *attempt = self->live; attempt; attempt = attempt->next) {
         if (!s_is_among (refs, attempt->task->id, attempt->task->fence))
             continue;
         attempt->cancelled = true;
         stint_refs_add (&running, attempt->task->id, attempt->task->fence);
     }
-    s_sort (&running);
+    s_sort_refs (&running);
     for (const stint_ref_t *ref = refs->items; ref < refs->items + refs->count; ref++) {
         if (!s_is_among (&running, ref->id, ref->fence))
             stint_refs_add (&ended, ref->id, ref->fence);
@@ -259,7 +265,7 @@ s_on_lost (stint_worker_t *self, stint_refs_t *refs)
             stint_refs_add (&self->lost, ref->id, ref->fence);
     }
     if (self->first) {
-        s_sort (&self->lost);
+        s_sort_refs (&self->lost);
         self->lost_until = self->serial;
     }
     refs->count = 0;
@@ -310,8 +316,10 @@ s_turn (stint_worker_t *self, bool monitor)
     while (s_take_news (self));
 }
 
-void
-stint_worker_look (stint_worker_t *self)
+//  Handles the connection to the broker and fetches its news, without waiting.
+
+static void
+s_poll_connection (stint_worker_t *self)
 {
     if (!self->connection)
         return;
@@ -332,7 +340,7 @@ bool
 stint_worker_connected (stint_worker_t *self)
 {
     assert (self);
-    stint_worker_look (self);
+    s_poll_connection (self);
     return self->news.connected;
 }
 
@@ -340,14 +348,14 @@ const char *
 stint_worker_error (stint_worker_t *self)
 {
     assert (self);
-    stint_worker_look (self);
+    s_poll_connection (self);
     return self->news.cause;
 }
 
 const char *
 stint_worker_broker (stint_worker_t *self)
 {
-    stint_worker_look (self);
+    s_poll_connection (self);
     return self->news.broker ? self->news.broker : self->settings.endpoint;
 }
 
@@ -355,7 +363,7 @@ const char *
 stint_worker_hint (stint_worker_t *self)
 {
     assert (self);
-    stint_worker_look (self);
+    s_poll_connection (self);
     return self->news.hint;
 }
 
@@ -370,7 +378,7 @@ uint64_t
 stint_worker_stale (stint_worker_t *self)
 {
     assert (self);
-    stint_worker_look (self);
+    s_poll_connection (self);
     return self->news.stale;
 }
 
@@ -378,7 +386,7 @@ uint64_t
 stint_worker_wanted (stint_worker_t *self, uint64_t *slots)
 {
     assert (self);
-    stint_worker_look (self);
+    s_poll_connection (self);
     if (slots)
         *slots = self->news.slots;
     return self->news.wanted;
@@ -390,6 +398,407 @@ stint_worker_fd (stint_worker_t *self)
     assert (self);
     stint_worker_start (self);
     return self->connection ? self->poll_fd : -1;
+}
+
+//  ---------------------------------------------------------------------------------
+//  The attempts that the caller holds
+
+static stint_attempt_t *
+s_take_spare (stint_worker_t *self)
+{
+    if (!self->spare) {
+        stint_chunk_t *chunk = stint_make (1, sizeof *chunk);
+        chunk->next = self->chunks;
+        self->chunks = chunk;
+        for (size_t index = 0; index < ATTEMPTS_CHUNK; index++) {
+            chunk->attempts [index].next = self->spare;
+            self->spare = &chunk->attempts [index];
+        }
+    }
+    stint_attempt_t *attempt = self->spare;
+    self->spare = attempt->next;
+    return attempt;
+}
+
+//  Creates an attempt that the caller holds from now on.
+
+static stint_attempt_t *
+s_begin_attempt (stint_worker_t *self, stint_parcel_t *parcel,
+                 const stint_parcel_task_t *task)
+{
+    stint_attempt_t *attempt = s_take_spare (self);
+    *attempt = (stint_attempt_t){self, self->live, NULL, parcel, task, false, NULL, NULL};
+    if (self->live)
+        self->live->previous = attempt;
+    self->live = attempt;
+    parcel->users++;
+    return attempt;
+}
+
+//  Releases a received message for one attempt that uses it. The last user's release frees
+//  the message.
+
+static void
+s_release_parcel (stint_parcel_t *parcel)
+{
+    if (--parcel->users == 0)
+        stint_parcel_destroy (&parcel);
+}
+
+static void
+s_drop_word (stint_attempt_t *self)
+{
+    stint_worker_t *worker = self->worker;
+    pthread_mutex_lock (&worker->lock);
+    stint_word_destroy (
+        worker->connection ? stint_worker_connection_words (worker->connection) : NULL,
+        &self->word);
+    pthread_mutex_unlock (&worker->lock);
+}
+
+//  Removes an attempt that the caller holds, and sets the pointer to null. Sends nothing.
+
+static void
+s_end_attempt (stint_attempt_t **self_p)
+{
+    stint_attempt_t *self = *self_p;
+    stint_worker_t *worker = self->worker;
+    *(self->previous ? &self->previous->next : &worker->live) = self->next;
+    if (self->next)
+        self->next->previous = self->previous;
+    if (worker->running == self)
+        worker->running = NULL;
+    if (self->word)
+        s_drop_word (self);
+    s_release_parcel (self->parcel);
+    free (self->portion);
+    self->worker = NULL;
+    self->next = worker->spare;
+    worker->spare = self;
+    *self_p = NULL;
+}
+
+uint64_t
+stint_attempt_id (const stint_attempt_t *self)
+{
+    assert (self && self->worker);
+    return self->task->id;
+}
+
+uint64_t
+stint_attempt_fence (const stint_attempt_t *self)
+{
+    assert (self && self->worker);
+    return self->task->fence;
+}
+
+uint32_t
+stint_attempt_number (const stint_attempt_t *self)
+{
+    assert (self && self->worker);
+    return self->task->number;
+}
+
+int64_t
+stint_attempt_time_limit (const stint_attempt_t *self)
+{
+    assert (self && self->worker);
+    return self->task->limit_ms;
+}
+
+const char *
+stint_attempt_group (const stint_attempt_t *self)
+{
+    assert (self && self->worker);
+    return self->parcel->group;
+}
+
+stint_bytes_t
+stint_attempt_payload (const stint_attempt_t *self)
+{
+    assert (self && self->worker);
+    return self->task->payload;
+}
+
+stint_bytes_t
+stint_attempt_meta_map (const stint_attempt_t *self)
+{
+    assert (self && self->worker);
+    const stint_parcel_t *parcel = self->parcel;
+    return parcel->metas ? parcel->metas [self->task - parcel->tasks]
+                         : (stint_bytes_t){NULL, 0};
+}
+
+stint_bytes_t
+stint_attempt_needs (const stint_attempt_t *self)
+{
+    assert (self && self->worker);
+    return self->parcel->needs;
+}
+
+stint_bytes_t
+stint_attempt_meta (const stint_attempt_t *self, const char *name)
+{
+    return stint_meta_find (stint_attempt_meta_map (self), name);
+}
+
+bool
+stint_attempt_cancelled (stint_attempt_t *self)
+{
+    assert (self && self->worker);
+    s_poll_connection (self->worker);
+    return self->cancelled;
+}
+
+//  Converts progress to thousandths. Rounds down, so that only a finished task shows 100
+//  %, but corrects the rounding errors of a division.
+
+static uint32_t
+s_thousandths (double done)
+{
+    if (!(done > 0))
+        return 0;
+    return done >= 1 ? STINT_NOTE_DONE : (uint32_t) (done * STINT_NOTE_DONE + 1e-6);
+}
+
+void
+stint_attempt_progress (stint_attempt_t *self, double done, const char *text)
+{
+    assert (self && self->worker);
+    stint_worker_t *worker = self->worker;
+    uint32_t thousandths = s_thousandths (done);
+    stint_bytes_t cut = stint_note_cut (stint_bytes_of (text ? text : ""));
+    //  Only this thread changes the report, so no lock is needed to compare it
+    if (self->cancelled || (self->word && stint_word_is (self->word, thousandths, cut)))
+        return;
+    pthread_mutex_lock (&worker->lock);
+    if (!self->word)
+        self->word = stint_word_new (stint_worker_connection_words (worker->connection),
+                                     self->task->id, self->task->fence);
+    stint_word_set (self->word, thousandths, cut);
+    bool sooner = stint_worker_connection_has_word (worker->connection);
+    pthread_mutex_unlock (&worker->lock);
+    if (sooner)
+        stint_keeper_ring (worker->wake_fd);
+}
+
+//  ---------------------------------------------------------------------------------
+//  Units: which of the worker's offers an attempt may use
+
+//  Chooses units that no other attempt has. Returns false if too few are free.
+
+static bool
+s_choose_units (stint_attempt_t *self)
+{
+    stint_portion_t taken = {0};
+    stint_portion_t own;
+    for (const stint_attempt_t *other = self->worker->live; other; other = other->next) {
+        if (other->portion)
+            stint_portion_add (&taken, other->portion);
+    }
+    if (!stint_portions_choose (self->worker->portions, self->parcel->needs, &taken, &own))
+        return false;
+    self->portion = stint_resize (NULL, sizeof own);
+    *self->portion = own;
+    return true;
+}
+
+uint32_t
+stint_attempt_units (stint_attempt_t *self, const char *name, uint32_t *numbers,
+                     uint32_t most)
+{
+    assert (self && self->worker && name);
+    stint_worker_t *worker = self->worker;
+    if (!worker->portions)
+        worker->portions = stint_portions_new (worker->offers, 0, NULL);
+    if (!worker->portions || (!self->portion && !s_choose_units (self)))
+        return 0;
+    stint_bytes_t word;
+    uint32_t index = 0;
+    while ((word = stint_portions_name (worker->portions, index)).size
+           && !stint_text_is (word, name))
+        index++;
+    return word.size ? stint_portions_numbers (worker->portions, self->portion, index,
+                                               numbers, most)
+                     : 0;
+}
+
+//  ---------------------------------------------------------------------------------
+//  Results
+//
+//  Results are collected in one RESULT message. The message is sent when it is full, when
+//  its first result has waited for a moment, and before the caller waits. Until then, the
+//  message is in self->slot, so that the keeper thread can send it if the caller works for
+//  long.
+
+static stint_outbox_t *
+s_take_outbox (stint_worker_t *self)
+{
+    stint_outbox_t *outbox = atomic_exchange (&self->slot, NULL);
+    if (outbox)
+        return outbox;
+    outbox = stint_outbox_new (++self->request, self->header_bytes);
+    outbox->since = self->waits_since = stint_clock_coarse_ms ();
+    self->asked = false;
+    return outbox;
+}
+
+static void
+s_send_outbox (stint_worker_t *self, stint_outbox_t *outbox)
+{
+    self->header_bytes = outbox->writer.size;
+    pthread_mutex_lock (&self->lock);
+    stint_worker_connection_send_results (self->connection, outbox);
+    pthread_mutex_unlock (&self->lock);
+}
+
+//  Sends the results in self->slot, unless the keeper thread has just taken them out. The
+//  caller must hold the lock.
+
+static void
+s_flush_results (stint_worker_t *self)
+{
+    stint_outbox_t *outbox = atomic_exchange (&self->slot, NULL);
+    self->waits_since = 0;
+    if (!outbox)
+        return;
+    self->header_bytes = outbox->writer.size;
+    stint_worker_connection_send_results (self->connection, outbox);
+}
+
+//  Returns true if the message has enough results to be sent. With the results of a quarter
+//  of the worker's capacity in each message, both the broker and the worker are always
+//  busy.
+
+static bool
+s_is_full (const stint_worker_t *self, const stint_outbox_t *outbox)
+{
+    return outbox->refs.count >= RESULTS_MAX || outbox->refs.count >= self->capacity / 4
+           || outbox->bytes >= RESULTS_BYTES || outbox->frame_count == STINT_OUTBOX_FRAMES;
+}
+
+//  Puts a message with results into self->slot. If the keeper thread has put another
+//  message there in the meantime, that message is sent, so that no result is lost.
+
+static void
+s_put_back (stint_worker_t *self, stint_outbox_t *outbox)
+{
+    stint_outbox_t *other = atomic_exchange (&self->slot, outbox);
+    if (other)
+        s_send_outbox (self, other);
+}
+
+//  Call this function before the caller works on a task. Sends the results in self->slot if
+//  they have waited long enough. If not, asks the keeper thread, once for each message, to
+//  send the results in time. `now` is from stint_clock_coarse_ms.
+
+static void
+s_schedule_flush (stint_worker_t *self, int64_t now)
+{
+    if (self->waits_since == 0)
+        return;
+    if (now - self->waits_since >= RESULTS_WAIT_MS) {
+        stint_outbox_t *outbox = atomic_exchange (&self->slot, NULL);
+        self->waits_since = 0;
+        if (outbox)
+            s_send_outbox (self, outbox);
+    }
+    else if (!self->asked) {
+        self->asked = true;
+        stint_keeper_ask (self);
+    }
+}
+
+//  Adds a result, or the text of a failure, to the message. A large result is copied into
+//  the memory that the worker shares with the broker, if there is one.
+
+static void
+s_put_result (stint_worker_t *self, stint_outbox_t *outbox, const stint_item_t *item)
+{
+    zmq_msg_t frame;
+    bool shared = false;
+    if (item->verdict == 0 && item->body.size >= STINT_SHM_FROM) {
+        pthread_mutex_lock (&self->lock);
+        shared = stint_worker_connection_fill (self->connection, &frame, item->body);
+        pthread_mutex_unlock (&self->lock);
+    }
+    stint_outbox_put (outbox, item, shared ? &frame : NULL);
+}
+
+//  Returns an attempt to the broker. For a cancelled one, this reports its end.
+
+static void
+s_return_attempt (const stint_attempt_t *self)
+{
+    stint_ref_t ref = {self->task->id, self->task->fence};
+    pthread_mutex_lock (&self->worker->lock);
+    stint_worker_connection_return (self->worker->connection, &(stint_refs_t){&ref, 1, 1});
+    pthread_mutex_unlock (&self->worker->lock);
+}
+
+//  Adds the result of an attempt to the message, unless the attempt was cancelled, and
+//  ends the attempt.
+
+static void
+s_finish_attempt (stint_attempt_t **self_p, const stint_item_t *item)
+{
+    stint_attempt_t *self = *self_p;
+    stint_worker_t *worker = self->worker;
+    if (self->cancelled)
+        s_return_attempt (self);
+    else {
+        stint_outbox_t *outbox = s_take_outbox (worker);
+        s_put_result (worker, outbox, item);
+        if (s_is_full (worker, outbox)) {
+            worker->waits_since = 0;
+            s_send_outbox (worker, outbox);
+        }
+        else
+            s_put_back (worker, outbox);
+    }
+    s_end_attempt (self_p);
+    if (worker->live)
+        s_schedule_flush (worker, stint_clock_coarse_ms ());
+}
+
+void
+stint_attempt_done (stint_attempt_t **self_p, stint_bytes_t result)
+{
+    assert (self_p && *self_p && (*self_p)->worker);
+    if (result.size > STINT_PAYLOAD_MAX) {
+        char text [64];
+        snprintf (text, sizeof text, "its result is larger than %zu MiB",
+                  STINT_PAYLOAD_MAX >> 20);
+        stint_attempt_fail (self_p, STINT_REFUSE, 0, stint_bytes_of (text));
+        return;
+    }
+    stint_item_t item = {
+        .id = (*self_p)->task->id, .fence = (*self_p)->task->fence, .body = result};
+    s_finish_attempt (self_p, &item);
+}
+
+void
+stint_attempt_fail (stint_attempt_t **self_p, stint_verdict_t verdict, int64_t delay_ms,
+                    stint_bytes_t text)
+{
+    assert (self_p && *self_p && (*self_p)->worker);
+    assert (verdict >= STINT_RETRY && verdict <= STINT_REFUSE);
+    if (text.size > STINT_ERROR_MAX)
+        text.size = STINT_ERROR_MAX;
+    stint_item_t item = {.id = (*self_p)->task->id,
+                         .fence = (*self_p)->task->fence,
+                         .verdict = (uint32_t) verdict,
+                         .delay = delay_ms > 0 ? (uint64_t) delay_ms : 0,
+                         .body = text};
+    s_finish_attempt (self_p, &item);
+}
+
+void
+stint_attempt_return (stint_attempt_t **self_p)
+{
+    assert (self_p && *self_p && (*self_p)->worker);
+    s_return_attempt (*self_p);
+    s_end_attempt (self_p);
 }
 
 //  ---------------------------------------------------------------------------------
@@ -411,7 +820,7 @@ s_take_task (stint_worker_t *self)
                 return task;
         }
         self->first = parcel->next;
-        stint_worker_release (parcel);
+        s_release_parcel (parcel);
     }
     return NULL;
 }
@@ -427,13 +836,13 @@ s_take_attempt (stint_worker_t *self)
     int64_t now = stint_clock_coarse_ms ();
     if (now != self->looked_at) {
         self->looked_at = now;
-        stint_worker_look (self);
+        s_poll_connection (self);
     }
     const stint_parcel_task_t *task = s_take_task (self);
     if (!task)
         return NULL;
-    stint_worker_leave (self, now);
-    return stint_worker_begin (self, self->first, task);
+    s_schedule_flush (self, now);
+    return s_begin_attempt (self, self->first, task);
 }
 
 static void
@@ -463,7 +872,7 @@ s_tend (stint_worker_t *self, int64_t deadline)
 {
     pthread_mutex_lock (&self->lock);
     self->visits++;
-    stint_worker_flush (self);
+    s_flush_results (self);
     bool late = deadline == 0;
     bool monitor = late;  //  Later, the descriptor shows when the monitor has news
     while (!atomic_load (&self->stopped)) {
@@ -505,7 +914,7 @@ s_decline (stint_worker_t *self)
     self->visits++;
     do {
         s_return_unstarted (self);
-        stint_worker_flush (self);
+        s_flush_results (self);
         s_turn (self, true);
     } while (self->first);
     pthread_mutex_unlock (&self->lock);
@@ -530,7 +939,7 @@ stint_worker_next (stint_worker_t *self, int timeout_ms)
         return NULL;
     }
     pthread_mutex_lock (&self->lock);
-    stint_worker_flush (self);
+    s_flush_results (self);
     pthread_mutex_unlock (&self->lock);
     return NULL;
 }
@@ -567,7 +976,7 @@ stint_worker_stop (stint_worker_t *self)
 //  already ended.
 
 static void
-s_finish (stint_worker_t *self)
+s_disconnect (stint_worker_t *self)
 {
     stint_worker_connection_finish (self->connection);
     stint_worker_connection_turn (self->connection, true);
@@ -588,7 +997,7 @@ s_free_all (stint_worker_t *self)
 {
     while (self->live) {
         stint_attempt_t *attempt = self->live;
-        stint_worker_end (&attempt);
+        s_end_attempt (&attempt);
     }
     while (self->chunks) {
         stint_chunk_t *chunk = self->chunks;
@@ -616,10 +1025,10 @@ stint_worker_destroy (stint_worker_t **self_p)
         return;
     if (self->connection) {
         stint_keeper_stop (self);
-        stint_worker_flush (self);
-        stint_worker_look (self);
+        s_flush_results (self);
+        s_poll_connection (self);
         s_return_unstarted (self);
-        s_finish (self);
+        s_disconnect (self);
     }
     s_free_all (self);
     *self_p = NULL;

@@ -1,7 +1,7 @@
 //  stint_worker_caller: the state of a worker, shared by the files that use its lock
 //  SPDX-License-Identifier: MPL-2.0
 //
-//  This header is private to stint_worker, stint_worker_attempt and stint_worker_keeper.
+//  This header is private to stint_worker, stint_worker_keeper and stint_worker_peek.
 
 #ifndef STINT_WORKER_CALLER_H
 #define STINT_WORKER_CALLER_H
@@ -75,29 +75,6 @@ struct stint_worker {
     uint64_t request;          //  Number of the last RESULT message
     size_t header_bytes;       //  Size of the last RESULT header
 };
-
-//  Handles the connection to the broker and fetches its news, without waiting.
-void stint_worker_look (stint_worker_t *self);
-
-//  Creates an attempt that the caller holds from now on.
-stint_attempt_t *stint_worker_begin (stint_worker_t *self, stint_parcel_t *parcel,
-                                     const stint_parcel_task_t *task);
-
-//  Removes an attempt that the caller holds, and sets the pointer to null. Sends nothing.
-void stint_worker_end (stint_attempt_t **attempt_p);
-
-//  Releases a received message for one attempt that uses it. The last user's release frees
-//  the message.
-void stint_worker_release (stint_parcel_t *parcel);
-
-//  Sends the results in self->slot, unless the keeper thread has just taken them out. The
-//  caller must hold the lock.
-void stint_worker_flush (stint_worker_t *self);
-
-//  Call this function before the caller works on a task. Sends the results in self->slot if
-//  they have waited long enough. If not, asks the keeper thread, once for each message, to
-//  send the results in time. `now` is from stint_clock_coarse_ms.
-void stint_worker_leave (stint_worker_t *self, int64_t now);
 
 //  ---------------------------------------------------------------------------------
 //  The keeper thread
