@@ -3,6 +3,7 @@
 
 #include "worker/pool/pool.h"
 #include "common/containers/stint_memory.h"
+#include "common/net/stint_peer.h"
 #include "common/os/stint_children.h"
 #include "common/os/stint_require.h"
 #include "common/os/stint_write.h"
@@ -27,11 +28,16 @@
 #define LIVED_MS 2000          //  A worker that ends earlier has failed
 #define RESTART_FIRST_MS 1000  //  First pause after a failure; doubles each time
 #define RESTART_LAST_MS 60000  //  Longest pause after failures
-#define OLD_MS 2000       //  After a worker has left, the broker's numbers may be this old
-#define BACK_MS 10000     //  Time for launched workers to reconnect to a restarted broker
-#define EVENTS_A_TURN 64  //  Limit of events per epoll_wait
-#define ORPHANS_MS 20     //  Interval for searching for processes of killed workers
+#define EVENTS_A_TURN 64       //  Limit of events per epoll_wait
+#define ORPHANS_MS 20          //  Interval for searching for processes of killed workers
 #define SAID_SIZE 4096  //  Bytes of a launch command's last messages that tell its failure
+
+//  After a worker has left, the numbers in the broker's heartbeats may be this old.
+#define OLD_MS ((int64_t) 2 * STINT_HEARTBEAT_MS)
+
+//  Time for launched workers to reconnect to a restarted broker: more than the longest
+//  back-off with its jitter.
+#define BACK_MS (STINT_RECONNECT_MAX * 5 / 4)
 
 //  A place for a worker of the pool. A launched worker occupies its place while its
 //  launch command is running, and then as long as the broker knows the worker.
