@@ -4,16 +4,17 @@
 #include "client/door/sqs/sqs_server.h"
 
 #include <limits.h>
+#include <stdio.h>
 #include <sys/epoll.h>
 #include <unistd.h>
 
 #include "client/door/sqs/sqs_call.h"
 #include "client/door/sqs/sqs_visit.h"
+#include "client/shared/http/http_daemon.h"
 #include "client/shared/http/tcp_listen.h"
 #include "common/containers/stint_memory.h"
 #include "common/os/stint_clock.h"
 #include "common/os/stint_exit.h"
-#include "common/os/stint_log.h"
 #include "common/os/stint_require.h"
 
 #define PROGRAM "stint-door"
@@ -43,23 +44,10 @@ s_on_connection (void *argument, struct MHD_Connection *connection, void **line_
         return;
     }
     line = *line_p = stint_make (1, sizeof *line);
-    line->fd =
-        MHD_get_connection_info (connection, MHD_CONNECTION_INFO_CONNECTION_FD)->connect_fd;
-    line->peer = tcp_peer_of (
-        MHD_get_connection_info (connection, MHD_CONNECTION_INFO_CLIENT_ADDRESS)
-            ->client_addr);
+    line->fd = http_connection_fd (connection);
+    line->peer = http_connection_peer (connection);
     line->deadline = stint_clock_ms () + STRANGER_MS;
     TAILQ_INSERT_TAIL (&visits->strangers, line, link);
-}
-
-static void
-s_on_log (void *argument, const char *format, va_list arguments)
-{
-    char text [256];
-    (void) argument;
-    vsnprintf (text, sizeof text, format, arguments);
-    text [strcspn (text, "\n")] = 0;
-    stint_log (STINT_LOG_DEBUG, "sqs.http", stint_field_text ("text", text));
 }
 
 //  Starts the library's server, which takes the socket.
@@ -67,29 +55,29 @@ s_on_log (void *argument, const char *format, va_list arguments)
 static bool
 s_start_daemon (sqs_server_t *self, int socket)
 {
-    unsigned flags = MHD_USE_EPOLL | MHD_ALLOW_SUSPEND_RESUME | MHD_USE_ERROR_LOG;
     sqs_visits_t *visits = &self->visits;
-    struct MHD_OptionItem secure [] = {{MHD_OPTION_HTTPS_MEM_CERT, 0, self->pem [0]},
-                                       {MHD_OPTION_HTTPS_MEM_KEY, 0, self->pem [1]},
-                                       {MHD_OPTION_END, 0, NULL}};
-    self->daemon = MHD_start_daemon (
-        self->pem [0] ? flags | MHD_USE_TLS : flags, 0, NULL, NULL, sqs_visit_on_request,
-        visits, MHD_OPTION_EXTERNAL_LOGGER, s_on_log, NULL, MHD_OPTION_LISTEN_SOCKET,
-        socket, MHD_OPTION_CONNECTION_LIMIT, CONNECTIONS,
-        MHD_OPTION_CONNECTION_MEMORY_LIMIT, HEADERS_MAX, MHD_OPTION_CONNECTION_TIMEOUT,
-        SILENCE_S, MHD_OPTION_NOTIFY_CONNECTION, s_on_connection, visits,
-        MHD_OPTION_URI_LOG_CALLBACK, sqs_visit_on_target, visits,
-        MHD_OPTION_NOTIFY_COMPLETED, sqs_visit_on_end, visits, MHD_OPTION_ARRAY,
-        self->pem [0] ? secure : secure + 2, MHD_OPTION_END);
+    self->daemon = http_daemon_start (&(http_daemon_settings_t){
+        .socket = socket,
+        .certificate = self->pem [0],
+        .key = self->pem [1],
+        .max_connections = CONNECTIONS,
+        .header_bytes = HEADERS_MAX,
+        .idle_timeout_s = SILENCE_S,
+        .log_event = "sqs.http",
+        .context = visits,
+        .on_connection = s_on_connection,
+        .on_target = sqs_visit_on_target,
+        .on_request = sqs_visit_on_request,
+        .on_end = sqs_visit_on_end,
+    });
     if (!self->daemon) {
         fputs (PROGRAM ": the certificate or the key for TLS cannot be used\n", stderr);
         return false;
     }
     struct epoll_event event = {.events = EPOLLIN};
-    int library = MHD_get_daemon_info (self->daemon, MHD_DAEMON_INFO_EPOLL_FD)->epoll_fd;
     self->epoll = epoll_create1 (EPOLL_CLOEXEC);
     stint_require (self->epoll >= 0, "epoll_create1");
-    int rc = epoll_ctl (self->epoll, EPOLL_CTL_ADD, library, &event)
+    int rc = epoll_ctl (self->epoll, EPOLL_CTL_ADD, http_daemon_fd (self->daemon), &event)
              | epoll_ctl (self->epoll, EPOLL_CTL_ADD, visits->service.epoll, &event);
     stint_require (rc == 0, "epoll_ctl");
     return true;
@@ -207,7 +195,6 @@ s_end_strangers (sqs_visits_t *visits, int64_t now)
 int64_t
 sqs_server_turn (sqs_server_t *self)
 {
-    MHD_UNSIGNED_LONG_LONG wait_ms;
     sqs_visits_t *visits = &self->visits;
     MHD_run (self->daemon);
     visits->resumed = false;
@@ -216,7 +203,5 @@ sqs_server_turn (sqs_server_t *self)
     due = stint_clock_earlier (due, s_end_strangers (visits, now));
     due = stint_clock_earlier (due,
                                visits->resumed ? now : sqs_service_due (&visits->service));
-    if (MHD_get_timeout (self->daemon, &wait_ms) == MHD_YES && wait_ms < INT_MAX)
-        due = stint_clock_earlier (due, now + (int64_t) wait_ms);
-    return due;
+    return stint_clock_earlier (due, http_daemon_due (self->daemon, now));
 }
