@@ -3,8 +3,6 @@
 
 #include "client/door/sqs/sqs_action.h"
 
-#include "common/containers/stint_memory.h"
-
 #define NO_QUEUE (-1)  //  In the place of the flags of a lookup: there is no QueueUrl
 
 typedef struct {
@@ -64,19 +62,6 @@ s_find (const char *name, sqs_fault_t *fault)
     return NULL;
 }
 
-bool
-sqs_action_name (sqs_call_t *call, const char *parameter)
-{
-    const char *address = sqs_request_need (call->request, parameter, &call->fault);
-    return address
-           && (sqs_queue_name (address, call->queue.name)
-               || sqs_fail (
-                   &call->fault, SQS_NO_QUEUE,
-                   "The specified queue does not exist: %s \"%.200s\" does not end "
-                   "in the name of a queue.",
-                   parameter, address));
-}
-
 void
 sqs_action_run (sqs_call_t *call, const char *name, const char *target)
 {
@@ -89,15 +74,7 @@ sqs_action_run (sqs_call_t *call, const char *name, const char *target)
     if (action->lookup != NO_QUEUE
         && ((!json_object_get (call->request, "QueueUrl")
              && sqs_queue_name (target, call->queue.name))
-            || sqs_action_name (call, "QueueUrl")))
+            || sqs_call_read_queue_name (call, "QueueUrl")))
         sqs_lookup (call, (unsigned) action->lookup);
     sqs_call_run (call, action->first);
-}
-
-void
-sqs_action_url (sqs_call_t *call, const char *member, const char *queue)
-{
-    char *url = stint_format ("%s/" SQS_ACCOUNT "/%s", call->base, queue);
-    sqs_answer_text (&call->answer, member, url);
-    free (url);
 }

@@ -10,13 +10,6 @@
 //  path of the request, which names the queue if there is no parameter QueueUrl.
 void sqs_action_run (sqs_call_t *call, const char *name, const char *target);
 
-//  Reads the name of the call's queue from a parameter with a name or an URL. Returns false
-//  with an error of the call.
-bool sqs_action_name (sqs_call_t *call, const char *parameter);
-
-//  Adds the URL of a queue to the answer.
-void sqs_action_url (sqs_call_t *call, const char *member, const char *queue);
-
 //  sqs_send.c
 sqs_step_fn sqs_send_one, sqs_send_batch;
 

@@ -293,3 +293,24 @@ sqs_calls_abort (sqs_service_t *service)
         s_free (call);
     }
 }
+
+bool
+sqs_call_read_queue_name (sqs_call_t *call, const char *parameter)
+{
+    const char *address = sqs_request_need (call->request, parameter, &call->fault);
+    return address
+           && (sqs_queue_name (address, call->queue.name)
+               || sqs_fail (
+                   &call->fault, SQS_NO_QUEUE,
+                   "The specified queue does not exist: %s \"%.200s\" does not end "
+                   "in the name of a queue.",
+                   parameter, address));
+}
+
+void
+sqs_call_add_queue_url (sqs_call_t *call, const char *member, const char *queue)
+{
+    char *url = stint_format ("%s/" SQS_ACCOUNT "/%s", call->base, queue);
+    sqs_answer_text (&call->answer, member, url);
+    free (url);
+}

@@ -122,4 +122,11 @@ int64_t sqs_calls_wake (sqs_service_t *service);
 //  Ends all calls with an error, after the service was stopped.
 void sqs_calls_abort (sqs_service_t *service);
 
+//  Reads the name of the call's queue from a parameter with a name or an URL. Returns false
+//  with an error of the call.
+bool sqs_call_read_queue_name (sqs_call_t *call, const char *parameter);
+
+//  Adds the URL of a queue to the answer.
+void sqs_call_add_queue_url (sqs_call_t *call, const char *member, const char *queue);
+
 #endif

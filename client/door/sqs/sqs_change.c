@@ -191,7 +191,7 @@ sqs_change_create (sqs_call_t *call)
         return;
     }
     snprintf (call->queue.name, sizeof call->queue.name, "%s", name);
-    sqs_action_url (call, "QueueUrl", name);
+    sqs_call_add_queue_url (call, "QueueUrl", name);
     s_begin (call, s_create)->creates = true;
     sqs_lookup (call, SQS_LOOKUP_FRESH | SQS_LOOKUP_MAYBE);
 }

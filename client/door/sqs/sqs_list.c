@@ -14,9 +14,9 @@
 void
 sqs_list_url (sqs_call_t *call)
 {
-    if (!sqs_action_name (call, "QueueName"))
+    if (!sqs_call_read_queue_name (call, "QueueName"))
         return;
-    sqs_action_url (call, "QueueUrl", call->queue.name);
+    sqs_call_add_queue_url (call, "QueueUrl", call->queue.name);
     sqs_lookup (call, 0);
 }
 
@@ -88,7 +88,7 @@ s_answer (sqs_call_t *call)
         if (!self->candidates [at].listed)
             continue;
         last = self->candidates [at].name;
-        sqs_action_url (call, NULL, last);
+        sqs_call_add_queue_url (call, NULL, last);
         count++;
     }
     sqs_answer_close (&call->answer);
