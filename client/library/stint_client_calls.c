@@ -2,7 +2,6 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "client/library/stint_client_calls.h"
-#include "client/library/stint_client_watch.h"
 #include "common/containers/stint_memory.h"
 #include "common/os/stint_clock.h"
 #include "common/text/stint_text.h"

@@ -17,7 +17,7 @@
 #ifndef STINT_CLIENT_PUSHES_H
 #define STINT_CLIENT_PUSHES_H
 
-#include "client/library/stint_client_dealer.h"
+#include "client/library/stint_client_connection.h"
 
 #define STINT_PUSHES_MAX 8
 #define STINT_REACH_MAX                                                                    \

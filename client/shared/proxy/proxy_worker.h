@@ -15,7 +15,7 @@
 #ifndef CLIENT_PROXY_WORKER_H
 #define CLIENT_PROXY_WORKER_H
 
-#include "client/library/stint_client_watch.h"
+#include "client/library/stint_client_connection.h"
 #include "client/shared/proxy/proxy_held.h"
 #include "client/shared/proxy/proxy_wait.h"
 

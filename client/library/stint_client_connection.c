@@ -1,9 +1,7 @@
-//  stint_client_dealer: the client's connection: one DEALER, heartbeats, reconnecting
+//  stint_client_connection: the client's DEALER socket, with heartbeats and reconnecting
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "client/library/stint_client_dealer.h"
-#include "common/net/stint_socket.h"
-#include "common/os/stint_clock.h"
+#include "client/library/stint_client_connection.h"
 
 #include <assert.h>
 #include <errno.h>
@@ -13,6 +11,12 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/epoll.h>
+#include <sys/random.h>
+
+#include "common/containers/stint_memory.h"
+#include "common/net/stint_socket.h"
+#include "common/os/stint_clock.h"
 
 //  Time that libzmq has to transmit the last messages after stint_dealer_stop.
 #define LINGER_MS 1000
@@ -28,8 +32,188 @@
 
 #define FOREVER (INT64_MAX / 4)  //  Longer than any wait
 
+//  One call of stint_dealer_receive skips at most this many messages.
+#define BURST 256
+
+//  After this many consecutive unreadable answers to repeated requests, the call fails.
+#define UNREADABLE_MAX 5
+
+#define SPARE_MAX 64  //  Limit of packets kept for reuse
+
+//  The client limits the number of unanswered messages itself, so it never reaches this
+//  limit of the socket.
+#define HWM 20000
+
+//  libzmq reconnects by itself, first after this time and later less often.
+#define RETRY_MS 100
+#define RETRY_MAX_MS 2000
+
+uint64_t
+stint_dealer_random (void)
+{
+    uint64_t number = 0;
+    while (number == 0) {
+        if (getrandom (&number, sizeof number, 0) != (ssize_t) sizeof number)
+            number = 0;
+    }
+    return number;
+}
+
+//  ---------------------------------------------------------------------------------
+//  Packets
+
+stint_packet_t *
+stint_dealer_packet (stint_dealer_t *self)
+{
+    stint_packet_t *packet = self->spare;
+    if (!packet)
+        return stint_packet_new (self->buffers);
+    self->spare = packet->next;
+    self->spare_count--;
+    packet->next = NULL;
+    return packet;
+}
+
+void
+stint_dealer_release (stint_dealer_t *self, stint_packet_t **packet_p)
+{
+    stint_packet_t *packet = *packet_p;
+    if (!packet)
+        return;
+    if (self->spare_count == SPARE_MAX)
+        stint_packet_destroy (&packet);
+    else {
+        stint_packet_empty (packet);
+        packet->next = self->spare;
+        self->spare = packet;
+        self->spare_count++;
+    }
+    *packet_p = NULL;
+}
+
+bool
+stint_dealer_add (stint_dealer_t *self, stint_packet_t *packet, stint_bytes_t payload)
+{
+    const stint_bytes_t nothing = {NULL, 0};
+    if (stint_packet_share (packet, &self->route.shm, payload))
+        return true;
+    if (payload.size <= STINT_INLINE_MAX)
+        return false;
+    stint_packet_add (packet, payload, nothing);
+    return true;
+}
+
+//  ---------------------------------------------------------------------------------
+//  The state of the connection, and the cause of a failure
+
+bool
+stint_dealer_well (stint_dealer_t *self)
+{
+    if (!self->up || !self->heard)
+        return false;
+    stint_link_t link = stint_monitor_poll (self->monitor);
+    return link != STINT_LINK_FAILED && link != STINT_LINK_LOST;
+}
+
+//  Describes a failure that the client has found itself, without libzmq's monitor.
+
+static const char *
+s_format_cause (stint_dealer_t *self, const char *what)
+{
+    snprintf (self->cause, sizeof self->cause, "%s %s", self->endpoint, what);
+    return self->cause;
+}
+
+const char *
+stint_dealer_cause (stint_dealer_t *self, stint_status_t *status)
+{
+    *status = self->status ? self->status : STINT_ERR_UNREACHABLE;
+    if (!self->socket || self->kept)
+        return self->cause;
+    *status = STINT_ERR_UNREACHABLE;
+    if (self->ignored > 0 && !self->heard)
+        return s_format_cause (self, "answers, but not in the protocol of stint");
+    if (stint_monitor_poll (self->monitor) == STINT_LINK_UP)
+        return s_format_cause (self, "is connected, but the broker does not answer");
+    *status = stint_monitor_status (self->monitor);
+    return stint_monitor_cause (self->monitor);
+}
+
+const char *
+stint_dealer_hint (const stint_dealer_t *self)
+{
+    return self->socket && !self->kept ? stint_monitor_hint (self->monitor) : self->hint;
+}
+
+//  Records why this socket does not work, for error messages until the next socket exists.
+
+static void
+s_save_cause (stint_dealer_t *self)
+{
+    if (self->kept)
+        return;
+    stint_status_t status = STINT_ERR_UNREACHABLE;
+    const char *cause = stint_dealer_cause (self, &status);
+    if (cause != self->cause)
+        snprintf (self->cause, sizeof self->cause, "%s", cause);
+    snprintf (self->hint, sizeof self->hint, "%s", stint_monitor_hint (self->monitor));
+    self->status = status;
+}
+
+void
+stint_dealer_unreadable (stint_dealer_t *self)
+{
+    int64_t now = stint_clock_ms ();
+    if (self->renew_at != 0)
+        return;
+    self->renew_at = now + self->peer.heartbeat_ms;
+    if (now > self->renewed_at + 2 * (int64_t) self->peer.heartbeat_ms)
+        self->unreadable = 0;
+    self->unreadable++;
+}
+
+bool
+stint_dealer_garbled (const stint_dealer_t *self)
+{
+    return self->unreadable > UNREADABLE_MAX;
+}
+
 //  ---------------------------------------------------------------------------------
 //  The socket
+
+//  ZMTP's own heartbeats stay off: they would close a connection while a large frame is
+//  transferred.
+
+static void
+s_set_options (void *socket)
+{
+    static const struct {
+        int option;
+        int value;
+    } options [] = {
+        {ZMQ_IMMEDIATE, 1},
+        {ZMQ_LINGER, 0},
+        {ZMQ_SNDHWM, HWM},
+        //  No limit: windows bound the received messages, and libzmq may abort at a limit
+        {ZMQ_RCVHWM, 0},
+        {ZMQ_RECONNECT_IVL, RETRY_MS},
+        {ZMQ_RECONNECT_IVL_MAX, RETRY_MAX_MS},
+        {ZMQ_HANDSHAKE_IVL, 5000},
+        //  Detects a cut link even while the program does not call the client
+        {ZMQ_TCP_KEEPALIVE, 1},
+        {ZMQ_TCP_KEEPALIVE_IDLE, 10},
+        {ZMQ_TCP_KEEPALIVE_INTVL, 5},
+        {ZMQ_TCP_KEEPALIVE_CNT, 3},
+    };
+    for (size_t index = 0; index < sizeof options / sizeof options [0]; index++) {
+        int rc = zmq_setsockopt (socket, options [index].option, &options [index].value,
+                                 sizeof (int));
+        assert (rc == 0);
+    }
+    int64_t size_max = (int64_t) (STINT_PAYLOAD_MAX + STINT_CURVE_SIZE);
+    int rc = zmq_setsockopt (socket, ZMQ_MAXMSGSIZE, &size_max, sizeof size_max);
+    assert (rc == 0);
+}
 
 static void
 s_close (stint_dealer_t *self, int64_t now)
@@ -95,7 +279,7 @@ s_open (stint_dealer_t *self, int64_t now)
         return;
     }
     self->sockets++;
-    stint_dealer_set_options (self->socket);
+    s_set_options (self->socket);
     stint_route_begin (&self->route, self->socket, self->endpoint, stint_dealer_random ());
     self->key [0] = '\0';
     stint_status_t status = stint_key_apply (&key, self->key_file, self->endpoint,
@@ -126,9 +310,7 @@ static void
 s_set_endpoint (stint_dealer_t *self, const char *endpoint)
 {
     free (self->endpoint);
-    self->endpoint = strdup (endpoint);
-    if (!self->endpoint)
-        abort ();
+    self->endpoint = stint_copy (endpoint);
 }
 
 void
@@ -162,9 +344,7 @@ stint_dealer_set_key (stint_dealer_t *self, const char *file, char *error,
     if (status != STINT_OK)
         return status;
     free (self->key_file);
-    self->key_file = file ? strdup (file) : NULL;
-    if (file && !self->key_file)
-        abort ();
+    self->key_file = file ? stint_copy (file) : NULL;
     if (self->socket)
         s_close (self, 0);
     self->retry_at = 0;
@@ -201,15 +381,17 @@ stint_dealer_stop (stint_dealer_t *self)
 //  ---------------------------------------------------------------------------------
 //  Connecting, and detecting a lost connection
 
-void
-stint_dealer_renew (stint_dealer_t *self)
+//  Starts a new session with the broker, which repeats all unanswered requests.
+
+static void
+s_new_session (stint_dealer_t *self)
 {
     self->session++;
     self->greeting++;
 }
 
 static void
-s_rise (stint_dealer_t *self, int64_t now)
+s_on_connected (stint_dealer_t *self, int64_t now)
 {
     self->up = true;
     self->greeted = false;
@@ -217,7 +399,7 @@ s_rise (stint_dealer_t *self, int64_t now)
     self->ended = stint_monitor_ended (self->monitor);
     stint_route_reset (&self->route);
     stint_peer_sent (&self->peer, now);
-    stint_dealer_renew (self);
+    s_new_session (self);
 }
 
 //  Closes the socket, and selects the next broker of the list.
@@ -225,7 +407,7 @@ s_rise (stint_dealer_t *self, int64_t now)
 static void
 s_lose (stint_dealer_t *self, int64_t now)
 {
-    stint_dealer_keep_cause (self);
+    s_save_cause (self);
     s_close (self, now);
     self->six = false;
     self->retry_at = now + stint_brokers_next (&self->brokers, stint_dealer_random ());
@@ -265,7 +447,7 @@ stint_dealer_enter (stint_dealer_t *self, int64_t now)
     //  After a long silence of this client, the broker may have forgotten its requests
     uint32_t beats = self->peer.liveness > 1 ? self->peer.liveness - 1 : 1;
     if (self->up && now - self->peer.sent_at >= (int64_t) self->peer.heartbeat_ms * beats)
-        stint_dealer_renew (self);
+        s_new_session (self);
 }
 
 void
@@ -287,19 +469,13 @@ s_give_up (stint_dealer_t *self, int64_t now)
         self->kept = true;
         return;
     }
-    stint_dealer_keep_cause (self);
+    s_save_cause (self);
     s_close (self, now);
     self->refused = true;
     self->retry_at = now + STINT_RECONNECT_MS;
 }
 
-static int64_t
-s_sooner (int64_t one, int64_t other)
-{
-    return one < other ? one : other;
-}
-
-//  Returns the time when s_keep must run next, for example to send a heartbeat.
+//  Returns the time when s_maintain must run next, for example to send a heartbeat.
 
 static int64_t
 s_due (stint_dealer_t *self)
@@ -307,12 +483,12 @@ s_due (stint_dealer_t *self)
     int64_t due = stint_peer_gone_at (&self->peer);
     if (self->up) {
         const stint_pulse_t *pulse = stint_monitor_pulse (self->monitor);
-        due = s_sooner (due, stint_peer_beat_at (&self->peer));
-        due = s_sooner (due, stint_pulse_due (pulse, &self->peer));
+        due = stint_clock_earlier (due, stint_peer_beat_at (&self->peer));
+        due = stint_clock_earlier (due, stint_pulse_due (pulse, &self->peer));
     }
     else
-        due = s_sooner (due, self->connect_until);
-    return self->renew_at != 0 ? s_sooner (due, self->renew_at) : due;
+        due = stint_clock_earlier (due, self->connect_until);
+    return self->renew_at != 0 ? stint_clock_earlier (due, self->renew_at) : due;
 }
 
 //  Returns true if the client should try another broker, because the present broker cannot
@@ -320,7 +496,7 @@ s_due (stint_dealer_t *self)
 //  to be processed.
 
 static bool
-s_moves_on (stint_dealer_t *self, int64_t now)
+s_should_fail_over (stint_dealer_t *self, int64_t now)
 {
     if (self->up || self->brokers.count == 1)
         return false;
@@ -335,7 +511,7 @@ s_moves_on (stint_dealer_t *self, int64_t now)
 //  due. Returns the time when the next action is due.
 
 static int64_t
-s_keep (stint_dealer_t *self, int64_t now)
+s_maintain (stint_dealer_t *self, int64_t now)
 {
     if (self->invalid)
         return INT64_MAX;
@@ -351,7 +527,8 @@ s_keep (stint_dealer_t *self, int64_t now)
     }
     if (self->socket && !self->up && stint_monitor_final (self->monitor))
         s_give_up (self, now);
-    if (self->socket && (now >= stint_peer_gone_at (&self->peer) || s_moves_on (self, now)))
+    if (self->socket
+        && (now >= stint_peer_gone_at (&self->peer) || s_should_fail_over (self, now)))
         s_lose (self, now);
     if (!self->socket && now >= self->retry_at)
         s_open (self, now);
@@ -368,7 +545,7 @@ s_keep (stint_dealer_t *self, int64_t now)
     if (self->renew_at != 0 && now >= self->renew_at) {
         self->renew_at = 0;
         self->renewed_at = now;
-        stint_dealer_renew (self);
+        s_new_session (self);
         return now;
     }
     if (!stint_route_flush (&self->route))
@@ -413,14 +590,14 @@ s_wait_down (stint_dealer_t *self, int span)
     }
     int ready = zmq_poll (items, count, span);
     if (ready > 0 && self->socket && (items [count - 1].revents & ZMQ_POLLOUT))
-        s_rise (self, stint_clock_ms ());
+        s_on_connected (self, stint_clock_ms ());
 }
 
 void
 stint_dealer_wait (stint_dealer_t *self, int64_t until)
 {
     int64_t now = stint_clock_ms ();
-    int64_t wake = s_keep (self, now);
+    int64_t wake = s_maintain (self, now);
     if (wake > until)
         wake = until;
     if (wake < now)
@@ -434,22 +611,6 @@ stint_dealer_wait (stint_dealer_t *self, int64_t until)
             stint_peer_forgive (&self->peer, now - wake);
     }
     self->left_at = now;
-}
-
-int64_t
-stint_dealer_look (stint_dealer_t *self)
-{
-    int64_t now = stint_clock_ms ();
-    int64_t due = s_keep (self, now);
-    bool was_up = self->up;
-    if (!self->up && !self->refused)
-        s_wait_down (self, 0);
-    if (self->up && stint_route_file (&self->route) >= 0)
-        return self->route.unread || !was_up ? now : due;
-    int events = self->socket ? stint_socket_events (self->socket) : 0;
-    bool changed = self->up != was_up || self->up != ((events & ZMQ_POLLOUT) != 0);
-    self->up = self->up && (events & ZMQ_POLLOUT);
-    return changed || (events & ZMQ_POLLIN) ? now : due;
 }
 
 //  ---------------------------------------------------------------------------------
@@ -514,4 +675,202 @@ stint_dealer_send_head (stint_dealer_t *self, stint_bytes_t bytes, stint_packet_
         return stint_dealer_send_bytes (self, bytes);
     stint_packet_head (packet, bytes, (stint_bytes_t){NULL, 0});
     return stint_dealer_send (self, packet);
+}
+
+//  ---------------------------------------------------------------------------------
+//  Receiving
+
+//  Handles a heartbeat. The broker greets each connection once; a second greeting means
+//  that the broker has forgotten this client and its requests.
+
+static void
+s_on_heartbeat (stint_dealer_t *self, const stint_message_t *message)
+{
+    if (!stint_wire_has (message, 'u'))
+        return;
+    stint_peer_adopt (&self->peer, message->heartbeat, message->liveness);
+    stint_route_hear (&self->route, message);
+    if (self->greeted)
+        self->greeting++;
+    self->greeted = true;
+}
+
+//  Handles an answer about shared memory or a direct connection. A MEMORY with places is
+//  still there if they are wrong, so that a message with outcomes is lost.
+
+static void
+s_on_route (stint_dealer_t *self, const stint_message_t *message)
+{
+    if (message->list_count > 0)
+        stint_dealer_unreadable (self);
+    else
+        stint_route_hear (&self->route, message);
+}
+
+//  Handles BYE, which the broker sends if it does not know this client, or when it stops.
+//  After the first BYE the client repeats all requests immediately; after a second BYE in a
+//  row it reconnects.
+
+static void
+s_on_bye (stint_dealer_t *self)
+{
+    self->greeted = false;
+    stint_route_reset (&self->route);
+    if (self->byes++ == 0)
+        s_new_session (self);
+    else
+        stint_dealer_lose (self);
+}
+
+//  Handles a BYE that says that the broker is a standby, which has ignored all requests of
+//  this client. Returns false for all other messages.
+
+static bool
+s_on_standby (stint_dealer_t *self, const stint_message_t *message)
+{
+    if (message->command != STP_BYE
+        || !stint_brokers_bye (&self->brokers, message, self->cause, sizeof self->cause,
+                               self->hint, sizeof self->hint))
+        return false;
+    self->status = STINT_ERR_UNREACHABLE;
+    self->kept = true;
+    stint_dealer_lose (self);
+    return true;
+}
+
+//  Resets the back-off if the message shows that the broker serves this client. If the
+//  client has a list of brokers, a greeting or a refusal does not reset the back-off:
+//  otherwise brokers that are stopping would be tried again without a pause.
+
+static void
+s_on_service (stint_dealer_t *self, stp_command_t command)
+{
+    bool serves = command == STP_HEARTBEAT ? self->greeted
+                                           : command != STP_BYE && command != STP_ERROR;
+    if (serves || self->brokers.count == 1)
+        stint_brokers_serve (&self->brokers);
+}
+
+//  Returns true if the caller must process the message, false if this function has done so.
+
+static bool
+s_on_message (stint_dealer_t *self, stint_packet_t *packet)
+{
+    stint_wire_status_t status = stint_packet_decode (packet);
+    if (status == STINT_WIRE_VERSION_BAD)
+        self->version = packet->bytes [0].data [3];
+    if (status == STINT_WIRE_MALFORMED)
+        stint_dealer_unreadable (self);
+    if (status != STINT_WIRE_OK) {
+        self->ignored++;
+        return false;
+    }
+    if (s_on_standby (self, &packet->message))
+        return false;
+    self->heard = true;
+    self->alive = true;
+    self->kept = false;
+    s_on_service (self, packet->message.command);
+    stint_peer_heard (&self->peer, stint_clock_ms ());
+    if (packet->message.command == STP_HEARTBEAT)
+        s_on_heartbeat (self, &packet->message);
+    else if (packet->message.command == STP_BYE)
+        s_on_bye (self);
+    else if (packet->message.command == STP_MEMORY || packet->message.command == STP_DIRECT)
+        s_on_route (self, &packet->message);
+    else {
+        self->byes = 0;
+        return true;
+    }
+    return false;
+}
+
+//  Uses libzmq's socket again if the direct connection has ended, and repeats all requests.
+//  Returns false if it has not ended.
+
+static bool
+s_falls_back (stint_dealer_t *self)
+{
+    if (!stint_route_is_lost (&self->route))
+        return false;
+    self->greeted = false;
+    stint_route_reset (&self->route);
+    s_new_session (self);
+    return true;
+}
+
+stint_packet_t *
+stint_dealer_receive (stint_dealer_t *self)
+{
+    for (size_t index = 0; self->socket && index < BURST; index++) {
+        stint_packet_t *packet = stint_dealer_packet (self);
+        bool received = stint_packet_receive (packet, &self->route);
+        if (received && s_on_message (self, packet))
+            return packet;
+        stint_dealer_release (self, &packet);
+        if (!received && !s_falls_back (self))
+            break;
+    }
+    return NULL;
+}
+
+//  ---------------------------------------------------------------------------------
+//  Waiting in the program's own event loop
+
+//  Does the work of stint_dealer_wait without waiting. Returns when to poll again.
+
+static int64_t
+s_poll (stint_dealer_t *self)
+{
+    int64_t now = stint_clock_ms ();
+    int64_t due = s_maintain (self, now);
+    bool was_up = self->up;
+    if (!self->up && !self->refused)
+        s_wait_down (self, 0);
+    if (self->up && stint_route_file (&self->route) >= 0)
+        return self->route.unread || !was_up ? now : due;
+    int events = self->socket ? stint_socket_events (self->socket) : 0;
+    bool changed = self->up != was_up || self->up != ((events & ZMQ_POLLOUT) != 0);
+    self->up = self->up && (events & ZMQ_POLLOUT);
+    return changed || (events & ZMQ_POLLIN) ? now : due;
+}
+
+void
+stint_dealer_unwatch (stint_watch_t *watch)
+{
+    //  A descriptor that was closed has left the set by itself
+    while (watch->count > 0)
+        epoll_ctl (watch->epoll, EPOLL_CTL_DEL, watch->files [--watch->count], NULL);
+}
+
+static void
+s_watch_fd (stint_watch_t *watch, int fd)
+{
+    struct epoll_event event = {.events = watch->writes ? EPOLLIN | EPOLLOUT : EPOLLIN};
+    if (epoll_ctl (watch->epoll, EPOLL_CTL_ADD, fd, &event) == 0)
+        watch->files [watch->count++] = fd;
+}
+
+int64_t
+stint_dealer_watch (stint_dealer_t *self, stint_watch_t *watch)
+{
+    int64_t due = s_poll (self);
+    int direct = self->up ? stint_route_file (&self->route) : -1;
+    int count = !self->socket ? 0 : self->up ? 1 : 2;
+    bool writes = direct >= 0 && !stint_route_flush (&self->route);
+    if (due < INT64_MAX && due > self->left_at)
+        self->left_at = due;
+    if (count == watch->count && direct == watch->direct && writes == watch->writes
+        && self->sockets == watch->sockets && self->session == watch->session)
+        return due;
+    stint_dealer_unwatch (watch);
+    watch->direct = direct;
+    watch->writes = writes;
+    watch->sockets = self->sockets;
+    watch->session = self->session;
+    if (count > 0)
+        s_watch_fd (watch, direct >= 0 ? direct : stint_socket_file (self->socket));
+    if (count > 1)
+        s_watch_fd (watch, stint_socket_file (stint_monitor_socket (self->monitor)));
+    return due;
 }

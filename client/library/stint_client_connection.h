@@ -1,4 +1,4 @@
-//  stint_client_dealer: the client's connection: a DEALER socket, heartbeats, reconnecting
+//  stint_client_connection: the client's DEALER socket, with heartbeats and reconnecting
 //  SPDX-License-Identifier: MPL-2.0
 //
 //  The connection has no thread. The connection is active only while stint_dealer_wait
@@ -16,8 +16,8 @@
 //  other requests are repeated after a new greeting. Between two calls, libzmq can
 //  reconnect by itself, so the monitor counts the connections that have ended.
 
-#ifndef STINT_CLIENT_DEALER_H
-#define STINT_CLIENT_DEALER_H
+#ifndef STINT_CLIENT_CONNECTION_H
+#define STINT_CLIENT_CONNECTION_H
 
 #include "client/library/stint_client_packet.h"
 #include "common/net/stint_brokers.h"
@@ -95,7 +95,6 @@ void stint_dealer_hurry (stint_dealer_t *self, int64_t deadline);
 //  new attempt to connect is due. After a permanent failure (`refused`), the function
 //  does nothing until the next stint_dealer_enter.
 void stint_dealer_wait (stint_dealer_t *self, int64_t until);
-int64_t stint_dealer_look (stint_dealer_t *self);  //  No wait; returns when to look again
 
 //  Returns the next message from the broker, or null. Handles HEARTBEAT and BYE itself, and
 //  drops and counts messages that are not STP/1. The caller releases the packet.
@@ -112,9 +111,6 @@ bool stint_dealer_send_head (stint_dealer_t *self, stint_bytes_t bytes,
 //  Adds a large payload as a frame. Returns false if it belongs into the header.
 bool stint_dealer_add (stint_dealer_t *self, stint_packet_t *packet, stint_bytes_t payload);
 
-//  Starts a new session with the broker, which repeats all unanswered requests.
-void stint_dealer_renew (stint_dealer_t *self);
-
 //  Closes the connection. A new one follows, to the next broker or after the back-off.
 void stint_dealer_lose (stint_dealer_t *self);
 
@@ -129,9 +125,6 @@ bool stint_dealer_garbled (const stint_dealer_t *self);
 //  Returns true if a message from the broker has arrived recently on this connection.
 bool stint_dealer_well (stint_dealer_t *self);
 
-//  Records why this socket does not work, for error messages until the next socket exists.
-void stint_dealer_keep_cause (stint_dealer_t *self);
-
 //  Returns a sentence that explains why the broker does not answer, valid until the next
 //  call, and sets *status to the kind of the cause.
 const char *stint_dealer_cause (stint_dealer_t *self, stint_status_t *status);
@@ -144,7 +137,28 @@ const char *stint_dealer_hint (const stint_dealer_t *self);
 stint_packet_t *stint_dealer_packet (stint_dealer_t *self);
 void stint_dealer_release (stint_dealer_t *self, stint_packet_t **packet_p);
 
-//  Sets the options of a new socket.
-void stint_dealer_set_options (void *socket);
+//  ---------------------------------------------------------------------------------
+//  Waiting in the program's own event loop
+
+//  Keeps the changing descriptors of a connection in an epoll set, which has no other
+//  members. Zeroed, apart from `epoll`, before the first call.
+
+typedef struct {
+    int epoll;         //  The set; borrowed
+    int files [2];     //  Descriptors in the set
+    int count;         //  Number of these descriptors
+    int direct;        //  Direct connection of the dealer when they were added; -1: none
+    bool writes;       //  Messages waited then for room in that connection
+    uint64_t sockets;  //  Dealer's `sockets` at that time
+    uint64_t session;  //  Dealer's `session` at that time
+} stint_watch_t;
+
+//  Ends a turn of a connection that the program's own loop waits for: sends heartbeats,
+//  connects if necessary, and makes the set readable for news. Returns when the next turn
+//  is due; until then, silence counts against the broker.
+int64_t stint_dealer_watch (stint_dealer_t *self, stint_watch_t *watch);
+
+//  Removes the descriptors from the set.
+void stint_dealer_unwatch (stint_watch_t *watch);
 
 #endif
