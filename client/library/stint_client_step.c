@@ -1,17 +1,38 @@
 //  stint_client_step: steps of a task, whose results its later attempts get
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "client/library/stint_client_step_ask.h"
+#include "client/library/stint_client_step.h"
 
 #include <assert.h>
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "client/library/stint_client_self.h"
+#include "client/library/stint_client_batch.h"
+#include "client/library/stint_client_key.h"
+#include "client/library/stint_client_tasks.h"
 #include "client/library/stint_client_zone.h"
+#include "common/containers/stint_index.h"
 #include "common/os/stint_clock.h"
+#include "common/proto/stint_sum.h"
 
 #define FULL_MAX_MS 60000  //  Longest wait after the broker has answered FULL
+
+//  A request about a step. Texts that are null and numbers that are 0 are not sent.
+
+typedef struct {
+    const char *operation;         //  What the broker has to do
+    const stint_bytes_t *payload;  //  A result or value; null: none
+    const stint_wait_t *wait;      //  What the step waits for; null: it does not wait
+    const char *rule;              //  Rule of the time zone in `wait`
+    const char *unique;            //  Unique key of a message
+    const char *group;             //  Group of children, or of the task with the key `task`
+    const char *task;              //  Unique key of the task that gets a message
+    uint32_t sum;                  //  Checksum of the payloads of children
+
+    //  Set by s_look_up
+    stint_state_t state;  //  State in the answer
+    stint_bytes_t body;   //  Its body, valid until the next call of the client
+} s_request_t;
 
 static const stint_bytes_t s_nothing = {NULL, 0};
 
@@ -33,8 +54,7 @@ s_add_payload (stint_client_t *self, stint_bytes_t payload)
 //  Writes a request, and returns its deadline.
 
 static int64_t
-s_write (stint_client_t *self, const stint_step_t *step,
-         const stint_step_request_t *request)
+s_write (stint_client_t *self, const stint_step_t *step, const s_request_t *request)
 {
     static const stint_wait_t none = {.until_ms = -1};
     const stint_wait_t *wait = request->wait ? request->wait : &none;
@@ -85,7 +105,7 @@ s_pause (stint_client_t *self, int64_t deadline)
 //  next call counts as another use of the step.
 
 static stint_status_t
-s_ask (stint_client_t *self, stint_step_t *step, const stint_step_request_t *request,
+s_ask (stint_client_t *self, stint_step_t *step, const s_request_t *request,
        stp_command_t answer)
 {
     assert (self && step && step->name);
@@ -109,9 +129,12 @@ s_ask (stint_client_t *self, stint_step_t *step, const stint_step_request_t *req
     return status;
 }
 
-stint_status_t
-stint_step_look_up (stint_client_t *self, stint_step_t *step, stint_step_request_t *request,
-                    stint_bytes_t *value)
+//  Asks for a recorded value. Sets *value, and step->recorded if there is one. Returns
+//  STINT_ERR_PENDING when the step waits.
+
+static stint_status_t
+s_look_up (stint_client_t *self, stint_step_t *step, s_request_t *request,
+           stint_bytes_t *value)
 {
     stint_item_t item;
     *value = s_nothing;
@@ -142,38 +165,34 @@ stint_step_look_up (stint_client_t *self, stint_step_t *step, stint_step_request
 stint_status_t
 stint_client_begin_step (stint_client_t *self, stint_step_t *step, stint_bytes_t *result)
 {
-    return stint_step_look_up (self, step, &(stint_step_request_t){.operation = "begin"},
-                               result);
+    return s_look_up (self, step, &(s_request_t){.operation = "begin"}, result);
 }
 
 stint_status_t
 stint_client_end_step (stint_client_t *self, stint_step_t *step, stint_bytes_t result)
 {
-    return s_ask (self, step,
-                  &(stint_step_request_t){.operation = "end", .payload = &result},
+    return s_ask (self, step, &(s_request_t){.operation = "end", .payload = &result},
                   STP_ACCEPTED);
 }
 
 stint_status_t
 stint_client_undo_step (stint_client_t *self, stint_step_t *step)
 {
-    return s_ask (self, step, &(stint_step_request_t){.operation = "undo"}, STP_ACCEPTED);
+    return s_ask (self, step, &(s_request_t){.operation = "undo"}, STP_ACCEPTED);
 }
 
 stint_status_t
 stint_client_read_checkpoint (stint_client_t *self, stint_step_t *step,
                               stint_bytes_t *value)
 {
-    return stint_step_look_up (self, step, &(stint_step_request_t){.operation = "read"},
-                               value);
+    return s_look_up (self, step, &(s_request_t){.operation = "read"}, value);
 }
 
 stint_status_t
 stint_client_write_checkpoint (stint_client_t *self, stint_step_t *step,
                                stint_bytes_t value)
 {
-    return s_ask (self, step,
-                  &(stint_step_request_t){.operation = "write", .payload = &value},
+    return s_ask (self, step, &(s_request_t){.operation = "write", .payload = &value},
                   STP_ACCEPTED);
 }
 
@@ -182,8 +201,7 @@ stint_client_give_step (stint_client_t *self, uint64_t task, const char *name,
                         stint_bytes_t result)
 {
     stint_step_t step = {.task = task, .name = name};
-    return s_ask (self, &step,
-                  &(stint_step_request_t){.operation = "give", .payload = &result},
+    return s_ask (self, &step, &(s_request_t){.operation = "give", .payload = &result},
                   STP_ACCEPTED);
 }
 
@@ -200,20 +218,19 @@ stint_client_wait_step (stint_client_t *self, stint_step_t *step, const stint_wa
     stint_status_t status = stint_client_find_rule (self, normalized.zone, rule);
     if (status != STINT_OK)
         return status;
-    stint_step_request_t request = {.operation = "wait",
-                                    .payload = &wait->other,
-                                    .wait = &normalized,
-                                    .rule = *rule ? rule : NULL};
-    return stint_step_look_up (self, step, &request, result);
+    s_request_t request = {.operation = "wait",
+                           .payload = &wait->other,
+                           .wait = &normalized,
+                           .rule = *rule ? rule : NULL};
+    return s_look_up (self, step, &request, result);
 }
 
 static stint_status_t
-s_send (stint_client_t *self, stint_step_t *step, const stint_step_request_t *request,
-        bool *found)
+s_send (stint_client_t *self, stint_step_t *step, const s_request_t *request, bool *found)
 {
     //  The request is repeated after a reconnect, so every message needs a key
     char key [17];
-    stint_step_request_t keyed = *request;
+    s_request_t keyed = *request;
     snprintf (key, sizeof key, "%016" PRIx64, stint_dealer_random ());
     bool given = request->unique && *request->unique;
     keyed.unique = given ? request->unique : key;
@@ -227,8 +244,7 @@ stint_status_t
 stint_client_send (stint_client_t *self, uint64_t task, const char *name,
                    stint_bytes_t value, const char *unique, bool *found)
 {
-    stint_step_request_t request = {
-        .operation = "send", .payload = &value, .unique = unique};
+    s_request_t request = {.operation = "send", .payload = &value, .unique = unique};
     return s_send (self, &(stint_step_t){.task = task, .name = name}, &request, found);
 }
 
@@ -238,9 +254,79 @@ stint_client_send_by_key (stint_client_t *self, const char *group, const char *t
                           bool *found)
 {
     assert (group && task);
-    stint_step_request_t request = {
-        .operation = "send", .payload = &value, .unique = unique};
+    s_request_t request = {.operation = "send", .payload = &value, .unique = unique};
     request.group = group;
     request.task = task;
     return s_send (self, &(stint_step_t){.name = name}, &request, found);
+}
+
+//  ---------------------------------------------------------------------------------
+//  Children: tasks that a step pushes and waits for
+
+//  Returns a checksum of the payloads and their order.
+
+static uint32_t
+s_children_checksum (const stint_children_t *children)
+{
+    uint64_t sum = 0;
+    for (size_t index = 0; index < children->count; index++) {
+        stint_bytes_t payload = children->payloads [index];
+        sum = stint_index_text (payload.data, payload.size, sum + 1);
+    }
+    return (uint32_t) sum;
+}
+
+//  Pushes the payloads that the batch does not have yet, and seals it.
+
+static stint_status_t
+s_push_rest (stint_client_t *self, const char *name, stint_children_t *children)
+{
+    stint_status_t status = STINT_OK;
+    stint_batch_t *batch = stint_batch_open (self, children->group, name);
+    if (!batch)
+        return stint_client_failure (self);
+    stint_batch_leave_results (batch);
+    stint_batch_go_on (batch);
+    children->batch = batch->number;
+    children->pushed = batch->was_sealed ? batch->pushed : children->count;
+    for (uint64_t at = batch->pushed; at < children->pushed && status == STINT_OK; at++)
+        status = stint_batch_push (batch, children->payloads [at]);
+    if (status == STINT_OK && !batch->was_sealed)
+        status = stint_batch_seal (batch);
+    stint_batch_close (&batch);
+    //  A push of the attempt before may have arrived late
+    return status == STINT_ERR_TAKEN ? STINT_ERR_PENDING : status;
+}
+
+static stint_status_t
+s_retry_failed (stint_client_t *self, const stint_children_t *children)
+{
+    stint_status_t status = STINT_OK;
+    stint_changed_t changed = {.more = true};
+    stint_selection_t all = {.group = children->group, .batch = children->batch};
+    for (; changed.more && status == STINT_OK; all.after = changed.after)
+        status = stint_client_change (self, STINT_CHANGE_RETRY, &all, &changed);
+    return status;
+}
+
+stint_status_t
+stint_client_run_children (stint_client_t *self, stint_step_t *step,
+                           stint_children_t *children, stint_bytes_t *result)
+{
+    assert (children && children->group);
+    char name [STINT_GROUP_MAX + 1];
+    s_request_t request = {.operation = "children",
+                           .group = children->group,
+                           .sum = s_children_checksum (children)};
+    stint_status_t status = s_look_up (self, step, &request, result);
+    if (status != STINT_OK || step->recorded)
+        return status;
+    snprintf (name, sizeof name, "%.*s", (int) request.body.size,
+              (const char *) request.body.data);
+    status = s_push_rest (self, name, children);
+    if (status == STINT_OK && request.state == STINT_READY)
+        status = s_retry_failed (self, children);
+    if (status != STINT_OK)
+        return status;
+    return s_look_up (self, step, &(s_request_t){.operation = "join"}, result);
 }
