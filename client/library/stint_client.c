@@ -4,17 +4,15 @@
 #include "client/library/stint_client_batch.h"
 #include "client/library/stint_client_calls.h"
 #include "client/library/stint_client_key.h"
+#include "client/library/stint_client_tasks.h"
 #include "common/containers/stint_memory.h"
 #include "common/net/stint_key.h"
 #include "common/os/stint_clock.h"
-#include "common/proto/stint_error.h"
 #include "common/text/stint_text.h"
 
 #include <assert.h>
 #include <errno.h>
 #include <pthread.h>
-#include <stdarg.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -83,118 +81,9 @@ stint_client_set_key (stint_client_t *self, const char *file)
 }
 
 const char *
-stint_client_error (const stint_client_t *self)
-{
-    return self->error;
-}
-
-stint_status_t
-stint_client_failure (const stint_client_t *self)
-{
-    return self->failure;
-}
-
-const char *
 stint_client_broker (const stint_client_t *self)
 {
     return self->dealer.endpoint;
-}
-
-const char *
-stint_client_hint (const stint_client_t *self)
-{
-    return self->hint;
-}
-
-//  ---------------------------------------------------------------------------------
-//  Failures
-
-stint_status_t
-stint_client_fail (stint_client_t *self, stint_status_t status, const char *format, ...)
-{
-    va_list arguments;
-    va_start (arguments, format);
-    vsnprintf (self->error, sizeof self->error, format, arguments);
-    va_end (arguments);
-    if (status == STINT_ERR_DENIED && !self->hint [0] && self->dealer.key [0])
-        snprintf (self->hint, sizeof self->hint,
-                  "rights of this key, on the broker's machine: stint key show %s",
-                  self->dealer.key);
-    self->failure = status;
-    return status;
-}
-
-static void
-s_advise (stint_client_t *self, const char *hint)
-{
-    snprintf (self->hint, sizeof self->hint, "%s", hint);
-}
-
-stint_status_t
-stint_client_bad_name (stint_client_t *self, const char *name)
-{
-    char text [2 * STINT_GROUP_MAX];
-    stint_text_copy_line (text, sizeof text, stint_bytes_of (name));
-    return stint_client_fail (self, STINT_ERR_INVALID,
-                              "\"%s\" is not a name: 1 to %d of A-Z a-z 0-9 . _ -, "
-                              "not beginning with . or -",
-                              text, STINT_GROUP_MAX);
-}
-
-static const char *
-s_span (int64_t ms, char *text, size_t size)
-{
-    if (ms < 1000)
-        snprintf (text, size, "%lld ms", (long long) ms);
-    else
-        snprintf (text, size, "%lld s", (long long) ((ms + 500) / 1000));
-    return text;
-}
-
-stint_status_t
-stint_client_late (stint_client_t *self, bool sent)
-{
-    stint_dealer_t *dealer = &self->dealer;
-    char span [32];
-    s_span (stint_clock_ms () - self->begun_at, span, sizeof span);
-    stint_status_t status;
-    const char *cause = stint_dealer_cause (dealer, &status);
-    s_advise (self, stint_dealer_hint (dealer));
-    if (!dealer->alive || !sent) {
-        uint32_t tried = stint_brokers_tried (&dealer->brokers);
-        char brokers [32] = "";
-        if (tried > 1)
-            snprintf (brokers, sizeof brokers, " %u brokers", tried);
-        return stint_client_fail (self, status, "%s, tried%s for %s", cause, brokers, span);
-    }
-    bool moved = !dealer->heard && dealer->brokers.count > 1;
-    return stint_client_fail (
-        self, STINT_ERR_TIMEOUT,
-        "no answer from the broker at %s within %s%s%s; the outcome is unknown",
-        moved ? stint_brokers_last (&dealer->brokers) : dealer->endpoint, span,
-        dealer->up ? "" : "; ", dealer->up ? "" : cause);
-}
-
-stint_status_t
-stint_client_too_large (stint_client_t *self, size_t size)
-{
-    return stint_client_fail (self, STINT_ERR_INVALID,
-                              "the payload has %zu bytes, and the limit is %zu", size,
-                              STINT_PAYLOAD_MAX);
-}
-
-stint_status_t
-stint_client_refuse (stint_client_t *self, const stint_message_t *message)
-{
-    char text [256];
-    stint_text_copy_line (text, sizeof text, message->text);
-    if (message->command == STP_FULL)
-        return stint_client_fail (self, STINT_ERR_FULL, "%s",
-                                  text [0] ? text : stint_strerror (STINT_ERR_FULL));
-    char code [32];
-    stint_text_copy_line (code, sizeof code, message->error);
-    return stint_client_fail (self, stint_error_status (message->error),
-                              "the broker refused it: %s (%s)", text, code);
 }
 
 //  ---------------------------------------------------------------------------------
@@ -246,7 +135,7 @@ s_on_message (stint_client_t *self, stint_packet_t *packet)
         case STP_OUTCOME:
             if (!stint_wire_has (message, 'b'))
                 return s_on_answer (self, packet);
-            return self->batch && message->batch == stint_batch_number (self->batch)
+            return self->batch && message->batch == self->batch->number
                    && stint_batch_outcome (self->batch, packet);
         default:
             return false;  //  Brokers do not send other commands to clients
@@ -289,17 +178,6 @@ s_turn (stint_client_t *self, int64_t until)
     }
 }
 
-void
-stint_client_guard (stint_client_t *self)
-{
-    pthread_mutexattr_t kind;
-    pthread_mutexattr_init (&kind);
-    pthread_mutexattr_settype (&kind, PTHREAD_MUTEX_RECURSIVE);
-    pthread_mutexattr_setrobust (&kind, PTHREAD_MUTEX_ROBUST);
-    pthread_mutex_init (&self->guard, &kind);
-    pthread_mutexattr_destroy (&kind);
-}
-
 //  A thread may be cancelled here. The program can then use the client in another thread.
 //  After a longjmp () out of this function, the same thread can use the client.
 
@@ -333,32 +211,6 @@ stint_client_begin (stint_client_t *self, int timeout_ms)
 }
 
 stint_status_t
-stint_client_hopeless (stint_client_t *self)
-{
-    const stint_dealer_t *dealer = &self->dealer;
-    if (dealer->invalid)
-        return stint_client_fail (self, STINT_ERR_INVALID, "cannot connect to \"%s\": %s",
-                                  dealer->endpoint, dealer->cause);
-    if (dealer->refused) {
-        s_advise (self, dealer->hint);
-        return stint_client_fail (self, dealer->status, "%s", dealer->cause);
-    }
-    if (dealer->version != 0 || stint_dealer_garbled (dealer))
-        s_advise (self, "install the same version on both machines; here: stint version");
-    if (stint_dealer_garbled (dealer))
-        return stint_client_fail (
-            self, STINT_ERR_PROTOCOL,
-            "the broker at %s answers with messages that this client cannot read",
-            dealer->endpoint);
-    if (dealer->version != 0)
-        return stint_client_fail (
-            self, STINT_ERR_PROTOCOL,
-            "the broker at %s speaks version %u of the protocol, this client version %u",
-            dealer->endpoint, dealer->version, STINT_WIRE_VERSION);
-    return self->refused;
-}
-
-stint_status_t
 stint_client_until (stint_client_t *self, stint_client_done_fn *done, void *argument,
                     int64_t deadline)
 {
@@ -373,12 +225,6 @@ stint_client_until (stint_client_t *self, stint_client_done_fn *done, void *argu
         turned = true;
     }
     return STINT_OK;
-}
-
-uint64_t
-stint_client_number (stint_client_t *self)
-{
-    return ++self->requests;
 }
 
 //  ---------------------------------------------------------------------------------
@@ -437,6 +283,45 @@ stint_client_ask (stint_client_t *self, stp_command_t command, int64_t deadline)
     stint_status_t status = s_exchange (self, command, deadline);
     return status == STINT_ERR_PENDING ? stint_client_late (self, self->greeting != 0)
                                        : status;
+}
+
+int64_t
+stint_client_write_query (stint_client_t *self, const stint_query_t *query, uint64_t worker,
+                          const char *reason)
+{
+    assert (query && query->what);
+    int64_t deadline = stint_client_request (self, STP_QUERY);
+    stint_client_text (self, 'o', query->what);
+    stint_client_name (self, 'g', query->group);
+    stint_client_text (self, 'n', query->name);
+    stint_client_text (self, 'm', reason);
+    stint_client_value (self, 'b', query->batch);
+    stint_client_value (self, 'i', query->task);
+    stint_client_value (self, 'a', query->after);
+    stint_client_value (self, 'c', query->limit);
+    //  An older broker ignores the reason, but has no tasks in this state
+    stint_client_value (self, 'x', reason ? STINT_DEAD_FOR : query->state);
+    stint_client_value (self, 'w', worker);
+    return deadline;
+}
+
+stint_status_t
+stint_client_query_tasks (stint_client_t *self, const stint_query_t *query, uint64_t worker,
+                          const char *reason, stint_bytes_t *state)
+{
+    assert (state);
+    *state = (stint_bytes_t){NULL, 0};
+    int64_t deadline = stint_client_write_query (self, query, worker, reason);
+    stint_status_t status = stint_client_ask (self, STP_STATE, deadline);
+    if (status == STINT_OK)
+        *state = self->answer->message.fields;
+    return status;
+}
+
+stint_status_t
+stint_client_query (stint_client_t *self, const stint_query_t *query, stint_bytes_t *state)
+{
+    return stint_client_query_tasks (self, query, 0, NULL, state);
 }
 
 stint_status_t

@@ -1,4 +1,4 @@
-//  stint_client_fork: a client that was copied by fork ()
+//  stint_client_fork: a client that was copied by fork (), or that threads share
 //  SPDX-License-Identifier: MPL-2.0
 //
 //  A child process has a copy of its parent's client. libzmq cannot use a socket of the
@@ -50,6 +50,17 @@ stint_client_free_mark (stint_client_t *self)
     if (self->mark)
         munmap ((void *) (uintptr_t) self->mark, (size_t) sysconf (_SC_PAGESIZE));
     self->mark = NULL;
+}
+
+void
+stint_client_guard (stint_client_t *self)
+{
+    pthread_mutexattr_t kind;
+    pthread_mutexattr_init (&kind);
+    pthread_mutexattr_settype (&kind, PTHREAD_MUTEX_RECURSIVE);
+    pthread_mutexattr_setrobust (&kind, PTHREAD_MUTEX_ROBUST);
+    pthread_mutex_init (&self->guard, &kind);
+    pthread_mutexattr_destroy (&kind);
 }
 
 void

@@ -8,6 +8,7 @@
 #ifndef STINT_CLIENT_SELF_H
 #define STINT_CLIENT_SELF_H
 
+#include "client/library/stint_client_error.h"
 #include "client/library/stint_client_pushes.h"
 #include "client/library/stint_client_request.h"
 #include "client/library/stint_client_sets.h"
