@@ -1,44 +1,21 @@
 //  stint_client_batch: pushes many tasks as a set, and streams their results back
 //  SPDX-License-Identifier: MPL-2.0
 //
-//  The client collects tasks in an open push, a message PUSH that was not sent yet. The
-//  client sends the open push when it is full, when the caller waits for it, or, while few
-//  pushes are unanswered, whenever a call checks the connection. An idle client therefore
-//  sends each task at once, and a busy client sends many tasks in one message.
-//
-//  The broker sends the outcomes of tasks with consecutive numbers, called cursors. The
-//  client keeps each message with outcomes until the caller has taken all results in the
-//  message. The client acknowledges results in groups (COLLECT with `k`): after an eighth
-//  of WINDOW results, after 1 MiB, or when no new result arrives. The client does not
-//  allocate memory for each task.
+//  These are the calls of the application. While they wait, the turns of the client send
+//  the tasks and receive the outcomes: see stint_client_batch_protocol.c.
 
 #include "client/library/stint_client_batch.h"
 
 #include "common/containers/stint_memory.h"
 #include "common/os/stint_clock.h"
-#include "common/proto/stint_error.h"
-#include "common/text/stint_text.h"
 
 #include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>
 
-//  An open push (a PUSH that was not sent yet) is full when it has this many tasks or
-//  bytes.
-#define RIPE_TASKS 1024
-#define RIPE_BYTES ((size_t) 512 << 10)
-
-//  While fewer than EAGER pushes are unanswered, the open push is sent even if it is not
-//  full.
-#define EAGER 2
-
 //  The connection is checked after this many calls, or after one tick of the coarse
 //  clock.
 #define GLANCE_CALLS 256
-
-//  After this many reminders without an outcome, the client checks whether another client
-//  has collected the results.
-#define LOOK_REMINDERS 3
 
 //  ---------------------------------------------------------------------------------
 //  Opening and closing
@@ -47,7 +24,7 @@
 //  batch, its number of tasks, and its cursor.
 
 static stint_status_t
-s_ask (stint_client_t *client, const char *group, const char *name)
+s_request_open (stint_client_t *client, const char *group, const char *name)
 {
     int64_t deadline = stint_client_begin (client, client->timeout_ms);
     if (client->batch)
@@ -86,7 +63,7 @@ stint_batch_open (stint_client_t *client, const char *group, const char *name)
               (unsigned long long) stint_dealer_random ());
     if (!name)
         name = own;
-    if (s_ask (client, group, name) != STINT_OK)
+    if (s_request_open (client, group, name) != STINT_OK)
         return NULL;
 
     stint_batch_t *self = stint_make (1, sizeof *self);
@@ -107,49 +84,6 @@ stint_batch_open (stint_client_t *client, const char *group, const char *name)
     return self;
 }
 
-static void
-s_seal (stint_batch_t *self)
-{
-    stint_client_t *client = self->client;
-    stint_pushes_add (&client->pushes, self->open, stint_client_number (client),
-                      stint_bytes_of (self->group), self->number,
-                      stint_writer_bytes (&self->elements), self->waiting,
-                      stint_clock_ms ());
-    self->open = NULL;
-    self->elements.size = 0;
-    self->waiting = 0;
-    self->waiting_bytes = 0;
-}
-
-//  Sends COLLECT, which acknowledges results and sets how many more results the broker may
-//  send. If COLLECT has the same request number as before, the broker continues after the
-//  last outcome that it has sent. If the request number is new, as is necessary on a new
-//  connection, the broker repeats all unacknowledged outcomes.
-
-void
-stint_batch_ask (stint_batch_t *self, uint32_t window)
-{
-    stint_client_t *client = self->client;
-    uint64_t greeting = client->dealer.greeting;
-    stint_writer_t out = {NULL, 0, 0};
-    if (self->greeting != greeting)
-        self->collect = stint_client_number (client);
-    stint_wire_begin (&out, STP_COLLECT, self->keeps_failed ? 5 : 4);
-    stint_wire_number (&out, 'r', self->collect);
-    stint_wire_number (&out, 'b', self->number);
-    stint_wire_number (&out, 'c', window);
-    stint_wire_number (&out, 'k', self->finished);
-    if (self->keeps_failed)
-        stint_wire_text (&out, 'o', "keep");
-    if (stint_dealer_send_bytes (&client->dealer, stint_writer_bytes (&out))) {
-        self->greeting = greeting;
-        self->acknowledged = self->finished;
-        self->finished_bytes = 0;
-        self->remind_at = 0;
-    }
-    stint_writer_clear (&out);
-}
-
 void
 stint_batch_close (stint_batch_t **self_p)
 {
@@ -161,7 +95,7 @@ stint_batch_close (stint_batch_t **self_p)
     stint_client_begin (client, 0);
     self->finished = self->returned;
     if (self->waiting > 0 && stint_pushes_room (&client->pushes))
-        s_seal (self);
+        stint_batch_submit (self);
     if (client->dealer.up && !self->leaves)
         stint_batch_ask (self, 1);  //  Window of 1: stops the flow of results
     client->batch = NULL;
@@ -184,25 +118,11 @@ stint_batch_name (const stint_batch_t *self)
     return self->name;
 }
 
-static uint64_t
-s_pushed (const stint_batch_t *self)
-{
-    return self->pushed + self->client->pushes.batch_accepted;
-}
-
-//  Returns the highest cursor that an outcome can have, given the tasks that the broker has
-//  accepted so far.
-
-uint64_t
-stint_batch_places (const stint_batch_t *self)
-{
-    return s_pushed (self) + self->again;
-}
-
 void
 stint_batch_progress (stint_batch_t *self, stint_progress_t *progress)
 {
-    *progress = (stint_progress_t){.pushed = s_pushed (self),
+    uint64_t accepted = self->client->pushes.batch_accepted;
+    *progress = (stint_progress_t){.pushed = self->pushed + accepted,
                                    .done = self->ended [STINT_DONE],
                                    .dead = self->ended [STINT_DEAD],
                                    .cancelled = self->ended [STINT_CANCELLED],
@@ -210,99 +130,7 @@ stint_batch_progress (stint_batch_t *self, stint_progress_t *progress)
 }
 
 //  ---------------------------------------------------------------------------------
-//  Functions that stint_client_turn calls
-
-static bool
-s_ripe (const stint_batch_t *self)
-{
-    return self->waiting >= self->ripe || self->waiting_bytes >= RIPE_BYTES;
-}
-
-//  Returns true if the results that the caller has finished should be acknowledged now.
-
-static bool
-s_settles (const stint_batch_t *self, int64_t now)
-{
-    uint64_t finished = self->finished - self->acknowledged;
-    return finished >= WINDOW / 8
-           || (finished > 0
-               && (self->finished_bytes > SETTLE_BYTES
-                   || (self->settle_at != 0 && now >= self->settle_at)));
-}
-
-//  Returns when to repeat COLLECT, or INT64_MAX if no outcome is expected. A late COLLECT
-//  from an earlier connection can redirect the outcomes to that connection, without
-//  notice. The client therefore repeats COLLECT once per heartbeat interval.
-
-static int64_t
-s_remind_at (stint_batch_t *self, int64_t now)
-{
-    if (self->received >= stint_batch_places (self))
-        return INT64_MAX;
-    if (self->remind_at == 0)
-        self->remind_at = now + self->client->dealer.peer.heartbeat_ms;
-    return self->remind_at;
-}
-
-//  Asks the broker how many outcomes were collected. If another client has collected the
-//  last ones, no further outcome will show that they are missing.
-
-static void
-s_look_for_others (stint_batch_t *self)
-{
-    stint_writer_t out = {NULL, 0, 0};
-    self->look = stint_client_number (self->client);
-    stint_wire_begin (&out, STP_QUERY, 3);
-    stint_wire_number (&out, 'r', self->look);
-    stint_wire_text (&out, 'o', "batches");
-    stint_wire_number (&out, 'b', self->number);
-    stint_dealer_send_bytes (&self->client->dealer, stint_writer_bytes (&out));
-    stint_writer_clear (&out);
-}
-
-int64_t
-stint_batch_send (stint_batch_t *self, int64_t now)
-{
-    const stint_dealer_t *dealer = &self->client->dealer;
-    stint_pushes_t *pushes = &self->client->pushes;
-    bool eager = self->urgent || stint_pushes_unanswered (pushes) < EAGER;
-    if (self->waiting > 0 && stint_pushes_room (pushes)
-        && (s_ripe (self) || (eager && dealer->up)))
-        s_seal (self);
-    if (!dealer->up || self->failed != STINT_OK || self->leaves)
-        return INT64_MAX;
-    bool reminds = now >= s_remind_at (self, now);
-    if (self->greeting != dealer->greeting || s_settles (self, now) || reminds)
-        stint_batch_ask (self, WINDOW);
-    if (reminds && !self->goes_on && ++self->silent % LOOK_REMINDERS == 0)
-        s_look_for_others (self);
-    if (!dealer->up)
-        return INT64_MAX;
-    int64_t due = s_remind_at (self, now);
-    bool later = self->settle_at != 0 && self->finished != self->acknowledged;
-    return later && self->settle_at < due ? self->settle_at : due;
-}
-
-void
-stint_batch_fail (stint_batch_t *self, stint_status_t status, const char *text)
-{
-    self->failed = status;
-    snprintf (self->text, sizeof self->text, "batch %s: %s", self->name, text);
-}
-
-bool
-stint_batch_refused (stint_batch_t *self, const stint_message_t *message)
-{
-    if (message->request != self->collect)
-        return false;
-    char text [240];
-    stint_text_copy_line (text, sizeof text, message->text);
-    stint_batch_fail (self, stint_error_status (message->error), text);
-    return true;
-}
-
-//  ---------------------------------------------------------------------------------
-//  Functions for the caller
+//  Pushing
 
 //  Returns STINT_OK while the batch can continue. When the batch cannot continue, returns
 //  the reason, and sets the client's error text.
@@ -329,14 +157,11 @@ s_late (stint_batch_t *self)
     return stint_client_late (client, client->dealer.up);
 }
 
-//  Reads a clock that ticks every few milliseconds and is cheap enough to read for each
-//  task.
-
 //  Sends and receives messages without waiting, if the connection was not checked recently
 //  or if `now_please` is true.
 
-void
-stint_batch_glance (stint_batch_t *self, bool now_please)
+static void
+s_poll (stint_batch_t *self, bool now_please)
 {
     int64_t tick = stint_clock_coarse_ms ();
     if (!now_please && ++self->calls < GLANCE_CALLS && tick == self->glanced_at)
@@ -353,7 +178,7 @@ static bool
 s_has_room (void *argument)
 {
     stint_batch_t *self = argument;
-    return !s_ripe (self) || self->failed != STINT_OK
+    return !stint_batch_push_is_full (self) || self->failed != STINT_OK
            || self->client->pushes.batch_status != STINT_OK;
 }
 
@@ -419,14 +244,12 @@ stint_batch_push (stint_batch_t *self, stint_bytes_t payload)
     if (status != STINT_OK)
         return status;
     if (payload.size > STINT_PAYLOAD_MAX)
-        return stint_client_fail (client, STINT_ERR_INVALID,
-                                  "the payload has %zu bytes, and the limit is %zu",
-                                  payload.size, STINT_PAYLOAD_MAX);
+        return stint_client_too_large (client, payload.size);
     if (client->asked.unique)
         return stint_client_fail (client, STINT_ERR_INVALID,
                                   "tasks of a batch cannot have a unique key: push them "
                                   "one by one with stint_client_push");
-    if (s_ripe (self)) {
+    if (stint_batch_push_is_full (self)) {
         int64_t deadline = stint_client_begin (client, client->timeout_ms);
         status = stint_client_until (client, s_has_room, self, deadline);
         if (status == STINT_ERR_PENDING)
@@ -440,7 +263,7 @@ stint_batch_push (stint_batch_t *self, stint_bytes_t payload)
     if (client->asked.reach > self->waiting && (status = s_reach (self, &item)) != STINT_OK)
         return status;
     s_add (self, item);
-    stint_batch_glance (self, s_ripe (self));
+    s_poll (self, stint_batch_push_is_full (self));
     return STINT_OK;
 }
 
@@ -464,4 +287,141 @@ stint_batch_flush (stint_batch_t *self)
     if (status == STINT_ERR_PENDING)
         return s_late (self);
     return status == STINT_OK ? stint_batch_state (self) : status;
+}
+
+//  ---------------------------------------------------------------------------------
+//  Results
+
+//  Marks the returned result as finished, and releases messages without remaining
+//  results.
+
+static void
+s_finish (stint_batch_t *self)
+{
+    if (self->finished != self->returned)
+        self->finished_bytes += self->returned_bytes;
+    self->finished = self->returned;
+    while (self->first && self->first->message.list_count == 0) {
+        stint_packet_t *packet = self->first;
+        self->first = packet->next;
+        stint_dealer_release (&self->client->dealer, &packet);
+    }
+}
+
+static bool
+s_over (const stint_batch_t *self)
+{
+    return self->waiting == 0 && stint_pushes_unanswered (&self->client->pushes) == 0
+           && self->returned >= stint_batch_places (self);
+}
+
+static bool
+s_has_outcome (void *argument)
+{
+    const stint_batch_t *self = argument;
+    return self->first || self->failed != STINT_OK
+           || self->client->pushes.batch_status != STINT_OK || s_over (self);
+}
+
+//  Skips an outcome that the broker has sent as empty, because its task was retried or
+//  deleted.
+
+static stint_status_t
+s_pass_empty (stint_batch_t *self)
+{
+    self->returned++;
+    self->returned_bytes = 0;
+    if (++self->empty <= self->again)
+        return STINT_ERR_PENDING;
+    stint_batch_fail (self, STINT_ERR_INVALID,
+                      "some of its results were deleted: they were dropped, or "
+                      "keep_results of the group has passed");
+    return stint_batch_state (self);
+}
+
+//  Takes the next outcome from the oldest message. STINT_ERR_PENDING: the outcome was
+//  empty, because its task was retried or deleted.
+
+static stint_status_t
+s_take (stint_batch_t *self, stint_result_t *result)
+{
+    stint_item_t item;
+    stint_message_t *message = &self->first->message;
+    self->returned = message->cursor - message->list_count;
+    bool taken = stint_wire_next (message, &item);
+    if (taken && item.id == 0 && item.verdict == 0)
+        return s_pass_empty (self);
+    if (!taken || item.verdict < STINT_DONE || item.verdict > STINT_CANCELLED) {
+        stint_batch_fail (self, STINT_ERR_PROTOCOL, INVALID_OUTCOME);
+        return stint_batch_state (self);
+    }
+    stint_shm_link_measure (&self->client->dealer.route.shm, item.body.size);
+    *result = (stint_result_t){item.id, item.number, item.attempts,
+                               (stint_state_t) item.verdict, item.body};
+    self->returned++;
+    self->returned_bytes = item.body.size;
+    self->ended [item.verdict]++;
+    return STINT_OK;
+}
+
+//  Takes the next outcome that was received. STINT_ERR_PENDING: no outcome was received.
+
+static stint_status_t
+s_take_received (stint_batch_t *self, stint_result_t *result)
+{
+    s_finish (self);
+    while (self->first && self->failed == STINT_OK) {
+        s_poll (self, false);
+        stint_status_t status = s_take (self, result);
+        if (status != STINT_ERR_PENDING)
+            return status;
+        s_finish (self);
+    }
+    stint_status_t status = stint_batch_state (self);
+    return status == STINT_OK ? STINT_ERR_PENDING : status;
+}
+
+//  Waits for the next outcome. STINT_ERR_NOT_FOUND: all outcomes were returned.
+
+static stint_status_t
+s_wait_for (stint_batch_t *self, int64_t deadline, stint_result_t *result)
+{
+    stint_status_t status = STINT_ERR_PENDING;
+    while (status == STINT_ERR_PENDING) {
+        status = stint_client_until (self->client, s_has_outcome, self, deadline);
+        if (status != STINT_OK)
+            return status;
+        status = self->first ? s_take_received (self, result) : stint_batch_state (self);
+        if (status == STINT_OK && !self->first)
+            return STINT_ERR_NOT_FOUND;
+    }
+    return status;
+}
+
+stint_status_t
+stint_batch_next (stint_batch_t *self, int timeout_ms, stint_result_t *result)
+{
+    assert (self && result);
+    stint_client_t *client = self->client;
+    stint_status_t status = s_take_received (self, result);
+    if (status != STINT_ERR_PENDING)
+        return status;
+
+    int64_t deadline = stint_client_begin (client, timeout_ms);
+    if (self->settle_at == 0)
+        self->settle_at = client->begun_at + SETTLE_MS;
+    self->urgent = timeout_ms != 0;
+    status = s_wait_for (self, deadline, result);
+    self->urgent = false;
+    if (status == STINT_ERR_PENDING && timeout_ms != 0 && !client->dealer.up)
+        return stint_client_late (client, false);
+    if (status == STINT_ERR_PENDING)
+        return stint_client_fail (client, status, "no task of batch %s has ended",
+                                  self->name);
+    if (status != STINT_ERR_NOT_FOUND || !s_over (self))
+        return status;
+    if (self->finished != self->acknowledged)
+        stint_batch_ask (self, WINDOW);
+    return stint_client_fail (client, STINT_ERR_NOT_FOUND,
+                              "every task of batch %s has ended", self->name);
 }

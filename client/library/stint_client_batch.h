@@ -1,5 +1,5 @@
-//  stint_client_batch: the state of an open batch, shared by its source files and the
-//  client SPDX-License-Identifier: MPL-2.0
+//  stint_client_batch: the state of an open batch, and its messages
+//  SPDX-License-Identifier: MPL-2.0
 
 #ifndef STINT_CLIENT_BATCH_H
 #define STINT_CLIENT_BATCH_H
@@ -15,6 +15,13 @@
 //  results.
 #define SETTLE_BYTES ((size_t) 1 << 20)
 #define SETTLE_MS 50
+
+//  An open push (a PUSH that was not sent yet) is full when it has this many tasks or
+//  bytes.
+#define RIPE_TASKS 1024
+#define RIPE_BYTES ((size_t) 512 << 10)
+
+#define INVALID_OUTCOME "the broker sent an invalid outcome"
 
 struct stint_batch {
     stint_client_t *client;            //  Borrowed
@@ -59,6 +66,18 @@ struct stint_batch {
     int64_t glanced_at;  //  When the connection was last checked, by the coarse clock
 };
 
+//  Returns true if the open push has reached its limit of tasks or bytes. Inline, because
+//  it runs twice for each task.
+
+static inline bool
+stint_batch_push_is_full (const stint_batch_t *self)
+{
+    return self->waiting >= self->ripe || self->waiting_bytes >= RIPE_BYTES;
+}
+
+//  Moves the open push to the client's unanswered pushes, which must have room for it.
+void stint_batch_submit (stint_batch_t *self);
+
 //  Sends COLLECT, which acknowledges outcomes and sets how many more the broker may send.
 //  If COLLECT has the same request number as before, the broker continues after the last
 //  outcome that it has sent. If the request number is new, as on a new connection, the
@@ -75,10 +94,6 @@ void stint_batch_fail (stint_batch_t *self, stint_status_t status, const char *t
 //  Returns STINT_OK while the batch can continue. When the batch cannot continue, returns
 //  the reason, and sets the client's error text.
 stint_status_t stint_batch_state (stint_batch_t *self);
-
-//  Sends and receives messages without waiting, if the connection was not checked recently
-//  or if `now_please` is true.
-void stint_batch_glance (stint_batch_t *self, bool now_please);
 
 //  ---------------------------------------------------------------------------------
 //  Functions of the open batch that the client calls
