@@ -2,8 +2,8 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "client/library/stint_client_batch.h"
-#include "client/library/stint_client_calls.h"
 #include "client/library/stint_client_key.h"
+#include "client/library/stint_client_pending.h"
 #include "client/library/stint_client_tasks.h"
 #include "common/containers/stint_memory.h"
 #include "common/net/stint_key.h"

@@ -1,410 +1,20 @@
-//  stint_client_calls: any number of requests and pushes that wait for their answers
+//  stint_client_calls: starts calls that do not block, and runs them in an event loop
 //  SPDX-License-Identifier: MPL-2.0
+//
+//  Implements stint_client_calls.h and, on top of it, the public stint_client_loop.h.
 
 #include "client/library/stint_client_calls.h"
+
+#include <limits.h>
+#include <sys/epoll.h>
+
 #include "common/containers/stint_memory.h"
 #include "common/os/stint_clock.h"
 #include "common/text/stint_text.h"
 
-#include <limits.h>
-#include <sys/epoll.h>
-#include <sys/queue.h>
-#include <unistd.h>
-
-#define BUCKETS 1024       //  Lists of open calls, by the numbers of their requests
-#define PRODUCERS_MAX 128  //  Most unanswered pushes; further calls are sent after them
-#define WARM_MS 10000      //  How long the connection is kept up after the last call
-#define RETRY_MS 1000      //  Longest back-off while a call is open
-#define NO_FILE_MS 10      //  Time between two turns if there is no descriptor to wait for
-
-//  A producer that is idle for this long is replaced, long before the broker forgets it.
-#define PRODUCER_MS (STINT_PRODUCER_MS / 2)
-
-//  A push begins with its producer and its sequence number, as 64-bit numbers of msgpack at
-//  these offsets. They are filled in when the push is first sent.
-#define COMMAND_AT 4
-#define PRODUCER_AT 9
-#define SEQUENCE_AT 20
-
-typedef struct {
-    uint64_t number;    //  Number of the producer; 0: none
-    uint64_t sequence;  //  Sequence number of its next task
-    int64_t used_at;    //  When the broker answered its last push
-} s_producer_t;
-
-struct stint_call {
-    TAILQ_ENTRY (stint_call) link;  //  Open calls, or ended ones
-    LIST_ENTRY (stint_call) chain;  //  Open calls in the same bucket
-    stint_client_t *client;         //  The client
-    stint_packet_t *packet;         //  The request; after the end, the answer or null
-    stp_command_t command;          //  Command of the request
-    uint64_t request;               //  Number of the request
-    uint64_t stamp;                 //  See s_stamp; 0: not sent
-    uint32_t sends;                 //  How often the request was sent
-    uint32_t count;                 //  Tasks of a push
-    s_producer_t producer;          //  Producer of a push
-    int64_t begun_at;               //  When the call was started
-    int64_t deadline;               //  When the call ends without an answer
-    stint_status_t status;          //  After the end: how the call has ended
-    char *error;                    //  After a failure: its sentence
-    char *hint;                     //  After a failure: its remedy
-    bool ended;                     //  The call waits for stint_client_process
-    stint_answer_fn *done;          //  The caller's function; may be null
-    void *argument;                 //  Its argument
-};
-
-typedef TAILQ_HEAD (s_list, stint_call) s_list_t;
-
-struct stint_calls {
-    s_list_t open;                               //  Calls without an answer, oldest first
-    s_list_t ended;                              //  Calls whose functions have to run
-    LIST_HEAD (, stint_call) buckets [BUCKETS];  //  Open calls by their requests
-    stint_call_t *cursor;                        //  First open call that may be unsent
-    uint64_t greeting;                           //  Dealer's `greeting` for `cursor`
-    int64_t deadline;                            //  No open call has an earlier deadline
-    int64_t warm_until;                          //  When an idle connection is left alone
-    s_producer_t idle [PRODUCERS_MAX];           //  Producers without an open push
-    uint32_t idle_count;                         //  Number of these producers
-    uint32_t busy_count;                         //  Producers with an open push
-    stint_watch_t watch;                         //  Descriptors of the connection
-};
-
-static stint_calls_t *
-s_calls (stint_client_t *client)
-{
-    stint_client_own (client);
-    if (client->calls)
-        return client->calls;
-    stint_calls_t *self = stint_make (1, sizeof *self);
-    TAILQ_INIT (&self->open);
-    TAILQ_INIT (&self->ended);
-    self->deadline = INT64_MAX;
-    self->watch.epoll = -1;
-    client->calls = self;
-    return self;
-}
-
-//  ---------------------------------------------------------------------------------
-//  The end of a call
-
-//  Removes a call from the open ones. The producer of a push is used again only if
-//  `reusable` says that the broker and the client agree on its next sequence number.
-
-static void
-s_close (stint_call_t *self, bool reusable)
-{
-    stint_calls_t *calls = self->client->calls;
-    if (calls->cursor == self)
-        calls->cursor = TAILQ_NEXT (self, link);
-    TAILQ_REMOVE (&calls->open, self, link);
-    LIST_REMOVE (self, chain);
-    stint_dealer_release (&self->client->dealer, &self->packet);
-    if (!self->producer.number)
-        return;
-    calls->busy_count--;
-    self->producer.used_at = stint_clock_coarse_ms ();
-    if (reusable)
-        calls->idle [calls->idle_count++] = self->producer;
-}
-
-//  Ends an open call. A failure gets the client's current error text.
-
-static void
-s_end (stint_call_t *self, stint_status_t status, bool reusable)
-{
-    stint_client_t *client = self->client;
-    s_close (self, reusable);
-    self->status = status;
-    self->ended = true;
-    if (status != STINT_OK) {
-        self->error = stint_copy (client->error);
-        self->hint = stint_copy (client->hint);
-    }
-    TAILQ_INSERT_TAIL (&client->calls->ended, self, link);
-}
-
-static void
-s_free (stint_call_t *self)
-{
-    stint_dealer_release (&self->client->dealer, &self->packet);
-    free (self->error);
-    free (self->hint);
-    free (self);
-}
-
-//  Tells the broker that nobody waits for the answer to a COLLECT any more. The broker has
-//  room for a limited number of such waits.
-
-static void
-s_withdraw (const stint_call_t *self)
-{
-    if (self->command != STP_COLLECT || self->sends == 0)
-        return;
-    stint_writer_t out = {NULL, 0, 0};
-    stint_wire_begin (&out, STP_COLLECT, 2);
-    stint_wire_number (&out, 'r', self->request);
-    stint_wire_text (&out, 'o', "forget");
-    stint_dealer_send_bytes (&self->client->dealer, stint_writer_bytes (&out));
-    stint_writer_clear (&out);
-}
-
-void
-stint_calls_forget (stint_call_t **self_p)
-{
-    stint_call_t *self = *self_p;
-    if (!self)
-        return;
-    if (self->ended)
-        TAILQ_REMOVE (&self->client->calls->ended, self, link);
-    else {
-        s_withdraw (self);
-        s_close (self, self->sends == 0);
-    }
-    s_free (self);
-    *self_p = NULL;
-}
-
-//  Ends a call whose deadline has passed.
-
-static void
-s_end_late (stint_call_t *self)
-{
-    stint_client_t *client = self->client;
-    bool sent = self->sends > 0;
-    bool waits = self->command == STP_COLLECT || self->command == STP_LOCK;
-    stint_status_t status;
-    client->hint [0] = '\0';
-    client->begun_at = self->begun_at;
-    if (waits && sent && stint_dealer_well (&client->dealer))
-        status = stint_client_fail (client, STINT_ERR_PENDING, "%s",
-                                    self->command == STP_LOCK
-                                        ? "others hold the lock"
-                                        : stint_strerror (STINT_ERR_PENDING));
-    else {
-        client->dealer.alive = sent && self->command != STP_COLLECT;
-        status = stint_client_late (client, sent);
-    }
-    s_withdraw (self);
-    s_end (self, status, !sent);
-}
-
-static void
-s_expire (stint_calls_t *self, int64_t now)
-{
-    if (now < self->deadline)
-        return;
-    self->deadline = INT64_MAX;
-    for (stint_call_t *call = TAILQ_FIRST (&self->open), *next; call; call = next) {
-        next = TAILQ_NEXT (call, link);
-        if (now >= call->deadline)
-            s_end_late (call);
-        else
-            self->deadline = stint_clock_earlier (self->deadline, call->deadline);
-    }
-}
-
-static void
-s_end_all (stint_calls_t *self, stint_status_t status)
-{
-    while (!TAILQ_EMPTY (&self->open))
-        s_end (TAILQ_FIRST (&self->open), status, false);
-}
-
-//  Runs the functions of the calls that have ended so far.
-
-static void
-s_deliver (stint_client_t *client)
-{
-    s_list_t *ended = &client->calls->ended;
-    uint64_t last = client->requests;
-    stint_call_t *call;
-    while ((call = TAILQ_FIRST (ended)) && call->request <= last) {
-        TAILQ_REMOVE (ended, call, link);
-        assert (TAILQ_FIRST (ended) != call);
-        stint_answer_t answer = {call->status, call->packet ? &call->packet->message : NULL,
-                                 call->error ? call->error : "",
-                                 call->hint ? call->hint : ""};
-        client->error [0] = client->hint [0] = '\0';
-        strncat (client->error, answer.error, sizeof client->error - 1);
-        strncat (client->hint, answer.hint, sizeof client->hint - 1);
-        client->failure = call->status;
-        if (call->done)
-            call->done (&answer, call->argument);
-        s_free (call);
-    }
-}
-
-void
-stint_calls_drop (stint_client_t *client)
-{
-    stint_calls_t *self = client->calls;
-    if (!self)
-        return;
-    s_end_all (self, STINT_OK);
-    for (stint_call_t *call = TAILQ_FIRST (&self->ended), *next; call; call = next) {
-        next = TAILQ_NEXT (call, link);
-        s_free (call);
-    }
-    if (self->watch.epoll >= 0)
-        close (self->watch.epoll);
-    free (self);
-    client->calls = NULL;
-}
-
-void
-stint_calls_stop (stint_client_t *client)
-{
-    if (!client->calls)
-        return;
-    s_end_all (client->calls,
-               stint_client_fail (client, STINT_ERR_CLOSED, "the client is destroyed"));
-    s_deliver (client);
-    stint_calls_drop (client);
-}
-
-//  ---------------------------------------------------------------------------------
-//  Answers
-
-static stint_status_t
-s_status (const stint_call_t *self, const stint_message_t *message)
-{
-    stint_client_t *client = self->client;
-    if (message->command != STP_ERROR && message->command != STP_FULL)
-        return STINT_OK;
-    client->hint [0] = '\0';
-    //  The broker has forgotten the producer, so it may have accepted an earlier copy
-    if (self->producer.sequence > 1 && self->sends > 1
-        && stint_text_is (message->error, "unknown"))
-        return stint_client_fail (client, STINT_ERR_TIMEOUT, "%s",
-                                  stint_strerror (STINT_ERR_TIMEOUT));
-    return stint_client_refuse (client, message);
-}
-
-//  Returns true if the broker has refused a push that was sent once, only because it has
-//  forgotten the producer, or was restored from a backup.
-
-static bool
-s_needs_producer (const stint_call_t *self, const stint_message_t *message)
-{
-    return self->producer.sequence > 1 && self->sends == 1
-           && (stint_text_is (message->error, "unknown")
-               || stint_text_is (message->error, "sequence"));
-}
-
-bool
-stint_calls_hear (stint_client_t *client, stint_packet_t *packet)
-{
-    const stint_message_t *message = &packet->message;
-    stint_calls_t *calls = client->calls;
-    stint_call_t *self = LIST_FIRST (&calls->buckets [message->request % BUCKETS]);
-    while (self && self->request != message->request)
-        self = LIST_NEXT (self, chain);
-    if (!self)
-        return false;
-    if (s_needs_producer (self, message)) {
-        calls->busy_count--;
-        calls->cursor = TAILQ_FIRST (&calls->open);
-        self->producer = (s_producer_t){.number = 0};
-        self->stamp = self->sends = 0;
-        calls->idle_count = 0;
-        return false;
-    }
-    stint_status_t status = s_status (self, message);
-    if (status == STINT_OK)
-        self->producer.sequence += self->count;
-    s_end (self, status, status == STINT_OK || self->sends == 1);
-    self->packet = packet;
-    return true;
-}
-
-//  ---------------------------------------------------------------------------------
-//  Sending
-
-static void
-s_put_wide (uint8_t *at, uint64_t number)
-{
-    for (int index = 0; index < 8; index++)
-        at [index] = (uint8_t) (number >> (56 - 8 * index));
-}
-
-//  Gives a push a producer. Returns false if too many pushes are unanswered.
-
-static bool
-s_number (stint_calls_t *calls, stint_call_t *push)
-{
-    if (calls->busy_count == PRODUCERS_MAX)
-        return false;
-    calls->busy_count++;
-    if (calls->idle_count > 0)
-        push->producer = calls->idle [--calls->idle_count];
-    if (!push->producer.number
-        || stint_clock_coarse_ms () - push->producer.used_at > PRODUCER_MS)
-        push->producer = (s_producer_t){stint_dealer_random (), 1, 0};
-    uint8_t *header = zmq_msg_data (&push->packet->frames [0]);
-    s_put_wide (header + PRODUCER_AT, push->producer.number);
-    s_put_wide (header + SEQUENCE_AT, push->producer.sequence);
-    return true;
-}
-
-//  Returns the counter of the dealer after whose change a call is sent again.
-
-static uint64_t
-s_stamp (const stint_call_t *self)
-{
-    const stint_dealer_t *dealer = &self->client->dealer;
-    return self->command == STP_PUSH ? dealer->session : dealer->greeting;
-}
-
-void
-stint_calls_send (stint_client_t *client)
-{
-    stint_calls_t *self = client->calls;
-    if (self->greeting != client->dealer.greeting)
-        self->cursor = TAILQ_FIRST (&self->open);
-    self->greeting = client->dealer.greeting;
-    for (; self->cursor && client->dealer.up;
-         self->cursor = TAILQ_NEXT (self->cursor, link)) {
-        stint_call_t *call = self->cursor;
-        uint64_t stamp = s_stamp (call);
-        if (call->stamp == stamp)
-            continue;
-        if (call->command == STP_PUSH && !call->producer.number && !s_number (self, call))
-            return;
-        if (!stint_dealer_send (&client->dealer, call->packet))
-            return;
-        call->stamp = stamp;
-        call->sends++;
-    }
-}
-
-//  Opens a call whose request is in client->out, and whose payloads are in the packet.
-
-static stint_call_t *
-s_open (stint_client_t *client, stint_packet_t *packet, int64_t deadline,
-        stint_answer_fn *done, void *argument)
-{
-    stint_calls_t *calls = s_calls (client);
-    stint_call_t *self = stint_make (1, sizeof *self);
-    *self = (stint_call_t){.client = client,
-                           .packet = packet,
-                           .command = client->out.data [COMMAND_AT],
-                           .request = client->requests,
-                           .begun_at = client->begun_at,
-                           .deadline = deadline,
-                           .done = done,
-                           .argument = argument};
-    stint_packet_head (packet, stint_writer_bytes (&client->out), (stint_bytes_t){NULL, 0});
-    TAILQ_INSERT_TAIL (&calls->open, self, link);
-    LIST_INSERT_HEAD (&calls->buckets [self->request % BUCKETS], self, chain);
-    if (!calls->cursor)
-        calls->cursor = self;
-    calls->deadline = stint_clock_earlier (calls->deadline, deadline);
-    client->request = 0;
-    if (client->refused != STINT_OK)
-        s_end (self, client->refused, false);
-    client->refused = STINT_OK;
-    return self;
-}
+#define WARM_MS 10000  //  How long the connection is kept up after the last call
+#define RETRY_MS 1000  //  Longest back-off while a call is open
+#define NO_FILE_MS 10  //  Time between two turns if there is no descriptor to wait for
 
 static stint_packet_t *
 s_packet (stint_client_t *client)
@@ -419,7 +29,7 @@ stint_calls_ask (stint_client_t *client, int64_t deadline, stint_answer_fn *done
                  void *argument)
 {
     assert (client->request != 0 && client->request == client->requests);
-    return s_open (client, s_packet (client), deadline, done, argument);
+    return stint_calls_add (client, s_packet (client), 0, deadline, done, argument);
 }
 
 //  Writes the tasks of a push. Large payloads become frames of the packet.
@@ -452,17 +62,15 @@ stint_calls_push (stint_client_t *client, const char *group, uint64_t batch,
     stint_client_begin (client, -1);
     stint_wire_begin (&client->out, STP_PUSH, 0);
     stint_client_value (client, 'p', UINT64_MAX);
-    assert (client->out.size == PRODUCER_AT + 8);
+    assert (client->out.size == STINT_CALLS_PRODUCER_AT + 8);
     stint_client_value (client, 's', UINT64_MAX);
-    assert (client->out.size == SEQUENCE_AT + 8);
+    assert (client->out.size == STINT_CALLS_SEQUENCE_AT + 8);
     stint_client_value (client, 'r', stint_client_number (client));
     stint_client_name (client, 'g', group);
     stint_client_value (client, 'b', batch);
     stint_packet_t *packet = s_packet (client);
     client->refused = s_write_tasks (client, packet, tasks, count);
-    stint_call_t *self = s_open (client, packet, deadline, done, argument);
-    self->count = count;
-    return self;
+    return stint_calls_add (client, packet, count, deadline, done, argument);
 }
 
 //  ---------------------------------------------------------------------------------
@@ -471,7 +79,8 @@ stint_calls_push (stint_client_t *client, const char *group, uint64_t batch,
 int
 stint_client_fd (stint_client_t *self)
 {
-    stint_watch_t *watch = &s_calls (self)->watch;
+    stint_client_own (self);
+    stint_watch_t *watch = &stint_calls_of (self)->watch;
     if (watch->epoll < 0)
         *watch = (stint_watch_t){.epoll = epoll_create1 (EPOLL_CLOEXEC)};
     return watch->epoll;
@@ -492,22 +101,23 @@ s_exchange (stint_client_t *client, int64_t now)
     stint_status_t status = stint_client_hopeless (client);
     client->refused = STINT_OK;
     if (status != STINT_OK) {
-        s_end_all (self, status);
+        stint_calls_end_all (self, status);
         self->warm_until = now;
     }
-    s_expire (self, now);
+    stint_calls_expire (self, now);
 }
 
 int
 stint_client_process (stint_client_t *self)
 {
-    stint_calls_t *calls = s_calls (self);
+    stint_client_own (self);
+    stint_calls_t *calls = stint_calls_of (self);
     int64_t now = stint_clock_ms (), due = INT64_MAX;
     self->dealer.route.lazy = true;
     if (!TAILQ_EMPTY (&calls->open) || now < calls->warm_until)
         s_exchange (self, now);
     self->dealer.route.lazy = false;  //  The functions may make calls that block
-    s_deliver (self);
+    stint_calls_deliver (self);
     self->dealer.route.lazy = true;
     bool watched = stint_client_fd (self) >= 0;
     if (!TAILQ_EMPTY (&calls->open) || now < calls->warm_until) {
@@ -523,4 +133,89 @@ stint_client_process (stint_client_t *self)
     if (due == INT64_MAX)
         return -1;
     return due <= now ? 0 : due - now < INT_MAX ? (int) (due - now) : INT_MAX;
+}
+
+//  ---------------------------------------------------------------------------------
+//  The public calls
+
+//  The function and the task of a started call.
+
+typedef struct {
+    stint_client_fn *done;  //  The caller's function
+    void *argument;         //  Its argument
+    uint64_t id;            //  Task of the call; 0: the answer names it
+} s_callback_t;
+
+static s_callback_t *
+s_callback_new (stint_client_fn *done, void *argument, uint64_t id)
+{
+    assert (done);
+    s_callback_t *callback = stint_make (1, sizeof *callback);
+    *callback = (s_callback_t){done, argument, id};
+    return callback;
+}
+
+static void
+s_on_answer (const stint_answer_t *answer, void *argument)
+{
+    s_callback_t callback = *(s_callback_t *) argument;
+    free (argument);
+    stint_message_t *message = answer->message;
+    stint_status_t status = answer->status;
+    stint_result_t result = {.id = callback.id};
+    stint_item_t item;
+    assert (message || (status != STINT_OK && status != STINT_ERR_TAKEN));
+    if (!callback.id && (status == STINT_OK || status == STINT_ERR_TAKEN))
+        result = (stint_result_t){.id = message->id, .result = message->fields};
+    else if (message && stint_text_is (message->error, "ended"))
+        status = STINT_ERR_NOT_FOUND;
+    else if (status == STINT_OK && message->command == STP_OUTCOME) {
+        if (stint_wire_next (message, &item) && item.id == callback.id)
+            result = (stint_result_t){item.id, item.number, item.attempts,
+                                      (stint_state_t) item.verdict, item.body};
+        else
+            status = STINT_ERR_PROTOCOL;
+    }
+    callback.done (status, &result, callback.argument);
+}
+
+void
+stint_client_start_push (stint_client_t *self, const char *group, stint_bytes_t payload,
+                         stint_client_fn *done, void *argument)
+{
+    assert (group);
+    int64_t deadline = stint_client_begin (self, self->timeout_ms);
+    stint_item_t task = stint_client_item (self, payload);
+    stint_calls_push (self, group, 0, &task, 1, deadline, s_on_answer,
+                      s_callback_new (done, argument, 0));
+}
+
+static void
+s_start_for_task (stint_client_t *self, stp_command_t command, s_callback_t *callback)
+{
+    int64_t deadline = stint_client_request (self, command);
+    stint_write_number (stint_client_field (self, 'i'), callback->id);
+    stint_calls_ask (self, deadline, s_on_answer, callback);
+}
+
+void
+stint_client_start_wait (stint_client_t *self, uint64_t id, stint_client_fn *done,
+                         void *argument)
+{
+    s_start_for_task (self, STP_COLLECT, s_callback_new (done, argument, id));
+}
+
+void
+stint_client_start_cancel (stint_client_t *self, uint64_t id, stint_client_fn *done,
+                           void *argument)
+{
+    s_start_for_task (self, STP_CANCEL, s_callback_new (done, argument, id));
+}
+
+void
+stint_client_start_query (stint_client_t *self, const stint_query_t *query,
+                          stint_client_fn *done, void *argument)
+{
+    int64_t deadline = stint_client_write_query (self, query, 0, NULL);
+    stint_calls_ask (self, deadline, s_on_answer, s_callback_new (done, argument, 0));
 }

@@ -7,7 +7,7 @@
 //  gets a connection and a producer of its own. The connection of the parent is not closed,
 //  only forgotten.
 
-#include "client/library/stint_client_calls.h"
+#include "client/library/stint_client_pending.h"
 
 #include <stdio.h>
 #include <stdlib.h>
