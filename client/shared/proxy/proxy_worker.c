@@ -1,4 +1,4 @@
-//  proxy_worker: serves the takes, keeps and ends of one group
+//  proxy_worker: serves the takes, keeps and ends of one group from the broker's messages
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "client/shared/proxy/proxy_worker.h"
@@ -9,10 +9,14 @@
 #include "client/shared/print/answer.h"
 #include "common/containers/stint_memory.h"
 #include "common/os/stint_clock.h"
+#include "common/proto/stint_error.h"
+#include "common/text/stint_text.h"
 
 #define IDLE_MS 5000      //  A worker without work disconnects after this time
 #define ADOPTED_MS 30000  //  Least time for which an adopted task is held
 #define RETRY_MS 500      //  Longest back-off, well below the patience of a new broker
+#define SPARE_MS 100      //  Longest time that a task waits for a take
+#define TURN_MAX 64       //  Most messages in one turn
 
 //  ---------------------------------------------------------------------------------
 //  Waits
@@ -49,9 +53,10 @@ s_fail_all (proxy_worker_t *self, const proxy_answer_t *answer)
     s_fail_list (&self->checks, answer);
 }
 
-void
-proxy_worker_fail (proxy_worker_t *self, stint_status_t status, const char *error,
-                   const char *hint)
+//  Answers all waits with a failure, and drops the held attempts.
+
+static void
+s_fail (proxy_worker_t *self, stint_status_t status, const char *error, const char *hint)
 {
     s_fail_all (self, &(proxy_answer_t){status, error, hint, NULL, 0});
 }
@@ -210,13 +215,201 @@ s_serve (proxy_worker_t *self, proxy_wait_t *ask, int64_t now)
 }
 
 //  ---------------------------------------------------------------------------------
+//  Spare tasks, which have arrived from the broker and which no peer has yet
+//
+//  The tasks for one take may come in several messages, and the take is answered with those
+//  that are there. The others wait a moment for the next take, because a return would make
+//  the broker send them again.
+
+//  Takes a message with tasks.
+
+static void
+s_add_spare (proxy_worker_t *self, stint_packet_t **packet_p)
+{
+    if (self->spare)
+        self->last_spare->next = *packet_p;
+    else {
+        self->spare = *packet_p;
+        self->spare_until = stint_clock_ms () + SPARE_MS;
+    }
+    self->last_spare = *packet_p;
+    *packet_p = NULL;
+}
+
+static void
+s_release_first_spare (proxy_worker_t *self)
+{
+    stint_packet_t *packet = self->spare;
+    self->spare = packet->next;
+    stint_dealer_release (&self->dealer, &packet);
+}
+
+//  Returns all spare tasks to the broker.
+
+static void
+s_return_spare (proxy_worker_t *self)
+{
+    stint_item_t item;
+    while (self->spare) {
+        if (stint_wire_next (&self->spare->message, &item))
+            proxy_worker_return (self, item.id, item.fence);
+        else
+            s_release_first_spare (self);
+    }
+}
+
+static proxy_task_t
+s_hold (proxy_worker_t *self, const stint_item_t *item, int64_t hold_ms, int64_t now)
+{
+    int64_t limit_ms = item->delay < INT64_MAX / 2 ? (int64_t) item->delay : 0;
+    proxy_held_add (self->held,
+                    (proxy_hold_t){.id = item->id,
+                                   .fence = item->fence,
+                                   .hold_ms = hold_ms,
+                                   .limit_at = limit_ms ? now + limit_ms : INT64_MAX,
+                                   .bytes = item->body.size + item->terms.size},
+                    now);
+    stint_shm_link_measure (&self->dealer.route.shm, item->body.size);
+    return (proxy_task_t){item->id, item->fence, item->number,
+                          limit_ms, item->body,  item->terms};
+}
+
+//  Answers a take with spare tasks, if there are any.
+
+static void
+s_give_spare (proxy_worker_t *self, proxy_wait_t *take, int64_t now)
+{
+    proxy_task_t *tasks = stint_resize (NULL, take->count * sizeof *tasks);
+    uint32_t count = 0;
+    size_t bytes = 0;
+    stint_item_t item;
+    stint_packet_t *packet = self->spare;
+    while (packet && count < take->count && bytes < STINT_PAYLOAD_MAX
+           && proxy_held_count (self->held) < PROXY_HELD_MAX) {
+        if (stint_wire_next (&packet->message, &item)) {
+            tasks [count++] = s_hold (self, &item, take->hold_ms, now);
+            bytes += item.body.size;
+        }
+        else
+            packet = packet->next;
+    }
+    if (count > 0)
+        proxy_wait_answer (take, &(proxy_answer_t){STINT_OK, "", "", tasks, count});
+    free (tasks);
+    while (self->spare && (self->spare != packet || packet->message.list_count == 0)) {
+        packet = self->spare == packet ? packet->next : packet;
+        s_release_first_spare (self);
+    }
+}
+
+//  ---------------------------------------------------------------------------------
+//  Receiving
+
+//  Handles REVOKE and STALE.
+
+static void
+s_on_loss (proxy_worker_t *self, stint_message_t *message)
+{
+    stint_item_t item;
+    proxy_wait_t *end;
+    s_return_spare (self);  //  The attempts may be among them
+    while (stint_wire_next (message, &item)) {
+        proxy_held_remove (self->held, proxy_held_find (self->held, item.id, item.fence));
+        TAILQ_FOREACH (end, &self->ends, link)
+        {
+            end->stale |= end->item.id == item.id && end->item.fence == item.fence;
+        }
+    }
+}
+
+static void
+s_on_accepted (proxy_worker_t *self, uint64_t request)
+{
+    if (request == self->ping) {
+        self->ping = 0;
+        self->pings++;
+    }
+    for (proxy_wait_t *end = TAILQ_FIRST (&self->ends), *next; end; end = next) {
+        next = TAILQ_NEXT (end, link);
+        if (end->request != request)
+            continue;
+        proxy_wait_tell (end, end->stale ? STINT_ERR_NOT_FOUND : STINT_OK,
+                         end->stale ? NULL : "");
+        proxy_wait_remove (end, &self->ends);
+    }
+}
+
+//  Adopts one page of the tasks that the broker has given to the worker's identity.
+
+static void
+s_adopt (proxy_worker_t *self, stint_bytes_t answer)
+{
+    int64_t now = stint_clock_ms ();
+    stint_bytes_t tasks = answer_elements (answer, "tasks"), task;
+    while (answer_next (&tasks, &task) && proxy_held_count (self->held) < PROXY_HELD_MAX)
+        proxy_held_add (self->held,
+                        (proxy_hold_t){.id = answer_number (task, "task"),
+                                       .fence = answer_number (task, "fence"),
+                                       .hold_ms = self->hold_ms,
+                                       .limit_at = INT64_MAX,
+                                       .bytes = answer_number (task, "payload")},
+                        now);
+    self->query = 0;
+    self->adopted = !answer_continues (answer, &self->after);
+}
+
+static void
+s_on_error (proxy_worker_t *self, const stint_message_t *message)
+{
+    char text [256];
+    stint_text_copy_line (text, sizeof text, message->text);
+    if (stint_text_is (message->error, "stopping"))
+        stint_dealer_lose (&self->dealer);
+    else if (self->query && message->request == self->query
+             && stint_text_is (message->error, "unknown"))
+        self->adopted = true;
+    else
+        s_fail (self,
+                message->command == STP_FULL ? STINT_ERR_FULL
+                                             : stint_error_status (message->error),
+                text, "");
+}
+
+//  Processes the messages that have arrived.
+
+static void
+s_receive (proxy_worker_t *self)
+{
+    stint_packet_t *packet;
+    for (int count = 0;
+         count < TURN_MAX && !self->over && (packet = stint_dealer_receive (&self->dealer));
+         count++) {
+        stint_message_t *message = &packet->message;
+        if (message->command == STP_TASK)
+            s_add_spare (self, &packet);
+        else if (message->command == STP_REVOKE || message->command == STP_STALE)
+            s_on_loss (self, message);
+        else if (message->command == STP_ACCEPTED && message->request)
+            s_on_accepted (self, message->request);
+        else if (message->command == STP_STATE && self->query
+                 && message->request == self->query)
+            s_adopt (self, message->fields);
+        else if (message->command == STP_ERROR || message->command == STP_FULL)
+            s_on_error (self, message);
+        else if (message->command == STP_DRAIN)
+            self->draining = true;
+        stint_dealer_release (&self->dealer, &packet);
+    }
+}
+
+//  ---------------------------------------------------------------------------------
 //  The turn
 
 static void
 s_look_at_take (proxy_worker_t *self, proxy_wait_t *take, int64_t now)
 {
     if (take->done && self->spare && !self->draining)
-        proxy_spare_give (self, take, now);
+        s_give_spare (self, take, now);
     if (self->draining)
         proxy_wait_tell (take, STINT_ERR_CLOSED,
                          "the broker has told the worker of this group to drain");
@@ -276,14 +469,14 @@ proxy_worker_turn (proxy_worker_t *self)
     self->due = INT64_MAX;
     stint_dealer_excuse (dealer, now);
     stint_dealer_hurry (dealer, now + RETRY_MS);
-    proxy_hear (self);
+    s_receive (self);
     if (dealer->refused || dealer->invalid)
-        proxy_worker_fail (self, dealer->refused ? dealer->status : STINT_ERR_INVALID,
-                           dealer->cause, dealer->hint);
+        s_fail (self, dealer->refused ? dealer->status : STINT_ERR_INVALID, dealer->cause,
+                dealer->hint);
     if (self->leaving) {
         self->over = true;
         s_fail_list (&self->takes, &(proxy_answer_t){STINT_OK, "", "", NULL, 0});
-        proxy_worker_fail (self, STINT_ERR_NOT_FOUND, "the group is being removed", "");
+        s_fail (self, STINT_ERR_NOT_FOUND, "the group is being removed", "");
     }
     if (self->over)
         return;
@@ -291,7 +484,7 @@ proxy_worker_turn (proxy_worker_t *self)
     if (proxy_held_count (self->held) > 0 && self->end_count < STINT_LIST_MAX)
         self->due = stint_clock_earlier (self->due, proxy_held_at (self->held, 0)->until);
     if (now >= self->spare_until || self->greeting != dealer->greeting)
-        proxy_spare_return (self);
+        s_return_spare (self);
     if (self->spare)
         self->due = stint_clock_earlier (self->due, self->spare_until);
     proxy_say (self, now);
@@ -335,7 +528,7 @@ proxy_worker_destroy (proxy_worker_t **self_p)
     proxy_worker_t *self = *self_p;
     s_fail_all (self, NULL);
     self->dealer.route.lazy = false;
-    proxy_spare_return (self);
+    s_return_spare (self);
     stint_dealer_stop (&self->dealer);
     close (self->watch.epoll);
     proxy_held_destroy (&self->held);

@@ -9,8 +9,7 @@
 //  whole turn to send one. A ping is an empty RESULT, because its answer also follows the
 //  tasks that wait for the disk.
 //
-//  proxy_worker.c serves the waits, proxy_hear.c reads the broker's messages, proxy_say.c
-//  writes those of the worker, and proxy_spare.c hands out the tasks.
+//  proxy_say.c writes the worker's messages.
 
 #ifndef CLIENT_PROXY_WORKER_H
 #define CLIENT_PROXY_WORKER_H
@@ -79,19 +78,6 @@ void proxy_worker_leave (proxy_worker_t *self);
 
 //  Lets the next RETURN give an attempt back.
 void proxy_worker_return (proxy_worker_t *self, uint64_t id, uint64_t fence);
-
-//  Answers all waits with a failure, and drops the held attempts.
-void proxy_worker_fail (proxy_worker_t *self, stint_status_t status, const char *error,
-                        const char *hint);
-
-//  Keep a message with tasks; answer a take with spare tasks, if there are any; and return
-//  all spare tasks to the broker.
-void proxy_spare_add (proxy_worker_t *self, stint_packet_t **packet_p);
-void proxy_spare_give (proxy_worker_t *self, proxy_wait_t *take, int64_t now);
-void proxy_spare_return (proxy_worker_t *self);
-
-//  Processes the messages that have arrived.
-void proxy_hear (proxy_worker_t *self);
 
 //  Sends the messages that are due.
 void proxy_say (proxy_worker_t *self, int64_t now);
