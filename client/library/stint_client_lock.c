@@ -269,9 +269,10 @@ stint_client_put (stint_client_t *self, const char *name, uint64_t token,
                                   STINT_LOCK_VALUE_MAX);
     int64_t deadline = s_begin (self, name, "put");
     stint_client_value (self, 'i', token);
-    stint_write_map (stint_client_field (self, 'f'), 1);
+    size_t map = stint_write_map_open (stint_client_field (self, 'f'));
     stint_write_text (&self->out, "value");
     stint_write_bytes (&self->out, value);
+    stint_write_map_close (&self->out, map);
     return stint_client_ask (self, STP_ACCEPTED, deadline);
 }
 

@@ -50,12 +50,13 @@ s_with (const stint_client_t *self, const char *name, const char *value)
     stint_writer_t map = {NULL, 0, 0};
     stint_reader_t reader =
         stint_meta_open ((stint_bytes_t){self->meta.data, self->meta.size}, &count);
-    stint_write_map (&map, count + 1);
+    size_t start = stint_write_map_open (&map);
     if (count > 0)
         stint_write_raw (&map,
                          (stint_bytes_t){reader.at, (size_t) (reader.end - reader.at)});
     stint_write_text (&map, name);
     stint_write_text (&map, value);
+    stint_write_map_close (&map, start);
     return map;
 }
 

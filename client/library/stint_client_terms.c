@@ -141,7 +141,7 @@ s_write_meta (const stint_client_t *self, stint_writer_t *out)
     stint_reader_t reader = stint_meta_open (meta, &count);
     const char *version = strchr (self->piece, ' ');
     size_t size = strcspn (self->piece, " ");
-    stint_write_map (out, count + 1 + (version != NULL));
+    size_t map = stint_write_map_open (out);
     if (count > 0)
         stint_write_raw (out,
                          (stint_bytes_t){reader.at, (size_t) (reader.end - reader.at)});
@@ -151,6 +151,7 @@ s_write_meta (const stint_client_t *self, stint_writer_t *out)
         stint_write_text (out, "stint.version");
         stint_write_text (out, version + 1);
     }
+    stint_write_map_close (out, map);
     return 1;
 }
 

@@ -169,8 +169,9 @@ sqs_lookup_store (sqs_call_t *call, const json_t *record)
         return;
     size_t size = record ? json_dumpb (record, text, sizeof text, JSON_COMPACT) : 0;
     stint_writer_t *out = stint_client_field (s_request (call, "put"), 'f');
-    stint_write_map (out, 1);
+    size_t map = stint_write_map_open (out);
     stint_write_text (out, "value");
     stint_write_bytes (out, (stint_bytes_t){(const uint8_t *) text, size});
+    stint_write_map_close (out, map);
     sqs_call_ask (call, NULL, 0);
 }
