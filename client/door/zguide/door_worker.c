@@ -15,6 +15,7 @@
 #include "common/containers/stint_index.h"
 #include "common/containers/stint_memory.h"
 #include "common/containers/stint_pool.h"
+#include "common/net/stint_peer.h"
 #include "common/os/stint_log.h"
 
 #define TOKEN_SIZE 18  //  Bytes of an address as workers see it, with its null
@@ -199,7 +200,7 @@ s_remove (door_workers_t *self, uint32_t slot, const char *why)
 static int64_t
 s_interval (const door_workers_t *self, const peer_t *peer)
 {
-    return peer->dialect ? DOOR_PIRATE_MS : self->settings.heartbeat_ms;
+    return peer->dialect ? STINT_HEARTBEAT_MS : self->settings.heartbeat_ms;
 }
 
 //  Tells an MDP worker to connect again and to send READY. The worker is remembered for a
@@ -212,7 +213,7 @@ s_disconnect (door_workers_t *self, int64_t now, uint32_t slot, const char *why)
     peer_t *peer = &self->peers.pool [slot];
     s_leave (self, slot, why);
     s_command (self, peer, "\5");
-    peer->silent_at = now + DOOR_LIVENESS * s_interval (self, peer);
+    peer->silent_at = now + STINT_LIVENESS * s_interval (self, peer);
 }
 
 //  Adds the sender of a message. Returns 0 if there are too many workers.
@@ -357,7 +358,7 @@ door_workers_hear (door_workers_t *self, int64_t now, int side, door_message_t *
     else if (speech->kind == DOOR_REPLY)
         s_reply (self, now, slot, speech);
     if (peer->group)
-        peer->silent_at = now + DOOR_LIVENESS * s_interval (self, peer);
+        peer->silent_at = now + STINT_LIVENESS * s_interval (self, peer);
 }
 
 //  A descriptor may already belong to another connection. So the workers that had it are
@@ -420,7 +421,7 @@ s_look (door_workers_t *self, int64_t now, uint32_t slot)
 static void
 s_sweep (door_workers_t *self, int64_t now)
 {
-    int64_t next = now + DOOR_PIRATE_MS;
+    int64_t next = now + STINT_HEARTBEAT_MS;
     for (uint32_t slot = 1; slot <= self->peers.used; slot++) {
         if (!self->peers.pool [slot].key)
             continue;

@@ -10,6 +10,9 @@
 //  limit. Its task then fails, and another worker gets it, as often as max_attempts of the
 //  group allows.
 //
+//  Workers of the guide expect the liveness of stint_peer.h, and pirate workers also its
+//  heartbeat interval.
+//
 //  A worker gets a random number as the address of the client, and must return it. It
 //  cannot answer a task that it does not have, or no longer has.
 
@@ -22,8 +25,6 @@
 
 #define DOOR_WORKERS_MAX 65536u  //  Most workers behind the door
 #define DOOR_GROUPS_MAX 256      //  Most groups with workers behind the door
-#define DOOR_LIVENESS 3          //  Heartbeats that a worker may miss, as in the guide
-#define DOOR_PIRATE_MS 1000      //  Interval of the heartbeats of pirate workers
 
 typedef struct door_workers door_workers_t;
 
