@@ -3,12 +3,17 @@
 
 #include "client/door/sqs/sqs_text.h"
 
+#include <ctype.h>
 #include <nettle/base16.h>
-#include <nettle/base64.h>
 #include <nettle/md5.h>
 #include <nettle/sha2.h>
+#include <sodium.h>
+#include <stdlib.h>
 
+#include "common/containers/stint_memory.h"
 #include "common/text/stint_text.h"
+
+#define BASE64 sodium_base64_VARIANT_ORIGINAL
 
 size_t
 sqs_text_span (stint_bytes_t bytes)
@@ -51,26 +56,44 @@ sqs_text_add (stint_writer_t *out, const char *text)
 void
 sqs_text_encode (stint_writer_t *out, stint_bytes_t bytes)
 {
-    size_t size = BASE64_ENCODE_RAW_LENGTH (bytes.size);
-    if (size == 0)
+    if (bytes.size == 0)
         return;
+    size_t size = sodium_base64_encoded_len (bytes.size, BASE64);
     uint8_t *to = stint_write_start (out, size);
-    base64_encode_raw ((char *) to, bytes.size, bytes.data);
-    stint_write_stop (out, to + size);
+    sodium_bin2base64 ((char *) to, size, bytes.data, bytes.size, BASE64);
+    stint_write_stop (out, to + size - 1);  //  Without the null
+}
+
+//  Copies base64 without its white space, and returns the size of the copy.
+
+static size_t
+s_normalize_base64 (char *to, stint_bytes_t text)
+{
+    size_t size = 0;
+    for (size_t at = 0; at < text.size; at++) {
+        if (!isascii (text.data [at]))
+            to [size++] = '?';  //  libsodium 1.0.18 would read the byte as a digit
+        else if (!isspace (text.data [at]))
+            to [size++] = (char) text.data [at];
+    }
+    //  Earlier releases accepted a last group without a byte
+    if (size >= 4 && memcmp (to + size - 4, "A===", 4) == 0 && !memchr (to, '=', size - 4))
+        size -= 4;
+    return size;
 }
 
 bool
 sqs_text_decode (stint_writer_t *out, stint_bytes_t text)
 {
-    struct base64_decode_ctx context;
-    size_t size = text.size + 1;
-    uint8_t *to = stint_write_start (out, size);
-    base64_decode_init (&context);
-    if (!base64_decode_update (&context, &size, to, text.size, (const char *) text.data)
-        || !base64_decode_final (&context))
-        return false;
-    stint_write_stop (out, to + size);
-    return true;
+    char *digits = stint_make (text.size + 1, 1);
+    size_t count = s_normalize_base64 (digits, text), size;
+    uint8_t *to = stint_write_start (out, count + 1);
+    bool valid =
+        sodium_base642bin (to, count, digits, count, NULL, &size, NULL, BASE64) == 0;
+    if (valid)
+        stint_write_stop (out, to + size);
+    free (digits);
+    return valid;
 }
 
 bool

@@ -92,6 +92,20 @@ Test (sqs_text, only_the_characters_of_xml_are_valid)
     cr_assert_str_eq (s_fault.text, "é??.");
 }
 
+Test (sqs_text, base64_may_have_white_space_and_needs_its_padding)
+{
+    const char *valid [] = {"", "QQ==", " Q\tk\r\nM\v=\f", "REVGA==="};
+    const char *invalid [] = {"QQ", "QR==", "QQ==QQ==", "QQ==A===", "QU-_", "QUé"};
+    stint_writer_t out = {NULL, 0, 0};
+    for (size_t at = 0; at < sizeof valid / sizeof valid [0]; at++)
+        cr_assert (sqs_text_decode (&out, stint_bytes_of (valid [at])), "text %zu", at);
+    for (size_t at = 0; at < sizeof invalid / sizeof invalid [0]; at++)
+        cr_assert_not (sqs_text_decode (&out, stint_bytes_of (invalid [at])), "text %zu",
+                       at);
+    cr_assert (stint_text_is (stint_writer_bytes (&out), "ABCDEF"));
+    stint_writer_clear (&out);
+}
+
 static void
 s_expect_answer (bool json, const char *wanted)
 {
