@@ -8,6 +8,7 @@
 #include <czmq.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -115,17 +116,13 @@ web_access_make_cookie (const char *name, const char token [WEB_TOKEN_SIZE],
 //  Writes random octets in base64url (RFC 4648), which needs no escapes in an URL.
 
 static void
-s_make_secret (char secret [WEB_SECRET_SIZE])
+s_make_secret (char secret [WEB_SECRET_SIZE + 1])
 {
-    uint8_t octets [SECRET_OCTETS + 1];
+    uint8_t octets [SECRET_OCTETS];
     ssize_t size = getrandom (octets, SECRET_OCTETS, 0);
     stint_require (size == SECRET_OCTETS, "getrandom");
-    octets [SECRET_OCTETS] = 0;
-    for (size_t at = 0; at < WEB_SECRET_SIZE; at++) {
-        size_t bit = at * 6;
-        unsigned pair = (unsigned) octets [bit / 8] << 8 | octets [bit / 8 + 1];
-        secret [at] = s_letters [pair >> (10 - bit % 8) & 63];
-    }
+    sodium_bin2base64 (secret, WEB_SECRET_SIZE + 1, octets, SECRET_OCTETS,
+                       sodium_base64_VARIANT_URLSAFE_NO_PADDING);
 }
 
 static bool
