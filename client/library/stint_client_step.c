@@ -263,10 +263,11 @@ stint_client_send_by_key (stint_client_t *self, const char *group, const char *t
 //  ---------------------------------------------------------------------------------
 //  Children: tasks that a step pushes and waits for
 
-//  Returns a checksum of the payloads and their order.
+//  Returns the checksum with which an earlier version of the library may have begun the
+//  push.
 
 static uint32_t
-s_children_checksum (const stint_children_t *children)
+s_legacy_checksum (const stint_children_t *children)
 {
     uint64_t sum = 0;
     for (size_t index = 0; index < children->count; index++) {
@@ -317,8 +318,12 @@ stint_client_run_children (stint_client_t *self, stint_step_t *step,
     char name [STINT_GROUP_MAX + 1];
     s_request_t request = {.operation = "children",
                            .group = children->group,
-                           .sum = s_children_checksum (children)};
+                           .sum = stint_sum_children (children->payloads, children->count)};
     stint_status_t status = s_look_up (self, step, &request, result);
+    if (status == STINT_ERR_INVALID) {
+        request.sum = s_legacy_checksum (children);
+        status = s_look_up (self, step, &request, result);
+    }
     if (status != STINT_OK || step->recorded)
         return status;
     snprintf (name, sizeof name, "%.*s", (int) request.body.size,

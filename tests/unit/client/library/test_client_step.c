@@ -206,3 +206,33 @@ Test (client_step, each_refusal_has_its_status)
     s_step.name = "a b";
     cr_assert_eq (stint_client_begin_step (s_client, &s_step, &result), STINT_ERR_INVALID);
 }
+
+static uint64_t
+s_expect_sum (fake_t *fake)
+{
+    s_expect (fake, "children");
+    stint_reader_t fields = stint_reader_of (fake->last.fields);
+    fake_assert (stint_read_find (&fields, "sum"));
+    return stint_read_number (&fields);
+}
+
+static void
+s_know_legacy_sum (fake_t *fake)
+{
+    fake_assert (s_expect_sum (fake) == 1977164761);
+    fake_error (fake, fake->last.request, "ended", "other children");
+    fake_assert (s_expect_sum (fake) == 1963573385);
+    s_answer (fake, STINT_DONE, "A");
+}
+
+Test (client_step, refused_children_are_offered_with_the_legacy_checksum)
+{
+    stint_bytes_t result;
+    stint_bytes_t payload = stint_bytes_of ("a");
+    stint_children_t children = {.group = "parts", .payloads = &payload, .count = 1};
+    s_begin (s_know_legacy_sum, 10000);
+    cr_assert_eq (stint_client_run_children (s_client, &s_step, &children, &result),
+                  STINT_OK);
+    cr_assert (s_step.recorded);
+    cr_assert_str_empty (stint_client_error (s_client));
+}
