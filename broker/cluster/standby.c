@@ -85,7 +85,7 @@ void
 standby_answer (standby_t *self, const char *why, const char *leader)
 {
     auth_t *auth = self->door.auth;
-    stint_wire_begin (&self->text, STP_BYE, *leader ? 3 : 2);
+    stint_wire_begin (&self->text, STP_BYE);
     stint_wire_text (&self->text, 'o', "standby");
     stint_wire_text (&self->text, 'm', why);
     if (*leader)

@@ -333,13 +333,7 @@ s_write_pace (stint_writer_t *out, const reply_t *reply, uint32_t liveness)
 static void
 s_write_accepted (stint_writer_t *out, const reply_t *reply, uint32_t liveness)
 {
-    uint32_t fields = reply->batch       ? 5u + (reply->number > 0) + (reply->state > 0)
-                      : reply->state     ? 4
-                      : reply->id        ? 3
-                      : !reply->durable  ? 5
-                      : reply->count > 0 ? 2
-                                         : 1;
-    stint_wire_begin (out, STP_ACCEPTED, fields);
+    stint_wire_begin (out, STP_ACCEPTED);
     stint_wire_number (out, 'r', reply->request);
     if (reply->batch) {
         if (reply->number > 0)
@@ -366,7 +360,7 @@ s_write_accepted (stint_writer_t *out, const reply_t *reply, uint32_t liveness)
 static void
 s_write_refusal (stint_writer_t *out, const reply_t *reply)
 {
-    stint_wire_begin (out, (stp_command_t) reply->command, reply->id ? 5 : 4);
+    stint_wire_begin (out, (stp_command_t) reply->command);
     stint_wire_number (out, 'r', reply->request);
     if (reply->id)
         stint_wire_number (out, 'i', reply->id);
@@ -384,7 +378,7 @@ s_write_refusal (stint_writer_t *out, const reply_t *reply)
 static void
 s_write_state (stint_writer_t *out, const reply_t *reply)
 {
-    stint_wire_begin (out, STP_STATE, 2);
+    stint_wire_begin (out, STP_STATE);
     stint_wire_number (out, 'r', reply->request);
     stint_wire_field (out, 'f');
     stint_write_raw (out, reply->fields);
@@ -393,7 +387,7 @@ s_write_state (stint_writer_t *out, const reply_t *reply)
 static void
 s_write_heartbeat (stint_writer_t *out, const reply_t *reply, uint32_t liveness)
 {
-    stint_wire_begin (out, STP_HEARTBEAT, reply->state ? 6 : 2);
+    stint_wire_begin (out, STP_HEARTBEAT);
     stint_wire_number (out, 'z', reply->count);
     stint_wire_number (out, 'c', reply->slots);
     if (reply->state)
@@ -404,7 +398,7 @@ static void
 s_write_peek (stint_writer_t *out, const reply_t *reply)
 {
     stint_item_t item = {.id = reply->id, .fence = reply->fence};
-    stint_wire_begin (out, STP_PEEK, 4);
+    stint_wire_begin (out, STP_PEEK);
     stint_wire_number (out, 'r', reply->request);
     stint_wire_number (out, 'x', reply->state);
     stint_wire_number (out, 'a', reply->count);
@@ -428,7 +422,7 @@ s_write_single (stint_writer_t *out, const reply_t *reply, uint32_t liveness)
     else if (reply->command == STP_PEEK)
         s_write_peek (out, reply);
     else if (reply->command == STP_BYE || reply->command == STP_DRAIN)
-        stint_wire_begin (out, (stp_command_t) reply->command, 0);
+        stint_wire_begin (out, (stp_command_t) reply->command);
     else
         s_write_refusal (out, reply);
 }
@@ -511,7 +505,7 @@ s_open (outbox_t *self, s_parcel_t *parcel, const reply_t *reply, uint64_t peer)
     parcel->count = 0;
     parcel->peer = peer;
     if (reply->command == STP_TASK) {
-        stint_wire_begin (out, STP_TASK, 2u + (parcel->need > 0));
+        stint_wire_begin (out, STP_TASK);
         stint_wire_text (out, 'g', core_group_name (self->with.core, reply->group));
         if (parcel->need > 0) {
             stint_wire_field (out, 'q');
@@ -522,17 +516,17 @@ s_open (outbox_t *self, s_parcel_t *parcel, const reply_t *reply, uint64_t peer)
         }
     }
     else if (parcel->batch) {
-        stint_wire_begin (out, STP_OUTCOME, 3u + (parcel->again > 0));
+        stint_wire_begin (out, STP_OUTCOME);
         stint_wire_number (out, 'b', parcel->batch);
         if (parcel->again > 0)
             stint_wire_number (out, 'j', parcel->again);
     }
     else if (outcome) {
-        stint_wire_begin (out, STP_OUTCOME, 2);
+        stint_wire_begin (out, STP_OUTCOME);
         stint_wire_number (out, 'r', parcel->request);
     }
     else
-        stint_wire_begin (out, (stp_command_t) reply->command, 1);
+        stint_wire_begin (out, (stp_command_t) reply->command);
     parcel->where = stint_wire_list (out);
 }
 

@@ -13,7 +13,7 @@ static void
 s_tell (const peers_local_t *self, uint64_t peer, stp_command_t command, uint64_t token)
 {
     stint_writer_t out = {NULL, 0, 0};
-    stint_wire_begin (&out, command, 1);
+    stint_wire_begin (&out, command);
     stint_wire_number (&out, 'w', token);
     peers_tell (self->peers, self->door->router, peer, stint_writer_bytes (&out));
     stint_writer_clear (&out);

@@ -239,7 +239,7 @@ s_begin_request (stint_client_t *self, stp_command_t command, uint64_t number)
     int64_t deadline = stint_client_begin (self, self->timeout_ms);
     stint_dealer_release (&self->dealer, &self->answer);
     stint_dealer_release (&self->dealer, &self->parcel);
-    stint_wire_begin (&self->out, command, 0);
+    stint_wire_begin (&self->out, command);
     stint_client_value (self, 'r', number);
     self->request = number;
     return deadline;

@@ -43,7 +43,7 @@ s_request_open (stint_client_t *client, const char *group, const char *name)
         return status;
     stint_dealer_release (&client->dealer, &client->answer);
     client->request = stint_client_number (client);
-    stint_wire_begin (&client->out, STP_BATCH, 3);
+    stint_wire_begin (&client->out, STP_BATCH);
     stint_wire_number (&client->out, 'r', client->request);
     stint_wire_text (&client->out, 'g', group);
     stint_wire_text (&client->out, 'n', name);

@@ -74,7 +74,7 @@ stint_batch_ask (stint_batch_t *self, uint32_t window)
     stint_writer_t out = {NULL, 0, 0};
     if (self->greeting != greeting)
         self->collect = stint_client_number (client);
-    stint_wire_begin (&out, STP_COLLECT, self->keeps_failed ? 5 : 4);
+    stint_wire_begin (&out, STP_COLLECT);
     stint_wire_number (&out, 'r', self->collect);
     stint_wire_number (&out, 'b', self->number);
     stint_wire_number (&out, 'c', window);
@@ -124,7 +124,7 @@ s_look_for_others (stint_batch_t *self)
 {
     stint_writer_t out = {NULL, 0, 0};
     self->look = stint_client_number (self->client);
-    stint_wire_begin (&out, STP_QUERY, 3);
+    stint_wire_begin (&out, STP_QUERY);
     stint_wire_number (&out, 'r', self->look);
     stint_wire_text (&out, 'o', "batches");
     stint_wire_number (&out, 'b', self->number);

@@ -60,7 +60,7 @@ stint_calls_push (stint_client_t *client, const char *group, uint64_t batch,
 {
     assert (group && count > 0 && count <= STINT_LIST_MAX);
     stint_client_begin (client, -1);
-    stint_wire_begin (&client->out, STP_PUSH, 0);
+    stint_wire_begin (&client->out, STP_PUSH);
     stint_client_value (client, 'p', UINT64_MAX);
     assert (client->out.size == STINT_CALLS_PRODUCER_AT + 8);
     stint_client_value (client, 's', UINT64_MAX);

@@ -106,7 +106,7 @@ s_withdraw (const stint_call_t *self)
     if (self->command != STP_COLLECT || self->sends == 0)
         return;
     stint_writer_t out = {NULL, 0, 0};
-    stint_wire_begin (&out, STP_COLLECT, 2);
+    stint_wire_begin (&out, STP_COLLECT);
     stint_wire_number (&out, 'r', self->request);
     stint_wire_text (&out, 'o', "forget");
     stint_dealer_send_bytes (&self->client->dealer, stint_writer_bytes (&out));

@@ -153,7 +153,7 @@ s_write_header (const stint_pushes_t *self, const stint_push_t *push, stint_byte
 {
     stint_writer_t out = {NULL, 0, 0};
     bool alone = self->alone && push->batch == self->batch;
-    stint_wire_begin (&out, STP_PUSH, 5u + (push->batch > 0) + alone);
+    stint_wire_begin (&out, STP_PUSH);
     stint_wire_number (&out, 'r', push->request);
     stint_wire_string (&out, 'g', group);
     stint_wire_number (&out, 'p', self->producer);

@@ -3,11 +3,7 @@
 
 #include "client/library/stint_client_request.h"
 
-#include <assert.h>
-
 #include "client/library/stint_client_self.h"
-
-#define COUNT_AT 5  //  Offset of the number of fields, 0x80 to 0x8f, in a message
 
 uint64_t
 stint_client_number (stint_client_t *self)
@@ -19,8 +15,6 @@ stint_writer_t *
 stint_client_field (stint_client_t *self, char letter)
 {
     stint_wire_field (&self->out, letter);
-    self->out.data [COUNT_AT]++;
-    assert (self->out.data [COUNT_AT] < 0x90);
     return &self->out;
 }
 

@@ -59,7 +59,7 @@ s_ask (stint_route_t *self)
     if (self->passing < 0)
         return true;
     stint_writer_t out = {NULL, 0, 0};
-    stint_wire_begin (&out, STP_DIRECT, 1);
+    stint_wire_begin (&out, STP_DIRECT);
     stint_wire_number (&out, 'w', self->token);
     bool sent = stint_route_send_bytes (self, stint_writer_bytes (&out));
     stint_writer_clear (&out);

@@ -404,7 +404,7 @@ stint_shm_fold (stint_shm_t *self, zmq_msg_t *frames, size_t count, stint_writer
         index++;
     if (index == count)
         return false;
-    stint_wire_begin (out, STP_MEMORY, 1);
+    stint_wire_begin (out, STP_MEMORY);
     size_t list = stint_wire_list (out);
     for (index = 0; index < count; index++) {
         stint_item_t item = {.id = s_place (self, &frames [index])};

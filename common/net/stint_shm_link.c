@@ -103,7 +103,7 @@ stint_shm_link_offer (stint_shm_link_t *self, uint64_t salt, stint_writer_t *out
         return false;
     if (!opens)
         self->state = self->state == STINT_SHM_REFUSED ? STINT_SHM_ASKED : STINT_SHM_AGREED;
-    stint_wire_begin (out, STP_MEMORY, opens ? 2 : 1);
+    stint_wire_begin (out, STP_MEMORY);
     if (opens)
         stint_wire_number (out, 'i', self->offer.file);
     stint_wire_number (out, 'w', self->offer.token);

@@ -403,19 +403,45 @@ stint_wire_next_group (stint_message_t *self, stint_bytes_t *group)
 //  ---------------------------------------------------------------------------------
 //  Writing
 
+#define MAP_AT 5        //  Offset of the map, behind magic, version and command
+#define MAP_OF_15 0x8f  //  Header of the largest map that msgpack counts in one byte
+#define MAP_OF_16 "\xde\0\x10"  //  Header of the next larger map
+
 void
-stint_wire_begin (stint_writer_t *out, stp_command_t command, uint32_t fields)
+stint_wire_begin (stint_writer_t *out, stp_command_t command)
 {
     const uint8_t magic [] = {'S', 'T', 'P', STINT_WIRE_VERSION, (uint8_t) command};
     out->size = 0;
     stint_write_raw (out, (stint_bytes_t){magic, sizeof magic});
-    stint_write_map (out, fields);
+    stint_write_map (out, 0);
+}
+
+//  Adds one to the size in the header of the message's map, without reading the values.
+
+static void
+s_count_field (stint_writer_t *out)
+{
+    assert (out->size > MAP_AT);
+    stint_writer_reserve (out, 2);
+    uint8_t *map = out->data + MAP_AT;
+    if (*map < MAP_OF_15)
+        map [0]++;
+    else if (*map == MAP_OF_15) {
+        memmove (map + 3, map + 1, out->size - MAP_AT - 1);
+        memcpy (map, MAP_OF_16, 3);
+        out->size += 2;
+    }
+    else {
+        assert (map [2] < UINT8_MAX);
+        map [2]++;
+    }
 }
 
 void
 stint_wire_field (stint_writer_t *out, char letter)
 {
     const uint8_t text [] = {0xa1, (uint8_t) letter};
+    s_count_field (out);
     stint_write_raw (out, (stint_bytes_t){text, sizeof text});
 }
 

@@ -82,8 +82,10 @@ bool stint_wire_name_valid (stint_bytes_t name);
 //  ---------------------------------------------------------------------------------
 //  Encoding, field by field. Lists are opened, filled with stint_wire_put, and closed.
 
-//  Begins a message: empties the writer and writes magic, version, command and map header.
-void stint_wire_begin (stint_writer_t *out, stp_command_t command, uint32_t fields);
+//  Begins a message: empties the writer and writes magic, version, command and an empty
+//  map. The functions below count the fields that they add. A list is closed before the
+//  next field.
+void stint_wire_begin (stint_writer_t *out, stp_command_t command);
 
 void stint_wire_number (stint_writer_t *out, char letter, uint64_t value);
 void stint_wire_string (stint_writer_t *out, char letter, stint_bytes_t value);

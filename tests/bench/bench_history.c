@@ -23,9 +23,9 @@ static int64_t s_now = INT64_C (1700000000000);
 static uint64_t s_written;  //  Bytes of all blocks
 
 static void
-s_begin (stp_command_t command, uint32_t fields)
+s_begin (stp_command_t command)
 {
-    stint_wire_begin (&s_message, command, fields + 1);
+    stint_wire_begin (&s_message, command);
     stint_wire_number (&s_message, 'r', 1);
 }
 
@@ -55,7 +55,7 @@ static void
 s_push (uint32_t client, uint64_t sequence, uint32_t count)
 {
     static const uint8_t payload [64];
-    s_begin (STP_PUSH, 4);
+    s_begin (STP_PUSH);
     stint_wire_text (&s_message, 'g', "bread");
     stint_wire_number (&s_message, 'p', 1);
     stint_wire_number (&s_message, 's', sequence);
@@ -70,7 +70,7 @@ static void
 s_work (uint32_t client, uint32_t verdict)
 {
     uint32_t worker = core_open (s_core, s_now, NULL);
-    s_begin (STP_READY, 3);
+    s_begin (STP_READY);
     stint_wire_number (&s_message, 'w', 1);
     stint_wire_number (&s_message, 'c', LIST);
     stint_wire_field (&s_message, 'h');
@@ -79,7 +79,7 @@ s_work (uint32_t client, uint32_t verdict)
     s_send (worker);
     for (uint64_t turn = 0; turn < TURNS; turn++) {
         s_push (client, 1 + turn * LIST, LIST);
-        s_begin (STP_RESULT, 1);
+        s_begin (STP_RESULT);
         size_t list = stint_wire_list (&s_message);
         for (const reply_t *task = s_out.replies; task < s_out.replies + s_out.count;
              task++) {
@@ -96,7 +96,7 @@ s_work (uint32_t client, uint32_t verdict)
 static void
 s_set_mark (const char *kind, const char *name, const char *text)
 {
-    s_begin (STP_MARK, 5);
+    s_begin (STP_MARK);
     stint_wire_text (&s_message, 'o', *kind ? "set" : "began");
     stint_wire_text (&s_message, 'g', name);
     stint_wire_text (&s_message, 'n', name);

@@ -126,7 +126,7 @@ soak_send (zmtp_t *to, const stint_writer_t *header)
 static inline void
 soak_send_bare (zmtp_t *to, stint_writer_t *header, stp_command_t command)
 {
-    stint_wire_begin (header, command, 0);
+    stint_wire_begin (header, command);
     soak_send (to, header);
 }
 

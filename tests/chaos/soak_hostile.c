@@ -114,7 +114,7 @@ s_push (s_hostile_t *self, uint32_t count, size_t size)
     stint_writer_t *out = &self->writer;
     stint_item_t item = {.body = {self->body, size}};
     bool large = size > STINT_INLINE_MAX;
-    stint_wire_begin (out, STP_PUSH, self->batch ? 6 : 5);
+    stint_wire_begin (out, STP_PUSH);
     stint_wire_number (out, 'r', self->sequence);
     stint_wire_text (out, 'g', self->group);
     stint_wire_number (out, 'p', (uint64_t) getpid ());
@@ -136,7 +136,7 @@ s_push (s_hostile_t *self, uint32_t count, size_t size)
 static void
 s_ask (s_hostile_t *self)
 {
-    stint_wire_begin (&self->writer, STP_QUERY, 4);
+    stint_wire_begin (&self->writer, STP_QUERY);
     stint_wire_number (&self->writer, 'r', self->sequence++);
     stint_wire_text (&self->writer, 'o', "tasks");
     stint_wire_text (&self->writer, 'g', self->group);
@@ -210,7 +210,7 @@ s_hoard (s_hostile_t *self)
 {
     stint_writer_t *out = &self->writer;
     s_open (self);
-    stint_wire_begin (out, STP_BATCH, 3);
+    stint_wire_begin (out, STP_BATCH);
     stint_wire_number (out, 'r', 1);
     stint_wire_text (out, 'g', self->group);
     stint_wire_text (out, 'n', "hoard");
@@ -219,7 +219,7 @@ s_hoard (s_hostile_t *self)
         s_write (self, 1000);
         s_listen (self, 1000);
     }
-    stint_wire_begin (out, STP_COLLECT, 3);
+    stint_wire_begin (out, STP_COLLECT);
     stint_wire_number (out, 'r', 2);
     stint_wire_number (out, 'b', self->batch);
     stint_wire_number (out, 'c', 65536);

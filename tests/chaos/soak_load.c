@@ -73,7 +73,7 @@ static void
 s_collect (s_load_t *self)
 {
     bool first = self->told_at == 0;
-    stint_wire_begin (&self->writer, STP_COLLECT, first ? 3 : 4);
+    stint_wire_begin (&self->writer, STP_COLLECT);
     stint_wire_number (&self->writer, 'r', 1);
     stint_wire_number (&self->writer, 'b', self->batch);
     stint_wire_number (&self->writer, 'c', 65536);
@@ -137,7 +137,7 @@ s_push (s_load_t *self, s_producer_t *producer, uint32_t count)
     producer->count = count;
     producer->asked_at = self->now;
     stint_writer_t *out = &self->writer;
-    stint_wire_begin (out, STP_PUSH, 6);
+    stint_wire_begin (out, STP_PUSH);
     stint_wire_number (out, 'r', producer->first + 1);
     stint_wire_text (out, 'g', self->group);
     stint_wire_number (out, 'p', producer->id);
@@ -304,7 +304,7 @@ s_open (s_load_t *self)
         producer->id = soak_mix ((uint64_t) self->now + index) | 1;
         producer->sequence = 1;
     }
-    stint_wire_begin (&self->writer, STP_BATCH, 3);
+    stint_wire_begin (&self->writer, STP_BATCH);
     stint_wire_number (&self->writer, 'r', 1);
     stint_wire_text (&self->writer, 'g', self->group);
     stint_wire_text (&self->writer, 'n', name);

@@ -90,7 +90,7 @@ static void
 s_say_ready (s_crowd_t *self, s_peer_t *peer)
 {
     stint_writer_t *out = &self->writer;
-    stint_wire_begin (out, STP_READY, 4);
+    stint_wire_begin (out, STP_READY);
     stint_wire_number (out, 'r', 1);
     stint_wire_number (out, 'w', peer->number);
     stint_wire_field (out, 'h');
@@ -105,7 +105,7 @@ s_say_push (s_crowd_t *self)
 {
     stint_writer_t *out = &self->writer;
     stint_item_t item = {.body = stint_bytes_of ("a task of the crowd")};
-    stint_wire_begin (out, STP_PUSH, 5);
+    stint_wire_begin (out, STP_PUSH);
     stint_wire_number (out, 'r', 1);
     stint_wire_text (out, 'g', self->group);
     stint_wire_number (out, 'p', s_client (self)->number);
@@ -119,7 +119,7 @@ s_say_push (s_crowd_t *self)
 static void
 s_say_collect (s_crowd_t *self)
 {
-    stint_wire_begin (&self->writer, STP_COLLECT, 2);
+    stint_wire_begin (&self->writer, STP_COLLECT);
     stint_wire_number (&self->writer, 'r', 2);
     stint_wire_number (&self->writer, 'i', self->task);
     soak_send (&s_client (self)->wire, &self->writer);
@@ -157,7 +157,7 @@ s_do_tasks (s_crowd_t *self, s_peer_t *peer, stint_message_t *message)
     stint_writer_t *out = &self->writer;
     stint_item_t item;
     uint32_t count = 0;
-    stint_wire_begin (out, STP_RESULT, 2);
+    stint_wire_begin (out, STP_RESULT);
     stint_wire_number (out, 'r', 2);
     size_t where = stint_wire_list (out);
     for (; stint_wire_next (message, &item); count++) {

@@ -22,7 +22,7 @@ s_draw_query (rig_t *rig, uint64_t *chance)
     static const char *const queries [] = {"events", "lost", "marks", "rates"};
     const uint64_t numbers [] = {0, 1, 2, (uint64_t) rig->now, UINT64_MAX};
     bool grouped = s_draw (chance, 2);
-    rig_begin (rig, STP_QUERY, 3u + grouped);
+    rig_begin (rig, STP_QUERY);
     rig_number (rig, 'r', 1);
     rig_text (rig, 'o', ONE_OF (chance, queries));
     char letter = "aciw" [s_draw (chance, 4)];
@@ -44,7 +44,7 @@ draw_mark (rig_t *rig, uint64_t seed)
         return;
     }
     bool grouped = s_draw (&seed, 2);
-    rig_begin (rig, STP_MARK, 5u + grouped);
+    rig_begin (rig, STP_MARK);
     rig_number (rig, 'r', 1);
     rig_text (rig, 'o', ONE_OF (&seed, operations));
     rig_text (rig, 'n', ONE_OF (&seed, s_texts));

@@ -143,7 +143,7 @@ s_build_step (s_draw_t *self, size_t operation)
     rig_t *rig = self->rig;
     self->task = s_task (self, *s_operations [operation].members == 'f');
     bool grouped = strpbrk (s_operations [operation].members, "st");
-    rig_begin (rig, STP_STEP, 6u + s_operations [operation].value + grouped);
+    rig_begin (rig, STP_STEP);
     if (grouped)
         rig_text (rig, 'g', s_name (self));
     rig_number (rig, 'r', 1);
@@ -160,7 +160,7 @@ static void
 s_build_retry (s_draw_t *self)
 {
     const task_t *task = s_task (self, false);
-    rig_begin (self->rig, STP_RETRY, 3);
+    rig_begin (self->rig, STP_RETRY);
     rig_number (self->rig, 'r', 1);
     if (task->id && s_draw (self, 2))
         rig_text (self->rig, 'g', core_group_name (self->rig->core, task->group));
@@ -176,7 +176,7 @@ s_build_seal (s_draw_t *self)
 {
     const batch_pool_t *batches = &self->rig->core->batches.batches;
     const batch_t *batch = &batches->pool [s_draw (self, batches->used + 1)];
-    rig_begin (self->rig, STP_BATCH, 4);
+    rig_begin (self->rig, STP_BATCH);
     rig_number (self->rig, 'r', 1);
     rig_text (self->rig, 'g', core_group_name (self->rig->core, batch->group));
     rig_text (self->rig, 'n', batch->name);

@@ -96,7 +96,7 @@ s_go_on (rig_t *rig)
     rig_turn (rig);
     uint32_t session = core_open (rig->core, rig->now, NULL);
     rig->peers [session]++;
-    rig_begin (rig, STP_READY, 4);
+    rig_begin (rig, STP_READY);
     rig_number (rig, 'r', 1);
     rig_number (rig, 'w', 1);
     rig_number (rig, 'c', 10);

@@ -148,7 +148,7 @@ s_write (s_play_t *self, stp_command_t command)
             letters [strlen (letters)] = extra [0];
     }
     self->frames = 0;
-    stint_wire_begin (&self->out, command, (uint32_t) strlen (letters));
+    stint_wire_begin (&self->out, command);
     for (size_t index = 0; letters [index]; index++) {
         if (letters [index] == 't')
             s_put_list (self, command);

@@ -396,7 +396,7 @@ s_send (s_play_t *self, uint32_t session, stp_command_t command)
         count--;
         letters [s_draw (self, count + 1)] = letters [count];
     }
-    rig_begin (self->rig, command, (uint32_t) count);
+    rig_begin (self->rig, command);
     for (size_t index = 0; index < count; index++) {
         if (letters [index] == 't')
             s_put_list (self, command);

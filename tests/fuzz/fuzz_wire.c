@@ -293,7 +293,7 @@ s_member (const stint_message_t *message, size_t field)
 static void
 s_rewrite (stint_message_t *message, stint_writer_t *out)
 {
-    stint_wire_begin (out, message->command, (uint32_t) __builtin_popcount (message->has));
+    stint_wire_begin (out, message->command);
     for (size_t field = 0; field < FIELDS; field++) {
         char letter = s_fields [field].letter;
         if (!stint_wire_has (message, letter))

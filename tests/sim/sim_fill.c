@@ -76,7 +76,7 @@ s_write_list (stp_command_t command, const stint_item_t *item, uint32_t count)
 static void
 s_push (s_fill_t *self, const char *group, uint32_t count, uint32_t size)
 {
-    stint_wire_begin (&s_out, STP_PUSH, 5);
+    stint_wire_begin (&s_out, STP_PUSH);
     stint_wire_number (&s_out, 'r', 1);
     stint_wire_text (&s_out, 'g', group);
     stint_wire_number (&s_out, 'p', 1);
@@ -94,7 +94,7 @@ static void
 s_join (s_fill_t *self, uint64_t worker, uint32_t former)
 {
     uint32_t session = core_open (self->sim->broker.core, self->sim->broker.now, NULL);
-    stint_wire_begin (&s_out, STP_READY, 5);
+    stint_wire_begin (&s_out, STP_READY);
     stint_wire_number (&s_out, 'r', TASKS + 1);
     stint_wire_number (&s_out, 'w', worker);
     stint_wire_number (&s_out, 'c', 1 + s_draw (self, 8));
@@ -135,7 +135,7 @@ s_work (s_fill_t *self)
                              .fence = attempt->fence,
                              .body = {s_body, attempt->size}};
         attempt->sent = true;
-        stint_wire_begin (&s_out, STP_RESULT, 2);
+        stint_wire_begin (&s_out, STP_RESULT);
         stint_wire_number (&s_out, 'r', index + 1);
         s_write_list (STP_RESULT, &item, 1);
         s_send (self->sim, attempt->session);
@@ -258,7 +258,7 @@ s_drop (s_fill_t *self)
     sim_story (sim, "operator", 0,
                "drops results after %u tasks; %lu of %lu bytes are used", done,
                sim->disk.kept, sim->disk.owned);
-    stint_wire_begin (&s_out, STP_DROP, 2);
+    stint_wire_begin (&s_out, STP_DROP);
     stint_wire_number (&s_out, 'r', 1);
     stint_wire_text (&s_out, 'g', "scan");
     s_send (sim, self->client);

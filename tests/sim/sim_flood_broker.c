@@ -54,7 +54,7 @@ sim_flood_join (sim_t *self, uint32_t slots)
     char offers [32];
     uint32_t session = core_open (self->broker.core, self->broker.now, NULL);
     snprintf (offers, sizeof offers, "cpu=%u slow", slots);
-    stint_wire_begin (&s_out, STP_READY, 5);
+    stint_wire_begin (&s_out, STP_READY);
     stint_wire_number (&s_out, 'r', 1);
     stint_wire_number (&s_out, 'w', session);
     stint_wire_number (&s_out, 'c', slots);
@@ -74,7 +74,7 @@ void
 sim_flood_push (sim_t *self, uint32_t client, uint64_t sequence,
                 const sim_flood_task_t *task)
 {
-    stint_wire_begin (&s_out, STP_PUSH, 6);
+    stint_wire_begin (&s_out, STP_PUSH);
     stint_wire_number (&s_out, 'r', sequence);
     stint_wire_text (&s_out, 'g', task->group);
     stint_wire_number (&s_out, 'p', 1);
@@ -93,7 +93,7 @@ sim_flood_push (sim_t *self, uint32_t client, uint64_t sequence,
 void
 sim_flood_finish (sim_t *self, const reply_t *given)
 {
-    stint_wire_begin (&s_out, STP_RESULT, 2);
+    stint_wire_begin (&s_out, STP_RESULT);
     stint_wire_number (&s_out, 'r', given->id);
     s_send_item (self, given->session, STP_RESULT,
                  &(stint_item_t){.id = given->id, .fence = given->fence});

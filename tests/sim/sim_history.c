@@ -49,7 +49,7 @@ static void
 s_write (const sim_message_t *message, stint_writer_t *out)
 {
     static const char *const operations [] = {"set", "remove", "began", "ended"};
-    stint_wire_begin (out, STP_MARK, 5);
+    stint_wire_begin (out, STP_MARK);
     stint_wire_number (out, 'r', message->request);
     stint_wire_text (out, 'o', operations [message->setting]);
     stint_wire_text (out, 'g', sim_groups [message->group]);

@@ -126,7 +126,7 @@ sim_lock_write (const sim_message_t *message, stint_writer_t *out)
     static const char *const what [] = {"take", "take", "keep", "release", "break", "put"};
     bool takes = message->setting == TAKE || message->setting == TRY;
     bool puts = message->setting == PUT;
-    stint_wire_begin (out, STP_LOCK, takes ? 7 : puts ? 6 : 5);
+    stint_wire_begin (out, STP_LOCK);
     stint_wire_number (out, 'r', message->request);
     stint_wire_text (out, 'o', what [message->setting]);
     stint_wire_text (out, 'n', s_locks [message->group].name);

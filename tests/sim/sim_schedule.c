@@ -53,7 +53,7 @@ s_write (const sim_message_t *message, stint_writer_t *out)
     static const char *const ways [] = {"skip", "once", "all"};
     char text [32];
     bool sets = message->setting == SET;
-    stint_wire_begin (out, STP_SCHEDULE, sets ? 7 : 3);
+    stint_wire_begin (out, STP_SCHEDULE);
     stint_wire_number (out, 'r', message->request);
     stint_wire_text (out, 'o', what [message->setting]);
     snprintf (text, sizeof text, "s%lu", message->sequence);

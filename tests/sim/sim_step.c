@@ -68,7 +68,7 @@ sim_step_write (const sim_message_t *message, stint_writer_t *out)
     static const char *const keys [] = {"", "m-1", "m-2"};
     bool once = message->setting == SIM_BEGIN && message->group == SIM_TRANSFER;
     bool children = message->setting == SIM_CHILDREN;
-    stint_wire_begin (out, STP_STEP, 6 + message->item_count + children);
+    stint_wire_begin (out, STP_STEP);
     if (children)
         stint_wire_text (out, 'g', sim_groups [message->groups]);
     stint_wire_number (out, 'r', message->request);

@@ -128,7 +128,7 @@ s_write_push (const sim_message_t *message)
 {
     bool terms = sim_terms_any (&message->terms) && !message->terms.own;
     bool placed = message->batch && message->before;
-    stint_wire_begin (&s_header, STP_PUSH, 5u + (message->batch > 0) + terms + placed);
+    stint_wire_begin (&s_header, STP_PUSH);
     stint_wire_number (&s_header, 'r', message->request);
     stint_wire_text (&s_header, 'g', sim_groups [message->group]);
     stint_wire_number (&s_header, 'p', message->producer);
@@ -146,7 +146,7 @@ s_write_push (const sim_message_t *message)
 static void
 s_write_ready (const sim_t *self, const sim_message_t *message)
 {
-    stint_wire_begin (&s_header, STP_READY, 8u + message->more + (message->sequence > 0));
+    stint_wire_begin (&s_header, STP_READY);
     stint_wire_text (&s_header, 'o', sim_clean_up_confirms (message->id) ? "confirm" : "");
     stint_wire_field (&s_header, 'f');
     stint_write_map (&s_header, 2);
@@ -196,7 +196,7 @@ s_write_group (const sim_message_t *message)
                                             "key_bytes"};
     bool notes = (message->setting == SIM_PAUSED || message->setting == SIM_DRAINING)
                  && message->cursor > 0;
-    stint_wire_begin (&s_header, STP_GROUP, (message->setting ? 4 : 3) + 2u * notes);
+    stint_wire_begin (&s_header, STP_GROUP);
     stint_wire_number (&s_header, 'r', message->request);
     stint_wire_text (&s_header, 'g', sim_groups [message->group]);
     stint_wire_text (&s_header, 'o', message->setting ? "set" : "remove");
@@ -218,7 +218,7 @@ s_write_query (const sim_message_t *message)
     static const char *const operations [] = {"ping",    "status", "groups", "workers",
                                               "batches", "tasks",  "task",   "nonsense",
                                               "explain", "output", "runs"};
-    stint_wire_begin (&s_header, STP_QUERY, 5u + (message->batch > 0));
+    stint_wire_begin (&s_header, STP_QUERY);
     if (message->batch)
         stint_wire_number (&s_header, 'b', message->batch);
     stint_wire_number (&s_header, 'r', message->request);
@@ -240,7 +240,7 @@ s_write_batch (const sim_message_t *message)
     char own [STINT_GROUP_MAX + 1];  //  Name of the batch of a step
     snprintf (own, sizeof own, "%lu.%s.%lu", message->id, sim_step_text (SIM_PAGES),
               message->producer);
-    stint_wire_begin (&s_header, STP_BATCH, 3u + (operation != NULL) + (values > 0));
+    stint_wire_begin (&s_header, STP_BATCH);
     stint_wire_number (&s_header, 'r', message->request);
     stint_wire_text (&s_header, 'g', sim_groups [message->group]);
     stint_wire_text (&s_header, 'n', message->id ? own : sim_groups [message->setting]);
@@ -265,7 +265,7 @@ s_write_collect (const sim_t *self, const sim_message_t *message)
 {
     bool keeps =
         message->batch && sim_keeps_failed (sim_restore_batch (self, message->batch));
-    stint_wire_begin (&s_header, STP_COLLECT, message->batch ? 4 + keeps : 2);
+    stint_wire_begin (&s_header, STP_COLLECT);
     stint_wire_number (&s_header, 'r', message->request);
     if (!message->batch) {
         stint_wire_number (&s_header, 'i', message->id);
@@ -286,8 +286,7 @@ s_write_many (const sim_message_t *message)
 {
     bool many = message->more;
     bool from = message->sequence > 0;
-    uint32_t fields = many ? 3u + (message->setting > 0) + (message->batch > 0) : 2u + from;
-    stint_wire_begin (&s_header, message->command, fields);
+    stint_wire_begin (&s_header, message->command);
     stint_wire_number (&s_header, 'r', message->request);
     if (!many) {
         stint_wire_number (&s_header, 'i', message->id);
@@ -307,7 +306,7 @@ s_write_many (const sim_message_t *message)
 static void
 s_write_worker (const sim_message_t *message)
 {
-    stint_wire_begin (&s_header, STP_WORKER, 3);
+    stint_wire_begin (&s_header, STP_WORKER);
     stint_wire_number (&s_header, 'r', message->request);
     stint_wire_text (&s_header, 'o', "drain");
     stint_wire_number (&s_header, 'w', message->id);
@@ -318,11 +317,8 @@ s_write_other (const sim_message_t *message)
 {
     bool written = message->command == STP_WRITTEN;
     bool requests = message->command == STP_RESULT || written;
-    bool lists = message->command == STP_RESULT || message->command == STP_RETURN
-                 || message->command == STP_PROGRESS || written;
     bool counts = message->command == STP_CREDIT;
-    stint_wire_begin (&s_header, message->command,
-                      (uint32_t) requests + lists + counts + written);
+    stint_wire_begin (&s_header, message->command);
     if (requests)
         stint_wire_number (&s_header, 'r', message->request);
     if (counts)

@@ -70,7 +70,7 @@ static const rig_said_t *
 s_push (after_client_t *self, const after_push_wish_t *wish)
 {
     rig_t *rig = self->rig;
-    rig_begin (rig, STP_PUSH, 6 + (wish->batch > 0));
+    rig_begin (rig, STP_PUSH);
     rig_number (rig, 'r', self->sequence);
     rig_text (rig, 'g', "bread");
     rig_number (rig, 'p', 7);
@@ -129,7 +129,7 @@ s_answered (after_client_t *self)
 uint64_t
 after_batch (after_client_t *self, const char *name, bool seal)
 {
-    rig_begin (self->rig, STP_BATCH, 3 + seal);
+    rig_begin (self->rig, STP_BATCH);
     rig_number (self->rig, 'r', 1);
     rig_text (self->rig, 'g', "bread");
     rig_text (self->rig, 'n', name);
@@ -141,7 +141,7 @@ after_batch (after_client_t *self, const char *name, bool seal)
 void
 after_limit (after_client_t *self, const char *name, uint64_t most)
 {
-    rig_begin (self->rig, STP_BATCH, 4);
+    rig_begin (self->rig, STP_BATCH);
     rig_number (self->rig, 'r', 1);
     rig_text (self->rig, 'g', "bread");
     rig_text (self->rig, 'n', name);

@@ -193,7 +193,7 @@ scene_send (scene_t *self, void *peer)
 void
 scene_ask (scene_t *self, void *peer, const char *what)
 {
-    stint_wire_begin (&self->writer, STP_QUERY, 2);
+    stint_wire_begin (&self->writer, STP_QUERY);
     stint_wire_number (&self->writer, 'r', ++self->request);
     stint_wire_text (&self->writer, 'o', what);
     scene_send (self, peer);

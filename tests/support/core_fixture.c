@@ -392,9 +392,9 @@ rig_deaf (rig_t *self)
 //  Messages
 
 void
-rig_begin (rig_t *self, stp_command_t command, uint32_t fields)
+rig_begin (rig_t *self, stp_command_t command)
 {
-    stint_wire_begin (&self->header, command, fields);
+    stint_wire_begin (&self->header, command);
     self->frame_count = 0;
     self->list_count = 0;
     self->list = 0;
@@ -464,7 +464,7 @@ void
 rig_push (rig_t *self, uint32_t session, const char *group, uint64_t sequence,
           uint32_t count, const char *body)
 {
-    rig_begin (self, STP_PUSH, 5);
+    rig_begin (self, STP_PUSH);
     rig_number (self, 'r', sequence);
     rig_text (self, 'g', group);
     rig_number (self, 'p', 7);
@@ -477,10 +477,9 @@ rig_push (rig_t *self, uint32_t session, const char *group, uint64_t sequence,
 }
 
 void
-rig_begin_ready (rig_t *self, uint32_t fields, uint64_t worker, const char *group,
-                 uint64_t credit)
+rig_begin_ready (rig_t *self, uint64_t worker, const char *group, uint64_t credit)
 {
-    rig_begin (self, STP_READY, fields);
+    rig_begin (self, STP_READY);
     rig_number (self, 'r', 1);
     rig_number (self, 'w', worker);
     rig_number (self, 'c', credit);
@@ -491,7 +490,7 @@ void
 rig_ready (rig_t *self, uint32_t session, uint64_t worker, const char *group,
            uint64_t credit)
 {
-    rig_begin_ready (self, 4, worker, group, credit);
+    rig_begin_ready (self, worker, group, credit);
     rig_send (self, session);
     rig_turn (self);
 }
@@ -500,7 +499,7 @@ void
 rig_claim (rig_t *self, uint32_t session, uint64_t worker, const char *group,
            uint64_t credit, uint64_t id, uint64_t fence)
 {
-    rig_begin_ready (self, 5, worker, group, credit);
+    rig_begin_ready (self, worker, group, credit);
     rig_list (self);
     rig_item (self, STP_READY, &(stint_item_t){.id = id, .fence = fence});
     rig_send (self, session);
@@ -511,7 +510,7 @@ void
 rig_result (rig_t *self, uint32_t session, uint64_t id, uint64_t fence, uint32_t verdict,
             const char *body, uint64_t delay)
 {
-    rig_begin (self, STP_RESULT, 2);
+    rig_begin (self, STP_RESULT);
     rig_number (self, 'r', id);
     rig_list (self);
     rig_item (self, STP_RESULT,
@@ -529,7 +528,7 @@ rig_ask (rig_t *self, uint32_t session, stp_command_t command, const char *lette
          uint64_t one, uint64_t other, uint64_t third)
 {
     const uint64_t values [] = {one, other, third};
-    rig_begin (self, command, 1 + (uint32_t) strlen (letters));
+    rig_begin (self, command);
     rig_number (self, 'r', 99);
     for (size_t index = 0; index < 3 && letters [index]; index++)
         rig_number (self, letters [index], values [index]);
@@ -541,7 +540,7 @@ void
 rig_set (rig_t *self, uint32_t session, const char *group, const char *setting,
          uint64_t value)
 {
-    rig_begin (self, STP_GROUP, 4);
+    rig_begin (self, STP_GROUP);
     rig_number (self, 'r', 98);
     rig_text (self, 'g', group);
     rig_text (self, 'o', "set");
@@ -571,7 +570,7 @@ rig_worker (rig_t *self, uint64_t worker, uint64_t credit)
 void
 rig_beat (rig_t *self, uint32_t session)
 {
-    rig_begin (self, STP_HEARTBEAT, 0);
+    rig_begin (self, STP_HEARTBEAT);
     rig_send (self, session);
 }
 

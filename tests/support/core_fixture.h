@@ -71,8 +71,8 @@ void rig_destroy (rig_t **self_p);
 //  Returns the next random number, which is less than `limit` unless `limit` is 0.
 uint64_t rig_random (rig_t *self, uint64_t limit);
 
-//  Build a message with a given number of fields and a list, and send it to the core.
-void rig_begin (rig_t *self, stp_command_t command, uint32_t fields);
+//  Build a message with fields and a list, and send it to the core.
+void rig_begin (rig_t *self, stp_command_t command);
 void rig_number (rig_t *self, char letter, uint64_t value);
 void rig_text (rig_t *self, char letter, const char *text);
 void rig_groups (rig_t *self, const char *const *groups, uint32_t count);
@@ -117,8 +117,7 @@ void rig_push (rig_t *self, uint32_t session, const char *group, uint64_t sequen
 
 //  Send a worker's messages: the first fields of a READY, a READY with running attempts,
 //  a result, and a command with a list of attempts.
-void rig_begin_ready (rig_t *self, uint32_t fields, uint64_t worker, const char *group,
-                      uint64_t credit);
+void rig_begin_ready (rig_t *self, uint64_t worker, const char *group, uint64_t credit);
 void rig_ready (rig_t *self, uint32_t session, uint64_t worker, const char *group,
                 uint64_t credit);
 void rig_claim (rig_t *self, uint32_t session, uint64_t worker, const char *group,

@@ -64,7 +64,7 @@ s_send_push (story_t *self, story_producer_t *producer, const story_push_t *push
     rig_t *rig = self->rig;
     if (!producer->session)
         producer->session = rig_open (rig);
-    rig_begin (rig, STP_PUSH, push->batch ? 6 : 5);
+    rig_begin (rig, STP_PUSH);
     rig_number (rig, 'r', producer->id << 32 | push->sequence);
     rig_text (rig, 'g', story_groups [push->group]);
     rig_number (rig, 'p', producer->id);
@@ -158,7 +158,7 @@ story_join (story_t *self, story_worker_t *worker)
     worker->session = rig_open (rig);
     worker->silent = false;
     bool narrow = rig_random (rig, 4) == 0;
-    rig_begin (rig, STP_READY, narrow ? 6 : 5);
+    rig_begin (rig, STP_READY);
     rig_number (rig, 'r', ++self->request);
     rig_number (rig, 'w', worker->id);
     rig_number (rig, 'c', 1 + rig_random (rig, 8));
@@ -195,7 +195,7 @@ story_work (story_t *self, story_worker_t *worker)
     rig_t *rig = self->rig;
     if (!worker->session || worker->silent || worker->held_count == 0)
         return;
-    rig_begin (rig, STP_RESULT, 2);
+    rig_begin (rig, STP_RESULT);
     rig_number (rig, 'r', ++self->request);
     rig_list (rig);
     for (uint32_t index = 0; index < 3; index++) {
@@ -235,7 +235,7 @@ story_give_back (story_t *self, story_worker_t *worker)
     uint32_t index = (uint32_t) rig_random (rig, worker->held_count);
     if (worker->held [index].sent)
         return;
-    rig_begin (rig, STP_RETURN, 1);
+    rig_begin (rig, STP_RETURN);
     rig_list (rig);
     rig_item (rig, STP_RETURN,
               &(stint_item_t){.id = worker->held [index].id,
@@ -255,7 +255,7 @@ story_bye (story_t *self, story_worker_t *worker)
         return;
     uint64_t how = rig_random (rig, 4);
     if (how == 0) {
-        rig_begin (rig, STP_BYE, 0);
+        rig_begin (rig, STP_BYE);
         worker->held_count = 0;
         rig_send (rig, worker->session);
     }
@@ -278,7 +278,7 @@ story_open_batch (story_t *self, uint32_t index)
     story_batch_t *batch = &self->batches [index];
     if (!batch->session)
         batch->session = rig_open (self->rig);
-    rig_begin (self->rig, STP_BATCH, 3);
+    rig_begin (self->rig, STP_BATCH);
     rig_number (self->rig, 'r', 1);
     rig_text (self->rig, 'g', story_groups [index]);
     rig_text (self->rig, 'n', names [index]);
@@ -291,7 +291,7 @@ s_send_cursor (story_t *self, story_batch_t *batch)
     rig_t *rig = self->rig;
     if (rig_random (rig, 2) || self->calm)
         batch->cursor = batch->received;
-    rig_begin (rig, STP_COLLECT, 4);
+    rig_begin (rig, STP_COLLECT);
     rig_number (rig, 'r', batch->request);
     rig_number (rig, 'b', batch->id);
     rig_number (rig, 'c', 1 + rig_random (rig, 20));
@@ -327,7 +327,7 @@ story_cancel (story_t *self)
     if (!task || !producer->session)
         return;
     task->adopted_by = 0;
-    rig_begin (self->rig, STP_CANCEL, 2);
+    rig_begin (self->rig, STP_CANCEL);
     rig_number (self->rig, 'r', 0);
     rig_number (self->rig, 'i', task->id);
     rig_send (self->rig, producer->session);
@@ -340,7 +340,7 @@ story_watch (story_t *self)
     story_producer_t *producer = &self->producers [1];
     if (!task || !producer->session)
         return;
-    rig_begin (self->rig, STP_COLLECT, 2);
+    rig_begin (self->rig, STP_COLLECT);
     rig_number (self->rig, 'r', task->id);
     rig_number (self->rig, 'i', task->id);
     rig_send (self->rig, producer->session);
@@ -360,7 +360,7 @@ story_rule (story_t *self)
     if (!producer->session)
         return;
     bool removes = rig_random (rig, 3) == 0;
-    rig_begin (rig, STP_GROUP, removes ? 3 : 4);
+    rig_begin (rig, STP_GROUP);
     rig_number (rig, 'r', 0);
     rig_text (rig, 'g', story_groups [rig_random (rig, 3)]);
     rig_text (rig, 'o', removes ? "remove" : "set");
@@ -380,7 +380,7 @@ s_beat (rig_t *rig, uint32_t session)
 {
     if (!session)
         return;
-    rig_begin (rig, STP_HEARTBEAT, 0);
+    rig_begin (rig, STP_HEARTBEAT);
     rig_send (rig, session);
 }
 

@@ -191,7 +191,7 @@ fake_send_out (fake_t *self)
 void
 fake_greet (fake_t *self, uint64_t heartbeat_ms, uint64_t liveness)
 {
-    stint_wire_begin (&self->out, STP_HEARTBEAT, 2);
+    stint_wire_begin (&self->out, STP_HEARTBEAT);
     stint_wire_number (&self->out, 'u', heartbeat_ms);
     stint_wire_number (&self->out, 'y', liveness);
     fake_send_out (self);
@@ -200,14 +200,14 @@ fake_greet (fake_t *self, uint64_t heartbeat_ms, uint64_t liveness)
 void
 fake_bye (fake_t *self)
 {
-    stint_wire_begin (&self->out, STP_BYE, 0);
+    stint_wire_begin (&self->out, STP_BYE);
     fake_send_out (self);
 }
 
 void
 fake_accept (fake_t *self, uint64_t request, uint64_t id, uint64_t count)
 {
-    stint_wire_begin (&self->out, STP_ACCEPTED, 3);
+    stint_wire_begin (&self->out, STP_ACCEPTED);
     stint_wire_number (&self->out, 'r', request);
     stint_wire_number (&self->out, 'i', id);
     stint_wire_number (&self->out, 'c', count);
@@ -217,7 +217,7 @@ fake_accept (fake_t *self, uint64_t request, uint64_t id, uint64_t count)
 void
 fake_open (fake_t *self, uint64_t batch, uint64_t count, uint64_t cursor)
 {
-    stint_wire_begin (&self->out, STP_ACCEPTED, 4);
+    stint_wire_begin (&self->out, STP_ACCEPTED);
     stint_wire_number (&self->out, 'r', self->last.request);
     stint_wire_number (&self->out, 'b', batch);
     stint_wire_number (&self->out, 'c', count);
@@ -228,7 +228,7 @@ fake_open (fake_t *self, uint64_t batch, uint64_t count, uint64_t cursor)
 void
 fake_full (fake_t *self, uint64_t request, uint64_t delay_ms, const char *text)
 {
-    stint_wire_begin (&self->out, STP_FULL, 3);
+    stint_wire_begin (&self->out, STP_FULL);
     stint_wire_number (&self->out, 'r', request);
     stint_wire_number (&self->out, 'd', delay_ms);
     stint_wire_text (&self->out, 'm', text);
@@ -238,7 +238,7 @@ fake_full (fake_t *self, uint64_t request, uint64_t delay_ms, const char *text)
 void
 fake_error (fake_t *self, uint64_t request, const char *code, const char *text)
 {
-    stint_wire_begin (&self->out, STP_ERROR, request ? 3 : 2);
+    stint_wire_begin (&self->out, STP_ERROR);
     if (request)
         stint_wire_number (&self->out, 'r', request);
     stint_wire_text (&self->out, 'e', code);
@@ -249,7 +249,7 @@ fake_error (fake_t *self, uint64_t request, const char *code, const char *text)
 void
 fake_sequence (fake_t *self, uint64_t request, uint64_t sequence)
 {
-    stint_wire_begin (&self->out, STP_ERROR, 4);
+    stint_wire_begin (&self->out, STP_ERROR);
     stint_wire_number (&self->out, 'r', request);
     stint_wire_text (&self->out, 'e', "sequence");
     stint_wire_text (&self->out, 'm', "not the next one");
@@ -260,7 +260,7 @@ fake_sequence (fake_t *self, uint64_t request, uint64_t sequence)
 void
 fake_pong (fake_t *self)
 {
-    stint_wire_begin (&self->out, STP_STATE, 2);
+    stint_wire_begin (&self->out, STP_STATE);
     stint_wire_number (&self->out, 'r', self->last.request);
     stint_wire_field (&self->out, 'f');
     stint_write_map (&self->out, 1);
@@ -272,7 +272,7 @@ fake_pong (fake_t *self)
 void
 fake_outcomes (fake_t *self, uint64_t batch, uint64_t from, uint64_t to)
 {
-    stint_wire_begin (&self->out, STP_OUTCOME, 3);
+    stint_wire_begin (&self->out, STP_OUTCOME);
     stint_wire_number (&self->out, 'b', batch);
     stint_wire_number (&self->out, 'k', to);
     size_t list = stint_wire_list (&self->out);

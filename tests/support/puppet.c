@@ -182,7 +182,7 @@ s_send (puppet_t *self)
 void
 puppet_accept (puppet_t *self, uint64_t request, uint32_t heartbeat_ms, uint32_t liveness)
 {
-    stint_wire_begin (&self->writer, STP_ACCEPTED, liveness ? 3 : 1);
+    stint_wire_begin (&self->writer, STP_ACCEPTED);
     stint_wire_number (&self->writer, 'r', request);
     if (liveness) {
         stint_wire_number (&self->writer, 'u', heartbeat_ms);
@@ -201,7 +201,7 @@ puppet_welcome (puppet_t *self, uint32_t heartbeat_ms, uint32_t liveness)
 void
 puppet_tasks (puppet_t *self, uint64_t from, uint64_t to)
 {
-    stint_wire_begin (&self->writer, STP_TASK, 2);
+    stint_wire_begin (&self->writer, STP_TASK);
     stint_wire_text (&self->writer, 'g', "work");
     size_t list = stint_wire_list (&self->writer);
     for (uint64_t id = from; id <= to; id++) {
@@ -218,7 +218,7 @@ puppet_tasks (puppet_t *self, uint64_t from, uint64_t to)
 void
 puppet_refs (puppet_t *self, stp_command_t command, uint64_t from, uint64_t to)
 {
-    stint_wire_begin (&self->writer, command, 1);
+    stint_wire_begin (&self->writer, command);
     size_t list = stint_wire_list (&self->writer);
     for (uint64_t id = from; id <= to; id++) {
         stint_item_t item = {.id = id, .fence = 100 + id};
@@ -231,6 +231,6 @@ puppet_refs (puppet_t *self, stp_command_t command, uint64_t from, uint64_t to)
 void
 puppet_bare (puppet_t *self, stp_command_t command)
 {
-    stint_wire_begin (&self->writer, command, 0);
+    stint_wire_begin (&self->writer, command);
     s_send (self);
 }

@@ -10,7 +10,7 @@ rig_query (rig_t *self, uint32_t session, const char *what, const char *letters,
            const uint64_t *numbers, const char *reason)
 {
     rig_deaf (self);
-    rig_begin (self, STP_QUERY, 2 + (uint32_t) strlen (letters) + (reason != NULL));
+    rig_begin (self, STP_QUERY);
     rig_number (self, 'r', 3);
     rig_text (self, 'o', what);
     for (size_t index = 0; letters [index]; index++)

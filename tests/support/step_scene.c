@@ -28,7 +28,7 @@ step_scene_end (step_scene_t *self)
 void
 step_scene_say (step_scene_t *self, step_scene_ask_t ask)
 {
-    rig_begin (self->rig, STP_STEP, 6u + (ask.value != NULL) + (ask.group != NULL));
+    rig_begin (self->rig, STP_STEP);
     rig_number (self->rig, 'r', 5);
     rig_text (self->rig, 'o', ask.what);
     rig_number (self->rig, 'i', ask.task ? ask.task : 1);
@@ -125,7 +125,7 @@ void
 step_scene_wait (step_scene_t *self, const char *name, uint64_t use, const char *message,
                  uint64_t delay)
 {
-    rig_begin (self->rig, STP_STEP, 7);
+    rig_begin (self->rig, STP_STEP);
     rig_number (self->rig, 'r', 5);
     rig_text (self->rig, 'o', "wait");
     rig_number (self->rig, 'i', 1);

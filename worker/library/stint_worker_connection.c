@@ -111,7 +111,7 @@ s_send (stint_worker_connection_t *self)
 static void
 s_send_bare (stint_worker_connection_t *self, stp_command_t command)
 {
-    stint_wire_begin (&self->writer, command, 0);
+    stint_wire_begin (&self->writer, command);
     s_send (self);
 }
 
@@ -120,7 +120,7 @@ s_send_bare (stint_worker_connection_t *self, stp_command_t command)
 static void
 s_send_credit (stint_worker_connection_t *self)
 {
-    stint_wire_begin (&self->writer, STP_CREDIT, *self->unable ? 2 : 1);
+    stint_wire_begin (&self->writer, STP_CREDIT);
     stint_wire_number (&self->writer, 'c', self->capacity);
     if (*self->unable)
         stint_wire_text (&self->writer, 'm', self->unable);
@@ -154,7 +154,7 @@ s_send_return (stint_worker_connection_t *self, const stint_refs_t *refs)
 {
     for (uint32_t from = 0; self->dealer && from < refs->count;) {
         uint32_t to = s_chunk_end (refs, from);
-        stint_wire_begin (&self->writer, STP_RETURN, 1);
+        stint_wire_begin (&self->writer, STP_RETURN);
         s_write_refs (self, STP_RETURN, refs, from, to);
         s_send (self);
         from = to;
@@ -205,7 +205,7 @@ stint_worker_connection_send_usage (stint_worker_connection_t *self, stint_bytes
 {
     if (!self->dealer || !self->ready)
         return;
-    stint_wire_begin (&self->writer, STP_PROGRESS, 2);
+    stint_wire_begin (&self->writer, STP_PROGRESS);
     stint_wire_field (&self->writer, 'f');
     stint_write_raw (&self->writer, fields);
     s_write_refs (self, STP_PROGRESS, NULL, 0, 0);
@@ -220,7 +220,7 @@ stint_worker_connection_send_output (stint_worker_connection_t *self,
     stint_writer_t *out = &self->writer;
     if (!self->dealer || !self->ready)
         return;
-    stint_wire_begin (out, STP_WRITTEN, 3);
+    stint_wire_begin (out, STP_WRITTEN);
     stint_wire_number (out, 'r', peek->request);
     stint_wire_field (out, 'f');
     size_t map = stint_write_map_open (out);
@@ -268,8 +268,7 @@ s_write_ready (stint_worker_connection_t *self, const stint_refs_t *refs, uint32
     bool last = to == refs->count;
     bool offers = settings->offers && *settings->offers;
     bool idle = settings->idle_ms > 0;
-    uint32_t fields = 7u + (last ? 0 : 1) + (from > 0 ? 1 : 0) + (offers || idle ? 1 : 0);
-    stint_wire_begin (&self->writer, STP_READY, fields);
+    stint_wire_begin (&self->writer, STP_READY);
     stint_wire_number (&self->writer, 'r', ++self->request);
     stint_wire_number (&self->writer, 'w', settings->worker);
     stint_wire_field (&self->writer, 'h');

@@ -108,7 +108,7 @@ stint_outbox_new (uint64_t request, size_t header_bytes)
     self->request = request;
     zmq_msg_init (&self->header);
     stint_writer_reserve (&self->writer, header_bytes);
-    stint_wire_begin (&self->writer, STP_RESULT, 2);
+    stint_wire_begin (&self->writer, STP_RESULT);
     stint_wire_number (&self->writer, 'r', request);
     self->list_at = stint_wire_list (&self->writer);
     return self;

@@ -66,7 +66,7 @@ uint32_t
 stint_words_write (stint_word_t **word_p, stint_writer_t *out)
 {
     uint32_t count = 0;
-    stint_wire_begin (out, STP_PROGRESS, 1);
+    stint_wire_begin (out, STP_PROGRESS);
     size_t list = stint_wire_list (out);
     for (; *word_p && count < STINT_LIST_MAX; *word_p = (*word_p)->next) {
         stint_word_t *word = *word_p;

@@ -19,12 +19,12 @@ s_send (proxy_worker_t *self)
     stint_dealer_send_bytes (&self->dealer, stint_writer_bytes (&self->out));
 }
 
-//  Begins a request with this many further fields, and returns its number.
+//  Begins a request, and returns its number.
 
 static uint64_t
-s_begin (proxy_worker_t *self, stp_command_t command, uint32_t fields)
+s_begin (proxy_worker_t *self, stp_command_t command)
 {
-    stint_wire_begin (&self->out, command, 1 + fields);
+    stint_wire_begin (&self->out, command);
     stint_wire_number (&self->out, 'r', ++self->requests);
     return self->requests;
 }
@@ -32,7 +32,7 @@ s_begin (proxy_worker_t *self, stp_command_t command, uint32_t fields)
 static void
 s_ask_for_tasks (proxy_worker_t *self)
 {
-    self->query = s_begin (self, STP_QUERY, 4);
+    self->query = s_begin (self, STP_QUERY);
     stint_wire_text (&self->out, 'o', "tasks");
     stint_wire_number (&self->out, 'w', self->identity);
     stint_wire_number (&self->out, 'a', self->after);
@@ -59,7 +59,7 @@ static void
 s_begin_ready (proxy_worker_t *self, uint32_t at, uint32_t count, uint32_t all)
 {
     self->bytes = proxy_held_bytes (self->held);
-    self->ready = s_begin (self, STP_READY, 8);
+    self->ready = s_begin (self, STP_READY);
     stint_wire_number (&self->out, 'w', self->identity);
     stint_wire_text (&self->out, 'n', self->name);
     stint_wire_field (&self->out, 'h');
@@ -105,7 +105,7 @@ s_say_credit (proxy_worker_t *self)
     if (capacity == self->capacity)
         return;
     self->capacity = capacity;
-    stint_wire_begin (&self->out, STP_CREDIT, 1);
+    stint_wire_begin (&self->out, STP_CREDIT);
     stint_wire_number (&self->out, 'c', capacity);
     s_send (self);
 }
@@ -113,7 +113,7 @@ s_say_credit (proxy_worker_t *self)
 static void
 s_say_returns (proxy_worker_t *self)
 {
-    stint_wire_begin (&self->out, STP_RETURN, 1);
+    stint_wire_begin (&self->out, STP_RETURN);
     stint_wire_field (&self->out, 't');
     stint_write_array (&self->out, self->return_count);
     stint_write_raw (&self->out, stint_writer_bytes (&self->returns));
@@ -128,7 +128,7 @@ s_say_result (proxy_worker_t *self, proxy_wait_t *end)
     const stint_bytes_t nothing = {NULL, 0};
     stint_packet_t *packet = stint_dealer_packet (&self->dealer);
     stint_packet_add (packet, nothing, nothing);
-    uint64_t request = s_begin (self, STP_RESULT, 2);
+    uint64_t request = s_begin (self, STP_RESULT);
     stint_wire_number (&self->out, 'x', 1);
     size_t list = stint_wire_list (&self->out);
     uint32_t count = 0;
@@ -149,7 +149,7 @@ s_say_result (proxy_worker_t *self, proxy_wait_t *end)
 static void
 s_say_progress (proxy_worker_t *self)
 {
-    stint_wire_begin (&self->out, STP_PROGRESS, 1);
+    stint_wire_begin (&self->out, STP_PROGRESS);
     size_t list = stint_wire_list (&self->out);
     uint32_t count = 0;
     for (uint32_t at = 0; at < proxy_held_count (self->held) && count < STINT_LIST_MAX;
@@ -193,7 +193,7 @@ s_say_news (proxy_worker_t *self, int64_t now)
         s_say_progress (self);
     }
     if (self->pinging && !self->ping) {
-        self->ping = s_begin (self, STP_RESULT, 2);
+        self->ping = s_begin (self, STP_RESULT);
         stint_wire_number (&self->out, 'x', 1);
         stint_wire_field (&self->out, 't');
         stint_write_array (&self->out, 0);

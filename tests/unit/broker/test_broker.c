@@ -265,9 +265,9 @@ Test (broker, a_ready_behind_a_strangers_heartbeat_is_accepted)
     for (uint64_t worker = 1; worker <= 20; worker++) {
         void *peer = scene_peer (&scene);
         char text [32];
-        stint_wire_begin (&scene.writer, STP_HEARTBEAT, 0);
+        stint_wire_begin (&scene.writer, STP_HEARTBEAT);
         scene_send (&scene, peer);
-        stint_wire_begin (&scene.writer, STP_READY, 4);
+        stint_wire_begin (&scene.writer, STP_READY);
         stint_wire_number (&scene.writer, 'r', worker);
         stint_wire_number (&scene.writer, 'w', worker);
         stint_wire_field (&scene.writer, 'h');
@@ -299,7 +299,7 @@ Test (broker, a_peer_that_cannot_receive_its_direct_connection_is_answered)
     scene_expect_service (&scene, "nothing");
     int passing = stint_shm_pass_request (scene.endpoint, token);
     cr_assert_geq (passing, 0);
-    stint_wire_begin (&scene.writer, STP_DIRECT, 1);
+    stint_wire_begin (&scene.writer, STP_DIRECT);
     stint_wire_number (&scene.writer, 'w', token);
     scene_send (&scene, scene.friend);
     scene_answer (scene.friend, PATIENCE_MS, text);

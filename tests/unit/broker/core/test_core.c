@@ -138,7 +138,7 @@ Test (core, a_producer_is_forgotten_after_an_hour_of_silence)
 static void
 s_push_raw (uint64_t producer, uint64_t sequence, uint64_t batch, uint64_t delay)
 {
-    rig_begin (s_rig, STP_PUSH, batch ? 6 : 5);
+    rig_begin (s_rig, STP_PUSH);
     rig_number (s_rig, 'r', 1);
     rig_text (s_rig, 'g', "bread");
     rig_number (s_rig, 'p', producer);
@@ -175,7 +175,7 @@ Test (core, a_delay_beyond_all_bounds_is_malformed)
 
 Test (core, a_push_whose_third_task_is_broken_adds_none)
 {
-    rig_begin (s_rig, STP_PUSH, 5);
+    rig_begin (s_rig, STP_PUSH);
     rig_number (s_rig, 'r', 1);
     rig_text (s_rig, 'g', "bread");
     rig_number (s_rig, 'p', 7);
@@ -206,7 +206,7 @@ Test (core, a_delayed_task_is_not_given_out_early)
     uint32_t worker = rig_open (s_rig);
     rig_ready (s_rig, worker, 1, "bread", 5);
     for (int second = 0; second < 4; second++) {
-        rig_begin (s_rig, STP_HEARTBEAT, 0);
+        rig_begin (s_rig, STP_HEARTBEAT);
         rig_send (s_rig, worker);
         rig_pass (s_rig, 1000);
     }
@@ -320,7 +320,7 @@ Test (core, the_broker_is_full_of_tasks_groups_producers_and_bytes_on_their_way)
     rig_push (s_rig, s_client, "bread", 2, 1, body);
     rig_push (s_rig, s_client, "bread", 3, 0, "");
     s_refused ("malformed");
-    rig_begin (s_rig, STP_CANCEL, 2);
+    rig_begin (s_rig, STP_CANCEL);
     rig_number (s_rig, 'r', 1);
     rig_number (s_rig, 'i', 1);
     rig_send (s_rig, s_client);
@@ -389,7 +389,7 @@ Test (core, settings_that_are_none_are_invalid)
 static void
 s_group (const char *operation)
 {
-    rig_begin (s_rig, STP_GROUP, 3);
+    rig_begin (s_rig, STP_GROUP);
     rig_number (s_rig, 'r', 1);
     rig_text (s_rig, 'g', "bread");
     rig_text (s_rig, 'o', operation);
@@ -434,7 +434,7 @@ Test (core, a_group_that_holds_tasks_or_has_workers_is_not_removed)
 
 Test (core, a_group_whose_batch_holds_tasks_of_another_group_is_not_removed)
 {
-    rig_begin (s_rig, STP_BATCH, 3);
+    rig_begin (s_rig, STP_BATCH);
     rig_number (s_rig, 'r', 1);
     rig_text (s_rig, 'g', "cheese");
     rig_text (s_rig, 'n', "monday");
@@ -443,7 +443,7 @@ Test (core, a_group_whose_batch_holds_tasks_of_another_group_is_not_removed)
     uint64_t batch = rig_hear (s_rig, s_client, STP_ACCEPTED)->reply.batch;
     s_push_raw (7, 1, batch, 0);
     s_accepted (1, 1);
-    rig_begin (s_rig, STP_GROUP, 3);
+    rig_begin (s_rig, STP_GROUP);
     rig_number (s_rig, 'r', 1);
     rig_text (s_rig, 'g', "cheese");
     rig_text (s_rig, 'o', "remove");
@@ -554,18 +554,18 @@ Test (core, ten_thousand_old_tasks_are_forgotten_within_one_look)
 
 Test (core, what_is_not_understood_is_answered_and_counted)
 {
-    rig_begin (s_rig, STP_OUTCOME, 1);
+    rig_begin (s_rig, STP_OUTCOME);
     rig_list (s_rig);
     rig_send (s_rig, s_client);
     s_refused ("command");
-    rig_begin (s_rig, STP_CANCEL, 0);
+    rig_begin (s_rig, STP_CANCEL);
     rig_send (s_rig, s_client);
     s_refused ("malformed");
-    rig_begin (s_rig, STP_CANCEL, 0);
+    rig_begin (s_rig, STP_CANCEL);
     s_rig->header.data [4] = 0x7f;
     rig_send (s_rig, s_client);
     s_refused ("command");
-    rig_begin (s_rig, STP_CANCEL, 0);
+    rig_begin (s_rig, STP_CANCEL);
     s_rig->header.data [3] = 9;
     rig_send (s_rig, s_client);
     s_refused ("version");

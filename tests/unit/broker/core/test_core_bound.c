@@ -32,7 +32,7 @@ s_end_all (s_world_t *self, uint32_t verdict)
     rig_t *rig = self->rig;
     uint32_t count = 0;
     const rig_said_t *said;
-    rig_begin (rig, STP_RESULT, 2);
+    rig_begin (rig, STP_RESULT);
     rig_number (rig, 'r', self->round + 1);
     rig_list (rig);
     for (; (said = rig_hear (rig, self->worker, STP_TASK)) != NULL; count++)
@@ -75,7 +75,7 @@ s_set (s_world_t *self)
 static void
 s_say_lock (s_world_t *self, const char *what)
 {
-    rig_begin (self->rig, STP_LOCK, 6);
+    rig_begin (self->rig, STP_LOCK);
     rig_number (self->rig, 'r', 7);
     rig_text (self->rig, 'o', what);
     rig_text (self->rig, 'n', "crane");
@@ -100,7 +100,7 @@ s_lock (s_world_t *self)
 static void
 s_batch (s_world_t *self)
 {
-    rig_begin (self->rig, STP_BATCH, 4);
+    rig_begin (self->rig, STP_BATCH);
     rig_number (self->rig, 'r', 1);
     rig_text (self->rig, 'g', "bread");
     rig_text (self->rig, 'n', "monday");
@@ -121,7 +121,7 @@ s_come_and_go (s_world_t *self)
 static void
 s_schedule (s_world_t *self)
 {
-    rig_begin (self->rig, STP_SCHEDULE, 6);
+    rig_begin (self->rig, STP_SCHEDULE);
     rig_number (self->rig, 'r', 5);
     rig_text (self->rig, 'o', "set");
     rig_text (self->rig, 'n', "rolls");

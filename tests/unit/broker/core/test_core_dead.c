@@ -88,13 +88,13 @@ Test (core_dead, a_setting_that_becomes_smaller_is_kept_a_part_at_a_time)
 
 Test (core_dead, those_of_a_batch_are_kept_until_it_has_them)
 {
-    rig_begin (s_rig, STP_BATCH, 3);
+    rig_begin (s_rig, STP_BATCH);
     rig_number (s_rig, 'r', 1);
     rig_text (s_rig, 'g', "bread");
     rig_text (s_rig, 'n', "rolls");
     rig_send (s_rig, s_client);
     rig_turn (s_rig);
-    rig_begin (s_rig, STP_PUSH, 6);
+    rig_begin (s_rig, STP_PUSH);
     rig_number (s_rig, 'r', 2);
     rig_text (s_rig, 'g', "bread");
     rig_number (s_rig, 'p', 77);
@@ -123,7 +123,7 @@ Test (core_dead, somebody_who_waits_for_the_end_of_one_is_told_before_it_goes)
         //  All tasks end before the core runs, at the time of its check
         s_rig->now += id == 1 ? 1000 : 0;
         stint_item_t item = {.id = id, .fence = rig_task (s_rig, id)->fence, .verdict = 3};
-        rig_begin (s_rig, STP_RESULT, 2);
+        rig_begin (s_rig, STP_RESULT);
         rig_number (s_rig, 'r', id);
         rig_list (s_rig);
         rig_item (s_rig, STP_RESULT, &item);

@@ -35,7 +35,7 @@ static void
 s_write (record_t record)
 {
     stint_writer_t out = {NULL, 0, 0};
-    stint_wire_begin (&out, STP_PUSH, 5);
+    stint_wire_begin (&out, STP_PUSH);
     stint_wire_number (&out, 'r', 1);
     stint_wire_text (&out, 'g', "bread");
     stint_wire_number (&out, 'p', 1);

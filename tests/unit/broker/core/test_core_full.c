@@ -63,7 +63,7 @@ Test (core_full, a_refused_push_is_reported_until_one_is_accepted)
 static void
 s_schedule (const char *operation, const char *line)
 {
-    rig_begin (s_rig, STP_SCHEDULE, 5);
+    rig_begin (s_rig, STP_SCHEDULE);
     rig_number (s_rig, 'r', 5);
     rig_text (s_rig, 'o', operation);
     rig_text (s_rig, 'n', "rolls");

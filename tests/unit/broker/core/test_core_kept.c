@@ -35,7 +35,7 @@ static uint64_t
 s_keep (const char *name, const char *operation)
 {
     rig_t *rig = s_me.rig;
-    rig_begin (rig, STP_BATCH, 4 + (operation != NULL));
+    rig_begin (rig, STP_BATCH);
     rig_number (rig, 'r', 1);
     rig_text (rig, 'g', "bread");
     rig_text (rig, 'n', name);
@@ -60,7 +60,7 @@ static uint64_t
 s_push (uint64_t batch, uint64_t before, const char *payload)
 {
     rig_t *rig = s_me.rig;
-    rig_begin (rig, STP_PUSH, 7);
+    rig_begin (rig, STP_PUSH);
     rig_number (rig, 'r', 1);
     rig_text (rig, 'g', "bread");
     rig_number (rig, 'p', 7);
@@ -97,7 +97,7 @@ s_check_sums (uint64_t batch, uint64_t after, uint64_t number, const char *const
               uint32_t count)
 {
     rig_t *rig = s_me.rig;
-    rig_begin (rig, STP_QUERY, 4);
+    rig_begin (rig, STP_QUERY);
     rig_number (rig, 'r', 3);
     rig_text (rig, 'o', "sums");
     rig_number (rig, 'b', batch);
@@ -198,7 +198,7 @@ Test (core_kept, results_stay_when_they_were_collected_until_the_batch_is_comple
 static void
 s_collect_done (uint64_t batch, uint64_t cursor)
 {
-    rig_begin (s_me.rig, STP_COLLECT, 5);
+    rig_begin (s_me.rig, STP_COLLECT);
     rig_number (s_me.rig, 'r', 4);
     rig_number (s_me.rig, 'b', batch);
     rig_number (s_me.rig, 'c', 8);

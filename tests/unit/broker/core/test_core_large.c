@@ -68,7 +68,7 @@ s_take_all (uint64_t first, uint32_t count)
 static void
 s_push_kept (uint32_t count)
 {
-    rig_begin (s_rig, STP_BATCH, 4);
+    rig_begin (s_rig, STP_BATCH);
     rig_number (s_rig, 'r', 1);
     rig_text (s_rig, 'g', "bread");
     rig_text (s_rig, 'n', "loaves");
@@ -79,7 +79,7 @@ s_push_kept (uint32_t count)
     rig_send (s_rig, s_client);
     rig_turn (s_rig);
     uint64_t batch = rig_hear (s_rig, s_client, STP_ACCEPTED)->reply.batch;
-    rig_begin (s_rig, STP_PUSH, 6);
+    rig_begin (s_rig, STP_PUSH);
     rig_number (s_rig, 'r', 2);
     rig_text (s_rig, 'g', "bread");
     rig_number (s_rig, 'p', 7);
@@ -208,7 +208,7 @@ Test (core_large, a_push_that_is_refused_writes_nothing)
 {
     rig_push (s_rig, s_client, "bread", 1, 1, "first");
     uint64_t before = s_rig->sealed;
-    rig_begin (s_rig, STP_PUSH, 5);
+    rig_begin (s_rig, STP_PUSH);
     rig_number (s_rig, 'r', 1);
     rig_text (s_rig, 'g', "bread");
     rig_number (s_rig, 'p', 7);

@@ -58,7 +58,7 @@ s_terms (const char *const *pairs)
 static void
 s_send (const char *body, stint_bytes_t terms, uint32_t count, bool all)
 {
-    rig_begin (s_rig, STP_PUSH, 5u + all);
+    rig_begin (s_rig, STP_PUSH);
     rig_number (s_rig, 'r', s_sequence);
     rig_text (s_rig, 'g', "bread");
     rig_number (s_rig, 'p', 7);
@@ -268,7 +268,7 @@ Test (core_meta, a_refused_push_leaves_nothing_for_the_next_one)
 static bool
 s_tells (const char *operation, uint64_t id, const char *text)
 {
-    rig_begin (s_rig, STP_QUERY, 2u + (id > 0));
+    rig_begin (s_rig, STP_QUERY);
     rig_number (s_rig, 'r', 1);
     rig_text (s_rig, 'o', operation);
     if (id)
@@ -308,7 +308,7 @@ Test (core_meta, long_lists_of_tasks_come_in_parts)
     uint64_t after = 0;
     uint32_t rows = 0, parts = 0;
     for (; after < 600; parts++) {
-        rig_begin (s_rig, STP_QUERY, 4);
+        rig_begin (s_rig, STP_QUERY);
         rig_number (s_rig, 'r', 1);
         rig_text (s_rig, 'o', "tasks");
         rig_number (s_rig, 'a', after);
@@ -336,7 +336,7 @@ Test (core_meta, long_lists_of_tasks_come_in_parts)
 Test (core_meta, payloads_are_read_without_it)
 {
     s_push ("flour", TERMS ("shop", "ann"));
-    rig_begin (s_rig, STP_QUERY, 3);
+    rig_begin (s_rig, STP_QUERY);
     rig_number (s_rig, 'r', 1);
     rig_text (s_rig, 'o', "payloads");
     rig_text (s_rig, 'g', "bread");
@@ -361,7 +361,7 @@ Test (core_meta, the_news_of_a_dead_task_have_it)
 
 Test (core_meta, tasks_of_a_schedule_have_it)
 {
-    rig_begin (s_rig, STP_SCHEDULE, 6);
+    rig_begin (s_rig, STP_SCHEDULE);
     rig_number (s_rig, 'r', 1);
     rig_text (s_rig, 'o', "set");
     rig_text (s_rig, 'n', "hourly");

@@ -47,7 +47,7 @@ Test (core_news, a_worker_that_is_not_heard_is_told_and_one_that_leaves_is_not)
     uint32_t worker = rig_worker (s_rig, 7, 1);
     rig_given (s_rig, worker, 1);
     uint32_t other = rig_worker (s_rig, 8, 1);
-    rig_begin (s_rig, STP_BYE, 0);
+    rig_begin (s_rig, STP_BYE);
     rig_send (s_rig, other);
     rig_turn (s_rig);
     cr_assert_null (news_next (s_rig->core));

@@ -17,7 +17,7 @@ s_begin (void)
     s_rig = rig_new (NULL);
     s_client = rig_open (s_rig);
     s_worker = rig_open (s_rig);
-    rig_begin_ready (s_rig, 5, 1, "bread", 10);
+    rig_begin_ready (s_rig, 1, "bread", 10);
     rig_text (s_rig, 'n', "baker");
     rig_send (s_rig, s_worker);
     rig_push (s_rig, s_client, "bread", 1, 1, "flour");

@@ -8,7 +8,7 @@
 static void
 s_collect (rig_t *rig, uint32_t session, uint64_t request, bool forgets)
 {
-    rig_begin (rig, STP_COLLECT, 2);
+    rig_begin (rig, STP_COLLECT);
     rig_number (rig, 'r', request);
     if (forgets)
         rig_text (rig, 'o', "forget");
@@ -44,7 +44,7 @@ Test (core_proxy, the_answer_to_a_result_is_not_delayed_if_the_worker_waits_for_
     uint32_t worker = rig_worker (rig, 5, 1);
     for (uint64_t waits = 0; waits < 2; waits++) {
         rig_deaf (rig);
-        rig_begin (rig, STP_RESULT, 3);
+        rig_begin (rig, STP_RESULT);
         rig_number (rig, 'r', 1);
         rig_number (rig, 'x', waits);
         rig_list (rig);

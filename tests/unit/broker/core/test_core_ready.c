@@ -29,7 +29,7 @@ TestSuite (core_ready, .init = s_begin, .fini = s_end);
 static void
 s_ready_raw (uint32_t session, uint64_t worker, const char *const *groups, uint32_t count)
 {
-    rig_begin (s_rig, STP_READY, 4);
+    rig_begin (s_rig, STP_READY);
     rig_number (s_rig, 'r', 5);
     rig_number (s_rig, 'w', worker);
     rig_number (s_rig, 'c', 1);

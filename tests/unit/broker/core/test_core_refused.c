@@ -49,7 +49,7 @@ s_expect_refused (uint32_t session, stp_command_t command)
 static void
 s_ready (uint32_t session, const char *const *groups, uint32_t count, const char *offers)
 {
-    rig_begin (s_rig, STP_READY, 5);
+    rig_begin (s_rig, STP_READY);
     rig_number (s_rig, 'r', 1);
     rig_number (s_rig, 'w', 5);
     rig_number (s_rig, 'c', 1);
@@ -97,7 +97,7 @@ Test (core_refused, results_before_a_malformed_one_are_not_recorded)
     uint64_t fence = rig_given (s_rig, worker, 1);
     rig_given (s_rig, worker, 2);
     s_note ();
-    rig_begin (s_rig, STP_RESULT, 2);
+    rig_begin (s_rig, STP_RESULT);
     rig_number (s_rig, 'r', 9);
     rig_list (s_rig);
     rig_item (s_rig, STP_RESULT, &(stint_item_t){.id = 1, .fence = fence});
@@ -115,7 +115,7 @@ Test (core_refused, a_batch_without_room_makes_no_group)
     for (uint64_t index = 0; index < 2; index++) {
         if (index > 0)
             s_note ();
-        rig_begin (s_rig, STP_BATCH, 3);
+        rig_begin (s_rig, STP_BATCH);
         rig_number (s_rig, 'r', 1);
         rig_text (s_rig, 'g', index > 0 ? "cheese" : "bread");
         rig_text (s_rig, 'n', "list");
@@ -130,7 +130,7 @@ Test (core_refused, a_push_whose_second_task_is_refused_makes_no_group)
 {
     uint32_t client = rig_open (s_rig);
     s_note ();
-    rig_begin (s_rig, STP_PUSH, 5);
+    rig_begin (s_rig, STP_PUSH);
     rig_number (s_rig, 'r', 1);
     rig_text (s_rig, 'g', "cheese");
     rig_number (s_rig, 'p', 7);

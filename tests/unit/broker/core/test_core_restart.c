@@ -125,7 +125,7 @@ Test (core_restart, those_who_do_not_come_back_are_given_up)
     uint32_t other = s_other ();
     for (int part = 0; part < 2; part++) {
         rig_pass (s_rig, part == 0 ? 1500 : 1499);
-        rig_begin (s_rig, STP_HEARTBEAT, 0);
+        rig_begin (s_rig, STP_HEARTBEAT);
         rig_send (s_rig, other);
     }
     cr_assert_null (rig_hear (s_rig, other, STP_TASK));
@@ -157,7 +157,7 @@ Test (core_restart, an_attempt_whose_start_was_lost_is_claimed)
     rig_crash (s_rig, s_rig->durable);
     s_rig->keeps_up = true;
     uint32_t session = rig_open (s_rig);
-    rig_begin_ready (s_rig, 5, 1, "bread", 2);
+    rig_begin_ready (s_rig, 1, "bread", 2);
     rig_list (s_rig);
     rig_item (s_rig, STP_READY, &(stint_item_t){.id = 1, .fence = s_fence});
     rig_item (s_rig, STP_READY, &(stint_item_t){.id = 2, .fence = fence});
@@ -177,7 +177,7 @@ Test (core_restart, claims_may_come_in_several_messages)
     rig_crash (s_rig, s_rig->sealed);
     uint32_t other = s_other ();
     uint32_t session = rig_open (s_rig);
-    rig_begin_ready (s_rig, 5, 1, "bread", 1);
+    rig_begin_ready (s_rig, 1, "bread", 1);
     rig_number (s_rig, 'x', 1);
     rig_send (s_rig, session);
     rig_turn (s_rig);
@@ -197,14 +197,14 @@ Test (core_restart, a_worker_is_awaited_until_all_its_claims_have_come)
     uint32_t other = s_other ();
     for (int leaves = 0; leaves < 2; leaves++) {
         uint32_t session = rig_open (s_rig);
-        rig_begin_ready (s_rig, 6, 1, "bread", 1);
+        rig_begin_ready (s_rig, 1, "bread", 1);
         rig_number (s_rig, 'x', 1);
         rig_list (s_rig);
         rig_item (s_rig, STP_READY, &(stint_item_t){.id = 9, .fence = s_fence});
         rig_send (s_rig, session);
         rig_turn (s_rig);
         if (leaves == 1) {
-            rig_begin (s_rig, STP_BYE, 0);
+            rig_begin (s_rig, STP_BYE);
             rig_send (s_rig, session);
         }
         else
@@ -223,7 +223,7 @@ static uint32_t
 s_claim_in_part (void)
 {
     uint32_t session = rig_open (s_rig);
-    rig_begin_ready (s_rig, 6, 1, "bread", 0);
+    rig_begin_ready (s_rig, 1, "bread", 0);
     rig_number (s_rig, 'x', 1);
     rig_list (s_rig);
     rig_item (s_rig, STP_READY, &(stint_item_t){.id = 9, .fence = s_fence});
@@ -269,7 +269,7 @@ Test (core_restart, claims_whose_first_message_was_lost_are_asked_for_again)
     rig_crash (s_rig, s_rig->sealed);
     uint32_t other = s_other ();
     uint32_t session = rig_open (s_rig);
-    rig_begin_ready (s_rig, 5, 1, "bread", 1);
+    rig_begin_ready (s_rig, 1, "bread", 1);
     rig_number (s_rig, 'k', 1);
     rig_send (s_rig, session);
     rig_turn (s_rig);
@@ -333,7 +333,7 @@ Test (core_restart, a_stop_in_good_order_passes_over_no_numbers)
 Test (core_restart, a_task_that_failed_waits_on)
 {
     rig_result (s_rig, s_worker, 1, s_fence, 1, "burnt", 700);
-    rig_begin (s_rig, STP_BYE, 0);
+    rig_begin (s_rig, STP_BYE);
     rig_send (s_rig, s_worker);
     rig_turn (s_rig);
     rig_crash (s_rig, s_rig->sealed);
@@ -403,7 +403,7 @@ s_faulty (const char *fault, const char *part)
 
 Test (core_restart, a_journal_that_has_more_than_the_limits_allow_is_refused)
 {
-    rig_begin (s_rig, STP_BATCH, 3);
+    rig_begin (s_rig, STP_BATCH);
     rig_number (s_rig, 'r', 1);
     rig_text (s_rig, 'g', "cheese");
     rig_text (s_rig, 'n', "monday");
@@ -448,7 +448,7 @@ Test (core_restart, numbers_go_on_when_nothing_is_left_that_a_block_is_kept_for)
     for (int hours = 0; hours < 3; hours++)
         rig_pass (s_rig, 3600001);
     uint32_t client = rig_open (s_rig);
-    rig_begin (s_rig, STP_GROUP, 3);
+    rig_begin (s_rig, STP_GROUP);
     rig_number (s_rig, 'r', 1);
     rig_text (s_rig, 'g', "bread");
     rig_text (s_rig, 'o', "remove");

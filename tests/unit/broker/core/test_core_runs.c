@@ -16,7 +16,7 @@ static uint64_t s_batch;
 static void
 s_ask (char letter, uint64_t number)
 {
-    rig_begin (s_rig, STP_QUERY, 3);
+    rig_begin (s_rig, STP_QUERY);
     rig_number (s_rig, 'r', 9);
     rig_text (s_rig, 'o', "runs");
     rig_number (s_rig, letter, number);
@@ -28,7 +28,7 @@ static void
 s_push (uint64_t sequence)
 {
     stint_item_t item = {.body = stint_bytes_of ("flour")};
-    rig_begin (s_rig, STP_PUSH, 6);
+    rig_begin (s_rig, STP_PUSH);
     rig_number (s_rig, 'r', sequence);
     rig_text (s_rig, 'g', "bread");
     rig_number (s_rig, 'p', 1);
@@ -46,10 +46,10 @@ s_begin (void)
     s_rig = rig_new (NULL);
     s_client = rig_open (s_rig);
     s_worker = rig_open (s_rig);
-    rig_begin_ready (s_rig, 5, 1, "bread", 10);
+    rig_begin_ready (s_rig, 1, "bread", 10);
     rig_text (s_rig, 'n', "baker");
     rig_send (s_rig, s_worker);
-    rig_begin (s_rig, STP_BATCH, 3);
+    rig_begin (s_rig, STP_BATCH);
     rig_number (s_rig, 'r', 1);
     rig_text (s_rig, 'g', "bread");
     rig_text (s_rig, 'n', "monday");

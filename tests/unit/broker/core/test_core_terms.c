@@ -60,7 +60,7 @@ s_ask (const char *name, const char *text, const char *other, uint64_t value)
 static uint64_t
 s_push (const char *body, stint_bytes_t terms, uint64_t delay)
 {
-    rig_begin (s_rig, STP_PUSH, 5);
+    rig_begin (s_rig, STP_PUSH);
     rig_number (s_rig, 'r', s_sequence);
     rig_text (s_rig, 'g', "bread");
     rig_number (s_rig, 'p', 7);
@@ -86,7 +86,7 @@ static void
 s_refused (const char *code, stint_bytes_t terms, uint64_t delay)
 {
     uint64_t held = core_totals (s_rig->core).tasks;
-    rig_begin (s_rig, STP_PUSH, 5);
+    rig_begin (s_rig, STP_PUSH);
     rig_number (s_rig, 'r', 1);
     rig_text (s_rig, 'g', "bread");
     rig_number (s_rig, 'p', 7);
@@ -266,7 +266,7 @@ Test (core_terms, the_next_of_an_order_goes_when_one_before_is_cancelled_or_retu
     uint32_t worker = rig_worker (s_rig, 5, 100);
     rig_given (s_rig, worker, c);
     uint64_t d = s_push ("d", s_ask ("order", "cart", NULL, 0), 0);
-    rig_begin (s_rig, STP_BYE, 0);
+    rig_begin (s_rig, STP_BYE);
     rig_send (s_rig, worker);
     rig_turn (s_rig);
     cr_assert_eq (s_state (c), STINT_READY);
@@ -467,7 +467,7 @@ Test (core_terms, what_all_tasks_of_a_push_ask_for_is_theirs_unless_they_say_oth
     stint_write_map (&own, 1);
     stint_write_text (&own, "priority");
     stint_write_number (&own, 2);
-    rig_begin (s_rig, STP_PUSH, 6);
+    rig_begin (s_rig, STP_PUSH);
     rig_number (s_rig, 'r', 1);
     rig_text (s_rig, 'g', "bread");
     rig_number (s_rig, 'p', 7);

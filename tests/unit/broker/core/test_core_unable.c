@@ -30,7 +30,7 @@ TestSuite (core_unable, .init = s_begin, .fini = s_end);
 static void
 s_say (uint64_t capacity, const char *why)
 {
-    rig_begin (s_rig, STP_CREDIT, why ? 2 : 1);
+    rig_begin (s_rig, STP_CREDIT);
     rig_number (s_rig, 'c', capacity);
     if (why)
         rig_text (s_rig, 'm', why);
@@ -75,7 +75,7 @@ Test (core_unable, a_text_that_could_control_a_terminal_is_ignored)
 static bool
 s_explains (uint32_t session, const char *text)
 {
-    rig_begin (s_rig, STP_QUERY, 3);
+    rig_begin (s_rig, STP_QUERY);
     rig_number (s_rig, 'r', 1);
     rig_text (s_rig, 'o', "explain");
     rig_text (s_rig, 'g', "bread");
@@ -92,7 +92,7 @@ Test (core_unable, the_reason_is_hidden_from_keys_that_do_not_see_all_tasks_of_t
     const char *groups [] = {"bread", "secrets"};
     uint32_t worker = rig_open (s_rig);
     session_end (s_rig->core, s_worker);
-    rig_begin (s_rig, STP_READY, 4);
+    rig_begin (s_rig, STP_READY);
     rig_number (s_rig, 'r', 1);
     rig_number (s_rig, 'w', 6);
     rig_number (s_rig, 'c', 2);

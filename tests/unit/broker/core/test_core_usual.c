@@ -97,7 +97,7 @@ Test (core_usual, a_group_names_the_task_that_has_run_longest_at_any_worker)
 static void
 s_report (uint32_t worker, const uint64_t *values, uint32_t count)
 {
-    rig_begin (s_rig, STP_PROGRESS, 2);
+    rig_begin (s_rig, STP_PROGRESS);
     stint_wire_field (&s_rig->header, 'f');
     stint_write_map (&s_rig->header, 1);
     stint_write_text (&s_rig->header, "usage");
@@ -134,7 +134,7 @@ Test (core_usual, only_the_holder_reports_what_an_attempt_uses_and_only_until_it
 static uint64_t
 s_lock (const char *what, uint64_t token)
 {
-    rig_begin (s_rig, STP_LOCK, 5);
+    rig_begin (s_rig, STP_LOCK);
     rig_number (s_rig, 'r', 7);
     rig_text (s_rig, 'o', what);
     rig_text (s_rig, 'n', "crane");

@@ -127,7 +127,7 @@ Test (released, every_task_of_a_released_store_is_as_its_broker_left_it)
 static void
 s_check_result (const scene_t *self, uint32_t session, uint64_t id, const char *expected)
 {
-    rig_begin (self->rig, STP_QUERY, 3);
+    rig_begin (self->rig, STP_QUERY);
     rig_number (self->rig, 'r', 9);
     rig_text (self->rig, 'o', "result");
     rig_number (self->rig, 'i', id);

@@ -59,7 +59,7 @@ static void
 s_answer_outcome (fake_t *fake, uint64_t request, uint64_t id, stint_state_t state,
                   const char *result)
 {
-    stint_wire_begin (&fake->out, STP_OUTCOME, 2);
+    stint_wire_begin (&fake->out, STP_OUTCOME);
     stint_wire_number (&fake->out, 'r', request);
     size_t list = stint_wire_list (&fake->out);
     stint_item_t item = {

@@ -207,7 +207,7 @@ s_script_large (fake_t *fake)
         fake_accept (fake, request, 1, count);
     }
     static uint8_t result [100000];
-    stint_wire_begin (&fake->out, STP_OUTCOME, 3);
+    stint_wire_begin (&fake->out, STP_OUTCOME);
     stint_wire_number (&fake->out, 'b', BATCH);
     stint_wire_number (&fake->out, 'k', 1);
     size_t list = stint_wire_list (&fake->out);
@@ -449,7 +449,7 @@ static void
 s_script_disorder (fake_t *fake)
 {
     batch_open_answer (fake, 4, 0);
-    stint_wire_begin (&fake->out, STP_OUTCOME, 3);
+    stint_wire_begin (&fake->out, STP_OUTCOME);
     stint_wire_number (&fake->out, 'b', BATCH);
     stint_wire_number (&fake->out, 'k', 3);
     size_t list = stint_wire_list (&fake->out);
@@ -488,7 +488,7 @@ s_script_hostile (fake_t *fake)
     batch_open_answer (fake, 2, 0);
     fake_outcomes (fake, BATCH + 1, 1, 2);
     for (int variant = 0; variant < 3; variant++) {
-        stint_wire_begin (&fake->out, STP_OUTCOME, variant == 2 ? 2 : 3);
+        stint_wire_begin (&fake->out, STP_OUTCOME);
         stint_wire_number (&fake->out, 'b', BATCH);
         if (variant < 2)
             stint_wire_number (&fake->out, 'k', 1);

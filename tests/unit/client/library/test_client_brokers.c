@@ -61,7 +61,7 @@ s_client (const char *one, const char *two, const char *three, int timeout_ms)
 static void
 s_standby (fake_t *fake, const char *leader)
 {
-    stint_wire_begin (&fake->out, STP_BYE, 3);
+    stint_wire_begin (&fake->out, STP_BYE);
     stint_wire_text (&fake->out, 'o', "standby");
     stint_wire_text (&fake->out, 'm', "no majority answers");
     stint_wire_text (&fake->out, 'n', leader);

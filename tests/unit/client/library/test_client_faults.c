@@ -325,7 +325,7 @@ s_script_greet_twice (fake_t *fake)
     fake_greet (fake, 1000, 3);
     fake_greet (fake, 1000, 3);
     fake_expect (fake, STP_COLLECT);
-    stint_wire_begin (&fake->out, STP_OUTCOME, 2);
+    stint_wire_begin (&fake->out, STP_OUTCOME);
     stint_wire_number (&fake->out, 'r', fake->last.request);
     size_t list = stint_wire_list (&fake->out);
     stint_item_t item = {.id = 8, .verdict = STINT_CANCELLED};

@@ -12,7 +12,7 @@
 static void
 s_outcome (fake_t *fake, uint64_t place, uint64_t id, stint_state_t state, uint64_t again)
 {
-    stint_wire_begin (&fake->out, STP_OUTCOME, 4);
+    stint_wire_begin (&fake->out, STP_OUTCOME);
     stint_wire_number (&fake->out, 'b', BATCH);
     stint_wire_number (&fake->out, 'j', again);
     size_t list = stint_wire_list (&fake->out);

@@ -35,7 +35,7 @@ s_script_mebibyte (fake_t *fake)
 {
     static uint8_t result [700000];
     batch_open_answer (fake, 1002, 0);
-    stint_wire_begin (&fake->out, STP_OUTCOME, 3);
+    stint_wire_begin (&fake->out, STP_OUTCOME);
     stint_wire_number (&fake->out, 'b', BATCH);
     stint_wire_number (&fake->out, 'k', 2);
     size_t list = stint_wire_list (&fake->out);

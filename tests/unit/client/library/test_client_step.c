@@ -52,7 +52,7 @@ static void
 s_answer (fake_t *fake, stint_state_t state, const char *value)
 {
     stint_item_t item = {.id = 17, .verdict = state, .body = stint_bytes_of (value)};
-    stint_wire_begin (&fake->out, STP_OUTCOME, 2);
+    stint_wire_begin (&fake->out, STP_OUTCOME);
     stint_wire_number (&fake->out, 'r', fake->last.request);
     size_t list = stint_wire_list (&fake->out);
     stint_wire_put (&fake->out, STP_OUTCOME, &item);

@@ -222,7 +222,7 @@ s_try_often (uint64_t place, uint64_t size, uint32_t times)
     zmq_msg_t got [ROOM];
     stint_writer_t out = {NULL, 0, 0};
     stint_item_t item = {.id = place, .fence = size};
-    stint_wire_begin (&out, STP_MEMORY, 1);
+    stint_wire_begin (&out, STP_MEMORY);
     size_t list = stint_wire_list (&out);
     for (uint32_t index = 0; index < times; index++)
         stint_wire_put (&out, STP_MEMORY, &item);

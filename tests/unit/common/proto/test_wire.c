@@ -40,7 +40,7 @@ s_decode_map (stint_message_t *message, stp_command_t command, const char *map, 
 Test (wire, every_number_field_comes_back)
 {
     static const char letters [] = "rpsbwickaduyzxl";
-    stint_wire_begin (&s_writer, STP_ACCEPTED, sizeof letters - 1);
+    stint_wire_begin (&s_writer, STP_ACCEPTED);
     for (size_t index = 0; index < sizeof letters - 1; index++)
         stint_wire_number (&s_writer, letters [index], UINT64_MAX - index);
     stint_message_t message;
@@ -59,7 +59,7 @@ Test (wire, every_number_field_comes_back)
 
 Test (wire, every_text_field_comes_back)
 {
-    stint_wire_begin (&s_writer, STP_ERROR, 5);
+    stint_wire_begin (&s_writer, STP_ERROR);
     stint_wire_text (&s_writer, 'g', "resize");
     stint_wire_text (&s_writer, 'n', "desk/1");
     stint_wire_text (&s_writer, 'o', "set");
@@ -76,7 +76,7 @@ Test (wire, every_text_field_comes_back)
 
 Test (wire, a_map_stays_packed)
 {
-    stint_wire_begin (&s_writer, STP_STATE, 2);
+    stint_wire_begin (&s_writer, STP_STATE);
     stint_wire_number (&s_writer, 'r', 1);
     stint_wire_field (&s_writer, 'f');
     stint_write_map (&s_writer, 1);
@@ -97,7 +97,7 @@ Test (wire, a_map_stays_packed)
 static void
 s_write_list (stp_command_t command, const stint_item_t *item)
 {
-    stint_wire_begin (&s_writer, command, 8);
+    stint_wire_begin (&s_writer, command);
     static const char numbers [] = "rpswc";
     for (const char *letter = numbers; *letter; letter++)
         stint_wire_number (&s_writer, *letter, 7);
@@ -172,7 +172,7 @@ static int
 s_take_large (stp_command_t command, const size_t *named, size_t frame_count)
 {
     static uint8_t large [3][STINT_INLINE_MAX + 1];
-    stint_wire_begin (&s_writer, command, 3);
+    stint_wire_begin (&s_writer, command);
     stint_wire_number (&s_writer, 'r', 7);
     stint_wire_text (&s_writer, 'g', "work");
     size_t list = stint_wire_list (&s_writer);
@@ -380,7 +380,7 @@ Test (wire, keys_that_nobody_knows_are_passed_over_and_none_comes_twice)
 static stint_wire_status_t
 s_decode_refs (uint32_t count)
 {
-    stint_wire_begin (&s_writer, STP_RETURN, 1);
+    stint_wire_begin (&s_writer, STP_RETURN);
     size_t list = stint_wire_list (&s_writer);
     const stint_item_t item = {.id = UINT64_MAX, .fence = UINT64_MAX};
     for (uint32_t index = 0; index < count; index++)
@@ -398,7 +398,7 @@ Test (wire, a_list_has_at_most_4096_elements)
 
 Test (wire, a_full_list_may_have_elements_with_values_of_the_future)
 {
-    stint_wire_begin (&s_writer, STP_RESULT, 2);
+    stint_wire_begin (&s_writer, STP_RESULT);
     stint_wire_number (&s_writer, 'r', 1);
     size_t list = stint_wire_list (&s_writer);
     for (int index = 0; index < STINT_LIST_MAX; index++) {
@@ -413,7 +413,7 @@ Test (wire, a_full_list_may_have_elements_with_values_of_the_future)
 
 Test (wire, an_answer_may_tell_of_a_thousand_tasks)
 {
-    stint_wire_begin (&s_writer, STP_STATE, 2);
+    stint_wire_begin (&s_writer, STP_STATE);
     stint_wire_number (&s_writer, 'r', 1);
     stint_wire_field (&s_writer, 'f');
     stint_write_map (&s_writer, 1);
@@ -457,7 +457,7 @@ static stint_wire_status_t
 s_decode_text (size_t size)
 {
     uint8_t *text = calloc (1, size);
-    stint_wire_begin (&s_writer, STP_BYE, 1);
+    stint_wire_begin (&s_writer, STP_BYE);
     stint_wire_string (&s_writer, 'm', (stint_bytes_t){text, size});
     free (text);
     stint_message_t message;
@@ -474,7 +474,7 @@ Test (wire, a_header_has_at_most_a_mebibyte)
 Test (wire, a_worker_serves_at_most_sixteen_groups)
 {
     for (uint32_t count = 15; count <= 17; count++) {
-        stint_wire_begin (&s_writer, STP_READY, 4);
+        stint_wire_begin (&s_writer, STP_READY);
         stint_wire_number (&s_writer, 'r', 1);
         stint_wire_number (&s_writer, 'w', 1);
         stint_wire_number (&s_writer, 'c', 1);

@@ -124,7 +124,7 @@ static void
 s_write_golden (size_t index)
 {
     const char *letters = s_golden [index].letters;
-    stint_wire_begin (&s_writer, s_golden [index].command, (uint32_t) strlen (letters));
+    stint_wire_begin (&s_writer, s_golden [index].command);
     for (; *letters; letters++)
         s_write_field (s_golden [index].command, *letters);
 }
@@ -192,7 +192,7 @@ Test (wire_protocol, a_task_with_metadata_has_these_octets)
     item.body = stint_bytes_of ("one");
     item.terms = stint_bytes_of ("\x81\xa4shop\xa3"
                                  "ann");
-    stint_wire_begin (&s_writer, STP_TASK, 2);
+    stint_wire_begin (&s_writer, STP_TASK);
     stint_wire_text (&s_writer, 'g', "word");
     size_t list = stint_wire_list (&s_writer);
     size_t before = s_writer.size;
@@ -356,7 +356,7 @@ s_check_required (unsigned octet, const s_row_t *row)
     s_letters (row->cells [2], required);
     for (size_t left = 0; left <= strlen (required); left++) {
         bool complete = left == strlen (required);
-        stint_wire_begin (&s_writer, command, (uint32_t) (strlen (required) - !complete));
+        stint_wire_begin (&s_writer, command);
         for (size_t index = 0; index < strlen (required); index++) {
             if (index != left)
                 s_write_field (command, required [index]);
@@ -402,7 +402,4 @@ Test (wire_protocol, documents_and_examples_repeat_the_figures_of_the_code)
     s_expect_text (protocol, "a body of at most %d bytes, which", STINT_LOCK_VALUE_MAX);
     s_expect_text ("common/docs/locks.md", "a value of at most %d bytes",
                    STINT_LOCK_VALUE_MAX);
-    s_expect_text ("client/node/lib/peer.mjs", "this.beat = %d;", STINT_HEARTBEAT_MS);
-    s_expect_text ("client/node/lib/peer.mjs", "this.patience = %d;",
-                   STINT_HEARTBEAT_MS * STINT_LIVENESS);
 }

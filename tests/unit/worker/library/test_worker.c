@@ -185,7 +185,7 @@ Test (worker, large_payloads_and_results_travel_in_frames_of_their_own)
     for (size_t index = 0; index < size; index++)
         payload [index] = (uint8_t) (index * 7);
     stint_writer_t writer = {NULL, 0, 0};
-    stint_wire_begin (&writer, STP_TASK, 2);
+    stint_wire_begin (&writer, STP_TASK);
     stint_wire_text (&writer, 'g', "work");
     size_t list = stint_wire_list (&writer);
     stint_item_t large = {
@@ -412,7 +412,7 @@ Test (worker, tells_how_many_slots_are_asked_for_and_how_many_there_are)
     cr_assert_eq (stint_worker_wanted (worker, &slots), 0);
     cr_assert_eq (slots, 0);
     stint_writer_t writer = {NULL, 0, 0};
-    stint_wire_begin (&writer, STP_HEARTBEAT, 2);
+    stint_wire_begin (&writer, STP_HEARTBEAT);
     stint_wire_number (&writer, 'z', 12345);
     stint_wire_number (&writer, 'c', 678);
     stint_bytes_t frame = stint_writer_bytes (&writer);

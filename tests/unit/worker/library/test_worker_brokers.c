@@ -26,7 +26,7 @@ static void
 s_standby (puppet_t *broker, const char *leader)
 {
     stint_writer_t out = {.size = 0};
-    stint_wire_begin (&out, STP_BYE, 2);
+    stint_wire_begin (&out, STP_BYE);
     stint_wire_text (&out, 'o', "standby");
     stint_wire_text (&out, 'n', leader);
     stint_bytes_t frame = stint_writer_bytes (&out);

@@ -172,7 +172,7 @@ static void
 s_refuse (puppet_t *broker, uint64_t request, const char *code, const char *text)
 {
     stint_writer_t writer = {NULL, 0, 0};
-    stint_wire_begin (&writer, STP_ERROR, 3);
+    stint_wire_begin (&writer, STP_ERROR);
     stint_wire_number (&writer, 'r', request);
     stint_wire_text (&writer, 'e', code);
     stint_wire_text (&writer, 'm', text);

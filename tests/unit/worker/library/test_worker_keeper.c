@@ -118,7 +118,7 @@ Test (worker_keeper, results_leave_while_a_long_handler_runs)
     puppet_tasks (broker, 7, 7);
     puppet_accept (broker, puppet_await (broker, STP_RESULT)->request, 0, 0);
     stint_writer_t writer = {NULL, 0, 0};
-    stint_wire_begin (&writer, STP_TASK, 2);
+    stint_wire_begin (&writer, STP_TASK);
     stint_wire_text (&writer, 'g', "work");
     size_t list = stint_wire_list (&writer);
     for (uint64_t id = 3; id >= 1; id--) {

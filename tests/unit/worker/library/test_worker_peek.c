@@ -39,7 +39,7 @@ s_ask (uint64_t request, uint64_t id)
 {
     stint_writer_t out = {NULL, 0, 0};
     stint_item_t item = {.id = id, .fence = 100 + id};
-    stint_wire_begin (&out, STP_PEEK, 4);
+    stint_wire_begin (&out, STP_PEEK);
     stint_wire_number (&out, 'r', request);
     stint_wire_number (&out, 'x', 2);
     stint_wire_number (&out, 'a', 70);

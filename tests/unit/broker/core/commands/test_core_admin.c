@@ -29,7 +29,7 @@ static uint32_t
 s_worker (uint64_t number, const char *name, uint64_t credit)
 {
     uint32_t session = rig_open (s_rig);
-    rig_begin_ready (s_rig, 5, number, "bread", credit);
+    rig_begin_ready (s_rig, number, "bread", credit);
     rig_text (s_rig, 'n', name);
     rig_send (s_rig, session);
     rig_turn (s_rig);
@@ -41,7 +41,7 @@ s_worker (uint64_t number, const char *name, uint64_t credit)
 static uint64_t
 s_drain (const char *name, uint64_t number)
 {
-    rig_begin (s_rig, STP_WORKER, 4);
+    rig_begin (s_rig, STP_WORKER);
     rig_number (s_rig, 'r', 7);
     rig_text (s_rig, 'o', "drain");
     rig_text (s_rig, 'n', name);
@@ -113,7 +113,7 @@ Test (core_admin, a_worker_that_comes_back_before_it_has_left_is_told_again)
     rig_given_nothing (s_rig, again);
 
     //  After it has left, a new worker with the same number is not drained
-    rig_begin (s_rig, STP_BYE, 0);
+    rig_begin (s_rig, STP_BYE);
     rig_send (s_rig, again);
     rig_turn (s_rig);
     worker = s_worker (5, "beta/1", 1);
@@ -129,7 +129,7 @@ Test (core_admin, a_worker_that_comes_back_before_it_has_left_is_told_again)
 static const char *
 s_hand_over (const char *operation)
 {
-    rig_begin (s_rig, STP_CLUSTER, 3);
+    rig_begin (s_rig, STP_CLUSTER);
     rig_number (s_rig, 'r', 7);
     rig_text (s_rig, 'o', operation);
     rig_text (s_rig, 'n',
@@ -154,7 +154,7 @@ Test (core_admin, a_handover_needs_a_cluster_and_a_broker_that_can_lead)
 Test (core_admin, an_older_broker_of_the_cluster_meets_no_record_that_it_cannot_read)
 {
     core_tell_records (s_rig->core, RECORD_TIMETABLE_GONE, "tcp://old:5571");
-    rig_begin (s_rig, STP_SCHEDULE, 3);
+    rig_begin (s_rig, STP_SCHEDULE);
     rig_number (s_rig, 'r', 9);
     rig_text (s_rig, 'o', "remove");
     rig_text (s_rig, 'n', "nightly");
@@ -167,7 +167,7 @@ Test (core_admin, an_older_broker_of_the_cluster_meets_no_record_that_it_cannot_
     rig_push (s_rig, s_client, "bread", 1, 1, "flour");
     cr_assert (rig_hear (s_rig, s_client, STP_ACCEPTED));
     core_tell_records (s_rig->core, RECORD_NEWEST, "tcp://old:5571");
-    rig_begin (s_rig, STP_SCHEDULE, 3);
+    rig_begin (s_rig, STP_SCHEDULE);
     rig_number (s_rig, 'r', 10);
     rig_text (s_rig, 'o', "remove");
     rig_text (s_rig, 'n', "nightly");
@@ -180,7 +180,7 @@ Test (core_admin, an_older_broker_of_the_cluster_meets_no_record_that_it_cannot_
 static const rig_said_t *
 s_query (const char *what)
 {
-    rig_begin (s_rig, STP_QUERY, 2);
+    rig_begin (s_rig, STP_QUERY);
     rig_number (s_rig, 'r', 8);
     rig_text (s_rig, 'o', what);
     rig_send (s_rig, s_client);

@@ -16,7 +16,7 @@ static uint64_t s_batch;
 static uint64_t
 s_open (const char *group, const char *name)
 {
-    rig_begin (s_rig, STP_BATCH, 3);
+    rig_begin (s_rig, STP_BATCH);
     rig_number (s_rig, 'r', 1);
     rig_text (s_rig, 'g', group);
     rig_text (s_rig, 'n', name);
@@ -52,7 +52,7 @@ TestSuite (core_batch, .init = s_begin, .fini = s_end);
 static void
 s_push (uint64_t batch, uint64_t sequence, uint32_t count)
 {
-    rig_begin (s_rig, STP_PUSH, 6);
+    rig_begin (s_rig, STP_PUSH);
     rig_number (s_rig, 'r', 1);
     rig_text (s_rig, 'g', "bread");
     rig_number (s_rig, 'p', 7);
@@ -116,7 +116,7 @@ Test (core_batch, opening_it_again_tells_how_far_it_is)
     s_collect (5, 0);
     s_collect (5, 1);
     rig_deaf (s_rig);
-    rig_begin (s_rig, STP_BATCH, 3);
+    rig_begin (s_rig, STP_BATCH);
     rig_number (s_rig, 'r', 8);
     rig_text (s_rig, 'g', "bread");
     rig_text (s_rig, 'n', "monday");
@@ -231,7 +231,7 @@ Test (core_batch, a_collector_that_comes_back_is_told_again_what_it_did_not_coll
     s_nothing ();
 
     //  Another request of the same session also starts from the beginning
-    rig_begin (s_rig, STP_COLLECT, 3);
+    rig_begin (s_rig, STP_COLLECT);
     rig_number (s_rig, 'r', 1234);
     rig_number (s_rig, 'b', s_batch);
     rig_number (s_rig, 'c', 1);
@@ -313,11 +313,11 @@ Test (core_batch, what_is_forgotten_before_it_was_collected_leaves_an_empty_plac
     rig_set (s_rig, s_client, "bread", "keep_results", 2000);
     s_push (s_batch, 1, 3);
     s_do (1, "loaf");
-    rig_begin (s_rig, STP_HEARTBEAT, 0);
+    rig_begin (s_rig, STP_HEARTBEAT);
     rig_send (s_rig, s_worker);
     rig_pass (s_rig, 1999);
     s_do (2, "loaf");
-    rig_begin (s_rig, STP_HEARTBEAT, 0);
+    rig_begin (s_rig, STP_HEARTBEAT);
     rig_send (s_rig, s_worker);
     rig_pass (s_rig, 1000);
     cr_assert_null (rig_task (s_rig, 1));
@@ -433,7 +433,7 @@ Test (core_batch, an_end_that_is_taken_back_stays_so_over_a_crash_and_a_copy_for
     cr_assert_eq (batch_places (batch), 3);
     cr_assert_eq (rig_task (s_rig, 1)->holder, 2);
     s_client = rig_open (s_rig);
-    rig_begin (s_rig, STP_BATCH, 3);
+    rig_begin (s_rig, STP_BATCH);
     rig_number (s_rig, 'r', 1);
     rig_text (s_rig, 'g', "bread");
     rig_text (s_rig, 'n', "monday");
@@ -450,7 +450,7 @@ Test (core_batch, an_end_that_is_taken_back_stays_so_over_a_crash_and_a_copy_for
 Test (core_batch, the_number_of_a_batch_that_was_forgotten_is_not_given_again)
 {
     uint64_t newest = s_open ("cheese", "tuesday");
-    rig_begin (s_rig, STP_GROUP, 3);
+    rig_begin (s_rig, STP_GROUP);
     rig_number (s_rig, 'r', 1);
     rig_text (s_rig, 'g', "cheese");
     rig_text (s_rig, 'o', "remove");
@@ -516,7 +516,7 @@ Test (core_batch, a_batch_that_holds_tasks_does_not_make_room)
 Test (core_batch, its_empty_batches_go_with_a_group)
 {
     s_open ("cheese", "monday");
-    rig_begin (s_rig, STP_GROUP, 3);
+    rig_begin (s_rig, STP_GROUP);
     rig_number (s_rig, 'r', 1);
     rig_text (s_rig, 'g', "cheese");
     rig_text (s_rig, 'o', "remove");
@@ -571,7 +571,7 @@ Test (core_batch, whoever_left_is_not_told)
 {
     s_push (s_batch, 1, 1);
     s_watch (1);
-    rig_begin (s_rig, STP_RESULT, 2);
+    rig_begin (s_rig, STP_RESULT);
     rig_number (s_rig, 'r', 1);
     rig_list (s_rig);
     rig_item (s_rig, STP_RESULT,
@@ -587,7 +587,7 @@ Test (core_batch, a_task_that_is_collected_before_its_watcher_is_told_is_gone)
     s_push (s_batch, 1, 1);
     rig_deaf (s_rig);
     s_watch (1);
-    rig_begin (s_rig, STP_RESULT, 2);
+    rig_begin (s_rig, STP_RESULT);
     rig_number (s_rig, 'r', 1);
     rig_list (s_rig);
     rig_item (s_rig, STP_RESULT,

@@ -62,7 +62,7 @@ static uint64_t
 s_push (uint64_t producer)
 {
     uint32_t session = rig_open (s_rig);
-    rig_begin (s_rig, STP_PUSH, 5);
+    rig_begin (s_rig, STP_PUSH);
     rig_number (s_rig, 'r', 3);
     rig_text (s_rig, 'g', "bread");
     rig_number (s_rig, 'p', producer);
@@ -77,7 +77,7 @@ s_push (uint64_t producer)
 static uint64_t
 s_open_batch (const char *name, uint32_t session)
 {
-    rig_begin (s_rig, STP_BATCH, 3);
+    rig_begin (s_rig, STP_BATCH);
     rig_number (s_rig, 'r', 4);
     rig_text (s_rig, 'g', "bread");
     rig_text (s_rig, 'n', name);
@@ -207,7 +207,7 @@ Test (core_life, a_result_from_before_is_not_recorded)
 static void
 s_lock (uint32_t session, const char *what, uint64_t owner, uint64_t token)
 {
-    rig_begin (s_rig, STP_LOCK, 6);
+    rig_begin (s_rig, STP_LOCK);
     rig_number (s_rig, 'r', 7);
     rig_text (s_rig, 'o', what);
     rig_text (s_rig, 'n', "oven");
@@ -337,7 +337,7 @@ Test (core_life, tasks_are_pushed_into_a_batch_by_either_number)
     uint32_t session = rig_open (s_rig);
     uint64_t numbers [] = {batch, s_open_batch ("loaves", session)};
     for (uint64_t index = 0; index < 2; index++) {
-        rig_begin (s_rig, STP_PUSH, 6);
+        rig_begin (s_rig, STP_PUSH);
         rig_number (s_rig, 'r', 1);
         rig_number (s_rig, 'b', numbers [index]);
         rig_text (s_rig, 'g', "bread");
@@ -393,7 +393,7 @@ s_decide_transfer (void)
     step_scene_refused (&scene, "begun");
     rig_ready (s_rig, scene.worker, 2, "bread", 0);
     rig_result (s_rig, scene.worker, 1, scene.fence, 3, "nobody knows", 0);
-    rig_begin (s_rig, STP_RETRY, 3);
+    rig_begin (s_rig, STP_RETRY);
     rig_number (s_rig, 'r', 9);
     rig_number (s_rig, 'i', 1);
     rig_text (s_rig, 'n', "transfer");

@@ -43,7 +43,7 @@ static void
 s_many (stp_command_t command, const char *group, uint64_t state, uint64_t batch,
         uint64_t after)
 {
-    rig_begin (s_rig, command, 2u + (state > 0) + (batch > 0) + (after > 0));
+    rig_begin (s_rig, command);
     rig_number (s_rig, 'r', 9);
     rig_text (s_rig, 'g', group);
     if (state > 0)
@@ -165,12 +165,12 @@ Test (core_many, who_waits_for_a_task_that_is_retried_before_it_was_told_waits_o
     rig_ask (s_rig, s_client, STP_COLLECT, "i", 1, 0, 0);
     rig_deaf (s_rig);
     //  Both results arrive in one message
-    rig_begin (s_rig, STP_RESULT, 2);
+    rig_begin (s_rig, STP_RESULT);
     rig_number (s_rig, 'r', 1);
     rig_list (s_rig);
     rig_item (s_rig, STP_RESULT, &(stint_item_t){.id = 1, .fence = fence, .verdict = 3});
     rig_send (s_rig, s_worker);
-    rig_begin (s_rig, STP_RETRY, 2);
+    rig_begin (s_rig, STP_RETRY);
     rig_number (s_rig, 'r', 2);
     rig_number (s_rig, 'i', 1);
     rig_send (s_rig, s_client);
@@ -200,7 +200,7 @@ Test (core_many, what_cannot_be_done_to_a_task_is_refused_and_says_why)
     cr_assert_null (rig_task (s_rig, 1));
     s_one (STP_DROP, 1);
     s_refused ("unknown");
-    rig_begin (s_rig, STP_RETRY, 1);
+    rig_begin (s_rig, STP_RETRY);
     rig_number (s_rig, 'r', 1);
     rig_send (s_rig, s_client);
     s_refused ("invalid");
@@ -231,12 +231,12 @@ Test (core_many, all_dead_tasks_of_a_group_are_retried_a_part_at_a_time)
 
 Test (core_many, a_state_and_a_batch_narrow_down_which_tasks_are_meant)
 {
-    rig_begin (s_rig, STP_BATCH, 3);
+    rig_begin (s_rig, STP_BATCH);
     rig_number (s_rig, 'r', 1);
     rig_text (s_rig, 'g', "bread");
     rig_text (s_rig, 'n', "monday");
     rig_send (s_rig, s_client);
-    rig_begin (s_rig, STP_PUSH, 6);
+    rig_begin (s_rig, STP_PUSH);
     rig_number (s_rig, 'r', 1);
     rig_text (s_rig, 'g', "bread");
     rig_number (s_rig, 'p', 70);
@@ -326,7 +326,7 @@ Test (core_many, a_retry_is_durable_or_did_not_happen)
 static void
 s_read (const char *what, uint64_t id)
 {
-    rig_begin (s_rig, STP_QUERY, 3);
+    rig_begin (s_rig, STP_QUERY);
     rig_number (s_rig, 'r', 5);
     rig_text (s_rig, 'o', what);
     rig_number (s_rig, 'i', id);

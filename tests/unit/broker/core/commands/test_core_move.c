@@ -30,7 +30,7 @@ static stp_command_t
 s_move (const char *line, int64_t next)
 {
     uint32_t client = rig_open (s_rig);
-    rig_begin (s_rig, STP_SCHEDULE, 6);
+    rig_begin (s_rig, STP_SCHEDULE);
     rig_number (s_rig, 'r', 5);
     rig_text (s_rig, 'o', "set");
     rig_text (s_rig, 'n', "rolls");

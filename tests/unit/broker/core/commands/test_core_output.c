@@ -28,7 +28,7 @@ TestSuite (core_output, .init = s_begin, .fini = s_end);
 static void
 s_ask (uint32_t session, uint64_t request, const char *what, uint64_t id)
 {
-    rig_begin (s_rig, STP_QUERY, 4);
+    rig_begin (s_rig, STP_QUERY);
     rig_number (s_rig, 'r', request);
     rig_text (s_rig, 'o', what);
     rig_number (s_rig, 'i', id);
@@ -44,7 +44,7 @@ static void
 s_answer (uint32_t worker, uint64_t to, uint64_t id, uint64_t fence)
 {
     stint_item_t item = {.id = id, .fence = fence};
-    rig_begin (s_rig, STP_WRITTEN, 3);
+    rig_begin (s_rig, STP_WRITTEN);
     rig_number (s_rig, 'r', to);
     stint_wire_field (&s_rig->header, 'f');
     stint_write_map (&s_rig->header, 1);

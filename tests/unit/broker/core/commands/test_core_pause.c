@@ -20,7 +20,7 @@ static uint64_t
 s_tell (const char *name, const char *operation)
 {
     rig_deaf (s_rig);
-    rig_begin (s_rig, STP_BATCH, 3u + (operation != NULL));
+    rig_begin (s_rig, STP_BATCH);
     rig_number (s_rig, 'r', 1);
     rig_text (s_rig, 'g', "bread");
     rig_text (s_rig, 'n', name);
@@ -65,7 +65,7 @@ static void
 s_push_with (uint64_t batch, uint32_t count, const char *term, const char *text,
              uint64_t number)
 {
-    rig_begin (s_rig, STP_PUSH, 5u + (batch > 0) + (term != NULL));
+    rig_begin (s_rig, STP_PUSH);
     rig_number (s_rig, 'r', 99);
     rig_text (s_rig, 'g', "bread");
     rig_number (s_rig, 'p', 7);
@@ -211,7 +211,7 @@ Test (core_pause, a_batch_of_very_many_tasks_holds_nobody_up)
     s_push (0, 1);
     s_tell ("photos", "pause");
     uint32_t worker = rig_open (s_rig);
-    rig_begin_ready (s_rig, 4, 1, "bread", 2);
+    rig_begin_ready (s_rig, 1, "bread", 2);
     rig_send (s_rig, worker);
     cr_assert (core_run (s_rig->core, s_rig->now, s_rig->effects));
     uint32_t aside = s_batch (s_photos)->pause.aside.count;
@@ -295,7 +295,7 @@ static int
 s_say (const char *operation, const char *name, const char *text)
 {
     rig_deaf (s_rig);
-    rig_begin (s_rig, STP_BATCH, 4u + (operation != NULL));
+    rig_begin (s_rig, STP_BATCH);
     rig_number (s_rig, 'r', 1);
     rig_text (s_rig, 'g', "bread");
     rig_text (s_rig, 'n', "photos");

@@ -28,7 +28,7 @@ TestSuite (core_progress, .init = s_begin, .fini = s_end);
 static void
 s_say (uint32_t session, uint64_t id, uint64_t fence, uint32_t done, const char *text)
 {
-    rig_begin (s_rig, STP_PROGRESS, 1);
+    rig_begin (s_rig, STP_PROGRESS);
     rig_list (s_rig);
     stint_item_t item = {.id = id, .fence = fence, .number = done};
     item.body = stint_bytes_of (text);

@@ -13,7 +13,7 @@ static uint32_t s_worker;
 static void
 s_open (const char *name)
 {
-    rig_begin (s_rig, STP_BATCH, 3);
+    rig_begin (s_rig, STP_BATCH);
     rig_number (s_rig, 'r', 1);
     rig_text (s_rig, 'g', "bread");
     rig_text (s_rig, 'n', name);
@@ -25,7 +25,7 @@ s_open (const char *name)
 static void
 s_push (uint64_t batch, uint64_t sequence, uint32_t count)
 {
-    rig_begin (s_rig, STP_PUSH, 6);
+    rig_begin (s_rig, STP_PUSH);
     rig_number (s_rig, 'r', 1);
     rig_text (s_rig, 'g', "bread");
     rig_number (s_rig, 'p', 7);
@@ -76,7 +76,7 @@ s_do (uint64_t id, uint32_t verdict, const char *result)
 static void
 s_ask (uint64_t batch, uint64_t after)
 {
-    rig_begin (s_rig, STP_QUERY, 4);
+    rig_begin (s_rig, STP_QUERY);
     rig_number (s_rig, 'r', 3);
     rig_text (s_rig, 'o', "results");
     rig_number (s_rig, 'b', batch);

@@ -193,7 +193,7 @@ Test (core_sets, an_abort_goes_on_over_a_crash_and_though_dead_tasks_are_tried_a
     uint64_t first = s_push (batch, 600);
     uint32_t worker = rig_worker (s_me.rig, 5, 1);
     uint64_t fence = rig_given (s_me.rig, worker, first);
-    rig_begin (s_me.rig, STP_RESULT, 2);
+    rig_begin (s_me.rig, STP_RESULT);
     rig_number (s_me.rig, 'r', 1);
     rig_list (s_me.rig);
     rig_item (s_me.rig, STP_RESULT,
@@ -201,7 +201,7 @@ Test (core_sets, an_abort_goes_on_over_a_crash_and_though_dead_tasks_are_tried_a
     rig_send (s_me.rig, worker);
     core_run (s_me.rig->core, s_me.rig->now, s_me.rig->effects);
     cr_assert_eq (s_state (first + 599), STINT_READY);
-    rig_begin (s_me.rig, STP_RETRY, 2);
+    rig_begin (s_me.rig, STP_RETRY);
     rig_number (s_me.rig, 'r', 1);
     rig_number (s_me.rig, 'i', first);
     rig_send (s_me.rig, s_me.client);
@@ -254,7 +254,7 @@ Test (core_sets, a_bound_of_failures_that_is_no_bound_is_refused)
 {
     static const uint64_t bounds [] = {UINT32_MAX, UINT64_MAX};
     for (size_t index = 0; index < 2; index++) {
-        rig_begin (s_me.rig, STP_BATCH, 4);
+        rig_begin (s_me.rig, STP_BATCH);
         rig_number (s_me.rig, 'r', 1);
         rig_text (s_me.rig, 'g', "bread");
         rig_text (s_me.rig, 'n', "loaves");
@@ -271,7 +271,7 @@ Test (core_sets, a_bound_of_failures_that_is_no_bound_is_refused)
 
 Test (core_sets, a_batch_that_is_waited_for_is_not_forgotten)
 {
-    rig_begin (s_me.rig, STP_BATCH, 3);
+    rig_begin (s_me.rig, STP_BATCH);
     rig_number (s_me.rig, 'r', 1);
     rig_text (s_me.rig, 'g', "cake");
     rig_text (s_me.rig, 'n', "tarts");
@@ -282,7 +282,7 @@ Test (core_sets, a_batch_that_is_waited_for_is_not_forgotten)
     for (char name [2] = "a"; *name <= 'z'; ++*name)
         after_batch (&s_me, name, false);
     cr_assert (batches_find (&s_me.rig->core->batches, batch));
-    rig_begin (s_me.rig, STP_GROUP, 3);
+    rig_begin (s_me.rig, STP_GROUP);
     rig_number (s_me.rig, 'r', 2);
     rig_text (s_me.rig, 'g', "cake");
     rig_text (s_me.rig, 'o', "remove");
@@ -305,7 +305,7 @@ Test (core_sets, very_many_that_wait_for_one_batch_are_let_go_a_part_at_a_time)
     uint32_t pushed = 0;
     for (; pushed < 40 * 4096; pushed += 4096)
         after_push (&me, &(after_push_wish_t){.count = 4096, .batches = {batch}});
-    rig_begin (me.rig, STP_BATCH, 4);
+    rig_begin (me.rig, STP_BATCH);
     rig_number (me.rig, 'r', 1);
     rig_text (me.rig, 'g', "bread");
     rig_text (me.rig, 'n', "loaves");

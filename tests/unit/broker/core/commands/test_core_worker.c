@@ -108,7 +108,7 @@ Test (core_worker, groups_take_turns)
     rig_push (s_rig, s_client, "bread", 1, 200, "flour");
     rig_push (s_rig, s_client, "cheese", 201, 1, "milk");
     uint32_t worker = rig_open (s_rig);
-    rig_begin (s_rig, STP_READY, 4);
+    rig_begin (s_rig, STP_READY);
     rig_number (s_rig, 'r', 1);
     rig_number (s_rig, 'w', 1);
     rig_number (s_rig, 'c', SCHEDULE_QUANTUM + 1);
@@ -126,7 +126,7 @@ Test (core_worker, a_worker_holds_at_most_its_credit_of_bytes_but_always_one_tas
 {
     rig_push (s_rig, s_client, "bread", 1, 4, "two dozen octets of rye.");
     uint32_t worker = rig_open (s_rig);
-    rig_begin_ready (s_rig, 5, 1, "bread", 100);
+    rig_begin_ready (s_rig, 1, "bread", 100);
     rig_number (s_rig, 'l', 25);
     rig_send (s_rig, worker);
     rig_turn (s_rig);
@@ -314,7 +314,7 @@ Test (core_worker, tasks_that_are_tried_again_go_first)
 static void
 s_return (uint32_t session, uint64_t id, uint64_t fence)
 {
-    rig_begin (s_rig, STP_RETURN, 1);
+    rig_begin (s_rig, STP_RETURN);
     rig_list (s_rig);
     rig_item (s_rig, STP_RETURN, &(stint_item_t){.id = id, .fence = fence});
     rig_send (s_rig, session);
@@ -345,7 +345,7 @@ Test (core_worker, what_a_worker_holds_when_it_leaves_goes_back_without_blame)
     rig_push (s_rig, s_client, "bread", 1, 3, "flour");
     uint32_t worker = rig_worker (s_rig, 1, 3);
     rig_deaf (s_rig);
-    rig_begin (s_rig, STP_BYE, 0);
+    rig_begin (s_rig, STP_BYE);
     rig_send (s_rig, worker);
     rig_turn (s_rig);
     cr_assert (rig_hear (s_rig, worker, STP_BYE));

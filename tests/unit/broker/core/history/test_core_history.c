@@ -75,7 +75,7 @@ s_ask (const char *what, const char *group)
     if (!group)
         return rig_query (s_rig, s_client, what, "", NULL, NULL);
     rig_deaf (s_rig);
-    rig_begin (s_rig, STP_QUERY, 3);
+    rig_begin (s_rig, STP_QUERY);
     rig_number (s_rig, 'r', 3);
     rig_text (s_rig, 'o', what);
     rig_text (s_rig, 'g', group);
@@ -120,7 +120,7 @@ s_mark (const char *operation, const char *kind, const char *group, const char *
         int64_t until)
 {
     rig_deaf (s_rig);
-    rig_begin (s_rig, STP_MARK, 4u + (group != NULL));
+    rig_begin (s_rig, STP_MARK);
     rig_number (s_rig, 'r', 1);
     rig_text (s_rig, 'o', operation);
     rig_text (s_rig, 'n', "ann");
@@ -144,7 +144,7 @@ s_mark (const char *operation, const char *kind, const char *group, const char *
 static void
 s_leave (uint32_t session)
 {
-    rig_begin (s_rig, STP_BYE, 0);
+    rig_begin (s_rig, STP_BYE);
     rig_send (s_rig, session);
     rig_turn (s_rig);
 }

@@ -378,7 +378,7 @@ Test (journal, one_old_task_does_not_make_the_store_grow, .init = NULL, .fini = 
     uint64_t most = 0;
     for (uint64_t round = 0; round < ROUNDS; round++) {
         rig_push (rig, client, "bread", 2 + round * TASKS, TASKS, "a hundred of these");
-        rig_begin (rig, STP_RESULT, 2);
+        rig_begin (rig, STP_RESULT);
         rig_number (rig, 'r', round);
         rig_list (rig);
         const rig_said_t *said;
@@ -388,7 +388,7 @@ Test (journal, one_old_task_does_not_make_the_store_grow, .init = NULL, .fini = 
                                       .fence = said->reply.fence,
                                       .body = stint_bytes_of ("a loaf")});
         rig_send (rig, worker);
-        rig_begin (rig, STP_HEARTBEAT, 0);
+        rig_begin (rig, STP_HEARTBEAT);
         rig_send (rig, client);
         rig_pass (rig, CORE_SWEEP_MS);
         rig_deaf (rig);

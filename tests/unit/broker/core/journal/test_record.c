@@ -92,7 +92,7 @@ static record_task_t s_tasks [3];
 static stint_message_t
 s_push (stint_writer_t *out, uint64_t delay)
 {
-    stint_wire_begin (out, STP_PUSH, 5);
+    stint_wire_begin (out, STP_PUSH);
     stint_wire_number (out, 'r', 1);
     stint_wire_text (out, 'g', "bread");
     stint_wire_number (out, 'p', 1);

@@ -52,7 +52,7 @@ typedef struct {
 static void
 s_say (uint32_t session, s_ask_t ask)
 {
-    rig_begin (s_rig, STP_LOCK, 8);
+    rig_begin (s_rig, STP_LOCK);
     rig_number (s_rig, 'r', 7);
     rig_text (s_rig, 'o', ask.what ? ask.what : "take");
     rig_text (s_rig, 'n', ask.name ? ask.name : "crane");
@@ -160,7 +160,7 @@ Test (core_lock, a_holder_that_leaves_by_its_own_word_frees_the_lock_at_once)
 {
     s_take (s_ann);
     s_take (s_bob);
-    rig_begin (s_rig, STP_BYE, 0);
+    rig_begin (s_rig, STP_BYE);
     rig_send (s_rig, s_ann);
     rig_turn (s_rig);
     cr_assert (s_token (s_bob));
@@ -393,7 +393,7 @@ Test (core_lock, holders_survive_what_is_copied_forward)
 static bool
 s_put (uint64_t token, const char *value)
 {
-    rig_begin (s_rig, STP_LOCK, 5);
+    rig_begin (s_rig, STP_LOCK);
     rig_number (s_rig, 'r', 8);
     rig_text (s_rig, 'o', "put");
     rig_text (s_rig, 'n', "crane");

@@ -37,7 +37,7 @@ s_push (s_push_t push)
 {
     while (rig_hear (s_rig, s_client, 0))
         ;
-    rig_begin (s_rig, STP_PUSH, 6 + (push.batch > 0));
+    rig_begin (s_rig, STP_PUSH);
     rig_number (s_rig, 'r', ++s_sequence);
     rig_text (s_rig, 'g', push.group ? push.group : "bread");
     rig_number (s_rig, 'p', 7);
@@ -73,7 +73,7 @@ static void
 s_join (void)
 {
     s_worker = rig_open (s_rig);
-    rig_begin (s_rig, STP_READY, 7);
+    rig_begin (s_rig, STP_READY);
     rig_number (s_rig, 'r', 1);
     rig_number (s_rig, 'w', 1);
     rig_number (s_rig, 'c', SLOTS + 4);
@@ -335,7 +335,7 @@ static uint64_t
 s_batch (const char *what)
 {
     rig_deaf (s_rig);
-    rig_begin (s_rig, STP_BATCH, 4);
+    rig_begin (s_rig, STP_BATCH);
     rig_number (s_rig, 'r', 1);
     rig_text (s_rig, 'o', what);
     rig_text (s_rig, 'g', "bread");

@@ -172,10 +172,10 @@ Test (core_breaker, no_more_than_half_of_the_workers_are_held_back)
     cr_assert_eq (s_end_all (workers [2], 1, 30), ENOUGH);
     cr_assert_eq (s_end_all (workers [3], 1, 30), 30);
     //  A draining worker does not count
-    rig_begin (s_rig, STP_CREDIT, 1);
+    rig_begin (s_rig, STP_CREDIT);
     rig_number (s_rig, 'c', 0);
     rig_send (s_rig, workers [0]);
-    rig_begin (s_rig, STP_CREDIT, 1);
+    rig_begin (s_rig, STP_CREDIT);
     rig_number (s_rig, 'c', 0);
     rig_send (s_rig, workers [4]);
     bool first = s_state (workers [1]) == BREAKER_OPEN;
@@ -200,7 +200,7 @@ Test (core_breaker, a_worker_is_held_back_from_the_group_that_it_fails_in)
     rig_worker (s_rig, 1, 1);
     uint32_t both = rig_open (s_rig);
     static const char *const groups [] = {"bread", "cheese"};
-    rig_begin (s_rig, STP_READY, 4);
+    rig_begin (s_rig, STP_READY);
     rig_number (s_rig, 'r', 1);
     rig_number (s_rig, 'w', 2);
     rig_number (s_rig, 'c', 1);
@@ -233,7 +233,7 @@ Test (core_breaker, a_suspect_finds_another_worker_than_one_that_is_held_back)
 static void
 s_offer (uint32_t session, uint64_t worker, const char *offers)
 {
-    rig_begin_ready (s_rig, 5, worker, "bread", 1);
+    rig_begin_ready (s_rig, worker, "bread", 1);
     stint_wire_field (&s_rig->header, 'f');
     stint_write_map (&s_rig->header, 1);
     stint_write_text (&s_rig->header, "offers");
@@ -267,7 +267,7 @@ Test (core_breaker, one_that_takes_no_more_tasks_is_not_held_back_when_it_fails_
     rig_worker (s_rig, 2, 1);
     uint32_t bad = rig_worker (s_rig, 3, 40);
     s_push (200);
-    rig_begin (s_rig, STP_CREDIT, 1);
+    rig_begin (s_rig, STP_CREDIT);
     rig_number (s_rig, 'c', 0);
     rig_send (s_rig, bad);
     cr_assert_geq (s_end_all (bad, 1, 40), ENOUGH);

@@ -28,7 +28,7 @@ static void
 s_push_clean_up (void)
 {
     stint_writer_t *header = &s_it.rig->header;
-    rig_begin (s_it.rig, STP_PUSH, 6);
+    rig_begin (s_it.rig, STP_PUSH);
     rig_number (s_it.rig, 'r', 9);
     rig_text (s_it.rig, 'g', "bread");
     rig_number (s_it.rig, 'p', 77);
@@ -53,9 +53,9 @@ static void
 s_name_attempt (stp_command_t command)
 {
     if (command == STP_READY)
-        rig_begin_ready (s_it.rig, 6, 7, "bread", 1);
+        rig_begin_ready (s_it.rig, 7, "bread", 1);
     else
-        rig_begin (s_it.rig, command, 2);
+        rig_begin (s_it.rig, command);
     rig_text (s_it.rig, 'o', "confirm");
     rig_list (s_it.rig);
     rig_item (s_it.rig, command, &(stint_item_t){.id = 1, .fence = s_it.fence});
@@ -161,7 +161,7 @@ static void
 s_retry (const char *from)
 {
     rig_deaf (s_it.rig);
-    rig_begin (s_it.rig, STP_RETRY, 2u + (from != NULL));
+    rig_begin (s_it.rig, STP_RETRY);
     rig_number (s_it.rig, 'r', 9);
     rig_number (s_it.rig, 'i', 1);
     if (from)

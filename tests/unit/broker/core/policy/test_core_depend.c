@@ -86,7 +86,7 @@ Test (core_depend, a_task_begins_when_all_that_it_waits_for_have_ended_well)
 Test (core_depend, tasks_of_a_push_name_those_before_them_by_their_distance)
 {
     rig_t *rig = s_me.rig;
-    rig_begin (rig, STP_PUSH, 5);
+    rig_begin (rig, STP_PUSH);
     rig_number (rig, 'r', 1);
     rig_text (rig, 'g', "bread");
     rig_number (rig, 'p', 7);
@@ -217,7 +217,7 @@ Test (core_depend, a_blocked_task_can_be_cancelled_and_waits_for_nothing_then)
 static void
 s_explained (uint64_t id, const char *part)
 {
-    rig_begin (s_me.rig, STP_QUERY, 3);
+    rig_begin (s_me.rig, STP_QUERY);
     rig_number (s_me.rig, 'r', 3);
     rig_text (s_me.rig, 'o', "explain");
     rig_number (s_me.rig, 'i', id);
@@ -255,7 +255,7 @@ Test (core_depend, explain_says_nothing_of_what_has_ended)
     uint64_t last = s_push ((int64_t) one, 0, "any");
     uint64_t never = s_push ((int64_t) one, 0, "failure");
     uint64_t fence = rig_given (s_me.rig, s_worker, one);
-    rig_begin (s_me.rig, STP_RESULT, 2);
+    rig_begin (s_me.rig, STP_RESULT);
     rig_number (s_me.rig, 'r', 1);
     rig_list (s_me.rig);
     rig_item (s_me.rig, STP_RESULT, &(stint_item_t){.id = one, .fence = fence});
@@ -269,7 +269,7 @@ Test (core_depend, explain_names_the_first_and_counts_the_others)
 {
     uint64_t first = after_push (&s_me, &(after_push_wish_t){.count = 12});
     rig_t *rig = s_me.rig;
-    rig_begin (rig, STP_PUSH, 6);
+    rig_begin (rig, STP_PUSH);
     rig_number (rig, 'r', 1);
     rig_text (rig, 'g', "bread");
     rig_number (rig, 'p', 7);
@@ -360,7 +360,7 @@ Test (core_depend, a_chain_that_broke_is_mended_by_a_retry_of_its_group)
     uint64_t three = s_push ((int64_t) two, 0, NULL);
     s_finish (one, 3);
     cr_assert_eq (s_state (three), STINT_CANCELLED);
-    rig_begin (s_me.rig, STP_RETRY, 2);
+    rig_begin (s_me.rig, STP_RETRY);
     rig_number (s_me.rig, 'r', 1);
     rig_text (s_me.rig, 'g', "bread");
     rig_send (s_me.rig, s_me.client);
@@ -432,7 +432,7 @@ Test (core_depend, a_retry_brings_back_more_tasks_than_one_turn_can)
 static void
 s_say (stp_command_t command, uint64_t id)
 {
-    rig_begin (s_me.rig, command, 2);
+    rig_begin (s_me.rig, command);
     rig_number (s_me.rig, 'r', 99);
     rig_number (s_me.rig, 'i', id);
     rig_send (s_me.rig, s_me.client);

@@ -168,7 +168,7 @@ Test (core_disk, the_result_of_a_cancelled_task_no_longer_waits_for_room)
 Test (core_disk, the_value_of_a_step_does_not_use_the_room_for_deletions)
 {
     disk_note (s_rig->core, s_reserve / 8, 0);
-    rig_begin (s_rig, STP_STEP, 6);
+    rig_begin (s_rig, STP_STEP);
     rig_number (s_rig, 'r', 9);
     rig_text (s_rig, 'o', "give");
     rig_number (s_rig, 'i', 1);

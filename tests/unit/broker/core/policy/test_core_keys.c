@@ -61,7 +61,7 @@ static int
 s_push (const char *key, const char *tasks)
 {
     rig_deaf (s_rig);
-    rig_begin (s_rig, STP_PUSH, 6);
+    rig_begin (s_rig, STP_PUSH);
     rig_number (s_rig, 'r', 99);
     rig_text (s_rig, 'g', "bread");
     rig_number (s_rig, 'p', 7);
@@ -186,7 +186,7 @@ Test (core_keys, what_is_no_key_is_refused_as_that)
     rig_set (s_rig, s_client, "bread", "key_tasks", 1);
     memset (word, 'k', 65);
     snprintf (word + 65, sizeof word - 65, "=1");
-    rig_begin (s_rig, STP_PUSH, 5);
+    rig_begin (s_rig, STP_PUSH);
     rig_number (s_rig, 'r', 99);
     rig_text (s_rig, 'g', "bread");
     rig_number (s_rig, 'p', 7);
@@ -221,7 +221,7 @@ static int
 s_replace (const char *body)
 {
     rig_deaf (s_rig);
-    rig_begin (s_rig, STP_PUSH, 6);
+    rig_begin (s_rig, STP_PUSH);
     rig_number (s_rig, 'r', 99);
     rig_text (s_rig, 'g', "bread");
     rig_number (s_rig, 'p', 7);
@@ -259,7 +259,7 @@ Test (core_keys, who_takes_the_place_of_a_task_needs_no_other)
 Test (core_keys, a_schedule_waits_until_its_key_has_room)
 {
     rig_set (s_rig, s_client, "bread", "key_tasks", 2);
-    rig_begin (s_rig, STP_SCHEDULE, 7);
+    rig_begin (s_rig, STP_SCHEDULE);
     rig_number (s_rig, 'r', 5);
     rig_text (s_rig, 'o', "set");
     rig_text (s_rig, 'n', "rolls");

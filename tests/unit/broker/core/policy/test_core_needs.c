@@ -36,7 +36,7 @@ TestSuite (core_needs, .init = s_begin, .fini = s_end);
 static void
 s_send_push (const char *group, const char *needs, uint64_t priority, uint32_t count)
 {
-    rig_begin (s_rig, STP_PUSH, 6);
+    rig_begin (s_rig, STP_PUSH);
     rig_number (s_rig, 'r', s_sequence);
     rig_text (s_rig, 'g', group);
     rig_number (s_rig, 'p', 7);
@@ -73,7 +73,7 @@ static void
 s_ready (uint32_t session, uint64_t worker, uint64_t credit, const char *offers,
          uint64_t task, uint64_t fence)
 {
-    rig_begin_ready (s_rig, 6, worker, "bread", credit);
+    rig_begin_ready (s_rig, worker, "bread", credit);
     stint_wire_field (&s_rig->header, 'f');
     stint_write_map (&s_rig->header, 1);
     stint_write_text (&s_rig->header, "offers");

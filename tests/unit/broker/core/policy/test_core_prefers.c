@@ -40,7 +40,7 @@ static uint64_t
 s_push_more (const char *prefers, uint64_t prefers_for, uint64_t priority,
              const char *needs)
 {
-    rig_begin (s_rig, STP_PUSH, 6);
+    rig_begin (s_rig, STP_PUSH);
     rig_number (s_rig, 'r', s_sequence);
     rig_text (s_rig, 'g', "bread");
     rig_number (s_rig, 'p', 7);
@@ -79,7 +79,7 @@ static uint32_t
 s_join (uint64_t credit, const char *offers)
 {
     uint32_t session = rig_open (s_rig);
-    rig_begin_ready (s_rig, 6, ++s_worker, "bread", credit);
+    rig_begin_ready (s_rig, ++s_worker, "bread", credit);
     stint_wire_field (&s_rig->header, 'f');
     stint_write_map (&s_rig->header, 1);
     stint_write_text (&s_rig->header, "offers");
@@ -150,7 +150,7 @@ Test (core_prefers, it_stops_to_wait_when_the_last_one_leaves)
     uint32_t beta = s_join (1, "host=beta");
     uint64_t task = s_push_more ("host=alpha", 3600000, 0, "");
     rig_given_nothing (s_rig, beta);
-    rig_begin (s_rig, STP_CREDIT, 1);
+    rig_begin (s_rig, STP_CREDIT);
     rig_number (s_rig, 'c', 0);
     rig_send (s_rig, alpha);
     rig_turn (s_rig);

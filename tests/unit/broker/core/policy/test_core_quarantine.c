@@ -195,7 +195,7 @@ Test (core_quarantine, a_worker_that_leaves_or_is_back_blames_nobody)
     rig_claim (s_rig, again, 1, "bread", 2, 1, fence);
     cr_assert_eq (rig_task (s_rig, 2)->lost, 1);
     cr_assert_eq (rig_task (s_rig, 2)->blame, 0);
-    rig_begin (s_rig, STP_BYE, 0);
+    rig_begin (s_rig, STP_BYE);
     rig_send (s_rig, again);
     rig_turn (s_rig);
     cr_assert_eq (rig_task (s_rig, 1)->blame, 0);

@@ -41,7 +41,7 @@ s_push (uint32_t count, const char *key)
     stint_write_text (&s_terms, "key");
     stint_write_text (&s_terms, key);
     for (; count > 0; count--, s_sequence++) {
-        rig_begin (s_rig, STP_PUSH, 5);
+        rig_begin (s_rig, STP_PUSH);
         rig_number (s_rig, 'r', s_sequence);
         rig_text (s_rig, 'g', "bread");
         rig_number (s_rig, 'p', 7);
@@ -219,7 +219,7 @@ Test (core_rate, what_comes_back_unstarted_gives_no_token_back)
     s_push (2, "");
     uint32_t worker = rig_worker (s_rig, 5, 20);
     uint64_t fence = rig_given (s_rig, worker, 1);
-    rig_begin (s_rig, STP_RETURN, 1);
+    rig_begin (s_rig, STP_RETURN);
     rig_list (s_rig);
     rig_item (s_rig, STP_RETURN, &(stint_item_t){.id = 1, .fence = fence});
     rig_send (s_rig, worker);

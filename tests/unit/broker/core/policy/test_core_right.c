@@ -88,7 +88,7 @@ Test (core_right, a_command_without_a_rule_takes_the_right_to_manage)
 static void
 s_query (uint32_t session, const char *what, uint64_t id)
 {
-    rig_begin (s_rig, STP_QUERY, id ? 3 : 2);
+    rig_begin (s_rig, STP_QUERY);
     rig_number (s_rig, 'r', 1);
     rig_text (s_rig, 'o', what);
     if (id)
@@ -148,7 +148,7 @@ Test (core_right, no_message_reaches_a_task_of_another_group_by_its_number)
     rig_push (s_rig, local, "cheese", 1, 1, "secret");
     uint64_t id = rig_hear (s_rig, local, STP_ACCEPTED)->reply.id;
     for (size_t index = 0; index < sizeof commands / sizeof commands [0]; index++) {
-        rig_begin (s_rig, commands [index], 3);
+        rig_begin (s_rig, commands [index]);
         rig_number (s_rig, 'r', 1);
         rig_number (s_rig, 'i', id);
         rig_text (s_rig, 'g',
@@ -253,7 +253,7 @@ Test (core_right, a_lock_takes_a_right_to_its_name_and_to_break_it_one_to_manage
                   {"take", "door", "denied"},
                   {"break", "crane-1", "denied"}};
     for (size_t index = 0; index < sizeof cases / sizeof cases [0]; index++) {
-        rig_begin (s_rig, STP_LOCK, 4);
+        rig_begin (s_rig, STP_LOCK);
         rig_number (s_rig, 'r', 1);
         rig_text (s_rig, 'o', cases [index].what);
         rig_text (s_rig, 'n', cases [index].name);
@@ -302,7 +302,7 @@ Test (core_right, who_stops_something_is_the_key_and_not_what_is_said)
     right_t *right = s_right ("*", "", "*");
     uint32_t ann = s_open (right);
     rig_push (s_rig, ann, "bread", 1, 1, "x");
-    rig_begin (s_rig, STP_GROUP, 5);
+    rig_begin (s_rig, STP_GROUP);
     rig_number (s_rig, 'r', 1);
     rig_text (s_rig, 'o', "set");
     rig_text (s_rig, 'g', "bread");
@@ -343,7 +343,7 @@ Test (core_right, a_worker_that_may_not_serve_one_of_its_groups_any_more_is_put_
     right_t *right = s_right ("", "bread, cheese", "");
     uint32_t local = rig_open (s_rig);
     uint32_t ann = s_open (right);
-    rig_begin (s_rig, STP_READY, 4);
+    rig_begin (s_rig, STP_READY);
     rig_number (s_rig, 'r', 1);
     rig_number (s_rig, 'w', 77);
     rig_number (s_rig, 'c', 1);
@@ -386,7 +386,7 @@ Test (core_right, a_client_hears_no_more_of_tasks_that_it_has_no_right_to)
     uint32_t ann = s_open (right);
     uint32_t batch_of_ann = s_open (right);
     rig_push (s_rig, local, "cheese", 1, 1, "secret");
-    rig_begin (s_rig, STP_BATCH, 3);
+    rig_begin (s_rig, STP_BATCH);
     rig_number (s_rig, 'r', 2);
     rig_text (s_rig, 'g', "cheese");
     rig_text (s_rig, 'n', "list");
@@ -407,7 +407,7 @@ Test (core_right, a_lock_is_free_when_its_holder_has_lost_the_right_to_it)
     uint32_t ann = s_open (right);
     static const char *const names [] = {"crane", "door"};
     for (uint64_t index = 0; index < 2; index++) {
-        rig_begin (s_rig, STP_LOCK, 4);
+        rig_begin (s_rig, STP_LOCK);
         rig_number (s_rig, 'r', 1 + index);
         rig_text (s_rig, 'o', "take");
         rig_text (s_rig, 'n', names [index]);
@@ -432,7 +432,7 @@ Test (core_right, a_holder_has_the_name_of_its_key_with_its_machine_and_process)
     uint32_t ann = s_open (s_right ("*", "", ""));
     const locks_t *locks = &s_rig->core->locks;
     for (uint64_t index = 0; index < 4; index++) {
-        rig_begin (s_rig, STP_LOCK, 5);
+        rig_begin (s_rig, STP_LOCK);
         rig_number (s_rig, 'r', 1 + index);
         rig_text (s_rig, 'o', "take");
         rig_text (s_rig, 'n', names [index][0]);
@@ -464,7 +464,7 @@ Test (core_right, a_revoked_key_is_put_out_before_it_says_anything)
 static void
 s_try (uint32_t session, stp_command_t command, const char *operation, uint64_t task)
 {
-    rig_begin (s_rig, command, 4u + (operation != NULL));
+    rig_begin (s_rig, command);
     rig_number (s_rig, 'r', 1);
     rig_text (s_rig, 'n', "bread");
     rig_number (s_rig, 'w', 77);

@@ -32,7 +32,7 @@ static uint32_t
 s_worker (uint64_t number, const char *const *groups, uint32_t count, uint64_t credit)
 {
     uint32_t session = rig_open (s_rig);
-    rig_begin (s_rig, STP_READY, 5);
+    rig_begin (s_rig, STP_READY);
     rig_number (s_rig, 'r', 1);
     rig_number (s_rig, 'w', number);
     rig_groups (s_rig, groups, count);
@@ -141,7 +141,7 @@ Test (core_scale, a_worker_that_comes_back_on_another_connection_is_not_idle)
 {
     s_baker (1, 1);
     uint32_t session = rig_open (s_rig);
-    rig_begin_ready (s_rig, 5, 1, "bread", 1);
+    rig_begin_ready (s_rig, 1, "bread", 1);
     rig_number (s_rig, 'x', 1);
     rig_send (s_rig, session);
     s_pass (8);
@@ -233,7 +233,7 @@ Test (core_scale, slots_of_several_groups_count_once)
 Test (core_scale, idle_that_is_no_number_is_refused)
 {
     uint32_t session = rig_open (s_rig);
-    rig_begin_ready (s_rig, 5, 1, "bread", 1);
+    rig_begin_ready (s_rig, 1, "bread", 1);
     stint_wire_field (&s_rig->header, 'f');
     stint_write_map (&s_rig->header, 1);
     stint_write_text (&s_rig->header, "idle");

@@ -80,7 +80,7 @@ s_push (uint32_t session, uint64_t batch, const char *term, const char *text,
         uint64_t number)
 {
     uint64_t sequence = s_sequences [session] + 1;
-    rig_begin (s_rig, STP_PUSH, 5u + (batch ? 1 : 0) + (term ? 1 : 0));
+    rig_begin (s_rig, STP_PUSH);
     rig_number (s_rig, 'r', 7);
     rig_text (s_rig, 'g', "bread");
     rig_number (s_rig, 'p', 1000 + session);
@@ -124,7 +124,7 @@ s_push (uint32_t session, uint64_t batch, const char *term, const char *text,
 static void
 s_query (uint32_t session, const char *what, char letter, uint64_t number)
 {
-    rig_begin (s_rig, STP_QUERY, letter ? 3 : 2);
+    rig_begin (s_rig, STP_QUERY);
     rig_number (s_rig, 'r', 1);
     rig_text (s_rig, 'o', what);
     if (letter)
@@ -150,7 +150,7 @@ s_tells (uint32_t session, const char *what, const char *text)
 static uint64_t
 s_batch (uint32_t session, const char *name)
 {
-    rig_begin (s_rig, STP_BATCH, 3);
+    rig_begin (s_rig, STP_BATCH);
     rig_number (s_rig, 'r', 5);
     rig_text (s_rig, 'g', "bread");
     rig_text (s_rig, 'n', name);
@@ -171,7 +171,7 @@ s_batch (uint32_t session, const char *name)
 static void
 s_schedule (uint32_t session, const char *what, const char *name)
 {
-    rig_begin (s_rig, STP_SCHEDULE, 6);
+    rig_begin (s_rig, STP_SCHEDULE);
     rig_number (s_rig, 'r', 3);
     rig_text (s_rig, 'o', what);
     rig_text (s_rig, 'n', name);
@@ -248,7 +248,7 @@ Test (core_scope, a_command_on_a_group_changes_only_the_tasks_of_its_sender)
     uint64_t own = s_push (s_client, 0, NULL, NULL, 0);
     uint64_t others = s_push (s_other, 0, NULL, NULL, 0);
     for (int round = 0; round < 2; round++) {
-        rig_begin (s_rig, round ? STP_RETRY : STP_CANCEL, 2);
+        rig_begin (s_rig, round ? STP_RETRY : STP_CANCEL);
         rig_number (s_rig, 'r', 1);
         rig_text (s_rig, 'g', "bread");
         rig_send (s_rig, s_client);
@@ -448,7 +448,7 @@ Test (core_scope, runs_of_a_task_that_is_forgotten_are_those_of_its_batch)
 static bool
 s_explains (uint32_t session, uint64_t task, const char *text)
 {
-    rig_begin (s_rig, STP_QUERY, 4);
+    rig_begin (s_rig, STP_QUERY);
     rig_number (s_rig, 'r', 1);
     rig_text (s_rig, 'o', "explain");
     rig_text (s_rig, 'g', "bread");

@@ -34,7 +34,7 @@ TestSuite (core_unique, .init = s_begin, .fini = s_end);
 static void
 s_send (const char *group, const char *key, uint64_t keep, const char *then, uint32_t count)
 {
-    rig_begin (s_rig, STP_PUSH, 6);
+    rig_begin (s_rig, STP_PUSH);
     rig_number (s_rig, 'r', s_sequence);
     rig_text (s_rig, 'g', group);
     rig_number (s_rig, 'p', 7);
@@ -185,7 +185,7 @@ Test (core_unique, a_key_is_kept_for_as_long_as_its_task_asked_for)
     rig_result (s_rig, worker, first, rig_given (s_rig, worker, first), 0, "", 0);
     int64_t until = s_rig->now + 5000;
     cr_assert_eq (s_state (first), STINT_DONE);
-    rig_begin (s_rig, STP_BYE, 0);
+    rig_begin (s_rig, STP_BYE);
     rig_send (s_rig, worker);
     rig_pass (s_rig, until - s_rig->now - 1);
     cr_assert_leq (core_deadline (s_rig->core), until);
@@ -290,14 +290,14 @@ Test (core_unique, who_refuses_is_told_which_task_has_the_key)
 Test (core_unique, a_task_that_is_there_already_is_not_added_to_a_batch)
 {
     uint64_t first = s_push ("mail", 0, "first");
-    rig_begin (s_rig, STP_BATCH, 3);
+    rig_begin (s_rig, STP_BATCH);
     rig_number (s_rig, 'r', 1);
     rig_text (s_rig, 'g', "bread");
     rig_text (s_rig, 'n', "all");
     rig_send (s_rig, s_client);
     rig_turn (s_rig);
     uint32_t batch = s_rig->core->batches.batches.used;
-    rig_begin (s_rig, STP_PUSH, 7);
+    rig_begin (s_rig, STP_PUSH);
     rig_number (s_rig, 'r', s_sequence);
     rig_text (s_rig, 'g', "bread");
     rig_number (s_rig, 'p', 7);
@@ -339,7 +339,7 @@ Test (core_unique, a_group_that_keeps_keys_is_not_removed)
     rig_pass (s_rig, 1500);
     for (int count = 0; count < 2; count++) {
         rig_deaf (s_rig);
-        rig_begin (s_rig, STP_GROUP, 3);
+        rig_begin (s_rig, STP_GROUP);
         rig_number (s_rig, 'r', 1);
         rig_text (s_rig, 'g', "bread");
         rig_text (s_rig, 'o', "remove");
@@ -414,7 +414,7 @@ Test (core_unique, of_many_that_are_retried_the_first_of_a_key_has_it)
         rig_ask (s_rig, s_client, STP_CANCEL, "i", ids [at], 0, 0);
     }
     rig_deaf (s_rig);
-    rig_begin (s_rig, STP_RETRY, 2);
+    rig_begin (s_rig, STP_RETRY);
     rig_number (s_rig, 'r', 9);
     rig_text (s_rig, 'g', "bread");
     rig_send (s_rig, s_client);
@@ -429,7 +429,7 @@ Test (core_unique, of_many_that_are_retried_the_first_of_a_key_has_it)
 
 Test (core_unique, a_schedule_has_no_unique_tasks)
 {
-    rig_begin (s_rig, STP_SCHEDULE, 6);
+    rig_begin (s_rig, STP_SCHEDULE);
     rig_number (s_rig, 'r', 1);
     rig_text (s_rig, 'n', "daily");
     rig_text (s_rig, 'o', "set");

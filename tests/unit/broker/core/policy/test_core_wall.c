@@ -30,7 +30,7 @@ static void
 s_set (const char *line, const char *missed)
 {
     uint32_t client = rig_open (s_rig);
-    rig_begin (s_rig, STP_SCHEDULE, 5);
+    rig_begin (s_rig, STP_SCHEDULE);
     rig_number (s_rig, 'r', 5);
     rig_text (s_rig, 'o', "set");
     rig_text (s_rig, 'n', "rolls");

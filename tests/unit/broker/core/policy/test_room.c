@@ -53,7 +53,7 @@ static bool
 s_push_and_leave (uint64_t producer, const char *group)
 {
     uint32_t session = rig_open (s_rig);
-    rig_begin (s_rig, STP_PUSH, 5);
+    rig_begin (s_rig, STP_PUSH);
     rig_number (s_rig, 'r', 1);
     rig_text (s_rig, 'g', group);
     rig_number (s_rig, 'p', producer);
@@ -63,7 +63,7 @@ s_push_and_leave (uint64_t producer, const char *group)
     rig_send (s_rig, session);
     rig_turn (s_rig);
     bool taken = rig_hear (s_rig, session, STP_ACCEPTED) != NULL;
-    rig_begin (s_rig, STP_BYE, 0);
+    rig_begin (s_rig, STP_BYE);
     rig_send (s_rig, session);
     rig_turn (s_rig);
     rig_deaf (s_rig);
@@ -103,13 +103,13 @@ Test (room, a_group_that_is_full_of_results_takes_new_tasks)
 static void
 s_push_batch (uint64_t sequence, int count)
 {
-    rig_begin (s_rig, STP_BATCH, 3);
+    rig_begin (s_rig, STP_BATCH);
     rig_number (s_rig, 'r', 1);
     rig_text (s_rig, 'g', "bread");
     rig_text (s_rig, 'n', "rolls");
     rig_send (s_rig, s_client);
     rig_turn (s_rig);
-    rig_begin (s_rig, STP_PUSH, 6);
+    rig_begin (s_rig, STP_PUSH);
     rig_number (s_rig, 'r', 2);
     rig_text (s_rig, 'g', "bread");
     rig_number (s_rig, 'p', 77);
@@ -125,7 +125,7 @@ s_push_batch (uint64_t sequence, int count)
 static void
 s_seal_batch (void)
 {
-    rig_begin (s_rig, STP_BATCH, 4);
+    rig_begin (s_rig, STP_BATCH);
     rig_number (s_rig, 'r', 3);
     rig_text (s_rig, 'g', "bread");
     rig_text (s_rig, 'n', "rolls");
@@ -168,7 +168,7 @@ Test (room, failed_tasks_that_stay_when_they_were_collected_give_way)
     s_push_batch (1, 10);
     for (uint64_t id = 1; id <= 10; id++)
         rig_ask (s_rig, s_client, STP_CANCEL, "i", id, 0, 0);
-    rig_begin (s_rig, STP_COLLECT, 5);
+    rig_begin (s_rig, STP_COLLECT);
     rig_number (s_rig, 'r', 3);
     rig_number (s_rig, 'b', 1);
     rig_number (s_rig, 'c', 1);
@@ -176,7 +176,7 @@ Test (room, failed_tasks_that_stay_when_they_were_collected_give_way)
     rig_text (s_rig, 'o', "keep");
     rig_send (s_rig, s_client);
     s_seal_batch ();
-    rig_begin (s_rig, STP_BYE, 0);
+    rig_begin (s_rig, STP_BYE);
     rig_send (s_rig, s_client);
     rig_turn (s_rig);
     cr_assert (rig_task (s_rig, 1) && rig_task (s_rig, 10));
@@ -202,7 +202,7 @@ Test (room, a_producer_that_vanished_gives_way_when_it_can_hardly_push_again)
 {
     for (uint64_t producer = 1; producer <= 4; producer++) {
         uint32_t session = rig_open (s_rig);
-        rig_begin (s_rig, STP_PUSH, 5);
+        rig_begin (s_rig, STP_PUSH);
         rig_number (s_rig, 'r', 1);
         rig_text (s_rig, 'g', "bread");
         rig_number (s_rig, 'p', producer);

@@ -32,7 +32,7 @@ TestSuite (room_batch, .init = s_begin, .fini = s_end);
 static void
 s_open (const char *group, const char *name)
 {
-    rig_begin (s_rig, STP_BATCH, 3);
+    rig_begin (s_rig, STP_BATCH);
     rig_number (s_rig, 'r', 1);
     rig_text (s_rig, 'g', group);
     rig_text (s_rig, 'n', name);
@@ -45,7 +45,7 @@ s_open (const char *group, const char *name)
 static void
 s_push_as (uint64_t producer, uint64_t sequence, uint64_t batch)
 {
-    rig_begin (s_rig, STP_PUSH, 6);
+    rig_begin (s_rig, STP_PUSH);
     rig_number (s_rig, 'r', 2);
     rig_text (s_rig, 'g', "bread");
     rig_number (s_rig, 'p', producer);

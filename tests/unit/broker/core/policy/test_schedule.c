@@ -36,7 +36,7 @@ static uint32_t
 s_worker (uint64_t number, uint32_t groups, uint64_t credit)
 {
     uint32_t session = rig_open (s_rig);
-    rig_begin (s_rig, STP_READY, 4);
+    rig_begin (s_rig, STP_READY);
     rig_number (s_rig, 'r', 1);
     rig_number (s_rig, 'w', number);
     rig_number (s_rig, 'c', credit);

@@ -108,7 +108,7 @@ static reply_t
 s_select (stp_command_t command, const char *reason)
 {
     rig_deaf (s_me.rig);
-    rig_begin (s_me.rig, command, 4);
+    rig_begin (s_me.rig, command);
     rig_number (s_me.rig, 'r', 1);
     rig_text (s_me.rig, 'g', "bread");
     rig_text (s_me.rig, 'm', reason);

@@ -66,7 +66,7 @@ Test (core_metrics, the_status_counts_messages_connections_and_lost_workers)
     cr_assert_eq (connections, 1);
     uint32_t left = rig_worker (s_rig, 7, 1);
     rig_worker (s_rig, 8, 1);
-    rig_begin (s_rig, STP_BYE, 0);
+    rig_begin (s_rig, STP_BYE);
     rig_send (s_rig, left);
     rig_pass (s_rig, 60000);
     s_client = rig_open (s_rig);
@@ -193,7 +193,7 @@ Test (core_metrics, first_starts_and_ended_attempts_are_in_the_histograms)
 Test (core_metrics, a_delay_is_no_waiting)
 {
     rig_worker (s_rig, 7, 1);
-    rig_begin (s_rig, STP_PUSH, 5);
+    rig_begin (s_rig, STP_PUSH);
     rig_number (s_rig, 'r', 1);
     rig_text (s_rig, 'g', "bread");
     rig_number (s_rig, 'p', 9);

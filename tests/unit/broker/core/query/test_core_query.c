@@ -23,7 +23,7 @@ s_begin (void)
     s_rig = rig_new (NULL);
     s_client = rig_open (s_rig);
     s_worker = rig_open (s_rig);
-    rig_begin (s_rig, STP_READY, 5);
+    rig_begin (s_rig, STP_READY);
     rig_number (s_rig, 'r', 1);
     rig_number (s_rig, 'w', 5);
     rig_number (s_rig, 'c', 1);
@@ -75,7 +75,7 @@ s_take_answer (void)
 static void
 s_ask (const char *what)
 {
-    rig_begin (s_rig, STP_QUERY, 2);
+    rig_begin (s_rig, STP_QUERY);
     rig_number (s_rig, 'r', 3);
     rig_text (s_rig, 'o', what);
     rig_send (s_rig, s_client);
@@ -188,7 +188,7 @@ Test (core_query, groups_are_counted)
 
 Test (core_query, one_group_may_be_asked_for)
 {
-    rig_begin (s_rig, STP_QUERY, 3);
+    rig_begin (s_rig, STP_QUERY);
     rig_number (s_rig, 'r', 3);
     rig_text (s_rig, 'o', "groups");
     rig_text (s_rig, 'g', "cheese");
@@ -234,7 +234,7 @@ Test (core_query, workers_are_listed_without_clients)
 Test (core_query, batches_are_listed_newest_first)
 {
     for (int count = 0; count < 2; count++) {
-        rig_begin (s_rig, STP_BATCH, 3);
+        rig_begin (s_rig, STP_BATCH);
         rig_number (s_rig, 'r', 1);
         rig_text (s_rig, 'g', "bread");
         rig_text (s_rig, 'n', count == 0 ? "monday" : "tuesday");
@@ -255,7 +255,7 @@ Test (core_query, batches_are_listed_newest_first)
 static void
 s_open_batch (const char *group, const char *name)
 {
-    rig_begin (s_rig, STP_BATCH, 3);
+    rig_begin (s_rig, STP_BATCH);
     rig_number (s_rig, 'r', 1);
     rig_text (s_rig, 'g', group);
     rig_text (s_rig, 'n', name);
@@ -270,7 +270,7 @@ s_open_batch (const char *group, const char *name)
 static uint32_t
 s_ask_batches (const char *group, const char *name, uint64_t number)
 {
-    rig_begin (s_rig, STP_QUERY, 2u + (group != NULL) + (name != NULL) + (number > 0));
+    rig_begin (s_rig, STP_QUERY);
     rig_number (s_rig, 'r', 3);
     rig_text (s_rig, 'o', "batches");
     if (group)
@@ -303,7 +303,7 @@ Test (core_query, batches_are_found_by_name_and_by_number)
 Test (core_query, a_batch_tells_how_many_run_and_when_it_was_opened_also_after_a_restart)
 {
     s_open_batch ("bread", "monday");
-    rig_begin (s_rig, STP_PUSH, 6);
+    rig_begin (s_rig, STP_PUSH);
     rig_number (s_rig, 'r', 1);
     rig_text (s_rig, 'g', "bread");
     rig_number (s_rig, 'p', 8);
@@ -335,7 +335,7 @@ Test (core_query, a_batch_tells_how_many_run_and_when_it_was_opened_also_after_a
 static void
 s_ask_task (uint64_t id)
 {
-    rig_begin (s_rig, STP_QUERY, 3);
+    rig_begin (s_rig, STP_QUERY);
     rig_number (s_rig, 'r', 3);
     rig_text (s_rig, 'o', "task");
     rig_number (s_rig, 'i', id);
@@ -369,7 +369,7 @@ Test (core_query, a_running_task_says_how_far_it_is)
     s_take_answer ();
     cr_assert_eq (s_pairs, 16);
     uint64_t fence = s_number ("fence");
-    rig_begin (s_rig, STP_PROGRESS, 1);
+    rig_begin (s_rig, STP_PROGRESS);
     rig_list (s_rig);
     stint_item_t item = {.id = 2, .fence = fence, .number = 405};
     item.body = stint_bytes_of ("page 4 of 10");
@@ -411,7 +411,7 @@ static uint32_t
 s_ask_tasks (const char *letters, uint64_t one, uint64_t other)
 {
     const uint64_t values [] = {one, other};
-    rig_begin (s_rig, STP_QUERY, 2 + (uint32_t) strlen (letters));
+    rig_begin (s_rig, STP_QUERY);
     rig_number (s_rig, 'r', 3);
     rig_text (s_rig, 'o', "tasks");
     for (size_t index = 0; letters [index]; index++)
@@ -455,7 +455,7 @@ Test (core_query, a_list_of_tasks_does_not_look_without_end)
 
 Test (core_query, tasks_of_a_group_are_listed)
 {
-    rig_begin (s_rig, STP_QUERY, 3);
+    rig_begin (s_rig, STP_QUERY);
     rig_number (s_rig, 'r', 3);
     rig_text (s_rig, 'o', "tasks");
     rig_text (s_rig, 'g', "cheese");
@@ -470,7 +470,7 @@ Test (core_query, what_is_not_there_is_unknown_and_what_cannot_be_asked_is_inval
     static const char *const codes [] = {"invalid", "unknown", "unknown"};
     s_ask ("weather");
     s_ask_task (77);
-    rig_begin (s_rig, STP_QUERY, 3);
+    rig_begin (s_rig, STP_QUERY);
     rig_number (s_rig, 'r', 3);
     rig_text (s_rig, 'o', "groups");
     rig_text (s_rig, 'g', "wine");

@@ -86,7 +86,7 @@ static void
 s_expect (uint64_t id, const char *gates, const char *text)
 {
     rig_deaf (s_rig);
-    rig_begin (s_rig, STP_QUERY, 3);
+    rig_begin (s_rig, STP_QUERY);
     rig_number (s_rig, 'r', 3);
     rig_text (s_rig, 'o', "explain");
     if (id)
@@ -109,7 +109,7 @@ static uint32_t
 s_worker (uint64_t number, const char *name, uint64_t credit)
 {
     uint32_t session = rig_open (s_rig);
-    rig_begin_ready (s_rig, 5, number, "bread", credit);
+    rig_begin_ready (s_rig, number, "bread", credit);
     rig_text (s_rig, 'n', name);
     rig_send (s_rig, session);
     rig_turn (s_rig);
@@ -170,7 +170,7 @@ static uint64_t
 s_tell_batch (const char *operation)
 {
     rig_deaf (s_rig);
-    rig_begin (s_rig, STP_BATCH, 4);
+    rig_begin (s_rig, STP_BATCH);
     rig_number (s_rig, 'r', 1);
     rig_text (s_rig, 'g', "bread");
     rig_text (s_rig, 'n', "photos");
@@ -183,7 +183,7 @@ s_tell_batch (const char *operation)
 Test (explain, a_batch_that_is_paused)
 {
     uint64_t batch = s_tell_batch ("pause");
-    rig_begin (s_rig, STP_PUSH, 6);
+    rig_begin (s_rig, STP_PUSH);
     rig_number (s_rig, 'r', 1);
     rig_text (s_rig, 'g', "bread");
     rig_number (s_rig, 'p', 7);
@@ -244,7 +244,7 @@ s_push (uint64_t sequence, const char *term, const char *text)
     stint_write_map (&terms, 1);
     stint_write_text (&terms, term);
     stint_write_text (&terms, text);
-    rig_begin (s_rig, STP_PUSH, 5);
+    rig_begin (s_rig, STP_PUSH);
     rig_number (s_rig, 'r', sequence);
     rig_text (s_rig, 'g', "bread");
     rig_number (s_rig, 'p', 7);
@@ -283,7 +283,7 @@ static uint32_t
 s_offer (uint64_t number, uint64_t credit, const char *offers)
 {
     uint32_t session = rig_open (s_rig);
-    rig_begin_ready (s_rig, 5, number, "bread", credit);
+    rig_begin_ready (s_rig, number, "bread", credit);
     stint_wire_field (&s_rig->header, 'f');
     stint_write_map (&s_rig->header, 1);
     stint_write_text (&s_rig->header, "offers");
@@ -317,7 +317,7 @@ Test (explain, what_no_worker_offers_and_what_is_in_use)
 
 Test (explain, a_delay_and_a_back_off_and_when_they_end)
 {
-    rig_begin (s_rig, STP_PUSH, 5);
+    rig_begin (s_rig, STP_PUSH);
     rig_number (s_rig, 'r', 1);
     rig_text (s_rig, 'g', "bread");
     rig_number (s_rig, 'p', 9);
@@ -428,7 +428,7 @@ Test (explain, a_task_that_is_not_there_is_unknown)
 {
     static const char letters [] = "ig";
     for (size_t index = 0; index < 2; index++) {
-        rig_begin (s_rig, STP_QUERY, 3);
+        rig_begin (s_rig, STP_QUERY);
         rig_number (s_rig, 'r', 3);
         rig_text (s_rig, 'o', "explain");
         if (letters [index] == 'i')
@@ -594,7 +594,7 @@ Test (explain, a_worker_that_was_reserved_until_now_takes_what_others_may_not)
     held = &tasks [alpha->held.head];
     cr_assert (held->blame && alpha->reserved_for);
     s_expect (20, "reserved held_back ", NULL);
-    rig_begin (s_rig, STP_RESULT, 2);
+    rig_begin (s_rig, STP_RESULT);
     rig_number (s_rig, 'r', 99);
     rig_list (s_rig);
     rig_item (s_rig, STP_RESULT, &(stint_item_t){.id = held->id, .fence = held->fence});

@@ -79,7 +79,7 @@ s_hear_answer (void)
 static const rig_said_t *
 s_send_set (s_set_t set)
 {
-    rig_begin (s_rig, STP_SCHEDULE, 7);
+    rig_begin (s_rig, STP_SCHEDULE);
     rig_number (s_rig, 'r', 5);
     rig_text (s_rig, 'o', "set");
     rig_text (s_rig, 'n', set.name ? set.name : "rolls");
@@ -126,7 +126,7 @@ s_refused (s_set_t set)
 static stp_command_t
 s_do (const char *what, const char *name)
 {
-    rig_begin (s_rig, STP_SCHEDULE, 3);
+    rig_begin (s_rig, STP_SCHEDULE);
     rig_number (s_rig, 'r', 5);
     rig_text (s_rig, 'o', what);
     rig_text (s_rig, 'n', name);
@@ -400,7 +400,7 @@ Test (core_schedule, schedules_survive_what_is_copied_forward)
 Test (core_schedule, one_that_is_removed_is_gone_and_lets_its_group_go)
 {
     s_set ((s_set_t){.line = "@daily"});
-    rig_begin (s_rig, STP_GROUP, 3);
+    rig_begin (s_rig, STP_GROUP);
     rig_number (s_rig, 'r', 5);
     rig_text (s_rig, 'g', "bread");
     rig_text (s_rig, 'o', "remove");
@@ -459,7 +459,7 @@ static uint32_t
 s_query (const char *name, uint64_t count, uint64_t after, stint_bytes_t *first)
 {
     static char answer [8192];
-    rig_begin (s_rig, STP_QUERY, 5);
+    rig_begin (s_rig, STP_QUERY);
     rig_number (s_rig, 'r', 5);
     rig_text (s_rig, 'o', "schedules");
     rig_text (s_rig, 'n', name);

@@ -80,7 +80,7 @@ Test (group_counts, a_setting_leaves_them_and_a_new_group_begins_at_zero)
 
     after_ask (&s_me, STP_DROP, first);
     session_end (s_me.rig->core, s_worker);
-    rig_begin (s_me.rig, STP_GROUP, 3);
+    rig_begin (s_me.rig, STP_GROUP);
     rig_number (s_me.rig, 'r', 1);
     rig_text (s_me.rig, 'g', "bread");
     rig_text (s_me.rig, 'o', "remove");

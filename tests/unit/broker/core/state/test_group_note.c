@@ -31,7 +31,7 @@ static void
 s_say (const char *setting, uint64_t value, const char *by, const char *reason)
 {
     rig_deaf (s_rig);
-    rig_begin (s_rig, STP_GROUP, 6);
+    rig_begin (s_rig, STP_GROUP);
     rig_number (s_rig, 'r', 1);
     rig_text (s_rig, 'g', "bread");
     rig_text (s_rig, 'o', "set");

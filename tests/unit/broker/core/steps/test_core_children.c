@@ -47,7 +47,7 @@ s_say (const char *what)
 static reply_t
 s_batch (const char *operation)
 {
-    rig_begin (s_it.rig, STP_BATCH, 4);
+    rig_begin (s_it.rig, STP_BATCH);
     rig_number (s_it.rig, 'r', 9);
     rig_text (s_it.rig, 'g', s_group);
     rig_text (s_it.rig, 'n', s_name);
@@ -75,7 +75,7 @@ s_open (stint_state_t state)
 static void
 s_push (uint64_t batch, const char *order)
 {
-    rig_begin (s_it.rig, STP_PUSH, 7);
+    rig_begin (s_it.rig, STP_PUSH);
     rig_number (s_it.rig, 'r', 9);
     rig_text (s_it.rig, 'g', s_group);
     rig_number (s_it.rig, 'p', 77 + ++s_producer);

@@ -238,7 +238,7 @@ Test (core_step, success_deletes_the_steps_and_their_bytes)
 static void
 s_retry (const char *from)
 {
-    rig_begin (s_it.rig, STP_RETRY, 3);
+    rig_begin (s_it.rig, STP_RETRY);
     rig_number (s_it.rig, 'r', 5);
     rig_number (s_it.rig, 'i', 1);
     rig_text (s_it.rig, 'n', from);
@@ -321,7 +321,7 @@ Test (core_step, a_retry_from_a_step_that_arrives_twice_forgets_it_once)
         step_scene_record (&s_it, "transfer", 11 + round, "paid");
         rig_result (s_it.rig, s_it.worker, 1, s_it.fence, 3, "burnt", 0);
         step_scene_crash (&s_it);
-        rig_begin (s_it.rig, STP_RETRY, 4);
+        rig_begin (s_it.rig, STP_RETRY);
         rig_number (s_it.rig, 'r', 9);
         rig_number (s_it.rig, 'i', 1);
         rig_text (s_it.rig, 'n', "transfer");

@@ -38,7 +38,7 @@ static void
 s_say (const char *what, const char *name)
 {
     bool waits = strcmp (what, "wait") == 0;
-    rig_begin (s_rig, STP_STEP, 6);
+    rig_begin (s_rig, STP_STEP);
     rig_number (s_rig, 'r', 5);
     rig_text (s_rig, 'o', what);
     rig_number (s_rig, 'i', 1);
@@ -126,7 +126,7 @@ Test (core_step_use, a_step_without_a_record_is_no_place_to_retry_from)
     s_record ("one");
     s_ask ("begin", "two", STINT_RUNNING);
     rig_result (s_rig, s_worker, 1, s_fence, 3, "burnt", 0);
-    rig_begin (s_rig, STP_RETRY, 3);
+    rig_begin (s_rig, STP_RETRY);
     rig_number (s_rig, 'r', 5);
     rig_number (s_rig, 'i', 1);
     rig_text (s_rig, 'n', "two");

@@ -43,7 +43,7 @@ Test (core_wait, a_task_that_sleeps_holds_no_worker_and_wakes_in_time)
 static const char *
 s_query (const char *what)
 {
-    rig_begin (s_it.rig, STP_QUERY, 3);
+    rig_begin (s_it.rig, STP_QUERY);
     rig_number (s_it.rig, 'r', 5);
     rig_text (s_it.rig, 'o', what);
     rig_number (s_it.rig, 'i', 1);

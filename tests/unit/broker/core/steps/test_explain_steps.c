@@ -211,7 +211,7 @@ Test (explain_steps, a_key_that_sees_only_its_own_tasks_learns_no_names)
     s_use_key (&eve);
     cr_expect_eq (s_of_group ("unanswered"), 1);
     cr_expect_eq (s_of_group ("unanswered_task"), 0);
-    rig_begin (s_it.rig, STP_QUERY, 3);
+    rig_begin (s_it.rig, STP_QUERY);
     rig_number (s_it.rig, 'r', 3);
     rig_text (s_it.rig, 'o', "explain");
     rig_text (s_it.rig, 'g', "bread");

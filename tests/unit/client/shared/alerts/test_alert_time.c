@@ -58,7 +58,7 @@ Test (alert_time, a_task_without_a_worker_is_an_alert_after_30_seconds)
 Test (alert_time, a_worker_without_its_program_is_an_alert_after_30_seconds)
 {
     uint32_t worker = rig_worker (s_rig, 5, 1);
-    rig_begin (s_rig, STP_CREDIT, 2);
+    rig_begin (s_rig, STP_CREDIT);
     rig_number (s_rig, 'c', 0);
     rig_text (s_rig, 'm', "no program");
     rig_send (s_rig, worker);

@@ -101,7 +101,7 @@ s_is_accepted (const char *packed)
 {
     stint_message_t message;
     stint_writer_t writer = {NULL, 0, 0};
-    stint_wire_begin (&writer, STP_STATE, 2);
+    stint_wire_begin (&writer, STP_STATE);
     stint_wire_number (&writer, 'r', 1);
     stint_wire_field (&writer, 'f');
     stint_write_raw (&writer, stint_bytes_of (packed));

@@ -316,7 +316,7 @@ s_have_a_result_in_memory (fake_t *fake)
     fake_expect (fake, STP_QUERY);
     fake_error (fake, fake->last.request, "unknown", "the worker holds no tasks");
     fake_expect (fake, STP_QUERY);
-    stint_wire_begin (&fake->out, STP_STATE, 2);
+    stint_wire_begin (&fake->out, STP_STATE);
     stint_wire_number (&fake->out, 'r', fake->last.request);
     stint_wire_field (&fake->out, 'f');
     stint_write_map (&fake->out, 3);
