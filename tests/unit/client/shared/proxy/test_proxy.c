@@ -143,9 +143,24 @@ s_await_state (uint64_t id, const char *state)
         s_turn (NULL, 10);
 }
 
+//  Waits until the broker knows that no take waits. A push uses another connection, and
+//  could otherwise get the credit of a take that is over.
+
+static void
+s_await_no_credit (void)
+{
+    stint_bytes_t answer;
+    do {
+        s_turn (NULL, 1);
+        cr_assert_eq (
+            stint_client_query (s_client, &(stint_query_t){.what = "workers"}, &answer), 0);
+    } while (answer_number (answer_first (answer, "workers"), "capacity") > 0);
+}
+
 Test (proxy, a_take_gets_no_more_than_it_asks_for_and_finds_a_task_without_waiting)
 {
     cr_assert_eq (s_take (1, LONG_MS, 0).count, 0);
+    s_await_no_credit ();
     for (int count = 0; count < 3; count++)
         s_push ();
     cr_assert_eq (s_take (2, LONG_MS, 0).count, 2);
