@@ -3,7 +3,6 @@
 
 #include "client/shared/json/json.h"
 
-#include <assert.h>
 #include <inttypes.h>
 
 #include "common/proto/stint_pack.h"
@@ -11,151 +10,74 @@
 
 //  Limit of values in an answer. A real answer has at most 1000 maps of about 30 values.
 #define ITEMS_MAX ((size_t) 1 << 22)
-
-static void
-s_put_escaped (FILE *file, uint8_t byte)
-{
-    static const char bytes [] = "\"\\\n\r\t";
-    static const char letters [] = "\"\\nrt";
-    const char *found = byte ? strchr (bytes, byte) : NULL;
-    if (found)
-        fprintf (file, "\\%c", letters [found - bytes]);
-    else
-        fprintf (file, "\\u%04x", (unsigned) byte);
-}
-
-static bool
-s_is_plain (uint8_t byte)
-{
-    return byte >= 0x20 && byte < 0x7f && byte != '"' && byte != '\\';
-}
+#define NAME_SIZE 64    //  For the name of a member with its suffix
+#define DIGITS_SIZE 24  //  For a number of 64 bits
 
 void
-json_put_text (FILE *file, stint_bytes_t text)
-{
-    assert (file);
-    putc ('"', file);
-    while (text.size > 0) {
-        size_t size = 0;
-        while (size < text.size && s_is_plain (text.data [size]))
-            size++;
-        if (size > 0)
-            fwrite (text.data, 1, size, file);
-        else {
-            uint32_t code;
-            size = stint_text_take (text, &code);
-            if (code == STINT_TEXT_BROKEN)
-                fputs ("\xef\xbf\xbd", file);  //  U+FFFD
-            else if (size == 1)
-                s_put_escaped (file, text.data [0]);
-            else
-                fwrite (text.data, 1, size, file);
-        }
-        text = stint_text_skip (text, size);
-    }
-    putc ('"', file);
-}
-
-void
-json_put_string (FILE *file, const char *before, const char *text)
-{
-    fputs (before, file);
-    json_put_text (file, stint_bytes_of (text));
-}
-
-void
-json_put_base64 (FILE *file, stint_bytes_t bytes)
-{
-    static const char digits [] =
-        "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-    char line [4096];
-    size_t used = 0;
-    putc ('"', file);
-    for (size_t at = 0; at < bytes.size; at += 3) {
-        size_t left = bytes.size - at;
-        uint32_t three = (uint32_t) bytes.data [at] << 16;
-        if (left > 1)
-            three |= (uint32_t) bytes.data [at + 1] << 8;
-        if (left > 2)
-            three |= bytes.data [at + 2];
-        line [used++] = digits [three >> 18];
-        line [used++] = digits [three >> 12 & 63];
-        line [used++] = left > 1 ? digits [three >> 6 & 63] : '=';
-        line [used++] = left > 2 ? digits [three & 63] : '=';
-        if (used == sizeof line || left <= 3) {
-            fwrite (line, 1, used, file);
-            used = 0;
-        }
-    }
-    putc ('"', file);
-}
-
-void
-json_put_body (FILE *file, const char *name, stint_bytes_t bytes)
+json_body (stint_json_t *json, const char *name, stint_bytes_t bytes)
 {
     if (stint_text_is_utf8 (bytes)) {
-        fprintf (file, "\"%s\":", name);
-        json_put_text (file, bytes);
+        stint_json_bytes (json, name, bytes);
+        return;
     }
-    else {
-        fprintf (file, "\"%s_base64\":", name);
-        json_put_base64 (file, bytes);
-    }
+    char suffixed [NAME_SIZE];
+    snprintf (suffixed, sizeof suffixed, "%s_base64", name);
+    stint_json_base64 (json, suffixed, bytes);
 }
 
 void
-json_put_long (FILE *file, const char *name, uint64_t number)
+json_long (stint_json_t *json, const char *name, uint64_t number)
 {
-    fprintf (file, "\"%s\":%" PRIu64 ",\"%s_text\":\"%" PRIu64 "\"", name, number, name,
-             number);
+    char suffixed [NAME_SIZE], digits [DIGITS_SIZE];
+    snprintf (suffixed, sizeof suffixed, "%s_text", name);
+    snprintf (digits, sizeof digits, "%" PRIu64, number);
+    stint_json_number (json, name, number);
+    stint_json_text (json, suffixed, digits);
 }
 
-//  Writes a packed number as JSON. Positive numbers may need all bits of uint64_t,
-//  negative ones all bits of int64_t.
+//  Reads a packed number and returns its digits. Positive numbers may need all bits of
+//  uint64_t, negative ones all bits of int64_t.
 
-static void
-s_put_number (FILE *file, stint_reader_t *reader)
+static const char *
+s_read_digits (stint_reader_t *reader, char digits [DIGITS_SIZE])
 {
     stint_reader_t ahead = *reader;
     uint64_t number = stint_read_number (&ahead);
     if (!ahead.bad) {
         *reader = ahead;
-        fprintf (file, "%" PRIu64, number);
+        snprintf (digits, DIGITS_SIZE, "%" PRIu64, number);
     }
     else
-        fprintf (file, "%" PRId64, stint_read_signed (reader));
+        snprintf (digits, DIGITS_SIZE, "%" PRId64, stint_read_signed (reader));
+    return digits;
 }
 
 static void
-s_put_key (FILE *file, stint_reader_t *reader)
+s_put_key (stint_json_t *json, stint_reader_t *reader)
 {
+    char digits [DIGITS_SIZE];
+    stint_bytes_t key = {0};
     stint_type_t type = stint_read_type (reader);
     if (type == STINT_TYPE_TEXT || type == STINT_TYPE_BYTES)
-        json_put_text (file, stint_read_bytes (reader));
-    else if (type == STINT_TYPE_NUMBER) {
-        putc ('"', file);
-        s_put_number (file, reader);
-        putc ('"', file);
-    }
-    else {
+        key = stint_read_bytes (reader);
+    else if (type == STINT_TYPE_NUMBER)
+        key = stint_bytes_of (s_read_digits (reader, digits));
+    else
         stint_read_skip (reader);
-        fputs ("\"\"", file);
-    }
+    stint_json_key (json, key);
 }
 
-static void s_put_value (FILE *file, stint_reader_t *reader, const json_name_t *names);
+static void s_put_value (stint_json_t *json, stint_reader_t *reader,
+                         const json_name_t *names);
 
 static void
-s_put_array (FILE *file, stint_reader_t *reader, const json_name_t *names)
+s_put_array (stint_json_t *json, stint_reader_t *reader, const json_name_t *names)
 {
     uint32_t count = stint_read_array (reader);
-    putc ('[', file);
-    for (uint32_t at = 0; at < count; at++) {
-        if (at > 0)
-            putc (',', file);
-        s_put_value (file, reader, names);
-    }
-    putc (']', file);
+    stint_json_array (json, NULL);
+    for (uint32_t at = 0; at < count; at++)
+        s_put_value (json, reader, names);
+    stint_json_array_end (json);
 }
 
 //  Finds the JSON name of the next entry in `names`. Returns false if the name is not in
@@ -181,7 +103,7 @@ s_find_name (const stint_reader_t *reader, const json_name_t *names, const char 
 //  For any other entry, returns false and does not move the reader.
 
 static bool
-s_put_long (FILE *file, stint_reader_t *reader)
+s_put_long (stint_json_t *json, stint_reader_t *reader)
 {
     static const char *const longs [] = {"fence", "token", "writer", "worker"};
     stint_reader_t ahead = *reader;
@@ -192,7 +114,7 @@ s_put_long (FILE *file, stint_reader_t *reader)
     for (size_t at = 0; at < sizeof longs / sizeof longs [0] && !ahead.bad; at++) {
         if (!stint_text_is (key, longs [at]))
             continue;
-        json_put_long (file, longs [at], number);
+        json_long (json, longs [at], number);
         *reader = ahead;
         return true;
     }
@@ -211,10 +133,9 @@ s_is_meta (const stint_reader_t *reader)
 }
 
 static void
-s_put_entries (FILE *file, stint_reader_t *reader, const json_name_t *names)
+s_put_entries (stint_json_t *json, stint_reader_t *reader, const json_name_t *names)
 {
     uint32_t count = stint_read_map (reader);
-    bool first = true;
     for (uint32_t at = 0; at < count; at++) {
         const char *shown = NULL;
         bool named = s_find_name (reader, names, &shown);
@@ -223,20 +144,16 @@ s_put_entries (FILE *file, stint_reader_t *reader, const json_name_t *names)
             stint_read_skip (reader);
             continue;
         }
-        if (!first)
-            putc (',', file);
-        first = false;
         bool meta = s_is_meta (reader);
-        if (!named && s_put_long (file, reader))
+        if (!named && s_put_long (json, reader))
             continue;
         if (named) {
             stint_read_skip (reader);
-            json_put_text (file, stint_bytes_of (shown));
+            stint_json_key (json, stint_bytes_of (shown));
         }
         else
-            s_put_key (file, reader);
-        putc (':', file);
-        s_put_value (file, reader, meta ? NULL : names);
+            s_put_key (json, reader);
+        s_put_value (json, reader, meta ? NULL : names);
     }
 }
 
@@ -244,55 +161,102 @@ s_put_entries (FILE *file, stint_reader_t *reader, const json_name_t *names)
 //  limits the nesting to STINT_PACK_DEPTH.
 
 static void
-s_put_value (FILE *file, stint_reader_t *reader, const json_name_t *names)
+s_put_value (stint_json_t *json, stint_reader_t *reader, const json_name_t *names)
 {
+    char digits [DIGITS_SIZE];
     switch (stint_read_type (reader)) {
         case STINT_TYPE_BOOLEAN:
-            fputs (stint_read_boolean (reader) ? "true" : "false", file);
+            stint_json_boolean (json, NULL, stint_read_boolean (reader));
             break;
         case STINT_TYPE_NUMBER:
-            s_put_number (file, reader);
+            stint_json_raw (json, NULL, s_read_digits (reader, digits));
             break;
         case STINT_TYPE_TEXT:
         case STINT_TYPE_BYTES:
-            json_put_text (file, stint_read_bytes (reader));
+            stint_json_bytes (json, NULL, stint_read_bytes (reader));
             break;
         case STINT_TYPE_ARRAY:
-            s_put_array (file, reader, names);
+            s_put_array (json, reader, names);
             break;
         case STINT_TYPE_MAP:
-            putc ('{', file);
-            s_put_entries (file, reader, names);
-            putc ('}', file);
+            stint_json_object (json, NULL);
+            s_put_entries (json, reader, names);
+            stint_json_object_end (json);
             break;
         case STINT_TYPE_NIL:
         case STINT_TYPE_REAL:
         case STINT_TYPE_EXTENSION:
         case STINT_TYPE_NONE:
             stint_read_skip (reader);
-            fputs ("null", file);
+            stint_json_raw (json, NULL, "null");
     }
 }
 
 bool
-json_put_packed (FILE *file, stint_bytes_t packed, const json_name_t *names)
+json_packed (stint_json_t *json, const char *name, stint_bytes_t packed,
+             const json_name_t *names)
 {
+    if (name)
+        stint_json_key (json, stint_bytes_of (name));
     if (!stint_pack_valid (packed, ITEMS_MAX)) {
-        fputs ("null", file);
+        stint_json_raw (json, NULL, "null");
         return false;
     }
     stint_reader_t reader = stint_reader_of (packed);
-    s_put_value (file, &reader, names);
+    s_put_value (json, &reader, names);
     return true;
 }
 
 bool
-json_put_entries (FILE *file, stint_bytes_t map, const json_name_t *names)
+json_entries (stint_json_t *json, stint_bytes_t map, const json_name_t *names)
 {
     stint_reader_t reader = stint_reader_of (map);
     if (!stint_pack_valid (map, ITEMS_MAX) || stint_read_type (&reader) != STINT_TYPE_MAP)
         return false;
 
-    s_put_entries (file, &reader, names);
+    s_put_entries (json, &reader, names);
     return true;
+}
+
+void
+json_put_text (FILE *file, stint_bytes_t text)
+{
+    stint_json_bytes (&(stint_json_t){.file = file}, NULL, text);
+}
+
+void
+json_put_string (FILE *file, const char *before, const char *text)
+{
+    fputs (before, file);
+    stint_json_text (&(stint_json_t){.file = file}, NULL, text);
+}
+
+void
+json_put_base64 (FILE *file, stint_bytes_t bytes)
+{
+    stint_json_base64 (&(stint_json_t){.file = file}, NULL, bytes);
+}
+
+void
+json_put_body (FILE *file, const char *name, stint_bytes_t bytes)
+{
+    json_body (&(stint_json_t){.file = file}, name, bytes);
+}
+
+void
+json_put_long (FILE *file, const char *name, uint64_t number)
+{
+    json_long (&(stint_json_t){.file = file}, name, number);
+}
+
+bool
+json_put_packed (FILE *file, stint_bytes_t packed, const json_name_t *names)
+{
+    return json_packed (&(stint_json_t){.file = file}, NULL, packed, names);
+}
+
+bool
+json_put_entries (FILE *file, stint_bytes_t map, const json_name_t *names)
+{
+    return json_entries (&(stint_json_t){.file = file}, map, names);
 }

@@ -12,7 +12,7 @@
 
 #include <stdio.h>
 
-#include "common/stint.h"
+#include "common/text/stint_json.h"
 
 //  Writes a string with quotes.
 void json_put_text (FILE *file, stint_bytes_t text);
@@ -25,10 +25,10 @@ void json_put_base64 (FILE *file, stint_bytes_t bytes);
 
 //  Writes "name":"text" if the bytes are valid UTF-8, otherwise "name_base64":"...", so
 //  that a reader can restore the exact bytes.
-void json_put_body (FILE *file, const char *name, stint_bytes_t bytes);
+void json_body (stint_json_t *json, const char *name, stint_bytes_t bytes);
 
 //  Writes "name":number,"name_text":"number".
-void json_put_long (FILE *file, const char *name, uint64_t number);
+void json_long (stint_json_t *json, const char *name, uint64_t number);
 
 //  A JSON name for a key of a packed map. An array of such names ends in an element without
 //  a name.
@@ -43,11 +43,18 @@ typedef struct {
 //  stint does not use, become null. Keys are renamed as in `names`, which may be null.
 //  Returns false, and writes null, if the value is not valid msgpack (see
 //  stint_pack_valid).
-bool json_put_packed (FILE *file, stint_bytes_t packed, const json_name_t *names);
+bool json_packed (stint_json_t *json, const char *name, stint_bytes_t packed,
+                  const json_name_t *names);
 
-//  Writes the entries of a packed map like json_put_packed, but without braces, so that
+//  Writes the entries of a packed map like json_packed, but without braces, so that
 //  further entries can be added. Returns false, and writes nothing, if the value is not a
 //  map.
+bool json_entries (stint_json_t *json, stint_bytes_t map, const json_name_t *names);
+
+//  The same for a bare stream, in which the caller places the commas.
+void json_put_body (FILE *file, const char *name, stint_bytes_t bytes);
+void json_put_long (FILE *file, const char *name, uint64_t number);
+bool json_put_packed (FILE *file, stint_bytes_t packed, const json_name_t *names);
 bool json_put_entries (FILE *file, stint_bytes_t map, const json_name_t *names);
 
 #endif
