@@ -3,6 +3,7 @@
 
 #include "worker/exec/meta_variables.h"
 #include "common/containers/stint_memory.h"
+#include "common/text/stint_json.h"
 #include "common/text/stint_text.h"
 #include "worker/exec/environment.h"
 #include <stdio.h>
@@ -20,47 +21,26 @@ meta_variables_are (const char *variable)
            || strncmp (variable, PREFIX "_", sizeof PREFIX) == 0;
 }
 
-//  Writes a text in quotes. Metadata is UTF-8 without control characters, so that only
-//  quotes and backslashes need to be escaped, and blanks if the text must be a word.
-
-static void
-s_write_json (FILE *file, stint_bytes_t text, bool word)
-{
-    putc ('"', file);
-    for (size_t at = 0; at < text.size; at++) {
-        if (text.data [at] == ' ' && word) {
-            fputs ("\\u0020", file);
-            continue;
-        }
-        if (text.data [at] == '"' || text.data [at] == '\\')
-            putc ('\\', file);
-        putc (text.data [at], file);
-    }
-    putc ('"', file);
-}
-
-//  Returns the metadata as a JSON object with texts around it.
+//  Returns the metadata as a JSON object with texts around it. `json` has the options.
 
 static char *
-s_make_json (const char *before, stint_bytes_t meta, bool word, char end)
+s_make_json (const char *before, stint_bytes_t meta, stint_json_t json, char end)
 {
     char *text = NULL;
     size_t size = 0;
     uint32_t count;
     stint_reader_t reader = stint_meta_open (meta, &count);
-    FILE *file = stint_open_text (&text, &size);
-    fprintf (file, "%s{", before);
+    json.file = stint_open_text (&text, &size);
+    fputs (before, json.file);
+    stint_json_object (&json, NULL);
     for (uint32_t at = 0; at < count; at++) {
-        if (at > 0)
-            putc (',', file);
-        s_write_json (file, stint_read_bytes (&reader), word);
-        putc (':', file);
-        s_write_json (file, stint_read_bytes (&reader), word);
+        stint_json_key (&json, stint_read_bytes (&reader));
+        stint_json_bytes (&json, NULL, stint_read_bytes (&reader));
     }
-    putc ('}', file);
+    stint_json_object_end (&json);
     if (end)
-        putc (end, file);
-    if (fclose (file) != 0)
+        putc (end, json.file);
+    if (fclose (json.file) != 0)
         abort ();
     return text;
 }
@@ -83,7 +63,14 @@ s_make (const char *prefix, stint_bytes_t name, stint_bytes_t value)
 char *
 meta_variables_word (stint_bytes_t meta, char end)
 {
-    return s_make_json ("", meta, true, end);
+    return s_make_json ("", meta, (stint_json_t){.escape_blanks = true}, end);
+}
+
+char *
+meta_variables_header (stint_bytes_t meta)
+{
+    return s_make_json ("", meta, (stint_json_t){.escape_blanks = true, .ascii = true},
+                        '\0');
 }
 
 void
@@ -93,7 +80,7 @@ meta_variables_make (stint_bytes_t meta, char *variables [META_VARIABLES + 1])
     size_t made = 0;
     stint_reader_t reader = stint_meta_open (meta, &count);
     if (count > 0)
-        variables [made++] = s_make_json (PREFIX "=", meta, false, '\0');
+        variables [made++] = s_make_json (PREFIX "=", meta, (stint_json_t){0}, '\0');
     for (uint32_t at = 0; at < count; at++) {
         stint_bytes_t name = stint_read_bytes (&reader);
         stint_bytes_t value = stint_read_bytes (&reader);

@@ -24,4 +24,8 @@ void meta_variables_make (stint_bytes_t meta, char *variables [META_VARIABLES + 
 //  a character behind it, in memory that the caller frees.
 char *meta_variables_word (stint_bytes_t meta, char end);
 
+//  Returns that word in ASCII, for an HTTP header: servers disagree about the encoding of
+//  other bytes. The caller frees it.
+char *meta_variables_header (stint_bytes_t meta);
+
 #endif

@@ -11,34 +11,6 @@
 
 #define BASE64 sodium_base64_VARIANT_ORIGINAL
 
-//  Returns the metadata as a JSON object in ASCII, in memory that the caller frees. Servers
-//  disagree about the encoding of other bytes in headers.
-
-static char *
-s_make_meta (stint_bytes_t meta)
-{
-    char *text = NULL;
-    size_t size = 0;
-    char *json = meta_variables_word (meta, '\0');
-    FILE *file = stint_open_text (&text, &size);
-    for (stint_bytes_t rest = stint_bytes_of (json); rest.size > 0;) {
-        uint32_t code;
-        rest = stint_text_skip (rest, stint_text_take (rest, &code));
-        code = code == STINT_TEXT_BROKEN ? 0xfffd : code;
-        if (code >= ' ' && code <= '~')
-            putc ((int) code, file);
-        else if (code < 0x10000)
-            fprintf (file, "\\u%04x", code);
-        else
-            fprintf (file, "\\u%04x\\u%04x", 0xd800 + ((code - 0x10000) >> 10),
-                     0xdc00 + (code & 0x3ff));
-    }
-    if (fclose (file) != 0)
-        abort ();
-    free (json);
-    return text;
-}
-
 //  Returns a header with the value of an entry of the metadata, or null if there is no such
 //  entry or its value is not printable ASCII.
 
@@ -84,7 +56,7 @@ post_request_headers (const program_task_t *task, const post_secret_t *secret,
                       int64_t wall_s, char *headers [POST_REQUEST_HEADERS + 1])
 {
     size_t count = 0;
-    char *meta = s_make_meta (task->meta);
+    char *meta = meta_variables_header (task->meta);
     headers [count++] = stint_format ("webhook-id: task_%" PRIu64, task->id);
     headers [count++] = stint_format ("webhook-timestamp: %" PRId64, wall_s);
     size_t standard = count;

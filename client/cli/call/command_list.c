@@ -8,6 +8,7 @@
 #include "client/shared/print/pages.h"
 #include "client/shared/print/text.h"
 #include "common/proto/stint_group_settings.h"
+#include "common/text/stint_json.h"
 
 //  In JSON, the names of settings end in their unit: _ms for durations, _hourly for rates.
 
@@ -41,7 +42,7 @@ const json_name_t command_names [] = {
 void
 command_print_json (stint_bytes_t map, const json_name_t *names)
 {
-    json_put_packed (stdout, map, names);
+    json_packed (&(stint_json_t){.file = stdout}, NULL, map, names);
     putchar ('\n');
 }
 

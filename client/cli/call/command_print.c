@@ -98,9 +98,10 @@ command_fail (int code, const char *hint, const char *format, ...)
     vsnprintf (text, sizeof text, format, arguments);
     va_end (arguments);
     if (s_json) {
-        fputs ("{\"error\":", stderr);
-        json_put_text (stderr, stint_bytes_of (text));
-        fprintf (stderr, ",\"code\":%d}\n", code);
+        stint_json_t json = stint_json_begin (stderr);
+        stint_json_text (&json, "error", text);
+        stint_json_signed (&json, "code", code);
+        stint_json_end_line (&json);
         return code;
     }
     fprintf (stderr, "stint: %s\n", text);
@@ -143,21 +144,19 @@ command_print_line (const char *format, ...)
 void
 command_print_json_result (const stint_result_t *result, const char *file)
 {
-    putchar ('{');
+    stint_json_t json = stint_json_begin (stdout);
     if (result->number > 0)
-        printf ("\"number\":%" PRIu32 ",", result->number);
-    printf ("\"task\":%" PRIu64 ",\"state\":\"%s\",\"attempts\":%" PRIu32, result->id,
-            stint_state_name (result->state), result->attempts);
-    if (result->state == STINT_DONE || result->result.size > 0) {
-        putchar (',');
-        if (result->state != STINT_DONE)
-            json_put_body (stdout, "error", result->result);
-        else if (file)
-            json_put_body (stdout, "file", stint_bytes_of (file));
-        else
-            json_put_body (stdout, "result", result->result);
-    }
-    fputs ("}\n", stdout);
+        stint_json_number (&json, "number", result->number);
+    stint_json_number (&json, "task", result->id);
+    stint_json_text (&json, "state", stint_state_name (result->state));
+    stint_json_number (&json, "attempts", result->attempts);
+    if (result->state == STINT_DONE && file)
+        json_body (&json, "file", stint_bytes_of (file));
+    else if (result->state == STINT_DONE)
+        json_body (&json, "result", result->result);
+    else if (result->result.size > 0)
+        json_body (&json, "error", result->result);
+    stint_json_end_line (&json);
 }
 
 void

@@ -233,12 +233,13 @@ s_describe (const s_backup_t *self)
                         self->name, text_size (self->check.size, size), version, at);
         return;
     }
-    fputs ("{\"file\":", stdout);
-    json_put_text (stdout, stint_bytes_of (self->name));
-    printf (",\"bytes\":%" PRIu64 ",\"blocks\":%" PRIu64 ",\"at\":\"%s\",\"version\":",
-            self->check.size, self->check.blocks, at);
-    json_put_text (stdout, stint_bytes_of (version));
-    puts ("}");
+    stint_json_t json = stint_json_begin (stdout);
+    stint_json_text (&json, "file", self->name);
+    stint_json_number (&json, "bytes", self->check.size);
+    stint_json_number (&json, "blocks", self->check.blocks);
+    stint_json_text (&json, "at", at);
+    stint_json_text (&json, "version", version);
+    stint_json_end_line (&json);
 }
 
 static int

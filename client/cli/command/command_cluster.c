@@ -173,9 +173,9 @@ s_report (const command_call_t *call, const char *name, const char *address,
           const char *text)
 {
     if (call->json) {
-        printf ("{\"%s\":", name);
-        json_put_text (stdout, stint_bytes_of (address));
-        puts ("}");
+        stint_json_t json = stint_json_begin (stdout);
+        stint_json_text (&json, name, address);
+        stint_json_end_line (&json);
     }
     else
         printf ("%s %s\n", address, text);

@@ -22,6 +22,7 @@
 #include "client/cli/export/import_sets.h"
 #include "client/shared/print/answer.h"
 #include "common/containers/stint_index.h"
+#include "common/text/stint_json.h"
 
 #define LINE_MAX_SIZE ((size_t) 6 * STINT_PAYLOAD_MAX + 65536)  //  Each byte as \u0000
 
@@ -361,10 +362,14 @@ s_report (const import_t *self, int code)
                         self->schedules == 1 ? "" : "s");
     if (self->known != 1)
         snprintf (count, sizeof count, "all %" PRIu64 " tasks", self->known);
-    if (self->call->json)
-        printf ("{\"imported\":%" PRIu64 ",\"known\":%" PRIu64 ",\"batch\":\"%s\","
-                "\"schedules\":%" PRIu64 "}\n",
-                self->pushed, self->known, self->name, self->schedules);
+    if (self->call->json) {
+        stint_json_t json = stint_json_begin (stdout);
+        stint_json_number (&json, "imported", self->pushed);
+        stint_json_number (&json, "known", self->known);
+        stint_json_text (&json, "batch", self->name);
+        stint_json_number (&json, "schedules", self->schedules);
+        stint_json_end_line (&json);
+    }
     else if (self->pushed == 0 && self->known > 0 && code == COMMAND_OK)
         command_notice (self->call,
                         "%s %s imported before, as batch %s\n"

@@ -689,37 +689,30 @@ s_read (key_folder_t *folder, const char *name, key_kind_t kind, s_row_t *row)
 }
 
 static void
-s_put_text (const char *name, const char *text)
-{
-    printf (",\"%s\":", name);
-    json_put_text (stdout, stint_bytes_of (text));
-}
-
-static void
 s_print_json (const s_row_t *row)
 {
     char print [STINT_KEY_PRINT_SIZE];
     const stint_key_t *key = &row->key;
-    printf ("{\"key\":");
-    json_put_text (stdout, stint_bytes_of (key->name));
-    s_put_text ("role", stint_key_role (key->role));
-    s_put_text ("print", stint_key_print (key->public_key, print));
-    s_put_text ("state", row->state);
-    s_put_text ("push", row->groups.push);
-    s_put_text ("serve", row->groups.serve);
-    s_put_text ("manage", row->groups.manage);
-    s_put_text ("see", row->groups.see);
-    s_put_text ("scope", key->own ? "own" : "all");
-    s_put_text ("owner", key->owner [0] ? key->owner : key->name);
-    printf (",\"open\":%s", row->open ? "true" : "false");
-    printf (",\"max_tasks\":%lld,\"max_bytes\":%lld,\"max_connections\":%lld",
-            (long long) key->max_tasks, (long long) key->max_bytes,
-            (long long) key->max_connections);
+    stint_json_t json = stint_json_begin (stdout);
+    stint_json_text (&json, "key", key->name);
+    stint_json_text (&json, "role", stint_key_role (key->role));
+    stint_json_text (&json, "print", stint_key_print (key->public_key, print));
+    stint_json_text (&json, "state", row->state);
+    stint_json_text (&json, "push", row->groups.push);
+    stint_json_text (&json, "serve", row->groups.serve);
+    stint_json_text (&json, "manage", row->groups.manage);
+    stint_json_text (&json, "see", row->groups.see);
+    stint_json_text (&json, "scope", key->own ? "own" : "all");
+    stint_json_text (&json, "owner", key->owner [0] ? key->owner : key->name);
+    stint_json_boolean (&json, "open", row->open);
+    stint_json_signed (&json, "max_tasks", key->max_tasks);
+    stint_json_signed (&json, "max_bytes", key->max_bytes);
+    stint_json_signed (&json, "max_connections", key->max_connections);
     if (key->role == STINT_ROLE_BROKER) {
-        s_put_text ("listen", key->listen);
-        s_put_text ("broker", key->broker);
+        stint_json_text (&json, "listen", key->listen);
+        stint_json_text (&json, "broker", key->broker);
     }
-    puts ("}");
+    stint_json_end_line (&json);
 }
 
 static void

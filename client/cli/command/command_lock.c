@@ -202,11 +202,11 @@ s_get (command_call_t *call)
     if (status != STINT_OK)
         return command_code (call, status);
     if (call->json) {
-        printf ("{\"lock\":\"%s\",", call->words [1]);
-        json_put_long (stdout, "writer", token);
-        putchar (',');
-        json_put_body (stdout, "value", value);
-        puts ("}");
+        stint_json_t json = stint_json_begin (stdout);
+        stint_json_text (&json, "lock", call->words [1]);
+        json_long (&json, "writer", token);
+        json_body (&json, "value", value);
+        stint_json_end_line (&json);
     }
     else {
         fwrite (value.data, 1, value.size, stdout);

@@ -43,10 +43,12 @@ static void
 s_print (const s_logs_t *self, uint64_t from, stint_bytes_t bytes)
 {
     if (self->call->json) {
-        printf ("{\"task\":%" PRIu64 ",\"attempt\":%" PRIu64 ",\"from\":%" PRIu64 ",",
-                self->id, self->attempt, from);
-        json_put_body (stdout, self->options->output ? "output" : "error", bytes);
-        puts ("}");
+        stint_json_t json = stint_json_begin (stdout);
+        stint_json_number (&json, "task", self->id);
+        stint_json_number (&json, "attempt", self->attempt);
+        stint_json_number (&json, "from", from);
+        json_body (&json, self->options->output ? "output" : "error", bytes);
+        stint_json_end_line (&json);
     }
     else
         fwrite (bytes.data, 1, bytes.size, stdout);

@@ -96,9 +96,12 @@ s_tell_one (const command_call_t *call, stint_change_t change, uint64_t id,
 {
     const s_options_t *options = call->options;
     uint64_t others = changed->count > 1 ? changed->count - 1 : 0;
-    if (call->json)
-        printf ("{\"task\":%" PRIu64 ",\"%s\":%s}\n", id, s_words [change].past,
-                changed->count > 0 ? "true" : "false");
+    if (call->json) {
+        stint_json_t json = stint_json_begin (stdout);
+        stint_json_number (&json, "task", id);
+        stint_json_boolean (&json, s_words [change].past, changed->count > 0);
+        stint_json_end_line (&json);
+    }
     else if (options->given && changed->count == 0)
         command_notice (call, "the step of task %" PRIu64 " has its result now", id);
     else if (others > 0)
@@ -332,9 +335,10 @@ s_tell_count (const command_call_t *call, stint_change_t change, const char *kin
               const char *name, uint64_t count)
 {
     if (call->json) {
-        printf ("{\"%s\":", kind);
-        json_put_text (stdout, stint_bytes_of (name));
-        printf (",\"%s\":%" PRIu64 "}\n", s_words [change].past, count);
+        stint_json_t json = stint_json_begin (stdout);
+        stint_json_text (&json, kind, name);
+        stint_json_number (&json, s_words [change].past, count);
+        stint_json_end_line (&json);
     }
     else
         command_notice (call, "%s %" PRIu64 " task%s of %s%s", s_words [change].past, count,
@@ -467,10 +471,11 @@ command_purge (command_call_t *call, bool running)
     if (code != COMMAND_OK)
         return code;
     if (call->json) {
-        fputs ("{\"group\":", stdout);
-        json_put_text (stdout, stint_bytes_of (group));
-        printf (",\"cancelled\":%" PRIu64 ",\"dropped\":%" PRIu64 "}\n", cancelled,
-                dropped);
+        stint_json_t json = stint_json_begin (stdout);
+        stint_json_text (&json, "group", group);
+        stint_json_number (&json, "cancelled", cancelled);
+        stint_json_number (&json, "dropped", dropped);
+        stint_json_end_line (&json);
     }
     else
         command_notice (call, "cancelled %" PRIu64 " and dropped %" PRIu64 " tasks of %s",

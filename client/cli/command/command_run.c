@@ -203,11 +203,12 @@ s_await_json (s_run_t *self)
     fclose (self->output);
     fclose (self->error);
     if (self->code >= 0) {
-        printf ("{\"task\":%" PRIu64 ",\"exit\":%d,", self->id, self->code);
-        json_put_body (stdout, "output", (stint_bytes_t){(uint8_t *) texts [0], sizes [0]});
-        putchar (',');
-        json_put_body (stdout, "error", (stint_bytes_t){(uint8_t *) texts [1], sizes [1]});
-        puts ("}");
+        stint_json_t json = stint_json_begin (stdout);
+        stint_json_number (&json, "task", self->id);
+        stint_json_signed (&json, "exit", self->code);
+        json_body (&json, "output", (stint_bytes_t){(uint8_t *) texts [0], sizes [0]});
+        json_body (&json, "error", (stint_bytes_t){(uint8_t *) texts [1], sizes [1]});
+        stint_json_end_line (&json);
     }
     free (texts [0]);
     free (texts [1]);

@@ -63,13 +63,15 @@ typedef int (s_mark_fn) (command_call_t *call, alerts_t *alerts);
 static void
 s_print_json (const alert_mark_t *mark)
 {
-    json_put_string (stdout, "{\"kind\":", mark->kind);
-    json_put_string (stdout, ",\"alert\":", mark->alert);
-    json_put_string (stdout, ",\"group\":", mark->group);
-    json_put_string (stdout, ",\"by\":", mark->by);
-    json_put_string (stdout, ",\"text\":", mark->text);
-    printf (",\"from\":%lld,\"until\":%lld}\n", (long long) mark->from,
-            (long long) mark->until);
+    stint_json_t json = stint_json_begin (stdout);
+    stint_json_text (&json, "kind", mark->kind);
+    stint_json_text (&json, "alert", mark->alert);
+    stint_json_text (&json, "group", mark->group);
+    stint_json_text (&json, "by", mark->by);
+    stint_json_text (&json, "text", mark->text);
+    stint_json_signed (&json, "from", mark->from);
+    stint_json_signed (&json, "until", mark->until);
+    stint_json_end_line (&json);
 }
 
 //  Lists the marks that have the name of the command as their kind: those of a group, or

@@ -280,9 +280,10 @@ s_on_ping (command_call_t *call)
                              stint_cause_words (STINT_CAUSE_DISK_STALLED));
 
     if (call->json) {
-        fputs ("{\"endpoint\":", stdout);
-        json_put_text (stdout, stint_bytes_of (stint_client_broker (call->client)));
-        printf (",\"took_us\":%" PRId64 "}\n", took_us);
+        stint_json_t json = stint_json_begin (stdout);
+        stint_json_text (&json, "endpoint", stint_client_broker (call->client));
+        stint_json_signed (&json, "took_us", took_us);
+        stint_json_end_line (&json);
     }
     else
         printf ("%s answered in %" PRId64 ".%02" PRId64 " ms\n",

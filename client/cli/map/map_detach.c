@@ -12,6 +12,7 @@
 #include "client/cli/map/map_loop.h"
 #include "client/library/stint_client_sets.h"
 #include "common/os/stint_clock.h"
+#include "common/text/stint_json.h"
 
 #define FULL_MS 60000  //  Longest wait for a group that is full
 #define INPUT_MS 100   //  Interval for checking for Ctrl-C while there is no input
@@ -205,11 +206,14 @@ map_detach (command_call_t *call, input_t *input, stint_batch_t **batch_p,
         return code;
     }
     stint_batch_progress (batch, &progress);
-    if (call->json)
-        printf ("{\"batch\":%" PRIu64
-                ",\"name\":\"%s\",\"group\":\"%s\",\"pushed\":%" PRIu64 "}\n",
-                stint_batch_number (batch), stint_batch_name (batch), call->words [0],
-                progress.pushed);
+    if (call->json) {
+        stint_json_t json = stint_json_begin (stdout);
+        stint_json_number (&json, "batch", stint_batch_number (batch));
+        stint_json_text (&json, "name", stint_batch_name (batch));
+        stint_json_text (&json, "group", call->words [0]);
+        stint_json_number (&json, "pushed", progress.pushed);
+        stint_json_end_line (&json);
+    }
     else
         printf ("%s/%s\n", call->words [0], stint_batch_name (batch));
     code = command_finish (COMMAND_OK);

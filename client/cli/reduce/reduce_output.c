@@ -106,9 +106,10 @@ s_print (reduce_output_t *self, stint_bytes_t answer)
         return NULL;
     }
     if (self->print == REDUCE_PRINT_RESULT) {
-        printf ("{\"partition\":%" PRIu32 ",", partition);
-        json_put_body (stdout, "result", answer);
-        puts ("}");
+        stint_json_t json = stint_json_begin (stdout);
+        stint_json_number (&json, "partition", partition);
+        json_body (&json, "result", answer);
+        stint_json_end_line (&json);
         return NULL;
     }
     char name [PATH_MAX];
@@ -125,9 +126,11 @@ s_print (reduce_output_t *self, stint_bytes_t answer)
     snprintf (number, sizeof number, "%.*s",
               tab ? (int) (answer.size - (size_t) size - 1) : 0,
               (const char *) answer.data + size + (tab != NULL));
-    printf ("{\"partition\":%" PRIu32 ",\"file\":", partition);
-    json_put_text (stdout, stint_bytes_of (name));
-    printf (",\"size\":%lld}\n", strtoll (number, NULL, 10));
+    stint_json_t json = stint_json_begin (stdout);
+    stint_json_number (&json, "partition", partition);
+    stint_json_text (&json, "file", name);
+    stint_json_signed (&json, "size", strtoll (number, NULL, 10));
+    stint_json_end_line (&json);
     return NULL;
 }
 
