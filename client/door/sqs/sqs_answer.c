@@ -7,6 +7,8 @@
 #include <stdio.h>
 
 #include "client/door/sqs/sqs_text.h"
+#include "common/os/stint_require.h"
+#include "common/text/stint_json.h"
 
 #define XML_HEAD "<?xml version=\"1.0\"?>"
 #define XML_SPACE " xmlns=\"http://queue.amazonaws.com/doc/2012-11-05/\">"
@@ -14,8 +16,6 @@
 //  Replacements for characters of texts. A parser of XML would turn a bare carriage return
 //  into a line feed.
 
-static const char *const s_json_escapes [256] = {
-    ['"'] = "\\\"", ['\\'] = "\\\\", ['\t'] = "\\t", ['\n'] = "\\n", ['\r'] = "\\r"};
 static const char *const s_xml_escapes [256] = {
     ['"'] = "&quot;", ['&'] = "&amp;", ['<'] = "&lt;", ['>'] = "&gt;", ['\r'] = "&#xD;"};
 
@@ -31,23 +31,42 @@ s_add_all (sqs_answer_t *self, const char *const *texts)
 #define ADD(self, ...) s_add_all (self, (const char *const []){__VA_ARGS__, NULL})
 
 static void
-s_escape (sqs_answer_t *self, stint_bytes_t text)
+s_escape_xml (sqs_answer_t *self, stint_bytes_t text)
 {
-    const char *const *escapes = self->json ? s_json_escapes : s_xml_escapes;
     size_t from = 0;
-    if (self->json)
-        ADD (self, "\"");
     for (size_t at = 0; at < text.size; at++) {
-        if (!escapes [text.data [at]])
+        if (!s_xml_escapes [text.data [at]])
             continue;
         stint_write_raw (&self->out, (stint_bytes_t){text.data + from, at - from});
-        ADD (self, escapes [text.data [at]]);
+        ADD (self, s_xml_escapes [text.data [at]]);
         from = at + 1;
     }
     if (from < text.size)
         stint_write_raw (&self->out, (stint_bytes_t){text.data + from, text.size - from});
-    if (self->json)
-        ADD (self, "\"");
+}
+
+static ssize_t
+s_on_write (void *out, const char *bytes, size_t size)
+{
+    stint_write_raw (out, (stint_bytes_t){(const uint8_t *) bytes, size});
+    return (ssize_t) size;
+}
+
+//  Appends a text. The stream for JSON is not kept open: thousands of answers may wait for
+//  messages, and fclose searches the list of all open streams.
+
+static void
+s_escape (sqs_answer_t *self, stint_bytes_t text)
+{
+    if (!self->json) {
+        s_escape_xml (self, text);
+        return;
+    }
+    FILE *file =
+        fopencookie (&self->out, "w", (cookie_io_functions_t){.write = s_on_write});
+    stint_require (file != NULL, "fopencookie");
+    stint_json_bytes (&(stint_json_t){.file = file, .keep_delete = true}, NULL, text);
+    fclose (file);
 }
 
 //  Writes what stands before a value of the innermost container.
