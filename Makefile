@@ -175,8 +175,7 @@ ORDER := $(COMMON_ORDER) $(PURE_FOLDERS) $(addprefix broker/,store backup auth n
          $(COMMON_ORDER) common/run $(addprefix worker/,library exec pool data/source data/pieces \
              data/share data/shuffle data post) worker, \
          client/library worker/pool, worker/library client/shared/proxy client/web/api, \
-         worker/library $(DOOR_ORDER), \
-         broker/core broker/core/commands
+         worker/library $(DOOR_ORDER)
 PURE := $(call below,broker/core broker/cluster/raft) \
         $(call object,$(patsubst %,common/*/stint_%.c,cause error meta need peer pack reason sum \
                                                       text wire words zone))

@@ -7,7 +7,7 @@
 #include "broker/backup/backups.h"
 #include "broker/cluster/cluster.h"
 #include "broker/cluster/cluster_keys.h"
-#include "broker/core/commands/core_access.h"
+#include "broker/core/core_access.h"
 #include "broker/core/history/policy_messages.h"
 #include "broker/core/policy/gather.h"
 #include "broker/core/policy/own_clock.h"

@@ -5,7 +5,7 @@
 
 #include "broker/cluster/auth_share.h"
 #include "broker/cluster/cluster_inside.h"
-#include "broker/core/commands/core_access.h"
+#include "broker/core/core_access.h"
 #include "common/containers/stint_memory.h"
 #include "common/net/stint_key_news.h"
 

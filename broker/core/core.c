@@ -16,6 +16,7 @@
 #include "broker/core/policy/budget.h"
 #include "broker/core/policy/deferred.h"
 #include "broker/core/policy/dependency.h"
+#include "broker/core/policy/dependency_cascade.h"
 #include "broker/core/policy/disk_reserve.h"
 #include "broker/core/policy/heartbeat.h"
 #include "broker/core/policy/lease.h"
@@ -29,9 +30,10 @@
 #include "broker/core/state/breaker.h"
 #include "broker/core/state/group_prefers.h"
 #include "broker/core/state/group_rates.h"
-#include "broker/core/state/session_needs.h"
+#include "broker/core/state/session.h"
+#include "broker/core/state/state.h"
 #include "broker/core/steps/apply.h"
-#include "broker/core/steps/policy_wait.h"
+#include "broker/core/steps/policy.h"
 #include "common/containers/stint_memory.h"
 
 //  ---------------------------------------------------------------------------------
@@ -145,6 +147,32 @@ core_set_group (core_t *self, const char *name, const record_settings_t *setting
     apply_now (self, &record);
     history_settings (self, self->started_at, &note, found ? &known : NULL,
                       &record.settings, (stint_bytes_t){NULL, 0});
+}
+
+void
+core_tell_cluster (core_t *self, stint_bytes_t map, const char *refusal)
+{
+    self->cluster = map;
+    self->stays = refusal;
+}
+
+void
+core_tell_records (core_t *self, uint64_t newest, const char *oldest)
+{
+    self->records = newest;
+    self->oldest = oldest;
+}
+
+const char *
+core_needs_text (const core_t *self, uint32_t need)
+{
+    return self->groups.needs.rows.pool [need].text;
+}
+
+const totals_t *
+core_counters (const core_t *self)
+{
+    return &self->totals;
 }
 
 journal_t *
@@ -266,6 +294,115 @@ core_recovered (core_t *self, int64_t now, uint64_t epoch)
 //  ---------------------------------------------------------------------------------
 //  Messages
 
+//  Counts a push that was refused, for its group. A push that is refused only because an
+//  earlier one was (`sequence`) is not counted: the client repeats it with that one.
+
+static void
+s_count_refusal (core_t *core, int64_t now, const stint_message_t *message,
+                 const reply_t *reply)
+{
+    uint32_t group = groups_find (&core->groups, message->group);
+    bool follows = reply->command == STP_ERROR && strcmp (reply->code, "sequence") == 0;
+    if (group && !follows)
+        row_group (core, group)->refused++;
+    if (reply->command != STP_FULL)
+        return;
+    history_note_t note = {.kind = EVENT_LIMIT};
+    note.groups = group ? message->group : note.groups;
+    history_note (core, now, &note, reply->text);
+}
+
+//  Handles a PUSH or BATCH. It may create its group before all checks are done. If the
+//  message is refused, the group is deleted again, so that a refused message changes
+//  nothing.
+
+static void
+s_on_push_or_batch (core_t *core, int64_t now, stint_message_t *message, effects_t *out)
+{
+    uint32_t groups = core->groups.groups.count;
+    if (message->command == STP_PUSH)
+        core_on_push (core, now, message, out);
+    else
+        core_on_batch (core, now, message, out);
+    const reply_t *reply = out->count > 0 ? &out->replies [out->count - 1] : NULL;
+    if (!reply || (reply->command != STP_ERROR && reply->command != STP_FULL))
+        return;
+    if (message->command == STP_PUSH)
+        s_count_refusal (core, now, message, reply);
+    record_t record = {.kind = RECORD_GROUP_GONE};
+    record.group = groups_find (&core->groups, message->group);
+    if (record.group && core->groups.groups.count > groups)
+        apply_now (core, &record);
+}
+
+static void
+s_on_bye (core_t *core, int64_t now, stint_message_t *message, effects_t *out)
+{
+    const session_t *session = row_session (core, out->session);
+    uint32_t entry = session->worker ? roster_find (&core->roster, session->worker) : 0;
+    (void) message;
+    if (entry && core->roster.workers.pool [entry].session == out->session)
+        history_worker (core, now, EVENT_LEFT, out->session);
+    room_on_bye (core, out->session);
+    session_bye (core, out->session, out);
+}
+
+static core_on_fn *const s_handlers [] = {
+    [STP_PUSH] = s_on_push_or_batch,
+    [STP_BATCH] = s_on_push_or_batch,
+    [STP_CANCEL] = core_on_many,
+    [STP_RETRY] = core_on_many,
+    [STP_DROP] = core_on_many,
+    [STP_QUERY] = core_on_query,
+    [STP_GROUP] = core_on_group,
+    [STP_WORKER] = core_on_worker,
+    [STP_CLUSTER] = core_on_cluster,
+    [STP_BACKUP] = core_on_backup,
+    [STP_SCHEDULE] = core_on_schedule,
+    [STP_LOCK] = core_on_lock,
+    [STP_STEP] = core_on_step,
+    [STP_MARK] = core_on_mark,
+    [STP_READY] = core_on_ready,
+    [STP_CREDIT] = core_on_credit,
+    [STP_RESULT] = core_on_result,
+    [STP_RETURN] = core_on_return,
+    [STP_PROGRESS] = core_on_progress,
+    [STP_WRITTEN] = core_on_written,
+    [STP_BYE] = s_on_bye,
+};
+
+//  Returns true when one of the replies after the first `before` accepts the message.
+
+static bool
+s_is_accepted (const effects_t *out, size_t before)
+{
+    for (size_t index = before; index < out->count; index++) {
+        const reply_t *reply = &out->replies [index];
+        if (reply->command == STP_ACCEPTED && reply->session == out->session)
+            return true;
+    }
+    return false;
+}
+
+//  Calls the handler of a message, or refuses an unknown command.
+
+static void
+s_dispatch (core_t *core, int64_t now, stint_message_t *message, bool outdated,
+            effects_t *out)
+{
+    size_t command = message->command;
+    bool known = command < sizeof s_handlers / sizeof *s_handlers && s_handlers [command];
+    size_t before = out->count;
+    if (known)
+        s_handlers [command](core, now, message, out);
+    else if (command == STP_COLLECT)
+        core_on_collect (core, now, message, outdated, out);
+    else if (command != STP_HEARTBEAT)
+        core_refuse (core, now, out->session, STINT_WIRE_UNKNOWN, message, out);
+    if (message->operation.size > 0 && s_is_accepted (out, before))
+        history_order (core, now, message);
+}
+
 //  Returns true when a peer must begin again with READY: the broker does not know it, or
 //  the first of several READY messages was lost. Without the first one, the attempts that
 //  it claims would count as given up.
@@ -305,11 +442,14 @@ core_receive (core_t *self, int64_t now, uint32_t session, stint_message_t *mess
         self->producers.pushers [session] = 0;
     sender->known = true;
     self->asker = self->rights [session];
-    core_read_alias (self, message);
-    if ((!self->asker || !permission_refuse (self, session, message, out))
-        && !core_refuse_newer (self, message, out)
-        && !disk_refuse_value (self, message, out))
-        core_hear (self, now, message, out);
+    bool outdated = core_read_alias (self, message);
+    if (self->asker && permission_refuse (self, session, message, out)) {
+        if (self->asker->refused)  //  The key was revoked
+            session_bye (self, session, out);
+    }
+    else if (!core_refuse_newer (self, message, out)
+             && !disk_refuse_value (self, message, out))
+        s_dispatch (self, now, message, outdated, out);
 }
 
 void
@@ -405,7 +545,7 @@ s_lose_orphan (core_t *self, int64_t now, uint32_t slot)
 static bool
 s_give_up (core_t *self, int64_t now)
 {
-    bool over = now >= heartbeat_patience (self, self->orphans_until);
+    bool over = now >= core_patience (self, self->orphans_until);
     if (self->roster.awaited > 0 && !over)
         return false;
     self->awaiting = false;
@@ -507,7 +647,7 @@ core_deadline (const core_t *self)
         return 0;
     if (sessions->heard.head)
         deadline = stint_clock_earlier (
-            heartbeat_patience (self, sessions_gone_at (sessions, sessions->heard.head)),
+            core_patience (self, sessions_gone_at (sessions, sessions->heard.head)),
             sessions_beat_at (sessions, sessions->sent.head));
     if (self->tasks.delays.count > 0)
         deadline = stint_clock_earlier (
@@ -524,7 +664,7 @@ core_deadline (const core_t *self)
             deadline, self->uniques.keys.pool [uniques_first (&self->uniques)].until);
     if (self->orphans.head || self->awaiting)
         deadline =
-            stint_clock_earlier (deadline, heartbeat_patience (self, self->orphans_until));
+            stint_clock_earlier (deadline, core_patience (self, self->orphans_until));
     deadline = stint_clock_earlier (deadline, groups_wake_at (&self->groups));
     deadline = stint_clock_earlier (deadline, groups_prefers_at (&self->groups));
     deadline = stint_clock_earlier (deadline, quarantine_at (self));
@@ -597,4 +737,121 @@ core_totals (const core_t *self)
     totals.orphans = self->orphans.count;
     totals.awaited = self->roster.awaited;
     return totals;
+}
+
+//  ---------------------------------------------------------------------------------
+//  Sessions
+
+uint32_t
+core_open (core_t *self, int64_t now, right_t *right)
+{
+    uint32_t session = sessions_add (&self->sessions, now);
+    if (session)
+        permission_open (self, session, right);
+    self->totals.connections += session > 0;
+    return session;
+}
+
+const right_t *
+core_right (const core_t *self, uint32_t session)
+{
+    return self->rights [session];
+}
+
+bool
+core_is_of (core_t *self, uint32_t session, right_t *right)
+{
+    const right_t *known = self->rights [session];
+    if (known != right && known && right && right->refused) {
+        permission_close (self, session);
+        permission_open (self, session, right);
+        return true;
+    }
+    return known == right || (right && known == &self->crowded);
+}
+
+void
+core_rights_changed (core_t *self)
+{
+    self->reviewing = true;
+}
+
+void
+core_cut_off (core_t *self, uint32_t session)
+{
+    session_t *lost = row_session (self, session);
+    if (!grant_cut_off (self, session) && lost->held.count == 0) {
+        //  The table of preferences has the time of the turn
+        if (news_lost (self, session))
+            history_worker (self, self->groups.prefers.now, EVENT_LOST, session);
+        session_end (self, session);
+    }
+    else if (!lost->gone) {
+        lost->capacity = 0;
+        sessions_update (&self->sessions, &self->groups, session);
+    }
+}
+
+bool
+core_has_left (const core_t *self, uint32_t session)
+{
+    return row_session (self, session)->gone;
+}
+
+void
+core_listened (core_t *self, int64_t now, bool all)
+{
+    if (all)
+        self->unread_since = CORE_NEVER;
+    else if (self->unread_since == CORE_NEVER)
+        self->unread_since = now;
+}
+
+uint32_t
+core_late (const core_t *self, int64_t now, uint32_t after)
+{
+    uint32_t slot =
+        after ? row_session (self, after)->heard_node.next : self->sessions.heard.head;
+    return slot && sessions_gone_at (&self->sessions, slot) <= now ? slot : 0;
+}
+
+void
+core_arrives (core_t *self, uint32_t session, int64_t at)
+{
+    sessions_heard_at (&self->sessions, session, at);
+}
+
+bool
+core_next_news (core_t *self, breaker_news_t *news)
+{
+    return breaker_next_news (&self->sessions, news);
+}
+
+//  ---------------------------------------------------------------------------------
+//  Address space
+
+//  Size of the index entries for one element of a table: up to four entries of four bytes,
+//  twice as many in an index that grows; see stint_index.h and stint_growing.h.
+
+#define INDEX 16
+#define GROWING 32
+
+size_t
+core_size (const state_limits_t *limits)
+{
+    size_t task = sizeof (task_t) + sizeof (kind_t) + sizeof (order_t) + sizeof (lane_t)
+                  + sizeof (account_t) + sizeof (lane_key_t) + sizeof (unique_t)
+                  + sizeof (edge_t) + sizeof (source_t) + sizeof (waiter_t)
+                  + sizeof (reason_task_t) + sizeof (prefer_task_t) + sizeof (step_t)
+                  + sizeof (step_task_t) + PREFER_LINKS * sizeof (prefer_link_t) + 2 * INDEX
+                  + 9 * GROWING;
+    size_t session = sizeof (session_t) + sizeof (watch_t) + sizeof (offers_t)
+                     + NEEDS_MAX / 8 + PREFER_OFFERS * sizeof (prefer_offer_t)
+                     + STINT_GROUPS_MAX * (sizeof (subscription_t) + sizeof (breaker_t));
+    return (limits->tasks + (size_t) STINT_LIST_MAX) * task + limits->sessions * session
+           + limits->locks * (sizeof (lock_t) + sizeof (locker_t) + 2 * INDEX)
+           + limits->groups
+                 * (sizeof (group_t) + sizeof (reason_t) + sizeof (stint_list_t)
+                    + sizeof (period_counts_t))
+           + limits->batches * sizeof (batch_t) + limits->producers * sizeof (producer_t);
 }

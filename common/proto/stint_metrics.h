@@ -72,6 +72,4 @@
     METRIC (connections, connections, "stint_connections_total",                           \
             "Connections that the broker has accepted.")
 
-#define METRIC_COUNT(...) +1
-
 #endif

@@ -4,7 +4,7 @@
 #include "tests/sim/core_audit.h"
 
 #include "broker/core/state/group_rates.h"
-#include "broker/core/state/session_needs.h"
+#include "broker/core/state/session.h"
 
 //  Number and size of the tasks of one group, batch or session.
 

@@ -3,7 +3,7 @@
 
 #include "tests/sim/core_audit.h"
 
-#include "broker/core/steps/policy_wait.h"
+#include "broker/core/steps/policy.h"
 
 uint64_t
 core_audit_steps_live (const core_t *core)

@@ -12,7 +12,7 @@
 
 #include "tests/sim/sim_access.h"
 
-#include "broker/core/commands/core_access.h"
+#include "broker/core/core_access.h"
 #include "broker/core/policy/own_clock.h"
 
 #include <stdlib.h>

@@ -57,8 +57,7 @@ s_settled (const core_t *core, int64_t now)
            && !core->batches.aborts.head && !core->groups.prefers.resting.head
            && (dues->count == 0 || tasks [dues->slots [0]].due > now)
            && (!oldest
-               || heartbeat_patience (core, sessions_gone_at (&core->sessions, oldest))
-                      > now);
+               || core_patience (core, sessions_gone_at (&core->sessions, oldest)) > now);
 }
 
 //  Returns true if the task is the next one of its group to be sent to a worker.

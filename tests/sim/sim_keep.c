@@ -9,7 +9,7 @@
 
 #include "tests/sim/sim_truth.h"
 
-#include "broker/core/state/batch_alias.h"
+#include "broker/core/state/batch.h"
 
 static const batch_t *
 s_batch (const sim_t *self, uint64_t number)

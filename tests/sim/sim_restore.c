@@ -12,7 +12,7 @@
 #include "tests/sim/sim_terms.h"
 
 #include "broker/core/journal/record_members.h"
-#include "broker/core/state/batch_alias.h"
+#include "broker/core/state/batch.h"
 
 #include <string.h>
 

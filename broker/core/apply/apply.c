@@ -168,16 +168,15 @@ s_on_pushed (core_t *core, record_t *record)
 //  Begins the attempt with this index in a record of started attempts, counted from 0.
 
 static bool
-s_start (core_t *core, const record_t *record, uint64_t index, uint64_t id)
+s_start (core_t *core, const record_t *record, uint64_t index, uint64_t id,
+         uint32_t session)
 {
-    if (core->at_tasks)
-        core->tasks.guess = core->at_tasks [index];
     uint32_t slot = tasks_find (&core->tasks, id);
     if (!slot)
         return true;
     task_t *task = row_task (core, slot);
     core->tasks.guess = task->node.next;  //  Attempts often begin in line order
-    if (!place_run (core, slot))
+    if (!place_run (core, slot, session))
         return false;
     if (task->waits)
         depends_start (&core->depends, depends_find (&core->depends, id));
@@ -189,14 +188,16 @@ s_start (core_t *core, const record_t *record, uint64_t index, uint64_t id)
 }
 
 static const char *
-s_on_started (core_t *core, const record_t *record)
+s_on_started (core_t *core, const record_t *record, uint32_t session, const uint32_t *slots)
 {
     uint64_t row = record->further + 1;
     if (record->further >= RECORD_STARTS || row + record->other_count > RECORD_STARTS)
         return "it starts more tasks at once than a record may";
     for (uint64_t index = 0; index < row + record->other_count; index++) {
         uint64_t id = index < row ? record->id + index : record->others [index - row];
-        if (!s_start (core, record, index, id))
+        if (slots)
+            core->tasks.guess = slots [index];
+        if (!s_start (core, record, index, id, session))
             return "it starts a task that has ended";
     }
     return NULL;
@@ -541,7 +542,7 @@ apply_record (core_t *core, record_t *record)
         case RECORD_PUSHED:
             return s_on_pushed (core, record);
         case RECORD_STARTED:
-            return s_on_started (core, record);
+            return s_on_started (core, record, 0, NULL);
         case RECORD_DONE:
             return s_on_ended (core, record, STINT_DONE);
         case RECORD_FAILED:
@@ -572,12 +573,59 @@ apply_record (core_t *core, record_t *record)
     }
 }
 
-void
-apply_now (core_t *core, record_t *record)
+//  ---------------------------------------------------------------------------------
+//  Writing
+
+static void
+s_write (core_t *core, record_t *record)
 {
     record_write (record, core->journal);
     core->at_block = journal_open (core->journal);
     core->at_data = journal_open_data (core->journal);
+}
+
+void
+apply_now (core_t *core, record_t *record)
+{
+    s_write (core, record);
     const char *fault = apply_record (core, record);
     assert (!fault);
+}
+
+void
+apply_starts (core_t *core, record_t *record, uint32_t session, const uint32_t *slots)
+{
+    s_write (core, record);
+    core->closed = false;
+    const char *fault = s_on_started (core, record, session, slots);
+    assert (!fault);
+}
+
+static void
+s_write_body (core_t *core, uint64_t id, stint_bytes_t meta, stint_bytes_t payload)
+{
+    record_t record;
+    record_clear (&record, meta.size > 0 ? RECORD_BODY_META : RECORD_BODY);
+    record.id = id;
+    record.meta = meta;
+    record.payload = payload;
+    apply_now (core, &record);
+}
+
+void
+apply_push_bodies (core_t *core, record_t *record, bool whole)
+{
+    record->apart = whole;
+    for (uint32_t index = 0; index < record->item_count; index++) {
+        const record_task_t *task = &record->tasks [index];
+        if (record_is_apart (record, task))
+            s_write_body (core, record->id + index, task->meta, task->body);
+    }
+}
+
+void
+apply_task_body (core_t *core, record_t *record)
+{
+    s_write_body (core, record->id, record->meta, record->payload);
+    record->apart = true;
 }

@@ -152,34 +152,18 @@ body_missing (const core_t *core)
     return NULL;
 }
 
-//  ---------------------------------------------------------------------------------
-//  Writing
-
-static void
-s_write (core_t *core, uint64_t id, stint_bytes_t meta, stint_bytes_t payload)
+void
+apply_drop_record (core_t *core, journal_place_t *kept)
 {
-    record_t record;
-    record_clear (&record, meta.size > 0 ? RECORD_BODY_META : RECORD_BODY);
-    record.id = id;
-    record.meta = meta;
-    record.payload = payload;
-    apply_now (core, &record);
+    if (kept->block)
+        journal_drop (core->journal, *kept);
+    *kept = (journal_place_t){0};
 }
 
 void
-body_write_push (core_t *core, record_t *record, bool whole)
+apply_keep_record (core_t *core, journal_place_t *kept)
 {
-    record->apart = whole;
-    for (uint32_t index = 0; index < record->item_count; index++) {
-        const record_task_t *task = &record->tasks [index];
-        if (record_is_apart (record, task))
-            s_write (core, record->id + index, task->meta, task->body);
-    }
-}
-
-void
-body_write_task (core_t *core, record_t *record)
-{
-    s_write (core, record->id, record->meta, record->payload);
-    record->apart = true;
+    apply_drop_record (core, kept);
+    *kept = (journal_place_t){core->at_block, 0, 0};
+    journal_hold (core->journal, *kept);
 }

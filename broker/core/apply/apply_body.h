@@ -41,10 +41,9 @@ void body_restore (core_t *core, task_t *task, const record_t *record);
 //  Returns an error message when a task that may run has no payload; otherwise null.
 const char *body_missing (const core_t *core);
 
-//  Write payloads into records of their own, which precede the record of the tasks. For a
-//  push: each payload of a task with metadata; with `whole`, also all others that are worth
-//  it. For one task: its payload, with its metadata if it has any.
-void body_write_push (core_t *core, record_t *record, bool whole);
-void body_write_task (core_t *core, record_t *record);
+//  Note the location of the last full record of a group, batch, schedule or other item that
+//  is not a task, or that this record is no longer needed.
+void apply_keep_record (core_t *core, journal_place_t *kept);
+void apply_drop_record (core_t *core, journal_place_t *kept);
 
 #endif

@@ -4,7 +4,7 @@
 #include "broker/core/history/apply.h"
 #include "broker/core/steps/apply.h"
 
-#include "broker/core/state/batch_alias.h"
+#include "broker/core/state/batch.h"
 
 #define NUMBER_MAX (UINT64_MAX / 2)  //  Greatest number of a task or batch
 #define TIME_MAX (INT64_MAX / 2)     //  Later than any valid time plus any valid span

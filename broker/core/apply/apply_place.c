@@ -112,7 +112,7 @@ place_unlink (core_t *core, uint32_t slot)
 }
 
 static void
-s_link (core_t *core, uint32_t slot, uint8_t before)
+s_link (core_t *core, uint32_t slot, uint8_t before, uint32_t session)
 {
     task_t *task = row_task (core, slot);
     task_t *pool = core->tasks.tasks.pool;
@@ -125,7 +125,7 @@ s_link (core_t *core, uint32_t slot, uint8_t before)
             groups_enqueue (&core->groups, pool, slot, before == STINT_BLOCKED);
             break;
         case STINT_RUNNING:
-            hold_put (core, slot, core->at_session);
+            hold_put (core, slot, session);
             s_count_running (core, task, true);
             break;
         case STINT_BLOCKED:
@@ -194,8 +194,8 @@ s_count_pending (core_t *core, const task_t *task, uint8_t before)
 //  Moves a task to another state. Returns false when the transition is illegal, which means
 //  that the journal is damaged.
 
-bool
-place_move (core_t *core, uint32_t slot, uint64_t state)
+static bool
+s_move (core_t *core, uint32_t slot, uint64_t state, uint32_t session)
 {
     task_t *task = row_task (core, slot);
     uint8_t before = task->state;
@@ -205,7 +205,7 @@ place_move (core_t *core, uint32_t slot, uint64_t state)
     if (before)
         place_unlink (core, slot);
     task->state = state & 15;
-    s_link (core, slot, before);
+    s_link (core, slot, before, session);
     groups_update (&core->groups, task->group);
     const kind_t *kind = &core->groups.kinds.kinds.pool [task->kind];
     if (kind->key || kind->wish)
@@ -213,6 +213,12 @@ place_move (core_t *core, uint32_t slot, uint64_t state)
     if (kind->wish)
         s_update_due (core, slot);
     return true;
+}
+
+bool
+place_move (core_t *core, uint32_t slot, uint64_t state)
+{
+    return s_move (core, slot, state, 0);
 }
 
 //  ---------------------------------------------------------------------------------
@@ -273,7 +279,7 @@ place_release (core_t *core, uint32_t slot)
 //  can the order have another current task.
 
 bool
-place_run (core_t *core, uint32_t slot)
+place_run (core_t *core, uint32_t slot, uint32_t session)
 {
     order_t *order = groups_order (&core->groups, row_task (core, slot));
     uint32_t current = order ? order->current : 0;
@@ -281,7 +287,7 @@ place_run (core_t *core, uint32_t slot)
         place_move (core, current, STINT_BLOCKED);
     if (order)
         order->current = slot;
-    return place_move (core, slot, STINT_RUNNING);
+    return s_move (core, slot, STINT_RUNNING, session);
 }
 
 //  Releases the next task of an order when the current task has ended.
@@ -311,7 +317,7 @@ place_bring (core_t *core, uint32_t slot, uint64_t state)
     if (state == STINT_DELAYED || state == STINT_READY)
         place_wait (core, slot, state);
     else if (state == STINT_RUNNING)
-        place_run (core, slot);
+        place_run (core, slot, 0);
     else
         place_move (core, slot, state);
 }

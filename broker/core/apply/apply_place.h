@@ -30,8 +30,9 @@ bool place_move (core_t *core, uint32_t slot, uint64_t state);
 //  ended.
 bool place_wait (core_t *core, uint32_t slot, uint64_t state);
 
-//  Marks a task as running, and as the current task of its order.
-bool place_run (core_t *core, uint32_t slot);
+//  Marks a task as running at a session, and as the current task of its order. With session
+//  0, the task waits for its worker to reconnect.
+bool place_run (core_t *core, uint32_t slot, uint32_t session);
 
 //  Makes a task ready whose dependencies have ended, unless its state has changed since.
 void place_release (core_t *core, uint32_t slot);

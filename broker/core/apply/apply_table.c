@@ -3,29 +3,14 @@
 
 #include "broker/core/apply/apply_table.h"
 
+#include "broker/core/apply/apply_body.h"
 #include "broker/core/apply/apply_depend.h"
 #include "broker/core/apply/pause.h"
 #include "broker/core/history/apply.h"
 #include "broker/core/journal/word.h"
-#include "broker/core/state/batch_alias.h"
+#include "broker/core/state/batch.h"
 #include "broker/core/state/group_rates.h"
 #include "broker/core/steps/apply.h"
-
-void
-apply_drop_record (core_t *core, journal_place_t *kept)
-{
-    if (kept->block)
-        journal_drop (core->journal, *kept);
-    *kept = (journal_place_t){0};
-}
-
-void
-apply_keep_record (core_t *core, journal_place_t *kept)
-{
-    apply_drop_record (core, kept);
-    *kept = (journal_place_t){core->at_block, 0, 0};
-    journal_hold (core->journal, *kept);
-}
 
 //  Each RECORD_GROUP stores the counts of what the group has had at its time. Later records
 //  of pushes, ends and failures add to them, live and in a recovery, even when the task

@@ -12,21 +12,16 @@ typedef const char *(apply_fn) (core_t *core, const record_t *record);
 //  Applies a record that is not about tasks.
 apply_fn apply_to_table;
 
-//  The functions for records of schedules are in apply_timetable.c. apply_timetable_check
+//  The functions for records of schedules are in schedules/apply.c. apply_timetable_check
 //  returns an error message for a record that the broker never writes. The other functions
 //  apply the full record of a schedule, its removal, and a run without the task that the
 //  run pushes.
 const char *apply_timetable_check (const core_t *core, const record_t *record);
 apply_fn apply_timetable, apply_timetable_gone, apply_timetable_run;
 
-//  The functions for records of lock holders and lock values are in apply_lock.c.
+//  The functions for records of lock holders and lock values are in locks/apply.c.
 const char *apply_lock_check (const core_t *core, const record_t *record);
 apply_fn apply_lock, apply_lock_gone, apply_lock_value;
-
-//  Note the location of the last full record of a group, batch, schedule or other item that
-//  is not a task, or that this record is no longer needed.
-void apply_keep_record (core_t *core, journal_place_t *kept);
-void apply_drop_record (core_t *core, journal_place_t *kept);
 
 //  Returns true when a push comes from a new producer and the table of producers is full.
 bool apply_producer_full (const core_t *core, const record_t *record);

@@ -5,8 +5,7 @@
 
 #include "broker/core/journal/word.h"
 #include "broker/core/state/breaker.h"
-#include "broker/core/state/session_needs.h"
-#include "broker/core/state/session_prefers.h"
+#include "broker/core/state/session.h"
 
 //  Subtracts what a task needs from what its worker still offers, or adds it again.
 

@@ -46,13 +46,6 @@ core_on_worker (core_t *core, int64_t now, stint_message_t *message, effects_t *
 }
 
 void
-core_tell_cluster (core_t *self, stint_bytes_t map, const char *refusal)
-{
-    self->cluster = map;
-    self->stays = refusal;
-}
-
-void
 core_on_cluster (core_t *core, int64_t now, stint_message_t *message, effects_t *out)
 {
     (void) now;
@@ -69,8 +62,18 @@ core_on_cluster (core_t *core, int64_t now, stint_message_t *message, effects_t 
         effects_accept (out);
 }
 
-const totals_t *
-core_counters (const core_t *self)
+void
+core_on_backup (core_t *core, int64_t now, stint_message_t *message, effects_t *out)
 {
-    return &self->totals;
+    const life_t *life = &core->life;
+    const char *fault =
+        "this broker has no store (--ephemeral); stint export copies its tasks";
+    core->state.size = 0;
+    if (life->copy)
+        fault = life->copy (life->argument, now, message, &core->state);
+    if (fault) {
+        effects_refuse (out, "invalid", fault);
+        return;
+    }
+    effects_answer (out, STP_STATE)->fields = stint_writer_bytes (&core->state);
 }

@@ -9,10 +9,9 @@
 #include "broker/core/policy/permission.h"
 #include "broker/core/policy/room.h"
 #include "broker/core/policy/scope.h"
-#include "broker/core/state/batch_alias.h"
+#include "broker/core/state/batch.h"
 #include "broker/core/state/task_meta.h"
-#include "broker/core/steps/policy_children.h"
-#include "broker/core/steps/policy_wait.h"
+#include "broker/core/steps/policy.h"
 
 #define ABORT_LOOKS (1 << 14)  //  Task numbers checked in one turn to abort a batch
 #define ABORT_MAX 256          //  Tasks cancelled in one turn to abort a batch
@@ -233,23 +232,24 @@ core_on_batch (core_t *core, int64_t now, stint_message_t *message, effects_t *o
     reply->number = batch->again < UINT32_MAX ? (uint32_t) batch->again : UINT32_MAX;
 }
 
-void
-core_read_alias (core_t *core, stint_message_t *message)
+bool
+core_read_alias (const core_t *core, stint_message_t *message)
 {
     uint32_t slot = batch_alias_find (&core->batches, message->batch);
     const batch_t *batch = row_batch (core, slot);
-    core->outdated =
+    bool outdated =
         slot && (batch->at == BATCH_RESTORED || message->batch != batch_alias (batch));
     if (slot)
         message->batch = batch->id;
+    return outdated;
 }
 
 static void
 s_collect_batch (core_t *core, int64_t now, uint32_t session,
-                 const stint_message_t *message, effects_t *out)
+                 const stint_message_t *message, bool outdated, effects_t *out)
 {
     uint32_t slot = batches_find (&core->batches, message->batch);
-    if (!slot || core->outdated) {
+    if (!slot || outdated) {
         //  A client from before may have outcomes that the backup does not have
         effects_refuse (out, "unknown",
                         slot ? "the broker was restored from a backup: open the batch again"
@@ -447,12 +447,13 @@ s_forget_wait (core_t *core, uint32_t session, uint64_t request)
 }
 
 void
-core_on_collect (core_t *core, int64_t now, stint_message_t *message, effects_t *out)
+core_on_collect (core_t *core, int64_t now, stint_message_t *message, bool outdated,
+                 effects_t *out)
 {
     uint32_t session = out->session;
     row_session (core, session)->attached = true;
     if (stint_wire_has (message, 'b'))
-        s_collect_batch (core, now, session, message, out);
+        s_collect_batch (core, now, session, message, outdated, out);
     else if (word_is (message->operation, "forget"))
         s_forget_wait (core, session, message->request);
     else

@@ -13,7 +13,7 @@
 #include "broker/core/policy/room.h"
 #include "broker/core/policy/unique_key.h"
 #include "broker/core/query/query.h"
-#include "broker/core/steps/policy_children.h"
+#include "broker/core/steps/policy.h"
 #include "common/containers/stint_reserve.h"
 #include "common/proto/stint_cause.h"
 
@@ -21,19 +21,6 @@
 
 static const char s_many_needs [] = "the broker's tasks have as many different needs as it "
                                     "can tell apart";
-
-uint32_t
-core_group (core_t *core, stint_bytes_t name)
-{
-    uint32_t slot = groups_find (&core->groups, name);
-    if (slot)
-        return slot;
-    if (!room_for_group (core, core->swept_at, 0))
-        return 0;
-    slot = groups_next (&core->groups);
-    apply_now (core, &(record_t){.kind = RECORD_GROUP, .group = slot, .name = name});
-    return slot;
-}
 
 //  ---------------------------------------------------------------------------------
 //  PUSH
@@ -304,7 +291,7 @@ s_write (s_push_t *push, effects_t *out)
         return false;
     bool whole = push->bytes > journal_whole (core->journal);
     if (whole || record->terms.meta)
-        body_write_push (core, record, whole);
+        apply_push_bodies (core, record, whole);
     if (push->unique.slot) {
         uint64_t size = record->apart ? push->list_bytes : push->bytes;
         unique_key_replace (core, &push->unique, push->now,

@@ -4,18 +4,16 @@
 #ifndef BROKER_CORE_EVENTS_H
 #define BROKER_CORE_EVENTS_H
 
-#include "broker/core/core.h"
+#include "broker/core/policy/effects.h"
 #include "broker/core/state/state.h"
 
-//  Calls the function for the command of a message. Refuses unknown commands. `out` names
-//  the session of the sender.
+//  Handles a message. `out` names the session of the sender.
 typedef void (core_on_fn) (core_t *core, int64_t now, stint_message_t *message,
                            effects_t *out);
-core_on_fn core_hear;
 
 //  Commands of clients. core_on_many handles CANCEL, RETRY and DROP, for one task or for
 //  selected tasks of a group, and core_on_backup reads the store for a client.
-core_on_fn core_on_push, core_on_batch, core_on_collect, core_on_many, core_on_query;
+core_on_fn core_on_push, core_on_batch, core_on_many, core_on_query;
 core_on_fn core_on_schedule, core_on_lock, core_on_group, core_on_worker, core_on_cluster;
 core_on_fn core_on_backup, core_on_step, core_on_mark;
 
@@ -31,10 +29,14 @@ bool core_on_peek (core_t *core, const stint_message_t *message, effects_t *out)
 core_on_fn core_on_ready, core_on_credit, core_on_result, core_on_return, core_on_progress;
 core_on_fn core_on_written;
 
-//  Replaces the alias of a batch in a message by the number of the batch. Notes in the core
-//  whether the message has a number from before a restore, with which no client may
-//  collect.
-void core_read_alias (core_t *core, stint_message_t *message);
+//  Replaces the alias of a batch in a message by the number of the batch. Returns true if
+//  the message has a number from before a restore.
+bool core_read_alias (const core_t *core, stint_message_t *message);
+
+//  Handles COLLECT. `outdated` is the result of core_read_alias: no client may collect with
+//  such a number.
+void core_on_collect (core_t *core, int64_t now, stint_message_t *message, bool outdated,
+                      effects_t *out);
 
 //  Returns the slot of the group with a name, and creates it if necessary; 0 when there are
 //  too many.

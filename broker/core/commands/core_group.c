@@ -235,3 +235,16 @@ core_sweep (core_t *core, int64_t now)
     }
     return more;
 }
+
+uint32_t
+core_group (core_t *core, stint_bytes_t name)
+{
+    uint32_t slot = groups_find (&core->groups, name);
+    if (slot)
+        return slot;
+    if (!room_for_group (core, core->swept_at, 0))
+        return 0;
+    slot = groups_next (&core->groups);
+    apply_now (core, &(record_t){.kind = RECORD_GROUP, .group = slot, .name = name});
+    return slot;
+}

@@ -10,11 +10,12 @@
 #include "broker/core/commands/core_events.h"
 #include "broker/core/policy/clean_up.h"
 #include "broker/core/policy/dependency.h"
+#include "broker/core/policy/dependency_cascade.h"
 #include "broker/core/policy/lease.h"
 #include "broker/core/policy/permission.h"
 #include "broker/core/policy/scope.h"
 #include "broker/core/policy/unique_key.h"
-#include "broker/core/steps/policy_rewind.h"
+#include "broker/core/steps/policy.h"
 
 #define MANY_MAX 256           //  Most tasks changed by one request
 #define LOOKUPS_MAX (1 << 17)  //  Most task numbers checked for one request

@@ -17,10 +17,11 @@ static void
 s_answer_state (core_t *core, const task_t *task, effects_t *out)
 {
     core->state.size = 0;
-    stint_write_map (&core->state, 2);
+    size_t map = stint_write_map_open (&core->state);
     query_number (&core->state, "task", task->id);
     query_text (&core->state, "state", stint_state_name ((stint_state_t) task->state));
     effects_answer (out, STP_STATE)->fields = stint_writer_bytes (&core->state);
+    stint_write_map_close (&core->state, map);
 }
 
 bool

@@ -20,13 +20,6 @@ s_newest (const stint_message_t *message)
                                             : RECORD_GROUP;
 }
 
-void
-core_tell_records (core_t *self, uint64_t newest, const char *oldest)
-{
-    self->records = newest;
-    self->oldest = oldest;
-}
-
 bool
 core_may_write (const core_t *core, record_kind_t kind)
 {

@@ -17,12 +17,6 @@
 
 #define WORKER_BYTES ((uint64_t) 16 << 20)  //  Default limit of payload bytes at a worker
 
-const char *
-core_needs_text (const core_t *self, uint32_t need)
-{
-    return self->groups.needs.rows.pool [need].text;
-}
-
 //  Answers that an attempt is outdated, and counts this for the group of the task. When the
 //  task has been deleted, the attempt has most likely ended the task successfully, so
 //  nothing is counted.

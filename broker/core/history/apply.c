@@ -2,6 +2,7 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "broker/core/history/apply.h"
+#include "broker/core/apply/apply_body.h"
 
 const char *
 apply_history_check (const record_t *record)

@@ -134,10 +134,7 @@ s_write_event (stint_writer_t *out, const event_t *event)
         {"dead", .number = event->kind == EVENT_DEAD ? event->sum.count : 0},
         {"refused", .number = event->kind == EVENT_LIMIT ? event->sum.count : 0},
     };
-    uint32_t count = 0;
-    for (size_t index = 0; index < sizeof fields / sizeof *fields; index++)
-        count += fields [index].number > 0 || fields [index].text.size > 0;
-    stint_write_map (out, count);
+    size_t map = stint_write_map_open (out);
     for (size_t index = 0; index < sizeof fields / sizeof *fields; index++) {
         char text [GROUP_REASON_MAX + 1];
         word_copy (text, sizeof text, fields [index].text);
@@ -146,6 +143,7 @@ s_write_event (stint_writer_t *out, const event_t *event)
         else if (*text)
             query_text (out, fields [index].name, text);
     }
+    stint_write_map_close (out, map);
 }
 
 //  Returns true for the last loss of a worker in the last day, if the worker is still away.
@@ -183,7 +181,6 @@ s_events (core_t *core, const stint_message_t *message, bool lost, int64_t wall)
             && (!lost || s_is_lost (core, place, wall)))
             places [count++] = place;
     }
-    stint_write_map (&core->state, 2);
     stint_write_text (&core->state, "events");
     stint_write_array (&core->state, count);
     for (uint32_t index = 0; index < count; index++)
@@ -199,7 +196,7 @@ s_write_mark (stint_writer_t *out, const mark_t *mark)
 {
     char kind [sizeof MARK_WORDS];
     word_copy (kind, sizeof kind, word_at (MARK_WORDS, mark->kind));
-    stint_write_map (out, 7);
+    size_t map = stint_write_map_open (out);
     query_text (out, "kind", kind);
     query_text (out, "alert", mark->alert);
     query_text (out, "group", mark->group);
@@ -207,6 +204,7 @@ s_write_mark (stint_writer_t *out, const mark_t *mark)
     query_text (out, "by", mark->by);
     query_number (out, "from", (uint64_t) mark->from);
     query_number (out, "until", (uint64_t) mark->until);
+    stint_write_map_close (out, map);
 }
 
 //  Lists the marks of a group together with those of the whole broker, or all marks.
@@ -215,7 +213,6 @@ static void
 s_marks (core_t *core, stint_bytes_t group, int64_t wall)
 {
     const mark_pool_t *marks = &core->history.marks.rows;
-    stint_write_map (&core->state, 2);
     stint_write_text (&core->state, "marks");
     size_t where = stint_write_array_open (&core->state);
     uint32_t count = 0;
@@ -290,10 +287,11 @@ static void
 s_write_period (stint_writer_t *out, int64_t at, const period_counts_t *counts)
 {
     static const char *const names [] = {PERIOD_COUNTERS (COUNT_NAME)};
-    stint_write_map (out, 1 + PERIOD_COUNTS);
+    size_t map = stint_write_map_open (out);
     query_number (out, "at", (uint64_t) at);
     for (size_t index = 0; index < PERIOD_COUNTS; index++)
         query_number (out, names [index], counts->list [index]);
+    stint_write_map_close (out, map);
 }
 
 static void
@@ -303,7 +301,7 @@ s_scale (core_t *core, stint_bytes_t group, uint32_t scale, int64_t wall)
     int64_t span = period_scales [scale].span_ms;
     period_counts_t open = s_open_counts (core, group);
     stint_write_text (out, period_scales [scale].name);
-    stint_write_map (out, 2);
+    size_t map = stint_write_map_open (out);
     query_number (out, "span", (uint64_t) span);
     stint_write_text (out, "periods");
     size_t where = stint_write_array_open (out);
@@ -319,6 +317,7 @@ s_scale (core_t *core, stint_bytes_t group, uint32_t scale, int64_t wall)
         count++;
     }
     stint_write_array_close (out, where, count);
+    stint_write_map_close (out, map);
 }
 
 bool
@@ -326,17 +325,20 @@ query_history (core_t *core, int64_t now, const stint_message_t *message)
 {
     int64_t wall = history_wall (core, now);
     bool lost = word_is (message->operation, "lost");
-    if (lost || word_is (message->operation, "events"))
+    bool events = lost || word_is (message->operation, "events");
+    bool marks = word_is (message->operation, "marks");
+    if (!events && !marks && !word_is (message->operation, "rates"))
+        return false;
+    size_t map = stint_write_map_open (&core->state);
+    if (events)
         s_events (core, message, lost, wall);
-    else if (word_is (message->operation, "marks"))
+    else if (marks)
         s_marks (core, message->group, wall);
-    else if (word_is (message->operation, "rates")) {
-        stint_write_map (&core->state, 1 + PERIOD_SCALES);
+    else {
         for (uint32_t scale = 0; scale < PERIOD_SCALES; scale++)
             s_scale (core, message->group, scale, apply_period_time (core, now));
     }
-    else
-        return false;
     query_number (&core->state, "now", (uint64_t) wall);
+    stint_write_map_close (&core->state, map);
     return true;
 }

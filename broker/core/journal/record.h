@@ -97,6 +97,8 @@ typedef struct {
     const char *fault;     //  Error message when a task of the push is invalid
 } record_t;
 
+#define RECORD_FIELDS_MAX 1024  //  Most bytes of a record without its payload
+
 //  Clears the members of a record about a task, but not those that only other kinds use.
 static inline void
 record_clear (record_t *self, record_kind_t kind)

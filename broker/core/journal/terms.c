@@ -39,12 +39,6 @@ s_count (uint64_t asked)
     return count;
 }
 
-uint32_t
-terms_count (const terms_t *self)
-{
-    return s_count (s_asked (self));
-}
-
 #define MORE_NUMBER(name, ...) | self->name
 #define MORE_TEXT(name, ...) | (BIT_##name == BIT_key ? 0 : self->name.size)
 

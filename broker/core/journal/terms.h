@@ -77,9 +77,6 @@ const char *terms_check (const terms_t *self, uint64_t delay);
 void terms_pack (const terms_t *self, stint_writer_t *out);
 void terms_unpack (terms_t *self, stint_reader_t *reader);
 
-//  Returns how many terms are set.
-uint32_t terms_count (const terms_t *self);
-
 //  Returns an upper limit of the bytes that terms_pack writes: a number has up to 9, and
 //  the length of a text up to 3.
 #define TERMS_NUMBER_SIZE(...) +9

@@ -1,6 +1,7 @@
 //  locks/apply: applies the records of lock holders and of the values of locks
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "broker/core/apply/apply_body.h"
 #include "broker/core/apply/apply_table.h"
 
 const char *

@@ -168,7 +168,7 @@ s_again (const core_t *core, int64_t now, uint64_t token)
 {
     return locks_was_released (&core->locks, token)
            || (token > 0 && token >> 40 < core->epoch
-               && now < heartbeat_patience (core, core->orphans_until));
+               && now < core_patience (core, core->orphans_until));
 }
 
 //  Lets the next client have a lock before the delay is over, when its lost holder has

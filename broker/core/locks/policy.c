@@ -4,7 +4,6 @@
 #include "broker/core/locks/policy.h"
 
 #include "broker/core/apply/apply.h"
-#include "broker/core/policy/heartbeat.h"
 
 #define RUN_MAX 256  //  Most holders checked in one run
 
@@ -149,8 +148,7 @@ grant_run (core_t *core, int64_t now, effects_t *out)
             return true;
         s_look_at_attempt (core, now, locks->doubts.head, out);
     }
-    while (locks->sessions [0].head
-           && now >= heartbeat_patience (core, core->orphans_until)) {
+    while (locks->sessions [0].head && now >= core_patience (core, core->orphans_until)) {
         if (++count > RUN_MAX)
             return true;
         grant_lose (core, now, 0);
@@ -178,7 +176,7 @@ grant_at (const core_t *core)
         return 0;
     int64_t at = CORE_NEVER;
     if (locks->sessions [0].head)
-        at = heartbeat_patience (core, core->orphans_until);
+        at = core_patience (core, core->orphans_until);
     if (locks->lost.count > 0 && row_locker (core, locks->lost.slots [0])->until < at)
         at = row_locker (core, locks->lost.slots [0])->until;
     return at;

@@ -28,9 +28,10 @@ s_lockers (core_t *core, uint32_t first, int64_t now)
     for (uint32_t slot = first; slot && count < QUERY_ROWS_MAX;
          slot = pool [slot].node.next) {
         const locker_t *locker = &pool [slot];
-        stint_write_map (out, QUERY_COUNT (FIELDS_OF_LOCKER));
+        size_t map = stint_write_map_open (out);
         QUERY_WRITE (FIELDS_OF_LOCKER)
         count++;
+        stint_write_map_close (out, map);
     }
     stint_write_array_close (out, where, count);
 }
@@ -42,12 +43,12 @@ s_lock (core_t *core, const lock_t *lock, bool all, int64_t now)
     const locker_t *latest = row_locker (core, lock->holders.tail);
     const locker_t *first = row_locker (core, lock->holders.head);
     const usual_t *usual = lock_times_find (&core->lock_times, lock->key);
-    stint_write_map (out, QUERY_COUNT (FIELDS_OF_LOCK)
-                              + (all ? QUERY_COUNT (FIELDS_OF_NAMED_LOCK) : 0));
+    size_t map = stint_write_map_open (out);
     QUERY_WRITE (FIELDS_OF_LOCK)
     if (all) {
         QUERY_WRITE (FIELDS_OF_NAMED_LOCK)
     }
+    stint_write_map_close (out, map);
 }
 
 //  Lists locks in the order of their slots, beginning after slot `a`.
@@ -57,7 +58,7 @@ query_locks (core_t *core, const stint_message_t *message, int64_t now)
 {
     const lock_pool_t *locks = &core->locks.locks;
     bool named = message->name.size > 0;
-    stint_write_map (&core->state, 3);
+    size_t map = stint_write_map_open (&core->state);
     query_rows_t rows = query_open (&core->state, "locks", message->after, locks->used);
     if (named)
         query_only (&rows, locks_find (&core->locks, message->name));
@@ -69,4 +70,5 @@ query_locks (core_t *core, const stint_message_t *message, int64_t now)
         rows.count++;
     }
     query_close (&rows);
+    stint_write_map_close (&core->state, map);
 }

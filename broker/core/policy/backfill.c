@@ -8,7 +8,7 @@
 #include "broker/core/policy/preferred.h"
 #include "broker/core/policy/schedule.h"
 #include "broker/core/state/group_rates.h"
-#include "broker/core/state/session_needs.h"
+#include "broker/core/state/session.h"
 
 #define LOOK_MS 100  //  Time between two looks at the overtaken needs
 

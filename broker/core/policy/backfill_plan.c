@@ -7,7 +7,7 @@
 #include "broker/core/policy/preferred.h"
 #include "broker/core/policy/schedule.h"
 #include "broker/core/state/breaker.h"
-#include "broker/core/state/session_needs.h"
+#include "broker/core/state/session.h"
 
 #define LOOKS_MAX 4096  //  Most tasks of a worker that are looked at
 #define ENDS_MAX 256    //  Most of them whose ends are compared

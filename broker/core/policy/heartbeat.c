@@ -8,15 +8,6 @@
 #include "broker/core/policy/scale.h"
 #include "broker/core/policy/session_end.h"
 
-int64_t
-heartbeat_patience (const core_t *self, int64_t until)
-{
-    if (self->unread_since == CORE_NEVER)
-        return until;
-    int64_t latest = self->unread_since + pace_patience (&self->sessions.pace);
-    return until > latest ? until : latest;
-}
-
 bool
 heartbeat_miss (core_t *self, int64_t now, effects_t *out)
 {
@@ -24,8 +15,7 @@ heartbeat_miss (core_t *self, int64_t now, effects_t *out)
         return true;
     for (int count = 0; count < 64; count++) {
         uint32_t slot = self->sessions.heard.head;
-        if (!slot
-            || heartbeat_patience (self, sessions_gone_at (&self->sessions, slot)) > now
+        if (!slot || core_patience (self, sessions_gone_at (&self->sessions, slot)) > now
             || effects_room (out) == 0)
             return false;
         if (news_lost (self, slot))

@@ -7,10 +7,6 @@
 #include "broker/core/policy/effects.h"
 #include "broker/core/state/state_limits.h"
 
-//  Returns when a silent peer whose time-out ends at `until` counts as lost: later than
-//  `until` while messages are unread.
-int64_t heartbeat_patience (const core_t *core, int64_t until);
-
 //  Closes sessions that were silent for too long. Returns true when there may be more
 //  silent sessions.
 bool heartbeat_miss (core_t *core, int64_t now, effects_t *out);

@@ -130,7 +130,7 @@ s_keep_task (s_keeper_t *self, uint64_t id)
     s_describe_after (self, waiter, &record);
     s_describe_past (self, task, &record);
     if (meta > 0 || payload + record.result.size > journal_whole (core->journal))
-        body_write_task (core, &record);
+        apply_task_body (core, &record);
     apply_now (core, &record);
 }
 

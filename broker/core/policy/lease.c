@@ -12,10 +12,8 @@
 #include "broker/core/policy/dependency.h"
 #include "broker/core/policy/keep.h"
 #include "broker/core/policy/revoke.h"
-#include "broker/core/policy/unique_key.h"
 #include "broker/core/state/breaker.h"
-#include "broker/core/steps/policy_children.h"
-#include "broker/core/steps/policy_wait.h"
+#include "broker/core/steps/policy.h"
 
 //  Lists the tasks that begin in a record: as a count if their numbers follow the first
 //  one, otherwise by their numbers.
@@ -76,11 +74,7 @@ lease_start (core_t *core, int64_t now, const uint32_t *tasks, uint32_t count,
     if (group->counts [STINT_RUNNING] == 0)
         demand_begin (&group->demand, now);
     s_count_waits (core, now, tasks, count, group);
-    core->at_session = session;
-    core->at_tasks = tasks;
-    apply_now (core, &record);
-    core->at_session = 0;
-    core->at_tasks = NULL;
+    apply_starts (core, &record, session, tasks);
     if (group->waiting.count == 0)
         group->demand.full_at = now;
     breaker_give (&core->sessions, &core->groups, row_task (core, tasks [0]));
@@ -133,6 +127,23 @@ s_log (core_t *core, int64_t now, const task_t *task, task_past_end_t end)
     task_past_log (&core->runs, task->id, row_batch (core, task->batch)->id);
 }
 
+//  Reserves the unique key of a task that is about to end, if its terms ask for that, in
+//  the same block as the record of its end, which has `bytes` bytes.
+
+static void
+s_reserve_unique_key (core_t *core, int64_t now, const task_t *task, uint64_t bytes)
+{
+    const terms_t *terms = kinds_terms (&core->groups.kinds, task->kind);
+    if (terms->unique_for == 0)
+        return;
+    record_t record = {.kind = RECORD_UNIQUE, .id = task->id, .group = task->group};
+    record.name = terms->unique;
+    record.until = now + (int64_t) terms->unique_for;
+    //  Room for this record, the end of the task, and perhaps the end of its batch
+    journal_begin (core->journal, bytes + RECORD_FIELDS_MAX * 3);
+    apply_now (core, &record);
+}
+
 void
 lease_done (core_t *core, int64_t now, uint32_t slot, stint_bytes_t result)
 {
@@ -141,7 +152,7 @@ lease_done (core_t *core, int64_t now, uint32_t slot, stint_bytes_t result)
     if (task->steps)  //  The record of a success deletes the steps
         children_cancel_all (core, task->id);
     if (task->kind)
-        unique_key_keep (core, now, task, result.size);
+        s_reserve_unique_key (core, now, task, result.size);
     record_clear (&record, RECORD_DONE);
     keep_describe (core, slot, &record);
     record.result = result;
@@ -207,7 +218,7 @@ s_die (core_t *core, int64_t now, const task_t *task, record_t *record)
     clean_up_mark (core, now, task);
     s_ending (core, now, task, record);
     news_dead (core, task, record);
-    unique_key_keep (core, now, task, record->result.size);
+    s_reserve_unique_key (core, now, task, record->result.size);
 }
 
 static void
@@ -306,7 +317,7 @@ void
 lease_cancel (core_t *core, int64_t now, uint32_t slot, const char *text, effects_t *out)
 {
     clean_up_mark (core, now, row_task (core, slot));
-    unique_key_keep (core, now, row_task (core, slot), strlen (text));
+    s_reserve_unique_key (core, now, row_task (core, slot), strlen (text));
     lease_replace (core, now, slot, text, out);
 }
 
@@ -383,9 +394,7 @@ lease_adopt (core_t *core, int64_t now, uint32_t session, uint64_t id, uint64_t 
 
     charge_start (core, now, task, 1);
     record_t record = {.kind = RECORD_STARTED, .id = id, .fence = fence, .at = now};
-    core->at_session = session;
-    apply_now (core, &record);
-    core->at_session = 0;
+    apply_starts (core, &record, session, NULL);
     core->totals.adopted++;
     return true;
 }

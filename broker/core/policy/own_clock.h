@@ -17,8 +17,8 @@
 #ifndef BROKER_OWN_CLOCK_H
 #define BROKER_OWN_CLOCK_H
 
-#include "broker/core/state/core_parts.h"
 #include "broker/core/state/state_limits.h"
+#include "common/os/stint_clock.h"
 
 //  Returns the core's time after a restart, when the journal was replayed. `told` is what
 //  the core of the last leader of a cluster shows by now, or 0 when that is unknown. The

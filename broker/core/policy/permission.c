@@ -5,7 +5,6 @@
 
 #include "broker/core/journal/word.h"
 #include "broker/core/policy/scope.h"
-#include "broker/core/policy/session_end.h"
 
 void
 permission_open (core_t *core, uint32_t session, right_t *right)
@@ -207,8 +206,6 @@ permission_refuse (core_t *core, uint32_t session, stint_message_t *message, eff
     core->totals.denied++;
     s_note_denied (core, message);
     effects_refuse (out, "denied", fault);
-    if (right->refused)
-        session_bye (core, session, out);
     return true;
 }
 

@@ -14,10 +14,9 @@ void permission_open (core_t *core, uint32_t session, right_t *right);
 //  Clears the rights of a session that ends.
 void permission_close (core_t *core, uint32_t session);
 
-//  Refuses a message that its sender has no right to send. When the sender's key was
-//  revoked, closes the session and returns its tasks. Returns false when the message is
-//  permitted. The numbers of tasks that the sender may not see have then been replaced in
-//  the message: see scope.h.
+//  Refuses a message that its sender has no right to send. Returns false when the
+//  message is permitted. The numbers of tasks that the sender may not see have then been
+//  replaced in the message: see scope.h.
 bool permission_refuse (core_t *core, uint32_t session, stint_message_t *message,
                         effects_t *out);
 

@@ -5,8 +5,7 @@
 
 #include "broker/core/apply/pause.h"
 #include "broker/core/state/group_rates.h"
-#include "broker/core/state/session_needs.h"
-#include "broker/core/state/session_prefers.h"
+#include "broker/core/state/session.h"
 
 #define LOOKS_MAX 256   //  Most tasks that are checked for one choice
 #define OF_WORD_MAX 16  //  Most of them with the same word; also most words and workers

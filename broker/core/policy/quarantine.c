@@ -7,7 +7,7 @@
 #include "broker/core/policy/lease.h"
 #include "broker/core/policy/schedule.h"
 #include "broker/core/state/group_rates.h"
-#include "broker/core/state/session_needs.h"
+#include "broker/core/state/session.h"
 #include "common/text/stint_words.h"
 
 #define FURTHER_MAX 11     //  Lost workers, after the first, that prolong the patience

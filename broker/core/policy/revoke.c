@@ -4,7 +4,7 @@
 #include "broker/core/policy/revoke.h"
 
 #include "broker/core/policy/permission.h"
-#include "broker/core/steps/policy_children.h"
+#include "broker/core/steps/policy.h"
 
 void
 revoke_init (revoked_t *self, uint32_t capacity, uint64_t salt)

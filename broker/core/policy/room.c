@@ -7,7 +7,7 @@
 #include "broker/core/policy/dependency.h"
 #include "broker/core/policy/session_end.h"
 #include "broker/core/state/group_rates.h"
-#include "broker/core/steps/policy_children.h"
+#include "broker/core/steps/policy.h"
 
 #define GROUP_TASKS 256   //  Most ended tasks of a group that is deleted
 #define GROUP_BATCHES 64  //  Most batches of a group that is deleted

@@ -4,7 +4,7 @@
 #include "broker/core/policy/scale.h"
 
 #include "broker/core/policy/session_end.h"
-#include "broker/core/state/session_needs.h"
+#include "broker/core/state/session.h"
 
 //  The slots of several groups, which may share workers. The slots of these groups suffice
 //  when there are as many as all groups need together, and each group has enough by itself.

@@ -9,7 +9,7 @@
 #include "broker/core/state/breaker.h"
 #include "broker/core/state/group_prefers.h"
 #include "broker/core/state/group_rates.h"
-#include "broker/core/state/session_needs.h"
+#include "broker/core/state/session.h"
 #include "broker/core/state/task_meta.h"
 
 #define CLEARED_MAX 64  //  Most times that tasks of paused batches are skipped in one run

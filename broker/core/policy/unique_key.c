@@ -8,8 +8,7 @@
 #include "broker/core/policy/scope.h"
 #include "common/text/stint_words.h"
 
-#define RECORD_BYTES 1024  //  Most bytes of a record without its payload
-#define SWEEP_MAX 256      //  Most keys released at a time
+#define SWEEP_MAX 256  //  Most keys released at a time
 
 //  Records that a unique key is no longer reserved.
 
@@ -98,7 +97,7 @@ unique_key_replace (core_t *core, const unique_key_t *self, int64_t now, uint64_
     stint_words_add (&words, "replaced by task ");
     stint_words_number (&words, core->next_id);
     assert (words.size <= UNIQUE_KEY_REPLACED_MAX);
-    journal_begin (core->journal, bytes * 2 + AFTER_SIZE_MAX + RECORD_BYTES * 3);
+    journal_begin (core->journal, bytes * 2 + AFTER_SIZE_MAX + RECORD_FIELDS_MAX * 3);
     lease_replace (core, now, self->task, words.text, out);
 }
 
@@ -153,20 +152,6 @@ unique_key_refuse_retry (const core_t *core, int64_t now, const task_t *task,
 
 //  ---------------------------------------------------------------------------------
 //  Reservation of keys after the end of their task
-
-void
-unique_key_keep (core_t *core, int64_t now, const task_t *task, uint64_t bytes)
-{
-    const terms_t *terms = kinds_terms (&core->groups.kinds, task->kind);
-    if (terms->unique_for == 0)
-        return;
-    record_t record = {.kind = RECORD_UNIQUE, .id = task->id, .group = task->group};
-    record.name = terms->unique;
-    record.until = now + (int64_t) terms->unique_for;
-    //  Room for this record, the end of the task, and perhaps the end of its batch
-    journal_begin (core->journal, bytes + RECORD_BYTES * 3);
-    apply_now (core, &record);
-}
 
 bool
 unique_key_sweep (core_t *core, int64_t now)

@@ -48,10 +48,6 @@ bool unique_key_may_retry (const core_t *core, int64_t now, const task_t *task);
 void unique_key_refuse_retry (const core_t *core, int64_t now, const task_t *task,
                               effects_t *out);
 
-//  Reserves the unique key of a task that is about to end, if its terms ask for that, in
-//  the same block as the record of its end, which has `bytes` bytes.
-void unique_key_keep (core_t *core, int64_t now, const task_t *task, uint64_t bytes);
-
 //  Releases unique keys whose reservation has expired, some at a time. Returns true when
 //  more expired reservations remain.
 bool unique_key_sweep (core_t *core, int64_t now);

@@ -3,14 +3,348 @@
 
 #include "broker/core/query/explain.h"
 
+#include <string.h>
+
 #include "broker/core/apply/pause.h"
 #include "broker/core/policy/budget.h"
 #include "broker/core/policy/disk_reserve.h"
 #include "broker/core/policy/heartbeat.h"
+#include "broker/core/policy/key_limits.h"
 #include "broker/core/policy/room.h"
 #include "broker/core/policy/scope.h"
-#include "broker/core/query/explain_inside.h"
+#include "broker/core/query/explain_gate.h"
 #include "broker/core/query/query_inside.h"
+#include "broker/core/query/query_write.h"
+#include "broker/core/state/group_prefers.h"
+#include "broker/core/state/session.h"
+#include "common/proto/stint_need.h"
+
+//  ---------------------------------------------------------------------------------
+//  Reports the unfinished dependencies of a task
+
+#define NAMED_MAX 8  //  Most dependencies with a gate of their own
+
+//  Completes the sentence of a reason why a task does not run. The caller then writes
+//  further values.
+
+static void
+s_after_gate (explain_t *self, const waiter_t *waiter)
+{
+    explain_gate (self, "after");
+    explain_text (self, "when", after_when (waiter->when));
+    explain_number (self, "waiting", waiter->waiting);
+}
+
+static void
+s_after_task (explain_t *self, const waiter_t *waiter, uint64_t id)
+{
+    const tasks_t *tasks = &self->core->tasks;
+    const task_t *task = &tasks->tasks.pool [tasks_find (tasks, id)];
+    const char *state = stint_state_name ((stint_state_t) task->state);
+    explain_add (self, "it waits for task ");
+    stint_words_number (&self->words, id);
+    explain_add (self, ", which is ");
+    explain_add (self, state);
+    s_after_gate (self, waiter);
+    explain_number (self, "task", id);
+    explain_text (self, "state", state);
+}
+
+static void
+s_batch (explain_t *self, const waiter_t *waiter, uint64_t id)
+{
+    const batches_t *batches = &self->core->batches;
+    const batch_t *batch = &batches->batches.pool [batches_find (batches, id)];
+    bool sealed = batch->flags & BATCH_SEALED;
+    explain_add (self, "it waits for batch ");
+    stint_words_number (&self->words, id);
+    explain_add (self, " \"");
+    explain_add (self, batch->name);
+    explain_add (self, "\", of which ");
+    stint_words_number (&self->words, batch_ended (batch));
+    explain_add (self, " of ");
+    stint_words_count (&self->words, batch->pushed, "task");
+    explain_add (self, " ended");
+    if (!sealed)
+        explain_add (self, ", and which is not sealed: more tasks may be added");
+    s_after_gate (self, waiter);
+    explain_number (self, "batch", id);
+    explain_text (self, "name", batch->name);
+    explain_number (self, "ended", batch_ended (batch));
+    explain_number (self, "pushed", batch->pushed);
+    explain_number (self, "sealed", sealed);
+}
+
+//  When all dependencies of a task have ended, they do not hold it up, even if the task is
+//  not in its queue yet.
+
+static void
+s_explain_after (explain_t *self)
+{
+    const depends_t *depends = &self->core->depends;
+    const edge_t *edges = depends->edges.pool;
+    uint32_t slot = self->task->waits ? depends_find (depends, self->task->id) : 0;
+    const waiter_t *waiter = &depends->waiters.pool [slot];
+    if (waiter->held) {
+        explain_add (self,
+                     "it begins when the program of a cancelled task before it has ended; "
+                     "if that hangs, stop its worker");
+        s_after_gate (self, waiter);
+    }
+    if (!slot || task_ended (self->task->state) || depends_met (depends, slot))
+        return;
+    if (waiter_list_linked (depends->waiters.pool, slot)) {
+        explain_add (
+            self,
+            "it will be cancelled: the tasks that it depends on did not end as required");
+        s_after_gate (self, waiter);
+        return;
+    }
+    uint32_t named = 0;
+    for (uint32_t edge = waiter->first; edge && named < NAMED_MAX;
+         edge = edges [edge].next) {
+        uint64_t key = depends->sources.pool [edges [edge].source].key;
+        if (edges [edge].met)
+            continue;
+        (key & 1 ? s_batch : s_after_task) (self, waiter, key >> 1);
+        named++;
+    }
+    if (waiter->waiting == named)
+        return;
+    explain_add (self, "it waits for ");
+    stint_words_count (&self->words, waiter->waiting - named, "other");
+    s_after_gate (self, waiter);
+}
+
+//  ---------------------------------------------------------------------------------
+//  Reports why a group accepts no more tasks for now: of a key, or of all
+
+//  Returns how many keys have reached their limit of tasks or bytes, and the first of these
+//  keys.
+
+static uint32_t
+s_count (const explain_t *self, const record_settings_t *settings, const lane_key_t **first)
+{
+    const lanes_t *lanes = &self->core->groups.lanes;
+    uint32_t lane = self->group->lanes.all.head;
+    uint32_t count = 0;
+    for (int looks = 0; lane && looks < EXPLAIN_LOOKS_MAX; looks++) {
+        const lane_t *row = &lanes->lanes.pool [lane];
+        const lane_key_t *key = &lanes->keys.pool [row->key];
+        bool full = (settings->key_tasks && key->pending >= settings->key_tasks)
+                    || (settings->key_bytes && key->bytes >= settings->key_bytes);
+        if (row->key && full && key->lane == lane) {  //  Count each key once
+            *first = count > 0 ? *first : key;
+            count++;
+        }
+        lane = row->group_node.next;
+    }
+    return count;
+}
+
+//  Names no keys to a client that may not see all tasks of the group.
+
+static void
+s_explain_disk_full (explain_t *self)
+{
+    bool holds = self->task ? !disk_may_start (self->core) : disk_is_full (self->core);
+    if (!holds)
+        return;
+    explain_add (self, self->task
+                           ? "the disk of the broker's store has no room for results: "
+                             "no task starts until there is space"
+                           : disk_lacks (self->core, 0));
+    explain_gate (self, "disk_full");
+    explain_number (self, "needed", disk_reserve (self->core));
+}
+
+//  Reports why a group refuses pushes: some keys have reached their limit of tasks.
+
+static void
+s_explain_keys (explain_t *self)
+{
+    record_settings_t settings = groups_settings (&self->core->groups, self->slot);
+    const lane_key_t *key = NULL;
+    s_explain_disk_full (self);
+    if (self->task || (!settings.key_tasks && !settings.key_bytes)
+        || !scope_group (self->core, self->core->asker, self->slot))
+        return;
+    uint32_t count = s_count (self, &settings, &key);
+    if (count == 0)
+        return;
+    bool tasks = settings.key_tasks && key->pending >= settings.key_tasks;
+    key_limits_say (&self->words, key, tasks,
+                    tasks ? settings.key_tasks : settings.key_bytes);
+    explain_add (self, ": it can push no more for now");
+    if (count > 1) {
+        explain_add (self, ", nor ");
+        explain_add (self, count == 2 ? "does " : "do ");
+        stint_words_count (&self->words, count - 1, "other key");
+    }
+    explain_gate (self, tasks ? "key_tasks" : "key_bytes");
+    explain_text (self, "key", key->text);
+    explain_number (self, "tasks", key->pending);
+    explain_number (self, "bytes", key->bytes);
+    explain_number (self, "keys", count);
+}
+
+//  ---------------------------------------------------------------------------------
+//  Reports who paused a group or a batch, when, and why
+
+//  Completes a sentence with who paused or drained something, when and why, and writes the
+//  reason. The caller then writes further values.
+
+static void
+s_explain_stopped (explain_t *self, const char *gate, const group_note_t *note)
+{
+    uint64_t since = query_span (note->at, self->now);
+    stint_cause_stopped (&self->words, note->by, since, note->reason);
+    explain_gate (self, gate);
+    explain_text (self, "by", note->by);
+    explain_text (self, "reason", note->reason);
+    explain_number (self, "since", since);
+}
+
+//  s_explain_batch_paused reports that the batch of a task is paused. s_explain_aside
+//  reports how many tasks of a group wait because their batch is paused.
+
+static void
+s_explain_batch_paused (explain_t *self)
+{
+    const task_t *pool = self->core->tasks.tasks.pool;
+    const batch_t *batch = row_batch (self->core, self->task->batch);
+    if (self->task->state == STINT_RUNNING || task_ended (self->task->state)
+        || !pause_holds (self->core, (uint32_t) (self->task - pool)))
+        return;
+    explain_add (self, "its batch ");
+    explain_add (self, self->group->name);
+    explain_add (self, "/");
+    explain_add (self, batch->name);
+    explain_add (self, " ");
+    explain_say (self, STINT_CAUSE_BATCH_PAUSED);
+    s_explain_stopped (self, "batch_paused", &batch->pause.note);
+    explain_number (self, "batch", batch->id);
+    explain_text (self, "name", batch->name);
+}
+
+//  Reports only the number of tasks whose batch is paused; stint explain TASK names the
+//  batch.
+
+static void
+s_explain_aside (explain_t *self)
+{
+    uint32_t count = self->group->aside;
+    if (self->task || count == 0)
+        return;
+    stint_words_count (&self->words, count, "ready task");
+    explain_add (self,
+                 count == 1 ? " belongs to a paused batch" : " belong to paused batches");
+    explain_gate (self, "batch_paused");
+    explain_number (self, "tasks", count);
+}
+
+//  ---------------------------------------------------------------------------------
+//  Reports that tasks wait for workers that they prefer
+
+//  Returns true when a free worker that a task prefers can take the task now. The workers
+//  of a word that rests are not asked: see groups_rest.
+
+static bool
+s_has_worker (const explain_t *self)
+{
+    const core_t *core = self->core;
+    const prefers_t *prefers = &core->groups.prefers;
+    const prefer_offer_t *offers = prefers->offers.pool;
+    uint32_t need = core->groups.kinds.kinds.pool [self->task->kind].need;
+    uint32_t link = prefers->tasks.pool [self->task->holder].first;
+    for (int looks = 0; link; link = prefers->links.pool [link].next) {
+        const prefer_word_t *word = &prefers->words.pool [prefers->links.pool [link].word];
+        uint32_t offer = word->rests ? 0 : word->free.head;
+        for (; offer && looks < EXPLAIN_LOOKS_MAX; looks++) {
+            uint32_t session = offers [offer].subscription / STINT_GROUPS_MAX;
+            if (sessions_need_room (&core->sessions, &core->groups, session, need, false))
+                return true;
+            offer = offers [offer].node.next;
+        }
+    }
+    return false;
+}
+
+static void
+s_task (explain_t *self)
+{
+    const groups_t *groups = &self->core->groups;
+    const task_t *tasks = self->core->tasks.tasks.pool;
+    uint32_t slot = (uint32_t) (self->task - tasks);
+    int64_t until = groups_prefers_until (groups, tasks, slot, self->now);
+    char text [STINT_PREFERS_TEXT_MAX + 1] = "";
+    if (!until || s_has_worker (self))
+        return;
+    stint_bytes_t words = kinds_terms (&groups->kinds, self->task->kind)->prefers;
+    memcpy (text, words.data, words.size);
+    explain_add (self, "it waits for a worker that offers ");
+    explain_add (self, text);
+    explain_add (self, ", and none of them is free; any worker gets it in ");
+    stint_words_span (&self->words, query_span (self->now, until));
+    explain_gate (self, "prefers");
+    explain_text (self, "prefers", text);
+    explain_number (self, "until", query_span (self->now, until));
+}
+
+//  Reports that a task waits for a worker that it prefers; for a group, how many tasks do.
+
+static void
+s_explain_prefers (explain_t *self)
+{
+    uint32_t aside = self->group->prefers.aside;
+    if (self->task)
+        s_task (self);
+    if (self->task || aside == 0)
+        return;
+    stint_words_count (&self->words, aside, "task");
+    explain_add (self, aside == 1 ? " waits for a worker that it prefers"
+                                  : " wait for workers that they prefer");
+    explain_gate (self, "prefers");
+    explain_number (self, "tasks", aside);
+}
+
+//  ---------------------------------------------------------------------------------
+//  Reports tasks that their program puts off again and again
+
+//  s_explain_put_off reports that the program of a task puts it off again and again.
+//  s_explain_all_put_off reports how many tasks of a group are put off so.
+
+static void
+s_explain_put_off (explain_t *self)
+{
+    const task_t *task = self->task;
+    const task_past_row_t *past =
+        task->tried ? task_past_find (&self->core->past, task->id) : NULL;
+    if (task->state != STINT_DELAYED || task->until <= self->now || !past
+        || past->put_off == 0)
+        return;
+    explain_add (self, "it has been deferred repeatedly, for ");
+    stint_words_span (&self->words, past->put_off);
+    explain_gate (self, "put_off");
+    explain_number (self, "for", past->put_off);
+    explain_number (self, "task", task->id);
+}
+
+static void
+s_explain_all_put_off (explain_t *self)
+{
+    query_put_off_t found = query_put_off (self->core, self->slot);
+    if (self->task || found.count == 0)
+        return;
+    stint_cause_put_off (&self->words, found.count, NULL, found.longest);
+    explain_gate (self, "put_off");
+    explain_number (self, "for", found.longest);
+    explain_number (self, "task", found.task);
+    explain_number (self, "tasks", found.count);
+}
+
+//  ---------------------------------------------------------------------------------
+//  Finds out why a task does not run now, or why tasks of a group do not
 
 //  ---------------------------------------------------------------------------------
 //  Gates of a task
@@ -33,7 +367,7 @@ s_ended (explain_t *self)
     stint_words_count (&self->words, task->attempts, "attempt");
     explain_add (self, "; the broker keeps it for ");
     stint_words_span (&self->words, left);
-    explain_gate (self, "ended", 4);
+    explain_gate (self, "ended");
     explain_text (self, "state", state);
     explain_number (self, "attempts", task->attempts);
     explain_number (self, "since", query_span (at, self->now));
@@ -64,7 +398,7 @@ s_running (explain_t *self)
         explain_add (self, ", for ");
         stint_words_span (&self->words, since);
     }
-    explain_gate (self, "running", 3);
+    explain_gate (self, "running");
     explain_text (self, "worker", task->holder ? worker : "");
     explain_number (self, "attempt", task->attempts);
     explain_number (self, "since", since);
@@ -85,7 +419,7 @@ s_delayed (explain_t *self)
     explain_add (self, ", for ");
     stint_words_span (&self->words, query_span (self->now, task->until));
     explain_add (self, " more");
-    explain_gate (self, task->attempts > 0 ? "backoff" : "delayed", 1);
+    explain_gate (self, task->attempts > 0 ? "backoff" : "delayed");
     explain_until (self, task->until);
 }
 
@@ -106,7 +440,7 @@ s_budget (explain_t *self)
                                                  : " that have failed wait; ");
     stint_words_number (&self->words, percent);
     explain_add (self, " are retried for each hundred that succeed, and one per second");
-    explain_gate (self, "retry_budget", 2);
+    explain_gate (self, "retry_budget");
     explain_number (self, "waiting", group->retries.count);
     explain_number (self, "percent", percent);
 }
@@ -138,7 +472,7 @@ s_order (explain_t *self)
     explain_add (self, order->text);
     explain_add (self, "\" has not ended: it is ");
     explain_add (self, stint_state_name ((stint_state_t) before->state));
-    explain_gate (self, "order", 2);
+    explain_gate (self, "order");
     explain_text (self, "order", order->text);
     explain_number (self, "task", named ? before->id : 0);
 }
@@ -157,7 +491,7 @@ s_key (explain_t *self)
     explain_add (self, " of key \"");
     explain_add (self, key->text);
     explain_add (self, key->running == 1 ? "\" runs" : "\" run");
-    explain_gate (self, "key_running", 2);
+    explain_gate (self, "key_running");
     explain_text (self, "key", key->text);
     explain_number (self, "running", key->running);
 }
@@ -169,7 +503,7 @@ s_next_token (explain_t *self, const char *gate, int64_t wake)
 {
     explain_add (self, ": the next token comes in ");
     stint_words_span (&self->words, query_span (self->now, wake));
-    explain_gate (self, gate, 1);
+    explain_gate (self, gate);
     explain_until (self, wake);
 }
 
@@ -198,7 +532,7 @@ s_paused (explain_t *self)
         return;
     explain_add (self, "the group ");
     explain_say (self, STINT_CAUSE_PAUSED);
-    explain_stopped (self, "paused", &self->group->note, 0);
+    s_explain_stopped (self, "paused", &self->group->note);
 }
 
 //  A draining group only refuses new tasks, so draining never holds up an existing task.
@@ -210,7 +544,7 @@ s_draining (explain_t *self)
         return;
     explain_add (self, "the group ");
     explain_say (self, STINT_CAUSE_DRAINING);
-    explain_stopped (self, "draining", &self->group->note, 0);
+    s_explain_stopped (self, "draining", &self->group->note);
 }
 
 static void
@@ -225,7 +559,7 @@ s_max_running (explain_t *self)
     explain_add (self, " of ");
     stint_words_number (&self->words, most);
     explain_add (self, " run");
-    explain_gate (self, "max_running", 2);
+    explain_gate (self, "max_running");
     explain_number (self, "running", running);
     explain_number (self, "most", most);
 }
@@ -272,7 +606,7 @@ s_keys (explain_t *self)
     int64_t first = s_first_token (self);
     if (first == 0) {
         explain_add (self, "key_running is reached by each key that has tasks ready");
-        explain_gate (self, "key_running", 0);
+        explain_gate (self, "key_running");
     }
     else if (first > self->now) {
         explain_add (self, "key_rate of each key that has tasks ready");
@@ -286,13 +620,13 @@ s_awaiting (explain_t *self)
     const core_t *core = self->core;
     if (!core->awaiting)
         return;
-    int64_t until = heartbeat_patience (core, core->orphans_until);
+    int64_t until = core_patience (core, core->orphans_until);
     explain_add (self, "after its restart the broker waits for ");
     stint_words_count (&self->words, core->roster.awaited, "worker");
     explain_add (self, " that it knew, for ");
     stint_words_span (&self->words, query_span (self->now, until));
     explain_add (self, " more at most");
-    explain_gate (self, "awaiting", 2);
+    explain_gate (self, "awaiting");
     explain_number (self, "workers", core->roster.awaited);
     explain_number (self, "until", query_span (self->now, until));
 }
@@ -307,7 +641,7 @@ s_disk (explain_t *self)
     explain_add (self, ": ");
     stint_words_count (&self->words, behind, "byte");
     explain_add (self, " wait to be written");
-    explain_gate (self, "disk", 1);
+    explain_gate (self, "disk");
     explain_number (self, "bytes", behind);
 }
 
@@ -317,7 +651,7 @@ s_disk_stalled (explain_t *self)
     if (!disk_is_stalled (self->core))
         return;
     explain_say (self, STINT_CAUSE_DISK_STALLED);
-    explain_gate (self, "disk_stalled", 1);
+    explain_gate (self, "disk_stalled");
     explain_number (self, "since", self->core->disk.stalled_ms);
 }
 
@@ -327,7 +661,7 @@ s_stopping (explain_t *self)
     if (!self->core->draining)
         return;
     explain_add (self, "the broker is stopping");
-    explain_gate (self, "stopping", 0);
+    explain_gate (self, "stopping");
 }
 
 //  For a whole group: reports that ended tasks were deleted early to make room. Deleted
@@ -342,7 +676,7 @@ s_evicted (explain_t *self)
     explain_add (self, " was evicted with its outcome, because there was no room for new "
                        "ones: raise max_tasks or max_bytes of the group or the broker's "
                        "limits/tasks, or set a shorter keep_results");
-    explain_gate (self, "evicted", 1);
+    explain_gate (self, "evicted");
     explain_number (self, "tasks", self->group->evicted);
 }
 
@@ -352,20 +686,20 @@ s_evicted (explain_t *self)
 typedef void (s_gate_fn) (explain_t *self);
 
 static s_gate_fn *const s_of_task [] = {
-    s_ended,         s_running, explain_put_off,      s_delayed, explain_steps,
-    explain_after,   s_order,   explain_batch_paused, s_key,     s_key_rate,
+    s_ended,         s_running, s_explain_put_off,      s_delayed, explain_steps,
+    s_explain_after, s_order,   s_explain_batch_paused, s_key,     s_key_rate,
     explain_suspect, s_budget,  explain_doubts};
 
-static s_gate_fn *const s_of_group [] = {s_disk_stalled, s_paused,
-                                         s_draining,     explain_no_worker,
-                                         explain_full,   explain_held_back,
-                                         explain_needs,  explain_prefers,
-                                         s_max_running,  s_rate,
-                                         s_keys,         s_awaiting,
-                                         s_disk,         s_stopping,
-                                         s_group_budget, explain_keys,
-                                         explain_aside,  explain_all_put_off,
-                                         s_evicted,      explain_all_steps};
+static s_gate_fn *const s_of_group [] = {s_disk_stalled,  s_paused,
+                                         s_draining,      explain_no_worker,
+                                         explain_full,    explain_held_back,
+                                         explain_needs,   s_explain_prefers,
+                                         s_max_running,   s_rate,
+                                         s_keys,          s_awaiting,
+                                         s_disk,          s_stopping,
+                                         s_group_budget,  s_explain_keys,
+                                         s_explain_aside, s_explain_all_put_off,
+                                         s_evicted,       explain_all_steps};
 
 static void
 s_gates (explain_t *self)
@@ -379,6 +713,7 @@ s_gates (explain_t *self)
         s_of_task [at](self);
     for (size_t at = 0; waits && at < sizeof s_of_group / sizeof *s_of_group; at++)
         s_of_group [at](self);
+    explain_close_gate (self);
     stint_write_array_close (out, where, self->gates);
     explain_number (self, "start", self->start);
 }
@@ -437,7 +772,7 @@ explain_task (core_t *core, int64_t now, uint32_t slot)
     explain_t self = s_begin (core, now, task->group);
     self.task = task;
     record_settings_t settings = groups_settings (&core->groups, task->group);
-    stint_write_map (&core->state, 13);
+    size_t map = stint_write_map_open (&core->state);
     explain_number (&self, "task", task->id);
     explain_text (&self, "group", self.group->name);
     explain_text (&self, "state", stint_state_name ((stint_state_t) task->state));
@@ -454,6 +789,7 @@ explain_task (core_t *core, int64_t now, uint32_t slot)
     explain_number (&self, "running", self.group->counts [STINT_RUNNING]);
     explain_number (&self, "max_running", settings.max_running);
     s_gates (&self);
+    stint_write_map_close (&core->state, map);
     return self.gates;
 }
 
@@ -461,7 +797,7 @@ static void
 s_explain_group (core_t *core, int64_t now, uint32_t slot)
 {
     explain_t self = s_begin (core, now, slot);
-    stint_write_map (&core->state, 9);
+    size_t map = stint_write_map_open (&core->state);
     explain_text (&self, "group", self.group->name);
     explain_number (&self, "delayed", self.group->counts [STINT_DELAYED]);
     explain_number (&self, "waits", query_waits (core, slot, now).count);
@@ -471,6 +807,7 @@ s_explain_group (core_t *core, int64_t now, uint32_t slot)
     explain_number (&self, "max_running",
                     groups_settings (&core->groups, slot).max_running);
     s_gates (&self);
+    stint_write_map_close (&core->state, map);
 }
 
 bool

@@ -20,4 +20,8 @@ bool explain_answer (core_t *core, int64_t now, uint64_t id, uint32_t group);
 //  many reasons there are.
 uint32_t explain_task (core_t *core, int64_t now, uint32_t slot);
 
+//  Returns why a worker can run no task at present. Returns "" if it can, or if the asker
+//  may not see all tasks of its groups, because the reason may tell of them.
+const char *explain_unable (const core_t *core, uint32_t slot);
+
 #endif

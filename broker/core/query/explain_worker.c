@@ -1,11 +1,17 @@
 //  explain_worker: reports why the workers of a group take no tasks
 //  SPDX-License-Identifier: MPL-2.0
 
+#include <string.h>
+
+#include "broker/core/policy/backfill_plan.h"
+#include "broker/core/policy/permission.h"
 #include "broker/core/policy/quarantine.h"
-#include "broker/core/query/explain_inside.h"
-#include "broker/core/query/query.h"
+#include "broker/core/policy/scope.h"
+#include "broker/core/query/explain.h"
+#include "broker/core/query/explain_gate.h"
 #include "broker/core/query/query_write.h"
 #include "broker/core/state/breaker.h"
+#include "broker/core/state/session.h"
 
 //  Returns true if a session takes no tasks, but starts workers.
 
@@ -13,6 +19,14 @@ static bool
 s_starts (const explain_t *self, uint32_t slot)
 {
     return session_starters_linked (self->core->sessions.sessions.pool, slot);
+}
+
+//  Returns true when a session serves the group.
+
+static bool
+s_explain_serves (const explain_t *self, uint32_t session)
+{
+    return breaker_find (&self->core->sessions, session, self->slot) != NULL;
 }
 
 //  Returns a worker of the group that can run no task at present, for a reason that the
@@ -25,8 +39,8 @@ s_unable (const explain_t *self)
     uint32_t slot = self->core->sessions.heard.head;
     uint32_t starter = 0;
     for (int looks = 0; slot && looks < EXPLAIN_LOOKS_MAX; looks++) {
-        if (explain_serves (self, slot)) {
-            if (pool [slot].unable.at && *query_unable (self->core, slot))
+        if (s_explain_serves (self, slot)) {
+            if (pool [slot].unable.at && *explain_unable (self->core, slot))
                 return slot;
             starter = s_starts (self, slot) ? slot : starter;
         }
@@ -44,7 +58,7 @@ s_say_unable (explain_t *self, uint32_t slot)
     bool starts = s_starts (self, slot);
     explain_add (self, starts ? "no worker serves the group; the pool " : "worker ");
     explain_add (self, *session->name ? session->name : "?");
-    const char *why = query_unable (self->core, slot);
+    const char *why = explain_unable (self->core, slot);
     if (!*why)
         explain_add (self, " starts workers on demand, and none has connected yet");
     else {
@@ -83,16 +97,10 @@ explain_no_worker (explain_t *self)
         stint_words_span (&self->words, since);
         explain_add (self, " ago");
     }
-    explain_gate (self, "no_worker", 3);
+    explain_gate (self, "no_worker");
     explain_number (self, "connected", group->subscribers);
     explain_text (self, "last", group->served_by);
     explain_number (self, "since", since);
-}
-
-bool
-explain_serves (const explain_t *self, uint32_t session)
-{
-    return breaker_find (&self->core->sessions, session, self->slot) != NULL;
 }
 
 //  Returns true when a worker that serves the group gets no tasks from it, because the
@@ -127,7 +135,7 @@ s_slots (const explain_t *self)
             slots.all = false;
             break;
         }
-        if (!pool [slot].counted || !explain_serves (self, slot))
+        if (!pool [slot].counted || !s_explain_serves (self, slot))
             continue;
         if (s_holds_back (self, slot)) {
             slots.back++;
@@ -163,7 +171,7 @@ s_reserved (explain_t *self, uint32_t reserved)
     explain_add (self, reserved == 1 ? " of the group is" : " of the group are");
     explain_add (self,
                  " reserved: a task that may have caused the loss of a worker runs alone");
-    explain_gate (self, "reserved", 1);
+    explain_gate (self, "reserved");
     explain_number (self, "workers", reserved);
 }
 
@@ -194,7 +202,7 @@ explain_full (explain_t *self)
     explain_add (self, slots.used < slots.slots && slots.all
                            ? " in use, and no room for more bytes of payload"
                            : " in use");
-    explain_gate (self, "full", 3);
+    explain_gate (self, "full");
     explain_number (self, "workers", workers);
     explain_number (self, "used", slots.used);
     explain_number (self, "slots", slots.slots);
@@ -253,7 +261,7 @@ explain_held_back (explain_t *self)
     }
     else
         explain_add (self, "; one task is tried there now");
-    explain_gate (self, "held_back", 3);
+    explain_gate (self, "held_back");
     explain_number (self, "workers", held->count);
     explain_text (self, "worker", name);
     explain_number (self, "until", until);
@@ -275,8 +283,283 @@ explain_suspect (explain_t *self)
     explain_add (self, "; in ");
     stint_words_span (&self->words, span);
     explain_add (self, " it is treated like any other task");
-    explain_gate (self, "suspect", 3);
+    explain_gate (self, "suspect");
     explain_text (self, "worker", session->name);
     explain_number (self, "kills", task->blame - 1u);
     explain_number (self, "until", span);
+}
+
+const char *
+explain_unable (const core_t *core, uint32_t slot)
+{
+    const session_t *session = row_session (core, slot);
+    const subscription_t *own = sessions_subscriptions (&core->sessions, slot);
+    for (uint32_t index = 0; index < session->groups; index++) {
+        if (!permission_sees (core, own [index].group)
+            || !scope_group (core, core->asker, own [index].group))
+            return "";
+    }
+    return session->unable.text;
+}
+
+//  ---------------------------------------------------------------------------------
+//  Reports which worker a task that is overtaken gets, and when
+
+//  Returns the session of the worker that is reserved for a need, or 0.
+
+static uint32_t
+s_reserved_for_need (const core_t *core, uint32_t need)
+{
+    const needs_t *needs = &core->groups.needs;
+    for (uint32_t index = 0; index < needs->reserved; index++) {
+        const reservation_t *reservation = &needs->reservations [index];
+        if (reservation->need == need && row_need (core, need)->overtaken.reserved
+            && backfill_serves (core, reservation->session, need))
+            return reservation->session;
+    }
+    return 0;
+}
+
+//  Adds the task that a reservation is for to the sentence.
+
+static void
+s_add_task (explain_t *self, uint32_t need, bool first)
+{
+    explain_add (self, first        ? "it"
+                       : self->task ? "an earlier task that needs "
+                                    : "the first task that needs ");
+    if (!first)
+        explain_add (self, row_need (self->core, need)->text);
+}
+
+static void
+s_say (explain_t *self, uint32_t need, const backfill_plan_t *plan, uint64_t wait_ms)
+{
+    const lane_t *lane = row_lane (self->core, backfill_lane (self->core, need));
+    const char *name = row_session (self->core, plan->session)->name;
+    bool reserved = row_need (self->core, need)->overtaken.reserved;
+    bool first = self->task == row_task (self->core, lane_first (lane));
+    explain_add (self, reserved ? "worker " : "smaller tasks go first; worker ");
+    explain_add (self, *name ? name : "?");
+    explain_add (self, reserved ? " is reserved for " : " will be reserved for ");
+    s_add_task (self, need, first);
+    if (!plan->foreseen) {
+        explain_add (self,
+                     "; the start is not known, because the broker cannot tell when a "
+                     "task there will end");
+        return;
+    }
+    if (wait_ms > 0) {
+        explain_add (self, " in about ");
+        stint_words_span (&self->words, wait_ms);
+    }
+    explain_add (self, first ? "; it should start in about "
+                             : "; that task should start in about ");
+    stint_words_span (&self->words, wait_ms + (uint64_t) plan->gap_ms);
+}
+
+//  Reports which worker is reserved for a need whose tasks are overtaken, or will be.
+
+static void
+s_explain_reservation (explain_t *self, uint32_t need)
+{
+    const core_t *core = self->core;
+    const overtaken_t *wait = &row_need (core, need)->overtaken;
+    bool in_line = !self->task || (self->task->state == STINT_READY && !self->task->apart);
+    if (!wait->since || !in_line || !backfill_lane (core, need)
+        || GROUPS_SETTING (&core->groups, self->slot, paused))
+        return;
+    uint32_t session = s_reserved_for_need (core, need);
+    backfill_plan_t plan = session ? backfill_plan (core, self->now, session, need)
+                                   : backfill_choose (core, self->now, need);
+    if (!plan.session || (wait->reserved && !session))
+        return;
+    uint64_t wait_ms = session ? 0 : query_span (self->now, plan.reserve_at);
+    s_say (self, need, &plan, wait_ms);
+    explain_gate (self, "reservation");
+    explain_text (self, "worker", row_session (core, plan.session)->name);
+    explain_number (self, "reserved", session > 0);
+    uint64_t expected = wait_ms + (uint64_t) plan.gap_ms;
+    explain_number (self, "expected", !plan.foreseen ? 0 : expected > 0 ? expected : 1);
+}
+
+//  ---------------------------------------------------------------------------------
+//  Reports needs of tasks that no worker meets at present
+
+#define NEEDS_SHOWN 8  //  Most gates of one group
+
+//  The needs of a task, compared with the offers of the workers in its group.
+
+typedef struct {
+    uint32_t offered;  //  Bit for each word that some worker offers
+    uint32_t workers;  //  Workers that offer all words
+    bool free;         //  A worker with all words can take the task now
+    uint32_t kept;     //  A worker that could, but is reserved for other needs; 0: none
+    uint32_t lacking [STINT_NEED_WORDS_MAX];  //  For each word: workers with too little
+                                              //  left
+    uint64_t taken [STINT_NEED_WORDS_MAX];    //  For each amount: taken from all workers
+    uint64_t most [STINT_NEED_WORDS_MAX];     //  For each amount: offered by all workers
+} s_sum_t;
+
+//  Returns true when a worker has a free slot, or will have a free slot when it is no
+//  longer reserved for a task that may have crashed a worker.
+
+static bool
+s_may_take (const core_t *core, uint32_t slot)
+{
+    const session_t *session = row_session (core, slot);
+    return session->waiting || (session->reserved_for && !quarantine_needs (core, slot));
+}
+
+static void
+s_add_worker (const explain_t *self, uint32_t slot, uint32_t session, s_sum_t *sum)
+{
+    const core_t *core = self->core;
+    const stint_need_t *need = &row_need (core, slot)->need;
+    const offers_t *offers = &self->core->sessions.offers [session];
+    bool all = offers_room (offers, need, true) > 0;
+    sum->workers += all;
+    bool fits = s_may_take (core, session) && offers_room (offers, need, false) > 0;
+    if (fits && sessions_need_room (&core->sessions, &core->groups, session, slot, false))
+        sum->free = true;
+    else if (fits)
+        sum->kept = session;
+    for (uint32_t word = 0; word < need->count; word++) {
+        stint_need_t one = {.count = 1, .words = {need->words [word]}};
+        uint32_t found = offers_find (offers, &need->words [word]);
+        sum->offered |= (uint32_t) (offers_room (offers, &one, true) > 0) << word;
+        if (!all)
+            continue;
+        sum->lacking [word] += offers_room (offers, &one, false) == 0;
+        sum->taken [word] += offers->taken [found];
+        sum->most [word] += offers->all.words [found].amount;
+    }
+}
+
+static s_sum_t
+s_sum (const explain_t *self, uint32_t need)
+{
+    s_sum_t sum = {.offered = 0};
+    const session_t *pool = self->core->sessions.sessions.pool;
+    uint32_t slot = self->core->sessions.heard.head;
+    for (int looks = 0; slot && looks < EXPLAIN_LOOKS_MAX; looks++) {
+        if (pool [slot].counted && pool [slot].offers && s_explain_serves (self, slot))
+            s_add_worker (self, need, slot, &sum);
+        slot = pool [slot].heard_node.next;
+    }
+    return sum;
+}
+
+//  Adds one word of a task's --needs, or only the name in that word, to the sentence.
+
+static void
+s_add_word (explain_t *self, const need_row_t *row, uint32_t word, bool name)
+{
+    char text [STINT_NEED_TEXT_MAX + 1] = "";
+    memcpy (text, row->text + row->need.words [word].from, row->need.words [word].size);
+    char *equals = name ? memchr (text, '=', sizeof text) : NULL;
+    if (equals)
+        *equals = '\0';
+    explain_add (self, text);
+}
+
+//  Names the words of a task's --needs that no worker offers.
+
+static void
+s_say_missing (explain_t *self, const need_row_t *row, const s_sum_t *sum)
+{
+    uint32_t word = 0;
+    while (word < row->need.count && sum->offered >> word & 1)
+        word++;
+    explain_add (self, "no connected worker offers ");
+    if (word < row->need.count)
+        s_add_word (self, row, word, false);
+    else {
+        explain_add (self, "all of ");
+        explain_add (self, row->text);
+    }
+}
+
+//  Names the amount that a task needs and that most workers have too little of. When all
+//  workers have enough of each amount, reports that they have no free slot.
+
+static void
+s_say_busy (explain_t *self, const need_row_t *row, const s_sum_t *sum)
+{
+    uint32_t scarce = 0;
+    for (uint32_t word = 1; word < row->need.count; word++) {
+        if (sum->lacking [word] > sum->lacking [scarce])
+            scarce = word;
+    }
+    explain_add (self, sum->workers == 1 ? "the worker that offers " : "all ");
+    if (sum->workers > 1) {
+        stint_words_count (&self->words, sum->workers, "worker");
+        explain_add (self, " that offer ");
+    }
+    explain_add (self, row->text);
+    explain_add (self, sum->workers == 1 ? " is " : " are ");
+    if (sum->lacking [scarce] == 0) {
+        explain_add (self, "full");
+        return;
+    }
+    explain_add (self, "busy: ");
+    stint_words_number (&self->words, sum->taken [scarce]);
+    explain_add (self, " of ");
+    stint_words_number (&self->words, sum->most [scarce]);
+    explain_add (self, " ");
+    s_add_word (self, row, scarce, true);
+    explain_add (self, " in use");
+}
+
+//  Names a worker that has enough free, but is reserved.
+
+static void
+s_say_kept (explain_t *self, const need_row_t *row, uint32_t session)
+{
+    const char *name = row_session (self->core, session)->name;
+    explain_add (self, "worker ");
+    explain_add (self, *name ? name : "?");
+    explain_add (self, " is reserved for a larger task, which tasks that need ");
+    explain_add (self, row->text);
+    explain_add (self, " could delay");
+}
+
+//  When no worker can take a task because of what the task needs, reports why.
+
+static void
+s_need (explain_t *self, uint32_t need)
+{
+    const need_row_t *row = &self->core->groups.needs.rows.pool [need];
+    s_sum_t sum = s_sum (self, need);
+    if (row->workers > 0 || sum.free)
+        return;
+    if (sum.workers == 0)
+        s_say_missing (self, row, &sum);
+    else if (sum.kept)
+        s_say_kept (self, row, sum.kept);
+    else
+        s_say_busy (self, row, &sum);
+    explain_gate (self, "needs");
+    explain_text (self, "needs", row->text);
+    explain_number (self, "workers", sum.workers);
+    s_explain_reservation (self, need);
+}
+
+void
+explain_needs (explain_t *self)
+{
+    const groups_t *groups = &self->core->groups;
+    const need_row_t *rows = groups->needs.rows.pool;
+    uint32_t own = self->task ? groups->kinds.kinds.pool [self->task->kind].need : 0;
+    uint32_t shown = 0;
+    if (self->group->workers == 0)
+        return;
+    if (own)
+        s_need (self, own);
+    for (uint32_t need = self->task ? 0 : groups->needs.lists [self->slot].head;
+         need && shown < NEEDS_SHOWN; need = rows [need].group_node.next) {
+        shown += rows [need].levels != 0;
+        if (rows [need].levels)
+            s_need (self, need);
+    }
 }

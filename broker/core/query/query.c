@@ -23,6 +23,257 @@
 #define WRITE_OF_BROKER(member, name, ...) query_number (out, #name, core->totals.member);
 
 //  ---------------------------------------------------------------------------------
+//  Writes dead tasks, grouped by the reason of their failure, for QUERY
+
+//  Returns how long ago a dead task has ended.
+
+static uint64_t
+s_ago (const core_t *core, uint32_t task, int64_t now)
+{
+    return query_span (room_ended_at (core, row_task (core, task)), now);
+}
+
+static void
+s_reason (core_t *core, const reason_t *reason, int64_t now)
+{
+    stint_writer_t *out = &core->state;
+    size_t map = stint_write_map_open (out);
+    QUERY_WRITE (FIELDS_OF_FAILURE)
+    stint_write_map_close (out, map);
+}
+
+//  Lists reasons in the order of their slots, beginning after slot `a`. A reason is omitted
+//  if it belongs to a group in which the asker may not see the tasks of other keys.
+
+static void
+s_query_failures (core_t *core, uint32_t group, const stint_message_t *message, int64_t now)
+{
+    const reason_pool_t *reasons = &core->reasons.reasons;
+    bool hides = false;
+    size_t map = stint_write_map_open (&core->state);
+    query_rows_t rows =
+        query_open (&core->state, "failures", message->after, reasons->used);
+    rows.limit = query_limit (message->count, QUERY_ROWS_MAX);
+    for (uint32_t slot; (slot = query_next (&rows));) {
+        const reason_t *reason = &reasons->pool [slot];
+        if (!reason->key || (group && reason->group != group))
+            continue;
+        if (!permission_sees (core, reason->group)
+            || !scope_group (core, core->asker, reason->group)) {
+            hides = true;
+            continue;
+        }
+        s_reason (core, reason, now);
+        rows.count++;
+    }
+    stint_write_array_close (rows.out, rows.where, rows.count);
+    query_number (rows.out, "hides", hides);
+    query_number (rows.out, "after", rows.slot);
+    query_number (rows.out, "last", rows.last);
+    stint_write_map_close (&core->state, map);
+}
+
+//  ---------------------------------------------------------------------------------
+//  Writes how long tasks wait and run, and commits take, for QUERY
+
+static void
+s_bounds (stint_writer_t *out, const char *name, const uint64_t *bounds)
+{
+    stint_write_text (out, name);
+    stint_write_array (out, HISTOGRAM_BOUNDS);
+    for (uint32_t index = 0; index < HISTOGRAM_BOUNDS; index++)
+        stint_write_number (out, bounds [index]);
+}
+
+static void
+s_counts (stint_writer_t *out, const char *name, const char *sum,
+          const histogram_t *histogram)
+{
+    stint_write_text (out, name);
+    stint_write_array (out, HISTOGRAM_BOUNDS + 1);
+    for (uint32_t range = 0; range <= HISTOGRAM_BOUNDS; range++)
+        stint_write_number (out, histogram->counts [range]);
+    query_number (out, sum, histogram->sum);
+}
+
+//  Returns true when a histogram has counted anything.
+
+static bool
+s_any (const histogram_t *histogram)
+{
+    uint64_t count = 0;
+    for (uint32_t range = 0; range <= HISTOGRAM_BOUNDS; range++)
+        count += histogram->counts [range];
+    return count > 0;
+}
+
+static uint32_t
+s_group_histograms (core_t *core, const group_t *group)
+{
+    stint_writer_t *out = &core->state;
+    if (!s_any (&group->waited) && !s_any (&group->ran))
+        return 0;
+    size_t map = stint_write_map_open (out);
+    query_text (out, "group", group->name);
+    s_counts (out, "waited", "waited_sum", &group->waited);
+    s_counts (out, "ran", "ran_sum", &group->ran);
+    stint_write_map_close (out, map);
+    return 1;
+}
+
+//  Lists groups in the order of their slots, beginning after slot `a`. Groups whose tasks
+//  have not started since the broker did are omitted.
+
+static void
+s_query_histograms (core_t *core, uint32_t group, const stint_message_t *message)
+{
+    const group_pool_t *groups = &core->groups.groups;
+    stint_writer_t *out = &core->state;
+    size_t map = stint_write_map_open (out);
+    query_number (out, "epoch", core->epoch);
+    s_bounds (out, "synced_bounds", histogram_of_commits.bounds);
+    s_counts (out, "synced", "synced_sum", &core->disk.commits);
+    s_bounds (out, "bounds", histogram_of_tasks.bounds);
+    query_rows_t rows = query_open (out, "groups", message->after, groups->used);
+    for (uint32_t slot; (slot = query_next (&rows));) {
+        if (groups->pool [slot].used && (!group || slot == group)
+            && permission_sees (core, slot))
+            rows.count += s_group_histograms (core, &groups->pool [slot]);
+    }
+    query_close (&rows);
+    stint_write_map_close (out, map);
+}
+
+//  ---------------------------------------------------------------------------------
+//  Finds the task of each group that has run longest
+//
+//  A worker holds its tasks in the order of their starts, so the search needs only the
+//  first tasks of each worker, and a start costs nothing. A group keeps the task that was
+//  found, because that task remains the longest one as long as its attempt runs.
+
+#define LOOKS_FOR_GROUP 16  //  Tasks of a worker that are compared, for each of its groups
+
+//  Returns the task that a group has kept, or null when its attempt has ended.
+
+static const task_t *
+s_kept_longest (const core_t *core, const group_t *group)
+{
+    const task_t *task = row_task (core, group->longest);
+    bool runs = task->id && task->state == STINT_RUNNING && task->holder;
+    return runs && task->fence == group->longest_fence ? task : NULL;
+}
+
+static void
+s_search_worker (core_t *core, const session_t *session)
+{
+    uint32_t looks = session->groups * LOOKS_FOR_GROUP;
+    for (uint32_t slot = session->held.head; slot && looks > 0; looks--) {
+        const task_t *task = row_task (core, slot);
+        group_t *group = row_group (core, task->group);
+        const task_t *kept = s_kept_longest (core, group);
+        if (!kept || task->until < kept->until) {
+            group->longest = slot;
+            group->longest_fence = task->fence;
+        }
+        slot = task->node.next;
+    }
+}
+
+//  s_query_longest returns the task of a group that has run longest at a connected worker,
+//  or null. `searched` is false at the begin of an answer, which searches the workers at
+//  most once. s_query_write_longest writes FIELDS_OF_LONGEST for such a task.
+
+static const task_t *
+s_query_longest (core_t *core, uint32_t slot, bool *searched)
+{
+    const group_t *group = row_group (core, slot);
+    const session_pool_t *sessions = &core->sessions.sessions;
+    if (group->counts [STINT_RUNNING] == 0)
+        return NULL;
+    if (!*searched && !s_kept_longest (core, group)) {
+        for (uint32_t session = 1; session <= sessions->used; session++) {
+            if (sessions->pool [session].used)
+                s_search_worker (core, &sessions->pool [session]);
+        }
+        *searched = true;
+    }
+    return s_kept_longest (core, group);
+}
+
+static void
+s_query_write_longest (core_t *core, const task_t *task, int64_t now)
+{
+    stint_writer_t *out = &core->state;
+    const group_t *group = row_group (core, task->group);
+    bool seen = scope_task (core, core->asker, group->longest);
+    QUERY_WRITE (FIELDS_OF_LONGEST)
+}
+
+//  ---------------------------------------------------------------------------------
+//  Writes the checksums of the payloads of a batch for QUERY
+//
+//  The tasks of a batch have the same order in the batch as by their numbers. So the
+//  checksums of their payloads are written as an array of four bytes for each task, without
+//  numbers. The checksum of a deleted task is written as zeros.
+
+#define SUMS_MAX (1 << 14)  //  Most places in the array
+#define SUM_SIZE 4          //  Bytes of a checksum, big-endian
+
+typedef struct {
+    uint8_t bytes [SUMS_MAX * SUM_SIZE];
+    uint32_t first;  //  Place of the first checksum; 0: none
+    uint32_t count;  //  Number of places
+} s_sums_t;
+
+//  Adds the checksum of one task to the array. Returns false when the array has no room.
+
+static bool
+s_put_sum (s_sums_t *row, uint32_t place, uint32_t sum)
+{
+    if (row->first == 0)
+        row->first = place;
+    if (place - row->first >= SUMS_MAX)
+        return false;
+    for (; row->first + row->count < place; row->count++)
+        memset (row->bytes + row->count * SUM_SIZE, 0, SUM_SIZE);
+    uint8_t *at = row->bytes + row->count++ * SUM_SIZE;
+    for (int index = 0; index < SUM_SIZE; index++)
+        at [index] = (uint8_t) (sum >> (8 * (SUM_SIZE - 1 - index)));
+    return true;
+}
+
+//  Writes the checksums of a batch's payloads, beginning with the first task whose number
+//  is above `a`. Returns null, or an error code.
+
+static const char *
+s_query_sums (core_t *core, const stint_message_t *message)
+{
+    uint32_t batch = batches_find (&core->batches, message->batch);
+    uint64_t end = core->next_id;
+    uint64_t after = message->after < end ? message->after : end - 1;
+    if (!batch)
+        return "unknown";
+    s_sums_t row = {.first = 0};
+    uint64_t id = tasks_skip (&core->tasks, after + 1, end);
+    for (int count = 0; id < end && count < QUERY_LOOKUPS_MAX; count++) {
+        uint32_t slot = tasks_find (&core->tasks, id);
+        const task_t *task = row_task (core, slot);
+        if (slot && task->batch == batch && !s_put_sum (&row, task->number, task->sum))
+            break;
+        after = id;
+        id = tasks_skip (&core->tasks, id + 1, end);
+    }
+    size_t map = stint_write_map_open (&core->state);
+    query_number (&core->state, "number", row.first);
+    stint_write_text (&core->state, "sums");
+    stint_write_bytes (&core->state, (stint_bytes_t){row.bytes, row.count * SUM_SIZE});
+    query_number (&core->state, "after", id < end ? after : end - 1);
+    query_number (&core->state, "last", end - 1);
+    stint_write_map_close (&core->state, map);
+    return NULL;
+}
+
+//  ---------------------------------------------------------------------------------
 //  Groups
 
 //  Returns the earlier of a time and the time from which a task has waited to begin: its
@@ -107,12 +358,7 @@ s_group (core_t *core, uint32_t slot, const task_t *longest, int64_t now)
     query_put_off_t put_off = query_put_off (core, slot);
     query_waits_t waits = query_waits (core, slot, now);
     bool stopped = settings.paused || settings.draining;
-    stint_write_map (
-        out, TASK_STATES + QUERY_COUNT (FIELDS_OF_GROUP) METRICS_OF_GROUP (METRIC_COUNT)
-                 + RECORD_SETTINGS + (stopped ? QUERY_COUNT (FIELDS_OF_PAUSE) : 0)
-                 + (longest ? QUERY_COUNT (FIELDS_OF_LONGEST) : 0)
-                 + (group->full.at ? QUERY_COUNT (FIELDS_OF_FULL) : 0)
-                 + query_write_put_off (&put_off, NULL) + query_write_waits (&waits, NULL));
+    size_t map = stint_write_map_open (out);
     query_text (out, "group", group->name);
     for (size_t state = STINT_DELAYED; state < TASK_STATES; state++)
         query_number (out, stint_state_name ((stint_state_t) state), group->counts [state]);
@@ -124,11 +370,12 @@ s_group (core_t *core, uint32_t slot, const task_t *longest, int64_t now)
         QUERY_WRITE (FIELDS_OF_FULL)
     }
     if (longest)
-        query_write_longest (core, longest, now);
+        s_query_write_longest (core, longest, now);
     query_write_put_off (&put_off, out);
     query_write_waits (&waits, out);
     if (stopped)
         s_paused (out, &group->note, now);
+    stint_write_map_close (out, map);
 }
 
 //  Lists groups in the order of their slots, from the one after `after` on, or only one
@@ -145,7 +392,7 @@ s_groups (core_t *core, uint32_t only, uint64_t after, int64_t now)
     for (uint32_t slot; (slot = query_next (&rows));) {
         if (!row_group (core, slot)->used || !permission_sees (core, slot))
             continue;
-        s_group (core, slot, query_longest (core, slot, &searched), now);
+        s_group (core, slot, s_query_longest (core, slot, &searched), now);
         rows.count++;
     }
     query_close (&rows);
@@ -187,19 +434,6 @@ s_sees_worker (const core_t *core, uint32_t slot)
     return true;
 }
 
-const char *
-query_unable (const core_t *core, uint32_t slot)
-{
-    const session_t *session = row_session (core, slot);
-    const subscription_t *own = sessions_subscriptions (&core->sessions, slot);
-    for (uint32_t index = 0; index < session->groups; index++) {
-        if (!permission_sees (core, own [index].group)
-            || !scope_group (core, core->asker, own [index].group))
-            return "";
-    }
-    return session->unable.text;
-}
-
 static void
 s_groups_of (core_t *core, uint32_t slot)
 {
@@ -219,12 +453,12 @@ s_worker (core_t *core, uint32_t slot, int64_t now)
     stint_writer_t *out = &core->state;
     uint64_t until;
     uint32_t held_back = s_held_back (core, slot, now, &until);
-    stint_write_map (out, QUERY_COUNT (FIELDS_OF_WORKER)
-                              + (session->unable.at ? QUERY_COUNT (FIELDS_OF_UNABLE) : 0));
+    size_t map = stint_write_map_open (out);
     if (session->unable.at) {
         QUERY_WRITE (FIELDS_OF_UNABLE)
     }
     QUERY_WRITE (FIELDS_OF_WORKER)
+    stint_write_map_close (out, map);
     return 1;
 }
 
@@ -232,13 +466,14 @@ static void
 s_workers (core_t *core, uint64_t after, int64_t now)
 {
     const session_pool_t *sessions = &core->sessions.sessions;
-    stint_write_map (&core->state, 3);
+    size_t map = stint_write_map_open (&core->state);
     query_rows_t rows = query_open (&core->state, "workers", after, sessions->used);
     for (uint32_t slot; (slot = query_next (&rows));) {
         if (sessions->pool [slot].used && !sessions->pool [slot].gone)
             rows.count += s_worker (core, slot, now);
     }
     query_close (&rows);
+    stint_write_map_close (&core->state, map);
 }
 
 //  Returns when the last of a batch's tasks has ended, or when the batch was opened.
@@ -262,11 +497,11 @@ s_batch (core_t *core, const batch_t *batch, int64_t now)
     stint_writer_t *out = &core->state;
     bool paused = batch->flags & BATCH_PAUSED;
     uint32_t source = depends_source (&core->depends, after_key (batch->id, true));
-    stint_write_map (out, QUERY_COUNT (FIELDS_OF_BATCH)
-                              + (paused ? QUERY_COUNT (FIELDS_OF_PAUSE) : 0));
+    size_t map = stint_write_map_open (out);
     QUERY_WRITE (FIELDS_OF_BATCH)
     if (paused)
         s_paused (out, &batch->pause.note, now);
+    stint_write_map_close (out, map);
 }
 
 static bool
@@ -292,7 +527,7 @@ s_batches (core_t *core, uint32_t group, const stint_message_t *message, int64_t
     if (group && message->name.size > 0)
         only = batches_find_name (batches, group, message->name);
     uint64_t first = UINT32_MAX - 1 - batches->batches.used;
-    stint_write_map (&core->state, 3);
+    size_t map = stint_write_map_open (&core->state);
     query_rows_t rows =
         query_open (&core->state, "batches",
                     message->after > first ? message->after : first, UINT32_MAX - 1);
@@ -305,6 +540,7 @@ s_batches (core_t *core, uint32_t group, const stint_message_t *message, int64_t
         rows.count++;
     }
     query_close (&rows);
+    stint_write_map_close (&core->state, map);
 }
 
 //  ---------------------------------------------------------------------------------
@@ -313,12 +549,13 @@ s_batches (core_t *core, uint32_t group, const stint_message_t *message, int64_t
 static void
 s_ping (core_t *core, int64_t now)
 {
-    stint_write_map (&core->state, 5);
+    size_t map = stint_write_map_open (&core->state);
     query_text (&core->state, "version", STINT_VERSION);
     query_number (&core->state, "meta", task_meta_may (core));
     query_number (&core->state, "epoch", core->epoch);
     query_number (&core->state, "uptime", query_span (core->started_at, now));
     query_number (&core->state, "stalled", core->disk.stalled_ms);
+    stint_write_map_close (&core->state, map);
 }
 
 //  Copies the description of the cluster, which has no members if the broker runs alone.
@@ -330,9 +567,10 @@ s_cluster (core_t *core)
         stint_write_raw (&core->state, core->cluster);
         return;
     }
-    stint_write_map (&core->state, 1);
+    size_t map = stint_write_map_open (&core->state);
     stint_write_text (&core->state, "members");
     stint_write_array (&core->state, 0);
+    stint_write_map_close (&core->state, map);
 }
 
 //  Returns true if there is a group of which the asker may not see all tasks.
@@ -354,8 +592,9 @@ s_store (core_t *core)
 {
     stint_writer_t *out = &core->state;
     journal_totals_t journal = journal_totals (core->journal);
-    stint_write_map (out, QUERY_COUNT (FIELDS_OF_STORE));
+    size_t map = stint_write_map_open (out);
     QUERY_WRITE (FIELDS_OF_STORE)
+    stint_write_map_close (out, map);
 }
 
 static void
@@ -363,8 +602,7 @@ s_status (core_t *core, uint64_t after, int64_t now)
 {
     stint_writer_t *out = &core->state;
     bool shared = core->cluster.size > 0;
-    stint_write_map (
-        out, 3 + shared + QUERY_COUNT (FIELDS_OF_BROKER) METRICS_OF_BROKER (METRIC_COUNT));
+    size_t map = stint_write_map_open (out);
     QUERY_WRITE (FIELDS_OF_BROKER)
     METRICS_OF_BROKER (WRITE_OF_BROKER)
     if (shared) {
@@ -372,6 +610,7 @@ s_status (core_t *core, uint64_t after, int64_t now)
         s_cluster (core);
     }
     s_groups (core, 0, after, now);
+    stint_write_map_close (out, map);
 }
 
 const char *
@@ -388,8 +627,9 @@ query_answer (core_t *core, int64_t now, const stint_message_t *message)
     else if (word_is (message->operation, "status"))
         s_status (core, message->after, now);
     else if (word_is (message->operation, "groups")) {
-        stint_write_map (&core->state, 3);
+        size_t map = stint_write_map_open (&core->state);
         s_groups (core, group, message->after, now);
+        stint_write_map_close (&core->state, map);
     }
     else if (word_is (message->operation, "workers"))
         s_workers (core, message->after, now);
@@ -402,9 +642,9 @@ query_answer (core_t *core, int64_t now, const stint_message_t *message)
     else if (word_is (message->operation, "schedules"))
         query_schedules (core, group, message, now);
     else if (word_is (message->operation, "failures"))
-        query_failures (core, group, message, now);
+        s_query_failures (core, group, message, now);
     else if (word_is (message->operation, "histograms"))
-        query_histograms (core, group, message);
+        s_query_histograms (core, group, message);
     else if (word_is (message->operation, "locks"))
         query_locks (core, message, now);
     else if (word_is (message->operation, "steps"))
@@ -414,7 +654,7 @@ query_answer (core_t *core, int64_t now, const stint_message_t *message)
     else if (word_is (message->operation, "cluster"))
         s_cluster (core);
     else if (word_is (message->operation, "sums"))
-        return query_sums (core, message);
+        return s_query_sums (core, message);
     else if (!word_is (message->operation, "task"))
         return "invalid";
     else if (tasks_find (&core->tasks, message->id))

@@ -10,8 +10,4 @@
 //  Returns null, or the error code: "unknown", "invalid". At most 1000 rows.
 const char *query_answer (core_t *core, int64_t now, const stint_message_t *message);
 
-//  Returns why a worker can run no task at present. Returns "" if it can, or if the asker
-//  may not see all tasks of its groups, because the reason may tell of them.
-const char *query_unable (const core_t *core, uint32_t slot);
-
 #endif

@@ -9,9 +9,6 @@
 
 //  Write the rows of a group that a message asks for; group 0 stands for all groups:
 //  reasons for which tasks are dead, how long tasks wait and run, schedules, and tasks.
-void query_failures (core_t *core, uint32_t group, const stint_message_t *message,
-                     int64_t now);
-void query_histograms (core_t *core, uint32_t group, const stint_message_t *message);
 void query_schedules (core_t *core, uint32_t group, const stint_message_t *message,
                       int64_t now);
 void query_tasks (core_t *core, uint32_t group, const stint_message_t *message,
@@ -33,12 +30,7 @@ stint_bytes_t query_step_message (const core_t *core, const step_t *step);
 //  Returns the batch of a step's children, or null: there is none that the asker may see.
 const batch_t *query_step_batch (const core_t *core, const step_t *step);
 
-//  Writes the checksums of a batch's payloads, beginning with the first task whose number
-//  is above `a`. Returns null, or an error code.
-const char *query_sums (core_t *core, const stint_message_t *message);
-
-//  Writes the terms of a task, without its dependencies, as pairs of a map. There are
-//  terms_count of them.
+//  Writes the terms of a task, without its dependencies, as pairs of a map.
 void query_terms (const terms_t *terms, stint_writer_t *out);
 
 //  Writes the full state of a task, and its failed attempts if `past` is not null.
@@ -47,12 +39,6 @@ void query_task (core_t *core, uint32_t slot, const task_past_row_t *past, int64
 //  Writes the attempts of a task in a logged batch, and deletes them from the log. A
 //  request without a task starts the log of the batch. Returns null or an error code.
 const char *query_runs (core_t *core, const stint_message_t *message, int64_t now);
-
-//  query_longest returns the task of a group that has run longest at a connected worker, or
-//  null. `searched` is false at the begin of an answer, which searches the workers at most
-//  once. query_write_longest writes FIELDS_OF_LONGEST for such a task.
-const task_t *query_longest (core_t *core, uint32_t group, bool *searched);
-void query_write_longest (core_t *core, const task_t *task, int64_t now);
 
 //  The tasks of a group that their program puts off again and again.
 typedef struct {
@@ -66,9 +52,8 @@ typedef struct {
 //  programs began with it, or after a restart in the order of the journal.
 query_put_off_t query_put_off (const core_t *core, uint32_t group);
 
-//  Writes the members above, or nothing if no task is put off. Returns the number of
-//  members; without a writer, only counts them.
-uint32_t query_write_put_off (const query_put_off_t *found, stint_writer_t *out);
+//  Writes the members above, or nothing if no task is put off.
+void query_write_put_off (const query_put_off_t *found, stint_writer_t *out);
 
 //  Returns the step that holds a task up, the one that may last longest; or null.
 const step_t *query_wait (const core_t *core, uint32_t task, int64_t now);
@@ -93,6 +78,6 @@ typedef struct {
 
 //  Find these tasks, and write the members above, like the two functions before.
 query_waits_t query_waits (const core_t *core, uint32_t group, int64_t now);
-uint32_t query_write_waits (const query_waits_t *found, stint_writer_t *out);
+void query_write_waits (const query_waits_t *found, stint_writer_t *out);
 
 #endif

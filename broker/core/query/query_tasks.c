@@ -1,14 +1,15 @@
 //  query_tasks: writes the answers to QUERY that describe tasks
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "broker/core/query/query_inside.h"
-
 #include "broker/core/journal/word.h"
 #include "broker/core/policy/permission.h"
 #include "broker/core/policy/room.h"
 #include "broker/core/policy/scope.h"
+#include "broker/core/query/fields_status.h"
+#include "broker/core/query/query_inside.h"
 #include "broker/core/state/group_prefers.h"
 #include "broker/core/state/task_meta.h"
+#include "common/proto/stint_meta.h"
 
 #define ROWS_DEFAULT 100  //  Default number of rows
 #define READS_MAX 8       //  Most blocks read for the metadata of one answer
@@ -104,11 +105,12 @@ s_past (stint_writer_t *out, const task_past_row_t *past, int64_t now)
     stint_write_array (out, past->count);
     for (uint32_t index = 0; index < past->count; index++) {
         const task_attempt_t *attempt = &past->list [index];
-        stint_write_map (out, 4);
+        size_t map = stint_write_map_open (out);
         query_number (out, "began", query_span (attempt->began, now));
         query_number (out, "ran", query_span (attempt->began, attempt->ended));
         query_text (out, "end", ends [attempt->end]);
         query_text (out, "worker", attempt->worker);
+        stint_write_map_close (out, map);
     }
 }
 
@@ -124,9 +126,10 @@ query_runs (core_t *core, const stint_message_t *message, int64_t now)
         return "unknown";
     if (message->id == 0)
         row_batch (core, batch)->logged = true;
-    stint_write_map (&core->state, past ? 1 : 0);
+    size_t map = stint_write_map_open (&core->state);
     s_past (&core->state, past, now);
     task_past_forget (&core->runs, message->id);
+    stint_write_map_close (&core->state, map);
     return NULL;
 }
 
@@ -156,11 +159,7 @@ query_task (core_t *core, uint32_t slot, const task_past_row_t *past, int64_t no
     int64_t prefers =
         groups_prefers_until (&core->groups, core->tasks.tasks.pool, slot, now);
     uint32_t steps = task->steps ? steps_next (&core->steps, task->id) - 1 : 0;
-    stint_write_map (out, 14u + (prefers ? 1 : 0) + terms_count (&terms)
-                              + (meta.size > 0 ? 1 : 0) + (note ? 3 : 0) + (waiter ? 4 : 0)
-                              + (task->blame ? 1 : 0) + (past ? 1 : 0) + (tally ? 1 : 0)
-                              + (steps ? 1 : 0) + (running ? 2 : 0) + (use ? 2 : 0)
-                              + (task_ended (task->state) ? 1 : 0));
+    size_t map = stint_write_map_open (out);
     query_number (out, "task", task->id);
     query_text (out, "group", row_group (core, task->group)->name);
     query_text (out, "state", stint_state_name ((stint_state_t) task->state));
@@ -188,7 +187,7 @@ query_task (core_t *core, uint32_t slot, const task_past_row_t *past, int64_t no
     query_terms (&terms, out);
     if (prefers)
         query_number (out, "prefers_until", query_span (now, prefers));
-    if (meta.size > 0) {
+    if (meta.size > 0 && !stint_meta_check (meta)) {  //  The disk may have damaged it
         stint_write_text (out, "meta");
         stint_write_raw (out, meta);
     }
@@ -196,6 +195,7 @@ query_task (core_t *core, uint32_t slot, const task_past_row_t *past, int64_t no
     s_note (out, note, now);
     s_past (out, past, now);
     s_ended (core, task, now);
+    stint_write_map_close (out, map);
 }
 
 typedef struct {
@@ -279,7 +279,7 @@ query_tasks (core_t *core, uint32_t group, const stint_message_t *message, int64
 
     uint32_t most = held ? tasks.count : QUERY_LOOKUPS_MAX;
     uint32_t reads = 0;
-    stint_write_map (&core->state, 3);
+    size_t map = stint_write_map_open (&core->state);
     query_rows_t rows = query_open (&core->state, "tasks", after, end - 1);
     uint64_t id = held ? tasks.ids [0] : tasks_skip (&core->tasks, after + 1, end);
     for (uint32_t count = 0;
@@ -300,4 +300,40 @@ query_tasks (core_t *core, uint32_t group, const stint_message_t *message, int64
     }
     rows.slot = id - 1;
     query_close (&rows);
+    stint_write_map_close (&core->state, map);
+}
+
+//  ---------------------------------------------------------------------------------
+//  Finds the tasks of a group that their program puts off again and again
+
+#define LOOKS_MAX 256  //  Most tasks compared
+
+query_put_off_t
+query_put_off (const core_t *core, uint32_t group)
+{
+    const task_past_row_t *rows = core->past.rows.pool;
+    query_put_off_t found = {.count = core->past.put_off [group].count};
+    uint32_t row = core->past.put_off [group].head;
+    uint32_t first = row;
+    for (int looks = 0; row && looks < LOOKS_MAX; looks++) {
+        if (rows [row].put_off > rows [first].put_off)
+            first = row;
+        row = rows [row].put_off_node.next;
+    }
+    if (!first)
+        return found;
+    uint64_t most = groups_settings (&core->groups, group).put_off_max;
+    found.longest = rows [first].put_off;
+    found.over = most > 0 && found.longest > most ? found.longest - most : 0;
+    if (scope_task (core, core->asker, tasks_find (&core->tasks, rows [first].id)))
+        found.task = rows [first].id;
+    return found;
+}
+
+void
+query_write_put_off (const query_put_off_t *found, stint_writer_t *out)
+{
+    if (found->count > 0) {
+        QUERY_WRITE (FIELDS_OF_PUT_OFF)
+    }
 }

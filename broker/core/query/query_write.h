@@ -35,17 +35,15 @@ query_text (stint_writer_t *out, const char *name, const char *value)
     stint_write_text (out, value);
 }
 
-//  Write the fields of a table such as FIELDS_OF_GROUP, and count them.
+//  Write the fields of a table such as FIELDS_OF_GROUP.
 
 #define QUERY_NUMBER(name, value, ...) query_number (out, #name, value);
 #define QUERY_TEXT(name, value, ...) query_text (out, #name, value);
 #define QUERY_PART(name, call, ...)                                                        \
     stint_write_text (out, #name);                                                         \
     call;
-#define QUERY_ONE(...) +1u
 
 #define QUERY_WRITE(fields) fields (QUERY_NUMBER, QUERY_TEXT, QUERY_PART)
-#define QUERY_COUNT(fields) (0 fields (QUERY_ONE, QUERY_ONE, QUERY_ONE))
 
 //  Returns the milliseconds between two points in time, at least 0.
 

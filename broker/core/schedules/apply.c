@@ -1,6 +1,7 @@
 //  schedules/apply: applies the records of schedules
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "broker/core/apply/apply_body.h"
 #include "broker/core/apply/apply_table.h"
 
 //  Checks the record of a schedule's run: the run must be later than the runs before it.

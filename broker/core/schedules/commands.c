@@ -387,7 +387,7 @@ s_push (core_t *core, int64_t now, uint32_t slot, const record_schedule_t *state
     record.schedule.task = record.id;
     record.schedule.runs++;
     if (record.meta.size > 0)
-        body_write_task (core, &record);
+        apply_task_body (core, &record);
     apply_now (core, &record);
     s_guard (core, record.id);
     core->timetable.rows.pool [slot].missed_at = 0;

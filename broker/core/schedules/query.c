@@ -55,7 +55,7 @@ s_push (stint_writer_t *out, const timetable_row_t *row)
     terms_t terms = {.after = false};
     if (row->terms_size > 0)
         terms_unpack (&terms, &reader);
-    stint_write_map (out, 1 + terms_count (&terms) + (row->meta_size > 0));
+    size_t map = stint_write_map_open (out);
     stint_write_text (out, "payload");
     stint_write_bytes (out, (stint_bytes_t){row->body, row->body_size});
     query_terms (&terms, out);
@@ -63,6 +63,7 @@ s_push (stint_writer_t *out, const timetable_row_t *row)
         stint_write_text (out, "meta");
         stint_write_raw (out, (stint_bytes_t){row->meta, row->meta_size});
     }
+    stint_write_map_close (out, map);
 }
 
 //  Writes the times of the runs after the next one by the wall clock.
@@ -84,12 +85,12 @@ s_schedule (core_t *core, const timetable_row_t *row, int64_t now, bool full)
 {
     stint_writer_t *out = &core->state;
     const record_schedule_t *state = &row->state;
-    stint_write_map (out, QUERY_COUNT (FIELDS_OF_SCHEDULE)
-                              + (full ? QUERY_COUNT (FIELDS_OF_NAMED_SCHEDULE) : 0));
+    size_t map = stint_write_map_open (out);
     QUERY_WRITE (FIELDS_OF_SCHEDULE)
     if (full) {
         QUERY_WRITE (FIELDS_OF_NAMED_SCHEDULE)
     }
+    stint_write_map_close (out, map);
 }
 
 //  Lists schedules in the order of their slots, beginning after slot `a`. Describes the
@@ -100,7 +101,7 @@ query_schedules (core_t *core, uint32_t group, const stint_message_t *message, i
 {
     const timetable_t *timetable = &core->timetable;
     bool full = message->name.size > 0;
-    stint_write_map (&core->state, 3);
+    size_t map = stint_write_map_open (&core->state);
     query_rows_t rows =
         query_open (&core->state, "schedules", message->after, timetable->rows.used);
     rows.limit = query_limit (message->count, QUERY_ROWS_MAX);
@@ -116,4 +117,5 @@ query_schedules (core_t *core, uint32_t group, const stint_message_t *message, i
         rows.count++;
     }
     query_close (&rows);
+    stint_write_map_close (&core->state, map);
 }

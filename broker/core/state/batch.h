@@ -1,11 +1,62 @@
 //  batch: a named set of tasks whose outcomes one client collects
 //  SPDX-License-Identifier: MPL-2.0
 
-#ifndef BROKER_BATCH_H
-#define BROKER_BATCH_H
+#ifndef STATE_BATCH_H
+#define STATE_BATCH_H
 
-#include "broker/core/state/batch_stand.h"
+#include "broker/core/state/group_note.h"
+#include "broker/core/state/task.h"
 #include "common/containers/stint_table.h"
+
+//  ---------------------------------------------------------------------------------
+//  State flags of a batch, and the state of its pause
+
+#define BATCH_LABELS_MAX 128                    //  Most bytes of the labels
+#define BATCH_FLIGHT_MAX ((uint64_t) 16 << 20)  //  Bytes of results ahead of the cursor
+
+//  State flags of a batch. A pause ends; a seal ends only when a parent is retried.
+
+#define BATCH_SEALED 1u    //  The batch accepts no more tasks
+#define BATCH_ABORTING 2u  //  Too many tasks are dead; the others are being cancelled
+#define BATCH_ABORTED 4u   //  The tasks were cancelled. Tasks that are retried later run
+#define BATCH_KEEPS 8u     //  Results are kept after they were collected
+#define BATCH_PAUSED 16u   //  No task of the batch begins
+#define BATCH_FLAGS 31u    //  All flags
+
+//  The time of the last use, in a restored store, of a batch that no client has opened
+//  since.
+#define BATCH_RESTORED 0
+
+//  When a batch was last used. room.h deletes the batches that were not used for the
+//  longest time.
+
+typedef struct {
+    int64_t ended_at;      //  When the last task ended
+    int64_t lost_at;       //  When a lost collector was last heard; 0: none
+    stint_node_t node;     //  Link in the list of batches with, or without, tasks
+    stint_node_t sibling;  //  Link in the list of batches of one group
+} batch_age_t;
+
+typedef struct {
+    group_note_t note;     //  User that paused the batch; all zeros: not paused
+    task_members_t aside;  //  Ready tasks removed from their lanes: see pause.h
+    stint_node_t node;     //  Link in the list of batches that resume
+} batch_pause_t;
+
+//  Which ended tasks of a batch are kept after a client has collected their results: stored
+//  as the state of a RECORD_COLLECTED.
+#define BATCH_ALL_STAY 1
+#define BATCH_FAILED_STAY 2  //  Dead and cancelled tasks
+
+//  Returns true when a task in this state is kept after its result was collected.
+static inline bool
+batch_stays (uint64_t which, uint8_t state)
+{
+    return which == BATCH_ALL_STAY || (which == BATCH_FAILED_STAY && state != STINT_DONE);
+}
+
+//  ---------------------------------------------------------------------------------
+//  A named set of tasks whose outcomes one client collects
 
 typedef struct {
     uint64_t id;     //  Number of the batch; 0 when the slot is free
@@ -145,5 +196,27 @@ void batches_limit (batches_t *self, uint32_t slot);
 //  Advances to the next result to send. Sets `task` to the task with this result, or to 0
 //  when the task was retried since. Returns false when no result can be sent.
 bool batches_deliver (batches_t *self, const task_t *tasks, uint32_t slot, uint32_t *task);
+
+//  ---------------------------------------------------------------------------------
+//  The number by which clients name a batch since a restore
+//
+//  A client that collected a batch before a restore may have received outcomes that the
+//  backup does not have. If it acknowledged them now, the broker would delete others in
+//  their places, which no client has received. The broker therefore gives the batch another
+//  number, its alias, to the first client that opens the batch after the restore. COLLECT
+//  takes only this one. All other commands take both numbers.
+
+//  Sets the alias of a batch; 0 removes it.
+void batch_alias_set (batches_t *self, uint32_t slot, uint64_t alias);
+
+//  Returns the slot of a batch by a number that a client may have for it; 0: no such batch.
+uint32_t batch_alias_find (const batches_t *self, uint64_t number);
+
+//  Returns the number that a client gets when it opens the batch.
+static inline uint64_t
+batch_alias (const batch_t *self)
+{
+    return self->alias ? self->alias : self->id;
+}
 
 #endif

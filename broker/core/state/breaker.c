@@ -3,8 +3,7 @@
 
 #include "broker/core/state/breaker.h"
 
-#include "broker/core/state/session_needs.h"
-#include "broker/core/state/session_prefers.h"
+#include "broker/core/state/session.h"
 
 #include <string.h>
 

@@ -4,10 +4,13 @@
 //  A session is the state of a connected client, or of a worker after its READY message. It
 //  is identified by its slot. The core does not know its socket.
 
-#ifndef BROKER_SESSION_H
-#define BROKER_SESSION_H
+#ifndef STATE_SESSION_H
+#define STATE_SESSION_H
+
+#include "broker/core/state/session.h"
 
 #include "broker/core/state/group_lanes.h"
+#include "broker/core/state/group_prefers.h"
 #include "broker/core/state/pace.h"
 #include "broker/core/state/subscription.h"
 
@@ -148,5 +151,54 @@ sessions_gone_at (const sessions_t *self, uint32_t slot)
 
 //  Extends all time-outs by the time that the broker itself was stalled.
 void sessions_forgive (sessions_t *self, int64_t stall_ms);
+
+//  ---------------------------------------------------------------------------------
+//  The offers of workers, and the needs of tasks that they meet
+
+//  Updates for which tasks (by their --needs) of its groups a worker offers enough now. A
+//  worker that does not wait for tasks offers nothing.
+void sessions_meet (const sessions_t *self, groups_t *groups, uint32_t slot);
+
+//  Sets what a worker offers, as if it had no tasks. The caller then adds the worker's
+//  tasks and calls sessions_meet. Returns null, or an error message for an invalid text.
+//  Copies.
+const char *sessions_offer (sessions_t *self, uint32_t slot, stint_bytes_t text,
+                            uint64_t salt);
+
+//  Adds a task with --needs to the tasks that a worker holds, or removes the task.
+void sessions_count_need (sessions_t *self, groups_t *groups, uint32_t slot, uint32_t need,
+                          bool held);
+
+//  Returns how many more tasks with certain --needs a worker can take, as far as its
+//  --offers limit them, and a reservation for other needs. With `ever`, the result is that
+//  of a worker without tasks and reservation.
+uint64_t sessions_need_room (const sessions_t *self, const groups_t *groups, uint32_t slot,
+                             uint32_t need, bool ever);
+
+//  Reserves the amounts of a need at a worker; need 0 ends the reservation.
+void sessions_keep (sessions_t *self, groups_t *groups, uint32_t slot, uint32_t need);
+
+//  Returns the need that follows another one among the needs of a worker's groups, or the
+//  first one after 0. Returns 0 after the last one.
+uint32_t sessions_next_need (const sessions_t *self, const groups_t *groups, uint32_t slot,
+                             uint32_t need);
+
+//  For --needs that no task had before, finds the workers that offer enough, checking some
+//  workers at a time. Returns true when more workers have to be checked.
+bool sessions_see_needs (sessions_t *self, groups_t *groups);
+
+//  ---------------------------------------------------------------------------------
+//  The words that workers offer to tasks that prefer them
+
+//  Tells the groups of a worker which words it offers, after the worker has connected, or
+//  its groups or offers have changed. A worker that takes no tasks offers nothing.
+void sessions_show_offers (const sessions_t *self, groups_t *groups, uint32_t slot);
+
+//  Tells the groups of a worker whether it waits for their tasks.
+void sessions_free_offers (const sessions_t *self, groups_t *groups, uint32_t slot);
+
+//  Returns true when a worker offers a word that a ready task prefers.
+bool sessions_is_preferred (const sessions_t *self, const groups_t *groups, uint32_t slot,
+                            const task_t *task);
 
 #endif

@@ -5,14 +5,15 @@
 #define BROKER_STATE_H
 
 #include "broker/core/history/state.h"
+#include "broker/core/journal/journal.h"
 #include "broker/core/locks/lock_times.h"
 #include "broker/core/locks/state.h"
 #include "broker/core/schedules/state.h"
 #include "broker/core/state/access.h"
 #include "broker/core/state/batch.h"
-#include "broker/core/state/core_parts.h"
 #include "broker/core/state/depend.h"
 #include "broker/core/state/group_lanes.h"
+#include "broker/core/state/histogram.h"
 #include "broker/core/state/news.h"
 #include "broker/core/state/producer.h"
 #include "broker/core/state/reason.h"
@@ -24,8 +25,10 @@
 #include "broker/core/state/task_note.h"
 #include "broker/core/state/task_past.h"
 #include "broker/core/state/task_use.h"
+#include "broker/core/state/totals.h"
 #include "broker/core/state/unique.h"
 #include "broker/core/steps/state.h"
+#include "common/os/stint_clock.h"
 #include "common/text/stint_words.h"
 
 #define CORE_SWEEP_MS 1000  //  Time between two searches for expired items
@@ -46,6 +49,62 @@ typedef struct {
 
 STINT_LIST_DEFINE (watch_list, watch_t, node);
 STINT_POOL_DEFINE (watch_pool, watch_t, link);
+
+//  Readings of the machine's clocks in the last record of the journal that has any.
+
+typedef struct {
+    stint_clocks_t clocks;  //  Readings; all zeros: none, as in older versions
+    int64_t at;             //  The core's time when the readings were taken
+    journal_place_t kept;   //  Location of the readings' record
+} clocks_known_t;
+
+//  State of the store's disk, as the shell has last reported it to the core (see
+//  disk_reserve.h).
+
+typedef struct {
+    bool known;           //  The shell has reported the free space
+    bool full;            //  The free space is below the reserve, or a result does not fit
+    bool dropped;         //  Tasks were dropped since the disk became full
+    bool recalling;       //  Workers were just asked for their deferred results
+    uint64_t deferred;    //  Bytes of the smallest deferred result; 0: none
+    int64_t recall_at;    //  When to check again whether deferred results fit
+    bool missing;         //  The store was deleted or moved
+    uint64_t room;        //  Free bytes at the last report
+    uint64_t waiting;     //  Bytes on their way to the disk at the last report
+    uint64_t taken;       //  Bytes that the store takes on the disk
+    uint64_t left;        //  Free bytes of its file system
+    uint64_t stalled_ms;  //  How long the disk has not responded; 0: it responds
+    histogram_t commits;  //  How long commits of the engine took
+} disk_space_t;
+
+//  Separates a restored store from the one that its backup was taken from. After a
+//  backup was taken, the broker gives out further numbers: of tasks and batches, of
+//  attempts (fences) and of locks (tokens). A store that is restored from that backup does
+//  not know them. It begins a new life: all numbers of the new life are higher than any
+//  that the old life can have given out, and nothing that belongs to an attempt or a lock
+//  of the old life is accepted.
+
+typedef struct {
+    uint64_t fence;      //  Lower fences belong to an earlier life; 0: there was none
+    life_copy_fn *copy;  //  Answers BACKUP; null: there is no store
+    void *argument;      //  First argument of `copy`
+} life_t;
+
+//  The payload of a task whose record follows: see apply_body.h.
+
+typedef struct {
+    uint64_t id;            //  Number of the task
+    journal_place_t place;  //  Location of the payload
+    uint32_t sum;           //  Checksum of the payload
+    uint32_t meta;          //  Bytes of metadata behind the payload, which `place` covers
+} body_t;
+
+typedef struct {
+    body_t *list;    //  Sorted by task; null until the first one
+    uint32_t count;  //  Number of entries in `list`
+    bool taken;  //  The record of these tasks was applied: the next entry begins a new list
+    bool missing;  //  The record of a task was found without its payload
+} bodies_t;
 
 struct core {
     //  Durable: a replay of the journal restores these members
@@ -84,9 +143,8 @@ struct core {
     bool reviewing;           //  Some rights have changed: see rights_review.h
     int64_t reviewed_at;      //  Last check for changed rights
     const right_t *asker;     //  Rights of the session whose message is being answered
-    bool outdated;          //  This message names a batch by a number from before a restore
-    task_list_t orphans;    //  Running tasks whose worker has not reconnected
-    int64_t orphans_until;  //  When the core gives up the orphans
+    task_list_t orphans;      //  Running tasks whose worker has not reconnected
+    int64_t orphans_until;    //  When the core gives up the orphans
     int64_t unread_since;  //  Since when messages of peers are unread; CORE_NEVER: none are
     bool deserted;         //  A task became ready in a group without workers
     bool awaiting;         //  No task is leased until the workers have reconnected
@@ -121,12 +179,10 @@ struct core {
     newsroom_t news;        //  Events for the broker's log
 
     //  The record that is being applied
-    uint64_t at_block;         //  Number of the record's block
-    const uint8_t *at_data;    //  First byte of the record's block
-    uint32_t at_session;       //  Session that gets the attempts being started; 0: none
-    const uint32_t *at_tasks;  //  Slots of the tasks that begin; null: unknown
-    int64_t replayed_until;    //  Time of the last block replayed
-    bool replaying;            //  A recovery is in progress
+    uint64_t at_block;       //  Number of the record's block
+    const uint8_t *at_data;  //  First byte of the record's block
+    int64_t replayed_until;  //  Time of the last block replayed
+    bool replaying;          //  A recovery is in progress
 };
 
 //  Returns the fence of an attempt: the epoch, and a count within it.
@@ -135,6 +191,18 @@ static inline uint64_t
 core_fence (uint64_t epoch, uint64_t count)
 {
     return epoch << 40 | count;
+}
+
+//  Returns when a silent peer whose time-out ends at `until` counts as lost: later than
+//  `until` while messages are unread.
+
+static inline int64_t
+core_patience (const core_t *self, int64_t until)
+{
+    if (self->unread_since == CORE_NEVER)
+        return until;
+    int64_t latest = self->unread_since + pace_patience (&self->sessions.pace);
+    return until > latest ? until : latest;
 }
 
 #include "broker/core/state/row.h"

@@ -5,6 +5,7 @@
 #define BROKER_STATE_LIMITS_H
 
 #include "broker/core/journal/record.h"
+#include "common/proto/stint_wire.h"
 
 #define CORE_NEVER INT64_MAX  //  A time that is never reached
 
@@ -34,5 +35,10 @@ typedef struct {
     uint32_t block;              //  Bytes after which a block is sealed; 0: JOURNAL_BLOCK
     record_settings_t defaults;  //  Default settings of groups
 } state_limits_t;
+
+//  Reads the next part of a running backup. Writes the answer, a packed map, and returns
+//  null; or returns an error message.
+typedef const char *(life_copy_fn) (void *argument, int64_t now,
+                                    const stint_message_t *message, stint_writer_t *answer);
 
 #endif

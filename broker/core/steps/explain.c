@@ -1,12 +1,12 @@
 //  steps/explain: reports for what steps wait, and steps that need a person
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "broker/core/query/explain_inside.h"
+#include "broker/core/query/explain_gate.h"
 
 #include "broker/core/journal/word.h"
 #include "broker/core/policy/scope.h"
 #include "broker/core/query/query_inside.h"
-#include "broker/core/steps/policy_wait_tally.h"
+#include "broker/core/steps/policy.h"
 
 #define STEPS_MAX 4    //  Most steps of a task reported
 #define TALLIES_MAX 8  //  Most steps of a group reported
@@ -30,12 +30,12 @@ s_slot (const explain_t *self)
     return (uint32_t) (self->task - self->core->tasks.tasks.pool);
 }
 
-//  Begins a gate about a step of the task. The caller then writes `more` further values.
+//  Begins a gate about a step of the task. The caller then writes further values.
 
 static void
-s_gate (explain_t *self, const char *gate, const char *step, uint32_t more)
+s_gate (explain_t *self, const char *gate, const char *step)
 {
-    explain_gate (self, gate, 2 + more);
+    explain_gate (self, gate);
     explain_number (self, "task", self->task->id);
     explain_text (self, "step", step);
 }
@@ -49,7 +49,7 @@ s_sleep (explain_t *self, const step_t *step, const char *name)
     explain_add (self, " waits until its time, for ");
     stint_words_span (&self->words, query_span (self->now, step->until));
     explain_add (self, " more");
-    s_gate (self, "sleep", name, 1);
+    s_gate (self, "sleep", name);
     explain_until (self, step->until);
 }
 
@@ -64,7 +64,7 @@ s_message (explain_t *self, const step_t *step, const char *name)
     explain_add (self, left > 0 ? ", for " : ", without a limit, for ");
     stint_words_span (&self->words, left > 0 ? left : since);
     explain_add (self, left > 0 ? " more at most" : " so far");
-    s_gate (self, "message", name, 4);
+    s_gate (self, "message", name);
     explain_text (self, "message", message);
     explain_number (self, "number", step->number);
     explain_number (self, "since", since);
@@ -78,7 +78,7 @@ s_children (explain_t *self, const step_t *step, const char *name)
     const batch_t *batch = query_step_batch (core, step);
     explain_add (self, " waits for its children");
     if (!batch) {
-        s_gate (self, "children", name, 0);
+        s_gate (self, "children", name);
         return;
     }
     const char *group = row_group (core, batch->group)->name;
@@ -96,7 +96,7 @@ s_children (explain_t *self, const step_t *step, const char *name)
     explain_add (self, " running");
     if (!(batch->flags & BATCH_SEALED))
         explain_add (self, "; it is not sealed: more tasks may be added");
-    s_gate (self, "children", name, 5);
+    s_gate (self, "children", name);
     explain_number (self, "batch", batch->id);
     explain_text (self, "group", group);
     explain_text (self, "name", batch->name);
@@ -136,7 +136,7 @@ explain_steps (explain_t *self)
         return;
     stint_words_count (&self->words, count - STEPS_MAX, "other step");
     explain_add (self, count == STEPS_MAX + 1 ? " waits, too" : " wait, too");
-    explain_gate (self, "steps", 1);
+    explain_gate (self, "steps");
     explain_number (self, "task", self->task->id);
 }
 
@@ -150,7 +150,7 @@ s_begun (explain_t *self, const step_t *step)
     explain_add (self, "nobody knows whether step ");
     s_name (self, query_step_name (self->core, step), name);
     explain_add (self, " has happened, which may run only once");
-    s_gate (self, "begun", name, 0);
+    s_gate (self, "begun", name);
 }
 
 static void
@@ -161,7 +161,7 @@ s_skipped (explain_t *self, const step_t *step)
     s_name (self, query_step_name (self->core, step), name);
     explain_add (self, ": ");
     explain_say (self, STINT_CAUSE_RENAMED);
-    s_gate (self, "renamed", name, 0);
+    s_gate (self, "renamed", name);
 }
 
 void
@@ -236,7 +236,7 @@ s_tally (explain_t *self, const tally_t *tally)
     explain_add (self, count == 1 ? ", for " : ", the first one for ");
     stint_words_span (&self->words, query_span (since, self->now));
     explain_add (self, " so far");
-    explain_gate (self, "waits", 6);
+    explain_gate (self, "waits");
     explain_number (self, "tasks", count);
     explain_number (self, "task", row_task (core, tally->tasks.slots [0])->id);
     explain_text (self, "step", name);
@@ -264,6 +264,6 @@ explain_all_steps (explain_t *self)
         return;
     stint_words_count (&self->words, left, left < all ? "more task" : "task");
     explain_add (self, left == 1 ? " waits in a step" : " wait in steps");
-    explain_gate (self, "waits", 1);
+    explain_gate (self, "waits");
     explain_number (self, "tasks", left);
 }

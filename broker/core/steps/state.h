@@ -12,11 +12,66 @@
 #ifndef STEPS_STATE_H
 #define STEPS_STATE_H
 
+#include <stdbool.h>
+#include <stdint.h>
+
 #include "broker/core/journal/record.h"
-#include "broker/core/steps/step_kind.h"
 #include "broker/core/steps/tally.h"
 #include "common/containers/stint_list.h"
 #include "common/containers/stint_table.h"
+
+//  ---------------------------------------------------------------------------------
+//  The kinds of rows in the table of steps, and their limits
+
+#define STEPS_OF_TASK 100000         //  Most steps of a task
+#define STEPS_OPEN 100               //  Most steps of a task that wait at once
+#define STEPS_DEPTH 8                //  Most levels of children below a task
+#define STEP_CLEANED_NAME "else-"    //  Beginning of the name of a STEP_CLEANED
+#define STEPS_MESSAGES 1000          //  Most messages that wait at a task
+#define STEPS_NEVER (INT64_MAX / 4)  //  Time at which a wait without a limit ends
+
+//  The kind of a row in the table of steps; the journal stores these numbers.
+
+typedef enum {
+    STEP_ASKED,       //  A program has asked for it, and nothing is recorded
+    STEP_RESULT,      //  A result
+    STEP_CHECKPOINT,  //  A value that the program may overwrite
+    STEP_BEGUN,       //  Its beginning, because it may run only once
+    STEP_WAITS,       //  It waits for a time, a message or its children
+    STEP_MESSAGE,     //  No step, but a message that no step has taken
+    STEP_TAKEN,       //  A taken message, whose unique key is remembered
+    STEP_CHILDREN,    //  It owns a batch, and does not wait for it now
+    STEP_CLEANED,     //  No step, but the mark of a clean-up: see clean_up.h
+    STEP_DECIDED,     //  No step, but the last retry from a step: see rewind.h
+    STEP_KINDS,
+    STEP_PROGRESS = 16  //  In a record: the failures of the task before it count no more
+} step_kind_t;
+
+//  Returns true for the few rows of a task that the core looks for without a name.
+static inline bool
+step_is_open (uint8_t kind)
+{
+    return kind == STEP_WAITS || kind == STEP_MESSAGE || kind == STEP_CHILDREN
+           || kind == STEP_CLEANED;
+}
+
+//  Returns true for rows that a program asks for.
+static inline bool
+step_is_own (uint8_t kind)
+{
+    return kind <= STEP_WAITS || kind == STEP_CHILDREN;
+}
+
+//  ---------------------------------------------------------------------------------
+//  What the programs of tasks have recorded, and the messages to these tasks
+//
+//  A step of a task has a name and one result. Every later attempt gets this result instead
+//  of doing the work again. A checkpoint is a value that the program overwrites. A step can
+//  also wait for a time or for a message; its task then holds no worker. Names and values
+//  stay in the journal; the table has their location.
+//
+//  Steps outlive the end of their task unless it has succeeded. During a recovery, a step
+//  may come before its task, when the block of the task's push was copied forward.
 
 typedef struct {
     uint64_t key;           //  Hash of the task's number and of the name

@@ -240,7 +240,7 @@ Test (core_large, any_number_of_large_results_is_copied_in_a_row)
         record.state = STINT_DONE;
         record.at = record.until = rig->now;
         record.result = stint_bytes_of ("loaf");
-        body_write_task (rig->core, &record);
+        apply_task_body (rig->core, &record);
         apply_now (rig->core, &record);
     }
     rig_turn (rig);

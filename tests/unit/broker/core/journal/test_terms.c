@@ -64,7 +64,6 @@ Test (terms, each_option_is_read_from_a_push)
     STINT_TASK_OPTIONS (WRITE_NUMBER, WRITE_TEXT, WRITE_CHOICE)
     cr_assert_null (terms_read (&read, stint_writer_bytes (&out)));
     STINT_TASK_OPTIONS (SAME_NUMBER, SAME_TEXT, SAME_NUMBER)
-    cr_expect_eq (terms_count (&read), 0 STINT_TASK_OPTIONS (ONE, ONE, ONE));
     stint_writer_clear (&out);
 }
 

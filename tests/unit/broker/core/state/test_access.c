@@ -1,7 +1,7 @@
 //  test_access: the keys that all brokers of a cluster accept
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "broker/core/commands/core_access.h"
+#include "broker/core/core_access.h"
 #include "broker/core/policy/own_clock.h"
 #include "tests/support/core_fixture.h"
 

@@ -1,7 +1,7 @@
-//  explain_inside: functions shared by explain*.c
+//  explain_gate: writes gates, the reasons why a task does not run
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "broker/core/query/explain_inside.h"
+#include "broker/core/query/explain_gate.h"
 
 #include "broker/core/query/query_write.h"
 
@@ -18,10 +18,18 @@ explain_text (explain_t *self, const char *name, const char *value)
 }
 
 void
-explain_gate (explain_t *self, const char *gate, uint32_t numbers)
+explain_close_gate (explain_t *self)
 {
+    if (self->gates > 0)
+        stint_write_map_close (&self->core->state, self->gate_at);
+}
+
+void
+explain_gate (explain_t *self, const char *gate)
+{
+    explain_close_gate (self);
     self->gates++;
-    stint_write_map (&self->core->state, 2 + numbers);
+    self->gate_at = stint_write_map_open (&self->core->state);
     explain_text (self, "gate", gate);
     explain_text (self, "text", self->words.text);
     self->words.size = 0;

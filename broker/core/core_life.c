@@ -9,8 +9,9 @@
 //  a restore skips at most the 16th part of what is left.
 
 #include "broker/core/apply/apply.h"
-#include "broker/core/commands/core_access.h"
 #include "broker/core/commands/core_events.h"
+#include "broker/core/core.h"
+#include "broker/core/core_access.h"
 #include "broker/core/history/policy.h"
 #include "broker/core/locks/policy.h"
 #include "broker/core/policy/lease.h"
@@ -104,20 +105,4 @@ core_set_copy (core_t *self, life_copy_fn *copy, void *argument)
 {
     self->life.copy = copy;
     self->life.argument = argument;
-}
-
-void
-core_on_backup (core_t *core, int64_t now, stint_message_t *message, effects_t *out)
-{
-    const life_t *life = &core->life;
-    const char *fault =
-        "this broker has no store (--ephemeral); stint export copies its tasks";
-    core->state.size = 0;
-    if (life->copy)
-        fault = life->copy (life->argument, now, message, &core->state);
-    if (fault) {
-        effects_refuse (out, "invalid", fault);
-        return;
-    }
-    effects_answer (out, STP_STATE)->fields = stint_writer_bytes (&core->state);
 }

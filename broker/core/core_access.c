@@ -1,10 +1,11 @@
 //  core_access: the leader's decisions about the keys that all brokers of a cluster accept
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "broker/core/commands/core_access.h"
+#include "broker/core/core_access.h"
 
 #include "broker/core/apply/apply.h"
 #include "broker/core/commands/core_events.h"
+#include "broker/core/core.h"
 #include "broker/core/policy/own_clock.h"
 
 #include <string.h>

@@ -1,0 +1,109 @@
+//  steps/policy: decides about the children, waits and retries of steps
+//  SPDX-License-Identifier: MPL-2.0
+//
+//  A step can own a batch, from the creation of this batch until the step has its result.
+//  The task of the step is the parent. A parent can end only after its children, so no
+//  limit may keep children out because of tasks that wait for them.
+
+#ifndef STEPS_POLICY_H
+#define STEPS_POLICY_H
+
+#include "broker/core/state/state.h"
+
+//  Returns the slot of the task whose step owns a batch, or 0. The batch may have slot 0.
+uint32_t children_parent (const core_t *core, uint32_t batch);
+
+//  Returns the slot of the batch that a step owns, or 0.
+uint32_t children_batch (const core_t *core, const step_t *step);
+
+//  Returns the level of the children of a task: 1 if the task has no parent.
+uint32_t children_depth (const core_t *core, uint32_t task);
+
+//  Returns true when another step may get a batch for children of this level. Steps leave
+//  a part of limits/batches to each deeper level, and to clients.
+bool children_may_begin (const core_t *core, uint32_t depth);
+
+//  Returns true when the parent of a batch, or a task above the parent, is in a group.
+bool children_of_group (const core_t *core, uint32_t batch, uint32_t group);
+
+//  Returns true when a group accepts the tasks of a batch even above its max_tasks and
+//  max_bytes: they are children, and no other task will make room for them.
+bool children_pass (const core_t *core, uint32_t batch, uint32_t group);
+
+//  Returns true when a push has children that would wait for ever, behind a task above them
+//  with the same order.
+bool children_wait_for_parent (const core_t *core, uint32_t batch, uint32_t group,
+                               const record_t *push);
+
+//  Records the state flags of a batch.
+void children_set_flags (core_t *core, uint32_t batch, uint32_t flags);
+
+//  Begin to cancel the unfinished children of one step, and of all steps of a task.
+void children_cancel (core_t *core, const step_t *step);
+void children_cancel_all (core_t *core, uint64_t task);
+
+//  ---------------------------------------------------------------------------------
+//  Finds the steps that hold a task up, and counts the task for
+//  one of them SPDX-License-Identifier: MPL-2.0
+
+//  Returns what a step waits for.
+tally_kind_t wait_kind (const step_t *step);
+
+//  Returns true when a step that waits has what it waits for, or its time is up.
+bool wait_is_over (const core_t *core, int64_t now, const step_t *step);
+
+//  Returns the next step of a task's last attempt that lacks what it waits for: the first
+//  one if `before` is null. Returns null if there is none.
+const step_t *wait_next (const core_t *core, int64_t now, uint32_t task,
+                         const step_t *before);
+
+//  Returns the step for which a task is counted: the one that may wait for longest. Returns
+//  null if none waits.
+const step_t *wait_main (const core_t *core, int64_t now, uint32_t task);
+
+//  ---------------------------------------------------------------------------------
+//  When a task whose steps wait is started again
+
+//  Returns true when a task holds no worker because steps of its last attempt wait.
+bool wait_holds (const core_t *core, uint32_t task);
+
+//  Decides when a task is started again whose steps wait, or have waited until now. Ends
+//  its attempt if it is running.
+void wait_renew (core_t *core, int64_t now, uint32_t task);
+
+//  Lets the task go on whose step waits for the end of a batch.
+void wait_batch_ended (core_t *core, int64_t now, uint32_t batch);
+
+//  Decides it for all such tasks when a new broker begins: the last one may have recorded a
+//  message, but not when the task is started; or the end of a task, but not of its
+//  children.
+void wait_recovered (core_t *core, int64_t now);
+
+//  ---------------------------------------------------------------------------------
+//  What a person decides about steps when a task is retried
+//
+//  A backup lacks the steps that were recorded after it. So each task of a restored store
+//  may have run a step that must not run twice, until a person retries the task from a
+//  step.
+
+//  Returns true when a task has recorded a step. A step that a program has only asked for
+//  has no place among the others.
+bool rewind_has_step (const core_t *core, const task_t *task, stint_bytes_t name);
+
+//  Deletes a step of a task, all that were recorded after it, and the mark of its clean-up.
+//  If the name is that of this mark, deletes only the mark. `use` is the random number of
+//  the request, or 0.
+void rewind_to (core_t *core, int64_t now, const task_t *task, stint_bytes_t name,
+                uint64_t use);
+
+//  Returns true when the request with this number has deleted steps of a task already. It
+//  must not delete those that the task has recorded since.
+bool rewind_is_repeated (const core_t *core, const task_t *task, uint64_t use);
+
+//  Returns true when a task may have run steps that have no record.
+bool rewind_doubts (const core_t *core, const task_t *task);
+
+//  Writes why a task with the mark of a clean-up cannot simply be retried.
+void rewind_say (const core_t *core, const task_t *task, stint_words_t *out);
+
+#endif
