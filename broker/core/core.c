@@ -400,7 +400,7 @@ s_dispatch (core_t *core, int64_t now, stint_message_t *message, bool outdated,
     else if (command != STP_HEARTBEAT)
         core_refuse (core, now, out->session, STINT_WIRE_UNKNOWN, message, out);
     if (message->operation.size > 0 && s_is_accepted (out, before))
-        history_order (core, now, message);
+        history_order (core, out->asker, now, message);
 }
 
 //  Returns true when a peer must begin again with READY: the broker does not know it, or
@@ -441,10 +441,10 @@ core_receive (core_t *self, int64_t now, uint32_t session, stint_message_t *mess
     if (!sender->known)
         self->producers.pushers [session] = 0;
     sender->known = true;
-    self->asker = self->rights [session];
+    out->asker = self->rights [session];
     bool outdated = core_read_alias (self, message);
-    if (self->asker && permission_refuse (self, session, message, out)) {
-        if (self->asker->refused)  //  The key was revoked
+    if (out->asker && permission_refuse (self, session, message, out)) {
+        if (out->asker->refused)  //  The key was revoked
             session_bye (self, session, out);
     }
     else if (!core_refuse_newer (self, message, out)

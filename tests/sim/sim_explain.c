@@ -87,7 +87,7 @@ sim_explain_before (sim_t *self)
     if (!slot || !s_settled (core, self->broker.now))
         return;
     const task_t *task = &core->tasks.tasks.pool [slot];
-    uint32_t gates = explain_task (core, self->broker.now, slot);
+    uint32_t gates = explain_task (core, NULL, self->broker.now, slot);
     s_before.id = task->id;
     s_before.fence = task->fence;
     s_before.lost = task->lost;
@@ -123,7 +123,7 @@ sim_explain_after (sim_t *self, bool done)
     const task_t *task = &core->tasks.tasks.pool [slot];
     if (!slot)
         return;
-    uint32_t gates = explain_task (core, self->broker.now, slot);
+    uint32_t gates = explain_task (core, NULL, self->broker.now, slot);
     sim_check (self, gates > 0, "L5", "task %lu waits, and nothing is in its way",
                task->id);
 }

@@ -186,14 +186,15 @@ s_fulfil (core_t *core, int64_t now, uint32_t slot, const s_wishes_t *wishes)
 //  A batch that is refused must not create a group, and must not cause deletions.
 
 uint32_t
-core_batch (core_t *core, int64_t now, stint_bytes_t group, stint_bytes_t name)
+core_batch (core_t *core, const right_t *asker, int64_t now, stint_bytes_t group,
+            stint_bytes_t name)
 {
     record_t record = {.kind = RECORD_BATCH, .batch = core->batches.next_id, .at = now};
     record.group = room_has_batch (core, now) ? core_group (core, group) : 0;
     if (!record.group || !room_for_batch (core, now))
         return 0;
     record.name = name;
-    record.owner = permission_who (core, (stint_bytes_t){NULL, 0});
+    record.owner = permission_who (asker, (stint_bytes_t){NULL, 0});
     apply_now (core, &record);
     return batches_find (&core->batches, record.batch);
 }
@@ -207,7 +208,7 @@ core_on_batch (core_t *core, int64_t now, stint_message_t *message, effects_t *o
         effects_refuse (out, "invalid", fault);
         return;
     }
-    wishes.by = permission_who (core, wishes.by);
+    wishes.by = permission_who (out->asker, wishes.by);
     uint32_t group = groups_find (&core->groups, message->group);
     uint32_t slot = group ? batches_find_name (&core->batches, group, message->name) : 0;
     if (slot && wishes.anew && s_is_spent (core, row_batch (core, slot))) {
@@ -215,7 +216,7 @@ core_on_batch (core_t *core, int64_t now, stint_message_t *message, effects_t *o
         slot = 0;
     }
     if (!slot)
-        slot = core_batch (core, now, message->group, message->name);
+        slot = core_batch (core, out->asker, now, message->group, message->name);
     if (!slot) {
         effects_full (out, "the broker has as many groups or batches as its limits allow");
         return;
@@ -296,12 +297,13 @@ typedef struct {
 } s_choice_t;
 
 static bool
-s_is_chosen (const core_t *core, const s_choice_t *choice, uint32_t slot)
+s_is_chosen (const core_t *core, const right_t *asker, const s_choice_t *choice,
+             uint32_t slot)
 {
     const task_t *task = row_task (core, slot);
     if (!slot || choice->batch)
         return slot && task->batch == choice->batch && task_ended (task->state);
-    return task->group == choice->group && scope_task (core, core->asker, slot)
+    return task->group == choice->group && scope_task (core, asker, slot)
            && (choice->state ? task->state == choice->state : !task_ended (task->state));
 }
 
@@ -336,7 +338,7 @@ s_read_chosen (core_t *core, const stint_message_t *message, const s_choice_t *c
         uint32_t slot = tasks_find (&core->tasks, id);
         const task_t *task = row_task (core, slot);
         id = batch_skip (batch, &core->tasks, id + 1, end);
-        if (!s_is_chosen (core, choice, slot))
+        if (!s_is_chosen (core, out->asker, choice, slot))
             continue;
         journal_place_t place = choice->batch ? task->result : task_payload (task);
         if (!waits && s_waits (core, place)) {

@@ -30,7 +30,8 @@ static const char s_many_needs [] = "the broker's tasks have as many different n
 typedef struct {
     core_t *core;
     int64_t now;
-    uint32_t session;  //  Session of the client
+    uint32_t session;      //  Session of the client
+    const right_t *asker;  //  Its rights; null: all rights
     const stint_message_t *message;
     uint64_t list_bytes;  //  Bytes of the list, with small payloads
     uint64_t bytes;       //  Bytes of the list and all payloads
@@ -68,7 +69,7 @@ s_too_large (const s_push_t *push)
     if (push->bytes > disk_most (core))
         return "one push has more bytes than the broker's store can take: push fewer at "
                "once, or raise store/size_max";
-    return permission_too_large (core, push->message->list_count, push->bytes);
+    return permission_too_large (push->asker, push->message->list_count, push->bytes);
 }
 
 //  Returns null when the disk has room for the push; otherwise the name of the limit that
@@ -103,7 +104,7 @@ s_full_of (const s_push_t *push)
         return "the broker keeps as many unique keys as its limits/tasks allows";
     if (unique->asks && !needs_room (&core->groups.needs, push->group, unique->needs))
         return s_many_needs;
-    const char *full = permission_full (core, message->list_count, bytes);
+    const char *full = permission_full (core, push->asker, message->list_count, bytes);
     if (!full)
         full = s_disk_full_of (push);
     if (full || room_for_tasks (core, push->now, push->group, message, bytes))
@@ -153,7 +154,7 @@ s_read_terms (s_push_t *push)
 {
     const stint_message_t *message = push->message;
     terms_t *terms = &push->record.terms;
-    permission_sign (push->core, terms);
+    permission_sign (push->asker, terms);
     if (message->terms.size == 0)
         return NULL;
     const char *fault = terms_read (terms, message->terms);
@@ -323,8 +324,8 @@ s_prepare (s_push_t *push)
     record->number = push->batch ? batch->pushed + 1 : 0;
     if (push->batch && batch->flags & BATCH_KEEPS)
         record->number |= UINT64_C (1) << RECORD_SUM_AT;
-    push->depend =
-        (dependency_t){.core = core, .first = record->id, .batch = record->batch};
+    push->depend = (dependency_t){
+        .core = core, .asker = push->asker, .first = record->id, .batch = record->batch};
 }
 
 //  Adds the tasks of a push to its group, which exists.
@@ -387,7 +388,11 @@ core_on_push (core_t *core, int64_t now, stint_message_t *message, effects_t *ou
         effects_full (out, stint_cause_words (STINT_CAUSE_DISK_STALLED));
         return;
     }
-    s_push_t push = {.core = core, .now = now, .session = session, .message = message};
+    s_push_t push = {.core = core,
+                     .now = now,
+                     .session = session,
+                     .asker = out->asker,
+                     .message = message};
     push.record.kind = RECORD_PUSHED;
     push.record.at = now;
     s_measure (&push);
@@ -402,8 +407,8 @@ core_on_push (core_t *core, int64_t now, stint_message_t *message, effects_t *ou
         return;
     }
     bool valid = s_read_tasks (&push);
-    push.unique =
-        unique_key_look (core, now, push.group, valid ? s_only_terms (&push.record) : NULL);
+    push.unique = unique_key_look (core, out->asker, now, push.group,
+                                   valid ? s_only_terms (&push.record) : NULL);
     if (unique_key_taken (&push.unique)) {
         unique_key_answer (core, &push.unique, now, message, s_disk_full_of (&push), out);
         if (core->producers.producers.count > core->limits.producers)
@@ -438,7 +443,7 @@ core_on_query (core_t *core, int64_t now, stint_message_t *message, effects_t *o
 {
     if (core_on_read (core, message, out) || core_on_peek (core, message, out))
         return;
-    const char *code = query_answer (core, now, message);
+    const char *code = query_answer (core, out->asker, now, message);
     if (code) {
         effects_refuse (out, code,
                         code [0] == 'u' ? "no such task or group"

@@ -44,7 +44,8 @@ uint32_t core_group (core_t *core, stint_bytes_t name);
 
 //  Creates a batch, and its group if necessary. Returns its slot, or 0 when there are too
 //  many batches or groups.
-uint32_t core_batch (core_t *core, int64_t now, stint_bytes_t group, stint_bytes_t name);
+uint32_t core_batch (core_t *core, const right_t *asker, int64_t now, stint_bytes_t group,
+                     stint_bytes_t name);
 
 //  Sends the ends of single tasks to the clients that wait for them, while there is room.
 bool core_tell (core_t *core, effects_t *out);

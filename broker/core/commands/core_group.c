@@ -42,8 +42,8 @@ s_read_settings (const stint_message_t *message, record_settings_t *settings, bo
 //  reason keeps the recorded ones.
 
 static void
-s_note (const core_t *core, int64_t now, const stint_message_t *message, uint32_t found,
-        record_t *record)
+s_note (const core_t *core, const right_t *asker, int64_t now,
+        const stint_message_t *message, uint32_t found, record_t *record)
 {
     const record_settings_t *before = &row_group (core, found)->settings;
     bool stopped = record->settings.paused || record->settings.draining;
@@ -51,7 +51,7 @@ s_note (const core_t *core, int64_t now, const stint_message_t *message, uint32_
     if (stopped && !says && found && (before->paused || before->draining))
         return;
     record->result = stopped ? message->text : (stint_bytes_t){NULL, 0};
-    record->by = stopped ? permission_who (core, message->name) : (stint_bytes_t){NULL, 0};
+    record->by = stopped ? permission_who (asker, message->name) : (stint_bytes_t){NULL, 0};
     record->at = stopped ? now : 0;
 }
 
@@ -77,10 +77,10 @@ s_set_group (core_t *core, int64_t now, const stint_message_t *message, effects_
         effects_full (out, "the broker has as many groups as its limits/groups allows");
     else {
         if (stops)
-            s_note (core, now, message, found, &record);
+            s_note (core, out->asker, now, message, found, &record);
         const record_settings_t before = row_group (core, found)->settings;
         const history_note_t note = {.groups = message->group,
-                                     .by = permission_who (core, message->name)};
+                                     .by = permission_who (out->asker, message->name)};
         apply_now (core, &record);
         history_settings (core, now, &note, found ? &before : NULL, &record.settings,
                           message->text);

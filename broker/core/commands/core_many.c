@@ -49,12 +49,12 @@ s_may (const task_t *task, stp_command_t command, unsigned states)
 //  cancelled the task.
 
 static const char *
-s_cancelled_by (core_t *core)
+s_cancelled_by (core_t *core, const right_t *asker)
 {
-    stint_bytes_t who = permission_who (core, (stint_bytes_t){NULL, 0});
+    stint_bytes_t who = permission_who (asker, (stint_bytes_t){NULL, 0});
     core->words.size = 0;
     stint_words_add (&core->words, who.size > 0 ? "cancelled by " : "");
-    stint_words_add (&core->words, who.size > 0 ? core->asker->name : "");
+    stint_words_add (&core->words, who.size > 0 ? asker->name : "");
     return core->words.text;
 }
 
@@ -97,13 +97,15 @@ s_carry_out (core_t *core, int64_t now, uint32_t slot, stp_command_t command,
     if (command == STP_RETRY && choice->from.size > 0)
         rewind_to (core, now, task, choice->from, choice->use);
     if (command == STP_RETRY)
-        return 1 + dependency_retry (core, now, slot, choice->group, choice->batch);
+        return 1
+               + dependency_retry (core, out->asker, now, slot, choice->group,
+                                   choice->batch);
     if (command == STP_DROP) {
         apply_now (core, &(record_t){.kind = RECORD_DROPPED, .id = task->id});
         core->disk.dropped = true;
     }
     else
-        lease_cancel (core, now, slot, s_cancelled_by (core), out);
+        lease_cancel (core, now, slot, s_cancelled_by (core, out->asker), out);
     return 1;
 }
 
@@ -184,7 +186,10 @@ s_on_one (core_t *core, int64_t now, const stint_message_t *message, effects_t *
     bool undone = s_is_undone (core, task, &any);
     if (may && command == STP_RETRY && (undone || dependency_bars (core, task))) {
         core->words.size = 0;
-        (undone ? rewind_say : dependency_say) (core, task, &core->words);
+        if (undone)
+            rewind_say (core, task, &core->words);
+        else
+            dependency_say (core, out->asker, task, &core->words);
         effects_refuse (out, "invalid", core->words.text)->brief = true;
         return;
     }
@@ -245,14 +250,14 @@ s_choose (const core_t *core, const stint_message_t *message, s_choice_t *choice
 //  task is not retried while one that it depends on rules it out.
 
 static bool
-s_chosen (const core_t *core, int64_t now, uint32_t slot, stp_command_t command,
-          const s_choice_t *choice)
+s_chosen (const core_t *core, const right_t *asker, int64_t now, uint32_t slot,
+          stp_command_t command, const s_choice_t *choice)
 {
     const task_t *task = row_task (core, slot);
     return task->group == choice->group && (!choice->batch || task->batch == choice->batch)
            && s_may (task, command, choice->states)
            && (!choice->failed || reasons_picks (&core->reasons, slot, &choice->reason))
-           && scope_task (core, core->asker, slot) && s_has_step (core, task, choice)
+           && scope_task (core, asker, slot) && s_has_step (core, task, choice)
            && (command != STP_RETRY
                || (unique_key_may_retry (core, now, task) && !dependency_bars (core, task)
                    && !s_is_undone (core, task, choice)));
@@ -272,7 +277,7 @@ s_on_all (core_t *core, int64_t now, const stint_message_t *message, effects_t *
     for (int count = 0; id < end && done < MANY_MAX && count < LOOKUPS_MAX; count++) {
         uint32_t slot = tasks_find (&core->tasks, id);
         id = batch_skip (batch, &core->tasks, id + 1, end);
-        if (!slot || !s_chosen (core, now, slot, message->command, &choice))
+        if (!slot || !s_chosen (core, out->asker, now, slot, message->command, &choice))
             continue;
         done += s_carry_out (core, now, slot, message->command, &choice, out);
     }

@@ -134,7 +134,8 @@ core_on_mark (core_t *core, int64_t now, stint_message_t *message, effects_t *ou
 {
     const marks_t *marks = &core->history.marks;
     uint64_t operation = word_place (message->operation, "set|remove|began|ended");
-    record_t record = {.kind = RECORD_MARK, .by = permission_who (core, message->name)};
+    record_t record = {.kind = RECORD_MARK,
+                       .by = permission_who (out->asker, message->name)};
     const char *fault = s_read (message, operation, &record);
     uint32_t slot = fault ? 0 : marks_find (marks, &record);
     bool holds = slot && marks->rows.pool [slot].until > history_wall (core, now);

@@ -325,7 +325,8 @@ static const struct {
 };
 
 void
-history_order (core_t *core, int64_t now, const stint_message_t *message)
+history_order (core_t *core, const right_t *asker, int64_t now,
+               const stint_message_t *message)
 {
     size_t row = 0, rows = sizeof s_orders / sizeof *s_orders;
     while (row < rows
@@ -334,14 +335,14 @@ history_order (core_t *core, int64_t now, const stint_message_t *message)
         row++;
     if (row == rows)
         return;
-    history_note_t note = {EVENT_ORDER, .by = permission_who (core, stint_bytes_of (""))};
+    history_note_t note = {EVENT_ORDER, .by = permission_who (asker, stint_bytes_of (""))};
     if (message->command != STP_LOCK)  //  The right to a lock is no right to a group
         note.groups = message->group;
     stint_words_t words = {.size = 0};
     stint_words_add (&words, s_orders [row].before);
     if (message->command == STP_GROUP) {
         note.kind = EVENT_GROUP;
-        note.by = permission_who (core, message->name);
+        note.by = permission_who (asker, message->name);
     }
     else if (message->name.size > 0)
         s_add_bytes (&words, message->name);

@@ -43,7 +43,8 @@ void history_settings (core_t *core, int64_t now, const history_note_t *note,
 void history_defaults (core_t *core, int64_t now, const record_settings_t *defaults);
 
 //  A message was accepted. Records it if it is the order of a person.
-void history_order (core_t *core, int64_t now, const stint_message_t *message);
+void history_order (core_t *core, const right_t *asker, int64_t now,
+                    const stint_message_t *message);
 
 //  A mark was set, or removed if `until` is 0. For an alert, that is its beginning or end.
 void history_mark (core_t *core, int64_t now, const record_t *mark, stint_bytes_t by);

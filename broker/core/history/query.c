@@ -56,11 +56,11 @@ s_next_group (const char **list)
 }
 
 static bool
-s_sees (const core_t *core, const event_t *event)
+s_sees (const right_t *asker, const event_t *event)
 {
     const char *list = event->groups;
     do {
-        if (!s_may_read (core->asker, s_kinds [event->kind].readers, s_next_group (&list)))
+        if (!s_may_read (asker, s_kinds [event->kind].readers, s_next_group (&list)))
             return false;
     } while (*list);
     return true;
@@ -99,13 +99,14 @@ s_affects_task (const core_t *core, const event_t *event, uint64_t id)
 }
 
 static bool
-s_wants (const core_t *core, const stint_message_t *message, const event_t *event)
+s_wants (const core_t *core, const right_t *asker, const stint_message_t *message,
+         const event_t *event)
 {
     return (message->group.size == 0 || s_affects (event, message->group))
            && (!message->worker || event->worker == message->worker)
            && (message->name.size == 0 || word_is (message->name, event->name))
            && (!message->id || s_affects_task (core, event, message->id))
-           && s_sees (core, event);
+           && s_sees (asker, event);
 }
 
 static void
@@ -167,7 +168,8 @@ s_is_lost (const core_t *core, uint32_t place, int64_t wall)
 //  Lists the first events above `a`, or without `a` the last ones.
 
 static void
-s_events (core_t *core, const stint_message_t *message, bool lost, int64_t wall)
+s_events (core_t *core, const right_t *asker, const stint_message_t *message, bool lost,
+          int64_t wall)
 {
     const events_t *events = &core->history.events;
     bool forward = stint_wire_has (message, 'a');
@@ -177,7 +179,7 @@ s_events (core_t *core, const stint_message_t *message, bool lost, int64_t wall)
     uint32_t places [QUERY_ROWS_MAX], count = 0;
     for (uint32_t step = 0; step < events->rows.count - first && count < limit; step++) {
         uint32_t place = forward ? first + step : events->rows.count - 1 - step;
-        if (s_wants (core, message, events_at (events, place))
+        if (s_wants (core, asker, message, events_at (events, place))
             && (!lost || s_is_lost (core, place, wall)))
             places [count++] = place;
     }
@@ -210,7 +212,7 @@ s_write_mark (stint_writer_t *out, const mark_t *mark)
 //  Lists the marks of a group together with those of the whole broker, or all marks.
 
 static void
-s_marks (core_t *core, stint_bytes_t group, int64_t wall)
+s_marks (core_t *core, const right_t *asker, stint_bytes_t group, int64_t wall)
 {
     const mark_pool_t *marks = &core->history.marks.rows;
     stint_write_text (&core->state, "marks");
@@ -221,7 +223,7 @@ s_marks (core_t *core, stint_bytes_t group, int64_t wall)
         bool of_alert = mark->kind == MARK_SEEN || mark->kind == MARK_ALERT;
         if (mark->until <= wall
             || (group.size > 0 && mark->group [0] && !word_is (group, mark->group))
-            || !s_may_read (core->asker, of_alert ? S_TASKS : S_ANY,
+            || !s_may_read (asker, of_alert ? S_TASKS : S_ANY,
                             stint_bytes_of (mark->group)))
             continue;
         s_write_mark (&core->state, mark);
@@ -237,36 +239,36 @@ s_marks (core_t *core, stint_bytes_t group, int64_t wall)
 //  asked for, or the asker may see it if none was.
 
 static bool
-s_counts (const core_t *core, stint_bytes_t asked, const char *name)
+s_counts (const right_t *asker, stint_bytes_t asked, const char *name)
 {
     return asked.size > 0 ? word_is (asked, name)
-                          : right_sees (core->asker, stint_bytes_of (name));
+                          : right_sees (asker, stint_bytes_of (name));
 }
 
 static bool
-s_wants_all (const core_t *core, stint_bytes_t group)
+s_wants_all (const right_t *asker, stint_bytes_t group)
 {
-    return group.size == 0
-           && (!core->asker || right_sees (core->asker, stint_bytes_of ("*")));
+    return group.size == 0 && (!asker || right_sees (asker, stint_bytes_of ("*")));
 }
 
 static period_counts_t
-s_open_counts (const core_t *core, stint_bytes_t group)
+s_open_counts (const core_t *core, const right_t *asker, stint_bytes_t group)
 {
     const periods_t *periods = &core->history.periods;
     period_counts_t counts = {{0}};
-    if (s_wants_all (core, group))
+    if (s_wants_all (asker, group))
         return periods_counts (periods, &core->groups, 0);
     for (uint32_t slot = 1; slot <= core->groups.groups.used; slot++) {
         period_counts_t own = periods_counts (periods, &core->groups, slot);
-        if (period_any (&own) && s_counts (core, group, row_group (core, slot)->name))
+        if (period_any (&own) && s_counts (asker, group, row_group (core, slot)->name))
             period_add (&counts, &own);
     }
     return counts;
 }
 
 static period_counts_t
-s_closed_counts (const core_t *core, stint_bytes_t group, uint32_t scale, int64_t at)
+s_closed_counts (const core_t *core, const right_t *asker, stint_bytes_t group,
+                 uint32_t scale, int64_t at)
 {
     const period_t *period = &core->history.periods.rows.pool [periods_slot (scale, at)];
     period_counts_t counts = {{0}};
@@ -274,10 +276,10 @@ s_closed_counts (const core_t *core, stint_bytes_t group, uint32_t scale, int64_
     if (period->at != at)
         return counts;
     period_unpack (&sums, stint_writer_bytes (&period->packed));
-    if (s_wants_all (core, group))
+    if (s_wants_all (asker, group))
         return sums.all;
     for (uint32_t index = 0; index < sums.count; index++) {
-        if (s_counts (core, group, sums.groups [index].name))
+        if (s_counts (asker, group, sums.groups [index].name))
             period_add (&counts, &sums.groups [index].counts);
     }
     return counts;
@@ -295,11 +297,12 @@ s_write_period (stint_writer_t *out, int64_t at, const period_counts_t *counts)
 }
 
 static void
-s_scale (core_t *core, stint_bytes_t group, uint32_t scale, int64_t wall)
+s_scale (core_t *core, const right_t *asker, stint_bytes_t group, uint32_t scale,
+         int64_t wall)
 {
     stint_writer_t *out = &core->state;
     int64_t span = period_scales [scale].span_ms;
-    period_counts_t open = s_open_counts (core, group);
+    period_counts_t open = s_open_counts (core, asker, group);
     stint_write_text (out, period_scales [scale].name);
     size_t map = stint_write_map_open (out);
     query_number (out, "span", (uint64_t) span);
@@ -308,7 +311,7 @@ s_scale (core_t *core, stint_bytes_t group, uint32_t scale, int64_t wall)
     uint32_t count = 0;
     int64_t first = wall / span - (period_scales [scale].count - 1);
     for (int64_t index = first > 0 ? first : 0; index <= wall / span; index++) {
-        period_counts_t counts = s_closed_counts (core, group, scale, index * span);
+        period_counts_t counts = s_closed_counts (core, asker, group, scale, index * span);
         if (index == core->history.periods.open / span)
             period_add (&counts, &open);
         if (!period_any (&counts))
@@ -321,7 +324,8 @@ s_scale (core_t *core, stint_bytes_t group, uint32_t scale, int64_t wall)
 }
 
 bool
-query_history (core_t *core, int64_t now, const stint_message_t *message)
+query_history (core_t *core, const right_t *asker, int64_t now,
+               const stint_message_t *message)
 {
     int64_t wall = history_wall (core, now);
     bool lost = word_is (message->operation, "lost");
@@ -331,12 +335,12 @@ query_history (core_t *core, int64_t now, const stint_message_t *message)
         return false;
     size_t map = stint_write_map_open (&core->state);
     if (events)
-        s_events (core, message, lost, wall);
+        s_events (core, asker, message, lost, wall);
     else if (marks)
-        s_marks (core, message->group, wall);
+        s_marks (core, asker, message->group, wall);
     else {
         for (uint32_t scale = 0; scale < PERIOD_SCALES; scale++)
-            s_scale (core, message->group, scale, apply_period_time (core, now));
+            s_scale (core, asker, message->group, scale, apply_period_time (core, now));
     }
     query_number (&core->state, "now", (uint64_t) wall);
     stint_write_map_close (&core->state, map);

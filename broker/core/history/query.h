@@ -8,6 +8,7 @@
 
 //  Writes the answer to one of these queries. Its group need not exist any more. Returns
 //  false for any other query.
-bool query_history (core_t *core, int64_t now, const stint_message_t *message);
+bool query_history (core_t *core, const right_t *asker, int64_t now,
+                    const stint_message_t *message);
 
 #endif

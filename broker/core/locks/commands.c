@@ -54,15 +54,15 @@ s_read (const stint_message_t *message, record_t *record)
 //  but keeps a last word such as "web1/4711", which is the machine and the process.
 
 static stint_bytes_t
-s_holder (const core_t *core, stint_bytes_t said, uint8_t name [STINT_GROUP_MAX])
+s_holder (const right_t *asker, stint_bytes_t said, uint8_t name [STINT_GROUP_MAX])
 {
     static const char on [] = {' ', 'o', 'n', ' '};
-    stint_bytes_t who = permission_who (core, said);
+    stint_bytes_t who = permission_who (asker, said);
     size_t size = 0;
     bool place = false;
     for (; size < said.size && said.data [said.size - 1 - size] != ' '; size++)
         place |= said.data [said.size - 1 - size] == '/';
-    if (!core->asker || !place || who.size + sizeof on + size > STINT_GROUP_MAX)
+    if (!asker || !place || who.size + sizeof on + size > STINT_GROUP_MAX)
         return who;
     memcpy (name, who.data, who.size);
     memcpy (name + who.size, on, sizeof on);
@@ -77,7 +77,7 @@ s_take (core_t *core, int64_t now, uint32_t session, const stint_message_t *mess
     record_t record = {.kind = RECORD_LOCK, .at = now};
     const char *fault = s_read (message, &record);
     uint8_t name [STINT_GROUP_MAX];
-    record.by = s_holder (core, record.by, name);
+    record.by = s_holder (out->asker, record.by, name);
     locks_t *locks = &core->locks;
     uint32_t lock = locks_find (locks, message->name);
     uint32_t slot = lock ? locks_locker (locks, lock, message->worker) : 0;

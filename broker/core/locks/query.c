@@ -54,7 +54,8 @@ s_lock (core_t *core, const lock_t *lock, bool all, int64_t now)
 //  Lists locks in the order of their slots, beginning after slot `a`.
 
 void
-query_locks (core_t *core, const stint_message_t *message, int64_t now)
+query_locks (core_t *core, const right_t *asker, const stint_message_t *message,
+             int64_t now)
 {
     const lock_pool_t *locks = &core->locks.locks;
     bool named = message->name.size > 0;
@@ -64,7 +65,7 @@ query_locks (core_t *core, const stint_message_t *message, int64_t now)
         query_only (&rows, locks_find (&core->locks, message->name));
     for (uint32_t slot; (slot = query_next (&rows));) {
         const lock_t *lock = &locks->pool [slot];
-        if (!lock->key || !permission_sees_name (core, stint_bytes_of (lock->name)))
+        if (!lock->key || !permission_sees_name (asker, stint_bytes_of (lock->name)))
             continue;
         s_lock (core, lock, named, now);
         rows.count++;

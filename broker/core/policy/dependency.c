@@ -80,7 +80,7 @@ s_on_task (dependency_t *self, s_list_t *list, uint64_t id, int64_t number)
         return "after of a task names a task that is not before it in the same push";
     uint32_t slot = tasks_find (&core->tasks, (uint64_t) number);
     const task_t *task = row_task (core, slot);
-    if (!slot || !scope_task (core, core->asker, slot))
+    if (!slot || !scope_task (core, self->asker, slot))
         return s_refuse (self, (uint64_t) number,
                          "a task is to run after a task that does not exist: its number is "
                          "wrong, or its result was collected or has expired");
@@ -100,7 +100,7 @@ s_on_batch (dependency_t *self, s_list_t *list, uint64_t number)
     const core_t *core = self->core;
     uint32_t slot = batch_alias_find (&core->batches, number);
     const batch_t *batch = row_batch (core, slot);
-    if (!slot || !scope_batch (core, core->asker, slot))
+    if (!slot || !scope_batch (core, self->asker, slot))
         return s_refuse (self, number,
                          "a task is to run after a batch that does not exist");
     if (batch->id == self->batch)
@@ -266,11 +266,11 @@ s_root (const core_t *core, uint64_t key)
 //  Returns true when the sender may see a task or batch on which others depend.
 
 static bool
-s_shown (const core_t *core, uint64_t key)
+s_shown (const core_t *core, const right_t *asker, uint64_t key)
 {
     uint32_t slot = key & 1 ? batches_find (&core->batches, key >> 1)
                             : tasks_find (&core->tasks, key >> 1);
-    return slot && (key & 1 ? scope_batch : scope_task) (core, core->asker, slot);
+    return slot && (key & 1 ? scope_batch : scope_task) (core, asker, slot);
 }
 
 static void
@@ -288,13 +288,14 @@ s_name_root (const core_t *core, uint64_t key, stint_words_t *out)
 }
 
 void
-dependency_say (const core_t *core, const task_t *task, stint_words_t *out)
+dependency_say (const core_t *core, const right_t *asker, const task_t *task,
+                stint_words_t *out)
 {
     uint64_t broken = s_look (core, task).broken;
     uint64_t root = s_root (core, broken);
     if (!broken)
         stint_words_add (out, "all that it waits for ended well, and it runs only if not");
-    else if (!s_shown (core, root))
+    else if (!s_shown (core, asker, root))
         stint_words_add (out, "a task that it waits for did not end well");
     else {
         stint_words_add (out, "it waits for ");

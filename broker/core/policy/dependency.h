@@ -10,12 +10,13 @@
 //  The state of a push while its dependencies are checked.
 
 typedef struct {
-    core_t *core;    //  The core
-    uint64_t first;  //  Number of the push's first task
-    uint64_t batch;  //  Number of the push's batch; 0: none
-    uint32_t waits;  //  Dependencies of the push so far
-    bool full;       //  The push is refused because the table of dependencies is full
-    uint64_t named;  //  Task or batch because of which the push is refused; 0: none
+    core_t *core;          //  The core
+    const right_t *asker;  //  Rights of the client; null: all rights
+    uint64_t first;        //  Number of the push's first task
+    uint64_t batch;        //  Number of the push's batch; 0: none
+    uint32_t waits;        //  Dependencies of the push so far
+    bool full;             //  The push is refused because the table of dependencies is full
+    uint64_t named;        //  Task or batch because of which the push is refused; 0: none
 } dependency_t;
 
 //  Looks up the dependencies of the tasks of a push, and adds to each task which of its
@@ -35,7 +36,8 @@ bool dependency_bars (const core_t *core, const task_t *task);
 
 //  Writes why a retry of such a task would be in vain, and which task to retry instead.
 //  Does not name tasks and batches that the sender may not see.
-void dependency_say (const core_t *core, const task_t *task, stint_words_t *out);
+void dependency_say (const core_t *core, const right_t *asker, const task_t *task,
+                     stint_words_t *out);
 
 //  Makes room in the open block for two records: the end of a task or the change of a
 //  batch, with `bytes` bytes of payload, and the end of the batch. A crash must not lose

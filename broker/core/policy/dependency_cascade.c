@@ -48,7 +48,8 @@ s_follow (core_t *core, int64_t now)
 }
 
 uint64_t
-dependency_retry (core_t *core, int64_t now, uint32_t slot, uint32_t group, uint32_t batch)
+dependency_retry (core_t *core, const right_t *asker, int64_t now, uint32_t slot,
+                  uint32_t group, uint32_t batch)
 {
     uint64_t followers = 0;
     s_retry (core, now, slot);
@@ -56,8 +57,7 @@ dependency_retry (core_t *core, int64_t now, uint32_t slot, uint32_t group, uint
         uint32_t next = s_follow (core, now);
         const task_t *task = row_task (core, next);
         followers += next && (!group || task->group == group)
-                     && (!batch || task->batch == batch)
-                     && scope_task (core, core->asker, next);
+                     && (!batch || task->batch == batch) && scope_task (core, asker, next);
     }
     return followers;
 }

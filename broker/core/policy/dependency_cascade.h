@@ -11,8 +11,8 @@
 //  its batch, and so on: as many at once as dependency_doom, which retries the others.
 //  Returns how many of the other tasks were retried at once, and are of the group and batch
 //  with these slots (batch 0: any); tasks that the sender may not see do not count.
-uint64_t dependency_retry (core_t *core, int64_t now, uint32_t slot, uint32_t group,
-                           uint32_t batch);
+uint64_t dependency_retry (core_t *core, const right_t *asker, int64_t now, uint32_t slot,
+                           uint32_t group, uint32_t batch);
 
 //  Continues retries that a crash has interrupted: dependency_doom retries the tasks that
 //  are still cancelled because of a retried one. Called when all blocks are replayed.

@@ -17,6 +17,7 @@
 #define BROKER_EFFECTS_H
 
 #include "broker/core/journal/journal.h"
+#include "broker/core/state/right.h"
 #include "common/proto/stint_wire.h"
 
 #define EFFECTS_MAX 8400    //  Most replies of one run
@@ -86,8 +87,9 @@ typedef struct {
 _Static_assert(sizeof (reply_t) <= 64, "a reply fits a cache line");
 
 typedef struct {
-    uint32_t session;  //  Sender of the message that is being answered
-    uint64_t request;  //  Number of its request
+    uint32_t session;      //  Sender of the message that is being answered
+    const right_t *asker;  //  Rights of the sender; null: all rights
+    uint64_t request;      //  Number of its request
     reply_t replies [EFFECTS_MAX];
     size_t count;
 } effects_t;

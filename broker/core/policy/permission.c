@@ -210,9 +210,9 @@ permission_refuse (core_t *core, uint32_t session, stint_message_t *message, eff
 }
 
 const char *
-permission_too_large (const core_t *core, uint64_t tasks, uint64_t bytes)
+permission_too_large (const right_t *asker, uint64_t tasks, uint64_t bytes)
 {
-    const right_t *right = core->asker;
+    const right_t *right = asker;
     if (right && right->max_tasks && tasks > right->max_tasks)
         return "one push has more tasks than the key's max_tasks: push fewer at once";
     if (right && right->max_bytes && bytes > right->max_bytes)
@@ -221,9 +221,9 @@ permission_too_large (const core_t *core, uint64_t tasks, uint64_t bytes)
 }
 
 const char *
-permission_full (const core_t *core, uint64_t tasks, uint64_t bytes)
+permission_full (const core_t *core, const right_t *asker, uint64_t tasks, uint64_t bytes)
 {
-    const right_t *right = core->asker;
+    const right_t *right = asker;
     if (!right || (!right->max_tasks && !right->max_bytes))
         return NULL;
     const accounts_t *accounts = &core->groups.kinds.accounts;
@@ -237,16 +237,16 @@ permission_full (const core_t *core, uint64_t tasks, uint64_t bytes)
 }
 
 stint_bytes_t
-permission_who (const core_t *core, stint_bytes_t said)
+permission_who (const right_t *asker, stint_bytes_t said)
 {
-    return core->asker ? stint_bytes_of (core->asker->name) : said;
+    return asker ? stint_bytes_of (asker->name) : said;
 }
 
 void
-permission_sign (const core_t *core, terms_t *terms)
+permission_sign (const right_t *asker, terms_t *terms)
 {
-    if (core->asker)
-        terms->by = stint_bytes_of (core->asker->name);
+    if (asker)
+        terms->by = stint_bytes_of (asker->name);
 }
 
 bool
@@ -262,14 +262,13 @@ permission_claims (const core_t *core, uint32_t session, uint64_t id)
 }
 
 bool
-permission_sees_name (const core_t *core, stint_bytes_t name)
+permission_sees_name (const right_t *asker, stint_bytes_t name)
 {
-    return !core->asker || right_sees (core->asker, name);
+    return !asker || right_sees (asker, name);
 }
 
 bool
-permission_sees (const core_t *core, uint32_t group)
+permission_sees (const core_t *core, const right_t *asker, uint32_t group)
 {
-    return !core->asker
-           || right_sees (core->asker, stint_bytes_of (row_group (core, group)->name));
+    return !asker || right_sees (asker, stint_bytes_of (row_group (core, group)->name));
 }

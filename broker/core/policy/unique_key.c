@@ -28,18 +28,19 @@ s_free (core_t *core, uint32_t slot)
 //  sender may see the task; otherwise 0.
 
 static uint32_t
-s_waiting (const core_t *core, const unique_t *key)
+s_waiting (const core_t *core, const right_t *asker, const unique_t *key)
 {
     uint32_t slot = tasks_find (&core->tasks, key->task);
     const task_t *task = row_task (core, slot);
     bool waits = task->state == STINT_READY || task->state == STINT_DELAYED
                  || task->state == STINT_BLOCKED;
-    bool may = slot && scope_task (core, core->asker, slot);
+    bool may = slot && scope_task (core, asker, slot);
     return key->uses == 1 && may && waits && task->attempts == 0 ? slot : 0;
 }
 
 unique_key_t
-unique_key_look (const core_t *core, int64_t now, uint32_t group, const terms_t *terms)
+unique_key_look (const core_t *core, const right_t *asker, int64_t now, uint32_t group,
+                 const terms_t *terms)
 {
     unique_key_t self = {.asks = terms && terms->unique.size > 0};
     if (!self.asks)
@@ -53,7 +54,7 @@ unique_key_look (const core_t *core, int64_t now, uint32_t group, const terms_t 
     if (self.slot && key->uses == 0 && key->until <= now)
         self.slot = 0;
     if (self.slot && self.then == TERMS_REPLACE)
-        self.task = s_waiting (core, key);
+        self.task = s_waiting (core, asker, key);
     return self;
 }
 
@@ -102,11 +103,12 @@ unique_key_replace (core_t *core, const unique_key_t *self, int64_t now, uint64_
 }
 
 uint64_t
-unique_key_task (const core_t *core, uint32_t group, stint_bytes_t text)
+unique_key_task (const core_t *core, const right_t *asker, uint32_t group,
+                 stint_bytes_t text)
 {
     uint32_t key = group ? uniques_find (&core->uniques, group, text) : 0;
     uint32_t slot = tasks_find (&core->tasks, core->uniques.keys.pool [key].task);
-    return slot && scope_task (core, core->asker, slot) ? row_task (core, slot)->id : 0;
+    return slot && scope_task (core, asker, slot) ? row_task (core, slot)->id : 0;
 }
 
 //  ---------------------------------------------------------------------------------

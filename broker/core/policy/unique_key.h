@@ -22,8 +22,8 @@ typedef struct {
 //  Looks up the unique key of a push with one task. A reservation of the key that has
 //  expired does not count. `terms` is null for a push of several tasks, which has no unique
 //  key. Changes nothing.
-unique_key_t unique_key_look (const core_t *core, int64_t now, uint32_t group,
-                              const terms_t *terms);
+unique_key_t unique_key_look (const core_t *core, const right_t *asker, int64_t now,
+                              uint32_t group, const terms_t *terms);
 
 //  Returns true when a push must not create a task, because its unique key is taken.
 bool unique_key_taken (const unique_key_t *self);
@@ -53,6 +53,7 @@ void unique_key_refuse_retry (const core_t *core, int64_t now, const task_t *tas
 bool unique_key_sweep (core_t *core, int64_t now);
 
 //  Returns the number of the task that has a unique key, if the sender may see it; or 0.
-uint64_t unique_key_task (const core_t *core, uint32_t group, stint_bytes_t text);
+uint64_t unique_key_task (const core_t *core, const right_t *asker, uint32_t group,
+                          stint_bytes_t text);
 
 #endif

@@ -167,7 +167,7 @@ s_explain_keys (explain_t *self)
     const lane_key_t *key = NULL;
     s_explain_disk_full (self);
     if (self->task || (!settings.key_tasks && !settings.key_bytes)
-        || !scope_group (self->core, self->core->asker, self->slot))
+        || !scope_group (self->core, self->asker, self->slot))
         return;
     uint32_t count = s_count (self, &settings, &key);
     if (count == 0)
@@ -333,7 +333,7 @@ s_explain_put_off (explain_t *self)
 static void
 s_explain_all_put_off (explain_t *self)
 {
-    query_put_off_t found = query_put_off (self->core, self->slot);
+    query_put_off_t found = query_put_off (self->core, self->asker, self->slot);
     if (self->task || found.count == 0)
         return;
     stint_cause_put_off (&self->words, found.count, NULL, found.longest);
@@ -464,7 +464,7 @@ s_order (explain_t *self)
     if (task->state != STINT_BLOCKED || !task_list_linked (pool, (uint32_t) (task - pool)))
         return;
     const task_t *before = &pool [order->current];
-    bool named = scope_task (self->core, self->core->asker, order->current);
+    bool named = scope_task (self->core, self->asker, order->current);
     explain_add (self, named ? "task " : "another task");
     if (named)
         stint_words_number (&self->words, before->id);
@@ -758,18 +758,21 @@ s_ahead (const explain_t *self)
 }
 
 static explain_t
-s_begin (core_t *core, int64_t now, uint32_t group)
+s_begin (core_t *core, const right_t *asker, int64_t now, uint32_t group)
 {
     core->state.size = 0;
-    return (explain_t){
-        .core = core, .now = now, .slot = group, .group = row_group (core, group)};
+    return (explain_t){.core = core,
+                       .asker = asker,
+                       .now = now,
+                       .slot = group,
+                       .group = row_group (core, group)};
 }
 
 uint32_t
-explain_task (core_t *core, int64_t now, uint32_t slot)
+explain_task (core_t *core, const right_t *asker, int64_t now, uint32_t slot)
 {
     const task_t *task = row_task (core, slot);
-    explain_t self = s_begin (core, now, task->group);
+    explain_t self = s_begin (core, asker, now, task->group);
     self.task = task;
     record_settings_t settings = groups_settings (&core->groups, task->group);
     size_t map = stint_write_map_open (&core->state);
@@ -794,13 +797,13 @@ explain_task (core_t *core, int64_t now, uint32_t slot)
 }
 
 static void
-s_explain_group (core_t *core, int64_t now, uint32_t slot)
+s_explain_group (core_t *core, const right_t *asker, int64_t now, uint32_t slot)
 {
-    explain_t self = s_begin (core, now, slot);
+    explain_t self = s_begin (core, asker, now, slot);
     size_t map = stint_write_map_open (&core->state);
     explain_text (&self, "group", self.group->name);
     explain_number (&self, "delayed", self.group->counts [STINT_DELAYED]);
-    explain_number (&self, "waits", query_waits (core, slot, now).count);
+    explain_number (&self, "waits", query_waits (core, asker, slot, now).count);
     explain_number (&self, "blocked", self.group->counts [STINT_BLOCKED]);
     explain_number (&self, "ready", self.group->counts [STINT_READY]);
     explain_number (&self, "running", self.group->counts [STINT_RUNNING]);
@@ -811,12 +814,13 @@ s_explain_group (core_t *core, int64_t now, uint32_t slot)
 }
 
 bool
-explain_answer (core_t *core, int64_t now, uint64_t id, uint32_t group)
+explain_answer (core_t *core, const right_t *asker, int64_t now, uint64_t id,
+                uint32_t group)
 {
     uint32_t slot = tasks_find (&core->tasks, id);
     if (slot)
-        explain_task (core, now, slot);
+        explain_task (core, asker, now, slot);
     else if (id == 0 && group)
-        s_explain_group (core, now, group);
+        s_explain_group (core, asker, now, group);
     return slot || (id == 0 && group);
 }

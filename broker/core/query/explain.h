@@ -14,14 +14,15 @@
 
 //  Writes the answer to `explain` in the format of PROTOCOL.md: about the task with this
 //  number, or with id 0 about a group. Returns false when the task or group does not exist.
-bool explain_answer (core_t *core, int64_t now, uint64_t id, uint32_t group);
+bool explain_answer (core_t *core, const right_t *asker, int64_t now, uint64_t id,
+                     uint32_t group);
 
 //  Writes why the task in a slot does not run, in the format of PROTOCOL.md. Returns how
 //  many reasons there are.
-uint32_t explain_task (core_t *core, int64_t now, uint32_t slot);
+uint32_t explain_task (core_t *core, const right_t *asker, int64_t now, uint32_t slot);
 
 //  Returns why a worker can run no task at present. Returns "" if it can, or if the asker
 //  may not see all tasks of its groups, because the reason may tell of them.
-const char *explain_unable (const core_t *core, uint32_t slot);
+const char *explain_unable (const core_t *core, const right_t *asker, uint32_t slot);
 
 #endif

@@ -10,15 +10,16 @@
 #define EXPLAIN_LOOKS_MAX 4096  //  Most workers, or waiting tasks, counted
 
 typedef struct {
-    core_t *core;         //  The state that is explained
-    int64_t now;          //  Current time
-    const task_t *task;   //  The task; null: the whole group
-    uint32_t slot;        //  Slot of the group
-    group_t *group;       //  The group
-    stint_words_t words;  //  Sentence of the current gate
-    uint32_t gates;       //  Number of gates written
-    size_t gate_at;       //  Position of the last gate in the answer
-    uint64_t start;       //  Least delay before a start, in ms
+    core_t *core;          //  The state that is explained
+    const right_t *asker;  //  Rights of the client; null: all rights
+    int64_t now;           //  Current time
+    const task_t *task;    //  The task; null: the whole group
+    uint32_t slot;         //  Slot of the group
+    group_t *group;        //  The group
+    stint_words_t words;   //  Sentence of the current gate
+    uint32_t gates;        //  Number of gates written
+    size_t gate_at;        //  Position of the last gate in the answer
+    uint64_t start;        //  Least delay before a start, in ms
 } explain_t;
 
 //  Write a name and its value.

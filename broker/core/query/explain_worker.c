@@ -40,7 +40,7 @@ s_unable (const explain_t *self)
     uint32_t starter = 0;
     for (int looks = 0; slot && looks < EXPLAIN_LOOKS_MAX; looks++) {
         if (s_explain_serves (self, slot)) {
-            if (pool [slot].unable.at && *explain_unable (self->core, slot))
+            if (pool [slot].unable.at && *explain_unable (self->core, self->asker, slot))
                 return slot;
             starter = s_starts (self, slot) ? slot : starter;
         }
@@ -58,7 +58,7 @@ s_say_unable (explain_t *self, uint32_t slot)
     bool starts = s_starts (self, slot);
     explain_add (self, starts ? "no worker serves the group; the pool " : "worker ");
     explain_add (self, *session->name ? session->name : "?");
-    const char *why = explain_unable (self->core, slot);
+    const char *why = explain_unable (self->core, self->asker, slot);
     if (!*why)
         explain_add (self, " starts workers on demand, and none has connected yet");
     else {
@@ -290,13 +290,13 @@ explain_suspect (explain_t *self)
 }
 
 const char *
-explain_unable (const core_t *core, uint32_t slot)
+explain_unable (const core_t *core, const right_t *asker, uint32_t slot)
 {
     const session_t *session = row_session (core, slot);
     const subscription_t *own = sessions_subscriptions (&core->sessions, slot);
     for (uint32_t index = 0; index < session->groups; index++) {
-        if (!permission_sees (core, own [index].group)
-            || !scope_group (core, core->asker, own [index].group))
+        if (!permission_sees (core, asker, own [index].group)
+            || !scope_group (core, asker, own [index].group))
             return "";
     }
     return session->unable.text;

@@ -13,7 +13,7 @@
 //  A worker that can run no task at present.
 
 #define FIELDS_OF_UNABLE(NUMBER, TEXT, PART)                                               \
-    TEXT (unable, explain_unable (core, slot),                                             \
+    TEXT (unable, explain_unable (core, asker, slot),                                      \
           "reason; empty unless the access key can see all tasks of the worker's groups")  \
     NUMBER (unable_for, query_span (session->unable.at, now), "milliseconds in this state")
 

@@ -21,7 +21,7 @@
     NUMBER (sessions, core->sessions.heard.count, "connected clients and workers")         \
     NUMBER (workers, core->sessions.workers, "connected workers")                          \
     NUMBER (heartbeat, core->sessions.pace.told_ms, "heartbeat interval")                  \
-    NUMBER (hides, s_hides (core),                                                         \
+    NUMBER (hides, s_hides (core, asker),                                                  \
             "1: the access key cannot see all tasks of at least one group")                \
     PART (store, s_store (core), "store statistics, as a map")
 

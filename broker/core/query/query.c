@@ -46,7 +46,8 @@ s_reason (core_t *core, const reason_t *reason, int64_t now)
 //  if it belongs to a group in which the asker may not see the tasks of other keys.
 
 static void
-s_query_failures (core_t *core, uint32_t group, const stint_message_t *message, int64_t now)
+s_query_failures (core_t *core, const right_t *asker, uint32_t group,
+                  const stint_message_t *message, int64_t now)
 {
     const reason_pool_t *reasons = &core->reasons.reasons;
     bool hides = false;
@@ -58,8 +59,8 @@ s_query_failures (core_t *core, uint32_t group, const stint_message_t *message, 
         const reason_t *reason = &reasons->pool [slot];
         if (!reason->key || (group && reason->group != group))
             continue;
-        if (!permission_sees (core, reason->group)
-            || !scope_group (core, core->asker, reason->group)) {
+        if (!permission_sees (core, asker, reason->group)
+            || !scope_group (core, asker, reason->group)) {
             hides = true;
             continue;
         }
@@ -125,7 +126,8 @@ s_group_histograms (core_t *core, const group_t *group)
 //  have not started since the broker did are omitted.
 
 static void
-s_query_histograms (core_t *core, uint32_t group, const stint_message_t *message)
+s_query_histograms (core_t *core, const right_t *asker, uint32_t group,
+                    const stint_message_t *message)
 {
     const group_pool_t *groups = &core->groups.groups;
     stint_writer_t *out = &core->state;
@@ -137,7 +139,7 @@ s_query_histograms (core_t *core, uint32_t group, const stint_message_t *message
     query_rows_t rows = query_open (out, "groups", message->after, groups->used);
     for (uint32_t slot; (slot = query_next (&rows));) {
         if (groups->pool [slot].used && (!group || slot == group)
-            && permission_sees (core, slot))
+            && permission_sees (core, asker, slot))
             rows.count += s_group_histograms (core, &groups->pool [slot]);
     }
     query_close (&rows);
@@ -201,11 +203,11 @@ s_query_longest (core_t *core, uint32_t slot, bool *searched)
 }
 
 static void
-s_query_write_longest (core_t *core, const task_t *task, int64_t now)
+s_query_write_longest (core_t *core, const right_t *asker, const task_t *task, int64_t now)
 {
     stint_writer_t *out = &core->state;
     const group_t *group = row_group (core, task->group);
-    bool seen = scope_task (core, core->asker, group->longest);
+    bool seen = scope_task (core, asker, group->longest);
     QUERY_WRITE (FIELDS_OF_LONGEST)
 }
 
@@ -350,13 +352,14 @@ s_paused (stint_writer_t *out, const group_note_t *note, int64_t now)
 }
 
 static void
-s_group (core_t *core, uint32_t slot, const task_t *longest, int64_t now)
+s_group (core_t *core, const right_t *asker, uint32_t slot, const task_t *longest,
+         int64_t now)
 {
     stint_writer_t *out = &core->state;
     const group_t *group = row_group (core, slot);
     record_settings_t settings = groups_settings (&core->groups, slot);
-    query_put_off_t put_off = query_put_off (core, slot);
-    query_waits_t waits = query_waits (core, slot, now);
+    query_put_off_t put_off = query_put_off (core, asker, slot);
+    query_waits_t waits = query_waits (core, asker, slot, now);
     bool stopped = settings.paused || settings.draining;
     size_t map = stint_write_map_open (out);
     query_text (out, "group", group->name);
@@ -370,7 +373,7 @@ s_group (core_t *core, uint32_t slot, const task_t *longest, int64_t now)
         QUERY_WRITE (FIELDS_OF_FULL)
     }
     if (longest)
-        s_query_write_longest (core, longest, now);
+        s_query_write_longest (core, asker, longest, now);
     query_write_put_off (&put_off, out);
     query_write_waits (&waits, out);
     if (stopped)
@@ -382,7 +385,7 @@ s_group (core_t *core, uint32_t slot, const task_t *longest, int64_t now)
 //  group.
 
 static void
-s_groups (core_t *core, uint32_t only, uint64_t after, int64_t now)
+s_groups (core_t *core, const right_t *asker, uint32_t only, uint64_t after, int64_t now)
 {
     query_rows_t rows =
         query_open (&core->state, "groups", after, core->groups.groups.used);
@@ -390,9 +393,9 @@ s_groups (core_t *core, uint32_t only, uint64_t after, int64_t now)
         query_only (&rows, only);
     bool searched = false;
     for (uint32_t slot; (slot = query_next (&rows));) {
-        if (!row_group (core, slot)->used || !permission_sees (core, slot))
+        if (!row_group (core, slot)->used || !permission_sees (core, asker, slot))
             continue;
-        s_group (core, slot, s_query_longest (core, slot, &searched), now);
+        s_group (core, asker, slot, s_query_longest (core, slot, &searched), now);
         rows.count++;
     }
     query_close (&rows);
@@ -424,11 +427,11 @@ s_held_back (const core_t *core, uint32_t slot, int64_t now, uint64_t *until)
 //  Returns true when the asker may see a worker: all of its groups must be visible.
 
 static bool
-s_sees_worker (const core_t *core, uint32_t slot)
+s_sees_worker (const core_t *core, const right_t *asker, uint32_t slot)
 {
     const subscription_t *own = sessions_subscriptions (&core->sessions, slot);
     for (uint32_t index = 0; index < row_session (core, slot)->groups; index++) {
-        if (!permission_sees (core, own [index].group))
+        if (!permission_sees (core, asker, own [index].group))
             return false;
     }
     return true;
@@ -445,10 +448,10 @@ s_groups_of (core_t *core, uint32_t slot)
 }
 
 static uint32_t
-s_worker (core_t *core, uint32_t slot, int64_t now)
+s_worker (core_t *core, const right_t *asker, uint32_t slot, int64_t now)
 {
     const session_t *session = row_session (core, slot);
-    if (!session->worker || !s_sees_worker (core, slot))
+    if (!session->worker || !s_sees_worker (core, asker, slot))
         return 0;
     stint_writer_t *out = &core->state;
     uint64_t until;
@@ -463,14 +466,14 @@ s_worker (core_t *core, uint32_t slot, int64_t now)
 }
 
 static void
-s_workers (core_t *core, uint64_t after, int64_t now)
+s_workers (core_t *core, const right_t *asker, uint64_t after, int64_t now)
 {
     const session_pool_t *sessions = &core->sessions.sessions;
     size_t map = stint_write_map_open (&core->state);
     query_rows_t rows = query_open (&core->state, "workers", after, sessions->used);
     for (uint32_t slot; (slot = query_next (&rows));) {
         if (sessions->pool [slot].used && !sessions->pool [slot].gone)
-            rows.count += s_worker (core, slot, now);
+            rows.count += s_worker (core, asker, slot, now);
     }
     query_close (&rows);
     stint_write_map_close (&core->state, map);
@@ -505,12 +508,12 @@ s_batch (core_t *core, const batch_t *batch, int64_t now)
 }
 
 static bool
-s_wants_batch (const core_t *core, const stint_message_t *message, uint32_t group,
-               uint32_t slot)
+s_wants_batch (const core_t *core, const right_t *asker, const stint_message_t *message,
+               uint32_t group, uint32_t slot)
 {
     const batch_t *batch = row_batch (core, slot);
     return batch->id && (!group || batch->group == group)
-           && permission_sees (core, batch->group) && scope_batch (core, core->asker, slot)
+           && permission_sees (core, asker, batch->group) && scope_batch (core, asker, slot)
            && (!message->batch || batch->id == message->batch)
            && (message->name.size == 0 || word_is (message->name, batch->name));
 }
@@ -520,7 +523,8 @@ s_wants_batch (const core_t *core, const stint_message_t *message, uint32_t grou
 //  UINT32_MAX down: so a list can be continued when batches were added in the meantime.
 
 static void
-s_batches (core_t *core, uint32_t group, const stint_message_t *message, int64_t now)
+s_batches (core_t *core, const right_t *asker, uint32_t group,
+           const stint_message_t *message, int64_t now)
 {
     const batches_t *batches = &core->batches;
     uint32_t only = batches_find (batches, message->batch);
@@ -534,7 +538,7 @@ s_batches (core_t *core, uint32_t group, const stint_message_t *message, int64_t
     if (only)
         query_only (&rows, UINT32_MAX - only);
     for (uint32_t row; (row = query_next (&rows));) {
-        if (!s_wants_batch (core, message, group, UINT32_MAX - row))
+        if (!s_wants_batch (core, asker, message, group, UINT32_MAX - row))
             continue;
         s_batch (core, &batches->batches.pool [UINT32_MAX - row], now);
         rows.count++;
@@ -576,12 +580,12 @@ s_cluster (core_t *core)
 //  Returns true if there is a group of which the asker may not see all tasks.
 
 static bool
-s_hides (const core_t *core)
+s_hides (const core_t *core, const right_t *asker)
 {
     const group_pool_t *groups = &core->groups.groups;
-    for (uint32_t slot = 1; core->asker && slot <= groups->used; slot++) {
+    for (uint32_t slot = 1; asker && slot <= groups->used; slot++) {
         if (groups->pool [slot].used
-            && (!permission_sees (core, slot) || !scope_group (core, core->asker, slot)))
+            && (!permission_sees (core, asker, slot) || !scope_group (core, asker, slot)))
             return true;
     }
     return false;
@@ -598,7 +602,7 @@ s_store (core_t *core)
 }
 
 static void
-s_status (core_t *core, uint64_t after, int64_t now)
+s_status (core_t *core, const right_t *asker, uint64_t after, int64_t now)
 {
     stint_writer_t *out = &core->state;
     bool shared = core->cluster.size > 0;
@@ -609,46 +613,47 @@ s_status (core_t *core, uint64_t after, int64_t now)
         stint_write_text (out, "cluster");
         s_cluster (core);
     }
-    s_groups (core, 0, after, now);
+    s_groups (core, asker, 0, after, now);
     stint_write_map_close (out, map);
 }
 
 const char *
-query_answer (core_t *core, int64_t now, const stint_message_t *message)
+query_answer (core_t *core, const right_t *asker, int64_t now,
+              const stint_message_t *message)
 {
     uint32_t group = 0;
     core->state.size = 0;
-    if (query_history (core, now, message))
+    if (query_history (core, asker, now, message))
         return NULL;
     if (message->group.size > 0 && !(group = groups_find (&core->groups, message->group)))
         return "unknown";
     if (word_is (message->operation, "ping"))
         s_ping (core, now);
     else if (word_is (message->operation, "status"))
-        s_status (core, message->after, now);
+        s_status (core, asker, message->after, now);
     else if (word_is (message->operation, "groups")) {
         size_t map = stint_write_map_open (&core->state);
-        s_groups (core, group, message->after, now);
+        s_groups (core, asker, group, message->after, now);
         stint_write_map_close (&core->state, map);
     }
     else if (word_is (message->operation, "workers"))
-        s_workers (core, message->after, now);
+        s_workers (core, asker, message->after, now);
     else if (word_is (message->operation, "batches"))
-        s_batches (core, group, message, now);
+        s_batches (core, asker, group, message, now);
     else if (word_is (message->operation, "tasks"))
-        query_tasks (core, group, message, now);
+        query_tasks (core, asker, group, message, now);
     else if (word_is (message->operation, "explain"))
-        return explain_answer (core, now, message->id, group) ? NULL : "unknown";
+        return explain_answer (core, asker, now, message->id, group) ? NULL : "unknown";
     else if (word_is (message->operation, "schedules"))
-        query_schedules (core, group, message, now);
+        query_schedules (core, asker, group, message, now);
     else if (word_is (message->operation, "failures"))
-        s_query_failures (core, group, message, now);
+        s_query_failures (core, asker, group, message, now);
     else if (word_is (message->operation, "histograms"))
-        s_query_histograms (core, group, message);
+        s_query_histograms (core, asker, group, message);
     else if (word_is (message->operation, "locks"))
-        query_locks (core, message, now);
+        query_locks (core, asker, message, now);
     else if (word_is (message->operation, "steps"))
-        return query_steps (core, message, now) ? NULL : "unknown";
+        return query_steps (core, asker, message, now) ? NULL : "unknown";
     else if (word_is (message->operation, "runs"))
         return query_runs (core, message, now);
     else if (word_is (message->operation, "cluster"))

@@ -8,6 +8,7 @@
 
 //  Writes the answer to a QUERY into core->state, in the format of PROTOCOL.md, section 8.
 //  Returns null, or the error code: "unknown", "invalid". At most 1000 rows.
-const char *query_answer (core_t *core, int64_t now, const stint_message_t *message);
+const char *query_answer (core_t *core, const right_t *asker, int64_t now,
+                          const stint_message_t *message);
 
 #endif

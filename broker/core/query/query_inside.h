@@ -9,18 +9,20 @@
 
 //  Write the rows of a group that a message asks for; group 0 stands for all groups:
 //  reasons for which tasks are dead, how long tasks wait and run, schedules, and tasks.
-void query_schedules (core_t *core, uint32_t group, const stint_message_t *message,
-                      int64_t now);
-void query_tasks (core_t *core, uint32_t group, const stint_message_t *message,
-                  int64_t now);
+void query_schedules (core_t *core, const right_t *asker, uint32_t group,
+                      const stint_message_t *message, int64_t now);
+void query_tasks (core_t *core, const right_t *asker, uint32_t group,
+                  const stint_message_t *message, int64_t now);
 
 //  Writes all locks. With a name, writes only the lock with this name, its holders, and the
 //  clients that wait for it.
-void query_locks (core_t *core, const stint_message_t *message, int64_t now);
+void query_locks (core_t *core, const right_t *asker, const stint_message_t *message,
+                  int64_t now);
 
 //  Writes the steps of a task, in the order in which they were recorded, beginning with the
 //  first one whose number is above `a`. Returns false when the task does not exist.
-bool query_steps (core_t *core, const stint_message_t *message, int64_t now);
+bool query_steps (core_t *core, const right_t *asker, const stint_message_t *message,
+                  int64_t now);
 
 //  Return the name of a step, and of the message for which it waits; nothing when they
 //  cannot be read. Valid until the next bytes of the journal are read.
@@ -28,7 +30,8 @@ stint_bytes_t query_step_name (const core_t *core, const step_t *step);
 stint_bytes_t query_step_message (const core_t *core, const step_t *step);
 
 //  Returns the batch of a step's children, or null: there is none that the asker may see.
-const batch_t *query_step_batch (const core_t *core, const step_t *step);
+const batch_t *query_step_batch (const core_t *core, const right_t *asker,
+                                 const step_t *step);
 
 //  Writes the terms of a task, without its dependencies, as pairs of a map.
 void query_terms (const terms_t *terms, stint_writer_t *out);
@@ -50,7 +53,7 @@ typedef struct {
 
 //  Finds these tasks. Only compares the first 256 of them, in the order in which their
 //  programs began with it, or after a restart in the order of the journal.
-query_put_off_t query_put_off (const core_t *core, uint32_t group);
+query_put_off_t query_put_off (const core_t *core, const right_t *asker, uint32_t group);
 
 //  Writes the members above, or nothing if no task is put off.
 void query_write_put_off (const query_put_off_t *found, stint_writer_t *out);
@@ -77,7 +80,8 @@ typedef struct {
 } query_waits_t;
 
 //  Find these tasks, and write the members above, like the two functions before.
-query_waits_t query_waits (const core_t *core, uint32_t group, int64_t now);
+query_waits_t query_waits (const core_t *core, const right_t *asker, uint32_t group,
+                           int64_t now);
 void query_write_waits (const query_waits_t *found, stint_writer_t *out);
 
 #endif

@@ -248,13 +248,14 @@ s_held (const core_t *core, uint64_t worker, uint64_t after, s_held_t *held)
 //  Returns true when a message asks for a task and the sender may see it.
 
 static bool
-s_wants_task (const core_t *core, const stint_message_t *message, uint32_t group,
-              const reason_pick_t *reason, uint32_t slot)
+s_wants_task (const core_t *core, const right_t *asker, const stint_message_t *message,
+              uint32_t group, const reason_pick_t *reason, uint32_t slot)
 {
     const task_t *task = row_task (core, slot);
     uint64_t state = reason_state (message->state);
-    return slot && (!group || task->group == group) && permission_sees (core, task->group)
-           && scope_task (core, core->asker, slot) && (!state || task->state == state)
+    return slot && (!group || task->group == group)
+           && permission_sees (core, asker, task->group) && scope_task (core, asker, slot)
+           && (!state || task->state == state)
            && (!stint_wire_has (message, 'm')
                || reasons_picks (&core->reasons, slot, reason))
            && (!message->batch || row_batch (core, task->batch)->id == message->batch);
@@ -266,7 +267,8 @@ s_wants_task (const core_t *core, const stint_message_t *message, uint32_t group
 //  can ask for the rest. The tasks of a worker are found without looking up others.
 
 void
-query_tasks (core_t *core, uint32_t group, const stint_message_t *message, int64_t now)
+query_tasks (core_t *core, const right_t *asker, uint32_t group,
+             const stint_message_t *message, int64_t now)
 {
     uint64_t limit = query_limit (message->count, ROWS_DEFAULT);
     uint64_t end = core->next_id;
@@ -287,7 +289,7 @@ query_tasks (core_t *core, uint32_t group, const stint_message_t *message, int64
          count++) {
         uint32_t slot = tasks_find (&core->tasks, id);
         id = held ? tasks.ids [count + 1] : tasks_skip (&core->tasks, id + 1, end);
-        if (!s_wants_task (core, message, group, &reason, slot))
+        if (!s_wants_task (core, asker, message, group, &reason, slot))
             continue;
         const task_t *task = row_task (core, slot);
         reads += !task_meta_is_near (core, task);
@@ -309,7 +311,7 @@ query_tasks (core_t *core, uint32_t group, const stint_message_t *message, int64
 #define LOOKS_MAX 256  //  Most tasks compared
 
 query_put_off_t
-query_put_off (const core_t *core, uint32_t group)
+query_put_off (const core_t *core, const right_t *asker, uint32_t group)
 {
     const task_past_row_t *rows = core->past.rows.pool;
     query_put_off_t found = {.count = core->past.put_off [group].count};
@@ -325,7 +327,7 @@ query_put_off (const core_t *core, uint32_t group)
     uint64_t most = groups_settings (&core->groups, group).put_off_max;
     found.longest = rows [first].put_off;
     found.over = most > 0 && found.longest > most ? found.longest - most : 0;
-    if (scope_task (core, core->asker, tasks_find (&core->tasks, rows [first].id)))
+    if (scope_task (core, asker, tasks_find (&core->tasks, rows [first].id)))
         found.task = rows [first].id;
     return found;
 }

@@ -129,13 +129,13 @@ s_lacks_unit (stint_bytes_t line)
 //  schedule is invalid.
 
 static const char *
-s_read (const core_t *core, stint_message_t *message, record_t *record, uint64_t *next)
+s_read (const right_t *asker, stint_message_t *message, record_t *record, uint64_t *next)
 {
     stint_bytes_t missed = {NULL, 0};
     cron_t cron;
     const char *fault = s_read_words (message, record, &missed, next);
-    record->by = permission_who (core, record->by);
-    permission_sign (core, &record->terms);
+    record->by = permission_who (asker, record->by);
+    permission_sign (asker, &record->terms);
     if (!fault)
         fault = s_read_task (message, record);
     if (!fault)
@@ -207,7 +207,7 @@ s_set (core_t *core, int64_t now, stint_message_t *message, effects_t *out)
     timetable_t *timetable = &core->timetable;
     timetable_reach (timetable, &record.schedule, now);
     uint64_t next = NEXT_OPEN;
-    const char *fault = s_read (core, message, &record, &next);
+    const char *fault = s_read (out->asker, message, &record, &next);
     if (!fault && record.meta.size > 0)
         fault = core_refuse_meta (core);
     if (!fault && message->group.size == 0)

@@ -97,7 +97,8 @@ s_schedule (core_t *core, const timetable_row_t *row, int64_t now, bool full)
 //  task only of a schedule that the message names, because of its size.
 
 void
-query_schedules (core_t *core, uint32_t group, const stint_message_t *message, int64_t now)
+query_schedules (core_t *core, const right_t *asker, uint32_t group,
+                 const stint_message_t *message, int64_t now)
 {
     const timetable_t *timetable = &core->timetable;
     bool full = message->name.size > 0;
@@ -110,8 +111,8 @@ query_schedules (core_t *core, uint32_t group, const stint_message_t *message, i
     for (uint32_t slot; (slot = query_next (&rows));) {
         const timetable_row_t *row = &timetable->rows.pool [slot];
         if (!row->key || (group && row->group != group)
-            || !permission_sees (core, row->group)
-            || !scope_schedule (core, core->asker, slot))
+            || !permission_sees (core, asker, row->group)
+            || !scope_schedule (core, asker, slot))
             continue;
         s_schedule (core, row, now, full);
         rows.count++;

@@ -142,7 +142,6 @@ struct core {
     right_t crowded;          //  Rights of sessions above their key's max_sessions
     bool reviewing;           //  Some rights have changed: see rights_review.h
     int64_t reviewed_at;      //  Last check for changed rights
-    const right_t *asker;     //  Rights of the session whose message is being answered
     task_list_t orphans;      //  Running tasks whose worker has not reconnected
     int64_t orphans_until;    //  When the core gives up the orphans
     int64_t unread_since;  //  Since when messages of peers are unread; CORE_NEVER: none are

@@ -42,7 +42,7 @@ typedef struct {
 //  message.
 
 static const char *
-s_read (const core_t *core, stint_message_t *message, step_ask_t *ask)
+s_read (const core_t *core, const right_t *asker, stint_message_t *message, step_ask_t *ask)
 {
     *ask = (step_ask_t){.id = message->id, .use = message->worker, .name = message->name};
     ask->delay = UINT64_MAX;
@@ -82,7 +82,8 @@ s_read (const core_t *core, stint_message_t *message, step_ask_t *ask)
         return "the name of a step is 1 to 64 of A-Z a-z 0-9 . _ -, not beginning with . "
                "or -";
     if (ask->key.size > 0 && word_is (message->operation, "send"))
-        ask->id = unique_key_task (core, groups_find (&core->groups, ask->group), ask->key);
+        ask->id = unique_key_task (core, asker, groups_find (&core->groups, ask->group),
+                                   ask->key);
     ask->task = tasks_find (&core->tasks, ask->id);
     ask->step = steps_find (&core->steps, ask->id, message->name);
     return NULL;
@@ -595,7 +596,7 @@ s_own_batch (core_t *core, const step_ask_t *ask, effects_t *out)
 //  Creates the batch "TASK.STEP.BATCH". Returns its slot, or 0 when a table is full.
 
 static uint32_t
-s_create (core_t *core, int64_t now, const step_ask_t *ask)
+s_create (core_t *core, const right_t *asker, int64_t now, const step_ask_t *ask)
 {
     char step [STINT_GROUP_MAX + 1];
     stint_words_t name = {.size = 0};
@@ -611,7 +612,7 @@ s_create (core_t *core, int64_t now, const step_ask_t *ask)
         core->batches.next_id++;  //  A client has chosen this name
         return 0;
     }
-    uint32_t slot = core_batch (core, now, ask->group, stint_bytes_of (name.text));
+    uint32_t slot = core_batch (core, asker, now, ask->group, stint_bytes_of (name.text));
     if (slot)
         children_set_flags (core, slot, BATCH_KEEPS);
     return slot;
@@ -627,7 +628,8 @@ s_begin_children (core_t *core, int64_t now, step_ask_t *ask, effects_t *out)
     }
     if (!s_step_may_open (core, ask, out))
         return;
-    uint32_t batch = children_may_begin (core, depth) ? s_create (core, now, ask) : 0;
+    uint32_t batch =
+        children_may_begin (core, depth) ? s_create (core, out->asker, now, ask) : 0;
     if (!batch) {
         effects_refuse (out, "later",
                         "the broker has no room for the batch of the children: see its "
@@ -763,7 +765,7 @@ core_on_step (core_t *core, int64_t now, stint_message_t *message, effects_t *ou
 {
     step_ask_t ask;
     size_t index = 0;
-    const char *fault = s_read (core, message, &ask);
+    const char *fault = s_read (core, out->asker, message, &ask);
     while (index < OPERATIONS && !word_is (message->operation, s_operations [index].name))
         index++;
     if (index == OPERATIONS)

@@ -75,7 +75,7 @@ static void
 s_children (explain_t *self, const step_t *step, const char *name)
 {
     const core_t *core = self->core;
-    const batch_t *batch = query_step_batch (core, step);
+    const batch_t *batch = query_step_batch (core, self->asker, step);
     explain_add (self, " waits for its children");
     if (!batch) {
         s_gate (self, "children", name);
@@ -253,10 +253,10 @@ explain_all_steps (explain_t *self)
 {
     if (self->task)
         return;
-    uint32_t all = query_waits (self->core, self->slot, self->now).count;
+    uint32_t all = query_waits (self->core, self->asker, self->slot, self->now).count;
     uint32_t left = all;
     const tally_t *tally = NULL;
-    bool sees = scope_group (self->core, self->core->asker, self->slot);
+    bool sees = scope_group (self->core, self->asker, self->slot);
     for (int count = 0; sees && count < TALLIES_MAX && (tally = s_next_tally (self, tally));
          count++)
         left -= s_tally (self, tally);

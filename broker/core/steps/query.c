@@ -87,12 +87,12 @@ query_step_message (const core_t *core, const step_t *step)
 }
 
 const batch_t *
-query_step_batch (const core_t *core, const step_t *step)
+query_step_batch (const core_t *core, const right_t *asker, const step_t *step)
 {
     uint32_t slot = children_batch (core, step);
     const batch_t *batch = row_batch (core, slot);
-    return slot && permission_sees (core, batch->group)
-                   && scope_batch (core, core->asker, slot)
+    return slot && permission_sees (core, asker, batch->group)
+                   && scope_batch (core, asker, slot)
                ? batch
                : NULL;
 }
@@ -125,14 +125,15 @@ s_write_batch (core_t *core, const batch_t *batch)
 }
 
 static void
-s_write (core_t *core, const task_t *task, const step_t *step, int64_t now)
+s_write (core_t *core, const right_t *asker, const task_t *task, const step_t *step,
+         int64_t now)
 {
     static const char *const kinds [STEP_KINDS] = {
         "",        "step", "checkpoint", "begun",   "waits",
         "message", "",     "children",   "cleanup", ""};
     bool waits = step->kind == STEP_WAITS;
     stint_writer_t *out = &core->state;
-    const batch_t *batch = query_step_batch (core, step);
+    const batch_t *batch = query_step_batch (core, asker, step);
     size_t map = stint_write_map_open (out);
     query_number (out, "number", step->number);
     stint_write_text (out, "name");
@@ -151,7 +152,8 @@ s_write (core_t *core, const task_t *task, const step_t *step, int64_t now)
 }
 
 bool
-query_steps (core_t *core, const stint_message_t *message, int64_t now)
+query_steps (core_t *core, const right_t *asker, const stint_message_t *message,
+             int64_t now)
 {
     uint32_t task = tasks_find (&core->tasks, message->id);
     if (!task)
@@ -166,7 +168,7 @@ query_steps (core_t *core, const stint_message_t *message, int64_t now)
     stint_write_text (&core->state, "steps");
     stint_write_array (&core->state, page.count);
     for (uint32_t index = 0; index < page.count; index++)
-        s_write (core, row_task (core, task), page.steps [index], now);
+        s_write (core, asker, row_task (core, task), page.steps [index], now);
     query_number (&core->state, "after",
                   page.count < ROWS ? last : page.steps [ROWS - 1]->number);
     query_number (&core->state, "last", last);
@@ -208,30 +210,32 @@ query_renamed (const core_t *core, const step_t *step, int64_t now)
 //  Returns the number of a task, or 0 if the asker may not see it.
 
 static uint64_t
-s_shown (const core_t *core, uint32_t slot)
+s_shown (const core_t *core, const right_t *asker, uint32_t slot)
 {
-    return slot && scope_task (core, core->asker, slot) ? row_task (core, slot)->id : 0;
+    return slot && scope_task (core, asker, slot) ? row_task (core, slot)->id : 0;
 }
 
 //  Checks whether the last trouble with steps that the core has noted for a group lasts.
 
 static query_waits_t
-s_troubles (const core_t *core, uint32_t group, int64_t now)
+s_troubles (const core_t *core, const right_t *asker, uint32_t group, int64_t now)
 {
     const group_t *row = row_group (core, group);
     uint32_t denied = row->denied ? tasks_find (&core->tasks, row->denied) : 0;
     uint32_t renamed = query_renamed (core, steps_row (&core->steps, row->skipped), now);
     return (query_waits_t){
-        .denied = task_ended (row_task (core, denied)->state) ? 0 : s_shown (core, denied),
-        .renamed = row_task (core, renamed)->group == group ? s_shown (core, renamed) : 0};
+        .denied =
+            task_ended (row_task (core, denied)->state) ? 0 : s_shown (core, asker, denied),
+        .renamed =
+            row_task (core, renamed)->group == group ? s_shown (core, asker, renamed) : 0};
 }
 
 query_waits_t
-query_waits (const core_t *core, uint32_t group, int64_t now)
+query_waits (const core_t *core, const right_t *asker, uint32_t group, int64_t now)
 {
     const tallies_t *tallies = &core->tallies;
     const tally_t *first = NULL;
-    query_waits_t found = s_troubles (core, group, now);
+    query_waits_t found = s_troubles (core, asker, group, now);
     for (const tally_t *tally = NULL; (tally = tallies_next (tallies, group, tally));) {
         found.count += tally->tasks.count;
         if (tally->kind != TALLY_ENDLESS)
@@ -245,7 +249,7 @@ query_waits (const core_t *core, uint32_t group, int64_t now)
     uint64_t most = GROUPS_SETTING (&core->groups, group, put_off_max);
     found.longest = query_span (tallies_since (tallies, first), now);
     found.over = most > 0 && found.longest > most ? found.longest - most : 0;
-    found.task = s_shown (core, first->tasks.slots [0]);
+    found.task = s_shown (core, asker, first->tasks.slots [0]);
     return found;
 }
 

@@ -600,6 +600,6 @@ Test (explain, a_worker_that_was_reserved_until_now_takes_what_others_may_not)
     rig_item (s_rig, STP_RESULT, &(stint_item_t){.id = held->id, .fence = held->fence});
     rig_send (s_rig, good);
     uint32_t last = tasks_find (&s_rig->core->tasks, 20);
-    cr_assert_eq (explain_task (s_rig->core, s_rig->now, last), 0);
+    cr_assert_eq (explain_task (s_rig->core, NULL, s_rig->now, last), 0);
     rig_turn (s_rig);
 }
