@@ -11,9 +11,10 @@
 #  is not detected, or if the table quotes a line that does not occur exactly once in its
 #  source file. Each processor tries one bug at a time.
 #
-#  A bug that the simulator finds only once in several hundred seeds has the word (rare) in
-#  the table, and gets ten times as many seeds, which can take hours in all. RARE_SECONDS limits
-#  the search for each of them; a bug that is not reached in this time is counted separately.
+#  A bug that the simulator finds only once in hundreds or thousands of seeds is marked
+#  "(rare: SEED)" in the table. Its search begins with this seed, which has shown the bug, and has
+#  ten times as many seeds in case the simulation has changed. RARE_SECONDS limits that search; a
+#  bug that is not reached in this time is counted separately.
 #
 #  --common: tries all bugs that are not rare.
 #  --none: only checks the quoted lines, as part of make check.
@@ -59,8 +60,10 @@ plant ()
 try ()
 {
     local name=$1 file=$2 promise=$3 dir=$place/$1 seeds=${SEEDS:-5000} said status
-    local limit=''
-    [ "${promise#(rare)}" = "$promise" ] || seeds=$((seeds * 10)) limit=${RARE_SECONDS:-}
+    local limit='' first=1
+    if [[ $promise =~ ^\(rare:\ ([0-9]+)\) ]]; then
+        first=${BASH_REMATCH[1]} seeds=$((seeds * 10)) limit=${RARE_SECONDS:-}
+    fi
     mkdir -p "$dir"
     if ! plant "$name" "$file" "$dir/$(basename "$file")"; then
         echo "WRONG   $name: its lines do not stand in $file exactly once" > "$dir/result"
@@ -74,7 +77,7 @@ try ()
         echo "WRONG   $name does not compile, see $dir/log" > "$dir/result"
         return
     fi
-    said=$(${limit:+timeout "$limit"} "$dir/sim" --mutant --processes 1 --seed 1 --seeds "$seeds" 2> "$dir/log")
+    said=$(${limit:+timeout "$limit"} "$dir/sim" --mutant --processes 1 --seed "$first" --seeds "$seeds" 2> "$dir/log")
     status=$?
     if [ "$status" -eq 1 ] && [ -n "$said" ]; then
         #  shellcheck disable=SC2086
@@ -95,7 +98,7 @@ entries ()
     local all
     all=$(grep -E '^[a-z]' "$table")
     case $only in
-        --common) grep -vF ' (rare) ' <<< "$all" ;;
+        --common) grep -vF ' (rare: ' <<< "$all" ;;
         '' | --none) echo "$all" ;;
         *) grep "^$only " <<< "$all" ;;
     esac
