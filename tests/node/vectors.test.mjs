@@ -67,3 +67,16 @@ test("a sleep sends the rule of its time zone", async () => {
     await assert.rejects(steps.sleep("nine", { at: "0 9 * * *", zone: "W-SU" }), /it waits/);
     assert.deepEqual(rules, ["MSK-3"]);
 });
+
+test("durations are rounded up to a millisecond", () => {
+    const spans = [1500.2, 1.1 * 3600, 2 ** 53 - 1];
+    assert.deepEqual(spans.map(setting("time_limit")), [1501, 3960, 2 ** 53 - 1]);
+});
+
+test("a rate without a unit is per hour, with a warning", (t) => {
+    const { mock } = t.mock.method(process, "emitWarning", () => {});
+    assert.deepEqual([100, 0, "7/h"].map(setting("rate")), [100, 0, 7]);
+    readTerms({ keyRate: 5, burst: 5 }, GROUP);
+    assert.deepEqual(mock.calls.map((call) => call.arguments[0].split(": write")[0]),
+        ["rate: 100 means 100 per hour", "keyRate: 5 means 5 per hour"]);
+});

@@ -61,6 +61,24 @@ class Arguments(scene.Scene):
         self.assertEqual({each.filename for each in told}, {__file__})
         self.assertIn("write '30ms', or '30s' for seconds", str(told[0].message))
 
+    def test_durations_are_rounded_up_to_a_millisecond(self):
+        with self.assertWarns(UserWarning):
+            self.assertEqual(_terms.milliseconds(0.4), 1)
+        for span, rounded in ((1500.2, 1501), (1.1 * 3600, 3960), (SECOND * 1.000001, 1001),
+                              (2 ** 62 + 1, 2 ** 62 + 1)):
+            self.assertEqual(_terms.milliseconds(span), rounded)
+        for span, rounded in (0.0004, 1), (2.007, 2007), ("2007ms", 2007), (0, 0):
+            self.assertEqual(_terms.count_milliseconds(span), rounded)
+
+    def test_a_rate_without_a_unit_is_per_hour_with_a_warning(self):
+        with warnings.catch_warnings(record=True) as told:
+            warnings.simplefilter("always")
+            self.assertEqual(_settings.settings({"rate": 100}), {"rate": 100})
+            _settings.settings({"rate": 0, "key_rate": 5, "burst": 5})
+            _settings.settings({"rate": "100/h"})
+        self.assertEqual([str(each.message).partition(":")[0] for each in told],
+                         ["rate=100 means 100 per hour", "key_rate=5 means 5 per hour"])
+
     def test_a_misspelt_name_is_told_as_python_does_with_the_right_one(self):
         for call, meant in [
                 (lambda: self.client.push("a", dely="3s"), "delay"),

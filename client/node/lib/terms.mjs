@@ -32,9 +32,12 @@ function fromText(value, name, { parse, what }) {
     return number;
 }
 
+//  Rounds up, but ignores the error of floating point: 1.1 * 3600 is 3960.0000000000005.
+const roundUp = (number) => Math.ceil(number % 1 ? Number(number.toPrecision(15)) : number);
+
 //  Returns milliseconds, of a number or a text such as "1h30m".
 export function toSpan(value, name) {
-    if (typeof value === "number" && value >= 0) return Math.ceil(value);
+    if (typeof value === "number" && value >= 0) return roundUp(value);
     return Number(fromText(value, name, DURATION));
 }
 
@@ -60,6 +63,9 @@ function toTerm(word, value, name) {
     if (word === "prefers_for") return Math.max(1, toSpan(value, name)); //  0: not given
     if (kind && typeof value === "string") return fromText(value, name, kind);
     if (kind === DURATION) return toSpan(value, name);
+    if (GROUP_RATES.includes(word) && value >= 1)
+        warn(`${name}: ${value} means ${value} per hour: write "${value}/h", ` +
+            `or "${value}/s" for a rate per second`);
     if (LISTS.has(word)) return [value].flat().map((one) => one?.number ?? one);
     if (word === "meta") return toMeta(value);
     if (typeof value === "number" && !Number.isSafeInteger(value))

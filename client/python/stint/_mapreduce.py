@@ -8,7 +8,7 @@ import tempfile
 from typing import Any, Iterable, Iterator, Optional
 
 from ._errors import Error
-from ._terms import Limit, seconds
+from ._terms import Limit, count_milliseconds, seconds
 
 
 def mapreduce(*files: str, join: Iterable[str] = (), timeout: Optional[Limit] = None,
@@ -29,7 +29,7 @@ def mapreduce(*files: str, join: Iterable[str] = (), timeout: Optional[Limit] = 
     """
     command = ["stint", "mapreduce", "--quiet"]
     if limit := seconds(timeout):
-        command.append(f"--timeout={round(limit * 1000)}ms")
+        command.append(f"--timeout={count_milliseconds(limit)}ms")
     for name, value in options.items():
         flag = "--" + name.replace("_", "-")
         if value is True:

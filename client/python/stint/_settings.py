@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 from typing import Any
 
+from ._caller import warn
 from ._terms import check_options, milliseconds
 from ._units import parse_count, parse_percent, parse_rate, parse_size
 
@@ -42,6 +43,9 @@ def _setting(name: str, value: Any) -> int:
     if name in SPANS:
         return milliseconds(value, name)
     if isinstance(value, int) and not isinstance(value, bool) and value >= 0:
+        if name in RATES and value > 0:
+            warn(f"{name}={value} means {value} per hour: write '{value}/h', or '{value}/s' for"
+                 " a rate per second")
         return value
     parse, example = ((parse_size, "10M") if name in SIZES
                       else (parse_rate, "100/s") if name in RATES

@@ -26,6 +26,7 @@ from . import _forks
 from ._dispatch import Dispatcher
 from ._errors import Later, Over, Refused, describe
 from ._pipe import Codec, Pipe
+from ._terms import count_milliseconds
 from ._trace import enter
 from ._values import Body, Payload, to_bytes
 from ._wire import DONE, FAILED, LATER, REFUSED
@@ -71,7 +72,7 @@ def failure(error: BaseException, payload: Payload) -> Outcome:
         return Outcome(REFUSED, _reason(f"{error}\ncaused by {cause}" if cause else str(error)))
     if isinstance(error, Later):
         log.info("%s runs later: %s", about, error)
-        return Outcome(LATER, _reason(str(error)), round(error.seconds * 1000))
+        return Outcome(LATER, _reason(str(error)), count_milliseconds(float(error.seconds)))
     if isinstance(error, Over):
         log.info("%s: attempt %d is over: %s", about, payload.attempt, error)
         return Outcome(FAILED, _reason(str(error)))

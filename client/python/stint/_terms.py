@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import datetime
+import math
 import re
 from typing import Any, Iterable, Mapping, Optional, Union
 
@@ -48,6 +49,11 @@ def _may_be_seconds(span: float) -> bool:
     return 0 < span < 1000 or span % 600 == 0 and span % 1000 != 0  # 30, 3600, 86400
 
 
+def _round_up(number: float) -> int:
+    """Rounds up, but ignores the error of floating point: 1.1 * 3600 is 3960.0000000000005."""
+    return math.ceil(float(f"{number:.15g}") if number % 1 else number)
+
+
 def milliseconds(span: Span, what: str = "a duration") -> int:
     """Returns a duration in milliseconds: from a number of them, text as "1h30m", or timedelta.
 
@@ -67,7 +73,7 @@ def milliseconds(span: Span, what: str = "a duration") -> int:
              " seconds")
     if not 0 <= span <= NUMBER_MAX:
         raise ValueError(f"{what} is from 0 on, not {span}")
-    return round(span)
+    return _round_up(span)
 
 
 def check_options(given: Iterable[str], known: Iterable[str]) -> None:
@@ -152,7 +158,7 @@ def seconds(timeout: Optional[Limit]) -> Optional[float]:
 
 def count_milliseconds(span: Limit) -> int:
     """Returns a duration that is a number of seconds, text as "90s", or a timedelta."""
-    return round((seconds(span) or 0) * 1000)
+    return _round_up((seconds(span) or 0) * 1000)
 
 
 def check_task(task: object) -> int:
