@@ -162,8 +162,8 @@ stint_client_zone_find (const char *name, int64_t now, char rule [STINT_ZONE_MAX
     return fault;
 }
 
-//  Reads an offset such as "+2", "-3:30" or "+0530". Returns false if the offset is
-//  invalid.
+//  Reads an offset such as "+2", "-3:30", "+0530" or "+02:00:00". Returns false if the
+//  offset is invalid.
 
 static bool
 s_offset (const char *text, char zone [STINT_ZONE_OFFSET_SIZE])
@@ -173,8 +173,11 @@ s_offset (const char *text, char zone [STINT_ZONE_OFFSET_SIZE])
     const char *hours = text + 1;
     size_t size = strspn (hours, DIGITS);
     const char *rest = hours + size;
-    bool colon = *rest == ':' && size <= 2 && strspn (rest + 1, DIGITS) == 2 && !rest [3];
-    if (size < 1 || size > 4 || (*rest && !colon))
+    bool colon = *rest == ':' && size <= 2 && strspn (rest + 1, DIGITS) == 2;
+    const char *end = colon ? rest + 3 : rest;
+    while (strncmp (end, ":0", 2) == 0)
+        end += end [2] == '0' ? 3 : 2;
+    if (size < 1 || size > 4 || *end)
         return false;
     unsigned long number = strtoul (hours, NULL, 10);
     unsigned long minutes = colon ? strtoul (rest + 1, NULL, 10) : 0;

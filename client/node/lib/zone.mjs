@@ -6,7 +6,7 @@ import { readFileSync } from "node:fs";
 import { Refused } from "./errors.mjs";
 
 const UTC = /^(?:UTC|GMT|Z) *$/i;
-const OFFSET = /^(?:UTC|GMT|Z)? *([+-])(\d{1,2})(?::?(\d{2}))?$/i;
+const OFFSET = /^(?:UTC|GMT|Z)? *([+-])(\d{1,2})(?::?(\d{2}))?(?::00?)*$/i;
 const OFFSET_MAX = 14 * 60; //  Minutes
 const NAME = /^[A-Za-z][\w/+-]{0,63}$/;
 const RULE = /^([A-Za-z]{3,}|<[^>]+>)[+-]?\d([\d:]*|.*,.*)$/; //  The broker checks the details

@@ -6,7 +6,7 @@ import os
 import re
 
 UTC = r"(?i:UTC|GMT|Z)"
-OFFSET = rf"{UTC}? *([+-])([0-9]{{1,2}})(?::?([0-9]{{2}}))?"
+OFFSET = rf"{UTC}? *([+-])([0-9]{{1,2}})(?::?([0-9]{{2}}))?(?::00?)*"
 OFFSET_MAX = 14 * 60  # minutes
 NAME = r"[A-Za-z][A-Za-z0-9/_+-]{0,63}"
 RULE = r"([A-Za-z]{3,}|<[^>]+>)[+-]?[0-9]([0-9:]*|.*,.*)"  # the broker checks the details
