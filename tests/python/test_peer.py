@@ -1,6 +1,7 @@
 """The connection to the broker: it is used as soon as it exists."""
 #  SPDX-License-Identifier: MPL-2.0
 import asyncio
+import time
 import unittest
 import unittest.mock
 
@@ -13,8 +14,8 @@ from stint import _address, _peer
 class Patient(_peer.Peer):
     """A peer without a timer that could make up for a lost event."""
 
-    def __init__(self):
-        super().__init__(_address.Address(None, None))
+    def __init__(self, broker=None):
+        super().__init__(_address.Address(broker, None))
         self.beat = self.patience = 3600
         self.answered = asyncio.Event()
 
@@ -48,6 +49,23 @@ class Peer(scene.Scene):
         with unittest.mock.patch.object(zmq.Socket, "poll", look_too_early):
             asyncio.run(connect())
         self.assertEqual(looks[0], zmq.POLLOUT)
+
+    def test_it_backs_off_from_a_listener_that_closes_each_connection(self):
+        async def connect(times):
+            accepted = asyncio.Queue()
+            async with await asyncio.start_server(
+                    lambda _, writer: accepted.put_nowait(writer), "127.0.0.1", 0) as server:
+                peer = Patient(f"tcp://127.0.0.1:{server.sockets[0].getsockname()[1]}")
+                life = asyncio.create_task(peer.live())
+                for _ in range(times):
+                    (await asyncio.wait_for(accepted.get(), TIMEOUT)).close()
+                life.cancel()
+                await asyncio.wait({life})
+
+        began = time.monotonic()
+        asyncio.run(connect(5))
+        shortest = sum(_peer.backoff(failed, 0) for failed in range(4)) / 1000
+        self.assertGreaterEqual(time.monotonic() - began, shortest)
 
 
 if __name__ == "__main__":

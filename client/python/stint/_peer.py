@@ -25,6 +25,8 @@ from ._route import CONTEXT_FILES, SOCKET_FILES, Route, has_room
 from ._share import Share
 
 METADATA = 95  # ZMQ_METADATA, which older versions of pyzmq do not name
+RETRY_MS = 100  # first wait of libzmq between its own attempts to connect a socket
+RETRY_MAX_MS = 1000
 
 log = logging.getLogger("stint")
 
@@ -147,7 +149,8 @@ class Peer:
         failed, began, warned = 0, time.monotonic(), -1.0
         while True:
             connecting = min(wire.CONNECT_MS << failed, 1000 * self.patience) / 1000
-            served = await self._connect(connecting if self._several() else self.patience)
+            retry_ms = min(RETRY_MS << failed, RETRY_MAX_MS)
+            served = await self._connect(connecting if self._several() else self.patience, retry_ms)
             if served:
                 failed = 0
             if self._turn(served):
@@ -161,7 +164,7 @@ class Peer:
             await asyncio.sleep(backoff(failed, self._random.getrandbits(32)) / 1000)
             failed += 1
 
-    async def _connect(self, patience: float) -> bool:
+    async def _connect(self, patience: float, retry_ms: int) -> bool:
         """Makes one connection, and returns at its end whether the broker has served."""
         loop = asyncio.get_running_loop()
         self._over = loop.create_future()
@@ -174,6 +177,7 @@ class Peer:
         self._socket.set(zmq.SNDHWM, 0)  # unanswered messages are kept here anyway
         self._socket.set(zmq.LINGER, 0)
         self._socket.set(zmq.IMMEDIATE, 1)
+        self._socket.set(zmq.RECONNECT_IVL, retry_ms)
         self._socket.set(zmq.IPV6, int(six))
         self._route = Route(self.endpoint, self._socket, self._read)
         events = None
@@ -222,7 +226,8 @@ class Peer:
         """Watches the connection itself.
 
         If there is another broker, a connection ends as soon as it fails, and not only when the
-        broker is silent.
+        broker is silent. So does one that is closed before the greeting, as by a proxy without a
+        broker, because libzmq would repeat it without backing off.
         """
         assert self._socket
         events = self._socket.get_monitor_socket(
@@ -233,7 +238,7 @@ class Peer:
                 event, value = struct.unpack("=HI", events.recv_multipart()[0])
                 if event == zmq.EVENT_CONNECTED:
                     self._pulse.begin(value)
-                elif self._several():
+                elif self._several() or (event == zmq.EVENT_DISCONNECTED and not self._greeted):
                     self._read()  # messages that have arrived before the failure
                     self._end()
 
