@@ -29,6 +29,9 @@ void stint_config_set_default (stint_config_t *self, const char *path, const cha
 //  `required` is true. Values of a later file replace values of an earlier file.
 void stint_config_load_file (stint_config_t *self, const char *filename, bool required);
 
+//  Loads a required file that holds a secret. Faults do not quote a malformed line.
+void stint_config_load_secret_file (stint_config_t *self, const char *filename);
+
 //  Loads the environment variables that the table names. An empty variable counts as unset.
 void stint_config_load_environment (stint_config_t *self);
 

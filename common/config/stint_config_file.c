@@ -22,6 +22,7 @@
 typedef struct {
     stint_config_t *config;  //  Configuration to fill
     const char *filename;    //  Name of the file, for faults
+    bool secret;             //  Faults must not quote the file
     unsigned number;         //  Number of the current line, from 1
     unsigned level;          //  Its indentation; 0 is none
     bool assigned;           //  It has a "="
@@ -42,10 +43,15 @@ s_fault (reader_t *self, const char *what)
 }
 
 //  Adds a fault like s_fault, whose message begins with a part of the line, in quotes
-//  unless the part contains quotes.
+//  unless the part contains quotes. In a damaged file, any part may belong to a secret.
 static void
 s_fault_about (reader_t *self, const char *text, size_t size, const char *what)
 {
+    if (self->secret) {
+        stint_config_fault_add (self->config, false, "%s:%u: text in this line %s",
+                                self->filename, self->number, what);
+        return;
+    }
     char shown [STINT_OPTION_SHOWN_MAX];
     stint_option_shown (text, size, shown);
     const char *quote = strpbrk (shown, "\"'") ? "" : "\"";
@@ -221,6 +227,10 @@ s_on_unknown (reader_t *self, const char *name)
     if (self->level)
         s_section_text (self, &section, self->level, what, sizeof what);
     const char *meant = nearest.best [0] ? nearest.best : s_elsewhere (self, name);
+    if (self->secret && !meant) {
+        s_fault_about (self, name, strlen (name), "is not a setting or section");
+        return;
+    }
     char shown [STINT_OPTION_SHOWN_MAX];
     stint_option_shown (name, strlen (name), shown);
     stint_config_fault_add (self->config, false, "%s:%u: \"%s\" is not a %s%s%s%s%s",
@@ -405,8 +415,8 @@ s_read (stint_config_t *config, const char *filename, bool required)
     return NULL;
 }
 
-void
-stint_config_load_file (stint_config_t *self, const char *filename, bool required)
+static void
+s_load (stint_config_t *self, const char *filename, bool required, bool secret)
 {
     assert (self && filename);
     char *text = s_read (self, filename, required);
@@ -414,7 +424,8 @@ stint_config_load_file (stint_config_t *self, const char *filename, bool require
         return;
 
     self->round++;
-    reader_t reader = {.config = self, .filename = filename, .ignored = UINT_MAX};
+    reader_t reader = {
+        .config = self, .filename = filename, .secret = secret, .ignored = UINT_MAX};
     for (char *line = text; *line && reader.number < FILE_LINES_MAX;) {
         size_t size = strcspn (line, "\r\n");
         char *next = line + size + (line [size] != 0);
@@ -428,4 +439,16 @@ stint_config_load_file (stint_config_t *self, const char *filename, bool require
                                     FILE_LINES_MAX);
     }
     free (text);
+}
+
+void
+stint_config_load_file (stint_config_t *self, const char *filename, bool required)
+{
+    s_load (self, filename, required, false);
+}
+
+void
+stint_config_load_secret_file (stint_config_t *self, const char *filename)
+{
+    s_load (self, filename, true, true);
 }

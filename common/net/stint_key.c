@@ -239,7 +239,7 @@ stint_key_load (stint_key_t *self, const char *file, char *error, size_t error_s
     }
     stint_config_t *config =
         stint_config_new (s_table, sizeof s_table / sizeof s_table [0]);
-    stint_config_load_file (config, file, true);
+    stint_config_load_secret_file (config, file);
     if (stint_config_faults (config) == 0)
         s_take (self, config);
     stint_status_t status = STINT_OK;

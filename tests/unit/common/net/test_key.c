@@ -113,6 +113,27 @@ Test (key, what_is_no_key_file_says_why)
     s_expect (STINT_ERR_INVALID, "40");
 }
 
+Test (key, an_error_does_not_quote_the_secret)
+{
+    static const char *const damaged [] = {
+        "curve\n    secret-key = \"Hush.Hush",
+        "curve\n    secret-key = \"\"Hush.Hush\"\n",
+        "curve\n    secret-key: \"Hush.Hush\"\n",
+        "curve\n    secret-key = \"Hush.Hush\"\n",
+        "key\n    name = beta\n        Hush.Hush\n",
+        "curve\n    Hush.Hush=Hush\n",
+        "Hush.Hush\n",
+    };
+    for (size_t index = 0; index < sizeof damaged / sizeof damaged [0]; index++) {
+        stint_key_t key;
+        char error [512] = "";
+        s_write (damaged [index]);
+        cr_expect_eq (stint_key_load (&key, s_file, error, sizeof error),
+                      STINT_ERR_INVALID);
+        cr_expect (strstr (error, "beta.key:") && !strstr (error, "Hush"), "%s", error);
+    }
+}
+
 Test (key, a_print_is_short_and_stays_the_same)
 {
     char text [STINT_KEY_PRINT_SIZE];
