@@ -7,10 +7,10 @@
 #include <string.h>
 #include <sys/socket.h>
 
+#include "client/shared/http/http_daemon.h"
 #include "client/web/web_visit.h"
 #include "common/containers/stint_memory.h"
 #include "common/os/stint_clock.h"
-#include "common/os/stint_log.h"
 
 #define HEADERS_MAX ((size_t) 32 << 10)  //  Memory of a connection, for its headers
 #define SILENCE_S 30                     //  Longest time without an octet
@@ -55,24 +55,11 @@ s_on_connection (void *argument, struct MHD_Connection *connection, void **line_
     }
     line = stint_make (1, sizeof *line);
     *line_p = line;
-    line->fd =
-        MHD_get_connection_info (connection, MHD_CONNECTION_INFO_CONNECTION_FD)->connect_fd;
-    line->peer = tcp_peer_of (
-        MHD_get_connection_info (connection, MHD_CONNECTION_INFO_CLIENT_ADDRESS)
-            ->client_addr);
+    line->fd = http_connection_fd (connection);
+    line->peer = http_connection_peer (connection);
     line->deadline = self->now + WEB_REQUEST_MS;
     s_make_room (self, &line->peer);
     LIST_INSERT_HEAD (&self->lines, line, link);
-}
-
-static void
-s_on_log (void *argument, const char *format, va_list arguments)
-{
-    char text [256];
-    (void) argument;
-    vsnprintf (text, sizeof text, format, arguments);
-    text [strcspn (text, "\n")] = 0;
-    stint_log (STINT_LOG_DEBUG, "web.http", stint_field_text ("text", text));
 }
 
 web_server_t *
@@ -88,19 +75,18 @@ web_server_new (const web_server_settings_t *settings)
     snprintf (self->cookie, sizeof self->cookie, "stint_web_%u", place.port);
     if (*settings->token)
         web_access_make_cookie (self->cookie, settings->token, self->value);
-    unsigned flags = MHD_USE_EPOLL | MHD_ALLOW_SUSPEND_RESUME | MHD_USE_ERROR_LOG;
-    struct MHD_OptionItem secure [] = {
-        {MHD_OPTION_HTTPS_MEM_CERT, 0, settings->certificate},
-        {MHD_OPTION_HTTPS_MEM_KEY, 0, settings->key},
-        {MHD_OPTION_END, 0, NULL}};
-    self->daemon = MHD_start_daemon (
-        settings->key ? flags | MHD_USE_TLS : flags, 0, NULL, NULL, web_visit_on_request,
-        self, MHD_OPTION_EXTERNAL_LOGGER, s_on_log, NULL, MHD_OPTION_LISTEN_SOCKET,
-        settings->socket, MHD_OPTION_CONNECTION_LIMIT, WEB_CONNECTIONS,
-        MHD_OPTION_CONNECTION_MEMORY_LIMIT, HEADERS_MAX, MHD_OPTION_CONNECTION_TIMEOUT,
-        SILENCE_S, MHD_OPTION_NOTIFY_CONNECTION, s_on_connection, self,
-        MHD_OPTION_NOTIFY_COMPLETED, web_visit_on_end, NULL, MHD_OPTION_ARRAY,
-        settings->key ? secure : secure + 2, MHD_OPTION_END);
+    http_daemon_settings_t http = {.socket = settings->socket,
+                                   .certificate = settings->certificate,
+                                   .key = settings->key,
+                                   .max_connections = WEB_CONNECTIONS,
+                                   .header_bytes = HEADERS_MAX,
+                                   .idle_timeout_s = SILENCE_S,
+                                   .log_event = "web.http",
+                                   .context = self,
+                                   .on_connection = s_on_connection,
+                                   .on_request = web_visit_on_request,
+                                   .on_end = web_visit_on_end};
+    self->daemon = http_daemon_start (&http);
     if (!self->daemon) {
         free (self);
         return NULL;
@@ -135,7 +121,7 @@ web_server_destroy (web_server_t **self_p)
 int
 web_server_fd (const web_server_t *self)
 {
-    return MHD_get_daemon_info (self->daemon, MHD_DAEMON_INFO_EPOLL_FD)->epoll_fd;
+    return http_daemon_fd (self->daemon);
 }
 
 int
@@ -147,14 +133,11 @@ web_server_api_fd (const web_server_t *self)
 int
 web_server_wait (const web_server_t *self)
 {
-    MHD_UNSIGNED_LONG_LONG wait;
     int most = LIST_EMPTY (&self->late) ? TICK_MS : TICK_MS / 10;
     int64_t now = stint_clock_ms ();
-    if (self->api_due < now + most)
-        most = self->api_due > now ? (int) (self->api_due - now) : 0;
-    if (MHD_get_timeout (self->daemon, &wait) == MHD_YES && wait < (unsigned) most)
-        return (int) wait;
-    return most;
+    int64_t due = stint_clock_earlier (self->api_due, http_daemon_due (self->daemon, now));
+    due = stint_clock_earlier (due, now + most);
+    return due > now ? (int) (due - now) : 0;
 }
 
 void
