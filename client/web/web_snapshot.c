@@ -71,7 +71,7 @@ s_copy_status (stint_writer_t *out, stint_bytes_t answer)
 {
     stint_reader_t reader = stint_reader_of (answer);
     uint32_t pairs = stint_read_map (&reader);
-    stint_write_map (out, pairs - (answer_value (answer, "groups").size > 0));
+    size_t map = stint_write_map_open (out);
     for (uint32_t pair = 0; pair < pairs && !reader.bad; pair++) {
         stint_bytes_t name = stint_read_bytes (&reader);
         stint_bytes_t value = stint_read_skip (&reader);
@@ -80,6 +80,7 @@ s_copy_status (stint_writer_t *out, stint_bytes_t answer)
         stint_write_string (out, name);
         stint_write_raw (out, value);
     }
+    stint_write_map_close (out, map);
 }
 
 void

@@ -237,9 +237,10 @@ s_put (api_visit_t *self)
     stint_client_t *client =
         s_write (self->caller, "put", self->wish.name, 0, self->wish.fence);
     stint_writer_t *out = stint_client_field (client, 'f');
-    stint_write_map (out, 1);
+    size_t map = stint_write_map_open (out);
     stint_write_text (out, "value");
     stint_write_bytes (out, stint_writer_bytes (&self->body));
+    stint_write_map_close (out, map);
     api_ask (self, api_deadline (), api_reply_accepted, NULL);
 }
 
