@@ -161,3 +161,19 @@ web_reply_stream (MHD_ContentReaderCallback reader, void *argument)
         MHD_SIZE_UNKNOWN, BLOCK_SIZE, reader, argument, NULL);
     return api_protect (response, "text/event-stream");
 }
+
+enum MHD_Result
+web_reply_send (struct MHD_Connection *connection, unsigned status,
+                struct MHD_Response *response)
+{
+    enum MHD_Result queued = MHD_queue_response (connection, status, response);
+    MHD_destroy_response (response);
+    return queued;
+}
+
+enum MHD_Result
+web_reply_fail (struct MHD_Connection *connection, unsigned status, const char *error,
+                const char *advice)
+{
+    return web_reply_send (connection, status, web_reply_error (error, advice));
+}

@@ -140,21 +140,6 @@ web_server_wait (const web_server_t *self)
     return due > now ? (int) (due - now) : 0;
 }
 
-void
-web_server_attend (web_server_t *self)
-{
-    bool pages = self->stream_count > 0 || self->now < self->pages_until;
-    bool metrics = self->now < self->metrics_until;
-    if (pages == self->pages && metrics == self->metrics)
-        return;
-    self->pages = pages;
-    self->metrics = metrics;
-    web_ask_t *ask = web_ask_new (WEB_ASK_ATTEND);
-    ask->pages = pages;
-    ask->metrics = metrics;
-    web_mail_put (self->settings.keeper, &ask);
-}
-
 //  Ends connections that have not sent a whole request in time. A visitor who sends one
 //  octet after another would otherwise keep a connection for ever.
 
@@ -182,7 +167,7 @@ web_server_turn (web_server_t *self)
     self->api_due = api_turn (self->api);
     web_share_clean (self, false);
     s_end_slow (self);
-    web_server_attend (self);
+    web_visit_attend (self);
 }
 
 void

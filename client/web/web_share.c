@@ -73,8 +73,8 @@ web_share_visit (web_visit_t *visit, const web_action_t *action)
     if (!self->asked && server->waiting >= WEB_WAITING) {
         if (!self->response)
             s_destroy (self);
-        return web_visit_fail (visit, WEB_STATUS_GONE, "too many concurrent queries",
-                               "try again in a moment");
+        return web_reply_fail (visit->connection, WEB_STATUS_GONE,
+                               "too many concurrent queries", "try again in a moment");
     }
     if (!self->asked) {
         memcpy (self->who, visit->who, sizeof self->who);

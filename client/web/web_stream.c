@@ -45,14 +45,15 @@ web_stream_begin (web_visit_t *visit)
 {
     web_server_t *server = visit->server;
     if (server->stream_count >= WEB_STREAMS)
-        return web_visit_fail (visit, WEB_STATUS_GONE, "too many pages are open",
-                               "close some of them");
+        return web_reply_fail (visit->connection, WEB_STATUS_GONE,
+                               "too many pages are open", "close some of them");
     LIST_INSERT_HEAD (&server->streams, visit, link);
     visit->linked = true;
     server->stream_count++;
     if (server->stream_count == 1)  //  The last event may be from the day before
         web_stream_tell (server);
-    return web_visit_reply (visit, WEB_STATUS_OK, web_reply_stream (s_read, visit));
+    return web_reply_send (visit->connection, WEB_STATUS_OK,
+                           web_reply_stream (s_read, visit));
 }
 
 static void

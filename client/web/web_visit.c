@@ -22,20 +22,6 @@
 #define LATE_MS 400        //  Longest time that a visitor waits for a newer snapshot
 #define METRICS_MS 300000  //  So long after a scrape, somebody still reads the metrics
 
-enum MHD_Result
-web_visit_reply (web_visit_t *self, unsigned status, struct MHD_Response *response)
-{
-    enum MHD_Result queued = MHD_queue_response (self->connection, status, response);
-    MHD_destroy_response (response);
-    return queued;
-}
-
-enum MHD_Result
-web_visit_fail (web_visit_t *self, unsigned status, const char *error, const char *advice)
-{
-    return web_visit_reply (self, status, web_reply_error (error, advice));
-}
-
 static const char *
 s_header (const web_visit_t *self, const char *name)
 {
@@ -165,7 +151,7 @@ s_refuse (web_visit_t *self)
                 "this needs the token of stint-web",
                 "{ printf 'Authorization: Bearer '; cat FILE; } | curl --header @- URL");
     MHD_add_response_header (response, "WWW-Authenticate", "Bearer");
-    return web_visit_reply (self, MHD_HTTP_UNAUTHORIZED, response);
+    return web_reply_send (self->connection, MHD_HTTP_UNAUTHORIZED, response);
 }
 
 //  ---------------------------------------------------------------------------------
@@ -193,7 +179,7 @@ s_refuse_method (web_visit_t *self)
     struct MHD_Response *response =
         web_reply_error (acts ? "only POST is allowed" : "only GET is allowed", NULL);
     MHD_add_response_header (response, "Allow", acts ? "POST" : "GET, HEAD");
-    return web_visit_reply (self, MHD_HTTP_METHOD_NOT_ALLOWED, response);
+    return web_reply_send (self->connection, MHD_HTTP_METHOD_NOT_ALLOWED, response);
 }
 
 //  Begins a request: everything that can be refused without its body is refused here.
@@ -205,8 +191,8 @@ s_check (web_visit_t *self, const char *url, const char *method, enum MHD_Result
     bool posts = strcmp (method, "POST") == 0;
     reading_t reading = {.want = &self->want, .problem = ""};
     if (!web_want_path (&self->want, url)) {
-        *queued = web_visit_fail (
-            self, WEB_STATUS_NONE, "no such route",
+        *queued = web_reply_fail (
+            self->connection, WEB_STATUS_NONE, "no such route",
             "api/openapi.json, man stint-http and man stint-web list the addresses");
         return false;
     }
@@ -217,9 +203,9 @@ s_check (web_visit_t *self, const char *url, const char *method, enum MHD_Result
     if (self->want.view == WEB_VIEW_PAGE && token
         && web_access_is_token (token, self->server->settings.token))
         *queued =
-            web_visit_reply (self, MHD_HTTP_SEE_OTHER,
-                             web_reply_cookie (self->server->cookie, self->server->value,
-                                               self->server->settings.key));
+            web_reply_send (self->connection, MHD_HTTP_SEE_OTHER,
+                            web_reply_cookie (self->server->cookie, self->server->value,
+                                              self->server->settings.key));
     else if (!s_recognize (self) && !open)
         *queued = s_refuse (self);
     else if (posts != (self->want.view == WEB_VIEW_DO)
@@ -229,7 +215,7 @@ s_check (web_visit_t *self, const char *url, const char *method, enum MHD_Result
                                         s_take_value, &reading)
                  >= 0
              && *reading.problem)
-        *queued = web_visit_fail (self, WEB_STATUS_BAD, reading.problem, NULL);
+        *queued = web_reply_fail (self->connection, WEB_STATUS_BAD, reading.problem, NULL);
     else
         return true;
     return false;
@@ -243,11 +229,11 @@ s_check_action (web_visit_t *self, enum MHD_Result *queued)
     const char *type = s_header (self, "Content-Type");
     const char *mark = s_header (self, "X-Stint");
     if (!type || strncasecmp (type, "application/json", strlen ("application/json")) != 0)
-        *queued = web_visit_fail (self, MHD_HTTP_UNSUPPORTED_MEDIA_TYPE,
+        *queued = web_reply_fail (self->connection, MHD_HTTP_UNSUPPORTED_MEDIA_TYPE,
                                   "an action must be application/json",
                                   "curl --header 'Content-Type: application/json'");
     else if (!mark || strcmp (mark, "1") != 0)
-        *queued = web_visit_fail (self, WEB_STATUS_DENIED,
+        *queued = web_reply_fail (self->connection, WEB_STATUS_DENIED,
                                   "an action needs the header X-Stint: 1",
                                   "curl --header 'X-Stint: 1'");
     else
@@ -262,17 +248,17 @@ s_act (web_visit_t *self)
     char problem [WEB_PROBLEM_MAX];
     stint_bytes_t text = {(const uint8_t *) self->body, self->size};
     if (self->large)
-        return web_visit_fail (self, MHD_HTTP_CONTENT_TOO_LARGE,
+        return web_reply_fail (self->connection, MHD_HTTP_CONTENT_TOO_LARGE,
                                "the text of the action is too long", NULL);
     if (!web_action_read (&action, text, problem))
-        return web_visit_fail (self, WEB_STATUS_BAD, problem, NULL);
+        return web_reply_fail (self->connection, WEB_STATUS_BAD, problem, NULL);
     if (!(self->server->settings.may & action.what))
-        return web_visit_fail (self, WEB_STATUS_DENIED,
+        return web_reply_fail (self->connection, WEB_STATUS_DENIED,
                                "visitors of this stint-web may not do that",
                                "stint-web without --read-only, or with another key");
     //  A task runs a program on a worker. The token of the page has never allowed that.
     if (action.what == WEB_DO_PUSH && !*s_user (self))
-        return web_visit_fail (self, WEB_STATUS_DENIED,
+        return web_reply_fail (self->connection, WEB_STATUS_DENIED,
                                "the token of the page does not allow pushing tasks",
                                "man stint-http: push with the token of a key");
     snprintf (action.by, sizeof action.by, "%s", self->who);
@@ -309,8 +295,9 @@ s_answer_now (web_visit_t *self)
             web_board_ready (board, server->now, file) ? WEB_STATUS_OK : WEB_STATUS_GONE;
     fclose (file);
     bool json = self->want.view >= WEB_VIEW_OVERVIEW;
-    return web_visit_reply (
-        self, status, json ? web_reply_json (text, size) : web_reply_text (text, size));
+    return web_reply_send (self->connection, status,
+                           json ? web_reply_json (text, size)
+                                : web_reply_text (text, size));
 }
 
 //  Tells a visitor that his address has sent too many requests.
@@ -322,7 +309,7 @@ s_answer_crowd (web_visit_t *self)
         "more than " MANY (WEB_LIMIT_RATE) " requests per second come from your address",
         "wait for a second");
     MHD_add_response_header (response, "Retry-After", "1");
-    return web_visit_reply (self, MHD_HTTP_TOO_MANY_REQUESTS, response);
+    return web_reply_send (self->connection, MHD_HTTP_TOO_MANY_REQUESTS, response);
 }
 
 //  Suspends a visit until the next snapshot, but not for long.
@@ -364,9 +351,9 @@ s_answer (web_visit_t *self)
     }
     if (self->want.view > WEB_VIEW_METRICS || self->want.view == WEB_VIEW_PAGE)
         server->pages_until = server->now + PAGES_MS;
-    web_server_attend (server);
+    web_visit_attend (server);
     if (self->want.view == WEB_VIEW_PAGE)
-        return web_visit_reply (self, WEB_STATUS_OK, web_reply_page ());
+        return web_reply_send (self->connection, WEB_STATUS_OK, web_reply_page ());
     if (self->want.view == WEB_VIEW_EVENTS)
         return web_stream_begin (self);
     if (self->want.view == WEB_VIEW_DO)
@@ -471,4 +458,19 @@ web_visit_on_end (void *server, struct MHD_Connection *connection, void **visit_
     free (self->body);
     free (self);
     *visit_p = NULL;
+}
+
+void
+web_visit_attend (web_server_t *server)
+{
+    bool pages = server->stream_count > 0 || server->now < server->pages_until;
+    bool metrics = server->now < server->metrics_until;
+    if (pages == server->pages && metrics == server->metrics)
+        return;
+    server->pages = pages;
+    server->metrics = metrics;
+    web_ask_t *ask = web_ask_new (WEB_ASK_ATTEND);
+    ask->pages = pages;
+    ask->metrics = metrics;
+    web_mail_put (server->settings.keeper, &ask);
 }

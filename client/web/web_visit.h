@@ -103,16 +103,8 @@ void web_visit_on_end (void *server, struct MHD_Connection *connection, void **v
 //  Answers the visits that wait for a snapshot.
 void web_visit_on_snapshot (web_server_t *server);
 
-//  Tells the keeper how much is watched, if that has changed. In web_server.c.
-void web_server_attend (web_server_t *server);
-
-//  Sends a response and destroys it.
-enum MHD_Result web_visit_reply (web_visit_t *self, unsigned status,
-                                 struct MHD_Response *response);
-
-//  Sends an error as JSON. `advice` may be null.
-enum MHD_Result web_visit_fail (web_visit_t *self, unsigned status, const char *error,
-                                const char *advice);
+//  Tells the keeper how much is watched, if that has changed.
+void web_visit_attend (web_server_t *server);
 
 //  Answers a visit from an answer of the broker, old or to come. `action` is null for a
 //  question.

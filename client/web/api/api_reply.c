@@ -265,3 +265,19 @@ api_stream_fail (api_visit_t *self, const stint_answer_t *answer)
     stream->broken = !stream->events;
     api_stream_send (self, NULL);
 }
+
+void
+api_visit_resume (api_visit_t *self)
+{
+    if (!self->suspended)
+        return;
+    self->suspended = false;
+    self->api->resumed = true;
+    MHD_resume_connection (self->connection);
+}
+
+bool
+api_is_push (const api_route_t *route)
+{
+    return route && strncmp (route->path, "push", strlen ("push")) == 0;
+}

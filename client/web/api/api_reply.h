@@ -30,6 +30,12 @@ void api_add_number (struct MHD_Response *response, const char *name, uint64_t n
 //  Answers a request, and takes the response.
 void api_reply (api_visit_t *self, unsigned status, struct MHD_Response *response);
 
+//  Lets a suspended connection go on.
+void api_visit_resume (api_visit_t *self);
+
+//  Returns true for a route that pushes tasks, and so has the header API_REPEAT.
+bool api_is_push (const api_route_t *route);
+
 //  Answers with 204 and no body; api_reply_accepted does so for an answer of the broker.
 void api_reply_nothing (api_visit_t *self);
 api_next_fn api_reply_accepted;

@@ -59,12 +59,6 @@ api_is_number (stint_bytes_t variable)
            || stint_text_is (variable, "{token}");
 }
 
-bool
-api_is_push (const api_route_t *route)
-{
-    return route && strncmp (route->path, "push", strlen ("push")) == 0;
-}
-
 static bool __attribute__ ((format (printf, 3, 4)))
 s_fail (api_wish_t *self, unsigned status, const char *format, ...)
 {

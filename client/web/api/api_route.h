@@ -94,10 +94,8 @@ typedef struct {
 //  Returns the routes one after the other, from 0, and then null.
 const api_route_t *api_route_at (size_t index);
 
-//  Return true for a variable of a path that is a number, as "{task}", and for a route that
-//  pushes tasks, and so has the header API_REPEAT.
+//  Returns true for a variable of a path that is a number, as "{task}".
 bool api_is_number (stint_bytes_t variable);
-bool api_is_push (const api_route_t *route);
 
 #define API_REPEAT "Idempotency-Key"
 

@@ -16,6 +16,9 @@
 #define API_WAITING                                                                        \
     384  //  Most requests that wait for long; the page needs connections too
 
+//  Advice for a request without a valid token.
+#define API_MAKE_TOKEN "on the broker's machine: stint key new NAME --http > NAME.token"
+
 typedef void (api_step_fn) (api_visit_t *visit);
 typedef void (api_next_fn) (api_visit_t *visit, stint_message_t *answer);
 typedef void (api_failed_fn) (api_visit_t *visit, const stint_answer_t *answer);
@@ -58,9 +61,6 @@ void api_visit_proved (api_visit_t *self, const stint_answer_t *answer);
 
 //  Stops all that a request waits for, and lets its connection go on to its end.
 void api_visit_abandon (api_visit_t *self);
-
-//  Lets a suspended connection go on.
-void api_visit_resume (api_visit_t *self);
 
 //  Returns a header of the request, or null.
 const char *api_header (const api_visit_t *self, const char *name);
