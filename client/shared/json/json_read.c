@@ -4,6 +4,7 @@
 #include "client/shared/json/json_read.h"
 #include "common/text/stint_text.h"
 
+#include <sodium/utils.h>
 #include <string.h>
 
 #define DEPTH_MAX 32  //  Most arrays and objects within each other
@@ -252,25 +253,35 @@ json_read_next (json_reader_t *self, json_member_t *member)
 //  ---------------------------------------------------------------------------------
 //  Base64
 
+//  Decodes whole groups of four digits. libsodium 1.0.18 takes bytes beyond ASCII for
+//  digits.
+
+static bool
+s_decode_groups (uint8_t *to, const uint8_t *digits, size_t size)
+{
+    for (size_t at = 0; at < size; at++)
+        if (digits [at] > 0x7f)
+            return false;
+    int rc = sodium_base642bin (to, size / 4 * 3, (const char *) digits, size, NULL, NULL,
+                                NULL, sodium_base64_VARIANT_ORIGINAL_NO_PADDING);
+    return rc == 0;
+}
+
 bool
 json_read_base64 (stint_bytes_t *text)
 {
-    static const char digits [] =
-        "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-    uint8_t *to = (uint8_t *) (uintptr_t) text->data;
-    size_t size = text->size, written = 0;
-    for (int padding = 0; padding < 2 && size > 0 && text->data [size - 1] == '=';
-         padding++)
+    uint8_t *bytes = (uint8_t *) (uintptr_t) text->data;
+    size_t size = text->size;
+    for (int padding = 0; padding < 2 && size > 0 && bytes [size - 1] == '='; padding++)
         size--;
-    uint32_t bits = 0;
-    for (size_t index = 0; index < size; index++) {
-        const char *digit = memchr (digits, text->data [index], 64);
-        if (!digit)
-            return false;
-        bits = bits << 6 | (uint32_t) (digit - digits);
-        if (index % 4 > 0)
-            to [written++] = (uint8_t) (bits >> (6 - 2 * (index % 4)));
-    }
-    text->size = written;
-    return size % 4 != 1;
+    size_t rest = size % 4, whole = size - rest;
+    //  libsodium refuses a short last group whose unused bits are set, so complete it
+    uint8_t last [] = "AAAA";
+    memcpy (last, bytes + whole, rest);
+    if (rest == 1 || !s_decode_groups (bytes, bytes, whole)
+        || !s_decode_groups (last, last, 4))
+        return false;
+    memcpy (bytes + whole / 4 * 3, last, rest * 3 / 4);
+    text->size = size * 3 / 4;
+    return true;
 }

@@ -7,7 +7,9 @@
 #include <string.h>
 
 #include "client/shared/json/json.h"
+#include "client/shared/json/json_read.h"
 #include "common/proto/stint_pack.h"
+#include "common/text/stint_text.h"
 
 static char *s_text;
 static size_t s_size;
@@ -206,4 +208,21 @@ Test (json, entries_of_what_is_no_map_are_none)
     cr_expect_not (json_put_entries (s_file, (stint_bytes_t){list, sizeof list}, NULL));
     cr_expect_not (json_put_entries (s_file, (stint_bytes_t){NULL, 0}, NULL));
     s_expect ("");
+}
+
+Test (json, base64_is_read_with_any_padding_and_unused_bits)
+{
+    struct {
+        char given [12];
+        const char *decoded;
+    } cases [] = {{"", ""},       {"Zg", "f"},         {"Zg=", "f"},
+                  {"Zh==", "f"},  {"Zm9v==", "foo"},   {"Zm9vYmF", "fooba"},
+                  {"Z", NULL},    {"Zg===", NULL},     {"Zg==Zg==", NULL},
+                  {"Zm 9", NULL}, {"Zm\xc3\xa9", NULL}};
+    for (size_t at = 0; at < sizeof cases / sizeof cases [0]; at++) {
+        stint_bytes_t text = stint_bytes_of (cases [at].given);
+        const char *decoded = cases [at].decoded;
+        cr_assert_eq (json_read_base64 (&text), decoded != NULL, "case %zu", at);
+        cr_expect (!decoded || stint_text_is (text, decoded), "case %zu", at);
+    }
 }
