@@ -59,20 +59,22 @@ web_board_stale (const web_board_t *self, int64_t now)
 //  Writes a rate, which is in tasks per 1000 seconds, as tasks per second.
 
 static void
-s_put_rates (const web_board_t *self, uint32_t group, FILE *file)
+s_put_rates (const web_board_t *self, uint32_t group, stint_json_t *json)
 {
     static const char *const names [] = {"pushed", "finished", "failed"};
-    fputs ("\"rate\":{", file);
+    stint_json_object (json, "rate");
     for (web_counter_t at = 0; at < WEB_RATES; at++) {
         uint64_t rate = web_history_rate (self->history, group, at);
-        fprintf (file, "%s\"%s\":%" PRIu64 ".%03u", at > 0 ? "," : "", names [at],
-                 rate / 1000, (unsigned) (rate % 1000));
+        char digits [32];
+        snprintf (digits, sizeof digits, "%" PRIu64 ".%03u", rate / 1000,
+                  (unsigned) (rate % 1000));
+        stint_json_raw (json, names [at], digits);
     }
-    putc ('}', file);
+    stint_json_object_end (json);
 }
 
 static void
-s_put_broker (const web_board_t *self, int64_t now, FILE *file)
+s_put_broker (const web_board_t *self, int64_t now, stint_json_t *json)
 {
     stint_bytes_t status = {NULL, 0};
     if (self->snapshot)
@@ -81,20 +83,19 @@ s_put_broker (const web_board_t *self, int64_t now, FILE *file)
     uint64_t uptime = answer_number (status, "uptime");
     if (self->snapshot && !self->gone)
         uptime += (uint64_t) (now - self->snapshot->at);
-    json_put_string (file, "{\"broker\":{\"version\":",
+    stint_json_object (json, "broker");
+    stint_json_text (json, "version",
                      answer_text (status, "version", version, sizeof version));
-    fprintf (file, ",\"uptime\":%" PRIu64, uptime);
-    json_put_string (file, ",\"endpoint\":", self->endpoint);
-    fputs (",\"store\":", file);
-    json_put_packed (file, answer_value (status, "store"), NULL);
-    fputs (",\"cluster\":", file);
-    json_put_packed (file, answer_value (status, "cluster"), NULL);
-    json_put_string (file, ",\"problem\":", self->problem);
-    putc ('}', file);
+    stint_json_number (json, "uptime", uptime);
+    stint_json_text (json, "endpoint", self->endpoint);
+    json_packed (json, "store", answer_value (status, "store"), NULL);
+    json_packed (json, "cluster", answer_value (status, "cluster"), NULL);
+    stint_json_text (json, "problem", self->problem);
+    stint_json_object_end (json);
 }
 
 static void
-s_put_totals (const web_board_t *self, FILE *file)
+s_put_totals (const web_board_t *self, stint_json_t *json)
 {
     static const struct {
         const char *name;
@@ -104,60 +105,69 @@ s_put_totals (const web_board_t *self, FILE *file)
                    {"done", WEB_GAUGE_DONE},       {"dead", WEB_GAUGE_DEAD},
                    {"busy", WEB_GAUGE_RUNNING},    {"cancelled", WEB_GAUGE_CANCELLED}};
     const web_snapshot_t *snapshot = self->snapshot;
-    fputs (",\"totals\":{", file);
+    stint_json_object (json, "totals");
     for (size_t at = 0; at < sizeof totals / sizeof totals [0]; at++)
-        fprintf (file, "\"%s\":%" PRIu64 ",", totals [at].name,
-                 snapshot ? web_snapshot_sum (snapshot, totals [at].gauge) : 0);
+        stint_json_number (json, totals [at].name,
+                           snapshot ? web_snapshot_sum (snapshot, totals [at].gauge) : 0);
     uint64_t workers = 0;
     if (snapshot)
         workers = answer_number (stint_writer_bytes (&snapshot->status), "workers");
-    fprintf (file, "\"workers\":%" PRIu64 ",\"slots\":%" PRIu64 ",", workers,
-             snapshot ? snapshot->slots : 0);
-    s_put_rates (self, WEB_ALL, file);
-    putc ('}', file);
+    stint_json_number (json, "workers", workers);
+    stint_json_number (json, "slots", snapshot ? snapshot->slots : 0);
+    s_put_rates (self, WEB_ALL, json);
+    stint_json_object_end (json);
 }
 
 //  Writes the alerts of the snapshot, or a single one if the broker does not answer.
 
 static void
-s_put_alerts (const web_board_t *self, int64_t now, FILE *file)
+s_put_alerts (const web_board_t *self, int64_t now, stint_json_t *json)
 {
     const web_alerts_t *alerts = self->alerts;
     if (!self->gone) {
-        fprintf (file, ",\"alerts\":%s,\"alert_count\":%" PRIu32 ",\"clear\":\"%s\"",
-                 alerts ? alerts->json : "[]", alerts ? alerts->count : 0,
-                 alerts ? alerts->clear : "");
-        fprintf (file, ",\"unseen_count\":%" PRIu32 ",\"marks\":%s",
-                 alerts ? alerts->unseen : 0, alerts && alerts->marked ? "true" : "false");
+        stint_json_raw (json, "alerts", alerts ? alerts->json : "[]");
+        stint_json_number (json, "alert_count", alerts ? alerts->count : 0);
+        stint_json_text (json, "clear", alerts ? alerts->clear : "");
+        stint_json_number (json, "unseen_count", alerts ? alerts->unseen : 0);
+        stint_json_boolean (json, "marks", alerts && alerts->marked);
         return;
     }
     char text [WEB_PROBLEM_MAX + 64];
     snprintf (text, sizeof text, "The broker %s: %s",
               self->refused ? "refuses stint-web" : "does not answer", self->problem);
-    fputs (",\"alerts\":[{\"id\":\"broker_gone:broker\",\"kind\":\"broker_gone\","
-           "\"severity\":2,\"subject\":\"broker\",\"reason\":\"\",\"count\":0,\"task\":0",
-           file);
-    fprintf (file, ",\"since\":%" PRId64, web_board_stale (self, now));
-    json_put_string (file, ",\"text\":", text);
-    fputs (",\"advice\":\"stint ping\",\"action\":\"\"}],\"alert_count\":1", file);
+    stint_json_array (json, "alerts");
+    stint_json_object (json, NULL);
+    stint_json_text (json, "id", "broker_gone:broker");
+    stint_json_text (json, "kind", "broker_gone");
+    stint_json_number (json, "severity", 2);
+    stint_json_text (json, "subject", "broker");
+    stint_json_text (json, "reason", "");
+    stint_json_number (json, "count", 0);
+    stint_json_number (json, "task", 0);
+    stint_json_signed (json, "since", web_board_stale (self, now));
+    stint_json_text (json, "text", text);
+    stint_json_text (json, "advice", "stint ping");
+    stint_json_text (json, "action", "");
+    stint_json_object_end (json);
+    stint_json_array_end (json);
+    stint_json_number (json, "alert_count", 1);
 }
 
 void
 web_board_print (const web_board_t *self, unsigned may, int64_t now, FILE *file)
 {
-    s_put_broker (self, now, file);
-    s_put_totals (self, file);
-    s_put_alerts (self, now, file);
-    fputs (",\"may\":[", file);
-    const char *comma = "";
-    for (unsigned what = 1; what <= WEB_DO_ALL; what <<= 1) {
-        if (may & what) {
-            fprintf (file, "%s\"%s\"", comma, web_action_word ((web_do_t) what));
-            comma = ",";
-        }
-    }
-    fprintf (file, "],\"at\":%" PRId64 ",\"stale\":%" PRId64 "}",
-             self->snapshot ? self->snapshot->time : 0, web_board_stale (self, now));
+    stint_json_t json = stint_json_begin (file);
+    s_put_broker (self, now, &json);
+    s_put_totals (self, &json);
+    s_put_alerts (self, now, &json);
+    stint_json_array (&json, "may");
+    for (unsigned what = 1; what <= WEB_DO_ALL; what <<= 1)
+        if (may & what)
+            stint_json_text (&json, NULL, web_action_word ((web_do_t) what));
+    stint_json_array_end (&json);
+    stint_json_signed (&json, "at", self->snapshot ? self->snapshot->time : 0);
+    stint_json_signed (&json, "stale", web_board_stale (self, now));
+    stint_json_object_end (&json);
 }
 
 //  ---------------------------------------------------------------------------------
@@ -203,19 +213,17 @@ s_rank (const web_board_t *self, uint32_t group, web_sort_t sort)
 //  rates have the same names as in the output of stint.
 
 static void
-s_put_row (const web_board_t *self, uint32_t group, uint32_t points, FILE *file)
+s_put_row (const web_board_t *self, uint32_t group, uint32_t points, stint_json_t *json,
+           const char *name)
 {
     static const json_name_t names [] = {
         {"rate", "rate_hourly"}, {"key_rate", "key_rate_hourly"}, {NULL, NULL}};
-    putc ('{', file);
-    json_put_entries (file, self->snapshot->groups [group].row, names);
-    putc (',', file);
-    s_put_rates (self, group, file);
-    if (points > 0) {
-        fputs (",\"history\":", file);
-        web_history_print (self->history, group, points, file);
-    }
-    putc ('}', file);
+    stint_json_object (json, name);
+    json_entries (json, self->snapshot->groups [group].row, names);
+    s_put_rates (self, group, json);
+    if (points > 0)
+        web_history_print (self->history, group, points, json, "history");
+    stint_json_object_end (json);
 }
 
 void
@@ -230,13 +238,13 @@ web_board_print_groups (const web_board_t *self, const web_want_t *want, FILE *f
     }
     if (want->sort != WEB_SORT_NAME && count > 1)
         qsort (places, count, sizeof *places, s_compare);
-    fputs ("{\"rows\":[", file);
-    for (uint64_t at = want->from; at < count && at - want->from < want->count; at++) {
-        if (at > want->from)
-            putc (',', file);
-        s_put_row (self, places [at].group, want->points, file);
-    }
-    fprintf (file, "],\"count\":%" PRIu32 "}", count);
+    stint_json_t json = stint_json_begin (file);
+    stint_json_array (&json, "rows");
+    for (uint64_t at = want->from; at < count && at - want->from < want->count; at++)
+        s_put_row (self, places [at].group, want->points, &json, NULL);
+    stint_json_array_end (&json);
+    stint_json_number (&json, "count", count);
+    stint_json_object_end (&json);
     free (places);
 }
 
@@ -248,9 +256,9 @@ web_board_print_history (const web_board_t *self, const web_want_t *want, FILE *
     if (*want->group && !group)
         fputs ("{}", file);
     else
-        web_history_print (self->history,
-                           group ? (uint32_t) (group - self->snapshot->groups) : WEB_ALL,
-                           want->points ? want->points : WEB_STEPS, file);
+        web_history_print (
+            self->history, group ? (uint32_t) (group - self->snapshot->groups) : WEB_ALL,
+            want->points ? want->points : WEB_STEPS, &(stint_json_t){.file = file}, NULL);
 }
 
 bool
@@ -262,10 +270,10 @@ web_board_print_group (const web_board_t *self, const web_want_t *want, stint_by
     if (!group)
         return false;
     uint32_t index = (uint32_t) (group - self->snapshot->groups);
-    fputs ("{\"group\":", file);
-    s_put_row (self, index, 0, file);
-    fputs (",\"history\":", file);
-    web_history_print (self->history, index, want->points ? want->points : WEB_STEPS, file);
+    stint_json_t json = stint_json_begin (file);
+    s_put_row (self, index, 0, &json, "group");
+    web_history_print (self->history, index, want->points ? want->points : WEB_STEPS, &json,
+                       "history");
     putc (',', file);
     fwrite (end.data, 1, end.size, file);
     return true;

@@ -3,8 +3,6 @@
 
 #include "client/web/web_change.h"
 
-#include <inttypes.h>
-
 #include "client/library/stint_client_admin.h"
 #include "client/library/stint_client_lock.h"
 #include "client/library/stint_client_marks.h"
@@ -13,6 +11,7 @@
 #include "client/library/stint_client_step.h"
 #include "client/library/stint_client_tasks.h"
 #include "client/shared/print/answer.h"
+#include "common/text/stint_json.h"
 
 stint_status_t
 web_change_can_select (stint_client_t *client)
@@ -201,9 +200,12 @@ web_change_do (FILE *file, stint_client_t *client, web_action_t *action, uint64_
     }
     if (status == STINT_OK || status == STINT_ERR_PENDING)
         *changed += count;
-    if (status == STINT_OK && action->what == WEB_DO_PUSH)
-        fprintf (file, "{\"changed\":1,\"task\":%" PRIu64 "}", action->task);
-    else if (status == STINT_OK)
-        fprintf (file, "{\"changed\":%" PRIu64 "}", *changed);
+    if (status != STINT_OK)
+        return status;
+    stint_json_t json = stint_json_begin (file);
+    stint_json_number (&json, "changed", *changed);
+    if (action->what == WEB_DO_PUSH)
+        stint_json_number (&json, "task", action->task);
+    stint_json_object_end (&json);
     return status;
 }

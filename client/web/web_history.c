@@ -4,11 +4,11 @@
 #include "client/web/web_history.h"
 
 #include <assert.h>
-#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "common/containers/stint_memory.h"
+#include "common/text/stint_json.h"
 
 #define KEPT (WEB_RATES + 1)  //  Values of a step: those with rates, and ready tasks
 
@@ -262,10 +262,10 @@ web_history_rate (const web_history_t *self, uint32_t group, web_counter_t count
 
 static void
 s_print_list (const web_history_t *self, const track_t *track, uint32_t kind, int64_t width,
-              FILE *file)
+              stint_json_t *json)
 {
     const char *names [] = {"pushed", "finished", "failed", "ready"};
-    fprintf (file, ",\"%s\":[", names [kind]);
+    stint_json_array (json, names [kind]);
     int64_t points = WEB_STEPS / width;
     for (int64_t point = points; point > 0; point--) {
         int64_t end = self->step - (point - 1) * width;
@@ -274,25 +274,25 @@ s_print_list (const web_history_t *self, const track_t *track, uint32_t kind, in
             uint32_t found = track->steps [(uint64_t) step % WEB_STEPS][kind];
             value = kind < WEB_RATES ? value + found : found;
         }
-        if (point < points)
-            putc (',', file);
         if (self->at == 0 || end < self->began)
-            fputs ("null", file);
+            stint_json_raw (json, NULL, "null");
         else
-            fprintf (file, "%" PRIu64, value);
+            stint_json_number (json, NULL, value);
     }
-    putc (']', file);
+    stint_json_array_end (json);
 }
 
 void
-web_history_print (const web_history_t *self, uint32_t group, uint32_t points, FILE *file)
+web_history_print (const web_history_t *self, uint32_t group, uint32_t points,
+                   stint_json_t *json, const char *name)
 {
     assert (points > 0 && points <= WEB_STEPS);
     int64_t width = (WEB_STEPS + points - 1) / points;
-    fprintf (file, "{\"step\":%" PRId64, width * WEB_STEP_MS);
+    stint_json_object (json, name);
+    stint_json_signed (json, "step", width * WEB_STEP_MS);
     for (uint32_t kind = 0; kind < KEPT; kind++)
-        s_print_list (self, s_track (self, group), kind, width, file);
-    putc ('}', file);
+        s_print_list (self, s_track (self, group), kind, width, json);
+    stint_json_object_end (json);
 }
 
 bool

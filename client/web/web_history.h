@@ -25,6 +25,7 @@
 
 #include "client/web/web_snapshot.h"
 #include "client/web/web_want.h"
+#include "common/text/stint_json.h"
 
 #define WEB_STEP_MS 30000         //  Length of a step
 #define WEB_STEPS WEB_POINTS_MAX  //  Steps of the history: an hour
@@ -54,7 +55,7 @@ uint64_t web_history_rate (const web_history_t *self, uint32_t group,
 //  step, "ready" to its end, and the last element to the present step. An element is null
 //  if this program did not watch the broker at that time.
 void web_history_print (const web_history_t *self, uint32_t group, uint32_t points,
-                        FILE *file);
+                        stint_json_t *json, const char *name);
 
 //  Returns true if a group has time series of its own.
 bool web_history_labelled (const web_history_t *self, uint32_t group);

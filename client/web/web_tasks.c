@@ -3,7 +3,6 @@
 
 #include "client/web/web_tasks.h"
 
-#include <inttypes.h>
 #include <string.h>
 
 #include "client/shared/json/json.h"
@@ -58,7 +57,7 @@ s_read (s_reader_t *self, stint_bytes_t row, bool payload)
 //  and cuts no character in two.
 
 static void
-s_put_excerpt (FILE *file, const char *name, stint_bytes_t body, size_t from)
+s_put_excerpt (stint_json_t *json, const char *name, stint_bytes_t body, size_t from)
 {
     char text [EXCERPT_BYTES + 2 * sizeof "\u2026"];
     size_t end = body.size - from > EXCERPT_BYTES ? from + EXCERPT_BYTES : body.size;
@@ -72,27 +71,26 @@ s_put_excerpt (FILE *file, const char *name, stint_bytes_t body, size_t from)
     size += end - from;
     size += (size_t) snprintf (text + size, sizeof text - size, "%s",
                                end < body.size ? "\u2026" : "");
-    fprintf (file, ",\"%s\":", name);
-    json_put_text (file, (stint_bytes_t){(const uint8_t *) text, size});
+    stint_json_bytes (json, name, (stint_bytes_t){(const uint8_t *) text, size});
 }
 
 //  ---------------------------------------------------------------------------------
 //  Lists
 
 static void
-s_put_bodies (FILE *file, s_reader_t *reader, stint_bytes_t row)
+s_put_bodies (stint_json_t *json, s_reader_t *reader, stint_bytes_t row)
 {
     stint_bytes_t body = s_read (reader, row, true);
     if (body.size > 0)
-        s_put_excerpt (file, "payload_text", body, 0);
+        s_put_excerpt (json, "payload_text", body, 0);
     bool done = answer_is (row, "state", "done");
     body = s_read (reader, row, false);
     if (body.size > 0 && done)
-        s_put_excerpt (file, "result_text", body, 0);
+        s_put_excerpt (json, "result_text", body, 0);
     else if (body.size > 0) {
         char line [STINT_REASON_MAX + 1];
         stint_reason_line (body, line);
-        s_put_excerpt (file, "error_text", stint_bytes_of (line), 0);
+        s_put_excerpt (json, "error_text", stint_bytes_of (line), 0);
     }
 }
 
@@ -108,7 +106,7 @@ s_collect (pages_t *pages, stint_writer_t *rows)
 }
 
 stint_status_t
-web_tasks_list (FILE *file, stint_client_t *client, const web_want_t *want)
+web_tasks_list (stint_json_t *json, stint_client_t *client, const web_want_t *want)
 {
     stint_status_t status = *want->reason ? web_change_can_select (client) : STINT_OK;
     if (status != STINT_OK)
@@ -125,19 +123,20 @@ web_tasks_list (FILE *file, stint_client_t *client, const web_want_t *want)
                      .most = PAGES_MAX};
     s_collect (&pages, &rows);
     s_reader_t reader = {client, LIST_BYTES, stint_clock_ms () + LIST_MS, false};
-    const char *before = "{";
-    fputs ("{\"rows\":[", file);
+    stint_json_object (json, NULL);
+    stint_json_array (json, "rows");
     stint_bytes_t left = stint_writer_bytes (&rows);
     for (stint_bytes_t row; pages.status == STINT_OK && answer_next (&left, &row);) {
-        fputs (before, file);
-        before = ",{";
-        json_put_entries (file, row, NULL);
+        stint_json_object (json, NULL);
+        json_entries (json, row, NULL);
         if (want->bodies)
-            s_put_bodies (file, &reader, row);
-        putc ('}', file);
+            s_put_bodies (json, &reader, row);
+        stint_json_object_end (json);
     }
-    fprintf (file, "],\"after\":%" PRIu64 ",\"more\":%s}", pages.query.after,
-             pages.ended ? "false" : "true");
+    stint_json_array_end (json);
+    stint_json_number (json, "after", pages.query.after);
+    stint_json_boolean (json, "more", !pages.ended);
+    stint_json_object_end (json);
     stint_writer_clear (&rows);
     return pages.status;
 }
@@ -146,10 +145,10 @@ web_tasks_list (FILE *file, stint_client_t *client, const web_want_t *want)
 //  Search
 
 typedef struct {
-    FILE *file;         //  Takes the rows
-    const char *find;   //  Text to find
-    s_reader_t reader;  //  Reads the bodies
-    uint32_t count;     //  Rows that were written
+    stint_json_t *json;  //  Takes the rows
+    const char *find;    //  Text to find
+    s_reader_t reader;   //  Reads the bodies
+    uint32_t count;      //  Rows that were written
 } s_search_t;
 
 //  Writes the row of a task and returns true, if a part of the task has the text.
@@ -163,11 +162,12 @@ s_look_in (s_search_t *self, stint_bytes_t row, const char *part, stint_bytes_t 
     if (!found)
         return false;
     size_t at = (size_t) (found - body.data);
-    fputs (self->count++ > 0 ? ",{" : "{", self->file);
-    json_put_entries (self->file, row, NULL);
-    json_put_string (self->file, ",\"found\":", part);
-    s_put_excerpt (self->file, "excerpt", body, at > BEFORE_BYTES ? at - BEFORE_BYTES : 0);
-    putc ('}', self->file);
+    self->count++;
+    stint_json_object (self->json, NULL);
+    json_entries (self->json, row, NULL);
+    stint_json_text (self->json, "found", part);
+    s_put_excerpt (self->json, "excerpt", body, at > BEFORE_BYTES ? at - BEFORE_BYTES : 0);
+    stint_json_object_end (self->json);
     return true;
 }
 
@@ -204,7 +204,7 @@ s_look_at (s_search_t *self, stint_bytes_t row)
 }
 
 stint_status_t
-web_tasks_search (FILE *file, stint_client_t *client, const web_want_t *want)
+web_tasks_search (stint_json_t *json, stint_client_t *client, const web_want_t *want)
 {
     uint64_t last;
     const char *group = *want->group ? want->group : NULL;
@@ -225,13 +225,17 @@ web_tasks_search (FILE *file, stint_client_t *client, const web_want_t *want)
            && answer_next (&left, &rows [count]))
         count++;
     s_search_t self = {
-        file, want->find, {client, SEARCH_BYTES, stint_clock_ms () + SEARCH_MS, false}, 0};
-    fputs ("{\"rows\":[", file);
+        json, want->find, {client, SEARCH_BYTES, stint_clock_ms () + SEARCH_MS, false}, 0};
+    stint_json_object (json, NULL);
+    stint_json_array (json, "rows");
     while (looked < count && self.count < want->count)
         unread += !s_look_at (&self, rows [count - ++looked]);
     bool more = last > SEARCHED || looked < count || pages.query.after < last;
-    fprintf (file, "],\"looked\":%" PRIu32 ",\"unread\":%" PRIu32 ",\"more\":%s}", looked,
-             unread, more ? "true" : "false");
+    stint_json_array_end (json);
+    stint_json_number (json, "looked", looked);
+    stint_json_number (json, "unread", unread);
+    stint_json_boolean (json, "more", more);
+    stint_json_object_end (json);
     stint_writer_clear (&copies);
     return pages.status;
 }

@@ -12,18 +12,20 @@
 
 #include "client/library/stint_client.h"
 #include "client/web/web_want.h"
+#include "common/text/stint_json.h"
 
 //  Writes {"rows":[...],"after":N,"more":B}: tasks in the order of their numbers. The
 //  broker stops looking after many tasks, so an answer can have fewer rows than wanted,
 //  although there are more. With want->bodies, rows also have `payload_text`, and
 //  `error_text` or `result_text`, as far as the budget lasts.
-stint_status_t web_tasks_list (FILE *file, stint_client_t *client, const web_want_t *want);
+stint_status_t web_tasks_list (stint_json_t *json, stint_client_t *client,
+                               const web_want_t *want);
 
 //  Writes {"rows":[...],"looked":N,"unread":N,"more":B}: the last tasks whose metadata,
 //  payload, error or result contains want->find, the newest first. Each row has `found`,
 //  the name of this part, and `excerpt`. `unread` counts the tasks of `looked` with a body
 //  that was not read. `more` is true if there are tasks that were not looked at.
-stint_status_t web_tasks_search (FILE *file, stint_client_t *client,
+stint_status_t web_tasks_search (stint_json_t *json, stint_client_t *client,
                                  const web_want_t *want);
 
 #endif

@@ -95,7 +95,7 @@ s_is_troubled (stint_bytes_t row)
 //  number of rows that were looked at.
 
 static stint_status_t
-s_any_list (FILE *file, stint_client_t *client, const web_want_t *want)
+s_any_list (stint_json_t *json, stint_client_t *client, const web_want_t *want)
 {
     size_t at = 0;
     while (s_lists [at].view != want->view)
@@ -113,38 +113,39 @@ s_any_list (FILE *file, stint_client_t *client, const web_want_t *want)
     if (later.size > 0)
         stint_write_raw (&rows, stint_writer_bytes (&later));
     uint64_t count = 0;
-    fputs ("{\"rows\":[", file);
+    stint_json_object (json, NULL);
+    stint_json_array (json, "rows");
     for (stint_bytes_t row, left = stint_writer_bytes (&rows); answer_next (&left, &row);
          count++) {
         if (count < want->from || count - want->from >= want->count)
             continue;
-        if (count > want->from)
-            putc (',', file);
-        json_put_packed (file, row, NULL);
+        json_packed (json, NULL, row, NULL);
     }
-    fprintf (file, "],\"count\":%" PRIu64 ",\"more\":%s}", count,
-             pages.ended ? "false" : "true");
+    stint_json_array_end (json);
+    stint_json_number (json, "count", count);
+    stint_json_boolean (json, "more", !pages.ended);
+    stint_json_object_end (json);
     stint_writer_clear (&rows);
     stint_writer_clear (&later);
     return pages.status;
 }
 
 static stint_status_t
-s_cluster (FILE *file, stint_client_t *client, const web_want_t *want)
+s_cluster (stint_json_t *json, stint_client_t *client, const web_want_t *want)
 {
     (void) want;
     stint_bytes_t answer;
     stint_query_t query = {.what = "cluster"};
     stint_status_t status = stint_client_query (client, &query, &answer);
     if (status == STINT_OK)
-        json_put_packed (file, answer, NULL);
+        json_packed (json, NULL, answer, NULL);
     return status;
 }
 
 //  Writes the row of one lock, with its holders and the clients that wait.
 
 static stint_status_t
-s_lock (FILE *file, stint_client_t *client, const web_want_t *want)
+s_lock (stint_json_t *json, stint_client_t *client, const web_want_t *want)
 {
     static const json_name_t names [] = {{"value", NULL}, {NULL, NULL}};
     stint_bytes_t answer;
@@ -152,9 +153,10 @@ s_lock (FILE *file, stint_client_t *client, const web_want_t *want)
     stint_status_t status = stint_client_query (client, &query, &answer);
     if (status != STINT_OK && status != STINT_ERR_NOT_FOUND)
         return status;
-    fputs ("{\"lock\":", file);  //  null while nobody holds it
-    json_put_packed (file, answer_first (answer, "locks"), names);
-    putc ('}', file);
+    stint_json_object (json, NULL);
+    //  The lock is null while nobody holds it
+    json_packed (json, "lock", answer_first (answer, "locks"), names);
+    stint_json_object_end (json);
     return STINT_OK;
 }
 
@@ -164,14 +166,13 @@ s_lock (FILE *file, stint_client_t *client, const web_want_t *want)
 //  Writes "NAME":[...] with a list of an answer.
 
 static void
-s_put_member (FILE *file, const char *name, stint_bytes_t answer)
+s_put_member (stint_json_t *json, const char *name, stint_bytes_t answer)
 {
     stint_bytes_t value = answer_value (answer, name);
-    fprintf (file, "\"%s\":", name);
     if (value.size > 0)
-        json_put_packed (file, value, NULL);
+        json_packed (json, name, value, NULL);
     else
-        fputs ("[]", file);
+        stint_json_raw (json, name, "[]");
 }
 
 //  Like stint_client_query, for a question that an older broker does not know: its answer
@@ -191,7 +192,7 @@ s_query_newer (stint_client_t *client, const stint_query_t *query, stint_bytes_t
 //  has none of them: the object is then empty.
 
 static stint_status_t
-s_past (FILE *file, stint_client_t *client, const web_want_t *want)
+s_past (stint_json_t *json, stint_client_t *client, const web_want_t *want)
 {
     static const char *const queries [WEB_VIEWS] = {[WEB_VIEW_TIMELINE] = "events",
                                                     [WEB_VIEW_LOST] = "lost",
@@ -205,40 +206,38 @@ s_past (FILE *file, stint_client_t *client, const web_want_t *want)
                            .after = want->after,
                            .limit = want->count};
     stint_status_t status = s_query_newer (client, &query, &answer);
-    putc ('{', file);
+    stint_json_object (json, NULL);
     if (status == STINT_OK && answer.size > 0)
-        json_put_entries (file, answer, NULL);
-    putc ('}', file);
+        json_entries (json, answer, NULL);
+    stint_json_object_end (json);
     return status;
 }
 
 static stint_status_t
-s_group (FILE *file, stint_client_t *client, const web_want_t *want)
+s_group (stint_json_t *json, stint_client_t *client, const web_want_t *want)
 {
     stint_bytes_t answer;
     stint_query_t query = {.what = "explain", .group = want->group};
     stint_status_t status = stint_client_query (client, &query, &answer);
     if (status != STINT_OK)
         return status;
-    s_put_member (file, "gates", answer);
-    putc (',', file);
+    s_put_member (json, "gates", answer);
     query.what = "failures";
     status = s_query_newer (client, &query, &answer);
     if (status != STINT_OK)
         return status;
-    s_put_member (file, "failures", answer);
+    s_put_member (json, "failures", answer);
     query.what = "histograms";
     status = s_query_newer (client, &query, &answer);
     if (status != STINT_OK)
         return status;
     stint_bytes_t row = answer_first (answer, "groups");
-    fputs (",\"durations\":{", file);
-    s_put_member (file, "bounds", answer);
-    putc (',', file);
-    s_put_member (file, "waited", row);
-    putc (',', file);
-    s_put_member (file, "ran", row);
-    fputs ("}}", file);
+    stint_json_object (json, "durations");
+    s_put_member (json, "bounds", answer);
+    s_put_member (json, "waited", row);
+    s_put_member (json, "ran", row);
+    stint_json_object_end (json);
+    stint_json_object_end (json);
     return STINT_OK;
 }
 
@@ -246,7 +245,7 @@ s_group (FILE *file, stint_client_t *client, const web_want_t *want)
 //  cannot be asked for one of them.
 
 static stint_status_t
-s_worker (FILE *file, stint_client_t *client, const web_want_t *want)
+s_worker (stint_json_t *json, stint_client_t *client, const web_want_t *want)
 {
     stint_bytes_t row, answer = {NULL, 0};
     pages_t pages = {.client = client, .query = {.what = "workers"}};
@@ -254,19 +253,18 @@ s_worker (FILE *file, stint_client_t *client, const web_want_t *want)
         continue;
     if (row.size == 0)
         return pages.status == STINT_OK ? STINT_ERR_NOT_FOUND : pages.status;
-    fputs ("{\"worker\":", file);
-    json_put_packed (file, row, NULL);
-    putc (',', file);
+    stint_json_object (json, NULL);
+    json_packed (json, "worker", row, NULL);
     stint_query_t query = {.what = "tasks", .limit = WEB_ROWS_MAX};
     if (web_change_can_select (client) == STINT_OK)
         stint_client_query_tasks (client, &query, want->number, NULL, &answer);
-    s_put_member (file, "tasks", answer);
-    putc ('}', file);
+    s_put_member (json, "tasks", answer);
+    stint_json_object_end (json);
     return STINT_OK;
 }
 
 static stint_status_t
-s_batch (FILE *file, stint_client_t *client, const web_want_t *want)
+s_batch (stint_json_t *json, stint_client_t *client, const web_want_t *want)
 {
     stint_bytes_t answer;
     stint_query_t query = {.what = "batches", .batch = want->number};
@@ -276,9 +274,9 @@ s_batch (FILE *file, stint_client_t *client, const web_want_t *want)
     stint_bytes_t row = answer_first (answer, "batches");
     if (row.size == 0)
         return STINT_ERR_NOT_FOUND;
-    fputs ("{\"batch\":", file);
-    json_put_packed (file, row, NULL);
-    putc ('}', file);
+    stint_json_object (json, NULL);
+    json_packed (json, "batch", row, NULL);
+    stint_json_object_end (json);
     return STINT_OK;
 }
 
@@ -315,58 +313,58 @@ s_shorten (stint_bytes_t bytes, size_t most)
 //  Writes {"size":N,"text":"..."}, or "base64" for bytes that are not text.
 
 static void
-s_put_body (FILE *file, const char *name, uint64_t size, stint_bytes_t bytes)
+s_put_body (stint_json_t *json, const char *name, uint64_t size, stint_bytes_t bytes)
 {
     stint_bytes_t shown = s_shorten (bytes, BODY_SHOWN);
-    fprintf (file, ",\"%s\":{\"size\":%" PRIu64, name, size);
+    stint_json_object (json, name);
+    stint_json_number (json, "size", size);
     if (bytes.size > 0 || size == 0) {
-        bool text = stint_text_is_utf8 (shown);
-        fputs (text ? ",\"text\":" : ",\"base64\":", file);
-        if (text)
-            json_put_text (file, shown);
+        if (stint_text_is_utf8 (shown))
+            stint_json_bytes (json, "text", shown);
         else
-            json_put_base64 (file, shown);
+            stint_json_base64 (json, "base64", shown);
     }
-    fprintf (file, ",\"cut\":%s}", shown.size < size ? "true" : "false");
+    stint_json_boolean (json, "cut", shown.size < size);
+    stint_json_object_end (json);
 }
 
 //  Reads the payload or the result of a task and writes it. Ignores errors, because the
 //  task may have been deleted in the meantime.
 
 static void
-s_put_part (FILE *file, stint_client_t *client, uint64_t task, bool payload, uint64_t size)
+s_put_part (stint_json_t *json, stint_client_t *client, uint64_t task, bool payload,
+            uint64_t size)
 {
     stint_result_t read = {.result = {NULL, 0}};
     if (size <= BODY_READ && stint_client_read (client, task, payload, &read) != STINT_OK)
         return;
     if (payload)
-        s_put_body (file, "payload", size, read.result);
+        s_put_body (json, "payload", size, read.result);
     else if (read.state == STINT_DONE || size > BODY_READ)
-        s_put_body (file, "result", size, read.result);
-    else if (read.result.size > 0) {
-        fputs (",\"error\":", file);
-        json_put_text (file, s_shorten (read.result, BODY_SHOWN));
-    }
+        s_put_body (json, "result", size, read.result);
+    else if (read.result.size > 0)
+        stint_json_bytes (json, "error", s_shorten (read.result, BODY_SHOWN));
 }
 
 //  Writes the steps of a task whose numbers are above `after`, as many as one answer has.
 //  Writes nothing if the task was deleted in the meantime, or the broker knows no steps.
 
 static void
-s_put_steps (FILE *file, stint_client_t *client, const web_want_t *want)
+s_put_steps (stint_json_t *json, stint_client_t *client, const web_want_t *want)
 {
     stint_bytes_t answer;
     stint_query_t query = {.what = "steps", .task = want->number, .after = want->after};
     if (stint_client_query (client, &query, &answer) != STINT_OK)
         return;
-    fputs (",\"steps\":{\"rows\":", file);
-    json_put_packed (file, answer_value (answer, "steps"), NULL);
-    fprintf (file, ",\"after\":%" PRIu64 ",\"last\":%" PRIu64 "}",
-             answer_number (answer, "after"), answer_number (answer, "last"));
+    stint_json_object (json, "steps");
+    json_packed (json, "rows", answer_value (answer, "steps"), NULL);
+    stint_json_number (json, "after", answer_number (answer, "after"));
+    stint_json_number (json, "last", answer_number (answer, "last"));
+    stint_json_object_end (json);
 }
 
 static stint_status_t
-s_task (FILE *file, stint_client_t *client, const web_want_t *want)
+s_task (stint_json_t *json, stint_client_t *client, const web_want_t *want)
 {
     stint_bytes_t answer;
     stint_query_t query = {.what = "task", .task = want->number};
@@ -376,18 +374,17 @@ s_task (FILE *file, stint_client_t *client, const web_want_t *want)
     bool done = answer_is (answer, "state", "done");
     uint64_t payload = answer_number (answer, "payload");
     uint64_t result = answer_number (answer, "result");
-    fputs ("{\"task\":", file);
-    json_put_packed (file, answer, NULL);
-    putc (',', file);
+    stint_json_object (json, NULL);
+    json_packed (json, "task", answer, NULL);
     query.what = "explain";
     status = stint_client_query (client, &query, &answer);
-    s_put_member (file, "gates", status == STINT_OK ? answer : (stint_bytes_t){NULL, 0});
+    s_put_member (json, "gates", status == STINT_OK ? answer : (stint_bytes_t){NULL, 0});
     if (!done) {  //  The payload and the steps of a successful task are deleted
-        s_put_steps (file, client, want);
-        s_put_part (file, client, want->number, true, payload);
+        s_put_steps (json, client, want);
+        s_put_part (json, client, want->number, true, payload);
     }
-    s_put_part (file, client, want->number, false, result);
-    putc ('}', file);
+    s_put_part (json, client, want->number, false, result);
+    stint_json_object_end (json);
     return STINT_OK;
 }
 
@@ -395,7 +392,7 @@ s_task (FILE *file, stint_client_t *client, const web_want_t *want)
 //  character may be incomplete, and then belongs to the next answer.
 
 static stint_status_t
-s_output (FILE *file, stint_client_t *client, const web_want_t *want)
+s_output (stint_json_t *json, stint_client_t *client, const web_want_t *want)
 {
     bool errors = want->view == WEB_VIEW_ERRORS;
     stint_bytes_t answer, bytes = {NULL, 0};
@@ -413,19 +410,21 @@ s_output (FILE *file, stint_client_t *client, const web_want_t *want)
         bytes = stint_read_bytes (&reader);
     }
     bytes.size -= s_torn (bytes);
-    fprintf (file, "{\"from\":%" PRIu64 ",\"text\":", from);
-    json_put_text (file, bytes);
-    fprintf (file, ",\"next\":%" PRIu64 ",\"running\":%s}", from + bytes.size,
-             running ? "true" : "false");
+    stint_json_object (json, NULL);
+    stint_json_number (json, "from", from);
+    stint_json_bytes (json, "text", bytes);
+    stint_json_number (json, "next", from + bytes.size);
+    stint_json_boolean (json, "running", running);
+    stint_json_object_end (json);
     return STINT_OK;
 }
 
 //  ---------------------------------------------------------------------------------
 
 static stint_status_t
-s_view (FILE *file, stint_client_t *client, const web_want_t *want)
+s_view (stint_json_t *json, stint_client_t *client, const web_want_t *want)
 {
-    typedef stint_status_t (view_fn) (FILE *, stint_client_t *, const web_want_t *);
+    typedef stint_status_t (view_fn) (stint_json_t *, stint_client_t *, const web_want_t *);
     static view_fn *const views [WEB_VIEWS] = {
         [WEB_VIEW_GROUP] = s_group,        [WEB_VIEW_WORKERS] = s_any_list,
         [WEB_VIEW_WORKER] = s_worker,      [WEB_VIEW_BATCHES] = s_any_list,
@@ -437,7 +436,7 @@ s_view (FILE *file, stint_client_t *client, const web_want_t *want)
         [WEB_VIEW_MARKS] = s_past,         [WEB_VIEW_TASK] = s_task,
         [WEB_VIEW_OUTPUT] = s_output,      [WEB_VIEW_ERRORS] = s_output};
     assert (views [want->view]);
-    return views [want->view](file, client, want);
+    return views [want->view](json, client, want);
 }
 
 //  Replaces what was written so far by the error. An action that was sent and not confirmed
@@ -478,7 +477,7 @@ web_views_answer (web_ask_t *ask, stint_client_t *client, bool gone)
     if (!gone)
         status = ask->kind == WEB_ASK_ACTION
                      ? web_change_do (file, client, &ask->action, &ask->changed)
-                     : s_view (file, client, &ask->want);
+                     : s_view (&(stint_json_t){.file = file}, client, &ask->want);
     if (status == STINT_ERR_PENDING && ask->kind == WEB_ASK_ACTION)
         ask->status = 0;
     else if (status != STINT_OK)

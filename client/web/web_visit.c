@@ -9,11 +9,11 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "client/shared/json/json.h"
 #include "client/web/web_metrics.h"
 #include "client/web/web_reply.h"
 #include "client/web/web_views.h"
 #include "common/containers/stint_memory.h"
+#include "common/text/stint_json.h"
 
 #define TEXT(number) #number
 #define MANY(number) TEXT (number)
@@ -283,8 +283,10 @@ s_answer_now (web_visit_t *self)
     else if (self->want.view == WEB_VIEW_HISTORY)
         web_board_print_history (board, &self->want, file);
     else if (self->want.view == WEB_VIEW_VISITOR) {
-        json_put_string (file, "{\"user\":", s_user (self));
-        fprintf (file, ",\"keyed\":%s}", server->settings.api.key_file ? "true" : "false");
+        stint_json_t json = stint_json_begin (file);
+        stint_json_text (&json, "user", s_user (self));
+        stint_json_boolean (&json, "keyed", server->settings.api.key_file != NULL);
+        stint_json_object_end (&json);
     }
     else if (self->want.view == WEB_VIEW_METRICS)
         web_metrics_print (board, server->now, file);

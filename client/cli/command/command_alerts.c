@@ -59,9 +59,9 @@ s_print_json (const alerts_t *alerts)
 {
     const alert_t **list = alerts_single (alerts);
     for (size_t at = 0; list [at]; at++) {
-        putchar ('{');
-        alert_print_members (stdout, list [at], "since_ms", false);
-        puts ("}");
+        stint_json_t json = stint_json_begin (stdout);
+        alert_print_members (&json, list [at], "since_ms", false);
+        stint_json_end_line (&json);
     }
     free (list);
 }

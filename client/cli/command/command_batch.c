@@ -94,10 +94,11 @@ s_left_ms (stint_bytes_t batch)
 static void
 s_print_json (stint_bytes_t batch)
 {
-    putchar ('{');
-    task_view_put_batch (stdout, batch);
-    printf (",\"percent\":%u,\"left_ms\":%" PRIu64 "}\n", s_percent (batch),
-            s_left_ms (batch));
+    stint_json_t json = stint_json_begin (stdout);
+    task_view_put_batch (&json, batch);
+    stint_json_number (&json, "percent", s_percent (batch));
+    stint_json_number (&json, "left_ms", s_left_ms (batch));
+    stint_json_end_line (&json);
 }
 
 //  Prints a count and its name, unless the count is 0.

@@ -4,7 +4,6 @@
 #include "client/shared/alerts/alert_print.h"
 
 #include <assert.h>
-#include <inttypes.h>
 #include <string.h>
 
 #include "client/shared/alerts/alert_action.h"
@@ -66,83 +65,93 @@ alert_help (const alert_t *self, char text [ALERT_HELP_SIZE])
 //  JSON
 
 static void
-s_print_mark (FILE *file, const char *name, const alert_mark_t *mark)
+s_print_mark (stint_json_t *json, const char *name, const alert_mark_t *mark)
 {
-    fprintf (file, ",\"%s\":%s", name, mark ? "" : "null");
-    if (!mark)
+    if (!mark) {
+        stint_json_raw (json, name, "null");
         return;
-    json_put_string (file, "{\"by\":", mark->by);
-    json_put_string (file, ",\"text\":", mark->text);
-    fprintf (file, ",\"until\":%" PRId64 "}", mark->until);
+    }
+    stint_json_object (json, name);
+    stint_json_text (json, "by", mark->by);
+    stint_json_text (json, "text", mark->text);
+    stint_json_signed (json, "until", mark->until);
+    stint_json_object_end (json);
 }
 
 static void
-s_print_actions (FILE *file, const alert_t *alert)
+s_print_actions (stint_json_t *json, const alert_t *alert)
 {
     char question [ALERT_TEXT_SIZE];
-    fputs (",\"actions\":[", file);
+    stint_json_array (json, "actions");
     for (size_t at = 0; at < alert->action_count; at++) {
         const alert_action_t *action = &alert->actions [at];
-        json_put_string (file, at > 0 ? ",{\"action\":" : "{\"action\":", action->name);
-        json_put_string (file, ",\"label\":", action->label);
-        json_put_string (file, ",\"question\":", alert_question (alert, action, question));
-        json_put_string (file, ",\"command\":", action->command);
-        putc ('}', file);
+        stint_json_object (json, NULL);
+        stint_json_text (json, "action", action->name);
+        stint_json_text (json, "label", action->label);
+        stint_json_text (json, "question", alert_question (alert, action, question));
+        stint_json_text (json, "command", action->command);
+        stint_json_object_end (json);
     }
-    putc (']', file);
+    stint_json_array_end (json);
 }
 
 //  Writes all members besides the parts.
 
 static void
-s_print_own (FILE *file, const alert_t *alert, const char *since)
+s_print_own (stint_json_t *json, const alert_t *alert, const char *since)
 {
     char key [ALERT_KEY_SIZE];
-    json_put_string (file, "\"id\":", alert->id);
-    json_put_string (file, ",\"kind\":", alert->kind);
-    fprintf (file, ",\"severity\":%d", alert->severity);
-    json_put_string (file, ",\"subject\":", alert->subject);
-    json_put_string (file, ",\"reason\":", alert->reason);
-    json_put_string (file, ",\"example\":", alert->example);
-    fprintf (file, ",\"count\":%" PRIu64 ",\"task\":%" PRIu64 ",", alert->count,
-             alert->task);
-    json_put_long (file, "number", alert->number);
-    fprintf (file, ",\"%s\":%" PRIu64, since, alert->since_ms);
-    json_put_string (file, ",\"text\":", alert->text);
-    json_put_string (file, ",\"advice\":", alert->advice);
-    json_put_string (file, ",\"action\":", alert->action);
-    json_put_string (file, ",\"key\":", alert_key (alert->id, key));
-    json_put_string (file, ",\"cause\":", alert->cause);
-    json_put_string (file, ",\"group\":", alert->group);
-    json_put_string (file, ",\"worker\":", alert->worker);
-    fprintf (file, ",\"urgency\":%" PRIu32 ",\"growth\":%" PRIu64 ",\"waiters\":%" PRIu64,
-             alert->urgency, alert->growth, alert->waiters);
-    s_print_actions (file, alert);
-    s_print_mark (file, "seen", alert->seen);
-    s_print_mark (file, "maintenance", alert->maintenance);
-    s_print_mark (file, "note", alert->note);
+    stint_json_text (json, "id", alert->id);
+    stint_json_text (json, "kind", alert->kind);
+    stint_json_signed (json, "severity", alert->severity);
+    stint_json_text (json, "subject", alert->subject);
+    stint_json_text (json, "reason", alert->reason);
+    stint_json_text (json, "example", alert->example);
+    stint_json_number (json, "count", alert->count);
+    stint_json_number (json, "task", alert->task);
+    json_long (json, "number", alert->number);
+    stint_json_number (json, since, alert->since_ms);
+    stint_json_text (json, "text", alert->text);
+    stint_json_text (json, "advice", alert->advice);
+    stint_json_text (json, "action", alert->action);
+    stint_json_text (json, "key", alert_key (alert->id, key));
+    stint_json_text (json, "cause", alert->cause);
+    stint_json_text (json, "group", alert->group);
+    stint_json_text (json, "worker", alert->worker);
+    stint_json_number (json, "urgency", alert->urgency);
+    stint_json_number (json, "growth", alert->growth);
+    stint_json_number (json, "waiters", alert->waiters);
+    s_print_actions (json, alert);
+    s_print_mark (json, "seen", alert->seen);
+    s_print_mark (json, "maintenance", alert->maintenance);
+    s_print_mark (json, "note", alert->note);
 }
 
 void
-alert_print_members (FILE *file, const alert_t *alert, const char *since, bool all_parts)
+alert_print_members (stint_json_t *json, const alert_t *alert, const char *since,
+                     bool all_parts)
 {
     size_t count = 0;
-    s_print_own (file, alert, since);
-    fputs (",\"parts\":[", file);
+    s_print_own (json, alert, since);
+    stint_json_array (json, "parts");
     for (size_t at = 0; at < alert->part_count; at++) {
         if ((!all_parts && !alert->parts [at].extra) || ++count > ALERT_PARTS_SHOWN)
             continue;
-        fputs (count > 1 ? ",{" : "{", file);
-        s_print_own (file, &alert->parts [at], since);
-        fputs (",\"parts\":[],\"part_count\":0}", file);
+        stint_json_object (json, NULL);
+        s_print_own (json, &alert->parts [at], since);
+        stint_json_array (json, "parts");
+        stint_json_array_end (json);
+        stint_json_number (json, "part_count", 0);
+        stint_json_object_end (json);
     }
-    fprintf (file, "],\"part_count\":%zu", count);
+    stint_json_array_end (json);
+    stint_json_number (json, "part_count", count);
 }
 
 void
 alert_print_json (FILE *file, const alert_t *alert)
 {
-    putc ('{', file);
-    alert_print_members (file, alert, "since", true);
-    putc ('}', file);
+    stint_json_t json = stint_json_begin (file);
+    alert_print_members (&json, alert, "since", true);
+    stint_json_object_end (&json);
 }

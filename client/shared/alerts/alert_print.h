@@ -5,6 +5,7 @@
 #define CLIENT_ALERT_PRINT_H
 
 #include "client/shared/alerts/alert_list.h"
+#include "common/text/stint_json.h"
 
 #define ALERT_PARTS_SHOWN 100  //  Most parts of a line that are written
 
@@ -21,7 +22,7 @@ char *alert_help (const alert_t *self, char text [ALERT_HELP_SIZE]);
 //  Writes the names and values of alert_print_json, without braces. `since` is the name of
 //  since_ms: the commands of stint write durations with their unit. Without `all_parts`,
 //  leaves out the parts that alerts_single returns.
-void alert_print_members (FILE *file, const alert_t *alert, const char *since,
+void alert_print_members (stint_json_t *json, const alert_t *alert, const char *since,
                           bool all_parts);
 
 #endif

@@ -8,7 +8,7 @@
 
 #include "client/shared/alerts/alert_order.h"
 #include "client/shared/alerts/alert_print.h"
-#include "client/shared/json/json.h"
+#include "common/text/stint_json.h"
 
 #define ENTRY_SIZE                                                                         \
     (ALERT_HELP_SIZE + ALERT_TEXT_SIZE + 40)  //  Size of the lines about one alert
@@ -94,16 +94,19 @@ told_message_clear (told_message_t *self)
 void
 told_message_print_json (const told_message_t *self, FILE *file, const char *broker)
 {
-    json_put_string (file, "{\"text\":", self->text);
-    json_put_string (file, ",\"details\":", self->details);
-    json_put_string (file, ",\"broker\":", broker);
-    fprintf (file, ",\"severity\":%d,\"count\":%zu,\"alerts\":[", self->severity,
-             self->count);
+    stint_json_t json = stint_json_begin (file);
+    stint_json_text (&json, "text", self->text);
+    stint_json_text (&json, "details", self->details);
+    stint_json_text (&json, "broker", broker);
+    stint_json_signed (&json, "severity", self->severity);
+    stint_json_number (&json, "count", self->count);
+    stint_json_array (&json, "alerts");
     for (size_t at = 0; at < self->count && at < TOLD_LISTED; at++) {
-        fprintf (file, "%s{\"event\":\"%s\",", at > 0 ? "," : "",
-                 told_event_name (self->rows [at]->event));
-        alert_print_members (file, &self->rows [at]->alert, "since_ms", true);
-        putc ('}', file);
+        stint_json_object (&json, NULL);
+        stint_json_text (&json, "event", told_event_name (self->rows [at]->event));
+        alert_print_members (&json, &self->rows [at]->alert, "since_ms", true);
+        stint_json_object_end (&json);
     }
-    fputs ("]}\n", file);
+    stint_json_array_end (&json);
+    stint_json_end_line (&json);
 }

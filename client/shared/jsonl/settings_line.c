@@ -3,13 +3,12 @@
 
 #include "client/shared/jsonl/settings_line.h"
 
-#include <inttypes.h>
 #include <string.h>
 
-#include "client/shared/json/json.h"
 #include "client/shared/print/answer.h"
 #include "client/shared/print/text.h"
 #include "common/proto/stint_group_settings.h"
+#include "common/text/stint_json.h"
 #include "common/text/stint_text.h"
 #include "common/text/stint_units.h"
 
@@ -34,18 +33,20 @@ static const struct {
 //  Writing
 
 static void
-s_begin (FILE *file, stint_bytes_t row, const char *name, const char *value)
+s_begin (stint_json_t *json, stint_bytes_t row, const char *name, const char *value)
 {
     char text [80];
-    json_put_string (file, "{\"group\":", answer_text (row, "group", text, sizeof text));
+    stint_json_object (json, NULL);
+    stint_json_text (json, "group", answer_text (row, "group", text, sizeof text));
     if (value)
-        fprintf (file, ",\"%s\":\"%s\"", name, value);
-    fputs (",\"settings\":{", file);
+        stint_json_text (json, name, value);
+    stint_json_object (json, "settings");
 }
 
 void
 settings_line_write_group (FILE *file, stint_bytes_t row)
 {
+    stint_json_t json = {.file = file};
     bool begun = false;
     for (size_t at = 0; at < SETTINGS; at++) {
         char text [STINT_UNITS_SIZE];
@@ -55,59 +56,61 @@ settings_line_write_group (FILE *file, stint_bytes_t row)
         if (value == preset || value < 0)
             continue;
         if (!begun)
-            s_begin (file, row, NULL, NULL);
-        fprintf (file, "%s\"%s\":\"%s\"", begun ? "," : "", s_settings [at].name,
-                 stint_units_format (s_settings [at].unit, value, text));
+            s_begin (&json, row, NULL, NULL);
+        stint_json_text (&json, s_settings [at].name,
+                         stint_units_format (s_settings [at].unit, value, text));
         begun = true;
     }
-    if (begun)
-        fputs ("}}\n", file);
+    if (begun) {
+        stint_json_object_end (&json);
+        stint_json_end_line (&json);
+    }
 }
 
 //  Writes a text of a batch, if it has one.
 
 static void
-s_write_text (FILE *file, stint_bytes_t row, const char *name)
+s_write_text (stint_json_t *json, stint_bytes_t row, const char *name)
 {
     char text [300];
-    if (!*answer_text (row, name, text, sizeof text))
-        return;
-    fprintf (file, ",\"%s\":", name);
-    json_put_text (file, stint_bytes_of (text));
+    if (*answer_text (row, name, text, sizeof text))
+        stint_json_text (json, name, text);
 }
 
 void
 settings_line_write_batch (FILE *file, stint_bytes_t row)
 {
     char name [80];
-    s_begin (file, row, "batch", answer_text (row, "name", name, sizeof name));
-    fprintf (file, "\"number\":%" PRIu64, answer_number (row, "batch"));
+    stint_json_t json = {.file = file};
+    s_begin (&json, row, "batch", answer_text (row, "name", name, sizeof name));
+    stint_json_number (&json, "number", answer_number (row, "batch"));
     if (answer_number (row, "max_failures") != UINT32_MAX)
-        fprintf (file, ",\"max_failures\":%" PRIu64, answer_number (row, "max_failures"));
-    s_write_text (file, row, "labels");
+        stint_json_number (&json, "max_failures", answer_number (row, "max_failures"));
+    s_write_text (&json, row, "labels");
     if (answer_number (row, "sealed") > 0)
-        fputs (",\"sealed\":true", file);
+        stint_json_boolean (&json, "sealed", true);
     if (answer_number (row, "paused") > 0)
-        fputs (",\"paused\":true", file);
-    s_write_text (file, row, "paused_by");
-    s_write_text (file, row, "paused_reason");
-    fputs ("}}\n", file);
+        stint_json_boolean (&json, "paused", true);
+    s_write_text (&json, row, "paused_by");
+    s_write_text (&json, row, "paused_reason");
+    stint_json_object_end (&json);
+    stint_json_end_line (&json);
 }
 
 void
-settings_line_write_schedule (FILE *file, stint_bytes_t row, bool paused)
+settings_line_write_schedule (stint_json_t *json, stint_bytes_t row, bool paused)
 {
     char line [160];
-    json_put_string (
-        file, "\"settings\":{\"line\":", answer_text (row, "line", line, sizeof line));
-    s_write_text (file, row, "zone");
-    s_write_text (file, row, "missed");
-    s_write_text (file, row, "by");
+    stint_json_object (json, "settings");
+    stint_json_text (json, "line", answer_text (row, "line", line, sizeof line));
+    s_write_text (json, row, "zone");
+    s_write_text (json, row, "missed");
+    s_write_text (json, row, "by");
     if (paused)
-        fputs (",\"paused\":true", file);
+        stint_json_boolean (json, "paused", true);
     else
-        fprintf (file, ",\"next_at\":%" PRIu64, answer_number (row, "next_at"));
-    putc ('}', file);
+        stint_json_number (json, "next_at", answer_number (row, "next_at"));
+    stint_json_object_end (json);
 }
 
 //  ---------------------------------------------------------------------------------

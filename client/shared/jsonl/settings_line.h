@@ -22,6 +22,7 @@
 #include "client/library/stint_client_schedule.h"
 #include "client/library/stint_client_sets.h"
 #include "client/shared/json/json_read.h"
+#include "common/text/stint_json.h"
 
 #include <stdio.h>
 
@@ -58,7 +59,7 @@ void settings_line_write_group (FILE *file, stint_bytes_t row);
 void settings_line_write_batch (FILE *file, stint_bytes_t row);
 
 //  Writes the member `settings` of the line of a schedule.
-void settings_line_write_schedule (FILE *file, stint_bytes_t row, bool paused);
+void settings_line_write_schedule (stint_json_t *json, stint_bytes_t row, bool paused);
 
 //  Reads the object `settings` of a line. The texts point into the line. Returns false with
 //  a text in `fault` if something is wrong.

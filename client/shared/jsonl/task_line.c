@@ -63,45 +63,45 @@ s_left (stint_bytes_t row, size_t index)
 }
 
 static void
-s_write_term (FILE *file, stint_bytes_t row, size_t index)
+s_write_term (stint_json_t *json, stint_bytes_t row, size_t index)
 {
     stint_bytes_t value = answer_value (row, s_terms [index].name);
     uint64_t number = s_terms [index].text ? 0 : s_left (row, index);
     if (number > 0)
-        fprintf (file, ",\"%s\":%" PRIu64, s_terms [index].json, number);
+        stint_json_number (json, s_terms [index].json, number);
     if (!s_terms [index].text || value.size == 0)
         return;
     stint_reader_t reader = stint_reader_of (value);
-    putc (',', file);
-    json_put_body (file, s_terms [index].json, stint_read_bytes (&reader));
+    json_body (json, s_terms [index].json, stint_read_bytes (&reader));
 }
 
 static void
-s_write_waits (FILE *file, const stint_terms_t *waits)
+s_write_waits (stint_json_t *json, const stint_terms_t *waits)
 {
-    for (size_t index = 0; index < waits->after_count; index++)
-        fprintf (file, "%s%" PRId64, index > 0 ? "," : ",\"after\":[",
-                 waits->after [index]);
-    if (waits->after_count > 0)
-        putc (']', file);
-    for (size_t index = 0; index < waits->after_batches_count; index++)
-        fprintf (file, "%s%" PRIu64, index > 0 ? "," : ",\"after_batches\":[",
-                 waits->after_batches [index]);
-    if (waits->after_batches_count > 0)
-        putc (']', file);
+    if (waits->after_count > 0) {
+        stint_json_array (json, "after");
+        for (size_t index = 0; index < waits->after_count; index++)
+            stint_json_signed (json, NULL, waits->after [index]);
+        stint_json_array_end (json);
+    }
+    if (waits->after_batches_count > 0) {
+        stint_json_array (json, "after_batches");
+        for (size_t index = 0; index < waits->after_batches_count; index++)
+            stint_json_number (json, NULL, waits->after_batches [index]);
+        stint_json_array_end (json);
+    }
     if (waits->after_count + waits->after_batches_count > 0 && waits->when
         && strcmp (waits->when, "success") != 0)
-        fprintf (file, ",\"when\":\"%s\"", waits->when);
+        stint_json_text (json, "when", waits->when);
 }
 
 static void
-s_write_meta (FILE *file, stint_bytes_t row)
+s_write_meta (stint_json_t *json, stint_bytes_t row)
 {
     stint_bytes_t meta = answer_value (row, "meta");
     if (meta.size == 0)
         return;
-    fputs (",\"meta\":", file);
-    json_put_packed (file, meta, NULL);
+    json_packed (json, "meta", meta, NULL);
 }
 
 void
@@ -109,18 +109,19 @@ task_line_write (FILE *file, stint_bytes_t row, stint_bytes_t payload, const cha
                  const stint_terms_t *waits)
 {
     char text [80];
-    json_put_string (file, "{\"group\":", answer_text (row, "group", text, sizeof text));
-    fprintf (file, ",\"task\":%" PRIu64 ",\"state\":\"%s\",", answer_number (row, "task"),
-             answer_text (row, "state", text, sizeof text));
-    json_put_body (file, "payload", payload);
+    stint_json_t json = stint_json_begin (file);
+    stint_json_text (&json, "group", answer_text (row, "group", text, sizeof text));
+    stint_json_number (&json, "task", answer_number (row, "task"));
+    stint_json_text (&json, "state", answer_text (row, "state", text, sizeof text));
+    json_body (&json, "payload", payload);
     if (*batch)
-        json_put_string (file, ",\"batch\":", batch);
+        stint_json_text (&json, "batch", batch);
     for (size_t index = 0; index < TERMS; index++)
-        s_write_term (file, row, index);
+        s_write_term (&json, row, index);
     if (waits)
-        s_write_waits (file, waits);
-    s_write_meta (file, row);
-    fputs ("}\n", file);
+        s_write_waits (&json, waits);
+    s_write_meta (&json, row);
+    stint_json_end_line (&json);
 }
 
 void
@@ -129,27 +130,26 @@ task_line_write_schedule (FILE *file, stint_bytes_t row, bool paused)
     char text [80];
     stint_bytes_t push = answer_value (row, "push");
     stint_reader_t reader = stint_reader_of (answer_value (push, "payload"));
-    json_put_string (file, "{\"group\":", answer_text (row, "group", text, sizeof text));
-    json_put_string (file,
-                     ",\"schedule\":", answer_text (row, "schedule", text, sizeof text));
-    putc (',', file);
-    json_put_body (file, "payload", stint_read_bytes (&reader));
+    stint_json_t json = stint_json_begin (file);
+    stint_json_text (&json, "group", answer_text (row, "group", text, sizeof text));
+    stint_json_text (&json, "schedule", answer_text (row, "schedule", text, sizeof text));
+    json_body (&json, "payload", stint_read_bytes (&reader));
     for (size_t index = 0; index < TERMS; index++)
-        s_write_term (file, push, index);
-    s_write_meta (file, push);
-    putc (',', file);
-    settings_line_write_schedule (file, row, paused);
-    fputs ("}\n", file);
+        s_write_term (&json, push, index);
+    s_write_meta (&json, push);
+    settings_line_write_schedule (&json, row, paused);
+    stint_json_end_line (&json);
 }
 
 void
 task_line_write_result (FILE *file, const char *group, const stint_result_t *task)
 {
-    json_put_string (file, "{\"group\":", group);
-    fprintf (file, ",\"task\":%" PRIu64 ",\"state\":\"%s\",", task->id,
-             stint_state_name (task->state));
-    json_put_body (file, "result", task->result);
-    fputs ("}\n", file);
+    stint_json_t json = stint_json_begin (file);
+    stint_json_text (&json, "group", group);
+    stint_json_number (&json, "task", task->id);
+    stint_json_text (&json, "state", stint_state_name (task->state));
+    json_body (&json, "result", task->result);
+    stint_json_end_line (&json);
 }
 
 //  ---------------------------------------------------------------------------------

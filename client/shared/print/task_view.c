@@ -31,7 +31,7 @@ void
 task_view_put_json (FILE *file, stint_bytes_t task, stint_bytes_t error,
                     stint_bytes_t steps)
 {
-    //  The first element makes json_put_entries omit the payload size. For tasks that have
+    //  The first element makes json_entries omit the payload size. For tasks that have
     //  a payload, begin at the second element
     static const json_name_t names [] = {{"payload", NULL},
                                          {"pushed", "pushed_ms"},
@@ -45,23 +45,21 @@ task_view_put_json (FILE *file, stint_bytes_t task, stint_bytes_t error,
                                          {"recorded", "recorded_ms"},
                                          STINT_TASK_OPTIONS (NUMBER, NO_ROW, NO_ROW)  //
                                          {NULL, NULL}};
-    putc ('{', file);
-    json_put_entries (file, task, names + task_view_has_payload (task));
-    if (error.size > 0) {
-        putc (',', file);
-        json_put_body (file, "error", error);
+    stint_json_t json = stint_json_begin (file);
+    json_entries (&json, task, names + task_view_has_payload (task));
+    if (error.size > 0)
+        json_body (&json, "error", error);
+    if (steps.size > 0) {
+        stint_json_array (&json, "steps");
+        for (stint_bytes_t step; answer_next (&steps, &step);)
+            json_packed (&json, NULL, step, names);
+        stint_json_array_end (&json);
     }
-    bool listed = steps.size > 0;
-    const char *before = ",\"steps\":[";
-    for (stint_bytes_t step; answer_next (&steps, &step); before = ",") {
-        fputs (before, file);
-        json_put_packed (file, step, names);
-    }
-    fputs (listed ? "]}\n" : "}\n", file);
+    stint_json_end_line (&json);
 }
 
 void
-task_view_put_batch (FILE *file, stint_bytes_t batch)
+task_view_put_batch (stint_json_t *json, stint_bytes_t batch)
 {
     static const json_name_t names [] = {{"max_failures", NULL},
                                          {"opened", "opened_ms"},
@@ -69,7 +67,7 @@ task_view_put_batch (FILE *file, stint_bytes_t batch)
                                          {"paused_at", "paused_at_ms"},
                                          {NULL, NULL}};
     bool limited = answer_number (batch, "max_failures") != TASK_VIEW_UNLIMITED;
-    json_put_entries (file, batch, limited ? names + 1 : names);
+    json_entries (json, batch, limited ? names + 1 : names);
 }
 
 const json_name_t task_view_schedule_names [] = {

@@ -24,7 +24,7 @@ void task_view_put_json (FILE *file, stint_bytes_t task, stint_bytes_t error,
 #define TASK_VIEW_UNLIMITED UINT32_MAX  //  max_failures of a batch that has no limit
 
 //  Writes the members of a batch in JSON, without braces.
-void task_view_put_batch (FILE *file, stint_bytes_t batch);
+void task_view_put_batch (stint_json_t *json, stint_bytes_t batch);
 
 //  Names of the members of a schedule in JSON.
 extern const json_name_t task_view_schedule_names [];

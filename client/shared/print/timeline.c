@@ -91,9 +91,11 @@ s_put_periods (timeline_t *self, int64_t before_ms)
         s_add_counts (self->sums, period);
         if (!self->json)
             continue;
-        printf ("{\"kind\":\"rates\",\"span_ms\":%" PRId64 ",", self->span_ms);
-        json_put_entries (stdout, period, names);
-        puts ("}");
+        stint_json_t json = stint_json_begin (stdout);
+        stint_json_text (&json, "kind", "rates");
+        stint_json_signed (&json, "span_ms", self->span_ms);
+        json_entries (&json, period, names);
+        stint_json_end_line (&json);
     }
     if (self->json || !end)
         return;
@@ -111,13 +113,11 @@ s_put_json (stint_bytes_t event)
 {
     static const json_name_t names [] = {
         {"at", "at_ms"}, {"last", "last_ms"}, {"worker", NULL}, {NULL, NULL}};
-    putchar ('{');
-    json_put_entries (stdout, event, names);
-    if (answer_has_number (event, "worker")) {
-        putchar (',');
-        json_put_long (stdout, "worker", answer_number (event, "worker"));
-    }
-    puts ("}");
+    stint_json_t json = stint_json_begin (stdout);
+    json_entries (&json, event, names);
+    if (answer_has_number (event, "worker"))
+        json_long (&json, "worker", answer_number (event, "worker"));
+    stint_json_end_line (&json);
 }
 
 //  Prints a text of an event between two others, unless it is empty.

@@ -36,9 +36,9 @@ api_find_batch (api_visit_t *self, const char *name, api_next_fn *next)
 static void
 s_print_batch (FILE *file, stint_bytes_t batch)
 {
-    putc ('{', file);
-    task_view_put_batch (file, batch);
-    fputs ("}\n", file);
+    stint_json_t json = stint_json_begin (file);
+    task_view_put_batch (&json, batch);
+    stint_json_end_line (&json);
 }
 
 static void

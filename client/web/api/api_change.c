@@ -1,9 +1,8 @@
 //  api_change: cancels, retries and deletes tasks
 //  SPDX-License-Identifier: MPL-2.0
 
-#include <inttypes.h>
-
 #include "client/web/api/api_reply.h"
+#include "common/text/stint_json.h"
 
 typedef struct {
     stp_command_t command;  //  The change
@@ -24,7 +23,9 @@ s_on_changed (api_visit_t *self, stint_message_t *answer)
         s_send (self, answer);
         return;
     }
-    fprintf (api_text_open (&text), "{\"changed\":%" PRIu64 "}\n", change->changed);
+    stint_json_t json = stint_json_begin (api_text_open (&text));
+    stint_json_number (&json, "changed", change->changed);
+    stint_json_end_line (&json);
     api_reply (self, MHD_HTTP_OK, api_response (&text, API_JSON));
 }
 

@@ -2,11 +2,10 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 #include <czmq.h>
-#include <inttypes.h>
 
-#include "client/shared/json/json.h"
 #include "client/web/api/api_reply.h"
 #include "common/containers/stint_memory.h"
+#include "common/text/stint_json.h"
 #include "common/text/stint_text.h"
 
 #define REPEAT_MS (24 * (int64_t) API_HOUR_MS)  //  How long after its task a key is known
@@ -52,13 +51,13 @@ api_set_terms (api_visit_t *self, task_line_t *line)
 //  Answers
 
 static void
-s_print_tasks (const api_visit_t *self, FILE *file)
+s_print_tasks (const api_visit_t *self, stint_json_t *json)
 {
     const s_push_t *push = self->state;
-    fputs ("\"tasks\":[", file);
+    stint_json_array (json, "tasks");
     for (uint32_t at = 0; at < push->accepted; at++)
-        fprintf (file, "%s%" PRIu64, at > 0 ? "," : "", push->tasks [at].id);
-    putc (']', file);
+        stint_json_number (json, NULL, push->tasks [at].id);
+    stint_json_array_end (json);
 }
 
 static void
@@ -66,17 +65,16 @@ s_reply (api_visit_t *self)
 {
     const s_push_t *push = self->state;
     api_text_t text;
-    FILE *file = api_text_open (&text);
-    putc ('{', file);
+    stint_json_t json = stint_json_begin (api_text_open (&text));
     if (push->many)
-        s_print_tasks (self, file);
+        s_print_tasks (self, &json);
     else
-        fprintf (file, "\"task\":%" PRIu64, push->tasks->id);
+        stint_json_number (&json, "task", push->tasks->id);
     if (push->existed > 0)
-        fprintf (file, ",\"existed\":%u", push->existed);
+        stint_json_number (&json, "existed", push->existed);
     if (self->batch)
-        fprintf (file, ",\"batch\":%" PRIu64, self->batch);
-    fputs ("}\n", file);
+        stint_json_number (&json, "batch", self->batch);
+    stint_json_end_line (&json);
     struct MHD_Response *response = api_response (&text, API_JSON);
     if (!push->many)
         api_add_number (response, "Stint-Task", push->tasks->id);
@@ -90,14 +88,12 @@ s_on_refusal (api_visit_t *self, const stint_answer_t *answer)
 {
     const s_push_t *push = self->state;
     api_text_t text;
-    FILE *file = api_text_open (&text);
-    json_put_string (file, "{\"error\":", answer->error);
-    json_put_string (file, ",\"advice\":", api_advice_of (self, answer));
-    if (push->many) {
-        putc (',', file);
-        s_print_tasks (self, file);
-    }
-    fputs ("}\n", file);
+    stint_json_t json = stint_json_begin (api_text_open (&text));
+    stint_json_text (&json, "error", answer->error);
+    stint_json_text (&json, "advice", api_advice_of (self, answer));
+    if (push->many)
+        s_print_tasks (self, &json);
+    stint_json_end_line (&json);
     struct MHD_Response *response = api_response (&text, API_JSON);
     if (answer->status == STINT_ERR_TAKEN)
         api_add_number (response, "Stint-Task", answer->message->id);

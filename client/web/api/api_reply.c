@@ -5,9 +5,9 @@
 
 #include <inttypes.h>
 
-#include "client/shared/json/json.h"
 #include "common/containers/stint_memory.h"
 #include "common/os/stint_log.h"
+#include "common/text/stint_json.h"
 #include "common/text/stint_text.h"
 
 #define BLOCK_SIZE 65536  //  Size of the buffer of a stream
@@ -33,9 +33,10 @@ api_protect (struct MHD_Response *response, const char *type)
 void
 api_print_error (FILE *file, const char *error, const char *advice)
 {
-    json_put_string (file, "{\"error\":", error);
-    json_put_string (file, ",\"advice\":", advice ? advice : "");
-    putc ('}', file);
+    stint_json_t json = stint_json_begin (file);
+    stint_json_text (&json, "error", error);
+    stint_json_text (&json, "advice", advice ? advice : "");
+    stint_json_object_end (&json);
 }
 
 FILE *

@@ -29,11 +29,14 @@ static void
 s_reply_open (api_visit_t *self, const stint_item_t *outcome)
 {
     api_text_t text;
-    fprintf (api_text_open (&text),
-             "{\"task\":%" PRIu64
-             ",\"state\":\"%s\",\"advice\":\"no result yet: GET /api/result/%" PRIu64
-             "?wait=1m\"}\n",
-             outcome->id, stint_state_name ((stint_state_t) outcome->verdict), outcome->id);
+    char advice [80];
+    snprintf (advice, sizeof advice, "no result yet: GET /api/result/%" PRIu64 "?wait=1m",
+              outcome->id);
+    stint_json_t json = stint_json_begin (api_text_open (&text));
+    stint_json_number (&json, "task", outcome->id);
+    stint_json_text (&json, "state", stint_state_name ((stint_state_t) outcome->verdict));
+    stint_json_text (&json, "advice", advice);
+    stint_json_end_line (&json);
     struct MHD_Response *response = api_response (&text, API_JSON);
     s_add_headers (response, outcome);
     api_reply (self, MHD_HTTP_ACCEPTED, response);
@@ -43,17 +46,20 @@ static struct MHD_Response *
 s_failure (const stint_item_t *outcome)
 {
     api_text_t text;
-    FILE *file = api_text_open (&text);
-    fputs ("{\"error\":", file);
-    json_put_text (file, outcome->body.size > 0
-                             ? outcome->body
-                             : stint_bytes_of (outcome->verdict == STINT_DEAD
-                                                   ? "the task is dead"
-                                                   : "the task was cancelled"));
-    fprintf (file,
-             ",\"advice\":\"to run the task again: POST /api/retry/%" PRIu64
-             "\",\"task\":%" PRIu64 ",\"state\":\"%s\"}\n",
-             outcome->id, outcome->id, stint_state_name ((stint_state_t) outcome->verdict));
+    stint_json_t json = stint_json_begin (api_text_open (&text));
+    stint_json_bytes (&json, "error",
+                      outcome->body.size > 0
+                          ? outcome->body
+                          : stint_bytes_of (outcome->verdict == STINT_DEAD
+                                                ? "the task is dead"
+                                                : "the task was cancelled"));
+    char advice [80];
+    snprintf (advice, sizeof advice, "to run the task again: POST /api/retry/%" PRIu64,
+              outcome->id);
+    stint_json_text (&json, "advice", advice);
+    stint_json_number (&json, "task", outcome->id);
+    stint_json_text (&json, "state", stint_state_name ((stint_state_t) outcome->verdict));
+    stint_json_end_line (&json);
     return api_response (&text, API_JSON);
 }
 
@@ -223,14 +229,15 @@ api_print_outcome (FILE *file, const stint_item_t *outcome, bool event)
 {
     if (event)
         fprintf (file, "event: end\nid: %" PRIu64 "\ndata: ", outcome->id);
-    fprintf (file, "{\"task\":%" PRIu64 ",", outcome->id);
+    stint_json_t json = stint_json_begin (file);
+    stint_json_number (&json, "task", outcome->id);
     if (outcome->number > 0)
-        fprintf (file, "\"number\":%u,", outcome->number);
-    fprintf (file, "\"state\":\"%s\",\"attempts\":%u,",
-             stint_state_name ((stint_state_t) outcome->verdict), outcome->attempts);
-    json_put_body (file, outcome->verdict == STINT_DONE ? "result" : "error",
-                   outcome->body);
-    fputs (event ? "}\n\n" : "}\n", file);
+        stint_json_number (&json, "number", outcome->number);
+    stint_json_text (&json, "state", stint_state_name ((stint_state_t) outcome->verdict));
+    stint_json_number (&json, "attempts", outcome->attempts);
+    json_body (&json, outcome->verdict == STINT_DONE ? "result" : "error", outcome->body);
+    stint_json_end_line (&json);
+    fputs (event ? "\n" : "", file);
 }
 
 const api_route_t api_result_routes [] = {

@@ -55,7 +55,8 @@ s_on_schedule (api_visit_t *self, stint_message_t *answer)
         api_fail (self, MHD_HTTP_NOT_FOUND, "there is no schedule with this name", NULL);
         return;
     }
-    json_put_packed (api_text_open (&text), schedule, task_view_schedule_names);
+    stint_json_t json = {.file = api_text_open (&text)};
+    json_packed (&json, NULL, schedule, task_view_schedule_names);
     putc ('\n', text.file);
     api_reply (self, MHD_HTTP_OK, api_response (&text, API_JSON));
 }

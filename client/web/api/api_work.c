@@ -48,7 +48,8 @@ static void
 s_add_meta (struct MHD_Response *response, stint_bytes_t meta)
 {
     api_text_t text;
-    json_put_packed (api_text_open (&text), meta, NULL);
+    stint_json_t json = {.file = api_text_open (&text)};
+    json_packed (&json, NULL, meta, NULL);
     fclose (text.file);
     MHD_add_response_header (response, "Stint-Meta", text.text);
     free (text.text);
@@ -97,18 +98,17 @@ s_on_tasks (const proxy_answer_t *answer, void *argument)
     FILE *file = api_text_open (&text);
     for (const proxy_task_t *task = answer->tasks; task < answer->tasks + answer->count;
          task++) {
-        fprintf (file, "{\"receipt\":\"%s\",\"task\":%" PRIu64 ",\"attempt\":%u,",
-                 s_receipt (self, task, receipt), task->id, task->attempt);
-        json_put_long (file, "fence", task->fence);
-        putc (',', file);
-        json_put_body (file, "payload", task->payload);
+        stint_json_t json = stint_json_begin (file);
+        stint_json_text (&json, "receipt", s_receipt (self, task, receipt));
+        stint_json_number (&json, "task", task->id);
+        stint_json_number (&json, "attempt", task->attempt);
+        json_long (&json, "fence", task->fence);
+        json_body (&json, "payload", task->payload);
         if (task->time_limit_ms > 0)
-            fprintf (file, ",\"time_limit_ms\":%" PRId64, task->time_limit_ms);
-        if (task->meta.size > 0) {
-            fputs (",\"meta\":", file);
-            json_put_packed (file, task->meta, NULL);
-        }
-        fputs ("}\n", file);
+            stint_json_signed (&json, "time_limit_ms", task->time_limit_ms);
+        if (task->meta.size > 0)
+            json_packed (&json, "meta", task->meta, NULL);
+        stint_json_end_line (&json);
     }
     api_reply (self, MHD_HTTP_OK, api_response (&text, API_LINES));
 }

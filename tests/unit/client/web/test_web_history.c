@@ -51,7 +51,7 @@ s_expect_printed (uint32_t points, const char *name, const char *end)
     char *text, wanted [128];
     size_t size;
     FILE *file = open_memstream (&text, &size);
-    web_history_print (s_history, 0, points, file);
+    web_history_print (s_history, 0, points, &(stint_json_t){.file = file}, NULL);
     fclose (file);
     snprintf (wanted, sizeof wanted, "\"%s\":[", name);
     char *list = strstr (text, wanted);
