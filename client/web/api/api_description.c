@@ -1,11 +1,11 @@
 //  api_description: describes all calls in OpenAPI 3.0, from their routes
 //  SPDX-License-Identifier: MPL-2.0
 
+#include <assert.h>
 #include <ctype.h>
-#include <inttypes.h>
 
-#include "client/shared/json/json.h"
 #include "client/web/api/api_reply.h"
+#include "common/text/stint_json.h"
 
 #define DURATION "^(0|([0-9]+([.][0-9]+)?(ms|s|m|h|d))+)$"
 #define NAME "^[A-Za-z0-9_][A-Za-z0-9._-]{0,63}$"
@@ -24,54 +24,56 @@ static const char s_head [] =
     "},"
     "\"paths\":{";
 
-//  Writes a comma before each element of a list but the first.
+//  Puts the next member on a new line.
 
 static void
-s_separate (FILE *file, bool *begun)
+s_break_line (stint_json_t *json)
 {
-    if (*begun)
-        putc (',', file);
-    *begun = true;
+    fputs (json->comma ? ",\n" : "\n", json->file);
+    json->comma = false;
 }
 
 static void
-s_print_schema (FILE *file, const api_parameter_t *parameter)
+s_print_schema (stint_json_t *json, const api_parameter_t *parameter)
 {
     static const char *const types [] = {
-        [API_COUNT] = "\"integer\"",
-        [API_DURATION] = "\"string\",\"pattern\":\"" DURATION "\"",
-        [API_SWITCH] = "\"boolean\"",
-        [API_NAME] = "\"string\",\"pattern\":\"" NAME "\"",
-        [API_TEXT] = "\"string\"",
-        [API_NUMBERS] = "\"array\",\"items\":{\"type\":\"integer\",\"format\":\"int64\"}"};
-    fprintf (file, ",\"schema\":{\"type\":%s", types [parameter->kind]);
-    if (parameter->kind == API_COUNT)
-        fprintf (file, ",\"format\":\"int64\",\"minimum\":%" PRId64 ",\"maximum\":%" PRId64,
-                 parameter->least, parameter->most);
-    if (parameter->kind == API_TEXT)
-        fprintf (file, ",\"minLength\":%" PRId64 ",\"maxLength\":%" PRId64,
-                 parameter->least, parameter->most);
-    if (parameter->initial && parameter->kind != API_SWITCH)
-        fprintf (file,
-                 parameter->kind == API_COUNT ? ",\"default\":%s" : ",\"default\":\"%s\"",
-                 parameter->initial);
-    putc ('}', file);
+        [API_COUNT] = "integer", [API_DURATION] = "string", [API_SWITCH] = "boolean",
+        [API_NAME] = "string",   [API_TEXT] = "string",     [API_NUMBERS] = "array"};
+    stint_json_object (json, "schema");
+    stint_json_text (json, "type", types [parameter->kind]);
+    if (parameter->kind == API_DURATION || parameter->kind == API_NAME)
+        stint_json_text (json, "pattern", parameter->kind == API_NAME ? NAME : DURATION);
+    if (parameter->kind == API_NUMBERS)
+        stint_json_raw (json, "items", "{\"type\":\"integer\",\"format\":\"int64\"}");
+    if (parameter->kind == API_COUNT) {
+        stint_json_text (json, "format", "int64");
+        stint_json_signed (json, "minimum", parameter->least);
+        stint_json_signed (json, "maximum", parameter->most);
+    }
+    if (parameter->kind == API_TEXT) {
+        stint_json_signed (json, "minLength", parameter->least);
+        stint_json_signed (json, "maxLength", parameter->most);
+    }
+    if (parameter->initial && parameter->kind == API_COUNT)
+        stint_json_raw (json, "default", parameter->initial);
+    else if (parameter->initial && parameter->kind != API_SWITCH)
+        stint_json_text (json, "default", parameter->initial);
+    stint_json_object_end (json);
 }
 
 static void
-s_print_parameter (FILE *file, const api_parameter_t *parameter, const char *place,
-                   bool *begun)
+s_print_parameter (stint_json_t *json, const api_parameter_t *parameter, const char *place)
 {
-    s_separate (file, begun);
-    json_put_string (file, "{\"name\":", parameter->name);
-    json_put_string (file, ",\"in\":", place);
-    json_put_string (file, ",\"description\":", parameter->help);
-    s_print_schema (file, parameter);
-    putc ('}', file);
+    stint_json_object (json, NULL);
+    stint_json_text (json, "name", parameter->name);
+    stint_json_text (json, "in", place);
+    stint_json_text (json, "description", parameter->help);
+    s_print_schema (json, parameter);
+    stint_json_object_end (json);
 }
 
 static void
-s_print_parameters (FILE *file, const api_route_t *route)
+s_print_parameters (stint_json_t *json, const api_route_t *route)
 {
     static const api_parameter_t repeat = {
         .name = API_REPEAT,
@@ -79,63 +81,80 @@ s_print_parameters (FILE *file, const api_route_t *route)
         .least = 1,
         .most = 1024,
         .help = "a repeated push with the same key returns the original tasks"};
-    bool begun = false;
-    fputs (",\"parameters\":[", file);
+    stint_json_array (json, "parameters");
     for (const char *at = strchr (route->path, '{'); at; at = strchr (at + 1, '{')) {
         stint_bytes_t variable = {(const uint8_t *) at, strcspn (at, "}") + 1};
-        s_separate (file, &begun);
-        fprintf (
-            file,
-            "{\"name\":\"%.*s\",\"in\":\"path\",\"required\":true,\"schema\":{\"type\":"
-            "\"string\",\"pattern\":\"%s\"}}",
-            (int) variable.size - 2, at + 1, api_is_number (variable) ? "^[0-9]+$" : NAME);
+        stint_json_object (json, NULL);
+        stint_json_bytes (json, "name",
+                          (stint_bytes_t){variable.data + 1, variable.size - 2});
+        stint_json_text (json, "in", "path");
+        stint_json_boolean (json, "required", true);
+        stint_json_object (json, "schema");
+        stint_json_text (json, "type", "string");
+        stint_json_text (json, "pattern", api_is_number (variable) ? "^[0-9]+$" : NAME);
+        stint_json_object_end (json);
+        stint_json_object_end (json);
     }
     for (size_t at = 0; at < API_OPTIONS; at++)
         if (route->parameters & 1u << at)
-            s_print_parameter (file, &api_parameters [at], "query", &begun);
+            s_print_parameter (json, &api_parameters [at], "query");
     for (const api_parameter_t *option = api_options; option->name; option++)
         if (route->parameters & API_HAS (OPTIONS))
-            s_print_parameter (file, option, "query", &begun);
+            s_print_parameter (json, option, "query");
     if (api_is_push (route))
-        s_print_parameter (file, &repeat, "header", &begun);
-    putc (']', file);
+        s_print_parameter (json, &repeat, "header");
+    stint_json_array_end (json);
 }
 
 static void
-s_print_content (FILE *file, const char *type)
+s_print_content (stint_json_t *json, const char *type)
 {
-    fprintf (file, "\"content\":{\"%s\":{\"schema\":{\"type\":%s}}}", type,
-             strcmp (type, API_JSON) == 0    ? "\"object\""
-             : strcmp (type, API_BYTES) == 0 ? "\"string\",\"format\":\"binary\""
-                                             : "\"string\"");
+    stint_json_object (json, "content");
+    stint_json_object (json, type);
+    stint_json_object (json, "schema");
+    stint_json_text (json, "type", strcmp (type, API_JSON) == 0 ? "object" : "string");
+    if (strcmp (type, API_BYTES) == 0)
+        stint_json_text (json, "format", "binary");
+    stint_json_object_end (json);
+    stint_json_object_end (json);
+    stint_json_object_end (json);
 }
 
 static void
-s_print_operation (FILE *file, const api_route_t *route)
+s_print_operation (stint_json_t *json, const api_route_t *route)
 {
     const char *method = strcmp (route->method, "GET") == 0 ? "get" : "post";
-    fprintf (file, "\"%s\":{\"operationId\":\"%s_", method, method);
+    char id [128];
+    size_t size = (size_t) snprintf (id, sizeof id, "%s_", method);
+    assert (size + strlen (route->path) < sizeof id);
     for (const char *at = route->path; *at; at++)
         if (*at != '{' && *at != '}')
-            putc (isalpha ((unsigned char) *at) ? *at : '_', file);
-    json_put_string (file, "\",\"summary\":", route->help);
-    s_print_parameters (file, route);
+            id [size++] = isalpha ((unsigned char) *at) ? *at : '_';
+    id [size] = 0;
+    stint_json_object (json, method);
+    stint_json_text (json, "operationId", id);
+    stint_json_text (json, "summary", route->help);
+    s_print_parameters (json, route);
     if (route->takes) {
-        fputs (",\"requestBody\":{", file);
-        s_print_content (file, route->takes);
-        putc ('}', file);
+        stint_json_object (json, "requestBody");
+        s_print_content (json, route->takes);
+        stint_json_object_end (json);
     }
-    fputs (",\"responses\":{", file);
+    stint_json_object (json, "responses");
     for (const api_outcome_t *answer = route->answers; answer->status; answer++) {
-        fprintf (file, "\"%u\":{", answer->status);
-        json_put_string (file, "\"description\":", answer->help);
-        if (answer->type) {
-            putc (',', file);
-            s_print_content (file, answer->type);
-        }
-        fputs ("},", file);
+        char status [12];
+        snprintf (status, sizeof status, "%u", answer->status);
+        stint_json_object (json, status);
+        stint_json_text (json, "description", answer->help);
+        if (answer->type)
+            s_print_content (json, answer->type);
+        stint_json_object_end (json);
     }
-    fputs ("\"default\":{\"$ref\":\"#/components/responses/error\"}}}", file);
+    stint_json_object (json, "default");
+    stint_json_text (json, "$ref", "#/components/responses/error");
+    stint_json_object_end (json);
+    stint_json_object_end (json);
+    stint_json_object_end (json);
 }
 
 //  Routes with the same path stand next to each other.
@@ -144,17 +163,23 @@ static void
 s_describe (api_visit_t *self)
 {
     api_text_t text;
-    FILE *file = api_text_open (&text);
+    stint_json_t json = {.file = api_text_open (&text)};
     const api_route_t *route, *before = NULL;
-    fputs (s_head, file);
+    fputs (s_head, json.file);
     for (size_t at = 0; (route = api_route_at (at)); at++, before = route) {
-        if (before && strcmp (before->path, route->path) == 0)
-            fputs (",\n", file);
-        else
-            fprintf (file, "%s\n\"/%s\":{", before ? "}," : "", route->path);
-        s_print_operation (file, route);
+        char path [128];
+        snprintf (path, sizeof path, "/%s", route->path);
+        bool new_path = !before || strcmp (before->path, route->path) != 0;
+        if (new_path && before)
+            stint_json_object_end (&json);
+        s_break_line (&json);
+        if (new_path)
+            stint_json_object (&json, path);
+        s_print_operation (&json, route);
     }
-    fputs ("}}}\n", file);
+    stint_json_object_end (&json);
+    stint_json_object_end (&json);
+    stint_json_end_line (&json);
     api_reply (self, MHD_HTTP_OK, api_response (&text, API_JSON));
 }
 
