@@ -372,7 +372,6 @@ s_make_group (s_push_t *push, effects_t *out)
 void
 core_on_push (core_t *core, int64_t now, stint_message_t *message, effects_t *out)
 {
-    uint32_t session = out->session;
     if (message->producer == 0 || message->sequence == 0 || message->list_count == 0) {
         effects_refuse (out, "malformed",
                         "a push needs a producer, a sequence number from 1, and tasks");
@@ -388,11 +387,9 @@ core_on_push (core_t *core, int64_t now, stint_message_t *message, effects_t *ou
         effects_full (out, stint_cause_words (STINT_CAUSE_DISK_STALLED));
         return;
     }
-    s_push_t push = {.core = core,
-                     .now = now,
-                     .session = session,
-                     .asker = out->asker,
-                     .message = message};
+    s_push_t push = {.core = core, .now = now, .message = message};
+    push.session = out->session;
+    push.asker = out->asker;
     push.record.kind = RECORD_PUSHED;
     push.record.at = now;
     s_measure (&push);

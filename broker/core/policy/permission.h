@@ -20,6 +20,8 @@ void permission_close (core_t *core, uint32_t session);
 bool permission_refuse (core_t *core, uint32_t session, stint_message_t *message,
                         effects_t *out);
 
+//  Below, `asker` has the rights of the sender of a message; null: it may do everything.
+
 //  Return null when the sender's key may push this many tasks and bytes, in one push or
 //  together with its unfinished tasks; otherwise the name of the limit that is exceeded.
 const char *permission_too_large (const right_t *asker, uint64_t tasks, uint64_t bytes);
