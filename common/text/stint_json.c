@@ -5,11 +5,28 @@
 
 #include <inttypes.h>
 #include <sodium/utils.h>
+#include <string.h>
 
 #include "common/text/stint_text.h"
 
 #define BASE64 sodium_base64_VARIANT_ORIGINAL
 #define BASE64_CHUNK 3072  //  A multiple of 3, so that only the last chunk is padded
+#define DIGITS_SIZE 24     //  Size of a 64-bit number as text
+
+static void
+s_write (const stint_json_t *self, const void *bytes, size_t size)
+{
+    if (self->file)
+        fwrite_unlocked (bytes, 1, size, self->file);
+    else
+        self->sink (self->argument, (stint_bytes_t){bytes, size});
+}
+
+static void
+s_put (const stint_json_t *self, const char *text)
+{
+    s_write (self, text, strlen (text));
+}
 
 //  Returns the number of leading ASCII characters that need no escape.
 
@@ -27,19 +44,21 @@ s_count_plain (const stint_json_t *self, stint_bytes_t text)
 }
 
 static void
-s_put_escape (FILE *file, uint32_t code)
+s_put_escape (const stint_json_t *self, uint32_t code)
 {
     static const char letters [] = {
         ['"'] = '"', ['\\'] = '\\', ['\n'] = 'n', ['\r'] = 'r', ['\t'] = 't'};
-    if (code < sizeof letters && letters [code]) {
-        putc ('\\', file);
-        putc (letters [code], file);
+    char escape [sizeof "\\uffff"];
+    if (code < sizeof letters && letters [code])
+        s_write (self, (char []){'\\', letters [code]}, 2);
+    else if (code < 0x10000) {
+        snprintf (escape, sizeof escape, "\\u%04x", code);
+        s_put (self, escape);
     }
-    else if (code < 0x10000)
-        fprintf (file, "\\u%04x", code);
-    else
-        fprintf (file, "\\u%04x\\u%04x", 0xd800 + ((code - 0x10000) >> 10),
-                 0xdc00 + (code & 0x3ff));
+    else {
+        s_put_escape (self, 0xd800 + ((code - 0x10000) >> 10));
+        s_put_escape (self, 0xdc00 + (code & 0x3ff));
+    }
 }
 
 //  Writes the first character of a text, which is not plain ASCII, and returns its size.
@@ -50,11 +69,11 @@ s_put_character (const stint_json_t *self, stint_bytes_t text)
     uint32_t code;
     size_t size = stint_text_take (text, &code);
     if (code == STINT_TEXT_BROKEN)
-        fputs (self->ascii ? "\\ufffd" : "\xef\xbf\xbd", self->file);
+        s_put (self, self->ascii ? "\\ufffd" : "\xef\xbf\xbd");
     else if (size == 1 || self->ascii)
-        s_put_escape (self->file, code);
+        s_put_escape (self, code);
     else
-        fwrite (text.data, 1, size, self->file);
+        s_write (self, text.data, size);
     return size;
 }
 
@@ -64,7 +83,7 @@ s_begin_value (stint_json_t *self, const char *name)
     if (name)
         stint_json_key (self, stint_bytes_of (name));
     if (self->comma)
-        putc (',', self->file);
+        s_put (self, ",");
     self->comma = true;
 }
 
@@ -79,7 +98,7 @@ stint_json_begin (FILE *file)
 void
 stint_json_end_line (stint_json_t *self)
 {
-    fputs ("}\n", self->file);
+    s_put (self, "}\n");
     self->comma = false;
 }
 
@@ -87,7 +106,7 @@ void
 stint_json_key (stint_json_t *self, stint_bytes_t name)
 {
     stint_json_bytes (self, NULL, name);
-    putc (':', self->file);
+    s_put (self, ":");
     self->comma = false;
 }
 
@@ -101,7 +120,7 @@ stint_json_object (stint_json_t *self, const char *name)
 void
 stint_json_object_end (stint_json_t *self)
 {
-    putc ('}', self->file);
+    s_put (self, "}");
     self->comma = true;
 }
 
@@ -115,7 +134,7 @@ stint_json_array (stint_json_t *self, const char *name)
 void
 stint_json_array_end (stint_json_t *self)
 {
-    putc (']', self->file);
+    s_put (self, "]");
     self->comma = true;
 }
 
@@ -123,16 +142,16 @@ void
 stint_json_bytes (stint_json_t *self, const char *name, stint_bytes_t text)
 {
     s_begin_value (self, name);
-    putc ('"', self->file);
+    s_put (self, "\"");
     while (text.size > 0) {
         size_t size = s_count_plain (self, text);
         if (size > 0)
-            fwrite (text.data, 1, size, self->file);
+            s_write (self, text.data, size);
         else
             size = s_put_character (self, text);
         text = stint_text_skip (text, size);
     }
-    putc ('"', self->file);
+    s_put (self, "\"");
 }
 
 void
@@ -146,29 +165,31 @@ stint_json_base64 (stint_json_t *self, const char *name, stint_bytes_t bytes)
 {
     char text [BASE64_CHUNK / 3 * 4 + 1];
     s_begin_value (self, name);
-    putc ('"', self->file);
+    s_put (self, "\"");
     while (bytes.size > 0) {
         size_t size = bytes.size < BASE64_CHUNK ? bytes.size : BASE64_CHUNK;
         sodium_bin2base64 (text, sodium_base64_encoded_len (size, BASE64), bytes.data, size,
                            BASE64);
-        fputs (text, self->file);
+        s_put (self, text);
         bytes = stint_text_skip (bytes, size);
     }
-    putc ('"', self->file);
+    s_put (self, "\"");
 }
 
 void
 stint_json_number (stint_json_t *self, const char *name, uint64_t number)
 {
-    s_begin_value (self, name);
-    fprintf (self->file, "%" PRIu64, number);
+    char digits [DIGITS_SIZE];
+    snprintf (digits, sizeof digits, "%" PRIu64, number);
+    stint_json_raw (self, name, digits);
 }
 
 void
 stint_json_signed (stint_json_t *self, const char *name, int64_t number)
 {
-    s_begin_value (self, name);
-    fprintf (self->file, "%" PRId64, number);
+    char digits [DIGITS_SIZE];
+    snprintf (digits, sizeof digits, "%" PRId64, number);
+    stint_json_raw (self, name, digits);
 }
 
 void
@@ -181,5 +202,5 @@ void
 stint_json_raw (stint_json_t *self, const char *name, const char *json)
 {
     s_begin_value (self, name);
-    fputs (json, self->file);
+    s_put (self, json);
 }

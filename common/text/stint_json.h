@@ -16,12 +16,17 @@
 
 #include "common/stint.h"
 
+//  Receives the output of a writer that has no stream.
+typedef void (stint_json_sink_fn) (void *argument, stint_bytes_t bytes);
+
 typedef struct {
-    FILE *file;          //  Borrowed stream
-    bool escape_blanks;  //  Option: escape blanks, so that the output is one word
-    bool ascii;          //  Option: escape all characters beyond ASCII
-    bool keep_delete;    //  Option: do not escape U+007F
-    bool comma;          //  A comma must precede the next member or element
+    FILE *file;  //  Borrowed stream, which no other thread uses meanwhile; or null
+    stint_json_sink_fn *sink;  //  Receives the output if `file` is null
+    void *argument;            //  First argument of `sink`
+    bool escape_blanks;        //  Option: escape blanks, so that the output is one word
+    bool ascii;                //  Option: escape all characters beyond ASCII
+    bool keep_delete;          //  Option: do not escape U+007F
+    bool comma;                //  A comma must precede the next member or element
 } stint_json_t;
 
 //  Returns a writer that has begun an object. For any other outermost value, initialize

@@ -105,7 +105,7 @@ s_try_payload (stint_bytes_t payload)
     FILE *stream = open_memstream (&line, &size);
     must (stream, "no memory");
     fputs ("{\"group\":\"g\",", stream);
-    json_put_body (stream, "payload", payload);
+    json_body (&(stint_json_t){.file = stream}, "payload", payload);
     fputs ("}\n", stream);
     fclose (stream);
     must (task_line_read (&task, line), "a payload is refused: %s", task.fault);

@@ -227,7 +227,7 @@ s_try_answer (stint_bytes_t packed)
     size_t size = 0;
     FILE *file = open_memstream (&json, &size);
     must (file, "no memory");
-    bool good = json_put_packed (file, packed, NULL);
+    bool good = json_packed (&(stint_json_t){.file = file}, NULL, packed, NULL);
     fclose (file);
     must (good == stint_pack_valid (packed, SIZE_MAX), "whether it is well formed");
     s_check_json (json, size);
@@ -253,7 +253,7 @@ s_try_terminal (stint_bytes_t bytes)
     FILE *file = open_memstream (&json, &size);
     must (file, "no memory");
     fputc ('{', file);
-    json_put_body (file, "payload", bytes);
+    json_body (&(stint_json_t){.file = file}, "payload", bytes);
     fputc ('}', file);
     fclose (file);
     s_check_json (json, size);

@@ -7,7 +7,6 @@
 #include <stdio.h>
 
 #include "client/door/sqs/sqs_text.h"
-#include "common/os/stint_require.h"
 #include "common/text/stint_json.h"
 
 #define XML_HEAD "<?xml version=\"1.0\"?>"
@@ -45,28 +44,20 @@ s_escape_xml (sqs_answer_t *self, stint_bytes_t text)
         stint_write_raw (&self->out, (stint_bytes_t){text.data + from, text.size - from});
 }
 
-static ssize_t
-s_on_write (void *out, const char *bytes, size_t size)
+static void
+s_append (void *out, stint_bytes_t bytes)
 {
-    stint_write_raw (out, (stint_bytes_t){(const uint8_t *) bytes, size});
-    return (ssize_t) size;
+    stint_write_raw (out, bytes);
 }
-
-//  Appends a text. The stream for JSON is not kept open: thousands of answers may wait for
-//  messages, and fclose searches the list of all open streams.
 
 static void
 s_escape (sqs_answer_t *self, stint_bytes_t text)
 {
-    if (!self->json) {
+    stint_json_t json = {.sink = s_append, .argument = &self->out, .keep_delete = true};
+    if (self->json)
+        stint_json_bytes (&json, NULL, text);
+    else
         s_escape_xml (self, text);
-        return;
-    }
-    FILE *file =
-        fopencookie (&self->out, "w", (cookie_io_functions_t){.write = s_on_write});
-    stint_require (file != NULL, "fopencookie");
-    stint_json_bytes (&(stint_json_t){.file = file, .keep_delete = true}, NULL, text);
-    fclose (file);
 }
 
 //  Writes what stands before a value of the innermost container.

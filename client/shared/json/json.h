@@ -14,15 +14,6 @@
 
 #include "common/text/stint_json.h"
 
-//  Writes a string with quotes.
-void json_put_text (FILE *file, stint_bytes_t text);
-
-//  Writes JSON as it is, and then a string: json_put_string (file, "{\"group\":", name).
-void json_put_string (FILE *file, const char *before, const char *text);
-
-//  Writes bytes as a base64 string with quotes (RFC 4648, with padding).
-void json_put_base64 (FILE *file, stint_bytes_t bytes);
-
 //  Writes "name":"text" if the bytes are valid UTF-8, otherwise "name_base64":"...", so
 //  that a reader can restore the exact bytes.
 void json_body (stint_json_t *json, const char *name, stint_bytes_t bytes);
@@ -50,11 +41,5 @@ bool json_packed (stint_json_t *json, const char *name, stint_bytes_t packed,
 //  further entries can be added. Returns false, and writes nothing, if the value is not a
 //  map.
 bool json_entries (stint_json_t *json, stint_bytes_t map, const json_name_t *names);
-
-//  The same for a bare stream, in which the caller places the commas.
-void json_put_body (FILE *file, const char *name, stint_bytes_t bytes);
-void json_put_long (FILE *file, const char *name, uint64_t number);
-bool json_put_packed (FILE *file, stint_bytes_t packed, const json_name_t *names);
-bool json_put_entries (FILE *file, stint_bytes_t map, const json_name_t *names);
 
 #endif

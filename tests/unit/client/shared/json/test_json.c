@@ -11,6 +11,8 @@
 #include "common/proto/stint_pack.h"
 #include "common/text/stint_text.h"
 
+#define WRITER (&(stint_json_t){.file = s_file})
+
 static char *s_text;
 static size_t s_size;
 static FILE *s_file;
@@ -38,7 +40,7 @@ static void
 s_expect_text (const char *bytes, size_t size, const char *text)
 {
     s_open ();
-    json_put_text (s_file, (stint_bytes_t){(const uint8_t *) bytes, size});
+    stint_json_bytes (WRITER, NULL, (stint_bytes_t){(const uint8_t *) bytes, size});
     s_expect (text);
 }
 
@@ -46,7 +48,7 @@ static void
 s_expect_base64 (const char *bytes, const char *text)
 {
     s_open ();
-    json_put_base64 (s_file, stint_bytes_of (bytes));
+    stint_json_base64 (WRITER, NULL, stint_bytes_of (bytes));
     s_expect (text);
 }
 
@@ -90,10 +92,10 @@ Test (json, base64_is_that_of_the_rfc)
 Test (json, a_body_is_text_when_it_can_be_and_base64_when_not)
 {
     s_open ();
-    json_put_body (s_file, "result", stint_bytes_of ("one\n"));
+    json_body (WRITER, "result", stint_bytes_of ("one\n"));
     s_expect ("\"result\":\"one\\n\"");
     s_open ();
-    json_put_body (s_file, "result", stint_bytes_of ("\xff"));
+    json_body (WRITER, "result", stint_bytes_of ("\xff"));
     s_expect ("\"result_base64\":\"/w==\"");
 }
 
@@ -121,7 +123,7 @@ Test (json, a_map_of_everything_keeps_all_its_digits)
     stint_write_text (&writer, "minus");
     stint_write_signed (&writer, -1);
     s_open ();
-    cr_expect (json_put_packed (s_file, stint_writer_bytes (&writer), NULL));
+    cr_expect (json_packed (WRITER, NULL, stint_writer_bytes (&writer), NULL));
     s_expect ("{\"large\":18446744073709551615,\"small\":-9223372036854775808,"
               "\"above 2^53\":9007199254740993,\"list\":[null,true,false],\"empty\":{},"
               "\"7\":[],\"bytes\":\"b\",\"minus\":-1}");
@@ -139,7 +141,7 @@ Test (json, numbers_that_a_double_cannot_hold_are_text_too)
     stint_write_text (&writer, "fence");
     stint_write_text (&writer, "none");
     s_open ();
-    cr_expect (json_put_packed (s_file, stint_writer_bytes (&writer), NULL));
+    cr_expect (json_packed (WRITER, NULL, stint_writer_bytes (&writer), NULL));
     s_expect ("{\"worker\":9007199254740993,\"worker_text\":\"9007199254740993\","
               "\"token\":0,\"token_text\":\"0\",\"fence\":\"none\"}");
     stint_writer_clear (&writer);
@@ -151,7 +153,7 @@ Test (json, reals_and_extensions_become_null)
     static const uint8_t bytes [] = {0x93, 0xcb, 0x3f, 0xf8, 0,    0,    0,
                                      0,    0,    0,    0xd4, 0x01, 0x00, 0x02};
     s_open ();
-    cr_expect (json_put_packed (s_file, (stint_bytes_t){bytes, sizeof bytes}, NULL));
+    cr_expect (json_packed (WRITER, NULL, (stint_bytes_t){bytes, sizeof bytes}, NULL));
     s_expect ("[null,null,2]");
 }
 
@@ -159,8 +161,8 @@ Test (json, what_is_no_value_becomes_null_and_is_told)
 {
     static const uint8_t bomb [] = {0xdd, 0xff, 0xff, 0xff, 0xff};
     s_open ();
-    cr_expect_not (json_put_packed (s_file, (stint_bytes_t){bomb, sizeof bomb}, NULL));
-    cr_expect_not (json_put_packed (s_file, (stint_bytes_t){NULL, 0}, NULL));
+    cr_expect_not (json_packed (WRITER, NULL, (stint_bytes_t){bomb, sizeof bomb}, NULL));
+    cr_expect_not (json_packed (WRITER, NULL, (stint_bytes_t){NULL, 0}, NULL));
     s_expect ("nullnull");
 }
 
@@ -193,10 +195,10 @@ Test (json, keys_have_other_names_or_are_left_out_at_every_depth)
     stint_writer_t writer = {NULL, 0, 0};
     stint_bytes_t map = s_pack_map (&writer);
     s_open ();
-    cr_expect (json_put_packed (s_file, map, names));
+    cr_expect (json_packed (WRITER, NULL, map, names));
     s_expect ("{\"uptime_ms\":12,\"groups\":[{\"oldest_ms\":0},{\"oldest_ms\":1}]}");
     s_open ();
-    cr_expect (json_put_entries (s_file, map, names + 2));
+    cr_expect (json_entries (WRITER, map, names + 2));
     s_expect ("\"uptime\":12,\"groups\":[{\"oldest\":0},{\"oldest\":1}]");
     stint_writer_clear (&writer);
 }
@@ -205,8 +207,8 @@ Test (json, entries_of_what_is_no_map_are_none)
 {
     static const uint8_t list [] = {0x91, 0x01};
     s_open ();
-    cr_expect_not (json_put_entries (s_file, (stint_bytes_t){list, sizeof list}, NULL));
-    cr_expect_not (json_put_entries (s_file, (stint_bytes_t){NULL, 0}, NULL));
+    cr_expect_not (json_entries (WRITER, (stint_bytes_t){list, sizeof list}, NULL));
+    cr_expect_not (json_entries (WRITER, (stint_bytes_t){NULL, 0}, NULL));
     s_expect ("");
 }
 
