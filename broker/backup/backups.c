@@ -81,11 +81,11 @@ s_begin (backups_t *self, int64_t now, uint64_t id, stint_writer_t *answer)
     *backup = (s_backup_t){.id = id, .after = first - 1, .until = now + BACKUPS_MS};
     backup->last = self->engine->durable (self->store);
     size_t map = stint_write_map_open (answer);
-    query_number (answer, "first", first);
-    query_number (answer, "last", backup->last);
-    query_number (answer, "size", totals.bytes);
-    query_number (answer, "epoch", self->engine->epoch (self->store));
-    query_text (answer, "version", STINT_VERSION);
+    query_number (answer, FIELD_FIRST, first);
+    query_number (answer, FIELD_LAST, backup->last);
+    query_number (answer, FIELD_SIZE, totals.bytes);
+    query_number (answer, FIELD_EPOCH, self->engine->epoch (self->store));
+    query_text (answer, FIELD_VERSION, STINT_VERSION);
     stint_write_map_close (answer, map);
     return NULL;
 }
@@ -133,9 +133,9 @@ s_read (backups_t *self, s_backup_t *backup, uint64_t after, size_t offset,
         after += offset == 0;
     }
     size_t map = stint_write_map_open (answer);
-    query_number (answer, "after", after);
-    query_number (answer, "offset", offset);
-    stint_write_text (answer, "bytes");
+    query_number (answer, FIELD_AFTER, after);
+    query_number (answer, FIELD_OFFSET, offset);
+    stint_write_text (answer, FIELD_BYTES);
     stint_write_bytes (answer, stint_writer_bytes (&self->piece));
     stint_write_map_close (answer, map);
     return NULL;

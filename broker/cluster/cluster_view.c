@@ -295,13 +295,13 @@ s_write_member (const cluster_t *self, const member_t *member, stint_writer_t *o
     cluster_look_t look = cluster_look (self, member);
     uint64_t last = replica_last (self->replica);
     size_t map = stint_write_map_open (out);
-    query_text (out, "address", member->address);
-    query_text (out, "role", look.role);
-    query_number (out, "votes", member->votes);
-    s_write_known (out, "behind", look.blocks > 0,
+    query_text (out, FIELD_ADDRESS, member->address);
+    query_text (out, FIELD_ROLE, look.role);
+    query_number (out, FIELD_VOTES, member->votes);
+    s_write_known (out, FIELD_BEHIND, look.blocks > 0,
                    look.blocks < last ? last - look.blocks : 0);
-    s_write_known (out, "heard", look.silence >= 0, (uint64_t) look.silence);
-    query_text (out, "trouble", look.trouble ? look.trouble : "");
+    s_write_known (out, FIELD_HEARD, look.silence >= 0, (uint64_t) look.silence);
+    query_text (out, FIELD_TROUBLE, look.trouble ? look.trouble : "");
     stint_write_map_close (out, map);
 }
 
@@ -341,18 +341,18 @@ cluster_describe (cluster_t *self)
                     || !replica_may_change (self->replica);
     out->size = 0;
     size_t map = stint_write_map_open (out);
-    query_text (out, "leader", leader ? leader : "");
-    query_text (out, "heir", successor ? successor->address : "");
-    query_number (out, "spare", cluster_spare (self, false, &accepts));
-    stint_write_text (out, "summary");
+    query_text (out, FIELD_LEADER, leader ? leader : "");
+    query_text (out, FIELD_HEIR, successor ? successor->address : "");
+    query_number (out, FIELD_SPARE, cluster_spare (self, false, &accepts));
+    stint_write_text (out, FIELD_SUMMARY);
     s_summarize (self, summary, sizeof summary);
     stint_write_text (out, summary);
-    stint_write_text (out, "members");
+    stint_write_text (out, FIELD_MEMBERS);
     stint_write_array (out, members->count);
     for (uint32_t index = 0; index < members->count; index++)
         s_write_member (self, &members->list [index], out);
-    query_number (out, "changing", changing);
-    stint_write_text (out, "waiting");
+    query_number (out, FIELD_CHANGING, changing);
+    stint_write_text (out, FIELD_WAITING);
     s_write_waiting (self, out);
     stint_write_map_close (out, map);
     return stint_writer_bytes (out);

@@ -4,6 +4,7 @@
 #include "client/library/stint_client_backup.h"
 
 #include "client/library/stint_client_self.h"
+#include "common/proto/stint_fields.h"
 #include "common/text/stint_text.h"
 
 #include <string.h>
@@ -41,17 +42,17 @@ static stint_bytes_t
 s_take (stint_copy_t *copy, stint_bytes_t map)
 {
     stint_bytes_t bytes = {NULL, 0};
-    s_take_number (map, "first", &copy->first);
-    s_take_number (map, "last", &copy->last);
-    s_take_number (map, "size", &copy->size);
-    s_take_number (map, "after", &copy->after);
-    s_take_number (map, "offset", &copy->offset);
+    s_take_number (map, FIELD_FIRST, &copy->first);
+    s_take_number (map, FIELD_LAST, &copy->last);
+    s_take_number (map, FIELD_SIZE, &copy->size);
+    s_take_number (map, FIELD_AFTER, &copy->after);
+    s_take_number (map, FIELD_OFFSET, &copy->offset);
     stint_reader_t reader = stint_reader_of (map);
-    if (stint_read_find (&reader, "version"))
+    if (stint_read_find (&reader, FIELD_VERSION))
         stint_text_copy_line (copy->version, sizeof copy->version,
                               stint_read_bytes (&reader));
     reader = stint_reader_of (map);
-    if (stint_read_find (&reader, "bytes"))
+    if (stint_read_find (&reader, FIELD_BYTES))
         bytes = stint_read_bytes (&reader);
     return bytes;
 }

@@ -20,6 +20,7 @@
 
 #include "common/os/stint_clock.h"
 #include "common/proto/stint_error.h"
+#include "common/proto/stint_fields.h"
 #include "common/text/stint_text.h"
 
 //  While fewer than EAGER pushes are unanswered, the open push is sent even if it is not
@@ -219,8 +220,8 @@ stint_batch_looked (stint_batch_t *self, const stint_message_t *message)
 {
     stint_reader_t reader = stint_reader_of (message->fields);
     if (message->request == self->look && !self->first
-        && stint_read_find (&reader, "batches") && stint_read_array (&reader) > 0
-        && stint_read_find (&reader, "collected")
+        && stint_read_find (&reader, FIELD_BATCHES) && stint_read_array (&reader) > 0
+        && stint_read_find (&reader, FIELD_COLLECTED)
         && stint_read_number (&reader) > self->received)
         stint_batch_fail (self, STINT_ERR_INVALID, TAKEN);
 }

@@ -4,6 +4,7 @@
 #include "client/library/stint_client_lock.h"
 #include "client/library/stint_client_self.h"
 #include "common/containers/stint_memory.h"
+#include "common/proto/stint_fields.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -135,13 +136,13 @@ s_is_held (stint_client_t *self, const char *name)
         return false;
     bool is = false;
     stint_reader_t locks = stint_reader_of (map);
-    if (!stint_read_find (&locks, "locks") || stint_read_array (&locks) == 0
-        || !stint_read_find (&locks, "holders"))
+    if (!stint_read_find (&locks, FIELD_LOCKS) || stint_read_array (&locks) == 0
+        || !stint_read_find (&locks, FIELD_HOLDERS))
         return false;
     for (uint32_t left = stint_read_array (&locks); left > 0; left--) {
         char token [24] = "";
         stint_reader_t holder = locks;
-        if (stint_read_find (&holder, "token"))
+        if (stint_read_find (&holder, FIELD_TOKEN))
             snprintf (token, sizeof token, "%" PRIu64, stint_read_number (&holder));
         is |= *token && s_find (getenv ("STINT_TOKENS"), token);
         stint_read_skip (&locks);
@@ -290,12 +291,13 @@ stint_client_get (stint_client_t *self, const char *name, stint_bytes_t *value,
     if (status != STINT_OK)
         return status;
     stint_reader_t locks = stint_reader_of (map);
-    if (stint_read_find (&locks, "locks") && stint_read_array (&locks) > 0) {
+    if (stint_read_find (&locks, FIELD_LOCKS) && stint_read_array (&locks) > 0) {
         stint_reader_t writer = locks;
-        if (stint_read_find (&locks, "value"))
+        if (stint_read_find (&locks, FIELD_VALUE))
             *value = stint_read_bytes (&locks);
         if (token)
-            *token = stint_read_find (&writer, "writer") ? stint_read_number (&writer) : 0;
+            *token =
+                stint_read_find (&writer, FIELD_WRITER) ? stint_read_number (&writer) : 0;
     }
     if (value->size > 0)
         return STINT_OK;

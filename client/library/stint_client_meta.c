@@ -4,6 +4,7 @@
 #include "client/library/stint_client_meta.h"
 
 #include "client/library/stint_client_self.h"
+#include "common/proto/stint_fields.h"
 #include "common/proto/stint_meta.h"
 
 #include <assert.h>
@@ -85,7 +86,7 @@ s_ask (stint_client_t *self, bool *takes)
     if (status != STINT_OK)
         return status;
     stint_reader_t reader = stint_reader_of (answer);
-    *takes = stint_read_find (&reader, "meta") && stint_read_number (&reader) == 1;
+    *takes = stint_read_find (&reader, FIELD_META) && stint_read_number (&reader) == 1;
     return STINT_OK;
 }
 

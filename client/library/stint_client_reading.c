@@ -13,6 +13,7 @@
 
 #include "client/library/stint_client_self.h"
 #include "client/library/stint_client_tasks.h"
+#include "common/proto/stint_fields.h"
 
 //  Inserts a number into the sources from index `first` on, in ascending order.
 
@@ -52,9 +53,9 @@ s_begin (stint_client_t *self, stint_reading_t *reading)
             self, &(stint_query_t){.what = "task", .task = reading->task}, &task);
         if (status != STINT_OK)
             return status;
-        s_take_list (reading, task, "after");
+        s_take_list (reading, task, FIELD_AFTER);
         reading->tasks = reading->count;
-        s_take_list (reading, task, "after_batches");
+        s_take_list (reading, task, FIELD_AFTER_BATCHES);
     }
     reading->begun = true;
     return STINT_OK;

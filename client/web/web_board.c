@@ -80,16 +80,16 @@ s_put_broker (const web_board_t *self, int64_t now, stint_json_t *json)
     if (self->snapshot)
         status = stint_writer_bytes (&self->snapshot->status);
     char version [64];
-    uint64_t uptime = answer_number (status, "uptime");
+    uint64_t uptime = answer_number (status, FIELD_UPTIME);
     if (self->snapshot && !self->gone)
         uptime += (uint64_t) (now - self->snapshot->at);
     stint_json_object (json, "broker");
     stint_json_text (json, "version",
-                     answer_text (status, "version", version, sizeof version));
+                     answer_text (status, FIELD_VERSION, version, sizeof version));
     stint_json_number (json, "uptime", uptime);
     stint_json_text (json, "endpoint", self->endpoint);
-    json_packed (json, "store", answer_value (status, "store"), NULL);
-    json_packed (json, "cluster", answer_value (status, "cluster"), NULL);
+    json_packed (json, "store", answer_value (status, FIELD_STORE), NULL);
+    json_packed (json, "cluster", answer_value (status, FIELD_CLUSTER), NULL);
     stint_json_text (json, "problem", self->problem);
     stint_json_object_end (json);
 }
@@ -111,7 +111,7 @@ s_put_totals (const web_board_t *self, stint_json_t *json)
                            snapshot ? web_snapshot_sum (snapshot, totals [at].gauge) : 0);
     uint64_t workers = 0;
     if (snapshot)
-        workers = answer_number (stint_writer_bytes (&snapshot->status), "workers");
+        workers = answer_number (stint_writer_bytes (&snapshot->status), FIELD_WORKERS);
     stint_json_number (json, "workers", workers);
     stint_json_number (json, "slots", snapshot ? snapshot->slots : 0);
     s_put_rates (self, WEB_ALL, json);
@@ -217,7 +217,7 @@ s_put_row (const web_board_t *self, uint32_t group, uint32_t points, stint_json_
            const char *name)
 {
     static const json_name_t names [] = {
-        {"rate", "rate_hourly"}, {"key_rate", "key_rate_hourly"}, {NULL, NULL}};
+        {FIELD_RATE, "rate_hourly"}, {FIELD_KEY_RATE, "key_rate_hourly"}, {NULL, NULL}};
     stint_json_object (json, name);
     json_entries (json, self->snapshot->groups [group].row, names);
     s_put_rates (self, group, json);
@@ -297,16 +297,16 @@ web_board_ready (const web_board_t *self, int64_t now, FILE *file)
         return false;
     }
     stint_bytes_t status = stint_writer_bytes (&self->snapshot->status);
-    stint_bytes_t store = answer_value (status, "store");
-    if (answer_number (store, "stalled") > 0) {
+    stint_bytes_t store = answer_value (status, FIELD_STORE);
+    if (answer_number (store, FIELD_STALLED) > 0) {
         fprintf (file, "disk: no response for %s; the broker refuses new tasks\n",
-                 text_span ((int64_t) answer_number (store, "stalled"), age));
+                 text_span ((int64_t) answer_number (store, FIELD_STALLED), age));
         return false;
     }
-    if (answer_number (store, "full") > 0) {
+    if (answer_number (store, FIELD_FULL) > 0) {
         fprintf (file, "%s; the broker refuses new tasks\n",
-                 answer_number (store, "missing") > 0 ? "store: deleted or moved"
-                                                      : "disk: full");
+                 answer_number (store, FIELD_MISSING) > 0 ? "store: deleted or moved"
+                                                          : "disk: full");
         return false;
     }
     fputs ("ok\n", file);

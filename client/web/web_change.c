@@ -40,7 +40,7 @@ web_change_find_last (stint_client_t *client, const char *group, uint64_t *last)
     stint_query_t query = {
         .what = "tasks", .group = group, .after = UINT64_MAX >> 1, .limit = 1};
     stint_status_t status = stint_client_query (client, &query, &answer);
-    *last = status == STINT_OK ? answer_number (answer, "last") : 0;
+    *last = status == STINT_OK ? answer_number (answer, FIELD_LAST) : 0;
     return status;
 }
 
@@ -124,11 +124,11 @@ s_hold_batch (stint_client_t *client, const web_action_t *action)
     stint_status_t status = stint_client_query (client, &query, &answer);
     if (status != STINT_OK)
         return status;
-    stint_bytes_t row = answer_first (answer, "batches");
+    stint_bytes_t row = answer_first (answer, FIELD_BATCHES);
     if (row.size == 0)
         return STINT_ERR_NOT_FOUND;
-    answer_text (row, "group", group, sizeof group);
-    answer_text (row, "name", name, sizeof name);
+    answer_text (row, FIELD_GROUP, group, sizeof group);
+    answer_text (row, FIELD_NAME, name, sizeof name);
     return action->what == WEB_DO_RESUME
                ? stint_client_resume_batch (client, group, name)
                : stint_client_pause_batch (client, group, name, action->by, action->why);

@@ -87,23 +87,23 @@ s_compare (const void *one, const void *other)
 void
 web_histograms_add (web_histograms_t *self, stint_bytes_t answer)
 {
-    self->bounds.count = s_read_list (answer, "bounds", self->bounds.list, BOUNDS_MAX);
+    self->bounds.count = s_read_list (answer, FIELD_BOUNDS, self->bounds.list, BOUNDS_MAX);
     self->synced_bounds.count =
-        s_read_list (answer, "synced_bounds", self->synced_bounds.list, BOUNDS_MAX);
-    s_read_list (answer, "synced", self->synced, BOUNDS_MAX + 1);
-    self->synced [SUM] = answer_number (answer, "synced_sum");
-    uint32_t count = answer_count (answer, "groups");
-    stint_bytes_t elements = answer_elements (answer, "groups");
+        s_read_list (answer, FIELD_SYNCED_BOUNDS, self->synced_bounds.list, BOUNDS_MAX);
+    s_read_list (answer, FIELD_SYNCED, self->synced, BOUNDS_MAX + 1);
+    self->synced [SUM] = answer_number (answer, FIELD_SYNCED_SUM);
+    uint32_t count = answer_count (answer, FIELD_GROUPS);
+    stint_bytes_t elements = answer_elements (answer, FIELD_GROUPS);
     self->rows = stint_resize (self->rows, (self->count + count + 1) * sizeof *self->rows);
     for (uint32_t at = 0; at < count; at++) {
         row_t *row = &self->rows [self->count++];
         stint_bytes_t group = answer_take (&elements);
         memset (row, 0, sizeof *row);
-        answer_text (group, "group", row->name, sizeof row->name);
-        s_read_list (group, "waited", row->values [WAITED], BOUNDS_MAX + 1);
-        s_read_list (group, "ran", row->values [RAN], BOUNDS_MAX + 1);
-        row->values [WAITED][SUM] = answer_number (group, "waited_sum");
-        row->values [RAN][SUM] = answer_number (group, "ran_sum");
+        answer_text (group, FIELD_GROUP, row->name, sizeof row->name);
+        s_read_list (group, FIELD_WAITED, row->values [WAITED], BOUNDS_MAX + 1);
+        s_read_list (group, FIELD_RAN, row->values [RAN], BOUNDS_MAX + 1);
+        row->values [WAITED][SUM] = answer_number (group, FIELD_WAITED_SUM);
+        row->values [RAN][SUM] = answer_number (group, FIELD_RAN_SUM);
     }
 }
 

@@ -100,7 +100,7 @@ s_ask_slots (web_keeper_t *self)
     uint64_t slots = 0;
     pages_t pages = {.client = self->client, .query = {.what = "workers"}};
     for (stint_bytes_t worker; pages_row (&pages, &worker);)
-        slots += answer_number (worker, "capacity");
+        slots += answer_number (worker, FIELD_CAPACITY);
     if (pages.status == STINT_OK)
         self->slots = slots;
     return pages.status;
@@ -151,7 +151,7 @@ s_complete (web_keeper_t *self, web_ask_t *ask, int64_t now)
 {
     web_snapshot_t *snapshot = ask->snapshot;
     web_snapshot_seal (snapshot);
-    snapshot->epoch = answer_number (stint_writer_bytes (&snapshot->status), "epoch");
+    snapshot->epoch = answer_number (stint_writer_bytes (&snapshot->status), FIELD_EPOCH);
     snapshot->at = now;
     snapshot->time = s_time_of_day ();
     snapshot->slots = self->slots;

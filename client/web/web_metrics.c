@@ -179,25 +179,25 @@ static const struct {
     bool thousandths;    //  The number is in milliseconds
     const char *help;    //  Description of the metric
 } s_numbers [] = {
-    {"stint_uptime_seconds", "gauge", NULL, "uptime", true,
+    {"stint_uptime_seconds", "gauge", NULL, FIELD_UPTIME, true,
      "Time since the broker started."},
-    {"stint_workers", "gauge", NULL, "workers", false, "Connected workers."},
-    {"stint_peers", "gauge", NULL, "sessions", false, "Connected clients and workers."},
-    {"stint_store_bytes", "gauge", "store", "bytes", false,
+    {"stint_workers", "gauge", NULL, FIELD_WORKERS, false, "Connected workers."},
+    {"stint_peers", "gauge", NULL, FIELD_SESSIONS, false, "Connected clients and workers."},
+    {"stint_store_bytes", "gauge", FIELD_STORE, FIELD_BYTES, false,
      "Size of the journal in bytes."},
-    {"stint_store_live_bytes", "gauge", "store", "live", false,
+    {"stint_store_live_bytes", "gauge", FIELD_STORE, FIELD_LIVE, false,
      "Journal bytes that are still live."},
-    {"stint_store_limit_bytes", "gauge", "store", "bytes_max", false,
+    {"stint_store_limit_bytes", "gauge", FIELD_STORE, FIELD_BYTES_MAX, false,
      "Journal size at which pushes are refused; 0: no limit."},
-    {"stint_store_size_bytes", "gauge", "store", "size", false,
+    {"stint_store_size_bytes", "gauge", FIELD_STORE, FIELD_SIZE, false,
      "Size of the store on its disk."},
-    {"stint_disk_free_bytes", "gauge", "store", "free", false,
+    {"stint_disk_free_bytes", "gauge", FIELD_STORE, FIELD_FREE, false,
      "Free bytes on the disk of the store."},
-    {"stint_disk_needed_bytes", "gauge", "store", "needed", false,
+    {"stint_disk_needed_bytes", "gauge", FIELD_STORE, FIELD_NEEDED, false,
      "Free bytes reserved for accepted tasks; pushes are refused below this level."},
-    {"stint_disk_full", "gauge", "store", "full", false,
+    {"stint_disk_full", "gauge", FIELD_STORE, FIELD_FULL, false,
      "1 if the disk is full, and the broker refuses pushes."},
-    {"stint_disk_stalled_seconds", "gauge", "store", "stalled", true,
+    {"stint_disk_stalled_seconds", "gauge", FIELD_STORE, FIELD_STALLED, true,
      "Time for which the disk has not responded; 0 if it responds."},
     METRICS_OF_BROKER (BROKER_COUNTER)};
 
@@ -230,22 +230,23 @@ s_put_members (stint_bytes_t cluster, FILE *file)
         s_head (file, metrics [which], "gauge",
                 which == 0 ? "1 if the cluster member is reachable."
                            : "Replication lag of the cluster member, in journal blocks.");
-        stint_bytes_t elements = answer_elements (cluster, "members");
+        stint_bytes_t elements = answer_elements (cluster, FIELD_MEMBERS);
         for (stint_bytes_t member; answer_next (&elements, &member);) {
             char address [STINT_GROUP_MAX * 4];
-            answer_text (member, "address", address, sizeof address);
+            answer_text (member, FIELD_ADDRESS, address, sizeof address);
             address [strcspn (address, "\"\\\n")] = 0;
             if (which == 0)
                 fprintf (file, "%s{member=\"%s\"} %d\n", metrics [which], address,
-                         !answer_is (member, "role", "gone"));
-            else if (answer_has_number (member, "behind"))
+                         !answer_is (member, FIELD_ROLE, "gone"));
+            else if (answer_has_number (member, FIELD_BEHIND))
                 fprintf (file, "%s{member=\"%s\"} %" PRIu64 "\n", metrics [which], address,
-                         answer_number (member, "behind"));
+                         answer_number (member, FIELD_BEHIND));
         }
     }
     s_head (file, "stint_cluster_spare", "gauge",
             "Number of further broker failures that the cluster tolerates.");
-    fprintf (file, "stint_cluster_spare %" PRIu64 "\n", answer_number (cluster, "spare"));
+    fprintf (file, "stint_cluster_spare %" PRIu64 "\n",
+             answer_number (cluster, FIELD_SPARE));
 }
 
 void
@@ -258,7 +259,7 @@ web_metrics_print (const web_board_t *board, int64_t now, FILE *file)
         return;
     char version [64];
     stint_bytes_t status = stint_writer_bytes (&snapshot->status);
-    answer_text (status, "version", version, sizeof version);
+    answer_text (status, FIELD_VERSION, version, sizeof version);
     version [strcspn (version, "\"\\\n")] = 0;
     s_head (file, "stint_build_info", "gauge", "Versions of the broker and of stint-web.");
     fprintf (file, "stint_build_info{version=\"%s\",web=\"%s\"} 1\n", version,
@@ -268,7 +269,7 @@ web_metrics_print (const web_board_t *board, int64_t now, FILE *file)
     s_put_value (file, (uint64_t) (now - snapshot->at), true);
     s_put_alerts (board, file);
     s_put_numbers (status, file);
-    stint_bytes_t cluster = answer_value (status, "cluster");
+    stint_bytes_t cluster = answer_value (status, FIELD_CLUSTER);
     if (cluster.size > 0)
         s_put_members (cluster, file);
     s_put_table (board, s_gauges, sizeof s_gauges / sizeof s_gauges [0], "gauge",

@@ -75,7 +75,7 @@ s_copy_status (stint_writer_t *out, stint_bytes_t answer)
     for (uint32_t pair = 0; pair < pairs && !reader.bad; pair++) {
         stint_bytes_t name = stint_read_bytes (&reader);
         stint_bytes_t value = stint_read_skip (&reader);
-        if (stint_text_is (name, "groups"))
+        if (stint_text_is (name, FIELD_GROUPS))
             continue;
         stint_write_string (out, name);
         stint_write_raw (out, value);
@@ -88,8 +88,8 @@ web_snapshot_add (web_snapshot_t *self, stint_bytes_t answer)
 {
     if (self->status.size == 0)
         s_copy_status (&self->status, answer);
-    uint32_t count = answer_count (answer, "groups");
-    stint_bytes_t elements = answer_elements (answer, "groups");
+    uint32_t count = answer_count (answer, FIELD_GROUPS);
+    stint_bytes_t elements = answer_elements (answer, FIELD_GROUPS);
     self->groups =
         stint_resize (self->groups, (self->count + count + 1) * sizeof *self->groups);
     for (uint32_t at = 0; at < count; at++) {
@@ -97,7 +97,7 @@ web_snapshot_add (web_snapshot_t *self, stint_bytes_t answer)
         *group = (web_group_t){.row = answer_take (&elements)};
         //  The rows still move in memory, so keep only their sizes for now
         stint_write_raw (&self->rows, group->row);
-        answer_text (group->row, "group", group->name, sizeof group->name);
+        answer_text (group->row, FIELD_GROUP, group->name, sizeof group->name);
         s_read_row (group);
     }
 }

@@ -40,11 +40,11 @@ static stint_bytes_t
 s_read (s_reader_t *self, stint_bytes_t row, bool payload)
 {
     stint_result_t read = {.result = {NULL, 0}};
-    uint64_t size = answer_number (row, payload ? "payload" : "result");
-    if (size == 0 || (payload && answer_is (row, "state", "done")))
+    uint64_t size = answer_number (row, payload ? FIELD_PAYLOAD : FIELD_RESULT);
+    if (size == 0 || (payload && answer_is (row, FIELD_STATE, "done")))
         return read.result;
     if (size > BODY_MAX || size > self->bytes || stint_clock_ms () >= self->until
-        || stint_client_read (self->client, answer_number (row, "task"), payload, &read)
+        || stint_client_read (self->client, answer_number (row, FIELD_TASK), payload, &read)
                != STINT_OK) {
         self->skipped = true;
         return (stint_bytes_t){NULL, 0};
@@ -83,7 +83,7 @@ s_put_bodies (stint_json_t *json, s_reader_t *reader, stint_bytes_t row)
     stint_bytes_t body = s_read (reader, row, true);
     if (body.size > 0)
         s_put_excerpt (json, "payload_text", body, 0);
-    bool done = answer_is (row, "state", "done");
+    bool done = answer_is (row, FIELD_STATE, "done");
     body = s_read (reader, row, false);
     if (body.size > 0 && done)
         s_put_excerpt (json, "result_text", body, 0);
@@ -175,7 +175,7 @@ static bool
 s_look_in_meta (s_search_t *self, stint_bytes_t row)
 {
     char entry [META_MAX];
-    stint_bytes_t meta = answer_value (row, "meta");
+    stint_bytes_t meta = answer_value (row, FIELD_META);
     stint_reader_t reader = stint_reader_of (meta);
     for (uint32_t left = meta.size > 0 ? stint_read_map (&reader) : 0; left > 0; left--) {
         stint_bytes_t name = stint_read_bytes (&reader);
@@ -195,7 +195,7 @@ s_look_in_meta (s_search_t *self, stint_bytes_t row)
 static bool
 s_look_at (s_search_t *self, stint_bytes_t row)
 {
-    const char *outcome = answer_is (row, "state", "done") ? "result" : "error";
+    const char *outcome = answer_is (row, FIELD_STATE, "done") ? "result" : "error";
     self->reader.skipped = false;
     return s_look_in_meta (self, row)
            || s_look_in (self, row, "payload", s_read (&self->reader, row, true))

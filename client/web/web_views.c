@@ -60,10 +60,10 @@ static const struct {
     const char *list;
     const char *names [3];
 } s_lists [] = {
-    {WEB_VIEW_WORKERS, "workers", {"name", "groups", "offers"}},
-    {WEB_VIEW_BATCHES, "batches", {"name", "labels", "group"}},
-    {WEB_VIEW_SCHEDULES, "schedules", {"schedule", "group", "by"}},
-    {WEB_VIEW_LOCKS, "locks", {"lock", "by", NULL}},
+    {WEB_VIEW_WORKERS, FIELD_WORKERS, {FIELD_NAME, FIELD_GROUPS, FIELD_OFFERS}},
+    {WEB_VIEW_BATCHES, FIELD_BATCHES, {FIELD_NAME, FIELD_LABELS, FIELD_GROUP}},
+    {WEB_VIEW_SCHEDULES, FIELD_SCHEDULES, {FIELD_SCHEDULE, FIELD_GROUP, FIELD_BY}},
+    {WEB_VIEW_LOCKS, FIELD_LOCKS, {FIELD_LOCK, FIELD_BY, NULL}},
 };
 
 //  Returns true if one of the texts with these names, or a text in a list, contains the
@@ -85,9 +85,10 @@ s_matches (stint_bytes_t row, const char *const names [3], const char *find)
 static bool
 s_is_troubled (stint_bytes_t row)
 {
-    return answer_number (row, "held_back") > 0 || answer_has_number (row, "unable_for")
-           || answer_number (row, "dead") > 0 || answer_is (row, "state", "dead")
-           || answer_number (row, "waiting") > 0;
+    return answer_number (row, FIELD_HELD_BACK) > 0
+           || answer_has_number (row, FIELD_UNABLE_FOR)
+           || answer_number (row, FIELD_DEAD) > 0 || answer_is (row, FIELD_STATE, "dead")
+           || answer_number (row, FIELD_WAITING) > 0;
 }
 
 //  Writes {"rows":[...],"count":N}, for WEB_SORT_DEAD with the troubled rows first. If the
@@ -147,7 +148,7 @@ s_cluster (stint_json_t *json, stint_client_t *client, const web_want_t *want)
 static stint_status_t
 s_lock (stint_json_t *json, stint_client_t *client, const web_want_t *want)
 {
-    static const json_name_t names [] = {{"value", NULL}, {NULL, NULL}};
+    static const json_name_t names [] = {{FIELD_VALUE, NULL}, {NULL, NULL}};
     stint_bytes_t answer;
     stint_query_t query = {.what = "locks", .name = want->group};
     stint_status_t status = stint_client_query (client, &query, &answer);
@@ -155,7 +156,7 @@ s_lock (stint_json_t *json, stint_client_t *client, const web_want_t *want)
         return status;
     stint_json_object (json, NULL);
     //  The lock is null while nobody holds it
-    json_packed (json, "lock", answer_first (answer, "locks"), names);
+    json_packed (json, "lock", answer_first (answer, FIELD_LOCKS), names);
     stint_json_object_end (json);
     return STINT_OK;
 }
@@ -221,21 +222,21 @@ s_group (stint_json_t *json, stint_client_t *client, const web_want_t *want)
     stint_status_t status = stint_client_query (client, &query, &answer);
     if (status != STINT_OK)
         return status;
-    s_put_member (json, "gates", answer);
+    s_put_member (json, FIELD_GATES, answer);
     query.what = "failures";
     status = s_query_newer (client, &query, &answer);
     if (status != STINT_OK)
         return status;
-    s_put_member (json, "failures", answer);
+    s_put_member (json, FIELD_FAILURES, answer);
     query.what = "histograms";
     status = s_query_newer (client, &query, &answer);
     if (status != STINT_OK)
         return status;
-    stint_bytes_t row = answer_first (answer, "groups");
+    stint_bytes_t row = answer_first (answer, FIELD_GROUPS);
     stint_json_object (json, "durations");
-    s_put_member (json, "bounds", answer);
-    s_put_member (json, "waited", row);
-    s_put_member (json, "ran", row);
+    s_put_member (json, FIELD_BOUNDS, answer);
+    s_put_member (json, FIELD_WAITED, row);
+    s_put_member (json, FIELD_RAN, row);
     stint_json_object_end (json);
     stint_json_object_end (json);
     return STINT_OK;
@@ -249,7 +250,7 @@ s_worker (stint_json_t *json, stint_client_t *client, const web_want_t *want)
 {
     stint_bytes_t row, answer = {NULL, 0};
     pages_t pages = {.client = client, .query = {.what = "workers"}};
-    while (pages_row (&pages, &row) && answer_number (row, "worker") != want->number)
+    while (pages_row (&pages, &row) && answer_number (row, FIELD_WORKER) != want->number)
         continue;
     if (row.size == 0)
         return pages.status == STINT_OK ? STINT_ERR_NOT_FOUND : pages.status;
@@ -258,7 +259,7 @@ s_worker (stint_json_t *json, stint_client_t *client, const web_want_t *want)
     stint_query_t query = {.what = "tasks", .limit = WEB_ROWS_MAX};
     if (web_change_can_select (client) == STINT_OK)
         stint_client_query_tasks (client, &query, want->number, NULL, &answer);
-    s_put_member (json, "tasks", answer);
+    s_put_member (json, FIELD_TASKS, answer);
     stint_json_object_end (json);
     return STINT_OK;
 }
@@ -271,7 +272,7 @@ s_batch (stint_json_t *json, stint_client_t *client, const web_want_t *want)
     stint_status_t status = stint_client_query (client, &query, &answer);
     if (status != STINT_OK)
         return status;
-    stint_bytes_t row = answer_first (answer, "batches");
+    stint_bytes_t row = answer_first (answer, FIELD_BATCHES);
     if (row.size == 0)
         return STINT_ERR_NOT_FOUND;
     stint_json_object (json, NULL);
@@ -357,9 +358,9 @@ s_put_steps (stint_json_t *json, stint_client_t *client, const web_want_t *want)
     if (stint_client_query (client, &query, &answer) != STINT_OK)
         return;
     stint_json_object (json, "steps");
-    json_packed (json, "rows", answer_value (answer, "steps"), NULL);
-    stint_json_number (json, "after", answer_number (answer, "after"));
-    stint_json_number (json, "last", answer_number (answer, "last"));
+    json_packed (json, "rows", answer_value (answer, FIELD_STEPS), NULL);
+    stint_json_number (json, "after", answer_number (answer, FIELD_AFTER));
+    stint_json_number (json, "last", answer_number (answer, FIELD_LAST));
     stint_json_object_end (json);
 }
 
@@ -371,14 +372,15 @@ s_task (stint_json_t *json, stint_client_t *client, const web_want_t *want)
     stint_status_t status = stint_client_query (client, &query, &answer);
     if (status != STINT_OK)
         return status;
-    bool done = answer_is (answer, "state", "done");
-    uint64_t payload = answer_number (answer, "payload");
-    uint64_t result = answer_number (answer, "result");
+    bool done = answer_is (answer, FIELD_STATE, "done");
+    uint64_t payload = answer_number (answer, FIELD_PAYLOAD);
+    uint64_t result = answer_number (answer, FIELD_RESULT);
     stint_json_object (json, NULL);
     json_packed (json, "task", answer, NULL);
     query.what = "explain";
     status = stint_client_query (client, &query, &answer);
-    s_put_member (json, "gates", status == STINT_OK ? answer : (stint_bytes_t){NULL, 0});
+    s_put_member (json, FIELD_GATES,
+                  status == STINT_OK ? answer : (stint_bytes_t){NULL, 0});
     if (!done) {  //  The payload and the steps of a successful task are deleted
         s_put_steps (json, client, want);
         s_put_part (json, client, want->number, true, payload);
@@ -402,9 +404,9 @@ s_output (stint_json_t *json, stint_client_t *client, const web_want_t *want)
     stint_status_t status = stint_client_query (client, &query, &answer);
     if (status != STINT_OK)
         return status;
-    bool running = answer_number (answer, "attempt") > 0;
-    uint64_t from = running ? answer_number (answer, "from") : want->from;
-    stint_bytes_t value = answer_value (answer, "bytes");
+    bool running = answer_number (answer, FIELD_ATTEMPT) > 0;
+    uint64_t from = running ? answer_number (answer, FIELD_FROM) : want->from;
+    stint_bytes_t value = answer_value (answer, FIELD_BYTES);
     if (value.size > 0) {
         stint_reader_t reader = stint_reader_of (value);
         bytes = stint_read_bytes (&reader);

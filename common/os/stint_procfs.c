@@ -12,11 +12,11 @@
 
 //  Fields of a stat file, numbered as in proc(5).
 
-#define FIELD_STATE 3
-#define FIELD_FIRST_TIME 14
-#define FIELD_LAST_TIME 17
-#define FIELD_START 22
-#define FIELD_RESIDENT 24
+#define STAT_STATE 3
+#define STAT_FIRST_TIME 14
+#define STAT_LAST_TIME 17
+#define STAT_START 22
+#define STAT_RESIDENT 24
 
 FILE *
 stint_procfs_open (pid_t pid, const char *name)
@@ -71,14 +71,14 @@ s_read_stat (FILE *file)
     text [fread (text, 1, sizeof text - 1, file)] = 0;
     fclose (file);
     const char *field = strrchr (text, ')');  //  The name may contain blanks and brackets
-    for (int number = FIELD_STATE; field && (field = strchr (field + 1, ' ')); number++) {
-        if (number == FIELD_STATE)
+    for (int number = STAT_STATE; field && (field = strchr (field + 1, ' ')); number++) {
+        if (number == STAT_STATE)
             stat.state = field [1];
-        else if (number >= FIELD_FIRST_TIME && number <= FIELD_LAST_TIME)
+        else if (number >= STAT_FIRST_TIME && number <= STAT_LAST_TIME)
             stat.cpu_ticks += strtoull (field, NULL, 10);
-        else if (number == FIELD_START)
+        else if (number == STAT_START)
             stat.start_ticks = strtoull (field, NULL, 10);
-        else if (number == FIELD_RESIDENT)
+        else if (number == STAT_RESIDENT)
             stat.resident_pages = strtoull (field, NULL, 10);
     }
     return stat;

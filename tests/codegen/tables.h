@@ -38,6 +38,7 @@
     TABLE (door_options_manual)                                                            \
     TABLE (events_protocol)                                                                \
     TABLE (exits_stint)                                                                    \
+    TABLE (field_constants)                                                                \
     TABLE (fields_protocol)                                                                \
     TABLE (group_names_node)                                                               \
     TABLE (group_names_page)                                                               \

@@ -1,10 +1,16 @@
-//  tables_answers: the fields of the answers to QUERY, for common/PROTOCOL.md
+//  tables_answers: the fields of the answers to QUERY, for PROTOCOL.md and stint_fields.h
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "broker/core/query/fields_lists.h"
 #include "broker/core/query/fields_status.h"
+#include "common/proto/stint_group_settings.h"
 #include "common/proto/stint_metrics.h"
+#include "common/proto/stint_task_options.h"
 #include "tests/codegen/tables.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+#include <string.h>
 
 #define HEAD "| name | meaning |\n|---|---|\n"
 #define ROW(name, meaning) "| `" #name "` | " meaning " |\n"
@@ -98,4 +104,54 @@ table_answer_failures (FILE *out)
 {
     fputs (HEAD, out);
     PRINT (FIELDS_OF_FAILURE, ALWAYS);
+}
+
+#define NAME(name, ...) #name,
+#define SECOND_NAME(member, name, ...) #name,
+#define NAMES(fields) fields (NAME, NAME, NAME)
+
+static int
+s_compare_names (const void *one, const void *other)
+{
+    return strcmp (*(const char *const *) one, *(const char *const *) other);
+}
+
+void
+table_field_constants (FILE *out)
+{
+    // clang-format off
+    const char *names [] = {
+        NAMES (FIELDS_OF_BROKER)
+        NAMES (FIELDS_OF_STORE)
+        NAMES (FIELDS_OF_GROUP)
+        NAMES (FIELDS_OF_LONGEST)
+        NAMES (FIELDS_OF_FULL)
+        NAMES (FIELDS_OF_PUT_OFF)
+        NAMES (FIELDS_OF_WAITS)
+        NAMES (FIELDS_OF_PAUSE)
+        NAMES (FIELDS_OF_FAILURE)
+        NAMES (FIELDS_OF_UNABLE)
+        NAMES (FIELDS_OF_WORKER)
+        NAMES (FIELDS_OF_BATCH)
+        NAMES (FIELDS_OF_SCHEDULE)
+        NAMES (FIELDS_OF_NAMED_SCHEDULE)
+        NAMES (FIELDS_OF_LOCK)
+        NAMES (FIELDS_OF_NAMED_LOCK)
+        NAMES (FIELDS_OF_LOCKER)
+        NAMES (STINT_TASK_OPTIONS)
+        STINT_GROUP_SETTINGS (NAME, NAME)
+        METRICS_OF_GROUP (NAME)
+        METRICS_OF_BROKER (SECOND_NAME)
+    };
+    // clang-format on
+    size_t count = sizeof names / sizeof *names;
+    qsort (names, count, sizeof *names, s_compare_names);
+    for (size_t at = 0; at < count; at++) {
+        if (at > 0 && strcmp (names [at - 1], names [at]) == 0)
+            continue;
+        fputs ("#define FIELD_", out);
+        for (const char *letter = names [at]; *letter; letter++)
+            putc (toupper (*letter), out);
+        fprintf (out, " \"%s\"\n", names [at]);
+    }
 }

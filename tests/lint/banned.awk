@@ -38,6 +38,12 @@ FNR == 1 {
     may ["chance"] = !inner || file == "main.c" || file ~ /^stint_keys/
 }
 
+#  Tests spell the names out, so that they notice a changed constant.
+FILENAME !~ /^tests/ && /[^_]answer_[a-z_]+ \([^,()]*, "/ {
+    printf "%s:%d: name the field by a constant of stint_fields.h\n", FILENAME, FNR
+    bad = 1
+}
+
 /\(/ {
     code = $0
     gsub (/\\"/, "", code)

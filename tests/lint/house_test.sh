@@ -130,6 +130,7 @@ plant links README.md 'no file common/docs/absent.md' <<< '[a page](common/docs/
 plant links README.md 'no heading #absent' <<< '[a section](common/docs/stint.md#absent)'
 plant banned broker/core/core.c 'time ()' <<< 'int64_t now = (int64_t) time (NULL);'
 plant banned client/cli/main.c 'sprintf ()' <<< 'sprintf (text, "%d", 1);'
+plant banned client/cli/main.c 'stint_fields.h' <<< 'count = answer_number (row, "haerd");'
 plant banned worker/main.c 'sleep ()' <<< '    sleep (1);'
 plant guards common/proto/stint_wire.h 'SPDX' < <(sed -i 2d "$copy/common/proto/stint_wire.h")
 plant guards common/proto/stint_wire.h 'guard' \

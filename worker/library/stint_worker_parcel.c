@@ -3,6 +3,7 @@
 
 #include "worker/library/stint_worker_parcel.h"
 #include "common/containers/stint_memory.h"
+#include "common/proto/stint_fields.h"
 #include "common/proto/stint_meta.h"
 
 #include <assert.h>
@@ -36,8 +37,8 @@ static stint_bytes_t
 s_find_needs (stint_bytes_t terms)
 {
     stint_reader_t reader = stint_reader_of (terms);
-    return stint_read_find (&reader, "needs") ? stint_read_bytes (&reader)
-                                              : (stint_bytes_t){NULL, 0};
+    return stint_read_find (&reader, FIELD_NEEDS) ? stint_read_bytes (&reader)
+                                                  : (stint_bytes_t){NULL, 0};
 }
 
 //  Reads all tasks of a TASK message. Returns false if the message is invalid.

@@ -5,6 +5,7 @@
 #include "client/library/stint_client_admin.h"
 #include "client/library/stint_client_key.h"
 #include "common/containers/stint_memory.h"
+#include "common/proto/stint_fields.h"
 #include "common/proto/stint_pack.h"
 #include "common/text/stint_text.h"
 #include <stdio.h>
@@ -71,8 +72,9 @@ static void
 s_read_worker (launch_t *self, stint_bytes_t worker)
 {
     stint_reader_t reader = stint_reader_of (worker);
-    uint32_t number =
-        stint_read_find (&reader, "name") ? s_number (self, stint_read_bytes (&reader)) : 0;
+    uint32_t number = stint_read_find (&reader, FIELD_NAME)
+                          ? s_number (self, stint_read_bytes (&reader))
+                          : 0;
     if (number)
         self->there [number - 1] = true;
 }
@@ -89,7 +91,7 @@ s_look (launch_t *self)
         || !stint_pack_valid (state, ANSWER_ITEMS))
         return false;
     stint_reader_t reader = stint_reader_of (state);
-    bool found = stint_read_find (&reader, "workers");
+    bool found = stint_read_find (&reader, FIELD_WORKERS);
     for (uint32_t left = found ? stint_read_array (&reader) : 0; left > 0; left--)
         s_read_worker (self, stint_read_skip (&reader));
     return !reader.bad;

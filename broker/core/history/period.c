@@ -8,12 +8,13 @@
 
 #include "broker/core/journal/word.h"
 #include "common/containers/stint_memory.h"
+#include "common/proto/stint_fields.h"
 
 #define COUNTER(name, counter) group->counter,
 
 const period_scale_t period_scales [PERIOD_SCALES] = {
-    {"day", PERIOD_MS, 145, 1},
-    {"month", (int64_t) 36 * PERIOD_MS, 121, 146},
+    {FIELD_DAY, PERIOD_MS, 145, 1},
+    {FIELD_MONTH, (int64_t) 36 * PERIOD_MS, 121, 146},
 };
 
 void

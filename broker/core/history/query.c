@@ -119,21 +119,21 @@ s_write_event (stint_writer_t *out, const event_t *event)
         stint_bytes_t text;
         uint64_t number;
     } fields [] = {
-        {"number", .number = event->number},
-        {"at", .number = (uint64_t) event->at},
-        {"kind", .text = stint_bytes_of (s_kinds [event->kind].name)},
-        {"text", .text = stint_bytes_of (event->text)},
-        {"count", .number = event->sum.count},
-        {"last", .number = (uint64_t) event->sum.last},
-        {"group", .text = group},
-        {"groups", .text = stint_bytes_of (*others ? event->groups : "")},
-        {"worker", .number = event->worker},
-        {"worker_name", .text = stint_bytes_of (event->name)},
-        {"task", .number = event->task},
-        {"by", .text = stint_bytes_of (event->by)},
-        {"lost", .number = event->sum.lost},
-        {"dead", .number = event->kind == EVENT_DEAD ? event->sum.count : 0},
-        {"refused", .number = event->kind == EVENT_LIMIT ? event->sum.count : 0},
+        {FIELD_NUMBER, .number = event->number},
+        {FIELD_AT, .number = (uint64_t) event->at},
+        {FIELD_KIND, .text = stint_bytes_of (s_kinds [event->kind].name)},
+        {FIELD_TEXT, .text = stint_bytes_of (event->text)},
+        {FIELD_COUNT, .number = event->sum.count},
+        {FIELD_LAST, .number = (uint64_t) event->sum.last},
+        {FIELD_GROUP, .text = group},
+        {FIELD_GROUPS, .text = stint_bytes_of (*others ? event->groups : "")},
+        {FIELD_WORKER, .number = event->worker},
+        {FIELD_WORKER_NAME, .text = stint_bytes_of (event->name)},
+        {FIELD_TASK, .number = event->task},
+        {FIELD_BY, .text = stint_bytes_of (event->by)},
+        {FIELD_LOST, .number = event->sum.lost},
+        {FIELD_DEAD, .number = event->kind == EVENT_DEAD ? event->sum.count : 0},
+        {FIELD_REFUSED, .number = event->kind == EVENT_LIMIT ? event->sum.count : 0},
     };
     size_t map = stint_write_map_open (out);
     for (size_t index = 0; index < sizeof fields / sizeof *fields; index++) {
@@ -183,7 +183,7 @@ s_events (core_t *core, const right_t *asker, const stint_message_t *message, bo
             && (!lost || s_is_lost (core, place, wall)))
             places [count++] = place;
     }
-    stint_write_text (&core->state, "events");
+    stint_write_text (&core->state, FIELD_EVENTS);
     stint_write_array (&core->state, count);
     for (uint32_t index = 0; index < count; index++)
         s_write_event (&core->state,
@@ -199,13 +199,13 @@ s_write_mark (stint_writer_t *out, const mark_t *mark)
     char kind [sizeof MARK_WORDS];
     word_copy (kind, sizeof kind, word_at (MARK_WORDS, mark->kind));
     size_t map = stint_write_map_open (out);
-    query_text (out, "kind", kind);
-    query_text (out, "alert", mark->alert);
-    query_text (out, "group", mark->group);
-    query_text (out, "text", mark->text);
-    query_text (out, "by", mark->by);
-    query_number (out, "from", (uint64_t) mark->from);
-    query_number (out, "until", (uint64_t) mark->until);
+    query_text (out, FIELD_KIND, kind);
+    query_text (out, FIELD_ALERT, mark->alert);
+    query_text (out, FIELD_GROUP, mark->group);
+    query_text (out, FIELD_TEXT, mark->text);
+    query_text (out, FIELD_BY, mark->by);
+    query_number (out, FIELD_FROM, (uint64_t) mark->from);
+    query_number (out, FIELD_UNTIL, (uint64_t) mark->until);
     stint_write_map_close (out, map);
 }
 
@@ -215,7 +215,7 @@ static void
 s_marks (core_t *core, const right_t *asker, stint_bytes_t group, int64_t wall)
 {
     const mark_pool_t *marks = &core->history.marks.rows;
-    stint_write_text (&core->state, "marks");
+    stint_write_text (&core->state, FIELD_MARKS);
     size_t where = stint_write_array_open (&core->state);
     uint32_t count = 0;
     for (uint32_t slot = 1; slot <= marks->used; slot++) {
@@ -290,7 +290,7 @@ s_write_period (stint_writer_t *out, int64_t at, const period_counts_t *counts)
 {
     static const char *const names [] = {PERIOD_COUNTERS (COUNT_NAME)};
     size_t map = stint_write_map_open (out);
-    query_number (out, "at", (uint64_t) at);
+    query_number (out, FIELD_AT, (uint64_t) at);
     for (size_t index = 0; index < PERIOD_COUNTS; index++)
         query_number (out, names [index], counts->list [index]);
     stint_write_map_close (out, map);
@@ -305,8 +305,8 @@ s_scale (core_t *core, const right_t *asker, stint_bytes_t group, uint32_t scale
     period_counts_t open = s_open_counts (core, asker, group);
     stint_write_text (out, period_scales [scale].name);
     size_t map = stint_write_map_open (out);
-    query_number (out, "span", (uint64_t) span);
-    stint_write_text (out, "periods");
+    query_number (out, FIELD_SPAN, (uint64_t) span);
+    stint_write_text (out, FIELD_PERIODS);
     size_t where = stint_write_array_open (out);
     uint32_t count = 0;
     int64_t first = wall / span - (period_scales [scale].count - 1);
@@ -342,7 +342,7 @@ query_history (core_t *core, const right_t *asker, int64_t now,
         for (uint32_t scale = 0; scale < PERIOD_SCALES; scale++)
             s_scale (core, asker, message->group, scale, apply_period_time (core, now));
     }
-    query_number (&core->state, "now", (uint64_t) wall);
+    query_number (&core->state, FIELD_NOW, (uint64_t) wall);
     stint_write_map_close (&core->state, map);
     return true;
 }

@@ -60,7 +60,7 @@ query_locks (core_t *core, const right_t *asker, const stint_message_t *message,
     const lock_pool_t *locks = &core->locks.locks;
     bool named = message->name.size > 0;
     size_t map = stint_write_map_open (&core->state);
-    query_rows_t rows = query_open (&core->state, "locks", message->after, locks->used);
+    query_rows_t rows = query_open (&core->state, FIELD_LOCKS, message->after, locks->used);
     if (named)
         query_only (&rows, locks_find (&core->locks, message->name));
     for (uint32_t slot; (slot = query_next (&rows));) {

@@ -31,8 +31,8 @@ static void
 s_after_gate (explain_t *self, const waiter_t *waiter)
 {
     explain_gate (self, "after");
-    explain_text (self, "when", after_when (waiter->when));
-    explain_number (self, "waiting", waiter->waiting);
+    explain_text (self, FIELD_WHEN, after_when (waiter->when));
+    explain_number (self, FIELD_WAITING, waiter->waiting);
 }
 
 static void
@@ -46,8 +46,8 @@ s_after_task (explain_t *self, const waiter_t *waiter, uint64_t id)
     explain_add (self, ", which is ");
     explain_add (self, state);
     s_after_gate (self, waiter);
-    explain_number (self, "task", id);
-    explain_text (self, "state", state);
+    explain_number (self, FIELD_TASK, id);
+    explain_text (self, FIELD_STATE, state);
 }
 
 static void
@@ -68,11 +68,11 @@ s_batch (explain_t *self, const waiter_t *waiter, uint64_t id)
     if (!sealed)
         explain_add (self, ", and which is not sealed: more tasks may be added");
     s_after_gate (self, waiter);
-    explain_number (self, "batch", id);
-    explain_text (self, "name", batch->name);
-    explain_number (self, "ended", batch_ended (batch));
-    explain_number (self, "pushed", batch->pushed);
-    explain_number (self, "sealed", sealed);
+    explain_number (self, FIELD_BATCH, id);
+    explain_text (self, FIELD_NAME, batch->name);
+    explain_number (self, FIELD_ENDED, batch_ended (batch));
+    explain_number (self, FIELD_PUSHED, batch->pushed);
+    explain_number (self, FIELD_SEALED, sealed);
 }
 
 //  When all dependencies of a task have ended, they do not hold it up, even if the task is
@@ -155,7 +155,7 @@ s_explain_disk_full (explain_t *self)
                              "no task starts until there is space"
                            : disk_lacks (self->core, 0));
     explain_gate (self, "disk_full");
-    explain_number (self, "needed", disk_reserve (self->core));
+    explain_number (self, FIELD_NEEDED, disk_reserve (self->core));
 }
 
 //  Reports why a group refuses pushes: some keys have reached their limit of tasks.
@@ -182,10 +182,10 @@ s_explain_keys (explain_t *self)
         stint_words_count (&self->words, count - 1, "other key");
     }
     explain_gate (self, tasks ? "key_tasks" : "key_bytes");
-    explain_text (self, "key", key->text);
-    explain_number (self, "tasks", key->pending);
-    explain_number (self, "bytes", key->bytes);
-    explain_number (self, "keys", count);
+    explain_text (self, FIELD_KEY, key->text);
+    explain_number (self, FIELD_TASKS, key->pending);
+    explain_number (self, FIELD_BYTES, key->bytes);
+    explain_number (self, FIELD_KEYS, count);
 }
 
 //  ---------------------------------------------------------------------------------
@@ -200,9 +200,9 @@ s_explain_stopped (explain_t *self, const char *gate, const group_note_t *note)
     uint64_t since = query_span (note->at, self->now);
     stint_cause_stopped (&self->words, note->by, since, note->reason);
     explain_gate (self, gate);
-    explain_text (self, "by", note->by);
-    explain_text (self, "reason", note->reason);
-    explain_number (self, "since", since);
+    explain_text (self, FIELD_BY, note->by);
+    explain_text (self, FIELD_REASON, note->reason);
+    explain_number (self, FIELD_SINCE, since);
 }
 
 //  s_explain_batch_paused reports that the batch of a task is paused. s_explain_aside
@@ -223,8 +223,8 @@ s_explain_batch_paused (explain_t *self)
     explain_add (self, " ");
     explain_say (self, STINT_CAUSE_BATCH_PAUSED);
     s_explain_stopped (self, "batch_paused", &batch->pause.note);
-    explain_number (self, "batch", batch->id);
-    explain_text (self, "name", batch->name);
+    explain_number (self, FIELD_BATCH, batch->id);
+    explain_text (self, FIELD_NAME, batch->name);
 }
 
 //  Reports only the number of tasks whose batch is paused; stint explain TASK names the
@@ -240,7 +240,7 @@ s_explain_aside (explain_t *self)
     explain_add (self,
                  count == 1 ? " belongs to a paused batch" : " belong to paused batches");
     explain_gate (self, "batch_paused");
-    explain_number (self, "tasks", count);
+    explain_number (self, FIELD_TASKS, count);
 }
 
 //  ---------------------------------------------------------------------------------
@@ -287,8 +287,8 @@ s_task (explain_t *self)
     explain_add (self, ", and none of them is free; any worker gets it in ");
     stint_words_span (&self->words, query_span (self->now, until));
     explain_gate (self, "prefers");
-    explain_text (self, "prefers", text);
-    explain_number (self, "until", query_span (self->now, until));
+    explain_text (self, FIELD_PREFERS, text);
+    explain_number (self, FIELD_UNTIL, query_span (self->now, until));
 }
 
 //  Reports that a task waits for a worker that it prefers; for a group, how many tasks do.
@@ -305,7 +305,7 @@ s_explain_prefers (explain_t *self)
     explain_add (self, aside == 1 ? " waits for a worker that it prefers"
                                   : " wait for workers that they prefer");
     explain_gate (self, "prefers");
-    explain_number (self, "tasks", aside);
+    explain_number (self, FIELD_TASKS, aside);
 }
 
 //  ---------------------------------------------------------------------------------
@@ -326,8 +326,8 @@ s_explain_put_off (explain_t *self)
     explain_add (self, "it has been deferred repeatedly, for ");
     stint_words_span (&self->words, past->put_off);
     explain_gate (self, "put_off");
-    explain_number (self, "for", past->put_off);
-    explain_number (self, "task", task->id);
+    explain_number (self, FIELD_FOR, past->put_off);
+    explain_number (self, FIELD_TASK, task->id);
 }
 
 static void
@@ -338,9 +338,9 @@ s_explain_all_put_off (explain_t *self)
         return;
     stint_cause_put_off (&self->words, found.count, NULL, found.longest);
     explain_gate (self, "put_off");
-    explain_number (self, "for", found.longest);
-    explain_number (self, "task", found.task);
-    explain_number (self, "tasks", found.count);
+    explain_number (self, FIELD_FOR, found.longest);
+    explain_number (self, FIELD_TASK, found.task);
+    explain_number (self, FIELD_TASKS, found.count);
 }
 
 //  ---------------------------------------------------------------------------------
@@ -368,10 +368,10 @@ s_ended (explain_t *self)
     explain_add (self, "; the broker keeps it for ");
     stint_words_span (&self->words, left);
     explain_gate (self, "ended");
-    explain_text (self, "state", state);
-    explain_number (self, "attempts", task->attempts);
-    explain_number (self, "since", query_span (at, self->now));
-    explain_number (self, "kept", left);
+    explain_text (self, FIELD_STATE, state);
+    explain_number (self, FIELD_ATTEMPTS, task->attempts);
+    explain_number (self, FIELD_SINCE, query_span (at, self->now));
+    explain_number (self, FIELD_KEPT, left);
 }
 
 //  `until` is 0 when an older version copied the record of the task forward; the start of
@@ -399,9 +399,9 @@ s_running (explain_t *self)
         stint_words_span (&self->words, since);
     }
     explain_gate (self, "running");
-    explain_text (self, "worker", task->holder ? worker : "");
-    explain_number (self, "attempt", task->attempts);
-    explain_number (self, "since", since);
+    explain_text (self, FIELD_WORKER, task->holder ? worker : "");
+    explain_number (self, FIELD_ATTEMPT, task->attempts);
+    explain_number (self, FIELD_SINCE, since);
 }
 
 static void
@@ -441,8 +441,8 @@ s_budget (explain_t *self)
     stint_words_number (&self->words, percent);
     explain_add (self, " are retried for each hundred that succeed, and one per second");
     explain_gate (self, "retry_budget");
-    explain_number (self, "waiting", group->retries.count);
-    explain_number (self, "percent", percent);
+    explain_number (self, FIELD_WAITING, group->retries.count);
+    explain_number (self, FIELD_PERCENT, percent);
 }
 
 static void
@@ -473,8 +473,8 @@ s_order (explain_t *self)
     explain_add (self, "\" has not ended: it is ");
     explain_add (self, stint_state_name ((stint_state_t) before->state));
     explain_gate (self, "order");
-    explain_text (self, "order", order->text);
-    explain_number (self, "task", named ? before->id : 0);
+    explain_text (self, FIELD_ORDER, order->text);
+    explain_number (self, FIELD_TASK, named ? before->id : 0);
 }
 
 static void
@@ -492,8 +492,8 @@ s_key (explain_t *self)
     explain_add (self, key->text);
     explain_add (self, key->running == 1 ? "\" runs" : "\" run");
     explain_gate (self, "key_running");
-    explain_text (self, "key", key->text);
-    explain_number (self, "running", key->running);
+    explain_text (self, FIELD_KEY, key->text);
+    explain_number (self, FIELD_RUNNING, key->running);
 }
 
 //  Adds to the sentence when the token bucket gets its next token, and writes the reason.
@@ -519,7 +519,7 @@ s_key_rate (explain_t *self)
     explain_add (self, "key_rate of key \"");
     explain_add (self, key->text);
     explain_add (self, "\"");
-    s_next_token (self, "key_rate", key->bucket.wake);
+    s_next_token (self, FIELD_KEY_RATE, key->bucket.wake);
 }
 
 //  ---------------------------------------------------------------------------------
@@ -560,8 +560,8 @@ s_max_running (explain_t *self)
     stint_words_number (&self->words, most);
     explain_add (self, " run");
     explain_gate (self, "max_running");
-    explain_number (self, "running", running);
-    explain_number (self, "most", most);
+    explain_number (self, FIELD_RUNNING, running);
+    explain_number (self, FIELD_MOST, most);
 }
 
 static void
@@ -571,7 +571,7 @@ s_rate (explain_t *self)
     if (!bucket->dry || bucket->wake <= self->now)
         return;
     explain_add (self, "rate");
-    s_next_token (self, "rate", bucket->wake);
+    s_next_token (self, FIELD_RATE, bucket->wake);
 }
 
 //  Returns when the first key of a group with ready tasks gets a token to start a task; 0
@@ -610,7 +610,7 @@ s_keys (explain_t *self)
     }
     else if (first > self->now) {
         explain_add (self, "key_rate of each key that has tasks ready");
-        s_next_token (self, "key_rate", first);
+        s_next_token (self, FIELD_KEY_RATE, first);
     }
 }
 
@@ -627,8 +627,8 @@ s_awaiting (explain_t *self)
     stint_words_span (&self->words, query_span (self->now, until));
     explain_add (self, " more at most");
     explain_gate (self, "awaiting");
-    explain_number (self, "workers", core->roster.awaited);
-    explain_number (self, "until", query_span (self->now, until));
+    explain_number (self, FIELD_WORKERS, core->roster.awaited);
+    explain_number (self, FIELD_UNTIL, query_span (self->now, until));
 }
 
 static void
@@ -642,7 +642,7 @@ s_disk (explain_t *self)
     stint_words_count (&self->words, behind, "byte");
     explain_add (self, " wait to be written");
     explain_gate (self, "disk");
-    explain_number (self, "bytes", behind);
+    explain_number (self, FIELD_BYTES, behind);
 }
 
 static void
@@ -652,7 +652,7 @@ s_disk_stalled (explain_t *self)
         return;
     explain_say (self, STINT_CAUSE_DISK_STALLED);
     explain_gate (self, "disk_stalled");
-    explain_number (self, "since", self->core->disk.stalled_ms);
+    explain_number (self, FIELD_SINCE, self->core->disk.stalled_ms);
 }
 
 static void
@@ -677,7 +677,7 @@ s_evicted (explain_t *self)
                        "ones: raise max_tasks or max_bytes of the group or the broker's "
                        "limits/tasks, or set a shorter keep_results");
     explain_gate (self, "evicted");
-    explain_number (self, "tasks", self->group->evicted);
+    explain_number (self, FIELD_TASKS, self->group->evicted);
 }
 
 //  ---------------------------------------------------------------------------------
@@ -707,7 +707,7 @@ s_gates (explain_t *self)
     stint_writer_t *out = &self->core->state;
     bool waits = !self->task
                  || (self->task->state != STINT_RUNNING && !task_ended (self->task->state));
-    stint_write_text (out, "gates");
+    stint_write_text (out, FIELD_GATES);
     size_t where = stint_write_array_open (out);
     for (size_t at = 0; self->task && at < sizeof s_of_task / sizeof *s_of_task; at++)
         s_of_task [at](self);
@@ -715,7 +715,7 @@ s_gates (explain_t *self)
         s_of_group [at](self);
     explain_close_gate (self);
     stint_write_array_close (out, where, self->gates);
-    explain_number (self, "start", self->start);
+    explain_number (self, FIELD_START, self->start);
 }
 
 //  Returns how many tasks with the same key and priority are before a ready task in their
@@ -776,21 +776,21 @@ explain_task (core_t *core, const right_t *asker, int64_t now, uint32_t slot)
     self.task = task;
     record_settings_t settings = groups_settings (&core->groups, task->group);
     size_t map = stint_write_map_open (&core->state);
-    explain_number (&self, "task", task->id);
-    explain_text (&self, "group", self.group->name);
-    explain_text (&self, "state", stint_state_name ((stint_state_t) task->state));
-    explain_number (&self, "attempts", task->attempts);
-    explain_number (&self, "failures", task->failures);
+    explain_number (&self, FIELD_TASK, task->id);
+    explain_text (&self, FIELD_GROUP, self.group->name);
+    explain_text (&self, FIELD_STATE, stint_state_name ((stint_state_t) task->state));
+    explain_number (&self, FIELD_ATTEMPTS, task->attempts);
+    explain_number (&self, FIELD_FAILURES, task->failures);
     uint64_t own = kinds_terms (&core->groups.kinds, task->kind)->max_attempts;
-    explain_number (&self, "max_attempts", own ? own : settings.max_attempts);
-    explain_number (&self, "pushed", query_span (task->at, now));
+    explain_number (&self, FIELD_MAX_ATTEMPTS, own ? own : settings.max_attempts);
+    explain_number (&self, FIELD_PUSHED, query_span (task->at, now));
     bool in_line =
         task->state == STINT_READY && !task->apart && !pause_has_aside (core, slot);
     uint32_t ahead = in_line ? s_ahead (&self) : 0;
-    explain_number (&self, "ahead", ahead);
-    explain_number (&self, "ahead_most", EXPLAIN_LOOKS_MAX);
-    explain_number (&self, "running", self.group->counts [STINT_RUNNING]);
-    explain_number (&self, "max_running", settings.max_running);
+    explain_number (&self, FIELD_AHEAD, ahead);
+    explain_number (&self, FIELD_AHEAD_MOST, EXPLAIN_LOOKS_MAX);
+    explain_number (&self, FIELD_RUNNING, self.group->counts [STINT_RUNNING]);
+    explain_number (&self, FIELD_MAX_RUNNING, settings.max_running);
     s_gates (&self);
     stint_write_map_close (&core->state, map);
     return self.gates;
@@ -801,13 +801,13 @@ s_explain_group (core_t *core, const right_t *asker, int64_t now, uint32_t slot)
 {
     explain_t self = s_begin (core, asker, now, slot);
     size_t map = stint_write_map_open (&core->state);
-    explain_text (&self, "group", self.group->name);
-    explain_number (&self, "delayed", self.group->counts [STINT_DELAYED]);
-    explain_number (&self, "waits", query_waits (core, asker, slot, now).count);
-    explain_number (&self, "blocked", self.group->counts [STINT_BLOCKED]);
-    explain_number (&self, "ready", self.group->counts [STINT_READY]);
-    explain_number (&self, "running", self.group->counts [STINT_RUNNING]);
-    explain_number (&self, "max_running",
+    explain_text (&self, FIELD_GROUP, self.group->name);
+    explain_number (&self, FIELD_DELAYED, self.group->counts [STINT_DELAYED]);
+    explain_number (&self, FIELD_WAITS, query_waits (core, asker, slot, now).count);
+    explain_number (&self, FIELD_BLOCKED, self.group->counts [STINT_BLOCKED]);
+    explain_number (&self, FIELD_READY, self.group->counts [STINT_READY]);
+    explain_number (&self, FIELD_RUNNING, self.group->counts [STINT_RUNNING]);
+    explain_number (&self, FIELD_MAX_RUNNING,
                     groups_settings (&core->groups, slot).max_running);
     s_gates (&self);
     stint_write_map_close (&core->state, map);

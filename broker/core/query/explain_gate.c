@@ -30,8 +30,8 @@ explain_gate (explain_t *self, const char *gate)
     explain_close_gate (self);
     self->gates++;
     self->gate_at = stint_write_map_open (&self->core->state);
-    explain_text (self, "gate", gate);
-    explain_text (self, "text", self->words.text);
+    explain_text (self, FIELD_GATE, gate);
+    explain_text (self, FIELD_TEXT, self->words.text);
     self->words.size = 0;
 }
 
@@ -40,7 +40,7 @@ explain_until (explain_t *self, int64_t until)
 {
     uint64_t span = query_span (self->now, until);
     self->start = self->start > span ? self->start : span;
-    explain_number (self, "until", span);
+    explain_number (self, FIELD_UNTIL, span);
 }
 
 void

@@ -98,9 +98,9 @@ explain_no_worker (explain_t *self)
         explain_add (self, " ago");
     }
     explain_gate (self, "no_worker");
-    explain_number (self, "connected", group->subscribers);
-    explain_text (self, "last", group->served_by);
-    explain_number (self, "since", since);
+    explain_number (self, FIELD_CONNECTED, group->subscribers);
+    explain_text (self, FIELD_LAST, group->served_by);
+    explain_number (self, FIELD_SINCE, since);
 }
 
 //  Returns true when a worker that serves the group gets no tasks from it, because the
@@ -172,7 +172,7 @@ s_reserved (explain_t *self, uint32_t reserved)
     explain_add (self,
                  " reserved: a task that may have caused the loss of a worker runs alone");
     explain_gate (self, "reserved");
-    explain_number (self, "workers", reserved);
+    explain_number (self, FIELD_WORKERS, reserved);
 }
 
 void
@@ -203,9 +203,9 @@ explain_full (explain_t *self)
                            ? " in use, and no room for more bytes of payload"
                            : " in use");
     explain_gate (self, "full");
-    explain_number (self, "workers", workers);
-    explain_number (self, "used", slots.used);
-    explain_number (self, "slots", slots.slots);
+    explain_number (self, FIELD_WORKERS, workers);
+    explain_number (self, FIELD_USED, slots.used);
+    explain_number (self, FIELD_SLOTS, slots.slots);
 }
 
 //  Returns true when the explained task could only run on workers that are held back
@@ -262,9 +262,9 @@ explain_held_back (explain_t *self)
     else
         explain_add (self, "; one task is tried there now");
     explain_gate (self, "held_back");
-    explain_number (self, "workers", held->count);
-    explain_text (self, "worker", name);
-    explain_number (self, "until", until);
+    explain_number (self, FIELD_WORKERS, held->count);
+    explain_text (self, FIELD_WORKER, name);
+    explain_number (self, FIELD_UNTIL, until);
 }
 
 void
@@ -284,9 +284,9 @@ explain_suspect (explain_t *self)
     stint_words_span (&self->words, span);
     explain_add (self, " it is treated like any other task");
     explain_gate (self, "suspect");
-    explain_text (self, "worker", session->name);
-    explain_number (self, "kills", task->blame - 1u);
-    explain_number (self, "until", span);
+    explain_text (self, FIELD_WORKER, session->name);
+    explain_number (self, FIELD_KILLS, task->blame - 1u);
+    explain_number (self, FIELD_UNTIL, span);
 }
 
 const char *
@@ -377,10 +377,10 @@ s_explain_reservation (explain_t *self, uint32_t need)
     uint64_t wait_ms = session ? 0 : query_span (self->now, plan.reserve_at);
     s_say (self, need, &plan, wait_ms);
     explain_gate (self, "reservation");
-    explain_text (self, "worker", row_session (core, plan.session)->name);
-    explain_number (self, "reserved", session > 0);
+    explain_text (self, FIELD_WORKER, row_session (core, plan.session)->name);
+    explain_number (self, FIELD_RESERVED, session > 0);
     uint64_t expected = wait_ms + (uint64_t) plan.gap_ms;
-    explain_number (self, "expected", !plan.foreseen ? 0 : expected > 0 ? expected : 1);
+    explain_number (self, FIELD_EXPECTED, !plan.foreseen ? 0 : expected > 0 ? expected : 1);
 }
 
 //  ---------------------------------------------------------------------------------
@@ -540,8 +540,8 @@ s_need (explain_t *self, uint32_t need)
     else
         s_say_busy (self, row, &sum);
     explain_gate (self, "needs");
-    explain_text (self, "needs", row->text);
-    explain_number (self, "workers", sum.workers);
+    explain_text (self, FIELD_NEEDS, row->text);
+    explain_number (self, FIELD_WORKERS, sum.workers);
     s_explain_reservation (self, need);
 }
 

@@ -53,7 +53,7 @@ s_query_failures (core_t *core, const right_t *asker, uint32_t group,
     bool hides = false;
     size_t map = stint_write_map_open (&core->state);
     query_rows_t rows =
-        query_open (&core->state, "failures", message->after, reasons->used);
+        query_open (&core->state, FIELD_FAILURES, message->after, reasons->used);
     rows.limit = query_limit (message->count, QUERY_ROWS_MAX);
     for (uint32_t slot; (slot = query_next (&rows));) {
         const reason_t *reason = &reasons->pool [slot];
@@ -68,9 +68,9 @@ s_query_failures (core_t *core, const right_t *asker, uint32_t group,
         rows.count++;
     }
     stint_write_array_close (rows.out, rows.where, rows.count);
-    query_number (rows.out, "hides", hides);
-    query_number (rows.out, "after", rows.slot);
-    query_number (rows.out, "last", rows.last);
+    query_number (rows.out, FIELD_HIDES, hides);
+    query_number (rows.out, FIELD_AFTER, rows.slot);
+    query_number (rows.out, FIELD_LAST, rows.last);
     stint_write_map_close (&core->state, map);
 }
 
@@ -115,9 +115,9 @@ s_group_histograms (core_t *core, const group_t *group)
     if (!s_any (&group->waited) && !s_any (&group->ran))
         return 0;
     size_t map = stint_write_map_open (out);
-    query_text (out, "group", group->name);
-    s_counts (out, "waited", "waited_sum", &group->waited);
-    s_counts (out, "ran", "ran_sum", &group->ran);
+    query_text (out, FIELD_GROUP, group->name);
+    s_counts (out, FIELD_WAITED, FIELD_WAITED_SUM, &group->waited);
+    s_counts (out, FIELD_RAN, FIELD_RAN_SUM, &group->ran);
     stint_write_map_close (out, map);
     return 1;
 }
@@ -132,11 +132,11 @@ s_query_histograms (core_t *core, const right_t *asker, uint32_t group,
     const group_pool_t *groups = &core->groups.groups;
     stint_writer_t *out = &core->state;
     size_t map = stint_write_map_open (out);
-    query_number (out, "epoch", core->epoch);
-    s_bounds (out, "synced_bounds", histogram_of_commits.bounds);
-    s_counts (out, "synced", "synced_sum", &core->disk.commits);
-    s_bounds (out, "bounds", histogram_of_tasks.bounds);
-    query_rows_t rows = query_open (out, "groups", message->after, groups->used);
+    query_number (out, FIELD_EPOCH, core->epoch);
+    s_bounds (out, FIELD_SYNCED_BOUNDS, histogram_of_commits.bounds);
+    s_counts (out, FIELD_SYNCED, FIELD_SYNCED_SUM, &core->disk.commits);
+    s_bounds (out, FIELD_BOUNDS, histogram_of_tasks.bounds);
+    query_rows_t rows = query_open (out, FIELD_GROUPS, message->after, groups->used);
     for (uint32_t slot; (slot = query_next (&rows));) {
         if (groups->pool [slot].used && (!group || slot == group)
             && permission_sees (core, asker, slot))
@@ -266,11 +266,11 @@ s_query_sums (core_t *core, const stint_message_t *message)
         id = tasks_skip (&core->tasks, id + 1, end);
     }
     size_t map = stint_write_map_open (&core->state);
-    query_number (&core->state, "number", row.first);
-    stint_write_text (&core->state, "sums");
+    query_number (&core->state, FIELD_NUMBER, row.first);
+    stint_write_text (&core->state, FIELD_SUMS);
     stint_write_bytes (&core->state, (stint_bytes_t){row.bytes, row.count * SUM_SIZE});
-    query_number (&core->state, "after", id < end ? after : end - 1);
-    query_number (&core->state, "last", end - 1);
+    query_number (&core->state, FIELD_AFTER, id < end ? after : end - 1);
+    query_number (&core->state, FIELD_LAST, end - 1);
     stint_write_map_close (&core->state, map);
     return NULL;
 }
@@ -362,7 +362,7 @@ s_group (core_t *core, const right_t *asker, uint32_t slot, const task_t *longes
     query_waits_t waits = query_waits (core, asker, slot, now);
     bool stopped = settings.paused || settings.draining;
     size_t map = stint_write_map_open (out);
-    query_text (out, "group", group->name);
+    query_text (out, FIELD_GROUP, group->name);
     for (size_t state = STINT_DELAYED; state < TASK_STATES; state++)
         query_number (out, stint_state_name ((stint_state_t) state), group->counts [state]);
     QUERY_WRITE (FIELDS_OF_GROUP)
@@ -388,7 +388,7 @@ static void
 s_groups (core_t *core, const right_t *asker, uint32_t only, uint64_t after, int64_t now)
 {
     query_rows_t rows =
-        query_open (&core->state, "groups", after, core->groups.groups.used);
+        query_open (&core->state, FIELD_GROUPS, after, core->groups.groups.used);
     if (only)
         query_only (&rows, only);
     bool searched = false;
@@ -470,7 +470,7 @@ s_workers (core_t *core, const right_t *asker, uint64_t after, int64_t now)
 {
     const session_pool_t *sessions = &core->sessions.sessions;
     size_t map = stint_write_map_open (&core->state);
-    query_rows_t rows = query_open (&core->state, "workers", after, sessions->used);
+    query_rows_t rows = query_open (&core->state, FIELD_WORKERS, after, sessions->used);
     for (uint32_t slot; (slot = query_next (&rows));) {
         if (sessions->pool [slot].used && !sessions->pool [slot].gone)
             rows.count += s_worker (core, asker, slot, now);
@@ -533,7 +533,7 @@ s_batches (core_t *core, const right_t *asker, uint32_t group,
     uint64_t first = UINT32_MAX - 1 - batches->batches.used;
     size_t map = stint_write_map_open (&core->state);
     query_rows_t rows =
-        query_open (&core->state, "batches",
+        query_open (&core->state, FIELD_BATCHES,
                     message->after > first ? message->after : first, UINT32_MAX - 1);
     if (only)
         query_only (&rows, UINT32_MAX - only);
@@ -554,11 +554,11 @@ static void
 s_ping (core_t *core, int64_t now)
 {
     size_t map = stint_write_map_open (&core->state);
-    query_text (&core->state, "version", STINT_VERSION);
-    query_number (&core->state, "meta", task_meta_may (core));
-    query_number (&core->state, "epoch", core->epoch);
-    query_number (&core->state, "uptime", query_span (core->started_at, now));
-    query_number (&core->state, "stalled", core->disk.stalled_ms);
+    query_text (&core->state, FIELD_VERSION, STINT_VERSION);
+    query_number (&core->state, FIELD_META, task_meta_may (core));
+    query_number (&core->state, FIELD_EPOCH, core->epoch);
+    query_number (&core->state, FIELD_UPTIME, query_span (core->started_at, now));
+    query_number (&core->state, FIELD_STALLED, core->disk.stalled_ms);
     stint_write_map_close (&core->state, map);
 }
 
@@ -572,7 +572,7 @@ s_cluster (core_t *core)
         return;
     }
     size_t map = stint_write_map_open (&core->state);
-    stint_write_text (&core->state, "members");
+    stint_write_text (&core->state, FIELD_MEMBERS);
     stint_write_array (&core->state, 0);
     stint_write_map_close (&core->state, map);
 }
@@ -610,7 +610,7 @@ s_status (core_t *core, const right_t *asker, uint64_t after, int64_t now)
     QUERY_WRITE (FIELDS_OF_BROKER)
     METRICS_OF_BROKER (WRITE_OF_BROKER)
     if (shared) {
-        stint_write_text (out, "cluster");
+        stint_write_text (out, FIELD_CLUSTER);
         s_cluster (core);
     }
     s_groups (core, asker, 0, after, now);

@@ -45,10 +45,10 @@ s_note (stint_writer_t *out, const task_note_t *note, int64_t now)
 {
     if (!note)
         return;
-    query_number (out, "progress", note->done);
-    stint_write_text (out, "note");
+    query_number (out, FIELD_PROGRESS, note->done);
+    stint_write_text (out, FIELD_NOTE);
     stint_write_string (out, (stint_bytes_t){(const uint8_t *) note->text, note->size});
-    query_number (out, "noted", query_span (note->at, now));
+    query_number (out, FIELD_NOTED, query_span (note->at, now));
 }
 
 //  Writes how long a task has run, how long the tasks of its group usually do, and the
@@ -58,11 +58,11 @@ static void
 s_running (core_t *core, const task_t *task, uint32_t use, int64_t now)
 {
     if (use) {
-        query_number (&core->state, "processor", core->uses.pool [use].processor);
-        query_number (&core->state, "memory", core->uses.pool [use].memory_bytes);
+        query_number (&core->state, FIELD_PROCESSOR, core->uses.pool [use].processor);
+        query_number (&core->state, FIELD_MEMORY, core->uses.pool [use].memory_bytes);
     }
-    query_number (&core->state, "ran", query_span (task->until, now));
-    query_number (&core->state, "usual",
+    query_number (&core->state, FIELD_RAN, query_span (task->until, now));
+    query_number (&core->state, FIELD_USUAL,
                   usual_mean (&row_group (core, task->group)->usual));
 }
 
@@ -71,7 +71,7 @@ s_running (core_t *core, const task_t *task, uint32_t use, int64_t now)
 static void
 s_waits (stint_writer_t *out, const depends_t *depends, uint32_t waiter)
 {
-    static const char *const names [] = {"after", "after_batches"};
+    static const char *const names [] = {FIELD_AFTER, FIELD_AFTER_BATCHES};
     const waiter_t *row = &depends->waiters.pool [waiter];
     const edge_t *edges = depends->edges.pool;
     if (!waiter)
@@ -89,8 +89,8 @@ s_waits (stint_writer_t *out, const depends_t *depends, uint32_t waiter)
         }
         stint_write_array_close (out, where, count);
     }
-    query_text (out, "when", after_when (row->when));
-    query_number (out, "waiting", row->waiting);
+    query_text (out, FIELD_WHEN, after_when (row->when));
+    query_number (out, FIELD_WAITING, row->waiting);
 }
 
 //  Writes the last failed attempts of a task.
@@ -101,15 +101,15 @@ s_past (stint_writer_t *out, const task_past_row_t *past, int64_t now)
     static const char *const ends [] = {"failed", "lost", "later", "done", "cancelled"};
     if (!past)
         return;
-    stint_write_text (out, "past");
+    stint_write_text (out, FIELD_PAST);
     stint_write_array (out, past->count);
     for (uint32_t index = 0; index < past->count; index++) {
         const task_attempt_t *attempt = &past->list [index];
         size_t map = stint_write_map_open (out);
-        query_number (out, "began", query_span (attempt->began, now));
-        query_number (out, "ran", query_span (attempt->began, attempt->ended));
-        query_text (out, "end", ends [attempt->end]);
-        query_text (out, "worker", attempt->worker);
+        query_number (out, FIELD_BEGAN, query_span (attempt->began, now));
+        query_number (out, FIELD_RAN, query_span (attempt->began, attempt->ended));
+        query_text (out, FIELD_END, ends [attempt->end]);
+        query_text (out, FIELD_WORKER, attempt->worker);
         stint_write_map_close (out, map);
     }
 }
@@ -139,7 +139,8 @@ s_ended (core_t *core, const task_t *task, int64_t now)
     if (!task_ended (task->state))
         return;
     int64_t at = room_ended_at (core, task);
-    query_number (&core->state, "ended", query_span (at < task->at ? task->at : at, now));
+    query_number (&core->state, FIELD_ENDED,
+                  query_span (at < task->at ? task->at : at, now));
 }
 
 //  Writes the full state of a task, and its failed attempts if given.
@@ -160,35 +161,35 @@ query_task (core_t *core, uint32_t slot, const task_past_row_t *past, int64_t no
         groups_prefers_until (&core->groups, core->tasks.tasks.pool, slot, now);
     uint32_t steps = task->steps ? steps_next (&core->steps, task->id) - 1 : 0;
     size_t map = stint_write_map_open (out);
-    query_number (out, "task", task->id);
-    query_text (out, "group", row_group (core, task->group)->name);
-    query_text (out, "state", stint_state_name ((stint_state_t) task->state));
-    query_number (out, "attempts", task->attempts);
-    query_number (out, "failures", task->failures);
-    query_number (out, "lost", task->lost);
+    query_number (out, FIELD_TASK, task->id);
+    query_text (out, FIELD_GROUP, row_group (core, task->group)->name);
+    query_text (out, FIELD_STATE, stint_state_name ((stint_state_t) task->state));
+    query_number (out, FIELD_ATTEMPTS, task->attempts);
+    query_number (out, FIELD_FAILURES, task->failures);
+    query_number (out, FIELD_LOST, task->lost);
     if (task->blame)
-        query_number (out, "kills", task->blame - 1u);
+        query_number (out, FIELD_KILLS, task->blame - 1u);
     if (steps)
-        query_number (out, "last_step", steps);
-    query_number (out, "fence", task->fence);
-    query_number (out, "batch", task->batch ? row_batch (core, task->batch)->id : 0);
-    query_number (out, "number", task->number);
-    query_number (out, "payload", task->payload.size - task->meta);
-    query_number (out, "result", task->result.size);
-    query_number (out, "pushed", query_span (task->at, now));
+        query_number (out, FIELD_LAST_STEP, steps);
+    query_number (out, FIELD_FENCE, task->fence);
+    query_number (out, FIELD_BATCH, task->batch ? row_batch (core, task->batch)->id : 0);
+    query_number (out, FIELD_NUMBER, task->number);
+    query_number (out, FIELD_PAYLOAD, task->payload.size - task->meta);
+    query_number (out, FIELD_RESULT, task->result.size);
+    query_number (out, FIELD_PUSHED, query_span (task->at, now));
     bool later = (task->state == STINT_DELAYED || task->state == STINT_BLOCKED)
                  && task->until < STEPS_NEVER;
-    query_number (out, "until", later ? query_span (now, task->until) : 0);
+    query_number (out, FIELD_UNTIL, later ? query_span (now, task->until) : 0);
     if (tally)
-        query_text (out, "waits", query_wait_word (tally->kind));
-    query_text (out, "worker", running ? row_session (core, task->holder)->name : "");
+        query_text (out, FIELD_WAITS, query_wait_word (tally->kind));
+    query_text (out, FIELD_WORKER, running ? row_session (core, task->holder)->name : "");
     if (running)
         s_running (core, task, use, now);
     query_terms (&terms, out);
     if (prefers)
-        query_number (out, "prefers_until", query_span (now, prefers));
+        query_number (out, FIELD_PREFERS_UNTIL, query_span (now, prefers));
     if (meta.size > 0 && !stint_meta_check (meta)) {  //  The disk may have damaged it
-        stint_write_text (out, "meta");
+        stint_write_text (out, FIELD_META);
         stint_write_raw (out, meta);
     }
     s_waits (out, &core->depends, waiter);
@@ -282,7 +283,7 @@ query_tasks (core_t *core, const right_t *asker, uint32_t group,
     uint32_t most = held ? tasks.count : QUERY_LOOKUPS_MAX;
     uint32_t reads = 0;
     size_t map = stint_write_map_open (&core->state);
-    query_rows_t rows = query_open (&core->state, "tasks", after, end - 1);
+    query_rows_t rows = query_open (&core->state, FIELD_TASKS, after, end - 1);
     uint64_t id = held ? tasks.ids [0] : tasks_skip (&core->tasks, after + 1, end);
     for (uint32_t count = 0;
          id < end && rows.count < limit && count < most && core->state.size < ANSWER_BYTES;

@@ -4,6 +4,7 @@
 #ifndef BROKER_QUERY_WRITE_H
 #define BROKER_QUERY_WRITE_H
 
+#include "common/proto/stint_fields.h"
 #include "common/proto/stint_pack.h"
 
 #define QUERY_ROWS_MAX 1000          //  Most rows of an answer
@@ -106,8 +107,8 @@ static inline void
 query_close (const query_rows_t *rows)
 {
     stint_write_array_close (rows->out, rows->where, rows->count);
-    query_number (rows->out, "after", rows->slot < rows->end ? rows->slot : rows->last);
-    query_number (rows->out, "last", rows->last);
+    query_number (rows->out, FIELD_AFTER, rows->slot < rows->end ? rows->slot : rows->last);
+    query_number (rows->out, FIELD_LAST, rows->last);
 }
 
 #endif

@@ -56,11 +56,11 @@ s_push (stint_writer_t *out, const timetable_row_t *row)
     if (row->terms_size > 0)
         terms_unpack (&terms, &reader);
     size_t map = stint_write_map_open (out);
-    stint_write_text (out, "payload");
+    stint_write_text (out, FIELD_PAYLOAD);
     stint_write_bytes (out, (stint_bytes_t){row->body, row->body_size});
     query_terms (&terms, out);
     if (row->meta_size > 0) {
-        stint_write_text (out, "meta");
+        stint_write_text (out, FIELD_META);
         stint_write_raw (out, (stint_bytes_t){row->meta, row->meta_size});
     }
     stint_write_map_close (out, map);
@@ -104,7 +104,7 @@ query_schedules (core_t *core, const right_t *asker, uint32_t group,
     bool full = message->name.size > 0;
     size_t map = stint_write_map_open (&core->state);
     query_rows_t rows =
-        query_open (&core->state, "schedules", message->after, timetable->rows.used);
+        query_open (&core->state, FIELD_SCHEDULES, message->after, timetable->rows.used);
     rows.limit = query_limit (message->count, QUERY_ROWS_MAX);
     if (full)
         query_only (&rows, timetable_find (timetable, message->name));

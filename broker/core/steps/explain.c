@@ -36,8 +36,8 @@ static void
 s_gate (explain_t *self, const char *gate, const char *step)
 {
     explain_gate (self, gate);
-    explain_number (self, "task", self->task->id);
-    explain_text (self, "step", step);
+    explain_number (self, FIELD_TASK, self->task->id);
+    explain_text (self, FIELD_STEP, step);
 }
 
 //  ---------------------------------------------------------------------------------
@@ -65,10 +65,10 @@ s_message (explain_t *self, const step_t *step, const char *name)
     stint_words_span (&self->words, left > 0 ? left : since);
     explain_add (self, left > 0 ? " more at most" : " so far");
     s_gate (self, "message", name);
-    explain_text (self, "message", message);
-    explain_number (self, "number", step->number);
-    explain_number (self, "since", since);
-    explain_number (self, "until", left);
+    explain_text (self, FIELD_MESSAGE, message);
+    explain_number (self, FIELD_NUMBER, step->number);
+    explain_number (self, FIELD_SINCE, since);
+    explain_number (self, FIELD_UNTIL, left);
 }
 
 static void
@@ -97,11 +97,11 @@ s_children (explain_t *self, const step_t *step, const char *name)
     if (!(batch->flags & BATCH_SEALED))
         explain_add (self, "; it is not sealed: more tasks may be added");
     s_gate (self, "children", name);
-    explain_number (self, "batch", batch->id);
-    explain_text (self, "group", group);
-    explain_text (self, "name", batch->name);
-    explain_number (self, "ended", batch_ended (batch));
-    explain_number (self, "pushed", batch->pushed);
+    explain_number (self, FIELD_BATCH, batch->id);
+    explain_text (self, FIELD_GROUP, group);
+    explain_text (self, FIELD_NAME, batch->name);
+    explain_number (self, FIELD_ENDED, batch_ended (batch));
+    explain_number (self, FIELD_PUSHED, batch->pushed);
 }
 
 bool
@@ -137,7 +137,7 @@ explain_steps (explain_t *self)
     stint_words_count (&self->words, count - STEPS_MAX, "other step");
     explain_add (self, count == STEPS_MAX + 1 ? " waits, too" : " wait, too");
     explain_gate (self, "steps");
-    explain_number (self, "task", self->task->id);
+    explain_number (self, FIELD_TASK, self->task->id);
 }
 
 //  ---------------------------------------------------------------------------------
@@ -237,12 +237,12 @@ s_tally (explain_t *self, const tally_t *tally)
     stint_words_span (&self->words, query_span (since, self->now));
     explain_add (self, " so far");
     explain_gate (self, "waits");
-    explain_number (self, "tasks", count);
-    explain_number (self, "task", row_task (core, tally->tasks.slots [0])->id);
-    explain_text (self, "step", name);
-    explain_text (self, "waits", query_wait_word (tally->kind));
-    explain_text (self, "message", message);
-    explain_number (self, "since", query_span (since, self->now));
+    explain_number (self, FIELD_TASKS, count);
+    explain_number (self, FIELD_TASK, row_task (core, tally->tasks.slots [0])->id);
+    explain_text (self, FIELD_STEP, name);
+    explain_text (self, FIELD_WAITS, query_wait_word (tally->kind));
+    explain_text (self, FIELD_MESSAGE, message);
+    explain_number (self, FIELD_SINCE, query_span (since, self->now));
     return count;
 }
 
@@ -265,5 +265,5 @@ explain_all_steps (explain_t *self)
     stint_words_count (&self->words, left, left < all ? "more task" : "task");
     explain_add (self, left == 1 ? " waits in a step" : " wait in steps");
     explain_gate (self, "waits");
-    explain_number (self, "tasks", left);
+    explain_number (self, FIELD_TASKS, left);
 }

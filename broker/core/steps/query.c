@@ -103,13 +103,13 @@ static void
 s_write_wait (core_t *core, const task_t *task, const step_t *step, int64_t now)
 {
     stint_writer_t *out = &core->state;
-    query_text (out, "waits", query_wait_word (wait_kind (step)));
-    query_number (out, "until",
+    query_text (out, FIELD_WAITS, query_wait_word (wait_kind (step)));
+    query_number (out, FIELD_UNTIL,
                   step->until < STEPS_NEVER ? query_span (now, step->until) : 0);
-    query_number (out, "over",
+    query_number (out, FIELD_OVER,
                   task_ended (task->state) || task->fence != step->fence
                       || wait_is_over (core, now, step));
-    stint_write_text (out, "message");
+    stint_write_text (out, FIELD_MESSAGE);
     stint_write_string (out, query_step_message (core, step));
 }
 
@@ -119,9 +119,9 @@ static void
 s_write_batch (core_t *core, const batch_t *batch)
 {
     stint_writer_t *out = &core->state;
-    query_number (out, "batch", batch->id);
-    query_text (out, "batch_group", row_group (core, batch->group)->name);
-    query_text (out, "batch_name", batch->name);
+    query_number (out, FIELD_BATCH, batch->id);
+    query_text (out, FIELD_BATCH_GROUP, row_group (core, batch->group)->name);
+    query_text (out, FIELD_BATCH_NAME, batch->name);
 }
 
 static void
@@ -135,13 +135,13 @@ s_write (core_t *core, const right_t *asker, const task_t *task, const step_t *s
     stint_writer_t *out = &core->state;
     const batch_t *batch = query_step_batch (core, asker, step);
     size_t map = stint_write_map_open (out);
-    query_number (out, "number", step->number);
-    stint_write_text (out, "name");
+    query_number (out, FIELD_NUMBER, step->number);
+    stint_write_text (out, FIELD_NAME);
     stint_write_string (out, query_step_name (core, step));
-    query_text (out, "kind", kinds [step->kind]);
-    query_number (out, "recorded", query_span (step->at, now));
-    query_number (out, "size", step_value (step).size);
-    stint_write_text (out, "value");
+    query_text (out, FIELD_KIND, kinds [step->kind]);
+    query_number (out, FIELD_RECORDED, query_span (step->at, now));
+    query_number (out, FIELD_SIZE, step_value (step).size);
+    stint_write_text (out, FIELD_VALUE);
     stint_bytes_t bytes = s_bytes (core, step);
     stint_write_bytes (out, bytes.data ? stint_text_skip (bytes, step->value_at) : bytes);
     if (batch)
@@ -164,14 +164,14 @@ query_steps (core_t *core, const right_t *asker, const stint_message_t *message,
     s_add (core, entry->open.head, message->after, &page);
     uint32_t last = steps_row (&core->steps, entry->last)->number;
     size_t map = stint_write_map_open (&core->state);
-    query_number (&core->state, "task", message->id);
-    stint_write_text (&core->state, "steps");
+    query_number (&core->state, FIELD_TASK, message->id);
+    stint_write_text (&core->state, FIELD_STEPS);
     stint_write_array (&core->state, page.count);
     for (uint32_t index = 0; index < page.count; index++)
         s_write (core, asker, row_task (core, task), page.steps [index], now);
-    query_number (&core->state, "after",
+    query_number (&core->state, FIELD_AFTER,
                   page.count < ROWS ? last : page.steps [ROWS - 1]->number);
-    query_number (&core->state, "last", last);
+    query_number (&core->state, FIELD_LAST, last);
     stint_write_map_close (&core->state, map);
     return true;
 }

@@ -22,19 +22,19 @@
 
 // clang-format off
 const json_name_t command_names [] = {
-    {"uptime", "uptime_ms"},
-    {"heartbeat", "heartbeat_ms"},
-    {"oldest", "oldest_ms"},
-    {"longest_ran", "longest_ran_ms"},
-    {"usual", "usual_ms"},
-    {"usual_most", "usual_most_ms"},
-    {"put_off_for", "put_off_for_ms"},
-    {"put_off_over", "put_off_over_ms"},
-    {"unanswered_for", "unanswered_for_ms"},
-    {"unanswered_over", "unanswered_over_ms"},
-    {"heard", "heard_ms"},
-    {"stalled", "stalled_ms"},
-    {"paused_at", "paused_at_ms"},
+    {FIELD_UPTIME, "uptime_ms"},
+    {FIELD_HEARTBEAT, "heartbeat_ms"},
+    {FIELD_OLDEST, "oldest_ms"},
+    {FIELD_LONGEST_RAN, "longest_ran_ms"},
+    {FIELD_USUAL, "usual_ms"},
+    {FIELD_USUAL_MOST, "usual_most_ms"},
+    {FIELD_PUT_OFF_FOR, "put_off_for_ms"},
+    {FIELD_PUT_OFF_OVER, "put_off_over_ms"},
+    {FIELD_UNANSWERED_FOR, "unanswered_for_ms"},
+    {FIELD_UNANSWERED_OVER, "unanswered_over_ms"},
+    {FIELD_HEARD, "heard_ms"},
+    {FIELD_STALLED, "stalled_ms"},
+    {FIELD_PAUSED_AT, "paused_at_ms"},
     STINT_GROUP_SETTINGS (WITH_UNIT, NO_UNIT)
     {NULL, NULL}};
 // clang-format on

@@ -65,8 +65,8 @@ s_say_message (command_call_t *call, uint64_t id)
     stint_query_t query = {.what = "explain", .task = id};
     if (stint_client_query (call->client, &query, &map) != STINT_OK)
         return false;
-    stint_bytes_t gate = answer_find (map, "gates", "gate", "message");
-    if (!*answer_text (gate, "text", text, sizeof text))
+    stint_bytes_t gate = answer_find (map, FIELD_GATES, FIELD_GATE, "message");
+    if (!*answer_text (gate, FIELD_TEXT, text, sizeof text))
         return false;
     text_first_line (stint_bytes_of (text), sizeof text, line, sizeof line);
     command_notice (call, "task %" PRIu64 ": %s\n       send it: %s", id, line,
@@ -90,11 +90,11 @@ s_look_at_wait (command_call_t *call, uint64_t id)
     if (stint_client_query (call->client, &query, &task) != STINT_OK)
         return stint_clock_ms () + BUSY_MS;
     char state [16];
-    answer_text (task, "state", state, sizeof state);
-    answer_text (task, "group", name, sizeof name);
+    answer_text (task, FIELD_STATE, state, sizeof state);
+    answer_text (task, FIELD_GROUP, name, sizeof name);
     if (strcmp (state, "running") == 0)
         return 0;
-    if (answer_is (task, "waits", "message"))
+    if (answer_is (task, FIELD_WAITS, "message"))
         return s_say_message (call, id) ? 0 : again;
     if (strcmp (state, "ready") != 0
         || map_group_ask (call->client, name, &group) != STINT_OK)

@@ -72,12 +72,12 @@ s_take_batches (command_call_t *call, task_options_t *options, follow_after_t *a
             return code;
         if (options->terms.after_batches_count == FOLLOW_MAX)
             return s_fail_many ();
-        if (answer_number (batch, "sealed") == 0)
+        if (answer_number (batch, FIELD_SEALED) == 0)
             command_notice (call,
                             "batch %s takes tasks until it is sealed: stint batch seal %s",
                             word, word);
         after->batches [options->terms.after_batches_count++] =
-            answer_number (batch, "batch");
+            answer_number (batch, FIELD_BATCH);
     }
     return COMMAND_OK;
 }
@@ -212,13 +212,13 @@ s_try (command_call_t *call, const s_sequel_t *sequel)
     int code = command_query (call, &query, &map);
     if (code != COMMAND_OK)
         return code;
-    stint_bytes_t group = answer_first (map, "groups");
+    stint_bytes_t group = answer_first (map, FIELD_GROUPS);
     uint64_t open = 0;
     for (int state = STINT_DELAYED; state <= STINT_RUNNING; state++)
         open += answer_number (group, stint_state_name ((stint_state_t) state));
     open += answer_number (group, stint_state_name (STINT_BLOCKED));
-    uint64_t most = answer_number (group, "max_tasks");
-    if (answer_number (group, "draining") > 0)
+    uint64_t most = answer_number (group, FIELD_MAX_TASKS);
+    if (answer_number (group, FIELD_DRAINING) > 0)
         return command_fail (COMMAND_FULL,
                              "details: stint status      resume: stint group resume GROUP",
                              "nothing is pushed: group \"%s\" of --%s drains: it accepts "

@@ -36,8 +36,8 @@ s_fail_many (const char *name, stint_bytes_t one, stint_bytes_t other)
     char first [80];
     char second [80];
     char hint [BATCH_WORD_SIZE + 16];
-    answer_text (one, "group", first, sizeof first);
-    answer_text (other, "group", second, sizeof second);
+    answer_text (one, FIELD_GROUP, first, sizeof first);
+    answer_text (other, FIELD_GROUP, second, sizeof second);
     snprintf (hint, sizeof hint, "as in: %s/%s", first, name);
     return command_fail (COMMAND_INPUT, hint,
                          "groups \"%s\" and \"%s\" both have a batch \"%s\": which one?",
@@ -59,8 +59,8 @@ known_batch_find (command_call_t *call, const char *word, stint_bytes_t *batch)
     if (code != COMMAND_OK)
         return code;
 
-    uint32_t count = answer_count (map, "batches");
-    stint_bytes_t batches = answer_elements (map, "batches");
+    uint32_t count = answer_count (map, FIELD_BATCHES);
+    stint_bytes_t batches = answer_elements (map, FIELD_BATCHES);
     if (count == 0)
         return command_fail (COMMAND_INPUT, "all batches: stint batch",
                              "there is no batch \"%s\"%s%s%s", name.name,
@@ -79,7 +79,7 @@ known_batch_id (command_call_t *call, const char *group, const char *name, uint6
     snprintf (word, sizeof word, "%s%s%s", group ? group : "", group ? "/" : "", name);
     int code = known_batch_find (call, word, &batch);
     if (code == COMMAND_OK)
-        *number = answer_number (batch, "batch");
+        *number = answer_number (batch, FIELD_BATCH);
     return code;
 }
 
@@ -91,7 +91,7 @@ known_batch_number (command_call_t *call, uint64_t number, stint_bytes_t *batch)
     int code = command_query (call, &query, &map);
     if (code != COMMAND_OK)
         return code;
-    *batch = answer_first (map, "batches");
+    *batch = answer_first (map, FIELD_BATCHES);
     return batch->size > 0 ? COMMAND_OK : COMMAND_INPUT;
 }
 
@@ -99,8 +99,8 @@ char *
 known_batch_word (stint_bytes_t batch, char word [BATCH_WORD_SIZE])
 {
     batch_name_t name;
-    answer_text (batch, "group", name.group, sizeof name.group);
-    answer_text (batch, "name", name.name, sizeof name.name);
+    answer_text (batch, FIELD_GROUP, name.group, sizeof name.group);
+    answer_text (batch, FIELD_NAME, name.name, sizeof name.name);
     snprintf (word, BATCH_WORD_SIZE, "%s/%s", name.group, name.name);
     return word;
 }
@@ -108,11 +108,11 @@ known_batch_word (stint_bytes_t batch, char word [BATCH_WORD_SIZE])
 uint64_t
 known_batch_failed (stint_bytes_t batch)
 {
-    return answer_number (batch, "dead") + answer_number (batch, "cancelled");
+    return answer_number (batch, FIELD_DEAD) + answer_number (batch, FIELD_CANCELLED);
 }
 
 uint64_t
 known_batch_ended (stint_bytes_t batch)
 {
-    return answer_number (batch, "done") + known_batch_failed (batch);
+    return answer_number (batch, FIELD_DONE) + known_batch_failed (batch);
 }

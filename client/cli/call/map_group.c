@@ -18,15 +18,15 @@ map_group_ask (stint_client_t *client, const char *name, map_group_t *group)
     if (status != STINT_OK)
         return status;
 
-    stint_bytes_t row = answer_find (map, "groups", "group", name);
+    stint_bytes_t row = answer_find (map, FIELD_GROUPS, FIELD_GROUP, name);
     if (row.size == 0)
         return STINT_OK;
-    group->running = answer_number (row, "running");
-    group->workers = answer_number (row, "workers");
-    group->slots = answer_number (row, "slots");
-    group->max_tasks = answer_number (row, "max_tasks");
-    group->paused = answer_number (row, "paused") > 0;
-    group->keep_ms = answer_number (row, "keep_results");
+    group->running = answer_number (row, FIELD_RUNNING);
+    group->workers = answer_number (row, FIELD_WORKERS);
+    group->slots = answer_number (row, FIELD_SLOTS);
+    group->max_tasks = answer_number (row, FIELD_MAX_TASKS);
+    group->paused = answer_number (row, FIELD_PAUSED) > 0;
+    group->keep_ms = answer_number (row, FIELD_KEEP_RESULTS);
     return STINT_OK;
 }
 
@@ -41,10 +41,10 @@ s_find_reason (const command_call_t *call, const char *name, char *reason, size_
     if (stint_client_query (call->client, &query, &map) != STINT_OK)
         return false;
     char text [1040];
-    stint_bytes_t gate = answer_find (map, "gates", "gate", "no_worker");
-    if (answer_number (gate, "connected") == 0)
+    stint_bytes_t gate = answer_find (map, FIELD_GATES, FIELD_GATE, "no_worker");
+    if (answer_number (gate, FIELD_CONNECTED) == 0)
         return false;
-    answer_text (gate, "text", text, sizeof text);
+    answer_text (gate, FIELD_TEXT, text, sizeof text);
     text_first_line (stint_bytes_of (text), size - 1, reason, size);
     return true;
 }

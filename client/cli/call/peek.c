@@ -18,12 +18,12 @@ peek_ask (stint_client_t *client, uint64_t task, bool error, uint64_t from, peek
     stint_status_t status = stint_client_query (client, &query, &map);
     if (status != STINT_OK)
         return status;
-    stint_reader_t reader = stint_reader_of (answer_value (map, "bytes"));
-    *peek = (peek_t){.attempt = answer_number (map, "attempt"),
-                     .from = answer_number (map, "from")};
+    stint_reader_t reader = stint_reader_of (answer_value (map, FIELD_BYTES));
+    *peek = (peek_t){.attempt = answer_number (map, FIELD_ATTEMPT),
+                     .from = answer_number (map, FIELD_FROM)};
     if (peek->attempt > 0)
         peek->bytes = stint_read_bytes (&reader);
-    answer_text (map, "state", peek->state, sizeof peek->state);
+    answer_text (map, FIELD_STATE, peek->state, sizeof peek->state);
     peek->ended = task_view_ended (map);
     return STINT_OK;
 }

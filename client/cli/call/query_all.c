@@ -12,7 +12,7 @@
 static bool
 s_is_passed_over (stint_bytes_t name, const char *list)
 {
-    return stint_text_is (name, "after") || stint_text_is (name, "last")
+    return stint_text_is (name, FIELD_AFTER) || stint_text_is (name, FIELD_LAST)
            || stint_text_is (name, list);
 }
 
@@ -58,8 +58,8 @@ query_all (command_call_t *call, const stint_query_t *query, const char *list,
         }
         count += answer_count (answer, list);
         stint_write_raw (writer, answer_elements (answer, list));
-        uint64_t after = answer_number (answer, "after");
-        last = answer_number (answer, "last");
+        uint64_t after = answer_number (answer, FIELD_AFTER);
+        last = answer_number (answer, FIELD_LAST);
         more = after > next.after && after < last;
         next.after = after;
     }

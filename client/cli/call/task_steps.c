@@ -31,8 +31,9 @@ s_print_batch (stint_bytes_t row)
 {
     char group [NAME_SIZE];
     char name [NAME_SIZE];
-    if (*answer_text (row, "batch_group", group, sizeof group))
-        printf (", batch %s/%s", group, answer_text (row, "batch_name", name, sizeof name));
+    if (*answer_text (row, FIELD_BATCH_GROUP, group, sizeof group))
+        printf (", batch %s/%s", group,
+                answer_text (row, FIELD_BATCH_NAME, name, sizeof name));
 }
 
 //  Prints what a step waits for: "waits for the message "approval", 2 d 3 h left".
@@ -43,13 +44,13 @@ s_print_wait (stint_bytes_t row)
     char name [NAME_SIZE];
     char shown [4 * NAME_SIZE];
     char span [TEXT_NUMBER_SIZE];
-    int64_t left = (int64_t) answer_number (row, "until");
-    bool over = answer_number (row, "over") > 0;
+    int64_t left = (int64_t) answer_number (row, FIELD_UNTIL);
+    bool over = answer_number (row, FIELD_OVER) > 0;
     fputs (over ? "has waited" : "waits", stdout);
-    if (*answer_text (row, "message", name, sizeof name))
+    if (*answer_text (row, FIELD_MESSAGE, name, sizeof name))
         printf (" for the message \"%s\"",
                 text_first_line (stint_bytes_of (name), NAME_SIZE, shown, sizeof shown));
-    if (answer_is (row, "waits", "children"))
+    if (answer_is (row, FIELD_WAITS, "children"))
         fputs (" for its children", stdout);
     s_print_batch (row);
     if (left > 0 && !over)
@@ -67,22 +68,22 @@ s_print_row (stint_bytes_t row)
     char value [256];
     char line [4 * WIDTH + 8] = "";
     char span [TEXT_NUMBER_SIZE];
-    answer_text (row, "value", value, sizeof value);
+    answer_text (row, FIELD_VALUE, value, sizeof value);
     text_first_line (stint_bytes_of (value), WIDTH, line, sizeof line);
-    printf ("%s, ", answer_text (row, "name", name, sizeof name));
-    if (answer_is (row, "kind", "waits")) {
+    printf ("%s, ", answer_text (row, FIELD_NAME, name, sizeof name));
+    if (answer_is (row, FIELD_KIND, "waits")) {
         s_print_wait (row);
         return;
     }
-    if (answer_is (row, "kind", "children")) {
+    if (answer_is (row, FIELD_KIND, "children")) {
         fputs ("has children", stdout);
         s_print_batch (row);
         putchar ('\n');
         return;
     }
-    if (!answer_is (row, "kind", "step"))
-        printf ("%s ", answer_text (row, "kind", kind, sizeof kind));
-    printf ("%s ago%s%s\n", text_span ((int64_t) answer_number (row, "recorded"), span),
+    if (!answer_is (row, FIELD_KIND, "step"))
+        printf ("%s ", answer_text (row, FIELD_KIND, kind, sizeof kind));
+    printf ("%s ago%s%s\n", text_span ((int64_t) answer_number (row, FIELD_RECORDED), span),
             *line ? ": " : "", line);
 }
 
@@ -109,6 +110,6 @@ task_steps_has (stint_client_t *client, uint64_t task, const char *name)
     bool found = false;
     pages_t pages = {.client = client, .query = {.what = "steps", .task = task}};
     for (stint_bytes_t row; !found && pages_row (&pages, &row);)
-        found = answer_is (row, "name", name);
+        found = answer_is (row, FIELD_NAME, name);
     return found;
 }

@@ -45,8 +45,8 @@ static const command_option_t s_options [] = {
 static bool
 s_is_over (stint_bytes_t batch)
 {
-    return answer_number (batch, "complete") > 0
-           && known_batch_ended (batch) == answer_number (batch, "pushed");
+    return answer_number (batch, FIELD_COMPLETE) > 0
+           && known_batch_ended (batch) == answer_number (batch, FIELD_PUSHED);
 }
 
 //  Returns the stage of the batch as a word, such as "complete".
@@ -54,10 +54,10 @@ s_is_over (stint_bytes_t batch)
 static const char *
 s_stage (stint_bytes_t batch)
 {
-    return answer_number (batch, "aborted")  ? "aborted"
-           : s_is_over (batch)               ? "complete"
-           : answer_number (batch, "sealed") ? "sealed"
-                                             : "open";
+    return answer_number (batch, FIELD_ABORTED)  ? "aborted"
+           : s_is_over (batch)                   ? "complete"
+           : answer_number (batch, FIELD_SEALED) ? "sealed"
+                                                 : "open";
 }
 
 //  Returns "paused" if the batch is paused and has unfinished tasks, otherwise its stage.
@@ -65,8 +65,8 @@ s_stage (stint_bytes_t batch)
 static const char *
 s_state (stint_bytes_t batch)
 {
-    return answer_number (batch, "paused") > 0 && !s_is_over (batch) ? "paused"
-                                                                     : s_stage (batch);
+    return answer_number (batch, FIELD_PAUSED) > 0 && !s_is_over (batch) ? "paused"
+                                                                         : s_stage (batch);
 }
 
 //  Returns the percentage of ended tasks; 100 for an empty batch.
@@ -74,7 +74,7 @@ s_state (stint_bytes_t batch)
 static unsigned
 s_percent (stint_bytes_t batch)
 {
-    uint64_t pushed = answer_number (batch, "pushed");
+    uint64_t pushed = answer_number (batch, FIELD_PUSHED);
     return pushed > 0 ? (unsigned) (known_batch_ended (batch) * 100 / pushed) : 100;
 }
 
@@ -85,9 +85,9 @@ static uint64_t
 s_left_ms (stint_bytes_t batch)
 {
     uint64_t ended = known_batch_ended (batch);
-    uint64_t left = answer_number (batch, "pushed") - ended;
-    return ended > 0 && answer_number (batch, "paused") == 0
-               ? left * answer_number (batch, "opened") / ended
+    uint64_t left = answer_number (batch, FIELD_PUSHED) - ended;
+    return ended > 0 && answer_number (batch, FIELD_PAUSED) == 0
+               ? left * answer_number (batch, FIELD_OPENED) / ended
                : 0;
 }
 
@@ -119,9 +119,9 @@ s_print_state (stint_bytes_t batch)
     char span [TEXT_NUMBER_SIZE];
     char text [STOPPED_SIZE];
     printf ("state     %s", s_stage (batch));
-    if (answer_number (batch, "paused") > 0)
+    if (answer_number (batch, FIELD_PAUSED) > 0)
         printf (", paused %s ago%s",
-                text_span ((int64_t) answer_number (batch, "paused_at"), span),
+                text_span ((int64_t) answer_number (batch, FIELD_PAUSED_AT), span),
                 stopped_text (batch, text) + strlen ("paused"));
     putchar ('\n');
 }
@@ -129,12 +129,12 @@ s_print_state (stint_bytes_t batch)
 static void
 s_print (const command_call_t *call, stint_bytes_t batch)
 {
-    static const char *const ends [] = {"done", "dead", "cancelled"};
+    static const char *const ends [] = {FIELD_DONE, FIELD_DEAD, FIELD_CANCELLED};
     char word [BATCH_WORD_SIZE];
     char text [160];
     char number [TEXT_NUMBER_SIZE];
-    uint64_t pushed = answer_number (batch, "pushed");
-    uint64_t running = answer_number (batch, "running");
+    uint64_t pushed = answer_number (batch, FIELD_PUSHED);
+    uint64_t running = answer_number (batch, FIELD_RUNNING);
     uint64_t left = s_left_ms (batch);
     printf ("batch     %s\n", known_batch_word (batch, word));
     s_print_state (batch);
@@ -147,13 +147,13 @@ s_print (const command_call_t *call, stint_bytes_t batch)
     s_print_count (call, "running", running);
     for (size_t at = 0; at < sizeof ends / sizeof ends [0]; at++)
         s_print_count (call, ends [at], answer_number (batch, ends [at]));
-    if (answer_number (batch, "max_failures") != TASK_VIEW_UNLIMITED)
+    if (answer_number (batch, FIELD_MAX_FAILURES) != TASK_VIEW_UNLIMITED)
         printf ("limit     %" PRIu64 " dead tasks; one more cancels the rest\n",
-                answer_number (batch, "max_failures"));
-    if (*answer_text (batch, "labels", text, sizeof text))
+                answer_number (batch, FIELD_MAX_FAILURES));
+    if (*answer_text (batch, FIELD_LABELS, text, sizeof text))
         printf ("labels    %s\n", text);
     printf ("opened    %s ago\n",
-            text_span ((int64_t) answer_number (batch, "opened"), number));
+            text_span ((int64_t) answer_number (batch, FIELD_OPENED), number));
 }
 
 static int
@@ -171,7 +171,8 @@ s_show (command_call_t *call)
 static void
 s_add (table_t *table, const command_call_t *call, stint_bytes_t batch)
 {
-    static const char *const counts [] = {"pushed", "running", "done", "dead", "cancelled"};
+    static const char *const counts [] = {FIELD_PUSHED, FIELD_RUNNING, FIELD_DONE,
+                                          FIELD_DEAD, FIELD_CANCELLED};
     char text [BATCH_WORD_SIZE];
     table_add (table, known_batch_word (batch, text));
     table_add (table, s_state (batch));
@@ -179,8 +180,8 @@ s_add (table_t *table, const command_call_t *call, stint_bytes_t batch)
         list_number (table, batch, counts [at], call->terminal);
     snprintf (text, sizeof text, "%u %%", s_percent (batch));
     table_add (table, text);
-    list_span (table, batch, "opened");
-    list_text (table, batch, "labels");
+    list_span (table, batch, FIELD_OPENED);
+    list_text (table, batch, FIELD_LABELS);
 }
 
 static int
@@ -208,8 +209,8 @@ s_find (command_call_t *call, batch_name_t *name)
     int code = known_batch_find (call, call->words [1], &batch);
     if (code != COMMAND_OK)
         return code;
-    answer_text (batch, "group", name->group, sizeof name->group);
-    answer_text (batch, "name", name->name, sizeof name->name);
+    answer_text (batch, FIELD_GROUP, name->group, sizeof name->group);
+    answer_text (batch, FIELD_NAME, name->name, sizeof name->name);
     return COMMAND_OK;
 }
 
@@ -309,8 +310,9 @@ s_tell_end (const command_call_t *call, stint_bytes_t batch)
     return command_fail (COMMAND_FAILED, hint,
                          "%s: %" PRIu64 " of %" PRIu64 " did not succeed: %" PRIu64
                          " dead, %" PRIu64 " cancelled",
-                         word, failed, answer_number (batch, "pushed"),
-                         answer_number (batch, "dead"), answer_number (batch, "cancelled"));
+                         word, failed, answer_number (batch, FIELD_PUSHED),
+                         answer_number (batch, FIELD_DEAD),
+                         answer_number (batch, FIELD_CANCELLED));
 }
 
 //  Tells the user once that all tasks have ended, but that the batch is not sealed, so
@@ -321,8 +323,8 @@ s_tell_open (const command_call_t *call, map_report_t *report, stint_bytes_t bat
              bool *told)
 {
     char word [BATCH_WORD_SIZE];
-    if (*told || answer_number (batch, "sealed") > 0
-        || known_batch_ended (batch) < answer_number (batch, "pushed"))
+    if (*told || answer_number (batch, FIELD_SEALED) > 0
+        || known_batch_ended (batch) < answer_number (batch, FIELD_PUSHED))
         return;
     known_batch_word (batch, word);
     map_report_hide (report);
@@ -336,11 +338,11 @@ s_tell_open (const command_call_t *call, map_report_t *report, stint_bytes_t bat
 static void
 s_draw (map_report_t *report, stint_bytes_t batch)
 {
-    progress_counts_t counts = {.pushed = answer_number (batch, "pushed"),
+    progress_counts_t counts = {.pushed = answer_number (batch, FIELD_PUSHED),
                                 .ended = known_batch_ended (batch),
                                 .failed = known_batch_failed (batch),
-                                .running = answer_number (batch, "running"),
-                                .exact = answer_number (batch, "sealed") > 0};
+                                .running = answer_number (batch, FIELD_RUNNING),
+                                .exact = answer_number (batch, FIELD_SEALED) > 0};
     counts.total = counts.pushed;
     if (s_is_over (batch))
         map_report_end (report, &counts, stint_clock_ms ());
@@ -354,14 +356,14 @@ s_late (stint_bytes_t batch)
     char word [BATCH_WORD_SIZE];
     char hint [BATCH_WORD_SIZE + 40];
     known_batch_word (batch, word);
-    bool paused = answer_number (batch, "paused") > 0;
+    bool paused = answer_number (batch, FIELD_PAUSED) > 0;
     snprintf (hint, sizeof hint, "%s %s",
               paused ? "resume it: stint batch resume" : "wait for it: stint batch wait",
               word);
     return command_fail (COMMAND_TIMEOUT, hint,
                          "%" PRIu64 " of %" PRIu64 " tasks of %s have ended, and it is %s",
-                         known_batch_ended (batch), answer_number (batch, "pushed"), word,
-                         s_state (batch));
+                         known_batch_ended (batch), answer_number (batch, FIELD_PUSHED),
+                         word, s_state (batch));
 }
 
 //  Polls the broker until the batch is complete. Continues after restarts of the broker.
@@ -383,9 +385,9 @@ s_await (command_call_t *call, uint64_t number, map_report_t *report)
             continue;
         }
         away = 0;
-        if (answer_count (map, "batches") == 0)
+        if (answer_count (map, FIELD_BATCHES) == 0)
             return command_fail (COMMAND_INPUT, NULL, "the batch is gone");
-        stint_bytes_t batch = answer_first (map, "batches");
+        stint_bytes_t batch = answer_first (map, FIELD_BATCHES);
         s_draw (report, batch);
         if (s_is_over (batch))
             return s_tell_end (call, batch);
@@ -411,7 +413,7 @@ s_wait (command_call_t *call)
     if (code != COMMAND_OK)
         return code;
     known_batch_word (batch, word);
-    uint64_t number = answer_number (batch, "batch");
+    uint64_t number = answer_number (batch, FIELD_BATCH);
     map_report_t *report = map_report_new (word, !call->quiet, stint_clock_ms ());
     code = s_await (call, number, report);
     map_report_destroy (&report);

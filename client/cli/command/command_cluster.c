@@ -51,15 +51,16 @@ s_connect (command_call_t *call, stint_bytes_t *map)
 static void
 s_add_member (table_t *table, const command_call_t *call, stint_bytes_t member)
 {
-    list_text (table, member, "address");
-    list_text (table, member, "role");
-    table_add (table, answer_number (member, "votes") > 0 ? "yes" : "no");
-    if (answer_has_number (member, "behind"))
-        list_number (table, member, "behind", call->terminal);
+    list_text (table, member, FIELD_ADDRESS);
+    list_text (table, member, FIELD_ROLE);
+    table_add (table, answer_number (member, FIELD_VOTES) > 0 ? "yes" : "no");
+    if (answer_has_number (member, FIELD_BEHIND))
+        list_number (table, member, FIELD_BEHIND, call->terminal);
     else
         table_add (table, "-");
-    if (answer_has_number (member, "heard") && !answer_is (member, "role", "leader"))
-        list_span (table, member, "heard");
+    if (answer_has_number (member, FIELD_HEARD)
+        && !answer_is (member, FIELD_ROLE, "leader"))
+        list_span (table, member, FIELD_HEARD);
     else
         table_add (table, "-");
 }
@@ -71,12 +72,12 @@ static void
 s_print_summary (stint_bytes_t map)
 {
     char text [1024];
-    answer_text (map, "summary", text, sizeof text);
+    answer_text (map, FIELD_SUMMARY, text, sizeof text);
     if (*text)
         puts (text);
     else
         printf ("%" PRIu64 " more may be lost without losing the quorum\n",
-                answer_number (map, "spare"));
+                answer_number (map, FIELD_SPARE));
 }
 
 //  Prints the brokers that run and are no members.
@@ -84,7 +85,7 @@ s_print_summary (stint_bytes_t map)
 static void
 s_print_waiting (stint_bytes_t map)
 {
-    stint_bytes_t waiting = answer_elements (map, "waiting");
+    stint_bytes_t waiting = answer_elements (map, FIELD_WAITING);
     for (stint_bytes_t broker; answer_next (&waiting, &broker);) {
         stint_reader_t reader = stint_reader_of (broker);
         stint_bytes_t address = stint_read_bytes (&reader);
@@ -103,11 +104,11 @@ s_list (command_call_t *call)
         return code;
     if (call->json)
         command_print_json (map, command_names);
-    else if (answer_count (map, "members") == 0)
+    else if (answer_count (map, FIELD_MEMBERS) == 0)
         puts ("this broker runs alone: its tasks are on one machine");
     else {
         table_t *table = table_new ("ADDRESS ROLE VOTES >BEHIND >HEARD");
-        stint_bytes_t members = answer_elements (map, "members");
+        stint_bytes_t members = answer_elements (map, FIELD_MEMBERS);
         for (stint_bytes_t member; answer_next (&members, &member);)
             s_add_member (table, call, member);
         list_end (call, &table);
@@ -134,11 +135,11 @@ s_wait_for_leader (command_call_t *call, const char *address)
         stint_bytes_t map;
         stint_client_set_timeout (call->client, (int) left);
         status = s_ask (call, &map);
-        if (status == STINT_OK && answer_is (map, "leader", address))
+        if (status == STINT_OK && answer_is (map, FIELD_LEADER, address))
             return COMMAND_OK;
         if (status == STINT_OK)
-            answer_text (answer_find (map, "members", "address", address), "role", role,
-                         sizeof role);
+            answer_text (answer_find (map, FIELD_MEMBERS, FIELD_ADDRESS, address),
+                         FIELD_ROLE, role, sizeof role);
         poll (NULL, 0, LOOK_MS);
     }
     if (status == STINT_OK && *role && strcmp (role, "standby") != 0)
@@ -190,13 +191,13 @@ s_hand_over (command_call_t *call)
     int code = s_connect (call, &map);
     if (code != COMMAND_OK)
         return code;
-    if (answer_count (map, "members") == 0)
+    if (answer_count (map, FIELD_MEMBERS) == 0)
         return command_fail (COMMAND_INPUT, NULL,
                              "this broker runs alone: there is no other one to lead");
     if (call->count > 1)
         snprintf (address, sizeof address, "%s", call->words [1]);
     else
-        answer_text (map, "heir", address, sizeof address);
+        answer_text (map, FIELD_HEIR, address, sizeof address);
     code = s_let_lead (call, address);
     return code == COMMAND_OK ? s_report (call, "leader", address, "leads") : code;
 }
@@ -207,7 +208,7 @@ s_hand_over (command_call_t *call)
 static bool
 s_is_waiting (stint_bytes_t map, const char *address)
 {
-    stint_bytes_t waiting = answer_elements (map, "waiting");
+    stint_bytes_t waiting = answer_elements (map, FIELD_WAITING);
     for (stint_bytes_t broker; answer_next (&waiting, &broker);) {
         stint_reader_t reader = stint_reader_of (broker);
         stint_bytes_t text = stint_read_bytes (&reader);
@@ -232,10 +233,10 @@ s_wait_for_change (command_call_t *call, const char *address, s_request_fn *requ
     for (int64_t left; (left = until - stint_clock_ms ()) > 0;) {
         stint_bytes_t map;
         stint_client_set_timeout (call->client, (int) left);
-        if (s_ask (call, &map) == STINT_OK && answer_number (map, "changing") == 0) {
-            stint_bytes_t found = answer_find (map, "members", "address", address);
+        if (s_ask (call, &map) == STINT_OK && answer_number (map, FIELD_CHANGING) == 0) {
+            stint_bytes_t found = answer_find (map, FIELD_MEMBERS, FIELD_ADDRESS, address);
             member = found.size > 0;
-            if (adds ? answer_number (found, "votes") > 0 : !member)
+            if (adds ? answer_number (found, FIELD_VOTES) > 0 : !member)
                 return COMMAND_OK;
             if (member != adds)
                 request (call->client, address);
@@ -266,11 +267,11 @@ s_add (command_call_t *call)
     int code = s_connect (call, &map);
     if (code != COMMAND_OK)
         return code;
-    if (answer_count (map, "members") == 0)
+    if (answer_count (map, FIELD_MEMBERS) == 0)
         return command_fail (COMMAND_INPUT, "to create a cluster: man stint-cluster",
                              "this broker runs alone, not in a cluster");
     int64_t until = stint_clock_ms () + GREET_MS;
-    while (answer_find (map, "members", "address", address).size == 0
+    while (answer_find (map, FIELD_MEMBERS, FIELD_ADDRESS, address).size == 0
            && !s_is_waiting (map, address) && stint_clock_ms () < until) {
         poll (NULL, 0, LOOK_MS);
         stint_status_t status = s_ask (call, &map);
@@ -288,8 +289,8 @@ s_remove (command_call_t *call)
     char heir [ADDRESS_SIZE];
     stint_bytes_t map;
     int code = s_connect (call, &map);
-    if (code == COMMAND_OK && answer_is (map, "leader", address)) {
-        answer_text (map, "heir", heir, sizeof heir);
+    if (code == COMMAND_OK && answer_is (map, FIELD_LEADER, address)) {
+        answer_text (map, FIELD_HEIR, heir, sizeof heir);
         code = s_let_lead (call, heir);
     }
     if (code == COMMAND_OK)

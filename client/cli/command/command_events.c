@@ -59,12 +59,13 @@ s_read_rates (s_events_t *self, stint_writer_t *copy)
     stint_status_t status = stint_client_query (self->call->client, &query, &map);
     if (status != STINT_OK)
         return status;
-    stint_bytes_t scale = answer_value (map, self->since_ms > DAY_MS ? "month" : "day");
-    int64_t span = (int64_t) answer_number (scale, "span");
-    self->from = (int64_t) answer_number (map, "now") - self->since_ms;
-    for (stint_bytes_t rest = answer_elements (scale, "periods");
+    stint_bytes_t scale =
+        answer_value (map, self->since_ms > DAY_MS ? FIELD_MONTH : FIELD_DAY);
+    int64_t span = (int64_t) answer_number (scale, FIELD_SPAN);
+    self->from = (int64_t) answer_number (map, FIELD_NOW) - self->since_ms;
+    for (stint_bytes_t rest = answer_elements (scale, FIELD_PERIODS);
          answer_next (&rest, &period);) {
-        if ((int64_t) answer_number (period, "at") + span > self->from)
+        if ((int64_t) answer_number (period, FIELD_AT) + span > self->from)
             stint_write_raw (copy, period);
     }
     self->timeline.periods = stint_writer_bytes (copy);
@@ -83,16 +84,16 @@ s_print_events (s_events_t *self, uint64_t *count)
         if (status != STINT_OK)
             return status;
         if (self->from == 0)
-            self->from = (int64_t) answer_number (map, "now") - self->since_ms;
-        for (stint_bytes_t rest = answer_elements (map, "events");
+            self->from = (int64_t) answer_number (map, FIELD_NOW) - self->since_ms;
+        for (stint_bytes_t rest = answer_elements (map, FIELD_EVENTS);
              answer_next (&rest, &event);) {
-            self->query.after = answer_number (event, "number");
-            if ((int64_t) answer_number (event, "last") < self->from)
+            self->query.after = answer_number (event, FIELD_NUMBER);
+            if ((int64_t) answer_number (event, FIELD_LAST) < self->from)
                 continue;
             timeline_event (&self->timeline, event);
             ++*count;
         }
-    } while (answer_count (map, "events") == PAGE);
+    } while (answer_count (map, FIELD_EVENTS) == PAGE);
     return STINT_OK;
 }
 

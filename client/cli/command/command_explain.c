@@ -20,21 +20,21 @@
 static uint32_t
 s_print_gates (stint_bytes_t map)
 {
-    stint_bytes_t gates = answer_elements (map, "gates");
+    stint_bytes_t gates = answer_elements (map, FIELD_GATES);
     for (stint_bytes_t gate; answer_next (&gates, &gate);) {
         char text [1040];
         char shown [1040];
-        answer_text (gate, "text", text, sizeof text);
+        answer_text (gate, FIELD_TEXT, text, sizeof text);
         printf ("  %s\n",
                 text_first_line (stint_bytes_of (text), sizeof text, shown, sizeof shown));
     }
-    return answer_count (map, "gates");
+    return answer_count (map, FIELD_GATES);
 }
 
 static bool
 s_has_gate (stint_bytes_t map, const char *name)
 {
-    return answer_find (map, "gates", "gate", name).size > 0;
+    return answer_find (map, FIELD_GATES, FIELD_GATE, name).size > 0;
 }
 
 //  Prints facts that a user would check first, although they do not stop the task: the
@@ -47,8 +47,8 @@ s_print_open (const command_call_t *call, stint_bytes_t map)
     char most [TEXT_NUMBER_SIZE];
     if (s_has_gate (map, "paused") || s_has_gate (map, "max_running"))
         return;
-    uint64_t limit = answer_number (map, "max_running");
-    text_number (answer_number (map, "running"), call->terminal, running);
+    uint64_t limit = answer_number (map, FIELD_MAX_RUNNING);
+    text_number (answer_number (map, FIELD_RUNNING), call->terminal, running);
     if (limit > 0)
         printf ("  the group is not paused; %s of %s running\n", running,
                 text_number (limit, call->terminal, most));
@@ -61,13 +61,14 @@ s_print_task_head (stint_bytes_t map, const char *group)
 {
     char state [32];
     char span [TEXT_NUMBER_SIZE];
-    answer_text (map, "state", state, sizeof state);
-    printf ("task %" PRIu64 " \"%s\" %s, pushed %s ago", answer_number (map, "task"), group,
-            state, text_span ((int64_t) answer_number (map, "pushed"), span));
+    answer_text (map, FIELD_STATE, state, sizeof state);
+    printf ("task %" PRIu64 " \"%s\" %s, pushed %s ago", answer_number (map, FIELD_TASK),
+            group, state, text_span ((int64_t) answer_number (map, FIELD_PUSHED), span));
     bool waits = strcmp (state, "ready") == 0 || strcmp (state, "delayed") == 0;
     if (waits)
-        printf (", attempt %" PRIu64 " of %" PRIu64, answer_number (map, "failures") + 1,
-                answer_number (map, "max_attempts"));
+        printf (", attempt %" PRIu64 " of %" PRIu64,
+                answer_number (map, FIELD_FAILURES) + 1,
+                answer_number (map, FIELD_MAX_ATTEMPTS));
     putchar ('\n');
 }
 
@@ -75,12 +76,13 @@ static void
 s_print_task_tail (const command_call_t *call, stint_bytes_t map, uint32_t gates)
 {
     char number [TEXT_NUMBER_SIZE];
-    uint64_t ahead = answer_number (map, "ahead");
-    uint64_t start = answer_number (map, "start");
-    bool waits = answer_is (map, "state", "ready") || answer_is (map, "state", "delayed");
+    uint64_t ahead = answer_number (map, FIELD_AHEAD);
+    uint64_t start = answer_number (map, FIELD_START);
+    bool waits =
+        answer_is (map, FIELD_STATE, "ready") || answer_is (map, FIELD_STATE, "delayed");
     if (ahead > 0)
         printf ("  %s%s task%s ahead of it in the queue\n",
-                ahead >= answer_number (map, "ahead_most") ? "at least " : "",
+                ahead >= answer_number (map, FIELD_AHEAD_MOST) ? "at least " : "",
                 text_number (ahead, call->terminal, number), ahead == 1 ? " is" : "s are");
     if (waits && gates == 0)
         puts ("  nothing prevents it from starting: it is being sent to a worker");
@@ -93,7 +95,8 @@ s_print_task_tail (const command_call_t *call, stint_bytes_t map, uint32_t gates
 static void
 s_print_group_head (const command_call_t *call, stint_bytes_t map, const char *group)
 {
-    static const char *const states [] = {"ready", "delayed", "blocked", "running"};
+    static const char *const states [] = {FIELD_READY, FIELD_DELAYED, FIELD_BLOCKED,
+                                          FIELD_RUNNING};
     printf ("group \"%s\":", group);
     for (size_t at = 0; at < sizeof states / sizeof states [0]; at++) {
         char number [TEXT_NUMBER_SIZE];
@@ -111,8 +114,9 @@ s_print_group_tail (const command_call_t *call, stint_bytes_t map, const char *g
                     uint32_t gates)
 {
     char number [TEXT_NUMBER_SIZE];
-    uint64_t delayed = answer_number (map, "delayed") - answer_number (map, "waits");
-    if (gates == 0 && (delayed == 0 || answer_number (map, "ready") > 0))
+    uint64_t delayed =
+        answer_number (map, FIELD_DELAYED) - answer_number (map, FIELD_WAITS);
+    if (gates == 0 && (delayed == 0 || answer_number (map, FIELD_READY) > 0))
         puts ("  nothing prevents its tasks from starting");
     if (delayed > 0)
         printf ("  %s task%s for the end of a delay or back-off: stint ls --state delayed "
@@ -132,7 +136,7 @@ s_print_dead (command_call_t *call, const char *group)
     stint_query_t query = {.what = "groups", .group = group};
     if (stint_client_query (call->client, &query, &map) != STINT_OK)
         return;
-    uint64_t dead = answer_number (answer_first (map, "groups"), "dead");
+    uint64_t dead = answer_number (answer_first (map, FIELD_GROUPS), FIELD_DEAD);
     if (dead > 0)
         command_print_line ("%s task%s dead: stint failures %s",
                             text_number (dead, call->terminal, number),
@@ -162,8 +166,8 @@ static void
 s_print_choice (stint_bytes_t gate)
 {
     char step [80];
-    uint64_t task = answer_number (gate, "task");
-    answer_text (gate, "step", step, sizeof step);
+    uint64_t task = answer_number (gate, FIELD_TASK);
+    answer_text (gate, FIELD_STEP, step, sizeof step);
     command_print_line ("if it has happened: stint retry %" PRIu64 " --step %s=RESULT",
                         task, step);
     command_print_line ("if it has not: stint retry %" PRIu64 " --from %s", task, step);
@@ -177,11 +181,11 @@ s_print_advice (stint_bytes_t map, const char *group, bool task)
 {
     char advice [ALERT_TEXT_SIZE];
     bool first = true;
-    stint_bytes_t gates = answer_elements (map, "gates");
+    stint_bytes_t gates = answer_elements (map, FIELD_GATES);
     for (stint_bytes_t gate; answer_next (&gates, &gate); first = false) {
-        if (answer_is (gate, "gate", "begun"))
+        if (answer_is (gate, FIELD_GATE, "begun"))
             s_print_choice (gate);
-        else if ((first || (task && answer_value (gate, "step").size > 0))
+        else if ((first || (task && answer_value (gate, FIELD_STEP).size > 0))
                  && *alert_gate_advice (gate, group, advice))
             command_print_line ("try: %s", advice);
     }
@@ -191,7 +195,7 @@ static void
 s_print (command_call_t *call, stint_bytes_t map, bool task)
 {
     char group [80];
-    answer_text (map, "group", group, sizeof group);
+    answer_text (map, FIELD_GROUP, group, sizeof group);
     if (task)
         s_print_task_head (map, group);
     else
@@ -204,17 +208,18 @@ s_print (command_call_t *call, stint_bytes_t map, bool task)
     s_print_advice (map, group, task);
     if (!task)
         s_print_dead (call, group);
-    else if (answer_is (map, "state", "dead"))
-        s_print_error (call, answer_number (map, "task"));
+    else if (answer_is (map, FIELD_STATE, "dead"))
+        s_print_error (call, answer_number (map, FIELD_TASK));
 }
 
 static int
 s_on_explain (command_call_t *call)
 {
-    static const json_name_t names [] = {{"pushed", "pushed_ms"},     {"start", "start_ms"},
-                                         {"expected", "expected_ms"}, {"since", "since_ms"},
-                                         {"until", "until_ms"},       {"kept", "kept_ms"},
-                                         {"for", "for_ms"},           {NULL, NULL}};
+    static const json_name_t names [] = {
+        {FIELD_PUSHED, "pushed_ms"},     {FIELD_START, "start_ms"},
+        {FIELD_EXPECTED, "expected_ms"}, {FIELD_SINCE, "since_ms"},
+        {FIELD_UNTIL, "until_ms"},       {FIELD_KEPT, "kept_ms"},
+        {FIELD_FOR, "for_ms"},           {NULL, NULL}};
     stint_query_t query = {.what = "explain"};
     const char *word = call->words [0];
     bool task = strspn (word, "0123456789") == strlen (word);

@@ -107,7 +107,7 @@ s_name_batch (s_export_t *self, uint64_t number, bool *asked)
     if (*asked) {
         *known = (s_batch_t){.number = number};
         if (known_batch_number (self->call, number, &batch) == COMMAND_OK)
-            answer_text (batch, "name", known->name, sizeof known->name);
+            answer_text (batch, FIELD_NAME, known->name, sizeof known->name);
     }
     return number > 0 ? known->name : "";
 }
@@ -118,8 +118,8 @@ static bool
 s_is_wanted (s_export_t *self, stint_bytes_t row)
 {
     bool ended = task_view_ended (row);
-    if (answer_number (row, "waiting") > 0 && !ended) {
-        export_waiting_add (&self->waiting, answer_number (row, "task"));
+    if (answer_number (row, FIELD_WAITING) > 0 && !ended) {
+        export_waiting_add (&self->waiting, answer_number (row, FIELD_TASK));
         return false;
     }
     return self->state || !ended;
@@ -131,13 +131,13 @@ static int
 s_write (s_export_t *self, stint_bytes_t row, stint_bytes_t payload, const char *batch,
          const stint_terms_t *waits)
 {
-    if (answer_number (row, "last_step") > 0 && !self->options->forget_steps) {
+    if (answer_number (row, FIELD_LAST_STEP) > 0 && !self->options->forget_steps) {
         self->with_steps++;
         return COMMAND_OK;
     }
     task_line_write (stdout, row, payload, batch, waits);
     self->written++;
-    self->running += answer_is (row, "state", "running");
+    self->running += answer_is (row, FIELD_STATE, "running");
     return ferror (stdout) ? COMMAND_DISK : COMMAND_OK;
 }
 
@@ -149,13 +149,13 @@ s_write_page (s_export_t *self, stint_payloads_t *payloads, stint_bytes_t page)
 {
     stint_result_t task = {.id = 0};
     int64_t away = 0;
-    stint_bytes_t rows = answer_elements (page, "tasks");
+    stint_bytes_t rows = answer_elements (page, FIELD_TASKS);
     for (stint_bytes_t row; answer_next (&rows, &row);) {
-        uint64_t id = answer_number (row, "task");
+        uint64_t id = answer_number (row, FIELD_TASK);
         if (!s_is_wanted (self, row))
             continue;
         bool asked;
-        const char *batch = s_name_batch (self, answer_number (row, "batch"), &asked);
+        const char *batch = s_name_batch (self, answer_number (row, FIELD_BATCH), &asked);
         if (asked) {
             payloads->after = id - 1;
             payloads->last = false;
@@ -188,15 +188,15 @@ s_write_settings (s_export_t *self, const char *group)
     stint_writer_t list = {NULL, 0, 0};
     int code =
         export_ask (self->call, &(stint_query_t){.what = "groups", .group = group}, &map);
-    if (code != COMMAND_OK || answer_count (map, "groups") == 0)
+    if (code != COMMAND_OK || answer_count (map, FIELD_GROUPS) == 0)
         return code == COMMAND_INPUT ? COMMAND_OK : code;
-    settings_line_write_group (stdout, answer_first (map, "groups"));
+    settings_line_write_group (stdout, answer_first (map, FIELD_GROUPS));
     map = (stint_bytes_t){NULL, 0};
     code = query_all (self->call, &(stint_query_t){.what = "batches", .group = group},
-                      "batches", &list, &map);
-    stint_bytes_t rows = answer_elements (map, "batches");
+                      FIELD_BATCHES, &list, &map);
+    stint_bytes_t rows = answer_elements (map, FIELD_BATCHES);
     for (stint_bytes_t batch; answer_next (&rows, &batch);) {
-        if (answer_number (batch, "complete") == 0)
+        if (answer_number (batch, FIELD_COMPLETE) == 0)
             settings_line_write_batch (stdout, batch);
     }
     stint_writer_clear (&list);
@@ -229,18 +229,18 @@ s_write_results (s_export_t *self, const char *group)
     while (code == COMMAND_OK && after < last) {
         stint_bytes_t page = {NULL, 0};
         code = s_ask_page (self, group, STINT_DONE, after, &page);
-        stint_bytes_t rows = answer_elements (page, "tasks");
+        stint_bytes_t rows = answer_elements (page, FIELD_TASKS);
         for (stint_bytes_t row; code == COMMAND_OK && answer_next (&rows, &row);) {
             stint_result_t task;
-            code = s_read (self, answer_number (row, "task"), false, &task);
+            code = s_read (self, answer_number (row, FIELD_TASK), false, &task);
             if (code == COMMAND_OK)
                 task_line_write_result (stdout, group, &task);
             code = code == COMMAND_INPUT ? COMMAND_OK
                    : ferror (stdout)     ? COMMAND_DISK
                                          : code;
         }
-        after = code == COMMAND_OK ? answer_number (page, "after") : after;
-        last = code == COMMAND_OK ? answer_number (page, "last") : last;
+        after = code == COMMAND_OK ? answer_number (page, FIELD_AFTER) : after;
+        last = code == COMMAND_OK ? answer_number (page, FIELD_LAST) : last;
     }
     return code;
 }
@@ -259,8 +259,8 @@ s_export_group (s_export_t *self, const char *group)
         payloads.after = after;
         payloads.last = false;
         payloads.request = 0;
-        after = answer_number (page, "after");
-        last = answer_number (page, "last");
+        after = answer_number (page, FIELD_AFTER);
+        last = answer_number (page, FIELD_LAST);
         if (self->waiting.newest == 0)
             self->waiting.newest = last;
         code = s_write_page (self, &payloads, page);
@@ -276,12 +276,12 @@ s_export_all (s_export_t *self)
 {
     stint_writer_t list = {NULL, 0, 0};
     stint_bytes_t map = {NULL, 0};
-    int code =
-        query_all (self->call, &(stint_query_t){.what = "groups"}, "groups", &list, &map);
-    stint_bytes_t rows = answer_elements (map, "groups");
+    int code = query_all (self->call, &(stint_query_t){.what = "groups"}, FIELD_GROUPS,
+                          &list, &map);
+    stint_bytes_t rows = answer_elements (map, FIELD_GROUPS);
     for (stint_bytes_t row; code == COMMAND_OK && answer_next (&rows, &row);) {
         char name [80];
-        code = s_export_group (self, answer_text (row, "group", name, sizeof name));
+        code = s_export_group (self, answer_text (row, FIELD_GROUP, name, sizeof name));
     }
     stint_writer_clear (&list);
     return code;
@@ -295,8 +295,8 @@ s_write_waiting (void *argument, stint_bytes_t row, const stint_terms_t *waits)
     bool asked;
     s_export_t *self = argument;
     stint_result_t task = {.id = 0};
-    const char *batch = s_name_batch (self, answer_number (row, "batch"), &asked);
-    int code = s_read (self, answer_number (row, "task"), true, &task);
+    const char *batch = s_name_batch (self, answer_number (row, FIELD_BATCH), &asked);
+    int code = s_read (self, answer_number (row, FIELD_TASK), true, &task);
     if (code == COMMAND_INPUT)
         return COMMAND_OK;
     bool ended = task.state == STINT_DONE || task.state == STINT_DEAD

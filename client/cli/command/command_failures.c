@@ -20,9 +20,9 @@
 static char *
 s_read_reason (stint_bytes_t failure, char text [512])
 {
-    if (answer_number (failure, "count") != 1
-        || !*answer_text (failure, "example", text, 512))
-        answer_text (failure, "reason", text, 512);
+    if (answer_number (failure, FIELD_COUNT) != 1
+        || !*answer_text (failure, FIELD_EXAMPLE, text, 512))
+        answer_text (failure, FIELD_REASON, text, 512);
     return text;
 }
 
@@ -30,11 +30,11 @@ static void
 s_add_failure (table_t *table, const command_call_t *call, stint_bytes_t failure)
 {
     char text [512];
-    list_text (table, failure, "group");
-    list_number (table, failure, "count", call->terminal);
-    list_span (table, failure, "first");
-    list_span (table, failure, "last");
-    list_number (table, failure, "task", false);
+    list_text (table, failure, FIELD_GROUP);
+    list_number (table, failure, FIELD_COUNT, call->terminal);
+    list_span (table, failure, FIELD_FIRST);
+    list_span (table, failure, FIELD_LAST);
+    list_number (table, failure, FIELD_TASK, false);
     table_add (table, s_read_reason (failure, text));
 }
 
@@ -49,7 +49,7 @@ s_write_hint (stint_bytes_t failure, char hint [HINT_SIZE])
     char meaning [ENDING_SIZE];
     char word [ALERT_TEXT_SIZE];
     char options [ALERT_TEXT_SIZE];
-    answer_text (failure, "group", group, sizeof group);
+    answer_text (failure, FIELD_GROUP, group, sizeof group);
     s_read_reason (failure, reason);
     ending_explain (stint_bytes_of (reason), meaning);
     snprintf (hint, HINT_SIZE, "%s%stry again with: stint%s retry --group %s --reason %s",
@@ -64,13 +64,13 @@ static int
 s_list (command_call_t *call, table_t *table, char hint [HINT_SIZE], bool *hides)
 {
     static const json_name_t names [] = {
-        {"first", "first_ms"}, {"last", "last_ms"}, {NULL, NULL}};
+        {FIELD_FIRST, "first_ms"}, {FIELD_LAST, "last_ms"}, {NULL, NULL}};
     const stint_query_t query = {.what = "failures",
                                  .group = call->count > 0 ? call->words [0] : NULL,
                                  .limit = 1000};
     pages_t pages = {.client = call->client, .query = query};
     for (stint_bytes_t map; pages_next (&pages, &map);) {
-        stint_bytes_t failures = answer_elements (map, "failures");
+        stint_bytes_t failures = answer_elements (map, FIELD_FAILURES);
         for (stint_bytes_t failure; answer_next (&failures, &failure);) {
             if (!*hint)
                 s_write_hint (failure, hint);
@@ -79,7 +79,7 @@ s_list (command_call_t *call, table_t *table, char hint [HINT_SIZE], bool *hides
             else
                 s_add_failure (table, call, failure);
         }
-        *hides |= answer_number (map, "hides") > 0;
+        *hides |= answer_number (map, FIELD_HIDES) > 0;
     }
     if (pages.status == STINT_ERR_INVALID)
         return command_fail (COMMAND_UNREACHABLE, "instead: stint ls --state dead",

@@ -202,7 +202,7 @@ s_add_group (table_t *table, const command_call_t *call, stint_bytes_t group)
     uint64_t held = 0;
     for (int state = STINT_DELAYED; state <= STINT_BLOCKED; state++)
         held += answer_number (group, stint_state_name ((stint_state_t) state));
-    table_add (table, answer_text (group, "group", text, sizeof text));
+    table_add (table, answer_text (group, FIELD_GROUP, text, sizeof text));
     table_add (table, text_number (held, call->terminal, text));
     for (size_t at = 0; at < SETTINGS; at++) {
         uint64_t value = answer_number (group, s_settings [at].name);

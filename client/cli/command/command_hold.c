@@ -110,11 +110,11 @@ s_refuse (s_hold_t *self)
     stint_query_t query = {.what = "locks", .name = name};
     snprintf (hint, sizeof hint, "who: stint lock show %s", alert_quote (name, word));
     if (stint_client_query (self->call->client, &query, &map) != STINT_OK
-        || answer_count (map, "locks") == 0)
+        || answer_count (map, FIELD_LOCKS) == 0)
         return command_fail (COMMAND_FULL, hint, "others hold the lock \"%s\"", name);
-    stint_bytes_t lock = answer_first (map, "locks");
-    answer_text (lock, "by", by, sizeof by);
-    text_span ((int64_t) answer_number (lock, "since"), span);
+    stint_bytes_t lock = answer_first (map, FIELD_LOCKS);
+    answer_text (lock, FIELD_BY, by, sizeof by);
+    text_span ((int64_t) answer_number (lock, FIELD_SINCE), span);
     return command_fail (COMMAND_FULL, hint, "the lock \"%s\" is held%s%s, for %s", name,
                          *by ? " by " : "", by, span);
 }

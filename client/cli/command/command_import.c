@@ -256,10 +256,10 @@ s_take_schedule (import_t *self)
         &map);
     if (code != COMMAND_OK)
         return code;
-    if (answer_count (map, "schedules") > 0) {
-        stint_bytes_t row = answer_first (map, "schedules");
-        if (!answer_is (row, "group", self->task.group)
-            || !answer_is (row, "line", self->settings.schedule.line))
+    if (answer_count (map, FIELD_SCHEDULES) > 0) {
+        stint_bytes_t row = answer_first (map, FIELD_SCHEDULES);
+        if (!answer_is (row, FIELD_GROUP, self->task.group)
+            || !answer_is (row, FIELD_LINE, self->settings.schedule.line))
             command_notice (self->call,
                             "there is another schedule %s, which was not changed",
                             self->task.schedule);
@@ -392,9 +392,9 @@ s_count_accepted (import_t *self)
         return;
     stint_query_t query = {.what = "batches", .batch = stint_batch_number (self->batch)};
     if (stint_client_query (self->call->client, &query, &map) != STINT_OK
-        || answer_count (map, "batches") != 1)
+        || answer_count (map, FIELD_BATCHES) != 1)
         return;
-    uint64_t accepted = answer_number (answer_first (map, "batches"), "pushed");
+    uint64_t accepted = answer_number (answer_first (map, FIELD_BATCHES), FIELD_PUSHED);
     uint64_t place = self->sets [self->present].place;
     uint64_t refused = place > accepted ? place - accepted : 0;
     self->pushed -= refused < self->pushed ? refused : self->pushed;

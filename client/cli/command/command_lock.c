@@ -34,12 +34,12 @@ static const command_option_t s_options [] = {
     OPTIONS_END,
 };
 
-static const json_name_t s_names [] = {{"since", "since_ms"},
-                                       {"until", "until_ms"},
-                                       {"written", "written_ms"},
-                                       {"longest", "longest_ms"},
-                                       {"usual", "usual_ms"},
-                                       {"usual_most", "usual_most_ms"},
+static const json_name_t s_names [] = {{FIELD_SINCE, "since_ms"},
+                                       {FIELD_UNTIL, "until_ms"},
+                                       {FIELD_WRITTEN, "written_ms"},
+                                       {FIELD_LONGEST, "longest_ms"},
+                                       {FIELD_USUAL, "usual_ms"},
+                                       {FIELD_USUAL_MOST, "usual_most_ms"},
                                        {NULL, NULL}};
 
 //  Adds a number to the table, or "-" for 0.
@@ -58,22 +58,22 @@ s_add_number (table_t *table, stint_bytes_t map, const char *name)
 static void
 s_add_holder (table_t *table, stint_bytes_t map)
 {
-    if (answer_has_number (map, "held") && answer_number (map, "held") == 0)
+    if (answer_has_number (map, FIELD_HELD) && answer_number (map, FIELD_HELD) == 0)
         table_add (table, "-");
     else
-        list_span (table, map, "since");
-    list_text (table, map, "by");
+        list_span (table, map, FIELD_SINCE);
+    list_text (table, map, FIELD_BY);
 }
 
 static void
 s_add_lock (table_t *table, const command_call_t *call, stint_bytes_t lock)
 {
     (void) call;
-    list_text (table, lock, "lock");
-    s_add_number (table, lock, "count");
-    s_add_number (table, lock, "held");
-    s_add_number (table, lock, "waiting");
-    s_add_number (table, lock, "token");
+    list_text (table, lock, FIELD_LOCK);
+    s_add_number (table, lock, FIELD_COUNT);
+    s_add_number (table, lock, FIELD_HELD);
+    s_add_number (table, lock, FIELD_WAITING);
+    s_add_number (table, lock, FIELD_TOKEN);
     s_add_holder (table, lock);
 }
 
@@ -98,12 +98,12 @@ s_add_lockers (table_t *table, stint_bytes_t lock, const char *name)
     char span [TEXT_NUMBER_SIZE];
     stint_bytes_t lockers = answer_elements (lock, name);
     for (stint_bytes_t locker; answer_next (&lockers, &locker);) {
-        int64_t until = (int64_t) answer_number (locker, "until");
-        answer_text (locker, "state", text, sizeof text);
+        int64_t until = (int64_t) answer_number (locker, FIELD_UNTIL);
+        answer_text (locker, FIELD_STATE, text, sizeof text);
         if (strcmp (text, "lost") == 0)
             snprintf (text, sizeof text, "lost, free in %s", text_span (until, span));
         table_add (table, text);
-        s_add_number (table, locker, "token");
+        s_add_number (table, locker, FIELD_TOKEN);
         s_add_holder (table, locker);
     }
 }
@@ -123,16 +123,16 @@ s_show (command_call_t *call)
     int code = command_query (call, &query, &map);
     if (code != COMMAND_OK)
         return code;
-    if (answer_count (map, "locks") == 0)
+    if (answer_count (map, FIELD_LOCKS) == 0)
         return s_no_lock (call->words [1]);
-    stint_bytes_t lock = answer_first (map, "locks");
+    stint_bytes_t lock = answer_first (map, FIELD_LOCKS);
     if (call->json) {
         command_print_json (lock, s_names);
         return command_finish (COMMAND_OK);
     }
     table_t *table = table_new ("STATE >TOKEN >SINCE ?BY");
-    s_add_lockers (table, lock, "holders");
-    s_add_lockers (table, lock, "line");
+    s_add_lockers (table, lock, FIELD_HOLDERS);
+    s_add_lockers (table, lock, FIELD_LINE);
     if (table_rows (table) == 0)
         command_notice (call, "nobody holds \"%s\"; it has a value", call->words [1]);
     list_end (call, &table);

@@ -48,22 +48,22 @@ static void
 s_add_task (table_t *table, const command_call_t *call, stint_bytes_t task)
 {
     char number [TEXT_NUMBER_SIZE];
-    list_number (table, task, "task", false);
-    list_text (table, task, "group");
-    list_text (table, task, "state");
-    list_text (table, task, "waits");
-    list_number (table, task, "attempts", false);
+    list_number (table, task, FIELD_TASK, false);
+    list_text (table, task, FIELD_GROUP);
+    list_text (table, task, FIELD_STATE);
+    list_text (table, task, FIELD_WAITS);
+    list_number (table, task, FIELD_ATTEMPTS, false);
     table_add (table, task_view_percent (task, number));
-    list_span (table, task, "pushed");
+    list_span (table, task, FIELD_PUSHED);
     if (task_view_has_payload (task))
-        list_number (table, task, "payload", call->terminal);
+        list_number (table, task, FIELD_PAYLOAD, call->terminal);
     else
         table_add (table, "-");
-    if (answer_is (task, "state", "done") || answer_is (task, "state", "dead"))
-        list_number (table, task, "result", call->terminal);
+    if (answer_is (task, FIELD_STATE, "done") || answer_is (task, FIELD_STATE, "dead"))
+        list_number (table, task, FIELD_RESULT, call->terminal);
     else
         table_add (table, "-");
-    list_text (table, task, "worker");
+    list_text (table, task, FIELD_WORKER);
 }
 
 //  Adds how long a task has run, how long its like usually do, and what its program uses.
@@ -72,14 +72,15 @@ static void
 s_add_running (table_t *table, stint_bytes_t task)
 {
     char text [TEXT_NUMBER_SIZE];
-    bool measured = answer_has_number (task, "memory");
-    int64_t ran = (int64_t) answer_number (task, "ran");
-    int64_t usual = (int64_t) answer_number (task, "usual");
-    table_add (table, answer_has_number (task, "ran") ? text_span (ran, text) : "-");
+    bool measured = answer_has_number (task, FIELD_MEMORY);
+    int64_t ran = (int64_t) answer_number (task, FIELD_RAN);
+    int64_t usual = (int64_t) answer_number (task, FIELD_USUAL);
+    table_add (table, answer_has_number (task, FIELD_RAN) ? text_span (ran, text) : "-");
     table_add (table, usual > 0 ? text_span (usual, text) : "-");
-    snprintf (text, sizeof text, "%" PRIu64 " %%", answer_number (task, "processor"));
+    snprintf (text, sizeof text, "%" PRIu64 " %%", answer_number (task, FIELD_PROCESSOR));
     table_add (table, measured ? text : "-");
-    table_add (table, measured ? text_size (answer_number (task, "memory"), text) : "-");
+    table_add (table,
+               measured ? text_size (answer_number (task, FIELD_MEMORY), text) : "-");
 }
 
 //  Prints the tasks of one answer, or adds them to the table. Returns their number.
@@ -88,7 +89,7 @@ static uint32_t
 s_take_tasks (const command_call_t *call, stint_bytes_t map, bool running, table_t *table)
 {
     const stint_bytes_t none = {NULL, 0};
-    stint_bytes_t tasks = answer_elements (map, "tasks");
+    stint_bytes_t tasks = answer_elements (map, FIELD_TASKS);
     for (stint_bytes_t task; answer_next (&tasks, &task);) {
         if (call->json)
             task_view_put_json (stdout, task, none, none);
@@ -97,7 +98,7 @@ s_take_tasks (const command_call_t *call, stint_bytes_t map, bool running, table
         if (running && !call->json)
             s_add_running (table, task);
     }
-    return answer_count (map, "tasks");
+    return answer_count (map, FIELD_TASKS);
 }
 
 //  Lists tasks with several queries, because one answer covers a limited range of task
@@ -162,7 +163,7 @@ s_list_dead (command_call_t *call, stint_query_t *query)
     for (uint64_t at = 0; at < shown && code == COMMAND_OK; at++) {
         stint_bytes_t task = stint_writer_bytes (&last [(count - 1 - at) % room]);
         s_add_task (table, call, task);
-        s_add_cause (table, call, answer_number (task, "task"));
+        s_add_cause (table, call, answer_number (task, FIELD_TASK));
     }
     list_end (call, &table);
     for (uint32_t at = 0; at < room; at++)

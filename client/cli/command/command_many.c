@@ -207,7 +207,7 @@ s_find_last (command_call_t *call, const char *group, uint64_t *last)
     stint_bytes_t map;
     int code = command_query (call, &query, &map);
     if (code == COMMAND_OK)
-        *last = answer_number (map, "last");
+        *last = answer_number (map, FIELD_LAST);
     return code;
 }
 
@@ -295,10 +295,10 @@ s_is_meant (const stint_selection_t *selection, stint_change_t change, stint_byt
     bool ended = task_view_ended (task);
     bool possible = change == STINT_CHANGE_CANCEL ? !ended
                     : change == STINT_CHANGE_RETRY
-                        ? ended && !answer_is (task, "state", "done")
+                        ? ended && !answer_is (task, FIELD_STATE, "done")
                         : ended;
     return possible
-           && (!selection->batch || answer_number (task, "batch") == selection->batch);
+           && (!selection->batch || answer_number (task, FIELD_BATCH) == selection->batch);
 }
 
 //  Changes tasks like s_change_all, for --error-like and --dry-run. The broker cannot
@@ -317,10 +317,10 @@ s_change_listed (command_call_t *call, stint_change_t change, stint_selection_t 
          code == COMMAND_OK && pages.query.after < last && pages_next (&pages, &map);) {
         uint64_t page [PAGE];
         size_t size = 0;
-        stint_bytes_t list = answer_elements (map, "tasks");
+        stint_bytes_t list = answer_elements (map, FIELD_TASKS);
         for (stint_bytes_t task; size < PAGE && answer_next (&list, &task);) {
             if (s_is_meant (&selection, change, task))
-                page [size++] = answer_number (task, "task");
+                page [size++] = answer_number (task, FIELD_TASK);
         }
         code = s_change_page (call, change, page, size, count);
     }
@@ -422,11 +422,11 @@ command_change_batch (command_call_t *call, stint_bytes_t batch)
     stint_change_t change = s_change_of (call->words [0]);
     char group [80];
     char word [BATCH_WORD_SIZE];
-    stint_selection_t selection = {.batch = answer_number (batch, "batch")};
+    stint_selection_t selection = {.batch = answer_number (batch, FIELD_BATCH)};
     uint64_t last = 0;
     uint64_t count = 0;
     known_batch_word (batch, word);
-    selection.group = answer_text (batch, "group", group, sizeof group);
+    selection.group = answer_text (batch, FIELD_GROUP, group, sizeof group);
     int code = s_find_last (call, group, &last);
     if (code == COMMAND_OK)
         code = s_change_all (call, change, selection, last, &count);

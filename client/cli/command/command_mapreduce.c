@@ -133,7 +133,7 @@ s_lasting_number (const reduce_t *self)
     stint_bytes_t batch;
     bool known = self->options->batch
                  && known_batch_number (self->call, number, &batch) == COMMAND_OK;
-    return known ? answer_number (batch, "batch") : number;
+    return known ? answer_number (batch, FIELD_BATCH) : number;
 }
 
 //  Opens the batch of the tasks, and takes over what an earlier command has achieved.

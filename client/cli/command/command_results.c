@@ -117,9 +117,9 @@ s_check_count (int code, uint64_t count, uint64_t ended)
 static bool
 s_is_second_try (stint_bytes_t batch, uint64_t count)
 {
-    uint64_t retried = answer_number (batch, "retried");
+    uint64_t retried = answer_number (batch, FIELD_RETRIED);
     uint64_t places = known_batch_ended (batch) + retried;
-    uint64_t again = places - answer_number (batch, "collected");
+    uint64_t again = places - answer_number (batch, FIELD_COLLECTED);
     return retried > 0 && count >= again && count <= again + known_batch_failed (batch);
 }
 
@@ -134,7 +134,7 @@ command_batch_results (command_call_t *call, const char *name, const char *out)
     if (code != COMMAND_OK)
         return code;
     uint64_t ended = known_batch_ended (batch);
-    uint64_t number = answer_number (batch, "batch");
+    uint64_t number = answer_number (batch, FIELD_BATCH);
     stint_reading_t reading = {.batch = number};
     code = s_print_all (call, &reading, map_claim_name (batch, run), out, &count);
     bool whole = code == COMMAND_OK || code == COMMAND_FAILED;
@@ -158,7 +158,7 @@ s_count_ended (command_call_t *call, const stint_reading_t *reading)
     for (uint32_t at = reading->tasks; at < reading->count; at++) {
         stint_bytes_t batch;
         if (known_batch_number (call, reading->sources [at], &batch) == COMMAND_OK
-            && answer_number (batch, "complete") > 0)
+            && answer_number (batch, FIELD_COMPLETE) > 0)
             ended += known_batch_ended (batch);
     }
     return ended;

@@ -49,8 +49,8 @@ s_format_time (stint_bytes_t schedule, uint64_t time, char text [TIME_SIZE])
     char zone [STINT_ZONE_MAX + 1];
     char rule [STINT_ZONE_MAX + 1];
     stint_zone_t clock_of;
-    answer_text (schedule, "zone", zone, sizeof zone);
-    answer_text (schedule, "rule", rule, sizeof rule);
+    answer_text (schedule, FIELD_ZONE, zone, sizeof zone);
+    answer_text (schedule, FIELD_RULE, rule, sizeof rule);
     int64_t at = (int64_t) time;
     if (!stint_zone_parse (&clock_of, stint_bytes_of (*rule ? rule : zone)))
         at += stint_zone_at (&clock_of, at).ahead;
@@ -70,25 +70,25 @@ s_add_schedule (table_t *table, const command_call_t *call, stint_bytes_t schedu
     char text [TEXT_NUMBER_SIZE + 1];
     for (size_t at = 0; at < sizeof words / sizeof words [0]; at++)
         list_text (table, schedule, words [at]);
-    if (answer_number (schedule, "paused") > 0)
+    if (answer_number (schedule, FIELD_PAUSED) > 0)
         table_add (table, "paused");
     else
-        list_span (table, schedule, "next");
-    if (answer_number (schedule, "ran_at") > 0) {
-        list_span (table, schedule, "ran");
-        list_number (table, schedule, "task", false);
+        list_span (table, schedule, FIELD_NEXT);
+    if (answer_number (schedule, FIELD_RAN_AT) > 0) {
+        list_span (table, schedule, FIELD_RAN);
+        list_number (table, schedule, FIELD_TASK, false);
     }
     else {
         table_add (table, "-");
         table_add (table, "-");
     }
-    list_number (table, schedule, "runs", call->terminal);
-    text_number (answer_number (schedule, "passed"), call->terminal, number);
+    list_number (table, schedule, FIELD_RUNS, call->terminal);
+    text_number (answer_number (schedule, FIELD_PASSED), call->terminal, number);
     snprintf (text, sizeof text, "%s%s", number,
-              answer_number (schedule, "cut") > 0 ? "+" : "");
+              answer_number (schedule, FIELD_CUT) > 0 ? "+" : "");
     table_add (table, text);
-    list_text (table, schedule, "missed");
-    list_text (table, schedule, "by");
+    list_text (table, schedule, FIELD_MISSED);
+    list_text (table, schedule, FIELD_BY);
 }
 
 static int
@@ -109,8 +109,8 @@ static void
 s_print_then (stint_bytes_t schedule)
 {
     char text [TIME_SIZE];
-    uint32_t count = answer_count (schedule, "then");
-    stint_reader_t times = stint_reader_of (answer_elements (schedule, "then"));
+    uint32_t count = answer_count (schedule, FIELD_THEN);
+    stint_reader_t times = stint_reader_of (answer_elements (schedule, FIELD_THEN));
     for (uint32_t at = 0; at < count; at++) {
         s_format_time (schedule, stint_read_number (&times), text);
         text [strcspn (text, " ") + sizeof " 07:30:00" - 1] = 0;  //  Without the zone
@@ -130,14 +130,14 @@ s_tell_next (command_call_t *call)
     stint_bytes_t map;
     stint_query_t query = {.what = "schedules", .name = call->words [1]};
     int code = command_query (call, &query, &map);
-    if (code != COMMAND_OK || answer_count (map, "schedules") == 0)
+    if (code != COMMAND_OK || answer_count (map, FIELD_SCHEDULES) == 0)
         return code;
-    stint_bytes_t schedule = answer_first (map, "schedules");
-    s_format_time (schedule, answer_number (schedule, "next_at"), text);
-    text_span ((int64_t) answer_number (schedule, "next"), span);
+    stint_bytes_t schedule = answer_first (map, FIELD_SCHEDULES);
+    s_format_time (schedule, answer_number (schedule, FIELD_NEXT_AT), text);
+    text_span ((int64_t) answer_number (schedule, FIELD_NEXT), span);
     if (call->json)
         command_print_json (schedule, task_view_schedule_names);
-    else if (answer_number (schedule, "paused") > 0)
+    else if (answer_number (schedule, FIELD_PAUSED) > 0)
         printf ("%s is paused\n", call->words [1]);
     else {
         printf ("%s runs next at %s, in %s\n", call->words [1], text, span);

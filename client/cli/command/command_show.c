@@ -89,9 +89,9 @@ s_print_terms (stint_bytes_t task)
         const char *title;  //  Title for users
         const char *tail;   //  Text after a number
     } terms [] = {
-        {"by", STINT_UNIT_COUNT, "by", ""},
+        {FIELD_BY, STINT_UNIT_COUNT, "by", ""},
         STINT_OPTIONS_TURN (ROW, TEXT_ROW)  //
-        {"prefers_until", STINT_UNIT_DURATION, "", " from now, any worker gets it"},
+        {FIELD_PREFERS_UNTIL, STINT_UNIT_DURATION, "", " from now, any worker gets it"},
         STINT_OPTIONS_UNIQUE (ROW, TEXT_ROW, TEXT_ROW)  //
         STINT_OPTIONS_LIMITS (ROW)};
     char text [160];
@@ -115,7 +115,7 @@ static void
 s_print_meta (stint_bytes_t task)
 {
     uint32_t count;
-    stint_reader_t reader = stint_meta_open (answer_value (task, "meta"), &count);
+    stint_reader_t reader = stint_meta_open (answer_value (task, FIELD_META), &count);
     for (uint32_t at = 0; at < count && !reader.bad; at++) {
         char name [STINT_META_BYTES + 1];
         char value [STINT_META_BYTES + 1];
@@ -135,13 +135,13 @@ s_print_progress (stint_bytes_t task)
     char shown [160];
     char number [TEXT_NUMBER_SIZE];
     char span [TEXT_NUMBER_SIZE];
-    if (!answer_has_number (task, "progress"))
+    if (!answer_has_number (task, FIELD_PROGRESS))
         return;
-    answer_text (task, "note", note, sizeof note);
+    answer_text (task, FIELD_NOTE, note, sizeof note);
     text_first_line (stint_bytes_of (note), STINT_NOTE_MAX, shown, sizeof shown);
     printf ("%-10s%s%s%s%s, %s ago\n", "progress", task_view_percent (task, number),
             *shown ? " (" : "", shown, *shown ? ")" : "",
-            text_span ((int64_t) answer_number (task, "noted"), span));
+            text_span ((int64_t) answer_number (task, FIELD_NOTED), span));
 }
 
 //  Prints how long a task has run, and what its program uses.
@@ -150,17 +150,17 @@ static void
 s_print_running (stint_bytes_t task)
 {
     char text [TEXT_NUMBER_SIZE];
-    int64_t usual = (int64_t) answer_number (task, "usual");
-    if (!answer_has_number (task, "ran"))
+    int64_t usual = (int64_t) answer_number (task, FIELD_USUAL);
+    if (!answer_has_number (task, FIELD_RAN))
         return;
-    printf ("%-10s%s", "ran", text_span ((int64_t) answer_number (task, "ran"), text));
+    printf ("%-10s%s", "ran", text_span ((int64_t) answer_number (task, FIELD_RAN), text));
     if (usual > 0)
         printf ("; usually %s", text_span (usual, text));
     putchar ('\n');
-    if (answer_has_number (task, "memory"))
+    if (answer_has_number (task, FIELD_MEMORY))
         printf ("%-10s%" PRIu64 " %% of a processor, %s\n", "uses",
-                answer_number (task, "processor"),
-                text_size (answer_number (task, "memory"), text));
+                answer_number (task, FIELD_PROCESSOR),
+                text_size (answer_number (task, FIELD_MEMORY), text));
 }
 
 //  Prints the dependencies of a task: "tasks 17 18, batch resize/photos; if all end well;
@@ -169,10 +169,10 @@ s_print_running (stint_bytes_t task)
 static void
 s_print_waits (command_call_t *call, stint_bytes_t task)
 {
-    static const char *const names [] = {"after", "after_batches"};
-    const char *condition = answer_is (task, "when", "any")       ? "in any case"
-                            : answer_is (task, "when", "failure") ? "unless all succeed"
-                                                                  : "if all succeed";
+    static const char *const names [] = {FIELD_AFTER, FIELD_AFTER_BATCHES};
+    const char *condition = answer_is (task, FIELD_WHEN, "any")       ? "in any case"
+                            : answer_is (task, FIELD_WHEN, "failure") ? "unless all succeed"
+                                                                      : "if all succeed";
     if (answer_count (task, names [0]) + answer_count (task, names [1]) == 0)
         return;
     printf ("%-10s", "after");
@@ -191,7 +191,7 @@ s_print_waits (command_call_t *call, stint_bytes_t task)
         }
     }
     printf ("%s", condition);
-    uint64_t left = answer_number (task, "waiting");
+    uint64_t left = answer_number (task, FIELD_WAITING);
     if (left > 0)
         printf (", %" PRIu64 " unfinished", left);
     putchar ('\n');
@@ -209,12 +209,12 @@ s_print_past (stint_bytes_t task)
         char worker [80];
         char began [TEXT_NUMBER_SIZE];
         char ran [TEXT_NUMBER_SIZE];
-        answer_text (attempt, "worker", worker, sizeof worker);
+        answer_text (attempt, FIELD_WORKER, worker, sizeof worker);
         printf ("%-10s%s after %s%s%s, began %s ago\n", title,
-                answer_text (attempt, "end", end, sizeof end),
-                text_span ((int64_t) answer_number (attempt, "ran"), ran),
+                answer_text (attempt, FIELD_END, end, sizeof end),
+                text_span ((int64_t) answer_number (attempt, FIELD_RAN), ran),
                 *worker ? " at " : "", worker,
-                text_span ((int64_t) answer_number (attempt, "began"), began));
+                text_span ((int64_t) answer_number (attempt, FIELD_BEGAN), began));
     }
 }
 
@@ -224,11 +224,11 @@ static void
 s_print_ready (stint_bytes_t task)
 {
     char span [TEXT_NUMBER_SIZE];
-    int64_t until = (int64_t) answer_number (task, "until");
+    int64_t until = (int64_t) answer_number (task, FIELD_UNTIL);
     text_span (until, span);
-    if (answer_is (task, "waits", "children"))
+    if (answer_is (task, FIELD_WAITS, "children"))
         s_print_line ("ready", "after the end of its children");
-    else if (!answer_is (task, "waits", "message"))
+    else if (!answer_is (task, FIELD_WAITS, "message"))
         printf ("%-10sin %s\n", "ready", span);
     else if (until > 0)
         printf ("%-10sin %s at the latest; it waits for a message\n", "ready", span);
@@ -241,37 +241,37 @@ s_print_task (command_call_t *call, stint_bytes_t task)
 {
     char text [160];
     char span [TEXT_NUMBER_SIZE];
-    s_print_number (task, "task", "task", "");
-    s_print_line ("group", answer_text (task, "group", text, sizeof text));
-    s_print_line ("state", answer_text (task, "state", text, sizeof text));
+    s_print_number (task, FIELD_TASK, "task", "");
+    s_print_line ("group", answer_text (task, FIELD_GROUP, text, sizeof text));
+    s_print_line ("state", answer_text (task, FIELD_STATE, text, sizeof text));
     if (strcmp (text, "delayed") == 0)
         s_print_ready (task);
-    if (*answer_text (task, "worker", text, sizeof text))
+    if (*answer_text (task, FIELD_WORKER, text, sizeof text))
         s_print_line ("worker", text);
     s_print_running (task);
     s_print_progress (task);
     printf ("%-10s%s ago\n", "pushed",
-            text_span ((int64_t) answer_number (task, "pushed"), span));
+            text_span ((int64_t) answer_number (task, FIELD_PUSHED), span));
     printf ("%-10s%" PRIu64 ", %" PRIu64 " failed, %" PRIu64 " lost with their worker\n",
-            "attempts", answer_number (task, "attempts"), answer_number (task, "failures"),
-            answer_number (task, "lost"));
+            "attempts", answer_number (task, FIELD_ATTEMPTS),
+            answer_number (task, FIELD_FAILURES), answer_number (task, FIELD_LOST));
     s_print_past (task);
-    if (answer_has_number (task, "kills"))
+    if (answer_has_number (task, FIELD_KILLS))
         printf ("%-10sof killing its worker; charged with %" PRIu64 "\n", "suspect",
-                answer_number (task, "kills"));
-    s_print_number (task, "fence", "fence", "");
+                answer_number (task, FIELD_KILLS));
+    s_print_number (task, FIELD_FENCE, "fence", "");
     s_print_terms (task);
     s_print_meta (task);
     s_print_waits (call, task);
-    if (answer_number (task, "batch") > 0)
+    if (answer_number (task, FIELD_BATCH) > 0)
         printf ("%-10s%" PRIu64 ", number %" PRIu64 "\n", "batch",
-                answer_number (task, "batch"), answer_number (task, "number"));
+                answer_number (task, FIELD_BATCH), answer_number (task, FIELD_NUMBER));
     if (task_view_has_payload (task))
-        s_print_number (task, "payload", "payload", " bytes");
+        s_print_number (task, FIELD_PAYLOAD, "payload", " bytes");
     else
         s_print_line ("payload", "-");
-    if (answer_is (task, "state", "done"))
-        s_print_number (task, "result", "result", " bytes");
+    if (answer_is (task, FIELD_STATE, "done"))
+        s_print_number (task, FIELD_RESULT, "result", " bytes");
 }
 
 //  Returns the last error of a task that has not succeeded. The returned text is empty if
@@ -326,8 +326,8 @@ s_save_payload (command_call_t *call, uint64_t id)
 static void
 s_show (command_call_t *call, stint_bytes_t task, uint64_t id)
 {
-    bool done = answer_is (task, "state", "done");
-    bool failed = !done && answer_number (task, "result") > 0;
+    bool done = answer_is (task, FIELD_STATE, "done");
+    bool failed = !done && answer_number (task, FIELD_RESULT) > 0;
     stint_bytes_t none = {NULL, 0};
     stint_writer_t steps = {NULL, 0, 0};
     uint32_t count = done ? 0 : task_steps_read (call->client, id, &steps);

@@ -56,11 +56,11 @@ s_print_broker (const command_call_t *call, stint_bytes_t map)
 {
     char text [64];
     char number [TEXT_NUMBER_SIZE];
-    stint_bytes_t store = answer_value (map, "store");
-    printf ("stint-broker %s", answer_text (map, "version", text, sizeof text));
-    printf ("  up %s", text_span ((int64_t) answer_number (map, "uptime"), number));
-    printf ("  store %s", text_size (answer_number (store, "bytes"), number));
-    uint64_t workers = answer_number (map, "workers");
+    stint_bytes_t store = answer_value (map, FIELD_STORE);
+    printf ("stint-broker %s", answer_text (map, FIELD_VERSION, text, sizeof text));
+    printf ("  up %s", text_span ((int64_t) answer_number (map, FIELD_UPTIME), number));
+    printf ("  store %s", text_size (answer_number (store, FIELD_BYTES), number));
+    uint64_t workers = answer_number (map, FIELD_WORKERS);
     printf ("  %s worker%s\n", text_number (workers, call->terminal, number),
             workers == 1 ? "" : "s");
     s_print_space (store);
@@ -73,13 +73,13 @@ static void
 s_print_cluster (stint_bytes_t cluster)
 {
     char text [1024];
-    uint32_t count = answer_count (cluster, "members"), gone = 0, well = 0;
-    stint_bytes_t members = answer_elements (cluster, "members");
+    uint32_t count = answer_count (cluster, FIELD_MEMBERS), gone = 0, well = 0;
+    stint_bytes_t members = answer_elements (cluster, FIELD_MEMBERS);
     for (stint_bytes_t member; answer_next (&members, &member);) {
-        gone += answer_is (member, "role", "gone");
-        well += !*answer_text (member, "trouble", text, sizeof text)
-                && (answer_is (member, "role", "leader")
-                    || answer_is (member, "role", "standby"));
+        gone += answer_is (member, FIELD_ROLE, "gone");
+        well += !*answer_text (member, FIELD_TROUBLE, text, sizeof text)
+                && (answer_is (member, FIELD_ROLE, "leader")
+                    || answer_is (member, FIELD_ROLE, "standby"));
     }
     if (count == 0)
         return;
@@ -87,8 +87,8 @@ s_print_cluster (stint_bytes_t cluster)
         printf ("%" PRIu32 " of %" PRIu32 " brokers run", count - gone, count);
     else
         printf ("cluster of %" PRIu32, count);
-    answer_text (cluster, "summary", text, sizeof text);
-    if (well == count && answer_number (cluster, "spare") > 0)
+    answer_text (cluster, FIELD_SUMMARY, text, sizeof text);
+    if (well == count && answer_number (cluster, FIELD_SPARE) > 0)
         puts (", all well");
     else
         command_print_line (": %s", *text ? text : "stint cluster");
@@ -99,7 +99,8 @@ s_print_cluster (stint_bytes_t cluster)
 static bool
 s_stands (stint_bytes_t group)
 {
-    return answer_number (group, "paused") > 0 || answer_number (group, "draining") > 0;
+    return answer_number (group, FIELD_PAUSED) > 0
+           || answer_number (group, FIELD_DRAINING) > 0;
 }
 
 //  Columns of the table of groups. Each word is the name of a field in the broker's answer.
@@ -115,7 +116,7 @@ s_add_group (table_t *table, const command_call_t *call, stint_bytes_t group)
     char text [80];
     char name [80];
     snprintf (name, sizeof name, "%s%s",
-              answer_text (group, "group", text, sizeof text - 1),
+              answer_text (group, FIELD_GROUP, text, sizeof text - 1),
               s_stands (group) ? "*" : "");
     table_add (table, name);
     for (const char *at = strchr (s_columns, ' '); at; at = strchr (at, ' ')) {
@@ -123,7 +124,7 @@ s_add_group (table_t *table, const command_call_t *call, stint_bytes_t group)
         snprintf (name, sizeof name, "%.*s", (int) strcspn (at, " "), at);
         if (strcmp (name, "oldest") != 0)
             list_number (table, group, name, call->terminal);
-        else if (answer_number (group, "ready") > answer_number (group, "aside"))
+        else if (answer_number (group, FIELD_READY) > answer_number (group, FIELD_ASIDE))
             list_span (table, group, name);
         else
             table_add (table, "-");
@@ -144,8 +145,8 @@ s_print_stops (const command_call_t *call, stint_bytes_t groups)
         if (!*stopped_text (group, stop))
             continue;
         stops++;
-        printf ("*%s, for %s: %s\n", answer_text (group, "group", name, sizeof name),
-                text_span ((int64_t) answer_number (group, "paused_at"), span), stop);
+        printf ("*%s, for %s: %s\n", answer_text (group, FIELD_GROUP, name, sizeof name),
+                text_span ((int64_t) answer_number (group, FIELD_PAUSED_AT), span), stop);
     }
     if (stops > 0 && call->terminal)
         command_print_line ("resume with: stint group resume GROUP");
@@ -163,13 +164,13 @@ s_print_evicted (stint_bytes_t map)
         const char *many;
         const char *advice;
     } kinds [] = {
-        {"evicted_tasks", "ended task was", "ended tasks were",
+        {FIELD_EVICTED_TASKS, "ended task was", "ended tasks were",
          "raise limits/tasks, or max_tasks and max_bytes of the group; or shorten "
          "keep_results"},
-        {"evicted_batches", "ended batch was", "ended batches were",
+        {FIELD_EVICTED_BATCHES, "ended batch was", "ended batches were",
          "raise limits/batches"},
-        {"evicted_groups", "idle group was", "idle groups were", "raise limits/groups"},
-        {"evicted_producers", "silent producer was", "silent producers were",
+        {FIELD_EVICTED_GROUPS, "idle group was", "idle groups were", "raise limits/groups"},
+        {FIELD_EVICTED_PRODUCERS, "silent producer was", "silent producers were",
          "raise limits/producers, or let clients say BYE"}};
     for (size_t at = 0; at < sizeof kinds / sizeof kinds [0]; at++) {
         uint64_t count = answer_number (map, kinds [at].name);
@@ -183,10 +184,10 @@ static void
 s_print_status (const command_call_t *call, stint_bytes_t map)
 {
     s_print_broker (call, map);
-    s_print_cluster (answer_value (map, "cluster"));
-    const stint_bytes_t all = answer_elements (map, "groups");
+    s_print_cluster (answer_value (map, FIELD_CLUSTER));
+    const stint_bytes_t all = answer_elements (map, FIELD_GROUPS);
     if (all.size == 0) {
-        bool hides = answer_number (map, "hides") > 0;
+        bool hides = answer_number (map, FIELD_HIDES) > 0;
         puts (hides ? "no groups that this key may see" : "no groups yet");
         command_notice (call, "the first task creates its group: stint push GROUP PAYLOAD");
         return;
@@ -197,9 +198,9 @@ s_print_status (const command_call_t *call, stint_bytes_t map)
     stint_bytes_t groups = all;
     for (stint_bytes_t group; answer_next (&groups, &group);) {
         s_add_group (table, call, group);
-        dead += answer_number (group, "dead");
-        deserted += answer_number (group, "ready") > answer_number (group, "aside")
-                    && answer_number (group, "workers") == 0;
+        dead += answer_number (group, FIELD_DEAD);
+        deserted += answer_number (group, FIELD_READY) > answer_number (group, FIELD_ASIDE)
+                    && answer_number (group, FIELD_WORKERS) == 0;
     }
     list_end (call, &table);
     s_print_stops (call, all);
@@ -221,7 +222,7 @@ s_status_once (command_call_t *call)
     stint_query_t query = {.what = "status"};
     stint_writer_t all = {NULL, 0, 0};
     stint_bytes_t map = {NULL, 0};
-    int code = query_all (call, &query, "groups", &all, &map);
+    int code = query_all (call, &query, FIELD_GROUPS, &all, &map);
     if (code == COMMAND_OK) {
         if (options->watch && call->terminal && !call->json)
             fputs ("\033[H\033[J", stdout);
@@ -274,7 +275,7 @@ s_on_ping (command_call_t *call)
             stint_client_query (call->client, &(stint_query_t){.what = "ping"}, &answer);
     if (status != STINT_OK)
         return command_code (call, status);
-    if (answer_number (answer, "stalled") > 0)
+    if (answer_number (answer, FIELD_STALLED) > 0)
         return command_fail (COMMAND_FULL, "check the disk on the broker's machine: dmesg",
                              "%s answered, but %s", stint_client_broker (call->client),
                              stint_cause_words (STINT_CAUSE_DISK_STALLED));

@@ -68,13 +68,14 @@ s_describe_broker (top_state_t *state, stint_bytes_t map)
     char version [40];
     char span [TEXT_NUMBER_SIZE];
     char size [TEXT_NUMBER_SIZE];
-    uint64_t workers = answer_number (map, "workers");
-    snprintf (state->broker, sizeof state->broker,
-              "stint-broker %s  up %s  store %s  %llu worker%s",
-              answer_text (map, "version", version, sizeof version),
-              text_span ((int64_t) answer_number (map, "uptime"), span),
-              text_size (answer_number (answer_value (map, "store"), "bytes"), size),
-              (unsigned long long) workers, workers == 1 ? "" : "s");
+    uint64_t workers = answer_number (map, FIELD_WORKERS);
+    snprintf (
+        state->broker, sizeof state->broker,
+        "stint-broker %s  up %s  store %s  %llu worker%s",
+        answer_text (map, FIELD_VERSION, version, sizeof version),
+        text_span ((int64_t) answer_number (map, FIELD_UPTIME), span),
+        text_size (answer_number (answer_value (map, FIELD_STORE), FIELD_BYTES), size),
+        (unsigned long long) workers, workers == 1 ? "" : "s");
 }
 
 //  Reads one of the lists of the broker into its table. The query `status` has the groups.

@@ -39,7 +39,7 @@ static void
 s_add_groups (table_t *table, stint_bytes_t worker)
 {
     char names [256] = "";
-    stint_bytes_t groups = answer_elements (worker, "groups");
+    stint_bytes_t groups = answer_elements (worker, FIELD_GROUPS);
     for (stint_bytes_t group; answer_next (&groups, &group);) {
         char name [80];
         stint_reader_t reader = stint_reader_of (group);
@@ -59,32 +59,32 @@ s_add_state (table_t *table, stint_bytes_t worker)
 {
     char text [64];
     char span [TEXT_NUMBER_SIZE];
-    int64_t until = (int64_t) answer_number (worker, "until");
-    bool held_back = answer_number (worker, "held_back") > 0;
+    int64_t until = (int64_t) answer_number (worker, FIELD_UNTIL);
+    bool held_back = answer_number (worker, FIELD_HELD_BACK) > 0;
     snprintf (text, sizeof text, "held back, %s",
               until > 0 ? text_span (until, span) : "on trial");
-    table_add (table, answer_number (worker, "draining") > 0   ? "draining"
-                      : answer_number (worker, "reserved") > 0 ? "reserved"
-                      : held_back                              ? text
-                      : answer_has_number (worker, "unable_for")
+    table_add (table, answer_number (worker, FIELD_DRAINING) > 0   ? "draining"
+                      : answer_number (worker, FIELD_RESERVED) > 0 ? "reserved"
+                      : held_back                                  ? text
+                      : answer_has_number (worker, FIELD_UNABLE_FOR)
                           ? stint_cause_words (STINT_CAUSE_UNABLE)
-                      : answer_number (worker, "pool") > 0      ? "pool supervisor"
-                      : answer_number (worker, "capacity") == 0 ? "no slots"
-                      : answer_number (worker, "held") > 0      ? "busy"
-                                                                : "idle");
+                      : answer_number (worker, FIELD_POOL) > 0      ? "pool supervisor"
+                      : answer_number (worker, FIELD_CAPACITY) == 0 ? "no slots"
+                      : answer_number (worker, FIELD_HELD) > 0      ? "busy"
+                                                                    : "idle");
 }
 
 static void
 s_add_worker (table_t *table, const command_call_t *call, stint_bytes_t worker)
 {
     static const char *const numbers [] = {"held", "capacity", "done"};
-    list_text (table, worker, "name");
-    list_number (table, worker, "worker", false);
+    list_text (table, worker, FIELD_NAME);
+    list_number (table, worker, FIELD_WORKER, false);
     s_add_groups (table, worker);
     for (size_t at = 0; at < sizeof numbers / sizeof numbers [0]; at++)
         list_number (table, worker, numbers [at], call->terminal);
-    list_span (table, worker, "heard");
-    list_text (table, worker, "offers");
+    list_span (table, worker, FIELD_HEARD);
+    list_text (table, worker, FIELD_OFFERS);
     s_add_state (table, worker);
 }
 
@@ -92,7 +92,7 @@ static int
 s_list (command_call_t *call)
 {
     static const json_name_t names [] = {
-        {"heard", "heard_ms"}, {"until", "until_ms"}, {NULL, NULL}};
+        {FIELD_HEARD, "heard_ms"}, {FIELD_UNTIL, "until_ms"}, {NULL, NULL}};
     static const command_list_t list = {
         .head = "NAME >NUMBER GROUPS >HELD >SLOTS >DONE >HEARD ?OFFERS STATE",
         .add = s_add_worker,

@@ -73,11 +73,11 @@ s_offer_names (const s_line_t *self, const char *command)
         const char *command;  //  Command about such things
         const char *list;     //  Query for their list
         const char *key;      //  What their name is called there
-    } lists [] = {{"batch", "batches", "name"},
-                  {"group", "groups", "group"},
-                  {"lock", "locks", "lock"},
-                  {"schedule", "schedules", "schedule"},
-                  {"worker", "workers", "name"}};
+    } lists [] = {{"batch", "batches", FIELD_NAME},
+                  {"group", "groups", FIELD_GROUP},
+                  {"lock", "locks", FIELD_LOCK},
+                  {"schedule", "schedules", FIELD_SCHEDULE},
+                  {"worker", "workers", FIELD_NAME}};
     size_t at = 0;
     const size_t count = sizeof lists / sizeof lists [0];
     while (at < count && strcmp (lists [at].command, command) != 0)

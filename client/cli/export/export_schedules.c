@@ -53,15 +53,15 @@ s_write (s_export_t *self, const char *name, const char *group)
     int code = s_ask_row (self, &(stint_query_t){.what = "groups", .group = group}, &row);
     if (code != COMMAND_OK)
         return code == COMMAND_INPUT ? COMMAND_OK : code;
-    bool drains = answer_number (row, "draining") > 0;
+    bool drains = answer_number (row, FIELD_DRAINING) > 0;
     code = s_ask_row (self, &(stint_query_t){.what = "schedules", .name = name}, &row);
     if (code != COMMAND_OK)
         return code == COMMAND_INPUT ? COMMAND_OK : code;
-    if (answer_value (row, "push").size == 0) {
+    if (answer_value (row, FIELD_PUSH).size == 0) {
         self->left++;
         return COMMAND_OK;
     }
-    bool paused = answer_number (row, "paused") > 0;
+    bool paused = answer_number (row, FIELD_PAUSED) > 0;
     if (!paused && !drains && self->live++ == 0) {
         snprintf (self->first, sizeof self->first, "%s", name);
         snprintf (self->drained, sizeof self->drained, "%s", group);
@@ -95,16 +95,16 @@ export_schedules (command_call_t *call)
     s_export_t self = {.call = call};
     stint_writer_t list = {NULL, 0, 0};
     stint_bytes_t map;
-    int code =
-        query_all (call, &(stint_query_t){.what = "schedules"}, "schedules", &list, &map);
-    uint32_t count = code == COMMAND_OK ? answer_count (map, "schedules") : 0;
-    stint_bytes_t rows = count > 0 ? answer_elements (map, "schedules") : map;
+    int code = query_all (call, &(stint_query_t){.what = "schedules"}, FIELD_SCHEDULES,
+                          &list, &map);
+    uint32_t count = code == COMMAND_OK ? answer_count (map, FIELD_SCHEDULES) : 0;
+    stint_bytes_t rows = count > 0 ? answer_elements (map, FIELD_SCHEDULES) : map;
     for (; code == COMMAND_OK && count > 0; count--) {
         char name [80];
         char group [80];
         stint_bytes_t row = answer_take (&rows);
-        answer_text (row, "schedule", name, sizeof name);
-        if (s_is_exported (call, answer_text (row, "group", group, sizeof group)))
+        answer_text (row, FIELD_SCHEDULE, name, sizeof name);
+        if (s_is_exported (call, answer_text (row, FIELD_GROUP, group, sizeof group)))
             code = s_write (&self, name, group);
     }
     stint_writer_clear (&list);

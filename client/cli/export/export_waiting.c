@@ -54,8 +54,8 @@ s_compare (const void *one, const void *other)
 static bool
 s_has_ended (stint_bytes_t row)
 {
-    return answer_is (row, "state", "done") || answer_is (row, "state", "dead")
-           || answer_is (row, "state", "cancelled");
+    return answer_is (row, FIELD_STATE, "done") || answer_is (row, FIELD_STATE, "dead")
+           || answer_is (row, FIELD_STATE, "cancelled");
 }
 
 //  Returns true if the tasks of this task's group are exported.
@@ -65,7 +65,7 @@ s_is_exported (const export_waiting_t *self, stint_bytes_t row)
 {
     bool found = self->call->count == 0;
     for (int index = 0; index < self->call->count && !found; index++)
-        found = answer_is (row, "group", self->call->words [index]);
+        found = answer_is (row, FIELD_GROUP, self->call->words [index]);
     return found;
 }
 
@@ -80,7 +80,7 @@ s_look_at_task (const export_waiting_t *self, uint64_t task, s_waits_t *waits)
     if (code != COMMAND_OK)
         return code == COMMAND_INPUT ? COMMAND_OK : code;
     if (s_has_ended (row))
-        waits->failed |= !answer_is (row, "state", "done");
+        waits->failed |= !answer_is (row, FIELD_STATE, "done");
     else if (!s_is_exported (self, row)
              || bsearch (&task, self->tasks, self->left, sizeof task, s_compare))
         waits->absent = true;
@@ -95,10 +95,10 @@ s_look_at_batch (const export_waiting_t *self, uint64_t number, s_waits_t *waits
     stint_bytes_t map;
     int code =
         export_ask (self->call, &(stint_query_t){.what = "batches", .batch = number}, &map);
-    if (code != COMMAND_OK || answer_count (map, "batches") == 0)
+    if (code != COMMAND_OK || answer_count (map, FIELD_BATCHES) == 0)
         return code == COMMAND_INPUT ? COMMAND_OK : code;
-    stint_bytes_t batch = answer_first (map, "batches");
-    if (answer_number (batch, "complete") > 0)
+    stint_bytes_t batch = answer_first (map, FIELD_BATCHES);
+    if (answer_number (batch, FIELD_COMPLETE) > 0)
         waits->failed |= known_batch_failed (batch) > 0;
     else if (!self->settings || !s_is_exported (self, batch))
         waits->absent = true;
@@ -140,10 +140,10 @@ s_handle (export_waiting_t *self, uint64_t task)
     self->row.size = 0;
     stint_write_raw (&self->row, row);
     row = stint_writer_bytes (&self->row);
-    if (answer_number (row, "waiting") > 0) {
-        code = s_look_at_all (self, row, "after", s_look_at_task, &waits);
+    if (answer_number (row, FIELD_WAITING) > 0) {
+        code = s_look_at_all (self, row, FIELD_AFTER, s_look_at_task, &waits);
         if (code == COMMAND_OK)
-            code = s_look_at_all (self, row, "after_batches", s_look_at_batch, &waits);
+            code = s_look_at_all (self, row, FIELD_AFTER_BATCHES, s_look_at_batch, &waits);
     }
     if (code != COMMAND_OK)
         return code;
@@ -152,7 +152,7 @@ s_handle (export_waiting_t *self, uint64_t task)
         return COMMAND_OK;
     }
     char when [16];
-    answer_text (row, "when", when, sizeof when);
+    answer_text (row, FIELD_WHEN, when, sizeof when);
     if (waits.failed && strcmp (when, "success") == 0)
         return COMMAND_OK;  //  The broker is about to cancel it
     bool any = waits.failed && strcmp (when, "failure") == 0;

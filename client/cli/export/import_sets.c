@@ -124,8 +124,8 @@ s_begin (import_t *self)
     stint_batch_progress (self->batch, &progress);
     int code =
         progress.pushed > 0 ? known_batch_number (self->call, number, &batch) : COMMAND_OK;
-    bool sealed =
-        progress.pushed > 0 && code == COMMAND_OK && answer_number (batch, "sealed") > 0;
+    bool sealed = progress.pushed > 0 && code == COMMAND_OK
+                  && answer_number (batch, FIELD_SEALED) > 0;
     set->resume = map_resume_new (self->call->client, number, progress.pushed, sealed);
     return code;
 }
@@ -270,15 +270,15 @@ import_find (import_t *self, import_set_t *set, uint64_t place, uint64_t *task)
                                &map);
         if (code != COMMAND_OK)
             return code == COMMAND_INPUT ? COMMAND_OK : code;
-        if (answer_count (map, "tasks") == 0) {
-            if (answer_number (map, "after") >= answer_number (map, "last"))
+        if (answer_count (map, FIELD_TASKS) == 0) {
+            if (answer_number (map, FIELD_AFTER) >= answer_number (map, FIELD_LAST))
                 return COMMAND_OK;
-            least = answer_number (map, "after") + 1;
+            least = answer_number (map, FIELD_AFTER) + 1;
             continue;
         }
-        stint_bytes_t row = answer_first (map, "tasks");
-        uint64_t number = answer_number (row, "number");
-        uint64_t found = answer_number (row, "task");
+        stint_bytes_t row = answer_first (map, FIELD_TASKS);
+        uint64_t number = answer_number (row, FIELD_NUMBER);
+        uint64_t found = answer_number (row, FIELD_TASK);
         if (number > place)
             return COMMAND_OK;
         set->near_place = number;

@@ -164,7 +164,7 @@ s_tell (command_call_t *call, uint64_t number, uint64_t tasks, bool *sealed)
                         "batch %s/%s continues: it has %" PRIu64 " tasks, of which %" PRIu64
                         " have ended",
                         call->words [0], options->batch, tasks, known_batch_ended (batch));
-    *sealed = code == COMMAND_OK && answer_number (batch, "sealed") > 0;
+    *sealed = code == COMMAND_OK && answer_number (batch, FIELD_SEALED) > 0;
     return code;
 }
 
@@ -178,7 +178,7 @@ s_check_sealed (command_call_t *call, uint64_t number)
     stint_bytes_t batch;
     char hint [HINT_SIZE];
     int code = known_batch_number (call, number, &batch);
-    if (code == COMMAND_OK && answer_number (batch, "sealed") > 0)
+    if (code == COMMAND_OK && answer_number (batch, FIELD_SEALED) > 0)
         return command_fail (COMMAND_INPUT, s_anew (call, "use another name, or ", hint),
                              "batch \"%s\" is sealed: it accepts no more tasks",
                              options->batch);
@@ -205,7 +205,7 @@ s_had (command_call_t *call)
         .what = "batches", .group = call->words [0], .name = options->batch};
     if (stint_client_query (call->client, &query, &map) != STINT_OK)
         return 0;
-    return answer_number (answer_first (map, "batches"), "pushed");
+    return answer_number (answer_first (map, FIELD_BATCHES), FIELD_PUSHED);
 }
 
 int

@@ -74,7 +74,7 @@ map_claim_name (stint_bytes_t batch, char run [MAP_CLAIM_SIZE])
 {
     char word [BATCH_WORD_SIZE];
     snprintf (run, MAP_CLAIM_SIZE, "%s %" PRIu64, known_batch_word (batch, word),
-              answer_number (batch, "batch"));
+              answer_number (batch, FIELD_BATCH));
     return run;
 }
 

@@ -54,15 +54,15 @@ s_ask (stint_client_t *client, uint64_t task, s_run_t *run)
     if (stint_client_query (client, &query, &map) != STINT_OK)
         return false;
     clock_gettime (CLOCK_REALTIME, &now);
-    stint_bytes_t attempts = answer_elements (map, "past");
+    stint_bytes_t attempts = answer_elements (map, FIELD_PAST);
     if (!answer_next (&attempts, &last))
         return false;
     while (attempts.size > 0)
         last = answer_take (&attempts);
-    answer_text (last, "worker", run->worker, sizeof run->worker);
+    answer_text (last, FIELD_WORKER, run->worker, sizeof run->worker);
     run->start = (double) now.tv_sec + (double) now.tv_nsec / 1e9
-                 - (double) answer_number (last, "began") / 1000;
-    run->ran = (double) answer_number (last, "ran") / 1000;
+                 - (double) answer_number (last, FIELD_BEGAN) / 1000;
+    run->ran = (double) answer_number (last, FIELD_RAN) / 1000;
     return true;
 }
 

@@ -88,13 +88,14 @@ s_find_delayed (map_t *self)
     uint64_t failed = 0;
     if (stint_client_query (self->call->client, &query, &map) != STINT_OK)
         return false;
-    stint_bytes_t tasks = answer_elements (map, "tasks");
+    stint_bytes_t tasks = answer_elements (map, FIELD_TASKS);
     for (stint_bytes_t task; answer_next (&tasks, &task);) {
-        uint64_t until = answer_number (task, "until");
-        if (answer_is (task, "waits", "message") || answer_is (task, "waits", "children"))
+        uint64_t until = answer_number (task, FIELD_UNTIL);
+        if (answer_is (task, FIELD_WAITS, "message")
+            || answer_is (task, FIELD_WAITS, "children"))
             continue;  //  Nobody knows when it starts
         soonest = until < soonest ? until : soonest;
-        failed += answer_number (task, "failures") > 0;
+        failed += answer_number (task, FIELD_FAILURES) > 0;
     }
     if (soonest == UINT64_MAX)
         return false;
@@ -114,9 +115,9 @@ s_find_gate (map_t *self)
     stint_query_t query = {.what = "explain", .group = self->group};
     stint_bytes_t map;
     if (stint_client_query (self->call->client, &query, &map) != STINT_OK
-        || answer_count (map, "gates") == 0)
+        || answer_count (map, FIELD_GATES) == 0)
         return;
-    answer_text (answer_first (map, "gates"), "text", text, sizeof text);
+    answer_text (answer_first (map, FIELD_GATES), FIELD_TEXT, text, sizeof text);
     text_first_line (stint_bytes_of (text), sizeof self->note - 1, self->note,
                      sizeof self->note);
 }
@@ -131,7 +132,7 @@ s_find_wait (map_t *self)
     if (self->pushed == self->ended
         || known_batch_number (self->call, stint_batch_number (self->batch), &batch)
                != COMMAND_OK
-        || answer_number (batch, "running") > 0)
+        || answer_number (batch, FIELD_RUNNING) > 0)
         return;
     if (!s_find_delayed (self))
         s_find_gate (self);

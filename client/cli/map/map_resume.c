@@ -90,14 +90,14 @@ s_ask_sums (map_resume_t *self)
     stint_status_t status = stint_client_query (self->client, &query, &map);
     if (status != STINT_OK)
         return status;
-    stint_reader_t reader = stint_reader_of (answer_value (map, "sums"));
+    stint_reader_t reader = stint_reader_of (answer_value (map, FIELD_SUMS));
     stint_bytes_t sums = stint_read_bytes (&reader);
     self->sums.size = 0;
     stint_write_raw (&self->sums, sums);
-    self->sums_first = answer_number (map, "number");
+    self->sums_first = answer_number (map, FIELD_NUMBER);
     self->sums_count = sums.size / SUM_SIZE;
-    self->sums_after = answer_number (map, "after");
-    bool more = self->sums_after < answer_number (map, "last");
+    self->sums_after = answer_number (map, FIELD_AFTER);
+    bool more = self->sums_after < answer_number (map, FIELD_LAST);
     return self->sums_count > 0 || more ? STINT_OK : STINT_ERR_NOT_FOUND;
 }
 

@@ -447,11 +447,12 @@ map_split_say_missing (command_call_t *call)
     stint_bytes_t map;
     if (stint_client_query (call->client, &query, &map) != STINT_OK)
         return false;
-    stint_bytes_t gates = answer_elements (map, "gates");
+    stint_bytes_t gates = answer_elements (map, FIELD_GATES);
     for (stint_bytes_t gate; answer_next (&gates, &gate);) {
         char needs [STINT_NEED_TEXT_MAX + 1];
-        answer_text (gate, "needs", needs, sizeof needs);
-        if (!answer_is (gate, "gate", "needs") || answer_number (gate, "workers") > 0
+        answer_text (gate, FIELD_NEEDS, needs, sizeof needs);
+        if (!answer_is (gate, FIELD_GATE, "needs")
+            || answer_number (gate, FIELD_WORKERS) > 0
             || !stint_need_names (stint_bytes_of (needs), STINT_NEED_PIECES))
             continue;
         command_notice (call,

@@ -106,7 +106,7 @@ s_check_sealed (reduce_t *self)
     stint_bytes_t batch;
     uint64_t number = stint_batch_number (self->batch);
     if (known_batch_number (self->call, number, &batch) != COMMAND_OK
-        || answer_number (batch, "sealed") == 0)
+        || answer_number (batch, FIELD_SEALED) == 0)
         return COMMAND_OK;
     return reduce_fail_batch (self, "has ended, but a part of its results was deleted");
 }

@@ -55,7 +55,7 @@ s_is_taken (reduce_t *self)
     return self->options->batch
            && known_batch_number (self->call, stint_batch_number (self->batch), &batch)
                   == COMMAND_OK
-           && answer_number (batch, "pushed") > self->before + self->pushed_count;
+           && answer_number (batch, FIELD_PUSHED) > self->before + self->pushed_count;
 }
 
 //  Ends the run because a task was cancelled. A command that takes over the batch cancels

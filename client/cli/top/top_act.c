@@ -193,9 +193,9 @@ s_change_tasks (const top_act_t *act, stint_client_t *client, uint64_t *count)
     selection.batch = act->number;
     selection.state = act->number ? 0 : STINT_DEAD;
     stint_status_t status = stint_client_query (client, &query, &map);
-    return status == STINT_OK
-               ? change_all (client, change, selection, answer_number (map, "last"), count)
-               : status;
+    return status == STINT_OK ? change_all (client, change, selection,
+                                            answer_number (map, FIELD_LAST), count)
+                              : status;
 }
 
 static stint_status_t

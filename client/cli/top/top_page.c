@@ -83,14 +83,14 @@ s_add_gates (s_page_t *self, const char *group)
     stint_bytes_t map;
     if (!s_ask (self, &(stint_query_t){.what = "explain", .group = group}, 0, &map))
         return;
-    uint32_t count = answer_count (map, "gates");
-    stint_bytes_t gates = answer_elements (map, "gates");
+    uint32_t count = answer_count (map, FIELD_GATES);
+    stint_bytes_t gates = answer_elements (map, FIELD_GATES);
     if (count == 0)
         s_add (self, "nothing prevents its tasks from starting");
     for (uint32_t at = 0; at < count; at++) {
         char text [1040];
         char line [1040];
-        answer_text (answer_take (&gates), "text", text, sizeof text);
+        answer_text (answer_take (&gates), FIELD_TEXT, text, sizeof text);
         s_add (self, "%s",
                text_first_line (stint_bytes_of (text), 1000, line, sizeof line));
     }
@@ -102,8 +102,8 @@ s_add_failures (s_page_t *self, const char *group)
     stint_bytes_t map;
     if (!s_ask (self, &(stint_query_t){.what = "failures", .group = group}, 0, &map))
         return;
-    uint32_t count = answer_count (map, "failures");
-    stint_bytes_t failures = answer_elements (map, "failures");
+    uint32_t count = answer_count (map, FIELD_FAILURES);
+    stint_bytes_t failures = answer_elements (map, FIELD_FAILURES);
     if (count > 0)
         s_add (self, "\nDEAD      LAST    REASON");
     for (uint32_t at = 0; at < count && at < REASONS_SHOWN; at++) {
@@ -111,10 +111,11 @@ s_add_failures (s_page_t *self, const char *group)
         char line [280];
         char span [TEXT_NUMBER_SIZE];
         stint_bytes_t failure = answer_take (&failures);
-        answer_text (failure, "reason", reason, sizeof reason);
+        answer_text (failure, FIELD_REASON, reason, sizeof reason);
         text_first_line (stint_bytes_of (reason), 250, line, sizeof line);
-        text_span ((int64_t) answer_number (failure, "last"), span);
-        s_add (self, "%-8" PRIu64 "  %s  %s", answer_number (failure, "count"), span, line);
+        text_span ((int64_t) answer_number (failure, FIELD_LAST), span);
+        s_add (self, "%-8" PRIu64 "  %s  %s", answer_number (failure, FIELD_COUNT), span,
+               line);
     }
 }
 
@@ -129,19 +130,19 @@ s_add_tasks (s_page_t *self, stint_query_t query, uint64_t worker)
     query.state = STINT_RUNNING;
     if (!s_ask (self, &query, worker, &map))
         return;
-    uint32_t count = answer_count (map, "tasks");
-    stint_bytes_t tasks = answer_elements (map, "tasks");
+    uint32_t count = answer_count (map, FIELD_TASKS);
+    stint_bytes_t tasks = answer_elements (map, FIELD_TASKS);
     s_add (self, "%s", count > 0 ? "\nRUNNING TASKS" : "\nno running tasks");
     for (uint32_t at = 0; at < count; at++) {
         char text [200];
         char note [200];
         char span [TEXT_NUMBER_SIZE];
         stint_bytes_t task = answer_take (&tasks);
-        answer_text (task, worker ? "group" : "worker", text, sizeof text);
-        answer_text (task, "note", note, sizeof note);
+        answer_text (task, worker ? FIELD_GROUP : FIELD_WORKER, text, sizeof text);
+        answer_text (task, FIELD_NOTE, note, sizeof note);
         s_add (self, "%" PRIu64 "  %s  attempt %" PRIu64 ", pushed %s ago%s%s",
-               answer_number (task, "task"), text, answer_number (task, "attempts"),
-               text_span ((int64_t) answer_number (task, "pushed"), span),
+               answer_number (task, FIELD_TASK), text, answer_number (task, FIELD_ATTEMPTS),
+               text_span ((int64_t) answer_number (task, FIELD_PUSHED), span),
                *note ? ", " : "", note);
     }
 }
@@ -240,17 +241,18 @@ s_add_task (top_row_t *row, stint_client_t *client)
     stint_bytes_t map;
     stint_query_t query = {.what = "tasks", .limit = 1, .state = STINT_RUNNING};
     if (stint_client_query_tasks (client, &query, row->number, NULL, &map) != STINT_OK
-        || answer_count (map, "tasks") == 0)
+        || answer_count (map, FIELD_TASKS) == 0)
         return;
-    stint_bytes_t task = answer_first (map, "tasks");
-    answer_text (task, "note", text, sizeof text);
-    if (answer_has_number (task, "progress"))
+    stint_bytes_t task = answer_first (map, FIELD_TASKS);
+    answer_text (task, FIELD_NOTE, text, sizeof text);
+    if (answer_has_number (task, FIELD_PROGRESS))
         snprintf (percent, sizeof percent, " %" PRIu64 " %%",
-                  answer_number (task, "progress") / 10 % 1000);
+                  answer_number (task, FIELD_PROGRESS) / 10 % 1000);
     memcpy (note, row->note, sizeof note);
     snprintf (row->note, sizeof row->note, "%" PRIu64 " %s%s%s%.100s; %.100s",
-              answer_number (task, "task"),
-              answer_text (task, "group", group, sizeof group), percent, *text ? ", " : "",
+              answer_number (task, FIELD_TASK),
+              answer_text (task, FIELD_GROUP, group, sizeof group), percent,
+              *text ? ", " : "",
               text_first_line (stint_bytes_of (text), 60, word, sizeof word), note);
 }
 

@@ -20,7 +20,7 @@ static void
 s_describe_group (top_row_t *row, stint_bytes_t group)
 {
     char stop [STOPPED_SIZE];
-    answer_text (group, "group", row->name, sizeof row->name);
+    answer_text (group, FIELD_GROUP, row->name, sizeof row->name);
     text_first_line (stint_bytes_of (stopped_text (group, stop)), sizeof row->note,
                      row->note, sizeof row->note);
 }
@@ -32,11 +32,11 @@ s_describe_worker (top_row_t *row, stint_bytes_t worker)
 {
     char name [140];
     size_t size = 0;
-    uint32_t count = answer_count (worker, "groups");
-    stint_bytes_t groups = answer_elements (worker, "groups");
-    answer_text (worker, "name", name, sizeof name);
+    uint32_t count = answer_count (worker, FIELD_GROUPS);
+    stint_bytes_t groups = answer_elements (worker, FIELD_GROUPS);
+    answer_text (worker, FIELD_NAME, name, sizeof name);
     text_first_line (stint_bytes_of (name), sizeof row->name, row->name, sizeof row->name);
-    row->number = answer_number (worker, "worker");
+    row->number = answer_number (worker, FIELD_WORKER);
     row->note [0] = 0;
     for (uint32_t at = 0; at < count && size < sizeof row->note - 120; at++) {
         stint_reader_t reader = stint_reader_of (answer_take (&groups));
@@ -45,12 +45,13 @@ s_describe_worker (top_row_t *row, stint_bytes_t worker)
                                    at > 0 ? " " : "", (int) group.size,
                                    (const char *) group.data);
     }
-    snprintf (row->note + size, sizeof row->note - size, "%s%s%s%s",
-              answer_has_number (worker, "unable_for") ? ", cannot run its program" : "",
-              answer_number (worker, "draining") > 0 ? ", draining" : "",
-              answer_number (worker, "held_back") > 0 ? ", held back: it fails too often"
-                                                      : "",
-              answer_number (worker, "reserved") > 0 ? ", isolating a suspect task" : "");
+    snprintf (
+        row->note + size, sizeof row->note - size, "%s%s%s%s",
+        answer_has_number (worker, FIELD_UNABLE_FOR) ? ", cannot run its program" : "",
+        answer_number (worker, FIELD_DRAINING) > 0 ? ", draining" : "",
+        answer_number (worker, FIELD_HELD_BACK) > 0 ? ", held back: it fails too often"
+                                                    : "",
+        answer_number (worker, FIELD_RESERVED) > 0 ? ", isolating a suspect task" : "");
 }
 
 static void
@@ -59,20 +60,20 @@ s_describe_batch (top_row_t *row, stint_bytes_t batch)
     char group [80];
     char name [80];
     char stop [STOPPED_SIZE];
-    uint64_t pushed = answer_number (batch, "pushed");
-    uint64_t ended = answer_number (batch, "done") + answer_number (batch, "dead")
-                     + answer_number (batch, "cancelled");
+    uint64_t pushed = answer_number (batch, FIELD_PUSHED);
+    uint64_t ended = answer_number (batch, FIELD_DONE) + answer_number (batch, FIELD_DEAD)
+                     + answer_number (batch, FIELD_CANCELLED);
     snprintf (row->name, sizeof row->name, "%s/%s",
-              answer_text (batch, "group", group, sizeof group),
-              answer_text (batch, "name", name, sizeof name));
-    row->number = answer_number (batch, "batch");
+              answer_text (batch, FIELD_GROUP, group, sizeof group),
+              answer_text (batch, FIELD_NAME, name, sizeof name));
+    row->number = answer_number (batch, FIELD_BATCH);
     snprintf (row->note, sizeof row->note, "%u%%%s%.300s",
               pushed > 0 ? (unsigned) (ended * 100 / pushed) : 100,
-              answer_number (batch, "aborted") > 0    ? ", aborted"
-              : answer_number (batch, "complete") > 0 ? ", complete"
-              : answer_number (batch, "paused") > 0   ? ", "
-                                                      : "",
-              answer_number (batch, "complete") > 0 ? "" : stopped_text (batch, stop));
+              answer_number (batch, FIELD_ABORTED) > 0    ? ", aborted"
+              : answer_number (batch, FIELD_COMPLETE) > 0 ? ", complete"
+              : answer_number (batch, FIELD_PAUSED) > 0   ? ", "
+                                                          : "",
+              answer_number (batch, FIELD_COMPLETE) > 0 ? "" : stopped_text (batch, stop));
 }
 
 static const top_column_t s_group_columns [] = {{"READY", "ready", TOP_COUNT, 6, 10},

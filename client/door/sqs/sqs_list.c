@@ -135,11 +135,11 @@ s_on_groups (sqs_call_t *call, const sqs_heard_t *heard)
 {
     char name [SQS_NAME_SIZE];
     list_t *self = call->state;
-    stint_bytes_t groups = answer_elements (heard->fields, "groups"), group;
+    stint_bytes_t groups = answer_elements (heard->fields, FIELD_GROUPS), group;
     if (!sqs_heard_well (heard, &call->fault))
         return;
     while (answer_next (&groups, &group)) {
-        answer_text (group, "group", name, sizeof name);
+        answer_text (group, FIELD_GROUP, name, sizeof name);
         if (strncmp (name, self->prefix, strlen (self->prefix)) != 0
             || strcmp (name, self->token) <= 0)
             continue;

@@ -44,22 +44,24 @@ s_conclude (sqs_call_t *call)
 static void
 s_on_group (sqs_call_t *call, const sqs_heard_t *heard)
 {
-    stint_bytes_t group = answer_find (heard->fields, "groups", "group", call->queue.name);
+    stint_bytes_t group =
+        answer_find (heard->fields, FIELD_GROUPS, FIELD_GROUP, call->queue.name);
     if (heard->status != STINT_ERR_NOT_FOUND)
         sqs_heard_well (heard, &call->fault);
     call->found.grouped = group.size > 0;
-    call->found.counts = (sqs_counts_t){.visible = answer_number (group, "ready")
-                                                   + answer_number (group, "blocked"),
-                                        .hidden = answer_number (group, "running"),
-                                        .delayed = answer_number (group, "delayed"),
-                                        .pushed = answer_number (group, "pushed")};
+    call->found.counts = (sqs_counts_t){.visible = answer_number (group, FIELD_READY)
+                                                   + answer_number (group, FIELD_BLOCKED),
+                                        .hidden = answer_number (group, FIELD_RUNNING),
+                                        .delayed = answer_number (group, FIELD_DELAYED),
+                                        .pushed = answer_number (group, FIELD_PUSHED)};
     s_conclude (call);
 }
 
 static void
 s_on_record (sqs_call_t *call, const sqs_heard_t *heard)
 {
-    stint_bytes_t packed = answer_value (answer_first (heard->fields, "locks"), "value");
+    stint_bytes_t packed =
+        answer_value (answer_first (heard->fields, FIELD_LOCKS), FIELD_VALUE);
     stint_reader_t reader = stint_reader_of (packed);
     stint_bytes_t value = packed.size > 0 ? stint_read_bytes (&reader) : packed;
     if (heard->status != STINT_ERR_NOT_FOUND)

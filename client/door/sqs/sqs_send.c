@@ -177,7 +177,7 @@ s_on_holder (sqs_call_t *call, const sqs_heard_t *heard)
     sent_t *sent = &self->sent [heard->index];
     if (heard->status != STINT_ERR_NOT_FOUND)
         sqs_heard_well (heard, &self->batch.entries [heard->index].fault);
-    if (answer_number (heard->fields, "pushed") > SQS_REPEAT_MS) {
+    if (answer_number (heard->fields, FIELD_PUSHED) > SQS_REPEAT_MS) {
         s_push_one (call, heard->index,
                     stint_format ("%s %" PRIu64, sent->unique, sent->id));
         return;

@@ -40,7 +40,7 @@ s_is_left (sqs_call_t *call, const sqs_heard_t *heard)
     stint_bytes_t task = heard->fields;
     return heard->status != STINT_ERR_NOT_FOUND
            && sqs_heard_well (heard, s_fault (call, heard->index))
-           && answer_is (task, "group", call->queue.name) && !task_view_ended (task);
+           && answer_is (task, FIELD_GROUP, call->queue.name) && !task_view_ended (task);
 }
 
 //  Handles the proxy's answer. If it does not hold the attempt, `late` gets the task.
@@ -93,11 +93,11 @@ static void
 s_on_late_delete (sqs_call_t *call, const sqs_heard_t *heard)
 {
     proxy_attempt_t attempt = s_attempt (call, heard->index);
-    if (answer_is (heard->fields, "state", "cancelled"))
+    if (answer_is (heard->fields, FIELD_STATE, "cancelled"))
         s_confirm_cancel (call, heard->index);
     if (!s_is_left (call, heard))
         return;
-    if (answer_number (heard->fields, "fence") == attempt.fence) {
+    if (answer_number (heard->fields, FIELD_FENCE) == attempt.fence) {
         stint_client_value (sqs_call_request (call, STP_CANCEL), 'i', attempt.id);
         sqs_call_ask (call, s_on_cancel, heard->index);
     }
@@ -130,7 +130,7 @@ s_on_late_hide (sqs_call_t *call, const sqs_heard_t *heard)
     if (!s_is_left (call, heard))
         sqs_fail (fault, SQS_BAD_VALUE, "The message of this ReceiptHandle was deleted.");
     else if (self->hidden_s [heard->index] > 0
-             || !answer_is (heard->fields, "state", "ready"))
+             || !answer_is (heard->fields, FIELD_STATE, "ready"))
         sqs_fail (fault, SQS_NOT_IN_FLIGHT,
                   "The message is not in flight with this handle: its visibility time-out "
                   "has ended, or another door or key has received it.");

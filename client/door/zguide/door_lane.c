@@ -72,7 +72,7 @@ door_lane_ask (stint_client_t *client, const char *group, const char *name,
     if (status == STINT_ERR_NOT_FOUND)
         return STINT_OK;
     if (status == STINT_OK)
-        *number = answer_number (answer_first (answer, "groups"), name);
+        *number = answer_number (answer_first (answer, FIELD_GROUPS), name);
     return status;
 }
 
@@ -144,7 +144,7 @@ static void
 s_find_limits (door_lane_t *self)
 {
     uint64_t most;
-    door_lane_ask (self->client, self->group, "max_tasks", &most);
+    door_lane_ask (self->client, self->group, FIELD_MAX_TASKS, &most);
     self->open_max = most == 0 || most / 2 > OPEN_MAX ? OPEN_MAX
                      : most == 1                      ? 1
                                                       : (uint32_t) (most / 2);

@@ -13,6 +13,7 @@
 #include "common/containers/stint_memory.h"
 #include "common/os/stint_log.h"
 #include "common/os/stint_require.h"
+#include "common/proto/stint_fields.h"
 
 #define ANSWER_MS 1000  //  Longest time for an answer of the broker
 #define LOOK_MS 2000    //  Time between two looks at the broker
@@ -55,7 +56,7 @@ s_answer (door_watch_t *self, door_request_t *request)
     char group [DOOR_NAME_SIZE];
     uint64_t slots;
     door_name_group ((stint_bytes_t){request->body, request->size}, group);
-    stint_status_t status = door_lane_ask (self->client, group, "slots", &slots);
+    stint_status_t status = door_lane_ask (self->client, group, FIELD_SLOTS, &slots);
     if (!door_name_listed (self->groups, group))
         slots = 0;
     s_tell (self, status);

@@ -43,17 +43,17 @@ s_take_failure (alerts_t *self, stint_bytes_t row)
     char tasks [48];
     char span [TEXT_NUMBER_SIZE];
     char word [ALERT_TEXT_SIZE];
-    answer_text (row, "group", group, sizeof group);
-    answer_text (row, "reason", reason, sizeof reason);
-    answer_text (row, "example", example, sizeof example);
+    answer_text (row, FIELD_GROUP, group, sizeof group);
+    answer_text (row, FIELD_REASON, reason, sizeof reason);
+    answer_text (row, FIELD_EXAMPLE, example, sizeof example);
     alert_t *alert = alert_add (self, "dead", ALERT_FAILS, group);
     alert_tell_apart (alert, reason);
     alert_set (&alert->reason, reason);
     alert_set (&alert->example, strcmp (example, reason) == 0 ? "" : example);
-    alert->count = answer_number (row, "count");
-    alert->task = answer_number (row, "task");
-    alert->since_ms = answer_number (row, "first");
-    if (answer_number (row, "last") < GROWS_MS)
+    alert->count = answer_number (row, FIELD_COUNT);
+    alert->task = answer_number (row, FIELD_TASK);
+    alert->since_ms = answer_number (row, FIELD_FIRST);
+    if (answer_number (row, FIELD_LAST) < GROWS_MS)
         alert->growth = alert_growth (alert->count, alert->since_ms);
     bool single = alert->count == 1;
     const char *why = single && *example ? example : reason;
@@ -61,7 +61,7 @@ s_take_failure (alerts_t *self, stint_bytes_t row)
     alert_say (alert, "%s of \"%s\" %s dead: %s (%s%s ago)",
                alert_tasks (alert->count, tasks), group, single ? "is" : "are",
                *why ? why : "no reason was given", single ? "" : "last ",
-               text_span ((int64_t) answer_number (row, "last"), span));
+               text_span ((int64_t) answer_number (row, FIELD_LAST), span));
     if (*alert_quote (reason, word))
         alert_advise (alert, "retry", "stint retry --group %s --reason %s", group, word);
 }

@@ -37,21 +37,21 @@ s_subject (stint_bytes_t gate, const char *group, char subject [ALERT_TEXT_SIZE]
     static const char *const of_task [] = {"put_off", "steps", "waits", "renamed"};
     char name [NAME_SIZE];
     char word [ALERT_TEXT_SIZE];
-    uint64_t task = answer_number (gate, "task");
-    bool sleeps = answer_is (gate, "gate", "sleep");
+    uint64_t task = answer_number (gate, FIELD_TASK);
+    bool sleeps = answer_is (gate, FIELD_GATE, "sleep");
     bool names_task = false;
     for (size_t at = 0; at < sizeof of_task / sizeof of_task [0]; at++)
-        names_task |= answer_is (gate, "gate", of_task [at]);
+        names_task |= answer_is (gate, FIELD_GATE, of_task [at]);
     subject [0] = 0;
-    if (sleeps || answer_is (gate, "gate", "message")) {
-        answer_text (gate, sleeps ? "step" : "message", name, sizeof name);
+    if (sleeps || answer_is (gate, FIELD_GATE, "message")) {
+        answer_text (gate, sleeps ? FIELD_STEP : FIELD_MESSAGE, name, sizeof name);
         snprintf (subject, ALERT_TEXT_SIZE, "%" PRIu64 " %s%.400s", task,
                   sleeps ? "--step " : "", alert_quote (name, word));
     }
-    else if (answer_is (gate, "gate", "children"))
-        answer_text (gate, "group", subject, ALERT_TEXT_SIZE);
+    else if (answer_is (gate, FIELD_GATE, "children"))
+        answer_text (gate, FIELD_GROUP, subject, ALERT_TEXT_SIZE);
     else if (!names_task) {
-        answer_text (gate, "name", name, sizeof name);
+        answer_text (gate, FIELD_NAME, name, sizeof name);
         snprintf (subject, ALERT_TEXT_SIZE, "%s%s%s", group, *name ? "/" : "", name);
     }
     else if (task > 0)
@@ -65,9 +65,9 @@ alert_gate_advice (stint_bytes_t gate, const char *group, char text [ALERT_TEXT_
     char needs [STINT_NEED_TEXT_MAX + 1];
     char subject [ALERT_TEXT_SIZE];
     stint_words_t words = {.size = 0};
-    answer_text (gate, "gate", kind, sizeof kind);
+    answer_text (gate, FIELD_GATE, kind, sizeof kind);
     text [0] = 0;
-    if (*answer_text (gate, "needs", needs, sizeof needs)) {
+    if (*answer_text (gate, FIELD_NEEDS, needs, sizeof needs)) {
         s_advise_offers (needs, group, text);
         return text;
     }

@@ -29,19 +29,19 @@
 static void
 s_stopped (alerts_t *self, stint_bytes_t group, const char *name)
 {
-    bool paused = answer_number (group, "paused") > 0;
-    if (!paused && answer_number (group, "draining") == 0)
+    bool paused = answer_number (group, FIELD_PAUSED) > 0;
+    if (!paused && answer_number (group, FIELD_DRAINING) == 0)
         return;
     char by [NAME_SIZE];
     char reason [280];
     char tasks [48] = "";
-    answer_text (group, "paused_by", by, sizeof by);
-    answer_text (group, "paused_reason", reason, sizeof reason);
+    answer_text (group, FIELD_PAUSED_BY, by, sizeof by);
+    answer_text (group, FIELD_PAUSED_REASON, reason, sizeof reason);
     alert_t *alert = alert_add (self, paused ? "paused" : "draining", ALERT_STOPPED, name);
-    alert->since_ms = answer_number (group, "paused_at");
-    alert->count = paused ? answer_number (group, "ready") : 0;
+    alert->since_ms = answer_number (group, FIELD_PAUSED_AT);
+    alert->count = paused ? answer_number (group, FIELD_READY) : 0;
     alert->growth = alert_growth (alert->count, alert->since_ms);
-    alert->waiters = paused ? answer_number (group, "blocked") : 0;
+    alert->waiters = paused ? answer_number (group, FIELD_BLOCKED) : 0;
     if (alert->count > 0)
         alert_tasks (alert->count, tasks);
     alert_set (&alert->reason, reason);
@@ -64,13 +64,14 @@ s_stopped (alerts_t *self, stint_bytes_t group, const char *name)
 static void
 s_find_limit (stint_bytes_t group, char limit [16])
 {
-    uint64_t most = answer_number (group, "max_tasks");
-    uint64_t held = answer_number (group, "delayed") + answer_number (group, "ready")
-                    + answer_number (group, "blocked") + answer_number (group, "running");
-    bool old = !answer_has_number (group, "refused");
-    answer_text (group, "full_of", limit, 16);
+    uint64_t most = answer_number (group, FIELD_MAX_TASKS);
+    uint64_t held =
+        answer_number (group, FIELD_DELAYED) + answer_number (group, FIELD_READY)
+        + answer_number (group, FIELD_BLOCKED) + answer_number (group, FIELD_RUNNING);
+    bool old = !answer_has_number (group, FIELD_REFUSED);
+    answer_text (group, FIELD_FULL_OF, limit, 16);
     if (most == 0 || held < most) {
-        if (answer_number (group, "full") >= REFUSED_MS)
+        if (answer_number (group, FIELD_FULL) >= REFUSED_MS)
             limit [0] = 0;
     }
     else if (old)
@@ -122,12 +123,13 @@ static void
 s_put_off (alerts_t *self, stint_bytes_t group, const char *name)
 {
     char number [24];
-    uint64_t longest = answer_number (group, "put_off_for");
-    if (answer_number (group, "put_off_over") == 0 || answer_number (group, "paused") > 0)
+    uint64_t longest = answer_number (group, FIELD_PUT_OFF_FOR);
+    if (answer_number (group, FIELD_PUT_OFF_OVER) == 0
+        || answer_number (group, FIELD_PAUSED) > 0)
         return;
     alert_t *alert = alert_add (self, "put_off", ALERT_WAITS, name);
-    alert->count = answer_number (group, "put_off");
-    alert->task = answer_number (group, "put_off_task");
+    alert->count = answer_number (group, FIELD_PUT_OFF);
+    alert->task = answer_number (group, FIELD_PUT_OFF_TASK);
     alert->since_ms = longest;
     stint_words_t words = {.size = 0};
     stint_cause_put_off (&words, alert->count, name, longest);
@@ -147,12 +149,12 @@ s_unanswered (alerts_t *self, stint_bytes_t group, const char *name)
 {
     char tasks [48];
     char span [TEXT_NUMBER_SIZE];
-    if (answer_number (group, "unanswered_over") == 0)
+    if (answer_number (group, FIELD_UNANSWERED_OVER) == 0)
         return;
     alert_t *alert = alert_add (self, "unanswered", ALERT_WAITS, name);
-    alert->count = answer_number (group, "unanswered");
-    alert->task = answer_number (group, "unanswered_task");
-    alert->since_ms = answer_number (group, "unanswered_for");
+    alert->count = answer_number (group, FIELD_UNANSWERED);
+    alert->task = answer_number (group, FIELD_UNANSWERED_TASK);
+    alert->since_ms = answer_number (group, FIELD_UNANSWERED_FOR);
     alert_say (alert, "%s of \"%s\" wait%s for a message without a limit, %sfor %s",
                alert_tasks (alert->count, tasks), name, alert->count == 1 ? "s" : "",
                alert->count == 1 ? "" : "the first one ",
@@ -165,10 +167,10 @@ s_unanswered (alerts_t *self, stint_bytes_t group, const char *name)
 static void
 s_denied (alerts_t *self, stint_bytes_t group, const char *name)
 {
-    if (answer_number (group, "denied_task") == 0)
+    if (answer_number (group, FIELD_DENIED_TASK) == 0)
         return;
     alert_t *alert = alert_add (self, "denied", ALERT_WAITS, name);
-    alert->task = answer_number (group, "denied_task");
+    alert->task = answer_number (group, FIELD_DENIED_TASK);
     alert_say (alert,
                "the program of task %" PRIu64
                " of \"%s\" was refused a step: its key may not serve the group, or not "
@@ -182,10 +184,10 @@ s_denied (alerts_t *self, stint_bytes_t group, const char *name)
 static void
 s_renamed (alerts_t *self, stint_bytes_t group, const char *name)
 {
-    if (answer_number (group, "renamed_task") == 0)
+    if (answer_number (group, FIELD_RENAMED_TASK) == 0)
         return;
     alert_t *alert = alert_add (self, "renamed", ALERT_WAITS, name);
-    alert->task = answer_number (group, "renamed_task");
+    alert->task = answer_number (group, FIELD_RENAMED_TASK);
     alert_say (alert,
                "task %" PRIu64
                " of \"%s\" has not succeeded, and has not used its last step: %s",
@@ -198,8 +200,8 @@ s_renamed (alerts_t *self, stint_bytes_t group, const char *name)
 static uint64_t
 s_in_line (stint_bytes_t group)
 {
-    uint64_t ready = answer_number (group, "ready");
-    uint64_t aside = answer_number (group, "aside");
+    uint64_t ready = answer_number (group, FIELD_READY);
+    uint64_t aside = answer_number (group, FIELD_ASIDE);
     return ready > aside ? ready - aside : 0;
 }
 
@@ -217,14 +219,14 @@ s_late (alerts_t *self, stint_bytes_t group, const char *name, uint64_t oldest)
     alert->count = s_in_line (group);
     alert->since_ms = oldest;
     alert->growth = alert_growth (alert->count, oldest);
-    if (answer_number (group, "running") == 1)
+    if (answer_number (group, FIELD_RUNNING) == 1)
         alert_blame (alert, "slow", name);
     alert_say (alert,
                "%s of \"%s\" wait%s, the first one for %s: %" PRIu64 " of %" PRIu64
                " slots of its workers are in use",
                alert_tasks (alert->count, tasks), name, alert->count == 1 ? "s" : "",
-               text_span ((int64_t) oldest, span), answer_number (group, "running"),
-               answer_number (group, "slots"));
+               text_span ((int64_t) oldest, span), answer_number (group, FIELD_RUNNING),
+               answer_number (group, FIELD_SLOTS));
     alert_advise_against (alert, "", "no_worker", name);
 }
 
@@ -234,19 +236,19 @@ s_late (alerts_t *self, stint_bytes_t group, const char *name, uint64_t oldest)
 static bool
 s_may_lack (stint_bytes_t group)
 {
-    return answer_has_number (group, "unmet")
-               ? answer_number (group, "unmet") > 0
-               : answer_number (group, "running") < answer_number (group, "slots");
+    return answer_has_number (group, FIELD_UNMET)
+               ? answer_number (group, FIELD_UNMET) > 0
+               : answer_number (group, FIELD_RUNNING) < answer_number (group, FIELD_SLOTS);
 }
 
 static void
 s_waiting (alerts_t *self, stint_bytes_t group, const char *name, uint64_t uptime_ms)
 {
     uint64_t ready = s_in_line (group);
-    if (ready == 0 || answer_number (group, "paused") > 0)
+    if (ready == 0 || answer_number (group, FIELD_PAUSED) > 0)
         return;
-    uint64_t oldest = answer_number (group, "oldest");
-    bool served = answer_number (group, "workers") > 0;
+    uint64_t oldest = answer_number (group, FIELD_OLDEST);
+    bool served = answer_number (group, FIELD_WORKERS) > 0;
     uint64_t since = oldest < uptime_ms ? oldest : uptime_ms;
     if (served)
         s_late (self, group, name, oldest);
@@ -257,7 +259,7 @@ s_waiting (alerts_t *self, stint_bytes_t group, const char *name, uint64_t uptim
     alert->count = ready;
     alert->since_ms = since;
     alert->growth = alert_growth (ready, oldest);
-    alert->waiters = answer_number (group, "blocked");
+    alert->waiters = answer_number (group, FIELD_BLOCKED);
     alert_say (alert, "%s of \"%s\" wait%s: %s", alert_tasks (ready, tasks), name,
                ready == 1 ? "s" : "", stint_cause_words (STINT_CAUSE_NO_WORKER));
     alert_advise_against (alert, "", "no_worker", name);
@@ -267,9 +269,9 @@ void
 alert_group (alerts_t *self, stint_bytes_t group, uint64_t uptime_ms)
 {
     char name [NAME_SIZE];
-    answer_text (group, "group", name, sizeof name);
-    if (answer_number (group, "dead") > 0)
-        alert_dead (self, name, answer_number (group, "dead"));
+    answer_text (group, FIELD_GROUP, name, sizeof name);
+    if (answer_number (group, FIELD_DEAD) > 0)
+        alert_dead (self, name, answer_number (group, FIELD_DEAD));
     s_full (self, group, name);
     s_stopped (self, group, name);
     s_waiting (self, group, name, uptime_ms);
@@ -288,10 +290,10 @@ alert_group (alerts_t *self, stint_bytes_t group, uint64_t uptime_ms)
 static stint_bytes_t
 s_find_gate (stint_bytes_t map, const char *name)
 {
-    stint_bytes_t gates = answer_elements (map, "gates");
+    stint_bytes_t gates = answer_elements (map, FIELD_GATES);
     for (stint_bytes_t gate; answer_next (&gates, &gate);) {
         //  Workers that offer what a task needs exist, but are busy
-        if (answer_is (gate, "gate", name) && answer_number (gate, "workers") == 0)
+        if (answer_is (gate, FIELD_GATE, name) && answer_number (gate, FIELD_WORKERS) == 0)
             return gate;
     }
     return (stint_bytes_t){NULL, 0};
@@ -304,11 +306,11 @@ s_take_last (alert_t *alert, stint_bytes_t gate)
 {
     char raw [NAME_SIZE];
     char name [NAME_SIZE];
-    answer_text (gate, "last", raw, sizeof raw);
+    answer_text (gate, FIELD_LAST, raw, sizeof raw);
     text_first_line (stint_bytes_of (raw), sizeof name, name, sizeof name);
     alert_set (&alert->worker, name);
     name [alert_machine (name)] = 0;
-    if (*name && answer_number (gate, "connected") == 0)
+    if (*name && answer_number (gate, FIELD_CONNECTED) == 0)
         alert_blame (alert, "worker_gone", name);
 }
 
@@ -321,14 +323,14 @@ alert_complete (alert_t *alert, stint_bytes_t map)
     char tasks [48];
     char advice [ALERT_TEXT_SIZE];
     stint_bytes_t gate = s_find_gate (map, alert->kind);
-    uint64_t since = answer_number (gate, "since");
+    uint64_t since = answer_number (gate, FIELD_SINCE);
     if (gate.size == 0 || (since > 0 && since < ALERT_WAIT_MS)) {
         alert->severity = ALERT_NONE;
         return;
     }
     if (since > 0 && since < alert->since_ms)
         alert->since_ms = since;
-    answer_text (gate, "text", text, sizeof text);
+    answer_text (gate, FIELD_TEXT, text, sizeof text);
     if (strcmp (alert->kind, "needs") != 0) {
         s_take_last (alert, gate);
         alert_say (alert, "%s of \"%s\" wait%s: %s", alert_tasks (alert->count, tasks),
@@ -373,13 +375,13 @@ s_add_message (alert_t *alert, stint_client_t *client)
         alert->task > 0 ? stint_client_query (client, &query, &map) : STINT_ERR_NOT_FOUND;
     if (status != STINT_OK)
         return status;
-    stint_bytes_t gate = answer_find (map, "gates", "gate", "message");
+    stint_bytes_t gate = answer_find (map, FIELD_GATES, FIELD_GATE, "message");
     if (gate.size == 0)
         return STINT_OK;
     snprintf (text, sizeof text, "%s", alert->text);
     alert_say (alert, "%s: \"%s\" in step \"%s\"", text,
-               answer_text (gate, "message", message, sizeof message),
-               answer_text (gate, "step", step, sizeof step));
+               answer_text (gate, FIELD_MESSAGE, message, sizeof message),
+               answer_text (gate, FIELD_STEP, step, sizeof step));
     alert_advise (alert, "", "%s", alert_gate_advice (gate, alert->subject, text));
     return STINT_OK;
 }

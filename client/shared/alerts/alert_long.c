@@ -21,9 +21,9 @@
 static bool
 s_is_long (stint_bytes_t row, uint64_t ms)
 {
-    return answer_number (row, "usual_count") >= HISTORY && ms >= ALERT_WAIT_MS
-           && ms / TIMES_USUAL > answer_number (row, "usual")
-           && ms / TIMES_MOST > answer_number (row, "usual_most");
+    return answer_number (row, FIELD_USUAL_COUNT) >= HISTORY && ms >= ALERT_WAIT_MS
+           && ms / TIMES_USUAL > answer_number (row, FIELD_USUAL)
+           && ms / TIMES_MOST > answer_number (row, FIELD_USUAL_MOST);
 }
 
 //  Begins the sentence with its end: how long it has lasted, and what is usual.
@@ -33,7 +33,7 @@ s_say_times (alert_t *alert, stint_bytes_t row)
 {
     char span [TEXT_NUMBER_SIZE];
     char usual [TEXT_NUMBER_SIZE];
-    uint64_t ms = answer_number (row, "usual");
+    uint64_t ms = answer_number (row, FIELD_USUAL);
     alert_say (alert, "for %s; typical duration: %s",
                text_span ((int64_t) alert->since_ms, span),
                ms > 0 ? text_span ((int64_t) ms, usual) : "less than 1 ms");
@@ -42,15 +42,15 @@ s_say_times (alert_t *alert, stint_bytes_t row)
 void
 alert_slow (alerts_t *self, stint_bytes_t group, const char *name)
 {
-    uint64_t ran = answer_number (group, "longest_ran");
-    if (answer_number (group, "longest_task") == 0 || !s_is_long (group, ran))
+    uint64_t ran = answer_number (group, FIELD_LONGEST_RAN);
+    if (answer_number (group, FIELD_LONGEST_TASK) == 0 || !s_is_long (group, ran))
         return;
     alert_t *alert = alert_add (self, "slow", ALERT_WAITS, name);
     alert->count = 1;
-    alert->task = answer_number (group, "longest_task");
+    alert->task = answer_number (group, FIELD_LONGEST_TASK);
     alert->since_ms = ran;
-    if (answer_number (group, "oldest") >= ALERT_WAIT_MS)
-        alert->waiters = answer_number (group, "ready");
+    if (answer_number (group, FIELD_OLDEST) >= ALERT_WAIT_MS)
+        alert->waiters = answer_number (group, FIELD_READY);
     s_say_times (alert, group);
     alert_advise (alert, "", "stint show %" PRIu64, alert->task);
 }
@@ -60,13 +60,13 @@ alert_complete_slow (alert_t *alert, stint_bytes_t task)
 {
     char worker [NAME_SIZE];
     char clean [NAME_SIZE];
-    if (!answer_is (task, "state", "running")
-        || (answer_has_number (task, "noted")
-            && answer_number (task, "noted") < PROGRESS_MS)) {
+    if (!answer_is (task, FIELD_STATE, "running")
+        || (answer_has_number (task, FIELD_NOTED)
+            && answer_number (task, FIELD_NOTED) < PROGRESS_MS)) {
         alert->severity = ALERT_NONE;
         return;
     }
-    answer_text (task, "worker", worker, sizeof worker);
+    answer_text (task, FIELD_WORKER, worker, sizeof worker);
     alert_set (&alert->worker, text_first_line (stint_bytes_of (worker), sizeof clean,
                                                 clean, sizeof clean));
     alert_say (alert, "task %" PRIu64 " of \"%s\" may be stuck: worker %s has had it %s",
@@ -77,13 +77,13 @@ void
 alert_lock (alerts_t *self, stint_bytes_t lock)
 {
     char name [NAME_SIZE];
-    uint64_t held = answer_number (lock, "longest");
+    uint64_t held = answer_number (lock, FIELD_LONGEST);
     if (!s_is_long (lock, held))
         return;
     alert_t *alert = alert_add (self, "lock", ALERT_WAITS,
-                                answer_text (lock, "lock", name, sizeof name));
+                                answer_text (lock, FIELD_LOCK, name, sizeof name));
     alert->since_ms = held;
-    alert->waiters = answer_number (lock, "waiting");
+    alert->waiters = answer_number (lock, FIELD_WAITING);
     s_say_times (alert, lock);
 }
 
@@ -95,14 +95,14 @@ alert_complete_lock (alert_t *alert, stint_bytes_t lock)
     char by [NAME_SIZE];
     char word [ALERT_TEXT_SIZE];
     char waiters [64] = "";
-    stint_bytes_t holder = answer_find (lock, "holders", "state", "holds");
-    alert->number = answer_number (holder, "token");
-    if (alert->number == 0 || alert->number == answer_number (lock, "writer")
-        || !s_is_long (lock, answer_number (holder, "since"))) {
+    stint_bytes_t holder = answer_find (lock, FIELD_HOLDERS, FIELD_STATE, "holds");
+    alert->number = answer_number (holder, FIELD_TOKEN);
+    if (alert->number == 0 || alert->number == answer_number (lock, FIELD_WRITER)
+        || !s_is_long (lock, answer_number (holder, FIELD_SINCE))) {
         alert->severity = ALERT_NONE;
         return;
     }
-    answer_text (holder, "by", word, sizeof word);
+    answer_text (holder, FIELD_BY, word, sizeof word);
     text_first_line (stint_bytes_of (word), sizeof by, by, sizeof by);
     alert_set (&alert->reason, *by ? by : "a client");
     if (alert->waiters > 0)
@@ -139,7 +139,7 @@ alerts_examine_long (alerts_t *self, stint_client_t *client)
         else if (slow)
             alert_complete_slow (alert, map);
         else
-            alert_complete_lock (alert, answer_first (map, "locks"));
+            alert_complete_lock (alert, answer_first (map, FIELD_LOCKS));
     }
     return STINT_OK;
 }

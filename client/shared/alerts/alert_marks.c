@@ -27,20 +27,20 @@ s_read_text (stint_bytes_t row, const char *name, char *text, size_t size)
 void
 alerts_take_marks (alerts_t *self, stint_bytes_t answer)
 {
-    stint_bytes_t rows = answer_elements (answer, "marks");
+    stint_bytes_t rows = answer_elements (answer, FIELD_MARKS);
     self->marked = true;
     self->mark_count = 0;
-    self->ahead_ms = (int64_t) answer_number (answer, "now") - stint_clock_ms ();
+    self->ahead_ms = (int64_t) answer_number (answer, FIELD_NOW) - stint_clock_ms ();
     for (stint_bytes_t row; answer_next (&rows, &row);) {
         self->marks = stint_grow (self->marks, self->mark_count, sizeof *self->marks);
         alert_mark_t *mark = &self->marks [self->mark_count++];
-        answer_text (row, "kind", mark->kind, sizeof mark->kind);
-        answer_text (row, "alert", mark->alert, sizeof mark->alert);
-        answer_text (row, "group", mark->group, sizeof mark->group);
-        s_read_text (row, "by", mark->by, sizeof mark->by);
-        s_read_text (row, "text", mark->text, sizeof mark->text);
-        mark->from = (int64_t) answer_number (row, "from");
-        mark->until = (int64_t) answer_number (row, "until");
+        answer_text (row, FIELD_KIND, mark->kind, sizeof mark->kind);
+        answer_text (row, FIELD_ALERT, mark->alert, sizeof mark->alert);
+        answer_text (row, FIELD_GROUP, mark->group, sizeof mark->group);
+        s_read_text (row, FIELD_BY, mark->by, sizeof mark->by);
+        s_read_text (row, FIELD_TEXT, mark->text, sizeof mark->text);
+        mark->from = (int64_t) answer_number (row, FIELD_FROM);
+        mark->until = (int64_t) answer_number (row, FIELD_UNTIL);
     }
 }
 

@@ -35,19 +35,19 @@ s_take_member (alerts_t *self, stint_bytes_t member, uint64_t spare)
 {
     char address [280];
     char span [TEXT_NUMBER_SIZE];
-    uint64_t heard = answer_number (member, "heard");
-    uint64_t behind = answer_number (member, "behind");
+    uint64_t heard = answer_number (member, FIELD_HEARD);
+    uint64_t behind = answer_number (member, FIELD_BEHIND);
     char trouble [280];
-    bool gone = answer_is (member, "role", "gone");
-    bool late = answer_is (member, "role", "catching up");
-    answer_text (member, "trouble", trouble, sizeof trouble);
-    if (answer_is (member, "role", "disk full"))  //  An earlier broker tells no more
+    bool gone = answer_is (member, FIELD_ROLE, "gone");
+    bool late = answer_is (member, FIELD_ROLE, "catching up");
+    answer_text (member, FIELD_TROUBLE, trouble, sizeof trouble);
+    if (answer_is (member, FIELD_ROLE, "disk full"))  //  An earlier broker tells no more
         snprintf (trouble, sizeof trouble, "has a full disk");
-    if (gone   ? answer_has_number (member, "heard") && heard < GONE_MS
+    if (gone   ? answer_has_number (member, FIELD_HEARD) && heard < GONE_MS
         : late ? behind < BEHIND
                : !*trouble)
         return;
-    answer_text (member, "address", address, sizeof address);
+    answer_text (member, FIELD_ADDRESS, address, sizeof address);
     alert_t *alert =
         alert_add (self, "standby", spare == 0 ? ALERT_FAILS : ALERT_WAITS, address);
     alert->since_ms = gone ? heard : 0;
@@ -66,9 +66,9 @@ s_take_member (alerts_t *self, stint_bytes_t member, uint64_t spare)
 static void
 s_take_cluster (alerts_t *self, stint_bytes_t cluster)
 {
-    stint_bytes_t members = answer_elements (cluster, "members");
+    stint_bytes_t members = answer_elements (cluster, FIELD_MEMBERS);
     for (stint_bytes_t member; answer_next (&members, &member);)
-        s_take_member (self, member, answer_number (cluster, "spare"));
+        s_take_member (self, member, answer_number (cluster, FIELD_SPARE));
 }
 
 //  Reports a store that is nearly as large as its setting allows. A large task is refused
@@ -96,19 +96,19 @@ s_take_space (alerts_t *self, stint_bytes_t store)
 {
     char shown [TEXT_NUMBER_SIZE];
     char least [TEXT_NUMBER_SIZE];
-    uint64_t size = answer_number (store, "size");
-    uint64_t used = answer_number (store, "bytes");
-    uint64_t needed = answer_number (store, "needed");
-    uint64_t left = answer_number (store, "free") + (size > used ? size - used : 0);
-    bool full = self->disk || answer_number (store, "full") > 0;
+    uint64_t size = answer_number (store, FIELD_SIZE);
+    uint64_t used = answer_number (store, FIELD_BYTES);
+    uint64_t needed = answer_number (store, FIELD_NEEDED);
+    uint64_t left = answer_number (store, FIELD_FREE) + (size > used ? size - used : 0);
+    bool full = self->disk || answer_number (store, FIELD_FULL) > 0;
     if (!full && (left == 0 || left / SCARCE >= needed)) {
-        s_take_size (self, used, answer_number (store, "bytes_max"));
+        s_take_size (self, used, answer_number (store, FIELD_BYTES_MAX));
         return;
     }
     alert_t *alert = alert_add (self, "disk_full", full ? ALERT_FAILS : ALERT_WAITS, "");
     text_size (left, shown);
     text_size (needed, least);
-    if (answer_number (store, "missing") > 0) {
+    if (answer_number (store, FIELD_MISSING) > 0) {
         alert_say (alert, "%s", stint_cause_words (STINT_CAUSE_STORE_MISSING));
         alert_advise_against (alert, "", "store_missing", "");
     }
@@ -124,7 +124,7 @@ s_take_space (alerts_t *self, stint_bytes_t store)
 void
 alert_store (alerts_t *self, stint_bytes_t store)
 {
-    uint64_t stalled_ms = answer_number (store, "stalled");
+    uint64_t stalled_ms = answer_number (store, FIELD_STALLED);
     if (stalled_ms > 0) {
         alert_t *alert = alert_add (self, "disk_stalled", ALERT_FAILS, "");
         alert->since_ms = stalled_ms;
@@ -136,17 +136,17 @@ alert_store (alerts_t *self, stint_bytes_t store)
 void
 alerts_take_status (alerts_t *self, stint_bytes_t page)
 {
-    uint64_t uptime = answer_number (page, "uptime");
+    uint64_t uptime = answer_number (page, FIELD_UPTIME);
     self->young = uptime < ALERT_SETTLED_MS;
-    self->hides = answer_number (page, "hides") > 0;
-    stint_bytes_t groups = answer_elements (page, "groups");
+    self->hides = answer_number (page, FIELD_HIDES) > 0;
+    stint_bytes_t groups = answer_elements (page, FIELD_GROUPS);
     for (stint_bytes_t group; answer_next (&groups, &group);)
         alert_group (self, group, uptime);
     //  Each page describes the broker. Only the last one counts
-    if (answer_number (page, "after") < answer_number (page, "last"))
+    if (answer_number (page, FIELD_AFTER) < answer_number (page, FIELD_LAST))
         return;
-    s_take_cluster (self, answer_value (page, "cluster"));
-    alert_store (self, answer_value (page, "store"));
+    s_take_cluster (self, answer_value (page, FIELD_CLUSTER));
+    alert_store (self, answer_value (page, FIELD_STORE));
 }
 
 //  ---------------------------------------------------------------------------------

@@ -54,20 +54,20 @@ static void
 s_take_run (alerts_t *self, stint_bytes_t row, const char *name)
 {
     char span [TEXT_NUMBER_SIZE];
-    uint64_t task = answer_number (row, "task");
-    bool dead = answer_is (row, "state", "dead");
+    uint64_t task = answer_number (row, FIELD_TASK);
+    bool dead = answer_is (row, FIELD_STATE, "dead");
     char group [NAME_SIZE];
     alert_t *alert = alert_add (self, "schedule", dead ? ALERT_FAILS : ALERT_WAITS, name);
     alert->count = 1;
     alert->task = task;
-    alert->since_ms = answer_number (row, "ran");
+    alert->since_ms = answer_number (row, FIELD_RAN);
     alert_say (alert,
                "the last task of schedule \"%s\", %" PRIu64 ", is %s; it was pushed "
                "%s ago",
                name, task, dead ? "dead" : "cancelled",
                text_span ((int64_t) alert->since_ms, span));
     alert_advise (alert, "retry", "stint retry %" PRIu64, task);
-    alert_set (&alert->group, answer_text (row, "group", group, sizeof group));
+    alert_set (&alert->group, answer_text (row, FIELD_GROUP, group, sizeof group));
     if (dead)
         s_join_dead (self, alert);
 }
@@ -77,11 +77,12 @@ alert_schedule (alerts_t *self, stint_bytes_t row)
 {
     char name [NAME_SIZE];
     char span [TEXT_NUMBER_SIZE];
-    uint64_t missed = answer_number (row, "missed_at");
-    bool paused = answer_number (row, "paused") > 0;
-    answer_text (row, "schedule", name, sizeof name);
+    uint64_t missed = answer_number (row, FIELD_MISSED_AT);
+    bool paused = answer_number (row, FIELD_PAUSED) > 0;
+    answer_text (row, FIELD_SCHEDULE, name, sizeof name);
     if (!paused
-        && (answer_is (row, "state", "dead") || answer_is (row, "state", "cancelled")))
+        && (answer_is (row, FIELD_STATE, "dead")
+            || answer_is (row, FIELD_STATE, "cancelled")))
         s_take_run (self, row, name);
     else if (paused || missed > 0) {
         alert_t *alert = alert_add (self, paused ? "schedule_paused" : "schedule",
@@ -101,11 +102,11 @@ s_take_paused_batch (alerts_t *self, stint_bytes_t row, const char *word)
 {
     char by [NAME_SIZE];
     char reason [280];
-    answer_text (row, "paused_by", by, sizeof by);
-    answer_text (row, "paused_reason", reason, sizeof reason);
+    answer_text (row, FIELD_PAUSED_BY, by, sizeof by);
+    answer_text (row, FIELD_PAUSED_REASON, reason, sizeof reason);
     alert_t *alert = alert_add (self, "batch_paused", ALERT_STOPPED, word);
-    alert->number = answer_number (row, "batch");
-    alert->since_ms = answer_number (row, "paused_at");
+    alert->number = answer_number (row, FIELD_BATCH);
+    alert->since_ms = answer_number (row, FIELD_PAUSED_AT);
     alert_set (&alert->reason, reason);
     stint_words_t words = {.size = 0};
     stint_cause_stopped (&words, by, alert->since_ms, reason);
@@ -123,9 +124,9 @@ s_take_open_batch (alerts_t *self, stint_bytes_t row, const char *word)
     char tasks [48];
     char span [TEXT_NUMBER_SIZE];
     alert_t *alert = alert_add (self, "batch_open", ALERT_WAITS, word);
-    alert->count = answer_number (row, "waiters");
-    alert->number = answer_number (row, "batch");
-    alert->since_ms = answer_number (row, "quiet");
+    alert->count = answer_number (row, FIELD_WAITERS);
+    alert->number = answer_number (row, FIELD_BATCH);
+    alert->since_ms = answer_number (row, FIELD_QUIET);
     alert_say (
         alert,
         "%s wait%s for the end of batch \"%s\", which is not sealed: for %s, none of "
@@ -169,25 +170,27 @@ alert_batch (alerts_t *self, stint_bytes_t row)
     char word [2 * NAME_SIZE];
     char group [NAME_SIZE];
     char name [NAME_SIZE];
-    uint64_t dead = answer_number (row, "dead");
-    uint64_t cancelled = answer_number (row, "cancelled");
-    uint64_t ended = answer_number (row, "done") + dead + cancelled;
-    snprintf (word, sizeof word, "%s/%s", answer_text (row, "group", group, sizeof group),
-              answer_text (row, "name", name, sizeof name));
-    if (ended < answer_number (row, "pushed"))
-        s_add_waiters (self, group, answer_number (row, "waiters"));
-    if (answer_number (row, "paused") > 0 && ended < answer_number (row, "pushed"))
+    uint64_t dead = answer_number (row, FIELD_DEAD);
+    uint64_t cancelled = answer_number (row, FIELD_CANCELLED);
+    uint64_t ended = answer_number (row, FIELD_DONE) + dead + cancelled;
+    snprintf (word, sizeof word, "%s/%s",
+              answer_text (row, FIELD_GROUP, group, sizeof group),
+              answer_text (row, FIELD_NAME, name, sizeof name));
+    if (ended < answer_number (row, FIELD_PUSHED))
+        s_add_waiters (self, group, answer_number (row, FIELD_WAITERS));
+    if (answer_number (row, FIELD_PAUSED) > 0 && ended < answer_number (row, FIELD_PUSHED))
         s_take_paused_batch (self, row, word);
-    if (answer_number (row, "sealed") == 0 && ended == answer_number (row, "pushed")
-        && answer_number (row, "waiters") > 0 && answer_number (row, "quiet") >= OPEN_MS)
+    if (answer_number (row, FIELD_SEALED) == 0 && ended == answer_number (row, FIELD_PUSHED)
+        && answer_number (row, FIELD_WAITERS) > 0
+        && answer_number (row, FIELD_QUIET) >= OPEN_MS)
         s_take_open_batch (self, row, word);
     //  A batch that allows any number of failures is aborted only by the step that owns it
-    if (answer_number (row, "aborted") == 0 || dead + cancelled == 0
-        || answer_number (row, "max_failures") == UINT32_MAX)
+    if (answer_number (row, FIELD_ABORTED) == 0 || dead + cancelled == 0
+        || answer_number (row, FIELD_MAX_FAILURES) == UINT32_MAX)
         return;
     alert_t *alert = alert_add (self, "batch_aborted", ALERT_FAILS, word);
     alert->count = dead + cancelled;
-    alert->number = answer_number (row, "batch");
+    alert->number = answer_number (row, FIELD_BATCH);
     alert_say (alert,
                "batch \"%s\" was aborted: %" PRIu64 " of its tasks are dead, and %" PRIu64
                " were cancelled",
@@ -214,7 +217,7 @@ s_advise_drain (alert_t *alert, const char *name)
 static void
 s_blame_worker (alerts_t *self, stint_bytes_t row, const char *name)
 {
-    stint_bytes_t groups = answer_elements (row, "groups");
+    stint_bytes_t groups = answer_elements (row, FIELD_GROUPS);
     for (stint_bytes_t packed; answer_next (&groups, &packed);) {
         char group [NAME_SIZE];
         size_t count;
@@ -237,15 +240,15 @@ s_take_unable (alerts_t *self, stint_bytes_t row, const char *name)
 {
     char why [280];
     char span [TEXT_NUMBER_SIZE];
-    uint64_t since = answer_number (row, "unable_for");
-    if (since < ALERT_WAIT_MS || answer_number (row, "draining") > 0)
+    uint64_t since = answer_number (row, FIELD_UNABLE_FOR);
+    if (since < ALERT_WAIT_MS || answer_number (row, FIELD_DRAINING) > 0)
         return;
     alert_t *alert = alert_add (self, "unable", ALERT_WAITS, name);
-    alert->number = answer_number (row, "worker");
+    alert->number = answer_number (row, FIELD_WORKER);
     alert->since_ms = since;
-    alert_set (&alert->reason, answer_text (row, "unable", why, sizeof why));
+    alert_set (&alert->reason, answer_text (row, FIELD_UNABLE, why, sizeof why));
     text_span ((int64_t) since, span);
-    if (answer_number (row, "pool") > 0)
+    if (answer_number (row, FIELD_POOL) > 0)
         alert_say (alert, "pool %s has not been able to start workers for %s%s%s", name,
                    span, *why ? ": " : "", why);
     else
@@ -260,14 +263,14 @@ alert_worker (alerts_t *self, stint_bytes_t row)
 {
     char name [280];
     char span [TEXT_NUMBER_SIZE];
-    uint64_t groups = answer_number (row, "held_back");
-    answer_text (row, "name", name, sizeof name);
+    uint64_t groups = answer_number (row, FIELD_HELD_BACK);
+    answer_text (row, FIELD_NAME, name, sizeof name);
     s_take_unable (self, row, name);
     if (groups == 0)
         return;
-    uint64_t until = answer_number (row, "until");
+    uint64_t until = answer_number (row, FIELD_UNTIL);
     alert_t *alert = alert_add (self, "held_back", ALERT_WAITS, name);
-    alert->number = answer_number (row, "worker");
+    alert->number = answer_number (row, FIELD_WORKER);
     alert_say (alert, "worker %s is %s, in %" PRIu64 " group%s; it is tried again %s%s",
                name, stint_cause_words (STINT_CAUSE_HELD_BACK), groups,
                groups == 1 ? "" : "s", until > 0 ? "in " : "now",

@@ -18,7 +18,7 @@ s_find (stint_client_t *client, const char *group, const char *reason, bool line
                                .limit = line ? 1 : 1000},
                      .reason = line ? reason : NULL};
     for (stint_bytes_t row; pages_row (&pages, &row);) {
-        if (line || answer_is (row, "reason", reason))
+        if (line || answer_is (row, FIELD_REASON, reason))
             return STINT_OK;
     }
     return pages.status == STINT_OK ? STINT_ERR_NOT_FOUND : pages.status;
@@ -43,7 +43,7 @@ failed_change (stint_client_t *client, stint_change_t change,
     if (status == STINT_OK)
         status = stint_client_query (client, &query, &map);
     //  Tasks that are pushed and die from now on are not changed
-    uint64_t last = status == STINT_OK ? answer_number (map, "last") : 0;
+    uint64_t last = status == STINT_OK ? answer_number (map, FIELD_LAST) : 0;
     while (status == STINT_OK && changed.more && next.after < last) {
         status = stint_client_change_failed (client, change, &next, reason, &changed);
         *count += status == STINT_OK ? changed.count : 0;

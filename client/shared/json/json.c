@@ -5,6 +5,7 @@
 
 #include <inttypes.h>
 
+#include "common/proto/stint_fields.h"
 #include "common/proto/stint_pack.h"
 #include "common/text/stint_text.h"
 
@@ -105,7 +106,8 @@ s_find_name (const stint_reader_t *reader, const json_name_t *names, const char 
 static bool
 s_put_long (stint_json_t *json, stint_reader_t *reader)
 {
-    static const char *const longs [] = {"fence", "token", "writer", "worker"};
+    static const char *const longs [] = {FIELD_FENCE, FIELD_TOKEN, FIELD_WRITER,
+                                         FIELD_WORKER};
     stint_reader_t ahead = *reader;
     if (stint_read_type (&ahead) != STINT_TYPE_TEXT)
         return false;
@@ -129,7 +131,7 @@ s_is_meta (const stint_reader_t *reader)
 {
     stint_reader_t ahead = *reader;
     stint_bytes_t key = stint_read_bytes (&ahead);
-    return stint_text_is (key, "meta") && stint_read_type (&ahead) == STINT_TYPE_MAP;
+    return stint_text_is (key, FIELD_META) && stint_read_type (&ahead) == STINT_TYPE_MAP;
 }
 
 static void

@@ -37,7 +37,7 @@ s_begin (stint_json_t *json, stint_bytes_t row, const char *name, const char *va
 {
     char text [80];
     stint_json_object (json, NULL);
-    stint_json_text (json, "group", answer_text (row, "group", text, sizeof text));
+    stint_json_text (json, "group", answer_text (row, FIELD_GROUP, text, sizeof text));
     if (value)
         stint_json_text (json, name, value);
     stint_json_object (json, "settings");
@@ -82,17 +82,17 @@ settings_line_write_batch (FILE *file, stint_bytes_t row)
 {
     char name [80];
     stint_json_t json = {.file = file};
-    s_begin (&json, row, "batch", answer_text (row, "name", name, sizeof name));
-    stint_json_number (&json, "number", answer_number (row, "batch"));
-    if (answer_number (row, "max_failures") != UINT32_MAX)
-        stint_json_number (&json, "max_failures", answer_number (row, "max_failures"));
-    s_write_text (&json, row, "labels");
-    if (answer_number (row, "sealed") > 0)
+    s_begin (&json, row, "batch", answer_text (row, FIELD_NAME, name, sizeof name));
+    stint_json_number (&json, "number", answer_number (row, FIELD_BATCH));
+    if (answer_number (row, FIELD_MAX_FAILURES) != UINT32_MAX)
+        stint_json_number (&json, "max_failures", answer_number (row, FIELD_MAX_FAILURES));
+    s_write_text (&json, row, FIELD_LABELS);
+    if (answer_number (row, FIELD_SEALED) > 0)
         stint_json_boolean (&json, "sealed", true);
-    if (answer_number (row, "paused") > 0)
+    if (answer_number (row, FIELD_PAUSED) > 0)
         stint_json_boolean (&json, "paused", true);
-    s_write_text (&json, row, "paused_by");
-    s_write_text (&json, row, "paused_reason");
+    s_write_text (&json, row, FIELD_PAUSED_BY);
+    s_write_text (&json, row, FIELD_PAUSED_REASON);
     stint_json_object_end (&json);
     stint_json_end_line (&json);
 }
@@ -102,14 +102,14 @@ settings_line_write_schedule (stint_json_t *json, stint_bytes_t row, bool paused
 {
     char line [160];
     stint_json_object (json, "settings");
-    stint_json_text (json, "line", answer_text (row, "line", line, sizeof line));
-    s_write_text (json, row, "zone");
-    s_write_text (json, row, "missed");
-    s_write_text (json, row, "by");
+    stint_json_text (json, "line", answer_text (row, FIELD_LINE, line, sizeof line));
+    s_write_text (json, row, FIELD_ZONE);
+    s_write_text (json, row, FIELD_MISSED);
+    s_write_text (json, row, FIELD_BY);
     if (paused)
         stint_json_boolean (json, "paused", true);
     else
-        stint_json_number (json, "next_at", answer_number (row, "next_at"));
+        stint_json_number (json, "next_at", answer_number (row, FIELD_NEXT_AT));
     stint_json_object_end (json);
 }
 

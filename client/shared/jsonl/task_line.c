@@ -52,9 +52,9 @@ s_left (stint_bytes_t row, size_t index)
 {
     size_t offset = s_terms [index].offset;
     uint64_t number = answer_number (row, s_terms [index].name);
-    uint64_t passed = answer_number (row, "pushed");
+    uint64_t passed = answer_number (row, FIELD_PUSHED);
     if (offset == offsetof (stint_terms_t, delay))
-        return answer_number (row, "until");
+        return answer_number (row, FIELD_UNTIL);
     if (number == 0
         || (offset != offsetof (stint_terms_t, expires)
             && offset != offsetof (stint_terms_t, deadline)))
@@ -98,7 +98,7 @@ s_write_waits (stint_json_t *json, const stint_terms_t *waits)
 static void
 s_write_meta (stint_json_t *json, stint_bytes_t row)
 {
-    stint_bytes_t meta = answer_value (row, "meta");
+    stint_bytes_t meta = answer_value (row, FIELD_META);
     if (meta.size == 0)
         return;
     json_packed (json, "meta", meta, NULL);
@@ -110,9 +110,9 @@ task_line_write (FILE *file, stint_bytes_t row, stint_bytes_t payload, const cha
 {
     char text [80];
     stint_json_t json = stint_json_begin (file);
-    stint_json_text (&json, "group", answer_text (row, "group", text, sizeof text));
-    stint_json_number (&json, "task", answer_number (row, "task"));
-    stint_json_text (&json, "state", answer_text (row, "state", text, sizeof text));
+    stint_json_text (&json, "group", answer_text (row, FIELD_GROUP, text, sizeof text));
+    stint_json_number (&json, "task", answer_number (row, FIELD_TASK));
+    stint_json_text (&json, "state", answer_text (row, FIELD_STATE, text, sizeof text));
     json_body (&json, "payload", payload);
     if (*batch)
         stint_json_text (&json, "batch", batch);
@@ -128,11 +128,12 @@ void
 task_line_write_schedule (FILE *file, stint_bytes_t row, bool paused)
 {
     char text [80];
-    stint_bytes_t push = answer_value (row, "push");
-    stint_reader_t reader = stint_reader_of (answer_value (push, "payload"));
+    stint_bytes_t push = answer_value (row, FIELD_PUSH);
+    stint_reader_t reader = stint_reader_of (answer_value (push, FIELD_PAYLOAD));
     stint_json_t json = stint_json_begin (file);
-    stint_json_text (&json, "group", answer_text (row, "group", text, sizeof text));
-    stint_json_text (&json, "schedule", answer_text (row, "schedule", text, sizeof text));
+    stint_json_text (&json, "group", answer_text (row, FIELD_GROUP, text, sizeof text));
+    stint_json_text (&json, "schedule",
+                     answer_text (row, FIELD_SCHEDULE, text, sizeof text));
     json_body (&json, "payload", stint_read_bytes (&reader));
     for (size_t index = 0; index < TERMS; index++)
         s_write_term (&json, push, index);

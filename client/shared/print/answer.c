@@ -47,8 +47,8 @@ bool
 answer_continues (stint_bytes_t map, uint64_t *after)
 {
     uint64_t begun = *after;
-    *after = answer_number (map, "after");
-    return *after > begun && *after < answer_number (map, "last");
+    *after = answer_number (map, FIELD_AFTER);
+    return *after > begun && *after < answer_number (map, FIELD_LAST);
 }
 
 char *

@@ -4,11 +4,13 @@
 //  An answer of the broker is a msgpack map that was checked as a whole when its message
 //  was decoded: see stint_wire.h. Missing values and values of another type count as 0 or
 //  empty, because a newer or older broker may send other values. Each function searches the
-//  map from its beginning, because answers are small.
+//  map from its beginning, because answers are small. Names are the constants of
+//  stint_fields.h.
 
 #ifndef CLIENT_ANSWER_H
 #define CLIENT_ANSWER_H
 
+#include "common/proto/stint_fields.h"
 #include "common/stint.h"
 
 //  Returns the packed value with this name, or no bytes if it does not exist.

@@ -12,17 +12,17 @@
 char *
 stopped_text (stint_bytes_t group, char *text)
 {
-    bool paused = answer_number (group, "paused") > 0;
-    bool draining = answer_number (group, "draining") > 0;
+    bool paused = answer_number (group, FIELD_PAUSED) > 0;
+    bool draining = answer_number (group, FIELD_DRAINING) > 0;
     char value [280];
     char by [80];
     char reason [280];
     text [0] = 0;
     if (!paused && !draining)
         return text;
-    answer_text (group, "paused_by", value, sizeof value);
+    answer_text (group, FIELD_PAUSED_BY, value, sizeof value);
     text_first_line (stint_bytes_of (value), 64, by, sizeof by);
-    answer_text (group, "paused_reason", value, sizeof value);
+    answer_text (group, FIELD_PAUSED_REASON, value, sizeof value);
     text_first_line (stint_bytes_of (value), 256, reason, sizeof reason);
     stint_words_t words = {.size = 0};
     stint_words_add (&words, paused ? "paused" : "");

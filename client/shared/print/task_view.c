@@ -14,14 +14,14 @@
 bool
 task_view_has_payload (stint_bytes_t task)
 {
-    return !answer_is (task, "state", "done");
+    return !answer_is (task, FIELD_STATE, "done");
 }
 
 bool
 task_view_ended (stint_bytes_t task)
 {
-    return answer_is (task, "state", "done") || answer_is (task, "state", "dead")
-           || answer_is (task, "state", "cancelled");
+    return answer_is (task, FIELD_STATE, "done") || answer_is (task, FIELD_STATE, "dead")
+           || answer_is (task, FIELD_STATE, "cancelled");
 }
 
 #define NUMBER(name, bit, unit, ...) {#name, STINT_JSON_##unit (name)},
@@ -33,16 +33,16 @@ task_view_put_json (FILE *file, stint_bytes_t task, stint_bytes_t error,
 {
     //  The first element makes json_entries omit the payload size. For tasks that have
     //  a payload, begin at the second element
-    static const json_name_t names [] = {{"payload", NULL},
-                                         {"pushed", "pushed_ms"},
-                                         {"ended", "ended_ms"},
-                                         {"until", "until_ms"},
-                                         {"prefers_until", "prefers_until_ms"},
-                                         {"noted", "noted_ms"},
-                                         {"began", "began_ms"},
-                                         {"ran", "ran_ms"},
-                                         {"usual", "usual_ms"},
-                                         {"recorded", "recorded_ms"},
+    static const json_name_t names [] = {{FIELD_PAYLOAD, NULL},
+                                         {FIELD_PUSHED, "pushed_ms"},
+                                         {FIELD_ENDED, "ended_ms"},
+                                         {FIELD_UNTIL, "until_ms"},
+                                         {FIELD_PREFERS_UNTIL, "prefers_until_ms"},
+                                         {FIELD_NOTED, "noted_ms"},
+                                         {FIELD_BEGAN, "began_ms"},
+                                         {FIELD_RAN, "ran_ms"},
+                                         {FIELD_USUAL, "usual_ms"},
+                                         {FIELD_RECORDED, "recorded_ms"},
                                          STINT_TASK_OPTIONS (NUMBER, NO_ROW, NO_ROW)  //
                                          {NULL, NULL}};
     stint_json_t json = stint_json_begin (file);
@@ -61,23 +61,23 @@ task_view_put_json (FILE *file, stint_bytes_t task, stint_bytes_t error,
 void
 task_view_put_batch (stint_json_t *json, stint_bytes_t batch)
 {
-    static const json_name_t names [] = {{"max_failures", NULL},
-                                         {"opened", "opened_ms"},
-                                         {"quiet", "quiet_ms"},
-                                         {"paused_at", "paused_at_ms"},
+    static const json_name_t names [] = {{FIELD_MAX_FAILURES, NULL},
+                                         {FIELD_OPENED, "opened_ms"},
+                                         {FIELD_QUIET, "quiet_ms"},
+                                         {FIELD_PAUSED_AT, "paused_at_ms"},
                                          {NULL, NULL}};
-    bool limited = answer_number (batch, "max_failures") != TASK_VIEW_UNLIMITED;
+    bool limited = answer_number (batch, FIELD_MAX_FAILURES) != TASK_VIEW_UNLIMITED;
     json_entries (json, batch, limited ? names + 1 : names);
 }
 
 const json_name_t task_view_schedule_names [] = {
-    {"push", NULL}, {"next", "next_ms"}, {"ran", "ran_ms"}, {NULL, NULL}};
+    {FIELD_PUSH, NULL}, {FIELD_NEXT, "next_ms"}, {FIELD_RAN, "ran_ms"}, {NULL, NULL}};
 
 char *
 task_view_percent (stint_bytes_t task, char *line)
 {
-    uint64_t thousandths = answer_number (task, "progress");
-    if (!answer_has_number (task, "progress"))
+    uint64_t thousandths = answer_number (task, FIELD_PROGRESS);
+    if (!answer_has_number (task, FIELD_PROGRESS))
         snprintf (line, TEXT_NUMBER_SIZE, "-");
     else if (thousandths % 10)
         snprintf (line, TEXT_NUMBER_SIZE, "%" PRIu64 ".%" PRIu64 " %%", thousandths / 10,

@@ -19,11 +19,11 @@
 static const struct {
     const char *name, *noun, *nouns, *verb;
 } s_counts [TIMELINE_COUNTS] = {
-    {"done", "task", "tasks", "done"},
-    {"dead", "task", "tasks", "dead"},
-    {"retried", "attempt", "attempts", "failed and repeated"},
-    {"lost", "attempt", "attempts", "lost"},
-    {"refused", "push", "pushes", "refused"},
+    {FIELD_DONE, "task", "tasks", "done"},
+    {FIELD_DEAD, "task", "tasks", "dead"},
+    {FIELD_RETRIED, "attempt", "attempts", "failed and repeated"},
+    {FIELD_LOST, "attempt", "attempts", "lost"},
+    {FIELD_REFUSED, "push", "pushes", "refused"},
 };
 
 static char *
@@ -77,12 +77,12 @@ s_put_counts (const char *before, const uint64_t *counts)
 static void
 s_put_periods (timeline_t *self, int64_t before_ms)
 {
-    static const json_name_t names [] = {{"at", "at_ms"}, {NULL, NULL}};
+    static const json_name_t names [] = {{FIELD_AT, "at_ms"}, {NULL, NULL}};
     uint64_t counts [TIMELINE_COUNTS] = {0};
     int64_t first = 0, end = 0;
     stint_bytes_t rest = self->periods;
     for (stint_bytes_t period; answer_next (&rest, &period); self->periods = rest) {
-        int64_t at = (int64_t) answer_number (period, "at");
+        int64_t at = (int64_t) answer_number (period, FIELD_AT);
         if (at >= before_ms)
             break;
         first = end ? first : at;
@@ -112,11 +112,11 @@ static void
 s_put_json (stint_bytes_t event)
 {
     static const json_name_t names [] = {
-        {"at", "at_ms"}, {"last", "last_ms"}, {"worker", NULL}, {NULL, NULL}};
+        {FIELD_AT, "at_ms"}, {FIELD_LAST, "last_ms"}, {FIELD_WORKER, NULL}, {NULL, NULL}};
     stint_json_t json = stint_json_begin (stdout);
     json_entries (&json, event, names);
-    if (answer_has_number (event, "worker"))
-        json_long (&json, "worker", answer_number (event, "worker"));
+    if (answer_has_number (event, FIELD_WORKER))
+        json_long (&json, "worker", answer_number (event, FIELD_WORKER));
     stint_json_end_line (&json);
 }
 
@@ -139,25 +139,25 @@ s_put_line (timeline_t *self, stint_bytes_t event, int64_t at)
 {
     char when [TIME_SIZE];
     uint64_t cost [TIMELINE_COUNTS] = {0};
-    uint64_t count = answer_number (event, "count");
+    uint64_t count = answer_number (event, FIELD_COUNT);
     s_begin_day (self, at);
     printf ("   %s  ", s_time (at, "%H:%M:%S", when));
-    if (!s_put_text ("", event, "groups", ": "))
-        s_put_text ("", event, "group", ": ");
-    s_put_text ("", event, "text", "");
-    s_put_text (", by ", event, "by", "");
+    if (!s_put_text ("", event, FIELD_GROUPS, ": "))
+        s_put_text ("", event, FIELD_GROUP, ": ");
+    s_put_text ("", event, FIELD_TEXT, "");
+    s_put_text (", by ", event, FIELD_BY, "");
     if (count > 1)
         printf ("; %" PRIu64 " more like it until %s", count - 1,
-                s_time ((int64_t) answer_number (event, "last"), "%H:%M:%S", when));
+                s_time ((int64_t) answer_number (event, FIELD_LAST), "%H:%M:%S", when));
     s_add_counts (cost, event);
-    bool obvious = count == 1 && answer_is (event, "kind", "task_dead");
+    bool obvious = count == 1 && answer_is (event, FIELD_KIND, "task_dead");
     puts (!obvious && s_put_counts (" (", cost) ? ")" : "");
 }
 
 void
 timeline_event (timeline_t *self, stint_bytes_t event)
 {
-    int64_t at = (int64_t) answer_number (event, "at");
+    int64_t at = (int64_t) answer_number (event, FIELD_AT);
     s_put_periods (self, at - self->span_ms + 1);
     s_put_periods (self, at + 1);
     if (self->json)

@@ -145,9 +145,9 @@ s_on_check (const stint_answer_t *answer, void *argument)
     proxy_worker_t *self = end->worker;
     stint_bytes_t task = answer->message ? answer->message->fields : stint_bytes_of ("");
     end->call = NULL;
-    if (answer->status == STINT_OK && answer_is (task, "state", "done")
-        && answer_is (task, "group", self->group)
-        && answer_number (task, "fence") == end->item.fence) {
+    if (answer->status == STINT_OK && answer_is (task, FIELD_STATE, "done")
+        && answer_is (task, FIELD_GROUP, self->group)
+        && answer_number (task, FIELD_FENCE) == end->item.fence) {
         TAILQ_REMOVE (&self->checks, end, link);
         s_add_end (self, end, NULL);
         self->due = 0;
@@ -345,14 +345,14 @@ static void
 s_adopt (proxy_worker_t *self, stint_bytes_t answer)
 {
     int64_t now = stint_clock_ms ();
-    stint_bytes_t tasks = answer_elements (answer, "tasks"), task;
+    stint_bytes_t tasks = answer_elements (answer, FIELD_TASKS), task;
     while (answer_next (&tasks, &task) && proxy_held_count (self->held) < PROXY_HELD_MAX)
         proxy_held_add (self->held,
-                        (proxy_hold_t){.id = answer_number (task, "task"),
-                                       .fence = answer_number (task, "fence"),
+                        (proxy_hold_t){.id = answer_number (task, FIELD_TASK),
+                                       .fence = answer_number (task, FIELD_FENCE),
                                        .hold_ms = self->hold_ms,
                                        .limit_at = INT64_MAX,
-                                       .bytes = answer_number (task, "payload")},
+                                       .bytes = answer_number (task, FIELD_PAYLOAD)},
                         now);
     self->query = 0;
     self->adopted = !answer_continues (answer, &self->after);

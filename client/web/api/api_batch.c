@@ -16,7 +16,7 @@
 static void
 s_on_batches (api_visit_t *self, stint_message_t *answer)
 {
-    self->batch = answer_number (answer_first (answer->fields, "batches"), "batch");
+    self->batch = answer_number (answer_first (answer->fields, FIELD_BATCHES), FIELD_BATCH);
     if (self->batch)
         self->found (self, answer);
     else
@@ -45,7 +45,7 @@ static void
 s_on_show (api_visit_t *self, stint_message_t *answer)
 {
     api_text_t text;
-    s_print_batch (api_text_open (&text), answer_first (answer->fields, "batches"));
+    s_print_batch (api_text_open (&text), answer_first (answer->fields, FIELD_BATCHES));
     api_reply (self, MHD_HTTP_OK, api_response (&text, API_JSON));
 }
 
@@ -162,7 +162,7 @@ static void
 s_on_state (api_visit_t *self, stint_message_t *answer)
 {
     s_reader_t *reader = self->state;
-    stint_bytes_t batch = answer_first (answer->fields, "batches");
+    stint_bytes_t batch = answer_first (answer->fields, FIELD_BATCHES);
     if (batch.size == 0 || reader->sealed) {
         FILE *file = api_stream_open (self);
         fputs ("event: complete\ndata: ", file);
@@ -171,7 +171,7 @@ s_on_state (api_visit_t *self, stint_message_t *answer)
         api_stream_send (self, NULL);
         return;
     }
-    reader->sealed = answer_number (batch, "sealed") > 0;
+    reader->sealed = answer_number (batch, FIELD_SEALED) > 0;
     api_later (self, reader->sealed ? 0 : LOOK_MS, s_beat);
 }
 
@@ -179,15 +179,15 @@ static void
 s_on_next_task (api_visit_t *self, stint_message_t *answer)
 {
     s_reader_t *reader = self->state;
-    stint_bytes_t task = answer_first (answer->fields, "tasks");
+    stint_bytes_t task = answer_first (answer->fields, FIELD_TASKS);
     if (task.size == 0 && answer_continues (answer->fields, &reader->above))
         s_search (self);
     else if (task.size == 0)
         api_query (self, (stint_query_t){.what = "batches", .batch = self->batch},
                    s_on_state, api_stream_fail);
     else {
-        reader->place = answer_number (task, "number");
-        reader->above = answer_number (task, "task") - 1;
+        reader->place = answer_number (task, FIELD_NUMBER);
+        reader->above = answer_number (task, FIELD_TASK) - 1;
         if (task_view_ended (task)) {
             s_read (self);
             return;

@@ -133,7 +133,7 @@ s_on_ping (const stint_answer_t *answer, void *argument)
     stint_answer_t told = *answer;
     self->ping = NULL;
     //  Over ipc, some of these brokers give every key all rights
-    if (told.status == STINT_OK && answer_is (told.message->fields, "version", "0.1.0"))
+    if (told.status == STINT_OK && answer_is (told.message->fields, FIELD_VERSION, "0.1.0"))
         told =
             (stint_answer_t){STINT_ERR_PROTOCOL, NULL,
                              "the broker is too old to check tokens", "upgrade the broker"};

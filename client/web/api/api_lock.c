@@ -247,7 +247,8 @@ s_put (api_visit_t *self)
 static void
 s_on_value (api_visit_t *self, stint_message_t *answer)
 {
-    stint_bytes_t value = answer_value (answer_first (answer->fields, "locks"), "value");
+    stint_bytes_t value =
+        answer_value (answer_first (answer->fields, FIELD_LOCKS), FIELD_VALUE);
     stint_reader_t reader = stint_reader_of (value);
     if (value.size > 0)
         value = stint_read_bytes (&reader);

@@ -175,7 +175,8 @@ s_on_end (api_visit_t *self, stint_message_t *answer)
 static uint64_t
 s_hash (stint_bytes_t task)
 {
-    static const char *const names [] = {"state", "attempts", "progress", "note"};
+    static const char *const names [] = {FIELD_STATE, FIELD_ATTEMPTS, FIELD_PROGRESS,
+                                         FIELD_NOTE};
     uint64_t hash = 1;
     for (size_t at = 0; at < sizeof names / sizeof names [0]; at++) {
         stint_bytes_t value = answer_value (task, names [at]);

@@ -50,7 +50,7 @@ static void
 s_on_schedule (api_visit_t *self, stint_message_t *answer)
 {
     api_text_t text;
-    stint_bytes_t schedule = answer_first (answer->fields, "schedules");
+    stint_bytes_t schedule = answer_first (answer->fields, FIELD_SCHEDULES);
     if (schedule.size == 0) {
         api_fail (self, MHD_HTTP_NOT_FOUND, "there is no schedule with this name", NULL);
         return;
