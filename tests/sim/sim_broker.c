@@ -200,6 +200,11 @@ s_session (sim_t *self, uint32_t index, right_t *right)
     sim_check (self, session <= SIM_LEASES, "S12", "session %u", session);
     broker->sessions [session] =
         (sim_session_t){.link = index, .number = link->number, .heard_at = broker->now};
+    //  The broker has forgotten what an earlier session in this slot collected
+    for (size_t at = 0; at < SIM_ACKED; at++) {
+        if (self->acked [at].session == session)
+            self->acked [at].session = 0;
+    }
     link->session = session;
     if (link->left)
         sim_seen (self, RARE_OLD_LINK);

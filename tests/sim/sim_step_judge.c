@@ -199,7 +199,8 @@ s_judge_all (sim_t *self, const sim_steps_t *known, const sim_step_ask_t *ask)
         const sim_step_t *step = &known->steps [name];
         if (!step->value.size)
             continue;
-        sim_check (self, step->used == ask->fence, "S5",
+        //  A higher fence is that of an attempt that a crash has undone
+        sim_check (self, step->used >= ask->fence, "S5",
                    "task %lu has all its results, and not that of %s", known->id,
                    sim_step_text (name));
         sim_seen (self, RARE_STEP_ALL);
