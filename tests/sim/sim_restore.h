@@ -25,7 +25,7 @@ void sim_restore_started (sim_t *self);
 void sim_restore_claimed (sim_t *self, const task_t *task);
 
 //  Returns the number of a batch, given the number that a client has for it: since a
-//  restore, that one may be an alias (batch_alias.h).
+//  restore, that one may be an alias (batch.h).
 uint64_t sim_restore_batch (const sim_t *self, uint64_t number);
 
 //  Replaces the aliases of batches in a message by the numbers of the batches.

@@ -2,7 +2,7 @@
 //  SPDX-License-Identifier: MPL-2.0
 //
 //  An event has names instead of slots, because it outlives its group and its worker.
-//  history_note.h decides which events are recorded, folded and deleted.
+//  policy.h decides which events are recorded, folded and deleted.
 
 #ifndef BROKER_EVENT_H
 #define BROKER_EVENT_H
@@ -24,17 +24,17 @@ typedef struct {
 } event_sum_t;
 
 typedef struct {
-    uint64_t number;     //  Later events have higher numbers
-    uint64_t series;     //  Hash that events share which may be folded: see history_note.h
-    event_kind_t kind;   //  What has happened
-    int64_t at;          //  First time, by the wall clock
-    event_sum_t stored;  //  Repetitions that the journal has
-    event_sum_t sum;     //  All repetitions; not durable
-    uint64_t worker;     //  Number of the worker; 0: none
-    uint64_t task;       //  Number of the task; 0: none
-    journal_place_t kept;                //  Location of the record
-    stint_node_t kept_node;              //  Link in the list of all events, by `kept`
-    uint32_t link;                       //  Next free slot
+    uint64_t number;         //  Later events have higher numbers
+    uint64_t series;         //  Hash that events share which may be folded: see policy.h
+    event_kind_t kind;       //  What has happened
+    int64_t at;              //  First time, by the wall clock
+    event_sum_t stored;      //  Repetitions that the journal has
+    event_sum_t sum;         //  All repetitions; not durable
+    uint64_t worker;         //  Number of the worker; 0: none
+    uint64_t task;           //  Number of the task; 0: none
+    journal_place_t kept;    //  Location of the record
+    stint_node_t kept_node;  //  Link in the list of all events, by `kept`
+    uint32_t link;           //  Next free slot
     char groups [EVENT_GROUPS_MAX + 1];  //  Names with blanks between them; "*": further
                                          //  groups; empty: the whole broker
     char name [STINT_GROUP_MAX + 1];     //  Name of the worker; may be empty

@@ -1,7 +1,7 @@
 //  history/policy_messages: the sentences of events
 //  SPDX-License-Identifier: MPL-2.0
 //
-//  Each function records one event: see history_note.h.
+//  Each function records one event: see policy.h.
 
 #ifndef HISTORY_POLICY_MESSAGES_H
 #define HISTORY_POLICY_MESSAGES_H

@@ -43,7 +43,7 @@ typedef struct {
     uint64_t other_count;  //  RECORD_STARTED: number of entries in `others`
     uint64_t producer;     //  Number of the producer that pushed
     uint64_t sequence;     //  Sequence number of the first task of a push; RECORD_STEP:
-                           //  member `use` of step.h
+                           //  member `use` of steps/state.h
     uint64_t batch;        //  Number of the batch; 0: none
     uint64_t group;        //  Number of the group
     uint64_t number;     //  Place in the batch, and the payload's checksum from bit 32 on;

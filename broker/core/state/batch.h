@@ -60,7 +60,7 @@ batch_stays (uint64_t which, uint8_t state)
 
 typedef struct {
     uint64_t id;     //  Number of the batch; 0 when the slot is free
-    uint64_t alias;  //  Number since a restore; 0: none. See batch_alias.h
+    uint64_t alias;  //  Number since a restore; 0: none. See batch_alias
     uint64_t key;    //  Hash of name and group; 0 when only the number is known
     char name [STINT_GROUP_MAX + 1];   //  Name, chosen by the client
     char owner [STINT_GROUP_MAX + 1];  //  API key that opened the batch; empty: none
@@ -81,7 +81,7 @@ typedef struct {
     uint64_t cancelled;    //  Tasks that were cancelled
     uint64_t again;        //  Ended tasks that were retried
     uint64_t most;         //  Dead tasks at which the batch aborts; 0: never
-    uint32_t flags;        //  State flags: see batch_stand.h
+    uint32_t flags;        //  State flags: see above
     batch_age_t age;       //  Decides when the batch is deleted to make room
     batch_pause_t pause;   //  State of a pause, and the tasks set aside
     char labels [BATCH_LABELS_MAX + 1];  //  Labels, chosen by the client
@@ -93,7 +93,7 @@ typedef struct {
     uint64_t delivered;                  //  Place of the last delivered outcome
     uint32_t next;            //  Task of the next outcome; 0 when no other has ended
     bool logged;              //  A client asked when and where the tasks run
-    uint64_t parent;          //  Task whose step has created the batch: see children.h
+    uint64_t parent;          //  Task whose step has created the batch: see steps/policy.h
     stint_node_t abort_node;  //  Link in the list of batches to be aborted
     stint_node_t news_node;   //  Link in the list of batches with new outcomes
     uint32_t link;            //  Next free slot

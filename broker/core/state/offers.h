@@ -14,7 +14,7 @@ typedef struct {
     uint64_t kept [STINT_NEED_WORDS_MAX];   //  Part of each amount that is reserved
     uint32_t
         kept_for;    //  Slot of the need that it is reserved for: see backfill.h; 0: none
-    uint32_t shown;  //  First offer in the table of preferred words: see session_prefers.h
+    uint32_t shown;  //  First offer in the table of preferred words: see session.h
 } offers_t;
 
 //  Returns how many more tasks with certain --needs the worker can take, as far as its

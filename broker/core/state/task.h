@@ -43,7 +43,7 @@ typedef struct {
     uint16_t failures;    //  Attempts that count as failures
     uint16_t lost;        //  Attempts that were lost with their worker
     uint8_t state : 4;    //  State, a stint_state_t
-    bool steps : 1;       //  The task has steps: see step.h
+    bool steps : 1;       //  The task has steps: see steps/state.h
     bool watched : 1;     //  A client waits for the end of the task
     bool tried : 1;       //  The task has failed attempts: see task_past.h
     bool waits : 1;       //  The task has dependencies, ended ones included

@@ -42,7 +42,7 @@ typedef enum {
     STEP_TAKEN,       //  A taken message, whose unique key is remembered
     STEP_CHILDREN,    //  It owns a batch, and does not wait for it now
     STEP_CLEANED,     //  No step, but the mark of a clean-up: see clean_up.h
-    STEP_DECIDED,     //  No step, but the last retry from a step: see rewind.h
+    STEP_DECIDED,     //  No step, but the last retry from a step: see policy.h
     STEP_KINDS,
     STEP_PROGRESS = 16  //  In a record: the failures of the task before it count no more
 } step_kind_t;
@@ -96,7 +96,7 @@ typedef struct {
     uint8_t kind;       //  A step_kind_t
     uint8_t name_size;  //  Bytes of the name
     uint8_t value_at;   //  Bytes from the beginning of the name to the value
-    bool of_batch;      //  It owns a batch: see children.h
+    bool of_batch;      //  It owns a batch: see steps/policy.h
     bool skipped;       //  It was the last step when the last attempt recorded a new
                         //  one, and this attempt has not used it; not durable
 } step_t;
