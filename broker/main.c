@@ -19,7 +19,6 @@
 #include "common/net/stint_key_news.h"
 #include "common/os/stint_exit.h"
 #include "common/os/stint_log.h"
-#include "common/text/stint_units.h"
 
 #include <errno.h>
 #include <malloc.h>

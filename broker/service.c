@@ -4,7 +4,6 @@
 #include "broker/service.h"
 #include "common/os/stint_require.h"
 
-#include <assert.h>
 #include <signal.h>
 #include <sys/epoll.h>
 #include <sys/signalfd.h>

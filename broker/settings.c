@@ -13,7 +13,6 @@
 #include "common/net/stint_key.h"
 #include "common/net/stint_peer.h"
 #include "common/os/stint_exit.h"
-#include "common/proto/stint_wire.h"
 
 #include <assert.h>
 #include <stdio.h>

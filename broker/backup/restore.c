@@ -3,16 +3,6 @@
 
 #include "broker/backup/restore.h"
 
-#include "broker/backup/restore_place.h"
-#include "broker/core/journal/record_members.h"
-#include "broker/core/policy/own_clock.h"
-#include "broker/store/recover.h"
-#include "broker/store/store_directory.h"
-#include "broker/store/store_witness.h"
-#include "common/containers/stint_memory.h"
-#include "common/os/stint_exit.h"
-#include "common/proto/stint_backup.h"
-
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
@@ -20,7 +10,184 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/sendfile.h>
+#include <sys/stat.h>
 #include <unistd.h>
+
+#include "broker/core/journal/record_members.h"
+#include "broker/core/policy/own_clock.h"
+#include "broker/store/recover.h"
+#include "broker/store/store_directory.h"
+#include "broker/store/store_witness.h"
+#include "common/containers/stint_memory.h"
+#include "common/os/stint_exit.h"
+#include "common/os/stint_folder.h"
+#include "common/proto/stint_backup.h"
+#include "common/stint.h"
+
+//  ---------------------------------------------------------------------------------
+//  Replacing a store directory
+
+#define ASIDE_MAX 1000  //  Most stores that are kept aside
+
+//  Deletes the files of the new store, and its directory.
+
+static void
+s_place_remove (const char *fresh)
+{
+    directory_remove (fresh, DIRECTORY_SCRATCH);
+    rmdir (fresh);
+}
+
+//  Creates the directory PATH/restored for the new store, and deletes what an interrupted
+//  restore has left there. Returns its path, which the caller frees, or null and errno.
+
+static char *
+s_place_new (const char *path)
+{
+    char *fresh = directory_file (path, "restored");
+    s_place_remove (fresh);
+    if (mkdir (fresh, 0700) == 0)
+        return fresh;
+    int error = errno;
+    free (fresh);
+    errno = error;
+    return NULL;
+}
+
+//  Returns true when the directory has the files of a store.
+
+static bool
+s_place_taken (const char *path)
+{
+    bool taken = false;
+    const char *name;
+    for (size_t at = 0; (name = directory_name (DIRECTORY_CONTENTS, at)); at++) {
+        char *file = directory_file (path, name);
+        taken |= access (file, F_OK) == 0;
+        free (file);
+    }
+    return taken;
+}
+
+static int
+s_move (const char *from, const char *to, const char *name)
+{
+    char *old = directory_file (from, name);
+    char *new = directory_file (to, name);
+    int rc = rename (old, new) == 0 || errno == ENOENT ? 0 : errno;
+    free (old);
+    free (new);
+    return rc;
+}
+
+static int
+s_copy_file (const char *from, const char *to, const char *name)
+{
+    int source = directory_open (from, name, O_RDONLY);
+    if (source < 0)
+        return errno == ENOENT ? 0 : errno;
+    int target = directory_open (to, name, O_WRONLY | O_CREAT | O_EXCL);
+    ssize_t count = target < 0 ? -1 : 1;
+    while (count > 0)
+        count = sendfile (target, source, NULL, 1 << 30);
+    int rc = count < 0 || fdatasync (target) != 0 ? errno : 0;
+    if (target >= 0)
+        close (target);
+    close (source);
+    return rc;
+}
+
+//  Copies the files of the present store into the new directory. Returns 0 or errno.
+
+static int
+s_place_copy (const char *path, const char *fresh)
+{
+    int rc = s_copy_file (path, fresh, WITNESS_NAME);
+    const char *name;
+    for (size_t at = 0; rc == 0 && (name = directory_name (DIRECTORY_CONTENTS, at)); at++)
+        rc = s_copy_file (path, fresh, name);
+    return rc;
+}
+
+//  Creates the next directory for a store that is replaced.
+
+static int
+s_make_aside (const char *path, char *aside, size_t size)
+{
+    for (int number = 1; number <= ASIDE_MAX; number++) {
+        int length = snprintf (aside, size, "%s/replaced-%d", path, number);
+        if (length < 0 || (size_t) length >= size)
+            return ENAMETOOLONG;
+        if (mkdir (aside, 0700) == 0)
+            return 0;
+        if (errno != EEXIST)
+            return errno;
+    }
+    return EEXIST;
+}
+
+static int
+s_chown (const char *path, const char *name, const struct stat *owner)
+{
+    char *file = directory_file (path, name);
+    int rc =
+        lchown (file, owner->st_uid, owner->st_gid) == 0 || errno == ENOENT ? 0 : errno;
+    free (file);
+    return rc;
+}
+
+//  Gives the files that root has made to the owner of the directory, whose broker reads
+//  them.
+
+static int
+s_give (const char *path, const char *aside)
+{
+    static const char *const names [] = {"data.mdb", "stint.store", "stint.lock"};
+    struct stat known;
+    if (stat (path, &known) != 0)
+        return errno;
+    if (geteuid () != 0 || known.st_uid == 0)
+        return 0;
+    int rc = *aside && lchown (aside, known.st_uid, known.st_gid) != 0 ? errno : 0;
+    if (rc == 0 && *aside)
+        rc = s_chown (aside, WITNESS_NAME, &known);
+    for (size_t index = 0; rc == 0 && index < 3; index++)
+        rc = s_chown (path, names [index], &known);
+    return rc;
+}
+
+//  Moves the files of the present store into a new directory PATH/replaced-N, and writes
+//  its path into `aside`, or "" when there is none. Then moves the new store to its place.
+//  After a crash in between, the broker reports that its journal is missing. Files that
+//  root makes get the owner of the directory. Returns 0 or errno.
+
+static int
+s_place_swap (const char *path, const char *fresh, char *aside, size_t size)
+{
+    store_position_t witness = {0};
+    int rc = directory_is_marked (path) ? 0 : witness_save (path, &witness);
+    *aside = 0;
+    if (rc == 0 && s_place_taken (path))
+        rc = s_make_aside (path, aside, size);
+    const char *name;
+    for (size_t at = 0;
+         rc == 0 && *aside && (name = directory_name (DIRECTORY_CONTENTS, at)); at++)
+        rc = s_move (path, aside, name);
+    if (rc == 0 && *aside)
+        rc = witness_read (path, &witness) ? stint_folder_sync (aside)
+                                           : witness_save (aside, &witness);
+    if (rc == 0)
+        rc = s_move (fresh, path, WITNESS_NAME);
+    if (rc == 0)
+        rc = s_move (fresh, path, "data.mdb");
+    if (rc == 0)
+        rc = s_give (path, aside);
+    return rc ? rc : stint_folder_sync (path);
+}
+
+//  ---------------------------------------------------------------------------------
+//  Restoring
 
 #define AHEAD_BLOCKS 1024                  //  Most blocks that wait for the disk
 #define AHEAD_BYTES ((uint64_t) 32 << 20)  //  Bytes of blocks after which to wait
@@ -195,7 +362,7 @@ static int
 s_salvage (s_restore_t *self)
 {
     const char *directory = self->restore->store.directory;
-    int rc = restore_place_copy (directory, self->fresh);
+    int rc = s_place_copy (directory, self->fresh);
     if (rc)
         return s_fail (self, STINT_PROGRAM_FILE,
                        "cannot copy store %s: %s (%s); nothing was changed", directory,
@@ -299,7 +466,7 @@ s_look_at_present (s_restore_t *self)
     const char *directory = self->restore->store.directory;
     uint64_t tasks = 0;
     bool used = false;
-    if (self->restore->replace || !restore_place_taken (directory))
+    if (self->restore->replace || !s_place_taken (directory))
         return 0;
     if (self->restore->joined)
         return s_fail (self, STINT_PROGRAM_CONFIG, "store %s belongs to a cluster; %s",
@@ -324,7 +491,7 @@ s_look_for_loss (s_restore_t *self, bool *complete)
 {
     const char *directory = self->restore->store.directory;
     bool used;
-    if (!restore_place_taken (directory))
+    if (!s_place_taken (directory))
         return s_fail (self, STINT_PROGRAM_CONFIG, "%s has no store; name it with --store",
                        directory);
     if (self->restore->joined)
@@ -351,7 +518,7 @@ s_prepare (s_restore_t *self, int *lock)
         return s_fail (self, STINT_PROGRAM_CONFIG,
                        "store %s is in use by process %ld: stop it first", directory,
                        holder);
-    if (rc == 0 && !(self->fresh = restore_place_new (directory)))
+    if (rc == 0 && !(self->fresh = s_place_new (directory)))
         rc = errno;
     return rc == 0 ? 0
                    : s_fail (self, STINT_PROGRAM_FILE, "cannot write into %s: %s (%s)",
@@ -391,15 +558,15 @@ restore_store (restore_t *restore, char *error, size_t error_size)
         code = restore->file ? s_copy (&self) : s_salvage (&self);
     if (!code)
         code = s_revive (&self);
-    int rc = code ? 0
-                  : restore_place_swap (directory, self.fresh, restore->aside,
-                                        sizeof restore->aside);
+    int rc =
+        code ? 0
+             : s_place_swap (directory, self.fresh, restore->aside, sizeof restore->aside);
     if (rc)
         code =
             s_fail (&self, STINT_PROGRAM_FILE, "cannot put the new store into %s: %s (%s)",
                     directory, strerror (rc), directory_advice (directory, rc));
     if (self.fresh)
-        restore_place_remove (self.fresh);
+        s_place_remove (self.fresh);
     if (self.file >= 0)
         close (self.file);
     if (lock >= 0)

@@ -4,7 +4,6 @@
 #include "broker/cluster/cluster_inside.h"
 
 #include "broker/cluster/cluster_view.h"
-#include "broker/core/journal/record.h"
 #include "broker/core/journal/word.h"
 #include "common/os/stint_log.h"
 

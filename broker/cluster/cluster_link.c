@@ -15,9 +15,19 @@
 
 #include "broker/cluster/cluster_link.h"
 
+#include <assert.h>
+#include <errno.h>
+#include <stdatomic.h>
+#include <stdbool.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+#include <zmq.h>
+
 #include "broker/auth/zap.h"
 #include "broker/cluster/cluster_address.h"
-#include "broker/cluster/cluster_monitor.h"
 #include "broker/cluster/cluster_watch.h"
 #include "broker/net/listen.h"
 #include "common/containers/stint_memory.h"
@@ -26,13 +36,92 @@
 #include "common/os/stint_exit.h"
 #include "common/os/stint_log.h"
 
-#include <assert.h>
-#include <errno.h>
-#include <stdatomic.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-#include <unistd.h>
+//  ---------------------------------------------------------------------------------
+//  Causes of failed connections
+//
+//  libzmq looks up host names in its own threads, for one IP version at a time, and only
+//  tells that it tries again. A broker must not look up names itself while it serves: that
+//  may take seconds.
+//
+//  A broker with another key cannot read the first message of the handshake, and only
+//  closes the connection. So does one that was just killed, but not several times in a row.
+
+typedef struct {
+    void *events;  //  Socket with the events of the watched one; null: none
+    bool begun;    //  The host has an address
+    bool entered;  //  A handshake has succeeded
+    int closed;    //  Handshakes in a row that the other broker has closed
+} cluster_monitor_t;
+
+#define CLOSED_MAX 3  //  Closed handshakes that mean another key
+
+//  Stops watching, before the watched socket is closed.
+
+static void
+s_monitor_leave (cluster_monitor_t *self, void *socket)
+{
+    if (!self->events)
+        return;
+    zmq_socket_monitor (socket, NULL, 0);
+    zmq_close (self->events);
+    self->events = NULL;
+}
+
+//  Watches a socket that connects afterwards.
+
+static void
+s_monitor_watch (cluster_monitor_t *self, void *context, void *socket)
+{
+    const int none = 0, kinds = ZMQ_EVENT_CONNECT_DELAYED | ZMQ_EVENT_CONNECTED
+                                | ZMQ_EVENT_CONNECT_RETRIED | ZMQ_EVENT_HANDSHAKE_SUCCEEDED
+                                | ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL
+                                | ZMQ_EVENT_HANDSHAKE_FAILED_AUTH;
+    char name [64];
+    *self = (cluster_monitor_t){.events = zmq_socket (context, ZMQ_PAIR)};
+    snprintf (name, sizeof name, "inproc://names-%p", self->events);
+    if (!self->events || zmq_setsockopt (self->events, ZMQ_LINGER, &none, sizeof none) != 0
+        || zmq_socket_monitor (socket, name, kinds) != 0
+        || zmq_connect (self->events, name) != 0)
+        s_monitor_leave (self, socket);
+}
+
+//  Returns true when libzmq has found no address for the host.
+//  An attempt to connect to an address begins with one of the other events.
+
+static bool
+s_monitor_lacks_host (cluster_monitor_t *self)
+{
+    bool again = false;
+    uint8_t frame [6];
+    char address [256];
+    while (self->events
+           && zmq_recv (self->events, frame, sizeof frame, ZMQ_DONTWAIT) >= 0) {
+        uint16_t event;
+        memcpy (&event, frame, sizeof event);
+        zmq_recv (self->events, address, sizeof address, ZMQ_DONTWAIT);
+        again |= event == ZMQ_EVENT_CONNECT_RETRIED;
+        self->begun |= event != ZMQ_EVENT_CONNECT_RETRIED;
+        self->entered |= event == ZMQ_EVENT_HANDSHAKE_SUCCEEDED;
+        self->closed += event == ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL;
+        if (event == ZMQ_EVENT_HANDSHAKE_FAILED_AUTH)
+            self->closed = CLOSED_MAX;
+        else if (event == ZMQ_EVENT_HANDSHAKE_SUCCEEDED)
+            self->closed = 0;
+    }
+    return again && !self->begun;
+}
+
+//  Returns true when the other broker has another key, as of the last
+//  s_monitor_lacks_host.
+
+static bool
+s_monitor_refused (const cluster_monitor_t *self)
+{
+    return self->closed >= CLOSED_MAX;
+}
+
+//  ---------------------------------------------------------------------------------
+//  Connections
 
 #define PEERS 16   //  Addresses with connections; the least recently used one is closed
 #define THREADS 4  //  I/O threads: one for the bound socket, the others for connections
@@ -256,7 +345,7 @@ s_close (s_peer_t *peer, bool bulk)
 {
     s_line_t *line = &peer->lines [bulk];
     if (!bulk)
-        cluster_monitor_leave (&peer->names, line->socket);
+        s_monitor_leave (&peer->names, line->socket);
     if (line->socket)
         zmq_close (line->socket);
     line->socket = NULL;
@@ -279,7 +368,7 @@ s_open (cluster_link_t *self, s_peer_t *peer, bool bulk)
     //  1: takes no message before it is connected
     s_set (line->socket, ZMQ_IMMEDIATE, bulk);
     if (!bulk && listen_is_tcp (peer->address))
-        cluster_monitor_watch (&peer->names, self->context, line->socket);
+        s_monitor_watch (&peer->names, self->context, line->socket);
     if ((self->keyed && !stint_key_use (&self->key, line->socket))
         || stint_socket_connect (line->socket, peer->address, peer->six) != 0)
         s_close (peer, bulk);
@@ -387,7 +476,7 @@ s_start (s_line_t *line, bool bulk)
 static void
 s_look_at_key (s_peer_t *peer)
 {
-    bool refused = cluster_monitor_refused (&peer->names);
+    bool refused = s_monitor_refused (&peer->names);
     if (refused && !peer->other_key)
         stint_log (STINT_LOG_ERROR, "cluster.other_key",
                    stint_field_text ("address", peer->address),
@@ -442,7 +531,7 @@ cluster_link_send (cluster_link_t *self, const char *address, bool bulk,
     s_peer_t *peer = s_peer (self, address);
     s_line_t *line = &peer->lines [bulk];
     peer->used = ++self->sent;
-    if (!bulk && cluster_monitor_lacks_host (&peer->names)) {
+    if (!bulk && s_monitor_lacks_host (&peer->names)) {
         peer->six = !peer->six;
         s_open_again (self, peer);
     }

@@ -15,7 +15,6 @@
 #include "broker/core/policy/backfill.h"
 #include "broker/core/policy/budget.h"
 #include "broker/core/policy/deferred.h"
-#include "broker/core/policy/dependency.h"
 #include "broker/core/policy/dependency_cascade.h"
 #include "broker/core/policy/disk_reserve.h"
 #include "broker/core/policy/heartbeat.h"

@@ -136,7 +136,7 @@ const totals_t *core_counters (const core_t *self);
 totals_t core_totals (const core_t *self);
 
 //  ---------------------------------------------------------------------------------
-//  What the broker tells the core about its peers
+//  Sessions
 
 //  Opens a session for a peer that has just connected. Returns the slot of the new session,
 //  or 0 when there are too many sessions. `right` has the rights of the peer's key,

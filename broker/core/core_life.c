@@ -9,7 +9,6 @@
 //  a restore skips at most the 16th part of what is left.
 
 #include "broker/core/apply/apply.h"
-#include "broker/core/commands/core_events.h"
 #include "broker/core/core.h"
 #include "broker/core/core_access.h"
 #include "broker/core/history/policy.h"

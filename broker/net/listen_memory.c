@@ -7,7 +7,6 @@
 #include "broker/net/socket_file.h"
 #include "common/net/stint_shm_pass.h"
 
-#include <assert.h>
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>

@@ -1,7 +1,6 @@
 //  stint-door: lets programs of the ZeroMQ guide and clients of SQS use a stint broker
 //  SPDX-License-Identifier: MPL-2.0
 
-#include <assert.h>
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>

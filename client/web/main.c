@@ -1,7 +1,6 @@
 //  stint-web: shows a broker as a web page, and its metrics for Prometheus
 //  SPDX-License-Identifier: MPL-2.0
 
-#include <assert.h>
 #include <limits.h>
 #include <poll.h>
 #include <signal.h>
@@ -16,7 +15,6 @@
 #include "client/web/web_keeper.h"
 #include "client/web/web_options.h"
 #include "client/web/web_server.h"
-#include "common/containers/stint_memory.h"
 #include "common/os/stint_clock.h"
 #include "common/os/stint_hangup.h"
 #include "common/os/stint_require.h"

@@ -3,7 +3,6 @@
 
 #include "client/web/web_keeper.h"
 
-#include <assert.h>
 #include <poll.h>
 #include <pthread.h>
 #include <signal.h>

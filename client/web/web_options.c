@@ -11,7 +11,6 @@
 
 #include "client/shared/http/tcp_listen.h"
 #include "client/web/web_action.h"
-#include "common/containers/stint_memory.h"
 #include "common/net/stint_program.h"
 #include "common/os/stint_log.h"
 

@@ -9,7 +9,6 @@
 
 #include "common/net/stint_shm.h"
 
-#include <assert.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <stdatomic.h>

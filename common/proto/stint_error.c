@@ -5,9 +5,6 @@
 
 #include "common/text/stint_text.h"
 
-#include <assert.h>
-#include <string.h>
-
 const char *
 stint_strerror (stint_status_t status)
 {

@@ -13,7 +13,6 @@
 #include "worker/data/shuffle/shuffle_records.h"
 #include "worker/data/source/data_source.h"
 
-#include <assert.h>
 #include <errno.h>
 #include <inttypes.h>
 #include <pthread.h>

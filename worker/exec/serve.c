@@ -2,19 +2,159 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "worker/exec/serve.h"
+
+#include <assert.h>
+#include <stdlib.h>
+#include <string.h>
+
 #include "common/containers/stint_memory.h"
 #include "common/os/stint_clock.h"
 #include "common/os/stint_log.h"
 #include "common/proto/stint_meta.h"
 #include "common/proto/stint_reason.h"
+#include "worker/exec/exec.h"
 #include "worker/exec/reach.h"
-#include "worker/exec/spared.h"
 #include "worker/exec/usage.h"
+#include "worker/library/stint_worker.h"
 #include "worker/library/stint_worker_meta.h"
 #include "worker/library/stint_worker_peek.h"
-#include <assert.h>
-#include <stdlib.h>
-#include <string.h>
+
+//  ---------------------------------------------------------------------------------
+//  Failures during a shutdown
+//
+//  systemd, container managers and batch systems send SIGTERM to all processes at once: to
+//  the worker and to the programs that it runs. A program may receive this signal before
+//  the worker. If a program was ended by a signal, its failure is therefore reported with a
+//  delay. If the worker is told to end within SPARED_MS, the task is returned to the
+//  broker, and the attempt does not count. If the worker is not told to end within this
+//  time, the attempt has failed.
+
+#define SPARED_MS 1000  //  Longest time between the end of a program and that of its worker
+
+typedef struct spared spared_t;
+
+typedef struct {
+    stint_attempt_t *attempt;  //  The attempt that may have failed
+    char *text;                //  Reason of the failure
+    size_t size;               //  Size of `text`
+    int64_t until;             //  When the attempt counts as failed
+} s_failure_t;
+
+struct spared {
+    s_failure_t *list;  //  The delayed failures, oldest first
+    uint32_t count;     //  Number of delayed failures
+    uint32_t most;      //  Capacity of `list`
+    int64_t ended_at;   //  When the worker was told to end, or EXEC_NEVER
+};
+
+//  Creates a list with room for `most` failed attempts. s_spared_destroy returns the
+//  remaining tasks to the broker, and sets the caller's pointer to null.
+
+static spared_t *
+s_spared_new (uint32_t most)
+{
+    spared_t *self = stint_make (1, sizeof (spared_t));
+    self->list = stint_make (most, sizeof (s_failure_t));
+    self->most = most;
+    self->ended_at = EXEC_NEVER;
+    return self;
+}
+
+static void
+s_return_all (spared_t *self)
+{
+    for (uint32_t index = 0; index < self->count; index++) {
+        stint_attempt_return (&self->list [index].attempt);
+        free (self->list [index].text);
+    }
+    self->count = 0;
+}
+
+static void
+s_spared_destroy (spared_t **self_p)
+{
+    spared_t *self = *self_p;
+    if (!self)
+        return;
+    s_return_all (self);
+    free (self->list);
+    free (self);
+    *self_p = NULL;
+}
+
+//  Returns true if the end of the worker has probably caused a failure: the program was
+//  ended by a signal, or has failed at most SPARED_MS after the worker was told to end. The
+//  program may then have received the worker's signal, and exited with an error because of
+//  that signal.
+
+static bool
+s_is_end (const spared_t *self, const exec_outcome_t *outcome, int64_t now)
+{
+    return self->ended_at != EXEC_NEVER
+           && (outcome->stopped || now - self->ended_at <= SPARED_MS);
+}
+
+//  Takes over a failed attempt if the end of the worker may have caused the failure.
+//  Copies the text of the outcome. Returns false if the attempt has really failed.
+
+static bool
+s_spared_take (spared_t *self, stint_attempt_t *attempt, const exec_outcome_t *outcome,
+               int64_t now)
+{
+    if (outcome->verdict != VERDICT_RETRY)
+        return false;
+    if (s_is_end (self, outcome, now)) {
+        stint_attempt_return (&attempt);
+        return true;
+    }
+    if (!outcome->stopped || self->count == self->most)
+        return false;
+    s_failure_t *failure = &self->list [self->count++];
+    *failure = (s_failure_t){.attempt = attempt, .size = outcome->text.size};
+    failure->until = now + SPARED_MS;
+    failure->text = stint_resize (NULL, failure->size + 1);
+    memcpy (failure->text, outcome->text.data, failure->size);
+    return true;
+}
+
+//  Records that the worker was told to end, and returns the delayed tasks to the broker.
+
+static void
+s_spared_end (spared_t *self, int64_t now)
+{
+    if (self->ended_at == EXEC_NEVER)
+        self->ended_at = now;
+    s_return_all (self);
+}
+
+//  Reports delayed failures whose time has passed. Returns the number of failures that are
+//  still delayed.
+
+static uint32_t
+s_spared_turn (spared_t *self, int64_t now)
+{
+    uint32_t over = 0;
+    for (; over < self->count && self->list [over].until <= now; over++) {
+        s_failure_t *failure = &self->list [over];
+        stint_bytes_t text = {(const uint8_t *) failure->text, failure->size};
+        stint_attempt_fail (&failure->attempt, STINT_RETRY, 0, text);
+        free (failure->text);
+    }
+    self->count -= over;
+    memmove (self->list, self->list + over, self->count * sizeof (s_failure_t));
+    return self->count;
+}
+
+//  Returns the latest time for the next call of s_spared_turn, or EXEC_NEVER.
+
+static int64_t
+s_spared_deadline (const spared_t *self)
+{
+    return self->count > 0 ? self->list [0].until : EXEC_NEVER;
+}
+
+//  ---------------------------------------------------------------------------------
+//  Serving tasks
 
 #define QUICK_MS 50          //  Programs that run for less time are quick
 #define INSTANT_MS 1         //  Resident programs that answer sooner are instant
@@ -65,7 +205,7 @@ serve_new (stint_worker_t *worker, const runner_t *runner, uint32_t slots, bool 
     self->reach = reach_new ();
     self->slots = slots;
     self->waiting_room = serve_capacity (slots, 0);
-    self->spared = spared_new (slots);
+    self->spared = s_spared_new (slots);
     self->usage = runner->programs ? usage_new (worker, runner->programs, slots) : NULL;
     self->running = stint_make (slots, sizeof (stint_attempt_t *));
     self->waiting = stint_make (self->waiting_room, sizeof (stint_attempt_t *));
@@ -112,7 +252,7 @@ serve_destroy (serve_t **self_p)
     if (!self)
         return;
     s_return_waiting (self);
-    spared_destroy (&self->spared);
+    s_spared_destroy (&self->spared);
     usage_destroy (&self->usage);
     for (uint32_t index = 0; index < self->running_count; index++)
         stint_attempt_return (&self->running [index]);
@@ -314,7 +454,7 @@ s_on_outcome (serve_t *self, const exec_outcome_t *outcome, int64_t now)
     self->moved = now;
     self->stalled = false;
     s_forget_running (self, attempt);
-    if (!spared_take (self->spared, attempt, outcome, now))
+    if (!s_spared_take (self->spared, attempt, outcome, now))
         s_end_attempt (attempt, outcome);
 }
 
@@ -466,7 +606,7 @@ serve_turn (serve_t *self, int64_t now)
         exec_outcome_t outcome;
         while (self->runner.next (self->runner.self, now, &outcome))
             s_on_outcome (self, &outcome, now);
-        spared_turn (self->spared, now);
+        s_spared_turn (self->spared, now);
         s_hear_progress (self);
         if (self->usage)
             usage_turn (self->usage, now);
@@ -491,7 +631,7 @@ serve_deadline (const serve_t *self)
     if (serve_supplied (self))
         deadline = stint_clock_earlier (deadline, self->taken + TAKE_MS);
     deadline = stint_clock_earlier (deadline, self->reach.deadline);
-    deadline = stint_clock_earlier (deadline, spared_deadline (self->spared));
+    deadline = stint_clock_earlier (deadline, s_spared_deadline (self->spared));
     if (self->usage && self->running_count)
         deadline = stint_clock_earlier (deadline, usage_deadline (self->usage));
     if (self->paused)
@@ -506,7 +646,7 @@ serve_deadline (const serve_t *self)
 void
 serve_end (serve_t *self, int64_t now)
 {
-    spared_end (self->spared, now);
+    s_spared_end (self->spared, now);
     s_drain (self);
 }
 
@@ -529,5 +669,5 @@ serve_finished (const serve_t *self)
 {
     return self->draining && self->running_count == 0
            && (!self->runner.programs || exec_empty (self->runner.programs))
-           && spared_deadline (self->spared) == EXEC_NEVER;
+           && s_spared_deadline (self->spared) == EXEC_NEVER;
 }

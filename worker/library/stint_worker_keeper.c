@@ -12,7 +12,6 @@
 
 #include "worker/library/stint_worker_caller.h"
 
-#include <assert.h>
 #include <poll.h>
 #include <signal.h>
 #include <unistd.h>

@@ -3,8 +3,6 @@
 
 #include "broker/cluster/raft/members.h"
 
-#include "broker/core/journal/record.h"
-
 #include <string.h>
 
 const member_t *

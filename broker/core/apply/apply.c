@@ -4,11 +4,76 @@
 #include "broker/core/steps/apply.h"
 #include "broker/core/apply/apply_body.h"
 #include "broker/core/apply/apply_depend.h"
-#include "broker/core/apply/apply_past.h"
 #include "broker/core/apply/apply_place.h"
 #include "broker/core/apply/apply_table.h"
 #include "broker/core/apply/hold.h"
 #include "broker/core/journal/record_items.h"
+#include "broker/core/state/state.h"
+
+//  ---------------------------------------------------------------------------------
+//  Failed attempts
+
+//  Deletes the failed attempts of a task. Most tasks have none.
+static inline void
+apply_forget_attempts (core_t *core, task_t *task)
+{
+    if (task->tried)
+        task_past_forget (&core->past, task->id);
+    task->tried = false;
+}
+
+//  Adds the running attempt of a task, which ends with this record, to its failed attempts.
+
+static void
+s_apply_note_attempt (core_t *core, task_t *task, const record_t *record)
+{
+    task_attempt_t attempt = {task->until, record->at, TASK_PAST_LOST, ""};
+    if (record->attempts < task->attempts)
+        attempt.end = TASK_PAST_LATER;
+    else if (record->failures > task->failures)
+        attempt.end = TASK_PAST_FAILED;
+    task->tried = true;
+    task_past_note (&core->past, task->id, &attempt, record->by);
+    uint32_t group = record->state == STINT_DEAD ? 0 : task->group;
+    task_past_arrange (&core->past, task->id, group, task->at);
+}
+
+static int64_t
+s_ended_at (const core_t *core, uint32_t slot)
+{
+    const task_t *task = row_task (core, slot);
+    return task->until - (int64_t) task->kept_for * TASK_KEPT_MS;
+}
+
+//  Returns the task before which a dead task is listed; 0: at the end. Only in a recovery
+//  may the record of a task follow those of tasks that ended later. Such a task comes
+//  before all others or before the last one, so that the first and the last one are right.
+
+static uint32_t
+s_place (const core_t *core, uint32_t reason, uint32_t slot)
+{
+    const reason_tasks_t *tasks = &core->reasons.reasons.pool [reason].tasks;
+    int64_t at = s_ended_at (core, slot);
+    if (!tasks->tail || s_ended_at (core, tasks->tail) <= at)
+        return 0;
+    return s_ended_at (core, tasks->head) > at ? tasks->head : tasks->tail;
+}
+
+//  Adds a task that is dead to the tasks with the same reason, unless it is there already.
+//  `failure` is the text of its last failure.
+
+static void
+s_apply_reason (core_t *core, uint32_t slot, stint_bytes_t failure)
+{
+    const task_t *task = row_task (core, slot);
+    if (task->state != STINT_DEAD || core->reasons.tasks [slot].reason)
+        return;
+    uint32_t reason = reasons_open (&core->reasons, task->group, failure);
+    reasons_put (&core->reasons, reason, slot, s_place (core, reason, slot));
+}
+
+//  ---------------------------------------------------------------------------------
+//  Records of tasks
 
 static const char s_many_needs [] = "its tasks have too many different needs";
 
@@ -247,7 +312,7 @@ s_on_failed (core_t *core, const record_t *record)
     task_t *task = row_task (core, slot);
     if (task_ended (task->state))
         return "it fails a task that was not running";
-    apply_note_attempt (core, task, record);
+    s_apply_note_attempt (core, task, record);
     task->attempts = (uint16_t) record->attempts;
     task->failures = (uint16_t) record->failures;
     task->lost = (uint16_t) record->lost;
@@ -256,7 +321,7 @@ s_on_failed (core_t *core, const record_t *record)
     body_keep (core, task->group, &task->result, record->result);
     bool legal = record->state == STINT_DEAD ? s_end (core, slot, record, STINT_DEAD)
                                              : place_wait (core, slot, record->state);
-    apply_reason (core, slot, record->result);
+    s_apply_reason (core, slot, record->result);
     return legal ? NULL : "it fails a task that was not running";
 }
 
@@ -520,7 +585,7 @@ s_on_kept_task (core_t *core, const record_t *record)
         body_keep (core, task->group, &task->result, record->result);
     else
         body_let_go (core, task->group, &task->result);
-    apply_reason (core, slot, record->result);
+    s_apply_reason (core, slot, record->result);
     apply_blame (core, slot, record->result);
     return NULL;
 }

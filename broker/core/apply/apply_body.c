@@ -3,9 +3,6 @@
 
 #include "broker/core/apply/apply_body.h"
 
-#include "broker/core/apply/apply.h"
-#include "broker/core/journal/record_items.h"
-
 #define META_MASK 0xfff  //  Bits of task_t.meta, which hold STINT_META_SIZE_MAX
 
 static journal_place_t

@@ -5,8 +5,6 @@
 #include "broker/core/journal/word.h"
 #include "broker/core/policy/session_end.h"
 
-#include <string.h>
-
 //  Returns true when a message names the worker of a session, by its name or its number.
 
 static bool

@@ -14,20 +14,85 @@
 //  its payload, and so the block of its push. The end and the retry of a task always change
 //  the counts of its batch.
 
-#ifndef BROKER_RECORD_H
-#define BROKER_RECORD_H
+#ifndef JOURNAL_RECORD_H
+#define JOURNAL_RECORD_H
+
+#include <stddef.h>
+#include <stdint.h>
+#include <string.h>
 
 #include "broker/core/journal/after.h"
 #include "broker/core/journal/journal.h"
 #include "broker/core/journal/record_kind.h"
-#include "broker/core/journal/record_push.h"
-#include "broker/core/journal/record_schedule.h"
 #include "broker/core/journal/record_settings.h"
 #include "broker/core/journal/terms.h"
 #include "common/proto/stint_wire.h"
 
-#include <stddef.h>
-#include <string.h>
+//  ---------------------------------------------------------------------------------
+//  A push, as records and the core store it
+
+#define RECORD_RECENT 8  //  Pushes that are remembered for each producer
+
+//  One of the last pushes of a client, which is recognized when the client repeats it.
+
+typedef struct {
+    uint64_t sequence;  //  Sequence number of the push's first task
+    uint64_t id;        //  Number of the push's first task
+    uint32_t count;     //  Tasks of the push; 0: a unique key led to an existing task, `id`
+} record_push_t;
+
+//  Returns how many sequence numbers a push has used.
+static inline uint32_t
+record_push_span (const record_push_t *self)
+{
+    return self->count > 0 ? self->count : 1;
+}
+
+//  A task of a push, parsed but not written yet.
+typedef struct {
+    stint_bytes_t body;   //  Payload; borrowed from the message
+    uint64_t delay;       //  Delay of the task in milliseconds
+    bool own;             //  The task has terms besides those of the push
+    terms_t terms;        //  Terms of the push, overridden by those of the task
+    after_ask_t ask;      //  Dependencies of the task, as in the message
+    stint_bytes_t after;  //  Dependencies of the task, as in the journal: see after.h;
+                          //  empty: none
+    stint_bytes_t meta;   //  Metadata of the task; borrowed; empty: none
+} record_task_t;
+
+//  ---------------------------------------------------------------------------------
+//  The progress of a schedule, as its records store it
+
+//  How a schedule treats missed runs.
+
+typedef enum {
+    RECORD_MISSED_SKIP,  //  Push no task for missed runs
+    RECORD_MISSED_ONCE,  //  Push one task for all missed runs
+    RECORD_MISSED_ALL,   //  Push a task for each missed run
+    RECORD_MISSED_WAYS
+} record_missed_t;
+
+//  The progress of a schedule, in the order of the journal.
+
+#define RECORD_SCHEDULE 9
+
+typedef union {
+    struct {
+        uint64_t missed;  //  Treatment of missed runs, a record_missed_t
+        uint64_t paused;  //  1: the schedule is paused
+        uint64_t from;    //  Runs up to this time are done
+        uint64_t ran;     //  Time of the last run that pushed a task; 0: none
+        uint64_t task;    //  Number of that task
+        uint64_t runs;    //  Runs that pushed a task
+        uint64_t passed;  //  Missed runs that pushed no task
+        uint64_t cut;     //  Times that more runs were missed than are counted
+        uint64_t shown;   //  Wall clock at `from`; 0: equal to `from`
+    };
+    uint64_t list [RECORD_SCHEDULE];  //  All members, in order
+} record_schedule_t;
+
+//  ---------------------------------------------------------------------------------
+//  Records
 
 #define RECORD_SUM_AT 32  //  First bit of the checksum in the number of a place in a batch
 #define RECORD_APART 64   //  Least bytes of a payload that is worth a RECORD_BODY

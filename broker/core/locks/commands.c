@@ -7,7 +7,6 @@
 #include "broker/core/commands/core_events.h"
 #include "broker/core/journal/word.h"
 #include "broker/core/locks/policy.h"
-#include "broker/core/policy/heartbeat.h"
 #include "broker/core/policy/permission.h"
 
 static const char s_stale [] = "the lock is not held under this token any more";

@@ -4,10 +4,7 @@
 #include "broker/core/policy/keep.h"
 
 #include "broker/core/apply/apply.h"
-#include "broker/core/apply/apply_body.h"
 #include "broker/core/policy/own_clock.h"
-
-#include <string.h>
 
 #define KEEP(kind_of_record, table, list, rows, describe)                                  \
     for (uint32_t slot; (slot = core->table.list.head) != 0                                \

@@ -9,7 +9,6 @@
 
 #include "broker/core/policy/key_limits.h"
 
-#include "broker/core/journal/word.h"
 #include "broker/core/policy/disk_reserve.h"
 
 #define ANY UINT64_MAX  //  Value of a limit that is not set

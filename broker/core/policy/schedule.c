@@ -7,7 +7,6 @@
 #include "broker/core/policy/lease.h"
 #include "broker/core/policy/preferred.h"
 #include "broker/core/state/breaker.h"
-#include "broker/core/state/group_prefers.h"
 #include "broker/core/state/group_rates.h"
 #include "broker/core/state/session.h"
 #include "broker/core/state/task_meta.h"

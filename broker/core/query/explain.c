@@ -8,7 +8,6 @@
 #include "broker/core/apply/pause.h"
 #include "broker/core/policy/budget.h"
 #include "broker/core/policy/disk_reserve.h"
-#include "broker/core/policy/heartbeat.h"
 #include "broker/core/policy/key_limits.h"
 #include "broker/core/policy/room.h"
 #include "broker/core/policy/scope.h"
@@ -20,7 +19,7 @@
 #include "common/proto/stint_need.h"
 
 //  ---------------------------------------------------------------------------------
-//  Reports the unfinished dependencies of a task
+//  Dependencies
 
 #define NAMED_MAX 8  //  Most dependencies with a gate of their own
 
@@ -117,7 +116,7 @@ s_explain_after (explain_t *self)
 }
 
 //  ---------------------------------------------------------------------------------
-//  Reports why a group accepts no more tasks for now: of a key, or of all
+//  Limits of keys, and a full disk
 
 //  Returns how many keys have reached their limit of tasks or bytes, and the first of these
 //  keys.
@@ -189,7 +188,7 @@ s_explain_keys (explain_t *self)
 }
 
 //  ---------------------------------------------------------------------------------
-//  Reports who paused a group or a batch, when, and why
+//  Pauses
 
 //  Completes a sentence with who paused or drained something, when and why, and writes the
 //  reason. The caller then writes further values.
@@ -244,7 +243,7 @@ s_explain_aside (explain_t *self)
 }
 
 //  ---------------------------------------------------------------------------------
-//  Reports that tasks wait for workers that they prefer
+//  Preferred workers
 
 //  Returns true when a free worker that a task prefers can take the task now. The workers
 //  of a word that rests are not asked: see groups_rest.
@@ -309,7 +308,7 @@ s_explain_prefers (explain_t *self)
 }
 
 //  ---------------------------------------------------------------------------------
-//  Reports tasks that their program puts off again and again
+//  Deferred tasks
 
 //  s_explain_put_off reports that the program of a task puts it off again and again.
 //  s_explain_all_put_off reports how many tasks of a group are put off so.
@@ -342,9 +341,6 @@ s_explain_all_put_off (explain_t *self)
     explain_number (self, FIELD_TASK, found.task);
     explain_number (self, FIELD_TASKS, found.count);
 }
-
-//  ---------------------------------------------------------------------------------
-//  Finds out why a task does not run now, or why tasks of a group do not
 
 //  ---------------------------------------------------------------------------------
 //  Gates of a task

@@ -303,7 +303,7 @@ explain_unable (const core_t *core, const right_t *asker, uint32_t slot)
 }
 
 //  ---------------------------------------------------------------------------------
-//  Reports which worker a task that is overtaken gets, and when
+//  Reservations
 
 //  Returns the session of the worker that is reserved for a need, or 0.
 
@@ -384,7 +384,7 @@ s_explain_reservation (explain_t *self, uint32_t need)
 }
 
 //  ---------------------------------------------------------------------------------
-//  Reports needs of tasks that no worker meets at present
+//  Unmet needs
 
 #define NEEDS_SHOWN 8  //  Most gates of one group
 

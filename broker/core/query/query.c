@@ -23,7 +23,7 @@
 #define WRITE_OF_BROKER(member, name, ...) query_number (out, #name, core->totals.member);
 
 //  ---------------------------------------------------------------------------------
-//  Writes dead tasks, grouped by the reason of their failure, for QUERY
+//  Dead tasks by reason
 
 //  Returns how long ago a dead task has ended.
 
@@ -75,7 +75,7 @@ s_query_failures (core_t *core, const right_t *asker, uint32_t group,
 }
 
 //  ---------------------------------------------------------------------------------
-//  Writes how long tasks wait and run, and commits take, for QUERY
+//  Histograms
 
 static void
 s_bounds (stint_writer_t *out, const char *name, const uint64_t *bounds)
@@ -147,7 +147,7 @@ s_query_histograms (core_t *core, const right_t *asker, uint32_t group,
 }
 
 //  ---------------------------------------------------------------------------------
-//  Finds the task of each group that has run longest
+//  The longest-running task of each group
 //
 //  A worker holds its tasks in the order of their starts, so the search needs only the
 //  first tasks of each worker, and a start costs nothing. A group keeps the task that was
@@ -212,7 +212,7 @@ s_query_write_longest (core_t *core, const right_t *asker, const task_t *task, i
 }
 
 //  ---------------------------------------------------------------------------------
-//  Writes the checksums of the payloads of a batch for QUERY
+//  Checksums of the payloads of a batch
 //
 //  The tasks of a batch have the same order in the batch as by their numbers. So the
 //  checksums of their payloads are written as an array of four bytes for each task, without

@@ -307,7 +307,7 @@ query_tasks (core_t *core, const right_t *asker, uint32_t group,
 }
 
 //  ---------------------------------------------------------------------------------
-//  Finds the tasks of a group that their program puts off again and again
+//  Deferred tasks
 
 #define LOOKS_MAX 256  //  Most tasks compared
 

@@ -2,7 +2,6 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "broker/core/apply/apply.h"
-#include "broker/core/apply/apply_body.h"
 #include "broker/core/commands/core_events.h"
 #include "broker/core/journal/word.h"
 #include "broker/core/policy/disk_reserve.h"

@@ -56,7 +56,7 @@ batch_stays (uint64_t which, uint8_t state)
 }
 
 //  ---------------------------------------------------------------------------------
-//  A named set of tasks whose outcomes one client collects
+//  Batches
 
 typedef struct {
     uint64_t id;     //  Number of the batch; 0 when the slot is free

@@ -4,10 +4,7 @@
 #include "broker/core/state/group_note.h"
 
 #include "broker/core/journal/word.h"
-#include "common/containers/stint_index.h"
 #include "common/text/stint_text.h"
-
-#include <string.h>
 
 bool
 group_note_valid (stint_bytes_t text)

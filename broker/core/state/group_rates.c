@@ -3,8 +3,6 @@
 
 #include "broker/core/state/group_rates.h"
 
-#include <string.h>
-
 rate_limit_t
 groups_rate (const groups_t *self, uint32_t slot)
 {

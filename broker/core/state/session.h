@@ -7,8 +7,6 @@
 #ifndef STATE_SESSION_H
 #define STATE_SESSION_H
 
-#include "broker/core/state/session.h"
-
 #include "broker/core/state/group_lanes.h"
 #include "broker/core/state/group_prefers.h"
 #include "broker/core/state/pace.h"

@@ -1,8 +1,8 @@
 //  state: the tables of the core, and its state since the last start
 //  SPDX-License-Identifier: MPL-2.0
 
-#ifndef BROKER_STATE_H
-#define BROKER_STATE_H
+#ifndef STATE_STATE_H
+#define STATE_STATE_H
 
 #include "broker/core/history/state.h"
 #include "broker/core/journal/journal.h"
@@ -204,6 +204,49 @@ core_patience (const core_t *self, int64_t until)
     return until > latest ? until : latest;
 }
 
-#include "broker/core/state/row.h"
+//  ---------------------------------------------------------------------------------
+//  The rows of the core's tables, by their slots
+
+static inline task_t *
+row_task (const core_t *core, uint64_t slot)
+{
+    return &core->tasks.tasks.pool [slot];
+}
+
+static inline group_t *
+row_group (const core_t *core, uint64_t slot)
+{
+    return &core->groups.groups.pool [slot];
+}
+
+static inline lane_t *
+row_lane (const core_t *core, uint64_t slot)
+{
+    return &core->groups.lanes.lanes.pool [slot];
+}
+
+static inline need_row_t *
+row_need (const core_t *core, uint64_t slot)
+{
+    return &core->groups.needs.rows.pool [slot];
+}
+
+static inline batch_t *
+row_batch (const core_t *core, uint64_t slot)
+{
+    return &core->batches.batches.pool [slot];
+}
+
+static inline session_t *
+row_session (const core_t *core, uint64_t slot)
+{
+    return &core->sessions.sessions.pool [slot];
+}
+
+static inline locker_t *
+row_locker (const core_t *core, uint64_t slot)
+{
+    return &core->locks.lockers.pool [slot];
+}
 
 #endif

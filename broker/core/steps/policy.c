@@ -145,8 +145,7 @@ s_children_recall (core_t *core, const step_task_t *entry)
 }
 
 //  ---------------------------------------------------------------------------------
-//  Finds the steps that hold a task up, and counts the task for
-//  one of them SPDX-License-Identifier: MPL-2.0
+//  Counts of waiting tasks
 
 tally_kind_t
 wait_kind (const step_t *step)

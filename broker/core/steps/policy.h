@@ -43,8 +43,7 @@ void children_cancel (core_t *core, const step_t *step);
 void children_cancel_all (core_t *core, uint64_t task);
 
 //  ---------------------------------------------------------------------------------
-//  Finds the steps that hold a task up, and counts the task for
-//  one of them SPDX-License-Identifier: MPL-2.0
+//  Counts of waiting tasks
 
 //  Returns what a step waits for.
 tally_kind_t wait_kind (const step_t *step);

@@ -177,7 +177,7 @@ query_steps (core_t *core, const right_t *asker, const stint_message_t *message,
 }
 
 //  ---------------------------------------------------------------------------------
-//  Finds out for what the steps of a task, or of a group's tasks, wait
+//  Waits
 
 const step_t *
 query_wait (const core_t *core, uint32_t task, int64_t now)

@@ -63,15 +63,7 @@ step_is_own (uint8_t kind)
 }
 
 //  ---------------------------------------------------------------------------------
-//  What the programs of tasks have recorded, and the messages to these tasks
-//
-//  A step of a task has a name and one result. Every later attempt gets this result instead
-//  of doing the work again. A checkpoint is a value that the program overwrites. A step can
-//  also wait for a time or for a message; its task then holds no worker. Names and values
-//  stay in the journal; the table has their location.
-//
-//  Steps outlive the end of their task unless it has succeeded. During a recovery, a step
-//  may come before its task, when the block of the task's push was copied forward.
+//  The table of steps
 
 typedef struct {
     uint64_t key;           //  Hash of the task's number and of the name

@@ -7,7 +7,6 @@
 
 #include "client/cli/call/command_call.h"
 #include "client/cli/call/command_options.h"
-#include "client/cli/command/command_table.h"
 #include "client/shared/alerts/alert_order.h"
 #include "client/shared/alerts/alert_print.h"
 

@@ -15,7 +15,6 @@
 
 #include "client/cli/call/command_call.h"
 #include "client/cli/call/command_options.h"
-#include "client/cli/command/command_table.h"
 #include "client/library/stint_client_backup.h"
 #include "client/shared/json/json.h"
 #include "client/shared/print/text.h"

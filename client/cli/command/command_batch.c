@@ -14,7 +14,6 @@
 #include "client/cli/command/command_table.h"
 #include "client/cli/map/map_report.h"
 #include "client/library/stint_client_sets.h"
-#include "client/shared/json/json.h"
 #include "client/shared/print/answer.h"
 #include "client/shared/print/stopped.h"
 #include "client/shared/print/task_view.h"

@@ -6,7 +6,6 @@
 #include <string.h>
 
 #include "client/cli/call/command_call.h"
-#include "client/cli/command/command_table.h"
 #include "client/cli/command/complete.h"
 
 //  Each script calls "stint completion words" with the words of the command line, up to the

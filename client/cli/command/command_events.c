@@ -9,7 +9,6 @@
 #include "client/cli/call/command_call.h"
 #include "client/cli/call/command_options.h"
 #include "client/cli/call/command_wait.h"
-#include "client/cli/command/command_table.h"
 #include "client/shared/print/answer.h"
 #include "client/shared/print/text.h"
 #include "client/shared/print/timeline.h"

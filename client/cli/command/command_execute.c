@@ -5,7 +5,6 @@
 #include <string.h>
 
 #include "client/cli/call/command_call.h"
-#include "client/cli/command/command_table.h"
 #include "common/run/execute.h"
 
 static int

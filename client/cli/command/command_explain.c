@@ -7,7 +7,6 @@
 
 #include "client/cli/call/command_call.h"
 #include "client/cli/call/command_list.h"
-#include "client/cli/command/command_table.h"
 #include "client/library/stint_client_tasks.h"
 #include "client/shared/alerts/alert_gate.h"
 #include "client/shared/json/json.h"

@@ -4,13 +4,11 @@
 #include <inttypes.h>
 #include <signal.h>
 #include <stdio.h>
-#include <string.h>
 
 #include "client/cli/call/command_call.h"
 #include "client/cli/call/command_options.h"
 #include "client/cli/call/known_batch.h"
 #include "client/cli/call/query_all.h"
-#include "client/cli/command/command_table.h"
 #include "client/cli/export/export_schedules.h"
 #include "client/cli/export/export_waiting.h"
 #include "client/library/stint_client_payloads.h"

@@ -5,7 +5,6 @@
 
 #include "client/cli/call/command_call.h"
 #include "client/cli/call/command_list.h"
-#include "client/cli/command/command_table.h"
 #include "client/shared/alerts/alert_list.h"
 #include "client/shared/print/answer.h"
 #include "client/shared/print/ending.h"

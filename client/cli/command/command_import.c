@@ -17,7 +17,6 @@
 
 #include "client/cli/call/command_call.h"
 #include "client/cli/call/command_options.h"
-#include "client/cli/command/command_table.h"
 #include "client/cli/export/export_waiting.h"
 #include "client/cli/export/import_sets.h"
 #include "client/shared/print/answer.h"

@@ -13,7 +13,6 @@
 #include "client/cli/call/command_list.h"
 #include "client/cli/call/command_options.h"
 #include "client/cli/command/command_hold.h"
-#include "client/cli/command/command_table.h"
 #include "client/library/stint_client_lock.h"
 #include "client/shared/json/json.h"
 #include "client/shared/print/answer.h"

@@ -10,7 +10,6 @@
 #include "client/cli/call/command_call.h"
 #include "client/cli/call/command_options.h"
 #include "client/cli/call/peek.h"
-#include "client/cli/command/command_table.h"
 #include "client/library/stint_client_tasks.h"
 #include "client/shared/json/json.h"
 

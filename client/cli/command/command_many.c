@@ -16,7 +16,6 @@
 #include "client/cli/command/command_table.h"
 #include "client/library/stint_client_step.h"
 #include "client/shared/alerts/failed.h"
-#include "client/shared/json/json.h"
 #include "client/shared/print/answer.h"
 #include "client/shared/print/pages.h"
 #include "client/shared/print/task_view.h"

@@ -3,7 +3,6 @@
 //
 //  This file opens the input, the output and the batch. map_loop.c runs the tasks.
 
-#include <inttypes.h>
 #include <limits.h>
 #include <signal.h>
 #include <string.h>
@@ -12,7 +11,6 @@
 #include "client/cli/call/command_call.h"
 #include "client/cli/call/command_options.h"
 #include "client/cli/call/task_options.h"
-#include "client/cli/command/command_table.h"
 #include "client/cli/map/map_batch.h"
 #include "client/cli/map/map_claim.h"
 #include "client/cli/map/map_detach.h"

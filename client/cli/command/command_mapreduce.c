@@ -17,7 +17,6 @@
 #include "client/cli/call/command_call.h"
 #include "client/cli/call/command_options.h"
 #include "client/cli/call/known_batch.h"
-#include "client/cli/command/command_table.h"
 #include "client/cli/reduce/reduce.h"
 #include "client/cli/reduce/reduce_claim.h"
 #include "client/cli/reduce/reduce_options.h"

@@ -17,7 +17,6 @@
 
 #include "client/cli/call/command_call.h"
 #include "client/cli/call/command_options.h"
-#include "client/cli/command/command_table.h"
 #include "client/shared/alerts/alert_marks.h"
 #include "client/shared/alerts/alert_report.h"
 #include "client/shared/alerts/told_message.h"

@@ -14,7 +14,6 @@
 #include "client/cli/call/map_group.h"
 #include "client/cli/call/peek.h"
 #include "client/cli/call/task_options.h"
-#include "client/cli/command/command_table.h"
 #include "client/shared/json/json.h"
 #include "common/containers/stint_memory.h"
 #include "common/os/stint_clock.h"

@@ -13,7 +13,6 @@
 #include "client/cli/call/command_list.h"
 #include "client/cli/call/command_options.h"
 #include "client/cli/call/task_options.h"
-#include "client/cli/command/command_table.h"
 #include "client/cli/input/cron_advice.h"
 #include "client/cli/input/typed.h"
 #include "client/library/stint_client_schedule.h"

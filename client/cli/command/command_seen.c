@@ -7,11 +7,9 @@
 #include "client/cli/call/command_call.h"
 #include "client/cli/call/command_list.h"
 #include "client/cli/call/command_options.h"
-#include "client/cli/command/command_table.h"
 #include "client/cli/input/typed.h"
 #include "client/library/stint_client_marks.h"
 #include "client/shared/alerts/alert_marks.h"
-#include "client/shared/json/json.h"
 #include "common/containers/stint_memory.h"
 
 #define CHOICES 10                 //  Most alerts that an error lists

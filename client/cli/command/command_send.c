@@ -8,7 +8,6 @@
 
 #include "client/cli/call/command_call.h"
 #include "client/cli/call/command_options.h"
-#include "client/cli/command/command_table.h"
 #include "client/library/stint_client_step.h"
 #include "common/proto/stint_stp.h"
 

@@ -11,7 +11,6 @@
 #include "client/cli/call/command_options.h"
 #include "client/cli/call/known_batch.h"
 #include "client/cli/call/task_steps.h"
-#include "client/cli/command/command_table.h"
 #include "client/library/stint_client_tasks.h"
 #include "client/shared/print/answer.h"
 #include "client/shared/print/ending.h"

@@ -21,7 +21,6 @@
 #include "client/cli/call/command_call.h"
 #include "client/cli/call/command_options.h"
 #include "client/cli/call/step_answer.h"
-#include "client/cli/command/command_table.h"
 #include "client/cli/input/typed.h"
 #include "client/cli/local/task_program.h"
 #include "client/cli/map/map_children.h"

@@ -11,7 +11,6 @@
 
 #include "client/cli/call/command_call.h"
 #include "client/cli/call/command_options.h"
-#include "client/cli/command/command_table.h"
 #include "client/cli/top/top_act.h"
 #include "client/cli/top/top_draw.h"
 #include "client/cli/top/top_page.h"

@@ -11,7 +11,6 @@
 #include "client/cli/call/command_find.h"
 #include "client/cli/call/command_list.h"
 #include "client/cli/call/command_options.h"
-#include "client/cli/command/command_table.h"
 #include "client/library/stint_client_admin.h"
 #include "client/shared/print/answer.h"
 #include "client/shared/print/text.h"

@@ -7,6 +7,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
+#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -14,10 +15,168 @@
 #include <unistd.h>
 
 #include "client/cli/input/rows.h"
-#include "client/cli/input/source.h"
 #include "client/cli/input/span.h"
 #include "common/containers/stint_memory.h"
 #include "common/text/stint_text.h"
+
+//  ---------------------------------------------------------------------------------
+//  Reading and decoding files
+
+#define SOURCE_BEGIN_SIZE ((size_t) 4096)  //  Examined to detect binary files
+
+typedef enum {
+    SOURCE_MORE,   //  New bytes were read
+    SOURCE_LATER,  //  A pipe has no data now
+    SOURCE_END,    //  The whole file was read
+    SOURCE_ERROR   //  Reading has failed; see errno
+} source_status_t;
+
+//  The state of a source. Initially, `file` is -1 and all other members are zero.
+
+typedef struct {
+    int file;           //  Descriptor of the current file; -1: none
+    bool regular;       //  The file is a regular file, not a pipe
+    bool whole;         //  The whole file was read
+    stint_text_t text;  //  State of the decoder
+    uint8_t *raw;       //  Bytes before decoding
+    uint8_t *data;      //  Decoded bytes
+    size_t start;       //  Number of decoded bytes that were used
+    size_t size;        //  Number of decoded bytes
+    size_t capacity;    //  Capacity of `data`
+} source_t;
+
+#define READ_SIZE ((size_t) 64 << 10)
+#define READ_ROOM (2 * READ_SIZE)  //  Room for the bytes of one read after decoding
+
+static void
+s_close_file (source_t *self)
+{
+    if (self->file > STDIN_FILENO)
+        close (self->file);
+    self->file = -1;
+}
+
+//  Opens a file, or standard input if the name is "-". All bytes of the previous file
+//  must have been used. Decodes the text only if `decodes` is true. Returns false and
+//  sets errno if opening fails.
+
+static bool
+s_source_open (source_t *self, const char *name, bool decodes)
+{
+    struct stat about;
+    self->file = strcmp (name, "-") == 0 ? STDIN_FILENO : open (name, O_RDONLY | O_CLOEXEC);
+    if (self->file < 0 || fstat (self->file, &about))
+        return false;
+    self->regular = S_ISREG (about.st_mode);
+    self->whole = false;
+    self->text = (stint_text_t){.form = decodes ? STINT_TEXT_UNKNOWN : STINT_TEXT_PLAIN};
+    return true;
+}
+
+//  Makes room for the bytes of one more read.
+
+static void
+s_make_room (source_t *self)
+{
+    if (self->start > 0) {
+        memmove (self->data, self->data + self->start, self->size - self->start);
+        self->size -= self->start;
+        self->start = 0;
+    }
+    if (self->capacity - self->size < READ_ROOM) {
+        self->capacity = self->capacity ? self->capacity * 2 : READ_ROOM;
+        self->data = stint_resize (self->data, self->capacity);
+    }
+}
+
+//  Detects the encoding of a file, once enough of it was read, and decodes the bytes.
+
+static void
+s_find_form (source_t *self)
+{
+    size_t mark;
+    stint_bytes_t bytes = {self->data + self->start, self->size - self->start};
+    self->text.form = stint_text_form (bytes, self->whole, &mark);
+    self->start += mark;
+    if (self->text.form <= STINT_TEXT_PLAIN)
+        return;
+    if (!self->raw)
+        self->raw = stint_resize (NULL, READ_ROOM);
+    bytes = (stint_bytes_t){self->raw, bytes.size - mark};
+    memcpy (self->raw, self->data + self->start, bytes.size);
+    self->size = self->start;
+    self->size +=
+        stint_text_decode (&self->text, bytes, self->whole, self->data + self->size);
+}
+
+//  Returns true if a file begins with text, or cannot be examined in advance.
+
+static bool
+s_source_is_text (const char *name)
+{
+    uint8_t bytes [SOURCE_BEGIN_SIZE];
+    size_t mark;
+    int file = open (name, O_RDONLY | O_CLOEXEC);
+    ssize_t size = file < 0 ? 0 : read (file, bytes, sizeof bytes);
+    if (file >= 0)
+        close (file);
+    stint_bytes_t begin = {bytes, size > 0 ? (size_t) size : 0};
+    return size <= 0 || !memchr (bytes, 0, begin.size)
+           || stint_text_form (begin, true, &mark) != STINT_TEXT_PLAIN;
+}
+
+//  Reads more of the file, without waiting.
+
+static source_status_t
+s_source_read (source_t *self)
+{
+    if (!self->regular) {
+        struct pollfd item = {.fd = self->file, .events = POLLIN};
+        if (poll (&item, 1, 0) <= 0)
+            return SOURCE_LATER;
+    }
+    s_make_room (self);
+    bool decodes = self->text.form > STINT_TEXT_PLAIN;
+    uint8_t *end = self->data + self->size;
+    ssize_t got = read (self->file, decodes ? self->raw : end, READ_SIZE);
+    if (got < 0)
+        return errno == EAGAIN || errno == EINTR ? SOURCE_LATER : SOURCE_ERROR;
+
+    stint_bytes_t bytes = {self->raw, (size_t) got};
+    self->whole = got == 0;
+    self->size +=
+        decodes ? stint_text_decode (&self->text, bytes, self->whole, end) : bytes.size;
+    if (self->text.form == STINT_TEXT_UNKNOWN)
+        s_find_form (self);
+    if (self->whole)
+        s_close_file (self);
+    return self->whole ? SOURCE_END : SOURCE_MORE;
+}
+
+//  Returns the bytes that were read but not used. Returns no bytes until the encoding of
+//  the file is known. Valid until the next read.
+
+static stint_bytes_t
+s_source_rest (const source_t *self)
+{
+    if (!self->data || self->text.form == STINT_TEXT_UNKNOWN)
+        return (stint_bytes_t){NULL, 0};
+    return (stint_bytes_t){self->data + self->start, self->size - self->start};
+}
+
+//  Closes the file and frees the memory.
+
+static void
+s_source_close (source_t *self)
+{
+    s_close_file (self);
+    free (self->raw);
+    free (self->data);
+    *self = (source_t){.file = -1};
+}
+
+//  ---------------------------------------------------------------------------------
+//  Tasks
 
 #define RETURNS_SIZE ((size_t) 1 << 20)  //  If there is no LF in this size, lines end in CR
 
@@ -128,7 +287,7 @@ input_destroy (input_t **self_p)
     if (!self)
         return;
 
-    source_close (&self->source);
+    s_source_close (&self->source);
     rows_destroy (&self->rows);
     free (self);
     *self_p = NULL;
@@ -213,7 +372,7 @@ input_check (input_t *self)
             return s_fail (self, name);
         }
         if (!standard && S_ISREG (about.st_mode) && self->separator
-            && !source_is_text (name))
+            && !s_source_is_text (name))
             return s_fail_binary (self, name);
         off_t begin = standard ? lseek (STDIN_FILENO, 0, SEEK_CUR) : 0;
         known = known && S_ISREG (about.st_mode) && begin >= 0;
@@ -235,7 +394,7 @@ s_open (input_t *self)
         return INPUT_END;
     }
     const char *name = self->names [self->at];
-    if (!source_open (&self->source, name, self->separator == '\n')) {
+    if (!s_source_open (&self->source, name, self->separator == '\n')) {
         s_fail (self, name);
         return INPUT_FAULT;
     }
@@ -255,10 +414,10 @@ static input_status_t
 s_read (input_t *self)
 {
     const char *name = self->names [self->at - 1];
-    source_status_t status = source_read (&self->source);
+    source_status_t status = s_source_read (&self->source);
     if (status == SOURCE_LATER)
         return INPUT_LATER;
-    stint_bytes_t rest = source_rest (&self->source);
+    stint_bytes_t rest = s_source_rest (&self->source);
     if (status == SOURCE_ERROR)
         s_fail (self, name);
     else if (self->rows && self->taken == 0 && rest.size > 0
@@ -304,7 +463,7 @@ static input_status_t
 s_take (input_t *self, size_t size, size_t separator, stint_bytes_t *task)
 {
     bool wide = self->source.text.form > STINT_TEXT_PLAIN;
-    *task = (stint_bytes_t){source_rest (&self->source).data, size};
+    *task = (stint_bytes_t){s_source_rest (&self->source).data, size};
     task->size -= self->ends == '\n' && size > 0 && task->data [size - 1] == '\r';
     self->taken++;
     self->consumed += (size + separator) << wide;
@@ -338,7 +497,7 @@ static input_status_t
 s_find_row (input_t *self, stint_bytes_t *task)
 {
     stint_bytes_t rest;
-    while ((rest = source_rest (&self->source)).size > 0) {
+    while ((rest = s_source_rest (&self->source)).size > 0) {
         size_t taken;
         stint_bytes_t row;
         rows_status_t status =
@@ -379,7 +538,7 @@ s_blank (stint_bytes_t bytes, size_t known)
 static input_status_t
 s_take_line (input_t *self, size_t size, size_t separator, stint_bytes_t *task)
 {
-    stint_bytes_t rest = source_rest (&self->source);
+    stint_bytes_t rest = s_source_rest (&self->source);
     bool blank = self->source.regular && self->ends != 0 && self->taken > 0
                  && s_blank ((stint_bytes_t){rest.data, size}, 0) == size;
     if (blank && rest.size <= INPUT_TASK_MAX) {
@@ -401,7 +560,7 @@ static input_status_t
 s_find_line (input_t *self, stint_bytes_t *task)
 {
     const source_t *source = &self->source;
-    stint_bytes_t rest = source_rest (source);
+    stint_bytes_t rest = s_source_rest (source);
     if (rest.size == 0)
         return INPUT_LATER;
     const uint8_t *end =
@@ -439,7 +598,7 @@ s_find (input_t *self, stint_bytes_t *task)
     do
         status = self->rows ? s_find_row (self, task) : s_find_line (self, task);
     while (status == INPUT_TASK && s_is_skipped (self, *task));
-    if (status != INPUT_LATER || source_rest (&self->source).size <= INPUT_TASK_MAX)
+    if (status != INPUT_LATER || s_source_rest (&self->source).size <= INPUT_TASK_MAX)
         return status;
 
     const char *name = self->names [self->at - 1];

@@ -4,24 +4,27 @@
 #include "client/cli/local/map_local.h"
 
 #include <assert.h>
+#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
 #include <poll.h>
 #include <signal.h>
+#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/file.h>
 #include <sys/mman.h>
 #include <sys/pidfd.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "client/cli/call/command_call.h"
 #include "client/cli/input/fields.h"
-#include "client/cli/local/map_parts.h"
 #include "common/containers/stint_memory.h"
 #include "common/net/stint_shm_pass.h"
 #include "common/os/stint_beside.h"
@@ -29,6 +32,87 @@
 #include "common/os/stint_folder.h"
 #include "common/os/stint_process.h"
 #include "common/os/stint_slots.h"
+
+//  ---------------------------------------------------------------------------------
+//  A directory for temporary files, which is removed even after a crash
+//
+//  Each run locks its directory (flock). The kernel releases the lock when the last process
+//  of the run has ended, or the machine has crashed. A directory without a lock therefore
+//  belongs to no run, and the next run in the same place removes it.
+
+#define NAME "stint-shuffle-"  //  Beginning of the name of each directory
+
+//  Opens and locks a directory of this user. Returns its descriptor, or -1 if there is no
+//  such directory or a run has locked it.
+
+static int
+s_lock (const char *path)
+{
+    struct stat about;
+    int folder = open (path, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
+    if (folder < 0)
+        return -1;
+    if (fstat (folder, &about) == 0 && about.st_uid == geteuid ()
+        && flock (folder, LOCK_EX | LOCK_NB) == 0)
+        return folder;
+    close (folder);
+    return -1;
+}
+
+//  Removes the directories of lost runs.
+
+static void
+s_sweep (const char *place)
+{
+    DIR *list = opendir (place);
+    for (struct dirent *entry; list && (entry = readdir (list));) {
+        char path [PATH_MAX];
+        if (strncmp (entry->d_name, NAME, sizeof NAME - 1) != 0)
+            continue;
+        snprintf (path, sizeof path, "%.3000s/%s", place, entry->d_name);
+        int folder = s_lock (path);
+        if (folder < 0)
+            continue;
+        stint_folder_remove (path);
+        close (folder);
+    }
+    if (list)
+        closedir (list);
+}
+
+//  Removes the directories of lost runs in `place`, and creates one for this run. Writes
+//  its path to `path`. Returns a descriptor, which keeps the lock while it is open in any
+//  process, or -1 with errno if the directory cannot be created.
+//  Another run can find the new directory before it is locked, and remove it. Then there is
+//  no lock, or it is on a directory without a name, and the next attempt makes another one.
+
+static int
+s_parts_new (const char *place, char path [PATH_MAX])
+{
+    s_sweep (place);
+    for (;;) {
+        struct stat about;
+        struct stat named;
+        snprintf (path, PATH_MAX, "%.3000s/" NAME "XXXXXX", place);
+        if (!mkdtemp (path))
+            return -1;
+        int folder = open (path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+        if (folder < 0 && errno != ENOENT)
+            return -1;
+        //  A file system without locks has none for the next run either, which then
+        //  removes nothing
+        bool locked =
+            folder >= 0 && (flock (folder, LOCK_EX | LOCK_NB) == 0 || errno != EWOULDBLOCK);
+        if (locked && fstat (folder, &about) == 0 && stat (path, &named) == 0
+            && about.st_ino == named.st_ino)
+            return folder;
+        if (folder >= 0)
+            close (folder);
+    }
+}
+
+//  ---------------------------------------------------------------------------------
+//  The broker and the worker
 
 #define GROUP "local"
 #define SOCKET "broker.sock"
@@ -332,7 +416,7 @@ map_local_parts (map_local_t *self, const char *place)
 {
     const char *usual = getenv ("TMPDIR");
     place = place ? place : usual && *usual ? usual : "/tmp";
-    self->parts_lock = map_parts_new (place, self->parts);
+    self->parts_lock = s_parts_new (place, self->parts);
     if (self->parts_lock >= 0)
         return self->parts;
     command_fail (COMMAND_DISK, NULL, "cannot create %s: %s", self->parts,

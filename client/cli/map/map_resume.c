@@ -5,7 +5,6 @@
 
 #include <assert.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "client/shared/print/answer.h"
 #include "common/containers/stint_memory.h"

@@ -4,7 +4,6 @@
 #include "client/door/zguide/door_body.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "common/containers/stint_memory.h"

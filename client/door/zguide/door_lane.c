@@ -3,7 +3,6 @@
 
 #include "client/door/zguide/door_lane.h"
 
-#include <assert.h>
 #include <poll.h>
 #include <pthread.h>
 #include <signal.h>

@@ -3,7 +3,6 @@
 
 #include "client/door/zguide/door_watch.h"
 
-#include <assert.h>
 #include <poll.h>
 #include <pthread.h>
 #include <stdlib.h>

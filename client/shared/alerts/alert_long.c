@@ -6,7 +6,6 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "client/library/stint_client_tasks.h"
 #include "client/shared/print/answer.h"
 #include "client/shared/print/text.h"
 

@@ -4,7 +4,6 @@
 #include "client/shared/alerts/alert.h"
 
 #include <inttypes.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "client/shared/alerts/alert_action.h"

@@ -4,7 +4,6 @@
 #include "client/shared/http/web_access.h"
 
 #include <arpa/inet.h>
-#include <assert.h>
 #include <czmq.h>
 #include <errno.h>
 #include <fcntl.h>

@@ -79,9 +79,6 @@ void proxy_worker_leave (proxy_worker_t *self);
 //  Lets the next RETURN give an attempt back.
 void proxy_worker_return (proxy_worker_t *self, uint64_t id, uint64_t fence);
 
-//  Sends the messages that are due.
-void proxy_say (proxy_worker_t *self, int64_t now);
-
 #define PROXY_NOTE_MS 1000  //  Least time between two reports of progress
 
 #endif

@@ -25,8 +25,94 @@
 #include "common/proto/stint_pack.h"
 #include "common/text/stint_text.h"
 #include "worker/data/pieces/data_cut.h"
-#include "worker/data/pieces/data_flow.h"
+#include "worker/data/pieces/data_format.h"
 #include "worker/data/pieces/data_rows.h"
+
+//  ---------------------------------------------------------------------------------
+//  The content of a range of a file, decompressed if necessary
+//
+//  The content begins with the first block that begins at or behind the first byte of a
+//  piece, and continues behind the last byte of the piece up to the end of the file. In an
+//  uncompressed file, each byte is a block.
+
+typedef struct data_flow data_flow_t;
+
+#define BEHIND ((uint64_t) 16 << 10)  //  Bytes behind a piece that are requested with it
+
+struct data_flow {
+    data_input_t *input;          //  The file as stored
+    const data_format_t *format;  //  Functions that decompress it; null: not compressed
+    void *state;                  //  Their first argument
+    uint64_t until;               //  Offset of the first byte behind the piece
+    size_t used;                  //  Size of the last part of a file that is not compressed
+};
+
+//  Prepares to read the content of a range. `format` is null for files that are not
+//  compressed, and if the bytes as stored are wanted. Returns null after an error, which
+//  the input records. Borrows the input.
+
+static data_flow_t *
+s_flow_new (data_input_t *input, const data_format_t *format, uint64_t from, uint64_t until)
+{
+    void *state = NULL;
+    if (format ? !(state = format->open (input, from, until))
+               : !data_input_seek (input, from, data_input_add (until, BEHIND)))
+        return NULL;
+    data_flow_t *self = stint_make (1, sizeof *self);
+    *self = (data_flow_t){input, format, state, until, 0};
+    return self;
+}
+
+//  Ends the reading and sets the caller's pointer to null.
+
+static void
+s_flow_destroy (data_flow_t **self_p)
+{
+    data_flow_t *self = *self_p;
+    if (!self)
+        return;
+    if (self->format)
+        self->format->close (self->state);
+    free (self);
+    *self_p = NULL;
+}
+
+//  Reads the next part.
+
+static data_flow_status_t
+s_flow_next (data_flow_t *self, data_part_t *part)
+{
+    data_input_t *input = self->input;
+    if (self->format)
+        return self->format->next (self->state, part);
+    data_input_skip (input, self->used);
+    self->used = 0;
+    if (!data_input_fill (input, 1))
+        return DATA_FLOW_FAULT;
+    if (input->size == 0)
+        return DATA_FLOW_END;
+    *part = (data_part_t){input->bytes, input->size, input->from >= self->until};
+    if (!part->behind && part->size > self->until - input->from)
+        part->size = (size_t) (self->until - input->from);
+    self->used = part->size;
+    return DATA_FLOW_PART;
+}
+
+//  Continues at another offset of a file that is not compressed. Returns false after an
+//  error.
+
+static bool
+s_flow_jump (data_flow_t *self, uint64_t from)
+{
+    assert (!self->format);
+    if (from == self->input->from + self->used)
+        return true;
+    self->used = 0;
+    return data_input_seek (self->input, from, data_input_add (self->until, BEHIND));
+}
+
+//  ---------------------------------------------------------------------------------
+//  Records
 
 #define NOWHERE UINT64_MAX              //  A position that is not known yet
 #define HEADER_MAX ((size_t) 1 << 20)   //  Most bytes of the first record as a header
@@ -193,7 +279,7 @@ static bool
 s_keep_part (s_reader_t *self, data_flow_t *flow)
 {
     data_part_t part;
-    if (data_flow_next (flow, &part) != DATA_FLOW_PART)
+    if (s_flow_next (flow, &part) != DATA_FLOW_PART)
         return false;
     stint_write_raw (&self->kept, (stint_bytes_t){part.bytes, part.size});
     return true;
@@ -260,7 +346,7 @@ s_find_header (s_reader_t *self, data_flow_t *flow, bool more)
 static bool
 s_read_start (s_reader_t *self, const data_format_t *format)
 {
-    data_flow_t *flow = data_flow_new (self->input, format, 0, START_LOOK);
+    data_flow_t *flow = s_flow_new (self->input, format, 0, START_LOOK);
     bool more = flow != NULL;
     while (more && self->kept.size < START_LOOK)
         more = s_keep_part (self, flow);
@@ -272,7 +358,7 @@ s_read_start (s_reader_t *self, const data_format_t *format)
             s_find_header (self, flow, more);
     }
     self->kept.size = 0;
-    data_flow_destroy (&flow);
+    s_flow_destroy (&flow);
     return self->input->code == DATA_OK;
 }
 
@@ -315,7 +401,7 @@ s_pour (s_reader_t *self, data_flow_t *flow, uint64_t until)
         from += size > 0 ? (uint64_t) size : 0;
     }
     self->at = from - self->piece->from;
-    return size >= 0 && data_flow_jump (flow, from);
+    return size >= 0 && s_flow_jump (flow, from);
 }
 
 static void
@@ -323,14 +409,14 @@ s_read_records (s_reader_t *self, const data_format_t *format)
 {
     const stint_piece_t *piece = self->piece;
     uint64_t until = data_input_add (piece->from, piece->size);
-    data_flow_t *flow = data_flow_new (self->input, format, piece->from, until);
+    data_flow_t *flow = s_flow_new (self->input, format, piece->from, until);
     data_flow_status_t status = flow ? DATA_FLOW_PART : DATA_FLOW_FAULT;
     data_part_t part;
     bool more = true;
     if (piece->from > 0)
         self->first = data_cut_new (piece, self->dialect, false);
     while (more && status == DATA_FLOW_PART) {
-        status = data_flow_next (flow, &part);
+        status = s_flow_next (flow, &part);
         if (status == DATA_FLOW_PART)
             more = (self->at > 0 || piece->from > 0 || !format
                     || (data_format_check (self->input, part.bytes, part.size)
@@ -340,7 +426,7 @@ s_read_records (s_reader_t *self, const data_format_t *format)
     }
     if (status == DATA_FLOW_END)
         s_finish (self);
-    data_flow_destroy (&flow);
+    s_flow_destroy (&flow);
 }
 
 //  Passes on the bytes of a piece as they are stored.
@@ -350,13 +436,12 @@ s_read_bytes (s_reader_t *self)
 {
     const stint_piece_t *piece = self->piece;
     uint64_t until = data_input_add (piece->from, piece->size);
-    data_flow_t *flow = data_flow_new (self->input, NULL, piece->from, until);
+    data_flow_t *flow = s_flow_new (self->input, NULL, piece->from, until);
     data_part_t part;
-    while (flow && s_pour (self, flow, until)
-           && data_flow_next (flow, &part) == DATA_FLOW_PART && !part.behind
-           && self->to->take (self->to->argument, part.bytes, part.size))
+    while (flow && s_pour (self, flow, until) && s_flow_next (flow, &part) == DATA_FLOW_PART
+           && !part.behind && self->to->take (self->to->argument, part.bytes, part.size))
         self->at += part.size;
-    data_flow_destroy (&flow);
+    s_flow_destroy (&flow);
 }
 
 //  Checks that the file is still the one that was split. If it has become shorter, its last
