@@ -1,4 +1,4 @@
-//  core_life: begins a new life after a restore, and answers BACKUP
+//  core_life: begins a new life after a restore
 //  SPDX-License-Identifier: MPL-2.0
 //
 //  Each life has ranges of its own for all numbers. The ranges are so large that no broker

@@ -31,8 +31,6 @@
 
 #define SPARED_MS 1000  //  Longest time between the end of a program and that of its worker
 
-typedef struct spared spared_t;
-
 typedef struct {
     stint_attempt_t *attempt;  //  The attempt that may have failed
     char *text;                //  Reason of the failure
@@ -40,12 +38,12 @@ typedef struct {
     int64_t until;             //  When the attempt counts as failed
 } s_failure_t;
 
-struct spared {
+typedef struct {
     s_failure_t *list;  //  The delayed failures, oldest first
     uint32_t count;     //  Number of delayed failures
     uint32_t most;      //  Capacity of `list`
     int64_t ended_at;   //  When the worker was told to end, or EXEC_NEVER
-};
+} spared_t;
 
 //  Creates a list with room for `most` failed attempts. s_spared_destroy returns the
 //  remaining tasks to the broker, and sets the caller's pointer to null.

@@ -1,4 +1,4 @@
-//  core_admin: the commands WORKER, which tells workers to finish and leave, and CLUSTER
+//  core_admin: the commands WORKER, which drains workers, CLUSTER and BACKUP
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "broker/core/commands/core_events.h"

@@ -7,8 +7,7 @@
 #include "broker/core/query/query_write.h"
 #include "broker/core/state/state.h"
 
-//  Write the rows of a group that a message asks for; group 0 stands for all groups:
-//  reasons for which tasks are dead, how long tasks wait and run, schedules, and tasks.
+//  Write the schedules or the tasks of a group; group 0 stands for all groups.
 void query_schedules (core_t *core, const right_t *asker, uint32_t group,
                       const stint_message_t *message, int64_t now);
 void query_tasks (core_t *core, const right_t *asker, uint32_t group,

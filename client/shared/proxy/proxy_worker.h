@@ -1,4 +1,4 @@
-//  proxy_worker: the worker of a proxy for one group, and what its files share
+//  proxy_worker: the worker of a proxy for one group
 //  SPDX-License-Identifier: MPL-2.0
 //
 //  A new worker first asks the broker for the tasks that its identity holds, and adopts
@@ -8,8 +8,6 @@
 //  A take learns that there is no task from two pings in a row: the broker has then had a
 //  whole turn to send one. A ping is an empty RESULT, because its answer also follows the
 //  tasks that wait for the disk.
-//
-//  proxy_say.c writes the worker's messages.
 
 #ifndef CLIENT_PROXY_WORKER_H
 #define CLIENT_PROXY_WORKER_H
