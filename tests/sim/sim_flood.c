@@ -109,8 +109,10 @@ s_push (s_flood_t *self, sim_flood_task_t task)
 static void
 s_push_small (s_flood_t *self, bool slow)
 {
-    s_push (self, (sim_flood_task_t){"small", slow ? "cpu=1 slow" : "cpu=1",
-                                     slow ? (uint64_t) (LONG * self->usual_ms) : 0});
+    s_push (self, (sim_flood_task_t){.group = "small",
+                                     .needs = slow ? "cpu=1 slow" : "cpu=1",
+                                     .time_limit =
+                                         slow ? (uint64_t) (LONG * self->usual_ms) : 0});
 }
 
 static void
@@ -120,7 +122,8 @@ s_push_large (s_flood_t *self)
     for (uint32_t index = 0; index < self->larges; index++) {
         char needs [16];
         snprintf (needs, sizeof needs, "cpu=%u", self->slots - (index == 2));
-        s_push (self, (sim_flood_task_t){s_draw (self, 2) ? "small" : "large", needs, 0});
+        s_push (self, (sim_flood_task_t){.group = s_draw (self, 2) ? "small" : "large",
+                                         .needs = needs});
     }
     sim_story (self->sim, "client", 0, "pushes %u large tasks", self->larges);
 }

@@ -32,11 +32,20 @@ typedef struct {
     const char *group;    //  Name of its group
     const char *needs;    //  Its needs
     uint64_t time_limit;  //  Its time limit in ms; 0: none
+    uint64_t batch;       //  Its batch; 0: none
+    bool new_producer;    //  It is the first push of a producer
 } sim_flood_task_t;
 
 //  Pushes the task with the next sequence number, which becomes its number.
 void sim_flood_push (sim_t *self, uint32_t client, uint64_t sequence,
                      const sim_flood_task_t *task);
+
+//  Like sim_flood_push, but returns false if the broker refuses the task.
+bool sim_flood_offer (sim_t *self, uint32_t client, uint64_t sequence,
+                      const sim_flood_task_t *task);
+
+//  Opens a batch, and returns its number.
+uint64_t sim_flood_open_batch (sim_t *self, uint32_t client, const char *group);
 
 //  Reports the success of the attempt in a TASK reply.
 void sim_flood_finish (sim_t *self, const reply_t *given);

@@ -70,15 +70,29 @@ sim_flood_join (sim_t *self, uint32_t slots)
     return session;
 }
 
-void
-sim_flood_push (sim_t *self, uint32_t client, uint64_t sequence,
-                const sim_flood_task_t *task)
+uint64_t
+sim_flood_open_batch (sim_t *self, uint32_t client, const char *group)
+{
+    const effects_t *effects = &self->broker.effects;
+    stint_wire_begin (&s_out, STP_BATCH);
+    stint_wire_number (&s_out, 'r', 1);
+    stint_wire_text (&s_out, 'g', group);
+    stint_wire_text (&s_out, 'n', "open");
+    s_send (self, client);
+    return effects->replies [effects->count - 1].batch;
+}
+
+bool
+sim_flood_offer (sim_t *self, uint32_t client, uint64_t sequence,
+                 const sim_flood_task_t *task)
 {
     stint_wire_begin (&s_out, STP_PUSH);
     stint_wire_number (&s_out, 'r', sequence);
     stint_wire_text (&s_out, 'g', task->group);
-    stint_wire_number (&s_out, 'p', 1);
-    stint_wire_number (&s_out, 's', sequence);
+    stint_wire_number (&s_out, 'p', task->new_producer ? sequence : 1);
+    stint_wire_number (&s_out, 's', task->new_producer ? 1 : sequence);
+    if (task->batch)
+        stint_wire_number (&s_out, 'b', task->batch);
     stint_wire_field (&s_out, 'q');
     stint_write_map (&s_out, 2);
     stint_write_text (&s_out, "needs");
@@ -86,7 +100,14 @@ sim_flood_push (sim_t *self, uint32_t client, uint64_t sequence,
     stint_write_text (&s_out, "time_limit");
     stint_write_number (&s_out, task->time_limit);
     s_send_item (self, client, STP_PUSH, &(stint_item_t){.body = stint_bytes_of ("x")});
-    sim_check (self, tasks_find (&self->broker.core->tasks, sequence), "L7",
+    return tasks_find (&self->broker.core->tasks, sequence) != 0;
+}
+
+void
+sim_flood_push (sim_t *self, uint32_t client, uint64_t sequence,
+                const sim_flood_task_t *task)
+{
+    sim_check (self, sim_flood_offer (self, client, sequence, task), "L7",
                "task %lu of the flood was refused", sequence);
 }
 

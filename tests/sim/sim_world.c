@@ -6,6 +6,7 @@
 #include "tests/sim/sim_depend.h"
 #include "tests/sim/sim_fill.h"
 #include "tests/sim/sim_flood.h"
+#include "tests/sim/sim_idle.h"
 #include "tests/sim/sim_part.h"
 #include "tests/sim/sim_peer.h"
 #include "tests/sim/sim_restore.h"
@@ -434,8 +435,11 @@ sim_live (sim_t *self, const sim_plan_t *plan)
     if (setjmp (self->out) == 0) {
         bool floods = plan->seed % SIM_FLOOD_SEEDS == SIM_FLOOD_REST;
         bool fills = plan->seed % SIM_FILL_SEEDS == SIM_FILL_REST;
-        bool usual = !plan->cluster && !floods && !fills;
-        if (fills)
+        bool idles = plan->seed % SIM_IDLE_SEEDS == SIM_IDLE_REST;
+        bool usual = !plan->cluster && !floods && !fills && !idles;
+        if (idles)
+            sim_idle_live (self);
+        else if (fills)
             sim_fill_live (self);
         else if (floods)
             sim_flood_live (self, plan->seed);

@@ -45,7 +45,7 @@ bool serve_supplied (const serve_t *self);
 int64_t serve_deadline (const serve_t *self);
 
 //  Drains because the worker was told to end. Programs that received the same signal have
-//  not failed: see spared.h.
+//  not failed: see serve.c.
 void serve_end (serve_t *self, int64_t now);
 
 //  Drains, ends the running programs, and returns their tasks to the broker.
