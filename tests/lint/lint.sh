@@ -26,13 +26,26 @@ failed=''
 #  Debian's folder of eslint modules, for a node that is not from Debian.
 export NODE_PATH=/usr/share/nodejs
 
+#  Prints the new files. Follows moves commit by commit, because a file that was both edited and
+#  moved since BASE may no longer resemble its original.
+new_files ()
+{
+    local changes=(--name-status --diff-filter=ADR -M30% -l0)
+    { git log --reverse --first-parent -m --format= "${changes[@]}" "$BASE..HEAD"
+      git diff "${changes[@]}" HEAD; } |
+        awk -F '\t' '$1 == "A" { new [$2]; next }
+                     $1 ~ /^R/ && $2 in new { new [$3] }
+                     { delete new [$2] }
+                     END { for (file in new) print file }' | sort
+}
+
 if [ $# -eq 0 ]; then
     if ! git merge-base --is-ancestor $BASE HEAD 2> /dev/null; then
         echo "lint: skipped: only a clone whose history reaches back to $BASE shows which files are new"
         echo '0 passed, 0 failed, 1 skipped'
         case ${CI:-} in '' | 0 | false) exit 0 ;; *) exit 1 ;; esac
     fi
-    mapfile -t files < <(git diff --name-only --diff-filter=A -M30% -l0 $BASE)
+    mapfile -t files < <(new_files)
     set -- "${files[@]}"
 fi
 
