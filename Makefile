@@ -259,8 +259,9 @@ $(SHIMS):
 #  Builds the programs, and the tools that the scripts tests/e2e/e2e_*.sh use.
 scenes: all $(CRASHES) $(CHAOSES) $(SOAKS) $(SHIMS)
 
-#  These tests include the installed headers as users do.
-$(T)/released/%: INCLUDES += -Iclient/library -Iworker/library
+#  These tests and the examples include the installed headers as users do.
+USER_INCLUDES := -Iclient/library -Iworker/library -Itests/released
+$(T)/released/%: INCLUDES += $(USER_INCLUDES)
 
 $(FLAGS_STAMP):
 	@mkdir -p $(@D) && rm -f $(@D)/flags.* && touch $@
@@ -395,7 +396,7 @@ links: | packages
 
 #  The usual linters, on new files only; make check looks at all files in C.
 lint: | $(B)/raft
-	@COMPILE='$(COMPILE)' tests/lint/lint.sh
+	@COMPILE='$(COMPILE) $(USER_INCLUDES)' tests/lint/lint.sh
 
 #  Both compilers, each in a folder of its own, with every warning an error.
 warnings: | packages
@@ -423,7 +424,8 @@ cppcheck: | packages
 	    --suppress=missingIncludeSystem --suppress=normalCheckLevelMaxBranches \
 	    '-DTest(suite,name,...)=void suite##_##name (void)' '-DTestSuite(...)=struct s' \
 	    --include="/usr/include/$$($(CC) -print-multiarch)/sys/queue.h" \
-	    -D_GNU_SOURCE -DRAFT_VERSION_NUMBER=2200 $(INCLUDES) $(SOURCES) && echo 'cppcheck: ok'
+	    -D_GNU_SOURCE -DRAFT_VERSION_NUMBER=2200 $(INCLUDES) $(USER_INCLUDES) $(SOURCES) \
+	    && echo 'cppcheck: ok'
 
 #  The counts of earlier runs are removed first, so that the table shows this run's.
 coverage:
