@@ -206,14 +206,14 @@ shuffle_sorter_add (void *argument, const uint8_t *bytes, size_t size)
 //  The combiner: a program of the user that shortens a sorted partition
 
 typedef struct {
-    const shuffle_plan_t *plan;  //  Plan of the sorter whose partition this is
-    uint32_t partition;          //  Number of the partition
-    char *fault;                 //  Receives error messages
-    shuffle_sorter_t *sorter;    //  Sorts the output of the program
-    shuffle_feed_t feed;         //  Divides the output into lines
-    shuffle_filter_t filter;     //  The program
-    uint8_t *lines;              //  Lines that were not written to the program yet
-    size_t size;                 //  Number of their bytes
+    const shuffle_plan_t *plan;      //  Plan of the sorter whose partition this is
+    uint32_t partition;              //  Number of the partition
+    char *fault;                     //  Receives error messages
+    shuffle_sorter_t *sorter;        //  Sorts the output of the program
+    shuffle_feed_t feed;             //  Divides the output into lines
+    shuffle_filter_t filter;         //  The program
+    uint8_t lines [COMBINER_BYTES];  //  Lines that were not written to the program yet
+    size_t size;                     //  Number of their bytes
 } s_combiner_t;
 
 //  Receives the output of the program. A key of another partition would be lost there.
@@ -249,7 +249,6 @@ s_combiner_start (s_combiner_t *self, const shuffle_plan_t *plan, uint32_t parti
         return data_fault (fault, DATA_LATER, "cannot start the combine program: %s",
                            strerror (why));
     self->sorter = shuffle_sorter_new (&sorted, fault);
-    self->lines = stint_resize (NULL, COMBINER_BYTES);
     return true;
 }
 
@@ -290,7 +289,6 @@ s_combiner_end (s_combiner_t *self, shuffle_writer_t *writer)
     done = done && shuffle_sorter_write (self->sorter, writer->file, &size);
     writer->written += size;
     shuffle_sorter_destroy (&self->sorter);
-    free (self->lines);
     return done;
 }
 

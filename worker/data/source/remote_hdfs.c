@@ -81,9 +81,11 @@ s_server_init (s_server_t *self, const char *location, char *fault)
     size_t size = strcspn (host, "/");
     *self = (s_server_t){0};
     if (size == 0 || !host [size] || memchr (host, '@', size) || memchr (host, '?', size)
-        || memchr (host, '#', size) || memchr (host, ' ', size))
-        return data_fault (fault, DATA_MISSING, "%s: the form is webhdfs://HOST:PORT/PATH",
-                           location);
+        || memchr (host, '#', size) || memchr (host, ' ', size)) {
+        data_fault (fault, DATA_MISSING, "%s: the form is webhdfs://HOST:PORT/PATH",
+                    location);
+        return false;
+    }
     self->location = stint_copy (location);
     self->path = self->location + (host + size - location);
     const char *bracket = memchr (host, ']', size);
