@@ -36,9 +36,13 @@ def pytest_configure(config):
     Workers.setUpClass()
     worker = Workers.start(sys.executable, "-m", "stint.functions", "pool", "--slots", 4)
     Workers.addClassCleanup(lambda: Workers.end(worker, signal.SIGKILL))
-    scene.until("all slots are there", lambda: LokyBackend().effective_n_jobs(-1) == 4)
     joblib.parallel.BACKENDS["loky"] = LokyBackend
     del joblib.parallel.BACKENDS["stint"]  # the tests create each one without arguments
+
+
+def pytest_runtest_setup(item):
+    # A call that an earlier test has cancelled may still occupy its slot
+    scene.until("all slots are there", lambda: LokyBackend().effective_n_jobs(-1) == 4)
 
 
 def pytest_unconfigure(config):
