@@ -4,12 +4,11 @@
 #include "broker/store/missing.h"
 
 #include "broker/store/store_directory.h"
+#include "common/containers/stint_memory.h"
 #include "common/os/stint_log.h"
 
-#include <assert.h>
 #include <fcntl.h>
 #include <stdlib.h>
-#include <string.h>
 #include <unistd.h>
 
 void
@@ -19,8 +18,7 @@ missing_start (missing_t *self, const char *directory)
     if (self->fd < 0)
         return;
     self->path = directory_file (directory, "data.mdb");
-    self->directory = strdup (directory);
-    assert (self->directory);
+    self->directory = stint_copy (directory);
 }
 
 void
