@@ -368,24 +368,35 @@ s_make_group (s_push_t *push, effects_t *out)
     return push->group != 0;
 }
 
-void
-core_on_push (core_t *core, int64_t now, stint_message_t *message, effects_t *out)
+//  Returns true if a push may proceed to the checks of its tasks. Otherwise answers the
+//  push.
+
+static bool
+s_admit (core_t *core, const stint_message_t *message, effects_t *out)
 {
     if (message->producer == 0 || message->sequence == 0 || message->list_count == 0) {
         effects_refuse (out, "malformed",
                         "a push needs a producer, a sequence number from 1, and tasks");
-        return;
+        return false;
     }
     if (core->draining) {
         effects_refuse (out, "stopping", "the broker is stopping");
-        return;
+        return false;
     }
     if (s_out_of_order (core, message, out))
-        return;
+        return false;
     if (disk_is_stalled (core)) {
         effects_full (out, stint_cause_words (STINT_CAUSE_DISK_STALLED));
-        return;
+        return false;
     }
+    return true;
+}
+
+void
+core_on_push (core_t *core, int64_t now, stint_message_t *message, effects_t *out)
+{
+    if (!s_admit (core, message, out))
+        return;
     s_push_t push = {.core = core, .now = now, .message = message};
     push.session = out->session;
     push.asker = out->asker;
