@@ -14,8 +14,9 @@
 //  Failed attempts
 
 //  Deletes the failed attempts of a task. Most tasks have none.
+
 static inline void
-apply_forget_attempts (core_t *core, task_t *task)
+s_forget_attempts (core_t *core, task_t *task)
 {
     if (task->tried)
         task_past_forget (&core->past, task->id);
@@ -25,7 +26,7 @@ apply_forget_attempts (core_t *core, task_t *task)
 //  Adds the running attempt of a task, which ends with this record, to its failed attempts.
 
 static void
-s_apply_note_attempt (core_t *core, task_t *task, const record_t *record)
+s_note_attempt (core_t *core, task_t *task, const record_t *record)
 {
     task_attempt_t attempt = {task->until, record->at, TASK_PAST_LOST, ""};
     if (record->attempts < task->attempts)
@@ -50,7 +51,7 @@ s_ended_at (const core_t *core, uint32_t slot)
 //  before all others or before the last one, so that the first and the last one are right.
 
 static uint32_t
-s_place (const core_t *core, uint32_t reason, uint32_t slot)
+s_place_in_reason (const core_t *core, uint32_t reason, uint32_t slot)
 {
     const reason_tasks_t *tasks = &core->reasons.reasons.pool [reason].tasks;
     int64_t at = s_ended_at (core, slot);
@@ -69,7 +70,7 @@ s_apply_reason (core_t *core, uint32_t slot, stint_bytes_t failure)
     if (task->state != STINT_DEAD || core->reasons.tasks [slot].reason)
         return;
     uint32_t reason = reasons_open (&core->reasons, task->group, failure);
-    reasons_put (&core->reasons, reason, slot, s_place (core, reason, slot));
+    reasons_put (&core->reasons, reason, slot, s_place_in_reason (core, reason, slot));
 }
 
 //  ---------------------------------------------------------------------------------
@@ -127,7 +128,7 @@ s_forget (core_t *core, uint32_t slot)
         batches_forget (&core->batches, core->tasks.tasks.pool, slot);
     body_let_go (core, task->group, &task->payload);
     body_let_go (core, task->group, &task->result);
-    apply_forget_attempts (core, task);
+    s_forget_attempts (core, task);
     if (task->steps)
         apply_no_steps (core, task->id);
     groups_close_kind (&core->groups, task);
@@ -312,7 +313,7 @@ s_on_failed (core_t *core, const record_t *record)
     task_t *task = row_task (core, slot);
     if (task_ended (task->state))
         return "it fails a task that was not running";
-    s_apply_note_attempt (core, task, record);
+    s_note_attempt (core, task, record);
     task->attempts = (uint16_t) record->attempts;
     task->failures = (uint16_t) record->failures;
     task->lost = (uint16_t) record->lost;
@@ -509,7 +510,7 @@ s_on_ended (core_t *core, record_t *record, uint64_t state)
     if (!s_end (core, slot, record, state))
         return "it ends a task with an invalid state transition";
     if (state == STINT_DONE) {
-        apply_forget_attempts (core, task);
+        s_forget_attempts (core, task);
         if (task->steps)
             apply_no_steps (core, task->id);
         task->steps = false;

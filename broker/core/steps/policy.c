@@ -221,7 +221,7 @@ s_wait_tally (core_t *core, int64_t now, uint32_t task)
 }
 
 //  ---------------------------------------------------------------------------------
-//  When a task whose steps wait is started again
+//  Resuming a task whose steps wait
 
 bool
 wait_holds (const core_t *core, uint32_t slot)
@@ -291,7 +291,7 @@ wait_recovered (core_t *core, int64_t now)
 }
 
 //  ---------------------------------------------------------------------------------
-//  What a person decides about steps when a task is retried
+//  Retrying a task from a chosen step
 
 bool
 rewind_has_step (const core_t *core, const task_t *task, stint_bytes_t name)

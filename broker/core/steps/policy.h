@@ -61,7 +61,7 @@ const step_t *wait_next (const core_t *core, int64_t now, uint32_t task,
 const step_t *wait_main (const core_t *core, int64_t now, uint32_t task);
 
 //  ---------------------------------------------------------------------------------
-//  When a task whose steps wait is started again
+//  Resuming a task whose steps wait
 
 //  Returns true when a task holds no worker because steps of its last attempt wait.
 bool wait_holds (const core_t *core, uint32_t task);
@@ -79,7 +79,7 @@ void wait_batch_ended (core_t *core, int64_t now, uint32_t batch);
 void wait_recovered (core_t *core, int64_t now);
 
 //  ---------------------------------------------------------------------------------
-//  What a person decides about steps when a task is retried
+//  Retrying a task from a chosen step
 //
 //  A backup lacks the steps that were recorded after it. So each task of a restored store
 //  may have run a step that must not run twice, until a person retries the task from a

@@ -26,7 +26,7 @@
 #include "client/library/stint_client.h"
 
 //  ---------------------------------------------------------------------------------
-//  What an alert consists of
+//  The structure of an alert
 
 #define ALERT_WAIT_MS 30000  //  Tasks may wait so long for a worker without an alert
 #define ALERT_KEY_SIZE 129   //  Size of the key of an alert, with its final null
