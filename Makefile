@@ -161,7 +161,7 @@ FUZZED := $(filter-out %/main.o,$(sort $(BROKER) $(LIBSTINT) $(RUN))) \
 #  The order of the folders: each uses only those that stand before it in a line. The pure
 #  ones have no clock, no random numbers, no sockets and no files, only memory. FEATURES cut
 #  across them; tests/lint/order.awk explains how.
-FEATURES := $(addprefix broker/core/,steps history schedules locks pools)
+FEATURES := $(addprefix broker/core/,steps history schedules locks leases pools)
 PURE_FOLDERS := broker/core/journal broker/cluster/raft \
                 $(addprefix broker/core/,state apply policy query commands) broker/core
 COMMON_ORDER := common $(addprefix common/,containers text os proto config net)

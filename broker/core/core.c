@@ -11,6 +11,7 @@
 #include "broker/core/history/apply.h"
 #include "broker/core/history/policy_messages.h"
 #include "broker/core/journal/record_members.h"
+#include "broker/core/leases/policy.h"
 #include "broker/core/locks/policy.h"
 #include "broker/core/policy/backfill.h"
 #include "broker/core/policy/budget.h"
@@ -62,6 +63,7 @@ core_new (const state_limits_t *limits, uint64_t seed)
     roster_pool_init (&self->roster.workers, limits->sessions, salt);
     timetable_init (&self->timetable, limits->schedules, salt);
     locks_init (&self->locks, limits->locks, limits->sessions, salt);
+    leases_init (&self->leases, tasks, limits->sessions, salt);
     uniques_init (&self->uniques, limits->tasks, limits->groups, salt);
     depends_init (&self->depends, limits->tasks, salt);
     steps_init (&self->steps, tasks, salt);
@@ -99,6 +101,7 @@ core_destroy (core_t **self_p)
     access_clear (&self->access);
     history_clear (self);
     locks_clear (&self->locks);
+    leases_clear (&self->leases);
     uniques_clear (&self->uniques);
     depends_clear (&self->depends);
     steps_clear (&self->steps);
@@ -293,6 +296,7 @@ core_recovered (core_t *self, int64_t now, uint64_t epoch)
     pace_start (&self->sessions.pace,
                 self->roster.workers.count + self->locks.lockers.count);
     self->orphans_until = now + pace_patience (&self->sessions.pace);
+    self->leases.grace_until = self->orphans_until;
     roster_await (&self->roster, true);
     self->awaiting = self->roster.awaited > 0;
     dependency_recovered (self);
@@ -359,27 +363,17 @@ s_on_bye (core_t *core, int64_t now, stint_message_t *message, effects_t *out)
 }
 
 static core_on_fn *const s_handlers [] = {
-    [STP_PUSH] = s_on_push_or_batch,
-    [STP_BATCH] = s_on_push_or_batch,
-    [STP_CANCEL] = core_on_many,
-    [STP_RETRY] = core_on_many,
-    [STP_DROP] = core_on_many,
-    [STP_QUERY] = core_on_query,
-    [STP_GROUP] = core_on_group,
-    [STP_WORKER] = core_on_worker,
-    [STP_CLUSTER] = core_on_cluster,
-    [STP_BACKUP] = core_on_backup,
-    [STP_SCHEDULE] = core_on_schedule,
-    [STP_LOCK] = core_on_lock,
-    [STP_STEP] = core_on_step,
-    [STP_MARK] = core_on_mark,
-    [STP_READY] = core_on_ready,
-    [STP_CREDIT] = core_on_credit,
-    [STP_RESULT] = core_on_result,
-    [STP_RETURN] = core_on_return,
-    [STP_PROGRESS] = core_on_progress,
-    [STP_WRITTEN] = core_on_written,
-    [STP_BYE] = s_on_bye,
+    [STP_PUSH] = s_on_push_or_batch,   [STP_BATCH] = s_on_push_or_batch,
+    [STP_CANCEL] = core_on_many,       [STP_RETRY] = core_on_many,
+    [STP_DROP] = core_on_many,         [STP_QUERY] = core_on_query,
+    [STP_GROUP] = core_on_group,       [STP_WORKER] = core_on_worker,
+    [STP_CLUSTER] = core_on_cluster,   [STP_BACKUP] = core_on_backup,
+    [STP_SCHEDULE] = core_on_schedule, [STP_LOCK] = core_on_lock,
+    [STP_STEP] = core_on_step,         [STP_MARK] = core_on_mark,
+    [STP_LEASE] = core_on_lease,       [STP_READY] = core_on_ready,
+    [STP_CREDIT] = core_on_credit,     [STP_RESULT] = core_on_result,
+    [STP_RETURN] = core_on_return,     [STP_PROGRESS] = core_on_progress,
+    [STP_WRITTEN] = core_on_written,   [STP_BYE] = s_on_bye,
 };
 
 //  Returns true when one of the replies after the first `before` accepts the message.
@@ -588,6 +582,21 @@ s_may_start (const core_t *self)
            && journal_behind (self->journal) <= self->limits.waiting_max / 4;
 }
 
+//  A take ends without tasks only after the scheduler has found none for it.
+
+static bool
+s_start_tasks (core_t *self, int64_t now, effects_t *out)
+{
+    if (!s_may_start (self))
+        return take_expire (self, now, out);
+    bool more = quarantine_run (self, now, out);
+    more |= backfill_reserve (self, now, out);
+    if (schedule_run (self, now, out))
+        return true;
+    more |= backfill_fill (self, now, out);
+    return take_expire (self, now, out) || more;
+}
+
 bool
 core_run (core_t *self, int64_t now, effects_t *out)
 {
@@ -599,6 +608,7 @@ core_run (core_t *self, int64_t now, effects_t *out)
     more |= heartbeat_pace (self, now, out);
     more |= heartbeat_miss (self, now, out);
     more |= s_give_up (self, now);
+    more |= core_expire_leases (self, now);
     deferred_recall (self, now, out);
     //  Wait: a task may have begun in time, though a crash has lost its start
     bool expiring = !self->awaiting && s_expire (self, now, out);
@@ -627,11 +637,7 @@ core_run (core_t *self, int64_t now, effects_t *out)
     }
     more |= sessions_see_needs (&self->sessions, &self->groups);
     breaker_sweep (&self->sessions, &self->groups, now);
-    if (s_may_start (self) && !expiring) {  //  Expired tasks must not begin
-        more |= quarantine_run (self, now, out);
-        more |= backfill_reserve (self, now, out);
-        more |= schedule_run (self, now, out) || backfill_fill (self, now, out);
-    }
+    more |= expiring || s_start_tasks (self, now, out);  //  Expired tasks must not begin
     more |= quarantine_sweep (self, now);
     more |= core_tell (self, out);
     more |= core_deliver (self, out);
@@ -674,6 +680,8 @@ core_deadline (const core_t *self)
         deadline = stint_clock_earlier (deadline, core_schedule_at (self));
     deadline = stint_clock_earlier (deadline, grant_at (self));
     deadline = stint_clock_earlier (deadline, deferred_at (self));
+    deadline = stint_clock_earlier (deadline, core_expire_leases_at (self));
+    deadline = stint_clock_earlier (deadline, take_expire_at (self));
     if (uniques_first (&self->uniques))
         deadline = stint_clock_earlier (
             deadline, self->uniques.keys.pool [uniques_first (&self->uniques)].until);
@@ -859,8 +867,9 @@ core_size (const state_limits_t *limits)
                   + sizeof (reason_task_t) + sizeof (prefer_task_t) + sizeof (step_t)
                   + sizeof (step_task_t) + PREFER_LINKS * sizeof (prefer_link_t) + 2 * INDEX
                   + sizeof (recap_t) + sizeof (ended_key_t) + sizeof (ended_task_t)
-                  + 12 * GROWING;
+                  + sizeof (timed_t) + 13 * GROWING;
     size_t session = sizeof (session_t) + sizeof (watch_t) + sizeof (offers_t)
+                     + LEASES_TAKES * (sizeof (take_t) + GROWING)
                      + PREFER_OFFERS * sizeof (prefer_offer_t)
                      + STINT_GROUPS_MAX * (sizeof (subscription_t) + sizeof (breaker_t));
     return (limits->tasks + (size_t) STINT_LIST_MAX) * task + limits->sessions * session

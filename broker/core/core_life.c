@@ -82,6 +82,11 @@ core_begin_life (core_t *self, int64_t now, const char *cause)
     while (self->orphans.head)
         lease_lose (self, now, self->orphans.head,
                     row_task (self, self->orphans.head)->blame, text);
+    const leases_t *leases = &self->leases;
+    while (leases->timed_untils.count > 0) {
+        uint32_t slot = tasks_find (&self->tasks, leases_first (leases)->id);
+        lease_lose (self, now, slot, row_task (self, slot)->blame, text);
+    }
     while (self->locks.kept.head)
         grant_free (self, self->locks.kept.head);
     s_forget_workers (self);

@@ -19,9 +19,9 @@ typedef struct {
     uint32_t group;         //  TASK: group of all elements
     uint32_t need;          //  TASK: slot of what all elements need; 0: nothing
     uint64_t batch;         //  OUTCOME: batch of all elements; 0: an answer to a request
-    uint64_t request;       //  OUTCOME without a batch: request of all elements
+    uint64_t request;       //  OUTCOME without a batch, TASK: request of all elements
     uint64_t task;          //  OUTCOME without a batch: task of the last element
-    bool ended;             //  OUTCOME without a batch: the last element ends an answer
+    bool ended;             //  The last element ends the answer to that request
     uint64_t cursor;        //  OUTCOME of a batch: cursor of the last element
     uint64_t again;         //  OUTCOME of a batch: ended tasks that were retried
     uint64_t gate;          //  Block that must be durable first
@@ -487,7 +487,7 @@ s_meta (outbox_t *self, const reply_t *reply)
 {
     journal_place_t place = reply->place;
     place.offset += place.size;
-    place.size = (uint32_t) reply->meta;
+    place.size = reply->meta;
     return s_body (self, place);
 }
 
@@ -502,6 +502,8 @@ s_open (outbox_t *self, s_parcel_t *parcel, const reply_t *reply, uint64_t peer)
     parcel->group = reply->group;
     parcel->batch = outcome ? reply->batch : 0;
     parcel->request = outcome && !reply->batch ? reply->request : 0;
+    if (reply->command == STP_TASK)
+        parcel->request = reply->take;
     parcel->again = parcel->batch ? reply->again : 0;
     parcel->need = outcome ? 0 : reply->state;
     parcel->count = 0;
@@ -509,6 +511,8 @@ s_open (outbox_t *self, s_parcel_t *parcel, const reply_t *reply, uint64_t peer)
     if (reply->command == STP_TASK) {
         stint_wire_begin (out, STP_TASK);
         stint_wire_text (out, 'g', core_group_name (self->with.core, reply->group));
+        if (reply->take)
+            stint_wire_number (out, 'r', reply->take);
         if (parcel->need > 0) {
             stint_wire_field (out, 'q');
             size_t map = stint_write_map_open (out);
@@ -555,7 +559,8 @@ s_is_like (const s_parcel_t *parcel, const reply_t *reply)
     if (parcel->command != reply->command)
         return false;
     if (reply->command == STP_TASK)
-        return parcel->group == reply->group && parcel->need == reply->state;
+        return parcel->group == reply->group && parcel->need == reply->state
+               && parcel->request == reply->take && !parcel->ended;
     if (reply->command != STP_OUTCOME)
         return true;
     if (parcel->batch != reply->batch)
@@ -578,15 +583,16 @@ s_most (const reply_t *reply)
     return marked ? STINT_LIST_MAX / 4 : STINT_LIST_MAX;
 }
 
-//  The empty element that ends the answer to a query joins a message of any size.
+//  The empty element that ends the answer to a query joins a message of any size. So do the
+//  tasks for a take, which the core has limited.
 
 static bool
 s_fits (const s_parcel_t *parcel, const reply_t *reply, uint64_t peer, uint64_t gate)
 {
-    bool ends = s_ends_answer (reply);
+    bool joins = s_ends_answer (reply) || (reply->command == STP_TASK && reply->take);
     return parcel->peer == peer && s_is_like (parcel, reply) && parcel->gate == gate
            && parcel->count < s_most (reply) && parcel->frame_count < STINT_FRAMES_MAX - 1
-           && (ends || parcel->header.size + parcel->bytes < OUTBOX_MESSAGE);
+           && (joins || parcel->header.size + parcel->bytes < OUTBOX_MESSAGE);
 }
 
 //  Adds one reply to the message that is being packed for a session.
@@ -625,7 +631,7 @@ s_add (outbox_t *self, int64_t now, const reply_t *reply, uint64_t peer, uint64_
     parcel->count++;
     parcel->cursor = reply->cursor;
     parcel->task = reply->id;
-    parcel->ended = s_ends_answer (reply);
+    parcel->ended = reply->command == STP_TASK ? reply->last : s_ends_answer (reply);
 
     bool *listed = waits ? &box->listed_later : &box->listed_now;
     if (!*listed) {

@@ -33,6 +33,7 @@
     COMMAND (BACKUP, 0x0D, NONE, "row", "read the store of the broker")                    \
     COMMAND (STEP, 0x0E, PAYLOAD, "roin", "read or record a step of a running task")       \
     COMMAND (MARK, 0x0F, NONE, "ro", "set or remove a mark, or report an alert")           \
+    COMMAND (LEASE, 0x10, RESULT, "rog", "take tasks for a time, or renew or end leases")  \
     COMMAND (READY, 0x21, ATTEMPT, "rwhc", "register, with attempts that still run")       \
     COMMAND (CREDIT, 0x22, NONE, "c", "set how many tasks the worker accepts")             \
     COMMAND (RESULT, 0x23, RESULT, "rt", "results of attempts")                            \

@@ -670,6 +670,7 @@ s_on_message (stint_worker_connection_t *self, stint_message_t *message)
         case STP_LOCK:
         case STP_STEP:
         case STP_MARK:
+        case STP_LEASE:
         case STP_READY:
         case STP_CREDIT:
         case STP_RESULT:

@@ -288,6 +288,22 @@ s_on_started (core_t *core, const record_t *record, uint32_t session, const uint
     return NULL;
 }
 
+//  A lease with a new fence begins an attempt. A record without a time follows the full
+//  record of a waiting task, and says that its last attempt was timed: see place_wait.
+
+static const char *
+s_on_lease (core_t *core, const record_t *record)
+{
+    uint32_t slot = tasks_find (&core->tasks, record->id);
+    if (!slot)
+        return NULL;
+    if (row_task (core, slot)->fence != record->fence
+        && !s_start (core, record, 0, record->id, 0))
+        return "it starts a task that has ended";
+    hold_time (core, slot, record);
+    return NULL;
+}
+
 //  Returns the slot of the task whose attempt ends with a record, or 0 when a later attempt
 //  of the task has begun.
 
@@ -638,6 +654,8 @@ apply_record (core_t *core, record_t *record)
             return s_on_pushed (core, record);
         case RECORD_STARTED:
             return s_on_started (core, record, 0, NULL);
+        case RECORD_LEASE:
+            return s_on_lease (core, record);
         case RECORD_DONE:
             return s_on_ended (core, record, STINT_DONE);
         case RECORD_FAILED:

@@ -123,6 +123,14 @@ s_check_unique (const record_t *record)
     return NULL;
 }
 
+static const char *
+s_check_lease (const record_t *record)
+{
+    bool valid = record->fence > 0 && record->delay <= STINT_LEASE_MAX_MS
+                 && record->name.size <= STINT_GROUP_MAX && group_note_valid (record->name);
+    return valid ? NULL : "it has an invalid timed lease";
+}
+
 //  A push without tasks is a repetition whose unique key belongs to an existing task. A
 //  push without tasks may have a producer, but neither batch nor group.
 
@@ -172,6 +180,8 @@ s_check_kind (const core_t *core, const record_t *record)
         return apply_lock_check (core, record);
     if (record->kind == RECORD_DONE || record->kind == RECORD_CANCELLED)
         return s_check_end (core, record);
+    if (record->kind == RECORD_LEASE)
+        return s_check_lease (record);
     if (record->kind == RECORD_RETRIED)
         return s_check_retry (core, record);
     return NULL;

@@ -208,6 +208,8 @@ s_move (core_t *core, uint32_t slot, uint64_t state, uint32_t session)
         return false;
     if (before)
         place_unlink (core, slot);
+    if (state == STINT_RUNNING)  //  See hold_time
+        task->timed = false;
     task->state = state & 15;
     s_link (core, slot, before, session);
     groups_update (&core->groups, task->group);
@@ -247,6 +249,31 @@ s_block (core_t *core, uint32_t slot)
     return true;
 }
 
+//  Releases the first blocked task of an order that has no current or running task.
+
+static void
+s_advance (core_t *core, order_t *order)
+{
+    if (order->current || order->running > 0 || !order->blocked.head)
+        return;
+    order->current = order->blocked.head;
+    place_move (core, order->current,
+                row_task (core, order->current)->until > 0 ? STINT_DELAYED : STINT_READY);
+}
+
+//  Puts a task back into its order when its timed lease has ended. Other tasks of the order
+//  may have begun with it: the earliest one is next, when none of them runs.
+
+static bool
+s_line_up (core_t *core, order_t *order, uint32_t slot)
+{
+    if (order->current == slot)
+        order->current = 0;
+    bool legal = s_block (core, slot);
+    s_advance (core, order);
+    return legal;
+}
+
 //  Makes a task ready or delayed, or blocks it while it has dependencies or an earlier task
 //  of its order has not ended. During a recovery, the record of an earlier task of an order
 //  may follow the records of later tasks.
@@ -259,10 +286,14 @@ place_wait (core_t *core, uint32_t slot, uint64_t state)
         return place_move (core, slot, STINT_BLOCKED);
     if (!order)
         return place_move (core, slot, state);
+    if (task_is_timed (row_task (core, slot)))
+        return s_line_up (core, order, slot);
     uint32_t current = order->current;
+    if (!current && order->running > 0)
+        return s_block (core, slot);
     if (current && current != slot) {
         const task_t *other = row_task (core, current);
-        if (!s_waits (other) || other->attempts > 0
+        if (!s_waits (other) || (other->attempts > 0 && !other->timed)
             || other->id < row_task (core, slot)->id)
             return s_block (core, slot);
         place_move (core, current, STINT_BLOCKED);
@@ -279,8 +310,8 @@ place_release (core_t *core, uint32_t slot)
         place_wait (core, slot, task->until > 0 ? STINT_DELAYED : STINT_READY);
 }
 
-//  Marks a task as running, and as the current task of its order. Only during a recovery
-//  can the order have another current task.
+//  Marks a task as running, and as the current task of its order. The order has another
+//  current task only during a recovery, or when a take starts several of its tasks.
 
 bool
 place_run (core_t *core, uint32_t slot, uint32_t session)
@@ -300,14 +331,11 @@ void
 place_unblock (core_t *core, uint64_t block, uint32_t slot)
 {
     order_t *order = groups_order (&core->groups, row_task (core, slot));
-    if (!order || order->current != slot)
+    if (!order || (order->current && order->current != slot))
         return;
-    order->current = order->blocked.head;
+    order->current = 0;
     order->gate = block;
-    if (order->current)
-        place_move (core, order->current,
-                    row_task (core, order->current)->until > 0 ? STINT_DELAYED
-                                                               : STINT_READY);
+    s_advance (core, order);
 }
 
 //  Puts a recovered task into the state in its full record. A waiting task is blocked if an

@@ -58,6 +58,7 @@ s_on_group_gone (core_t *core, const record_t *record)
         return "it removes a group that keeps unique keys";
     if (group->batches.count > 0)
         return "it removes a group that has batches";
+    takes_lose_group (&core->leases, &core->groups, slot);
     apply_drop_record (core, &group->kept);
     periods_lose_group (&core->history.periods, &core->groups, slot);
     groups_remove (&core->groups, slot);

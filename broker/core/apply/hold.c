@@ -17,12 +17,21 @@ s_count_need (core_t *core, uint32_t task, uint32_t session, bool held)
         sessions_count_need (&core->sessions, &core->groups, session, need, held);
 }
 
+//  Returns the list for a running task that no session holds.
+
+static task_list_t *
+s_unheld (core_t *core, uint32_t slot)
+{
+    const task_t *task = row_task (core, slot);
+    return task->timed ? &row_group (core, task->group)->leased : &core->orphans;
+}
+
 void
 hold_put (core_t *core, uint32_t task, uint32_t session)
 {
     row_task (core, task)->holder = session;
     if (!session) {
-        task_list_append (&core->orphans, core->tasks.tasks.pool, task);
+        task_list_append (s_unheld (core, task), core->tasks.tasks.pool, task);
         return;
     }
     session_t *holder = row_session (core, session);
@@ -40,7 +49,9 @@ hold_take (core_t *core, uint32_t task)
     row_task (core, task)->holder = 0;
     locks_doubt (&core->locks, row_task (core, task)->id);
     if (!session) {
-        task_list_remove (&core->orphans, core->tasks.tasks.pool, task);
+        task_list_remove (s_unheld (core, task), core->tasks.tasks.pool, task);
+        if (row_task (core, task)->timed)
+            leases_remove (&core->leases, row_task (core, task)->id);
         return;
     }
     session_t *holder = row_session (core, session);
@@ -48,6 +59,29 @@ hold_take (core_t *core, uint32_t task)
     holder->bytes -= row_task (core, task)->payload.size;
     s_count_need (core, task, session, false);
     sessions_update (&core->sessions, &core->groups, session);
+}
+
+void
+hold_time (core_t *core, uint32_t slot, const record_t *record)
+{
+    task_t *task = row_task (core, slot);
+    bool orphan = task->state == STINT_RUNNING && !task->timed;
+    if (orphan)
+        hold_take (core, slot);
+    task->timed = true;
+    if (orphan)
+        hold_put (core, slot, 0);
+    if (task->state == STINT_RUNNING)
+        leases_put (&core->leases, record);
+}
+
+const char *
+hold_name (const core_t *core, const task_t *task)
+{
+    if (task_is_timed (task))
+        return leases_find (&core->leases, task->id)->name;
+    bool held = task->state == STINT_RUNNING && task->holder;
+    return held ? row_session (core, task->holder)->name : NULL;
 }
 
 const char *

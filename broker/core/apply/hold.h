@@ -14,8 +14,16 @@
 void hold_put (core_t *core, uint32_t task, uint32_t session);
 
 //  Removes a running task from the session that holds it, or from the orphans, whose
-//  workers have not reconnected.
+//  workers have not reconnected. Deletes its timed lease, if it has one.
 void hold_take (core_t *core, uint32_t task);
+
+//  Notes that the last attempt of a task is timed. If it runs, gives it the lease in a
+//  RECORD_LEASE.
+void hold_time (core_t *core, uint32_t task, const record_t *record);
+
+//  Returns the name of the worker that runs a task, or of the client that took it. Returns
+//  null for an orphan, and for a task that does not run.
+const char *hold_name (const core_t *core, const task_t *task);
 
 //  Sets what a worker offers, and subtracts what the tasks on that worker need. Returns
 //  null, or an error message for an invalid text. Copies.

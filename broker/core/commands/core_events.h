@@ -15,7 +15,7 @@ typedef void (core_on_fn) (core_t *core, int64_t now, stint_message_t *message,
 //  selected tasks of a group, and core_on_backup reads the store for a client.
 core_on_fn core_on_push, core_on_batch, core_on_many, core_on_query;
 core_on_fn core_on_schedule, core_on_lock, core_on_group, core_on_worker, core_on_cluster;
-core_on_fn core_on_backup, core_on_step, core_on_mark;
+core_on_fn core_on_backup, core_on_step, core_on_mark, core_on_lease;
 
 //  Handles a QUERY for the payload or result of a task, which is answered with an OUTCOME.
 //  Returns false for any other query.
@@ -28,6 +28,16 @@ bool core_on_peek (core_t *core, const stint_message_t *message, effects_t *out)
 //  Commands of workers.
 core_on_fn core_on_ready, core_on_credit, core_on_result, core_on_return, core_on_progress;
 core_on_fn core_on_written;
+
+//  Ends the running attempt of a task with the verdict, body and delay of a result.
+void core_end_attempt (core_t *core, int64_t now, uint32_t task,
+                       const stint_item_t *result);
+
+//  core_expire_leases fails the attempts whose timed leases are over, some at a time, and
+//  returns true when more remain. core_expire_leases_at returns when to call it next, or
+//  CORE_NEVER.
+bool core_expire_leases (core_t *core, int64_t now);
+int64_t core_expire_leases_at (const core_t *core);
 
 //  Replaces the alias of a batch in a message by the number of the batch. Returns true if
 //  the message has a number from before a restore.

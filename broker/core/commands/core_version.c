@@ -16,6 +16,7 @@ s_newest (const stint_message_t *message)
     return message->command == STP_SCHEDULE ? RECORD_TIMETABLE_RUN
            : message->command == STP_STEP   ? RECORD_WAITING
            : message->command == STP_MARK   ? RECORD_PERIOD
+           : message->command == STP_LEASE  ? RECORD_LEASE
            : message->command == STP_LOCK   ? RECORD_LOCK_VALUE
                                             : RECORD_GROUP;
 }
@@ -44,8 +45,8 @@ core_refuse_newer (core_t *core, const stint_message_t *message, effects_t *out)
     if (core_may_write (core, s_newest (message)))
         return false;
     const char *text = s_too_old (core, "this command");
-    //  The program of a task waits for the upgrade: its task must not fail for that
-    if (scope_is_program (message))
+    //  Programs of tasks and consumers wait for the upgrade: they must not fail for that
+    if (scope_is_program (message) || message->command == STP_LEASE)
         effects_full (out, text)->brief = true;
     else
         effects_refuse (out, "invalid", text)->brief = true;

@@ -292,6 +292,24 @@ s_expect (const core_t *core, uint32_t slot)
     groups_expect_end (&core->groups, &tasks [next], &tasks [later]);
 }
 
+void
+core_end_attempt (core_t *core, int64_t now, uint32_t slot, const stint_item_t *item)
+{
+    const task_t *task = row_task (core, slot);
+    bool fails = item->verdict == LEASE_RETRY || item->verdict == LEASE_REFUSED;
+    if (task->steps)
+        leave_note_progress (core, task);
+    if (task->steps && steps_wait (&core->steps, task->id, task->fence))
+        lease_wait (core, now, slot);  //  The program was ended for it, whatever it says
+    else if (item->verdict == 0)
+        lease_done (core, now, slot, item->body,
+                    recap_make (core, now, task, item->body.size));
+    else if (task->steps && fails && leave_note_failure (core, now, task, item->body))
+        lease_fail (core, now, slot, LEASE_REFUSED, 0, item->body);
+    else
+        lease_fail (core, now, slot, (lease_end_t) item->verdict, item->delay, item->body);
+}
+
 //  With `runs`, the program of the attempt goes on, and the worker will report its end.
 
 static void
@@ -311,19 +329,7 @@ s_on_item (core_t *core, int64_t now, uint32_t session, const stint_item_t *item
     if (runs)
         revoke_begin (core, now, slot, item->fence, session);
     s_expect (core, slot);
-    const task_t *task = row_task (core, slot);
-    bool fails = item->verdict == LEASE_RETRY || item->verdict == LEASE_REFUSED;
-    if (task->steps)
-        leave_note_progress (core, task);
-    if (task->steps && steps_wait (&core->steps, task->id, task->fence))
-        lease_wait (core, now, slot);  //  The program was ended for it, whatever it says
-    else if (item->verdict == 0)
-        lease_done (core, now, slot, item->body,
-                    recap_make (core, now, task, item->body.size));
-    else if (task->steps && fails && leave_note_failure (core, now, task, item->body))
-        lease_fail (core, now, slot, LEASE_REFUSED, 0, item->body);
-    else
-        lease_fail (core, now, slot, (lease_end_t) item->verdict, item->delay, item->body);
+    core_end_attempt (core, now, slot, item);
 }
 
 //  Returns true when all elements of a RESULT or PROGRESS message are valid. All elements

@@ -129,7 +129,7 @@ typedef struct {
     uint64_t level;      //  Level of the group's token bucket: see rate.h
     uint64_t key_level;  //  Level of the key's token bucket
     uint64_t most;       //  Most holders of a lock
-    uint64_t delay;      //  Milliseconds that a lost holder keeps its place
+    uint64_t delay;      //  Milliseconds that a lost holder keeps its place; of a lease
     uint64_t task;       //  Task that a lock is held for, 0: none
     uint64_t attempt;    //  Fence of that task's attempt
     uint64_t keep;       //  Milliseconds from the end of a task to `until`

@@ -4,8 +4,8 @@
 #include "broker/core/policy/backfill_plan.h"
 
 #include "broker/core/policy/backfill.h"
+#include "broker/core/policy/lease.h"
 #include "broker/core/policy/preferred.h"
-#include "broker/core/policy/schedule.h"
 #include "broker/core/state/breaker.h"
 #include "broker/core/state/session.h"
 
@@ -52,7 +52,7 @@ int64_t
 backfill_span (const core_t *core, const task_t *task)
 {
     const usual_t *like = &row_need (core, groups_need (&core->groups, task))->usual;
-    int64_t limit = (int64_t) schedule_time_limit (&core->groups, task);
+    int64_t limit = (int64_t) lease_time_limit (&core->groups, task);
     int64_t span = s_less ((int64_t) (like->mean_ms + 2 * like->deviation_ms) + 1,
                            (int64_t) usual_longest (like));
     if (like->count == 0)
@@ -65,7 +65,7 @@ s_end (const core_t *core, int64_t now, const task_t *task)
 {
     s_end_t end = {.need = groups_need (&core->groups, task), .foreseen = true};
     const usual_t *like = &row_need (core, end.need)->usual;
-    int64_t limit = (int64_t) schedule_time_limit (&core->groups, task);
+    int64_t limit = (int64_t) lease_time_limit (&core->groups, task);
     int64_t ran = s_more (now - task->until, 0);
     int64_t span = backfill_span (core, task);
     int64_t mean = like->count > 0 ? s_less ((int64_t) usual_mean (like), span) : span;

@@ -6,7 +6,7 @@
 //  a reply waits until everything written so far is durable, unless its receiver would make
 //  up for the loss:
 //
-//  - ACCEPTED, OUTCOME and the token of a lock always wait.
+//  - ACCEPTED, OUTCOME, the token of a lock and a TASK with a timed lease always wait.
 //  - TASK does not wait for the record of its push, because the client repeats a push that
 //    was not accepted, nor for the record of its first start, which the worker reports.
 //  - TASK waits if nobody would repeat what led to it: the push by a schedule, the end of
@@ -38,9 +38,12 @@ typedef enum {
 //  leads to two replies.
 
 typedef struct {
-    uint8_t command;    //  An stp_command_t; STP_BYE ends the session
-    bool durable;       //  Wait until everything written so far is durable
-    bool patient;       //  ACCEPTED: may wait, because the peer goes on without it
+    uint8_t command;  //  An stp_command_t; STP_BYE ends the session
+    bool durable;     //  Wait until everything written so far is durable
+    union {
+        bool patient;  //  ACCEPTED: may wait, because the peer goes on without it
+        bool last;     //  TASK: the last one for its take
+    };
     bool brief;         //  FULL, ERROR: the text is valid until the next event
     uint16_t state;     //  OUTCOME: a stint_state_t, or 0 for a place in the batch without
                         //  a task. HEARTBEAT: 1 for the first one of a connection.
@@ -49,7 +52,10 @@ typedef struct {
     uint16_t attempts;  //  TASK: number of the attempt. OUTCOME: attempts begun
     uint32_t session;   //  Receiver
     union {
-        uint32_t group;   //  TASK: slot of the group
+        struct {
+            uint32_t group : 20;  //  TASK: slot of the group
+            uint32_t meta : 12;   //  TASK: bytes of metadata directly behind the payload
+        };
         uint32_t number;  //  OUTCOME: place in the batch. ACCEPTED of a batch: ended tasks
                           //  that were retried
     };
@@ -63,7 +69,7 @@ typedef struct {
                   //  ERROR: task with the unique key
     union {
         uint64_t batch;  //  ACCEPTED, OUTCOME: number of the batch
-        uint64_t meta;   //  TASK: bytes of metadata directly behind the payload
+        uint64_t take;   //  TASK: request of the take that it answers; 0: for a worker
     };
     union {
         uint64_t fence;     //  TASK, REVOKE, STALE: fence of the attempt

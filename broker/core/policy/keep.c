@@ -132,6 +132,10 @@ s_keep_task (s_keeper_t *self, uint64_t id)
     if (meta > 0 || payload + record.result.size > journal_whole (core->journal))
         apply_task_body (core, &record);
     apply_now (core, &record);
+    if (task->timed && task->state != STINT_DONE) {
+        leases_describe (&core->leases, task, &record);
+        apply_now (core, &record);
+    }
 }
 
 //  Returns how many tasks, from the record's number on, have their payload or result from

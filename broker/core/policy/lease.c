@@ -13,6 +13,7 @@
 #include "broker/core/policy/keep.h"
 #include "broker/core/policy/revoke.h"
 #include "broker/core/state/breaker.h"
+#include "broker/core/state/task_meta.h"
 #include "broker/core/steps/policy.h"
 
 //  For a task whose function is lacking: see s_function_delay.
@@ -64,11 +65,29 @@ s_count_run (const core_t *core, int64_t now, const task_t *task)
     demand_end (&group->demand, task->until, now);
     histogram_add (&group->ran, &histogram_of_tasks, now - task->until);
     uint32_t need = groups_need (&core->groups, task);
-    row_session (core, task->holder)->busy_at = now;
+    if (task->holder)
+        row_session (core, task->holder)->busy_at = now;
     if (!need)
         return;
     usual_add (&row_need (core, need)->usual, now - task->until);
     row_need (core, need)->ended_at = now;
+}
+
+//  Takes the tokens for attempts that are about to begin, counts them, and gives their
+//  record its time and first fence.
+
+static inline void
+s_prepare (core_t *core, int64_t now, const uint32_t *tasks, uint32_t count,
+           record_t *record)
+{
+    charge_start (core, now, row_task (core, tasks [0]), count);
+    record->at = now;
+    record->fence = core_fence (core->epoch, core->attempts + 1);
+    core->attempts += count;
+    group_t *group = row_group (core, row_task (core, tasks [0])->group);
+    if (group->counts [STINT_RUNNING] == 0)
+        demand_begin (&group->demand, now);
+    s_count_waits (core, now, tasks, count, group);
 }
 
 void
@@ -76,21 +95,50 @@ lease_start (core_t *core, int64_t now, const uint32_t *tasks, uint32_t count,
              uint32_t session)
 {
     assert (count > 0 && count <= RECORD_STARTS);
-    charge_start (core, now, row_task (core, tasks [0]), count);
     record_t record;
     record_clear (&record, RECORD_STARTED);
     s_list_starts (core, tasks, count, &record);
-    record.at = now;
-    record.fence = core_fence (core->epoch, core->attempts + 1);
-    core->attempts += count;
-    group_t *group = row_group (core, row_task (core, tasks [0])->group);
-    if (group->counts [STINT_RUNNING] == 0)
-        demand_begin (&group->demand, now);
-    s_count_waits (core, now, tasks, count, group);
+    s_prepare (core, now, tasks, count, &record);
     apply_starts (core, &record, session, tasks);
+    group_t *group = row_group (core, row_task (core, tasks [0])->group);
     if (group->waiting.count == 0)
         group->demand.full_at = now;
     breaker_give (&core->sessions, &core->groups, row_task (core, tasks [0]));
+}
+
+void
+lease_start_timed (core_t *core, int64_t now, uint32_t task, record_t *record)
+{
+    record->id = row_task (core, task)->id;
+    s_prepare (core, now, &task, 1, record);
+    core->tasks.guess = task;
+    apply_now (core, record);
+}
+
+uint64_t
+lease_time_limit (const groups_t *groups, const task_t *task)
+{
+    uint64_t own = kinds_terms (&groups->kinds, task->kind)->time_limit;
+    return own ? own : GROUPS_SETTING (groups, task->group, time_limit);
+}
+
+reply_t *
+lease_tell (const core_t *core, uint32_t slot, uint32_t session, effects_t *out)
+{
+    const task_t *task = row_task (core, slot);
+    reply_t *reply = effects_add (out, STP_TASK, session);
+    reply->group = task->group;
+    reply->id = task->id;
+    reply->fence = task->fence;
+    reply->attempts = task->attempts;
+    reply->limit_ms = lease_time_limit (&core->groups, task);
+    reply->state = (uint16_t) core->groups.kinds.kinds.pool [task->kind].need;
+    reply->place = task->payload;
+    if (task->meta > 0) {
+        reply->place = task_payload (task);
+        reply->meta = task->meta;
+    }
+    return reply;
 }
 
 //  Fills in the members that the record of each ended task has: the place of the task among
@@ -132,9 +180,11 @@ s_end (core_t *core, int64_t now, const task_t *task, record_t *record)
 static void
 s_log (core_t *core, int64_t now, const task_t *task, task_past_end_t end)
 {
-    if (!task->batch || !row_batch (core, task->batch)->logged || !task->holder)
+    if (!task->batch || !row_batch (core, task->batch)->logged)
         return;
-    const char *worker = row_session (core, task->holder)->name;
+    const char *worker = hold_name (core, task);
+    if (!worker)
+        return;
     task_attempt_t attempt = {task->until, now, end, ""};
     task_past_note (&core->runs, task->id, &attempt, stint_bytes_of (worker));
     task_past_log (&core->runs, task->id, row_batch (core, task->batch)->id);
@@ -254,8 +304,9 @@ s_failing (const core_t *core, int64_t now, const task_t *task, stint_bytes_t te
     record.result = text;
     if (record.result.size > STINT_ERROR_MAX)
         record.result.size = STINT_ERROR_MAX;
-    if (task->holder)
-        record.by = stint_bytes_of (row_session (core, task->holder)->name);
+    const char *worker = hold_name (core, task);
+    if (worker)
+        record.by = stint_bytes_of (worker);
     return record;
 }
 
@@ -370,8 +421,8 @@ lease_replace (core_t *core, int64_t now, uint32_t slot, const char *text, effec
     record_t record = {.kind = RECORD_CANCELLED};
     if (task->state == STINT_RUNNING)
         revoke_begin (core, now, slot, task->fence, task->holder);
+    s_log (core, now, task, TASK_PAST_CANCELLED);
     if (task->state == STINT_RUNNING && task->holder) {
-        s_log (core, now, task, TASK_PAST_CANCELLED);
         reply_t *reply = effects_add (out, STP_REVOKE, task->holder);
         reply->id = task->id;
         reply->fence = task->fence;
@@ -437,7 +488,7 @@ lease_unrecorded (const core_t *core, uint32_t slot, uint64_t fence)
     const task_t *task = row_task (core, slot);
     return fence > task->fence && fence >= core->life.fence && fence >> 40 < core->epoch
            && task->id < core->known_id && !task_ended (task->state)
-           && (task->state != STINT_RUNNING || task->holder == 0)
+           && (task->state != STINT_RUNNING || (task->holder == 0 && !task->timed))
            && !s_blocked (core, task);
 }
 
@@ -448,7 +499,7 @@ lease_adopt (core_t *core, int64_t now, uint32_t session, uint64_t id, uint64_t 
     if (!slot)
         return false;
     task_t *task = row_task (core, slot);
-    if (task->state == STINT_RUNNING && task->fence == fence) {
+    if (task->state == STINT_RUNNING && task->fence == fence && !task->timed) {
         if (task->holder != session) {
             core->totals.adopted += task->holder == 0;
             hold_take (core, slot);

@@ -2,10 +2,10 @@
 //  SPDX-License-Identifier: MPL-2.0
 //
 //  A lease, the right of a worker to run a task, lasts as long as the worker sends
-//  heartbeats; single tasks have no timer. The fence of an attempt consists of the epoch
-//  and a counter, so that each fence is greater than all earlier ones, also over restarts.
-//  Only the attempt with the task's current fence may record anything (Kleppmann's fencing
-//  tokens).
+//  heartbeats; only timed leases (leases/state.h) have a timer. The fence of an attempt
+//  consists of the epoch and a counter, so that each fence is greater than all earlier
+//  ones, also over restarts. Only the attempt with the task's current fence may record
+//  anything (Kleppmann's fencing tokens).
 
 #ifndef BROKER_LEASE_H
 #define BROKER_LEASE_H
@@ -26,6 +26,16 @@ typedef enum {
 //  rate limit, all of these tasks must have the same key. Records the attempts.
 void lease_start (core_t *core, int64_t now, const uint32_t *tasks, uint32_t count,
                   uint32_t session);
+
+//  Begins an attempt of a task with a timed lease. `record` is a RECORD_LEASE with the
+//  terms of the lease.
+void lease_start_timed (core_t *core, int64_t now, uint32_t task, record_t *record);
+
+//  Returns the time limit of an attempt in milliseconds; 0: none.
+uint64_t lease_time_limit (const groups_t *groups, const task_t *task);
+
+//  Adds the reply that gives the running attempt of a task to a session.
+reply_t *lease_tell (const core_t *core, uint32_t task, uint32_t session, effects_t *out);
 
 //  Ends an attempt with success. Copies the recap (steps/recap.h), which may be empty.
 void lease_done (core_t *core, int64_t now, uint32_t task, stint_bytes_t result,

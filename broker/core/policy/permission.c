@@ -61,6 +61,8 @@ s_kind (const core_t *core, const stint_message_t *message)
         case STP_BACKUP:
         case STP_MARK:
             return RIGHT_MANAGE;
+        case STP_LEASE:
+            return RIGHT_SERVE;
         case STP_STEP:
             return scope_is_program (message) ? RIGHT_SERVE : RIGHT_PUSH;
         case STP_LOCK:

@@ -230,14 +230,12 @@ s_free_workers (core_t *core)
     return freed;
 }
 
-//  Puts tasks that have waited too long for a worker of their own into the normal queues.
-//  While the group has no workers, the waiting time does not count.
-
-static bool
-s_let_in (core_t *core, int64_t now, uint32_t group)
+bool
+quarantine_let_in (core_t *core, int64_t now, uint32_t group)
 {
     task_list_t *suspects = &row_group (core, group)->suspects;
-    if (row_group (core, group)->workers == 0)
+    bool manned = row_group (core, group)->workers > 0;
+    if (!manned && row_group (core, group)->takes.count == 0)
         return false;
     task_t *tasks = core->tasks.tasks.pool;
     bool any = false;
@@ -248,7 +246,7 @@ s_let_in (core_t *core, int64_t now, uint32_t group)
             continue;
         }
         task_list_rotate (suspects, tasks, task);
-        if (now < quarantine_until (core, &tasks [task]))
+        if (manned && now < quarantine_until (core, &tasks [task]))
             continue;
         groups_let_in (&core->groups, tasks, task);
         any = true;
@@ -268,7 +266,7 @@ quarantine_sweep (core_t *core, int64_t now)
     for (; count > 0 && suspected->head; count--) {
         uint32_t group = suspected->head;
         group_suspects_rotate (suspected, core->groups.groups.pool, group);
-        more |= s_let_in (core, now, group);
+        more |= quarantine_let_in (core, now, group);
     }
     return more;
 }

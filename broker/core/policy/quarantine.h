@@ -49,6 +49,11 @@ bool quarantine_run (core_t *core, int64_t now, effects_t *out);
 //  task can be leased now.
 bool quarantine_sweep (core_t *core, int64_t now);
 
+//  Puts suspects of a group that have waited too long for a worker of their own into the
+//  normal queues, and returns true if there were any. While the group has no workers, the
+//  waiting time does not count; but a take (leases/state.h) then gets them at once.
+bool quarantine_let_in (core_t *core, int64_t now, uint32_t group);
+
 //  Returns when quarantine_sweep has to be called next, or CORE_NEVER.
 int64_t quarantine_at (const core_t *core);
 

@@ -3,6 +3,7 @@
 
 #include "broker/core/policy/rights_review.h"
 
+#include "broker/core/leases/policy.h"
 #include "broker/core/locks/policy.h"
 #include "broker/core/policy/scope.h"
 #include "broker/core/policy/session_end.h"
@@ -54,6 +55,8 @@ s_review_sessions (core_t *core, effects_t *out)
     for (uint32_t slot = core->sessions.heard.head; slot; slot = next) {
         next = pool [slot].heard_node.next;
         const right_t *right = s_changed (core, slot);
+        if (right && !take_review (core, slot, right, out))
+            return false;
         if (!right || s_may_stay (core, slot, right))
             continue;
         if (effects_due (out))

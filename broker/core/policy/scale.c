@@ -21,7 +21,8 @@ s_wanted (const core_t *core, int64_t now, uint32_t session, uint32_t slot)
 {
     const group_t *group = row_group (core, slot);
     uint64_t ready = backlog_count (core, now, slot, session);
-    uint64_t running = group->counts [STINT_RUNNING];
+    //  Tasks with timed leases need no slots of a session
+    uint64_t running = group->counts [STINT_RUNNING] - (session ? group->leased.count : 0);
     return demand_slots (&group->demand, ready + running, running,
                          GROUPS_SETTING (&core->groups, slot, goal), now);
 }

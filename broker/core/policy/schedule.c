@@ -4,12 +4,12 @@
 #include "broker/core/policy/schedule.h"
 
 #include "broker/core/apply/pause.h"
+#include "broker/core/leases/policy.h"
 #include "broker/core/policy/lease.h"
 #include "broker/core/policy/preferred.h"
 #include "broker/core/state/breaker.h"
 #include "broker/core/state/group_rates.h"
 #include "broker/core/state/session.h"
-#include "broker/core/state/task_meta.h"
 
 #define CLEARED_MAX 64  //  Most times that tasks of paused batches are skipped in one run
 
@@ -253,13 +253,6 @@ s_list_preferring (core_t *core, int64_t now, s_source_t from, uint32_t worker,
         groups->lanes.lanes.pool [from.lane].turn = ++groups->lanes.turns;
 }
 
-uint64_t
-schedule_time_limit (const groups_t *groups, const task_t *task)
-{
-    uint64_t own = kinds_terms (&groups->kinds, task->kind)->time_limit;
-    return own ? own : GROUPS_SETTING (groups, task->group, time_limit);
-}
-
 //  Returns true while the record of a task that a schedule has pushed is not durable.
 
 static bool
@@ -280,23 +273,12 @@ s_tell (const core_t *core, uint32_t slot, uint32_t session, bool durable, effec
 {
     const task_t *task = row_task (core, slot);
     const order_t *order = groups_order (&core->groups, task);
-    reply_t *reply = effects_add (out, STP_TASK, session);
+    reply_t *reply = lease_tell (core, slot, session, out);
     uint32_t waiter = task->waits ? depends_find (&core->depends, task->id) : 0;
     uint64_t gate = core->depends.waiters.pool [waiter].gate;
     reply->durable = durable || s_is_unsaved (core, task->id)
                      || (order && !journal_is_durable (core->journal, order->gate))
                      || (waiter && !journal_is_durable (core->journal, gate));
-    reply->group = task->group;
-    reply->id = task->id;
-    reply->fence = task->fence;
-    reply->attempts = task->attempts;
-    reply->limit_ms = schedule_time_limit (&core->groups, task);
-    reply->state = (uint16_t) core->groups.kinds.kinds.pool [task->kind].need;
-    reply->place = task->payload;
-    if (task->meta > 0) {
-        reply->place = task_payload (task);
-        reply->meta = task->meta;
-    }
 }
 
 void
@@ -384,7 +366,9 @@ schedule_run (core_t *core, int64_t now, effects_t *out)
                 break;
             if (effects_due (out) || cleared == CLEARED_MAX)
                 return true;
-            uint32_t count = s_give (core, now, group, out);
+            uint32_t count = groups_may_take (groups, group)
+                                 ? take_serve (core, now, group, out)
+                                 : s_give (core, now, group, out);
             cleared += count == 0;
             given += count;
         }

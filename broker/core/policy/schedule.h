@@ -23,9 +23,6 @@
 #define SCHEDULE_TURN_PART 8
 #define SCHEDULE_TURN_MAX 64
 
-//  Returns the time limit of an attempt in milliseconds; 0: none.
-uint64_t schedule_time_limit (const groups_t *groups, const task_t *task);
-
 //  Leases one ready task to a worker with a free slot, even if other tasks or workers are
 //  before it.
 void schedule_give (core_t *core, int64_t now, uint32_t task, uint32_t session,

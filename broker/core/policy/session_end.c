@@ -79,6 +79,7 @@ session_end (core_t *self, uint32_t session)
 {
     s_unchain (self, session);
     revoke_detach (self, session);
+    takes_leave (&self->leases, &self->groups, session);
     if (row_session (self, session)->attached)
         session_unwatch (self, session, true);
     if (row_session (self, session)->pool)

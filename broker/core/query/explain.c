@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "broker/core/apply/hold.h"
 #include "broker/core/apply/pause.h"
 #include "broker/core/policy/budget.h"
 #include "broker/core/policy/disk_reserve.h"
@@ -421,12 +422,12 @@ s_running (explain_t *self)
     const task_t *task = self->task;
     if (task->state != STINT_RUNNING)
         return;
-    const char *worker = row_session (self->core, task->holder)->name;
+    const char *worker = hold_name (self->core, task);
     uint64_t since = task->until > 0 ? query_span (task->until, self->now) : 0;
     explain_add (self, "attempt ");
     stint_words_number (&self->words, task->attempts);
-    if (task->holder) {
-        explain_add (self, " is at worker ");
+    if (worker) {
+        explain_add (self, task->timed ? " was taken through " : " is at worker ");
         explain_add (self, *worker ? worker : "?");
     }
     else
@@ -436,8 +437,14 @@ s_running (explain_t *self)
         explain_add (self, ", for ");
         stint_words_span (&self->words, since);
     }
+    if (task->timed) {
+        explain_add (self, "; its lease ends in ");
+        stint_words_span (
+            &self->words,
+            query_span (self->now, leases_find (&self->core->leases, task->id)->until));
+    }
     explain_gate (self, "running");
-    explain_text (self, FIELD_WORKER, task->holder ? worker : "");
+    explain_text (self, FIELD_WORKER, worker ? worker : "");
     explain_number (self, FIELD_ATTEMPT, task->attempts);
     explain_number (self, FIELD_SINCE, since);
 }

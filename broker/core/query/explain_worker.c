@@ -100,7 +100,7 @@ void
 explain_no_worker (explain_t *self)
 {
     const group_t *group = self->group;
-    if (group->workers > 0)
+    if (group->workers > 0 || leases_serve (group, self->now))
         return;
     uint32_t slot = s_unable (self);
     if (!row_session (self->core, slot)->unable.at && s_explain_pools (self))
@@ -205,12 +205,29 @@ s_reserved (explain_t *self, uint32_t reserved)
     explain_number (self, FIELD_WORKERS, reserved);
 }
 
+static void
+s_not_polled (explain_t *self)
+{
+    const group_t *group = self->group;
+    explain_add (self, "no consumer asks a gateway for a task now; consumers hold ");
+    stint_words_count (&self->words, group->leased.count, "task");
+    explain_gate (self, "full");
+    explain_number (self, FIELD_WORKERS, 1);
+    explain_number (self, FIELD_USED, group->leased.count);
+    explain_number (self, FIELD_SLOTS, leases_slots (group));
+}
+
 void
 explain_full (explain_t *self)
 {
     const group_t *group = self->group;
-    if (group->workers == 0 || group->waiting.count > 0)
+    if (group->waiting.count > 0 || group->takes.count > 0)
         return;
+    if (group->workers == 0) {
+        if (leases_serve (group, self->now))
+            s_not_polled (self);
+        return;
+    }
     s_slots_t slots = s_slots (self);
     uint32_t workers = group->workers - slots.reserved - slots.back;
     if (slots.freed > 0)
@@ -601,7 +618,8 @@ explain_needs (explain_t *self)
     const need_row_t *rows = groups->needs.rows.pool;
     uint32_t own = self->task ? groups->kinds.kinds.pool [self->task->kind].need : 0;
     uint32_t shown = 0;
-    if (self->group->workers == 0 && !explain_find_pool (self, 0))
+    if (self->group->workers == 0 && !leases_serve (self->group, self->now)
+        && !explain_find_pool (self, 0))
         return;
     if (own)
         s_need (self, own);

@@ -52,8 +52,9 @@
     NUMBER (oldest, s_oldest (core, slot, now),                                            \
             "how long the first ready task has waited: since its push, the end of its "    \
             "delay, its retry, or the loss of its worker")                                 \
-    NUMBER (workers, group->workers, "workers that serve the group")                       \
-    NUMBER (slots, group->slots,                                                           \
+    NUMBER (workers, group->workers + leases_serve (group, now),                           \
+            "workers that serve the group; all consumers of gateways count as one")        \
+    NUMBER (slots, group->slots + leases_slots (group),                                    \
             "maximum number of tasks that the group's workers can hold")                   \
     NUMBER (wanted, scale_of_group (core, now, slot).wanted,                               \
             "slots needed for the backlog")                                                \

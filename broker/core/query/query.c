@@ -2,6 +2,7 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "broker/core/query/query.h"
+#include "broker/core/apply/hold.h"
 
 #include "broker/core/history/query.h"
 #include "broker/core/journal/word.h"
@@ -164,15 +165,14 @@ static const task_t *
 s_kept_longest (const core_t *core, const group_t *group)
 {
     const task_t *task = row_task (core, group->longest);
-    bool runs = task->id && task->state == STINT_RUNNING && task->holder;
+    bool runs = task->id && hold_name (core, task);
     return runs && task->fence == group->longest_fence ? task : NULL;
 }
 
 static void
-s_search_worker (core_t *core, const session_t *session)
+s_search_list (core_t *core, const task_list_t *running, uint32_t looks)
 {
-    uint32_t looks = session->groups * LOOKS_FOR_GROUP;
-    for (uint32_t slot = session->held.head; slot && looks > 0; looks--) {
+    for (uint32_t slot = running->head; slot && looks > 0; looks--) {
         const task_t *task = row_task (core, slot);
         group_t *group = row_group (core, task->group);
         const task_t *kept = s_kept_longest (core, group);
@@ -198,10 +198,12 @@ s_query_longest (core_t *core, uint32_t slot, bool *searched)
     if (!*searched && !s_kept_longest (core, group)) {
         for (uint32_t session = 1; session <= sessions->used; session++) {
             if (sessions->pool [session].used)
-                s_search_worker (core, &sessions->pool [session]);
+                s_search_list (core, &sessions->pool [session].held,
+                               sessions->pool [session].groups * LOOKS_FOR_GROUP);
         }
         *searched = true;
     }
+    s_search_list (core, &group->leased, 1);
     return s_kept_longest (core, group);
 }
 

@@ -1,6 +1,7 @@
 //  query_tasks: writes the answers to QUERY that describe tasks
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "broker/core/apply/hold.h"
 #include "broker/core/journal/word.h"
 #include "broker/core/policy/permission.h"
 #include "broker/core/policy/room.h"
@@ -148,8 +149,8 @@ query_task (core_t *core, uint32_t slot, bool past, int64_t now)
     stint_writer_t *out = &core->state;
     const task_t *task = row_task (core, slot);
     const task_note_t *note = task_notes_find (&core->notes, task->id);
-    bool running = task->state == STINT_RUNNING && task->holder;
-    uint32_t use = running ? task_uses_slot (&core->uses, task->id) : 0;
+    const char *worker = hold_name (core, task);
+    uint32_t use = worker ? task_uses_slot (&core->uses, task->id) : 0;
     const terms_t terms = groups_terms (&core->groups, task);
     uint32_t waiter = task->waits ? depends_find (&core->depends, task->id) : 0;
     stint_bytes_t meta = task_meta (core, task);
@@ -180,8 +181,8 @@ query_task (core_t *core, uint32_t slot, bool past, int64_t now)
     query_number (out, FIELD_UNTIL, later ? query_span (now, task->until) : 0);
     if (tally)
         query_text (out, FIELD_WAITS, query_wait_word (tally->kind));
-    query_text (out, FIELD_WORKER, running ? row_session (core, task->holder)->name : "");
-    if (running)
+    query_text (out, FIELD_WORKER, worker ? worker : "");
+    if (worker)
         s_running (core, task, use, now);
     query_terms (&terms, out);
     if (prefers)

@@ -36,8 +36,12 @@ typedef struct {
     uint32_t counts [TASK_STATES];  //  Tasks by state
     uint64_t bytes;                 //  Bytes of all payloads and results
     stint_list_t waiting;           //  Subscriptions of workers with free slots
-    stint_list_t held_back;         //  Subscriptions of workers whose breaker is open
-    stint_node_t holds_node;        //  Link in the list of groups with held-back workers
+    stint_list_t takes;             //  Waiting takes, oldest first: see leases/state.h
+    uint64_t asked;                 //  Tasks that these takes ask for
+    int64_t taken_at;         //  When a take last began, or ended without tasks; 0: never
+    task_list_t leased;       //  Tasks with timed leases, in the order of their starts
+    stint_list_t held_back;   //  Subscriptions of workers whose breaker is open
+    stint_node_t holds_node;  //  Link in the list of groups with held-back workers
     uint32_t failing;      //  Sum of failure rates of workers not held back: see breaker.h
     uint32_t failers;      //  Number of workers in `failing` with a rate above 0
     uint32_t subscribers;  //  Sessions that serve the group, drained ones included

@@ -174,6 +174,8 @@ groups_count_running (groups_t *self, const task_t *task, bool running)
     uint32_t need = self->kinds.kinds.pool [task->kind].need;
     if (need)
         self->needs.rows.pool [need].running += running ? 1u : UINT32_MAX;
+    if (groups_order (self, task))
+        groups_order (self, task)->running += running ? 1u : UINT32_MAX;
     if (!slot)
         return;
     self->lanes.keys.pool [slot].running += running ? 1u : UINT32_MAX;
@@ -230,6 +232,12 @@ s_is_before (const lane_t *pool, uint32_t lane, uint32_t other)
     if (!other || pool [lane].priority != pool [other].priority)
         return !other || pool [lane].priority > pool [other].priority;
     return pool [lane].turn < pool [other].turn;
+}
+
+uint32_t
+groups_plain_lane (const groups_t *self, uint32_t slot)
+{
+    return s_first_lane (self->groups.pool [slot].levels, self->groups.pool [slot].turns);
 }
 
 uint32_t

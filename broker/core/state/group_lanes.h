@@ -67,7 +67,7 @@ void groups_let_in (groups_t *self, task_t *tasks, uint32_t task);
 //  budget.h.
 void groups_leave_retries (groups_t *self, task_t *tasks, uint32_t task);
 
-//  Adds a task to the running tasks of its key and its need, or removes it.
+//  Adds a task to the running tasks of its key, its need and its order, or removes it.
 void groups_count_running (groups_t *self, const task_t *task, bool running);
 
 //  Adds a task and its payload to the unfinished tasks of its key, or removes them.
@@ -81,6 +81,9 @@ uint32_t groups_levels (const groups_t *self, uint32_t slot);
 //  lanes whose tasks can run on a waiting worker, or 0. With session 0, any waiting worker
 //  counts, otherwise only the worker of this session.
 uint32_t groups_next_lane (const groups_t *self, uint32_t slot, uint32_t session);
+
+//  Returns the lane of a group whose turn it is among those without a need, or 0.
+uint32_t groups_plain_lane (const groups_t *self, uint32_t slot);
 
 //  Returns the list of lanes (queues of one key and priority) that take turns with this
 //  lane, for each priority.
@@ -124,13 +127,23 @@ void groups_update_lanes (groups_t *self, uint32_t slot);
 //  for keys has changed, because there may be very many.
 void groups_set (groups_t *self, uint32_t slot, const record_settings_t *settings);
 
-//  Returns true when a task of a group may run and a worker waits for it.
+//  Returns true when a task of a group may run and a take waits for it.
+static inline bool
+groups_may_take (const groups_t *self, uint32_t slot)
+{
+    const group_t *group = &self->groups.pool [slot];
+    return group->takes.count > 0 && group->levels != 0 && groups_room (self, slot) > 0;
+}
+
+//  Returns true when a task of a group may run and a worker or a take waits for it.
 static inline bool
 groups_may_run (const groups_t *self, uint32_t slot)
 {
     const group_t *group = &self->groups.pool [slot];
+    if (group->waiting.count == 0)
+        return groups_may_take (self, slot);
     return (group->levels != 0 || group->met.count > 0 || group->prefers.matches.count > 0)
-           && group->waiting.count > 0 && groups_room (self, slot) > 0;
+           && groups_room (self, slot) > 0;
 }
 
 //  Adds a group to the list of groups that may start a task, or removes it.

@@ -15,13 +15,16 @@
 #include "common/containers/stint_table.h"
 
 //  The tasks of one group with the same --order, which run one after the other. All tasks
-//  of an order except the current one are blocked until the current task ends.
+//  of an order except the current one are blocked until the current task ends. Only a take
+//  (leases/state.h) can start several of them together; the others are then blocked until
+//  none of these runs.
 
 typedef struct {
     uint64_t hash;                   //  Hash of group and text; 0 when the slot is free
     char text [TERMS_TEXT_MAX + 1];  //  Text of the order
     uint32_t uses;                   //  Wishes with this order
     uint32_t current;                //  Task that is ready, delayed or running; 0: none
+    uint32_t running;                //  Running tasks
     task_list_t blocked;             //  The other tasks, by number
     uint64_t gate;                   //  Block with the end of the previous task
     uint32_t link;                   //  Next free slot

@@ -6,6 +6,7 @@
 
 #include "broker/core/history/state.h"
 #include "broker/core/journal/journal.h"
+#include "broker/core/leases/state.h"
 #include "broker/core/locks/lock_times.h"
 #include "broker/core/locks/state.h"
 #include "broker/core/pools/state.h"
@@ -117,7 +118,8 @@ struct core {
     producers_t producers;
     roster_t roster;
     timetable_t timetable;
-    locks_t locks;  //  Locks and their holders; waiting clients are not durable
+    locks_t locks;    //  Locks and their holders; waiting clients are not durable
+    leases_t leases;  //  Timed leases; waiting takes are not durable
     uniques_t uniques;
     depends_t depends;
     steps_t steps;  //  Their `use` and `fence`, and steps without a record, are not durable

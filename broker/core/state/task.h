@@ -37,22 +37,25 @@ typedef struct {
     uint32_t batch;       //  Slot of the batch; 0: none
     uint32_t number;      //  Place in the batch, from 1
     uint32_t holder;      //  Running task: session of its worker; 0 while the worker has
-                          //  not reconnected. Ended task: place among the ended tasks of
-                          //  its batch. Set aside: 1 when it goes before untried tasks
-    uint16_t attempts;    //  Attempts begun
-    uint16_t failures;    //  Attempts that count as failures
-    uint16_t lost;        //  Attempts that were lost with their worker
-    uint8_t state : 4;    //  State, a stint_state_t
-    bool steps : 1;       //  The task has steps: see steps/state.h
-    bool watched : 1;     //  A client waits for the end of the task
-    bool tried : 1;       //  The task has failed attempts: see task_past.h
-    bool waits : 1;       //  The task has dependencies, ended ones included
-    bool apart : 1;       //  The task is a suspect in no lane (ready), or waits for the
-                          //  retry budget in no heap (delayed)
-    uint8_t blame : 4;    //  0: no suspect; otherwise 1 and the number of workers that the
-                          //  task killed: see quarantine.h
-    bool recap : 1;       //  The task is done, and has a recap: see steps/recap.h
-    uint32_t kind;        //  Slot of the kind, which has the task's terms; 0: none
+                      //  not reconnected, or with a timed lease. Ended task: place among
+                      //  the ended tasks of its batch. Set aside: 1 when it goes before
+                      //  untried tasks
+    uint16_t attempts;  //  Attempts begun
+    uint16_t failures;  //  Attempts that count as failures
+    uint16_t lost;      //  Attempts that were lost with their worker
+    uint8_t state : 4;  //  State, a stint_state_t
+    bool steps : 1;     //  The task has steps: see steps/state.h
+    bool watched : 1;   //  A client waits for the end of the task
+    bool tried : 1;     //  The task has failed attempts: see task_past.h
+    bool waits : 1;     //  The task has dependencies, ended ones included
+    bool apart : 1;     //  The task is a suspect in no lane (ready), or waits for the
+                        //  retry budget in no heap (delayed)
+    uint8_t blame : 4;  //  0: no suspect; otherwise 1 and the number of workers that the
+                        //  task killed: see quarantine.h
+    bool recap : 1;     //  The task is done, and has a recap: see steps/recap.h
+    bool timed : 1;     //  The running or last attempt has a timed lease: see
+                        //  leases/state.h
+    uint32_t kind;      //  Slot of the kind, which has the task's terms; 0: none
     union {
         uint32_t due_place;  //  Index in the heap of expiry times and deadlines
         uint32_t kept_for;   //  Retention of an ended task, in units of TASK_KEPT_MS; 0:
@@ -73,6 +76,13 @@ static inline void
 task_push (task_t *self, int64_t at)
 {
     self->at = at & ((INT64_C (1) << (TASK_AT_BITS - 1)) - 1);
+}
+
+//  Returns true while a task runs with a timed lease.
+static inline bool
+task_is_timed (const task_t *self)
+{
+    return self->timed && self->state == STINT_RUNNING;
 }
 
 _Static_assert(sizeof (task_t) <= 120, "a held task takes 128 bytes with a full index");

@@ -1,0 +1,281 @@
+//  commands: the command LEASE, and the expiry of timed leases
+//  SPDX-License-Identifier: MPL-2.0
+
+#include "broker/core/apply/apply.h"
+#include "broker/core/commands/core_events.h"
+#include "broker/core/journal/word.h"
+#include "broker/core/leases/policy.h"
+#include "broker/core/policy/disk_reserve.h"
+#include "broker/core/policy/lease.h"
+#include "broker/core/policy/permission.h"
+#include "broker/core/policy/quarantine.h"
+
+#define EXPIRIES_MAX 256  //  Most leases that expire in one run
+
+//  ---------------------------------------------------------------------------------
+//  Takes
+
+//  Reads the map `f` of a take. Returns false if it is invalid.
+
+static bool
+s_read_options (const stint_message_t *message, take_t *take)
+{
+    stint_reader_t reader = stint_reader_of (message->fields);
+    uint32_t pairs = message->fields.size > 0 ? stint_read_map (&reader) : 0;
+    for (; pairs > 0 && !reader.bad; pairs--) {
+        stint_bytes_t name = stint_read_bytes (&reader);
+        uint64_t value = stint_read_number (&reader);
+        uint8_t flag = word_is (name, "at_once")  ? LEASE_AT_ONCE
+                       : word_is (name, "orders") ? LEASE_ORDERS
+                       : word_is (name, "create") ? LEASE_CREATE
+                                                  : 0;
+        if (word_is (name, "lease"))
+            take->lease_ms = value;
+        else if (!flag)
+            return false;
+        else if (value)
+            take->flags |= flag;
+    }
+    return !reader.bad && take->lease_ms <= STINT_LEASE_MAX_MS;
+}
+
+//  Notes for `stint explain` and the alerts that a client asks for tasks of a group. If the
+//  group has no worker, no worker can be reserved for its suspects.
+
+static void
+s_note_take (core_t *core, int64_t now, const take_t *take)
+{
+    group_t *group = row_group (core, take->group);
+    group->taken_at = now;
+    if (group->workers > 0)
+        return;
+    group->served_at = now;
+    memcpy (group->served_by, take->name, sizeof group->served_by);
+    quarantine_let_in (core, now, take->group);
+}
+
+static void
+s_take (core_t *core, int64_t now, const stint_message_t *message, effects_t *out)
+{
+    leases_t *leases = &core->leases;
+    take_t take = {.request = message->request, .session = out->session};
+    if (!s_read_options (message, &take) || message->request == 0 || message->count == 0
+        || message->count > STINT_TAKE_MAX || message->delay > STINT_LEASE_MAX_MS
+        || !group_note_valid (message->name)) {
+        effects_refuse (out, "invalid",
+                        "a take asks for 1 to 1000 tasks, waits and leases for at most a "
+                        "day, and has the options lease, at_once, orders and create");
+        return;
+    }
+    if (takes_find (leases, take.session, take.request))
+        return;  //  The client repeats a take that still waits
+    if (leases->of_session [take.session].count >= core->limits.sessions
+        || leases->takes.count == leases->takes.capacity) {
+        effects_full (out, "as many takes wait as the broker's limits/sessions allows");
+        return;
+    }
+    bool creates = take.flags & LEASE_CREATE;
+    take.group = creates ? core_group (core, message->group)
+                         : groups_find (&core->groups, message->group);
+    if (!take.group && creates)
+        effects_full (out, "the broker has as many groups as its limits/groups allows");
+    else if (!take.group)
+        effects_refuse (out, "unknown", "no such group");
+    else {
+        take.count = (uint32_t) message->count;
+        take.until = now + (int64_t) message->delay;
+        word_copy (take.name, sizeof take.name, message->name);
+        takes_add (leases, &core->groups, &take);
+        s_note_take (core, now, &take);
+    }
+}
+
+static void
+s_forget (core_t *core, const stint_message_t *message, effects_t *out)
+{
+    uint32_t slot = takes_find (&core->leases, out->session, message->after);
+    if (slot)
+        takes_withdraw (&core->leases, &core->groups, slot);
+    effects_answer (out, STP_ACCEPTED)->state = EFFECTS_ALL;
+}
+
+//  ---------------------------------------------------------------------------------
+//  Changes of leases
+
+//  An element of a message, with its task.
+
+typedef struct {
+    stint_item_t item;  //  The element
+    uint32_t slot;      //  Slot of the task; 0: the message's group has no such task
+    bool current;       //  The element names the running attempt, and its lease is timed
+} s_change_t;
+
+//  Makes one change. Returns true if the task is as the client wants it afterwards.
+typedef bool (s_change_fn) (core_t *core, int64_t now, const s_change_t *change,
+                            effects_t *out);
+
+static bool
+s_keep (core_t *core, int64_t now, const s_change_t *change, effects_t *out)
+{
+    const task_t *task = row_task (core, change->slot);
+    stint_item_t note = change->item;
+    (void) out;
+    if (!change->current)
+        return false;
+    record_t record;
+    leases_describe (&core->leases, task, &record);
+    record.delay = note.delay > 0 ? note.delay : record.delay;
+    record.until = take_lease_until (core, task, task->until, now, record.delay);
+    apply_now (core, &record);
+    note.number = note.verdict - 1;
+    if (note.verdict > 0)
+        task_notes_put (&core->notes, now, &note);
+    return true;
+}
+
+//  A client repeats a success whose answer it has missed.
+
+static bool
+s_end (core_t *core, int64_t now, const s_change_t *change, effects_t *out)
+{
+    const task_t *task = row_task (core, change->slot);
+    (void) out;
+    if (change->current)
+        core_end_attempt (core, now, change->slot, &change->item);
+    return change->current
+           || (change->item.verdict == 0 && task->state == STINT_DONE
+               && task->fence == change->item.fence);
+}
+
+//  A late client cannot record a result, so its task is cancelled. The attempt of a worker
+//  is revoked only if the client could also have claimed it with READY.
+
+static bool
+s_delete (core_t *core, int64_t now, const s_change_t *change, effects_t *out)
+{
+    const task_t *task = row_task (core, change->slot);
+    uint64_t fence = change->item.fence;
+    if (change->current)
+        return s_end (core, now, change, out);
+    if (!change->slot || task_ended (task->state))
+        return true;
+    bool at_worker = task->state == STINT_RUNNING && !task->timed;
+    if (fence == 0 || fence > task->fence
+        || (at_worker
+            && (fence != task->fence || !permission_claims (core, out->session, task->id))))
+        return false;
+    lease_cancel (core, now, change->slot, "its receiver deleted it after the lease", out);
+    return true;
+}
+
+static bool
+s_return (core_t *core, int64_t now, const s_change_t *change, effects_t *out)
+{
+    (void) now;
+    (void) out;
+    if (change->current)
+        lease_return (core, change->slot);
+    return change->current;
+}
+
+//  Returns true when all elements of a message are valid, so that a refused message has no
+//  effect. Adds up the bytes of their bodies.
+
+static bool
+s_is_sound (stint_message_t message, bool keeps, uint64_t *bytes)
+{
+    stint_item_t item;
+    if (message.list_count == 0 || message.list_count > STINT_TAKE_MAX)
+        return false;
+    while (stint_wire_next (&message, &item)) {
+        if (keeps ? item.verdict > STINT_NOTE_DONE + 1 || item.body.size > STINT_NOTE_MAX
+                        || item.delay > STINT_LEASE_MAX_MS
+                  : item.verdict > LEASE_REFUSED || item.delay > RECORD_SPAN_MAX)
+            return false;
+        *bytes += keeps ? 0 : item.body.size;
+    }
+    return !message.list.bad;
+}
+
+static void
+s_change_all (core_t *core, int64_t now, stint_message_t *message, s_change_fn *change_one,
+              effects_t *out)
+{
+    uint64_t bytes = 0, count = 0;
+    if (!s_is_sound (*message, change_one == s_keep, &bytes)) {
+        effects_refuse (out, "malformed", "the attempts are not as PROTOCOL.md says");
+        return;
+    }
+    if (bytes > disk_left_for_results (core)) {
+        effects_full (out, disk_lacks (core, bytes));
+        return;
+    }
+    uint32_t group = groups_find (&core->groups, message->group);
+    s_change_t change;
+    while (stint_wire_next (message, &change.item)) {
+        uint32_t slot = tasks_find (&core->tasks, change.item.id);
+        change.slot = row_task (core, slot)->group == group ? slot : 0;
+        const task_t *task = row_task (core, change.slot);
+        change.current = task_is_timed (task) && task->fence == change.item.fence;
+        count += change_one (core, now, &change, out);
+    }
+    effects_accept (out)->count = count;
+}
+
+void
+core_on_lease (core_t *core, int64_t now, stint_message_t *message, effects_t *out)
+{
+    stint_bytes_t operation = message->operation;
+    s_change_fn *change = word_is (operation, "keep")     ? s_keep
+                          : word_is (operation, "end")    ? s_end
+                          : word_is (operation, "delete") ? s_delete
+                          : word_is (operation, "return") ? s_return
+                                                          : NULL;
+    if (change)
+        s_change_all (core, now, message, change, out);
+    else if (word_is (operation, "take"))
+        s_take (core, now, message, out);
+    else if (word_is (operation, "forget"))
+        s_forget (core, message, out);
+    else
+        effects_refuse (out, "invalid", "o is take, forget, keep, end, delete or return");
+}
+
+//  ---------------------------------------------------------------------------------
+//  Expiry
+
+//  Nobody could renew or end a lease while the broker was down, or its disk was full or
+//  stalled. So a new broker waits for the clients as long as for workers.
+
+int64_t
+core_expire_leases_at (const core_t *core)
+{
+    const leases_t *leases = &core->leases;
+    if (leases->timed_untils.count == 0 || disk_is_stalled (core) || disk_is_low (core))
+        return CORE_NEVER;
+    int64_t until = leases_first (leases)->until;
+    return until > leases->grace_until ? until : leases->grace_until;
+}
+
+bool
+core_expire_leases (core_t *core, int64_t now)
+{
+    for (int count = 0; core_expire_leases_at (core) <= now; count++) {
+        if (count == EXPIRIES_MAX)
+            return true;
+        const timed_t *lease = leases_first (&core->leases);
+        uint32_t slot = tasks_find (&core->tasks, lease->id);
+        const task_t *task = row_task (core, slot);
+        uint64_t limit_ms = lease_time_limit (&core->groups, task);
+        bool limited = limit_ms > 0 && lease->until >= task->until + (int64_t) limit_ms;
+        const char *text = limited
+                               ? "the attempt has reached its time limit"
+                               : "the lease has run out: the receiver has neither ended "
+                                 "nor kept the task";
+        core_end_attempt (core, now, slot,
+                          &(stint_item_t){.verdict = LEASE_RETRY,
+                                          .delay = lease->flags & LEASE_AT_ONCE ? 1 : 0,
+                                          .body = stint_bytes_of (text)});
+    }
+    return false;
+}

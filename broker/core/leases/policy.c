@@ -1,0 +1,155 @@
+//  policy: answers takes, with tasks or without
+//  SPDX-License-Identifier: MPL-2.0
+
+#include "broker/core/leases/policy.h"
+
+#include "broker/core/apply/pause.h"
+#include "broker/core/policy/lease.h"
+#include "broker/core/policy/preferred.h"
+#include "broker/core/state/group_rates.h"
+
+#define ELEMENT_BYTES 64  //  Most bytes of an element of TASK without payload and metadata
+
+//  The answer to a take, as far as it is written.
+
+typedef struct {
+    const take_t *take;     //  The take
+    uint32_t count;         //  Tasks
+    uint64_t bytes;         //  Bytes of their payloads
+    uint64_t header_bytes;  //  Bytes that they may take in the header of the message
+} s_answer_t;
+
+//  Returns true while another task of any size fits into the answer.
+
+static bool
+s_has_room (const s_answer_t *answer)
+{
+    return answer->count < answer->take->count && answer->bytes < STINT_PAYLOAD_MAX
+           && answer->header_bytes < STINT_HEADER_MAX - 2 * (size_t) STINT_INLINE_MAX;
+}
+
+int64_t
+take_lease_until (const core_t *core, const task_t *task, int64_t began, int64_t now,
+                  uint64_t lease_ms)
+{
+    int64_t limit_ms = (int64_t) lease_time_limit (&core->groups, task);
+    return stint_clock_earlier (now + (int64_t) lease_ms,
+                                limit_ms > 0 ? began + limit_ms : CORE_NEVER);
+}
+
+static void
+s_give (core_t *core, int64_t now, uint32_t slot, s_answer_t *answer, effects_t *out)
+{
+    const take_t *take = answer->take;
+    const task_t *task = row_task (core, slot);
+    record_t record;
+    record_clear (&record, RECORD_LEASE);
+    record.until = take_lease_until (core, task, now, now, take->lease_ms);
+    record.delay = take->lease_ms;
+    record.state = take->flags & LEASE_DURABLE;
+    record.name = stint_bytes_of (take->name);
+    lease_start_timed (core, now, slot, &record);
+
+    reply_t *reply = lease_tell (core, slot, take->session, out);
+    reply->durable = true;
+    reply->take = take->request;
+    answer->count++;
+    answer->bytes += reply->place.size;
+    answer->header_bytes +=
+        ELEMENT_BYTES + (uint64_t) reply->meta
+        + (reply->place.size <= STINT_INLINE_MAX ? reply->place.size : 0);
+}
+
+//  Returns the next task of an order if it may begin together with those before it, or 0.
+
+static uint32_t
+s_follower (const core_t *core, int64_t now, const order_t *order)
+{
+    const groups_t *groups = &core->groups;
+    uint32_t slot = order ? order->blocked.head : 0;
+    const task_t *task = row_task (core, slot);
+    if (!slot || task->until > now || pause_holds (core, slot) || groups_need (groups, task)
+        || groups_may_prefer (groups, task))
+        return 0;
+    uint32_t lane = groups_lane (groups, task);
+    bool limited = groups_room (groups, task->group) == 0
+                   || groups_lane_room (groups, lane) == 0
+                   || groups_tokens (groups, lane, now) == 0;
+    return limited ? 0 : slot;
+}
+
+uint32_t
+take_serve (core_t *core, int64_t now, uint32_t group, effects_t *out)
+{
+    groups_t *groups = &core->groups;
+    uint32_t first = row_group (core, group)->takes.head;
+    s_answer_t answer = {.take = &core->leases.takes.pool [first]};
+    while (s_has_room (&answer) && groups_may_take (groups, group)) {
+        uint32_t lane = groups_plain_lane (groups, group);
+        if ((core->batches.paused > 0 && pause_clear (core, lane))
+            || preferred_clear (core, now, lane, 0))
+            break;
+        uint32_t slot = lane_first (row_lane (core, lane));
+        const order_t *order = answer.take->flags & LEASE_ORDERS
+                                   ? groups_order (groups, row_task (core, slot))
+                                   : NULL;
+        groups_turn_lane (groups, lane);
+        for (; slot && s_has_room (&answer); slot = s_follower (core, now, order))
+            s_give (core, now, slot, &answer, out);
+    }
+    if (answer.count == 0)
+        return 0;
+    out->replies [out->count - 1].last = true;
+    takes_remove (&core->leases, groups, first);
+    return answer.count;
+}
+
+int64_t
+take_expire_at (const core_t *core)
+{
+    const stint_heap_t *untils = &core->leases.take_untils;
+    return untils->count > 0 ? core->leases.takes.pool [untils->slots [0]].until
+                             : CORE_NEVER;
+}
+
+//  An answer without tasks confirms nothing, so it does not wait for the disk.
+
+bool
+take_expire (core_t *core, int64_t now, effects_t *out)
+{
+    while (take_expire_at (core) <= now) {
+        if (effects_due (out))
+            return true;
+        uint32_t slot = core->leases.take_untils.slots [0];
+        const take_t *take = &core->leases.takes.pool [slot];
+        if (take->group)
+            row_group (core, take->group)->taken_at = now;
+        if (take->removed && !(take->flags & LEASE_CREATE))
+            effects_error (out, take->session, take->request, "unknown", "no such group");
+        else {
+            reply_t *reply = effects_add (out, STP_ACCEPTED, take->session);
+            reply->request = take->request;
+            reply->state = EFFECTS_ALL;
+        }
+        takes_remove (&core->leases, &core->groups, slot);
+    }
+    return false;
+}
+
+bool
+take_review (core_t *core, uint32_t session, const right_t *right, effects_t *out)
+{
+    const take_t *pool = core->leases.takes.pool;
+    for (uint32_t slot = core->leases.of_session [session].head, next; slot; slot = next) {
+        next = pool [slot].session_node.next;
+        const char *group = row_group (core, pool [slot].group)->name;
+        if (!pool [slot].group || right_has (right, RIGHT_SERVE, stint_bytes_of (group)))
+            continue;
+        if (effects_due (out))
+            return false;
+        effects_error (out, session, pool [slot].request, "denied",
+                       "the key may no longer serve this group");
+        takes_remove (&core->leases, &core->groups, slot);
+    }
+    return true;
+}

@@ -1,0 +1,33 @@
+//  policy: answers takes, with tasks or without
+//  SPDX-License-Identifier: MPL-2.0
+//
+//  The takes of a group are served in the order of their arrival, and before its workers,
+//  which may only prefetch. A take gets the tasks that a worker without offers would get,
+//  in one message, when their leases are durable.
+
+#ifndef BROKER_LEASES_POLICY_H
+#define BROKER_LEASES_POLICY_H
+
+#include "broker/core/policy/effects.h"
+#include "broker/core/state/state.h"
+
+//  Leases tasks to the first take of a group for which groups_may_take is true. Returns
+//  their number; 0 when the next tasks belong to paused batches or prefer other workers.
+uint32_t take_serve (core_t *core, int64_t now, uint32_t group, effects_t *out);
+
+//  Answers the takes whose wait is over, some at a time. Returns true when more remain.
+bool take_expire (core_t *core, int64_t now, effects_t *out);
+
+//  Returns when take_expire has to be called, or CORE_NEVER.
+int64_t take_expire_at (const core_t *core);
+
+//  Refuses the takes of a session for groups that a key may no longer serve. Returns false
+//  when the replies must be sent first.
+bool take_review (core_t *core, uint32_t session, const right_t *right, effects_t *out);
+
+//  Returns when a timed lease of a task ends that is asked for now: after `lease_ms`, or at
+//  the time limit of its attempt, which began at `began`.
+int64_t take_lease_until (const core_t *core, const task_t *task, int64_t began,
+                          int64_t now, uint64_t lease_ms);
+
+#endif

@@ -1,0 +1,129 @@
+//  state: timed leases, and the takes that wait for tasks
+//  SPDX-License-Identifier: MPL-2.0
+//
+//  A timed lease is an attempt that belongs to no session. It lasts until a time, which any
+//  client that may serve the group can move. So the consumers of a gateway need no
+//  connection, and the gateway needs no state. A timed lease is durable (RECORD_LEASE). Its
+//  task has the flag `timed` and no holder, and is in the list `leased` of its group.
+//
+//  A take is a request for tasks with timed leases. It is not durable, and ends with its
+//  session.
+
+#ifndef BROKER_LEASES_STATE_H
+#define BROKER_LEASES_STATE_H
+
+#include "broker/core/state/group.h"
+
+//  The options of a take. Those of LEASE_DURABLE stand in the journal.
+
+enum {
+    LEASE_AT_ONCE = 1,  //  After the lease has expired, the task is ready without back-off
+    LEASE_ORDERS = 2,   //  The take may get several tasks of one order
+    LEASE_CREATE = 4,   //  The take creates its group if necessary
+    LEASE_DURABLE = LEASE_AT_ONCE
+};
+
+typedef struct {
+    uint64_t id;                      //  Number of the task; 0 when the slot is free
+    int64_t until;                    //  When the attempt fails
+    uint64_t lease_ms;                //  Duration that was last asked for
+    uint32_t place;                   //  Index in the heap of leases; next free slot
+    uint8_t flags;                    //  A set of LEASE_DURABLE
+    char name [STINT_GROUP_MAX + 1];  //  Name of the client that took the task, for people
+} timed_t;
+
+typedef struct {
+    uint64_t key;               //  Hash of session and request; 0 when the slot is free
+    uint64_t request;           //  Number of the request
+    uint64_t lease_ms;          //  Duration of the leases
+    int64_t until;              //  When the take is answered without tasks
+    uint32_t session;           //  Session of the client
+    uint32_t group;             //  Slot of the group; 0: it is removed, or the take is over
+    uint32_t count;             //  Most tasks
+    uint32_t place;             //  Index in the heap of takes; next free slot
+    stint_node_t group_node;    //  Link in the takes of the group, oldest first
+    stint_node_t session_node;  //  Link in the takes of the session
+    uint8_t flags;              //  The options
+    bool removed;               //  The group was removed
+    char name [STINT_GROUP_MAX + 1];  //  Name of the client, for people
+} take_t;
+
+STINT_GROWING_TABLE_DEFINE (timed_pool, timed_t, id, stint_index_next, place);
+STINT_HEAP_DEFINE (timed_untils, timed_t, until, place);
+STINT_GROWING_TABLE_DEFINE (take_pool, take_t, key, stint_index_mix, place);
+STINT_HEAP_DEFINE (take_untils, take_t, until, place);
+STINT_LIST_DEFINE (take_line, take_t, group_node);
+STINT_LIST_DEFINE (take_list, take_t, session_node);
+
+typedef struct {
+    timed_pool_t timed;         //  The timed leases, by task
+    stint_heap_t timed_untils;  //  The timed leases, by `until`
+    int64_t grace_until;        //  No lease expires earlier, because the broker is new
+    take_pool_t takes;          //  The waiting takes
+    stint_heap_t take_untils;   //  The waiting takes, by `until`
+    take_list_t *of_session;    //  The waiting takes of each session
+    uint64_t salt;              //  Salt of the keys of takes
+} leases_t;
+
+//  Room for takes, for each session that the broker allows. One session may have as many
+//  takes as the broker allows sessions, so that it cannot fill the table.
+#define LEASES_TAKES 8
+
+//  Reserves address space for a lease of each task, and for the takes of the sessions.
+void leases_init (leases_t *self, uint32_t tasks, uint32_t sessions, uint64_t salt);
+void leases_clear (leases_t *self);
+
+//  Returns the timed lease of a task, or null.
+const timed_t *leases_find (const leases_t *self, uint64_t id);
+
+//  Returns the timed lease that ends first; there must be one.
+static inline const timed_t *
+leases_first (const leases_t *self)
+{
+    return &self->timed.pool [self->timed_untils.slots [0]];
+}
+
+//  Creates or changes a timed lease from its record.
+void leases_put (leases_t *self, const record_t *record);
+
+//  Deletes a timed lease that exists.
+void leases_remove (leases_t *self, uint64_t id);
+
+//  Writes the record for a task with the flag `timed`, which borrows the name of its lease.
+void leases_describe (const leases_t *self, const task_t *task, record_t *record);
+
+//  Returns the slot of the waiting take with a request number of a session, or 0.
+uint32_t takes_find (const leases_t *self, uint32_t session, uint64_t request);
+
+//  Adds a copy of a take to the end of its group's line. The table must have room.
+void takes_add (leases_t *self, groups_t *groups, const take_t *take);
+
+//  Removes a take from its group's line, and makes its answer due at once.
+void takes_withdraw (leases_t *self, groups_t *groups, uint32_t slot);
+
+//  Deletes a take; or all takes of a session.
+void takes_remove (leases_t *self, groups_t *groups, uint32_t slot);
+void takes_leave (leases_t *self, groups_t *groups, uint32_t session);
+
+//  Withdraws the takes of a group that is about to be removed.
+void takes_lose_group (leases_t *self, groups_t *groups, uint32_t group);
+
+#define LEASES_IDLE_MS 5000  //  How long a group counts as served after a take
+
+//  Returns true while clients take tasks of a group with timed leases. Together, they count
+//  as one worker.
+static inline bool
+leases_serve (const group_t *group, int64_t now)
+{
+    return group->takes.count > 0 || group->leased.count > 0
+           || (group->taken_at > 0 && now < group->taken_at + LEASES_IDLE_MS);
+}
+
+//  Returns how many tasks these clients hold or ask for.
+static inline uint64_t
+leases_slots (const group_t *group)
+{
+    return group->leased.count + group->asked;
+}
+
+#endif
