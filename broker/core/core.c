@@ -382,7 +382,8 @@ static core_on_fn *const s_handlers [] = {
     [STP_BYE] = s_on_bye,
 };
 
-//  Returns true when one of the replies after the first `before` accepts the message.
+//  Returns true when one of the replies after the first `before` accepts the message, and
+//  does not ask the client to continue.
 
 static bool
 s_is_accepted (const effects_t *out, size_t before)
@@ -390,7 +391,7 @@ s_is_accepted (const effects_t *out, size_t before)
     for (size_t index = before; index < out->count; index++) {
         const reply_t *reply = &out->replies [index];
         if (reply->command == STP_ACCEPTED && reply->session == out->session)
-            return true;
+            return reply->batch || reply->state != EFFECTS_MORE;
     }
     return false;
 }

@@ -26,7 +26,8 @@
              "the connection's access key lacks the permission, or was revoked")           \
     REFUSAL (held, STINT_ERR_TAKEN, "other clients hold the lock")                         \
     REFUSAL (stale, STINT_ERR_STALE,                                                       \
-             "this token no longer holds the lock, or this attempt of a task has ended")   \
+             "this token no longer holds the lock, this attempt of a task has ended, or "  \
+             "the group does not have the version `v`")                                    \
     REFUSAL (sequence, STINT_ERR_PROTOCOL,                                                 \
              "the push is out of sequence for its producer; `s` is the expected number")   \
     REFUSAL (ended, STINT_ERR_INVALID,                                                     \

@@ -31,6 +31,7 @@
 #define FIELD_CONNECTED "connected"
 #define FIELD_DAY "day"
 #define FIELD_DELAYED "delayed"
+#define FIELD_DESCRIPTION "description"
 #define FIELD_END "end"
 #define FIELD_ENDED "ended"
 #define FIELD_EVENTS "events"

@@ -98,13 +98,17 @@
     NUMBER (l, bytes,                                                                      \
             "maximum payload bytes that a worker holds. From the broker: minimum size of " \
             "a payload in shared memory")                                                  \
-    NUMBER (v, most, "maximum number of tasks in one push to the batch")                   \
+    NUMBER (v, most,                                                                       \
+            "maximum number of tasks in one push to the batch. In PUSH and GROUP: "        \
+            "version of the group's description")                                          \
     NUMBER (                                                                               \
         j, again,                                                                          \
         "number of ended tasks of the batch that RETRY has reactivated; missing when 0")   \
     TEXT (o, operation, "operation, or kind of query")                                     \
     TEXT (e, error, "error code")                                                          \
-    TEXT (m, text, "human-readable text. In QUERY, RETRY and DROP: a failure reason")      \
+    TEXT (m, text,                                                                         \
+          "human-readable text. In QUERY, RETRY and DROP: a failure reason. In GROUP: a "  \
+          "reason or a description")                                                       \
     LIST (t, list, "the list")                                                             \
     LIST (h, groups, "names of the groups that a worker serves, 1 to 16")                  \
     MAP (f, fields, "settings of a group, offers of a worker, or the answer to a query")   \

@@ -117,7 +117,7 @@ s_groups (const groups_t *self)
         uint64_t part = stint_index_text (name, strlen (group->name), slot);
         part = stint_index_text (settings, sizeof group->settings, part);
         part = s_rate (&group->bucket, part);
-        part = s_counts (group, part);
+        part = s_counts (group, part ^ group->version ^ group->description.size);
         digest += s_note (&group->note, part);
     }
     return digest;

@@ -34,6 +34,17 @@ s_check_group (const core_t *core, const record_t *record)
 }
 
 static const char *
+s_check_description (const core_t *core, const record_t *record)
+{
+    if (record->payload.size > STINT_DESCRIPTION_MAX)
+        return "it has a group with a description that is too long";
+    if (record->payload.size > 0
+        && (record->fence == 0 || record->fence >> 40 > core->epoch))
+        return "it has a description with a version that was never given out";
+    return NULL;
+}
+
+static const char *
 s_check_batch (const core_t *core, const record_t *record)
 {
     if (!stint_wire_name_valid (record->name))
@@ -156,6 +167,8 @@ s_check_kind (const core_t *core, const record_t *record)
         return s_check_unique (record);
     if (record->kind == RECORD_GROUP)
         return s_check_group (core, record);
+    if (record->kind == RECORD_DESCRIPTION)
+        return s_check_description (core, record);
     if (record->kind == RECORD_RATE)
         return s_check_rate (record);
     if (record->kind == RECORD_BATCH || record->kind == RECORD_KEPT_BATCH

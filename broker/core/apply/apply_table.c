@@ -45,6 +45,31 @@ s_on_group (core_t *core, const record_t *record)
     return NULL;
 }
 
+static void
+s_drop_description (core_t *core, group_t *group)
+{
+    apply_drop_record (core, &group->description);
+    group->version = 0;
+}
+
+//  A description stays in the journal, like a payload, and takes no memory of its own.
+
+static const char *
+s_on_description (core_t *core, const record_t *record)
+{
+    if (record->group > core->limits.groups)
+        return "it has more groups than limits/groups allows";
+    group_t *group = row_group (core, record->group);
+    groups_ensure (&core->groups, (uint32_t) record->group);
+    s_drop_description (core, group);
+    if (record->payload.size == 0)
+        return NULL;
+    group->description = record_place (record, record->payload);
+    group->version = record->fence;
+    journal_hold (core->journal, group->description);
+    return NULL;
+}
+
 static const char *
 s_on_group_gone (core_t *core, const record_t *record)
 {
@@ -59,6 +84,7 @@ s_on_group_gone (core_t *core, const record_t *record)
     if (group->batches.count > 0)
         return "it removes a group that has batches";
     apply_drop_record (core, &group->kept);
+    s_drop_description (core, group);
     periods_lose_group (&core->history.periods, &core->groups, slot);
     groups_remove (&core->groups, slot);
     return NULL;
@@ -360,6 +386,7 @@ static apply_fn *const s_kinds [RECORD_NEWEST + 1] = {
     [RECORD_MARK] = apply_mark,
     [RECORD_PERIOD] = apply_period,
     [RECORD_RECAPS_GONE] = apply_recaps_gone,
+    [RECORD_DESCRIPTION] = s_on_description,
 };
 
 const char *

@@ -4,6 +4,7 @@
 #include "broker/core/apply/apply.h"
 #include "broker/core/commands/core_events.h"
 #include "broker/core/journal/record_items.h"
+#include "broker/core/journal/word.h"
 #include "broker/core/policy/clean_up.h"
 #include "broker/core/policy/dependency.h"
 #include "broker/core/policy/disk_reserve.h"
@@ -14,6 +15,8 @@
 #include "broker/core/policy/undecided.h"
 #include "broker/core/policy/unique_key.h"
 #include "broker/core/query/query.h"
+#include "broker/core/query/query_write.h"
+#include "broker/core/state/task_meta.h"
 #include "broker/core/steps/policy.h"
 #include "broker/core/steps/policy_import.h"
 #include "common/containers/stint_reserve.h"
@@ -362,6 +365,17 @@ s_make_group (s_push_t *push, effects_t *out)
     return push->group != 0;
 }
 
+//  Returns true if a push names a version, and its group is missing or has another one.
+
+static bool
+s_is_stale (const core_t *core, const stint_message_t *message)
+{
+    if (!stint_wire_has (message, 'v'))
+        return false;
+    uint32_t group = groups_find (&core->groups, message->group);
+    return !group || row_group (core, group)->version != message->most;
+}
+
 //  Returns true if a push may proceed to the checks of its tasks. Otherwise answers the
 //  push.
 
@@ -379,6 +393,10 @@ s_admit (core_t *core, const stint_message_t *message, effects_t *out)
     }
     if (s_out_of_order (core, message, out))
         return false;
+    if (s_is_stale (core, message)) {
+        effects_refuse (out, "stale", CORE_OTHER_VERSION);
+        return false;
+    }
     if (disk_is_stalled (core)) {
         effects_full (out, stint_cause_words (STINT_CAUSE_DISK_STALLED));
         return false;
@@ -441,9 +459,35 @@ core_on_push (core_t *core, int64_t now, stint_message_t *message, effects_t *ou
 //  ---------------------------------------------------------------------------------
 //  QUERY
 
+static void
+s_query_description (core_t *core, const stint_message_t *message, effects_t *out)
+{
+    uint32_t slot = groups_find (&core->groups, message->group);
+    const group_t *group = row_group (core, slot);
+    stint_bytes_t text = task_bytes (core, group->description);
+    if (!slot) {
+        effects_refuse (out, "unknown", "no such group");
+        return;
+    }
+    if (text.size != group->description.size) {
+        effects_full (out, "the broker cannot read the description from its store now");
+        return;
+    }
+    core->state.size = 0;
+    stint_write_map (&core->state, 2);
+    query_number (&core->state, FIELD_VERSION, group->version);
+    stint_write_text (&core->state, FIELD_DESCRIPTION);
+    stint_write_bytes (&core->state, text);
+    effects_answer (out, STP_STATE)->fields = stint_writer_bytes (&core->state);
+}
+
 void
 core_on_query (core_t *core, int64_t now, stint_message_t *message, effects_t *out)
 {
+    if (word_is (message->operation, "description")) {
+        s_query_description (core, message, out);
+        return;
+    }
     if (core_on_read (core, message, out) || core_on_peek (core, message, out))
         return;
     const char *code = query_answer (core, out->asker, now, message);

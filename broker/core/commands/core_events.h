@@ -7,6 +7,9 @@
 #include "broker/core/policy/effects.h"
 #include "broker/core/state/state.h"
 
+//  The refusal of a PUSH or GROUP whose field `v` does not match.
+#define CORE_OTHER_VERSION "the group was removed, or its description has changed"
+
 //  Handles a message. `out` names the session of the sender.
 typedef void (core_on_fn) (core_t *core, int64_t now, stint_message_t *message,
                            effects_t *out);

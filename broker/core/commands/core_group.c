@@ -9,9 +9,14 @@
 #include "broker/core/policy/permission.h"
 #include "broker/core/policy/room.h"
 #include "broker/core/policy/undecided.h"
+#include "broker/core/policy/unique_key.h"
 
 #define LOOKS_MAX 4096  //  Most ended tasks of a list checked in one sweep
 #define DROPS_MAX 256   //  Most tasks of a list deleted in one sweep
+
+//  Most bytes of the records of `describe` besides the description: the group and its
+//  events.
+#define DESCRIBE_BYTES (8 * RECORD_FIELDS_MAX)
 
 #define NAME_NUMBER(name, ...) " " #name
 #define NAME_SWITCH(name, ...) " " #name
@@ -56,7 +61,9 @@ s_note (const core_t *core, const right_t *asker, int64_t now,
     record->at = stopped ? now : 0;
 }
 
-static void
+//  Creates a group or changes its settings. Returns its slot, or 0 after a refusal.
+
+static uint32_t
 s_set_group (core_t *core, int64_t now, const stint_message_t *message, effects_t *out)
 {
     bool stops = false;
@@ -86,8 +93,42 @@ s_set_group (core_t *core, int64_t now, const stint_message_t *message, effects_
         history_settings (core, now, &note, found ? &before : NULL, &record.settings,
                           message->text);
         row_group (core, record.group)->full.at = 0;
-        effects_accept (out);
+        return (uint32_t) record.group;
     }
+    return 0;
+}
+
+static void
+s_on_set (core_t *core, int64_t now, const stint_message_t *message, effects_t *out)
+{
+    if (s_set_group (core, now, message, out))
+        effects_accept (out);
+}
+
+//  Replaces the description of a group. The description and the settings of the message are
+//  recorded in one block, so that a crash loses both or none.
+
+static void
+s_on_describe (core_t *core, int64_t now, stint_message_t message, effects_t *out)
+{
+    record_t record = {.kind = RECORD_DESCRIPTION, .payload = message.text};
+    if (record.payload.size > STINT_DESCRIPTION_MAX) {
+        effects_refuse (out, "invalid", "a description has at most 65536 bytes");
+        return;
+    }
+    if (row_group (core, groups_find (&core->groups, message.group))->version
+        != message.most) {
+        effects_refuse (out, "stale", CORE_OTHER_VERSION);
+        return;
+    }
+    message.text.size = 0;  //  It is not the reason for a pause
+    journal_begin (core->journal, record.payload.size + DESCRIBE_BYTES);
+    record.group = s_set_group (core, now, &message, out);
+    if (!record.group)
+        return;
+    record.fence = record.payload.size > 0 ? core_fence (core->epoch, ++core->attempts) : 0;
+    apply_now (core, &record);
+    effects_accept (out)->id = record.fence;
 }
 
 //  Returns true when a group cannot be deleted: a batch of the group contains tasks of
@@ -116,6 +157,24 @@ s_remove_batches (core_t *core, uint32_t group)
     }
 }
 
+//  Removes a group without tasks, or asks the client to continue while the group has
+//  reserved unique keys.
+
+static void
+s_remove_empty (core_t *core, uint32_t slot, uint64_t after, effects_t *out)
+{
+    after = unique_key_free_group (core, slot, after);
+    if (core->uniques.groups [slot] > 0) {
+        reply_t *reply = effects_accept (out);
+        reply->id = after;
+        reply->state = EFFECTS_MORE;
+        return;
+    }
+    s_remove_batches (core, slot);
+    apply_now (core, &(record_t){.kind = RECORD_GROUP_GONE, .group = slot});
+    effects_accept (out);
+}
+
 static void
 s_remove_group (core_t *core, const stint_message_t *message, effects_t *out)
 {
@@ -123,6 +182,8 @@ s_remove_group (core_t *core, const stint_message_t *message, effects_t *out)
     const group_t *group = row_group (core, slot);
     if (!slot)
         effects_refuse (out, "unknown", "no such group");
+    else if (stint_wire_has (message, 'v') && message->most != group->version)
+        effects_refuse (out, "stale", CORE_OTHER_VERSION);
     else if (group_held (group) > 0 || group->subscribers > 0
              || s_batches_hold (core, slot))
         effects_refuse (
@@ -132,25 +193,24 @@ s_remove_group (core_t *core, const stint_message_t *message, effects_t *out)
     else if (timetable_of_group (&core->timetable, slot))
         effects_refuse (out, "occupied",
                         "a schedule pushes to the group: remove that first");
-    else if (core->uniques.groups [slot] > 0)
+    else if (core->uniques.groups [slot] > 0 && !message->state)
         effects_refuse (out, "occupied",
                         "the group keeps unique keys until their unique_for is over");
-    else {
-        s_remove_batches (core, slot);
-        apply_now (core, &(record_t){.kind = RECORD_GROUP_GONE, .group = slot});
-        effects_accept (out);
-    }
+    else
+        s_remove_empty (core, slot, message->after, out);
 }
 
 void
 core_on_group (core_t *core, int64_t now, stint_message_t *message, effects_t *out)
 {
     if (word_is (message->operation, "set"))
-        s_set_group (core, now, message, out);
+        s_on_set (core, now, message, out);
+    else if (word_is (message->operation, "describe"))
+        s_on_describe (core, now, *message, out);
     else if (word_is (message->operation, "remove"))
         s_remove_group (core, message, out);
     else
-        effects_refuse (out, "invalid", "o is \"set\" or \"remove\"");
+        effects_refuse (out, "invalid", "o is \"set\", \"describe\" or \"remove\"");
 }
 
 //  ---------------------------------------------------------------------------------

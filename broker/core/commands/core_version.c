@@ -2,6 +2,7 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "broker/core/commands/core_events.h"
+#include "broker/core/journal/word.h"
 #include "broker/core/policy/scope.h"
 #include "broker/core/state/task_meta.h"
 
@@ -13,6 +14,8 @@
 static record_kind_t
 s_newest (const stint_message_t *message)
 {
+    if (message->command == STP_GROUP && word_is (message->operation, "describe"))
+        return RECORD_DESCRIPTION;
     return message->command == STP_SCHEDULE ? RECORD_TIMETABLE_RUN
            : message->command == STP_STEP   ? RECORD_WAITING
            : message->command == STP_MARK   ? RECORD_PERIOD

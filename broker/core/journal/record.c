@@ -64,6 +64,7 @@ static const struct {
     [RECORD_PERIOD] = {"PERIOD", "stuP", 0},
     [RECORD_MANY_NEEDS] = {"MANY_NEEDS", "t", 0},
     [RECORD_RECAPS_GONE] = {"RECAPS_GONE", "t", 0},
+    [RECORD_DESCRIPTION] = {"DESCRIPTION", "gfP", 'g'},
 };
 
 #define KINDS (sizeof s_kinds / sizeof s_kinds [0])

@@ -103,7 +103,8 @@ typedef union {
 typedef struct {
     record_kind_t kind;
     uint64_t id;       //  Number of a task, of the first task, of a worker or client
-    uint64_t fence;    //  Fence of the (first) attempt; token of a lock; life of a CLOCK
+    uint64_t fence;    //  Fence of the (first) attempt; token of a lock; life of a CLOCK;
+                       //  version of a description
     uint64_t further;  //  Further tasks in a row; RECORD_CLOSED: doubted_id of state.h;
                        //  RECORD_STEP: number of the message that the step has taken
     uint64_t other_count;  //  RECORD_STARTED: number of entries in `others`
@@ -137,7 +138,8 @@ typedef struct {
     int64_t until;       //  End of a delay; opening of a batch; when `level` was measured
     stint_bytes_t name;  //  Name of a group, batch, worker, schedule, lock; unique key
     int64_t stopped;     //  When a batch was paused; 0: it is not paused
-    stint_bytes_t payload;  //  Payload; value of a lock; reason for a batch's pause
+    stint_bytes_t payload;  //  Payload; value of a lock; reason for a batch's pause;
+                            //  description of a group
     stint_bytes_t result;   //  Result or last failure; reason for a group's pause; labels
                             //  of a batch; line of a schedule
     stint_bytes_t after;    //  Dependencies of a task: see after.h

@@ -45,16 +45,17 @@ typedef enum {
     RECORD_TIMETABLE_META,  //  As RECORD_TIMETABLE, when its tasks have metadata
     RECORD_BATCH_ALIAS,     //  As RECORD_KEPT_BATCH, for a batch with an alias, its `id`
     RECORD_ACCESS,          //  A key that all brokers of a cluster accept: see access.h
-    RECORD_STEP,        //  The program of a task has recorded something: see steps/state.h
-    RECORD_STEPS_GONE,  //  Steps of a task were deleted
-    RECORD_WAITING,     //  Steps of a task wait, and it is started again at this time
-    RECORD_EVENT,       //  A full event, which may replace another one: see event.h
-    RECORD_MARK,        //  A mark was set, or removed: see mark.h
-    RECORD_PERIOD,      //  How many tasks ended in a period: see period.h
-    RECORD_MANY_NEEDS,  //  Never written; marks the versions that hold NEEDS_MAX needs
-    RECORD_RECAPS_GONE  //  The recaps up to a time were evicted: see steps/recap.h
+    RECORD_STEP,         //  The program of a task has recorded something: see steps/state.h
+    RECORD_STEPS_GONE,   //  Steps of a task were deleted
+    RECORD_WAITING,      //  Steps of a task wait, and it is started again at this time
+    RECORD_EVENT,        //  A full event, which may replace another one: see event.h
+    RECORD_MARK,         //  A mark was set, or removed: see mark.h
+    RECORD_PERIOD,       //  How many tasks ended in a period: see period.h
+    RECORD_MANY_NEEDS,   //  Never written; marks the versions that hold NEEDS_MAX needs
+    RECORD_RECAPS_GONE,  //  The recaps up to a time were evicted: see steps/recap.h
+    RECORD_DESCRIPTION   //  The description of a group was written, or removed
 } record_kind_t;
-#define RECORD_NEWEST RECORD_RECAPS_GONE  //  Last kind that this version can read
+#define RECORD_NEWEST RECORD_DESCRIPTION  //  Last kind that this version can read
 
 //  Returns the name of a kind of records, or "?" when it is unknown.
 const char *record_name (record_kind_t kind);

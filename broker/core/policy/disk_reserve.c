@@ -200,6 +200,8 @@ disk_refuse_value (const core_t *core, const stint_message_t *message, effects_t
         size = disk_size_of (message);
     else if (message->command == STP_LOCK && word_is (message->operation, "put"))
         size = message->fields.size;
+    else if (message->command == STP_GROUP && word_is (message->operation, "describe"))
+        size = message->text.size;
     if (size == 0 || size <= disk_left_for_results (core))
         return false;
     effects_full (out, disk_lacks (core, size));

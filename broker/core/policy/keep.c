@@ -171,6 +171,17 @@ s_keep_step (const s_keeper_t *self, const record_t *record)
     apply_now (core, &copy);
 }
 
+//  Writes the description of a group again, if the group still has it from this record.
+
+static void
+s_keep_description (const s_keeper_t *self, record_t record)
+{
+    journal_place_t place = row_group (self->core, record.group)->description;
+    if (place.block == self->number
+        && self->block.data + place.offset == record.payload.data)
+        apply_now (self->core, &record);
+}
+
 void
 keep_tasks (core_t *core, uint64_t number, stint_bytes_t block, core_fetch_fn *fetch,
             void *argument)
@@ -182,6 +193,8 @@ keep_tasks (core_t *core, uint64_t number, stint_bytes_t block, core_fetch_fn *f
     while (record_read (&record, &reader) == 1) {
         if (record.kind == RECORD_STEP)
             s_keep_step (&self, &record);
+        if (record.kind == RECORD_DESCRIPTION)
+            s_keep_description (&self, record);
         for (uint64_t index = 0; index < s_tasks_of (&record); index++)
             s_keep_task (&self, record.id + index);
     }

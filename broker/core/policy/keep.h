@@ -31,7 +31,8 @@ void keep_describe (const core_t *core, uint32_t task, record_t *record);
 //  again, if their last full record lies in this block or an older one.
 void keep_records (core_t *core, uint64_t number);
 
-//  Writes the full records of tasks again if their payload or result lies in this block.
+//  Writes the full records of tasks again if their payload or result lies in this block,
+//  and likewise steps and the descriptions of groups.
 //  `fetch` loads bytes of other blocks that are not in memory.
 void keep_tasks (core_t *core, uint64_t number, stint_bytes_t block, core_fetch_fn *fetch,
                  void *argument);

@@ -8,7 +8,8 @@
 //      batches
 //                 that no client collects, batch by batch; dead tasks without a batch
 //      batches    batches without tasks, then batches that no client collects
-//      groups     least recently used first; without settings, workers, unfinished tasks
+//      groups     least recently used first; without settings, description, workers and
+//                 unfinished tasks
 //      producers  clients that said goodbye, then clients silent for ROOM_PUSH_MS
 //
 //  The result of a task is kept while another task depends on it, a client is about to be

@@ -8,7 +8,8 @@
 #include "broker/core/policy/scope.h"
 #include "common/text/stint_words.h"
 
-#define SWEEP_MAX 256  //  Most keys released at a time
+#define SWEEP_MAX 256    //  Most keys released at a time
+#define GROUP_MAX 16384  //  Most keys released for one request that removes their group
 
 //  Records that a unique key is no longer reserved.
 
@@ -173,4 +174,18 @@ unique_key_sweep (core_t *core, int64_t now)
         s_free (core, slot);
     }
     return true;
+}
+
+uint64_t
+unique_key_free_group (core_t *core, uint32_t group, uint64_t after)
+{
+    const unique_pool_t *keys = &core->uniques.keys;
+    for (uint32_t count = 0; core->uniques.groups [group] > 0 && count < GROUP_MAX;) {
+        after = after < keys->used ? after + 1 : 1;
+        if (keys->pool [after].group != group || keys->pool [after].until == 0)
+            continue;
+        s_free (core, (uint32_t) after);
+        count++;
+    }
+    return after;
 }

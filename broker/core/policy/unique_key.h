@@ -51,6 +51,10 @@ void unique_key_refuse_retry (const core_t *core, int64_t now, const task_t *tas
 //  more expired reservations remain.
 bool unique_key_sweep (core_t *core, int64_t now);
 
+//  Releases the reserved keys of a group, some at a time. The search begins behind the slot
+//  `after`. Returns the slot behind which the next call continues.
+uint64_t unique_key_free_group (core_t *core, uint32_t group, uint64_t after);
+
 //  Returns the number of the task that has a unique key, or else of the newest one that had
 //  it, among the tasks that the sender may see; or 0.
 uint64_t unique_key_task (const core_t *core, const right_t *asker, uint32_t group,

@@ -21,6 +21,8 @@ typedef struct {
     stint_node_t kept_node;           //  Link in the list of all groups, by `kept`
     stint_node_t run_node;            //  Link in the list of groups that can start tasks
     record_settings_t settings;       //  Settings of the group; 0: the broker's default
+    journal_place_t description;      //  Location of the description; block 0: none
+    uint64_t version;                 //  Version of the description, a fence; 0: none
     lane_set_t lanes;                 //  Lanes of ready tasks
     uint32_t aside;                   //  Ready tasks in no lane: see pause.h
     uint32_t paused_ready;            //  Ready tasks of paused batches, in lanes or not
