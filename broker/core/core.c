@@ -118,6 +118,7 @@ core_destroy (core_t **self_p)
     watch_pool_clear (&self->watches);
     stint_writer_clear (&self->state);
     stint_writer_clear (&self->packed);
+    stint_writer_clear (&self->stamped);
     stint_release (self->parsed, STINT_LIST_MAX, sizeof (record_task_t));
     journal_destroy (&self->journal);
     free (self);

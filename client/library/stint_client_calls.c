@@ -62,12 +62,10 @@ stint_calls_ask_with (stint_client_t *client, stint_bytes_t body, int64_t deadli
     return stint_calls_add (client, packet, 0, deadline, done, argument);
 }
 
-stint_call_t *
-stint_calls_push (stint_client_t *client, const char *group, uint64_t batch,
-                  const stint_item_t *tasks, uint32_t count, int64_t deadline,
-                  stint_answer_fn *done, void *argument)
+void
+stint_calls_begin_push (stint_client_t *client, const char *group, uint64_t batch)
 {
-    assert (group && count > 0 && count <= STINT_LIST_MAX);
+    assert (group);
     stint_client_begin (client, -1);
     stint_wire_begin (&client->out, STP_PUSH);
     stint_client_value (client, 'p', UINT64_MAX);
@@ -77,9 +75,39 @@ stint_calls_push (stint_client_t *client, const char *group, uint64_t batch,
     stint_client_value (client, 'r', stint_client_number (client));
     stint_client_name (client, 'g', group);
     stint_client_value (client, 'b', batch);
+}
+
+void
+stint_calls_token (stint_client_t *client, const char *name, uint64_t span_ms,
+                   bool from_end, uint64_t sum)
+{
+    stint_writer_t *out = stint_client_field (client, 'q');
+    stint_write_map (out, 1);
+    stint_write_text (out, "token");
+    stint_write_array (out, 4);
+    stint_write_text (out, name);
+    stint_write_number (out, span_ms);
+    stint_write_number (out, from_end);
+    stint_write_number (out, sum);
+}
+
+stint_call_t *
+stint_calls_end_push (stint_client_t *client, const stint_item_t *tasks, uint32_t count,
+                      int64_t deadline, stint_answer_fn *done, void *argument)
+{
+    assert (count > 0 && count <= STINT_LIST_MAX);
     stint_packet_t *packet = s_packet (client);
     client->refused = s_write_tasks (client, packet, tasks, count);
     return stint_calls_add (client, packet, count, deadline, done, argument);
+}
+
+stint_call_t *
+stint_calls_push (stint_client_t *client, const char *group, uint64_t batch,
+                  const stint_item_t *tasks, uint32_t count, int64_t deadline,
+                  stint_answer_fn *done, void *argument)
+{
+    stint_calls_begin_push (client, group, batch);
+    return stint_calls_end_push (client, tasks, count, deadline, done, argument);
 }
 
 //  ---------------------------------------------------------------------------------

@@ -31,4 +31,16 @@ stint_call_t *stint_calls_push (stint_client_t *client, const char *group, uint6
                                 const stint_item_t *tasks, uint32_t count, int64_t deadline,
                                 stint_answer_fn *done, void *argument);
 
+//  The two halves of stint_calls_push, between which the caller can add fields.
+void stint_calls_begin_push (stint_client_t *client, const char *group, uint64_t batch);
+stint_call_t *stint_calls_end_push (stint_client_t *client, const stint_item_t *tasks,
+                                    uint32_t count, int64_t deadline, stint_answer_fn *done,
+                                    void *argument);
+
+//  Adds a token to the push that was begun; see "Tokens of pushes" in PROTOCOL.md. If an
+//  earlier push has it, the call ends with STINT_ERR_TAKEN, and message->id is the first
+//  task of that push.
+void stint_calls_token (stint_client_t *client, const char *name, uint64_t span_ms,
+                        bool from_end, uint64_t sum);
+
 #endif

@@ -31,7 +31,8 @@
     REFUSAL (sequence, STINT_ERR_PROTOCOL,                                                 \
              "the push is out of sequence for its producer; `s` is the expected number")   \
     REFUSAL (ended, STINT_ERR_INVALID,                                                     \
-             "the task has already ended, or the children of the step are gone")           \
+             "the task or the attempt to be moved has already ended, or the children of "  \
+             "the step are gone")                                                          \
     REFUSAL (occupied, STINT_ERR_INVALID,                                                  \
              "the group still has tasks or reserved unique keys, or a batch that other "   \
              "tasks wait for")                                                             \
@@ -44,7 +45,7 @@
     REFUSAL (draining, STINT_ERR_FULL,                                                     \
              "the group is draining and accepts no tasks until it is resumed")             \
     REFUSAL (taken, STINT_ERR_TAKEN,                                                       \
-             "another task of the group has the unique key; `i` is its id")                \
+             "another task of the group has the unique key or the token; `i` is its id")   \
     REFUSAL (used, STINT_ERR_INVALID, "the attempt has already used this step name")       \
     REFUSAL (begun, STINT_ERR_TAKEN, "an earlier attempt started this at-most-once step")  \
     REFUSAL (later, STINT_ERR_PENDING,                                                     \

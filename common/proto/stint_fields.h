@@ -84,6 +84,7 @@
 #define FIELD_START "start"
 #define FIELD_STEP "step"
 #define FIELD_STEPS "steps"
+#define FIELD_SUM "sum"
 #define FIELD_SUMMARY "summary"
 #define FIELD_SUMS "sums"
 #define FIELD_SYNCED "synced"

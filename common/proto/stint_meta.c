@@ -98,6 +98,31 @@ stint_meta_find (stint_bytes_t map, const char *name)
     return (stint_bytes_t){NULL, 0};
 }
 
+//  Removes the first word and the space behind it from a text, and returns the word.
+
+static stint_bytes_t
+s_take_word (stint_bytes_t *text)
+{
+    stint_bytes_t word = {text->data, 0};
+    while (word.size < text->size && text->data [word.size] != ' ')
+        word.size++;
+    *text = stint_text_skip (*text, word.size + (word.size < text->size));
+    return word;
+}
+
+bool
+stint_meta_source (stint_bytes_t map, stint_source_t *source)
+{
+    source->remark = stint_meta_find (map, STINT_META_SOURCE);
+    if (source->remark.size == 0)
+        return false;
+    source->group = s_take_word (&source->remark);
+    return stint_wire_name_valid (source->group)
+           && stint_text_number (s_take_word (&source->remark), INT64_MAX, &source->task)
+           && stint_text_number (s_take_word (&source->remark), UINT32_MAX,
+                                 &source->attempts);
+}
+
 //  Returns true if the characters from `from` to before `to` are lower-case hexadecimal
 //  digits, and sets *zero if all of them are 0.
 

@@ -23,6 +23,11 @@
 #define STINT_META_RESERVED "stint."
 #define STINT_META_PIECE "stint.piece"
 
+//  The broker writes the values of these two, so a reader can trust them: the key that
+//  pushed the task, and the task of which it is a copy.
+#define STINT_META_SENDER "stint.sender"
+#define STINT_META_SOURCE "stint.source"
+
 //  Most bytes of the packed map, also with the longest headers that msgpack allows.
 #define STINT_META_SIZE_MAX (STINT_META_BYTES + 5 + 2 * 5 * STINT_META_ENTRIES)
 
@@ -39,6 +44,18 @@ stint_reader_t stint_meta_open (stint_bytes_t map, uint32_t *count);
 
 //  Returns the value with a name. Its data is null if there is none.
 stint_bytes_t stint_meta_find (stint_bytes_t map, const char *name);
+
+//  The value of STINT_META_SOURCE, whose parts are separated by spaces.
+
+typedef struct {
+    stint_bytes_t group;   //  Group of the original
+    uint64_t task;         //  Number of the first original
+    uint64_t attempts;     //  Attempts of the originals, except those that moved them
+    stint_bytes_t remark;  //  Text of the client that moved the task; not verified
+} stint_source_t;
+
+//  Reads the source of a task, and borrows its texts. Returns false if there is none.
+bool stint_meta_source (stint_bytes_t map, stint_source_t *source);
 
 //  Returns true for a valid traceparent of W3C Trace Context: version, trace, span and
 //  flags in lower-case hexadecimal digits, with a trace and a span that are not zero.

@@ -35,6 +35,7 @@
 #define STINT_LOCK_HOLDERS_MAX 1000    //  Clients that may hold a lock at once
 #define STINT_LOCK_DELAY_MAX 3600000u  //  Milliseconds that a lost holder's place is kept
 #define STINT_DESCRIPTION_MAX 65536    //  Bytes of the description of a group
+#define STINT_TOKEN_MAX 40             //  Bytes of the token of a push
 #define STINT_KEY_NAME_MAX 64          //  Bytes of the name of a key
 #define STINT_KEY_NAMES_MAX 1024       //  Bytes of the list of groups of a key
 #define STINT_PRODUCER_MS 3600000      //  Time until the broker forgets an idle producer

@@ -71,14 +71,14 @@
     NUMBER (w, worker,                                                                     \
             "identity of a worker, or of a client that uses locks: a random number other " \
             "than 0, kept when it reconnects. In STEP: a random number of the command "    \
-            "that uses the step")                                                          \
+            "that uses the step. In PUSH: the fence of the task that is moved")            \
     NUMBER (i, id, "task; token of a lock")                                                \
     NUMBER (c, count, "a count")                                                           \
     NUMBER (k, cursor,                                                                     \
             "cursor: all outcomes of the batch up to this one have been collected. In "    \
             "READY: the number of elements in the READYs before this one. In PUSH: the "   \
             "number of tasks that the batch must have before this push")                   \
-    NUMBER (a, after, "only tasks above this number")                                      \
+    NUMBER (a, after, "only tasks above this number. In PUSH: the task that is moved")     \
     NUMBER (d, delay, "milliseconds to wait before trying again")                          \
     NUMBER (u, heartbeat, "milliseconds between heartbeats")                               \
     NUMBER (y, liveness, "number of heartbeats that may be missed")                        \
@@ -99,7 +99,7 @@
             "maximum payload bytes that a worker holds. From the broker: minimum size of " \
             "a payload in shared memory")                                                  \
     NUMBER (v, most,                                                                       \
-            "maximum number of tasks in one push to the batch. In PUSH and GROUP: "        \
+            "maximum number of tasks in one push to the batch. With `g` in requests: "     \
             "version of the group's description")                                          \
     NUMBER (                                                                               \
         j, again,                                                                          \

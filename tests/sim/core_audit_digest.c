@@ -116,7 +116,7 @@ s_groups (const groups_t *self)
         const uint8_t *settings = (const uint8_t *) &group->settings;
         uint64_t part = stint_index_text (name, strlen (group->name), slot);
         part = stint_index_text (settings, sizeof group->settings, part);
-        part = s_rate (&group->bucket, part);
+        part = s_rate (&group->bucket, part + (group->dead_letters != 0));
         part = s_counts (group, part ^ group->version ^ group->description.size);
         digest += s_note (&group->note, part);
     }
@@ -277,6 +277,8 @@ s_uniques (const uniques_t *self)
         uint64_t part =
             stint_index_text ((const uint8_t *) key->text, strlen (key->text), key->group);
         part = stint_index_mix (part ^ key->task);
+        part = stint_index_mix (part ^ key->batch) + key->count;
+        part = stint_index_mix (part ^ key->sum) + key->keep_ms;
         digest += stint_index_mix (part ^ (uint64_t) key->until);
     }
     return digest;

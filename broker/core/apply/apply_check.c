@@ -126,9 +126,16 @@ s_check_retry (const core_t *core, const record_t *record)
 static const char *
 s_check_unique (const record_t *record)
 {
-    bool kept = record->kind == RECORD_UNIQUE;
-    if (record->name.size == 0 || !terms_is_text (record->name))
+    bool kept = record->kind != RECORD_UNIQUE_GONE;
+    stint_bytes_t text = record->name;
+    bool token =
+        text.size > 0 && text.size <= TERMS_TEXT_MAX && text.data [0] == UNIQUE_TOKEN;
+    if (text.size == 0
+        || !terms_is_text ((stint_bytes_t){text.data + token, text.size - token})
+        || (kept && token != (record->kind == RECORD_TOKEN)))
         return "it has a unique key that is not valid text";
+    if (record->further >= STINT_LIST_MAX || record->keep > RECORD_SPAN_MAX)
+        return "it has a token with invalid terms";
     if (record->group == 0 || (kept && record->until == 0))
         return "it has a unique key without a task";
     return NULL;
@@ -163,7 +170,8 @@ s_check_kind (const core_t *core, const record_t *record)
         return apply_step_check (record);
     if (record->kind == RECORD_PUSHED)
         return s_check_push (core, record);
-    if (record->kind == RECORD_UNIQUE || record->kind == RECORD_UNIQUE_GONE)
+    if (record->kind == RECORD_UNIQUE || record->kind == RECORD_UNIQUE_GONE
+        || record->kind == RECORD_TOKEN)
         return s_check_unique (record);
     if (record->kind == RECORD_GROUP)
         return s_check_group (core, record);

@@ -49,7 +49,7 @@ static void
 s_drop_description (core_t *core, group_t *group)
 {
     apply_drop_record (core, &group->description);
-    group->version = 0;
+    group->version = group->dead_letters = 0;
 }
 
 //  A description stays in the journal, like a payload, and takes no memory of its own.
@@ -66,6 +66,7 @@ s_on_description (core_t *core, const record_t *record)
         return NULL;
     group->description = record_place (record, record->payload);
     group->version = record->fence;
+    group->dead_letters = groups_key (&core->groups, record->name);
     journal_hold (core->journal, group->description);
     return NULL;
 }
@@ -265,8 +266,7 @@ s_on_unique (core_t *core, const record_t *record)
     if (!uniques_room (&core->uniques, group, record->name))
         return "it has more unique keys than limits/tasks allows";
     groups_ensure (&core->groups, group);
-    uint32_t slot =
-        uniques_keep (&core->uniques, group, record->name, record->id, record->until);
+    uint32_t slot = uniques_keep (&core->uniques, record);
     unique_t *pool = core->uniques.keys.pool;
     apply_keep_record (core, record, &pool [slot].kept);
     unique_kept_renew (&core->uniques.kept, pool, slot);
@@ -387,6 +387,7 @@ static apply_fn *const s_kinds [RECORD_NEWEST + 1] = {
     [RECORD_PERIOD] = apply_period,
     [RECORD_RECAPS_GONE] = apply_recaps_gone,
     [RECORD_DESCRIPTION] = s_on_description,
+    [RECORD_TOKEN] = s_on_unique,
 };
 
 const char *

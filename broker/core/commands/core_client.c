@@ -10,8 +10,10 @@
 #include "broker/core/policy/disk_reserve.h"
 #include "broker/core/policy/key_limits.h"
 #include "broker/core/policy/need_limits.h"
+#include "broker/core/policy/origin.h"
 #include "broker/core/policy/permission.h"
 #include "broker/core/policy/room.h"
+#include "broker/core/policy/token.h"
 #include "broker/core/policy/undecided.h"
 #include "broker/core/policy/unique_key.h"
 #include "broker/core/query/query.h"
@@ -23,6 +25,9 @@
 #include "common/proto/stint_cause.h"
 
 #include <string.h>
+
+//  Most bytes of the records that follow a push: its token, and the end of its original.
+#define FOLLOWING_BYTES (8 * RECORD_FIELDS_MAX)
 
 //  ---------------------------------------------------------------------------------
 //  PUSH
@@ -41,6 +46,7 @@ typedef struct {
     uint32_t batch;       //  Slot of the batch; 0: none
     record_t record;      //  Tasks of the push, and the terms that they share
     unique_key_t unique;
+    token_t token;
     dependency_t depend;
     step_import_t steps;  //  Steps that the tasks bring from another broker
 } s_push_t;
@@ -102,7 +108,7 @@ s_full_of (const s_push_t *push)
     const stint_message_t *message = push->message;
     const unique_key_t *unique = &push->unique;
     uint64_t bytes = push->bytes + (unique->task ? UNIQUE_KEY_REPLACED_MAX : 0);
-    if (unique->asks && !unique->slot
+    if (((unique->asks && !unique->slot) || *push->token.text)
         && core->uniques.keys.count == core->uniques.keys.capacity)
         return "the broker keeps as many unique keys as its limits/tasks allows";
     const char *full = permission_full (core, push->asker, message->list_count, bytes);
@@ -164,6 +170,7 @@ s_read_terms (s_push_t *push)
     if (message->terms.size == 0)
         return NULL;
     const char *fault = terms_read (terms, message->terms);
+    terms->token &= !*push->token.text;  //  It is no term of the tasks
     if (!fault && terms->after)
         fault = after_read (&push->record.ask, message->terms);
     if (!fault && message->list_count > 1 && terms->unique.size > 0)
@@ -244,6 +251,9 @@ s_read_tasks (s_push_t *push)
     bool valid = record_parse_tasks (&push->record, push->message, core->parsed);
     if (valid && push->record.terms.meta)
         push->record.fault = core_refuse_meta (core);
+    if (valid && push->record.terms.meta && !push->record.fault)
+        push->record.fault =
+            origin_stamp (core, push->asker, push->message, &push->record, &push->bytes);
     if (valid && !push->record.fault)
         push->record.fault = step_import_check (core, &push->record, &push->steps);
     return valid && !push->record.fault;
@@ -295,10 +305,16 @@ s_write (s_push_t *push, effects_t *out)
         if (record->fault)
             return false;
     }
+    if (*push->token.text || push->message->after)
+        record_reserve (record, core->journal, push->steps.journal_bytes + FOLLOWING_BYTES);
     if (push->steps.count > 0)
         step_import_push (core, record, &push->steps);
     else
         apply_now (core, record);
+    if (*push->token.text)
+        token_keep (core, &push->token, record, push->message->list_count);
+    if (push->message->after)
+        origin_cancel (core, push->now, push->message, record->id, out);
     for (uint32_t index = 0; push->depend.waits > 0 && index < push->message->list_count;
          index++)
         clean_up_mark_failed (core, push->now, record->id + index);
@@ -365,17 +381,6 @@ s_make_group (s_push_t *push, effects_t *out)
     return push->group != 0;
 }
 
-//  Returns true if a push names a version, and its group is missing or has another one.
-
-static bool
-s_is_stale (const core_t *core, const stint_message_t *message)
-{
-    if (!stint_wire_has (message, 'v'))
-        return false;
-    uint32_t group = groups_find (&core->groups, message->group);
-    return !group || row_group (core, group)->version != message->most;
-}
-
 //  Returns true if a push may proceed to the checks of its tasks. Otherwise answers the
 //  push.
 
@@ -393,14 +398,53 @@ s_admit (core_t *core, const stint_message_t *message, effects_t *out)
     }
     if (s_out_of_order (core, message, out))
         return false;
-    if (s_is_stale (core, message)) {
-        effects_refuse (out, "stale", CORE_OTHER_VERSION);
+    if (core_refuse_stale (core, message, out))
         return false;
-    }
     if (disk_is_stalled (core)) {
         effects_full (out, stint_cause_words (STINT_CAUSE_DISK_STALLED));
         return false;
     }
+    return !origin_refuse (core, message, out);
+}
+
+//  Answers a push whose token cannot be used, or belongs to an earlier push. The state of
+//  the group and the batch does not matter then. Returns false if the push may go on.
+
+static bool
+s_refuse_token (s_push_t *push, effects_t *out)
+{
+    const char *fault = token_read (&push->token, push->asker, push->message->terms);
+    const char *old = *push->token.text ? core_refuse_token (push->core) : NULL;
+    const unique_t *first = token_find (push->core, push->now, push->group, &push->token);
+    if (fault)
+        effects_refuse (out, "invalid", fault);
+    else if (first) {
+        reply_t *reply = effects_refuse (out, "taken", "an earlier push has this token");
+        reply->id = first->task;
+        reply->durable = true;
+    }
+    else if (old)
+        effects_full (out, old)->brief = true;
+    return fault || first || old;
+}
+
+//  Answers a push that has a unique key, unless it may go on. Returns true after an answer.
+
+static bool
+s_answer_unique (s_push_t *push, effects_t *out)
+{
+    core_t *core = push->core;
+    if (push->unique.asks && (*push->token.text || push->message->after)) {
+        effects_refuse (out, "invalid",
+                        "a push with a token or an original has no unique key");
+        return true;
+    }
+    if (!unique_key_taken (&push->unique))
+        return false;
+    unique_key_answer (core, &push->unique, push->now, push->message, s_disk_full_of (push),
+                       out);
+    if (core->producers.producers.count > core->limits.producers)
+        room_make (core, push->now, 0);
     return true;
 }
 
@@ -419,6 +463,8 @@ core_on_push (core_t *core, int64_t now, stint_message_t *message, effects_t *ou
     //  refused push creates no group
     push.group = groups_find (&core->groups, message->group);
     push.batch = batches_find (&core->batches, message->batch);
+    if (s_refuse_token (&push, out))
+        return;
     const char *code;
     const char *fault = s_fault_of (&push, &code);
     if (fault) {
@@ -428,12 +474,8 @@ core_on_push (core_t *core, int64_t now, stint_message_t *message, effects_t *ou
     bool valid = s_read_tasks (&push);
     push.unique = unique_key_look (core, out->asker, now, push.group,
                                    valid ? s_only_terms (&push.record) : NULL);
-    if (unique_key_taken (&push.unique)) {
-        unique_key_answer (core, &push.unique, now, message, s_disk_full_of (&push), out);
-        if (core->producers.producers.count > core->limits.producers)
-            room_make (core, now, 0);
+    if (s_answer_unique (&push, out))
         return;
-    }
     if (key_limits_refuse (core, push.group, message, &push.record, push.unique.task,
                            out)) {
         if (push.group && disk_lacks (core, push.bytes))
@@ -484,6 +526,10 @@ s_query_description (core_t *core, const stint_message_t *message, effects_t *ou
 void
 core_on_query (core_t *core, int64_t now, stint_message_t *message, effects_t *out)
 {
+    if (word_is (message->operation, "token")) {
+        token_query (core, now, message, out);
+        return;
+    }
     if (word_is (message->operation, "description")) {
         s_query_description (core, message, out);
         return;

@@ -7,9 +7,6 @@
 #include "broker/core/policy/effects.h"
 #include "broker/core/state/state.h"
 
-//  The refusal of a PUSH or GROUP whose field `v` does not match.
-#define CORE_OTHER_VERSION "the group was removed, or its description has changed"
-
 //  Handles a message. `out` names the session of the sender.
 typedef void (core_on_fn) (core_t *core, int64_t now, stint_message_t *message,
                            effects_t *out);
@@ -45,6 +42,10 @@ void core_on_collect (core_t *core, int64_t now, stint_message_t *message, bool 
 //  too many.
 uint32_t core_group (core_t *core, stint_bytes_t name);
 
+//  Refuses a message that names a version in `v`, if its group is missing or has another
+//  one. Returns false, without an answer, for any other message.
+bool core_refuse_stale (const core_t *core, const stint_message_t *message, effects_t *out);
+
 //  Creates a batch, and its group if necessary. Returns its slot, or 0 when there are too
 //  many batches or groups.
 uint32_t core_batch (core_t *core, const right_t *asker, int64_t now, stint_bytes_t group,
@@ -72,6 +73,7 @@ bool core_sweep (core_t *core, int64_t now);
 //  Returns an error message when a broker of the cluster could not read the metadata of
 //  tasks, otherwise null. Valid until the next call.
 const char *core_refuse_meta (core_t *core);
+const char *core_refuse_token (core_t *core);  //  The same for the token of a push
 
 //  Refuses a command that may write records which not all brokers can read. Returns false
 //  for any other command.

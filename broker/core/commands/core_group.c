@@ -18,6 +18,8 @@
 //  events.
 #define DESCRIBE_BYTES (8 * RECORD_FIELDS_MAX)
 
+#define OTHER_VERSION "the group was removed, or its description has changed"
+
 #define NAME_NUMBER(name, ...) " " #name
 #define NAME_SWITCH(name, ...) " " #name
 
@@ -105,23 +107,49 @@ s_on_set (core_t *core, int64_t now, const stint_message_t *message, effects_t *
         effects_accept (out);
 }
 
+//  Returns true if a key may name a group for the dead letters of another one. Other keys
+//  move them there with their own rights, so this key must reach that group by itself.
+
+static bool
+s_may_name (const core_t *core, const right_t *asker, const group_t *group,
+            stint_bytes_t name)
+{
+    return !asker || name.size == 0
+           || groups_key (&core->groups, name) == group->dead_letters
+           || right_has (asker, RIGHT_PUSH, name) || right_has (asker, RIGHT_MANAGE, name);
+}
+
+static bool
+s_refuse_description (const core_t *core, const stint_message_t *message, effects_t *out)
+{
+    const group_t *group = row_group (core, groups_find (&core->groups, message->group));
+    if (message->text.size > STINT_DESCRIPTION_MAX
+        || (message->name.size > 0 && !stint_wire_name_valid (message->name)))
+        effects_refuse (
+            out, "invalid",
+            "a description has at most 65536 bytes, and n is the name of a group");
+    else if (group->version != message->most)
+        effects_refuse (out, "stale", OTHER_VERSION);
+    else if (!s_may_name (core, out->asker, group, message->name))
+        effects_refuse (
+            out, "denied",
+            "the key may neither push to nor manage the group for dead letters");
+    else
+        return false;
+    return true;
+}
+
 //  Replaces the description of a group. The description and the settings of the message are
 //  recorded in one block, so that a crash loses both or none.
 
 static void
 s_on_describe (core_t *core, int64_t now, stint_message_t message, effects_t *out)
 {
-    record_t record = {.kind = RECORD_DESCRIPTION, .payload = message.text};
-    if (record.payload.size > STINT_DESCRIPTION_MAX) {
-        effects_refuse (out, "invalid", "a description has at most 65536 bytes");
+    if (s_refuse_description (core, &message, out))
         return;
-    }
-    if (row_group (core, groups_find (&core->groups, message.group))->version
-        != message.most) {
-        effects_refuse (out, "stale", CORE_OTHER_VERSION);
-        return;
-    }
-    message.text.size = 0;  //  It is not the reason for a pause
+    record_t record = {.kind = RECORD_DESCRIPTION, .name = message.name};
+    record.payload = message.text;
+    message.text.size = message.name.size = 0;  //  They are not the note of a pause
     journal_begin (core->journal, record.payload.size + DESCRIBE_BYTES);
     record.group = s_set_group (core, now, &message, out);
     if (!record.group)
@@ -183,7 +211,7 @@ s_remove_group (core_t *core, const stint_message_t *message, effects_t *out)
     if (!slot)
         effects_refuse (out, "unknown", "no such group");
     else if (stint_wire_has (message, 'v') && message->most != group->version)
-        effects_refuse (out, "stale", CORE_OTHER_VERSION);
+        effects_refuse (out, "stale", OTHER_VERSION);
     else if (group_held (group) > 0 || group->subscribers > 0
              || s_batches_hold (core, slot))
         effects_refuse (
@@ -198,6 +226,18 @@ s_remove_group (core_t *core, const stint_message_t *message, effects_t *out)
                         "the group keeps unique keys until their unique_for is over");
     else
         s_remove_empty (core, slot, message->after, out);
+}
+
+bool
+core_refuse_stale (const core_t *core, const stint_message_t *message, effects_t *out)
+{
+    if (!stint_wire_has (message, 'v'))
+        return false;
+    uint32_t slot = groups_find (&core->groups, message->group);
+    if (slot && row_group (core, slot)->version == message->most)
+        return false;
+    effects_refuse (out, "stale", OTHER_VERSION);
+    return true;
 }
 
 void

@@ -335,6 +335,8 @@ s_on_all (core_t *core, int64_t now, const stint_message_t *message, effects_t *
 void
 core_on_many (core_t *core, int64_t now, stint_message_t *message, effects_t *out)
 {
+    if (core_refuse_stale (core, message, out))
+        return;
     if (stint_wire_has (message, 'i'))
         s_on_one (core, now, message, out);
     else if (stint_wire_has (message, 'g'))

@@ -41,6 +41,13 @@ core_refuse_meta (core_t *core)
     return task_meta_may (core) ? NULL : s_too_old (core, "metadata of tasks");
 }
 
+const char *
+core_refuse_token (core_t *core)
+{
+    return core_may_write (core, RECORD_TOKEN) ? NULL
+                                               : s_too_old (core, "tokens of pushes");
+}
+
 bool
 core_refuse_newer (core_t *core, const stint_message_t *message, effects_t *out)
 {

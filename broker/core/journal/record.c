@@ -64,7 +64,8 @@ static const struct {
     [RECORD_PERIOD] = {"PERIOD", "stuP", 0},
     [RECORD_MANY_NEEDS] = {"MANY_NEEDS", "t", 0},
     [RECORD_RECAPS_GONE] = {"RECAPS_GONE", "t", 0},
-    [RECORD_DESCRIPTION] = {"DESCRIPTION", "gfP", 'g'},
+    [RECORD_DESCRIPTION] = {"DESCRIPTION", "gfPN", 'g'},
+    [RECORD_TOKEN] = {"TOKEN", "giuNcbne", 'i'},
 };
 
 #define KINDS (sizeof s_kinds / sizeof s_kinds [0])
@@ -246,6 +247,12 @@ s_bound (const record_t *self)
     if (self->kind > FIRST_NEWEST)
         size += self->meta.size;
     return self->kind == RECORD_PUSHED ? size + record_items_bound (self) : size;
+}
+
+void
+record_reserve (const record_t *self, journal_t *journal, size_t more)
+{
+    journal_begin (journal, s_bound (self) + more);
 }
 
 //  Writes the members of a DONE record, the most frequent kind. This function writes the

@@ -114,7 +114,8 @@ typedef struct {
     uint64_t batch;        //  Number of the batch; 0: none
     uint64_t group;        //  Number of the group
     uint64_t number;     //  Place in the batch, and the payload's checksum from bit 32 on;
-                         //  of a push: the first place, and 1 for checksums
+                         //  of a push: the first place, and 1 for checksums; of a token:
+                         //  the checksum of its request
     uint64_t position;   //  Place among the ended tasks of the batch, or the cursor;
                          //  RECORD_STEP: checksum of the payloads of children
     uint64_t state;      //  A stint_state_t; of a batch: its flags; of a step: its kind
@@ -189,6 +190,10 @@ record_place (const record_t *self, stint_bytes_t bytes)
 
 //  Writes a record into the journal. Its bytes and items then point into the journal.
 void record_write (record_t *self, journal_t *journal);
+
+//  Makes room in the open block for a record and `more` bytes, so that a crash loses the
+//  record and those that follow it together.
+void record_reserve (const record_t *self, journal_t *journal, size_t more);
 
 //  Reads the next record of a block. Returns 1, 0 at the end, -1 for a malformed record.
 int record_read (record_t *self, stint_reader_t *reader);

@@ -53,9 +53,10 @@ typedef enum {
     RECORD_PERIOD,       //  How many tasks ended in a period: see period.h
     RECORD_MANY_NEEDS,   //  Never written; marks the versions that hold NEEDS_MAX needs
     RECORD_RECAPS_GONE,  //  The recaps up to a time were evicted: see steps/recap.h
-    RECORD_DESCRIPTION   //  The description of a group was written, or removed
+    RECORD_DESCRIPTION,  //  The description of a group was written, or removed
+    RECORD_TOKEN         //  The token of a push is reserved: see token.h
 } record_kind_t;
-#define RECORD_NEWEST RECORD_DESCRIPTION  //  Last kind that this version can read
+#define RECORD_NEWEST RECORD_TOKEN  //  Last kind that this version can read
 
 //  Returns the name of a kind of records, or "?" when it is unknown.
 const char *record_name (record_kind_t kind);

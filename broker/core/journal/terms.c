@@ -110,6 +110,8 @@ terms_read (terms_t *self, stint_bytes_t map)
             self->meta = true;
         else if (word_is (name, "steps"))
             self->steps = true;
+        else if (word_is (name, "token"))
+            self->token = true;
         else
             return s_unknown;
         stint_read_skip (&reader);
@@ -223,6 +225,8 @@ s_check_times (const terms_t *self, uint64_t delay)
 const char *
 terms_check (const terms_t *self, uint64_t delay)
 {
+    if (self->token)
+        return "a token belongs to q of a push, and not to a task";
     if (!terms_more (self) && terms_is_text (self->key))
         return NULL;
     const char *fault = self->needs.size > 0 ? s_check_needs (self->needs) : NULL;

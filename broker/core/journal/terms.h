@@ -42,6 +42,7 @@ typedef struct {
     bool after;  //  The map also has dependencies: see after.h
     bool meta;   //  The map also has metadata: see terms_read_meta
     bool steps;  //  The map also has the size of imported steps: see record_task_t
+    bool token;  //  The map also has the token of a push: see token.h
 } terms_t;
 
 //  terms_more returns true when any term but the key is set, terms_any when any term is

@@ -6,6 +6,7 @@
 #include "broker/core/apply/apply.h"
 #include "broker/core/policy/lease.h"
 #include "broker/core/policy/scope.h"
+#include "broker/core/policy/token.h"
 #include "common/text/stint_words.h"
 
 #define SWEEP_MAX 256    //  Most keys released at a time
@@ -171,7 +172,8 @@ unique_key_sweep (core_t *core, int64_t now)
         uint32_t slot = uniques_first (&core->uniques);
         if (!slot || pool [slot].until > now)
             return false;
-        s_free (core, slot);
+        if (!token_renew (core, now, slot))
+            s_free (core, slot);
     }
     return true;
 }

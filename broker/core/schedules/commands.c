@@ -7,6 +7,7 @@
 #include "broker/core/policy/disk_reserve.h"
 #include "broker/core/policy/key_limits.h"
 #include "broker/core/policy/need_limits.h"
+#include "broker/core/policy/origin.h"
 #include "broker/core/policy/permission.h"
 #include "broker/core/policy/room.h"
 
@@ -209,7 +210,10 @@ s_set (core_t *core, int64_t now, stint_message_t *message, effects_t *out)
     uint64_t next = NEXT_OPEN;
     const char *fault = s_read (out->asker, message, &record, &next);
     if (!fault && record.meta.size > 0)
-        fault = core_refuse_meta (core);
+        fault = origin_is_claimed (out->asker, record.meta)
+                    ? "tasks of a schedule have no " STINT_META_SENDER
+                      " or " STINT_META_SOURCE
+                    : core_refuse_meta (core);
     if (!fault && message->group.size == 0)
         fault = "a schedule needs g, the group of its tasks";
     uint32_t slot = timetable_find (timetable, message->name);

@@ -40,6 +40,12 @@ groups_find (const groups_t *self, stint_bytes_t name)
     return word_check (slot, self->groups.pool [slot].name, name);
 }
 
+uint64_t
+groups_key (const groups_t *self, stint_bytes_t name)
+{
+    return name.size > 0 ? word_key (self->salt, 0, name) : 0;
+}
+
 uint32_t
 groups_next (const groups_t *self)
 {

@@ -23,10 +23,11 @@ typedef struct {
     record_settings_t settings;       //  Settings of the group; 0: the broker's default
     journal_place_t description;      //  Location of the description; block 0: none
     uint64_t version;                 //  Version of the description, a fence; 0: none
-    lane_set_t lanes;                 //  Lanes of ready tasks
-    uint32_t aside;                   //  Ready tasks in no lane: see pause.h
-    uint32_t paused_ready;            //  Ready tasks of paused batches, in lanes or not
-    uint32_t levels;  //  Bit for each priority with runnable lanes without a need
+    uint64_t dead_letters;  //  groups_key of the group that the description names; 0: none
+    lane_set_t lanes;       //  Lanes of ready tasks
+    uint32_t aside;         //  Ready tasks in no lane: see pause.h
+    uint32_t paused_ready;  //  Ready tasks of paused batches, in lanes or not
+    uint32_t levels;        //  Bit for each priority with runnable lanes without a need
     lane_turns_t turns [TERMS_PRIORITIES];  //  Runnable lanes without a need, by priority
     need_met_t met;                         //  Needs with runnable lanes and free workers
     prefer_group_t prefers;                 //  Tasks that prefer workers
@@ -111,6 +112,9 @@ void groups_clear (groups_t *self);
 
 //  Returns the slot of the group with a name, or 0.
 uint32_t groups_find (const groups_t *self, stint_bytes_t name);
+
+//  Returns the hash of the name of a group, which need not exist; 0 for an empty name.
+uint64_t groups_key (const groups_t *self, stint_bytes_t name);
 
 //  Returns the slot that the next new group gets, or 0 when the table is full.
 uint32_t groups_next (const groups_t *self);

@@ -169,20 +169,21 @@ struct core {
     uint64_t aborted;      //  Batch that is being aborted
     uint64_t aborted_to;   //  Tasks of that batch up to this number were checked
     watch_pool_t watches;  //  Clients that wait for single tasks
-    watch_list_t watching;  //  Watches whose task has not ended
-    watch_list_t told;      //  Watches to be answered
-    stint_writer_t state;   //  The answer to a QUERY
-    stint_bytes_t cluster;  //  Description of the cluster, a packed map; empty: none
-    uint64_t records;       //  Newest kind that all brokers can read; 0: all kinds
-    const char *oldest;     //  Address of a broker that can read no newer ones
-    core_veto_fn *veto;     //  Checks a CLUSTER; null: the broker runs alone
-    void *veto_argument;    //  First argument of `veto`
-    record_task_t *parsed;  //  Tasks of the current push; null before the first push
-    stint_writer_t packed;  //  Scratch buffer for their dependencies
-    stint_words_t words;    //  Text of an answer that is being written
-    totals_t totals;        //  Counters since the start
-    life_t life;            //  Life of the store: its fence is durable
-    newsroom_t news;        //  Events for the broker's log
+    watch_list_t watching;   //  Watches whose task has not ended
+    watch_list_t told;       //  Watches to be answered
+    stint_writer_t state;    //  The answer to a QUERY
+    stint_bytes_t cluster;   //  Description of the cluster, a packed map; empty: none
+    uint64_t records;        //  Newest kind that all brokers can read; 0: all kinds
+    const char *oldest;      //  Address of a broker that can read no newer ones
+    core_veto_fn *veto;      //  Checks a CLUSTER; null: the broker runs alone
+    void *veto_argument;     //  First argument of `veto`
+    record_task_t *parsed;   //  Tasks of the current push; null before the first push
+    stint_writer_t packed;   //  Scratch buffer for their dependencies
+    stint_writer_t stamped;  //  Scratch buffer for their metadata: see origin.h
+    stint_words_t words;     //  Text of an answer that is being written
+    totals_t totals;         //  Counters since the start
+    life_t life;             //  Life of the store: its fence is durable
+    newsroom_t news;         //  Events for the broker's log
 
     //  Recovery
     int64_t replayed_until;  //  Time of the last block replayed

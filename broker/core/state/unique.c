@@ -79,19 +79,25 @@ uniques_leave (uniques_t *self, uint32_t group, stint_bytes_t text)
 }
 
 uint32_t
-uniques_keep (uniques_t *self, uint32_t group, stint_bytes_t text, uint64_t task,
-              int64_t until)
+uniques_keep (uniques_t *self, const record_t *record)
 {
-    assert (until > 0);
-    uint32_t slot = s_ensure (self, group, text);
+    assert (record->until > 0);
+    uint32_t group = (uint32_t) record->group;
+    uint32_t slot = s_ensure (self, group, record->name);
     unique_t *key = &self->keys.pool [slot];
     if (key->until > 0)
         unique_untils_remove (&self->untils, self->keys.pool, slot);
     else
         self->groups [group]++;
     if (key->uses == 0)
-        key->task = task;
-    key->until = until;
+        key->task = record->id;
+    key->until = record->until;
+    if (record->kind == RECORD_TOKEN) {
+        key->count = (uint32_t) record->further + 1;
+        key->batch = record->batch;
+        key->sum = record->number;
+        key->keep_ms = record->keep;
+    }
     unique_untils_push (&self->untils, self->keys.pool, slot);
     return slot;
 }
@@ -116,4 +122,11 @@ uniques_describe (const uniques_t *self, uint32_t slot, record_t *record)
     record->group = key->group;
     record->name = stint_bytes_of (key->text);
     record->until = key->until;
+    if (key->count == 0)
+        return;
+    record->kind = RECORD_TOKEN;
+    record->further = key->count - 1;
+    record->batch = key->batch;
+    record->number = key->sum;
+    record->keep = key->keep_ms;
 }

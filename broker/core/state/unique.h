@@ -15,6 +15,9 @@
 #include "common/containers/stint_list.h"
 #include "common/containers/stint_table.h"
 
+#define UNIQUE_TOKEN                                                                       \
+    1  //  First byte of the text of a token, which no unique key has: token.h
+
 typedef struct {
     uint64_t hash;                   //  Hash of group and text; 0 when the slot is free
     char text [TERMS_TEXT_MAX + 1];  //  Text of the key, null-terminated
@@ -26,6 +29,10 @@ typedef struct {
     journal_place_t kept;  //  Location of the reservation's record
     stint_node_t kept_node;  //  Link in the list of reserved keys, by `kept`
     uint32_t link;           //  Next free slot
+    uint32_t count;          //  Of a token: tasks of its push, from `task` on; else 0
+    uint64_t batch;          //  Of a token: batch of these tasks; 0: none
+    uint64_t sum;            //  Of a token: checksum of its request
+    uint64_t keep_ms;  //  Of a token: how long it outlasts its tasks; 0: it ends at `until`
 } unique_t;
 
 STINT_LIST_DEFINE (unique_kept, unique_t, kept_node);
@@ -59,10 +66,9 @@ void uniques_take (uniques_t *self, uint32_t group, stint_bytes_t text, uint64_t
 //  Releases the unique key of a task that has ended.
 void uniques_leave (uniques_t *self, uint32_t group, stint_bytes_t text);
 
-//  Reserves the unique key of a task until a point in time; the table must have room.
-//  Copies. Returns its slot.
-uint32_t uniques_keep (uniques_t *self, uint32_t group, stint_bytes_t text, uint64_t task,
-                       int64_t until);
+//  Reserves the unique key or token in a record; the table must have room. Copies. Returns
+//  its slot.
+uint32_t uniques_keep (uniques_t *self, const record_t *record);
 
 //  Ends the reservation of a unique key. The key is then free unless a task has it.
 void uniques_free (uniques_t *self, uint32_t slot);

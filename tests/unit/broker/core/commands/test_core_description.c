@@ -2,15 +2,13 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "client/shared/print/answer.h"
-#include "tests/support/core_fixture.h"
+#include "tests/support/rig_request.h"
 
 #include <criterion/criterion.h>
 #include <stdio.h>
 
 static rig_t *s_rig;
 static uint32_t s_client;
-static uint64_t s_sequence;
-static reply_t s_reply;  //  The last answer
 
 static void
 s_begin (void)
@@ -28,53 +26,27 @@ s_end (void)
 
 TestSuite (core_description, .init = s_begin, .fini = s_end);
 
-static void
-s_request (stp_command_t command, const char *operation, const char *group)
-{
-    rig_deaf (s_rig);
-    rig_begin (s_rig, command);
-    rig_number (s_rig, 'r', 1);
-    rig_text (s_rig, 'g', group);
-    if (operation)
-        rig_text (s_rig, 'o', operation);
-}
-
-//  Sends the request. Returns the code of an ERROR, or the name of another answer.
-
-static const char *
-s_send (void)
-{
-    rig_send (s_rig, s_client);
-    rig_turn (s_rig);
-    const rig_said_t *said;
-    do
-        cr_assert ((said = rig_hear (s_rig, s_client, 0)));
-    while (said->reply.command == STP_HEARTBEAT);
-    s_reply = said->reply;
-    return s_reply.command == STP_ERROR ? said->body : stint_wire_name (s_reply.command);
-}
-
 static const char *
 s_describe (const char *group, uint64_t version, const char *text)
 {
-    s_request (STP_GROUP, "describe", group);
+    rig_request (s_rig, STP_GROUP, "describe", group);
     rig_number (s_rig, 'v', version);
     rig_text (s_rig, 'm', text);
-    return s_send ();
+    return rig_answer (s_rig, s_client);
 }
 
 static uint64_t
 s_described (const char *group, uint64_t version, const char *text)
 {
     cr_assert_str_eq (s_describe (group, version, text), "ACCEPTED");
-    return s_reply.id;
+    return s_rig->last.reply.id;
 }
 
 static void
 s_expect (const char *group, uint64_t version, const char *text)
 {
-    s_request (STP_QUERY, "description", group);
-    cr_assert_str_eq (s_send (), "STATE");
+    rig_request (s_rig, STP_QUERY, "description", group);
+    cr_assert_str_eq (rig_answer (s_rig, s_client), "STATE");
     stint_bytes_t map = {(const uint8_t *) s_rig->last.body, s_rig->last.size};
     stint_reader_t reader = stint_reader_of (answer_value (map, FIELD_DESCRIPTION));
     stint_bytes_t found = stint_read_bytes (&reader);
@@ -87,9 +59,7 @@ s_expect (const char *group, uint64_t version, const char *text)
 static const char *
 s_push (const char *group, uint64_t version, const char *unique)
 {
-    s_request (STP_PUSH, NULL, group);
-    rig_number (s_rig, 'p', 7);
-    rig_number (s_rig, 's', s_sequence + 1);
+    rig_request_push (s_rig, group);
     rig_number (s_rig, 'v', version);
     if (unique) {
         stint_wire_field (&s_rig->header, 'q');
@@ -101,18 +71,16 @@ s_push (const char *group, uint64_t version, const char *unique)
     }
     rig_list (s_rig);
     rig_item (s_rig, STP_PUSH, &(stint_item_t){.body = stint_bytes_of ("x")});
-    const char *answer = s_send ();
-    s_sequence += s_reply.command == STP_ACCEPTED;
-    return answer;
+    return rig_answer (s_rig, s_client);
 }
 
 static const char *
 s_remove (const char *group, uint64_t version, bool keys)
 {
-    s_request (STP_GROUP, "remove", group);
+    rig_request (s_rig, STP_GROUP, "remove", group);
     rig_number (s_rig, 'v', version);
     rig_number (s_rig, 'x', keys);
-    return s_send ();
+    return rig_answer (s_rig, s_client);
 }
 
 static void
@@ -163,6 +131,9 @@ Test (core_description, a_push_for_a_removed_group_reaches_neither_it_nor_its_su
     uint64_t second = s_described ("bread", 0, "rye");
     cr_assert_str_eq (s_push ("bread", first, NULL), "stale");
     cr_assert_str_eq (s_push ("bread", second, NULL), "ACCEPTED");
+    rig_request (s_rig, STP_CANCEL, NULL, "bread");
+    rig_number (s_rig, 'v', first);
+    cr_assert_str_eq (rig_answer (s_rig, s_client), "stale");
 }
 
 Test (core_description, a_removal_can_release_the_unique_keys_of_its_group_only)
@@ -173,12 +144,13 @@ Test (core_description, a_removal_can_release_the_unique_keys_of_its_group_only)
     for (size_t at = 0; at < 3; at++) {
         cr_assert_str_eq (s_push (groups [at], versions [at % 2], at ? "b" : "a"),
                           "ACCEPTED");
-        rig_ask (s_rig, s_client, STP_CANCEL, "i", s_reply.id, 0, 0);
-        rig_ask (s_rig, s_client, STP_DROP, "i", s_reply.id, 0, 0);
+        uint64_t id = s_rig->last.reply.id;
+        rig_ask (s_rig, s_client, STP_CANCEL, "i", id, 0, 0);
+        rig_ask (s_rig, s_client, STP_DROP, "i", id, 0, 0);
     }
     cr_assert_str_eq (s_remove ("bread", versions [0], false), "occupied");
     cr_assert_str_eq (s_remove ("bread", versions [0], true), "ACCEPTED");
-    cr_assert_eq (s_reply.state, 0);
+    cr_assert_eq (s_rig->last.reply.state, 0);
     s_restart ();
     cr_assert_eq (s_rig->core->groups.groups.count, 1);
     cr_assert_eq (s_rig->core->uniques.keys.count, 1);
@@ -190,9 +162,9 @@ Test (core_description, a_group_with_one_is_not_evicted)
     uint64_t version = s_described ("bread", 0, "rye");
     for (uint32_t count = 0; count < 2 * s_rig->limits.groups; count++) {
         snprintf (name, sizeof name, "g%u", count);
-        s_request (STP_BATCH, NULL, name);
+        rig_request (s_rig, STP_BATCH, NULL, name);
         rig_text (s_rig, 'n', "b");
-        s_send ();
+        rig_answer (s_rig, s_client);
     }
     cr_assert_gt (s_rig->core->totals.evicted_groups, 0);
     s_expect ("bread", version, "rye");
@@ -206,8 +178,8 @@ Test (core_description, writing_takes_the_right_to_manage_and_reading_any_right)
     s_client = core_open (s_rig->core, s_rig->now, &user);
     cr_assert_str_eq (s_describe ("bread", version, "spelt"), "denied");
     s_expect ("bread", version, "rye");
-    s_request (STP_QUERY, "description", "cake");
-    cr_assert_str_eq (s_send (), "denied");
+    rig_request (s_rig, STP_QUERY, "description", "cake");
+    cr_assert_str_eq (rig_answer (s_rig, s_client), "denied");
 }
 
 Test (core_description, a_cluster_with_an_older_member_refuses_it)

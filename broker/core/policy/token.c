@@ -1,0 +1,136 @@
+//  token: recognizes a push that the same access key has sent before, through any gateway
+//  SPDX-License-Identifier: MPL-2.0
+
+#include "broker/core/policy/token.h"
+
+#include "broker/core/apply/apply.h"
+#include "broker/core/policy/permission.h"
+#include "broker/core/policy/room.h"
+#include "common/proto/stint_fields.h"
+
+#define OWNER_DIGITS 16  //  Hexadecimal digits of the hash of a key's name
+#define RENEW_MS 60000   //  Least time between two records of a token with unfinished tasks
+
+_Static_assert(1 + OWNER_DIGITS + STINT_TOKEN_MAX <= TERMS_TEXT_MAX,
+               "a token fits into the table of unique keys");
+
+//  Sets the text of a token. The hash is in the journal, so it has no secret salt; only the
+//  operator chooses the names of keys. Returns false if the name is invalid.
+
+static bool
+s_name (token_t *self, const right_t *asker, stint_bytes_t name)
+{
+    if (name.size == 0 || name.size > STINT_TOKEN_MAX || !terms_is_text (name))
+        return false;
+    stint_bytes_t owner = permission_who (asker, stint_bytes_of (""));
+    uint64_t hash = stint_index_text (owner.data, owner.size, 0);
+    self->text [0] = UNIQUE_TOKEN;
+    for (size_t at = 1; at <= OWNER_DIGITS; at++, hash >>= 4)
+        self->text [at] = "0123456789abcdef" [hash & 15];
+    memcpy (self->text + 1 + OWNER_DIGITS, name.data, name.size);
+    return true;
+}
+
+const char *
+token_read (token_t *self, const right_t *asker, stint_bytes_t terms)
+{
+    stint_reader_t reader = stint_reader_of (terms);
+    if (terms.size == 0 || !stint_read_find (&reader, "token"))
+        return NULL;
+    bool valid = stint_read_array (&reader) == 4;
+    valid = valid && s_name (self, asker, stint_read_bytes (&reader));
+    self->span_ms = stint_read_number (&reader);
+    self->from_end = stint_read_number (&reader) != 0;
+    self->sum = stint_read_number (&reader);
+    return valid && !reader.bad && self->span_ms > 0 && self->span_ms <= RECORD_SPAN_MAX
+               ? NULL
+               : "token is an array of a name of 1 to 40 bytes, milliseconds from 1, a "
+                 "flag "
+                 "and a checksum";
+}
+
+//  Returns when a token is over; CORE_NEVER while it waits for a task to end. The end of a
+//  deleted task is not known, so that task counts as ending now.
+
+static int64_t
+s_over_at (const core_t *core, int64_t now, const unique_t *key)
+{
+    if (key->keep_ms == 0)
+        return key->until;
+    int64_t last = 0;
+    for (uint32_t index = 0; index < key->count; index++) {
+        uint32_t slot = tasks_find (&core->tasks, key->task + index);
+        const task_t *task = row_task (core, slot);
+        if (slot && !task_ended (task->state))
+            return CORE_NEVER;
+        int64_t at = slot ? room_ended_at (core, task) : now;
+        last = at > last ? at : last;
+    }
+    return last + (int64_t) key->keep_ms;
+}
+
+const unique_t *
+token_find (const core_t *core, int64_t now, uint32_t group, const token_t *self)
+{
+    if (!*self->text || !group)
+        return NULL;
+    uint32_t slot = uniques_find (&core->uniques, group, stint_bytes_of (self->text));
+    const unique_t *key = &core->uniques.keys.pool [slot];
+    return slot && s_over_at (core, now, key) > now ? key : NULL;
+}
+
+void
+token_keep (core_t *core, const token_t *self, const record_t *push, uint32_t count)
+{
+    apply_now (core, &(record_t){.kind = RECORD_TOKEN,
+                                 .group = push->group,
+                                 .name = stint_bytes_of (self->text),
+                                 .id = push->id,
+                                 .further = count - 1,
+                                 .batch = push->batch,
+                                 .number = self->sum,
+                                 .keep = self->from_end ? self->span_ms : 0,
+                                 .until = push->at + (int64_t) self->span_ms});
+}
+
+bool
+token_renew (core_t *core, int64_t now, uint32_t slot)
+{
+    int64_t over_at = s_over_at (core, now, &core->uniques.keys.pool [slot]);
+    if (over_at <= now)
+        return false;
+    record_t record = {.kind = RECORD_TOKEN};
+    uniques_describe (&core->uniques, slot, &record);
+    if (over_at == CORE_NEVER)
+        record.until = now + (int64_t) (record.keep > RENEW_MS ? record.keep : RENEW_MS);
+    else {
+        record.until = over_at;
+        record.keep = 0;
+    }
+    apply_now (core, &record);
+    return true;
+}
+
+void
+token_query (core_t *core, int64_t now, const stint_message_t *message, effects_t *out)
+{
+    token_t token = {.span_ms = 0};
+    s_name (&token, out->asker, message->name);
+    const unique_t *key =
+        token_find (core, now, groups_find (&core->groups, message->group), &token);
+    if (!key) {
+        effects_refuse (out, "unknown", "no push to this group has the token");
+        return;
+    }
+    const char *const names [] = {FIELD_TASK, FIELD_COUNT, FIELD_BATCH, FIELD_SUM};
+    const uint64_t values [] = {key->task, key->count, key->batch, key->sum};
+    core->state.size = 0;
+    stint_write_map (&core->state, 4);
+    for (size_t at = 0; at < 4; at++) {
+        stint_write_text (&core->state, names [at]);
+        stint_write_number (&core->state, values [at]);
+    }
+    reply_t *reply = effects_answer (out, STP_STATE);
+    reply->fields = stint_writer_bytes (&core->state);
+    reply->durable = true;
+}
