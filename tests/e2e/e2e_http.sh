@@ -16,7 +16,7 @@ export PYTHONPATH=$PWD/tests/http STINT_BIN=$bin SEED=$seed
 take_ports
 
 #  The parts run at the same time, because the tests of faults mostly wait. Each has two ports.
-parts=(test_calls test_refusals test_faults.{Restarts,Loss,Silence,Absence,Cluster,Kills})
+parts=(test_calls test_refusals test_repeats test_faults.{Restarts,Loss,Silence,Absence,Cluster,Kills})
 pids=()
 for at in "${!parts[@]}"; do
     PORT=$((port + 2 * at)) begin "${parts[at]}" "$PYTHON" -m unittest ${ONLY:+-k "$ONLY"} "${parts[at]}"

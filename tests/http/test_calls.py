@@ -105,8 +105,8 @@ class Calls(Scene):
     def test_a_refused_part_of_lines_names_the_tasks_before_it(self):
         self.stint("group", "set", "small", "max_tasks=2")
         body = lines(*({"payload": "", "unique": name} for name in "abc"))
-        answer = self.post("push-lines/small", body, 429)
-        self.assertEqual((len(answer.json()["tasks"]), answer.headers["Retry-After"]), (2, "1"))
+        answer = self.post("push-lines/small", body, 409)
+        self.assertEqual(len(answer.json()["tasks"]), 2)
 
     def test_a_take_has_the_attempt_in_its_headers_and_keep_reports_progress(self):
         self.post("take/heads", status=204)

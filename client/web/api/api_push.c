@@ -1,8 +1,15 @@
 //  api_push: pushes one task, or one for each line of JSON
 //  SPDX-License-Identifier: MPL-2.0
+//
+//  The tasks of a request go to the broker in parts, one push after the other. With the
+//  header Idempotency-Key, each push has a token (PROTOCOL.md), with a checksum of the
+//  whole body. A repeated request takes the tasks of the parts that the broker has, and
+//  pushes the remaining ones. A request with another body pushes nothing.
 
 #include <czmq.h>
+#include <inttypes.h>
 
+#include "client/shared/print/answer.h"
 #include "client/web/api/api_reply.h"
 #include "common/containers/stint_memory.h"
 #include "common/text/stint_json.h"
@@ -10,8 +17,8 @@
 
 #define REPEAT_MS (24 * (int64_t) API_HOUR_MS)  //  How long after its task a key is known
 #define LIKE "a line is like {\"payload\":\"hello\",\"priority\":7,\"delay_ms\":500}"
-#define UNIQUE_SIZE 48  //  Bytes of a unique key from a header
-#define TASK_BYTES 32   //  Most bytes of a task in a push, besides its payload and terms
+#define PARTIAL "the first lines were pushed, as the list \"tasks\" shows; "
+#define TASK_BYTES 32  //  Most bytes of a task in a push, besides its payload and terms
 
 //  A task that waits for its push.
 
@@ -20,17 +27,22 @@ typedef struct {
     size_t terms_at;        //  Offset of its terms in `terms` of the request
     size_t terms_size;      //  Size of its terms
     uint64_t delay;         //  Its delay in milliseconds
-    uint64_t id;            //  Its number, when it is accepted
     bool alone;             //  It has a unique key, and so needs a push of its own
 } s_task_t;
 
 typedef struct {
     s_task_t *tasks;       //  Tasks of the request
     uint32_t count;        //  Number of tasks
-    uint32_t accepted;     //  Number of accepted tasks, which are the first ones
-    uint32_t existed;      //  Accepted tasks whose unique keys had a task already
+    uint64_t *ids;         //  Numbers of the accepted tasks, which are the first ones
+    uint32_t accepted;     //  Number of accepted tasks
+    uint32_t existed;      //  Accepted tasks that an earlier request has pushed
     stint_writer_t terms;  //  Terms of all tasks
     bool many;             //  The request has lines
+    const char *key;       //  The header Idempotency-Key, or null
+    uint64_t key_ms;       //  How long the key outlasts the tasks; 0: the default
+    uint64_t sum;          //  Checksum of the body, if there is a key
+    bool differs;          //  The first request with the key had another body
+    bool looked;           //  The broker was asked for the token of the next part
 } s_push_t;
 
 bool
@@ -56,7 +68,7 @@ s_print_tasks (const api_visit_t *self, stint_json_t *json)
     const s_push_t *push = self->state;
     stint_json_array (json, "tasks");
     for (uint32_t at = 0; at < push->accepted; at++)
-        stint_json_number (json, NULL, push->tasks [at].id);
+        stint_json_number (json, NULL, push->ids [at]);
     stint_json_array_end (json);
 }
 
@@ -69,7 +81,7 @@ s_reply (api_visit_t *self)
     if (push->many)
         s_print_tasks (self, &json);
     else
-        stint_json_number (&json, "task", push->tasks->id);
+        stint_json_number (&json, "task", push->ids [0]);
     if (push->existed > 0)
         stint_json_number (&json, "existed", push->existed);
     if (self->batch)
@@ -77,27 +89,49 @@ s_reply (api_visit_t *self)
     stint_json_end_line (&json);
     struct MHD_Response *response = api_response (&text, API_JSON);
     if (!push->many)
-        api_add_number (response, "Stint-Task", push->tasks->id);
+        api_add_number (response, "Stint-Task", push->ids [0]);
+    if (push->differs)
+        api_add_number (response, "Stint-Body-Differs", 1);
     api_reply (self, MHD_HTTP_ACCEPTED, response);
 }
 
-//  Answers a refusal. The error of a request with lines names the tasks before it.
+//  Answers a refusal. The error of a request with lines names the tasks before it. The
+//  statuses 429 and 503 promise that the request has added no task.
 
 static void
 s_on_refusal (api_visit_t *self, const stint_answer_t *answer)
 {
     const s_push_t *push = self->state;
+    unsigned status = api_status_of (answer);
+    bool partial =
+        push->accepted > push->existed
+        && (status == MHD_HTTP_TOO_MANY_REQUESTS || status == MHD_HTTP_SERVICE_UNAVAILABLE);
     api_text_t text;
     stint_json_t json = stint_json_begin (api_text_open (&text));
     stint_json_text (&json, "error", answer->error);
-    stint_json_text (&json, "advice", api_advice_of (self, answer));
+    stint_json_text (&json, "advice",
+                     !partial    ? api_advice_of (self, answer)
+                     : push->key ? PARTIAL "send the request again later"
+                                 : PARTIAL "send only the remaining lines later");
     if (push->many)
         s_print_tasks (self, &json);
     stint_json_end_line (&json);
     struct MHD_Response *response = api_response (&text, API_JSON);
     if (answer->status == STINT_ERR_TAKEN)
         api_add_number (response, "Stint-Task", answer->message->id);
-    api_reply (self, api_status_of (answer), response);
+    api_reply (self, partial ? MHD_HTTP_CONFLICT : status, response);
+}
+
+static void
+s_finish (api_visit_t *self)
+{
+    const s_push_t *push = self->state;
+    if (self->wish.numbers [API_WAIT] == 0) {
+        s_reply (self);
+        return;
+    }
+    self->wish.task = push->ids [0];
+    api_await_result (self);
 }
 
 //  ---------------------------------------------------------------------------------
@@ -124,35 +158,91 @@ s_fitting (const s_push_t *push)
     return count;
 }
 
-static void s_send (api_visit_t *self);
+static void
+s_accept (s_push_t *push, uint64_t id, uint64_t count, bool existed)
+{
+    for (uint64_t at = 0; at < count; at++) {
+        push->ids = stint_grow (push->ids, push->accepted, sizeof *push->ids);
+        push->ids [push->accepted++] = id + at;
+        push->existed += existed;
+    }
+    push->looked = false;
+}
+
+//  Writes the name of the token of the next part, and returns it. The names of later parts
+//  depend on the first task, so that they never belong to an older request with the key.
+
+static const char *
+s_token (const s_push_t *push, char name [STINT_TOKEN_MAX + 1])
+{
+    char *text =
+        stint_format ("http %" PRIu64 " %" PRIu32 " %s",
+                      push->accepted > 0 ? push->ids [0] : 0, push->accepted, push->key);
+    zdigest_t *digest = zdigest_new ();
+    zdigest_update (digest, (const byte *) text, strlen (text));
+    snprintf (name, STINT_TOKEN_MAX + 1, "%s", zdigest_string (digest));
+    zdigest_destroy (&digest);
+    free (text);
+    return name;
+}
+
+static api_step_fn s_go_on;
+
+static void
+s_on_token (api_visit_t *self, stint_message_t *answer)
+{
+    s_push_t *push = self->state;
+    s_accept (push, answer_number (answer->fields, FIELD_TASK),
+              answer_number (answer->fields, FIELD_COUNT), true);
+    push->differs |= answer_number (answer->fields, FIELD_SUM) != push->sum;
+    self->batch = answer_number (answer->fields, FIELD_BATCH);
+    s_go_on (self);
+}
+
+static void
+s_on_no_token (api_visit_t *self, const stint_answer_t *answer)
+{
+    s_push_t *push = self->state;
+    push->looked = true;
+    if (answer->status == STINT_ERR_NOT_FOUND)
+        s_go_on (self);
+    else
+        s_on_refusal (self, answer);
+}
+
+static void
+s_look (api_visit_t *self)
+{
+    char name [STINT_TOKEN_MAX + 1];
+    stint_query_t query = {.what = "token", .group = self->wish.group};
+    query.name = s_token (self->state, name);
+    api_query (self, query, s_on_token, s_on_no_token);
+}
 
 static void
 s_on_accepted (api_visit_t *self, stint_message_t *answer)
 {
-    s_push_t *push = self->state;
-    uint32_t count = s_fitting (push);
-    for (uint32_t at = 0; at < count; at++)
-        push->tasks [push->accepted++].id = answer->id + at;
-    push->existed += answer->state == 1;
-    s_send (self);
+    s_accept (self->state, answer->id, s_fitting (self->state), answer->state == 1);
+    s_go_on (self);
 }
 
-//  Pushes the next tasks, or answers if there are none.
+static void
+s_on_not_accepted (api_visit_t *self, const stint_answer_t *answer)
+{
+    const s_push_t *push = self->state;
+    if (push->key && answer->status == STINT_ERR_TAKEN)
+        s_look (self);
+    else
+        s_on_refusal (self, answer);
+}
 
 static void
 s_send (api_visit_t *self)
 {
+    char name [STINT_TOKEN_MAX + 1];
     const s_push_t *push = self->state;
+    stint_client_t *client = api_client (self);
     uint32_t count = s_fitting (push);
-    if (count == 0 && self->wish.numbers [API_WAIT] > 0) {
-        self->wish.task = push->tasks->id;
-        api_await_result (self);
-        return;
-    }
-    if (count == 0) {
-        s_reply (self);
-        return;
-    }
     stint_item_t *items = stint_make (count, sizeof *items);
     for (uint32_t at = 0; at < count; at++) {
         const s_task_t *task = &push->tasks [push->accepted + at];
@@ -162,9 +252,13 @@ s_send (api_visit_t *self)
             items [at].terms =
                 (stint_bytes_t){push->terms.data + task->terms_at, task->terms_size};
     }
-    api_expect (self, s_on_accepted, s_on_refusal);
-    self->call = stint_calls_push (api_client (self), self->wish.group, self->batch, items,
-                                   count, api_deadline (), api_on_answer, self);
+    stint_calls_begin_push (client, self->wish.group, self->batch);
+    if (push->key)
+        stint_calls_token (client, s_token (push, name),
+                           push->key_ms ? push->key_ms : REPEAT_MS, true, push->sum);
+    api_expect (self, s_on_accepted, s_on_not_accepted);
+    self->call =
+        stint_calls_end_push (client, items, count, api_deadline (), api_on_answer, self);
     free (items);
 }
 
@@ -172,24 +266,35 @@ static void
 s_on_batch (api_visit_t *self, stint_message_t *answer)
 {
     self->batch = answer->batch;
-    s_send (self);
+    s_go_on (self);
 }
 
-//  Opens the batch, if the request names one, and pushes the tasks.
-
 static void
-s_start (api_visit_t *self)
+s_open_batch (api_visit_t *self)
 {
-    const char *batch = self->wish.texts [API_BATCH];
-    if (!batch) {
-        s_send (self);
-        return;
-    }
     stint_client_t *client = api_client (self);
     stint_client_request (client, STP_BATCH);
     stint_client_name (client, 'g', self->wish.group);
-    stint_client_name (client, 'n', batch);
+    stint_client_name (client, 'n', self->wish.texts [API_BATCH]);
     api_ask (self, api_deadline (), s_on_batch, s_on_refusal);
+}
+
+//  Takes the next step of a request. A push finds its token by itself, so the token is
+//  looked up first only if no push would follow, or a repetition could create a batch.
+
+static void
+s_go_on (api_visit_t *self)
+{
+    const s_push_t *push = self->state;
+    bool opens = self->wish.texts [API_BATCH] && !self->batch && push->accepted == 0;
+    if (push->key && !push->looked && (opens || push->differs || push->count == 0))
+        s_look (self);
+    else if (opens)
+        s_open_batch (self);
+    else if (push->differs || push->accepted >= push->count)
+        s_finish (self);
+    else
+        s_send (self);
 }
 
 //  ---------------------------------------------------------------------------------
@@ -200,6 +305,7 @@ s_clear (api_visit_t *self)
 {
     s_push_t *push = self->state;
     free (push->tasks);
+    free (push->ids);
     stint_writer_clear (&push->terms);
 }
 
@@ -223,28 +329,30 @@ s_take_trace (api_visit_t *self)
         line->meta [line->meta_count++] = (stint_meta_t){STINT_TRACE_PARENT, parent};
 }
 
-static s_push_t *
-s_begin (api_visit_t *self)
+static uint64_t
+s_sum (const stint_writer_t *body, bool many)
 {
-    self->clear = s_clear;
-    s_take_trace (self);
-    return api_state (self, sizeof (s_push_t));
+    uint64_t sum = 0;
+    zdigest_t *digest = zdigest_new ();
+    zdigest_update (digest, (const byte *) (many ? "l" : "b"), 1);
+    if (body->size > 0)
+        zdigest_update (digest, body->data, body->size);
+    const byte *bytes = zdigest_data (digest);
+    for (size_t at = 0; at < sizeof sum; at++)
+        sum = sum << 8 | bytes [at];
+    zdigest_destroy (&digest);
+    return sum;
 }
 
-//  Makes the unique key of a task from the header Idempotency-Key and the place of the task
-//  in its request. Callers with different keys never get the same one.
-
 static void
-s_make_unique (const api_visit_t *self, const char *header, char unique [UNIQUE_SIZE])
+s_begin (api_visit_t *self, bool many)
 {
-    const s_push_t *push = self->state;
-    char before [STINT_KEY_SIZE + 16];
-    snprintf (before, sizeof before, "%s %u ", self->caller->public_key, push->count);
-    zdigest_t *digest = zdigest_new ();
-    zdigest_update (digest, (const byte *) before, strlen (before));
-    zdigest_update (digest, (const byte *) header, strlen (header));
-    snprintf (unique, UNIQUE_SIZE, "http-%s", zdigest_string (digest));
-    zdigest_destroy (&digest);
+    s_push_t *push = api_state (self, sizeof *push);
+    self->clear = s_clear;
+    s_take_trace (self);
+    push->many = many;
+    push->key = api_header (self, API_REPEAT);
+    push->sum = push->key ? s_sum (&self->body, many) : 0;
 }
 
 //  Adds a task to the request. Returns null, or why the task is invalid.
@@ -253,28 +361,23 @@ static const char *
 s_add (api_visit_t *self, task_line_t *line)
 {
     s_push_t *push = self->state;
-    char unique [UNIQUE_SIZE];
-    const char *header = api_header (self, API_REPEAT);
-    if (header && (line->terms.unique || line->terms.unique_then))
+    if (push->key && (line->terms.unique || line->terms.unique_then))
         return "a task has either the header Idempotency-Key or a unique key";
-    if (header && !*header)
+    if (push->key && !*push->key)
         return "the header Idempotency-Key is empty";
-    if (header) {
-        s_make_unique (self, header, unique);
-        line->terms.unique = unique;
-        line->terms.unique_for =
-            line->terms.unique_for ? line->terms.unique_for : REPEAT_MS;
+    if (push->key) {
+        if ((uint64_t) line->terms.unique_for > push->key_ms)
+            push->key_ms = (uint64_t) line->terms.unique_for;
+        line->terms.unique_for = 0;
     }
-    bool alone = line->terms.unique, valid = api_set_terms (self, line);
-    line->terms.unique = NULL;
-    if (!valid)
+    if (!api_set_terms (self, line))
         return stint_client_error (api_client (self));
     stint_item_t item = stint_client_item (api_client (self), line->payload);
     if (push->terms.size + item.terms.size > STINT_PAYLOAD_MAX)
         return "the options of all tasks together have more than 64 MiB";
     push->tasks = stint_grow (push->tasks, push->count, sizeof *push->tasks);
-    push->tasks [push->count++] =
-        (s_task_t){item.body, push->terms.size, item.terms.size, item.delay, 0, alone};
+    push->tasks [push->count++] = (s_task_t){item.body, push->terms.size, item.terms.size,
+                                             item.delay, line->terms.unique != NULL};
     if (item.terms.size > 0)
         stint_write_raw (&push->terms, item.terms);
     return NULL;
@@ -283,13 +386,13 @@ s_add (api_visit_t *self, task_line_t *line)
 static void
 s_push_one (api_visit_t *self)
 {
-    s_begin (self);
+    s_begin (self, false);
     self->wish.line.payload = stint_writer_bytes (&self->body);
     const char *fault = s_add (self, &self->wish.line);
     if (fault)
         api_fail (self, MHD_HTTP_BAD_REQUEST, fault, NULL);
     else
-        s_start (self);
+        s_go_on (self);
 }
 
 //  Adds the task of a line, which ends in a null. Returns null, or why the line is invalid.
@@ -319,7 +422,7 @@ s_push_lines (api_visit_t *self)
 {
     char error [STINT_CAUSE_MAX];
     task_line_t line;
-    s_begin (self)->many = true;
+    s_begin (self, true);
     char *text = (char *) self->body.data, *end = text + self->body.size;
     size_t mark = 0;
     if (stint_text_form (stint_writer_bytes (&self->body), true, &mark) == STINT_TEXT_PLAIN)
@@ -341,7 +444,7 @@ s_push_lines (api_visit_t *self)
         }
         text += size + 1;
     }
-    s_start (self);
+    s_go_on (self);
 }
 
 const api_route_t api_push_routes [] = {
