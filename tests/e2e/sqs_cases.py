@@ -339,6 +339,33 @@ def case_queues_are_listed_in_pages(scene, door):
     same(found, [names[:100], names[100:200], names[200:]])
 
 
+def case_a_name_has_up_to_80_characters(scene, door):
+    key = scene.key("shop", *[word for right in ("push", "serve", "manage")
+                              for word in (f"--{right}", "shop-*")])
+    keyed = scene.door("--sqs-keys", "sqs-keys", "--groups", "shop-*").using(key)
+    stem = "shop-".ljust(74, "x")
+    dead = keyed.create(stem + "a.fifo", FifoQueue=True)
+    work = keyed.create(stem + "b.fifo", FifoQueue=True, ContentBasedDeduplication=True,
+                        RedrivePolicy={"deadLetterTargetArn": dead.arn, "maxReceiveCount": 1})
+    hyphen = door.create("-q")
+    same(work.attributes()["QueueArn"], work.arn)
+    same(sorted(keyed.ListQueues()["QueueUrls"]), [dead.url, work.url])
+    same(keyed.ListQueues(QueueNamePrefix=stem + "b"), {"QueueUrls": [work.url]})
+    same(door.ListQueues(QueueNamePrefix="-"), {"QueueUrls": [hyphen.url]})
+    same(dead.ListDeadLetterSourceQueues(), {"queueUrls": [work.url]})
+    work.send("poison", MessageGroupId="g")
+    group = scene.task(number(work.one(VisibilityTimeout=0)))["group"]
+    refused("NonExistentQueue", work.name, door.GetQueueUrl, QueueName=group)
+    until("the message is moved", lambda: work.receive() == [] and dead.counts() == (1, 0, 0))
+    same(dead.one(VisibilityTimeout=0).Attributes["DeadLetterQueueSourceArn"], work.arn)
+    until("the letter is visible", lambda: dead.counts() == (1, 0, 0))
+    keyed.StartMessageMoveTask(SourceArn=dead.arn)
+    hyphen.send("x")
+    same(work.drain(1) + hyphen.drain(1), ["poison", "x"])
+    work.DeleteQueue()
+    same(keyed.ListQueues(), {"QueueUrls": [dead.url]})
+
+
 def case_a_deleted_queue_leaves_nothing(scene, door):
     queue = door.create("q", VisibilityTimeout=600)
     queue.SendMessageBatch(Entries=entries(*[{"MessageBody": "x"}] * 2))
@@ -720,7 +747,8 @@ def case_each_bad_parameter_has_its_error(scene, door):
         (queue.ReceiveMessage, {"VisibilityTimeout": 43201}, BAD, "0 to 43200"),
         (queue.ReceiveMessage, {"AttributeNames": [7]}, BAD, "Element 1"),
         (queue.DeleteMessage, {"ReceiptHandle": "1-1-1-0"}, "ReceiptHandleIsInvalid", "1-1-1-0"),
-        (door.CreateQueue, {"QueueName": "q" * 65}, BAD, "1 to 64"),
+        (door.CreateQueue, {"QueueName": "q" * 81}, BAD, "1 to 80"),
+        (door.CreateQueue, {"QueueName": ""}, BAD, "1 to 80"),
         (door.CreateQueue, {"QueueName": "a.b"}, BAD, "no dot"),
         (door.CreateQueue, {"QueueName": "a.fifo"}, BAD, "FifoQueue=true"),
         (door.ListQueues, {"MaxResults": 0}, BAD, "1 to 1000"),

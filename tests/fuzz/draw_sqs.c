@@ -77,8 +77,7 @@ draw_sqs_record (const json_t *record, const char *name)
            *all = json_pack ("[s]", "All");
     must (json_equal (again, record), "the record has changed: %s", text);
     sqs_queue_read (&queue, record);
-    must (!*queue.dead_letters
-              || stint_wire_name_valid (stint_bytes_of (queue.dead_letters)),
+    must (!*queue.dead_letters || sqs_queue_is_name (queue.dead_letters),
           "\"%s\" is no queue", queue.dead_letters);
     sqs_answer_begin (&answer, "Any", true);
     sqs_queue_write (record, name, &(sqs_counts_t){0, 0, 0, 0}, "region", all, &answer,
@@ -112,7 +111,7 @@ static void
 s_create (const json_t *request, const char *name)
 {
     sqs_fault_t fault = {SQS_FINE, ""};
-    json_t *record = sqs_queue_record (1);
+    json_t *record = sqs_queue_record (name, 1);
     if (sqs_queue_set (record, name, json_object_get (request, "Attributes"), &fault)
         && sqs_queue_tag (record, json_object_get (request, "Tags"), &fault))
         draw_sqs_record (record, name);

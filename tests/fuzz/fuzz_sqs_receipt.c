@@ -9,14 +9,15 @@
 int
 fuzz_sqs_receipt (const uint8_t *data, size_t size)
 {
-    char handle [SQS_RECEIPT_SIZE], name [SQS_NAME_SIZE] = "q";
+    char handle [SQS_RECEIPT_SIZE], group [SQS_GROUP_SIZE], name [SQS_NAME_SIZE] = "q";
     sqs_receipt_t receipt, again;
     sqs_fault_t fault = {SQS_FINE, ""};
     char *text = stint_copy_part (size > 0 ? (const char *) data : "", size);
     if (!sqs_receipt_read (&receipt, name, text, &fault))
         draw_sqs_fault (&fault);
     if (sqs_queue_name (text, name))
-        must (stint_wire_name_valid (stint_bytes_of (name)), "\"%s\" is no queue", name);
+        must (stint_wire_name_valid (stint_bytes_of (sqs_queue_group (name, group))),
+              "\"%s\" is no queue", name);
     //  The numbers of any text make a handle that has them
     receipt.id |= 1;
     must (

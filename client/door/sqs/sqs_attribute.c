@@ -127,10 +127,11 @@ static bool
 s_matches (const char *pattern, const char *name)
 {
     size_t size = strlen (pattern);
-    if (strcmp (pattern, "All") == 0 || strcmp (pattern, "*") == 0)
+    if (strcmp (pattern, "All") == 0 || strcmp (pattern, "*") == 0
+        || strcmp (pattern, ".*") == 0)
         return true;
     if (size >= 2 && strcmp (pattern + size - 2, ".*") == 0)
-        return strncmp (pattern, name, size - 2) == 0;
+        return strncmp (pattern, name, size - 1) == 0;
     return strcmp (pattern, name) == 0;
 }
 

@@ -19,7 +19,7 @@
 json_t *sqs_attribute_check (json_t *given, size_t *size, sqs_fault_t *fault);
 
 //  Returns a new object with the attributes that a list of names asks for: "All", ".*", a
-//  name, or the beginning of names before ".*". Both arguments may be null.
+//  name, or a prefix of names up to a dot, as in "bar.*". Both arguments may be null.
 json_t *sqs_attribute_select (json_t *attributes, const json_t *names);
 
 //  Computes the checksum that clients compare, as "Calculating the MD5 message digest for

@@ -92,7 +92,7 @@ s_continue (sqs_call_t *self)
 void
 sqs_call_run (sqs_call_t *self, sqs_step_fn *first)
 {
-    self->next = first;
+    self->first = self->next = first;
     self->open++;
     s_continue (self);
 }
@@ -207,7 +207,7 @@ void
 sqs_call_push (sqs_call_t *self, const stint_item_t *tasks, uint32_t count,
                sqs_heard_fn *heard, size_t index)
 {
-    stint_calls_push (proxy_client (sqs_call_proxy (self)), self->queue.name, 0, tasks,
+    stint_calls_push (proxy_client (sqs_call_proxy (self)), self->queue.group, 0, tasks,
                       count, s_deadline (), s_on_broker, s_part (self, heard, index));
 }
 
@@ -215,7 +215,7 @@ void
 sqs_call_take (sqs_call_t *self, uint32_t count, int64_t hold_ms, int64_t until,
                sqs_heard_fn *heard)
 {
-    proxy_take (sqs_call_proxy (self), self->queue.name, count, hold_ms, until, s_on_proxy,
+    proxy_take (sqs_call_proxy (self), self->queue.group, count, hold_ms, until, s_on_proxy,
                 s_part (self, heard, 0));
 }
 

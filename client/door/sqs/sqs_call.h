@@ -38,6 +38,7 @@ typedef void (sqs_heard_fn) (sqs_call_t *call, const sqs_heard_t *heard);
 typedef struct {
     json_t *record;       //  Record of the queue; owned
     bool foreign;         //  The lock has a value that is no record
+    bool cached;          //  The queue is what the door remembered, and may be outdated
     bool grouped;         //  The group exists
     sqs_counts_t counts;  //  Tasks of the group
     unsigned flags;       //  What the step has asked for
@@ -56,6 +57,7 @@ struct sqs_call {
     sqs_call_t *parent;             //  Call that waits for this one, or null
     void *owner;                    //  Argument for `done`
     sqs_step_fn *done;              //  Runs at the end, before the call is freed; or null
+    sqs_step_fn *first;             //  The step with which the call has begun
     sqs_step_fn *next;              //  Runs when nothing is open, unless there is an error
     sqs_step_fn *last;              //  Runs once after the other steps, also after an error
     size_t open;                    //  Requests, calls and pauses that the call waits for

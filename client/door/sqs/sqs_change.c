@@ -37,8 +37,8 @@ s_edit (sqs_call_t *call)
     change_t *self = call->state;
     int64_t wall = sqs_wall_ms ();
     json_decref (self->record);
-    self->record =
-        call->queue.exists ? json_deep_copy (call->found.record) : sqs_queue_record (wall);
+    self->record = call->queue.exists ? json_deep_copy (call->found.record)
+                                      : sqs_queue_record (call->queue.name, wall);
     if (!self->edit (call, self->record))
         return false;
     if (sqs_queue_differs (self->record, call->found.record, call->queue.name))
@@ -70,7 +70,7 @@ s_set_group (sqs_call_t *call)
         !call->queue.exists || self->queue.receives_max != call->queue.receives_max;
     stint_client_t *client = sqs_call_request (call, STP_GROUP);
     stint_client_text (client, 'o', "set");
-    stint_client_name (client, 'g', call->queue.name);
+    stint_client_name (client, 'g', call->queue.group);
     stint_client_entries (client, &(stint_entry_t){lasts, "max_attempts", NULL, ATTEMPTS},
                           1);
     sqs_call_ask (call, NULL, 0);
@@ -180,16 +180,15 @@ s_create (sqs_call_t *call, json_t *record)
 void
 sqs_change_create (sqs_call_t *call)
 {
-    const char *name = sqs_request_need (call->request, "QueueName", &call->fault);
+    const char *name = sqs_request_text (call->request, "QueueName", &call->fault);
     if (!name)
-        return;
-    if (!stint_wire_name_valid (stint_bytes_of (name))) {
+        sqs_fail (&call->fault, SQS_MISSING,
+                  "The request must contain the parameter QueueName.");
+    else if (!sqs_queue_is_name (name))
         sqs_fail (&call->fault, SQS_BAD_VALUE,
-                  "The name of a queue has 1 to %d of A-Z a-z 0-9 _ -, and does not begin "
-                  "with -.",
-                  STINT_GROUP_MAX);
+                  "The name of a queue has 1 to %d of A-Z a-z 0-9 _ -.", SQS_NAME_MAX);
+    if (call->fault.error)
         return;
-    }
     snprintf (call->queue.name, sizeof call->queue.name, "%s", name);
     sqs_call_add_queue_url (call, "QueueUrl", name);
     s_begin (call, s_create)->creates = true;

@@ -2,7 +2,7 @@
 //  SPDX-License-Identifier: MPL-2.0
 //
 //  A list first gets the names of all groups, and then looks at some of them at a time, in
-//  the order of their names, until its page is full. NextToken is the last name of a page.
+//  the order of their names, until its page is full. NextToken is the last group of a page.
 
 #include "client/door/sqs/sqs_action.h"
 #include "client/shared/print/answer.h"
@@ -17,7 +17,7 @@ sqs_list_url (sqs_call_t *call)
     if (!sqs_call_read_queue_name (call, "QueueName"))
         return;
     sqs_call_add_queue_url (call, "QueueUrl", call->queue.name);
-    sqs_lookup (call, 0);
+    sqs_lookup (call, SQS_LOOKUP_FRESH);
 }
 
 void
@@ -48,17 +48,17 @@ sqs_list_tags (sqs_call_t *call)
 //  Lists of queues
 
 typedef struct {
-    char name [SQS_NAME_SIZE];  //  Name of the group
-    bool listed;                //  It belongs into the list
+    char group [SQS_GROUP_SIZE];  //  Name of the group
+    char name [SQS_NAME_SIZE];    //  Name of its queue if that is in the list, or ""
 } candidate_t;
 
 typedef struct {
     const char *prefix;       //  Beginning of the names
-    const char *token;        //  The names sort behind this one
+    const char *token;        //  The groups sort behind this one
     bool sources;             //  Only queues whose dead letters go to the call's queue
     int64_t most;             //  MaxResults; 0: the client does not read pages
     uint64_t after;           //  Place in the broker's list of groups
-    candidate_t *candidates;  //  Groups with such names
+    candidate_t *candidates;  //  Groups that may be such queues
     size_t count;             //  Their number
     size_t looked;            //  Candidates that were looked at
     size_t listed;            //  Of these, queues for the list
@@ -85,15 +85,21 @@ s_answer (sqs_call_t *call)
         return;
     sqs_answer_list (&call->answer, self->sources ? "queueUrls" : "QueueUrls", "QueueUrl");
     for (size_t at = 0, count = 0; at < self->looked && count < s_room (self); at++) {
-        if (!self->candidates [at].listed)
+        if (!*self->candidates [at].name)
             continue;
-        last = self->candidates [at].name;
-        sqs_call_add_queue_url (call, NULL, last);
+        last = self->candidates [at].group;
+        sqs_call_add_queue_url (call, NULL, self->candidates [at].name);
         count++;
     }
     sqs_answer_close (&call->answer);
     if (self->most > 0 && self->listed > s_room (self))
         sqs_answer_text (&call->answer, "NextToken", last);
+}
+
+static bool
+s_has_prefix (const list_t *self, const char *name)
+{
+    return strncmp (name, self->prefix, strlen (self->prefix)) == 0;
 }
 
 static void
@@ -104,10 +110,11 @@ s_on_look (sqs_call_t *branch)
     candidate_t *candidate = branch->owner;
     if (branch->fault.error == SQS_UNAVAILABLE)
         call->fault = branch->fault;
-    candidate->listed =
-        !branch->fault.error
-        && (!self->sources || strcmp (branch->queue.dead_letters, call->queue.name) == 0);
-    self->listed += candidate->listed;
+    if (branch->fault.error || !s_has_prefix (self, branch->queue.name)
+        || (self->sources && strcmp (branch->queue.dead_letters, call->queue.name) != 0))
+        return;
+    memcpy (candidate->name, branch->queue.name, sizeof candidate->name);
+    self->listed++;
 }
 
 static void
@@ -117,8 +124,8 @@ s_look (sqs_call_t *call)
     bool more = self->looked < self->count && self->listed <= s_room (self);
     for (int count = 0; more && count < LOOKS && self->looked < self->count; count++) {
         candidate_t *candidate = &self->candidates [self->looked++];
-        sqs_call_t *branch = sqs_call_branch (call, candidate->name, s_on_look, candidate);
-        sqs_lookup (branch, 0);
+        sqs_call_t *branch = sqs_call_branch (call, candidate->group, s_on_look, candidate);
+        sqs_lookup (branch, SQS_LOOKUP_FRESH | SQS_LOOKUP_GROUP);
         sqs_call_run (branch, NULL);
     }
     call->next = more ? s_look : s_answer;
@@ -127,24 +134,26 @@ s_look (sqs_call_t *call)
 static int
 s_compare (const void *one, const void *other)
 {
-    return strcmp (((const candidate_t *) one)->name, ((const candidate_t *) other)->name);
+    return strcmp (((const candidate_t *) one)->group,
+                   ((const candidate_t *) other)->group);
 }
 
 static void
 s_on_groups (sqs_call_t *call, const sqs_heard_t *heard)
 {
-    char name [SQS_NAME_SIZE];
+    candidate_t next = {"", ""};
     list_t *self = call->state;
     stint_bytes_t groups = answer_elements (heard->fields, FIELD_GROUPS), group;
     if (!sqs_heard_well (heard, &call->fault))
         return;
     while (answer_next (&groups, &group)) {
-        answer_text (group, FIELD_GROUP, name, sizeof name);
-        if (strncmp (name, self->prefix, strlen (self->prefix)) != 0
-            || strcmp (name, self->token) <= 0)
+        answer_text (group, FIELD_GROUP, next.group, sizeof next.group);
+        //  A group with a dot may be that of a queue with another name
+        if ((!s_has_prefix (self, next.group) && !strchr (next.group, '.'))
+            || strcmp (next.group, self->token) <= 0)
             continue;
         self->candidates = stint_grow (self->candidates, self->count, sizeof (candidate_t));
-        memcpy (self->candidates [self->count++].name, name, sizeof name);
+        self->candidates [self->count++] = next;
     }
     if (answer_continues (heard->fields, &self->after))
         sqs_call_query (call, &(stint_query_t){.what = "groups", .after = self->after},

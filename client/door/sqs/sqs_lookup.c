@@ -28,9 +28,19 @@ s_conclude (sqs_call_t *call)
     call->queue.exists =
         found->grouped
         && (!deleted || (uint64_t) json_integer_value (deleted) != found->counts.pushed);
+    const char *own = json_string_value (json_object_get (found->record, "name"));
+    if (own && found->flags & SQS_LOOKUP_GROUP)
+        snprintf (call->queue.name, sizeof call->queue.name, "%s", own);
+    else if (own && !deleted && strcmp (own, call->queue.name) != 0) {
+        sqs_fail (
+            &call->fault, SQS_NO_QUEUE,
+            "The specified queue does not exist: its group belongs to the queue \"%s\".",
+            own);
+        return;
+    }
     if (!found->record || deleted) {
         json_decref (found->record);
-        found->record = sqs_queue_record (0);
+        found->record = sqs_queue_record (call->queue.name, 0);
     }
     sqs_queue_read (&call->queue, found->record);
     found->asked.queue = call->queue;
@@ -45,7 +55,7 @@ static void
 s_on_group (sqs_call_t *call, const sqs_heard_t *heard)
 {
     stint_bytes_t group =
-        answer_find (heard->fields, FIELD_GROUPS, FIELD_GROUP, call->queue.name);
+        answer_find (heard->fields, FIELD_GROUPS, FIELD_GROUP, call->queue.group);
     if (heard->status != STINT_ERR_NOT_FOUND)
         sqs_heard_well (heard, &call->fault);
     call->found.grouped = group.size > 0;
@@ -78,24 +88,47 @@ sqs_lookup (sqs_call_t *call, unsigned flags)
     const sqs_service_t *service = call->service;
     const sqs_known_t *known = s_known (call);
     const char *name = call->queue.name;
+    const char *group = sqs_queue_group (name, call->queue.group);
     int64_t now = stint_clock_coarse_ms ();
-    if (!service->settings.lists (service->settings.groups, name)) {
+    if (!service->settings.lists (service->settings.groups, group)) {
         sqs_fail (&call->fault, SQS_DENIED,
                   "The option --groups of this door does not allow the queue \"%s\".",
                   name);
         return;
     }
-    if (!(flags & SQS_LOOKUP_FRESH) && known->queue.exists
+    call->found.cached =
+        !(flags & SQS_LOOKUP_FRESH) && known->queue.exists
         && known->changes == service->changes && strcmp (known->queue.name, name) == 0
-        && (flags & SQS_LOOKUP_OLD || now < known->asked_at + SQS_KNOWN_MS)) {
+        && (flags & SQS_LOOKUP_OLD || now < known->asked_at + SQS_KNOWN_MS);
+    if (call->found.cached) {
         call->queue = known->queue;
         return;
     }
     call->found.flags = flags;
     call->found.open = 2;
     call->found.asked = (sqs_known_t){.asked_at = now, .changes = service->changes};
-    sqs_call_query (call, &(stint_query_t){.what = "groups", .group = name}, s_on_group, 0);
-    sqs_call_query (call, &(stint_query_t){.what = "locks", .name = name}, s_on_record, 0);
+    sqs_call_query (call, &(stint_query_t){.what = "groups", .group = group}, s_on_group,
+                    0);
+    sqs_call_query (call, &(stint_query_t){.what = "locks", .name = group}, s_on_record, 0);
+}
+
+static void
+s_restart (sqs_call_t *call)
+{
+    if (call->clear)
+        call->clear (call->state);
+    free (call->state);
+    call->state = NULL;
+    call->clear = NULL;
+    sqs_lookup (call, SQS_LOOKUP_FRESH);
+    call->next = call->first;
+}
+
+void
+sqs_lookup_again (sqs_call_t *call)
+{
+    call->fault.error = SQS_FINE;
+    call->next = s_restart;
 }
 
 //  ---------------------------------------------------------------------------------
@@ -106,7 +139,7 @@ s_request (sqs_call_t *call, const char *operation)
 {
     stint_client_t *client = sqs_call_request (call, STP_LOCK);
     stint_client_text (client, 'o', operation);
-    stint_client_name (client, 'n', call->queue.name);
+    stint_client_name (client, 'n', call->queue.group);
     stint_client_value (client, 'w', call->found.owner);
     stint_client_value (client, 'i', call->found.token);
     return client;

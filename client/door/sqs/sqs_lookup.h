@@ -14,11 +14,17 @@
 enum {
     SQS_LOOKUP_FRESH = 1,  //  Ask the broker, and set call->found too
     SQS_LOOKUP_MAYBE = 2,  //  A missing queue is no error
-    SQS_LOOKUP_OLD = 4     //  What the door knows may have any age
+    SQS_LOOKUP_OLD = 4,    //  What the door knows may have any age
+    SQS_LOOKUP_GROUP = 8   //  The name is that of a group; replace it by that of its queue
 };
 
 //  Sets call->queue from its name. `flags` is a set of the constants above.
 void sqs_lookup (sqs_call_t *call, unsigned flags);
+
+//  Starts a call again, whose queue has turned out to be outdated: when nothing is open,
+//  drops its state, reads the queue from the broker, and runs the first step. The call must
+//  not have had an effect or written to its answer.
+void sqs_lookup_again (sqs_call_t *call);
 
 //  Takes the lock of the queue, which is released at the end of the call.
 void sqs_lookup_lock (sqs_call_t *call);

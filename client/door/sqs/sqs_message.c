@@ -28,7 +28,7 @@ static const note_t s_notes [SQS_NOTES] = {{PREFIX "sent", 20},
                                            {PREFIX "deduplication", SQS_ID_MAX},
                                            {PREFIX "trace", TRACE_MAX},
                                            {PREFIX "id", 36},
-                                           {PREFIX "source", STINT_GROUP_MAX},
+                                           {PREFIX "source", SQS_NAME_MAX},
                                            {PREFIX "receives", 20}};
 
 //  ---------------------------------------------------------------------------------

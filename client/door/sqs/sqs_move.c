@@ -63,7 +63,7 @@ s_on_take (sqs_call_t *call, const sqs_heard_t *heard)
         stint_text_copy_line (source, sizeof source,
                               taken->message.notes [SQS_NOTE_SOURCE]);
         const char *target = *self->target ? self->target : source;
-        if (stint_wire_name_valid (stint_bytes_of (target)))
+        if (sqs_queue_is_name (target))
             sqs_transfer (call, taken, target, false);
         else
             sqs_fail (&taken->fault, SQS_BAD_VALUE,

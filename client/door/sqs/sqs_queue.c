@@ -15,6 +15,7 @@
 #define TAGS_MAX 50        //  Most tags of a queue
 #define TAG_KEY_MAX 128    //  Most characters of the key of a tag
 #define TAG_VALUE_MAX 256  //  Most characters of its value
+#define SUM_DIGITS 16      //  Digits of the checksum in the name of a group
 #define TARGET "deadLetterTargetArn"
 #define RECEIVES "maxReceiveCount"
 
@@ -79,6 +80,30 @@ s_value (const json_t *record, const char *name)
 //  Names
 
 bool
+sqs_queue_is_name (const char *name)
+{
+    size_t size = strspn (name, SQS_LETTERS);
+    return stint_wire_name_valid (stint_bytes_of (name))
+           || (size > 0 && strlen (name) <= SQS_NAME_MAX
+               && (!name [size] || strcmp (name + size, ".fifo") == 0));
+}
+
+const char *
+sqs_queue_group (const char *name, char group [SQS_GROUP_SIZE])
+{
+    char sum [SQS_SHA256_SIZE];
+    stint_bytes_t bytes = stint_bytes_of (name);
+    int hyphen = *name == '-';
+    if (stint_wire_name_valid (bytes))
+        memcpy (group, name, bytes.size + 1);
+    else
+        snprintf (group, SQS_GROUP_SIZE, "%.*s%.*s.%.*s", hyphen, "_",
+                  STINT_GROUP_MAX - 1 - SUM_DIGITS - hyphen, name, SUM_DIGITS,
+                  sqs_text_sha256 (bytes, sum));
+    return group;
+}
+
+bool
 sqs_queue_is_fifo (const char *name)
 {
     const char *dot = strrchr (name, '.');
@@ -93,12 +118,10 @@ sqs_queue_name (const char *address, char name [SQS_NAME_SIZE])
     size_t from = end;
     while (from > 0 && address [from - 1] != '/' && address [from - 1] != ':')
         from--;
-    stint_bytes_t last = {(const uint8_t *) address + from, end - from};
-    if (!stint_wire_name_valid (last))
-        return false;
-    memcpy (name, last.data, last.size);
-    name [last.size] = 0;
-    return true;
+    size_t size = end - from <= SQS_NAME_MAX ? end - from : 0;
+    memcpy (name, address + from, size);
+    name [size] = 0;
+    return sqs_queue_is_name (name);
 }
 
 const char *
@@ -282,19 +305,26 @@ sqs_queue_differs (const json_t *one, const json_t *other, const char *name)
 //  Records
 
 json_t *
-sqs_queue_record (int64_t created)
+sqs_queue_record (const char *name, int64_t created)
 {
-    return json_pack ("{sisIsIs{}s{}}", "sqs", 1, "created", (json_int_t) created,
-                      "modified", (json_int_t) created, "attributes", "tags");
+    return json_pack ("{siss*sIsIs{}s{}}", "sqs", 1, "name",
+                      stint_wire_name_valid (stint_bytes_of (name)) ? NULL : name,
+                      "created", (json_int_t) created, "modified", (json_int_t) created,
+                      "attributes", "tags");
 }
 
 json_t *
 sqs_queue_parse (const char *name, stint_bytes_t value)
 {
     static const char *const numbers [] = {"created", "modified", "purged", "deleted"};
+    char group [SQS_GROUP_SIZE], other [SQS_GROUP_SIZE];
     sqs_fault_t fault = {SQS_FINE, ""};
     json_t *found = sqs_request_parse (value, &fault);
-    json_t *record = sqs_queue_record (0);
+    const char *own = sqs_request_text (found, "name", &fault);
+    if (own && sqs_queue_is_name (own)
+        && strcmp (sqs_queue_group (own, group), sqs_queue_group (name, other)) == 0)
+        name = own;
+    json_t *record = sqs_queue_record (name, 0);
     for (size_t at = 0; at < sizeof numbers / sizeof numbers [0]; at++) {
         int64_t number = sqs_request_count (json_object_get (found, numbers [at]));
         if (number >= 0)

@@ -98,7 +98,7 @@ s_write_system (sqs_call_t *call, const sqs_taken_t *taken, uint64_t wall)
         s_put_text (call, "SequenceNumber",
                     stint_bytes_of (sqs_receipt_sequence (taken->attempt.id, text)));
     stint_text_copy_line (source, sizeof source, notes [SQS_NOTE_SOURCE]);
-    if (*source && stint_wire_name_valid (stint_bytes_of (source)))
+    if (sqs_queue_is_name (source))
         s_put_text (call, "DeadLetterQueueSourceArn",
                     stint_bytes_of (sqs_queue_arn (call->region, source, text)));
     if (self->opened)
@@ -215,7 +215,7 @@ s_on_take (sqs_call_t *call, const sqs_heard_t *heard)
     if (heard->count > 0 && s_has_gone (call)) {
         for (uint32_t at = 0; at < heard->count; at++)
             proxy_return (sqs_call_proxy (call),
-                          (proxy_attempt_t){queue->name, heard->tasks [at].id,
+                          (proxy_attempt_t){queue->group, heard->tasks [at].id,
                                             heard->tasks [at].fence});
         return;
     }

@@ -26,7 +26,7 @@ static void
 s_ask_tasks (sqs_call_t *call, stp_command_t command, uint64_t after)
 {
     stint_client_t *client = sqs_call_request (call, command);
-    stint_client_name (client, 'g', call->queue.name);
+    stint_client_name (client, 'g', call->queue.group);
     stint_client_value (client, 'a', after);
     sqs_call_ask (call, s_on_tasks, command);
 }
@@ -79,7 +79,7 @@ s_request (sqs_call_t *call, const char *operation)
 {
     stint_client_t *client = sqs_call_request (call, STP_GROUP);
     stint_client_text (client, 'o', operation);
-    stint_client_name (client, 'g', call->queue.name);
+    stint_client_name (client, 'g', call->queue.group);
     return client;
 }
 
@@ -94,7 +94,7 @@ s_try_later (const sqs_call_t *call)
     sqs_call_t *later = sqs_call_new (call->service, call->account);
     removal_t *self = sqs_call_state (later, sizeof *self, NULL);
     self->tries = tries + 1;
-    memcpy (later->queue.name, call->queue.name, sizeof later->queue.name);
+    later->queue = call->queue;
     sqs_call_pause (later, s_pauses_ms [tries]);
     sqs_call_run (later, s_lock);
 }
@@ -102,7 +102,7 @@ s_try_later (const sqs_call_t *call)
 static void
 s_mark (sqs_call_t *call)
 {
-    json_t *record = sqs_queue_record (0);
+    json_t *record = sqs_queue_record (call->queue.name, 0);
     json_object_set_new (record, "deleted",
                          json_integer ((json_int_t) call->found.counts.pushed));
     sqs_lookup_store (call, record);
@@ -159,7 +159,7 @@ s_cancel (sqs_call_t *call)
 {
     for (size_t at = 0; at < call->service->count; at++) {
         sqs_account_t *account = &call->service->accounts [at];
-        proxy_leave (account->proxy, call->queue.name);
+        proxy_leave (account->proxy, call->queue.group);
         account->due = 0;
     }
     sqs_call_pause (call, LEAVE_MS);

@@ -28,7 +28,7 @@ static proxy_attempt_t
 s_attempt (const sqs_call_t *call, size_t index)
 {
     const sqs_receipt_t *receipt = &((settle_t *) call->state)->receipts [index];
-    return (proxy_attempt_t){call->queue.name, receipt->id, receipt->fence};
+    return (proxy_attempt_t){call->queue.group, receipt->id, receipt->fence};
 }
 
 //  Returns true if the answer to a query describes an unfinished task of the queue. If it
@@ -40,7 +40,7 @@ s_is_left (sqs_call_t *call, const sqs_heard_t *heard)
     stint_bytes_t task = heard->fields;
     return heard->status != STINT_ERR_NOT_FOUND
            && sqs_heard_well (heard, s_fault (call, heard->index))
-           && answer_is (task, FIELD_GROUP, call->queue.name) && !task_view_ended (task);
+           && answer_is (task, FIELD_GROUP, call->queue.group) && !task_view_ended (task);
 }
 
 //  Handles the proxy's answer. If it does not hold the attempt, `late` gets the task.

@@ -29,7 +29,7 @@ s_copy (sqs_taken_t *self, const sqs_call_t *call, const proxy_task_t *task)
     stint_writer_reserve (&copy, task->meta.size + task->payload.size + 1);
     stint_write_raw (&copy, task->meta);
     stint_write_raw (&copy, task->payload);
-    self->attempt = (proxy_attempt_t){call->queue.name, task->id, task->fence};
+    self->attempt = (proxy_attempt_t){call->queue.group, task->id, task->fence};
     self->receives = task->attempt;
     self->bytes = copy.data;
     self->moved = false;
@@ -92,7 +92,7 @@ s_push (sqs_call_t *call)
               taken->dead ? receives : (uint64_t) sqs_wall_ms ());
     copy.notes [SQS_NOTE_ID] = taken->dead ? stint_bytes_of (taken->id) : none;
     copy.notes [SQS_NOTE_SOURCE] =
-        taken->dead ? stint_bytes_of (taken->attempt.group) : none;
+        taken->dead ? stint_bytes_of (call->parent->queue.name) : none;
     copy.notes [SQS_NOTE_RECEIVES] = none;
     copy.notes [taken->dead ? SQS_NOTE_RECEIVES : SQS_NOTE_SENT] = stint_bytes_of (number);
     snprintf (unique, sizeof unique, "sqs-moved-%" PRIu64, taken->attempt.id);

@@ -165,7 +165,7 @@ Test (sqs_attribute, the_checksum_covers_sorted_names_whole_types_and_bytes)
 
 Test (sqs_message, the_longest_notes_fit_into_the_metadata)
 {
-    static const size_t sizes [SQS_NOTES] = {20, 64, 128, 128, 256, 36, 64, 20};
+    static const size_t sizes [SQS_NOTES] = {20, 64, 128, 128, 256, 36, 80, 20};
     uint8_t letters [256];
     size_t size = 0;
     json_t *given = s_json ("{'a': {'DataType': 'String', 'StringValue': '\\u007f'}}");
@@ -211,7 +211,33 @@ Test (sqs_queue, the_last_part_of_an_address_is_the_name)
     char name [SQS_NAME_SIZE];
     for (size_t at = 0; at < sizeof addresses / sizeof addresses [0]; at++)
         cr_assert (sqs_queue_name (addresses [at], name) && strcmp (name, "q.fifo") == 0);
-    cr_assert_not (sqs_queue_name ("/", name) || sqs_queue_name ("/0/-q", name));
+    cr_assert_not (sqs_queue_name ("/", name) || sqs_queue_name ("/0/-q.x", name));
+}
+
+//  The digits were computed with Python's hashlib. Stored queues depend on them.
+
+Test (sqs_queue, a_name_that_no_group_can_have_is_mapped)
+{
+    char name [SQS_NAME_SIZE + 1] = "", group [SQS_GROUP_SIZE];
+    memset (name, 'q', STINT_GROUP_MAX);
+    cr_assert_str_eq (sqs_queue_group (name, group), name);
+    memset (name, 'q', SQS_NAME_MAX);
+    cr_assert (sqs_queue_is_name (name));
+    cr_assert_str_eq (sqs_queue_group (name, group),
+                      "qqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqq.c20f9561833cd9ed");
+    cr_assert_str_eq (sqs_queue_group ("-q.fifo", group), "_-q.fifo.1b4286d9bd62d281");
+    name [SQS_NAME_MAX] = 'q';
+    cr_assert_not (sqs_queue_is_name (name) || sqs_queue_is_name (".fifo"));
+}
+
+Test (sqs_attribute, a_pattern_includes_its_dot)
+{
+    json_t *given = s_json ("{'bar': 1, 'bar.a': 2, 'barn': 3}");
+    json_t *names = s_json ("['bar.*']"), *some = sqs_attribute_select (given, names);
+    json_t *any = s_json ("['.*']"), *all = sqs_attribute_select (given, any);
+    cr_assert (json_object_size (some) == 1 && json_object_get (some, "bar.a"));
+    cr_assert (json_equal (all, given));
+    json_decref (json_pack ("[ooooo]", given, names, some, any, all));
 }
 
 //  The signature was computed with botocore 1.29.
