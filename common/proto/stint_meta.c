@@ -98,10 +98,8 @@ stint_meta_find (stint_bytes_t map, const char *name)
     return (stint_bytes_t){NULL, 0};
 }
 
-//  Removes the first word and the space behind it from a text, and returns the word.
-
-static stint_bytes_t
-s_take_word (stint_bytes_t *text)
+stint_bytes_t
+stint_meta_word (stint_bytes_t *text)
 {
     stint_bytes_t word = {text->data, 0};
     while (word.size < text->size && text->data [word.size] != ' ')
@@ -116,10 +114,11 @@ stint_meta_source (stint_bytes_t map, stint_source_t *source)
     source->remark = stint_meta_find (map, STINT_META_SOURCE);
     if (source->remark.size == 0)
         return false;
-    source->group = s_take_word (&source->remark);
+    source->group = stint_meta_word (&source->remark);
     return stint_wire_name_valid (source->group)
-           && stint_text_number (s_take_word (&source->remark), INT64_MAX, &source->task)
-           && stint_text_number (s_take_word (&source->remark), UINT32_MAX,
+           && stint_text_number (stint_meta_word (&source->remark), INT64_MAX,
+                                 &source->task)
+           && stint_text_number (stint_meta_word (&source->remark), UINT32_MAX,
                                  &source->attempts);
 }
 

@@ -57,6 +57,9 @@ typedef struct {
 //  Reads the source of a task, and borrows its texts. Returns false if there is none.
 bool stint_meta_source (stint_bytes_t map, stint_source_t *source);
 
+//  Removes the first word and the space behind it from a text, and returns the word.
+stint_bytes_t stint_meta_word (stint_bytes_t *text);
+
 //  Returns true for a valid traceparent of W3C Trace Context: version, trace, span and
 //  flags in lower-case hexadecimal digits, with a trace and a span that are not zero.
 bool stint_meta_is_trace (stint_bytes_t text);

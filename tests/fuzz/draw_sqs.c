@@ -43,7 +43,7 @@ draw_sqs_message (sqs_message_t *message)
 {
     sqs_message_t again;
     sqs_answer_t answer = {.json = true};
-    stint_item_t task = sqs_message_pack (message, &(sqs_queue_t){.fifo = true}, "key", 1);
+    stint_item_t task = sqs_message_pack (message, &(sqs_queue_t){.fifo = true});
     stint_reader_t terms = stint_reader_of (task.terms);
     must (stint_pack_valid (task.terms, 100) && stint_read_find (&terms, "meta"),
           "bad terms");
@@ -54,7 +54,7 @@ draw_sqs_message (sqs_message_t *message)
     must (message->attributes ? json_equal (again.attributes, message->attributes)
                               : !again.attributes,
           "the attributes have changed");
-    for (size_t at = 0; at < SQS_NOTES; at++)
+    for (size_t at = 0; at < SQS_NOTES_STORED; at++)
         must (s_is_same (again.notes [at], message->notes [at]), "note %zu has changed",
               at);
     sqs_answer_begin (&answer, "Any", true);

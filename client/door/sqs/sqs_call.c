@@ -203,12 +203,21 @@ sqs_call_query (sqs_call_t *self, const stint_query_t *query, sqs_heard_fn *hear
     sqs_call_ask (self, heard, index);
 }
 
+stint_client_t *
+sqs_call_begin_push (sqs_call_t *self)
+{
+    stint_client_t *client = proxy_client (self->account->proxy);
+    stint_calls_begin_push (client, self->queue.group, 0);
+    stint_write_number (stint_client_field (client, 'v'), self->queue.version);
+    return client;
+}
+
 void
 sqs_call_push (sqs_call_t *self, const stint_item_t *tasks, uint32_t count,
                sqs_heard_fn *heard, size_t index)
 {
-    stint_calls_push (proxy_client (sqs_call_proxy (self)), self->queue.group, 0, tasks,
-                      count, s_deadline (), s_on_broker, s_part (self, heard, index));
+    stint_calls_end_push (proxy_client (sqs_call_proxy (self)), tasks, count, s_deadline (),
+                          s_on_broker, s_part (self, heard, index));
 }
 
 void

@@ -95,9 +95,14 @@ void *sqs_call_state (sqs_call_t *self, size_t size, void (*clear) (void *state)
 stint_client_t *sqs_call_request (sqs_call_t *self, stp_command_t command);
 void sqs_call_ask (sqs_call_t *self, sqs_heard_fn *heard, size_t index);
 
-//  Starts a QUERY, or a push to the group of the queue.
+//  Starts a QUERY.
 void sqs_call_query (sqs_call_t *self, const stint_query_t *query, sqs_heard_fn *heard,
                      size_t index);
+
+//  Begins a push to the group of the queue, to which the step can add fields before it
+//  calls sqs_call_push. The push ends with STINT_ERR_STALE if the queue has changed or is
+//  deleted.
+stint_client_t *sqs_call_begin_push (sqs_call_t *self);
 void sqs_call_push (sqs_call_t *self, const stint_item_t *tasks, uint32_t count,
                     sqs_heard_fn *heard, size_t index);
 

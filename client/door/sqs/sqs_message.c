@@ -15,6 +15,7 @@
 #define FIRST_LINE "first-line"         //  Its value if the payload has the attributes
 #define TRACE "AWSTraceHeader"          //  The only system attribute that a sender can set
 #define TRACE_MAX 256                   //  Most bytes of its value
+#define SOURCE_BYTES 66  //  Bytes of the entry STINT_META_SOURCE besides names, at most
 #define ID_LETTERS SQS_LETTERS "!\"#$%&'()*+,./:;<=>?@[\\]^`{|}~"
 
 typedef struct {
@@ -22,14 +23,10 @@ typedef struct {
     size_t most;       //  Most bytes; with their names, all notes fit into the metadata
 } note_t;
 
-static const note_t s_notes [SQS_NOTES] = {{PREFIX "sent", 20},
-                                           {PREFIX "sender", STINT_KEY_NAME_MAX},
-                                           {PREFIX "group", SQS_ID_MAX},
-                                           {PREFIX "deduplication", SQS_ID_MAX},
-                                           {PREFIX "trace", TRACE_MAX},
-                                           {PREFIX "id", 36},
-                                           {PREFIX "source", SQS_NAME_MAX},
-                                           {PREFIX "receives", 20}};
+static const note_t s_notes [SQS_NOTES_STORED] = {
+    {PREFIX "sent", 20},          {STINT_META_SENDER, STINT_KEY_NAME_MAX},
+    {PREFIX "group", SQS_ID_MAX}, {PREFIX "deduplication", SQS_ID_MAX},
+    {PREFIX "trace", TRACE_MAX},  {PREFIX "source", SQS_NAME_MAX}};
 
 //  ---------------------------------------------------------------------------------
 //  From a request
@@ -180,16 +177,61 @@ s_pair (stint_writer_t *out, size_t map, stint_bytes_t name)
 
 #define PAIR(out, map, name) s_pair (out, map, stint_bytes_of (name))
 
-//  Appends the metadata, with or without the entries that are not those of SQS. Returns
-//  false, and appends nothing, if the broker would refuse them.
+//  Returns the name of a queue for the remark of a source; "" if the group has this name.
+
+static const char *
+s_own_name (const sqs_queue_t *queue)
+{
+    return strcmp (queue->name, queue->group) == 0 ? "" : queue->name;
+}
+
+//  Returns true if valid metadata has room for a queue as its source.
 
 static bool
-s_write_meta (sqs_message_t *self, const char *attributes, bool others)
+s_has_room (stint_bytes_t meta, const sqs_queue_t *source)
+{
+    uint32_t count, entries = 1;
+    size_t bytes = SOURCE_BYTES + strlen (source->group) + strlen (s_own_name (source));
+    stint_reader_t reader = stint_meta_open (meta, &count);
+    for (; count > 0; count--) {
+        stint_bytes_t name = stint_read_bytes (&reader);
+        stint_bytes_t value = stint_read_bytes (&reader);
+        if (stint_text_is (name, STINT_META_SOURCE))
+            continue;
+        bytes += name.size + value.size;
+        entries++;
+    }
+    return bytes <= STINT_META_BYTES && entries <= STINT_META_ENTRIES;
+}
+
+bool
+sqs_message_fits_source (const sqs_message_t *self, const sqs_queue_t *source)
+{
+    return s_has_room (self->meta, source);
+}
+
+//  Returns true for an entry of the metadata that neither the door nor the broker writes.
+
+static bool
+s_is_other (stint_bytes_t name)
+{
+    return (name.size < strlen (PREFIX) || memcmp (name.data, PREFIX, strlen (PREFIX)) != 0)
+           && !stint_text_is (name, STINT_META_SENDER)
+           && !stint_text_is (name, STINT_META_SOURCE);
+}
+
+//  Appends the metadata, with or without the other entries. Returns false, and appends
+//  nothing, if the broker would refuse it, or it lacks room for `source`, which may be
+//  null.
+
+static bool
+s_write_meta (sqs_message_t *self, const char *attributes, bool others,
+              const sqs_queue_t *source)
 {
     uint32_t count;
     stint_writer_t *out = &self->terms;
     size_t from = out->size, map = s_open_map (out);
-    for (size_t at = 0; at < SQS_NOTES; at++)
+    for (size_t at = 0; at < SQS_NOTES_STORED; at++)
         if (self->notes [at].size > 0)
             stint_write_string (PAIR (out, map, s_notes [at].name), self->notes [at]);
     if (attributes)
@@ -198,10 +240,11 @@ s_write_meta (sqs_message_t *self, const char *attributes, bool others)
     for (; others && count > 0; count--) {
         stint_bytes_t name = stint_read_bytes (&reader);
         stint_bytes_t value = stint_read_bytes (&reader);
-        if (name.size < strlen (PREFIX) || memcmp (name.data, PREFIX, strlen (PREFIX)) != 0)
+        if (s_is_other (name))
             stint_write_string (s_pair (out, map, name), value);
     }
-    if (!stint_meta_check (stint_text_skip (stint_writer_bytes (out), from)))
+    stint_bytes_t meta = stint_text_skip (stint_writer_bytes (out), from);
+    if (!stint_meta_check (meta) && (!source || s_has_room (meta, source)))
         return true;
     out->size = from;
     return false;
@@ -210,14 +253,15 @@ s_write_meta (sqs_message_t *self, const char *attributes, bool others)
 //  Appends the metadata, and returns the payload.
 
 static stint_bytes_t
-s_write_rest (sqs_message_t *self)
+s_write_rest (sqs_message_t *self, const sqs_queue_t *queue)
 {
     char *attributes =
         self->attributes ? json_dumps (self->attributes, JSON_COMPACT) : NULL;
     const char *mark = attributes ? FIRST_LINE : NULL;
     self->payload.size = 0;
-    if (!s_write_meta (self, attributes, true)) {
-        bool written = s_write_meta (self, mark, true) || s_write_meta (self, mark, false);
+    if (!s_write_meta (self, attributes, true, queue)) {
+        bool written =
+            s_write_meta (self, mark, true, NULL) || s_write_meta (self, mark, false, NULL);
         assert (written);
         if (attributes) {
             sqs_text_add (&self->payload, attributes);
@@ -229,9 +273,10 @@ s_write_rest (sqs_message_t *self)
     return self->payload.size > 0 ? stint_writer_bytes (&self->payload) : self->body;
 }
 
-stint_item_t
-sqs_message_pack (sqs_message_t *self, const sqs_queue_t *queue, const char *unique,
-                  int64_t unique_ms)
+//  Writes the terms, up to the name of the metadata.
+
+static void
+s_write_terms (sqs_message_t *self, const sqs_queue_t *queue)
 {
     char sum [SQS_SHA256_SIZE];
     stint_writer_t *out = &self->terms;
@@ -245,15 +290,39 @@ sqs_message_pack (sqs_message_t *self, const sqs_queue_t *queue, const char *uni
         group = stint_bytes_of (sqs_text_sha256 (group, sum));
     if (group.size > 0)
         stint_write_string (PAIR (out, map, queue->fifo ? "order" : "key"), group);
-    if (unique) {
-        stint_write_text (PAIR (out, map, "unique"), unique);
-        stint_write_signed (PAIR (out, map, "unique_for"), unique_ms);
-    }
     PAIR (out, map, "meta");
-    stint_bytes_t payload = s_write_rest (self);
+}
+
+static stint_item_t
+s_item (const sqs_message_t *self, stint_bytes_t payload)
+{
     return (stint_item_t){.body = payload,
                           .delay = (uint64_t) self->delay_s * 1000,
-                          .terms = stint_writer_bytes (out)};
+                          .terms = stint_writer_bytes (&self->terms)};
+}
+
+stint_item_t
+sqs_message_pack (sqs_message_t *self, const sqs_queue_t *queue)
+{
+    s_write_terms (self, queue);
+    return s_item (self, s_write_rest (self, queue));
+}
+
+//  The remark of the source has what the broker does not know: the first part of the
+//  MessageId, and the name of the queue.
+
+stint_item_t
+sqs_message_pack_copy (sqs_message_t *self, stint_bytes_t payload,
+                       const sqs_queue_t *source, const sqs_queue_t *queue)
+{
+    char remark [24 + SQS_NAME_SIZE];
+    snprintf (remark, sizeof remark, "%" PRIu64 " %s",
+              self->first ? self->created : source->created, s_own_name (source));
+    s_write_terms (self, queue);
+    stint_write_map (&self->terms, 1);
+    stint_write_text (&self->terms, STINT_META_SOURCE);
+    stint_write_text (&self->terms, remark);
+    return s_item (self, payload);
 }
 
 //  ---------------------------------------------------------------------------------
@@ -270,15 +339,37 @@ s_parse_attributes (stint_bytes_t text)
     return attributes;
 }
 
+//  Reads the source of a dead letter. The name of a queue in the remark counts only if it
+//  belongs to the group for which the broker vouches.
+
+static void
+s_read_source (sqs_message_t *self)
+{
+    char name [SQS_NAME_SIZE], group [SQS_GROUP_SIZE];
+    stint_source_t source;
+    if (!stint_meta_source (self->meta, &source))
+        return;
+    stint_text_number (stint_meta_word (&source.remark), UINT64_MAX, &self->created);
+    stint_text_copy_line (name, sizeof name, source.remark);
+    bool named = stint_text_is (source.remark, name) && sqs_queue_is_name (name)
+                 && stint_text_is (source.group, sqs_queue_group (name, group));
+    snprintf (self->receives, sizeof self->receives, "%" PRIu32,
+              (uint32_t) source.attempts);
+    self->first = source.task;
+    self->notes [SQS_NOTE_SOURCE] = named ? source.remark : source.group;
+    self->notes [SQS_NOTE_RECEIVES] = stint_bytes_of (self->receives);
+}
+
 void
 sqs_message_unpack (sqs_message_t *self, stint_bytes_t payload, stint_bytes_t meta)
 {
     *self = (sqs_message_t){.body = payload, .meta = meta};
-    for (size_t at = 0; at < SQS_NOTES; at++) {
+    for (size_t at = 0; at < SQS_NOTES_STORED; at++) {
         stint_bytes_t note = stint_meta_find (meta, s_notes [at].name);
         if (note.size <= s_notes [at].most && sqs_text_is_valid (note))
             self->notes [at] = note;
     }
+    s_read_source (self);
     stint_bytes_t text = stint_meta_find (meta, ATTRIBUTES);
     if (text.size == 0)
         return;

@@ -4,7 +4,9 @@
 //  The payload of the task is the body of the message, so that any worker can serve a
 //  queue. Everything else is metadata with names that begin with "sqs.". Attributes that do
 //  not fit there are the first line of the payload, and the entry "sqs.attributes" says
-//  "first-line". Any client can push such metadata, so it is checked like a request.
+//  "first-line". Any client can push such metadata, so it is checked like a request. Only
+//  the sender and the source of a dead letter can be trusted, because the broker writes
+//  them (stint_meta.h).
 
 #ifndef CLIENT_SQS_MESSAGE_H
 #define CLIENT_SQS_MESSAGE_H
@@ -21,9 +23,10 @@ typedef enum {
     SQS_NOTE_GROUP,          //  MessageGroupId
     SQS_NOTE_DEDUPLICATION,  //  MessageDeduplicationId
     SQS_NOTE_TRACE,          //  AWSTraceHeader
-    SQS_NOTE_ID,             //  MessageId of a dead letter
-    SQS_NOTE_SOURCE,         //  Queue from which a dead letter came
-    SQS_NOTE_RECEIVES,       //  Receives of a dead letter in that queue
+    SQS_NOTE_CLAIM,    //  Queue from which a dead letter came, if the pusher is honest
+    SQS_NOTES_STORED,  //  The notes above are entries of the metadata
+    SQS_NOTE_SOURCE = SQS_NOTES_STORED,  //  Queue from which a dead letter came; verified
+    SQS_NOTE_RECEIVES,                   //  Receives of a dead letter in earlier queues
     SQS_NOTES
 } sqs_note_t;
 
@@ -34,6 +37,9 @@ typedef struct {
     json_t *attributes;               //  Checked attributes, or null; owned
     stint_bytes_t notes [SQS_NOTES];  //  Valid texts; no bytes: missing
     stint_bytes_t meta;               //  All metadata of the task that it was read from
+    uint64_t first;                   //  Task that a dead letter was at first; 0: none
+    uint64_t created;                 //  `created` of the queue of that task
+    char receives [12];               //  Holds SQS_NOTE_RECEIVES
     int64_t delay_s;                  //  Delay before the first receive
     size_t size;                      //  Bytes that count for the limits of SQS
     char sum [SQS_SHA256_SIZE];       //  Holds a deduplication id made from the body
@@ -53,10 +59,17 @@ bool sqs_message_is_trace (const char *text);
 const char *sqs_message_system_md5 (const sqs_message_t *self, char digits [SQS_MD5_SIZE]);
 
 //  Returns the task for a message in a queue, valid until the message is packed again or
-//  cleared. `unique` is its unique key, or null; the key stays reserved for `unique_ms`
-//  after the end of the task.
-stint_item_t sqs_message_pack (sqs_message_t *self, const sqs_queue_t *queue,
-                               const char *unique, int64_t unique_ms);
+//  cleared.
+stint_item_t sqs_message_pack (sqs_message_t *self, const sqs_queue_t *queue);
+
+//  Returns true if the metadata that a message was read from has room for `source` as the
+//  source of a dead letter.
+bool sqs_message_fits_source (const sqs_message_t *self, const sqs_queue_t *source);
+
+//  Like sqs_message_pack, for the move of a dead letter with this payload from `source`.
+//  The broker gives the task the metadata of the original.
+stint_item_t sqs_message_pack_copy (sqs_message_t *self, stint_bytes_t payload,
+                                    const sqs_queue_t *source, const sqs_queue_t *queue);
 
 //  Reads the message of any task. Borrows the payload and the packed metadata.
 void sqs_message_unpack (sqs_message_t *self, stint_bytes_t payload, stint_bytes_t meta);

@@ -7,6 +7,7 @@
 
 #include "client/door/sqs/sqs_action.h"
 #include "client/door/sqs/sqs_transfer.h"
+#include "client/shared/print/answer.h"
 #include "common/os/stint_clock.h"
 #include "common/text/stint_text.h"
 
@@ -51,25 +52,55 @@ s_is_active (const json_t *report)
 //  ---------------------------------------------------------------------------------
 //  The move task
 
+//  Moves a message to the queue with a name, which is empty if its source is not known.
+
+static void
+s_move (sqs_call_t *call, sqs_taken_t *taken, stint_bytes_t queue)
+{
+    char name [SQS_NAME_SIZE];
+    stint_text_copy_line (name, sizeof name, queue);
+    if (sqs_queue_is_name (name))
+        sqs_transfer (call, taken, name, false);
+    else
+        sqs_fail (
+            &taken->fault, SQS_BAD_VALUE,
+            "CouldNotDetermineMessageSource: the message %s is not a dead letter with a "
+            "verified source. Name a queue in DestinationArn.",
+            taken->id);
+}
+
+//  Believes the source that a task claims, if its pusher had no key or the key of this
+//  call, and so could have pushed it there by itself.
+
+static void
+s_on_claimant (sqs_call_t *call, const sqs_heard_t *heard)
+{
+    sqs_taken_t *taken = &((move_t *) call->state)->takings.taken [heard->index];
+    if (!sqs_heard_well (heard, &taken->fault))
+        return;
+    bool trusted = answer_value (heard->fields, FIELD_BY).size == 0
+                   || answer_is (heard->fields, FIELD_BY, call->account->name);
+    s_move (call, taken,
+            trusted ? taken->message.notes [SQS_NOTE_CLAIM] : stint_bytes_of (""));
+}
+
 static void
 s_on_take (sqs_call_t *call, const sqs_heard_t *heard)
 {
-    char source [SQS_NAME_SIZE];
     move_t *self = call->state;
     sqs_heard_well (heard, &call->fault);
     sqs_takings_fill (&self->takings, call, heard);
     for (size_t at = 0; at < self->takings.count; at++) {
         sqs_taken_t *taken = &self->takings.taken [at];
-        stint_text_copy_line (source, sizeof source,
-                              taken->message.notes [SQS_NOTE_SOURCE]);
-        const char *target = *self->target ? self->target : source;
-        if (sqs_queue_is_name (target))
-            sqs_transfer (call, taken, target, false);
+        const stint_bytes_t *notes = taken->message.notes;
+        if (*self->target)
+            s_move (call, taken, stint_bytes_of (self->target));
+        else if (notes [SQS_NOTE_SOURCE].size > 0 || notes [SQS_NOTE_CLAIM].size == 0)
+            s_move (call, taken, notes [SQS_NOTE_SOURCE]);
         else
-            sqs_fail (&taken->fault, SQS_BAD_VALUE,
-                      "CouldNotDetermineMessageSource: the message %s is not a dead "
-                      "letter. Name a queue in DestinationArn.",
-                      taken->id);
+            sqs_call_query (call,
+                            &(stint_query_t){.what = "task", .task = taken->attempt.id},
+                            s_on_claimant, at);
     }
 }
 

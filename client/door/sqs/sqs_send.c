@@ -2,12 +2,11 @@
 //  SPDX-License-Identifier: MPL-2.0
 //
 //  The messages for a standard queue are one push. Each message for a FIFO queue is a push
-//  with a unique key, and waits for the earlier entries of its message group.
+//  with a token (PROTOCOL.md) made of its deduplication id, and waits for the earlier
+//  entries of its message group.
 //
-//  SQS drops duplicates for five minutes from the send, but the broker reserves a unique
-//  key until five minutes after the end of the task. If the task with the key is older than
-//  five minutes, the message is therefore pushed again, with a key made of the first one
-//  and the number of that task. A duplicate of this message takes the same way.
+//  If the queue has changed since the door read it, the call begins again. Messages that
+//  were pushed to a FIFO queue by then are recognized as duplicates.
 
 #include <inttypes.h>
 
@@ -15,7 +14,6 @@
 #include "client/door/sqs/sqs_batch.h"
 #include "client/door/sqs/sqs_message.h"
 #include "client/door/sqs/sqs_receipt.h"
-#include "client/shared/print/answer.h"
 #include "common/containers/stint_memory.h"
 
 typedef enum {
@@ -26,11 +24,10 @@ typedef enum {
 } stage_t;
 
 typedef struct {
-    sqs_message_t message;          //  The message
-    stage_t stage;                  //  How far it has come
-    char unique [SQS_SHA256_SIZE];  //  Its unique key in a FIFO queue
-    uint64_t id;                    //  Number of its task
-    bool traced;                    //  The sender has given the system attribute for traces
+    sqs_message_t message;  //  The message
+    stage_t stage;          //  How far it has come
+    uint64_t id;            //  Number of its task
+    bool traced;            //  The sender has given the system attribute for traces
 } sent_t;
 
 typedef struct {
@@ -72,6 +69,17 @@ s_answer (sqs_call_t *call)
     sqs_batch_answer (&self->batch, call, "SendMessageBatchResultEntry", s_write);
 }
 
+//  Returns true, and lets the call begin again, if a push was meant for an older version of
+//  the queue.
+
+static bool
+s_is_outdated (sqs_call_t *call, const sqs_heard_t *heard)
+{
+    if (heard->status == STINT_ERR_STALE)
+        sqs_lookup_again (call);
+    return heard->status == STINT_ERR_STALE;
+}
+
 //  ---------------------------------------------------------------------------------
 //  Standard queues
 
@@ -79,7 +87,7 @@ static void
 s_on_all (sqs_call_t *call, const sqs_heard_t *heard)
 {
     send_t *self = call->state;
-    if (!sqs_heard_well (heard, &call->fault))
+    if (s_is_outdated (call, heard) || !sqs_heard_well (heard, &call->fault))
         return;
     uint64_t id = heard->message->id;
     for (size_t at = 0; at < self->batch.count; at++)
@@ -95,10 +103,11 @@ s_push_all (sqs_call_t *call)
     uint32_t count = 0;
     for (size_t at = 0; at < self->batch.count; at++)
         if (self->sent [at].stage == WAITING)
-            tasks [count++] =
-                sqs_message_pack (&self->sent [at].message, &call->queue, NULL, 0);
-    if (count > 0)
-        sqs_call_push (call, tasks, count, s_on_all, 0);
+            tasks [count++] = sqs_message_pack (&self->sent [at].message, &call->queue);
+    if (count == 0)
+        return;
+    sqs_call_begin_push (call);
+    sqs_call_push (call, tasks, count, s_on_all, 0);
 }
 
 //  ---------------------------------------------------------------------------------
@@ -106,17 +115,27 @@ s_push_all (sqs_call_t *call)
 
 static sqs_heard_fn s_on_one;
 
-//  Pushes a message with a unique key made of a text, which it frees.
+//  Pushes a message. Its token also has the times of the queue's creation and purge, which
+//  end all deduplication ids.
 
 static void
-s_push_one (sqs_call_t *call, size_t index, char *text)
+s_push_one (sqs_call_t *call, size_t index)
 {
+    char token [SQS_SHA256_SIZE];
+    const sqs_queue_t *queue = &call->queue;
     sent_t *sent = &((send_t *) call->state)->sent [index];
-    sqs_text_sha256 (stint_bytes_of (text), sent->unique);
+    stint_bytes_t group = sent->message.notes [SQS_NOTE_GROUP];
+    stint_bytes_t id = sent->message.notes [SQS_NOTE_DEDUPLICATION];
+    char *text =
+        stint_format ("sqs %" PRIu64 " %" PRIu64 " %.*s %.*s", queue->created,
+                      queue->purged, queue->by_group ? (int) group.size : 0,
+                      (const char *) group.data, (int) id.size, (const char *) id.data);
+    sqs_text_sha256 (stint_bytes_of (text), token);
+    token [STINT_TOKEN_MAX] = 0;
     free (text);
     sent->stage = PUSHED;
-    stint_item_t task =
-        sqs_message_pack (&sent->message, &call->queue, sent->unique, SQS_REPEAT_MS);
+    stint_item_t task = sqs_message_pack (&sent->message, queue);
+    stint_calls_token (sqs_call_begin_push (call), token, SQS_REPEAT_MS, false, 0);
     sqs_call_push (call, &task, 1, s_on_one, index);
 }
 
@@ -136,19 +155,6 @@ s_before (const send_t *self, size_t index)
     return -1;
 }
 
-//  Returns the text for the first unique key of a message. It has the times of the queue's
-//  creation and purge, because reserved keys outlast DeleteQueue and PurgeQueue.
-
-static char *
-s_first_key (const sqs_queue_t *queue, const sqs_message_t *message)
-{
-    stint_bytes_t group = message->notes [SQS_NOTE_GROUP];
-    stint_bytes_t id = message->notes [SQS_NOTE_DEDUPLICATION];
-    return stint_format ("%" PRIu64 " %" PRIu64 " %.*s %.*s", queue->created, queue->purged,
-                         queue->by_group ? (int) group.size : 0, (const char *) group.data,
-                         (int) id.size, (const char *) id.data);
-}
-
 //  Pushes the messages that wait for no other one. A message fails with the one before it,
 //  so that it does not overtake the repetition of that one.
 
@@ -166,24 +172,8 @@ s_push_next (sqs_call_t *call)
             self->sent [at].stage = ENDED;
         }
         else if (before < 0 || self->sent [before].stage == ENDED)
-            s_push_one (call, at, s_first_key (&call->queue, &self->sent [at].message));
+            s_push_one (call, at);
     }
-}
-
-static void
-s_on_holder (sqs_call_t *call, const sqs_heard_t *heard)
-{
-    send_t *self = call->state;
-    sent_t *sent = &self->sent [heard->index];
-    if (heard->status != STINT_ERR_NOT_FOUND)
-        sqs_heard_well (heard, &self->batch.entries [heard->index].fault);
-    if (answer_number (heard->fields, FIELD_PUSHED) > SQS_REPEAT_MS) {
-        s_push_one (call, heard->index,
-                    stint_format ("%s %" PRIu64, sent->unique, sent->id));
-        return;
-    }
-    sent->stage = ENDED;
-    s_push_next (call);
 }
 
 static void
@@ -191,13 +181,11 @@ s_on_one (sqs_call_t *call, const sqs_heard_t *heard)
 {
     send_t *self = call->state;
     sent_t *sent = &self->sent [heard->index];
-    bool well = sqs_heard_well (heard, &self->batch.entries [heard->index].fault);
-    sent->id = well ? heard->message->id : 0;
-    if (well && heard->message->state) {
-        sqs_call_query (call, &(stint_query_t){.what = "task", .task = sent->id},
-                        s_on_holder, heard->index);
+    if (s_is_outdated (call, heard))
         return;
-    }
+    bool well = heard->status == STINT_ERR_TAKEN
+                || sqs_heard_well (heard, &self->batch.entries [heard->index].fault);
+    sent->id = well ? heard->message->id : 0;
     sent->stage = ENDED;
     s_push_next (call);
 }
@@ -232,6 +220,7 @@ static void
 s_send (sqs_call_t *call, bool many)
 {
     size_t size = 0;
+    bool invalid = false;
     send_t *self = sqs_call_state (call, sizeof *self, s_clear);
     if (!sqs_batch_read (&self->batch, call, many))
         return;
@@ -239,6 +228,11 @@ s_send (sqs_call_t *call, bool many)
     for (size_t at = 0; at < self->batch.count; at++) {
         s_read (call, at);
         size += self->sent [at].message.size;
+        invalid |= self->sent [at].stage == INVALID;
+    }
+    if (invalid && call->found.cached) {  //  The present attributes may allow the message
+        sqs_lookup_again (call);
+        return;
     }
     if (call->fault.error)
         return;

@@ -6,11 +6,7 @@
 #include <inttypes.h>
 
 #include "client/door/sqs/sqs_lookup.h"
-#include "common/containers/stint_memory.h"
 #include "common/text/stint_text.h"
-
-//  How long after the end of a copy a second move of the original is recognised.
-#define UNIQUE_MS 3600000
 
 void
 sqs_takings_clear (sqs_takings_t *self)
@@ -34,12 +30,11 @@ s_copy (sqs_taken_t *self, const sqs_call_t *call, const proxy_task_t *task)
     self->bytes = copy.data;
     self->moved = false;
     self->fault.error = SQS_FINE;
-    sqs_message_unpack (&self->message,
-                        (stint_bytes_t){copy.data + task->meta.size, task->payload.size},
+    self->payload = (stint_bytes_t){copy.data + task->meta.size, task->payload.size};
+    sqs_message_unpack (&self->message, self->payload,
                         (stint_bytes_t){copy.data, task->meta.size});
-    stint_bytes_t id = self->message.notes [SQS_NOTE_ID];
-    if (id.size > 0)
-        stint_text_copy_line (self->id, sizeof self->id, id);
+    if (self->message.first)
+        sqs_receipt_uuid (self->message.created, self->message.first, self->id);
     else
         sqs_receipt_uuid (call->queue.created, task->id, self->id);
 }
@@ -57,46 +52,47 @@ sqs_takings_fill (sqs_takings_t *self, const sqs_call_t *call, const sqs_heard_t
 //  The steps of a move, whose call has the other queue
 
 static void
-s_on_end (sqs_call_t *call, const sqs_heard_t *heard)
-{
-    if (heard->status != STINT_ERR_NOT_FOUND)
-        sqs_heard_well (heard, &call->fault);
-}
-
-static void
 s_on_push (sqs_call_t *call, const sqs_heard_t *heard)
 {
-    sqs_taken_t *taken = call->owner;
-    if (!sqs_heard_well (heard, &call->fault))
-        return;
-    char *text = stint_format ("%smoved to the queue %s as task %" PRIu64,
-                               taken->dead ? "received too often: " : "", call->queue.name,
-                               heard->message->id);
-    taken->moved = true;
-    sqs_call_end (call, taken->attempt, taken->dead ? STINT_REFUSE : 0, text, s_on_end, 0);
-    free (text);
+    if (heard->status == STINT_ERR_STALE)
+        sqs_lookup_again (call);
+    else if (heard->message && stint_text_is (heard->message->error, "ended"))
+        sqs_fail (&call->fault, SQS_UNAVAILABLE,
+                  "The message was deleted or received again before it was moved.");
+    else
+        ((sqs_taken_t *) call->owner)->moved = sqs_heard_well (heard, &call->fault);
+}
+
+//  Returns the task for a message that the broker does not copy. Such a dead letter only
+//  claims its source.
+
+static stint_item_t
+s_pack_anew (sqs_message_t *copy, const sqs_call_t *call, bool dead)
+{
+    char now [24];
+    snprintf (now, sizeof now, "%" PRId64, sqs_wall_ms ());
+    copy->notes [SQS_NOTE_SENDER] = stint_bytes_of (call->account->name);
+    copy->notes [SQS_NOTE_CLAIM] = stint_bytes_of (dead ? call->parent->queue.name : "");
+    if (!dead)
+        copy->notes [SQS_NOTE_SENT] = stint_bytes_of (now);
+    return sqs_message_pack (copy, &call->queue);
 }
 
 static void
 s_push (sqs_call_t *call)
 {
-    char unique [40], number [24];
     const sqs_taken_t *taken = call->owner;
-    const stint_bytes_t none = {NULL, 0};
+    const sqs_queue_t *source = &call->parent->queue;
     sqs_message_t copy = taken->message;
     json_incref (copy.attributes);
-    //  The receive that moves a dead letter does not count
-    uint64_t receives =
-        sqs_message_number (&copy, SQS_NOTE_RECEIVES, 0) + taken->receives - 1;
-    snprintf (number, sizeof number, "%" PRIu64,
-              taken->dead ? receives : (uint64_t) sqs_wall_ms ());
-    copy.notes [SQS_NOTE_ID] = taken->dead ? stint_bytes_of (taken->id) : none;
-    copy.notes [SQS_NOTE_SOURCE] =
-        taken->dead ? stint_bytes_of (call->parent->queue.name) : none;
-    copy.notes [SQS_NOTE_RECEIVES] = none;
-    copy.notes [taken->dead ? SQS_NOTE_RECEIVES : SQS_NOTE_SENT] = stint_bytes_of (number);
-    snprintf (unique, sizeof unique, "sqs-moved-%" PRIu64, taken->attempt.id);
-    stint_item_t task = sqs_message_pack (&copy, &call->queue, unique, UNIQUE_MS);
+    stint_item_t task =
+        taken->dead && sqs_message_fits_source (&copy, source)
+            ? sqs_message_pack_copy (&copy, taken->payload, source, &call->queue)
+            : s_pack_anew (&copy, call, taken->dead);
+    stint_client_t *client = sqs_call_begin_push (call);
+    stint_client_value (client, 'a', taken->attempt.id);
+    stint_client_value (client, 'w', taken->attempt.fence);
+    stint_client_value (client, 'x', taken->dead && source->version);
     sqs_call_push (call, &task, 1, s_on_push, 0);
     sqs_message_clear (&copy);
 }

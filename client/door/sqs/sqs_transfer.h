@@ -1,10 +1,8 @@
 //  sqs_transfer: messages that the door has taken, and their move to another queue
 //  SPDX-License-Identifier: MPL-2.0
 //
-//  A move pushes a copy of the message, and then ends the task of the original. If the door
-//  or the broker is killed between the two, the original returns and is moved again. The
-//  copy has a unique key made of the number of the original, so the second push adds
-//  nothing.
+//  A move is one push, with which the broker also cancels the task of the original. So a
+//  crash neither loses the message nor doubles it.
 
 #ifndef CLIENT_SQS_TRANSFER_H
 #define CLIENT_SQS_TRANSFER_H
@@ -21,6 +19,7 @@ typedef struct {
     proxy_attempt_t attempt;  //  The attempt; its group belongs to the call
     uint32_t receives;        //  Number of the attempt
     uint8_t *bytes;           //  Copies of the payload and the metadata
+    stint_bytes_t payload;    //  The payload in these bytes
     sqs_message_t message;    //  The message in these bytes
     char id [SQS_UUID_SIZE];  //  MessageId
     bool dead;                //  It is moved as a dead letter, not by a move task
@@ -43,8 +42,8 @@ void sqs_takings_fill (sqs_takings_t *self, const sqs_call_t *call,
 void sqs_takings_clear (sqs_takings_t *self);
 
 //  Moves a message from the queue of a call to another one; the call waits for that. A dead
-//  letter keeps its id, its time and its count, and its task is dead afterwards. Any other
-//  message becomes a new one, and its task is done.
+//  letter keeps its id, its sender, its time and its count, if its metadata has room for
+//  its source. Any other message becomes a new one.
 void sqs_transfer (sqs_call_t *call, sqs_taken_t *taken, const char *queue, bool dead);
 
 #endif

@@ -165,7 +165,7 @@ Test (sqs_attribute, the_checksum_covers_sorted_names_whole_types_and_bytes)
 
 Test (sqs_message, the_longest_notes_fit_into_the_metadata)
 {
-    static const size_t sizes [SQS_NOTES] = {20, 64, 128, 128, 256, 36, 80, 20};
+    static const size_t sizes [SQS_NOTES_STORED] = {20, 64, 128, 128, 256, 80};
     uint8_t letters [256];
     size_t size = 0;
     json_t *given = s_json ("{'a': {'DataType': 'String', 'StringValue': '\\u007f'}}");
@@ -173,16 +173,16 @@ Test (sqs_message, the_longest_notes_fit_into_the_metadata)
         message = {.body = stint_bytes_of ("body"),
                    .attributes = sqs_attribute_check (given, &size, &s_fault)};
     memset (letters, 'x', sizeof letters);
-    for (size_t at = 0; at < SQS_NOTES; at++)
+    for (size_t at = 0; at < SQS_NOTES_STORED; at++)
         message.notes [at] = (stint_bytes_t){letters, sizes [at]};
-    stint_item_t task = sqs_message_pack (&message, &(sqs_queue_t){.fifo = true}, NULL, 0);
+    stint_item_t task = sqs_message_pack (&message, &(sqs_queue_t){.fifo = true});
     stint_reader_t terms = stint_reader_of (task.terms), order = terms;
     cr_assert (stint_read_find (&order, "order") && stint_read_bytes (&order).size == 64);
     cr_assert (stint_read_find (&terms, "meta"));
     sqs_message_unpack (&again, task.body, stint_read_skip (&terms));
     cr_assert (task.body.size > 4 && stint_text_is (again.body, "body"));
     cr_assert (json_equal (again.attributes, given));
-    for (size_t at = 0; at < SQS_NOTES; at++)
+    for (size_t at = 0; at < SQS_NOTES_STORED; at++)
         cr_assert_eq (again.notes [at].size, sizes [at]);
     sqs_message_clear (&again);
     sqs_message_clear (&message);
