@@ -6,6 +6,7 @@
 #include "tests/sim/sim_depend.h"
 #include "tests/sim/sim_fill.h"
 #include "tests/sim/sim_flood.h"
+#include "tests/sim/sim_gateway.h"
 #include "tests/sim/sim_handover.h"
 #include "tests/sim/sim_idle.h"
 #include "tests/sim/sim_part.h"
@@ -462,6 +463,8 @@ sim_live (sim_t *self, const sim_plan_t *plan)
             sim_cluster_live (self, plan->seed);
         if (idles || fills || floods)
             sim_handover_live (self);
+        if (fills)
+            sim_gateway_live (self);
         while (usual && self->world_events < plan->events
                && (!self->events_max || self->world_events < self->events_max))
             s_step (self);

@@ -449,8 +449,8 @@ s_is_used (const core_t *core, int64_t now, uint32_t slot)
     static const record_settings_t none;
     const group_t *group = row_group (core, slot);
     uint32_t ended = group->ended.count + group->dead.count + group->results.count;
-    return group->subscribers > 0 || group_held (group) > ended || group->version
-           || !record_settings_equal (&group->settings, &none)
+    return group->subscribers > 0 || group_held (group) > ended
+           || !record_settings_equal (&group->settings, &none) || group->version
            || core->uniques.groups [slot] > 0
            || rate_level (&group->bucket, groups_rate (&core->groups, slot), now) > 0;
 }

@@ -1,6 +1,7 @@
 //  test_core_description: descriptions of groups, and requests that name their version
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "broker/core/apply/apply.h"
 #include "client/shared/print/answer.h"
 #include "tests/support/rig_request.h"
 
@@ -154,6 +155,29 @@ Test (core_description, a_removal_can_release_the_unique_keys_of_its_group_only)
     s_restart ();
     cr_assert_eq (s_rig->core->groups.groups.count, 1);
     cr_assert_eq (s_rig->core->uniques.keys.count, 1);
+}
+
+Test (core_description, many_unique_keys_are_released_by_several_requests)
+{
+    char name [16];
+    state_limits_t limits = rig_limits ();
+    limits.tasks = 20000;
+    rig_destroy (&s_rig);
+    s_rig = rig_new (&limits);
+    s_client = rig_open (s_rig);
+    uint64_t version = s_described ("bread", 0, "rye");
+    for (uint32_t count = 0; count < limits.tasks; count++) {
+        snprintf (name, sizeof name, "k%u", count);
+        record_t record = {
+            .kind = RECORD_UNIQUE, .group = 1, .id = 1, .until = INT64_MAX / 4};
+        record.name = stint_bytes_of (name);
+        apply_now (s_rig->core, &record);
+    }
+    cr_assert_str_eq (s_remove ("bread", version, true), "ACCEPTED");
+    cr_assert_eq (s_rig->last.reply.state, EFFECTS_MORE);
+    cr_assert_eq (s_rig->core->groups.groups.count, 1);
+    cr_assert_str_eq (s_remove ("bread", version, true), "ACCEPTED");
+    cr_assert_eq (s_rig->core->groups.groups.count, 0);
 }
 
 Test (core_description, a_group_with_one_is_not_evicted)
