@@ -43,7 +43,7 @@ draw_sqs_message (sqs_message_t *message)
 {
     sqs_message_t again;
     sqs_answer_t answer = {.json = true};
-    stint_item_t task = sqs_message_pack (message, &(sqs_queue_t){.fifo = true}, "key", 1);
+    stint_item_t task = sqs_message_pack (message, &(sqs_queue_t){.fifo = true});
     stint_reader_t terms = stint_reader_of (task.terms);
     must (stint_pack_valid (task.terms, 100) && stint_read_find (&terms, "meta"),
           "bad terms");
@@ -54,7 +54,7 @@ draw_sqs_message (sqs_message_t *message)
     must (message->attributes ? json_equal (again.attributes, message->attributes)
                               : !again.attributes,
           "the attributes have changed");
-    for (size_t at = 0; at < SQS_NOTES; at++)
+    for (size_t at = 0; at < SQS_NOTES_STORED; at++)
         must (s_is_same (again.notes [at], message->notes [at]), "note %zu has changed",
               at);
     sqs_answer_begin (&answer, "Any", true);
@@ -77,8 +77,7 @@ draw_sqs_record (const json_t *record, const char *name)
            *all = json_pack ("[s]", "All");
     must (json_equal (again, record), "the record has changed: %s", text);
     sqs_queue_read (&queue, record);
-    must (!*queue.dead_letters
-              || stint_wire_name_valid (stint_bytes_of (queue.dead_letters)),
+    must (!*queue.dead_letters || sqs_queue_is_name (queue.dead_letters),
           "\"%s\" is no queue", queue.dead_letters);
     sqs_answer_begin (&answer, "Any", true);
     sqs_queue_write (record, name, &(sqs_counts_t){0, 0, 0, 0}, "region", all, &answer,
@@ -112,7 +111,7 @@ static void
 s_create (const json_t *request, const char *name)
 {
     sqs_fault_t fault = {SQS_FINE, ""};
-    json_t *record = sqs_queue_record (1);
+    json_t *record = sqs_queue_record (name, 1);
     if (sqs_queue_set (record, name, json_object_get (request, "Attributes"), &fault)
         && sqs_queue_tag (record, json_object_get (request, "Tags"), &fault))
         draw_sqs_record (record, name);

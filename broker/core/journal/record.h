@@ -103,7 +103,8 @@ typedef union {
 typedef struct {
     record_kind_t kind;
     uint64_t id;       //  Number of a task, of the first task, of a worker or client
-    uint64_t fence;    //  Fence of the (first) attempt; token of a lock; life of a CLOCK
+    uint64_t fence;    //  Fence of the (first) attempt; token of a lock; life of a CLOCK;
+                       //  version of a description
     uint64_t further;  //  Further tasks in a row; RECORD_CLOSED: doubted_id of state.h;
                        //  RECORD_STEP: number of the message that the step has taken
     uint64_t other_count;  //  RECORD_STARTED: number of entries in `others`
@@ -113,7 +114,8 @@ typedef struct {
     uint64_t batch;        //  Number of the batch; 0: none
     uint64_t group;        //  Number of the group
     uint64_t number;     //  Place in the batch, and the payload's checksum from bit 32 on;
-                         //  of a push: the first place, and 1 for checksums
+                         //  of a push: the first place, and 1 for checksums; of a token:
+                         //  the checksum of its request
     uint64_t position;   //  Place among the ended tasks of the batch, or the cursor;
                          //  RECORD_STEP: checksum of the payloads of children
     uint64_t state;      //  A stint_state_t; of a batch: its flags; of a step: its kind
@@ -137,7 +139,8 @@ typedef struct {
     int64_t until;       //  End of a delay; opening of a batch; when `level` was measured
     stint_bytes_t name;  //  Name of a group, batch, worker, schedule, lock; unique key
     int64_t stopped;     //  When a batch was paused; 0: it is not paused
-    stint_bytes_t payload;  //  Payload; value of a lock; reason for a batch's pause
+    stint_bytes_t payload;  //  Payload; value of a lock; reason for a batch's pause;
+                            //  description of a group
     stint_bytes_t result;   //  Result or last failure; reason for a group's pause; labels
                             //  of a batch; line of a schedule
     stint_bytes_t after;    //  Dependencies of a task: see after.h
@@ -187,6 +190,10 @@ record_place (const record_t *self, stint_bytes_t bytes)
 
 //  Writes a record into the journal. Its bytes and items then point into the journal.
 void record_write (record_t *self, journal_t *journal);
+
+//  Makes room in the open block for a record and `more` bytes, so that a crash loses the
+//  record and those that follow it together.
+void record_reserve (const record_t *self, journal_t *journal, size_t more);
 
 //  Reads the next record of a block. Returns 1, 0 at the end, -1 for a malformed record.
 int record_read (record_t *self, stint_reader_t *reader);

@@ -53,8 +53,9 @@ typedef enum {
     RECORD_PERIOD,       //  How many tasks ended in a period: see period.h
     RECORD_MANY_NEEDS,   //  Never written; marks the versions that hold NEEDS_MAX needs
     RECORD_RECAPS_GONE,  //  The recaps up to a time were evicted: see steps/recap.h
-    RECORD_LEASE  //  An attempt began with a timed lease, or that was renewed or copied
-                  //  forward
+    RECORD_DESCRIPTION,  //  The description of a group was written, or removed
+    RECORD_TOKEN,        //  The token of a push is reserved: see token.h
+    RECORD_LEASE         //  A timed lease began, or was renewed or copied forward
 } record_kind_t;
 #define RECORD_NEWEST RECORD_LEASE  //  Last kind that this version can read
 

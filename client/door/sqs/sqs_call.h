@@ -38,6 +38,7 @@ typedef void (sqs_heard_fn) (sqs_call_t *call, const sqs_heard_t *heard);
 typedef struct {
     json_t *record;       //  Record of the queue; owned
     bool foreign;         //  The lock has a value that is no record
+    bool cached;          //  The queue is what the door remembered, and may be outdated
     bool grouped;         //  The group exists
     sqs_counts_t counts;  //  Tasks of the group
     unsigned flags;       //  What the step has asked for
@@ -56,6 +57,7 @@ struct sqs_call {
     sqs_call_t *parent;             //  Call that waits for this one, or null
     void *owner;                    //  Argument for `done`
     sqs_step_fn *done;              //  Runs at the end, before the call is freed; or null
+    sqs_step_fn *first;             //  The step with which the call has begun
     sqs_step_fn *next;              //  Runs when nothing is open, unless there is an error
     sqs_step_fn *last;              //  Runs once after the other steps, also after an error
     size_t open;                    //  Requests, calls and pauses that the call waits for
@@ -93,9 +95,14 @@ void *sqs_call_state (sqs_call_t *self, size_t size, void (*clear) (void *state)
 stint_client_t *sqs_call_request (sqs_call_t *self, stp_command_t command);
 void sqs_call_ask (sqs_call_t *self, sqs_heard_fn *heard, size_t index);
 
-//  Starts a QUERY, or a push to the group of the queue.
+//  Starts a QUERY.
 void sqs_call_query (sqs_call_t *self, const stint_query_t *query, sqs_heard_fn *heard,
                      size_t index);
+
+//  Begins a push to the group of the queue, to which the step can add fields before it
+//  calls sqs_call_push. The push ends with STINT_ERR_STALE if the queue has changed or is
+//  deleted.
+stint_client_t *sqs_call_begin_push (sqs_call_t *self);
 void sqs_call_push (sqs_call_t *self, const stint_item_t *tasks, uint32_t count,
                     sqs_heard_fn *heard, size_t index);
 
