@@ -233,8 +233,8 @@ $(B)/fuzz_pieces: LDLIBS += $(DATA_LIBS)
 $(B)/fuzz_post: $(addprefix $(B)/worker/,post/post_answer.o post/post_secret.o exec/buffer.o)
 $(B)/fuzz_door: $(addprefix $(B)/client/door/zguide/door_,body.o name.o speech.o)
 $(filter $(B)/fuzz_sqs_%,$(FUZZERS)): $(T)/fuzz/draw_sqs.o \
-    $(patsubst %,$(B)/client/door/sqs/sqs_%.o,access answer attribute fault form message queue \
-                                         receipt request signature text)
+    $(patsubst %,$(B)/client/door/sqs/sqs_%.o,access answer attribute fault form message policy \
+                                         queue receipt request signature text)
 $(B)/fuzz_sqs_%: LDLIBS += -ljansson -lnettle
 
 $(B)/libstint.a: $(LIBSTINT)

@@ -6,7 +6,7 @@
 #    ONLY         only the cases whose names contain this     (optional)
 #
 #  Tier: sanitize
-#  Needs: python3-boto3 curl openssl cluster
+#  Needs: python3-boto3 python3-zmq curl openssl cluster
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit

@@ -19,6 +19,7 @@ import traceback
 
 import boto3
 import botocore.config
+import zmq
 
 from sqs_scene import (PATIENCE, PORT, Refused, Scene, Skipped, finish, kill, refused, said, same,
                        until)
@@ -318,11 +319,32 @@ def case_attributes_and_tags_are_common_to_all_doors(scene, door):
     queue.UntagQueue(TagKeys=["t0", "none"])
     other.send("known")
     queue.SetQueueAttributes(Attributes={"DelaySeconds": "900"})
-    until("the other door delays", lambda: other.send("x") and other.counts()[2])
+    other.send("delayed")
+    same(other.counts(), (1, 0, 1))
     scene.restart_broker()
     same(other.ListQueueTags(), {"Tags": {f"t{at}": "x" for at in range(1, 10)}})
     same(other.GetQueueAttributes(AttributeNames=["VisibilityTimeout", "QueueArn", "Policy"]),
          {"Attributes": {"VisibilityTimeout": "7", "QueueArn": queue.arn}})
+
+
+def case_a_policy_keeps_its_statements(scene, door):
+    queue = door.create("q")
+    statements = [{"Sid": f"s{at}", "Effect": "Allow", "Action": "sqs:SendMessage",
+                   "Condition": {"ArnEquals": {"aws:SourceArn": "t" * 250}}} for at in range(20)]
+    policy = json.dumps({"Version": "2012-10-17", "Statement": statements})
+    queue.SetQueueAttributes(Attributes={"Policy": policy})
+    same(queue.attributes()["Policy"], policy)
+    grant = {"Action": "AddPermission", "QueueUrl": "q", "Label": "new", "ActionName.1": "*",
+             "AWSAccountId.1": "1" * 12, "AWSAccountId.2": "2" * 12}
+    door.form(grant)
+    refused(BAD, "already has", door.form, grant)
+    for statement in statements:
+        queue.RemovePermission(Label=statement["Sid"])
+    same(json.loads(queue.attributes()["Policy"]), {"Version": "2012-10-17", "Statement": [{
+        "Sid": "new", "Effect": "Allow", "Action": "SQS:*", "Resource": queue.arn,
+        "Principal": {"AWS": [f"arn:aws:iam::{digit * 12}:root" for digit in "12"]}}]})
+    queue.RemovePermission(Label="new")
+    assert "Policy" not in queue.attributes()
 
 
 def case_queues_are_listed_in_pages(scene, door):
@@ -376,9 +398,35 @@ def case_a_deleted_queue_leaves_nothing(scene, door):
     queue.DeleteQueue()
     same(finish(poll), {})
     refused("NonExistentQueue", "", queue.delete, message)
-    until("the group and its lock are gone",
-          lambda: scene.stint("--json", "group") + scene.stint("--json", "lock", "list") == b"")
+    same(scene.stint("--json", "group"), b"")
     same(door.create("q").attributes()["VisibilityTimeout"], "30")
+
+
+def case_a_deleted_queue_stays_deleted_at_every_door(scene, door):
+    queue, other = door.create("q", MaximumMessageSize=1024), scene.door().queue("q")
+    other.send("the other door knows the queue")
+    queue.DeleteQueue()
+    refused("NonExistentQueue", "", other.send, "late")
+    same((scene.stint("--json", "group"), other.client.ListQueues()), (b"", {}))
+    door.create("q", MaximumMessageSize=1024)
+    other.send("it knows the new one")
+    queue.DeleteQueue()
+    door.create("q")
+    other.send("x" * 2000)
+    same(queue.counts(), (1, 0, 0))
+
+
+def case_a_deletion_never_takes_messages_of_the_next_queue(scene, door):
+    other = scene.door()
+    for _ in range(30):
+        old = door.create("q")
+        old.SendMessageBatch(Entries=entries(*[{"MessageBody": "old"}] * 10))
+        deletion = door.begin("DeleteQueue", QueueUrl="q")
+        until("the queue is gone", lambda: other.ListQueues() == {})
+        new = other.create("q")
+        new.send("new")
+        finish(deletion)
+        same(new.counts(), (1, 0, 0))
 
 
 def case_a_push_revives_a_deleted_queue(scene, door):
@@ -391,13 +439,47 @@ def case_a_push_revives_a_deleted_queue(scene, door):
     same(queue.attributes()["DelaySeconds"], "0")
 
 
+def put_record(scene, name, **attributes):
+    """Writes the record of a queue into a lock, as earlier releases did."""
+    record = {"sqs": 1, "created": 7000, "modified": 8000, "attributes": attributes,
+              "tags": {"team": "blue"}}
+    scene.stint("lock", name, "--", "stint", "lock", "put", name, json.dumps(record))
+
+
+def case_a_queue_of_an_earlier_release_keeps_its_record(scene, door):
+    dead, queue = door.create("dead"), door.queue("q")
+    policy = json.dumps({"deadLetterTargetArn": dead.arn, "maxReceiveCount": 1}).replace(" ", "")
+    with zmq.Context() as context, context.socket(zmq.DEALER) as broker:
+        #  GROUP set q max_attempts=65000, which is more than the command line allows
+        broker.connect(scene.environment["STINT_BROKER"])
+        broker.send(b"STP\1\5\x84\xa1r\1\xa1g\xa1q\xa1o\xa3set"
+                    b"\xa1f\x81\xacmax_attempts\xcd\xfd\xe8")
+        until("the group exists", lambda: b"65000" in scene.stint("--json", "group"))
+    put_record(scene, "q", VisibilityTimeout="0", FifoQueue="false", RedrivePolicy=policy)
+    before = queue.attributes()
+    same((before["CreatedTimestamp"], before["RedrivePolicy"]), ("7", policy))
+    queue.send("poison")
+    until("it is moved", lambda: queue.receive() == [] and dead.counts() == (1, 0, 0))
+    door.create("q")  # moves the record out of the lock
+    put_record(scene, "q", VisibilityTimeout="9")
+    same((queue.attributes(), queue.ListQueueTags()), (before, {"Tags": {"team": "blue"}}))
+    queue.DeleteQueue()
+    same(scene.stint("--json", "lock", "list"), b"")
+
+
+def case_a_lock_cannot_redirect_messages(scene, door):
+    policy = json.dumps({"deadLetterTargetArn": door.create("dead").arn, "maxReceiveCount": 1})
+    door.create("created")
+    scene.stint("push", "pushed", "x")
+    for name in ("created", "pushed"):
+        put_record(scene, name, RedrivePolicy=policy)
+        door.queue(name).TagQueue(Tags={"a": "b"})
+        assert "RedrivePolicy" not in door.queue(name).attributes()
+
+
 def case_the_value_of_another_lock_is_left_alone(scene, door):
     scene.stint("lock", "q", "--", "stint", "lock", "put", "q", "mine")
-    refused(BAD, "another program", door.create, "q")
-    scene.stint("push", "q", "x")
-    refused(BAD, "another program", door.queue("q").TagQueue, Tags={"a": "b"})
-    same(door.queue("q").drain(1), ["x"])
-    until("the group is removed", lambda: not fails(BAD, door.queue("q").DeleteQueue))
+    door.create("q").DeleteQueue()
     same(scene.stint("lock", "get", "q").strip(), b"mine")
 
 
@@ -694,6 +776,7 @@ def case_each_bad_parameter_has_its_error(scene, door):
     queue, fifo = door.create("q", MaximumMessageSize=1024), door.create("f.fifo", FifoQueue=True)
     one, missing = {"MessageBody": "x"}, "MissingParameter"
     setting, name = "InvalidAttributeValue", "InvalidAttributeName"
+    grant = {"Label": "l", "AWSAccountIds": ["1" * 12], "Actions": ["*"]}
 
     def attribute(key, value):
         return dict(one, MessageAttributes={key: value})
@@ -708,7 +791,12 @@ def case_each_bad_parameter_has_its_error(scene, door):
         (door.SendMessage, dict(one, QueueUrl="http://x/a b"), "NonExistentQueue", "a b"),
         (door.queue("none").SendMessage, one, "NonExistentQueue", "none"),
         (door.queue("none").ReceiveMessage, {}, "NonExistentQueue", "none"),
-        (queue.AddPermission, {}, "UnsupportedOperation", "keys"),
+        (queue.AddPermission, dict(grant, Actions=[]), missing, "Actions"),
+        (queue.AddPermission, dict(grant, Actions=["DeleteQueue"]), BAD, "DeleteQueue"),
+        (queue.AddPermission, dict(grant, Actions=["*"] * 8), "OverLimit", "7 actions"),
+        (queue.AddPermission, dict(grant, AWSAccountIds=["1"]), BAD, "12 digits"),
+        (queue.AddPermission, dict(grant, Label="a b"), BAD, "Label"),
+        (queue.RemovePermission, {"Label": "none"}, BAD, "no statement"),
         (queue.SendMessage, {}, missing, "MessageBody"),
         (queue.SendMessage, {"MessageBody": 7}, BAD, "must be a text"),
         (queue.SendMessage, {"MessageBody": "ab\0"}, "InvalidMessageContents", "byte 3"),
@@ -749,7 +837,7 @@ def case_each_bad_parameter_has_its_error(scene, door):
         (door.ListQueues, {"MaxResults": 0}, BAD, "1 to 1000"),
         (queue.GetQueueAttributes, {"AttributeNames": ["Colour"]}, name, "Colour"),
         (queue.SetQueueAttributes, {"Attributes": {"QueueArn": "x"}}, name, "QueueArn"),
-        (queue.SetQueueAttributes, {"Attributes": {"FifoQueue": "true"}}, name, "Only FIFO"),
+        (queue.SetQueueAttributes, {"Attributes": {"FifoQueue": "false"}}, name, "Only FIFO"),
         (queue.SetQueueAttributes, {"Attributes": {"DelaySeconds": "-1"}}, setting, "0 to 900"),
         (queue.SetQueueAttributes, {"Attributes": {"Policy": "{"}}, setting, "JSON"),
         (queue.SetQueueAttributes, policy(queue.arn + "x", 1), BAD, "does not exist"),
@@ -757,7 +845,9 @@ def case_each_bad_parameter_has_its_error(scene, door):
         (queue.SetQueueAttributes, policy(queue.arn + "x", 1001), BAD, "1 to 1000"),
         (queue.TagQueue, {"Tags": {"k" * 129: ""}}, BAD, "128"),
         (queue.TagQueue, {"Tags": {f"k{at}": "" for at in range(51)}}, BAD, "50 tags"),
-        (queue.TagQueue, {"Tags": {f"k{at}": "v" * 256 for at in range(20)}}, "OverLimit", "4096"),
+        (queue.TagQueue, {"Tags": {"k": "v" * 257}}, BAD, "256"),
+        (queue.SetQueueAttributes, {"Attributes": {"Policy": json.dumps({"Id": "x" * 65536})}},
+         "OverLimit", "65536"),
     ):
         refused(code, words, function, **parameters)
     same((queue.counts(), fifo.counts(), queue.ListQueueTags()), ((0, 0, 0), (0, 0, 0), {}))

@@ -5,6 +5,7 @@
 
 #include <stdlib.h>
 
+#include "client/door/sqs/sqs_policy.h"
 #include "common/proto/stint_meta.h"
 #include "tests/fuzz/fuzz.h"
 
@@ -120,6 +121,19 @@ s_create (const json_t *request, const char *name)
     json_decref (record);
 }
 
+static void
+s_permit (const json_t *request)
+{
+    sqs_fault_t fault = {SQS_FINE, ""};
+    json_t *record = sqs_queue_record ("q", 1);
+    if (sqs_queue_set (record, "q", json_object_get (request, "Attributes"), &fault)
+        && sqs_policy_add (record, "arn", request, &fault)) {
+        draw_sqs_record (record, "q");
+        must (sqs_policy_remove (record, request, &fault), "%s", fault.text);
+    }
+    json_decref (record);
+}
+
 void
 draw_sqs_request (json_t *request, const sqs_fault_t *fault)
 {
@@ -133,6 +147,7 @@ draw_sqs_request (json_t *request, const sqs_fault_t *fault)
         s_send (json_array_get (entries, at), false);
     s_send (request, false);
     s_send (request, true);
+    s_permit (request);
     s_create (request, "q");
     s_create (request, "q.fifo");
     json_decref (request);

@@ -2,7 +2,7 @@
 //  SPDX-License-Identifier: MPL-2.0
 //
 //  An input is a task: lines NAME=TEXT with its metadata, a line without an equals sign,
-//  and its payload. The whole input is also the value of the lock of a queue.
+//  and its payload. The whole input is also the record of a queue.
 
 #include <stdlib.h>
 

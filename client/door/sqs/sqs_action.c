@@ -12,14 +12,6 @@ typedef struct {
     bool has_result;     //  Its answer has values
 } action_t;
 
-static void
-s_refuse_permissions (sqs_call_t *call)
-{
-    sqs_fail (
-        &call->fault, SQS_UNSUPPORTED,
-        "Queues of stint have no permissions. Give rights to keys: see stint-sqs(7).");
-}
-
 //  A change of the visibility needs no broker, so it works while the broker restarts.
 
 static const action_t s_actions [] = {
@@ -39,13 +31,13 @@ static const action_t s_actions [] = {
     {"TagQueue", sqs_change_tag, SQS_LOOKUP_FRESH, false},
     {"UntagQueue", sqs_change_untag, SQS_LOOKUP_FRESH, false},
     {"PurgeQueue", sqs_remove_messages, SQS_LOOKUP_FRESH, false},
-    {"DeleteQueue", sqs_remove_queue, SQS_LOOKUP_FRESH, false},
+    {"DeleteQueue", sqs_remove_queue, SQS_LOOKUP_FRESH | SQS_LOOKUP_MAYBE, false},
     {"ListDeadLetterSourceQueues", sqs_list_sources, SQS_LOOKUP_FRESH, true},
     {"StartMessageMoveTask", sqs_move_start, NO_QUEUE, true},
     {"ListMessageMoveTasks", sqs_move_list, NO_QUEUE, true},
     {"CancelMessageMoveTask", sqs_move_cancel, NO_QUEUE, true},
-    {"AddPermission", s_refuse_permissions, NO_QUEUE, false},
-    {"RemovePermission", s_refuse_permissions, NO_QUEUE, false},
+    {"AddPermission", sqs_change_permit, SQS_LOOKUP_FRESH, false},
+    {"RemovePermission", sqs_change_unpermit, SQS_LOOKUP_FRESH, false},
 };
 
 static const action_t *

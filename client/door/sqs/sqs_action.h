@@ -20,11 +20,12 @@ sqs_step_fn sqs_receive;
 sqs_step_fn sqs_settle_delete, sqs_settle_delete_batch, sqs_settle_hide,
     sqs_settle_hide_batch;
 
-//  sqs_change.c
-sqs_step_fn sqs_change_create, sqs_change_set, sqs_change_tag, sqs_change_untag;
+//  sqs_change.c. sqs_change_purged is the last step of PurgeQueue for a FIFO queue.
+sqs_step_fn sqs_change_create, sqs_change_set, sqs_change_tag, sqs_change_untag,
+    sqs_change_permit, sqs_change_unpermit, sqs_change_purged;
 
-//  sqs_remove.c
-sqs_step_fn sqs_remove_messages, sqs_remove_queue;
+//  sqs_remove.c. sqs_remove_rest finishes the deletion of a queue, if one has begun.
+sqs_step_fn sqs_remove_messages, sqs_remove_queue, sqs_remove_rest;
 
 //  sqs_list.c
 sqs_step_fn sqs_list_url, sqs_list_attributes, sqs_list_tags, sqs_list_queues,

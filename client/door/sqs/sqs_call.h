@@ -37,15 +37,14 @@ typedef void (sqs_heard_fn) (sqs_call_t *call, const sqs_heard_t *heard);
 
 typedef struct {
     json_t *record;       //  Record of the queue; owned
-    bool foreign;         //  The lock has a value that is no record
     bool cached;          //  The queue is what the door remembered, and may be outdated
     bool grouped;         //  The group exists
+    bool deleting;        //  DeleteQueue has begun, but not ended
+    uint64_t attempts;    //  The setting max_attempts of the group
     sqs_counts_t counts;  //  Tasks of the group
     unsigned flags;       //  What the step has asked for
     unsigned open;        //  Unanswered queries
     sqs_known_t asked;    //  Time and `changes` of the queries
-    uint64_t owner;       //  Number with which the call asks for the lock; 0: it has not
-    uint64_t token;       //  Token of the lock
 } sqs_found_t;
 
 struct sqs_call {

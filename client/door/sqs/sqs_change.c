@@ -1,17 +1,14 @@
-//  sqs_change: CreateQueue, SetQueueAttributes, TagQueue and UntagQueue
+//  sqs_change: the calls that create a queue, or change its attributes and tags
 //  SPDX-License-Identifier: MPL-2.0
 //
-//  A change is worked out twice. The first time needs no lock: it finds errors, and calls
-//  that change nothing, which succeed for a key without the right to manage the group. The
-//  second time the call holds the lock, so that changes through several doors add up.
+//  A change edits a copy of the record, and stores it unless another door has stored one
+//  meanwhile; in that case it begins again. A call that changes nothing succeeds for a key
+//  without the right to manage the group.
 
 #include <strings.h>
 
 #include "client/door/sqs/sqs_action.h"
-
-//  A message returns until it is deleted or its retention is over, so the group of a queue
-//  allows as many attempts as the broker does.
-#define ATTEMPTS 65000
+#include "client/door/sqs/sqs_policy.h"
 
 //  Makes the changes of a call in a copy of the record. Returns false with an error.
 typedef bool (edit_fn) (sqs_call_t *call, json_t *record);
@@ -19,6 +16,7 @@ typedef bool (edit_fn) (sqs_call_t *call, json_t *record);
 typedef struct {
     edit_fn *edit;      //  The changes
     bool creates;       //  The call is CreateQueue
+    bool optional;      //  The call also succeeds if the key may not store the record
     json_t *record;     //  The changed record
     sqs_queue_t queue;  //  The queue with this record
 } change_t;
@@ -29,67 +27,70 @@ s_clear (void *state)
     json_decref (((change_t *) state)->record);
 }
 
-//  Works out the new record. Returns true if it has to be written.
+//  Works out the new record. Returns true if it has to be stored: if it differs, or if the
+//  old one is still in a lock.
 
 static bool
 s_edit (sqs_call_t *call)
 {
     change_t *self = call->state;
+    const json_t *old = call->found.record;
     int64_t wall = sqs_wall_ms ();
+    self->optional = false;
     json_decref (self->record);
-    self->record = call->queue.exists ? json_deep_copy (call->found.record)
+    self->record = call->queue.exists ? json_deep_copy (old)
                                       : sqs_queue_record (call->queue.name, wall);
     if (!self->edit (call, self->record))
         return false;
-    if (sqs_queue_differs (self->record, call->found.record, call->queue.name))
-        json_object_set_new (self->record, "modified", json_integer (wall));
-    else if (call->queue.exists
-             && json_equal (json_object_get (self->record, "tags"),
-                            json_object_get (call->found.record, "tags")))
-        return false;
     self->queue = call->queue;
     sqs_queue_read (&self->queue, self->record);
-    return sqs_lookup_fits (call, self->record);
+    if (sqs_queue_differs (self->record, old, call->queue.name))
+        json_object_set_new (self->record, "modified", json_integer (wall));
+    else if (call->queue.exists && self->queue.purged == call->queue.purged
+             && json_equal (json_object_get (self->record, "tags"),
+                            json_object_get (old, "tags"))) {
+        self->optional = true;
+        return call->queue.version == 0
+               && json_integer_value (json_object_get (old, "modified")) > 0;
+    }
+    return true;
+}
+
+static sqs_step_fn s_try;
+
+static void
+s_read (sqs_call_t *call)
+{
+    const change_t *self = call->state;
+    sqs_lookup (call, SQS_LOOKUP_FRESH | (self->creates ? SQS_LOOKUP_MAYBE : 0));
+    call->next = s_try;
+}
+
+static void
+s_on_store (sqs_call_t *call, const sqs_heard_t *heard)
+{
+    const change_t *self = call->state;
+    if (heard->status == STINT_ERR_STALE)
+        call->next = s_read;
+    else if (heard->status == STINT_ERR_INVALID)  //  A cluster is being upgraded
+        sqs_fail (&call->fault, SQS_UNAVAILABLE, "stint: %s", heard->error);
+    else if (heard->status != STINT_ERR_DENIED || !self->optional)
+        sqs_heard_well (heard, &call->fault);
 }
 
 static void
 s_store (sqs_call_t *call)
 {
-    sqs_lookup_store (call, ((change_t *) call->state)->record);
-}
-
-//  Creates the group, or lets the broker check that the key may manage it.
-
-static void
-s_set_group (sqs_call_t *call)
-{
     const change_t *self = call->state;
-    if (!s_edit (call))
-        return;
     bool lasts =
         !call->queue.exists || self->queue.receives_max != call->queue.receives_max;
-    stint_client_t *client = sqs_call_request (call, STP_GROUP);
-    stint_client_text (client, 'o', "set");
-    stint_client_name (client, 'g', call->queue.group);
-    stint_client_entries (client, &(stint_entry_t){lasts, "max_attempts", NULL, ATTEMPTS},
-                          1);
-    sqs_call_ask (call, NULL, 0);
-    call->next = s_store;
+    sqs_lookup_store (call, self->record, lasts ? SQS_ATTEMPTS : -1, s_on_store);
 }
 
 static void
-s_read_again (sqs_call_t *call)
+s_on_deletion (sqs_call_t *branch)
 {
-    const change_t *self = call->state;
-    sqs_lookup (call, SQS_LOOKUP_FRESH | (self->creates ? SQS_LOOKUP_MAYBE : 0));
-    call->next = s_set_group;
-}
-
-static void
-s_lock (sqs_call_t *call)
-{
-    sqs_lookup_lock (call);
-    call->next = s_read_again;
+    branch->parent->fault = branch->fault;
 }
 
 static void
@@ -109,6 +110,13 @@ static void
 s_try (sqs_call_t *call)
 {
     const change_t *self = call->state;
+    if (call->found.deleting) {
+        sqs_call_t *branch = sqs_call_branch (call, call->queue.name, s_on_deletion, NULL);
+        sqs_lookup (branch, SQS_LOOKUP_FRESH | SQS_LOOKUP_MAYBE);
+        sqs_call_run (branch, sqs_remove_rest);
+        call->next = s_read;
+        return;
+    }
     if (!s_edit (call))
         return;
     const char *target = self->queue.dead_letters;
@@ -118,7 +126,7 @@ s_try (sqs_call_t *call)
         sqs_lookup (branch, SQS_LOOKUP_FRESH);
         sqs_call_run (branch, NULL);
     }
-    call->next = s_lock;
+    call->next = s_store;
 }
 
 static change_t *
@@ -192,7 +200,7 @@ sqs_change_create (sqs_call_t *call)
     snprintf (call->queue.name, sizeof call->queue.name, "%s", name);
     sqs_call_add_queue_url (call, "QueueUrl", name);
     s_begin (call, s_create)->creates = true;
-    sqs_lookup (call, SQS_LOOKUP_FRESH | SQS_LOOKUP_MAYBE);
+    s_read (call);
 }
 
 static bool
@@ -244,4 +252,49 @@ void
 sqs_change_untag (sqs_call_t *call)
 {
     s_begin (call, s_untag);
+}
+
+static bool
+s_permit (sqs_call_t *call, json_t *record)
+{
+    char arn [SQS_ARN_SIZE];
+    return sqs_policy_add (record, sqs_queue_arn (call->region, call->queue.name, arn),
+                           call->request, &call->fault);
+}
+
+void
+sqs_change_permit (sqs_call_t *call)
+{
+    s_begin (call, s_permit);
+}
+
+static bool
+s_unpermit (sqs_call_t *call, json_t *record)
+{
+    return sqs_policy_remove (record, call->request, &call->fault);
+}
+
+void
+sqs_change_unpermit (sqs_call_t *call)
+{
+    s_begin (call, s_unpermit);
+}
+
+//  The time of the last purge is part of each deduplication id: see sqs_send.c. A key that
+//  may not manage the group purges without this change.
+
+static bool
+s_purge (sqs_call_t *call, json_t *record)
+{
+    int64_t wall = sqs_wall_ms ();
+    ((change_t *) call->state)->optional = true;
+    json_object_set_new (record, "purged",
+                         json_integer (wall + (wall == (int64_t) call->queue.purged)));
+    return true;
+}
+
+void
+sqs_change_purged (sqs_call_t *call)
+{
+    s_begin (call, s_purge);
 }

@@ -30,6 +30,8 @@ static const collection_t s_collections [] = {
     {"MessageAttributeName", "MessageAttributeNames", NULL},
     {"MessageSystemAttributeName", "MessageSystemAttributeNames", NULL},
     {"TagKey", "TagKeys", NULL},
+    {"AWSAccountId", "AWSAccountIds", NULL},
+    {"ActionName", "Actions", NULL},
     {"Attribute", "Attributes", "Name"},
     {"Tags", "Tags", "Key"},
     {"Tag", "Tags", "Key"},

@@ -5,6 +5,7 @@
 
 #include <stdlib.h>
 
+#include "client/door/sqs/sqs_legacy.h"
 #include "client/shared/print/answer.h"
 #include "common/containers/stint_index.h"
 #include "common/os/stint_clock.h"
@@ -16,22 +17,29 @@ s_known (const sqs_call_t *call)
     return &call->account->known [stint_index_text (name.data, name.size, 0) % SQS_KNOWN];
 }
 
-//  Describes the queue, once both queries are answered.
+void
+sqs_lookup_fail (sqs_call_t *call)
+{
+    sqs_fail (&call->fault, SQS_NO_QUEUE,
+              "The specified queue does not exist: \"%s\". CreateQueue creates it.",
+              call->queue.name);
+}
+
+//  Describes the queue, once all queries are answered.
 
 static void
 s_conclude (sqs_call_t *call)
 {
     sqs_found_t *found = &call->found;
-    if (--found->open > 0 || call->fault.error)
-        return;
     const json_t *deleted = json_object_get (found->record, "deleted");
-    call->queue.exists =
-        found->grouped
-        && (!deleted || (uint64_t) json_integer_value (deleted) != found->counts.pushed);
     const char *own = json_string_value (json_object_get (found->record, "name"));
+    found->deleting = json_object_get (found->record, "deleting");
+    call->queue.exists =
+        found->grouped && !found->deleting
+        && (!deleted || (uint64_t) json_integer_value (deleted) != found->counts.pushed);
     if (own && found->flags & SQS_LOOKUP_GROUP)
         snprintf (call->queue.name, sizeof call->queue.name, "%s", own);
-    else if (own && !deleted && strcmp (own, call->queue.name) != 0) {
+    else if (own && strcmp (own, call->queue.name) != 0) {
         sqs_fail (
             &call->fault, SQS_NO_QUEUE,
             "The specified queue does not exist: its group belongs to the queue \"%s\".",
@@ -46,9 +54,36 @@ s_conclude (sqs_call_t *call)
     found->asked.queue = call->queue;
     *s_known (call) = found->asked;
     if (!call->queue.exists && !(found->flags & SQS_LOOKUP_MAYBE))
-        sqs_fail (&call->fault, SQS_NO_QUEUE,
-                  "The specified queue does not exist: \"%s\". CreateQueue creates it.",
-                  call->queue.name);
+        sqs_lookup_fail (call);
+}
+
+static bool
+s_heard_well (sqs_call_t *call, const sqs_heard_t *heard)
+{
+    return heard->status == STINT_ERR_NOT_FOUND || sqs_heard_well (heard, &call->fault);
+}
+
+static void
+s_on_lock (sqs_call_t *call, const sqs_heard_t *heard)
+{
+    if (!s_heard_well (call, heard))
+        return;
+    call->found.record = sqs_legacy_record (call, heard);
+    s_conclude (call);
+}
+
+//  Notes the answer to one of the two queries about the group.
+
+static void
+s_count_answer (sqs_call_t *call, const sqs_heard_t *heard)
+{
+    s_heard_well (call, heard);
+    if (--call->found.open > 0 || call->fault.error)
+        return;
+    if (call->found.grouped && call->queue.version == 0)
+        sqs_legacy_ask (call, s_on_lock);
+    else
+        s_conclude (call);
 }
 
 static void
@@ -56,30 +91,24 @@ s_on_group (sqs_call_t *call, const sqs_heard_t *heard)
 {
     stint_bytes_t group =
         answer_find (heard->fields, FIELD_GROUPS, FIELD_GROUP, call->queue.group);
-    if (heard->status != STINT_ERR_NOT_FOUND)
-        sqs_heard_well (heard, &call->fault);
-    call->found.grouped = group.size > 0;
+    call->found.attempts = answer_number (group, FIELD_MAX_ATTEMPTS);
     call->found.counts = (sqs_counts_t){.visible = answer_number (group, FIELD_READY)
                                                    + answer_number (group, FIELD_BLOCKED),
                                         .hidden = answer_number (group, FIELD_RUNNING),
                                         .delayed = answer_number (group, FIELD_DELAYED),
                                         .pushed = answer_number (group, FIELD_PUSHED)};
-    s_conclude (call);
+    s_count_answer (call, heard);
 }
 
 static void
-s_on_record (sqs_call_t *call, const sqs_heard_t *heard)
+s_on_description (sqs_call_t *call, const sqs_heard_t *heard)
 {
-    stint_bytes_t packed =
-        answer_value (answer_first (heard->fields, FIELD_LOCKS), FIELD_VALUE);
-    stint_reader_t reader = stint_reader_of (packed);
-    stint_bytes_t value = packed.size > 0 ? stint_read_bytes (&reader) : packed;
-    if (heard->status != STINT_ERR_NOT_FOUND)
-        sqs_heard_well (heard, &call->fault);
     json_decref (call->found.record);
-    call->found.record = value.size > 0 ? sqs_queue_parse (call->queue.name, value) : NULL;
-    call->found.foreign = value.size > 0 && !call->found.record;
-    s_conclude (call);
+    call->found.record =
+        sqs_queue_parse (call->queue.name, answer_bytes (heard->fields, FIELD_DESCRIPTION));
+    call->found.grouped = heard->status == STINT_OK;
+    call->queue.version = answer_number (heard->fields, FIELD_VERSION);
+    s_count_answer (call, heard);
 }
 
 void
@@ -96,6 +125,7 @@ sqs_lookup (sqs_call_t *call, unsigned flags)
                   name);
         return;
     }
+    call->found.flags = flags;
     call->found.cached =
         !(flags & SQS_LOOKUP_FRESH) && known->queue.exists
         && known->changes == service->changes && strcmp (known->queue.name, name) == 0
@@ -104,12 +134,12 @@ sqs_lookup (sqs_call_t *call, unsigned flags)
         call->queue = known->queue;
         return;
     }
-    call->found.flags = flags;
     call->found.open = 2;
     call->found.asked = (sqs_known_t){.asked_at = now, .changes = service->changes};
     sqs_call_query (call, &(stint_query_t){.what = "groups", .group = group}, s_on_group,
                     0);
-    sqs_call_query (call, &(stint_query_t){.what = "locks", .name = group}, s_on_record, 0);
+    sqs_call_query (call, &(stint_query_t){.what = "description", .group = group},
+                    s_on_description, 0);
 }
 
 static void
@@ -120,7 +150,7 @@ s_restart (sqs_call_t *call)
     free (call->state);
     call->state = NULL;
     call->clear = NULL;
-    sqs_lookup (call, SQS_LOOKUP_FRESH);
+    sqs_lookup (call, call->found.flags | SQS_LOOKUP_FRESH);
     call->next = call->first;
 }
 
@@ -131,82 +161,32 @@ sqs_lookup_again (sqs_call_t *call)
     call->next = s_restart;
 }
 
-//  ---------------------------------------------------------------------------------
-//  The lock
-
-static stint_client_t *
-s_request (sqs_call_t *call, const char *operation)
-{
-    stint_client_t *client = sqs_call_request (call, STP_LOCK);
-    stint_client_text (client, 'o', operation);
-    stint_client_name (client, 'n', call->queue.group);
-    stint_client_value (client, 'w', call->found.owner);
-    stint_client_value (client, 'i', call->found.token);
-    return client;
-}
-
-//  The call does not wait for the release, because the lock also ends with the connection.
-
-static void
-s_release (sqs_call_t *call)
-{
-    call->service->changes++;
-    stint_calls_ask (s_request (call, "release"), stint_clock_ms () + STINT_TIMEOUT_MS,
-                     NULL, NULL);
-    sqs_call_proxy (call);
-}
-
-static void
-s_on_lock (sqs_call_t *call, const sqs_heard_t *heard)
-{
-    if (heard->status == STINT_ERR_PENDING)
-        sqs_fail (
-            &call->fault, SQS_UNAVAILABLE,
-            "Another program holds the lock \"%s\", which keeps the attributes of the "
-            "queue; stint lock list shows it.",
-            call->queue.name);
-    else if (sqs_heard_well (heard, &call->fault))
-        call->found.token = heard->message->id;
-}
-
 void
-sqs_lookup_lock (sqs_call_t *call)
+sqs_lookup_store (sqs_call_t *call, const json_t *record, int attempts, sqs_heard_fn *heard)
 {
-    call->found.owner = stint_dealer_random ();
-    stint_client_entries (s_request (call, "take"), &(stint_entry_t){true, "by", "sqs", 0},
-                          1);
-    sqs_call_ask (call, s_on_lock, 0);
-    call->last = s_release;
-}
-
-bool
-sqs_lookup_fits (sqs_call_t *call, const json_t *record)
-{
+    char target [SQS_GROUP_SIZE];
+    sqs_queue_t queue = call->queue;
     size_t size = json_dumpb (record, NULL, 0, JSON_COMPACT);
-    if (call->found.foreign)
-        return sqs_fail (
-            &call->fault, SQS_BAD_VALUE,
-            "The lock \"%s\" has a value of another program, so it cannot keep "
-            "the attributes of the queue. Give the queue another name.",
-            call->queue.name);
-    return size <= STINT_LOCK_VALUE_MAX
-           || sqs_fail (&call->fault, SQS_OVER_LIMIT,
-                        "The attributes and tags of a queue have at most %d bytes as JSON, "
-                        "and these would have %zu.",
-                        STINT_LOCK_VALUE_MAX, size);
-}
-
-void
-sqs_lookup_store (sqs_call_t *call, const json_t *record)
-{
-    char text [STINT_LOCK_VALUE_MAX];
-    if (!sqs_lookup_fits (call, record))
+    if (size > STINT_DESCRIPTION_MAX) {
+        sqs_fail (&call->fault, SQS_OVER_LIMIT,
+                  "The attributes and tags of a queue have at most %d bytes as JSON, "
+                  "and these would have %zu.",
+                  STINT_DESCRIPTION_MAX, size);
         return;
-    size_t size = record ? json_dumpb (record, text, sizeof text, JSON_COMPACT) : 0;
-    stint_writer_t *out = stint_client_field (s_request (call, "put"), 'f');
-    size_t map = stint_write_map_open (out);
-    stint_write_text (out, "value");
-    stint_write_bytes (out, (stint_bytes_t){(const uint8_t *) text, size});
-    stint_write_map_close (out, map);
-    sqs_call_ask (call, NULL, 0);
+    }
+    char *text = json_dumps (record, JSON_COMPACT);
+    stint_client_t *client = sqs_call_request (call, STP_GROUP);
+    stint_client_text (client, 'o', "describe");
+    stint_client_name (client, 'g', queue.group);
+    stint_client_value (client, 'v', queue.version);
+    stint_client_text (client, 'm', text);
+    sqs_queue_read (&queue, record);
+    if (*queue.dead_letters)  //  The broker checks that the key may use that group too
+        stint_client_name (client, 'n', sqs_queue_group (queue.dead_letters, target));
+    stint_client_entries (
+        client, &(stint_entry_t){attempts >= 0, "max_attempts", NULL, (uint64_t) attempts},
+        1);
+    sqs_call_ask (call, heard, 0);
+    free (text);
+    call->service->changes++;
 }

@@ -1,8 +1,11 @@
 //  sqs_lookup: reads the queue of a call from the broker, and writes its record
 //  SPDX-License-Identifier: MPL-2.0
 //
-//  The door remembers a queue for a second, so calls for messages need no query. A change
-//  through this door makes it forget all queues. All functions start requests of the call.
+//  The door remembers a queue for a second, so calls for messages need no query. Another
+//  door may change the queue meanwhile. Requests therefore name the version of the record,
+//  and a call that the broker answers with STINT_ERR_STALE reads its queue again.
+//
+//  All functions start requests of the call.
 
 #ifndef CLIENT_SQS_LOOKUP_H
 #define CLIENT_SQS_LOOKUP_H
@@ -26,13 +29,13 @@ void sqs_lookup (sqs_call_t *call, unsigned flags);
 //  not have had an effect or written to its answer.
 void sqs_lookup_again (sqs_call_t *call);
 
-//  Takes the lock of the queue, which is released at the end of the call.
-void sqs_lookup_lock (sqs_call_t *call);
+//  Sets the error of a call whose queue does not exist.
+void sqs_lookup_fail (sqs_call_t *call);
 
-//  Writes a record, or deletes it if `record` is null. The call must hold the lock.
-void sqs_lookup_store (sqs_call_t *call, const json_t *record);
-
-//  Returns false, with an error of the call, if a record cannot be written.
-bool sqs_lookup_fits (sqs_call_t *call, const json_t *record);
+//  Replaces the record of a queue if it still has the version call->queue.version, and sets
+//  max_attempts of its group unless `attempts` is negative. Creates a missing group.
+//  `heard` gets the answer, whose id is the new version.
+void sqs_lookup_store (sqs_call_t *call, const json_t *record, int attempts,
+                       sqs_heard_fn *heard);
 
 #endif

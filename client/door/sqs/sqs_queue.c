@@ -17,6 +17,7 @@
 #define TAG_VALUE_MAX 256  //  Most characters of its value
 #define SUM_DIGITS 16      //  Digits of the checksum in the name of a group
 #define TARGET "deadLetterTargetArn"
+#define KEY_REUSE "KmsDataKeyReusePeriodSeconds"
 #define RECEIVES "maxReceiveCount"
 
 typedef enum {
@@ -53,7 +54,7 @@ static const setting_t s_settings [] = {
     {"Policy", POLICY, false, NULL, NULL, 0, 0},
     {"SqsManagedSseEnabled", CHOICE, false, "false", "true", 0, 0},
     {"KmsMasterKeyId", TEXT, false, NULL, NULL, 0, 0},
-    {"KmsDataKeyReusePeriodSeconds", NUMBER, false, NULL, NULL, 60, 86400},
+    {KEY_REUSE, NUMBER, false, "300", NULL, 60, 86400},
 };
 
 #define SETTINGS (sizeof s_settings / sizeof s_settings [0])
@@ -155,11 +156,9 @@ s_check_redrive (const json_t *policy, const char *queue, sqs_fault_t *fault)
                   "RedrivePolicy must be a JSON object with " TARGET
                   ", the ARN of a queue, and " RECEIVES ", from 1 to %d.",
                   RECEIVES_MAX);
-    else if (strcmp (target, queue) == 0
-             || sqs_queue_is_fifo (target) != sqs_queue_is_fifo (queue))
-        sqs_fail (
-            fault, SQS_BAD_VALUE,
-            "RedrivePolicy must name another queue of the same kind, FIFO or standard.");
+    else if (sqs_queue_is_fifo (target) != sqs_queue_is_fifo (queue))
+        sqs_fail (fault, SQS_BAD_VALUE,
+                  "RedrivePolicy must name a queue of the same kind, FIFO or standard.");
     if (fault->error)
         return NULL;
     json_t *kept = json_pack ("{sOsI}", TARGET, json_object_get (policy, TARGET), RECEIVES,
@@ -222,10 +221,12 @@ s_set_one (json_t *attributes, const char *queue, const char *name, const json_t
            sqs_fault_t *fault)
 {
     const setting_t *setting = s_find (name);
-    bool fifo = sqs_queue_is_fifo (queue);
     if (!setting)
         return sqs_fail (fault, SQS_BAD_ATTRIBUTE,
                          "A queue has no attribute \"%.80s\" that can be set.", name);
+    if (setting->fifo && !sqs_queue_is_fifo (queue))
+        return sqs_fail (fault, SQS_BAD_ATTRIBUTE,
+                         "Only FIFO queues have the attribute %s.", name);
     if (setting->kind > CHOICE && json_is_string (given)
         && json_string_length (given) == 0) {
         json_object_del (attributes, name);
@@ -235,13 +236,10 @@ s_set_one (json_t *attributes, const char *queue, const char *name, const json_t
     if (!value)
         return false;
     json_object_set_new (attributes, name, value);
-    if (strcmp (name, "FifoQueue") == 0 && strcmp (json_string_value (value), "false") == 0)
-        return !fifo
-               || sqs_fail (fault, SQS_BAD_SETTING,
-                            "FifoQueue is true for each queue whose name ends in .fifo.");
-    return fifo || !setting->fifo
-           || sqs_fail (fault, SQS_BAD_ATTRIBUTE, "Only FIFO queues have the attribute %s.",
-                        name);
+    return strcmp (name, "FifoQueue") != 0
+           || strcmp (json_string_value (value), "true") == 0
+           || sqs_fail (fault, SQS_BAD_SETTING,
+                        "FifoQueue is true for each queue whose name ends in .fifo.");
 }
 
 bool
@@ -316,7 +314,8 @@ sqs_queue_record (const char *name, int64_t created)
 json_t *
 sqs_queue_parse (const char *name, stint_bytes_t value)
 {
-    static const char *const numbers [] = {"created", "modified", "purged", "deleted"};
+    static const char *const numbers [] = {"created", "modified", "purged", "deleting",
+                                           "deleted"};
     char group [SQS_GROUP_SIZE], other [SQS_GROUP_SIZE];
     sqs_fault_t fault = {SQS_FINE, ""};
     json_t *found = sqs_request_parse (value, &fault);
@@ -330,6 +329,9 @@ sqs_queue_parse (const char *name, stint_bytes_t value)
         if (number >= 0)
             json_object_set_new (record, numbers [at], json_integer (number));
     }
+    //  Earlier releases stored FifoQueue=false
+    if (!sqs_queue_is_fifo (name))
+        json_object_del (json_object_get (found, "attributes"), "FifoQueue");
     bool valid =
         json_integer_value (json_object_get (found, "sqs")) == 1
         && sqs_queue_set (record, name, json_object_get (found, "attributes"), &fault)
@@ -362,7 +364,8 @@ sqs_queue_read (sqs_queue_t *self, const json_t *record)
     self->wait_s = strtoll (s_value (record, "ReceiveMessageWaitTimeSeconds"), NULL, 10);
     self->hidden_s = strtoll (s_value (record, "VisibilityTimeout"), NULL, 10);
     json_t *policy = redrive ? json_loads (redrive, 0, NULL) : NULL;
-    if (!s_read_redrive (policy, self->dead_letters, &self->receives_max)) {
+    if (!s_read_redrive (policy, self->dead_letters, &self->receives_max)
+        || strcmp (self->dead_letters, self->name) == 0) {
         self->receives_max = 0;
         *self->dead_letters = 0;
     }
@@ -405,6 +408,9 @@ s_all (const json_t *record, const char *name, const sqs_counts_t *counts,
         s_add (all, setting->name,
                has ? json_string (s_value (record, setting->name)) : NULL);
     }
+    if (!s_value (record, "KmsMasterKeyId")
+        && strcmp (s_value (record, KEY_REUSE), s_find (KEY_REUSE)->otherwise) == 0)
+        s_add (all, KEY_REUSE, NULL);
     return all;
 }
 

@@ -1,18 +1,20 @@
 //  sqs_queue: the attributes and tags of a queue
 //  SPDX-License-Identifier: MPL-2.0
 //
-//  A queue is a group. The broker has no place for attributes and tags in a group, so they
-//  are the value of the lock with the same name, which is durable and common to all doors.
-//  This value is the record of the queue:
+//  A queue is a group. The description of the group is the record of the queue:
 //
 //      {"sqs": 1, "created": MS, "modified": MS, "attributes": {NAME: TEXT}, "tags": {...}}
 //
-//  The record of a FIFO queue that was purged also has "purged": MS. That of a queue whose
-//  group has another name also has "name": TEXT.
+//  A record can have further members:
 //
-//  A group without a record is a queue with the default attributes. The record of a deleted
-//  queue whose group could not be removed has "deleted": the number of tasks that had been
-//  pushed to the group. With the next push, the group is a queue again.
+//      "name"       the name of the queue, if the group has another one
+//      "purged"     the time of the last purge of a FIFO queue
+//      "deleting"   DeleteQueue has begun
+//      "deleted"    DeleteQueue has ended, but could not remove the group: the number of
+//                   tasks that had been pushed. After a push without SQS, the group is a
+//                   queue again.
+//
+//  A group without a record is a queue with the default attributes.
 
 #ifndef CLIENT_SQS_QUEUE_H
 #define CLIENT_SQS_QUEUE_H
@@ -26,6 +28,10 @@
 #define SQS_NAME_SIZE (SQS_NAME_MAX + 1)  //  Size of the name of a queue, with its null
 #define SQS_GROUP_SIZE (STINT_GROUP_MAX + 1)  //  Size of the name of a group, with its null
 #define SQS_ARN_SIZE 160                      //  Size of an ARN, with its null
+
+//  A message returns until it is deleted or its retention is over, so the group of a queue
+//  allows as many attempts as the broker does.
+#define SQS_ATTEMPTS 65000
 
 //  The attributes of a queue that calls for messages use.
 
@@ -45,7 +51,7 @@ typedef struct {
     int64_t wait_s;               //  ReceiveMessageWaitTimeSeconds
     int64_t hidden_s;             //  VisibilityTimeout
     int64_t receives_max;         //  maxReceiveCount of RedrivePolicy; 0: no policy
-    char dead_letters [SQS_NAME_SIZE];  //  Queue that RedrivePolicy names, or ""
+    char dead_letters [SQS_NAME_SIZE];  //  Queue that gets the dead letters, or ""
 } sqs_queue_t;
 
 //  The numbers of the tasks of a group.
@@ -79,7 +85,7 @@ const char *sqs_queue_arn (const char *region, const char *name, char arn [SQS_A
 //  Returns a new record without attributes and tags.
 json_t *sqs_queue_record (const char *name, int64_t created);
 
-//  Returns a new, checked record from the value of the lock; null if the value is not one.
+//  Returns a new, checked record from stored bytes; null if they are not one.
 json_t *sqs_queue_parse (const char *name, stint_bytes_t value);
 
 //  Sets the members that depend on the record, and on the name.

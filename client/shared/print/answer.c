@@ -51,11 +51,17 @@ answer_continues (stint_bytes_t map, uint64_t *after)
     return *after > begun && *after < answer_number (map, FIELD_LAST);
 }
 
+stint_bytes_t
+answer_bytes (stint_bytes_t map, const char *name)
+{
+    stint_reader_t reader = s_find (map, name);
+    return stint_read_bytes (&reader);
+}
+
 char *
 answer_text (stint_bytes_t map, const char *name, char *text, size_t size)
 {
-    stint_reader_t reader = s_find (map, name);
-    stint_bytes_t bytes = stint_read_bytes (&reader);
+    stint_bytes_t bytes = answer_bytes (map, name);
     size_t length = bytes.size < size ? bytes.size : size - 1;
     if (length > 0)
         memcpy (text, bytes.data, length);

@@ -24,6 +24,9 @@ bool answer_has_number (stint_bytes_t map, const char *name);
 //  place after which the query has begun, to that of the next query.
 bool answer_continues (stint_bytes_t map, uint64_t *after);
 
+//  Returns the text or the bytes with this name, or no bytes.
+stint_bytes_t answer_bytes (stint_bytes_t map, const char *name);
+
 //  Copies a text, cut to size - 1 bytes, into `text`. Returns `text`.
 char *answer_text (stint_bytes_t map, const char *name, char *text, size_t size);
 
