@@ -627,15 +627,26 @@ def case_a_move_task_fails_or_is_cancelled(scene, door):
     refused(BAD, "another queue", start, SourceArn=dead.arn, DestinationArn=dead.arn)
     began = time.monotonic()
     handle = start(SourceArn=dead.arn, DestinationArn=work.arn, MaxNumberOfMessagesPerSecond=1)
-    refused(BAD, "running move task", start, SourceArn=dead.arn)
+    other = scene.door()
+    refused(BAD, "running move task", other.StartMessageMoveTask, SourceArn=dead.arn)
+    scene.restart_broker()
     until("two messages are moved", lambda: work.counts()[0] >= 2)
-    door.CancelMessageMoveTask(**handle)
-    status, moved = ended_move(door, dead)
+    answer = other.CancelMessageMoveTask(**handle)
+    status, moved = ended_move(other, dead)
+    same(answer, {"ApproximateNumberOfMessagesMoved": moved})
     assert status == "CANCELLED" and moved <= time.monotonic() - began + 1
     same((work.counts(), dead.counts()), ((moved, 0, 0), (100 - moved, 0, 0)))
     refused("ResourceNotFoundException", "TaskHandle", door.CancelMessageMoveTask, **handle)
     start(SourceArn=dead.arn, DestinationArn=work.arn)
     same(ended_move(door, dead), ("COMPLETED", 100 - moved))
+    reports = other.ListMessageMoveTasks(SourceArn=dead.arn, MaxResults=10)["Results"]
+    same([report["Status"] for report in reports], ["COMPLETED", "CANCELLED", "FAILED"])
+    start(SourceArn=work.arn, DestinationArn=dead.arn, MaxNumberOfMessagesPerSecond=1)
+    door.process.terminate()
+    same(ended_move(other, work)[0], "FAILED")
+    for queue in (work, dead):
+        other.DeleteQueue(QueueUrl=queue.url)
+    same(scene.stint("--json", "lock", "list"), b"")
 
 
 #  Kills

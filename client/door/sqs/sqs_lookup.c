@@ -5,7 +5,7 @@
 
 #include <stdlib.h>
 
-#include "client/door/sqs/sqs_legacy.h"
+#include "client/door/sqs/sqs_lock.h"
 #include "client/shared/print/answer.h"
 #include "common/containers/stint_index.h"
 #include "common/os/stint_clock.h"
@@ -68,7 +68,7 @@ s_on_lock (sqs_call_t *call, const sqs_heard_t *heard)
 {
     if (!s_heard_well (call, heard))
         return;
-    call->found.record = sqs_legacy_record (call, heard);
+    call->found.record = sqs_lock_record (call, heard);
     s_conclude (call);
 }
 
@@ -81,7 +81,7 @@ s_count_answer (sqs_call_t *call, const sqs_heard_t *heard)
     if (--call->found.open > 0 || call->fault.error)
         return;
     if (call->found.grouped && call->queue.version == 0)
-        sqs_legacy_ask (call, s_on_lock);
+        sqs_lock_ask (call, s_on_lock);
     else
         s_conclude (call);
 }

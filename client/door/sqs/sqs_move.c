@@ -2,26 +2,36 @@
 //  SPDX-License-Identifier: MPL-2.0
 //
 //  A move task is a call without a client. It receives as many messages as its queue had at
-//  its start, and moves each one. Its report is an entry of ListMessageMoveTasks, with the
-//  name of the queue besides, and exists only in the memory of the door.
+//  its start, and moves each one. It holds the lock of the queue, and writes its report, an
+//  entry of ListMessageMoveTasks, into the value, where every door can read it.
+//
+//  Only the holder writes. To cancel a move task, a call waits for the lock, which the
+//  holder notices before its next report.
 
 #include "client/door/sqs/sqs_action.h"
+#include "client/door/sqs/sqs_lock.h"
 #include "client/door/sqs/sqs_transfer.h"
 #include "client/shared/print/answer.h"
 #include "common/os/stint_clock.h"
 #include "common/text/stint_text.h"
 
-#define REPORTS_MAX 100  //  Most move tasks that the door remembers for a key
-#define RATE_MAX 500     //  Largest MaxNumberOfMessagesPerSecond
-#define EMPTY_MS 100     //  A queue without a message for so long is empty
+#define REPORTS_MAX 10  //  Most reports of a queue
+#define REPORT_MS 500   //  Least time between two reports
+#define RATE_MAX 500    //  Largest MaxNumberOfMessagesPerSecond
+#define EMPTY_MS 100    //  A queue without a message for so long is empty
 
+#define HANDLE "TaskHandle"
 #define MOVED "ApproximateNumberOfMessagesMoved"
 #define TO_MOVE "ApproximateNumberOfMessagesToMove"
 #define RATE "MaxNumberOfMessagesPerSecond"
 
 typedef struct {
     sqs_takings_t takings;        //  The messages of the last take
-    json_t *report;               //  The report
+    sqs_lock_t lock;              //  Place at the lock
+    json_t *value;                //  Value of the lock, with the reports, newest first
+    json_t *report;               //  Report of the move task
+    bool cancelled;               //  A client waits for the lock
+    int64_t reported;             //  When the last report was written
     char target [SQS_NAME_SIZE];  //  Queue for all messages; "": that of each one
     int64_t rate;                 //  Most messages in a second; 0: no limit
     int64_t began;                //  When the move task started
@@ -35,6 +45,7 @@ s_clear (void *state)
     move_t *self = state;
     sqs_takings_clear (&self->takings);
     json_decref (self->report);
+    json_decref (self->value);
 }
 
 static bool
@@ -43,10 +54,79 @@ s_is (const json_t *report, const char *name, const char *text)
     return stint_text_is (sqs_request_bytes (json_object_get (report, name)), text);
 }
 
-static bool
-s_is_active (const json_t *report)
+static void
+s_conclude (json_t *report, const char *status, const char *reason)
 {
-    return s_is (report, "Status", "RUNNING") || s_is (report, "Status", "CANCELLING");
+    json_object_del (report, HANDLE);
+    json_object_set_new (report, "Status", json_string (status));
+    if (reason)
+        json_object_set_new (report, "FailureReason", json_string (reason));
+}
+
+//  Fails the reports from an index on that still say RUNNING.
+
+static void
+s_conclude_lost (const json_t *reports, size_t from)
+{
+    for (size_t at = from; at < json_array_size (reports); at++)
+        if (s_is (json_array_get (reports, at), "Status", "RUNNING"))
+            s_conclude (json_array_get (reports, at), "FAILED",
+                        "The door that ran the move task has stopped. Start another one.");
+}
+
+static json_t *
+s_reports (const move_t *self)
+{
+    return json_object_get (self->value, SQS_LOCK_MOVES);
+}
+
+static void
+s_on_value (sqs_call_t *call, const sqs_heard_t *heard)
+{
+    move_t *self = call->state;
+    stint_bytes_t lock = answer_first (heard->fields, FIELD_LOCKS);
+    if (heard->status != STINT_ERR_NOT_FOUND && !sqs_heard_well (heard, &call->fault))
+        return;
+    json_decref (self->value);
+    self->value = sqs_lock_value (heard);
+    self->cancelled = answer_number (lock, FIELD_WAITING) > 0;
+    s_conclude_lost (s_reports (self), answer_number (lock, FIELD_HELD) > 0);
+}
+
+static void
+s_on_lock (sqs_call_t *call, const sqs_heard_t *heard)
+{
+    if (heard->message && stint_text_is (heard->message->error, "held"))
+        sqs_fail (&call->fault, SQS_BAD_VALUE,
+                  "The queue \"%s\" has a running move task, or another program holds the "
+                  "lock \"%s\". Wait for it, or cancel it.",
+                  call->queue.name, call->queue.group);
+    else if (sqs_heard_well (heard, &call->fault)) {
+        ((move_t *) call->state)->lock.token = heard->message->id;
+        sqs_lock_ask (call, s_on_value);
+    }
+}
+
+static void
+s_release (sqs_call_t *call)
+{
+    sqs_lock_release (call, &((move_t *) call->state)->lock);
+}
+
+//  Writes the reports, without the oldest ones if they do not fit.
+
+static void
+s_put (sqs_call_t *call)
+{
+    move_t *self = call->state;
+    json_t *reports = s_reports (self);
+    size_t count = json_array_size (reports);
+    while (count > 1
+           && (count > REPORTS_MAX
+               || json_dumpb (self->value, NULL, 0, JSON_COMPACT) > STINT_LOCK_VALUE_MAX))
+        json_array_remove (reports, --count);
+    sqs_lock_put (call, &self->lock, self->value);
+    self->reported = stint_clock_ms ();
 }
 
 //  ---------------------------------------------------------------------------------
@@ -84,10 +164,17 @@ s_on_claimant (sqs_call_t *call, const sqs_heard_t *heard)
             trusted ? taken->message.notes [SQS_NOTE_CLAIM] : stint_bytes_of (""));
 }
 
+static sqs_step_fn s_take;
+
 static void
 s_on_take (sqs_call_t *call, const sqs_heard_t *heard)
 {
     move_t *self = call->state;
+    if (heard->status == STINT_ERR_STALE || heard->status == STINT_ERR_NOT_FOUND) {
+        sqs_lookup (call, SQS_LOOKUP_FRESH);
+        call->next = s_take;
+        return;
+    }
     sqs_heard_well (heard, &call->fault);
     sqs_takings_fill (&self->takings, call, heard);
     for (size_t at = 0; at < self->takings.count; at++) {
@@ -111,11 +198,41 @@ s_take (sqs_call_t *call)
 {
     const move_t *self = call->state;
     int64_t left = self->most - self->moved, count = self->rate > 0 ? 1 : SQS_BATCH_MAX;
-    if (left <= 0 || !s_is (self->report, "Status", "RUNNING"))
+    if (left <= 0 || self->cancelled)
         return;
     sqs_call_take (call, (uint32_t) (left < count ? left : count), SQS_TRANSFER_MS,
                    stint_clock_ms () + EMPTY_MS, s_on_take);
     call->next = s_count;
+}
+
+//  Writes the report, unless another move task has replaced it while the lock was lost.
+
+static void
+s_report (sqs_call_t *call)
+{
+    const move_t *self = call->state;
+    const json_t *first = json_array_get (s_reports (self), 0);
+    if (!json_equal (json_object_get (first, HANDLE),
+                     json_object_get (self->report, HANDLE))) {
+        call->last = s_release;
+        return;
+    }
+    json_array_set (s_reports (self), 0, self->report);
+    s_put (call);
+    call->next = s_take;
+}
+
+//  Asking for the lock again keeps it across a restart of the broker.
+
+static void
+s_renew (sqs_call_t *call)
+{
+    move_t *self = call->state;
+    call->next = s_take;
+    if (stint_clock_ms () < self->reported + REPORT_MS)
+        return;
+    sqs_lock_take (call, &self->lock, false, s_on_lock);
+    call->next = s_report;
 }
 
 static void
@@ -136,19 +253,24 @@ s_count (sqs_call_t *call)
                        : 0;
     if (early_ms > 0)
         sqs_call_pause (call, early_ms);
-    call->next = self->takings.count > 0 ? s_take : NULL;
+    call->next = self->takings.count > 0 ? s_renew : NULL;
 }
 
 static void
-s_done (sqs_call_t *call)
+s_finish (sqs_call_t *call)
 {
-    json_t *report = ((move_t *) call->state)->report;
-    const char *status = call->fault.error                    ? "FAILED"
-                         : s_is (report, "Status", "RUNNING") ? "COMPLETED"
-                                                              : "CANCELLED";
-    json_object_set_new (report, "Status", json_string (status));
+    const move_t *self = call->state;
     if (call->fault.error)
-        json_object_set_new (report, "FailureReason", json_string (call->fault.text));
+        s_conclude (self->report, "FAILED", call->fault.text);
+    else
+        s_conclude (self->report,
+                    self->moved < self->most && self->cancelled ? "CANCELLED" : "COMPLETED",
+                    NULL);
+    if (!call->queue.exists)
+        sqs_lock_put (call, &self->lock, NULL);
+    else if (json_array_set (s_reports (self), 0, self->report) == 0)
+        s_put (call);
+    s_release (call);
 }
 
 //  ---------------------------------------------------------------------------------
@@ -184,61 +306,85 @@ s_look_up (sqs_call_t *call, char *parameter, char name [SQS_NAME_SIZE])
     sqs_call_run (branch, NULL);
 }
 
-//  Makes room for a report. Returns false if the move task cannot start.
+//  Returns a new TaskHandle, which has the format of Amazon's: JSON in base64.
 
-static bool
-s_admit (sqs_call_t *call)
+static json_t *
+s_new_handle (json_t *source)
 {
-    json_t *reports = call->account->moves;
-    size_t ended = REPORTS_MAX;
-    for (size_t at = 0; at < json_array_size (reports); at++) {
-        const json_t *report = json_array_get (reports, at);
-        if (!s_is_active (report))
-            ended = at;
-        else if (s_is (report, "queue", call->queue.name))
-            return sqs_fail (&call->fault, SQS_BAD_VALUE,
-                             "The queue \"%s\" has a running move task. Wait for it, or "
-                             "cancel it.",
-                             call->queue.name);
-    }
-    return json_array_size (reports) < REPORTS_MAX
-           || json_array_remove (reports, ended) == 0
-           || sqs_fail (&call->fault, SQS_OVER_LIMIT,
-                        "A key has at most %d running move tasks.", REPORTS_MAX);
+    char id [SQS_UUID_SIZE];
+    stint_writer_t out = {NULL, 0, 0};
+    json_t *parts =
+        json_pack ("{sssO}", "taskId",
+                   sqs_receipt_uuid (stint_dealer_random (), stint_dealer_random (), id),
+                   "sourceArn", source);
+    char *text = json_dumps (parts, JSON_COMPACT);
+    sqs_text_encode (&out, stint_bytes_of (text));
+    json_t *handle = json_stringn ((const char *) out.data, out.size);
+    stint_writer_clear (&out);
+    free (text);
+    json_decref (parts);
+    return handle;
+}
+
+//  Passes the state of the call, and with it the lock, to a new move task.
+
+static void
+s_launch (sqs_call_t *call)
+{
+    move_t *self = call->state;
+    sqs_call_t *task = sqs_call_new (call->service, call->account);
+    sqs_answer_bytes (&call->answer, HANDLE,
+                      sqs_request_bytes (json_object_get (self->report, HANDLE)));
+    self->began = stint_clock_ms ();
+    *(move_t *) sqs_call_state (task, sizeof *self, s_clear) = *self;
+    *self = (move_t){.report = NULL};
+    task->queue = call->queue;
+    task->last = s_finish;
+    sqs_call_run (task, s_take);
 }
 
 static void
 s_start (sqs_call_t *call)
 {
-    char handle [SQS_UUID_SIZE];
-    if (!s_admit (call))
+    move_t *self = call->state;
+    json_t *source = json_object_get (call->request, "SourceArn");
+    if (!self->value) {
+        sqs_fail (&call->fault, SQS_BAD_VALUE,
+                  "The lock \"%s\" has a value of another program, so it cannot keep the "
+                  "report of a move task.",
+                  call->queue.group);
         return;
-    sqs_call_t *task = sqs_call_new (call->service, call->account);
-    move_t *self = sqs_call_state (task, sizeof *self, s_clear);
-    *self = *(const move_t *) call->state;
-    self->began = stint_clock_ms ();
+    }
     self->most = (int64_t) call->found.counts.visible;
-    sqs_receipt_uuid (stint_dealer_random (), stint_dealer_random (), handle);
-    self->report = json_pack (
-        "{sssssssOsisIsI}", "queue", call->queue.name, "TaskHandle", handle, "Status",
-        "RUNNING", "SourceArn", json_object_get (call->request, "SourceArn"), MOVED, 0,
-        TO_MOVE, (json_int_t) self->most, "StartedTimestamp", (json_int_t) sqs_wall_ms ());
+    self->report =
+        json_pack ("{sosssOsisIsI}", HANDLE, s_new_handle (source), "Status", "RUNNING",
+                   "SourceArn", source, MOVED, 0, TO_MOVE, (json_int_t) self->most,
+                   "StartedTimestamp", (json_int_t) sqs_wall_ms ());
     if (*self->target)
         json_object_set (self->report, "DestinationArn",
                          json_object_get (call->request, "DestinationArn"));
     if (self->rate > 0)
         json_object_set_new (self->report, RATE, json_integer (self->rate));
-    json_array_insert (call->account->moves, 0, self->report);
-    sqs_answer_text (&call->answer, "TaskHandle", handle);
-    task->queue = call->queue;
-    task->done = s_done;
-    sqs_call_run (task, s_take);
+    if (!json_is_array (s_reports (self)))
+        json_object_set_new (self->value, SQS_LOCK_MOVES, json_array ());
+    s_conclude_lost (s_reports (self), 0);
+    json_array_insert (s_reports (self), 0, self->report);
+    s_put (call);
+    call->next = s_launch;
+}
+
+static void
+s_lock (sqs_call_t *call)
+{
+    sqs_lock_take (call, &((move_t *) call->state)->lock, false, s_on_lock);
+    call->next = s_start;
+    call->last = s_release;
 }
 
 void
 sqs_move_start (sqs_call_t *call)
 {
-    move_t *self = sqs_call_state (call, sizeof *self, NULL);
+    move_t *self = sqs_call_state (call, sizeof *self, s_clear);
     const char *target = sqs_request_text (call->request, "DestinationArn", &call->fault);
     self->rate = sqs_request_number (call->request, RATE, 1, RATE_MAX, 0, &call->fault);
     s_look_up (call, "SourceArn", call->queue.name);
@@ -250,23 +396,24 @@ sqs_move_start (sqs_call_t *call)
         sqs_fail (
             &call->fault, SQS_BAD_VALUE,
             "DestinationArn must name another queue of the same kind, FIFO or standard.");
-    call->next = s_start;
+    call->next = s_lock;
 }
 
 static void
-s_write_report (json_t *report, sqs_answer_t *answer)
+s_write_report (const json_t *report, sqs_answer_t *answer)
 {
-    const char *name;
-    json_t *value;
+    static const char *const texts [] = {HANDLE, "Status", "SourceArn", "DestinationArn",
+                                         "FailureReason"};
+    static const char *const numbers [] = {RATE, MOVED, TO_MOVE, "StartedTimestamp"};
+    sqs_fault_t ignored = {SQS_FINE, ""};
     sqs_answer_open (answer, NULL);
-    json_object_foreach (report, name, value)
-    {
-        if (json_is_integer (value))
-            sqs_answer_number (answer, name, (uint64_t) json_integer_value (value));
-        else if (strcmp (name, "queue") != 0
-                 && (strcmp (name, "TaskHandle") != 0
-                     || s_is (report, "Status", "RUNNING")))
-            sqs_answer_bytes (answer, name, sqs_request_bytes (value));
+    for (size_t at = 0; at < sizeof texts / sizeof texts [0]; at++)
+        sqs_answer_text (answer, texts [at],
+                         sqs_request_text (report, texts [at], &ignored));
+    for (size_t at = 0; at < sizeof numbers / sizeof numbers [0]; at++) {
+        int64_t number = sqs_request_count (json_object_get (report, numbers [at]));
+        if (number >= 0)
+            sqs_answer_number (answer, numbers [at], (uint64_t) number);
     }
     sqs_answer_close (answer);
 }
@@ -274,40 +421,82 @@ s_write_report (json_t *report, sqs_answer_t *answer)
 static void
 s_write_reports (sqs_call_t *call)
 {
-    const json_t *reports = call->account->moves;
-    int64_t room =
-        sqs_request_number (call->request, "MaxResults", 1, SQS_BATCH_MAX, 1, &call->fault);
+    const move_t *self = call->state;
+    const json_t *reports = s_reports (self);
+    size_t most = (size_t) sqs_request_number (call->request, "MaxResults", 1, REPORTS_MAX,
+                                               1, &call->fault);
+    if (self->cancelled && s_is (json_array_get (reports, 0), "Status", "RUNNING"))
+        s_conclude (json_array_get (reports, 0), "CANCELLING", NULL);
     sqs_answer_list (&call->answer, "Results", "ListMessageMoveTasksResultEntry");
-    for (size_t at = 0; at < json_array_size (reports); at++)
-        if (s_is (json_array_get (reports, at), "queue", call->queue.name) && room-- > 0)
-            s_write_report (json_array_get (reports, at), &call->answer);
+    for (size_t at = 0; at < most && at < json_array_size (reports); at++)
+        s_write_report (json_array_get (reports, at), &call->answer);
     sqs_answer_close (&call->answer);
+}
+
+static void
+s_read_reports (sqs_call_t *call)
+{
+    sqs_lock_ask (call, s_on_value);
+    call->next = s_write_reports;
 }
 
 void
 sqs_move_list (sqs_call_t *call)
 {
+    sqs_call_state (call, sizeof (move_t), s_clear);
     s_look_up (call, "SourceArn", call->queue.name);
-    call->next = s_write_reports;
+    call->next = s_read_reports;
+}
+
+static void
+s_write_moved (sqs_call_t *call)
+{
+    int64_t moved = sqs_request_count (
+        json_object_get (json_array_get (s_reports (call->state), 0), MOVED));
+    sqs_answer_number (&call->answer, MOVED, moved > 0 ? (uint64_t) moved : 0);
+}
+
+static void
+s_cancel (sqs_call_t *call)
+{
+    move_t *self = call->state;
+    const json_t *first = json_array_get (s_reports (self), 0);
+    if (!json_equal (json_object_get (first, HANDLE),
+                     json_object_get (call->request, HANDLE))) {
+        sqs_fail (
+            &call->fault, SQS_NO_RESOURCE,
+            "No running move task has that TaskHandle. ListMessageMoveTasks shows them.");
+        return;
+    }
+    sqs_lock_take (call, &self->lock, true, s_on_lock);
+    call->next = s_write_moved;
+    call->last = s_release;
+}
+
+static void
+s_find_running (sqs_call_t *call)
+{
+    sqs_lock_ask (call, s_on_value);
+    call->next = s_cancel;
 }
 
 void
 sqs_move_cancel (sqs_call_t *call)
 {
-    const json_t *reports = call->account->moves;
-    const char *handle = sqs_request_need (call->request, "TaskHandle", &call->fault);
-    for (size_t at = 0; handle && at < json_array_size (reports); at++) {
-        json_t *report = json_array_get (reports, at);
-        if (!s_is (report, "TaskHandle", handle) || !s_is_active (report))
-            continue;
-        json_object_set_new (report, "Status", json_string ("CANCELLING"));
-        sqs_answer_number (&call->answer, MOVED,
-                           (uint64_t) json_integer_value (json_object_get (report, MOVED)));
-        return;
-    }
-    sqs_fail (&call->fault,
-              handle && strlen (handle) == SQS_UUID_SIZE - 1 ? SQS_NO_RESOURCE
-                                                             : SQS_BAD_VALUE,
-              "No running move task of this key has that TaskHandle. ListMessageMoveTasks "
-              "shows them.");
+    stint_writer_t text = {NULL, 0, 0};
+    const char *handle = sqs_request_need (call->request, HANDLE, &call->fault);
+    json_t *parts =
+        handle && sqs_text_decode (&text, stint_bytes_of (handle))
+            ? sqs_request_parse (stint_writer_bytes (&text), &(sqs_fault_t){SQS_FINE, ""})
+            : NULL;
+    sqs_call_state (call, sizeof (move_t), s_clear);
+    if (json_object_set (call->request, "SourceArn", json_object_get (parts, "sourceArn"))
+        == 0)
+        s_look_up (call, "SourceArn", call->queue.name);
+    else
+        sqs_fail (&call->fault, SQS_BAD_VALUE,
+                  "TaskHandle must be the one from StartMessageMoveTask.");
+    call->next = s_find_running;
+    json_decref (parts);
+    stint_writer_clear (&text);
 }

@@ -10,7 +10,7 @@
 //  says "deleted".
 
 #include "client/door/sqs/sqs_action.h"
-#include "client/door/sqs/sqs_legacy.h"
+#include "client/door/sqs/sqs_lock.h"
 
 static stint_client_t *
 s_request (sqs_call_t *call, stp_command_t command, uint64_t after)
@@ -123,7 +123,7 @@ sqs_remove_rest (sqs_call_t *call)
         call->service->accounts [at].due = 0;
     }
     sqs_call_pause (call, 10);
-    sqs_legacy_delete (call);
+    sqs_lock_clear (call);
     s_request (call, STP_CANCEL, 0);
     sqs_call_ask (call, s_on_tasks, STP_CANCEL);
     call->next = s_drop;

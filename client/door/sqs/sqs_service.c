@@ -31,7 +31,6 @@ s_add (sqs_service_t *self, const char *file, const char *address, char *problem
     sqs_account_t *account = &self->accounts [self->count++];
     account->proxy = proxy;
     account->known = stint_make (SQS_KNOWN, sizeof *account->known);
-    account->moves = json_array ();
     struct epoll_event event = {.events = EPOLLIN, .data.ptr = account};
     if (epoll_ctl (self->epoll, EPOLL_CTL_ADD, proxy_fd (proxy), &event) == 0)
         return true;
@@ -112,7 +111,6 @@ sqs_service_stop (sqs_service_t *self)
     while (self->count > 0) {
         sqs_account_t *account = &self->accounts [--self->count];
         proxy_destroy (&account->proxy);
-        json_decref (account->moves);
         free (account->known);
     }
     if (self->epoll >= 0)

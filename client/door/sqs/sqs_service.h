@@ -51,7 +51,6 @@ typedef struct {
     proxy_t *proxy;                      //  Connections to the broker
     int64_t due;                         //  Time of the proxy's next turn; 0: at once
     sqs_known_t *known;                  //  SQS_KNOWN queues, by a hash of their names
-    json_t *moves;                       //  Reports of recent move tasks, newest first
 } sqs_account_t;
 
 typedef struct {
