@@ -6,7 +6,7 @@
 #  time-outs that must not end during a test are longer than those of the page.
 #
 #  Examples that do not apply:
-#    AddPermission, RemovePermission               keys have the rights
+#    AddPermission, RemovePermission               a policy has no effect; see sqs_cases.py
 #    SqsManagedSseEnabled is true by default       the store is not encrypted
 #    CreateQueue with its parameters in the URL    GET is refused; sent here by POST
 from wire import MILLISECONDS, SECONDS, SOME, SQS, UUID, Calls, Like, in_both_protocols
