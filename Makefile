@@ -226,7 +226,7 @@ $(B)/fuzz_session $(B)/fuzz_peer: $(T)/fuzz/mutate_steps.o
 $(B)/fuzz_session: $(T)/fuzz/draw_step.o $(T)/fuzz/draw_mark.o
 $(B)/fuzz_web: $(addprefix $(B)/client/web/,web_action.o web_want.o)
 $(B)/fuzz_web: LDLIBS += -ljansson
-$(B)/fuzz_api: $(call below,client/web/api client/shared/proxy)
+$(B)/fuzz_api: $(call below,client/web/api client/shared/proxy) $(HTTP_DAEMON)
 $(B)/fuzz_api: LDLIBS += -lmicrohttpd
 $(B)/fuzz_pieces: $(filter-out %/main.o,$(DATA))
 $(B)/fuzz_pieces: LDLIBS += $(DATA_LIBS)
