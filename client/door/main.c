@@ -138,18 +138,24 @@ s_turn_guide (program_t *self)
     return stint_clock_earlier (until, door_clients_turn (self->clients, now));
 }
 
+//  Runs until a signal has come, and the calls of SQS that were under way have ended.
+
 static void
 s_run (program_t *self, int signals)
 {
-    int64_t until;
     stint_systemd_tell (&self->systemd, "READY=1", "Running");
-    do {
-        until = self->context ? s_turn_guide (self) : INT64_MAX;
+    while (signals >= 0 || (self->sqs && !sqs_server_is_drained (self->sqs))) {
+        int64_t until = self->context ? s_turn_guide (self) : INT64_MAX;
         if (self->sqs)
             until = stint_clock_earlier (until, sqs_server_turn (self->sqs));
         stint_systemd_feed (&self->systemd);
-    } while (!s_wait (self, signals, until));
-    stint_systemd_tell (&self->systemd, "STOPPING=1", "Returning tasks");
+        if (!s_wait (self, signals, until))
+            continue;
+        signals = -1;
+        stint_systemd_tell (&self->systemd, "STOPPING=1", "Returning tasks");
+        if (self->sqs)
+            sqs_server_drain (self->sqs);
+    }
 }
 
 //  ---------------------------------------------------------------------------------

@@ -142,8 +142,9 @@ s_feed_systemd (program_t *self)
         stint_systemd_tell (&self->systemd, "", "Connected: %s", board->endpoint);
 }
 
-//  Runs until a signal comes. Each turn of the loop takes less than a second, even if the
-//  broker does not answer, so the watchdog of systemd sees only a server that stands still.
+//  Runs until a signal has come and the server has drained. Each turn of the loop takes
+//  less than a second, even if the broker does not answer, so the watchdog of systemd sees
+//  only a server that stands still.
 
 static void
 s_run (program_t *self, int signals)
@@ -154,8 +155,12 @@ s_run (program_t *self, int signals)
                               {.fd = web_server_api_fd (self->server), .events = POLLIN},
                               {.fd = web_mail_fd (self->mail), .events = POLLIN},
                               {.fd = signals, .events = POLLIN}};
-    while (read (signals, &signal, sizeof signal) != (ssize_t) sizeof signal) {
+    while (!web_server_is_drained (self->server)) {
         poll (items, 4, web_server_wait (self->server));
+        if (items [3].revents && read (signals, &signal, sizeof signal) > 0) {
+            stint_systemd_tell (&self->systemd, "STOPPING=1", "Closing the connections");
+            web_server_drain (self->server);
+        }
         web_ask_t *ask;
         while ((ask = web_mail_take (self->mail))) {
             web_server_take (self->server, ask);
@@ -164,7 +169,6 @@ s_run (program_t *self, int signals)
         web_server_turn (self->server);
         s_feed_systemd (self);
     }
-    stint_systemd_tell (&self->systemd, "STOPPING=1", "Closing the connections");
 }
 
 //  Opens everything that can fail. Returns an exit code, or STINT_PROGRAM_GO_ON.

@@ -9,6 +9,7 @@
 #include <string.h>
 #include <sys/random.h>
 
+#include "client/shared/http/http_daemon.h"
 #include "client/web/api/api.h"
 #include "common/containers/stint_memory.h"
 #include "common/os/stint_require.h"
@@ -163,17 +164,8 @@ web_reply_stream (MHD_ContentReaderCallback reader, void *argument)
 }
 
 enum MHD_Result
-web_reply_send (struct MHD_Connection *connection, unsigned status,
-                struct MHD_Response *response)
-{
-    enum MHD_Result queued = MHD_queue_response (connection, status, response);
-    MHD_destroy_response (response);
-    return queued;
-}
-
-enum MHD_Result
 web_reply_fail (struct MHD_Connection *connection, unsigned status, const char *error,
                 const char *advice)
 {
-    return web_reply_send (connection, status, web_reply_error (error, advice));
+    return http_respond (connection, status, web_reply_error (error, advice));
 }

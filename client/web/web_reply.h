@@ -40,10 +40,6 @@ struct MHD_Response *web_reply_cookie (const char *name, const char *value, bool
 //  borrowed.
 struct MHD_Response *web_reply_stream (MHD_ContentReaderCallback reader, void *argument);
 
-//  Sends a response and destroys it.
-enum MHD_Result web_reply_send (struct MHD_Connection *connection, unsigned status,
-                                struct MHD_Response *response);
-
 //  Sends an error as JSON. `advice` may be null.
 enum MHD_Result web_reply_fail (struct MHD_Connection *connection, unsigned status,
                                 const char *error, const char *advice);

@@ -7,60 +7,13 @@
 #include <string.h>
 #include <sys/socket.h>
 
-#include "client/shared/http/http_daemon.h"
 #include "client/web/web_visit.h"
 #include "common/containers/stint_memory.h"
 #include "common/os/stint_clock.h"
 
 #define HEADERS_MAX ((size_t) 32 << 10)  //  Memory of a connection, for its headers
-#define SILENCE_S 30                     //  Longest time without an octet
 #define TICK_MS 500                      //  Longest time between two turns
 #define EVENT_MS 1500                    //  Longest time between two events
-
-//  Makes room for another connection of an address that has too many: ends the one that has
-//  been idle for the longest time. Others could otherwise get no connection.
-
-static void
-s_make_room (web_server_t *self, const tcp_peer_t *peer)
-{
-    uint32_t count = 0;
-    web_line_t *line, *idle = NULL;
-    LIST_FOREACH (line, &self->lines, link)
-    {
-        if (!IN6_ARE_ADDR_EQUAL (&line->peer.address, &peer->address))
-            continue;
-        count++;
-        if (line->deadline < INT64_MAX && (!idle || line->deadline < idle->deadline))
-            idle = line;
-    }
-    if (count < WEB_PEER_LINES || !idle)
-        return;
-    idle->deadline = INT64_MAX;
-    shutdown (idle->fd, SHUT_RDWR);
-}
-
-//  Counts a connection, or forgets it. The library keeps the pointer for each connection.
-
-static void
-s_on_connection (void *argument, struct MHD_Connection *connection, void **line_p,
-                 enum MHD_ConnectionNotificationCode code)
-{
-    web_server_t *self = argument;
-    web_line_t *line = *line_p;
-    if (code == MHD_CONNECTION_NOTIFY_CLOSED) {
-        LIST_REMOVE (line, link);
-        free (line);
-        *line_p = NULL;
-        return;
-    }
-    line = stint_make (1, sizeof *line);
-    *line_p = line;
-    line->fd = http_connection_fd (connection);
-    line->peer = http_connection_peer (connection);
-    line->deadline = self->now + WEB_REQUEST_MS;
-    s_make_room (self, &line->peer);
-    LIST_INSERT_HEAD (&self->lines, line, link);
-}
 
 web_server_t *
 web_server_new (const web_server_settings_t *settings)
@@ -78,15 +31,16 @@ web_server_new (const web_server_settings_t *settings)
     http_daemon_settings_t http = {.socket = settings->socket,
                                    .certificate = settings->certificate,
                                    .key = settings->key,
-                                   .max_connections = WEB_CONNECTIONS,
+                                   .max_requests = API_REQUESTS_MAX,
+                                   .body_bytes = API_BODIES_MAX,
                                    .header_bytes = HEADERS_MAX,
-                                   .idle_timeout_s = SILENCE_S,
+                                   .idle_ms = HTTP_PATIENCE_MS,
                                    .log_event = "web.http",
                                    .context = self,
-                                   .on_connection = s_on_connection,
+
                                    .on_request = web_visit_on_request,
                                    .on_end = web_visit_on_end};
-    self->daemon = http_daemon_start (&http);
+    self->daemon = http_daemon_new (&http);
     if (!self->daemon) {
         free (self);
         return NULL;
@@ -100,6 +54,18 @@ web_server_new (const web_server_settings_t *settings)
 }
 
 void
+web_server_drain (web_server_t *self)
+{
+    http_daemon_drain (self->daemon);
+}
+
+bool
+web_server_is_drained (const web_server_t *self)
+{
+    return http_daemon_is_drained (self->daemon);
+}
+
+void
 web_server_destroy (web_server_t **self_p)
 {
     web_server_t *self = *self_p;
@@ -110,9 +76,7 @@ web_server_destroy (web_server_t **self_p)
     web_share_clean (self, true);
     web_visit_on_snapshot (self);
     api_stop (self->api);
-    MHD_run (self->daemon);
-    api_stop (self->api);
-    MHD_stop_daemon (self->daemon);
+    http_daemon_destroy (&self->daemon);
     api_destroy (&self->api);
     free (self);
     *self_p = NULL;
@@ -140,20 +104,6 @@ web_server_wait (const web_server_t *self)
     return due > now ? (int) (due - now) : 0;
 }
 
-//  Ends connections that have not sent a whole request in time. A visitor who sends one
-//  octet after another would otherwise keep a connection for ever.
-
-static void
-s_end_slow (web_server_t *self)
-{
-    web_line_t *line;
-    LIST_FOREACH (line, &self->lines, link)
-    {
-        if (self->now >= line->deadline)
-            shutdown (line->fd, SHUT_RDWR);
-    }
-}
-
 void
 web_server_turn (web_server_t *self)
 {
@@ -163,10 +113,9 @@ web_server_turn (web_server_t *self)
     if (!LIST_EMPTY (&self->late) && self->now >= self->late_until)
         web_visit_on_snapshot (self);
     api_turn (self->api);
-    MHD_run (self->daemon);
+    http_daemon_turn (self->daemon);
     self->api_due = api_turn (self->api);
     web_share_clean (self, false);
-    s_end_slow (self);
     web_visit_attend (self);
 }
 

@@ -32,7 +32,11 @@ typedef struct web_server web_server_t;
 //  libmicrohttpd refuses the certificate or the key.
 web_server_t *web_server_new (const web_server_settings_t *settings);
 
-//  Ends all connections, and frees the server.
+//  Begins a graceful shutdown, and tells whether it is complete; see http_daemon_drain.
+void web_server_drain (web_server_t *self);
+bool web_server_is_drained (const web_server_t *self);
+
+//  Answers the requests that still wait, ends all connections, and frees the server.
 void web_server_destroy (web_server_t **self_p);
 
 //  Return two descriptors that are readable when the server has something to do, and for

@@ -217,8 +217,11 @@ web_share_clean (web_server_t *server, bool all)
         if (all && !LIST_EMPTY (&self->visits)) {
             if (self->response)
                 MHD_destroy_response (self->response);
-            self->response = web_reply_error ("stint-web is stopping", NULL);
-            self->status = WEB_STATUS_GONE;
+            //  The keeper may still carry out an action
+            bool acts = self->want.view == WEB_VIEW_DO;
+            self->response = web_reply_error ("stint-web is stopping",
+                                              acts ? "the outcome is unknown" : NULL);
+            self->status = acts ? WEB_STATUS_LATE : WEB_STATUS_GONE;
             s_answer (self);
         }
         if (all || (!self->asked && server->now >= self->until))

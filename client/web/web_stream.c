@@ -52,8 +52,8 @@ web_stream_begin (web_visit_t *visit)
     server->stream_count++;
     if (server->stream_count == 1)  //  The last event may be from the day before
         web_stream_tell (server);
-    return web_reply_send (visit->connection, WEB_STATUS_OK,
-                           web_reply_stream (s_read, visit));
+    return http_respond (visit->connection, WEB_STATUS_OK,
+                         web_reply_stream (s_read, visit));
 }
 
 static void

@@ -3,11 +3,8 @@
 
 #include "client/web/web_visit.h"
 
-#include <pwd.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/socket.h>
-#include <unistd.h>
 
 #include "client/web/web_metrics.h"
 #include "client/web/web_reply.h"
@@ -30,37 +27,6 @@ s_header (const web_visit_t *self, const char *name)
 
 //  ---------------------------------------------------------------------------------
 //  Who is it?
-
-static web_line_t *
-s_line (const web_visit_t *self)
-{
-    return MHD_get_connection_info (self->connection, MHD_CONNECTION_INFO_SOCKET_CONTEXT)
-        ->socket_context;
-}
-
-//  Finds out once for each connection whether it comes from a local user without a token.
-
-static const char *
-s_local_user (web_line_t *line)
-{
-    struct sockaddr_storage own;
-    socklen_t size = sizeof own;
-    uid_t user;
-    if (line->looked || !tcp_peer_is_loopback (&line->peer))
-        return line->user;
-    line->looked = true;
-    if (getsockname (line->fd, (struct sockaddr *) &own, &size) != 0)
-        return line->user;
-    tcp_peer_t here = tcp_peer_of ((struct sockaddr *) &own);
-    if (!tcp_peer_user (&line->peer, &here, &user) || (user != geteuid () && user != 0))
-        return line->user;
-    const struct passwd *entry = getpwuid (user);
-    if (entry && strlen (entry->pw_name) < sizeof line->user)
-        strncat (line->user, entry->pw_name, sizeof line->user - 1);
-    else
-        snprintf (line->user, sizeof line->user, "user %u", (unsigned) user);
-    return line->user;
-}
 
 //  Returns true if a proxy has passed the request on.
 
@@ -104,10 +70,10 @@ s_take_forwarded (void *argument, enum MHD_ValueKind kind, const char *name,
 static bool
 s_count (const web_visit_t *self)
 {
-    const tcp_peer_t *peer = &s_line (self)->peer;
-    struct in6_addr address = peer->address;
+    tcp_peer_t peer = http_connection_peer (self->connection);
+    struct in6_addr address = peer.address;
     const char *forwarded = NULL;
-    if (tcp_peer_is_loopback (peer) || s_has_token (self))
+    if (tcp_peer_is_loopback (&peer) || s_has_token (self))
         MHD_get_connection_values (self->connection, MHD_HEADER_KIND, s_take_forwarded,
                                    &forwarded);
     tcp_peer_forwarded (forwarded, &address);
@@ -121,7 +87,7 @@ s_user (const web_visit_t *self)
 {
     bool local =
         !s_is_passed_on (self) && web_access_is_local_host (s_header (self, "Host"));
-    return local ? s_local_user (s_line (self)) : "";
+    return local ? http_connection_user (self->connection) : "";
 }
 
 //  Recognizes the visitor. Returns false if he needs a token.
@@ -129,8 +95,8 @@ s_user (const web_visit_t *self)
 static bool
 s_recognize (web_visit_t *self)
 {
-    web_line_t *line = s_line (self);
-    tcp_peer_print (&line->peer, self->from);
+    tcp_peer_t peer = http_connection_peer (self->connection);
+    tcp_peer_print (&peer, self->from);
     if (s_has_token (self)) {
         memcpy (self->who, "token", sizeof "token");
         return true;
@@ -151,7 +117,7 @@ s_refuse (web_visit_t *self)
                 "this needs the token of stint-web",
                 "{ printf 'Authorization: Bearer '; cat FILE; } | curl --header @- URL");
     MHD_add_response_header (response, "WWW-Authenticate", "Bearer");
-    return web_reply_send (self->connection, MHD_HTTP_UNAUTHORIZED, response);
+    return http_respond (self->connection, MHD_HTTP_UNAUTHORIZED, response);
 }
 
 //  ---------------------------------------------------------------------------------
@@ -179,7 +145,7 @@ s_refuse_method (web_visit_t *self)
     struct MHD_Response *response =
         web_reply_error (acts ? "only POST is allowed" : "only GET is allowed", NULL);
     MHD_add_response_header (response, "Allow", acts ? "POST" : "GET, HEAD");
-    return web_reply_send (self->connection, MHD_HTTP_METHOD_NOT_ALLOWED, response);
+    return http_respond (self->connection, MHD_HTTP_METHOD_NOT_ALLOWED, response);
 }
 
 //  Begins a request: everything that can be refused without its body is refused here.
@@ -202,10 +168,9 @@ s_check (web_visit_t *self, const char *url, const char *method, enum MHD_Result
         MHD_lookup_connection_value (self->connection, MHD_GET_ARGUMENT_KIND, "token");
     if (self->want.view == WEB_VIEW_PAGE && token
         && web_access_is_token (token, self->server->settings.token))
-        *queued =
-            web_reply_send (self->connection, MHD_HTTP_SEE_OTHER,
-                            web_reply_cookie (self->server->cookie, self->server->value,
-                                              self->server->settings.key));
+        *queued = http_respond (self->connection, MHD_HTTP_SEE_OTHER,
+                                web_reply_cookie (self->server->cookie, self->server->value,
+                                                  self->server->settings.key));
     else if (!s_recognize (self) && !open)
         *queued = s_refuse (self);
     else if (posts != (self->want.view == WEB_VIEW_DO)
@@ -292,14 +257,17 @@ s_answer_now (web_visit_t *self)
         web_metrics_print (board, server->now, file);
     else if (self->want.view == WEB_VIEW_LIVEZ)
         fputs ("ok\n", file);
+    else if (http_daemon_is_draining (server->daemon)) {
+        fputs ("stint-web is stopping\n", file);
+        status = WEB_STATUS_GONE;
+    }
     else
         status =
             web_board_ready (board, server->now, file) ? WEB_STATUS_OK : WEB_STATUS_GONE;
     fclose (file);
     bool json = self->want.view >= WEB_VIEW_OVERVIEW;
-    return web_reply_send (self->connection, status,
-                           json ? web_reply_json (text, size)
-                                : web_reply_text (text, size));
+    return http_respond (self->connection, status,
+                         json ? web_reply_json (text, size) : web_reply_text (text, size));
 }
 
 //  Tells a visitor that his address has sent too many requests.
@@ -311,7 +279,7 @@ s_answer_crowd (web_visit_t *self)
         "more than " MANY (WEB_LIMIT_RATE) " requests per second come from your address",
         "wait for a second");
     MHD_add_response_header (response, "Retry-After", "1");
-    return web_reply_send (self->connection, MHD_HTTP_TOO_MANY_REQUESTS, response);
+    return http_respond (self->connection, MHD_HTTP_TOO_MANY_REQUESTS, response);
 }
 
 //  Suspends a visit until the next snapshot, but not for long.
@@ -342,10 +310,26 @@ web_visit_on_snapshot (web_server_t *server)
     }
 }
 
+//  Returns null, or why a request is refused. Probes and metrics always get an answer.
+
+static const char *
+s_admit (const web_visit_t *self)
+{
+    web_view_t view = self->want.view;
+    if (view >= WEB_VIEW_LIVEZ && view <= WEB_VIEW_METRICS)
+        return NULL;
+    return http_admit (self->connection, &self->server->share,
+                       view == WEB_VIEW_EVENTS ? HTTP_WAITING : HTTP_ACTIVE);
+}
+
 static enum MHD_Result
 s_answer (web_visit_t *self)
 {
     web_server_t *server = self->server;
+    const char *refusal = s_admit (self);
+    if (refusal)
+        return web_reply_fail (self->connection, WEB_STATUS_GONE, refusal,
+                               "try again in a moment");
     bool watched = server->pages;
     if (self->want.view == WEB_VIEW_METRICS || self->want.view == WEB_VIEW_READYZ) {
         watched = server->metrics;
@@ -355,7 +339,7 @@ s_answer (web_visit_t *self)
         server->pages_until = server->now + PAGES_MS;
     web_visit_attend (server);
     if (self->want.view == WEB_VIEW_PAGE)
-        return web_reply_send (self->connection, WEB_STATUS_OK, web_reply_page ());
+        return http_respond (self->connection, WEB_STATUS_OK, web_reply_page ());
     if (self->want.view == WEB_VIEW_EVENTS)
         return web_stream_begin (self);
     if (self->want.view == WEB_VIEW_DO)
@@ -382,9 +366,7 @@ s_begin (web_server_t *server, struct MHD_Connection *connection, const char *ur
     enum MHD_Result queued = MHD_YES;
     bool calls = api_has (url);
     //  The limits of the broker apply to a known caller, not those of the page
-    if (calls && api_knows (server->api, connection, s_user (self)))
-        s_line (self)->deadline = INT64_MAX;
-    else
+    if (!calls || !api_knows (server->api, connection, s_user (self)))
         self->refused = self->large = !s_count (self);
     if (self->refused)
         return MHD_YES;
@@ -425,15 +407,12 @@ web_visit_on_request (void *server, struct MHD_Connection *connection, const cha
     (void) version;
     if (!self)
         return s_begin (server, connection, url, method, visit_p);
-    if (self->call) {
-        s_line (self)->deadline = INT64_MAX;
+    if (self->call)
         return api_visit_hear (self->call, text, text_size);
-    }
     if (*text_size > 0) {
         s_take_text (self, text, text_size);
         return MHD_YES;
     }
-    s_line (self)->deadline = INT64_MAX;
     //  A program that repeats its requests at once would be busy with refusals, and so
     //  would this server, if they came at once
     return self->refused ? s_answer_later (self) : s_answer (self);
@@ -455,7 +434,6 @@ web_visit_on_end (void *server, struct MHD_Connection *connection, void **visit_
         LIST_REMOVE (self, link);
     if (self->linked && self->want.view == WEB_VIEW_EVENTS)
         self->server->stream_count--;
-    s_line (self)->deadline = self->server->now + WEB_REQUEST_MS;
     free (self->event);
     free (self->body);
     free (self);

@@ -4,28 +4,14 @@
 #ifndef CLIENT_WEB_VISIT_H
 #define CLIENT_WEB_VISIT_H
 
-#include <microhttpd.h>
 #include <sys/queue.h>
 
+#include "client/shared/http/http_daemon.h"
 #include "client/web/web_limit.h"
 #include "client/web/web_server.h"
 
-#define WEB_CONNECTIONS 512   //  Most connections at once
-#define WEB_PEER_LINES 384    //  Most connections of one address, if some of them are idle
-#define WEB_STREAMS 256       //  Most event streams among them
-#define WEB_WAITING 64        //  Most questions that wait for the broker
-#define WEB_REQUEST_MS 30000  //  Longest time until the next request is complete
-
-//  A connection.
-
-typedef struct web_line {
-    LIST_ENTRY (web_line) link;  //  All connections of the server
-    int fd;                      //  Its socket
-    int64_t deadline;            //  When the next request must be complete
-    tcp_peer_t peer;             //  Address of the visitor
-    bool looked;                 //  `user` was looked for
-    char user [WEB_TOKEN_SIZE];  //  Local user who needs no token; "": everybody else
-} web_line_t;
+#define WEB_STREAMS 256  //  Most event streams
+#define WEB_WAITING 64   //  Most questions that wait for the broker
 
 //  A request, from its first line to the end of its answer.
 
@@ -65,7 +51,8 @@ typedef struct web_share {
 
 struct web_server {
     web_server_settings_t settings;  //  As given
-    struct MHD_Daemon *daemon;       //  The library's server
+    http_daemon_t *daemon;           //  The connections
+    http_share_t share;              //  What the visitors of the page use of them
     api_t *api;                      //  Answers the calls for tasks
     int64_t api_due;                 //  Latest time of its next turn
     char cookie [WEB_NAME_SIZE];     //  Name of the cookie; has the port, since cookies
@@ -78,7 +65,6 @@ struct web_server {
     bool metrics;                    //  The keeper knows that somebody reads the metrics
     uint64_t actions;                //  Number of the last action
     uint32_t waiting;                //  Questions at the keeper
-    LIST_HEAD (, web_line) lines;    //  All connections
     LIST_HEAD (, web_share) shares;  //  Answers that are kept or awaited
     web_limit_t limit;               //  Requests of each address
     struct web_visits late;          //  Visits that wait for the next snapshot, and

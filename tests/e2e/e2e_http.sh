@@ -7,19 +7,20 @@
 #    ONLY         only tests with this in their names             (optional)
 #
 #  Tier: sanitize
-#  Needs: curl python3-jsonschema openapi-specification cluster
+#  Needs: curl python3-boto3 python3-jsonschema openapi-specification cluster
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
-. tests/e2e/scene.sh e2e_http stint-web
+. tests/e2e/scene.sh e2e_http stint-web stint-door
 export PYTHONPATH=$PWD/tests/http STINT_BIN=$bin SEED=$seed
-take_ports
 
 #  The parts run at the same time, because the tests of faults mostly wait. Each has two ports.
-parts=(test_calls test_refusals test_faults.{Restarts,Loss,Silence,Absence,Cluster,Kills})
+parts=(test_calls test_refusals test_faults.{Restarts,Loss,Silence,Absence,Cluster,Kills}
+    test_load.{Web,Door,Clients,Trickle})
 pids=()
 for at in "${!parts[@]}"; do
-    PORT=$((port + 2 * at)) begin "${parts[at]}" "$PYTHON" -m unittest ${ONLY:+-k "$ONLY"} "${parts[at]}"
+    [ $((at % 10)) != 0 ] || take_ports
+    PORT=$((port + 2 * (at % 10))) begin "${parts[at]}" "$PYTHON" -m unittest ${ONLY:+-k "$ONLY"} "${parts[at]}"
     pids+=("$last")
 done
 for at in "${!parts[@]}"; do

@@ -282,17 +282,6 @@ else
     skip_check 'a proxy on another machine needs network namespaces'
 fi
 
-#  More silent connections than there can be: the visitor is answered before they have expired
-"$PYTHON" - "${url##*:}" << 'END' || fail 'silent connections keep others out'
-import http.client, os, select, socket, sys
-socket.setdefaulttimeout (int (os.environ ["TEST_TIMEOUT"]))
-silent = [socket.create_connection (("127.0.0.1", sys.argv [1])) for _ in range (600)]
-visitor = http.client.HTTPConnection ("127.0.0.1", int (sys.argv [1]))
-visitor.request ("GET", "/livez")
-assert visitor.getresponse ().status == 200
-closed = select.select (silent, [], [], 0) [0]
-assert 200 < len (closed) < 300, f"{len (closed)} are closed, but 384 may stay"
-END
 kill "$reader"
 end "$reader"
 [ "$code" = 0 ] || fail "stint-web ended with $code"

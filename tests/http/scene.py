@@ -54,6 +54,7 @@ def events(response):
 
 class Scene(unittest.TestCase):
     web_options = []
+    web_prefix = []  # a command that runs the server
     port = PORT
     liveness = 100  # the maximum, so that a starved stint-web keeps its tasks and locks
 
@@ -73,10 +74,10 @@ class Scene(unittest.TestCase):
         cls.description = json.load(cls.open("GET", "openapi.json", headers={}))
 
     @classmethod
-    def start(cls, name, *command):
+    def start(cls, name, *command, prefix=()):
         with open(cls.home / f"{name}.log", "wb") as log:
-            process = subprocess.Popen([BIN / command[0], *map(str, command[1:])], stdout=log,
-                                       stderr=log, env=cls.environment)
+            process = subprocess.Popen([*prefix, BIN / command[0], *map(str, command[1:])],
+                                       stdout=log, stderr=log, env=cls.environment)
         cls.addClassCleanup(cls.end, process)
         return process
 
@@ -96,7 +97,7 @@ class Scene(unittest.TestCase):
     @classmethod
     def start_web(cls):
         cls.web = cls.start("web", "stint-web", "--listen", f"127.0.0.1:{cls.port}",
-                            *cls.web_options)
+                            *cls.web_options, prefix=cls.web_prefix)
         until("stint-web starts", lambda: "http://127.0.0.1" in cls.log("web"), cls.web)
 
     @classmethod
@@ -185,3 +186,21 @@ class Scene(unittest.TestCase):
         """Returns how many tasks the takes of a group hold or wait for."""
         workers = map(json.loads, self.stint("--json", "worker", "list").splitlines())
         return sum(worker["capacity"] for worker in workers if group in worker["groups"])
+
+
+class Keyed(Scene):
+    """The broker has keys."""
+
+    @classmethod
+    def start_brokers(cls):
+        cls.address = f"tcp://127.0.0.1:{cls.port + 1}"
+        cls.stint("key", "init", "--listen", cls.address, "--address", cls.address)
+        cls.broker = cls.start("broker", "stint-broker", "--ephemeral", "--keys", cls.home / "keys",
+                               "--liveness", cls.liveness,
+                               "--listen", cls.environment["STINT_BROKER"], "--listen", cls.address)
+        cls.await_broker()
+
+    @classmethod
+    def key(cls, name, *rights):
+        token = cls.stint("key", "new", name, "--http", *rights)
+        return {"headers": {"Authorization": f"Bearer {token}", "X-Forwarded-For": "192.0.2.1"}}

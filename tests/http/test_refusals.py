@@ -4,7 +4,7 @@ import http.client
 import json
 import socket
 
-from scene import LOCAL, Scene, until
+from scene import LOCAL, Keyed, Scene, until
 
 BAD = [
     (404, "man stint-http", "psuh/a"),
@@ -95,31 +95,8 @@ class Input(Scene):
             peer.shutdown(socket.SHUT_WR)
             self.assertNotIn(b" 202 ", peer.recv(100))
 
-    def test_waiting_requests_leave_room_for_other_ones(self):
-        waiting = [self.send("POST", "take/crowd?wait=1h") for _ in range(384)]
-        until("all requests wait", lambda: self.slots("crowd") == 384)
-        self.refused(503, "too many requests wait", "take/crowd?wait=1h")
-        self.post("take/crowd", status=204)
-        self.assertEqual(self.open("GET", "overview").status, 200)
-        for connection in waiting:
-            connection.close()
-        until("no request waits", lambda: self.slots("crowd") == 0)
 
-
-class Rights(Scene):
-    @classmethod
-    def start_brokers(cls):
-        cls.address = f"tcp://127.0.0.1:{cls.port + 1}"
-        cls.stint("key", "init", "--listen", cls.address, "--address", cls.address)
-        cls.broker = cls.start("broker", "stint-broker", "--ephemeral", "--keys", cls.home / "keys",
-                               "--liveness", cls.liveness,
-                               "--listen", cls.environment["STINT_BROKER"], "--listen", cls.address)
-        cls.await_broker()
-
-    def key(self, name, *rights):
-        token = self.stint("key", "new", name, "--http", *rights)
-        return {"headers": {"Authorization": f"Bearer {token}", "X-Forwarded-For": "192.0.2.1"}}
-
+class Rights(Keyed):
     def test_a_token_has_the_groups_and_the_scope_of_its_key(self):
         ann, bob = self.key("ann", "--push", "mail"), self.key("bob", "--push", "mail")
         worker = self.key("worker", "--serve", "mail")
@@ -145,8 +122,14 @@ class Rights(Scene):
         waiting = self.pool.submit(self.call, "POST", "take/old?wait=1h", **old)
         until("the take waits", lambda: self.slots("old"))
         self.stint("key", "revoke", "old")
-        self.assertEqual(waiting.result().status, 403)
+        self.assertEqual(waiting.result().status, 401)
         self.refused(401, "has revoked it", "push/old", **old)
+
+    def test_the_first_request_after_a_revocation_is_unauthorized(self):
+        gone = self.key("gone", "--push", "gone")
+        self.push("gone", **gone)
+        self.stint("key", "revoke", "gone")
+        self.assertNotIn("-k", self.refused(401, "has revoked it", "push/gone", **gone)["error"])
 
     def test_unknown_tokens_and_the_token_of_the_page_open_nothing(self):
         page = next((self.home / "stint").glob("web-token*")).read_text().strip()

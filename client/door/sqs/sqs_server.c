@@ -10,7 +10,6 @@
 
 #include "client/door/sqs/sqs_call.h"
 #include "client/door/sqs/sqs_visit.h"
-#include "client/shared/http/http_daemon.h"
 #include "client/shared/http/tcp_listen.h"
 #include "common/containers/stint_memory.h"
 #include "common/os/stint_clock.h"
@@ -18,54 +17,43 @@
 #include "common/os/stint_require.h"
 
 #define PROGRAM "stint-door"
-#define CONNECTIONS 16384u               //  Most connections
+#define REQUESTS_MAX 16384u              //  Most receives, and most other calls
+#define BODIES_MAX ((size_t) 256 << 20)  //  Most bytes of all large requests
 #define HEADERS_MAX ((size_t) 16 << 10)  //  Memory of a connection, for its headers
-#define SILENCE_S 300u                   //  Longest time without an octet
-#define STRANGER_MS 30000  //  Time for the first accepted request of a connection
+#define IDLE_MS 300000     //  How long a client's connection stays open without a request
+#define PING_MS 1000       //  Time between two pings of the broker
+#define PING_WAIT_MS 3000  //  Longest wait for the answer to a ping
+
+static const char s_no_broker [] = "the broker does not answer\n";
 
 struct sqs_server {
     sqs_visits_t visits;            //  What the requests share
-    struct MHD_Daemon *daemon;      //  The library's server
-    int epoll;                      //  Descriptors of that server and of the service
+    http_daemon_t *daemon;          //  The connections
+    int listener;                   //  The listening socket, which the daemon owns
+    int epoll;                      //  Descriptors of the daemon and of the service
+    int64_t ping_at;                //  Time of the next ping; INT64_MAX: one is under way
+    size_t pinger;                  //  Account whose key sends the ping
     char *pem [2];                  //  Certificates and private key for TLS, or null
     char url [TCP_PEER_SIZE + 16];  //  Where the server listens
 };
 
-static void
-s_on_connection (void *argument, struct MHD_Connection *connection, void **line_p,
-                 enum MHD_ConnectionNotificationCode code)
-{
-    sqs_visits_t *visits = argument;
-    sqs_line_t *line = *line_p;
-    if (code == MHD_CONNECTION_NOTIFY_CLOSED) {
-        sqs_line_settle (line, visits);
-        free (line);
-        *line_p = NULL;
-        return;
-    }
-    line = *line_p = stint_make (1, sizeof *line);
-    line->fd = http_connection_fd (connection);
-    line->peer = http_connection_peer (connection);
-    line->deadline = stint_clock_ms () + STRANGER_MS;
-    TAILQ_INSERT_TAIL (&visits->strangers, line, link);
-}
-
-//  Starts the library's server, which takes the socket.
+//  Starts the daemon, which takes the socket.
 
 static bool
 s_start_daemon (sqs_server_t *self, int socket)
 {
     sqs_visits_t *visits = &self->visits;
-    self->daemon = http_daemon_start (&(http_daemon_settings_t){
+    self->listener = socket;
+    self->daemon = http_daemon_new (&(http_daemon_settings_t){
         .socket = socket,
         .certificate = self->pem [0],
         .key = self->pem [1],
-        .max_connections = CONNECTIONS,
+        .max_requests = REQUESTS_MAX,
+        .body_bytes = BODIES_MAX,
         .header_bytes = HEADERS_MAX,
-        .idle_timeout_s = SILENCE_S,
+        .idle_ms = IDLE_MS,
         .log_event = "sqs.http",
         .context = visits,
-        .on_connection = s_on_connection,
         .on_target = sqs_visit_on_target,
         .on_request = sqs_visit_on_request,
         .on_end = sqs_visit_on_end,
@@ -83,7 +71,7 @@ s_start_daemon (sqs_server_t *self, int socket)
     return true;
 }
 
-//  Prepares all but the library's server. Returns an exit code, or STINT_PROGRAM_GO_ON.
+//  Prepares all but the daemon. Returns an exit code, or STINT_PROGRAM_GO_ON.
 
 static int
 s_prepare (sqs_server_t *self, const sqs_settings_t *settings, int socket)
@@ -127,7 +115,7 @@ sqs_server_new (const sqs_settings_t *settings, int *code)
     sqs_server_t *self = stint_make (1, sizeof *self);
     self->epoll = -1;
     self->visits.salt = stint_dealer_random ();
-    TAILQ_INIT (&self->visits.strangers);
+    self->visits.unready = s_no_broker;
     *code = s_prepare (self, settings, socket);
     if (*code != STINT_PROGRAM_GO_ON)
         close (socket);
@@ -139,19 +127,28 @@ sqs_server_new (const sqs_settings_t *settings, int *code)
 }
 
 void
+sqs_server_drain (sqs_server_t *self)
+{
+    self->visits.unready = "stint-door is stopping\n";
+    http_daemon_drain (self->daemon);
+}
+
+bool
+sqs_server_is_drained (const sqs_server_t *self)
+{
+    return http_daemon_is_drained (self->daemon);
+}
+
+void
 sqs_server_destroy (sqs_server_t **self_p)
 {
     sqs_server_t *self = *self_p;
     if (!self)
         return;
-    self->visits.stopped = true;
     sqs_service_stop (&self->visits.service);
     //  The library must not have suspended connections at its end
     sqs_calls_abort (&self->visits.service);
-    if (self->daemon) {
-        MHD_run (self->daemon);
-        MHD_stop_daemon (self->daemon);
-    }
+    http_daemon_destroy (&self->daemon);
     if (self->epoll >= 0)
         close (self->epoll);
     free (self->pem [0]);
@@ -169,7 +166,7 @@ sqs_server_url (const sqs_server_t *self)
 int
 sqs_server_listener (const sqs_server_t *self)
 {
-    return MHD_get_daemon_info (self->daemon, MHD_DAEMON_INFO_LISTEN_FD)->listen_fd;
+    return self->listener;
 }
 
 int
@@ -178,29 +175,51 @@ sqs_server_fd (const sqs_server_t *self)
     return self->epoll;
 }
 
-//  Ends the connections that have had no accepted request in time, so that strangers cannot
-//  use up the connections. Returns the next deadline.
+//  After a denial, the next key is tried: a revoked key must not take the door out of
+//  service.
 
-static int64_t
-s_end_strangers (sqs_visits_t *visits, int64_t now)
+static void
+s_on_ping (const stint_answer_t *answer, void *argument)
 {
-    sqs_line_t *line;
-    while ((line = TAILQ_FIRST (&visits->strangers)) && now >= line->deadline) {
-        sqs_line_settle (line, visits);
-        shutdown (line->fd, SHUT_RDWR);
+    sqs_server_t *self = argument;
+    bool denied = answer->status == STINT_ERR_DENIED;
+    self->ping_at = stint_clock_ms () + PING_MS;
+    if (denied && ++self->pinger < self->visits.service.count) {
+        self->ping_at = 0;
+        return;
     }
-    return line ? line->deadline : INT64_MAX;
+    if (denied)
+        self->pinger = 0;
+    if (!http_daemon_is_draining (self->daemon))
+        self->visits.unready = denied ? "the broker refuses the keys of stint-door\n"
+                               : answer->status == STINT_OK ? NULL
+                                                            : s_no_broker;
+}
+
+//  Finds out for /readyz whether the broker answers. Probes themselves cause no work there.
+
+static void
+s_ping (sqs_server_t *self, int64_t now)
+{
+    sqs_account_t *account = &self->visits.service.accounts [self->pinger];
+    stint_client_t *client = proxy_client (account->proxy);
+    stint_client_write_query (client, &(stint_query_t){.what = "ping"}, 0, NULL);
+    stint_calls_ask (client, now + PING_WAIT_MS, s_on_ping, self);
+    account->due = 0;
+    self->ping_at = INT64_MAX;
 }
 
 int64_t
 sqs_server_turn (sqs_server_t *self)
 {
     sqs_visits_t *visits = &self->visits;
-    MHD_run (self->daemon);
+    http_daemon_turn (self->daemon);
     visits->resumed = false;
     sqs_service_turn (&visits->service);
     int64_t due = sqs_calls_wake (&visits->service), now = stint_clock_ms ();
-    due = stint_clock_earlier (due, s_end_strangers (visits, now));
+    if (now >= self->ping_at)
+        s_ping (self, now);
+    due = stint_clock_earlier (due, self->ping_at);
     due = stint_clock_earlier (due,
                                visits->resumed ? now : sqs_service_due (&visits->service));
     return stint_clock_earlier (due, http_daemon_due (self->daemon, now));

@@ -12,6 +12,10 @@ typedef struct sqs_server sqs_server_t;
 //  error message, and then sets *code to the exit code.
 sqs_server_t *sqs_server_new (const sqs_settings_t *settings, int *code);
 
+//  Begins a graceful shutdown, and tells whether it is complete; see http_daemon_drain.
+void sqs_server_drain (sqs_server_t *self);
+bool sqs_server_is_drained (const sqs_server_t *self);
+
 //  Gives held messages back to the broker, answers open calls with an error, and sets the
 //  pointer to null. Does nothing if the pointer is null.
 void sqs_server_destroy (sqs_server_t **self_p);

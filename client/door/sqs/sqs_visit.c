@@ -3,14 +3,11 @@
 
 #include "client/door/sqs/sqs_visit.h"
 
-#include <unistd.h>
-
 #include "client/door/sqs/sqs_access.h"
 #include "client/door/sqs/sqs_action.h"
 #include "client/door/sqs/sqs_form.h"
 #include "client/door/sqs/sqs_limits.h"
 #include "client/door/sqs/sqs_receipt.h"
-#include "client/shared/http/tcp_listen.h"
 #include "common/containers/stint_memory.h"
 #include "common/os/stint_log.h"
 #include "common/text/stint_text.h"
@@ -21,7 +18,6 @@
 typedef struct {
     sqs_visits_t *visits;                    //  The server
     struct MHD_Connection *connection;       //  The connection
-    sqs_line_t *line;                        //  What the server knows of it
     char *target;                            //  Path and query, as they were sent
     sqs_header_t headers [SQS_HEADERS_MAX];  //  The headers
     sqs_head_t head;                         //  All of that; its method is null at first
@@ -29,19 +25,24 @@ typedef struct {
     sqs_account_t *account;                  //  The key that it names
     stint_writer_t body;                     //  The body so far
     size_t size;                             //  Bytes of the body that have arrived
-    size_t charged;                          //  Part of them that counts as buffered
     sqs_fault_t fault;                       //  Why the request is refused
     struct MHD_Response *response;           //  The answer, until the library has it
     unsigned status;                         //  Its status
+    bool probe;                              //  The request is a probe, and not a call
     bool suspended;                          //  The connection waits for the call
 } visit_t;
 
-void
-sqs_line_settle (sqs_line_t *self, sqs_visits_t *visits)
+static bool
+s_has_path (const visit_t *self, const char *path)
 {
-    if (self->deadline)
-        TAILQ_REMOVE (&visits->strangers, self, link);
-    self->deadline = 0;
+    return strcspn (self->target, "?") == strlen (path)
+           && strncmp (self->target, path, strlen (path)) == 0;
+}
+
+static bool
+s_is_probe (const visit_t *self)
+{
+    return s_has_path (self, "/livez") || s_has_path (self, "/readyz");
 }
 
 //  ---------------------------------------------------------------------------------
@@ -70,7 +71,8 @@ s_respond (visit_t *self, sqs_answer_t *answer, const sqs_fault_t *fault)
               row->status < 500 ? "Sender" : "Receiver");
     MHD_add_response_header (self->response, "x-amzn-query-error", code);
     if (fault->error == SQS_BAD_METHOD)
-        MHD_add_response_header (self->response, "Allow", "POST");
+        MHD_add_response_header (self->response, "Allow",
+                                 s_is_probe (self) ? "GET, HEAD, POST" : "POST");
 }
 
 static void
@@ -86,12 +88,28 @@ s_on_done (sqs_call_t *call)
 static void
 s_refuse (visit_t *self)
 {
-    char peer [TCP_PEER_SIZE];
+    char text [TCP_PEER_SIZE];
+    tcp_peer_t peer = http_connection_peer (self->connection);
     sqs_answer_t answer = {.json = sqs_head_find (&self->head, "X-Amz-Target")};
     stint_log (STINT_LOG_WARNING, "sqs.refused",
-               stint_field_text ("peer", tcp_peer_print (&self->line->peer, peer)),
+               stint_field_text ("peer", tcp_peer_print (&peer, text)),
                stint_field_text ("why", self->fault.text));
     s_respond (self, &answer, &self->fault);
+}
+
+//  Answers /livez or /readyz. They need no key, so they reveal nothing but the state.
+
+static void
+s_answer_probe (visit_t *self)
+{
+    const char *unready = s_has_path (self, "/readyz") ? self->visits->unready : NULL;
+    const char *text = unready ? unready : "ok\n";
+    self->status = unready ? MHD_HTTP_SERVICE_UNAVAILABLE : MHD_HTTP_OK;
+    self->response = MHD_create_response_from_buffer (
+        strlen (text), (void *) (uintptr_t) text, MHD_RESPMEM_PERSISTENT);
+    assert (self->response);
+    MHD_add_response_header (self->response, "Content-Type", "text/plain");
+    MHD_add_response_header (self->response, "Cache-Control", "no-store");
 }
 
 //  ---------------------------------------------------------------------------------
@@ -111,12 +129,24 @@ s_on_header (void *argument, enum MHD_ValueKind kind, const char *name, const ch
     return MHD_YES;
 }
 
-static bool
-s_is_own_user (const sqs_line_t *line)
+//  Returns the share of the request's key. The only key of a door may use all capacity.
+
+static http_share_t *
+s_share (const visit_t *self)
 {
-    uid_t user;
-    tcp_peer_t own = tcp_listen_address (line->fd);
-    return tcp_peer_user (&line->peer, &own, &user) && (user == 0 || user == geteuid ());
+    const sqs_service_t *service = &self->visits->service;
+    return service->count > 1 ? &self->visits->shares [self->account - service->accounts]
+                              : NULL;
+}
+
+//  Notes the daemon's reason for a refusal, which may be null. Clients repeat such
+//  requests.
+
+static void
+s_note_refusal (sqs_fault_t *fault, const char *refusal)
+{
+    if (refusal)
+        sqs_fail (fault, SQS_UNAVAILABLE, "stint: %s. Repeat the request.", refusal);
 }
 
 static void
@@ -126,11 +156,13 @@ s_read_head (visit_t *self, const char *method)
     bool keyed = service->settings.keys;
     self->head = (sqs_head_t){method, self->target, self->headers, 0};
     MHD_get_connection_values (self->connection, MHD_HEADER_KIND, s_on_header, self);
-    if (!keyed && !self->line->trusted)
-        self->line->trusted = service->settings.everyone || s_is_own_user (self->line);
-    if (self->fault.error
-        || !sqs_access_admit (&self->head, keyed, self->line->trusted,
-                              sqs_wall_ms () / 1000, &self->signature, &self->fault))
+    self->probe =
+        s_is_probe (self) && (strcmp (method, "GET") == 0 || strcmp (method, "HEAD") == 0);
+    bool trusted =
+        !keyed && (service->settings.everyone || *http_connection_user (self->connection));
+    if (self->probe || self->fault.error
+        || !sqs_access_admit (&self->head, keyed, trusted, sqs_wall_ms () / 1000,
+                              &self->signature, &self->fault))
         return;
     self->account =
         keyed ? sqs_service_find (service, self->signature.key) : service->accounts;
@@ -148,18 +180,18 @@ static void
 s_read_part (visit_t *self, stint_bytes_t part)
 {
     self->size += part.size;
-    size_t charge = self->size > SMALL_MAX ? part.size : 0;
+    if (self->probe)
+        return;
     if (self->size > SQS_REQUEST_MAX)
         sqs_fail (&self->fault, SQS_TOO_LARGE, "A request has at most %zu bytes.",
                   SQS_REQUEST_MAX);
-    else if (self->visits->buffered + charge > SQS_BUFFERED_MAX)
-        sqs_fail (&self->fault, SQS_UNAVAILABLE,
-                  "The door has too many large requests at once. Repeat this one.");
+    else if (self->size > SMALL_MAX && !self->fault.error)
+        s_note_refusal (&self->fault,
+                        http_charge (self->connection, s_share (self), part.size));
     if (self->fault.error)
-        return;
-    stint_write_raw (&self->body, part);
-    self->visits->buffered += charge;
-    self->charged += charge;
+        stint_writer_clear (&self->body);
+    else
+        stint_write_raw (&self->body, part);
 }
 
 //  Parses the request of a call, and returns the name of its action, or null.
@@ -189,7 +221,7 @@ s_call (visit_t *self)
     bool secure =
         service->settings.certificate || (scheme && strcmp (scheme, "https") == 0);
     sqs_call_t *call = sqs_call_new (service, self->account);
-    call->fd = self->line->fd;
+    call->fd = http_connection_fd (self->connection);
     call->trace = sqs_head_find (&self->head, "X-Amzn-Trace-Id");
     call->owner = self;
     call->done = s_on_done;
@@ -198,6 +230,9 @@ s_call (visit_t *self)
     memcpy (call->region, self->signature.region, sizeof call->region);
     const char *action = s_parse (self, call);
     stint_writer_clear (&self->body);
+    bool waits = action && strcmp (action, "ReceiveMessage") == 0;
+    s_note_refusal (&call->fault, http_admit (self->connection, s_share (self),
+                                              waits ? HTTP_WAITING : HTTP_ACTIVE));
     if (call->fault.error)
         sqs_call_run (call, NULL);
     else
@@ -207,6 +242,10 @@ s_call (visit_t *self)
 static void
 s_read_end (visit_t *self)
 {
+    if (self->probe) {
+        s_answer_probe (self);
+        return;
+    }
     if (!self->fault.error && self->visits->service.settings.keys)
         sqs_signature_check (&self->signature, &self->head,
                              stint_writer_bytes (&self->body), self->account->secret,
@@ -215,7 +254,6 @@ s_read_end (visit_t *self)
         s_refuse (self);
         return;
     }
-    sqs_line_settle (self->line, self->visits);
     s_call (self);
     self->suspended = !self->response;
     if (self->suspended)
@@ -231,8 +269,6 @@ sqs_visit_on_target (void *argument, const char *target, struct MHD_Connection *
     visit_t *self = stint_make (1, sizeof *self);
     self->visits = argument;
     self->connection = connection;
-    self->line = MHD_get_connection_info (connection, MHD_CONNECTION_INFO_SOCKET_CONTEXT)
-                     ->socket_context;
     self->target = stint_copy (target ? target : "");
     return self;
 }
@@ -250,7 +286,7 @@ sqs_visit_on_request (void *argument, struct MHD_Connection *connection, const c
     (void) argument;
     (void) path;
     (void) version;
-    if ((self->visits->stopped && !self->response) || self->size > 2 * SQS_REQUEST_MAX)
+    if (self->size > 2 * SQS_REQUEST_MAX)
         return MHD_NO;
     if (!self->head.method) {
         s_read_head (self, method);
@@ -264,8 +300,7 @@ sqs_visit_on_request (void *argument, struct MHD_Connection *connection, const c
     *size = 0;
     if (!self->response)
         return MHD_YES;
-    enum MHD_Result result = MHD_queue_response (connection, self->status, self->response);
-    MHD_destroy_response (self->response);
+    enum MHD_Result result = http_respond (connection, self->status, self->response);
     self->response = NULL;
     return result;
 }
@@ -282,7 +317,6 @@ sqs_visit_on_end (void *argument, struct MHD_Connection *connection, void **visi
         return;
     if (self->response)
         MHD_destroy_response (self->response);
-    self->visits->buffered -= self->charged;
     stint_writer_clear (&self->body);
     free (self->target);
     free (self);

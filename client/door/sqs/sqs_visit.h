@@ -4,37 +4,19 @@
 #ifndef CLIENT_SQS_VISIT_H
 #define CLIENT_SQS_VISIT_H
 
-#include <microhttpd.h>
-
 #include "client/door/sqs/sqs_service.h"
-#include "client/shared/http/tcp_peer.h"
-
-#define SQS_BUFFERED_MAX ((size_t) 256 << 20)  //  Most bytes of all large requests
-
-//  A connection.
-
-typedef struct sqs_line {
-    TAILQ_ENTRY (sqs_line) link;  //  Connections without an accepted request
-    int fd;                       //  Its socket
-    tcp_peer_t peer;              //  Address of the client
-    int64_t deadline;             //  End of the time for an accepted request; 0: it had one
-    bool trusted;                 //  The client may use a door without keys
-} sqs_line_t;
+#include "client/shared/http/http_daemon.h"
 
 //  The state that all requests of a server share.
 
 typedef struct {
-    sqs_service_t service;              //  Keys and calls
-    TAILQ_HEAD (, sqs_line) strangers;  //  Connections with a deadline, oldest first
-    size_t buffered;                    //  Bytes of large requests without an answer
-    uint64_t salt;                      //  Random part of the ids of requests
-    uint64_t requests;                  //  Number of the last request
-    bool resumed;                       //  A request has its answer since the last MHD_run
-    bool stopped;                       //  The service was stopped
+    sqs_service_t service;               //  Keys and calls
+    http_share_t shares [SQS_KEYS_MAX];  //  What each account uses of the server
+    const char *unready;  //  Why /readyz fails, a line of text; null: it succeeds
+    uint64_t salt;        //  Random part of the ids of requests
+    uint64_t requests;    //  Number of the last request
+    bool resumed;         //  A request has its answer since the daemon's last turn
 } sqs_visits_t;
-
-//  Takes the deadline from a connection, if it has one.
-void sqs_line_settle (sqs_line_t *self, sqs_visits_t *visits);
 
 //  The functions that libmicrohttpd calls for a request: with its target, with its head and
 //  the parts of its body, and at its end. `argument` is an sqs_visits_t.

@@ -13,6 +13,9 @@
 
 #include "common/stint.h"
 
+#define API_REQUESTS_MAX 1024  //  Most active requests, and most long polls and streams
+#define API_BODIES_MAX (8 * STINT_PAYLOAD_MAX)  //  Most bytes of all requests together
+
 typedef struct api api_t;
 typedef struct api_visit api_visit_t;
 

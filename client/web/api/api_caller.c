@@ -44,13 +44,13 @@ s_make_room (api_t *api)
     api_caller_t *caller, *idle = NULL;
     LIST_FOREACH (caller, &api->callers, link)
     {
-        count += *caller->token != 0;
-        unproved += caller->ping != NULL;
-        if (*caller->token && s_is_idle (caller)
+        count += *caller->token && caller->proved;
+        unproved += !caller->proved;
+        if (*caller->token && caller->proved && s_is_idle (caller)
             && (!idle || caller->used_at < idle->used_at))
             idle = caller;
     }
-    if (unproved >= API_UNPROVED || (count >= API_CALLERS && !idle))
+    if (unproved >= API_CALLERS || (count >= API_CALLERS && !idle))
         return false;
     if (count >= API_CALLERS)
         api_caller_destroy (idle);

@@ -9,12 +9,12 @@
 
 #include <sys/queue.h>
 
+#include "client/shared/http/http_daemon.h"
 #include "client/shared/proxy/proxy.h"
 #include "client/web/api/api.h"
 #include "common/net/stint_key_token.h"
 
-#define API_CALLERS 128  //  Most tokens in use at once
-#define API_UNPROVED 8   //  Most of them that the broker has not accepted yet
+#define API_CALLERS 128  //  Most tokens in use at once, and most tokens being tested
 #define API_CALL_MS                                                                        \
     10000  //  Longest wait for the broker; a cluster elects a leader in less
 
@@ -30,6 +30,7 @@ typedef struct api_caller {
     stint_call_t *ping;                 //  Call that tests the key; null: none
     bool proved;                        //  The broker has accepted the key
     uint32_t visits;                    //  Requests of the caller
+    http_share_t share;                 //  What they use of the server
     LIST_HEAD (, api_lock) locks;       //  Locks that the caller holds
     int64_t used_at;                    //  When the last request ended
     int64_t due;                        //  Time of the next turn; 0: at once
@@ -41,8 +42,6 @@ struct api {
     int hangups;                       //  Connections that wait, for their end; in `epoll`
     LIST_HEAD (, api_caller) callers;  //  All callers
     LIST_HEAD (, api_visit) visits;    //  All requests
-    size_t body_bytes;                 //  Size of the bodies of all requests
-    uint32_t waiting;                  //  Requests that wait for long
     int64_t timer_at;                  //  No request has an earlier timer
     bool resumed;                      //  A connection was resumed in this turn
 };

@@ -128,15 +128,17 @@ api_visit_new (api_t *api, struct MHD_Connection *connection, const char *url,
 static void
 s_refuse_body (api_visit_t *self)
 {
-    if (self->refusal == MHD_HTTP_CONTENT_TOO_LARGE)
-        api_fail (self, self->refusal, "the body has more than 64 MiB",
+    if (self->large)
+        api_fail (self, MHD_HTTP_CONTENT_TOO_LARGE, "the body has more than 64 MiB",
                   "put larger data into a file or an object store, and send its name");
     else
-        api_fail (self, self->refusal, "stint-web holds too many large requests at once",
-                  NULL);
+        api_fail (self, MHD_HTTP_SERVICE_UNAVAILABLE, self->refusal,
+                  "send the request again later");
 }
 
-//  Checks the headers. An answer at this point makes libmicrohttpd close the connection.
+//  Checks the headers. An answer at this point makes libmicrohttpd close the connection,
+//  and a client that is still sending may miss it. A refusal for lack of room therefore
+//  follows the body, unless the client waits for the permission to send that.
 
 static void
 s_admit (api_visit_t *self)
@@ -148,10 +150,11 @@ s_admit (api_visit_t *self)
     if (self->answered || self->suspended)
         return;
     self->admitted = true;
-    if (length && !stint_text_number (stint_bytes_of (length), STINT_PAYLOAD_MAX, &size)) {
-        self->refusal = MHD_HTTP_CONTENT_TOO_LARGE;
+    self->refusal = http_admit (self->connection, &self->caller->share, HTTP_ACTIVE);
+    self->large =
+        length && !stint_text_number (stint_bytes_of (length), STINT_PAYLOAD_MAX, &size);
+    if (self->large || (self->refusal && api_header (self, MHD_HTTP_HEADER_EXPECT)))
         s_refuse_body (self);
-    }
 }
 
 //  Keeps a part of the body. libmicrohttpd takes no answer before the end of the body, so
@@ -160,19 +163,13 @@ s_admit (api_visit_t *self)
 static void
 s_take_body (api_visit_t *self, const char *text, size_t size)
 {
-    if (!self->refusal && size > STINT_PAYLOAD_MAX - self->body.size)
-        self->refusal = MHD_HTTP_CONTENT_TOO_LARGE;
-    if (!self->refusal && size > API_BODIES_MAX - self->api->body_bytes)
-        self->refusal = MHD_HTTP_SERVICE_UNAVAILABLE;
-    if (self->refusal) {
-        self->api->body_bytes -= self->body_bytes;
-        self->body_bytes = 0;
+    self->large = self->large || size > STINT_PAYLOAD_MAX - self->body.size;
+    if (!self->large && !self->refusal)
+        self->refusal = http_charge (self->connection, &self->caller->share, size);
+    if (self->large || self->refusal)
         stint_writer_clear (&self->body);
-        return;
-    }
-    stint_write_raw (&self->body, (stint_bytes_t){(const uint8_t *) text, size});
-    self->body_bytes += size;
-    self->api->body_bytes += size;
+    else
+        stint_write_raw (&self->body, (stint_bytes_t){(const uint8_t *) text, size});
 }
 
 static enum MHD_Result
@@ -203,7 +200,7 @@ s_run (api_visit_t *self)
     self->until = stint_clock_ms () + wish->numbers [API_WAIT];
     if (wish->status)
         api_fail (self, wish->status, wish->error, wish->advice);
-    else if (self->refusal)
+    else if (self->large || self->refusal)
         s_refuse_body (self);
     else if (self->api->settings.read_only && strcmp (self->method, "GET") != 0)
         api_fail (self, MHD_HTTP_FORBIDDEN, "this stint-web is read-only",

@@ -93,8 +93,8 @@ s_log (const api_visit_t *self, unsigned status)
                stint_field_text ("path", self->url), stint_field_number ("status", status));
 }
 
-void
-api_reply (api_visit_t *self, unsigned status, struct MHD_Response *response)
+static void
+s_send (api_visit_t *self, unsigned status, struct MHD_Response *response)
 {
     assert (!self->answered);
     const api_route_t *route = self->wish.route;
@@ -104,15 +104,33 @@ api_reply (api_visit_t *self, unsigned status, struct MHD_Response *response)
         MHD_add_response_header (response, "Allow", route->method);
     if (status == MHD_HTTP_TOO_MANY_REQUESTS || status == MHD_HTTP_SERVICE_UNAVAILABLE)
         MHD_add_response_header (response, "Retry-After", "1");
-    //  The key may have been revoked: its next request is tested, and counts for the limit
-    if (status == MHD_HTTP_FORBIDDEN && self->caller && *self->caller->token)
-        self->caller->proved = false;
     if (self->admitted && route && route->logged)
         s_log (self, status);
     self->answered = true;
-    MHD_queue_response (self->connection, status, response);
-    MHD_destroy_response (response);
+    http_respond (self->connection, status, response);
     api_visit_resume (self);
+}
+
+void
+api_reply (api_visit_t *self, unsigned status, struct MHD_Response *response)
+{
+    if (self->denial)
+        MHD_destroy_response (self->denial);
+    self->denial = NULL;
+    if (status != MHD_HTTP_FORBIDDEN || !self->caller || !*self->caller->token) {
+        s_send (self, status, response);
+        return;
+    }
+    self->denial = response;
+    api_caller_prove (self->caller);
+}
+
+void
+api_reply_denial (api_visit_t *self)
+{
+    struct MHD_Response *response = self->denial;
+    self->denial = NULL;
+    s_send (self, MHD_HTTP_FORBIDDEN, response);
 }
 
 void

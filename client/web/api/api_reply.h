@@ -27,8 +27,11 @@ struct MHD_Response *api_response_error (const char *error, const char *advice);
 //  Adds a header with a number.
 void api_add_number (struct MHD_Response *response, const char *name, uint64_t number);
 
-//  Answers a request, and takes the response.
+//  Answers a request, and takes the response. The broker denies a revoked key like a key
+//  without the right, so status 403 for a token waits until the key was tested again; the
+//  request then gets 401, or that response by api_reply_denial.
 void api_reply (api_visit_t *self, unsigned status, struct MHD_Response *response);
+void api_reply_denial (api_visit_t *self);
 
 //  Lets a suspended connection go on.
 void api_visit_resume (api_visit_t *self);

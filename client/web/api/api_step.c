@@ -257,7 +257,7 @@ s_send (api_visit_t *self)
     const char *unique = api_header (self, API_REPEAT);
     const char *fault = s_fault (&self->wish, unique);
     if (unique)
-        snprintf (send->unique, sizeof send->unique, "%s", unique);
+        snprintf (send->unique, sizeof send->unique, "%.*s", STINT_GROUP_MAX, unique);
     else
         snprintf (send->unique, sizeof send->unique, "%016" PRIx64, stint_dealer_random ());
     if (fault)

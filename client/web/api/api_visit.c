@@ -18,9 +18,11 @@ api_header (const api_visit_t *self, const char *name)
 void
 api_visit_proved (api_visit_t *self, const stint_answer_t *answer)
 {
-    if (self->admitted || self->answered || !self->suspended)
+    if (!self->denial && (self->admitted || self->answered || !self->suspended))
         return;
-    if (answer->status == STINT_ERR_DENIED)
+    if (self->denial && answer->status != STINT_ERR_DENIED)
+        api_reply_denial (self);
+    else if (answer->status == STINT_ERR_DENIED)
         api_fail (self, MHD_HTTP_UNAUTHORIZED,
                   "the broker does not know the key of this token, or has revoked it",
                   API_MAKE_TOKEN);
@@ -42,7 +44,6 @@ s_let_go (api_visit_t *self)
     if (!self->watched)
         return;
     self->watched = false;
-    self->api->waiting--;
     epoll_ctl (self->api->hangups, EPOLL_CTL_DEL, self->socket, NULL);
 }
 
@@ -52,6 +53,8 @@ api_visit_abandon (api_visit_t *self)
     bool asked = self->call != NULL;
     s_let_go (self);
     self->abandoned = true;
+    if (self->denial)
+        api_reply_denial (self);
     stint_answer_t answer = {
         asked ? STINT_ERR_TIMEOUT : STINT_ERR_UNREACHABLE, NULL,
         "stint-web is stopping, or the peer has closed its side of the "
@@ -77,7 +80,6 @@ api_visit_destroy (api_visit_t **self_p)
             self->caller->due = 0;
     }
     LIST_REMOVE (self, link);
-    self->api->body_bytes -= self->body_bytes;
     stint_writer_clear (&self->body);
     free (self->state);
     free (self);
@@ -158,17 +160,15 @@ api_later (api_visit_t *self, int64_t span_ms, api_step_fn *timer)
 bool
 api_watch (api_visit_t *self)
 {
-    if (self->api->waiting == API_WAITING) {
-        api_fail (self, MHD_HTTP_SERVICE_UNAVAILABLE, "too many requests wait at once",
-                  "take several tasks with one request, or start another stint-web");
+    const char *refusal = http_admit (self->connection, &self->caller->share, HTTP_WAITING);
+    if (refusal) {
+        api_fail (self, MHD_HTTP_SERVICE_UNAVAILABLE, refusal,
+                  "send the request again later, or to another stint-web");
         return false;
     }
-    self->socket =
-        MHD_get_connection_info (self->connection, MHD_CONNECTION_INFO_CONNECTION_FD)
-            ->connect_fd;
+    self->socket = http_connection_fd (self->connection);
     struct epoll_event event = {.events = EPOLLRDHUP, .data.ptr = self};
     epoll_ctl (self->api->hangups, EPOLL_CTL_ADD, self->socket, &event);
     self->watched = true;
-    self->api->waiting++;
     return true;
 }

@@ -11,10 +11,7 @@
 #include "client/web/api/api_caller.h"
 #include "client/web/api/api_route.h"
 
-#define API_BODIES_MAX (8 * STINT_PAYLOAD_MAX)  //  Most bytes of all requests together
-#define API_LINES_MAX 100000                    //  Most tasks that one request pushes
-#define API_WAITING                                                                        \
-    384  //  Most requests that wait for long; the page needs connections too
+#define API_LINES_MAX 100000  //  Most tasks that one request pushes
 
 //  Advice for a request without a valid token.
 #define API_MAKE_TOKEN "on the broker's machine: stint key new NAME --http > NAME.token"
@@ -32,24 +29,25 @@ struct api_visit {
     const char *url, *method, *user;    //  See api_visit_new
     api_wish_t wish;                    //  What the request asks for
     stint_writer_t body;                //  Its body, followed by a null when it is whole
-    size_t body_bytes;                  //  Its part of the api's `body_bytes`
-    unsigned refusal;                   //  Status for a body without room; 0: it has room
-    bool admitted;                      //  The caller may send the request
-    bool suspended;                     //  The connection is suspended
-    bool answered;                      //  The answer has begun
-    bool watched;                       //  The request waits for long
-    bool abandoned;                     //  Nothing further is started for the request
-    int64_t until;                      //  End of the time in the parameter `wait`
-    stint_call_t *call;                 //  Open call of the broker, or null
-    api_next_fn *next;                  //  Function for its answer
-    api_failed_fn *failed;              //  Function for its failure; null: answer an error
-    proxy_wait_t *wait;                 //  Open wait of the proxy, or null
-    api_step_fn *timer;                 //  Function to run at `timer_at`, or null
-    int64_t timer_at;                   //  See `timer`
-    api_next_fn *found;                 //  See api_find_batch
-    uint64_t batch;                     //  Number of the request's batch; 0: none
-    void *state;                        //  State of the call; see api_state
-    api_step_fn *clear;                 //  Runs at the end
+    const char *refusal;          //  Why there is no room for the request; null: there is
+    bool large;                   //  The body is too large
+    struct MHD_Response *denial;  //  Answer 403 that waits for a test of the key, or null
+    bool admitted;                //  The caller may send the request
+    bool suspended;               //  The connection is suspended
+    bool answered;                //  The answer has begun
+    bool watched;                 //  The request waits for long
+    bool abandoned;               //  Nothing further is started for the request
+    int64_t until;                //  End of the time in the parameter `wait`
+    stint_call_t *call;           //  Open call of the broker, or null
+    api_next_fn *next;            //  Function for its answer
+    api_failed_fn *failed;        //  Function for its failure; null: answer an error
+    proxy_wait_t *wait;           //  Open wait of the proxy, or null
+    api_step_fn *timer;           //  Function to run at `timer_at`, or null
+    int64_t timer_at;             //  See `timer`
+    api_next_fn *found;           //  See api_find_batch
+    uint64_t batch;               //  Number of the request's batch; 0: none
+    void *state;                  //  State of the call; see api_state
+    api_step_fn *clear;           //  Runs at the end
 };
 
 extern const api_route_t api_push_routes [], api_result_routes [], api_work_routes [],
