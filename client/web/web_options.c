@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "client/shared/http/tcp_listen.h"
+#include "client/web/api/api_origin.h"
 #include "client/web/web_action.h"
 #include "common/net/stint_program.h"
 #include "common/os/stint_log.h"
@@ -31,6 +32,9 @@ static const stint_option_t s_options [] = {
      "file with the visitors' token; created if missing"},
     {"open-metrics", STINT_OPTION_BOOLEAN, "no", 0, 0, NULL, "open-metrics", 0,
      "STINT_WEB_OPEN_METRICS", false, NULL, "/metrics, /livez and /readyz need no token"},
+    {"allow-origin", STINT_OPTION_TEXT, NULL, 1, 4096, NULL, "allow-origin", 0,
+     "STINT_WEB_ALLOW_ORIGIN", false, "LIST",
+     "origins whose pages may call the HTTP API with a token, separated by commas"},
     {"groups", STINT_OPTION_COUNT, "500", 0, WEB_LABELS_MAX, NULL, "groups", 0,
      "STINT_WEB_GROUPS", false, "N",
      "number of groups with their own metrics; the rest are summed as _other"},
@@ -128,6 +132,11 @@ s_take (web_options_t *self)
     if (!self->certificate != !self->key)
         return stint_program_usage (
             "stint-web", "--tls-certificate and --tls-key must be used together");
+    self->origins = stint_config_text (config, "allow-origin");
+    if (self->origins && !api_origin_is_list (self->origins))
+        return stint_program_usage (
+            "stint-web", "--allow-origin takes origins without paths or wildcards, as in "
+                         "https://app.example.org,http://localhost:3000");
     stint_log_start (stint_log_level (stint_config_text (config, "log")));
     return s_take_broker (self);
 }

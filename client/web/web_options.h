@@ -16,6 +16,7 @@ typedef struct {
     char rights [STINT_KEY_NAME_MAX + 8];  //  Tells pages with different rights apart
     const char *certificate;  //  File with the certificates for TLS; null: plain HTTP
     const char *key;          //  File with the private key for TLS; null: plain HTTP
+    const char *origins;      //  Origins whose pages may call the API; null: none
     bool read_only;           //  Visitors may change nothing
     bool open;                //  /metrics, /livez and /readyz need no token
     uint32_t labels;          //  Most groups with time series of their own

@@ -15,7 +15,6 @@
 #include "common/os/stint_require.h"
 
 #define NONCE_SIZE 33           //  16 random octets as digits, and a null
-#define BLOCK_SIZE 16384        //  Size of the buffer of an event stream
 #define COOKIE_SECONDS 7776000  //  How long a browser keeps the cookie: 90 days
 
 static void
@@ -153,14 +152,6 @@ web_reply_cookie (const char *name, const char *value, bool secure)
     s_add (response, "Location", "./");
     s_add (response, "Set-Cookie", cookie);
     return response;
-}
-
-struct MHD_Response *
-web_reply_stream (MHD_ContentReaderCallback reader, void *argument)
-{
-    struct MHD_Response *response = MHD_create_response_from_callback (
-        MHD_SIZE_UNKNOWN, BLOCK_SIZE, reader, argument, NULL);
-    return api_protect (response, "text/event-stream");
 }
 
 enum MHD_Result

@@ -36,10 +36,6 @@ struct MHD_Response *web_reply_form (void);
 //  address, and sets a cookie. `secure` limits the cookie to TLS.
 struct MHD_Response *web_reply_cookie (const char *name, const char *value, bool secure);
 
-//  Creates the response of an event stream, whose text comes from `reader`. The argument is
-//  borrowed.
-struct MHD_Response *web_reply_stream (MHD_ContentReaderCallback reader, void *argument);
-
 //  Sends an error as JSON. `advice` may be null.
 enum MHD_Result web_reply_fail (struct MHD_Connection *connection, unsigned status,
                                 const char *error, const char *advice);

@@ -52,8 +52,9 @@ web_stream_begin (web_visit_t *visit)
     server->stream_count++;
     if (server->stream_count == 1)  //  The last event may be from the day before
         web_stream_tell (server);
-    return http_respond (visit->connection, WEB_STATUS_OK,
-                         web_reply_stream (s_read, visit));
+    return http_respond (
+        visit->connection, WEB_STATUS_OK,
+        api_protect (http_stream (visit->connection, s_read, visit), "text/event-stream"));
 }
 
 static void

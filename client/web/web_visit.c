@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "client/web/api/api_origin.h"
 #include "client/web/web_metrics.h"
 #include "client/web/web_reply.h"
 #include "client/web/web_views.h"
@@ -279,6 +280,7 @@ s_answer_crowd (web_visit_t *self)
         "more than " MANY (WEB_LIMIT_RATE) " requests per second come from your address",
         "wait for a second");
     MHD_add_response_header (response, "Retry-After", "1");
+    api_origin_allow (self->server->settings.api.origins, self->connection, response);
     return http_respond (self->connection, MHD_HTTP_TOO_MANY_REQUESTS, response);
 }
 

@@ -30,6 +30,7 @@
     TABLE (launch_states)                                                                  \
     TABLE (answer_workers)                                                                 \
     TABLE (api_calls_manual)                                                               \
+    TABLE (api_errors_manual)                                                              \
     TABLE (api_limits_manual)                                                              \
     TABLE (api_options_manual)                                                             \
     TABLE (api_parameters_manual)                                                          \

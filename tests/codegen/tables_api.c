@@ -1,8 +1,9 @@
-//  tables_api: the calls, parameters and limits in common/docs/http.md
+//  tables_api: the calls, parameters, errors and limits in common/docs/http.md
 //  SPDX-License-Identifier: MPL-2.0
 
 #include <ctype.h>
 
+#include "client/web/api/api_schema.h"
 #include "client/web/api/api_visit.h"
 #include "common/text/stint_units.h"
 #include "tests/codegen/tables.h"
@@ -77,6 +78,15 @@ void
 table_api_options_manual (FILE *out)
 {
     s_parameters (out, api_options, false);
+}
+
+void
+table_api_errors_manual (FILE *out)
+{
+    markdown_table (out, "Status | Meaning");
+    for (const api_error_t *error = api_errors; error->status; error++)
+        fprintf (out, "| %u | %s |\n", error->status, error->help);
+    fputc ('\n', out);
 }
 
 void

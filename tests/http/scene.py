@@ -13,6 +13,8 @@ import tempfile
 import time
 import unittest
 
+import jsonschema
+
 BIN = pathlib.Path(os.environ.get("STINT_BIN", ".build/release")).resolve()
 PATIENCE = int(os.environ["TEST_TIMEOUT"])
 PORT = int(os.environ["PORT"])  # reserved, like the next one, so it stays free during a restart
@@ -133,14 +135,43 @@ class Scene(unittest.TestCase):
     def open(cls, method, path, body=None, headers=LOCAL):
         return cls.send(method, path, body, headers).getresponse()
 
-    def check(self, method, path, response):
+    def resolve(self, part):
+        """Follows a reference of the description."""
+        if "$ref" not in part:
+            return part
+        kind, name = part["$ref"].split("/")[-2:]
+        return self.description["components"][kind][name]
+
+    def check_headers(self, described, headers):
+        sent = {name for name in headers if re.match("Stint-|traceparent|Retry-After", name)}
+        self.assertLessEqual(sent, set(described))
+        for name, header in described.items():
+            self.assertTrue(name in headers or not header["required"], name)
+            self.assertRegex(headers.get(name, "0"),
+                             "^[0-9]+$" if header["schema"]["type"] == "integer" else "^[ -~]+$")
+
+    def check_body(self, content, body):
+        lines = "x-line-schema" in content
+        schema = content["x-line-schema" if lines else "schema"]
+        if schema.get("type") != "string":
+            validator = jsonschema.Draft4Validator(
+                {"allOf": [schema], "components": self.description["components"]})
+            for line in body.splitlines()[:20] if lines else [body]:  # of up to thousands
+                validator.validate(json.loads(line))
+
+    def check(self, method, path, response, body=None):
         """Fails unless the description has this answer for this call."""
         for pattern, operations in self.description["paths"].items():
             fits = re.fullmatch(re.sub("{[a-z]+}", "[^/]+", pattern), "/" + path.split("?")[0])
-            if fits and method.lower() in operations and response.status < 400:
-                described = operations[method.lower()]["responses"][str(response.status)]
-                self.assertIn(response.headers["Content-Type"], described.get("content", [None]))
-                self.answered.add((pattern, method.lower(), str(response.status)))
+            if fits and method.lower() in operations:
+                responses = operations[method.lower()]["responses"]
+                described, kind = self.resolve(responses[str(response.status)]), "Content-Type"
+                self.assertIn(response.headers[kind], described.get("content", [None]))
+                self.check_headers(described.get("headers", {}), response.headers)
+                if body:
+                    self.check_body(described["content"][response.headers[kind]], body)
+                if response.status < 400:
+                    self.answered.add((pattern, method.lower(), str(response.status)))
                 return
         self.assertGreaterEqual(response.status, 400, "the call is not described")
         self.assertEqual(response.headers["Content-Type"], "application/json")
@@ -151,7 +182,7 @@ class Scene(unittest.TestCase):
         connection.close()
         if status:
             self.assertEqual(answer.status, status, (path, answer.body[:500]))
-        self.check(method, path, answer)
+        self.check(method, path, answer, answer.body)
         if answer.status >= 400:
             self.assertTrue(answer.json()["error"] and "advice" in answer.json())
         return answer

@@ -4,12 +4,13 @@ import itertools
 import json
 import pathlib
 import random
+import socket
 import time
 import urllib.parse
 
 import jsonschema
 
-from scene import BIN, LOCAL, Scene, until
+from scene import BIN, LOCAL, PATIENCE, Scene, until
 
 SCHEMA = pathlib.Path("/usr/share/openapi-specification/schemas/v3.0/schema.json")
 TRACE = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01"
@@ -126,6 +127,33 @@ class Calls(Scene):
         self.post(f"done/{task.receipt}", b"fine")
         self.assertEqual(list(stream), [("end", dict(task=number, state="done", attempts=1,
                                                      result="fine"))])
+
+    def test_metadata_that_is_not_ascii_survives_its_header(self):
+        text = "Zo\xeb \u6771\u4eac \U0001f600"
+        self.push(f"accents?meta.name={urllib.parse.quote(text)}")
+        self.assertEqual(json.loads(self.take("accents").headers["Stint-Meta"]), {"name": text})
+
+    def test_an_idempotency_key_may_have_any_encoding(self):
+        for key in "Zo\xeb".encode("latin-1"), "Zo\xeb".encode():
+            once = {"headers": {**LOCAL, "Idempotency-Key": key}}
+            number = self.push("encoded", **once)
+            self.assertEqual(self.push("encoded", **once), number)
+            self.assertEqual([self.post(f"send/{number}/m", status=200, **once).json()["duplicate"]
+                              for _ in range(2)], [False, True])
+
+    def test_head_has_the_headers_of_get_and_no_body(self):
+        number = self.push("head?batch=b")
+        for path in (f"result/{number}", f"follow/{number}", f"steps/{number}", "results/head/b",
+                     "show/999999", "openapi.json", "events"):
+            with socket.create_connection(("127.0.0.1", self.port), PATIENCE) as peer:
+                peer.sendall(f"HEAD /api/{path} HTTP/1.1\r\nHost: localhost\r\nX-Stint: 1\r\n"
+                             "Connection: close\r\n\r\n".encode())
+                head, body = peer.makefile("rb").read().decode().split("\r\n\r\n", 1)
+            self.assertEqual(body, "", path)
+            got = self.open("GET", path)
+            self.assertIn(f" {got.status} ", head)
+            for name in {"Content-Type", "Content-Length", "Stint-State"} & set(got.headers):
+                self.assertIn(f"{name}: {got.headers[name]}", head)
 
     def test_a_take_that_does_not_wait_finds_each_ready_task_also_a_retried_one(self):
         for number in range(20):
@@ -332,7 +360,11 @@ class Calls(Scene):
                       for path, methods in self.description["paths"].items()
                       for method, operation in methods.items()]
         self.assertEqual(len({each["operationId"] for *_, each in operations}), len(operations))
+        for path, method, operation in operations:
+            for answer in operation["responses"].values():
+                schema = answer.get("content", {}).get("application/json", {}).get("schema")
+                self.assertTrue(schema != {"type": "object"} or path == "/openapi.json", path)
         self.assertEqual(self.answered, {(path, method, status)
                                          for path, method, operation in operations
                                          for status in operation["responses"]
-                                         if status != "default"})
+                                         if int(status) < 400})

@@ -70,6 +70,18 @@ class Restarts(Scene):
         self.assertGreater(self.get(f"show/{number}").json()["until_ms"], 3_000_000)
         self.post("lock/stop", status=409)
 
+    def test_a_result_that_is_on_its_way_at_a_stop_may_have_been_recorded(self):
+        self.push("unsure")
+        task = self.take("unsure")
+        self.broker.send_signal(signal.SIGSTOP)
+        os.waitid(os.P_PID, self.broker.pid, os.WSTOPPED)
+        done = self.send("POST", f"done/{task.receipt}")
+        self.get("openapi.json")  # the server has now read the earlier request
+        self.assertEqual(self.end(self.web, signal.SIGTERM), 0)
+        self.broker.send_signal(signal.SIGCONT)
+        self.start_web()
+        self.assertEqual(done.getresponse().status, 504)
+
 
 class Loss(Scene):
     liveness = 3
@@ -105,6 +117,14 @@ class Absence(Scene):
         self.start_brokers()
         self.push("absent")
         self.assertEqual(len(self.stint("--json", "ls", "absent").splitlines()), 1)
+
+    def test_an_unlock_without_a_broker_can_be_repeated(self):
+        token = int(self.post("lock/absent?lease=1h", status=200).body)
+        self.end(self.broker)
+        self.assertIn(self.post(f"unlock/absent/{token}", status=None).status, (503, 504))
+        self.start_brokers()
+        self.post(f"unlock/absent/{token}")
+        self.post("lock/absent", status=200)
 
 
 class Cluster(Scene):

@@ -1,10 +1,11 @@
 """Bad input, limits and rights."""
 #  SPDX-License-Identifier: MPL-2.0
+import contextlib
 import http.client
 import json
 import socket
 
-from scene import LOCAL, Keyed, Scene, until
+from scene import LOCAL, PATIENCE, Keyed, Scene, until
 
 BAD = [
     (404, "man stint-http", "psuh/a"),
@@ -67,7 +68,13 @@ class Input(Scene):
         for status, words, path in BAD:
             with self.subTest(path=path[:60]):
                 self.refused(status, words, path)
-        self.assertEqual(self.get("push/a", 405).headers["Allow"], "POST")
+
+    def test_allow_lists_all_methods_of_a_path(self):
+        for path, methods in (("push/a", "POST"), ("result/1", "GET, HEAD"), ("value/a/1", "POST"),
+                              ("schedule/s", "GET, HEAD, POST"), ("overview", "GET, HEAD")):
+            for method in "DELETE", "OPTIONS":
+                self.assertEqual(self.call(method, path, None, 405).headers["Allow"], methods)
+        self.assertEqual(self.open("HEAD", "take/a").status, 405)
 
     def test_a_wrong_line_is_named_and_nothing_is_pushed(self):
         for body, words in BAD_LINES:
@@ -94,6 +101,26 @@ class Input(Scene):
                          b"Content-Length: 10\r\n\r\nhalf")
             peer.shutdown(socket.SHUT_WR)
             self.assertNotIn(b" 202 ", peer.recv(100))
+
+
+class Full(Scene):
+    @classmethod
+    def start_brokers(cls):
+        (cls.home / "settings").write_text("limits\n    tasks = 8\n")
+        cls.broker = cls.start("broker", "stint-broker", "--ephemeral",
+                               "--config", cls.home / "settings",
+                               "--listen", cls.environment["STINT_BROKER"])
+        cls.await_broker()
+
+    def test_status_429_is_only_for_a_message_that_has_not_created_its_task(self):
+        for number in [self.push("full") for _ in range(6)] * 1000:
+            connection = self.send("POST", f"send/{number}/m")
+            with contextlib.closing(connection):
+                if connection.getresponse().status == 429:
+                    break
+        self.refused(409, "limits/tasks", "send/full%2Fann/add?create=ann")
+        self.assertEqual(self.state("full%2Fann"), "ready")
+        self.refused(429, "limits/tasks", "send/full%2Fann/add?create=ann")
 
 
 class Rights(Keyed):
@@ -173,11 +200,53 @@ class RightsOverTcp(Rights):
         self.refused(403, "may not push", "push/a")
 
 
+class Origins(Keyed):
+    web_options = ["--allow-origin", "https://shop.example,http://localhost:3000"]
+
+    def preflight(self, origin, path="push/a"):
+        return self.open("OPTIONS", path, None,
+                         {"Origin": origin, "Access-Control-Request-Method": "POST"})
+
+    def test_a_page_of_a_named_origin_reads_answers_and_errors_with_a_token(self):
+        for number, origin in enumerate(self.web_options[1].split(",")):
+            asked = self.preflight(origin, "cancel/1")
+            self.assertEqual((asked.status, asked.will_close), (204, False))
+            self.assertIn("Authorization", asked.headers["Access-Control-Allow-Headers"])
+            page = self.key(f"page{number}", "--push", "a", "--serve", "a")
+            page["headers"]["Origin"] = origin
+            for answer in (asked, self.post("push/a", status=202, **page), self.take("a", **page),
+                           self.post("push/b", status=403, **page)):
+                self.assertEqual(answer.headers["Access-Control-Allow-Origin"], origin)
+                self.assertIn("Stint-Receipt", answer.headers["Access-Control-Expose-Headers"])
+                self.assertEqual(answer.headers["Vary"], "Origin")
+                self.assertNotIn("Access-Control-Allow-Credentials", answer.headers)
+
+    def test_a_named_origin_gets_neither_the_rights_of_the_local_user_nor_the_dashboard(self):
+        origin = "http://localhost:3000"
+        self.assertNotIn("x-stint", str(self.preflight(origin).headers).lower())
+        self.refused(403, "need a token", "push/a", headers={**LOCAL, "Origin": origin})
+        for answer in (self.preflight(origin, "do"),
+                       self.open("GET", "overview", headers={"Origin": origin})):
+            self.assertNotIn("Access-Control-Allow-Origin", answer.headers)
+
+    def test_other_origins_are_not_allowed(self):
+        for origin in ("https://shop.example.org", "https://shop.exampl", "http://shop.example",
+                       "null", self.web_options[1]):
+            self.assertNotIn("Access-Control-Allow-Origin", self.preflight(origin).headers)
+
+    def test_the_option_takes_only_origins(self):
+        for wrong in "*", "shop.example", "https://shop.example/", "https://a,", "https://*.a":
+            web = self.start("wrong", "stint-web", "--listen", "127.0.0.1:0",
+                             "--allow-origin", wrong)
+            self.assertEqual(web.wait(PATIENCE), 64, wrong)
+
+
 class ReadOnly(Scene):
     web_options = ["--read-only"]
 
     def test_only_get_works(self):
         self.get(f"result/{self.stint('push', 'a', 'x')}", 202)
+        self.assertEqual(self.open("HEAD", "result/1").status, 202)
         for path in "push/a", "take/a", "cancel/1", "lock/a":
             self.refused(403, "--read-only", path)
 

@@ -15,12 +15,13 @@
 #include "common/os/stint_clock.h"
 #include "common/os/stint_log.h"
 
-#define FRESH_MS 1000  //  A new connection or request is not closed for so long
-#define SWEEP_MS 1000  //  Time between two searches for late connections
-#define HURRY_MS 20    //  Time between two turns while connections must be closed
-#define DRAIN_MS 3000  //  Longest wait for active requests in a shutdown
-#define FLUSH_MS 1000  //  Longest wait for the clients to read their last answers
-#define USER_SIZE 48   //  Size of the name of a user
+#define FRESH_MS 1000     //  A new connection or request is not closed for so long
+#define SWEEP_MS 1000     //  Time between two searches for late connections
+#define HURRY_MS 20       //  Time between two turns while connections must be closed
+#define DRAIN_MS 3000     //  Longest wait for active requests in a shutdown
+#define FLUSH_MS 1000     //  Longest wait for the clients to read their last answers
+#define BLOCK_SIZE 65536  //  Size of the buffer of a stream
+#define USER_SIZE 48      //  Size of the name of a user
 
 typedef enum {
     LINE_IDLE,       //  The headers of the next request are not complete
@@ -37,6 +38,7 @@ typedef struct line {
     phase_t phase;            //  State of its request
     int64_t since;            //  When the phase began; moves on as a body arrives
     int64_t fresh_until;      //  End of FRESH_MS for the connection or its request
+    bool head;                //  Its request has the method HEAD
     bool known;               //  The connection has had an admitted request
     bool closed;              //  The daemon has shut it down, and it is in no list
     const char *user;         //  See http_connection_user; null: not looked up yet
@@ -121,6 +123,24 @@ http_charge (struct MHD_Connection *connection, http_share_t *share, size_t byte
         return NULL;
     s_release (line, HTTP_BYTES);
     return "too many large requests are in progress at once";
+}
+
+//  ---------------------------------------------------------------------------------
+//  Responses
+
+//  libmicrohttpd 0.9.75 sends the last chunk of a chunked body even after HEAD, where the
+//  client takes it for the next response. The rules of HTTP/1.0 have no chunks.
+
+struct MHD_Response *
+http_stream (struct MHD_Connection *connection, MHD_ContentReaderCallback reader,
+             void *argument)
+{
+    struct MHD_Response *response = MHD_create_response_from_callback (
+        MHD_SIZE_UNKNOWN, BLOCK_SIZE, reader, argument, NULL);
+    assert (response);
+    if (s_line (connection)->head)
+        MHD_set_response_options (response, MHD_RF_HTTP_VERSION_1_0_ONLY, MHD_RO_END);
+    return response;
 }
 
 enum MHD_Result
@@ -273,8 +293,10 @@ s_on_request (void *argument, struct MHD_Connection *connection, const char *pat
     line_t *line = s_line (connection);
     if (line->closed || (self->ending && line->phase != LINE_ANSWERING))
         return MHD_NO;
-    if (line->phase == LINE_IDLE)
+    if (line->phase == LINE_IDLE) {
         line->fresh_until = self->now + FRESH_MS;
+        line->head = strcmp (method, "HEAD") == 0;
+    }
     if (line->phase != LINE_IDLE && *size == 0)
         s_enter (line, LINE_ANSWERING);
     else if (line->phase != LINE_RECEIVING || line->since + (int64_t) *size >= self->now)

@@ -99,6 +99,10 @@ const char *http_admit (struct MHD_Connection *connection, http_share_t *share,
 const char *http_charge (struct MHD_Connection *connection, http_share_t *share,
                          size_t bytes);
 
+//  Creates a response of unknown size, whose body comes from `reader`.
+struct MHD_Response *http_stream (struct MHD_Connection *connection,
+                                  MHD_ContentReaderCallback reader, void *argument);
+
 //  Queues a response and destroys it. A daemon that drains or has too many connections asks
 //  the client to close the connection.
 enum MHD_Result http_respond (struct MHD_Connection *connection, unsigned status,

@@ -23,10 +23,11 @@ typedef struct {
     const char *broker;    //  Endpoint of the broker, or a list
     const char *key_file;  //  Key of the server, which local users get; null: none
     const char *address;   //  Address at which the server listens
-    bool read_only;        //  Refuse everything but GET
+    bool read_only;        //  Refuse everything but GET and HEAD
+    const char *origins;   //  Origins whose pages may call the api; null: none
 } api_settings_t;
 
-//  Copies the settings, and borrows the endpoint and the name of the key file.
+//  Copies the settings, and borrows their texts but the address.
 api_t *api_new (const api_settings_t *settings);
 
 //  Answers all requests that wait. The server then ends its connections, and calls

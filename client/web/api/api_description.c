@@ -5,10 +5,17 @@
 #include <ctype.h>
 
 #include "client/web/api/api_reply.h"
+#include "client/web/api/api_schema.h"
 #include "common/text/stint_json.h"
+#include "common/text/stint_text.h"
+#include "common/text/stint_units.h"
 
-#define DURATION "^(0|([0-9]+([.][0-9]+)?(ms|s|m|h|d))+)$"
-#define TASK "^([0-9]+|[A-Za-z0-9_][A-Za-z0-9._-]{0,63}/.{1,64})$"
+#define PART "[0-9]+([.][0-9]+)?(ms|s|m|h|d)"
+#define PART_ABOVE_ZERO "(0*[1-9][0-9]*([.][0-9]+)?|0+[.]0*[1-9][0-9]*)(ms|s|m|h|d)"
+#define DURATION "^(0|(" PART ")+)$"
+#define DURATION_ABOVE_ZERO "^(" PART ")*" PART_ABOVE_ZERO "(" PART ")*$"
+#define ID "0*[1-9][0-9]{0,18}"
+#define TASK "^(" ID "|[A-Za-z0-9_][A-Za-z0-9._-]{0,63}/.{1,64})$"
 #define NAME "^[A-Za-z0-9_][A-Za-z0-9._-]{0,63}$"
 
 static const char s_head [] =
@@ -18,12 +25,7 @@ static const char s_head [] =
     "\"local\":[]}],\"components\":{\"securitySchemes\":{\"token\":{\"type\":\"http\","
     "\"scheme\":\"bearer\"},\"local\":{\"type\":\"apiKey\",\"in\":\"header\",\"name\":\"X-"
     "Stint\",\"description\":\"1, for the user of stint-web on its "
-    "machine\"}},\"responses\":{\"error\":{\"description\":\"the error and a suggested "
-    "remedy\",\"content\":{\"" API_JSON
-    "\":{\"schema\":{\"type\":\"object\",\"required\":[\"error\",\"advice\"],"
-    "\"properties\":{\"error\":{\"type\":\"string\"},\"advice\":{\"type\":\"string\"}}}}}}}"
-    "},"
-    "\"paths\":{";
+    "machine\"}}";
 
 //  Puts the next member on a new line.
 
@@ -32,6 +34,24 @@ s_break_line (stint_json_t *json)
 {
     fputs (json->comma ? ",\n" : "\n", json->file);
     json->comma = false;
+}
+
+//  ---------------------------------------------------------------------------------
+//  Requests
+
+//  Returns the words that a parameter can have, as a JSON array; null if it is no choice.
+
+static const char *
+s_choices (const api_parameter_t *parameter)
+{
+    static const char *const choices [][2] = {
+        {"missed", "[\"skip\",\"once\",\"all\"]"},
+        {"unique_then", "[\"first\",\"replace\",\"refuse\"]"},
+        {"when", "[\"success\",\"failure\",\"any\"]"}};
+    for (size_t at = 0; at < sizeof choices / sizeof choices [0]; at++)
+        if (strcmp (parameter->name, choices [at][0]) == 0)
+            return choices [at][1];
+    return NULL;
 }
 
 static void
@@ -43,17 +63,24 @@ s_print_schema (stint_json_t *json, const api_parameter_t *parameter)
     stint_json_object (json, "schema");
     stint_json_text (json, "type", types [parameter->kind]);
     if (parameter->kind == API_DURATION || parameter->kind == API_NAME)
-        stint_json_text (json, "pattern", parameter->kind == API_NAME ? NAME : DURATION);
+        stint_json_text (json, "pattern",
+                         parameter->kind == API_NAME ? NAME
+                         : parameter->least > 0      ? DURATION_ABOVE_ZERO
+                                                     : DURATION);
     if (parameter->kind == API_NUMBERS)
-        stint_json_raw (json, "items", "{\"type\":\"integer\",\"format\":\"int64\"}");
+        stint_json_raw (json, "items",
+                        "{\"type\":\"integer\",\"format\":\"int64\",\"minimum\":1}");
     if (parameter->kind == API_COUNT) {
         stint_json_text (json, "format", "int64");
         stint_json_signed (json, "minimum", parameter->least);
         stint_json_signed (json, "maximum", parameter->most);
     }
-    if (parameter->kind == API_TEXT) {
+    if (s_choices (parameter))
+        stint_json_raw (json, "enum", s_choices (parameter));
+    else if (parameter->kind == API_TEXT) {
         stint_json_signed (json, "minLength", parameter->least);
-        stint_json_signed (json, "maxLength", parameter->most);
+        if (parameter->most > 0)
+            stint_json_signed (json, "maxLength", parameter->most);
     }
     if (parameter->initial && parameter->kind == API_COUNT)
         stint_json_raw (json, "default", parameter->initial);
@@ -65,10 +92,19 @@ s_print_schema (stint_json_t *json, const api_parameter_t *parameter)
 static void
 s_print_parameter (stint_json_t *json, const api_parameter_t *parameter, const char *place)
 {
+    char help [256], most [STINT_UNITS_SIZE];
+    //  A schema cannot state the limit of a duration
+    if (parameter->kind == API_DURATION && parameter->most < STINT_SPAN_MAX)
+        snprintf (help, sizeof help, "%s; at most %s", parameter->help,
+                  stint_units_format (STINT_UNIT_DURATION, parameter->most, most));
+    else
+        snprintf (help, sizeof help, "%s", parameter->help);
     stint_json_object (json, NULL);
     stint_json_text (json, "name", parameter->name);
     stint_json_text (json, "in", place);
-    stint_json_text (json, "description", parameter->help);
+    stint_json_text (json, "description", help);
+    if (parameter == &api_parameters [API_GROUP] || parameter == &api_parameters [API_LINE])
+        stint_json_boolean (json, "required", true);
     s_print_schema (json, parameter);
     stint_json_object_end (json);
 }
@@ -80,7 +116,6 @@ s_print_parameters (stint_json_t *json, const api_route_t *route)
         .name = API_REPEAT,
         .kind = API_TEXT,
         .least = 1,
-        .most = 1024,
         .help = "a repeated push with the same key returns the original tasks"};
     static const api_parameter_t once = {
         .name = API_REPEAT,
@@ -101,7 +136,7 @@ s_print_parameters (stint_json_t *json, const api_route_t *route)
         stint_json_text (json, "pattern",
                          !api_is_number (variable) ? NAME
                          : api_takes_key (route)   ? TASK
-                                                   : "^[0-9]+$");
+                                                   : "^" ID "$");
         stint_json_object_end (json);
         stint_json_object_end (json);
     }
@@ -118,16 +153,161 @@ s_print_parameters (stint_json_t *json, const api_route_t *route)
     stint_json_array_end (json);
 }
 
+//  ---------------------------------------------------------------------------------
+//  Answers
+
 static void
-s_print_content (stint_json_t *json, const char *type)
+s_print_reference (stint_json_t *json, const char *name, const char *kind,
+                   const char *target)
 {
-    stint_json_object (json, "content");
-    stint_json_object (json, type);
-    stint_json_object (json, "schema");
-    stint_json_text (json, "type", strcmp (type, API_JSON) == 0 ? "object" : "string");
-    if (strcmp (type, API_BYTES) == 0)
-        stint_json_text (json, "format", "binary");
+    char place [128];
+    snprintf (place, sizeof place, "#/components/%s/%s", kind, target);
+    stint_json_object (json, name);
+    stint_json_text (json, "$ref", place);
     stint_json_object_end (json);
+}
+
+static void
+s_print_alternatives (stint_json_t *json, api_shape_t shape)
+{
+    stint_json_object (json, "schema");
+    stint_json_array (json, "anyOf");
+    s_print_reference (json, NULL, "schemas", shape.schema);
+    s_print_reference (json, NULL, "schemas", shape.other);
+    stint_json_array_end (json);
+    stint_json_object_end (json);
+}
+
+//  OpenAPI 3.0 cannot describe lines of JSON, so an extension names their schema.
+
+static void
+s_print_type (stint_json_t *json, const char *type, api_shape_t shape)
+{
+    bool object = strcmp (type, API_JSON) == 0;
+    stint_json_object (json, type);
+    if (shape.other)
+        s_print_alternatives (json, shape);
+    else if (shape.schema)
+        s_print_reference (json, object ? "schema" : "x-line-schema", "schemas",
+                           shape.schema);
+    if (!shape.schema || !object)
+        stint_json_raw (
+            json, "schema",
+            strcmp (type, API_BYTES) == 0 ? "{\"type\":\"string\",\"format\":\"binary\"}"
+            : object || strcmp (type, API_EVENTS) == 0 ? "{\"type\":\"object\"}"
+                                                       : "{\"type\":\"string\"}");
+    stint_json_object_end (json);
+}
+
+//  Opens an object with the type of a member.
+
+static void
+s_open_type (stint_json_t *json, const char *name, const api_member_t *member)
+{
+    stint_json_object (json, name);
+    fputs (member->type, json->file);
+    json->comma = true;
+}
+
+static void
+s_print_headers (stint_json_t *json, const char *names)
+{
+    if (!*names)
+        return;
+    stint_json_object (json, "headers");
+    for (; *names; names += strspn (names, "? ")) {
+        stint_bytes_t name = {(const uint8_t *) names, strcspn (names, "? ")};
+        const api_member_t *header = api_headers;
+        while (header->name && !stint_text_is (name, header->name))
+            header++;
+        assert (header->name);
+        names += name.size;
+        stint_json_object (json, header->name);
+        stint_json_text (json, "description", header->help);
+        stint_json_boolean (json, "required", *names != '?');
+        s_open_type (json, "schema", header);
+        stint_json_object_end (json);
+        stint_json_object_end (json);
+    }
+    stint_json_object_end (json);
+}
+
+static void
+s_print_response (stint_json_t *json, const char *name, api_outcome_t answer,
+                  api_shape_t shape)
+{
+    stint_json_object (json, name);
+    stint_json_text (json, "description", answer.help);
+    s_print_headers (json, shape.headers);
+    if (answer.type) {
+        stint_json_object (json, "content");
+        s_print_type (json, answer.type, shape);
+        stint_json_object_end (json);
+    }
+    stint_json_object_end (json);
+}
+
+static void
+s_print_responses (stint_json_t *json, const api_route_t *route)
+{
+    char status [12];
+    bool has_result =
+        strstr (api_shape_of (route->path, MHD_HTTP_OK).headers, "Stint-State");
+    stint_json_object (json, "responses");
+    for (const api_outcome_t *answer = route->answers; answer->status; answer++) {
+        snprintf (status, sizeof status, "%u", answer->status);
+        s_print_response (json, status, *answer,
+                          api_shape_of (route->path, answer->status));
+    }
+    for (const api_error_t *error = api_errors; error->status; error++) {
+        snprintf (status, sizeof status, "%u", error->status);
+        if (has_result || !error->outcome)
+            s_print_reference (json, status, "responses", error->name);
+    }
+    stint_json_object_end (json);
+}
+
+static void
+s_print_object (stint_json_t *json, const api_schema_t *schema)
+{
+    stint_json_object (json, schema->name);
+    stint_json_text (json, "type", "object");
+    stint_json_array (json, "required");
+    for (const api_member_t *member = schema->members; member->name; member++)
+        if (member->required)
+            stint_json_text (json, NULL, member->name);
+    stint_json_array_end (json);
+    stint_json_object (json, "properties");
+    for (const api_member_t *member = schema->members; member->name; member++) {
+        s_open_type (json, member->name, member);
+        stint_json_text (json, "description", member->help);
+        stint_json_object_end (json);
+    }
+    stint_json_object_end (json);
+    stint_json_object_end (json);
+}
+
+//  ---------------------------------------------------------------------------------
+//  The document
+
+//  Completes the components, which s_head has begun.
+
+static void
+s_print_components (stint_json_t *json)
+{
+    stint_json_object (json, "schemas");
+    for (const api_schema_t *schema = api_schemas; schema->name; schema++) {
+        s_break_line (json);
+        s_print_object (json, schema);
+    }
+    stint_json_object_end (json);
+    stint_json_object (json, "responses");
+    for (const api_error_t *error = api_errors; error->status; error++) {
+        s_break_line (json);
+        s_print_response (
+            json, error->name, (api_outcome_t){error->status, API_JSON, error->help},
+            (api_shape_t){NULL, error->status, "Error", NULL, error->headers});
+    }
     stint_json_object_end (json);
     stint_json_object_end (json);
 }
@@ -148,24 +328,15 @@ s_print_operation (stint_json_t *json, const api_route_t *route)
     stint_json_text (json, "summary", route->help);
     s_print_parameters (json, route);
     if (route->takes) {
+        //  The server ignores the type, and generators of clients know this one
         stint_json_object (json, "requestBody");
-        s_print_content (json, route->takes);
+        stint_json_text (json, "description", route->takes);
+        stint_json_object (json, "content");
+        s_print_type (json, API_BYTES, (api_shape_t){.schema = NULL});
+        stint_json_object_end (json);
         stint_json_object_end (json);
     }
-    stint_json_object (json, "responses");
-    for (const api_outcome_t *answer = route->answers; answer->status; answer++) {
-        char status [12];
-        snprintf (status, sizeof status, "%u", answer->status);
-        stint_json_object (json, status);
-        stint_json_text (json, "description", answer->help);
-        if (answer->type)
-            s_print_content (json, answer->type);
-        stint_json_object_end (json);
-    }
-    stint_json_object (json, "default");
-    stint_json_text (json, "$ref", "#/components/responses/error");
-    stint_json_object_end (json);
-    stint_json_object_end (json);
+    s_print_responses (json, route);
     stint_json_object_end (json);
 }
 
@@ -175,9 +346,11 @@ static void
 s_describe (api_visit_t *self)
 {
     api_text_t text;
-    stint_json_t json = {.file = api_text_open (&text)};
+    stint_json_t json = {.file = api_text_open (&text), .comma = true};
     const api_route_t *route, *before = NULL;
     fputs (s_head, json.file);
+    s_print_components (&json);
+    stint_json_object (&json, "paths");
     for (size_t at = 0; (route = api_route_at (at)); at++, before = route) {
         char path [128];
         snprintf (path, sizeof path, "/%s", route->path);

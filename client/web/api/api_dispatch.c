@@ -1,6 +1,7 @@
 //  api_dispatch: authenticates a request, receives its body, and runs its route
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "client/web/api/api_origin.h"
 #include "client/web/api/api_reply.h"
 #include "common/containers/stint_memory.h"
 #include "common/os/stint_clock.h"
@@ -59,7 +60,8 @@ s_check_local (api_visit_t *self)
             "this needs the token of a key, in the header Authorization: Bearer TOKEN",
             API_MAKE_TOKEN);
     else if (s_is_foreign (self))
-        api_fail (self, MHD_HTTP_FORBIDDEN, "cross-origin requests are not allowed", NULL);
+        api_fail (self, MHD_HTTP_FORBIDDEN, "cross-origin requests need a token",
+                  "and their origin in --allow-origin of stint-web");
     else if (self->wish.route != api_description_routes
              && (!mark || strcmp (mark, "1") != 0))
         api_fail (self, MHD_HTTP_FORBIDDEN,
@@ -122,6 +124,7 @@ api_visit_new (api_t *api, struct MHD_Connection *connection, const char *url,
     self->user = user;
     LIST_INSERT_HEAD (&api->visits, self, link);
     api_wish_path (&self->wish, method, url);
+    self->preflight = api_origin_is_preflight (api->settings.origins, connection, method);
     return self;
 }
 
@@ -202,7 +205,7 @@ s_run (api_visit_t *self)
         api_fail (self, wish->status, wish->error, wish->advice);
     else if (self->large || self->refusal)
         s_refuse_body (self);
-    else if (self->api->settings.read_only && strcmp (self->method, "GET") != 0)
+    else if (self->api->settings.read_only && strcmp (self->method, "POST") == 0)
         api_fail (self, MHD_HTTP_FORBIDDEN, "this stint-web is read-only",
                   "start it without --read-only");
     else if (encoding && strcasecmp (encoding, "identity") != 0)
@@ -218,6 +221,17 @@ s_run (api_visit_t *self)
         s_suspend (self);
 }
 
+//  A preflight has no token. It is answered at its end, so that the connection stays open.
+
+static void
+s_hear_preflight (api_visit_t *self, size_t *size)
+{
+    if (self->admitted && *size == 0)
+        api_reply (self, MHD_HTTP_NO_CONTENT, api_origin_preflight ());
+    self->admitted = true;
+    *size = 0;
+}
+
 enum MHD_Result
 api_visit_hear (api_visit_t *self, const char *text, size_t *size)
 {
@@ -225,6 +239,8 @@ api_visit_hear (api_visit_t *self, const char *text, size_t *size)
         return MHD_NO;
     if (self->answered)
         *size = 0;
+    else if (self->preflight)
+        s_hear_preflight (self, size);
     else if (!self->admitted)
         s_admit (self);
     else if (*size > 0) {

@@ -19,6 +19,7 @@ struct api_lock {
     uint64_t token;                   //  Its token
     int64_t lease_ms;                 //  How long it holds the lock after each keep
     int64_t until;                    //  When the lock is released
+    uint32_t releases;                //  Releases that may have reached the broker
     stint_call_t *keep;               //  Call that ends when the lock is lost
 };
 
@@ -176,12 +177,15 @@ s_take (api_visit_t *self)
 //  ---------------------------------------------------------------------------------
 //  Holding
 
-//  Returns the lock of the request, or null after an error was answered.
+//  Returns the lock of the request, or null after an error was answered. A lock that may
+//  have been released is found only for another release.
 
 static api_lock_t *
-s_held (api_visit_t *self)
+s_held (api_visit_t *self, bool releasing)
 {
     api_lock_t *lock = s_find (self->caller, self->wish.name, self->wish.fence);
+    if (lock && lock->releases > 0 && !releasing)
+        lock = NULL;
     if (!lock)
         api_fail (
             self, MHD_HTTP_CONFLICT,
@@ -194,7 +198,7 @@ s_held (api_visit_t *self)
 static void
 s_on_confirmed (api_visit_t *self, stint_message_t *answer)
 {
-    api_lock_t *lock = s_held (self);
+    api_lock_t *lock = s_held (self, false);
     (void) answer;
     if (!lock)
         return;
@@ -208,19 +212,40 @@ s_on_confirmed (api_visit_t *self, stint_message_t *answer)
 static void
 s_keep (api_visit_t *self)
 {
-    if (s_held (self))
+    if (s_held (self, false))
         api_query (self, (stint_query_t){.what = "ping"}, s_on_confirmed, NULL);
+}
+
+static void
+s_on_released (api_visit_t *self, stint_message_t *answer)
+{
+    api_lock_t *lock = s_find (self->caller, self->wish.name, self->wish.fence);
+    if (lock)
+        s_forget (lock);
+    api_reply_accepted (self, answer);
+}
+
+//  The lock stays in the list, so that the peer can repeat the request, and so that the
+//  end of the lease releases the lock otherwise.
+
+static void
+s_on_not_released (api_visit_t *self, const stint_answer_t *answer)
+{
+    api_lock_t *lock = s_find (self->caller, self->wish.name, self->wish.fence);
+    if (lock && answer->status == STINT_ERR_UNREACHABLE)
+        lock->releases--;
+    api_fail_answer (self, answer);
 }
 
 static void
 s_unlock (api_visit_t *self)
 {
-    api_lock_t *lock = s_held (self);
+    api_lock_t *lock = s_held (self, true);
     if (!lock)
         return;
+    lock->releases++;
     s_write (self->caller, "release", lock->name, lock->owner, lock->token);
-    api_ask (self, api_deadline (), api_reply_accepted, NULL);
-    s_forget (lock);
+    api_ask (self, api_deadline (), s_on_released, s_on_not_released);
 }
 
 //  ---------------------------------------------------------------------------------

@@ -5,12 +5,11 @@
 
 #include <inttypes.h>
 
+#include "client/web/api/api_origin.h"
 #include "common/containers/stint_memory.h"
 #include "common/os/stint_log.h"
 #include "common/text/stint_json.h"
 #include "common/text/stint_text.h"
-
-#define BLOCK_SIZE 65536  //  Size of the buffer of a stream
 
 struct MHD_Response *
 api_protect (struct MHD_Response *response, const char *type)
@@ -85,7 +84,6 @@ static void
 s_log (const api_visit_t *self, unsigned status)
 {
     char print [STINT_KEY_PRINT_SIZE];
-    assert (self->caller);
     const char *key = self->caller->public_key;
     stint_log (STINT_LOG_INFO, "web.call",
                *key ? stint_field_text ("key", stint_key_print (key, print))
@@ -98,13 +96,18 @@ s_send (api_visit_t *self, unsigned status, struct MHD_Response *response)
 {
     assert (!self->answered);
     const api_route_t *route = self->wish.route;
+    //  429 and 503 promise that the request had no effect
+    if (self->partial
+        && (status == MHD_HTTP_TOO_MANY_REQUESTS || status == MHD_HTTP_SERVICE_UNAVAILABLE))
+        status = MHD_HTTP_CONFLICT;
+    api_origin_allow (self->api->settings.origins, self->connection, response);
     if (status == MHD_HTTP_UNAUTHORIZED)
         MHD_add_response_header (response, "WWW-Authenticate", "Bearer");
     if (status == MHD_HTTP_METHOD_NOT_ALLOWED)
-        MHD_add_response_header (response, "Allow", route->method);
+        MHD_add_response_header (response, "Allow", self->wish.allow);
     if (status == MHD_HTTP_TOO_MANY_REQUESTS || status == MHD_HTTP_SERVICE_UNAVAILABLE)
         MHD_add_response_header (response, "Retry-After", "1");
-    if (self->admitted && route && route->logged)
+    if (self->admitted && self->caller && route && route->logged)
         s_log (self, status);
     self->answered = true;
     http_respond (self->connection, status, response);
@@ -265,8 +268,7 @@ api_stream_send (api_visit_t *self, api_step_fn *more)
         api_visit_resume (self);
         return;
     }
-    struct MHD_Response *response = MHD_create_response_from_callback (
-        MHD_SIZE_UNKNOWN, BLOCK_SIZE, s_read, self, NULL);
+    struct MHD_Response *response = http_stream (self->connection, s_read, self);
     api_reply (self, MHD_HTTP_OK,
                api_protect (response, stream->events ? API_EVENTS : API_LINES));
 }

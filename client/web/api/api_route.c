@@ -239,16 +239,20 @@ static bool
 s_fail_path (api_wish_t *self, const char *method, const char *path)
 {
     char usage [128];
+    bool gets = false, posts = false;
     const api_route_t *route;
     for (size_t at = 0; (route = api_route_at (at)); at++) {
-        if (s_fits (path, route->path) || s_keyed_part (path, route).data)
+        if (s_fits (path, route->path) || s_keyed_part (path, route).data) {
             self->route = route;
+            *(strcmp (route->method, "GET") == 0 ? &gets : &posts) = true;
+        }
         snprintf (usage, sizeof usage, "%s " PREFIX "%s", route->method, route->path);
         if (s_begins_alike (path, route->path))
             s_advise (self, "the call is ", usage);
     }
     if (!self->route)
         return s_fail (self, MHD_HTTP_NOT_FOUND, "no such route");
+    self->allow = !gets ? "POST" : posts ? "GET, HEAD, POST" : "GET, HEAD";
     return s_fail (self, MHD_HTTP_METHOD_NOT_ALLOWED, "%.16s does not work here", method);
 }
 
@@ -258,7 +262,7 @@ api_wish_path (api_wish_t *self, const char *method, const char *url)
     const char *path = strstr (url, PREFIX) + strlen (PREFIX);
     const api_route_t *route;
     for (size_t at = 0; (route = api_route_at (at)); at++) {
-        if (strcmp (method, route->method) != 0)
+        if (strcmp (strcmp (method, "HEAD") == 0 ? "GET" : method, route->method) != 0)
             continue;
         if (s_fits (path, route->path))
             self->route = route;

@@ -90,7 +90,7 @@ typedef struct {
     unsigned parameters;          //  Its parameters, a set of API_HAS
     const char *takes;            //  Type of the request's body; null: it has none
     const char *help;             //  What the call does
-    api_outcome_t answers [3];    //  Its answers
+    api_outcome_t answers [5];    //  Its answers
     void (*run) (api_visit_t *);  //  Starts the call; see api_visit.h
     bool logged;                  //  Each call is a line in the log
 } api_route_t;
@@ -124,12 +124,13 @@ typedef struct {
     uint32_t options;                  //  Given options, by their places in api_options
     task_line_t line;                  //  Options and metadata of new tasks; borrowed
     unsigned status;                   //  After a failure: its HTTP status
+    const char *allow;                 //  After status 405: the methods of the path
     char error [256];                  //  After a failure: what is wrong
     char advice [512];                 //  After a failure: what helps
 } api_wish_t;
 
 //  Reads the path of an URL for which api_has is true, into a zeroed wish. Returns false if
-//  no call has this path and method.
+//  no call has this path and method. HEAD finds the calls of GET.
 bool api_wish_path (api_wish_t *self, const char *method, const char *url);
 
 //  Reads one parameter of the query, whose value may be null. Returns false if it is wrong.

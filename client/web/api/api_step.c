@@ -117,6 +117,7 @@ s_on_given (api_visit_t *self, stint_message_t *answer)
 {
     stint_client_t *client = api_client (self);
     (void) answer;
+    self->partial = true;
     stint_client_request (client, STP_RETRY);
     stint_client_value (client, 'i', self->wish.task);
     api_ask (self, api_deadline (), s_on_retried, s_on_no_retry);
@@ -211,6 +212,7 @@ s_on_pushed (api_visit_t *self, stint_message_t *answer)
     s_send_t *send = self->state;
     send->may_create = answer->state == 1 && answer->id != self->wish.task;
     self->wish.task = answer->id;
+    self->partial = self->partial || answer->state != 1;
     s_deliver (self);
 }
 

@@ -50,7 +50,8 @@ s_let_go (api_visit_t *self)
 void
 api_visit_abandon (api_visit_t *self)
 {
-    bool asked = self->call != NULL;
+    //  A keep or an end may have reached the broker, too
+    bool asked = self->call || (self->wait && self->wish.fence);
     s_let_go (self);
     self->abandoned = true;
     if (self->denial)

@@ -33,6 +33,8 @@ struct api_visit {
     bool large;                   //  The body is too large
     struct MHD_Response *denial;  //  Answer 403 that waits for a test of the key, or null
     bool admitted;                //  The caller may send the request
+    bool preflight;               //  A browser asks whether it may send a request
+    bool partial;                 //  A part of the request has taken effect
     bool suspended;               //  The connection is suspended
     bool answered;                //  The answer has begun
     bool watched;                 //  The request waits for long

@@ -48,7 +48,7 @@ static void
 s_add_meta (struct MHD_Response *response, stint_bytes_t meta)
 {
     api_text_t text;
-    stint_json_t json = {.file = api_text_open (&text)};
+    stint_json_t json = {.file = api_text_open (&text), .ascii = true};
     json_packed (&json, NULL, meta, NULL);
     fclose (text.file);
     MHD_add_response_header (response, "Stint-Meta", text.text);
