@@ -118,6 +118,7 @@ core_destroy (core_t **self_p)
     watch_pool_clear (&self->watches);
     stint_writer_clear (&self->state);
     stint_writer_clear (&self->packed);
+    stint_writer_clear (&self->stamped);
     stint_release (self->parsed, STINT_LIST_MAX, sizeof (record_task_t));
     journal_destroy (&self->journal);
     free (self);
@@ -382,7 +383,8 @@ static core_on_fn *const s_handlers [] = {
     [STP_BYE] = s_on_bye,
 };
 
-//  Returns true when one of the replies after the first `before` accepts the message.
+//  Returns true when one of the replies after the first `before` accepts the message, and
+//  does not ask the client to continue.
 
 static bool
 s_is_accepted (const effects_t *out, size_t before)
@@ -390,7 +392,7 @@ s_is_accepted (const effects_t *out, size_t before)
     for (size_t index = before; index < out->count; index++) {
         const reply_t *reply = &out->replies [index];
         if (reply->command == STP_ACCEPTED && reply->session == out->session)
-            return true;
+            return reply->batch || reply->state != EFFECTS_MORE;
     }
     return false;
 }

@@ -26,11 +26,13 @@
              "the connection's access key lacks the permission, or was revoked")           \
     REFUSAL (held, STINT_ERR_TAKEN, "other clients hold the lock")                         \
     REFUSAL (stale, STINT_ERR_STALE,                                                       \
-             "this token no longer holds the lock, or this attempt of a task has ended")   \
+             "this token no longer holds the lock, this attempt of a task has ended, or "  \
+             "the group does not have the version `v`")                                    \
     REFUSAL (sequence, STINT_ERR_PROTOCOL,                                                 \
              "the push is out of sequence for its producer; `s` is the expected number")   \
     REFUSAL (ended, STINT_ERR_INVALID,                                                     \
-             "the task has already ended, or the children of the step are gone")           \
+             "the task or the attempt to be moved has already ended, or the children of "  \
+             "the step are gone")                                                          \
     REFUSAL (occupied, STINT_ERR_INVALID,                                                  \
              "the group still has tasks or reserved unique keys, or a batch that other "   \
              "tasks wait for")                                                             \
@@ -43,7 +45,7 @@
     REFUSAL (draining, STINT_ERR_FULL,                                                     \
              "the group is draining and accepts no tasks until it is resumed")             \
     REFUSAL (taken, STINT_ERR_TAKEN,                                                       \
-             "another task of the group has the unique key; `i` is its id")                \
+             "another task of the group has the unique key or the token; `i` is its id")   \
     REFUSAL (used, STINT_ERR_INVALID, "the attempt has already used this step name")       \
     REFUSAL (begun, STINT_ERR_TAKEN, "an earlier attempt started this at-most-once step")  \
     REFUSAL (later, STINT_ERR_PENDING,                                                     \

@@ -45,6 +45,32 @@ s_on_group (core_t *core, const record_t *record)
     return NULL;
 }
 
+static void
+s_drop_description (core_t *core, group_t *group)
+{
+    apply_drop_record (core, &group->description);
+    group->version = group->dead_letters = 0;
+}
+
+//  A description stays in the journal, like a payload, and takes no memory of its own.
+
+static const char *
+s_on_description (core_t *core, const record_t *record)
+{
+    if (record->group > core->limits.groups)
+        return "it has more groups than limits/groups allows";
+    group_t *group = row_group (core, record->group);
+    groups_ensure (&core->groups, (uint32_t) record->group);
+    s_drop_description (core, group);
+    if (record->payload.size == 0)
+        return NULL;
+    group->description = record_place (record, record->payload);
+    group->version = record->fence;
+    group->dead_letters = groups_key (&core->groups, record->name);
+    journal_hold (core->journal, group->description);
+    return NULL;
+}
+
 static const char *
 s_on_group_gone (core_t *core, const record_t *record)
 {
@@ -59,6 +85,7 @@ s_on_group_gone (core_t *core, const record_t *record)
     if (group->batches.count > 0)
         return "it removes a group that has batches";
     apply_drop_record (core, &group->kept);
+    s_drop_description (core, group);
     periods_lose_group (&core->history.periods, &core->groups, slot);
     groups_remove (&core->groups, slot);
     return NULL;
@@ -239,8 +266,7 @@ s_on_unique (core_t *core, const record_t *record)
     if (!uniques_room (&core->uniques, group, record->name))
         return "it has more unique keys than limits/tasks allows";
     groups_ensure (&core->groups, group);
-    uint32_t slot =
-        uniques_keep (&core->uniques, group, record->name, record->id, record->until);
+    uint32_t slot = uniques_keep (&core->uniques, record);
     unique_t *pool = core->uniques.keys.pool;
     apply_keep_record (core, record, &pool [slot].kept);
     unique_kept_renew (&core->uniques.kept, pool, slot);
@@ -360,6 +386,8 @@ static apply_fn *const s_kinds [RECORD_NEWEST + 1] = {
     [RECORD_MARK] = apply_mark,
     [RECORD_PERIOD] = apply_period,
     [RECORD_RECAPS_GONE] = apply_recaps_gone,
+    [RECORD_DESCRIPTION] = s_on_description,
+    [RECORD_TOKEN] = s_on_unique,
 };
 
 const char *

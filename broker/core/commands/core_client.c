@@ -4,22 +4,30 @@
 #include "broker/core/apply/apply.h"
 #include "broker/core/commands/core_events.h"
 #include "broker/core/journal/record_items.h"
+#include "broker/core/journal/word.h"
 #include "broker/core/policy/clean_up.h"
 #include "broker/core/policy/dependency.h"
 #include "broker/core/policy/disk_reserve.h"
 #include "broker/core/policy/key_limits.h"
 #include "broker/core/policy/need_limits.h"
+#include "broker/core/policy/origin.h"
 #include "broker/core/policy/permission.h"
 #include "broker/core/policy/room.h"
+#include "broker/core/policy/token.h"
 #include "broker/core/policy/undecided.h"
 #include "broker/core/policy/unique_key.h"
 #include "broker/core/query/query.h"
+#include "broker/core/query/query_write.h"
+#include "broker/core/state/task_meta.h"
 #include "broker/core/steps/policy.h"
 #include "broker/core/steps/policy_import.h"
 #include "common/containers/stint_reserve.h"
 #include "common/proto/stint_cause.h"
 
 #include <string.h>
+
+//  Most bytes of the records that follow a push: its token, and the end of its original.
+#define FOLLOWING_BYTES (8 * RECORD_FIELDS_MAX)
 
 //  ---------------------------------------------------------------------------------
 //  PUSH
@@ -38,6 +46,7 @@ typedef struct {
     uint32_t batch;       //  Slot of the batch; 0: none
     record_t record;      //  Tasks of the push, and the terms that they share
     unique_key_t unique;
+    token_t token;
     dependency_t depend;
     step_import_t steps;  //  Steps that the tasks bring from another broker
 } s_push_t;
@@ -99,7 +108,7 @@ s_full_of (const s_push_t *push)
     const stint_message_t *message = push->message;
     const unique_key_t *unique = &push->unique;
     uint64_t bytes = push->bytes + (unique->task ? UNIQUE_KEY_REPLACED_MAX : 0);
-    if (unique->asks && !unique->slot
+    if (((unique->asks && !unique->slot) || *push->token.text)
         && core->uniques.keys.count == core->uniques.keys.capacity)
         return "the broker keeps as many unique keys as its limits/tasks allows";
     const char *full = permission_full (core, push->asker, message->list_count, bytes);
@@ -161,6 +170,7 @@ s_read_terms (s_push_t *push)
     if (message->terms.size == 0)
         return NULL;
     const char *fault = terms_read (terms, message->terms);
+    terms->token &= !*push->token.text;  //  It is no term of the tasks
     if (!fault && terms->after)
         fault = after_read (&push->record.ask, message->terms);
     if (!fault && message->list_count > 1 && terms->unique.size > 0)
@@ -241,6 +251,9 @@ s_read_tasks (s_push_t *push)
     bool valid = record_parse_tasks (&push->record, push->message, core->parsed);
     if (valid && push->record.terms.meta)
         push->record.fault = core_refuse_meta (core);
+    if (valid && push->record.terms.meta && !push->record.fault)
+        push->record.fault =
+            origin_stamp (core, push->asker, push->message, &push->record, &push->bytes);
     if (valid && !push->record.fault)
         push->record.fault = step_import_check (core, &push->record, &push->steps);
     return valid && !push->record.fault;
@@ -292,10 +305,16 @@ s_write (s_push_t *push, effects_t *out)
         if (record->fault)
             return false;
     }
+    if (*push->token.text || push->message->after)
+        record_reserve (record, core->journal, push->steps.journal_bytes + FOLLOWING_BYTES);
     if (push->steps.count > 0)
         step_import_push (core, record, &push->steps);
     else
         apply_now (core, record);
+    if (*push->token.text)
+        token_keep (core, &push->token, record, push->message->list_count);
+    if (push->message->after)
+        origin_cancel (core, push->now, push->message, record->id, out);
     for (uint32_t index = 0; push->depend.waits > 0 && index < push->message->list_count;
          index++)
         clean_up_mark_failed (core, push->now, record->id + index);
@@ -379,10 +398,53 @@ s_admit (core_t *core, const stint_message_t *message, effects_t *out)
     }
     if (s_out_of_order (core, message, out))
         return false;
+    if (core_refuse_stale (core, message, out))
+        return false;
     if (disk_is_stalled (core)) {
         effects_full (out, stint_cause_words (STINT_CAUSE_DISK_STALLED));
         return false;
     }
+    return !origin_refuse (core, message, out);
+}
+
+//  Answers a push whose token cannot be used, or belongs to an earlier push. The state of
+//  the group and the batch does not matter then. Returns false if the push may go on.
+
+static bool
+s_refuse_token (s_push_t *push, effects_t *out)
+{
+    const char *fault = token_read (&push->token, push->asker, push->message->terms);
+    const char *old = *push->token.text ? core_refuse_token (push->core) : NULL;
+    const unique_t *first = token_find (push->core, push->now, push->group, &push->token);
+    if (fault)
+        effects_refuse (out, "invalid", fault);
+    else if (first) {
+        reply_t *reply = effects_refuse (out, "taken", "an earlier push has this token");
+        reply->id = first->task;
+        reply->durable = true;
+    }
+    else if (old)
+        effects_full (out, old)->brief = true;
+    return fault || first || old;
+}
+
+//  Answers a push that has a unique key, unless it may go on. Returns true after an answer.
+
+static bool
+s_answer_unique (s_push_t *push, effects_t *out)
+{
+    core_t *core = push->core;
+    if (push->unique.asks && (*push->token.text || push->message->after)) {
+        effects_refuse (out, "invalid",
+                        "a push with a token or an original has no unique key");
+        return true;
+    }
+    if (!unique_key_taken (&push->unique))
+        return false;
+    unique_key_answer (core, &push->unique, push->now, push->message, s_disk_full_of (push),
+                       out);
+    if (core->producers.producers.count > core->limits.producers)
+        room_make (core, push->now, 0);
     return true;
 }
 
@@ -401,6 +463,8 @@ core_on_push (core_t *core, int64_t now, stint_message_t *message, effects_t *ou
     //  refused push creates no group
     push.group = groups_find (&core->groups, message->group);
     push.batch = batches_find (&core->batches, message->batch);
+    if (s_refuse_token (&push, out))
+        return;
     const char *code;
     const char *fault = s_fault_of (&push, &code);
     if (fault) {
@@ -410,12 +474,8 @@ core_on_push (core_t *core, int64_t now, stint_message_t *message, effects_t *ou
     bool valid = s_read_tasks (&push);
     push.unique = unique_key_look (core, out->asker, now, push.group,
                                    valid ? s_only_terms (&push.record) : NULL);
-    if (unique_key_taken (&push.unique)) {
-        unique_key_answer (core, &push.unique, now, message, s_disk_full_of (&push), out);
-        if (core->producers.producers.count > core->limits.producers)
-            room_make (core, now, 0);
+    if (s_answer_unique (&push, out))
         return;
-    }
     if (key_limits_refuse (core, push.group, message, &push.record, push.unique.task,
                            out)) {
         if (push.group && disk_lacks (core, push.bytes))
@@ -441,9 +501,39 @@ core_on_push (core_t *core, int64_t now, stint_message_t *message, effects_t *ou
 //  ---------------------------------------------------------------------------------
 //  QUERY
 
+static void
+s_query_description (core_t *core, const stint_message_t *message, effects_t *out)
+{
+    uint32_t slot = groups_find (&core->groups, message->group);
+    const group_t *group = row_group (core, slot);
+    stint_bytes_t text = task_bytes (core, group->description);
+    if (!slot) {
+        effects_refuse (out, "unknown", "no such group");
+        return;
+    }
+    if (text.size != group->description.size) {
+        effects_full (out, "the broker cannot read the description from its store now");
+        return;
+    }
+    core->state.size = 0;
+    stint_write_map (&core->state, 2);
+    query_number (&core->state, FIELD_VERSION, group->version);
+    stint_write_text (&core->state, FIELD_DESCRIPTION);
+    stint_write_bytes (&core->state, text);
+    effects_answer (out, STP_STATE)->fields = stint_writer_bytes (&core->state);
+}
+
 void
 core_on_query (core_t *core, int64_t now, stint_message_t *message, effects_t *out)
 {
+    if (word_is (message->operation, "token")) {
+        token_query (core, now, message, out);
+        return;
+    }
+    if (word_is (message->operation, "description")) {
+        s_query_description (core, message, out);
+        return;
+    }
     if (core_on_read (core, message, out) || core_on_peek (core, message, out))
         return;
     const char *code = query_answer (core, out->asker, now, message);

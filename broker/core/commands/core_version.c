@@ -2,6 +2,7 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "broker/core/commands/core_events.h"
+#include "broker/core/journal/word.h"
 #include "broker/core/policy/scope.h"
 #include "broker/core/state/task_meta.h"
 
@@ -13,6 +14,8 @@
 static record_kind_t
 s_newest (const stint_message_t *message)
 {
+    if (message->command == STP_GROUP && word_is (message->operation, "describe"))
+        return RECORD_DESCRIPTION;
     return message->command == STP_SCHEDULE ? RECORD_TIMETABLE_RUN
            : message->command == STP_STEP   ? RECORD_WAITING
            : message->command == STP_MARK   ? RECORD_PERIOD
@@ -36,6 +39,13 @@ const char *
 core_refuse_meta (core_t *core)
 {
     return task_meta_may (core) ? NULL : s_too_old (core, "metadata of tasks");
+}
+
+const char *
+core_refuse_token (core_t *core)
+{
+    return core_may_write (core, RECORD_TOKEN) ? NULL
+                                               : s_too_old (core, "tokens of pushes");
 }
 
 bool
