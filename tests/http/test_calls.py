@@ -73,7 +73,10 @@ class Calls(Scene):
         self.post(f"done/{self.take('once').receipt}", b"paid")
         self.assertEqual(self.post("push/once", b"2", 202, **once).json(),
                          {"task": number, "existed": 1})
-        self.assertEqual(self.post("push/once?wait=1h", b"1", 200, **once).body, b"paid")
+        for body, differs in (b"1", None), (b"2", "1"):
+            answer = self.post("push/once?wait=1h", body, 200, **once)
+            self.assertEqual((answer.body, answer.headers["Stint-Body-Differs"]),
+                             (b"paid", differs))
         once["headers"]["Idempotency-Key"] = "y"
         body = lines({"payload": "a"}, {"payload": "b"})
         tasks = self.post("push-lines/once", body, 202, **once).json()["tasks"]

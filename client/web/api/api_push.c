@@ -90,28 +90,23 @@ s_reply (api_visit_t *self)
     struct MHD_Response *response = api_response (&text, API_JSON);
     if (!push->many)
         api_add_number (response, "Stint-Task", push->ids [0]);
-    if (push->differs)
-        api_add_number (response, "Stint-Body-Differs", 1);
     api_reply (self, MHD_HTTP_ACCEPTED, response);
 }
 
-//  Answers a refusal. The error of a request with lines names the tasks before it. The
-//  statuses 429 and 503 promise that the request has added no task.
+//  Answers a refusal. The error of a request with lines names the tasks before it.
 
 static void
 s_on_refusal (api_visit_t *self, const stint_answer_t *answer)
 {
     const s_push_t *push = self->state;
     unsigned status = api_status_of (answer);
-    bool partial =
-        push->accepted > push->existed
-        && (status == MHD_HTTP_TOO_MANY_REQUESTS || status == MHD_HTTP_SERVICE_UNAVAILABLE);
+    self->partial = push->accepted > push->existed;
     api_text_t text;
     stint_json_t json = stint_json_begin (api_text_open (&text));
     stint_json_text (&json, "error", answer->error);
     stint_json_text (&json, "advice",
-                     !partial    ? api_advice_of (self, answer)
-                     : push->key ? PARTIAL "send the request again later"
+                     !api_is_partial (self, status) ? api_advice_of (self, answer)
+                     : push->key                    ? PARTIAL "send the request again later"
                                  : PARTIAL "send only the remaining lines later");
     if (push->many)
         s_print_tasks (self, &json);
@@ -119,13 +114,14 @@ s_on_refusal (api_visit_t *self, const stint_answer_t *answer)
     struct MHD_Response *response = api_response (&text, API_JSON);
     if (answer->status == STINT_ERR_TAKEN)
         api_add_number (response, "Stint-Task", answer->message->id);
-    api_reply (self, partial ? MHD_HTTP_CONFLICT : status, response);
+    api_reply (self, status, response);
 }
 
 static void
 s_finish (api_visit_t *self)
 {
     const s_push_t *push = self->state;
+    self->differs = push->differs;
     if (self->wish.numbers [API_WAIT] == 0) {
         s_reply (self);
         return;

@@ -91,15 +91,23 @@ s_log (const api_visit_t *self, unsigned status)
                stint_field_text ("path", self->url), stint_field_number ("status", status));
 }
 
+bool
+api_is_partial (const api_visit_t *self, unsigned status)
+{
+    return self->partial
+           && (status == MHD_HTTP_TOO_MANY_REQUESTS
+               || status == MHD_HTTP_SERVICE_UNAVAILABLE);
+}
+
 static void
 s_send (api_visit_t *self, unsigned status, struct MHD_Response *response)
 {
     assert (!self->answered);
     const api_route_t *route = self->wish.route;
-    //  429 and 503 promise that the request had no effect
-    if (self->partial
-        && (status == MHD_HTTP_TOO_MANY_REQUESTS || status == MHD_HTTP_SERVICE_UNAVAILABLE))
+    if (api_is_partial (self, status))
         status = MHD_HTTP_CONFLICT;
+    if (self->differs)
+        api_add_number (response, "Stint-Body-Differs", 1);
     api_origin_allow (self->api->settings.origins, self->connection, response);
     if (status == MHD_HTTP_UNAUTHORIZED)
         MHD_add_response_header (response, "WWW-Authenticate", "Bearer");

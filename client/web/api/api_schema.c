@@ -21,6 +21,8 @@ const api_member_t api_headers [] = {
     {"Stint-Task", NUMBER, false, "id of the task"},
     {"Stint-State", TEXT, false, "state of the task: " STATES},
     {"Stint-Attempts", NUMBER, false, "attempts of the task so far"},
+    {"Stint-Body-Differs", NUMBER, false,
+     "1: the first push with this Idempotency-Key had another body"},
     {"Stint-Receipt", TEXT, false, "GROUP/TASK/FENCE, for keep, done, fail and later"},
     {"Stint-Fence", NUMBER, false, "fencing token of the attempt"},
     {"Stint-Attempt", NUMBER, false, "number of the attempt, from 1"},
@@ -156,12 +158,13 @@ const api_schema_t api_schemas [] = {
 //  Answers
 
 #define ENDED "Stint-Task Stint-State Stint-Attempts"
+#define DIFFERS " Stint-Body-Differs?"
 #define PENDING "Stint-Task Stint-State? Stint-Attempts?"
 
 static const api_shape_t s_shapes [] = {
-    {"push/{group}", 200, NULL, NULL, ENDED},
-    {"push/{group}", 202, "PendingTask", NULL, PENDING},
-    {"push-lines/{group}", 202, "PushedTasks", NULL, ""},
+    {"push/{group}", 200, NULL, NULL, ENDED DIFFERS},
+    {"push/{group}", 202, "PendingTask", NULL, PENDING DIFFERS},
+    {"push-lines/{group}", 202, "PushedTasks", NULL, "Stint-Body-Differs?"},
     {"result/{task}", 200, NULL, NULL, ENDED},
     {"result/{task}", 202, "PendingTask", NULL, PENDING},
     {"show/{task}", 200, "Task", NULL, ""},
@@ -203,10 +206,11 @@ const api_error_t api_errors [] = {
     {409, "Conflict", false, "Stint-Task?",
      "The attempt or task has ended, the batch is sealed, or the unique key or lock is "
      "taken. Also replaces 429 and 503 when a part of the request has taken effect."},
-    {410, "Cancelled", true, ENDED, "The task was cancelled."},
+    {410, "Cancelled", true, ENDED DIFFERS, "The task was cancelled."},
     {413, "TooLarge", false, "", "The body is too large."},
     {415, "Compressed", false, "", "Compressed bodies are not supported."},
-    {422, "Dead", true, ENDED, "The task is dead, and `error` holds its last failure."},
+    {422, "Dead", true, ENDED DIFFERS,
+     "The task is dead, and `error` holds its last failure."},
     {429, "Full", false, "Retry-After",
      "The group or key is full, or the group is draining. The request had no effect."},
     {502, "Incompatible", false, "", "The broker's version is incompatible."},

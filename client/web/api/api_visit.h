@@ -35,6 +35,7 @@ struct api_visit {
     bool admitted;                //  The caller may send the request
     bool preflight;               //  A browser asks whether it may send a request
     bool partial;                 //  A part of the request has taken effect
+    bool differs;                 //  The answer is that of a push with another body
     bool suspended;               //  The connection is suspended
     bool answered;                //  The answer has begun
     bool watched;                 //  The request waits for long
