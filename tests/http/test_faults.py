@@ -88,9 +88,10 @@ class Loss(Scene):
 
     def test_the_locks_of_a_killed_server_stay_taken_for_their_leases(self):
         began = time.monotonic()
-        self.post("lock/again?lease=4s", status=200)
+        token = int(self.post("lock/again?lease=4s", status=200).body)
         self.end(self.web)
         self.start_web()
+        self.refused(409, "another stint-web process", f"keep-lock/again/{token}")
         self.post("lock/again?wait=1h", status=200)
         self.assertGreater(time.monotonic() - began, 4)
 

@@ -187,11 +187,10 @@ s_held (api_visit_t *self, bool releasing)
     if (lock && lock->releases > 0 && !releasing)
         lock = NULL;
     if (!lock)
-        api_fail (
-            self, MHD_HTTP_CONFLICT,
-            "this token does not hold the lock: it was released or broken, or its lease "
-            "has run out",
-            "stop working under the lock");
+        api_fail (self, MHD_HTTP_CONFLICT,
+                  "this token does not hold the lock here: it was released or broken, its "
+                  "lease has run out, or another stint-web process has granted it",
+                  "stop working under the lock");
     return lock;
 }
 
