@@ -9,12 +9,12 @@
 #include <string.h>
 #include <sys/random.h>
 
+#include "client/shared/http/http_daemon.h"
 #include "client/web/api/api.h"
 #include "common/containers/stint_memory.h"
 #include "common/os/stint_require.h"
 
 #define NONCE_SIZE 33           //  16 random octets as digits, and a null
-#define BLOCK_SIZE 16384        //  Size of the buffer of an event stream
 #define COOKIE_SECONDS 7776000  //  How long a browser keeps the cookie: 90 days
 
 static void
@@ -154,26 +154,9 @@ web_reply_cookie (const char *name, const char *value, bool secure)
     return response;
 }
 
-struct MHD_Response *
-web_reply_stream (MHD_ContentReaderCallback reader, void *argument)
-{
-    struct MHD_Response *response = MHD_create_response_from_callback (
-        MHD_SIZE_UNKNOWN, BLOCK_SIZE, reader, argument, NULL);
-    return api_protect (response, "text/event-stream");
-}
-
-enum MHD_Result
-web_reply_send (struct MHD_Connection *connection, unsigned status,
-                struct MHD_Response *response)
-{
-    enum MHD_Result queued = MHD_queue_response (connection, status, response);
-    MHD_destroy_response (response);
-    return queued;
-}
-
 enum MHD_Result
 web_reply_fail (struct MHD_Connection *connection, unsigned status, const char *error,
                 const char *advice)
 {
-    return web_reply_send (connection, status, web_reply_error (error, advice));
+    return http_respond (connection, status, web_reply_error (error, advice));
 }

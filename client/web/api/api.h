@@ -13,6 +13,9 @@
 
 #include "common/stint.h"
 
+#define API_REQUESTS_MAX 1024  //  Most active requests, and most long polls and streams
+#define API_BODIES_MAX (8 * STINT_PAYLOAD_MAX)  //  Most bytes of all requests together
+
 typedef struct api api_t;
 typedef struct api_visit api_visit_t;
 
@@ -20,10 +23,11 @@ typedef struct {
     const char *broker;    //  Endpoint of the broker, or a list
     const char *key_file;  //  Key of the server, which local users get; null: none
     const char *address;   //  Address at which the server listens
-    bool read_only;        //  Refuse everything but GET
+    bool read_only;        //  Refuse everything but GET and HEAD
+    const char *origins;   //  Origins whose pages may call the api; null: none
 } api_settings_t;
 
-//  Copies the settings, and borrows the endpoint and the name of the key file.
+//  Copies the settings, and borrows their texts but the address.
 api_t *api_new (const api_settings_t *settings);
 
 //  Answers all requests that wait. The server then ends its connections, and calls

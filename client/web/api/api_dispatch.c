@@ -1,6 +1,7 @@
 //  api_dispatch: authenticates a request, receives its body, and runs its route
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "client/web/api/api_origin.h"
 #include "client/web/api/api_reply.h"
 #include "common/containers/stint_memory.h"
 #include "common/os/stint_clock.h"
@@ -59,7 +60,8 @@ s_check_local (api_visit_t *self)
             "this needs the token of a key, in the header Authorization: Bearer TOKEN",
             API_MAKE_TOKEN);
     else if (s_is_foreign (self))
-        api_fail (self, MHD_HTTP_FORBIDDEN, "cross-origin requests are not allowed", NULL);
+        api_fail (self, MHD_HTTP_FORBIDDEN, "cross-origin requests need a token",
+                  "and their origin in --allow-origin of stint-web");
     else if (self->wish.route != api_description_routes
              && (!mark || strcmp (mark, "1") != 0))
         api_fail (self, MHD_HTTP_FORBIDDEN,
@@ -122,21 +124,24 @@ api_visit_new (api_t *api, struct MHD_Connection *connection, const char *url,
     self->user = user;
     LIST_INSERT_HEAD (&api->visits, self, link);
     api_wish_path (&self->wish, method, url);
+    self->preflight = api_origin_is_preflight (api->settings.origins, connection, method);
     return self;
 }
 
 static void
 s_refuse_body (api_visit_t *self)
 {
-    if (self->refusal == MHD_HTTP_CONTENT_TOO_LARGE)
-        api_fail (self, self->refusal, "the body has more than 64 MiB",
+    if (self->large)
+        api_fail (self, MHD_HTTP_CONTENT_TOO_LARGE, "the body has more than 64 MiB",
                   "put larger data into a file or an object store, and send its name");
     else
-        api_fail (self, self->refusal, "stint-web holds too many large requests at once",
-                  NULL);
+        api_fail (self, MHD_HTTP_SERVICE_UNAVAILABLE, self->refusal,
+                  "send the request again later");
 }
 
-//  Checks the headers. An answer at this point makes libmicrohttpd close the connection.
+//  Checks the headers. An answer at this point makes libmicrohttpd close the connection,
+//  and a client that is still sending may miss it. A refusal for lack of room therefore
+//  follows the body, unless the client waits for the permission to send that.
 
 static void
 s_admit (api_visit_t *self)
@@ -148,10 +153,11 @@ s_admit (api_visit_t *self)
     if (self->answered || self->suspended)
         return;
     self->admitted = true;
-    if (length && !stint_text_number (stint_bytes_of (length), STINT_PAYLOAD_MAX, &size)) {
-        self->refusal = MHD_HTTP_CONTENT_TOO_LARGE;
+    self->refusal = http_admit (self->connection, &self->caller->share, HTTP_ACTIVE);
+    self->large =
+        length && !stint_text_number (stint_bytes_of (length), STINT_PAYLOAD_MAX, &size);
+    if (self->large || (self->refusal && api_header (self, MHD_HTTP_HEADER_EXPECT)))
         s_refuse_body (self);
-    }
 }
 
 //  Keeps a part of the body. libmicrohttpd takes no answer before the end of the body, so
@@ -160,19 +166,13 @@ s_admit (api_visit_t *self)
 static void
 s_take_body (api_visit_t *self, const char *text, size_t size)
 {
-    if (!self->refusal && size > STINT_PAYLOAD_MAX - self->body.size)
-        self->refusal = MHD_HTTP_CONTENT_TOO_LARGE;
-    if (!self->refusal && size > API_BODIES_MAX - self->api->body_bytes)
-        self->refusal = MHD_HTTP_SERVICE_UNAVAILABLE;
-    if (self->refusal) {
-        self->api->body_bytes -= self->body_bytes;
-        self->body_bytes = 0;
+    self->large = self->large || size > STINT_PAYLOAD_MAX - self->body.size;
+    if (!self->large && !self->refusal)
+        self->refusal = http_charge (self->connection, &self->caller->share, size);
+    if (self->large || self->refusal)
         stint_writer_clear (&self->body);
-        return;
-    }
-    stint_write_raw (&self->body, (stint_bytes_t){(const uint8_t *) text, size});
-    self->body_bytes += size;
-    self->api->body_bytes += size;
+    else
+        stint_write_raw (&self->body, (stint_bytes_t){(const uint8_t *) text, size});
 }
 
 static enum MHD_Result
@@ -203,9 +203,9 @@ s_run (api_visit_t *self)
     self->until = stint_clock_ms () + wish->numbers [API_WAIT];
     if (wish->status)
         api_fail (self, wish->status, wish->error, wish->advice);
-    else if (self->refusal)
+    else if (self->large || self->refusal)
         s_refuse_body (self);
-    else if (self->api->settings.read_only && strcmp (self->method, "GET") != 0)
+    else if (self->api->settings.read_only && strcmp (self->method, "POST") == 0)
         api_fail (self, MHD_HTTP_FORBIDDEN, "this stint-web is read-only",
                   "start it without --read-only");
     else if (encoding && strcasecmp (encoding, "identity") != 0)
@@ -221,6 +221,17 @@ s_run (api_visit_t *self)
         s_suspend (self);
 }
 
+//  A preflight has no token. It is answered at its end, so that the connection stays open.
+
+static void
+s_hear_preflight (api_visit_t *self, size_t *size)
+{
+    if (self->admitted && *size == 0)
+        api_reply (self, MHD_HTTP_NO_CONTENT, api_origin_preflight ());
+    self->admitted = true;
+    *size = 0;
+}
+
 enum MHD_Result
 api_visit_hear (api_visit_t *self, const char *text, size_t *size)
 {
@@ -228,6 +239,8 @@ api_visit_hear (api_visit_t *self, const char *text, size_t *size)
         return MHD_NO;
     if (self->answered)
         *size = 0;
+    else if (self->preflight)
+        s_hear_preflight (self, size);
     else if (!self->admitted)
         s_admit (self);
     else if (*size > 0) {

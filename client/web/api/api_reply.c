@@ -5,12 +5,11 @@
 
 #include <inttypes.h>
 
+#include "client/web/api/api_origin.h"
 #include "common/containers/stint_memory.h"
 #include "common/os/stint_log.h"
 #include "common/text/stint_json.h"
 #include "common/text/stint_text.h"
-
-#define BLOCK_SIZE 65536  //  Size of the buffer of a stream
 
 struct MHD_Response *
 api_protect (struct MHD_Response *response, const char *type)
@@ -85,7 +84,6 @@ static void
 s_log (const api_visit_t *self, unsigned status)
 {
     char print [STINT_KEY_PRINT_SIZE];
-    assert (self->caller);
     const char *key = self->caller->public_key;
     stint_log (STINT_LOG_INFO, "web.call",
                *key ? stint_field_text ("key", stint_key_print (key, print))
@@ -93,26 +91,57 @@ s_log (const api_visit_t *self, unsigned status)
                stint_field_text ("path", self->url), stint_field_number ("status", status));
 }
 
-void
-api_reply (api_visit_t *self, unsigned status, struct MHD_Response *response)
+bool
+api_is_partial (const api_visit_t *self, unsigned status)
+{
+    return self->partial
+           && (status == MHD_HTTP_TOO_MANY_REQUESTS
+               || status == MHD_HTTP_SERVICE_UNAVAILABLE);
+}
+
+static void
+s_send (api_visit_t *self, unsigned status, struct MHD_Response *response)
 {
     assert (!self->answered);
     const api_route_t *route = self->wish.route;
+    if (api_is_partial (self, status))
+        status = MHD_HTTP_CONFLICT;
+    if (self->differs)
+        api_add_number (response, "Stint-Body-Differs", 1);
+    api_origin_allow (self->api->settings.origins, self->connection, response);
     if (status == MHD_HTTP_UNAUTHORIZED)
         MHD_add_response_header (response, "WWW-Authenticate", "Bearer");
     if (status == MHD_HTTP_METHOD_NOT_ALLOWED)
-        MHD_add_response_header (response, "Allow", route->method);
+        MHD_add_response_header (response, "Allow", self->wish.allow);
     if (status == MHD_HTTP_TOO_MANY_REQUESTS || status == MHD_HTTP_SERVICE_UNAVAILABLE)
         MHD_add_response_header (response, "Retry-After", "1");
-    //  The key may have been revoked: its next request is tested, and counts for the limit
-    if (status == MHD_HTTP_FORBIDDEN && self->caller && *self->caller->token)
-        self->caller->proved = false;
-    if (self->admitted && route && route->logged)
+    if (self->admitted && self->caller && route && route->logged)
         s_log (self, status);
     self->answered = true;
-    MHD_queue_response (self->connection, status, response);
-    MHD_destroy_response (response);
+    http_respond (self->connection, status, response);
     api_visit_resume (self);
+}
+
+void
+api_reply (api_visit_t *self, unsigned status, struct MHD_Response *response)
+{
+    if (self->denial)
+        MHD_destroy_response (self->denial);
+    self->denial = NULL;
+    if (status != MHD_HTTP_FORBIDDEN || !self->caller || !*self->caller->token) {
+        s_send (self, status, response);
+        return;
+    }
+    self->denial = response;
+    api_caller_prove (self->caller);
+}
+
+void
+api_reply_denial (api_visit_t *self)
+{
+    struct MHD_Response *response = self->denial;
+    self->denial = NULL;
+    s_send (self, MHD_HTTP_FORBIDDEN, response);
 }
 
 void
@@ -247,8 +276,7 @@ api_stream_send (api_visit_t *self, api_step_fn *more)
         api_visit_resume (self);
         return;
     }
-    struct MHD_Response *response = MHD_create_response_from_callback (
-        MHD_SIZE_UNKNOWN, BLOCK_SIZE, s_read, self, NULL);
+    struct MHD_Response *response = http_stream (self->connection, s_read, self);
     api_reply (self, MHD_HTTP_OK,
                api_protect (response, stream->events ? API_EVENTS : API_LINES));
 }

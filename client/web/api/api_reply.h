@@ -27,8 +27,15 @@ struct MHD_Response *api_response_error (const char *error, const char *advice);
 //  Adds a header with a number.
 void api_add_number (struct MHD_Response *response, const char *name, uint64_t number);
 
-//  Answers a request, and takes the response.
+//  Answers a request, and takes the response. The broker denies a revoked key like a key
+//  without the right, so status 403 for a token waits until the key was tested again; the
+//  request then gets 401, or that response by api_reply_denial.
 void api_reply (api_visit_t *self, unsigned status, struct MHD_Response *response);
+void api_reply_denial (api_visit_t *self);
+
+//  Returns true if a status becomes 409, because it would promise that a request had no
+//  effect although a part of it has had one.
+bool api_is_partial (const api_visit_t *self, unsigned status);
 
 //  Lets a suspended connection go on.
 void api_visit_resume (api_visit_t *self);
