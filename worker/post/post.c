@@ -45,6 +45,7 @@ struct post {
     remote_curl_t curl;              //  libcurl
     CURLM *multi;                    //  Runs the transfers, and keeps the connections
     int epoll;                       //  Watches the sockets of libcurl
+    int64_t now;                     //  Time of the last call by the worker
     int64_t curl_at;                 //  Deadline of libcurl, or EXEC_NEVER
     request_t *requests;             //  A request for each slot
     request_t *free;                 //  Requests without a task
@@ -103,6 +104,15 @@ s_on_socket (CURL *easy, curl_socket_t file, int wanted, void *argument, void *m
     return 0;
 }
 
+static int
+s_on_timer (CURLM *multi, long wait_ms, void *argument)
+{
+    post_t *self = argument;
+    (void) multi;
+    self->curl_at = wait_ms < 0 ? EXEC_NEVER : self->now + wait_ms;
+    return 0;
+}
+
 //  ---------------------------------------------------------------------------------
 //  Transfers
 
@@ -125,8 +135,6 @@ s_open (post_t *self, request_t *request)
     curl->easy_setopt (easy, CURLOPT_MAXAGE_CONN, IDLE_S);
     curl->easy_setopt (easy, CURLOPT_TCP_KEEPALIVE, 1L);
     curl->easy_setopt (easy, CURLOPT_NOSIGNAL, 1L);
-    //  Without this option, the end of a transfer waits for a name server that is slow
-    curl->easy_setopt (easy, CURLOPT_QUICK_EXIT, 1L);
     curl->easy_setopt (easy, CURLOPT_ERRORBUFFER, request->error);
     curl->easy_setopt (easy, CURLOPT_HEADERFUNCTION, s_on_line);
     curl->easy_setopt (easy, CURLOPT_HEADERDATA, request);
@@ -186,7 +194,6 @@ s_send (post_t *self, request_t *request)
     curl->easy_setopt (easy, CURLOPT_HTTPHEADER, request->headers);
     curl->multi_add_handle (self->multi, easy);
     request->running = true;
-    self->curl_at = INT64_MIN;
 }
 
 //  Ends a transfer. libcurl closes the connection unless it has read the whole answer.
@@ -254,12 +261,13 @@ s_turn (post_t *self, int64_t now)
     const remote_curl_t *curl = &self->curl;
     struct epoll_event events [EVENTS_A_TURN];
     int left = 0;
-    long wait_ms = -1;
     int count = epoll_wait (self->epoll, events, EVENTS_A_TURN, 0);
     for (int at = 0; at < count; at++)
         curl->multi_socket_action (self->multi, events [at].data.fd, 0, &left);
-    if (self->curl_at <= now)
+    if (self->curl_at <= now) {
+        self->curl_at = EXEC_NEVER;
         curl->multi_socket_action (self->multi, CURL_SOCKET_TIMEOUT, 0, &left);
+    }
     for (CURLMsg *note; (note = curl->multi_info_read (self->multi, &left));) {
         void *request = NULL;
         curl->easy_getinfo (note->easy_handle, CURLINFO_PRIVATE, &request);
@@ -267,8 +275,6 @@ s_turn (post_t *self, int64_t now)
     }
     for (uint32_t at = 0; at < self->limits.slots; at++)
         s_watch (self, &self->requests [at], now);
-    curl->multi_timeout (self->multi, &wait_ms);
-    self->curl_at = wait_ms < 0 ? EXEC_NEVER : now + wait_ms;
 }
 
 //  ---------------------------------------------------------------------------------
@@ -299,6 +305,7 @@ static bool
 s_start (void *runner, void *tag, const program_task_t *task, int64_t now)
 {
     post_t *self = runner;
+    self->now = now;
     s_free_returned (self);
     request_t *request = self->free;
     assert (request);
@@ -320,7 +327,7 @@ static void
 s_cancel (void *runner, const void *tag, int64_t now)
 {
     post_t *self = runner;
-    (void) now;
+    self->now = now;
     for (uint32_t at = 0; at < self->limits.slots; at++) {
         if (self->requests [at].running && self->requests [at].tag == tag)
             s_finish (self, &self->requests [at], ENDING_CANCELLED);
@@ -331,6 +338,7 @@ static bool
 s_next (void *runner, int64_t now, exec_outcome_t *outcome)
 {
     post_t *self = runner;
+    self->now = now;
     s_free_returned (self);
     if (!self->finished)
         s_turn (self, now);
@@ -372,6 +380,9 @@ s_destroy (void *runner)
     post_t *self = runner;
     for (uint32_t at = 0; at < self->limits.slots; at++) {
         request_t *request = &self->requests [at];
+        //  The program exits next, and need not wait for a slow name server
+        if (request->easy)
+            self->curl.easy_setopt (request->easy, CURLOPT_QUICK_EXIT, 1L);
         s_stop (self, request);
         self->curl.easy_cleanup (request->easy);
         self->curl.slist_free_all (request->headers);
@@ -417,6 +428,8 @@ post_runner (const post_settings_t *settings, const exec_settings_t *limits)
     stint_require (self->epoll >= 0, "epoll_create1");
     self->curl.multi_setopt (self->multi, CURLMOPT_SOCKETFUNCTION, s_on_socket);
     self->curl.multi_setopt (self->multi, CURLMOPT_SOCKETDATA, self);
+    self->curl.multi_setopt (self->multi, CURLMOPT_TIMERFUNCTION, s_on_timer);
+    self->curl.multi_setopt (self->multi, CURLMOPT_TIMERDATA, self);
     self->curl.multi_setopt (self->multi, CURLMOPT_MAXCONNECTS, (long) limits->slots);
     self->curl_at = EXEC_NEVER;
     self->requests = stint_make (limits->slots, sizeof (request_t));

@@ -27,7 +27,6 @@ remote_curl_open (remote_curl_t *self, const char *purpose)
                                          "curl_slist_free_all",
                                          "curl_multi_setopt",
                                          "curl_multi_socket_action",
-                                         "curl_multi_timeout",
                                          "curl_url",
                                          "curl_url_set",
                                          "curl_url_cleanup",

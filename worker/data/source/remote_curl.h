@@ -34,7 +34,6 @@ typedef struct {
     CURLMcode (*multi_setopt) (CURLM *multi, CURLMoption option, ...);
     CURLMcode (*multi_socket_action) (CURLM *multi, curl_socket_t file, int events,
                                       int *running);
-    CURLMcode (*multi_timeout) (CURLM *multi, long *timeout_ms);
     CURLU *(*url) (void);
     CURLUcode (*url_set) (CURLU *url, CURLUPart part, const char *text, unsigned int flags);
     void (*url_cleanup) (CURLU *url);
