@@ -150,7 +150,13 @@ await 'the task arrives' arrived "$task"
 stint -q cancel "$task" || fail 'cancel'
 await 'the cancelled request ends' grep -q "closed task=$task$" "$home/app.log"
 
-# A task whose time limit is shorter than a probe fails, and does not stop the worker.
+# The application may still work on the late request, so a conflict with it is not final.
+ends 0 ended jobs '[{"hang":1},{"status":409,"headers":{"Retry-After":"0"}},{"status":409},{"body":"ended"}]' \
+    --time-limit 1s --attempts 3
+ends 1 'HTTP 409' jobs '[{"status":409}]'
+[ "$(attempts)" = 1 ] || fail "the first 409 is not final: $(attempts)"
+
+# A task whose time limit is too short for a connection fails, and does not stop the worker.
 ends 1 'time limit of 0.001 s' jobs '[{"hang":1}]' --time-limit 1ms
 
 # After SIGTERM or drain, the worker waits for its answers.
@@ -186,15 +192,43 @@ serve late $((port + 1))
 seq 50 | stint -q map down --attempts 1 --batch down | cmp - <(seq 50) ||
     fail 'tasks have failed while the application was down'
 
-# An application that is down behind a proxy costs one attempt for each slot.
-: > "$secret.down"
-work proxied --slots 4 --post "$url/proxied"
-seq 50 | stint -q map proxied --attempts 2 --backoff 10ms --detach --batch proxied > /dev/null
-await 'the worker pauses' grep -q 'worker.paused.*is down: HTTP 502' "$home/proxied.log"
-[ "$(count_log app '^POST /jobs/proxied')" -le 4 ] || fail 'tasks are sent to a proxy alone'
+# Pushes tasks with one attempt during an outage, to two workers that must report it, and ends
+# the outage: survives GROUP ACTION PATTERN
+survives ()
+{
+    echo "$2" > "$secret.down"
+    seq 50 | stint -q map "$1" --attempts 1 --backoff 10ms --detach --batch "$1" > /dev/null
+    begin_watched "$1-other" stint-worker "$1" --post "$url/$1"
+    work "$1" --slots 4 --post "$url/$1"
+    await "$1: the worker pauses" grep -q "worker.paused.*$3" "$home/$1.log"
+    await "$1: the other worker pauses" grep -q "worker.paused.*$3" "$home/$1-other.log"
+    await "$1: the broker knows why" says "$url/$1 is $3" stint explain "$1"
+    rm "$secret.down"
+    seq 50 | stint -q map "$1" --attempts 1 --backoff 10ms --batch "$1" | cmp - <(seq 50) ||
+        fail "$1: tasks have died"
+    await "$1: a worker resumes" grep -q worker.resumed "$home/$1.log" "$home/$1-other.log"
+}
+
+# An application that is down behind a proxy costs no attempt either.
+survives missing '{"status":404,"body":"404 page not found"}' 'down: HTTP 404'
+survives proxied '{"status":502}' 'down: HTTP 502'
+survives reset '{"raw":""}' 'down: no response'
+
+# Tasks that get such answers by themselves are dead, while the others succeed.
+work mixed --post "$url"
+for status in 404 502; do
+    task=$(stint push mixed "[{\"status\":$status}]" --attempts 2 --backoff 10ms)
+    seq 20 | stint -q map mixed --attempts 1 | cmp - <(seq 20) || fail "beside a $status"
+    await "the task with $status is dead" says "^state  *dead" stint show "$task"
+done
+
+# An overloaded application does not get the rest of the backlog.
+echo '{"status":429,"headers":{"Retry-After":"3600"}}' > "$secret.down"
+seq 50 | stint -q map busy --detach --batch busy > /dev/null
+work busy --slots 2 --post "$url/busy"
+await 'the worker slows down' grep -q 'worker.paused retry_in=1m.*overloaded: HTTP 429' "$home/busy.log"
+[ "$(count_log app '^POST /jobs/busy')" -lt 25 ] || fail 'the backlog was sent in spite of 429'
 rm "$secret.down"
-seq 50 | stint -q map proxied --attempts 2 --backoff 10ms --batch proxied | cmp - <(seq 50) ||
-    fail 'tasks have died while the application was down'
 
 # The certificate of the application must be valid.
 openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj /CN=test -days 1 \

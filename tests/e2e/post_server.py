@@ -14,7 +14,8 @@ is repeated. Any other payload is returned. An action is an object with these op
     show                    answer with the headers of the request
 
 The server verifies both signatures, and prints a line for each request. While the file
-SECRET_FILE.down exists, it answers everything with 502, as a proxy without its application.
+SECRET_FILE.down exists, its content is the action for every task, as for a proxy without its
+application.
 
 SPDX-License-Identifier: MPL-2.0
 """
@@ -61,8 +62,12 @@ class Handler(http.server.BaseHTTPRequestHandler):
         self.end_headers()
         self.wfile.write(body)
 
-    def is_down(self):
-        return os.path.exists(sys.argv[2] + ".down")
+    def outage(self):
+        try:
+            with open(sys.argv[2] + ".down") as file:
+                return json.load(file)
+        except FileNotFoundError:
+            return None
 
     def is_signed(self, body):
         values = [self.headers[name] for name in SIGNED]
@@ -72,17 +77,15 @@ class Handler(http.server.BaseHTTPRequestHandler):
                 and self.headers["Stint-Signature"] == sign("\n".join(values).encode()))
 
     def do_OPTIONS(self):
-        note(f"OPTIONS {self.path}")
-        time.sleep(0.02)  # a probe takes longer than the shortest time limits
-        self.answer(502 if self.is_down() else 405)
+        self.answer(204)  # as a proxy does for CORS, also in an outage
 
     def do_POST(self):
         body = self.rfile.read(int(self.headers["Content-Length"]))
         task = self.headers["Stint-Task"]
         note(f"POST {self.path} task={task} attempt={self.headers['Stint-Attempt']}"
              f" ms={time.time_ns() // 1000000} port={self.client_address[1]}")
-        if self.is_down():
-            return self.answer(502)
+        if outage := self.outage():
+            return self.act(task, outage)
         if not self.is_signed(body):
             return self.answer(401, b"wrong signature")
         if not body.startswith(b"[{"):

@@ -79,9 +79,11 @@ typedef struct {
     int64_t delay_ms;      //  VERDICT_LATER: delay requested by the program; 0: none
     int64_t ran_ms;        //  Duration of the program
     bool stopped;          //  Another process has ended the program: see verdict.h
-    const char *holder;  //  Name of a process in the background that was ended, because it
-                         //  kept the output of the ended program open; null: none
-    bool oversized;      //  A resident program has reached renew_bytes with its first task
+    const char *holder;   //  Name of a process in the background that was ended, because it
+                          //  kept the output of the ended program open; null: none
+    bool oversized;       //  A resident program has reached renew_bytes with its first task
+    int64_t pause_ms;     //  Time for which the worker should take no tasks; 0: none
+    const char *trouble;  //  Why the runner cannot carry out tasks; null: no lasting reason
 } exec_outcome_t;
 
 //  The progress report of a running program. The texts of a report are valid until the

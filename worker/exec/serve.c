@@ -170,7 +170,7 @@ struct serve {
     runner_t runner;            //  Carries out the tasks
     stint_attempt_t **running;  //  Attempts with a running program, in no order
     stint_attempt_t **waiting;  //  Attempts without a program: a ring buffer
-    uint32_t slots;             //  Number of slots; size of `running`
+    uint32_t slots;             //  Number of slots; `running` has room for one more
     uint32_t running_count;     //  Number of running attempts
     uint32_t waiting_first;     //  Index of the oldest waiting attempt
     uint32_t waiting_count;     //  Number of waiting attempts
@@ -182,17 +182,19 @@ struct serve {
     bool stalled;               //  No slot was free: hold one task per slot until one is
     bool probing;               //  After a pause: run one task at a time as a test
     bool paused;                //  Accept no tasks until pause_until
-    int64_t pause_until;        //  End of the pause
-    int64_t pause_ms;           //  Length of the last pause; 0: programs run
-    int64_t moved;              //  When a slot was last free
-    int64_t taken;              //  When new tasks were last fetched
-    int64_t looked;             //  When cancelled attempts were last checked
-    bool look;                  //  Check for cancelled attempts again
-    spared_t *spared;           //  Failures that the end of the worker may have caused
-    usage_t *usage;             //  Measures the programs; null if none run
-    reach_t reach;              //  Logs when the broker does not answer
-    bool member;                //  The worker belongs to a pool, which logs such events
-    bool oversized;             //  A program that is too large from its start was reported
+    int64_t logged_ms;  //  Length of the pause that was logged last; 0: the worker is able
+    int64_t logged_at;  //  When it was logged
+    int64_t pause_until;  //  End of the pause
+    int64_t pause_ms;     //  Last pause for a program that could not be run, or 0
+    int64_t moved;        //  When a slot was last free
+    int64_t taken;        //  When new tasks were last fetched
+    int64_t looked;       //  When cancelled attempts were last checked
+    bool look;            //  Check for cancelled attempts again
+    spared_t *spared;     //  Failures that the end of the worker may have caused
+    usage_t *usage;       //  Measures the programs; null if none run
+    reach_t reach;        //  Logs when the broker does not answer
+    bool member;          //  The worker belongs to a pool, which logs such events
+    bool oversized;       //  A program that is too large from its start was reported
 };
 
 serve_t *
@@ -206,7 +208,7 @@ serve_new (stint_worker_t *worker, const runner_t *runner, uint32_t slots, bool 
     self->waiting_room = serve_capacity (slots, 0);
     self->spared = s_spared_new (slots);
     self->usage = runner->programs ? usage_new (worker, runner->programs, slots) : NULL;
-    self->running = stint_make (slots, sizeof (stint_attempt_t *));
+    self->running = stint_make (slots + 1, sizeof (stint_attempt_t *));
     self->waiting = stint_make (self->waiting_room, sizeof (stint_attempt_t *));
     self->mean_ms = -1;
     self->member = member;
@@ -277,9 +279,11 @@ s_capacity (const serve_t *self)
 {
     if (self->draining || self->paused)
         return 0;
+    uint32_t held = self->runner.holds && self->runner.holds (self->runner.self);
     if (self->probing)
-        return 1;
-    return self->stalled ? self->slots : serve_capacity (self->slots, self->mean_ms);
+        return held + 1;
+    return held
+           + (self->stalled ? self->slots : serve_capacity (self->slots, self->mean_ms));
 }
 
 static void
@@ -305,25 +309,40 @@ s_drain (serve_t *self)
     s_return_waiting (self);
 }
 
-//  Pauses the worker because its program could not be run. Further failures during the
-//  pause do not prolong it, because their programs were started before. The broker is
+//  Pauses the worker, and reports the reason unless it is empty. Further failures during
+//  the pause do not prolong it, because their programs were started before. The broker is
 //  told of the pause before tasks are returned, so that it does not send them back.
 
 static void
-s_pause (serve_t *self, stint_bytes_t text, int64_t now)
+s_pause (serve_t *self, int64_t pause_ms, stint_bytes_t reason, int64_t now)
 {
     if (self->paused || self->draining)
         return;
-    self->pause_ms = self->pause_ms ? 2 * self->pause_ms : PAUSE_FIRST_MS;
+    self->paused = true;
+    self->pause_until = now + pause_ms;
+    s_tell_capacity (self);
+    if (reason.size == 0)
+        return;
+    stint_worker_set_unable (self->worker, reason);
+    if (pause_ms == self->logged_ms && now - self->logged_at < PAUSE_LAST_MS)
+        return;
+    self->logged_ms = pause_ms;
+    self->logged_at = now;
+    stint_log (STINT_LOG_WARNING, "worker.paused",
+               stint_field_duration ("retry_in", pause_ms),
+               stint_field_bytes ("reason", reason));
+}
+
+//  Pauses the worker because its program could not be run.
+
+static void
+s_back_off (serve_t *self, stint_bytes_t reason, int64_t now)
+{
+    if (!self->paused)
+        self->pause_ms = self->pause_ms ? 2 * self->pause_ms : PAUSE_FIRST_MS;
     if (self->pause_ms > PAUSE_LAST_MS)
         self->pause_ms = PAUSE_LAST_MS;
-    self->paused = true;
-    self->pause_until = now + self->pause_ms;
-    s_tell_capacity (self);
-    stint_worker_set_unable (self->worker, text);
-    stint_log (STINT_LOG_WARNING, "worker.paused",
-               stint_field_duration ("retry_in", self->pause_ms),
-               stint_field_bytes ("reason", text));
+    s_pause (self, self->pause_ms, reason, now);
 }
 
 //  Ends the test after a pause, because a program could be run: the worker takes as many
@@ -332,10 +351,13 @@ s_pause (serve_t *self, stint_bytes_t text, int64_t now)
 static void
 s_resume (serve_t *self)
 {
-    if (self->paused || !self->pause_ms)
+    if (self->paused || !self->probing)
         return;
     self->pause_ms = 0;
     self->probing = false;
+    if (!self->logged_ms)
+        return;
+    self->logged_ms = 0;
     stint_worker_set_unable (self->worker, (stint_bytes_t){NULL, 0});
     stint_log (STINT_LOG_INFO, "worker.resumed");
 }
@@ -458,7 +480,10 @@ s_on_outcome (serve_t *self, const exec_outcome_t *outcome, int64_t now)
     if (outcome->holder)
         s_log_holder (attempt, outcome->holder);
     if (outcome->verdict == VERDICT_UNRUNNABLE)
-        s_pause (self, outcome->text, now);
+        s_back_off (self, outcome->text, now);
+    else if (outcome->pause_ms > 0)
+        s_pause (self, outcome->pause_ms,
+                 stint_bytes_of (outcome->trouble ? outcome->trouble : ""), now);
     else if (outcome->verdict != VERDICT_CANCELLED) {
         double ran_ms = (double) outcome->ran_ms;
         if (self->mean_ms < 0)

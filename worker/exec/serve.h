@@ -12,7 +12,8 @@
 //  first, and after each further failure twice as long, up to 60 s. After the pause, the
 //  worker first runs a single task as a test.
 //
-//  For a runner that sends requests, "program" means a request here.
+//  For a runner that sends requests, "program" means a request here. Such a runner may also
+//  choose pauses of its own.
 
 #ifndef WORKER_SERVE_H
 #define WORKER_SERVE_H

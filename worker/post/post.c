@@ -7,18 +7,22 @@
 #include "common/os/stint_require.h"
 #include "worker/data/source/data_source.h"
 #include "worker/data/source/remote_curl.h"
-#include "worker/post/post_answer.h"
+#include "worker/post/post_health.h"
 #include "worker/post/post_request.h"
 
 #include <signal.h>
+#include <sodium.h>
 #include <sys/epoll.h>
 #include <time.h>
 #include <unistd.h>
 
 #define PURPOSE "--post"  //  The user of libcurl, in messages
 #define EVENTS_A_TURN 64  //  Limit of events per epoll_wait
-#define REACH_MS 10000L   //  Limit for a connection to be made, and for a probe
+#define REACH_MS 10000L   //  Limit for a connection to be made
 #define IDLE_S 1L         //  Older connections are not used: a server may be closing them
+#define HOLD_MS 1000      //  Time for which a failure waits for another request to begin
+#define LASTING_MS 1000   //  Shorter pauses are not reported
+#define TROUBLE_SIZE (DATA_SHOWN_SIZE + 64)  //  Size of the reason of a pause
 
 typedef struct post post_t;
 
@@ -27,11 +31,13 @@ typedef struct request {
     CURL *easy;                    //  The transfer; null before the first task of the slot
     struct curl_slist *headers;    //  Headers of the transfer
     bool running;                  //  The transfer is in `multi`
-    bool probes;                   //  The transfer is a probe
     void *tag;                     //  Identifies the task to the caller
     program_task_t task;           //  The task
     int64_t started;               //  When the task was started
     int64_t until;                 //  End of its time limit, once it is sent
+    int64_t ended;                 //  When the transfer has ended
+    post_ticket_t ticket;          //  Place of the transfer among the others
+    post_decision_t decision;      //  Effect of its end on the task and the worker
     post_answer_t answer;          //  Answer to the transfer
     post_end_t end;                //  How the transfer has ended
     char error [CURL_ERROR_SIZE];  //  Message of libcurl
@@ -47,13 +53,16 @@ struct post {
     int epoll;                       //  Watches the sockets of libcurl
     int64_t now;                     //  Time of the last call by the worker
     int64_t curl_at;                 //  Deadline of libcurl, or EXEC_NEVER
-    request_t *requests;             //  A request for each slot
+    request_t *requests;             //  A request for each slot, and one for `held`
+    uint32_t count;                  //  Number of requests
+    request_t *held;                 //  The request whose failure may be due to an outage
     request_t *free;                 //  Requests without a task
     request_t *finished;             //  Requests whose outcome was not returned yet
     request_t *returned;             //  The request whose outcome was returned last
-    uint32_t busy;                   //  Number of requests that are running or finished
-    bool in_doubt;                   //  The application may be down
-    char text [VERDICT_TEXT_MAX];    //  Text of the outcome that was returned last
+    uint32_t busy;                 //  Number of requests that are running, held or finished
+    post_health_t health;          //  State of the application
+    char trouble [TROUBLE_SIZE];   //  Reason of the last pause
+    char text [VERDICT_TEXT_MAX];  //  Text of the outcome that was returned last
 };
 
 //  ---------------------------------------------------------------------------------
@@ -85,7 +94,7 @@ s_on_connected (void *argument, char *server, char *local, int server_port, int 
     (void) server, (void) local, (void) server_port, (void) local_port;
     if (request->end.sent)
         return CURL_PREREQFUNC_ABORT;
-    request->end.sent = !request->probes;
+    request->end.sent = true;
     return CURL_PREREQFUNC_OK;
 }
 
@@ -173,26 +182,19 @@ s_set_task (const post_t *self, request_t *request)
                             payload.size > 0 ? (const char *) payload.data : "");
 }
 
-//  Begins the transfer of the task, or of a probe if the application may be down.
+//  Begins the transfer of a task.
 
 static void
 s_send (post_t *self, request_t *request)
 {
     const remote_curl_t *curl = &self->curl;
-    CURL *easy = request->easy;
-    post_answer_clear (&request->answer);
     curl->slist_free_all (request->headers);
     request->headers = NULL;
     request->error [0] = '\0';
-    request->probes = self->in_doubt;
-    if (request->probes)
-        curl->easy_setopt (easy, CURLOPT_HTTPGET, 1L);
-    else
-        s_set_task (self, request);
-    curl->easy_setopt (easy, CURLOPT_CUSTOMREQUEST, request->probes ? "OPTIONS" : NULL);
-    curl->easy_setopt (easy, CURLOPT_TIMEOUT_MS, request->probes ? REACH_MS : 0L);
-    curl->easy_setopt (easy, CURLOPT_HTTPHEADER, request->headers);
-    curl->multi_add_handle (self->multi, easy);
+    s_set_task (self, request);
+    curl->easy_setopt (request->easy, CURLOPT_HTTPHEADER, request->headers);
+    curl->multi_add_handle (self->multi, request->easy);
+    request->ticket = post_health_send (&self->health);
     request->running = true;
 }
 
@@ -207,27 +209,68 @@ s_stop (post_t *self, request_t *request)
 }
 
 static void
+s_queue_outcome (post_t *self, request_t *request)
+{
+    request->next = self->finished;
+    self->finished = request;
+}
+
+//  Releases the held request when its task can be judged, or in any case if `insists`.
+
+static void
+s_release (post_t *self, bool insists)
+{
+    request_t *request = self->held;
+    if (!request)
+        return;
+    request->decision =
+        post_health_release (&self->health, request->task.id, insists, self->now);
+    if (request->decision.action == POST_HOLD)
+        return;
+    self->held = NULL;
+    s_queue_outcome (self, request);
+}
+
+//  Returns when the held request counts as a failure of its task. If other requests run,
+//  they may take as long to fail as this one, as with the timeout of a proxy.
+
+static int64_t
+s_held_until (const post_t *self)
+{
+    const request_t *request = self->held;
+    if (!request)
+        return EXEC_NEVER;
+    return request->ended + HOLD_MS
+           + (self->busy > 1 ? request->ended - request->started : 0);
+}
+
+static void
 s_finish (post_t *self, request_t *request, verdict_ending_t ending)
 {
     s_stop (self, request);
+    request->ended = self->now;
     request->end.ending = ending;
-    verdict_t verdict = post_answer_verdict (&request->answer, &request->end);
-    if (verdict == VERDICT_UNRUNNABLE
-        || (verdict == VERDICT_RETRY && !post_answer_is_alive (&request->answer)))
-        self->in_doubt = true;
-    request->next = self->finished;
-    self->finished = request;
+    request->end.repeated =
+        request->answer.status == 409
+        && (request->task.attempt > 1
+            || post_health_knows (&self->health, request->task.id, self->now));
+    post_event_t event = {.ticket = request->ticket,
+                          .task = request->task.id,
+                          .sign = post_answer_sign (&request->answer, &request->end),
+                          .status = request->answer.status,
+                          .delay_ms = request->answer.delay_ms};
+    request->decision = post_health_judge (&self->health, &event, self->now);
+    bool holds = request->decision.action == POST_HOLD;
+    s_release (self, holds);
+    if (holds)
+        self->held = request;
+    else
+        s_queue_outcome (self, request);
 }
 
 static void
 s_on_done (post_t *self, request_t *request, CURLcode code)
 {
-    if (request->probes && post_answer_is_alive (&request->answer)) {
-        self->in_doubt = false;
-        s_stop (self, request);
-        s_send (self, request);
-        return;
-    }
     //  These errors are those of a second try, which s_on_connected does not allow
     if (request->end.sent
         && (code == CURLE_ABORTED_BY_CALLBACK || code == CURLE_COULDNT_CONNECT))
@@ -239,8 +282,7 @@ s_on_done (post_t *self, request_t *request, CURLcode code)
 }
 
 //  Ends a request that is late. The time limit begins when the task is sent: a task whose
-//  limit is too short for a connection or a probe would otherwise pause the worker for
-//  ever.
+//  limit is too short for a connection would otherwise pause the worker for ever.
 
 static void
 s_watch (post_t *self, request_t *request, int64_t now)
@@ -273,8 +315,10 @@ s_turn (post_t *self, int64_t now)
         curl->easy_getinfo (note->easy_handle, CURLINFO_PRIVATE, &request);
         s_on_done (self, request, note->data.result);
     }
-    for (uint32_t at = 0; at < self->limits.slots; at++)
+    for (uint32_t at = 0; at < self->count; at++)
         s_watch (self, &self->requests [at], now);
+    if (s_held_until (self) <= now)
+        s_release (self, true);
 }
 
 //  ---------------------------------------------------------------------------------
@@ -298,7 +342,15 @@ static uint32_t
 s_room (const void *runner)
 {
     const post_t *self = runner;
-    return self->limits.slots - self->busy;
+    uint32_t used = self->busy - (self->held != NULL);
+    return used < self->limits.slots ? self->limits.slots - used : 0;
+}
+
+static bool
+s_holds (const void *runner)
+{
+    const post_t *self = runner;
+    return self->held != NULL;
 }
 
 static bool
@@ -328,10 +380,39 @@ s_cancel (void *runner, const void *tag, int64_t now)
 {
     post_t *self = runner;
     self->now = now;
-    for (uint32_t at = 0; at < self->limits.slots; at++) {
+    for (uint32_t at = 0; at < self->count; at++) {
         if (self->requests [at].running && self->requests [at].tag == tag)
             s_finish (self, &self->requests [at], ENDING_CANCELLED);
     }
+    if (self->held && self->held->tag == tag) {
+        self->held->end.ending = ENDING_CANCELLED;
+        s_queue_outcome (self, self->held);
+        self->held = NULL;
+    }
+}
+
+//  Adds to an outcome what post_health has decided. Jitter keeps a deferred task from
+//  always meeting the same worker, which would take it for the only one that fails.
+
+static void
+s_add_decision (post_t *self, const request_t *request, exec_outcome_t *outcome)
+{
+    const post_decision_t *decision = &request->decision;
+    bool down = decision->action == POST_DEFER;
+    if (down) {
+        outcome->verdict = VERDICT_LATER;
+        outcome->delay_ms =
+            decision->delay_ms / 2 + randombytes_uniform ((uint32_t) decision->delay_ms);
+    }
+    outcome->pause_ms = decision->pause_ms;
+    if (decision->pause_ms < LASTING_MS)
+        return;
+    char status [16] = "no response";
+    if (request->answer.status > 0)
+        snprintf (status, sizeof status, "HTTP %d", request->answer.status);
+    snprintf (self->trouble, sizeof self->trouble, "%s is %s: %s", self->address,
+              down ? "down" : "overloaded", status);
+    outcome->trouble = self->trouble;
 }
 
 static bool
@@ -350,7 +431,7 @@ s_next (void *runner, int64_t now, exec_outcome_t *outcome)
     const post_answer_t *answer = &request->answer;
     *outcome = (exec_outcome_t){.tag = request->tag,
                                 .verdict = post_answer_verdict (answer, &request->end),
-                                .ran_ms = now - request->started};
+                                .ran_ms = request->ended - request->started};
     if (outcome->verdict == VERDICT_LATER)
         outcome->delay_ms = answer->delay_ms;
     if (outcome->verdict == VERDICT_DONE)
@@ -359,6 +440,7 @@ s_next (void *runner, int64_t now, exec_outcome_t *outcome)
         outcome->text =
             (stint_bytes_t){(const uint8_t *) self->text,
                             post_answer_text (answer, &request->end, self->text)};
+    s_add_decision (self, request, outcome);
     return true;
 }
 
@@ -366,8 +448,10 @@ static int64_t
 s_deadline (const void *runner)
 {
     const post_t *self = runner;
-    int64_t deadline = self->finished ? INT64_MIN : self->curl_at;
-    for (uint32_t at = 0; at < self->limits.slots; at++) {
+    int64_t deadline = self->finished
+                           ? INT64_MIN
+                           : stint_clock_earlier (self->curl_at, s_held_until (self));
+    for (uint32_t at = 0; at < self->count; at++) {
         if (self->requests [at].running)
             deadline = stint_clock_earlier (deadline, self->requests [at].until);
     }
@@ -378,7 +462,7 @@ static void
 s_destroy (void *runner)
 {
     post_t *self = runner;
-    for (uint32_t at = 0; at < self->limits.slots; at++) {
+    for (uint32_t at = 0; at < self->count; at++) {
         request_t *request = &self->requests [at];
         //  The program exits next, and need not wait for a slow name server
         if (request->easy)
@@ -432,8 +516,10 @@ post_runner (const post_settings_t *settings, const exec_settings_t *limits)
     self->curl.multi_setopt (self->multi, CURLMOPT_TIMERDATA, self);
     self->curl.multi_setopt (self->multi, CURLMOPT_MAXCONNECTS, (long) limits->slots);
     self->curl_at = EXEC_NEVER;
-    self->requests = stint_make (limits->slots, sizeof (request_t));
-    for (uint32_t at = 0; at < limits->slots; at++) {
+    self->health.slots = limits->slots;
+    self->count = limits->slots + 1;
+    self->requests = stint_make (self->count, sizeof (request_t));
+    for (uint32_t at = 0; at < self->count; at++) {
         request_t *request = &self->requests [at];
         request->answer.result_max =
             limits->result_max ? limits->result_max : EXEC_RESULT_MAX;
@@ -447,5 +533,6 @@ post_runner (const post_settings_t *settings, const exec_settings_t *limits)
                       .cancel = s_cancel,
                       .next = s_next,
                       .deadline = s_deadline,
-                      .destroy = s_destroy};
+                      .destroy = s_destroy,
+                      .holds = s_holds};
 }

@@ -5,11 +5,8 @@
 //  attempt is sent once. A task that has not been sent has the verdict VERDICT_UNRUNNABLE,
 //  so the worker pauses and the attempt does not count.
 //
-//  A proxy accepts requests even if the application behind it is down. After a request that
-//  the application has not answered itself, the runner is therefore in doubt: before each
-//  task it sends a probe, a request with the method OPTIONS, until a probe is answered. An
-//  outage so costs one attempt for each slot at most, and a task that makes the application
-//  crash still uses up its attempts.
+//  A proxy accepts requests even if the application behind it is down. post_health.h
+//  decides whether a failure is the task's own, and when the worker pauses.
 
 #ifndef WORKER_POST_H
 #define WORKER_POST_H

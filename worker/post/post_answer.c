@@ -133,10 +133,42 @@ post_answer_body (post_answer_t *self, stint_bytes_t bytes)
 //  ---------------------------------------------------------------------------------
 //  Deciding
 
-bool
-post_answer_is_alive (const post_answer_t *self)
+static bool
+s_is_overload (const post_answer_t *self)
 {
-    return self->headed && (self->status < 502 || self->status > 504);
+    return self->status == 429 || (self->status == 503 && self->postpones);
+}
+
+//  Returns true if a body may be the page of a proxy that has no route to the application.
+//  Any other body of a 404 is the application's own message.
+
+static bool
+s_is_error_page (const buffer_t *body)
+{
+    static const char *const words [] = {"404",   "not found", "not_found",
+                                         "route", "<html",     "<!doctype"};
+    char text [VERDICT_TEXT_MAX + 1] = "";
+    if (body->size > 0)
+        memcpy (text, body->data, body->size);
+    for (size_t at = 0; at < sizeof words / sizeof *words; at++) {
+        if (strcasestr (text, words [at]))
+            return true;
+    }
+    return !text [strspn (text, " \t\r\n")];
+}
+
+post_sign_t
+post_answer_sign (const post_answer_t *self, const post_end_t *end)
+{
+    if (!end->sent || end->ending == ENDING_CANCELLED)
+        return POST_UNKNOWN;
+    if (!self->headed)
+        return self->status == 0 && end->ending == ENDING_NONE ? POST_DOWN : POST_UNKNOWN;
+    if (s_is_overload (self))
+        return POST_OVERLOADED;
+    if (self->status == 404)
+        return s_is_error_page (&self->body) ? POST_DOWN : POST_ALIVE;
+    return self->status >= 502 && self->status <= 504 ? POST_DOWN : POST_ALIVE;
 }
 
 //  Returns true if the status of the answer is a failure. The body of a failure need not be
@@ -149,10 +181,12 @@ s_has_failed (const post_answer_t *self)
 }
 
 static verdict_t
-s_of_failure (const post_answer_t *self)
+s_of_failure (const post_answer_t *self, const post_end_t *end)
 {
-    if (self->status == 429 || (self->status == 503 && self->postpones))
+    if (s_is_overload (self))
         return VERDICT_LATER;
+    if (self->status == 409 && end->repeated)
+        return self->postpones ? VERDICT_LATER : VERDICT_RETRY;
     return self->status / 100 == 4 && self->status != 408 ? VERDICT_REFUSED : VERDICT_RETRY;
 }
 
@@ -164,7 +198,7 @@ post_answer_verdict (const post_answer_t *self, const post_end_t *end)
     if (!end->sent)
         return VERDICT_UNRUNNABLE;
     if (s_has_failed (self))
-        return s_of_failure (self);
+        return s_of_failure (self, end);
     if (self->headed && self->too_long)
         return VERDICT_REFUSED;
     return self->headed && !end->error && end->ending == ENDING_NONE ? VERDICT_DONE
@@ -199,9 +233,6 @@ static int
 s_put_silence (const post_answer_t *self, const post_end_t *end, char *text)
 {
     const char *error = end->error ? end->error : "the connection has ended";
-    if (!end->sent && self->headed)
-        return snprintf (text, VERDICT_TEXT_MAX, "%s is down: HTTP %d", end->address,
-                         self->status);
     if (!end->sent)
         return snprintf (text, VERDICT_TEXT_MAX, "cannot reach %s: %s", end->address,
                          error);

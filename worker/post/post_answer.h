@@ -33,7 +33,17 @@ typedef struct {
     verdict_ending_t ending;  //  ENDING_CANCELLED, ENDING_LATE, or else ENDING_NONE
     const char *error;        //  Why the transfer has failed; null: it has not
     int64_t time_limit_ms;    //  Time limit of the task
+    bool repeated;            //  The application may still work on an earlier request
 } post_end_t;
+
+//  What a request shows about the application.
+
+typedef enum {
+    POST_UNKNOWN,    //  Nothing: the request was not sent, or the worker has ended it
+    POST_ALIVE,      //  The application has answered
+    POST_DOWN,       //  There is no answer, or one that a proxy gives in its place
+    POST_OVERLOADED  //  The application or its proxy asks for fewer requests
+} post_sign_t;
 
 //  Forgets the answer, and frees its memory if it is large.
 void post_answer_clear (post_answer_t *self);
@@ -45,9 +55,8 @@ bool post_answer_line (post_answer_t *self, stint_bytes_t line, int64_t wall_s);
 //  Copies the next bytes of the body. Returns false if the rest must not be read.
 bool post_answer_body (post_answer_t *self, stint_bytes_t bytes);
 
-//  Returns true if the application itself seems to have answered: there is an answer, and
-//  it is not one that a proxy gives in place of an application (502, 503, 504).
-bool post_answer_is_alive (const post_answer_t *self);
+//  Returns what a request shows about the application.
+post_sign_t post_answer_sign (const post_answer_t *self, const post_end_t *end);
 
 //  Returns the effect of a request on its task.
 verdict_t post_answer_verdict (const post_answer_t *self, const post_end_t *end);

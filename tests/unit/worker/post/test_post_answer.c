@@ -66,7 +66,9 @@ Test (post_answer, the_status_decides)
                  {301, VERDICT_RETRY, VERDICT_RETRY, true},
                  {400, VERDICT_REFUSED, VERDICT_REFUSED, true},
                  {408, VERDICT_RETRY, VERDICT_RETRY, true},
-                 {429, VERDICT_LATER, VERDICT_LATER, true},
+                 {404, VERDICT_REFUSED, VERDICT_REFUSED, false},
+                 {409, VERDICT_REFUSED, VERDICT_REFUSED, true},
+                 {429, VERDICT_LATER, VERDICT_LATER, false},
                  {499, VERDICT_REFUSED, VERDICT_REFUSED, true},
                  {501, VERDICT_RETRY, VERDICT_RETRY, true},
                  {502, VERDICT_RETRY, VERDICT_RETRY, false},
@@ -79,11 +81,49 @@ Test (post_answer, the_status_decides)
         s_head (status, "Server: x\r\n");
         cr_assert_eq (post_answer_verdict (&s_answer, &s_end), rows [at].plain, "%d",
                       status);
-        cr_assert_eq (post_answer_is_alive (&s_answer), rows [at].alive, "%d", status);
+        cr_assert_eq (post_answer_sign (&s_answer, &s_end) == POST_ALIVE, rows [at].alive,
+                      "%d", status);
         s_head (status, "Retry-After: 5\r\n");
         cr_assert_eq (post_answer_verdict (&s_answer, &s_end), rows [at].postponed, "%d",
                       status);
     }
+}
+
+Test (post_answer, a_conflict_is_not_final_after_an_earlier_request)
+{
+    s_end.repeated = true;
+    s_head (409, "Server: x\r\n");
+    s_expect (VERDICT_RETRY, "HTTP 409");
+    s_head (409, "Retry-After: 5\r\n");
+    s_expect (VERDICT_LATER, "HTTP 409");
+}
+
+Test (post_answer, a_404_with_a_message_of_its_own_comes_from_the_application)
+{
+    static const struct {
+        const char *body;
+        post_sign_t sign;
+    } rows [] = {{"\n", POST_DOWN},
+                 {"404 page not found\n", POST_DOWN},
+                 {"default backend - 404", POST_DOWN},
+                 {"{\"message\":\"Not Found\"}", POST_DOWN},
+                 {"{\"message\":\"no Route matched\"}", POST_DOWN},
+                 {"<!DOCTYPE html><title>No such app</title>", POST_DOWN},
+                 {"no such user", POST_ALIVE}};
+    for (size_t at = 0; at < sizeof rows / sizeof *rows; at++) {
+        s_head (404, "Server: x\r\n");
+        post_answer_body (&s_answer, stint_bytes_of (rows [at].body));
+        cr_assert_eq (post_answer_sign (&s_answer, &s_end), rows [at].sign, "%s",
+                      rows [at].body);
+    }
+}
+
+Test (post_answer, a_lost_connection_may_be_an_outage_but_a_time_limit_is_none)
+{
+    s_end.error = "reset";
+    cr_assert_eq (post_answer_sign (&s_answer, &s_end), POST_DOWN);
+    s_end.ending = ENDING_LATE;
+    cr_assert_eq (post_answer_sign (&s_answer, &s_end), POST_UNKNOWN);
 }
 
 Test (post_answer, retry_after_is_seconds_or_a_date_and_at_most_a_day)
@@ -169,8 +209,7 @@ Test (post_answer, an_attempt_counts_only_if_its_task_was_sent)
     s_end.sent = false;
     post_answer_clear (&s_answer);
     s_expect (VERDICT_UNRUNNABLE, "cannot reach http://app/: reset");
-    s_head (502, "Server: x\r\n");
-    s_expect (VERDICT_UNRUNNABLE, "http://app/ is down: HTTP 502");
+    cr_assert_eq (post_answer_sign (&s_answer, &s_end), POST_UNKNOWN);
     s_end.ending = ENDING_CANCELLED;
     s_expect (VERDICT_CANCELLED, "cancelled");
 }

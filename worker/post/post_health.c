@@ -1,0 +1,184 @@
+//  post_health: tells an outage of a web application from the failure of one task; pure
+//  SPDX-License-Identifier: MPL-2.0
+
+#include "worker/post/post_health.h"
+
+#define PROBE_MS 1000         //  Pause between two tasks in an outage, and shortest delay
+#define PAUSE_AFTER 8         //  Deferred failures, besides one for each slot, before it
+#define NOT_FOUND_MS 5000     //  Time for which the 404 of a single task is not final
+#define COUNTED_MS 60000      //  Time for which a counted failure is evidence of an outage
+#define REMEMBER_MS 600000    //  Time for which a task is remembered after its delay
+#define BACKOFF_FIRST_MS 125  //  First pause of an overload
+#define BACKOFF_MAX_MS 60000  //  Longest pause of an overload
+
+static int64_t
+s_min (int64_t one, int64_t other)
+{
+    return one < other ? one : other;
+}
+
+post_ticket_t
+post_health_send (post_health_t *self)
+{
+    return (post_ticket_t){++self->sent, self->answered};
+}
+
+//  ---------------------------------------------------------------------------------
+//  Failed tasks
+
+static post_failure_t *
+s_find (post_health_t *self, uint64_t task, int64_t now)
+{
+    for (size_t at = 0; at < POST_HEALTH_TASKS; at++) {
+        if (self->failures [at].task == task && self->failures [at].until > now)
+            return &self->failures [at];
+    }
+    return NULL;
+}
+
+bool
+post_health_knows (post_health_t *self, uint64_t task, int64_t now)
+{
+    return s_find (self, task, now) != NULL;
+}
+
+//  Returns true if the application has answered a request that began after a failure. An
+//  earlier request proves nothing: an instance that shuts down finishes its requests.
+
+static bool
+s_is_disproved (const post_health_t *self, const post_failure_t *failure)
+{
+    return self->answered > failure->sent;
+}
+
+//  Adds a task. A full table replaces its last row, and not its oldest: otherwise tasks
+//  that fail in turn would all be forgotten before their next failure.
+
+static post_failure_t *
+s_add (post_health_t *self, uint64_t task, int64_t now)
+{
+    post_failure_t *row = self->failures;
+    while (row < self->failures + POST_HEALTH_TASKS - 1 && row->task && row->until > now)
+        row++;
+    *row = (post_failure_t){.task = task, .first_at = now, .sent = self->sent};
+    return row;
+}
+
+//  The other tasks that have failed since the application last answered.
+
+typedef struct {
+    int64_t count;     //  Number of tasks
+    int64_t first_at;  //  Time of the first failure
+} s_outage_t;
+
+static s_outage_t
+s_outage (const post_health_t *self, uint64_t task, int status, int64_t now)
+{
+    s_outage_t outage = {.first_at = now};
+    for (size_t at = 0; at < POST_HEALTH_TASKS; at++) {
+        const post_failure_t *row = &self->failures [at];
+        if (!row->task || row->task == task || row->until <= now || row->at_fault
+            || s_is_disproved (self, row)
+            || (row->counted && (row->status != status || now - row->last_at > COUNTED_MS)))
+            continue;
+        outage.count++;
+        outage.first_at = s_min (outage.first_at, row->first_at);
+    }
+    return outage;
+}
+
+//  Defers a task. The broker sends deferred tasks before new ones, so the delay grows with
+//  their number: tasks that all fail by themselves must not hide the rest of the backlog.
+
+static post_decision_t
+s_defer (post_health_t *self, post_failure_t *row, s_outage_t outage, int64_t now)
+{
+    post_decision_t decision = {.action = POST_DEFER, .delay_ms = PROBE_MS};
+    decision.delay_ms += s_min ((now - outage.first_at) / 2, 2 * outage.count * PROBE_MS);
+    row->until += decision.delay_ms;
+    if (outage.count > 0 && ++self->deferred >= self->slots + PAUSE_AFTER)
+        decision.pause_ms = PROBE_MS;
+    return decision;
+}
+
+static post_decision_t
+s_on_down (post_health_t *self, const post_event_t *event, int64_t now)
+{
+    s_outage_t outage = s_outage (self, event->task, event->status, now);
+    post_failure_t *row = s_find (self, event->task, now);
+    if (!row)
+        row = s_add (self, event->task, now);
+    bool again = event->ticket.answered > row->sent;
+    bool not_found = event->status == 404;
+    //  A task cannot make others get a 404, so these show a new outage
+    row->at_fault |= again && !(not_found && outage.count > 0);
+    row->first_at = s_is_disproved (self, row) ? now : row->first_at;
+    row->sent = self->sent;
+    row->status = event->status;
+    row->last_at = now;
+    row->until = now + REMEMBER_MS;
+    row->counted = false;
+    if (outage.count > 0 && (not_found || !again))
+        return s_defer (self, row, outage, now);
+    if (!row->at_fault && !not_found)
+        return (post_decision_t){.action = POST_HOLD};
+    if (!row->at_fault && now - row->first_at < NOT_FOUND_MS)
+        return s_defer (self, row, outage, now);
+    row->counted = true;
+    if (not_found)  //  The task is dead, and a user may retry it
+        row->until = row->at_fault ? now : now + COUNTED_MS;
+    return (post_decision_t){.action = POST_COUNT};
+}
+
+post_decision_t
+post_health_release (post_health_t *self, uint64_t task, bool insists, int64_t now)
+{
+    post_failure_t *row = s_find (self, task, now);
+    if (!row)
+        return (post_decision_t){.action = POST_DEFER, .delay_ms = PROBE_MS};
+    s_outage_t outage = s_outage (self, task, row->status, now);
+    bool alone = s_is_disproved (self, row);
+    if (!alone && outage.count > 0)
+        return s_defer (self, row, outage, now);
+    row->counted = alone || insists;
+    return (post_decision_t){.action = row->counted ? POST_COUNT : POST_HOLD};
+}
+
+//  ---------------------------------------------------------------------------------
+//  Overload
+
+//  Returns the pause after an answer that asks for fewer requests. The first one may be
+//  meant for its task only, so Retry-After applies to the worker from the second task on.
+//  Requests that began before the last pause do not prolong it.
+
+static int64_t
+s_back_off (post_health_t *self, const post_event_t *event)
+{
+    if (self->backoff_ms > 0 && event->ticket.number <= self->overload_sent)
+        return self->backoff_ms;
+    if (self->backoff_ms == 0)
+        self->backoff_ms = BACKOFF_FIRST_MS;
+    else if (event->task != self->overload_task)
+        self->backoff_ms = s_min (
+            event->delay_ms > 0 ? event->delay_ms : 2 * self->backoff_ms, BACKOFF_MAX_MS);
+    self->overload_sent = self->sent;
+    self->overload_task = event->task;
+    return self->backoff_ms;
+}
+
+post_decision_t
+post_health_judge (post_health_t *self, const post_event_t *event, int64_t now)
+{
+    post_decision_t decision = {.action = POST_COUNT};
+    if (event->sign == POST_DOWN)
+        return s_on_down (self, event, now);
+    if (event->sign == POST_OVERLOADED)
+        decision.pause_ms = s_back_off (self, event);
+    if (event->sign == POST_ALIVE && event->ticket.number > self->answered) {
+        self->answered = event->ticket.number;
+        self->deferred = 0;
+        if (event->ticket.number > self->overload_sent)
+            self->backoff_ms = 0;
+    }
+    return decision;
+}
