@@ -10,9 +10,20 @@
 #include "broker/core/apply/apply.h"
 #include "broker/core/journal/word.h"
 #include "broker/core/policy/lease.h"
+#include "broker/core/policy/quota.h"
 #include "broker/core/policy/revoke.h"
 #include "broker/core/steps/apply.h"
 #include "broker/core/steps/policy.h"
+
+//  Refuses a value for a step if the sender's key has no room for it.
+
+static bool
+s_exceeds_quota (const core_t *core, const step_ask_t *ask, bool may_wait, effects_t *out)
+{
+    return quota_refuse_step (
+        core, row_task (core, ask->task), ask->name.size + ask->value.size,
+        steps_row (&core->steps, ask->step)->place.size, may_wait, out);
+}
 
 static void
 s_record (core_t *core, int64_t now, const step_ask_t *ask, step_kind_t kind)
@@ -238,6 +249,8 @@ s_give (core_t *core, int64_t now, step_ask_t *ask, effects_t *out)
         effects_refuse (out, "ended", "the task has ended well, and has no steps any more");
     else if (task->state == STINT_RUNNING)
         effects_refuse (out, "invalid", "the task is running: cancel it before that");
+    else if (s_exceeds_quota (core, ask, true, out))
+        return;
     else if (ask->step || ask_add (core, ask, out)) {
         const step_t *step = steps_row (&core->steps, ask->step);
         bool checkpoint = step->kind == STEP_CHECKPOINT;
@@ -288,7 +301,7 @@ static const struct {
 
 //  Notes that an attempt uses the steps of its task. Refuses the message of an attempt that
 //  does not run. After a restart of the broker, an attempt runs only when its worker has
-//  reconnected.
+//  reconnected. Also refuses a value that is too large for the sender's key.
 
 static bool
 s_admit (core_t *core, step_ask_t *ask, bool leaves, effects_t *out)
@@ -304,7 +317,7 @@ s_admit (core_t *core, step_ask_t *ask, bool leaves, effects_t *out)
     else if (task->state == STINT_RUNNING && task->fence == ask->fence) {
         steps_begin (&core->steps, ask->id, ask->fence);
         ask->step = steps_find (&core->steps, ask->id, ask->name);
-        return true;
+        return leaves || ask->value.size == 0 || !s_exceeds_quota (core, ask, false, out);
     }
     else if (lease_unrecorded (core, ask->task, ask->fence))
         effects_full (out, "the worker of this task has not reconnected yet");

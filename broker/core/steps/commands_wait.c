@@ -9,10 +9,12 @@
 #include "broker/core/steps/commands_ask.h"
 
 #include "broker/core/apply/apply.h"
+#include "broker/core/policy/quota.h"
 #include "broker/core/schedules/state.h"
 #include "broker/core/steps/policy.h"
 
 #define MESSAGE_MAX ((size_t) 1 << 20)  //  Most bytes of a message
+#define WAKING_MAX 1024  //  Most bytes of one that wakes a task of a key without room
 
 //  Decides when a new wait ends without a message. Returns null, or an error message.
 
@@ -291,6 +293,37 @@ s_refusal (const core_t *core, const step_ask_t *ask)
     return NULL;
 }
 
+//  Returns true for a small message that a task waits for. A key whose tasks all wait could
+//  never make room without it.
+
+static bool
+s_wakes (const core_t *core, int64_t now, const step_ask_t *ask)
+{
+    if (ask->value.size > WAKING_MAX || !wait_holds (core, ask->task)
+        || steps_message (&core->steps, ask->id, ask->name))
+        return false;
+    const step_t *wait = NULL;
+    while ((wait = wait_next (core, now, ask->task, wait))) {
+        stint_bytes_t names = step_awaited (core, wait);
+        while (names.data && names.size > 0) {
+            stint_bytes_t name = step_split (&names, ' ');
+            if (name.size == ask->name.size
+                && memcmp (name.data, ask->name.data, name.size) == 0)
+                return true;
+        }
+    }
+    return false;
+}
+
+static bool
+s_exceeds_quota (const core_t *core, int64_t now, const step_ask_t *ask, effects_t *out)
+{
+    return out->asker && out->asker->max_bytes
+           && quota_refuse_step (core, row_task (core, ask->task),
+                                 ask->name.size + ask->unique.size + ask->value.size, 0,
+                                 !s_wakes (core, now, ask), out);
+}
+
 void
 ask_send (core_t *core, int64_t now, step_ask_t *ask, effects_t *out)
 {
@@ -309,6 +342,8 @@ ask_send (core_t *core, int64_t now, step_ask_t *ask, effects_t *out)
         effects_refuse (out, "invalid", fault);
     else if (ask->unique.size > 0 && steps_find_record (&core->steps, &record))
         effects_accept (out)->state = EFFECTS_FOUND;
+    else if (s_exceeds_quota (core, now, ask, out))
+        return;
     else if (!steps_ensure_record (&core->steps, &record))
         effects_full (out, "the number of steps has reached limits/tasks");
     else {
