@@ -77,6 +77,7 @@ unit      tzdata           file     /usr/share/zoneinfo/Europe/Berlin
 -         iproute2         program  ip
 -         e2fsprogs        program  mkfs.ext4
 -         curl             program  curl
+-         nginx            program  nginx
 -         openssl          program  openssl
 -         bzip2            program  bzip2
 -         xz-utils         program  xz
