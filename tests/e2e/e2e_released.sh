@@ -11,12 +11,12 @@
 #  optimization, which takes 20 s on two processors.
 #
 #  Tier: clients
-#  Needs: cluster git curl nodejs python3-zmq python3-msgpack
+#  Needs: cluster git curl nodejs python3-zmq python3-msgpack python3-boto3
 #  Start: first
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
-. tests/e2e/scene.sh e2e_released
+. tests/e2e/scene.sh e2e_released stint-door stint-web
 releases='3cea581 793f34e4 1cd8bac2'
 unset STINT_KEY_FILE
 
@@ -117,6 +117,22 @@ build ()
     [ -e "$old/Makefile" ] || git archive "$1" | tar -x -C "$old"
     env -u MAKELEVEL -u MAKEFLAGS make -C "$old" PACKAGES= MODE=debug CFLAGS=-g0 "${@:2}" \
         > "$home/make.log" 2>&1 || fail "$1 cannot be built"
+}
+
+#  Upgrades the gateways and brokers of a release while they have messages and tasks.
+try_gateways ()
+{
+    local part pid pids=()
+    build "$1" .build/debug/stint{,-broker,-door,-web}
+    for part in Receipts Brokers Queues; do
+        begin "upgrade-$part" env RELEASED="$PWD/.build/released/$1/.build/debug" SCENE_HOME="$home" \
+            PORT=$((port + 3)) PYTHONPATH=tests/e2e "$PYTHON" -m unittest "upgrade_cases.$part"
+        pids+=("$last")
+    done
+    for pid in "${pids[@]}"; do
+        wait "$pid" || fail "the upgrade of gateways from $1: $(cat "$home"/upgrade-*.log)"
+        unset "alive[$pid]"
+    done
 }
 
 #  Lets the broker of a release and the present one add tasks to a store in turn, and expects
@@ -239,5 +255,6 @@ process.exit();"
     case ${FULL:-$release} in
     yes | 793f34e4 | 1cd8bac2) try_programs "$release" ;;
     esac
+    [ "$release" != 1cd8bac2 ] || try_gateways "$release"
 done
 echo "$scene: ok: the interface of the library${tried:+, and programs and stores of$tried}"
