@@ -32,7 +32,8 @@ stint_calls_ask (stint_client_t *client, int64_t deadline, stint_answer_fn *done
     return stint_calls_add (client, s_packet (client), 0, deadline, done, argument);
 }
 
-//  Writes the tasks of a push. Large payloads become frames of the packet.
+//  Writes the tasks of a push, or the list of another request. Large payloads become frames
+//  of the packet.
 
 static stint_status_t
 s_write_tasks (stint_client_t *client, stint_packet_t *packet, const stint_item_t *tasks,
@@ -45,7 +46,7 @@ s_write_tasks (stint_client_t *client, stint_packet_t *packet, const stint_item_
             return stint_client_too_large (client, task.body.size);
         bool apart = stint_dealer_add (&client->dealer, packet, task.body);
         task.frame = apart ? packet->count - 1 : 0;
-        stint_wire_put (&client->out, STP_PUSH, &task);
+        stint_wire_put (&client->out, client->out.data [STINT_CALLS_COMMAND_AT], &task);
         if (client->out.size > STINT_HEADER_MAX || packet->count > STINT_FRAMES_MAX)
             return stint_client_fail (client, STINT_ERR_INVALID,
                                       "%u such tasks do not fit into one push", count);
@@ -57,8 +58,16 @@ stint_call_t *
 stint_calls_ask_with (stint_client_t *client, stint_bytes_t body, int64_t deadline,
                       stint_answer_fn *done, void *argument)
 {
+    return stint_calls_ask_about (client, &(stint_item_t){.body = body}, deadline, done,
+                                  argument);
+}
+
+stint_call_t *
+stint_calls_ask_about (stint_client_t *client, const stint_item_t *item, int64_t deadline,
+                       stint_answer_fn *done, void *argument)
+{
     stint_packet_t *packet = s_packet (client);
-    client->refused = s_write_tasks (client, packet, &(stint_item_t){.body = body}, 1);
+    client->refused = s_write_tasks (client, packet, item, 1);
     return stint_calls_add (client, packet, 0, deadline, done, argument);
 }
 

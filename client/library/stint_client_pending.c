@@ -9,8 +9,6 @@
 #include "common/os/stint_clock.h"
 #include "common/text/stint_text.h"
 
-#define COMMAND_AT 4  //  Offset of the command in a message
-
 //  A producer that is idle for this long is replaced, long before the broker forgets it.
 #define PRODUCER_MS (STINT_PRODUCER_MS / 2)
 
@@ -349,7 +347,7 @@ stint_calls_add (stint_client_t *client, stint_packet_t *packet, uint32_t count,
     stint_call_t *self = stint_make (1, sizeof *self);
     *self = (stint_call_t){.client = client,
                            .packet = packet,
-                           .command = client->out.data [COMMAND_AT],
+                           .command = client->out.data [STINT_CALLS_COMMAND_AT],
                            .request = client->requests,
                            .count = count,
                            .begun_at = client->begun_at,

@@ -17,6 +17,8 @@
 #define STINT_CALLS_BUCKETS 1024       //  Lists of open calls, by request number
 #define STINT_CALLS_PRODUCERS_MAX 128  //  Most unanswered pushes; later calls wait
 
+#define STINT_CALLS_COMMAND_AT 4  //  Offset of the command in a message
+
 //  A push begins with its producer and its sequence number, as 64-bit numbers of msgpack at
 //  these offsets. They are filled in when the push is first sent.
 #define STINT_CALLS_PRODUCER_AT 9

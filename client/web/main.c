@@ -179,7 +179,7 @@ s_open (const web_options_t *options, program_t *self)
     self->settings.open = options->open;
     self->settings.may = options->may;
     self->settings.api = (api_settings_t){options->endpoint.address, options->key_file,
-                                          NULL, options->read_only, options->origins};
+                                          options->read_only, options->origins};
     self->settings.socket = tcp_listen ("stint-web", "--listen", options->listen);
     if (self->settings.socket < 0 || !s_load_token (options, self))
         return STINT_PROGRAM_FILE;

@@ -45,11 +45,7 @@ web_server_new (const web_server_settings_t *settings)
         free (self);
         return NULL;
     }
-    char address [TCP_PEER_SIZE];
-    api_settings_t api = settings->api;
-    tcp_peer_print (&place, address);
-    api.address = address;
-    self->api = api_new (&api);
+    self->api = api_new (&settings->api);
     return self;
 }
 

@@ -97,8 +97,7 @@ table_api_limits_manual (FILE *out)
              "bodies to %zu MiB.\n"
              "At most %d tokens can be in use at once. %d requests can wait or stream, and "
              "as many others can be\n"
-             "in progress; tokens [share](stint-web.md#overload) this capacity.\n"
-             "One token can take tasks from %d groups, and hold %u tasks of each.\n",
+             "in progress; tokens [share](stint-web.md#overload) this capacity.\n",
              STINT_PAYLOAD_MAX >> 20, API_LINES_MAX, API_BODIES_MAX >> 20, API_CALLERS,
-             API_REQUESTS_MAX, PROXY_GROUPS_MAX, PROXY_HELD_MAX);
+             API_REQUESTS_MAX);
 }

@@ -42,6 +42,7 @@ s_audit_task (const core_t *core, const task_t *task)
         AUDIT (holder->used);
         AUDIT (roster_find (&core->roster, holder->worker));
     }
+    AUDIT (task_is_timed (task) == (leases_find (&core->leases, task->id) != NULL));
     if (task->batch)
         AUDIT (core->batches.batches.pool [task->batch].id);
     AUDIT (core->groups.groups.pool [task->group].used);
@@ -131,8 +132,12 @@ s_audit_kinds (const core_t *core)
         bool waits =
             task->waits
             && depends_blocks (&core->depends, depends_find (&core->depends, task->id));
-        AUDIT (task->state != STINT_BLOCKED || waits || (order && order->current));
-        AUDIT (task->state == STINT_BLOCKED || !order || order->current == slot);
+        AUDIT (task->state != STINT_BLOCKED || waits
+               || (order && (order->current || order->running > 0)));
+        AUDIT (task->state == STINT_BLOCKED || !order || order->current == slot
+               || task_is_timed (task));
+        AUDIT (task->state == STINT_BLOCKED || task->state == STINT_RUNNING || !order
+               || order->running == 0);
     }
     uint32_t of_kinds = 0;
     for (uint32_t slot = 1; slot <= kinds->kinds.used; slot++)

@@ -224,15 +224,16 @@ void
 sqs_call_take (sqs_call_t *self, uint32_t count, int64_t hold_ms, int64_t until,
                sqs_heard_fn *heard)
 {
-    proxy_take (sqs_call_proxy (self), self->queue.group, count, hold_ms, until, s_on_proxy,
-                s_part (self, heard, 0));
+    proxy_take_t take = {self->queue.group,         count, hold_ms, until, .at_once = true,
+                         .orders = self->queue.fifo};
+    proxy_take (sqs_call_proxy (self), &take, s_on_proxy, s_part (self, heard, 0));
 }
 
 void
 sqs_call_keep (sqs_call_t *self, proxy_attempt_t attempt, int64_t hold_ms,
                sqs_heard_fn *heard, size_t index)
 {
-    proxy_keep (sqs_call_proxy (self), attempt, hold_ms, s_deadline (), s_on_proxy,
+    proxy_keep (sqs_call_proxy (self), attempt, hold_ms, 0, NULL, s_deadline (), s_on_proxy,
                 s_part (self, heard, index));
 }
 
@@ -244,6 +245,14 @@ sqs_call_end (sqs_call_t *self, proxy_attempt_t attempt, int verdict, const char
     proxy_end (sqs_call_proxy (self), attempt, verdict, verdict == STINT_RETRY,
                stint_bytes_of (text), s_deadline (), s_on_proxy,
                s_part (self, heard, index));
+}
+
+void
+sqs_call_delete (sqs_call_t *self, proxy_attempt_t attempt, sqs_heard_fn *heard,
+                 size_t index)
+{
+    proxy_delete (sqs_call_proxy (self), attempt, s_deadline (), s_on_proxy,
+                  s_part (self, heard, index));
 }
 
 bool

@@ -105,13 +105,16 @@ stint_client_t *sqs_call_begin_push (sqs_call_t *self);
 void sqs_call_push (sqs_call_t *self, const stint_item_t *tasks, uint32_t count,
                     sqs_heard_fn *heard, size_t index);
 
-//  Start proxy_take for the group of the queue, proxy_keep, or proxy_end with a text.
+//  Start proxy_take for the group of the queue, proxy_keep, proxy_end with a text, or
+//  proxy_delete.
 void sqs_call_take (sqs_call_t *self, uint32_t count, int64_t hold_ms, int64_t until,
                     sqs_heard_fn *heard);
 void sqs_call_keep (sqs_call_t *self, proxy_attempt_t attempt, int64_t hold_ms,
                     sqs_heard_fn *heard, size_t index);
 void sqs_call_end (sqs_call_t *self, proxy_attempt_t attempt, int verdict, const char *text,
                    sqs_heard_fn *heard, size_t index);
+void sqs_call_delete (sqs_call_t *self, proxy_attempt_t attempt, sqs_heard_fn *heard,
+                      size_t index);
 
 //  Returns the proxy of the call for a function that does not answer.
 proxy_t *sqs_call_proxy (sqs_call_t *self);

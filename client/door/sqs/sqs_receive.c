@@ -18,6 +18,8 @@
 //  A call that finds only dead letters ends so long after its wait at the latest.
 #define OVERTIME_MS 1000
 
+#define MOVE_MS 1000  //  Least lease of a message that may be a dead letter
+
 #define ENCODING "stint.encoding"  //  Attribute of a message whose body is not its payload
 
 typedef struct {
@@ -170,11 +172,23 @@ s_is_for_client (const sqs_taken_t *taken)
     return !taken->moved && taken->fault.error != SQS_UNAVAILABLE;
 }
 
-static void
-s_hold (sqs_call_t *call, const sqs_taken_t *taken, int64_t hold_ms)
+//  A move needs a lease that lasts. So a queue with dead letters and without a visibility
+//  time-out takes its messages for longer, and shortens the leases of those it delivers.
+
+static int64_t
+s_lease_ms (const sqs_call_t *call)
 {
-    proxy_keep (sqs_call_proxy (call), taken->attempt, hold_ms,
-                stint_clock_ms () + SQS_ANSWER_MS, NULL, NULL);
+    const receive_t *self = call->state;
+    return self->hidden_ms == 0 && call->queue.receives_max > 0 ? MOVE_MS : self->hidden_ms;
+}
+
+//  A lease that cannot be shortened ends soon by itself.
+
+static void
+s_on_shortened (sqs_call_t *call, const sqs_heard_t *heard)
+{
+    (void) call;
+    (void) heard;
 }
 
 static sqs_step_fn s_take;
@@ -193,8 +207,8 @@ s_deliver (sqs_call_t *call)
                        stint_field_text ("why", taken->fault.text));
         if (!s_is_for_client (taken))
             continue;
-        if (taken->fault.error)
-            s_hold (call, taken, self->hidden_ms);
+        if (s_lease_ms (call) != self->hidden_ms)
+            sqs_call_keep (call, taken->attempt, self->hidden_ms, s_on_shortened, 0);
         if (count++ == 0)
             sqs_answer_list (&call->answer, "Messages", "Message");
         s_write_message (call, taken);
@@ -224,7 +238,6 @@ s_on_take (sqs_call_t *call, const sqs_heard_t *heard)
         sqs_taken_t *taken = &self->takings.taken [at];
         if (queue->receives_max == 0 || taken->receives <= queue->receives_max)
             continue;
-        s_hold (call, taken, SQS_TRANSFER_MS);
         sqs_transfer (call, taken, queue->dead_letters, true);
     }
     call->next = s_deliver;
@@ -234,7 +247,7 @@ static void
 s_take (sqs_call_t *call)
 {
     const receive_t *self = call->state;
-    sqs_call_take (call, self->most, self->hidden_ms, self->until, s_on_take);
+    sqs_call_take (call, self->most, s_lease_ms (call), self->until, s_on_take);
 }
 
 void

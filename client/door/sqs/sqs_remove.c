@@ -118,11 +118,6 @@ sqs_remove_rest (sqs_call_t *call)
 {
     if (!call->found.deleting)
         return;
-    for (size_t at = 0; at < call->service->count; at++) {
-        proxy_leave (call->service->accounts [at].proxy, call->queue.group);
-        call->service->accounts [at].due = 0;
-    }
-    sqs_call_pause (call, 10);
     sqs_lock_clear (call);
     s_request (call, STP_CANCEL, 0);
     sqs_call_ask (call, s_on_tasks, STP_CANCEL);

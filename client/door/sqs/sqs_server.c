@@ -80,8 +80,7 @@ s_prepare (sqs_server_t *self, const sqs_settings_t *settings, int socket)
     tcp_peer_t own = tcp_listen_address (socket);
     snprintf (self->url, sizeof self->url, "%s://%s",
               settings->certificate ? "https" : "http", tcp_peer_print (&own, address));
-    if (!sqs_service_start (&self->visits.service, settings, address, problem,
-                            sizeof problem)) {
+    if (!sqs_service_start (&self->visits.service, settings, problem, sizeof problem)) {
         fprintf (stderr, PROGRAM ": %s\n", problem);
         return STINT_PROGRAM_DENIED;
     }

@@ -16,14 +16,10 @@
 //  Adds an account, with a proxy for a key file, which may be null.
 
 static bool
-s_add (sqs_service_t *self, const char *file, const char *address, char *problem,
-       size_t size)
+s_add (sqs_service_t *self, const char *file, char *problem, size_t size)
 {
-    proxy_settings_t settings = {.broker = self->settings.broker,
-                                 .key_file = file,
-                                 .role = "sqs",
-                                 .address = address,
-                                 .at_once = true};
+    proxy_settings_t settings = {
+        .broker = self->settings.broker, .key_file = file, .role = "sqs"};
     proxy_t *proxy = proxy_new (&settings, problem, size);
     if (!proxy)
         return false;
@@ -39,8 +35,7 @@ s_add (sqs_service_t *self, const char *file, const char *address, char *problem
 }
 
 static bool
-s_add_key (sqs_service_t *self, const char *file, const char *address, char *problem,
-           size_t size)
+s_add_key (sqs_service_t *self, const char *file, char *problem, size_t size)
 {
     stint_key_t key;
     if (stint_key_load (&key, file, problem, size) != STINT_OK)
@@ -53,7 +48,7 @@ s_add_key (sqs_service_t *self, const char *file, const char *address, char *pro
             : NULL;
     if (wrong)
         snprintf (problem, size, "%s: %s", file, wrong);
-    if (wrong || !s_add (self, file, address, problem, size))
+    if (wrong || !s_add (self, file, problem, size))
         return false;
     sqs_account_t *account = &self->accounts [self->count - 1];
     memcpy (account->name, key.name, sizeof account->name);
@@ -69,7 +64,7 @@ s_is_key_file (const struct dirent *entry)
 }
 
 static bool
-s_add_keys (sqs_service_t *self, const char *address, char *problem, size_t size)
+s_add_keys (sqs_service_t *self, char *problem, size_t size)
 {
     struct dirent **entries = NULL;
     const char *folder = self->settings.keys;
@@ -84,7 +79,7 @@ s_add_keys (sqs_service_t *self, const char *address, char *problem, size_t size
                   folder, SQS_KEYS_MAX, count);
     for (int at = 0; at < count; at++) {
         char *file = stint_format ("%s/%s", folder, entries [at]->d_name);
-        well = well && s_add_key (self, file, address, problem, size);
+        well = well && s_add_key (self, file, problem, size);
         free (file);
         free (entries [at]);
     }
@@ -93,16 +88,16 @@ s_add_keys (sqs_service_t *self, const char *address, char *problem, size_t size
 }
 
 bool
-sqs_service_start (sqs_service_t *self, const sqs_settings_t *settings, const char *address,
-                   char *problem, size_t size)
+sqs_service_start (sqs_service_t *self, const sqs_settings_t *settings, char *problem,
+                   size_t size)
 {
     *self = (sqs_service_t){.settings = *settings,
                             .accounts = stint_make (SQS_KEYS_MAX, sizeof *self->accounts),
                             .epoll = epoll_create1 (EPOLL_CLOEXEC),
                             .firsts = stint_make (SQS_FIRSTS, sizeof *self->firsts)};
     stint_require (self->epoll >= 0, "epoll_create1");
-    return settings->keys ? s_add_keys (self, address, problem, size)
-                          : s_add (self, settings->key_file, address, problem, size);
+    return settings->keys ? s_add_keys (self, problem, size)
+                          : s_add (self, settings->key_file, problem, size);
 }
 
 void

@@ -64,12 +64,12 @@ typedef struct {
     sqs_first_t *firsts;            //  SQS_FIRSTS times, by the numbers of their tasks
 } sqs_service_t;
 
-//  Reads the keys, and creates their proxies. `address` is where the door listens. Returns
+//  Reads the keys, and creates their proxies. Returns
 //  false with one sentence in `problem`; the service must then be stopped, too.
-bool sqs_service_start (sqs_service_t *self, const sqs_settings_t *settings,
-                        const char *address, char *problem, size_t size);
+bool sqs_service_start (sqs_service_t *self, const sqs_settings_t *settings, char *problem,
+                        size_t size);
 
-//  Gives held messages back to the broker, and frees everything but the calls.
+//  Frees everything but the calls.
 void sqs_service_stop (sqs_service_t *self);
 
 //  Returns the account with an access key id, or null.

@@ -1,15 +1,14 @@
 //  sqs_settle: DeleteMessage and ChangeMessageVisibility, and their batches
 //  SPDX-License-Identifier: MPL-2.0
 //
-//  A receipt handle deletes its message until somebody else receives the message. If the
-//  door no longer holds the attempt, it cannot send a result, and cancels the task instead.
+//  A receipt handle deletes its message also after the visibility time-out: the broker then
+//  cancels the task. In a FIFO queue, this holds until somebody else receives the message.
 
 #include "client/door/sqs/sqs_action.h"
 #include "client/door/sqs/sqs_batch.h"
 #include "client/door/sqs/sqs_receipt.h"
 #include "client/shared/print/answer.h"
 #include "client/shared/print/task_view.h"
-#include "common/text/stint_text.h"
 
 typedef struct {
     sqs_batch_t batch;                       //  The entries
@@ -43,7 +42,7 @@ s_is_left (sqs_call_t *call, const sqs_heard_t *heard)
            && answer_is (task, FIELD_GROUP, call->queue.group) && !task_view_ended (task);
 }
 
-//  Handles the proxy's answer. If it does not hold the attempt, `late` gets the task.
+//  Handles the proxy's answer. If the lease has ended, `late` gets the task.
 
 static void
 s_conclude (sqs_call_t *call, const sqs_heard_t *heard, sqs_heard_fn *late)
@@ -58,65 +57,49 @@ s_conclude (sqs_call_t *call, const sqs_heard_t *heard, sqs_heard_fn *late)
 //  ---------------------------------------------------------------------------------
 //  DeleteMessage
 
-//  A task that has ended meanwhile is as good as deleted.
-
 static void
-s_on_cancel (sqs_call_t *call, const sqs_heard_t *heard)
+s_fail_expired (sqs_call_t *call, size_t index)
 {
-    if (heard->status != STINT_ERR_NOT_FOUND
-        && !(heard->message && stint_text_is (heard->message->error, "ended")))
-        sqs_heard_well (heard, s_fault (call, heard->index));
-}
-
-//  A key that may not cancel tasks has no cancel of its own to wait for.
-
-static void
-s_on_confirm (sqs_call_t *call, const sqs_heard_t *heard)
-{
-    if (heard->status != STINT_ERR_DENIED)
-        s_on_cancel (call, heard);
-}
-
-//  Waits until the cancel of a task is durable, which a query does not tell. A CANCEL that
-//  selects only cancelled tasks changes nothing, and its answer waits for the disk.
-
-static void
-s_confirm_cancel (sqs_call_t *call, size_t index)
-{
-    stint_client_t *client = sqs_call_request (call, STP_CANCEL);
-    stint_client_value (client, 'i', s_attempt (call, index).id);
-    stint_client_value (client, 'x', STINT_CANCELLED);
-    sqs_call_ask (call, s_on_confirm, index);
-}
-
-static void
-s_on_late_delete (sqs_call_t *call, const sqs_heard_t *heard)
-{
-    proxy_attempt_t attempt = s_attempt (call, heard->index);
-    if (answer_is (heard->fields, FIELD_STATE, "cancelled"))
-        s_confirm_cancel (call, heard->index);
-    if (!s_is_left (call, heard))
-        return;
-    if (answer_number (heard->fields, FIELD_FENCE) == attempt.fence) {
-        stint_client_value (sqs_call_request (call, STP_CANCEL), 'i', attempt.id);
-        sqs_call_ask (call, s_on_cancel, heard->index);
-    }
-    else if (call->queue.fifo)
-        sqs_fail (s_fault (call, heard->index), SQS_BAD_VALUE,
-                  "The receipt handle has expired: the message was received again. Use a "
-                  "longer VisibilityTimeout.");
+    sqs_fail (s_fault (call, index), SQS_BAD_VALUE,
+              "The receipt handle has expired: the message was received again. Use a "
+              "longer VisibilityTimeout.");
 }
 
 static void
 s_on_delete (sqs_call_t *call, const sqs_heard_t *heard)
 {
-    s_conclude (call, heard, s_on_late_delete);
+    if (heard->status == STINT_ERR_NOT_FOUND)
+        s_fail_expired (call, heard->index);
+    else
+        sqs_heard_well (heard, s_fault (call, heard->index));
+}
+
+//  The answer to a query is not durable, so a message that has ended is deleted again.
+
+static void
+s_on_late_end (sqs_call_t *call, const sqs_heard_t *heard)
+{
+    proxy_attempt_t attempt = s_attempt (call, heard->index);
+    if (s_is_left (call, heard)
+        && answer_number (heard->fields, FIELD_FENCE) != attempt.fence)
+        s_fail_expired (call, heard->index);
+    else if (!s_fault (call, heard->index)->error)
+        sqs_call_delete (call, attempt, s_on_delete, heard->index);
+}
+
+static void
+s_on_end (sqs_call_t *call, const sqs_heard_t *heard)
+{
+    s_conclude (call, heard, s_on_late_end);
 }
 
 static void
 s_delete (sqs_call_t *call, size_t index)
 {
-    sqs_call_end (call, s_attempt (call, index), 0, "", s_on_delete, index);
+    if (call->queue.fifo)
+        sqs_call_end (call, s_attempt (call, index), 0, "", s_on_end, index);
+    else
+        sqs_call_delete (call, s_attempt (call, index), s_on_delete, index);
 }
 
 //  ---------------------------------------------------------------------------------
@@ -133,7 +116,7 @@ s_on_late_hide (sqs_call_t *call, const sqs_heard_t *heard)
              || !answer_is (heard->fields, FIELD_STATE, "ready"))
         sqs_fail (fault, SQS_NOT_IN_FLIGHT,
                   "The message is not in flight with this handle: its visibility time-out "
-                  "has ended, or another door or key has received it.");
+                  "has ended.");
 }
 
 static void

@@ -1,96 +1,58 @@
-//  proxy: a client and workers of the broker, on behalf of peers that speak HTTP
+//  proxy: a client of the broker that takes and ends tasks for peers that speak HTTP
 //  SPDX-License-Identifier: MPL-2.0
 
-#include <poll.h>
-#include <sys/epoll.h>
-#include <sys/stat.h>
+#include "client/shared/proxy/proxy.h"
+
 #include <unistd.h>
 
 #include "client/library/stint_client_key.h"
-#include "client/shared/proxy/proxy_worker.h"
-#include "common/containers/stint_index.h"
 #include "common/containers/stint_memory.h"
 #include "common/os/stint_clock.h"
 #include "common/proto/stint_note.h"
-#include "common/proto/stint_task_options.h"
 
-#define LEAVE_MS 1000  //  Longest wait for the broker at the end
-#define PINGS 2        //  See proxy_worker.h
+#define ANSWER_MS 10000  //  Longest wait for the broker after the end of a take's wait
 
-struct proxy {
-    char *broker;                                //  Endpoint of the broker, or a list
-    char *key_file;                              //  Key for the broker; null: none
-    proxy_worker_t pattern;                      //  What all workers have in common
-    int epoll;                                   //  Descriptors of client and workers
-    proxy_worker_t *workers [PROXY_GROUPS_MAX];  //  Workers, one for each group
-    uint32_t count;                              //  Number of workers
-    proxy_waits_t refused;                       //  Waits without a worker
+//  A take that was repeated on a new connection has begun its wait anew. It is withdrawn
+//  when it is overdue by this time.
+#define OVERDUE_MS 250
+
+struct proxy_wait {
+    LIST_ENTRY (proxy_wait) link;      //  Requests of the proxy
+    proxy_t *proxy;                    //  The proxy
+    proxy_fn *done;                    //  The caller's function; null: nobody waits
+    void *argument;                    //  Its argument
+    uint64_t take;                     //  Request number of a take; 0: another request
+    int64_t overdue_at;                //  When to withdraw a take; INT64_MAX: never
+    char group [STINT_GROUP_MAX + 1];  //  Group of a take
 };
 
-static uint64_t
-s_mix (uint64_t number, const char *text)
-{
-    return stint_index_text ((const uint8_t *) text, strlen (text), number);
-}
-
-//  Returns a number that no other running server has, and that this one has again after a
-//  restart: only one process can listen at an address in a network namespace.
-
-static uint64_t
-s_identity (const proxy_settings_t *settings, const stint_key_t *key)
-{
-    stint_clock_t clock = {0, 0};
-    struct stat network;
-    uint64_t boot = stint_clock_begin (&clock).boot;
-    if (boot == 0 || stat ("/proc/self/ns/net", &network) != 0)
-        return stint_dealer_random ();
-    uint64_t place = stint_index_mix (boot) ^ network.st_ino;
-    return s_mix (s_mix (place, settings->address), key->public_key);
-}
+struct proxy {
+    stint_client_t *client;           //  The connection
+    char name [STINT_GROUP_MAX + 1];  //  Name by which tasks are taken
+    LIST_HEAD (, proxy_wait) waits;   //  Requests that wait for the broker
+    int64_t overdue_at;               //  No take is overdue earlier
+};
 
 proxy_t *
 proxy_new (const proxy_settings_t *settings, char *problem, size_t size)
 {
-    stint_key_t key = {.role = STINT_ROLE_CLIENT};
+    stint_key_t key;
     if (settings->key_file
         && stint_key_load (&key, settings->key_file, problem, size) != STINT_OK)
         return NULL;
     proxy_t *self = stint_make (1, sizeof *self);
     char host [32] = "";
     gethostname (host, sizeof host - 1);
-    snprintf (self->pattern.name, sizeof self->pattern.name, "%s/%.16s/%d", host,
-              settings->role, (int) getpid ());
-    self->pattern.identity = s_identity (settings, &key);
-    self->pattern.at_once = settings->at_once;
-    self->broker = stint_copy (settings->broker);
-    self->key_file = settings->key_file ? stint_copy (settings->key_file) : NULL;
-    TAILQ_INIT (&self->refused);
-    stint_client_t *client = self->pattern.client = stint_client_new (settings->broker);
-    stint_client_set_key (client, settings->key_file);
-    self->epoll = epoll_create1 (EPOLL_CLOEXEC);
-    struct epoll_event event = {.events = EPOLLIN};
-    if (epoll_ctl (self->epoll, EPOLL_CTL_ADD, stint_client_fd (client), &event) != 0) {
+    snprintf (self->name, sizeof self->name, "%s/%.16s/%d", host, settings->role,
+              (int) getpid ());
+    self->overdue_at = INT64_MAX;
+    self->client = stint_client_new (settings->broker);
+    stint_client_set_key (self->client, settings->key_file);
+    if (proxy_fd (self) < 0) {
         snprintf (problem, size, "this process has no free file descriptor");
         proxy_destroy (&self);
     }
     return self;
-}
-
-//  Sends the ends of all workers until they are durable, or until the time is over.
-
-static void
-s_flush (proxy_t *self)
-{
-    struct pollfd item = {self->epoll, POLLIN, 0};
-    for (int64_t until = stint_clock_ms () + LEAVE_MS; stint_clock_ms () < until;) {
-        int64_t due = stint_clock_earlier (proxy_turn (self), until) - stint_clock_ms ();
-        uint32_t ends = 0;
-        for (uint32_t at = 0; at < self->count; at++)
-            ends += self->workers [at]->end_count;
-        if (ends == 0)
-            return;
-        poll (&item, 1, due > 0 ? (int) due : 0);
-    }
 }
 
 void
@@ -99,21 +61,12 @@ proxy_destroy (proxy_t **self_p)
     proxy_t *self = *self_p;
     if (!self)
         return;
-    while (!TAILQ_EMPTY (&self->refused))
-        proxy_wait_remove (TAILQ_FIRST (&self->refused), &self->refused);
-    for (uint32_t at = 0; at < self->count; at++) {
-        proxy_worker_leave (self->workers [at]);
-        self->workers [at]->due = 0;
+    stint_calls_drop (self->client);
+    stint_client_destroy (&self->client);
+    for (proxy_wait_t *wait = LIST_FIRST (&self->waits), *next; wait; wait = next) {
+        next = LIST_NEXT (wait, link);
+        free (wait);
     }
-    stint_calls_drop (self->pattern.client);
-    s_flush (self);
-    while (self->count > 0)
-        proxy_worker_destroy (&self->workers [--self->count]);
-    stint_client_destroy (&self->pattern.client);
-    if (self->epoll >= 0)
-        close (self->epoll);
-    free (self->broker);
-    free (self->key_file);
     free (self);
     *self_p = NULL;
 }
@@ -121,218 +74,111 @@ proxy_destroy (proxy_t **self_p)
 stint_client_t *
 proxy_client (const proxy_t *self)
 {
-    return self->pattern.client;
+    return self->client;
 }
 
 int
 proxy_fd (const proxy_t *self)
 {
-    return self->epoll;
+    return stint_client_fd (self->client);
 }
 
 bool
 proxy_is_idle (const proxy_t *self)
 {
-    return self->count == 0;
-}
-
-int64_t
-proxy_turn (proxy_t *self)
-{
-    struct epoll_event events [PROXY_GROUPS_MAX + 1];
-    int count = self->count ? epoll_wait (self->epoll, events, PROXY_GROUPS_MAX + 1, 0) : 0;
-    for (int at = 0; at < count; at++)
-        if (events [at].data.ptr)
-            ((proxy_worker_t *) events [at].data.ptr)->due = 0;
-    int64_t now = stint_clock_ms ();
-    for (uint32_t at = 0; at < self->count; at++)
-        if (now >= self->workers [at]->due && !self->workers [at]->over)
-            proxy_worker_turn (self->workers [at]);
-    for (uint32_t at = self->count; at-- > 0;) {
-        if (!self->workers [at]->over)
-            continue;
-        proxy_worker_destroy (&self->workers [at]);
-        self->workers [at] = self->workers [--self->count];
-    }
-    proxy_wait_t *wait = TAILQ_FIRST (&self->refused);
-    if (wait) {
-        proxy_wait_tell (wait, STINT_ERR_FULL,
-                         "this server has no room for a further group");
-        proxy_wait_remove (wait, &self->refused);
-    }
-    int span = stint_client_process (self->pattern.client);
-    int64_t due = !TAILQ_EMPTY (&self->refused) ? now : span < 0 ? INT64_MAX : now + span;
-    for (uint32_t at = 0; at < self->count; at++)
-        due = stint_clock_earlier (due, self->workers [at]->due);
-    return due < now ? now : due;
+    return LIST_EMPTY (&self->waits);
 }
 
 //  ---------------------------------------------------------------------------------
-//  Takes, keeps and ends
+//  Requests
 
-//  Returns the worker of a group, or null. Its next turn is due at once.
-
-static proxy_worker_t *
-s_find (proxy_t *self, const char *group)
+static stint_client_t *
+s_request (proxy_t *self, const char *operation, const char *group)
 {
-    for (uint32_t at = 0; at < self->count; at++) {
-        proxy_worker_t *worker = self->workers [at];
-        if (!worker->over && strcmp (worker->group, group) == 0) {
-            worker->due = 0;
-            return worker;
-        }
-    }
-    return NULL;
-}
-
-//  Returns the place for a new worker: a free one, or else that of the worker that has been
-//  idle for the longest time. PROXY_GROUPS_MAX: there is none.
-
-static uint32_t
-s_place (const proxy_t *self)
-{
-    uint32_t place = self->count;
-    for (uint32_t at = 0; self->count == PROXY_GROUPS_MAX && at < self->count; at++) {
-        const proxy_worker_t *worker = self->workers [at];
-        if (proxy_worker_is_idle (worker)
-            && (place == self->count || worker->used_at < self->workers [place]->used_at))
-            place = at;
-    }
-    return place;
-}
-
-//  Returns the worker of a group, which it creates if necessary. Returns null if there is
-//  no room for it.
-
-static proxy_worker_t *
-s_worker (proxy_t *self, const char *group)
-{
-    assert (stint_wire_name_valid (stint_bytes_of (group)));
-    proxy_worker_t *worker = s_find (self, group);
-    uint32_t place = worker ? 0 : s_place (self);
-    if (worker || place == PROXY_GROUPS_MAX)
-        return worker;
-    worker = proxy_worker_new (&self->pattern, self->broker, self->key_file);
-    if (!worker)
-        return NULL;
-    snprintf (worker->group, sizeof worker->group, "%s", group);
-    worker->identity = s_mix (worker->identity, group) | 1;
-    struct epoll_event event = {.events = EPOLLIN, .data.ptr = worker};
-    if (epoll_ctl (self->epoll, EPOLL_CTL_ADD, worker->watch.epoll, &event) != 0) {
-        proxy_worker_destroy (&worker);
-        return NULL;
-    }
-    if (place < self->count)
-        proxy_worker_destroy (&self->workers [place]);
-    else
-        self->count++;
-    self->workers [place] = worker;
-    return worker;
+    stint_client_request (self->client, STP_LEASE);
+    stint_client_text (self->client, 'o', operation);
+    stint_client_name (self->client, 'g', group);
+    return self->client;
 }
 
 static proxy_wait_t *
-s_add (proxy_t *self, const char *group, proxy_wait_t wish)
+s_wait_new (proxy_t *self, proxy_fn *done, void *argument)
 {
-    proxy_worker_t *worker = s_worker (self, group);
     proxy_wait_t *wait = stint_make (1, sizeof *wait);
-    *wait = wish;
-    wait->worker = worker;
-    proxy_waits_t *list = !worker                    ? &self->refused
-                          : wait->kind == PROXY_TAKE ? &worker->takes
-                                                     : &worker->asks;
-    TAILQ_INSERT_TAIL (list, wait, link);
-    if (worker && wait->hold_ms > worker->hold_ms)
-        worker->hold_ms = wait->hold_ms;
-    if (worker)
-        wait->pings = worker->pings + PINGS + (worker->ping != 0);
+    *wait = (proxy_wait_t){
+        .proxy = self, .done = done, .argument = argument, .overdue_at = INT64_MAX};
+    LIST_INSERT_HEAD (&self->waits, wait, link);
     return wait;
 }
 
-proxy_wait_t *
-proxy_take (proxy_t *self, const char *group, uint32_t count, int64_t hold_ms,
-            int64_t until, proxy_fn *done, void *argument)
+//  Runs the function of a request, unless it was forgotten, and frees the request.
+
+static void
+s_answer (proxy_wait_t *wait, const proxy_answer_t *answer)
 {
-    assert (count > 0 && count <= PROXY_TAKE_MAX);
-    int64_t least = stint_clock_ms () + STINT_TIMEOUT_MS;
-    int64_t deadline = until + STINT_HEARTBEAT_MS;
-    return s_add (self, group,
-                  (proxy_wait_t){.kind = PROXY_TAKE,
-                                 .count = count,
-                                 .hold_ms = hold_ms,
-                                 .until = until,
-                                 .deadline = deadline > least ? deadline : least,
-                                 .done = done,
-                                 .argument = argument});
+    LIST_REMOVE (wait, link);
+    wait->overdue_at = INT64_MAX;
+    if (wait->done)
+        wait->done (answer, wait->argument);
+    free (wait);
+}
+
+//  ---------------------------------------------------------------------------------
+//  Takes
+
+static void
+s_on_take (const stint_answer_t *answer, void *argument)
+{
+    proxy_wait_t *wait = argument;
+    stint_message_t *message = answer->message;
+    proxy_task_t *tasks = NULL;
+    uint32_t count = 0;
+    stint_item_t item;
+    if (answer->status == STINT_OK && message->command == STP_TASK)
+        tasks = stint_make (message->list_count + 1, sizeof *tasks);
+    while (tasks && stint_wire_next (message, &item)) {
+        tasks [count++] = (proxy_task_t){
+            item.id, item.fence, item.number, (int64_t) item.delay, item.body, item.terms};
+        if (!wait->done)
+            proxy_return (wait->proxy, (proxy_attempt_t){wait->group, item.id, item.fence});
+    }
+    s_answer (wait,
+              &(proxy_answer_t){answer->status, answer->error, answer->hint, tasks, count});
+    free (tasks);
 }
 
 proxy_wait_t *
-proxy_keep (proxy_t *self, proxy_attempt_t attempt, int64_t hold_ms, int64_t deadline,
-            proxy_fn *done, void *argument)
+proxy_take (proxy_t *self, const proxy_take_t *take, proxy_fn *done, void *argument)
 {
-    return s_add (self, attempt.group,
-                  (proxy_wait_t){.kind = PROXY_KEEP,
-                                 .item = {.id = attempt.id, .fence = attempt.fence},
-                                 .hold_ms = hold_ms,
-                                 .deadline = deadline,
-                                 .done = done,
-                                 .argument = argument});
+    int64_t now = stint_clock_ms (), until = take->until > now ? take->until : now;
+    const stint_entry_t options [] = {{true, "lease", NULL, (uint64_t) take->lease_ms},
+                                      {take->at_once, "at_once", NULL, 1},
+                                      {take->orders, "orders", NULL, 1},
+                                      {take->create, "create", NULL, 1}};
+    stint_client_t *client = s_request (self, "take", take->group);
+    stint_client_text (client, 'n', self->name);
+    stint_client_value (client, 'c', take->count);
+    stint_client_value (client, 'd', (uint64_t) (until - now));
+    stint_client_entries (client, options, sizeof options / sizeof *options);
+
+    proxy_wait_t *wait = s_wait_new (self, done, argument);
+    wait->take = client->requests;
+    wait->overdue_at = until + OVERDUE_MS;
+    snprintf (wait->group, sizeof wait->group, "%s", take->group);
+    self->overdue_at = stint_clock_earlier (self->overdue_at, wait->overdue_at);
+    stint_calls_ask (client, until + ANSWER_MS, s_on_take, wait);
+    return wait;
 }
 
-proxy_wait_t *
-proxy_end (proxy_t *self, proxy_attempt_t attempt, int verdict, int64_t delay_ms,
-           stint_bytes_t body, int64_t deadline, proxy_fn *done, void *argument)
-{
-    assert (verdict >= 0 && verdict <= STINT_REFUSE && body.size <= STINT_PAYLOAD_MAX);
-    assert (delay_ms >= 0 && delay_ms <= STINT_SPAN_MAX);
-    if (verdict != 0 && body.size > STINT_ERROR_MAX)
-        body.size = STINT_ERROR_MAX;
-    uint8_t *copy = stint_resize (NULL, body.size + 1);
-    if (body.size > 0)
-        memcpy (copy, body.data, body.size);
-    return s_add (self, attempt.group,
-                  (proxy_wait_t){.kind = PROXY_END,
-                                 .item = {.id = attempt.id,
-                                          .fence = attempt.fence,
-                                          .verdict = (uint32_t) verdict,
-                                          .delay = (uint64_t) delay_ms,
-                                          .body = {copy, body.size}},
-                                 .deadline = deadline,
-                                 .done = done,
-                                 .argument = argument});
-}
+//  Asks the broker to answer a take at once.
 
-void
-proxy_progress (proxy_t *self, proxy_attempt_t attempt, uint32_t done, const char *text)
+static void
+s_withdraw (proxy_wait_t *wait)
 {
-    proxy_worker_t *worker = s_find (self, attempt.group);
-    proxy_hold_t *hold =
-        worker ? proxy_held_find (worker->held, attempt.id, attempt.fence) : NULL;
-    if (!hold)
-        return;
-    free (hold->note);
-    hold->note = stint_copy_part (text, stint_note_cut (stint_bytes_of (text)).size);
-    hold->done = done < STINT_NOTE_DONE ? done : STINT_NOTE_DONE;
-    hold->noted = worker->noted = true;
-}
-
-void
-proxy_return (proxy_t *self, proxy_attempt_t attempt)
-{
-    proxy_worker_t *worker = s_find (self, attempt.group);
-    proxy_hold_t *hold =
-        worker ? proxy_held_find (worker->held, attempt.id, attempt.fence) : NULL;
-    if (!hold)
-        return;
-    proxy_held_remove (worker->held, hold);
-    proxy_worker_return (worker, attempt.id, attempt.fence);
-}
-
-void
-proxy_leave (proxy_t *self, const char *group)
-{
-    proxy_worker_t *worker = s_find (self, group);
-    if (worker)
-        worker->leaving = true;
+    stint_client_t *client = s_request (wait->proxy, "forget", wait->group);
+    stint_client_value (client, 'a', wait->take);
+    stint_calls_ask (client, stint_clock_ms () + ANSWER_MS, NULL, NULL);
+    wait->overdue_at = INT64_MAX;
 }
 
 void
@@ -342,7 +188,97 @@ proxy_forget (proxy_wait_t **self_p)
     if (!self)
         return;
     self->done = NULL;
-    if (self->worker)
-        self->worker->due = 0;
+    if (self->overdue_at != INT64_MAX)
+        s_withdraw (self);
     *self_p = NULL;
+}
+
+static void
+s_withdraw_overdue (proxy_t *self, int64_t now)
+{
+    proxy_wait_t *wait;
+    self->overdue_at = INT64_MAX;
+    LIST_FOREACH (wait, &self->waits, link)
+    {
+        if (now >= wait->overdue_at)
+            s_withdraw (wait);
+        self->overdue_at = stint_clock_earlier (self->overdue_at, wait->overdue_at);
+    }
+}
+
+int64_t
+proxy_turn (proxy_t *self)
+{
+    int64_t now = stint_clock_ms ();
+    if (now >= self->overdue_at)
+        s_withdraw_overdue (self, now);
+    int span = stint_client_process (self->client);
+    return stint_clock_earlier (span < 0 ? INT64_MAX : now + span, self->overdue_at);
+}
+
+//  ---------------------------------------------------------------------------------
+//  Changes of leases
+
+static void
+s_on_change (const stint_answer_t *answer, void *wait)
+{
+    proxy_answer_t said = {answer->status, answer->error, answer->hint, NULL, 0};
+    if (answer->status == STINT_OK && answer->message->count == 0) {
+        said.status = STINT_ERR_NOT_FOUND;
+        said.error =
+            "this attempt has ended: it has a result, its time has run out, or its "
+            "task was cancelled";
+    }
+    s_answer (wait, &said);
+}
+
+static proxy_wait_t *
+s_change (proxy_wait_t *wait, const char *operation, proxy_attempt_t attempt,
+          stint_item_t item, int64_t deadline)
+{
+    item.id = attempt.id;
+    item.fence = attempt.fence;
+    stint_calls_ask_about (s_request (wait->proxy, operation, attempt.group), &item,
+                           deadline, s_on_change, wait);
+    return wait;
+}
+
+proxy_wait_t *
+proxy_keep (proxy_t *self, proxy_attempt_t attempt, int64_t lease_ms, uint32_t progress,
+            const char *note, int64_t deadline, proxy_fn *done, void *argument)
+{
+    stint_item_t item = {.delay = 0};  //  For the broker, 0 stands for the last duration
+    if (lease_ms != PROXY_AS_BEFORE)
+        item.delay = lease_ms > 0 ? (uint64_t) lease_ms : 1;
+    if (note) {
+        item.verdict = 1 + (progress < STINT_NOTE_DONE ? progress : STINT_NOTE_DONE);
+        item.body = stint_note_cut (stint_bytes_of (note));
+    }
+    return s_change (s_wait_new (self, done, argument), "keep", attempt, item, deadline);
+}
+
+proxy_wait_t *
+proxy_end (proxy_t *self, proxy_attempt_t attempt, int verdict, int64_t delay_ms,
+           stint_bytes_t body, int64_t deadline, proxy_fn *done, void *argument)
+{
+    if (verdict != 0 && body.size > STINT_ERROR_MAX)
+        body.size = STINT_ERROR_MAX;
+    stint_item_t item = {
+        .verdict = (uint32_t) verdict, .delay = (uint64_t) delay_ms, .body = body};
+    return s_change (s_wait_new (self, done, argument), "end", attempt, item, deadline);
+}
+
+proxy_wait_t *
+proxy_delete (proxy_t *self, proxy_attempt_t attempt, int64_t deadline, proxy_fn *done,
+              void *argument)
+{
+    return s_change (s_wait_new (self, done, argument), "delete", attempt,
+                     (stint_item_t){.verdict = 0}, deadline);
+}
+
+void
+proxy_return (proxy_t *self, proxy_attempt_t attempt)
+{
+    s_change (s_wait_new (self, NULL, NULL), "return", attempt,
+              (stint_item_t){.verdict = 0}, stint_clock_ms () + ANSWER_MS);
 }

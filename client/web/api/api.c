@@ -16,7 +16,6 @@ api_new (const api_settings_t *settings)
 {
     api_t *self = stint_make (1, sizeof *self);
     self->settings = *settings;
-    self->settings.address = stint_copy (settings->address);
     self->timer_at = INT64_MAX;
     self->epoll = epoll_create1 (EPOLL_CLOEXEC);
     self->hangups = epoll_create1 (EPOLL_CLOEXEC);
@@ -47,7 +46,6 @@ api_destroy (api_t **self_p)
     }
     close (self->hangups);
     close (self->epoll);
-    free ((void *) (uintptr_t) self->settings.address);
     free (self);
     *self_p = NULL;
 }

@@ -22,7 +22,6 @@ typedef struct api_visit api_visit_t;
 typedef struct {
     const char *broker;    //  Endpoint of the broker, or a list
     const char *key_file;  //  Key of the server, which local users get; null: none
-    const char *address;   //  Address at which the server listens
     bool read_only;        //  Refuse everything but GET and HEAD
     const char *origins;   //  Origins whose pages may call the api; null: none
 } api_settings_t;

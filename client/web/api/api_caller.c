@@ -100,8 +100,7 @@ api_caller_new (api_t *api, const char *token, unsigned *status, char *problem, 
     LIST_INSERT_HEAD (&api->callers, self, link);
     char path [32];
     proxy_settings_t settings = {api->settings.broker,
-                                 *token ? path : api->settings.key_file, "http",
-                                 api->settings.address, false};
+                                 *token ? path : api->settings.key_file, "http"};
     if (!*token || s_write_key (self, problem, size)) {
         snprintf (path, sizeof path, "/proc/self/fd/%d", self->key_file);
         self->proxy = proxy_new (&settings, problem, size);

@@ -37,7 +37,7 @@ typedef struct api_caller {
 } api_caller_t;
 
 struct api {
-    api_settings_t settings;           //  As given; `address` is allocated
+    api_settings_t settings;           //  As given
     int epoll;                         //  Descriptors of the callers' proxies
     int hangups;                       //  Connections that wait, for their end; in `epoll`
     LIST_HEAD (, api_caller) callers;  //  All callers

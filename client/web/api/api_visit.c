@@ -39,6 +39,8 @@ s_let_go (api_visit_t *self)
     if (self->call || self->wait)
         self->caller->due = 0;
     stint_calls_forget (&self->call);
+    if (self->wait)
+        self->caller->due = 0;
     proxy_forget (&self->wait);
     self->timer = NULL;
     if (!self->watched)

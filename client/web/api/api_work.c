@@ -118,32 +118,28 @@ s_take (api_visit_t *self)
 {
     const api_wish_t *wish = &self->wish;
     bool lines = wish->route->parameters & API_HAS (MOST);
-    self->wait = proxy_take (api_proxy (self), wish->group,
-                             (uint32_t) wish->numbers [API_MOST], wish->numbers [API_LEASE],
-                             self->until, lines ? s_on_tasks : s_on_task, self);
+    proxy_take_t take = {.group = wish->group,
+                         .count = (uint32_t) wish->numbers [API_MOST],
+                         .lease_ms = wish->numbers [API_LEASE],
+                         .until = self->until,
+                         .create = true};
+    self->wait = proxy_take (api_proxy (self), &take, lines ? s_on_tasks : s_on_task, self);
 }
 
 //  ---------------------------------------------------------------------------------
 //  Keeping and ending
 
 static void
-s_on_kept (const proxy_answer_t *answer, void *argument)
-{
-    api_visit_t *self = argument;
-    const char *note = self->wish.texts [API_NOTE];
-    if (answer->status == STINT_OK && (note || self->wish.texts [API_PERCENT]))
-        proxy_progress (api_proxy (self), s_attempt (self),
-                        (uint32_t) self->wish.numbers [API_PERCENT] * 10, note ? note : "");
-    s_on_answer (answer, self);
-}
-
-static void
 s_keep (api_visit_t *self)
 {
     const api_wish_t *wish = &self->wish;
     int64_t lease = wish->texts [API_LEASE] ? wish->numbers [API_LEASE] : PROXY_AS_BEFORE;
-    self->wait = proxy_keep (api_proxy (self), s_attempt (self), lease, api_deadline (),
-                             s_on_kept, self);
+    const char *note = wish->texts [API_NOTE];
+    if (!note && wish->texts [API_PERCENT])
+        note = "";
+    self->wait = proxy_keep (api_proxy (self), s_attempt (self), lease,
+                             (uint32_t) wish->numbers [API_PERCENT] * 10, note,
+                             api_deadline (), s_on_answer, self);
 }
 
 static void

@@ -62,7 +62,7 @@ static const struct {
     {STP_LOCK, "ronwicxf"},  {STP_CLUSTER, "ron"},
     {STP_BACKUP, "rowak"},   {STP_MEMORY, "iwt"},
     {STP_DIRECT, "w"},       {STP_STEP, "roinwft"},
-    {STP_MARK, "rognmf"},
+    {STP_MARK, "rognmf"},    {STP_LEASE, "rogcdt"},
 };
 
 #define GOLDEN (sizeof s_golden / sizeof s_golden [0])
