@@ -89,8 +89,8 @@ stint_client_broker (const stint_client_t *self)
 //  ---------------------------------------------------------------------------------
 //  Sending and receiving
 
-//  Processes an answer of the broker (ACCEPTED, STATE, FULL, ERROR or OUTCOME). Returns
-//  true if the client keeps the packet.
+//  Processes an answer of the broker (ACCEPTED, STATE, FULL, ERROR, TASK or OUTCOME).
+//  Returns true if the client keeps the packet.
 
 static bool
 s_on_answer (stint_client_t *self, stint_packet_t *packet)
@@ -131,6 +131,7 @@ s_on_message (stint_client_t *self, stint_packet_t *packet)
         case STP_STATE:
         case STP_FULL:
         case STP_ERROR:
+        case STP_TASK:  //  Answers a take
             return s_on_answer (self, packet);
         case STP_OUTCOME:
             if (!stint_wire_has (message, 'b'))

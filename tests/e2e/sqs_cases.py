@@ -71,9 +71,9 @@ def fails(code, function, *arguments):
 
 
 def is_polling(scene):
-    """Returns true if the door has asked the broker for more tasks than it holds."""
-    workers = [json.loads(line) for line in scene.stint("--json", "worker").splitlines()]
-    return any(worker["capacity"] > worker["held"] for worker in workers)
+    """Returns true if a receive or a worker waits for a task."""
+    groups = json.loads(scene.stint("--json", "status"))["groups"]
+    return any(group["slots"] > group["running"] for group in groups)
 
 
 #  Messages

@@ -215,8 +215,8 @@ class Scene(unittest.TestCase):
 
     def slots(self, group):
         """Returns how many tasks the takes of a group hold or wait for."""
-        workers = map(json.loads, self.stint("--json", "worker", "list").splitlines())
-        return sum(worker["capacity"] for worker in workers if group in worker["groups"])
+        groups = json.loads(self.stint("--json", "status"))["groups"]
+        return sum(row["slots"] for row in groups if row["group"] == group)
 
 
 class Keyed(Scene):

@@ -32,6 +32,11 @@ stint_writer_t *gateway_request (sim_t *self, stp_command_t command, const char 
 //  `risky`.
 const reply_t *gateway_send (sim_t *self, right_t *key, bool risky);
 
+#define GATEWAY_TASKS 8  //  Most tasks of a take
+
+//  Sends a take, during which the broker may crash. Returns how many tasks have arrived.
+size_t gateway_send_take (sim_t *self, reply_t tasks [GATEWAY_TASKS]);
+
 //  Lets a worker with a key take a task of a group. Returns the task, or null.
 const task_t *gateway_take (sim_t *self, right_t *key, const char *group);
 

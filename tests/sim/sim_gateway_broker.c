@@ -153,6 +153,40 @@ gateway_request (sim_t *self, stp_command_t command, const char *group)
     return &s_out;
 }
 
+//  Returns true if the broker has crashed, with some of its new blocks on the disk.
+
+static bool
+s_crash_perhaps (sim_t *self)
+{
+    if (sim_random (&self->chance, CRASHES) != 0)
+        return false;
+    const char *fault = core_audit_fault (self->broker.core);
+    sim_check (self, !fault, "S14", "this does not hold: %s", fault);
+    sim_story (self, "broker", 0, "crashes");
+    s_commit (self, sim_random (&self->chance, 4));
+    s_recover (self, self->broker.core->epoch + 1);
+    return true;
+}
+
+size_t
+gateway_send_take (sim_t *self, reply_t tasks [GATEWAY_TASKS])
+{
+    sim_broker_t *broker = &self->broker;
+    uint32_t session = core_open (broker->core, broker->now, NULL);
+    size_t count = 0;
+    s_receive (self, session, &s_out);
+    for (bool more = true; more;)
+        more = core_run (broker->core, broker->now, &broker->effects);
+    for (size_t at = 0; at < broker->effects.count && count < GATEWAY_TASKS; at++)
+        if (broker->effects.replies [at].command == STP_TASK)
+            tasks [count++] = broker->effects.replies [at];
+    if (s_crash_perhaps (self))
+        return count > 0 && tasks [0].durable ? 0 : count;
+    s_leave (self, session);
+    s_run (self);
+    return count;
+}
+
 const reply_t *
 gateway_send (sim_t *self, right_t *key, bool risky)
 {
@@ -160,14 +194,8 @@ gateway_send (sim_t *self, right_t *key, bool risky)
     const effects_t *effects = &self->broker.effects;
     uint32_t session = core_open (core, self->broker.now, key);
     s_receive (self, session, &s_out);
-    if (risky && sim_random (&self->chance, CRASHES) == 0) {
-        const char *fault = core_audit_fault (core);
-        sim_check (self, !fault, "S14", "this does not hold: %s", fault);
-        sim_story (self, "broker", 0, "crashes");
-        s_commit (self, sim_random (&self->chance, 4));
-        s_recover (self, core->epoch + 1);
+    if (risky && s_crash_perhaps (self))
         return NULL;
-    }
     s_reply = effects->replies [effects->count - 1];
     s_leave (self, session);
     s_run (self);

@@ -9,6 +9,7 @@
 #include "tests/sim/sim_gateway.h"
 #include "tests/sim/sim_handover.h"
 #include "tests/sim/sim_idle.h"
+#include "tests/sim/sim_lease.h"
 #include "tests/sim/sim_part.h"
 #include "tests/sim/sim_peer.h"
 #include "tests/sim/sim_pool.h"
@@ -465,6 +466,8 @@ sim_live (sim_t *self, const sim_plan_t *plan)
             sim_handover_live (self);
         if (fills)
             sim_gateway_live (self);
+        if (fills)
+            sim_lease_live (self);
         while (usual && self->world_events < plan->events
                && (!self->events_max || self->world_events < self->events_max))
             s_step (self);

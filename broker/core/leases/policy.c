@@ -124,13 +124,9 @@ take_expire (core_t *core, int64_t now, effects_t *out)
         const take_t *take = &core->leases.takes.pool [slot];
         if (take->group)
             row_group (core, take->group)->taken_at = now;
-        if (take->removed && !(take->flags & LEASE_CREATE))
-            effects_error (out, take->session, take->request, "unknown", "no such group");
-        else {
-            reply_t *reply = effects_add (out, STP_ACCEPTED, take->session);
-            reply->request = take->request;
-            reply->state = EFFECTS_ALL;
-        }
+        reply_t *reply = effects_add (out, STP_ACCEPTED, take->session);
+        reply->request = take->request;
+        reply->state = EFFECTS_ALL;
         takes_remove (&core->leases, &core->groups, slot);
     }
     return false;

@@ -150,8 +150,6 @@ void
 takes_lose_group (leases_t *self, groups_t *groups, uint32_t group)
 {
     const take_line_t *line = &groups->groups.pool [group].takes;
-    while (line->head) {
-        self->takes.pool [line->head].removed = true;
+    while (line->head)
         takes_withdraw (self, groups, line->head);
-    }
 }

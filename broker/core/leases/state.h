@@ -44,7 +44,6 @@ typedef struct {
     stint_node_t group_node;    //  Link in the takes of the group, oldest first
     stint_node_t session_node;  //  Link in the takes of the session
     uint8_t flags;              //  The options
-    bool removed;               //  The group was removed
     char name [STINT_GROUP_MAX + 1];  //  Name of the client, for people
 } take_t;
 

@@ -1,0 +1,111 @@
+//  Tests of timed leases: waiting takes, and the limits of a lease
+//  SPDX-License-Identifier: MPL-2.0
+
+#include <criterion/criterion.h>
+
+#include "tests/support/core_fixture.h"
+
+static rig_t *s_rig;
+static uint32_t s_client;
+
+static void
+s_begin (void)
+{
+    s_rig = rig_new (NULL);
+    s_client = rig_open (s_rig);
+    rig_set (s_rig, s_client, "bread", "max_attempts", 3);
+    rig_deaf (s_rig);
+}
+
+static void
+s_end (void)
+{
+    core_audit (s_rig->core);
+    rig_destroy (&s_rig);
+}
+
+TestSuite (core_lease, .init = s_begin, .fini = s_end);
+
+static void
+s_request (stp_command_t command, const char *operation, uint64_t request)
+{
+    rig_begin (s_rig, command);
+    rig_number (s_rig, 'r', request);
+    rig_text (s_rig, 'o', operation);
+    rig_text (s_rig, 'g', "bread");
+}
+
+static void
+s_send (void)
+{
+    rig_send (s_rig, s_client);
+    rig_turn (s_rig);
+}
+
+static void
+s_take (uint64_t wait_ms, uint64_t lease_ms)
+{
+    s_request (STP_LEASE, "take", 7);
+    rig_number (s_rig, 'c', 1);
+    rig_number (s_rig, 'd', wait_ms);
+    stint_wire_field (&s_rig->header, 'f');
+    stint_write_map (&s_rig->header, 1);
+    stint_write_text (&s_rig->header, "lease");
+    stint_write_number (&s_rig->header, lease_ms);
+    s_send ();
+}
+
+Test (core_lease, a_waiting_take_gets_a_task_once_its_lease_is_durable)
+{
+    s_take (1000, 500);
+    s_rig->keeps_up = false;
+    rig_push (s_rig, s_client, "bread", 1, 1, "rye");
+    cr_assert_null (rig_hear (s_rig, s_client, STP_TASK));
+    s_rig->keeps_up = true;
+    rig_turn (s_rig);
+    const rig_said_t *task = rig_hear (s_rig, s_client, STP_TASK);
+    cr_assert (task && task->reply.take == 7);
+    cr_assert_str_eq (task->body, "rye");
+}
+
+Test (core_lease, a_forgotten_take_gets_no_task)
+{
+    s_take (1000, 500);
+    s_request (STP_LEASE, "forget", 8);
+    rig_number (s_rig, 'a', 7);
+    s_send ();
+    rig_push (s_rig, s_client, "bread", 1, 1, "rye");
+    cr_assert_eq (rig_task (s_rig, 1)->state, STINT_READY);
+}
+
+Test (core_lease, a_take_neither_keeps_nor_creates_a_removed_group)
+{
+    s_take (1000, 500);
+    s_request (STP_GROUP, "remove", 8);
+    s_send ();
+    cr_assert_eq (rig_hear (s_rig, s_client, STP_ACCEPTED)->reply.request, 7);
+    s_take (1000, 500);
+    cr_assert_str_eq (rig_hear (s_rig, s_client, STP_ERROR)->body, "unknown");
+    cr_assert_eq (s_rig->core->groups.groups.count, 0);
+}
+
+Test (core_lease, a_lease_ends_at_the_time_limit)
+{
+    rig_set (s_rig, s_client, "bread", "time_limit", 5000);
+    rig_push (s_rig, s_client, "bread", 1, 1, "rye");
+    s_take (0, 60000);
+    rig_pass (s_rig, 4999);
+    cr_assert_eq (rig_task (s_rig, 1)->state, STINT_RUNNING);
+    rig_pass (s_rig, 1);
+    cr_assert_eq (rig_task (s_rig, 1)->failures, 1);
+}
+
+Test (core_lease, a_worker_cannot_claim_a_timed_lease)
+{
+    rig_push (s_rig, s_client, "bread", 1, 1, "rye");
+    s_take (0, 60000);
+    uint32_t worker = rig_open (s_rig);
+    rig_claim (s_rig, worker, 5, "bread", 1, 1, rig_task (s_rig, 1)->fence);
+    cr_assert (rig_hear (s_rig, worker, STP_STALE));
+    cr_assert (task_is_timed (rig_task (s_rig, 1)));
+}
