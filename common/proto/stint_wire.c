@@ -551,7 +551,7 @@ stint_wire_put (stint_writer_t *out, stp_command_t command, const stint_item_t *
         at = s_put_body (stint_put_number (at, item->number), item);
         at = limited ? stint_put_number (at, item->delay) : at;
     }
-    else if (command == STP_RESULT)
+    else if (s_commands [command].shape == SHAPE_RESULT)
         at = s_put_result (at, item);
     else if (command == STP_OUTCOME)
         at = s_put_outcome (at, item);

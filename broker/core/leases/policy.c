@@ -42,8 +42,7 @@ s_give (core_t *core, int64_t now, uint32_t slot, s_answer_t *answer, effects_t 
 {
     const take_t *take = answer->take;
     const task_t *task = row_task (core, slot);
-    record_t record;
-    record_clear (&record, RECORD_LEASE);
+    record_t record = {.kind = RECORD_LEASE};
     record.until = take_lease_until (core, task, now, now, take->lease_ms);
     record.delay = take->lease_ms;
     record.state = take->flags & LEASE_DURABLE;

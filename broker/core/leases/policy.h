@@ -5,8 +5,8 @@
 //  which may only prefetch. A take gets the tasks that a worker without offers would get,
 //  in one message, when their leases are durable.
 
-#ifndef BROKER_LEASES_POLICY_H
-#define BROKER_LEASES_POLICY_H
+#ifndef LEASES_POLICY_H
+#define LEASES_POLICY_H
 
 #include "broker/core/policy/effects.h"
 #include "broker/core/state/state.h"

@@ -64,9 +64,7 @@ void
 leases_describe (const leases_t *self, const task_t *task, record_t *record)
 {
     const timed_t *lease = leases_find (self, task->id);
-    record_clear (record, RECORD_LEASE);
-    record->id = task->id;
-    record->fence = task->fence;
+    *record = (record_t){.kind = RECORD_LEASE, .id = task->id, .fence = task->fence};
     if (!lease)
         return;
     record->at = task->until;

@@ -9,8 +9,8 @@
 //  A take is a request for tasks with timed leases. It is not durable, and ends with its
 //  session.
 
-#ifndef BROKER_LEASES_STATE_H
-#define BROKER_LEASES_STATE_H
+#ifndef LEASES_STATE_H
+#define LEASES_STATE_H
 
 #include "broker/core/state/group.h"
 

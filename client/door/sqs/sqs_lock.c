@@ -10,7 +10,8 @@
 void
 sqs_lock_ask (sqs_call_t *call, sqs_heard_fn *heard)
 {
-    sqs_call_query (call, &(stint_query_t){.what = "locks", .name = call->queue.group}, heard, 0);
+    sqs_call_query (call, &(stint_query_t){.what = "locks", .name = call->queue.group},
+                    heard, 0);
 }
 
 static stint_bytes_t
@@ -23,7 +24,8 @@ json_t *
 sqs_lock_value (const sqs_heard_t *heard)
 {
     json_t *value = sqs_request_parse (s_bytes (heard), &(sqs_fault_t){SQS_FINE, ""});
-    if (s_bytes (heard).size == 0 || json_object_get (value, "sqs") || json_object_get (value, SQS_LOCK_MOVES))
+    if (s_bytes (heard).size == 0 || json_object_get (value, "sqs")
+        || json_object_get (value, SQS_LOCK_MOVES))
         return value;
     json_decref (value);
     return NULL;
@@ -66,7 +68,8 @@ void
 sqs_lock_put (sqs_call_t *call, const sqs_lock_t *self, const json_t *value)
 {
     char *text = value ? json_dumps (value, JSON_COMPACT) : NULL;
-    stint_client_entries (s_request (call, "put", self), &(stint_entry_t){true, "value", text ? text : "", 0}, 1);
+    stint_client_entries (s_request (call, "put", self),
+                          &(stint_entry_t){true, "value", text ? text : "", 0}, 1);
     sqs_call_ask (call, NULL, 0);
     free (text);
 }
@@ -105,7 +108,8 @@ s_on_value (sqs_call_t *branch, const sqs_heard_t *heard)
 {
     json_t *value = sqs_lock_value (heard);
     if (json_object_size (value) > 0)
-        sqs_lock_take (branch, sqs_call_state (branch, sizeof (sqs_lock_t), NULL), false, s_on_lock);
+        sqs_lock_take (branch, sqs_call_state (branch, sizeof (sqs_lock_t), NULL), false,
+                       s_on_lock);
     json_decref (value);
 }
 

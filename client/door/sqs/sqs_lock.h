@@ -3,9 +3,9 @@
 //
 //  A move task holds the lock, and keeps its reports in the member "moves" of the value.
 //
-//  Earlier releases kept the record of the queue in the same value. That record counts until
-//  the group has a description, which the next change of the queue writes. It stays until
-//  the queue is deleted, because doors of such a release may still read it.
+//  Earlier releases kept the record of the queue in the same value. That record counts
+//  until the group has a description, which the next change of the queue writes. It stays
+//  until the queue is deleted, because doors of such a release may still read it.
 //
 //  Any key with a right to the group can write the value, so it is checked like a request.
 
