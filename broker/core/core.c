@@ -297,7 +297,7 @@ core_recovered (core_t *self, int64_t now, uint64_t epoch)
     pace_start (&self->sessions.pace,
                 self->roster.workers.count + self->locks.lockers.count);
     self->orphans_until = now + pace_patience (&self->sessions.pace);
-    self->leases.grace_until = self->orphans_until;
+    self->leases.grace_until = self->leases.timed.count > 0 ? now + LEASES_GRACE_MS : 0;
     roster_await (&self->roster, true);
     self->awaiting = self->roster.awaited > 0;
     dependency_recovered (self);

@@ -135,7 +135,7 @@ sim_lease_live (sim_t *self)
             s_take (self, &world, lease_ms);
         gateway_pass (self, (int64_t) sim_random (&self->chance, 2) * STEP_MS);
     }
-    gateway_pass (self, (int64_t) LEASE_MOST * STEP_MS);
+    gateway_pass (self, (int64_t) LEASE_MOST * STEP_MS + LEASES_GRACE_MS);
     for (const known_t *task = world.tasks; task < world.tasks + world.count; task++) {
         const task_t *row = s_task (self, task->id);
         sim_check (self,

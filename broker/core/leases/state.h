@@ -64,6 +64,8 @@ typedef struct {
     uint64_t salt;              //  Salt of the keys of takes
 } leases_t;
 
+#define LEASES_GRACE_MS 3000  //  Time for renewals at a broker that has recovered leases
+
 //  Room for takes, for each session that the broker allows. One session may have as many
 //  takes as the broker allows sessions, so that it cannot fill the table.
 #define LEASES_TAKES 8
