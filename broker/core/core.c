@@ -869,7 +869,7 @@ core_size (const state_limits_t *limits)
                   + sizeof (reason_task_t) + sizeof (prefer_task_t) + sizeof (step_t)
                   + sizeof (step_task_t) + PREFER_LINKS * sizeof (prefer_link_t) + 2 * INDEX
                   + sizeof (recap_t) + sizeof (ended_key_t) + sizeof (ended_task_t)
-                  + sizeof (timed_t) + 13 * GROWING;
+                  + sizeof (timed_t) + 14 * GROWING;
     size_t session = sizeof (session_t) + sizeof (watch_t) + sizeof (offers_t)
                      + LEASES_TAKES * (sizeof (take_t) + GROWING)
                      + PREFER_OFFERS * sizeof (prefer_offer_t)

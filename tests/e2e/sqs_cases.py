@@ -140,7 +140,6 @@ def case_a_message_is_hidden_until_its_time_out(scene, door):
     same(second.MessageId, first.MessageId)
     same(second.Attributes, first.Attributes | {"ApproximateReceiveCount": "2"})
     refused("MessageNotInflight", "not in flight", queue.hide, first, 5)
-    queue.delete(first)
     same(queue.counts(), (0, 1, 0))
     refused(BAD, "from its receive", door.queue("q").hide, old(second), 43200)
     poll = door.begin("ReceiveMessage", QueueUrl=queue.url, WaitTimeSeconds=20,
@@ -155,6 +154,15 @@ def case_a_message_is_hidden_until_its_time_out(scene, door):
         queue.delete(fourth)
     refused(BAD, "was deleted", queue.hide, fourth, 0)
     same(queue.counts(), (0, 0, 0))
+
+
+def case_an_old_handle_deletes_its_message(scene, door):
+    queue = door.create("q", VisibilityTimeout=600)
+    queue.send("one")
+    first, second = queue.one(VisibilityTimeout=0), queue.one()
+    for message in (first, second):
+        queue.delete(message)
+        same(queue.counts(), (0, 0, 0))
 
 
 def old(message):
@@ -658,9 +666,11 @@ def case_calls_outlast_a_killed_broker(scene, door):
     queue.send("stored")
     scene.broker.send_signal(signal.SIGSTOP)
     send = door.begin("SendMessage", QueueUrl=queue.url, MessageBody="waited")
-    queue.hide(held, 900)
+    hide = door.begin("ChangeMessageVisibility", QueueUrl=queue.url,
+                      ReceiptHandle=held.ReceiptHandle, VisibilityTimeout=900)
     scene.restart_broker()
     finish(send)
+    finish(hide)
     same(queue.drain(2), ["stored", "waited"])
     same(queue.counts(), (0, 1, 0))
     queue.delete(held)
@@ -719,19 +729,15 @@ def case_a_fifo_queue_keeps_its_order_while_leaders_are_killed(scene, _):
     same(received, sent)
 
 
-def case_a_repeated_late_delete_waits_for_the_disk(scene, door):
-    """The broker accepts a CANCEL only when it is durable; it answers a query at once."""
-    def cancels():
-        return len(re.findall("command=CANCEL .* result=accepted", said(scene.broker)))
-
+def case_a_repeated_late_delete_outlasts_a_killed_broker(scene, door):
     queue = door.create("q", VisibilityTimeout=1)
     queue.send("late")
     late = queue.one()
     until("the message is visible again", lambda: queue.counts() == (1, 0, 0))
     for _ in range(2):
         queue.delete(late)
+    scene.restart_broker()
     same(scene.task(number(late))["state"], "cancelled")
-    until("each delete has sent a CANCEL", lambda: cancels() == 2)
 
 
 def case_a_missing_broker_is_an_error_that_clients_repeat(scene, door):
@@ -755,7 +761,7 @@ def case_a_killed_door_loses_nothing(scene, _):
     for body in ("deleted", "finished", "dropped"):
         queue.send(body)
     queue.delete(queue.one())
-    finished, _ = queue.one(), queue.one()
+    finished, dropped = queue.one(), queue.one()
     kill(door.process)
     door = scene.door(port=PORT)
     queue.delete(finished)
@@ -763,7 +769,10 @@ def case_a_killed_door_loses_nothing(scene, _):
     scene.restart_broker(liveness=3)  # this time, the door does not come back
     patiently(queue.receive)
     kill(door.process)
-    same(scene.door().queue("q").drain(1), ["dropped"])
+    queue = scene.door().queue("q")
+    same(queue.counts(), (0, 1, 0))
+    queue.hide(dropped, 0)
+    same(queue.drain(1), ["dropped"])
 
 
 def case_a_stopped_door_keeps_messages_hidden(scene, door):
@@ -776,7 +785,7 @@ def case_a_stopped_door_keeps_messages_hidden(scene, door):
     refused("ServiceUnavailable", "stopping", finish, poll)
     door.process.wait()
     queue = scene.door().queue("q")
-    same((queue.receive(), queue.counts()), ([], (0, 0, 1)))
+    same((queue.receive(), queue.counts()), ([], (0, 1, 0)))
     queue.delete(held)
     same(queue.counts(), (0, 0, 0))
 

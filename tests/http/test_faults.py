@@ -54,7 +54,7 @@ class Restarts(Scene):
 
     def test_a_stopped_server_answers_all_that_wait_and_frees_nothing_early(self):
         number = self.push("stop")
-        self.take("stop")
+        task = self.take("stop")
         self.post("lock/stop?lease=1h", status=200)
         taken = self.pool.submit(self.post, "take/stop?wait=1h", status=503)
         pushed = self.pool.submit(self.post, "push/stop?wait=1h&delay=1h", status=202)
@@ -66,8 +66,8 @@ class Restarts(Scene):
         self.assertIn("stopping", taken.result().json()["error"])
         self.start_web()
         self.assertEqual(self.state(pushed.result().json()["task"]), "delayed")
-        until("the held task is put off", lambda: self.state(number) == "delayed")
-        self.assertGreater(self.get(f"show/{number}").json()["until_ms"], 3_000_000)
+        self.assertEqual(self.state(number), "running")
+        self.post(f"keep/{task.receipt}")
         self.post("lock/stop", status=409)
 
     def test_a_result_that_is_on_its_way_at_a_stop_may_have_been_recorded(self):
@@ -102,9 +102,9 @@ class Silence(Scene):
         stream = self.follow(f"follow/{self.push('silent?delay=1h')}")
         self.broker.send_signal(signal.SIGSTOP)
         os.waitid(os.P_PID, self.broker.pid, os.WSTOPPED)
-        taken = self.pool.submit(self.post, "take/silent", status=503)
+        taken = self.pool.submit(self.post, "take/silent", status=504)
         self.refused(504, "the task may exist", "push/silent", **once)
-        self.assertEqual(taken.result().headers["Retry-After"], "1")
+        self.assertIn("unknown", taken.result().json()["error"])
         self.assertEqual([name for name, _ in stream], ["state", "error"])
         self.broker.send_signal(signal.SIGCONT)
         self.push("silent", **once)

@@ -136,7 +136,7 @@ class Rights(Keyed):
         self.refused(403, "may not push", "push/mail", **worker)
         self.refused(403, "no right to this lock", "lock/other", **ann)
         task = self.take("mail", **worker)
-        self.post(f"done/{task.receipt}", b"forged", 409, **bob)
+        self.post(f"done/{task.receipt}", b"forged", 403, **bob)
         self.post(f"done/{task.receipt}", b"sent", **worker)
         for path in f"result/{number}", f"show/{number}", f"follow/{number}":
             self.get(path, 404, **bob)

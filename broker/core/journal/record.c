@@ -66,7 +66,7 @@ static const struct {
     [RECORD_RECAPS_GONE] = {"RECAPS_GONE", "t", 0},
     [RECORD_DESCRIPTION] = {"DESCRIPTION", "gfPN", 'g'},
     [RECORD_TOKEN] = {"TOKEN", "giuNcbne", 'i'},
-    [RECORD_LEASE] = {"LEASE", "iftudsN", 'i'},
+    [RECORD_LEASE] = {"LEASE", "iftudsNp", 'i'},
 };
 
 #define KINDS (sizeof s_kinds / sizeof s_kinds [0])

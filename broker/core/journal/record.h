@@ -108,7 +108,7 @@ typedef struct {
     uint64_t further;  //  Further tasks in a row; RECORD_CLOSED: doubted_id of state.h;
                        //  RECORD_STEP: number of the message that the step has taken
     uint64_t other_count;  //  RECORD_STARTED: number of entries in `others`
-    uint64_t producer;     //  Number of the producer that pushed
+    uint64_t producer;     //  Number of the producer that pushed; ticket of a lease
     uint64_t sequence;     //  Sequence number of the first task of a push; RECORD_STEP:
                            //  member `use` of steps/state.h
     uint64_t batch;        //  Number of the batch; 0: none

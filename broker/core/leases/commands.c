@@ -58,7 +58,8 @@ static void
 s_take (core_t *core, int64_t now, const stint_message_t *message, effects_t *out)
 {
     leases_t *leases = &core->leases;
-    take_t take = {.request = message->request, .session = out->session};
+    take_t take = {
+        .ticket = message->worker, .request = message->request, .session = out->session};
     if (!s_read_options (message, &take) || message->request == 0 || message->count == 0
         || message->count > STINT_TAKE_MAX || message->delay > STINT_LEASE_MAX_MS
         || !group_note_valid (message->name)) {
@@ -74,6 +75,7 @@ s_take (core_t *core, int64_t now, const stint_message_t *message, effects_t *ou
         effects_full (out, "as many takes wait as the broker's limits/sessions allows");
         return;
     }
+    take.count = (uint32_t) message->count;
     bool creates = take.flags & LEASE_CREATE;
     take.group = creates ? core_group (core, message->group)
                          : groups_find (&core->groups, message->group);
@@ -81,8 +83,7 @@ s_take (core_t *core, int64_t now, const stint_message_t *message, effects_t *ou
         effects_full (out, "the broker has as many groups as its limits/groups allows");
     else if (!take.group)
         effects_refuse (out, "unknown", "no such group");
-    else {
-        take.count = (uint32_t) message->count;
+    else if (!take_repeat (core, &take, out)) {
         take.until = now + (int64_t) message->delay;
         word_copy (take.name, sizeof take.name, message->name);
         takes_add (leases, &core->groups, &take);

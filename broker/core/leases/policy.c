@@ -38,17 +38,9 @@ take_lease_until (const core_t *core, const task_t *task, int64_t began, int64_t
 }
 
 static void
-s_give (core_t *core, int64_t now, uint32_t slot, s_answer_t *answer, effects_t *out)
+s_tell (const core_t *core, uint32_t slot, s_answer_t *answer, effects_t *out)
 {
     const take_t *take = answer->take;
-    const task_t *task = row_task (core, slot);
-    record_t record = {.kind = RECORD_LEASE};
-    record.until = take_lease_until (core, task, now, now, take->lease_ms);
-    record.delay = take->lease_ms;
-    record.state = take->flags & LEASE_DURABLE;
-    record.name = stint_bytes_of (take->name);
-    lease_start_timed (core, now, slot, &record);
-
     reply_t *reply = lease_tell (core, slot, take->session, out);
     reply->durable = true;
     reply->take = take->request;
@@ -59,7 +51,39 @@ s_give (core_t *core, int64_t now, uint32_t slot, s_answer_t *answer, effects_t 
         + (reply->place.size <= STINT_INLINE_MAX ? reply->place.size : 0);
 }
 
-//  Returns the next task of an order if it may begin together with those before it, or 0.
+static void
+s_give (core_t *core, int64_t now, uint32_t slot, s_answer_t *answer, effects_t *out)
+{
+    const take_t *take = answer->take;
+    const task_t *task = row_task (core, slot);
+    record_t record = {.kind = RECORD_LEASE};
+    record.until = take_lease_until (core, task, now, now, take->lease_ms);
+    record.delay = take->lease_ms;
+    record.producer = take->ticket ? take->ticket + answer->count : 0;
+    record.state = take->flags & LEASE_DURABLE;
+    record.name = stint_bytes_of (take->name);
+    lease_start_timed (core, now, slot, &record);
+    s_tell (core, slot, answer, out);
+}
+
+bool
+take_repeat (const core_t *core, const take_t *take, effects_t *out)
+{
+    s_answer_t answer = {.take = take};
+    while (take->ticket && s_has_room (&answer)) {
+        uint64_t id = leases_find_ticket (&core->leases, take->ticket + answer.count);
+        uint32_t slot = id ? tasks_find (&core->tasks, id) : 0;
+        if (!slot || row_task (core, slot)->group != take->group)
+            break;
+        s_tell (core, slot, &answer, out);
+    }
+    if (answer.count > 0)
+        out->replies [out->count - 1].last = true;
+    return answer.count > 0;
+}
+
+//  Returns the next task of an order if it may begin together with those before it, or 0. A
+//  task that is to be retried at once has a delay of one millisecond.
 
 static uint32_t
 s_follower (const core_t *core, int64_t now, const order_t *order)
@@ -67,8 +91,8 @@ s_follower (const core_t *core, int64_t now, const order_t *order)
     const groups_t *groups = &core->groups;
     uint32_t slot = order ? order->blocked.head : 0;
     const task_t *task = row_task (core, slot);
-    if (!slot || task->until > now || pause_holds (core, slot) || groups_need (groups, task)
-        || groups_may_prefer (groups, task))
+    if (!slot || task->until > now + task->timed || pause_holds (core, slot)
+        || groups_need (groups, task) || groups_may_prefer (groups, task))
         return 0;
     uint32_t lane = groups_lane (groups, task);
     bool limited = groups_room (groups, task->group) == 0

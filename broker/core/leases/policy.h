@@ -15,6 +15,10 @@
 //  their number; 0 when the next tasks belong to paused batches or prefer other workers.
 uint32_t take_serve (core_t *core, int64_t now, uint32_t group, effects_t *out);
 
+//  Answers a take with the leases that have its ticket: the client has missed the first
+//  answer, for example in a failover. Returns false if there are none.
+bool take_repeat (const core_t *core, const take_t *take, effects_t *out);
+
 //  Answers the takes whose wait is over, some at a time. Returns true when more remain.
 bool take_expire (core_t *core, int64_t now, effects_t *out);
 

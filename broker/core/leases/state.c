@@ -11,6 +11,7 @@ leases_init (leases_t *self, uint32_t tasks, uint32_t sessions, uint64_t salt)
 {
     *self = (leases_t){.salt = salt};
     timed_pool_init (&self->timed, tasks, 0);
+    stint_growing_init (&self->tickets, tasks, salt);
     take_pool_init (&self->takes, sessions * LEASES_TAKES, salt);
     self->of_session = stint_make ((size_t) sessions + 1, sizeof *self->of_session);
 }
@@ -19,6 +20,7 @@ void
 leases_clear (leases_t *self)
 {
     timed_pool_clear (&self->timed);
+    stint_growing_clear (&self->tickets);
     take_pool_clear (&self->takes);
     free (self->timed_untils.slots);
     free (self->take_untils.slots);
@@ -35,6 +37,13 @@ leases_find (const leases_t *self, uint64_t id)
     return slot ? &self->timed.pool [slot] : NULL;
 }
 
+uint64_t
+leases_find_ticket (const leases_t *self, uint64_t ticket)
+{
+    const timed_t *pool = self->timed.pool;
+    return ticket ? pool [timed_tickets_find (&self->tickets, pool, ticket)].id : 0;
+}
+
 void
 leases_put (leases_t *self, const record_t *record)
 {
@@ -44,6 +53,11 @@ leases_put (leases_t *self, const record_t *record)
         timed_untils_remove (&self->timed_untils, pool, slot);
     else
         slot = timed_pool_add (&self->timed, record->id);
+    if (record->producer && !pool [slot].ticket
+        && !leases_find_ticket (self, record->producer)) {
+        pool [slot].ticket = record->producer;
+        timed_tickets_put (&self->tickets, pool, slot);
+    }
     pool [slot].until = record->until;
     pool [slot].lease_ms = record->delay;
     pool [slot].flags = record->state & LEASE_DURABLE;
@@ -56,6 +70,8 @@ leases_remove (leases_t *self, uint64_t id)
 {
     uint32_t slot = timed_pool_find (&self->timed, id);
     assert (slot);
+    if (self->timed.pool [slot].ticket)
+        timed_tickets_drop (&self->tickets, self->timed.pool, slot);
     timed_untils_remove (&self->timed_untils, self->timed.pool, slot);
     timed_pool_remove (&self->timed, slot);
 }
@@ -71,6 +87,7 @@ leases_describe (const leases_t *self, const task_t *task, record_t *record)
     record->until = lease->until;
     record->delay = lease->lease_ms;
     record->state = lease->flags;
+    record->producer = lease->ticket;
     record->name = stint_bytes_of (lease->name);
 }
 

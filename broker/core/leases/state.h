@@ -24,30 +24,33 @@ enum {
 };
 
 typedef struct {
-    uint64_t id;                      //  Number of the task; 0 when the slot is free
-    int64_t until;                    //  When the attempt fails
-    uint64_t lease_ms;                //  Duration that was last asked for
-    uint32_t place;                   //  Index in the heap of leases; next free slot
-    uint8_t flags;                    //  A set of LEASE_DURABLE
+    uint64_t id;        //  Number of the task; 0 when the slot is free
+    int64_t until;      //  When the attempt fails
+    uint64_t ticket;    //  Ticket of its take, plus its index in the answer; 0: none
+    uint64_t lease_ms;  //  Duration that was last asked for
+    uint32_t place;     //  Index in the heap of leases; next free slot
+    uint8_t flags;      //  A set of LEASE_DURABLE
     char name [STINT_GROUP_MAX + 1];  //  Name of the client that took the task, for people
 } timed_t;
 
 typedef struct {
-    uint64_t key;               //  Hash of session and request; 0 when the slot is free
-    uint64_t request;           //  Number of the request
-    uint64_t lease_ms;          //  Duration of the leases
-    int64_t until;              //  When the take is answered without tasks
-    uint32_t session;           //  Session of the client
-    uint32_t group;             //  Slot of the group; 0: it is removed, or the take is over
-    uint32_t count;             //  Most tasks
-    uint32_t place;             //  Index in the heap of takes; next free slot
-    stint_node_t group_node;    //  Link in the takes of the group, oldest first
-    stint_node_t session_node;  //  Link in the takes of the session
-    uint8_t flags;              //  The options
+    uint64_t key;             //  Hash of session and request; 0 when the slot is free
+    uint64_t ticket;          //  Random number by which a repetition is recognized; 0: none
+    uint64_t request;         //  Number of the request
+    uint64_t lease_ms;        //  Duration of the leases
+    int64_t until;            //  When the take is answered without tasks
+    uint32_t session;         //  Session of the client
+    uint32_t group;           //  Slot of the group; 0: it is removed, or the take is over
+    uint32_t count;           //  Most tasks
+    uint32_t place;           //  Index in the heap of takes; next free slot
+    stint_node_t group_node;  //  Link in the takes of the group, oldest first
+    stint_node_t session_node;        //  Link in the takes of the session
+    uint8_t flags;                    //  The options
     char name [STINT_GROUP_MAX + 1];  //  Name of the client, for people
 } take_t;
 
 STINT_GROWING_TABLE_DEFINE (timed_pool, timed_t, id, stint_index_next, place);
+STINT_GROWING_DEFINE (timed_tickets, timed_t, ticket, stint_index_mix);
 STINT_HEAP_DEFINE (timed_untils, timed_t, until, place);
 STINT_GROWING_TABLE_DEFINE (take_pool, take_t, key, stint_index_mix, place);
 STINT_HEAP_DEFINE (take_untils, take_t, until, place);
@@ -57,6 +60,7 @@ STINT_LIST_DEFINE (take_list, take_t, session_node);
 typedef struct {
     timed_pool_t timed;         //  The timed leases, by task
     stint_heap_t timed_untils;  //  The timed leases, by `until`
+    timed_tickets_t tickets;    //  The timed leases, by ticket
     int64_t grace_until;        //  No lease expires earlier, because the broker is new
     take_pool_t takes;          //  The waiting takes
     stint_heap_t take_untils;   //  The waiting takes, by `until`
@@ -76,6 +80,9 @@ void leases_clear (leases_t *self);
 
 //  Returns the timed lease of a task, or null.
 const timed_t *leases_find (const leases_t *self, uint64_t id);
+
+//  Returns the number of the task whose lease has a ticket, or 0.
+uint64_t leases_find_ticket (const leases_t *self, uint64_t ticket);
 
 //  Returns the timed lease that ends first; there must be one.
 static inline const timed_t *

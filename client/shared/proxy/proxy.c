@@ -30,7 +30,8 @@ struct proxy {
     stint_client_t *client;           //  The connection
     char name [STINT_GROUP_MAX + 1];  //  Name by which tasks are taken
     LIST_HEAD (, proxy_wait) waits;   //  Requests that wait for the broker
-    int64_t overdue_at;               //  No take is overdue earlier
+    uint64_t ticket;     //  Ticket of the last take; each takes a range of numbers
+    int64_t overdue_at;  //  No take is overdue earlier
 };
 
 proxy_t *
@@ -46,6 +47,7 @@ proxy_new (const proxy_settings_t *settings, char *problem, size_t size)
     snprintf (self->name, sizeof self->name, "%s/%.16s/%d", host, settings->role,
               (int) getpid ());
     self->overdue_at = INT64_MAX;
+    self->ticket = stint_dealer_random ();
     self->client = stint_client_new (settings->broker);
     stint_client_set_key (self->client, settings->key_file);
     if (proxy_fd (self) < 0) {
@@ -157,6 +159,7 @@ proxy_take (proxy_t *self, const proxy_take_t *take, proxy_fn *done, void *argum
                                       {take->create, "create", NULL, 1}};
     stint_client_t *client = s_request (self, "take", take->group);
     stint_client_text (client, 'n', self->name);
+    stint_client_value (client, 'w', self->ticket += STINT_TAKE_MAX);
     stint_client_value (client, 'c', take->count);
     stint_client_value (client, 'd', (uint64_t) (until - now));
     stint_client_entries (client, options, sizeof options / sizeof *options);

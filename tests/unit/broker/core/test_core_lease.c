@@ -46,6 +46,7 @@ static void
 s_take (uint64_t wait_ms, uint64_t lease_ms)
 {
     s_request (STP_LEASE, "take", 7);
+    rig_number (s_rig, 'w', 99);
     rig_number (s_rig, 'c', 1);
     rig_number (s_rig, 'd', wait_ms);
     stint_wire_field (&s_rig->header, 'f');
@@ -66,6 +67,18 @@ Test (core_lease, a_waiting_take_gets_a_task_once_its_lease_is_durable)
     const rig_said_t *task = rig_hear (s_rig, s_client, STP_TASK);
     cr_assert (task && task->reply.take == 7);
     cr_assert_str_eq (task->body, "rye");
+}
+
+Test (core_lease, a_take_that_is_repeated_after_a_crash_gets_the_same_lease)
+{
+    rig_push (s_rig, s_client, "bread", 1, 2, "rye");
+    s_take (0, 60000);
+    uint64_t fence = rig_hear (s_rig, s_client, STP_TASK)->reply.fence;
+    rig_crash (s_rig, s_rig->sealed);
+    s_client = rig_open (s_rig);
+    s_take (0, 60000);
+    cr_assert_eq (rig_hear (s_rig, s_client, STP_TASK)->reply.fence, fence);
+    cr_assert_eq (rig_task (s_rig, 2)->state, STINT_READY);
 }
 
 Test (core_lease, a_forgotten_take_gets_no_task)
