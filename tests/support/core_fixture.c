@@ -272,7 +272,8 @@ s_take (rig_t *self)
         rig_said_t said = {.reply = *reply, .gate = gate};
         said.peer = self->peers [reply->session];
         stint_bytes_t bytes = {NULL, 0};
-        if (reply->command == STP_TASK) {
+        //  A repeated take gets its fences again
+        if (reply->command == STP_TASK && (!reply->take || reply->fence > self->fence)) {
             rig_check (reply->fence > self->fence, "a fence does not grow");
             self->fence = reply->fence;
         }
