@@ -101,7 +101,7 @@ s_on_lock (sqs_call_t *call, const sqs_heard_t *heard)
                   "The queue \"%s\" has a running move task, or another program holds the "
                   "lock \"%s\". Wait for it, or cancel it.",
                   call->queue.name, call->queue.group);
-    else if (sqs_heard_well (heard, &call->fault)) {
+    else if (sqs_heard_well (heard, &call->fault) && heard->message) {
         ((move_t *) call->state)->lock.token = heard->message->id;
         sqs_lock_ask (call, s_on_value);
     }
