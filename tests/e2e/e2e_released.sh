@@ -65,15 +65,15 @@ exchange ()
 }
 
 #  Tries tasks over HTTP with the broker of a release. Such a broker would give any token all
-#  rights, so stint-web must accept none.
+#  rights, so stint-web must accept none. It has no timed leases, so a take is refused.
 try_http ()
 {
-    local api=http://127.0.0.1:$((port + 2))/api curl=(curl -s --retry 9 --retry-connrefused) receipt
+    local api=http://127.0.0.1:$((port + 2))/api curl=(curl -s --retry 9 --retry-connrefused)
     begin_watched web stint-web --broker "ipc://$home/$1.sock" --listen "127.0.0.1:$((port + 2))" \
         --token-file "$home/token"
     says '"state":"ready"' "${curl[@]}" -H 'X-Stint: 1' -d one "$api/push/http?wait=10ms" || fail 'push'
-    receipt=$("${curl[@]}" -H 'X-Stint: 1' -d '' -o /dev/null -w '%header{stint-receipt}' "$api/take/http")
-    must '' "${curl[@]}" -H 'X-Stint: 1' -d ONE "$api/done/$receipt"
+    says 'upgrade\|too old\|older' curl -s -H 'X-Stint: 1' -d '' "$api/take/http" ||
+        fail "a take at the broker of $1: $(cat "$home/said")"
     says 'too old to check tokens' curl -s -H "Authorization: Bearer stint_$(printf %064d 1)" \
         -d two "$api/push/http" || fail "the broker of $1 takes any token"
     kill "$last" && end "$last"

@@ -239,6 +239,7 @@ s_send (api_visit_t *self)
     const s_push_t *push = self->state;
     stint_client_t *client = api_client (self);
     uint32_t count = s_fitting (push);
+    assert (count > 0);
     stint_item_t *items = stint_make (count, sizeof *items);
     for (uint32_t at = 0; at < count; at++) {
         const s_task_t *task = &push->tasks [push->accepted + at];
