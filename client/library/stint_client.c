@@ -101,6 +101,9 @@ s_on_answer (stint_client_t *self, stint_packet_t *packet)
         stint_dealer_lose (&self->dealer);
         return false;
     }
+    if (self->calls && message->request == 0 && stint_text_is (message->error, "command")
+        && stint_calls_refuse_lease (self))
+        return false;
     if (!stint_wire_has (message, 'r')) {
         if (error)
             self->refused = stint_client_refuse (self, message);

@@ -253,6 +253,22 @@ s_needs_producer (const stint_call_t *self, const stint_message_t *message)
 }
 
 bool
+stint_calls_refuse_lease (stint_client_t *client)
+{
+    stint_call_t *call = TAILQ_FIRST (&client->calls->open);
+    while (call && (call->command != STP_LEASE || call->sends == 0))
+        call = TAILQ_NEXT (call, link);
+    if (!call)
+        return false;
+    client->hint [0] = '\0';
+    s_end (call,
+           stint_client_fail (client, STINT_ERR_PROTOCOL,
+                              "the broker is too old for timed leases; upgrade it first"),
+           false);
+    return true;
+}
+
+bool
 stint_calls_hear (stint_client_t *client, stint_packet_t *packet)
 {
     const stint_message_t *message = &packet->message;

@@ -95,4 +95,8 @@ void stint_calls_drop (stint_client_t *client);
 void stint_calls_send (stint_client_t *client);
 bool stint_calls_hear (stint_client_t *client, stint_packet_t *packet);
 
+//  Ends the oldest LEASE that was sent, and returns false if there is none. A broker that
+//  does not know a command refuses it without the number of its request.
+bool stint_calls_refuse_lease (stint_client_t *client);
+
 #endif
