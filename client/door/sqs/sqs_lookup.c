@@ -75,9 +75,8 @@ s_on_lock (sqs_call_t *call, const sqs_heard_t *heard)
 //  Notes the answer to one of the two queries about the group.
 
 static void
-s_count_answer (sqs_call_t *call, const sqs_heard_t *heard)
+s_count_answer (sqs_call_t *call)
 {
-    s_heard_well (call, heard);
     if (--call->found.open > 0 || call->fault.error)
         return;
     if (call->found.grouped && call->queue.version == 0)
@@ -97,8 +96,13 @@ s_on_group (sqs_call_t *call, const sqs_heard_t *heard)
                                         .hidden = answer_number (group, FIELD_RUNNING),
                                         .delayed = answer_number (group, FIELD_DELAYED),
                                         .pushed = answer_number (group, FIELD_PUSHED)};
-    s_count_answer (call, heard);
+    call->found.grouped = group.size > 0;
+    s_heard_well (call, heard);
+    s_count_answer (call);
 }
+
+//  An older broker does not know this query. The answer about the group, which has come
+//  first, then tells whether the queue exists.
 
 static void
 s_on_description (sqs_call_t *call, const sqs_heard_t *heard)
@@ -106,9 +110,12 @@ s_on_description (sqs_call_t *call, const sqs_heard_t *heard)
     json_decref (call->found.record);
     call->found.record =
         sqs_queue_parse (call->queue.name, answer_bytes (heard->fields, FIELD_DESCRIPTION));
-    call->found.grouped = heard->status == STINT_OK;
+    if (heard->status != STINT_ERR_INVALID) {
+        call->found.grouped = heard->status == STINT_OK;
+        s_heard_well (call, heard);
+    }
     call->queue.version = answer_number (heard->fields, FIELD_VERSION);
-    s_count_answer (call, heard);
+    s_count_answer (call);
 }
 
 void
