@@ -36,7 +36,7 @@ typedef struct {
     bool repeated;            //  The application may still work on an earlier request
 } post_end_t;
 
-//  What a request shows about the application.
+//  The health of the application, as one request shows it.
 
 typedef enum {
     POST_UNKNOWN,    //  Nothing: the request was not sent, or the worker has ended it

@@ -245,7 +245,7 @@ core_on_lease (core_t *core, int64_t now, stint_message_t *message, effects_t *o
 //  ---------------------------------------------------------------------------------
 //  Expiry
 
-//  Nobody could renew or end a lease while the broker was down, or its disk was full or
+//  Clients cannot renew or end a lease while the broker is down, or its disk is full or
 //  stalled. So a new broker gives the clients time to reconnect.
 
 int64_t

@@ -32,7 +32,7 @@ typedef enum {
     HTTP_POOLS
 } http_pool_t;
 
-//  What the requests of one client use. It begins zeroed, and must outlive these requests.
+//  The resource usage of one client. It begins zeroed, and must outlive its requests.
 
 typedef struct {
     size_t used [HTTP_POOLS];  //  Amount of each pool

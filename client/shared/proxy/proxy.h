@@ -24,7 +24,7 @@ typedef struct {
     const char *role;      //  Part of the name by which tasks are taken, such as "http"
 } proxy_settings_t;
 
-//  What a take asks for. `group` is borrowed.
+//  The parameters of a take. `group` is borrowed.
 
 typedef struct {
     const char *group;  //  Group of the tasks, a valid name
