@@ -212,6 +212,31 @@ class Sqs(Leases):
         self.crash(door)
         self.assertEqual(self.scene.door().queue("q").counts(), (0, 0, 0))
 
+    def test_a_late_heartbeat_hides_the_message_again(self):
+        door = self.scene.door()
+        queue, message = door.queue("q"), self.held(door)
+        queue.hide(message, 1)
+        self.let_pass(1)
+        queue.hide(message, LONG)
+        self.crash(door)
+        queue = self.scene.door().queue("q")
+        self.assertEqual(patiently(queue.counts), (0, 1, 0))
+        queue.hide(message, 0)
+        again, = queue.receive()
+        self.assertEqual(again.Attributes["ApproximateReceiveCount"], "2")
+        queue.hide(message, 0)  # the earlier handle changes the later time-out
+        self.assertEqual(bodies(queue.receive()), ["job"])
+
+    def test_a_receive_uses_the_attributes_that_another_gateway_has_just_set(self):
+        queue, other = self.scene.door().create("q", VisibilityTimeout=0), self.scene.door()
+        for _ in range(5):
+            queue.send("job")
+            other.queue("q").SetQueueAttributes(Attributes={"VisibilityTimeout": str(LONG)})
+            message, = queue.receive()
+            self.assertEqual(queue.receive(), [])
+            queue.delete(message)
+            other.queue("q").SetQueueAttributes(Attributes={"VisibilityTimeout": "0"})
+
     def test_a_receipt_works_with_each_key_that_may_serve_the_queue(self):
         taker, colleague = [self.scene.key(name, "--serve", "q") for name in ("taker", "colleague")]
         stranger = self.scene.key("stranger", "--serve", "other")
@@ -272,15 +297,41 @@ class Fifo(Leases):
         again = self.expect(self.other, self.BODIES[:10])
         self.assertEqual({each.Attributes["ApproximateReceiveCount"] for each in again}, {"2"})
 
-    def test_no_message_returns_while_another_is_in_flight(self):
+    def test_messages_return_up_to_the_first_one_that_is_in_flight(self):
         deleted, *messages = self.expect(self.queue, self.BODIES[:10])
         self.other.delete(deleted)
         last = messages.pop(4)
-        for message in reversed(messages):
+        for message in reversed(messages[1:]):
             self.other.hide(message, 0)
         self.assert_nothing_visible(self.queue)
+        self.other.hide(messages[0], 0)
+        for message in self.expect(self.queue, self.BODIES[1:5]):
+            self.queue.delete(message)
+        self.assert_nothing_visible(self.queue)
         self.other.hide(last, 1)
-        self.expect(self.queue, self.BODIES[1:11])
+        self.expect(self.queue, self.BODIES[5:])
+
+    def test_groups_take_turns(self):
+        self.queue.send("b0", MessageGroupId="b")
+        self.queue.send("c0", MessageGroupId="c")
+        self.queue.delete(self.expect(self.queue, ["a0"], 1)[0])
+        self.queue.hide(self.expect(self.queue, ["b0"], 1)[0], 0)
+        for body in "c0", "a1", "b0":
+            self.expect(self.queue, [body], 1)
+
+    def test_a_repeated_receive_gets_the_same_messages_at_another_gateway(self):
+        first = self.expect(self.queue, self.BODIES[:10], ReceiveRequestAttemptId="try-1")
+        self.assertEqual(self.other.receive(10, ReceiveRequestAttemptId="try-2"), [])
+        again = self.expect(self.other, self.BODIES[:10], ReceiveRequestAttemptId="try-1")
+        self.assertEqual({each.Attributes["ApproximateReceiveCount"] for each in again}, {"1"})
+        for message in first:
+            self.other.delete(message)
+
+    def test_a_receipt_expires_with_its_time_out(self):
+        message, = self.expect(self.queue, ["a0"], 1, VisibilityTimeout=0)
+        refused("InvalidParameterValue", "expired", self.other.delete, message)
+        refused("MessageNotInflight", "", self.other.hide, message, LONG)
+        self.expect(self.queue, ["a0"], 1)
 
     def test_a_group_is_still_held_after_a_crash_of_all_programs(self):
         messages = self.expect(self.queue, self.BODIES[:10])

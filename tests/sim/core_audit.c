@@ -80,9 +80,12 @@ s_stand_in (const core_t *core, uint32_t slot)
         return UINT32_MAX;
     uint64_t before = 0;
     for (uint32_t task = lane->ready.head; task; task = tasks [task].node.next) {
-        if (tasks [task].id <= before || groups_lane (&core->groups, &tasks [task]) != slot)
+        const order_t *order = groups_order (&core->groups, &tasks [task]);
+        bool sorted = !order || !order->rotates;
+        if ((sorted && tasks [task].id <= before)
+            || groups_lane (&core->groups, &tasks [task]) != slot)
             return UINT32_MAX;
-        before = tasks [task].id;
+        before = sorted ? tasks [task].id : before;
     }
     return lane->ready.count + lane->again.count;
 }
@@ -133,11 +136,16 @@ s_audit_kinds (const core_t *core)
             task->waits
             && depends_blocks (&core->depends, depends_find (&core->depends, task->id));
         AUDIT (task->state != STINT_BLOCKED || waits
-               || (order && (order->current || order->running > 0)));
-        AUDIT (task->state == STINT_BLOCKED || !order || order->current == slot
-               || task_is_timed (task));
-        AUDIT (task->state == STINT_BLOCKED || task->state == STINT_RUNNING || !order
-               || order->running == 0);
+               || (order && (order->current || order->running.count > 0)));
+        if (!order || task->state == STINT_BLOCKED)
+            continue;
+        const task_t *first = &tasks [order->running.head];
+        bool runs = task->state == STINT_RUNNING;
+        AUDIT (runs != (order->current == slot));
+        AUDIT (!runs || task_members_linked (tasks, slot));
+        AUDIT (!order->running.head || task == first
+               || (runs ? task->timed && first->id < task->id
+                        : first->timed && task->id < first->id));
     }
     uint32_t of_kinds = 0;
     for (uint32_t slot = 1; slot <= kinds->kinds.used; slot++)

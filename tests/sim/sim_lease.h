@@ -5,9 +5,9 @@
 //  and the broker crashes and compacts its journal. It checks these promises:
 //
 //    S43  A confirmed lease holds until its time: nobody else gets the task, and its
-//         receipt works. A lease ends after its time, and a confirmed end is final.
-//    S44  A take gets the earliest unfinished tasks of an order, and none while another
-//         consumer has one of them.
+//         receipt works. A repeated take gets the same leases. A lease ends after its time,
+//         and a confirmed end is final.
+//    S44  A take gets a task of an order only together with all earlier unfinished ones.
 
 #ifndef SIM_LEASE_H
 #define SIM_LEASE_H

@@ -288,8 +288,9 @@ s_on_started (core_t *core, const record_t *record, uint32_t session, const uint
     return NULL;
 }
 
-//  A lease with a new fence begins an attempt. A record without a time follows the full
-//  record of a waiting task, and says that its last attempt was timed: see place_wait.
+//  A lease with a new fence begins an attempt, and one with the fence of a failed attempt
+//  resumes that. A record without a time follows the full record of a waiting task, and
+//  says that its last attempt was timed: see place_wait.
 
 static const char *
 s_on_lease (core_t *core, const record_t *record)
@@ -297,10 +298,17 @@ s_on_lease (core_t *core, const record_t *record)
     uint32_t slot = tasks_find (&core->tasks, record->id);
     if (!slot)
         return NULL;
-    if (row_task (core, slot)->fence != record->fence
-        && !s_start (core, record, 0, record->id, 0))
+    task_t *task = row_task (core, slot);
+    bool begins = task->fence != record->fence;
+    bool resumes = !begins && record->until > 0 && task->state != STINT_RUNNING;
+    uint16_t attempts = task->attempts;
+    if ((begins || resumes) && !s_start (core, record, 0, record->id, 0))
         return "it starts a task that has ended";
-    hold_time (core, slot, record);
+    if (resumes) {
+        task->attempts = attempts;
+        task->failures = task->failures > 0 ? (uint16_t) (task->failures - 1) : 0;
+    }
+    place_lease (core, slot, record);
     return NULL;
 }
 

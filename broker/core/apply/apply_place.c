@@ -6,12 +6,18 @@
 #include "broker/core/apply/hold.h"
 #include "broker/core/apply/pause.h"
 
-//  Adds a task that begins to run to the running tasks of its group and batch, or removes a
-//  task that stops running.
+//  Adds a task that begins to run to the running tasks of its group, order and batch, or
+//  removes a task that stops running.
 
 static void
-s_count_running (core_t *core, const task_t *task, bool runs)
+s_count_running (core_t *core, uint32_t slot, bool runs)
 {
+    const task_t *task = row_task (core, slot);
+    order_t *order = groups_order (&core->groups, task);
+    if (order && runs)
+        order_run (order, core->tasks.tasks.pool, slot);
+    else if (order)
+        task_members_remove (&order->running, core->tasks.tasks.pool, slot);
     groups_count_running (&core->groups, task, runs);
     uint32_t *running = &row_batch (core, task->batch)->running;
     if (task->batch)
@@ -96,7 +102,7 @@ place_unlink (core_t *core, uint32_t slot)
             hold_take (core, slot);
             task_notes_forget (&core->notes, task->id);
             task_uses_forget (&core->uses, task->id);
-            s_count_running (core, task, false);
+            s_count_running (core, slot, false);
             break;
         case STINT_BLOCKED:
             //  A task that waits for dependencies is on no list
@@ -130,7 +136,7 @@ s_link (core_t *core, uint32_t slot, uint8_t before, uint32_t session)
             break;
         case STINT_RUNNING:
             hold_put (core, slot, session);
-            s_count_running (core, task, true);
+            s_count_running (core, slot, true);
             break;
         case STINT_BLOCKED:
             if (!s_is_held (core, task))
@@ -230,10 +236,16 @@ place_move (core_t *core, uint32_t slot, uint64_t state)
 //  ---------------------------------------------------------------------------------
 //  Orders: one task of each is ready, delayed or running; the others are blocked
 
+//  Returns true if no running task of an order holds a task back: none runs, or a take has
+//  started them together, and they are all later.
+
 static bool
-s_waits (const task_t *task)
+s_is_next (const core_t *core, const order_t *order, uint32_t slot)
 {
-    return task->state == STINT_READY || task->state == STINT_DELAYED;
+    const task_t *first = row_task (core, order->running.head);
+    return !order->running.head
+           || (first->timed && first->id > row_task (core, slot)->id
+               && leases_find (&core->leases, first->id)->flags & LEASE_ORDERS);
 }
 
 //  Blocks a task until the current task of its order has ended. A task that waited for
@@ -249,26 +261,25 @@ s_block (core_t *core, uint32_t slot)
     return true;
 }
 
-//  Releases the first blocked task of an order that has no current or running task.
+//  Releases the first blocked task of an order, unless another task holds it back.
 
 static void
 s_advance (core_t *core, order_t *order)
 {
-    if (order->current || order->running > 0 || !order->blocked.head)
+    if (order->current || !order->blocked.head
+        || !s_is_next (core, order, order->blocked.head))
         return;
     order->current = order->blocked.head;
     place_move (core, order->current,
                 row_task (core, order->current)->until > 0 ? STINT_DELAYED : STINT_READY);
 }
 
-//  Puts a task back into its order when its timed lease has ended. Other tasks of the order
-//  may have begun with it: the earliest one is next, when none of them runs.
+//  Puts a task back into its order when its timed lease has ended, or when other tasks of
+//  the order run too. The earliest task is next.
 
 static bool
 s_line_up (core_t *core, order_t *order, uint32_t slot)
 {
-    if (order->current == slot)
-        order->current = 0;
     bool legal = s_block (core, slot);
     s_advance (core, order);
     return legal;
@@ -286,15 +297,15 @@ place_wait (core_t *core, uint32_t slot, uint64_t state)
         return place_move (core, slot, STINT_BLOCKED);
     if (!order)
         return place_move (core, slot, state);
-    if (task_is_timed (row_task (core, slot)))
+    bool runs = row_task (core, slot)->state == STINT_RUNNING;
+    if (runs && (row_task (core, slot)->timed || order->running.count > 1))
         return s_line_up (core, order, slot);
     uint32_t current = order->current;
-    if (!current && order->running > 0)
+    if (!current && !runs && !s_is_next (core, order, slot))
         return s_block (core, slot);
     if (current && current != slot) {
         const task_t *other = row_task (core, current);
-        if (!s_waits (other) || (other->attempts > 0 && !other->timed)
-            || other->id < row_task (core, slot)->id)
+        if ((other->attempts > 0 && !other->timed) || other->id < row_task (core, slot)->id)
             return s_block (core, slot);
         place_move (core, current, STINT_BLOCKED);
     }
@@ -310,22 +321,34 @@ place_release (core_t *core, uint32_t slot)
         place_wait (core, slot, task->until > 0 ? STINT_DELAYED : STINT_READY);
 }
 
-//  Marks a task as running, and as the current task of its order. The order has another
-//  current task only during a recovery, or when a take starts several of its tasks.
+//  Only during a recovery may a task begin while another task of its order is ready or
+//  delayed.
 
 bool
 place_run (core_t *core, uint32_t slot, uint32_t session)
 {
     order_t *order = groups_order (&core->groups, row_task (core, slot));
-    uint32_t current = order ? order->current : 0;
-    if (current && current != slot && s_waits (row_task (core, current)))
-        place_move (core, current, STINT_BLOCKED);
-    if (order)
-        order->current = slot;
+    if (order && order->current && order->current != slot)
+        place_move (core, order->current, STINT_BLOCKED);
+    if (order) {
+        order->current = 0;
+        order->rotates = false;
+    }
     return s_move (core, slot, STINT_RUNNING, session);
 }
 
-//  Releases the next task of an order when the current task has ended.
+//  A recovery puts the ready tasks in the order of their numbers, so no order rotates then.
+
+void
+place_lease (core_t *core, uint32_t slot, const record_t *record)
+{
+    order_t *order = groups_order (&core->groups, row_task (core, slot));
+    hold_time (core, slot, record);
+    if (!order || !(record->state & LEASE_ORDERS))
+        return;
+    order->rotates = !core->replaying;
+    s_advance (core, order);
+}
 
 void
 place_unblock (core_t *core, uint64_t block, uint32_t slot)

@@ -30,9 +30,13 @@ bool place_move (core_t *core, uint32_t slot, uint64_t state);
 //  ended.
 bool place_wait (core_t *core, uint32_t slot, uint64_t state);
 
-//  Marks a task as running at a session, and as the current task of its order. With session
-//  0, the task waits for its worker to reconnect.
+//  Marks a task as running at a session. With session 0, the task waits for its worker
+//  to reconnect.
 bool place_run (core_t *core, uint32_t slot, uint32_t session);
+
+//  Gives a running task the timed lease in a RECORD_LEASE, or notes that the last attempt
+//  of another task was timed.
+void place_lease (core_t *core, uint32_t slot, const record_t *record);
 
 //  Makes a task ready whose dependencies have ended, unless its state has changed since.
 void place_release (core_t *core, uint32_t slot);

@@ -1,7 +1,6 @@
 //  commands: the command LEASE, and the expiry of timed leases
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "broker/core/apply/apply.h"
 #include "broker/core/commands/core_events.h"
 #include "broker/core/journal/word.h"
 #include "broker/core/leases/policy.h"
@@ -70,6 +69,8 @@ s_take (core_t *core, int64_t now, const stint_message_t *message, effects_t *ou
     }
     if (takes_find (leases, take.session, take.request))
         return;  //  The client repeats a take that still waits
+    if (core_refuse_stale (core, message, out))
+        return;
     if (leases->of_session [take.session].count >= core->limits.sessions
         || leases->takes.count == leases->takes.capacity) {
         effects_full (out, "as many takes wait as the broker's limits/sessions allows");
@@ -83,7 +84,7 @@ s_take (core_t *core, int64_t now, const stint_message_t *message, effects_t *ou
         effects_full (out, "the broker has as many groups as its limits/groups allows");
     else if (!take.group)
         effects_refuse (out, "unknown", "no such group");
-    else if (!take_repeat (core, &take, out)) {
+    else if (!take_repeat (core, now, &take, out)) {
         take.until = now + (int64_t) message->delay;
         word_copy (take.name, sizeof take.name, message->name);
         takes_add (leases, &core->groups, &take);
@@ -106,9 +107,10 @@ s_forget (core_t *core, const stint_message_t *message, effects_t *out)
 //  An element of a message, with its task.
 
 typedef struct {
-    stint_item_t item;  //  The element
-    uint32_t slot;      //  Slot of the task; 0: the message's group has no such task
-    bool current;       //  The element names the running attempt, and its lease is timed
+    stint_item_t item;   //  The element
+    uint32_t slot;       //  Slot of the task; 0: the message's group has no such task
+    bool current;        //  The element names the running attempt, and its lease is timed
+    stint_bytes_t name;  //  Name of the client, for people
 } s_change_t;
 
 //  Makes one change. Returns true if the task is as the client wants it afterwards.
@@ -118,20 +120,24 @@ typedef bool (s_change_fn) (core_t *core, int64_t now, const s_change_t *change,
 static bool
 s_keep (core_t *core, int64_t now, const s_change_t *change, effects_t *out)
 {
-    const task_t *task = row_task (core, change->slot);
     stint_item_t note = change->item;
     (void) out;
     if (!change->current)
         return false;
-    record_t record;
-    leases_describe (&core->leases, task, &record);
-    record.delay = note.delay > 0 ? note.delay : record.delay;
-    record.until = take_lease_until (core, task, task->until, now, record.delay);
-    apply_now (core, &record);
+    take_renew (core, now, change->slot, note.delay);
     note.number = note.verdict - 1;
     if (note.verdict > 0)
         task_notes_put (&core->notes, now, &note);
     return true;
+}
+
+static bool
+s_resume (core_t *core, int64_t now, const s_change_t *change, effects_t *out)
+{
+    const stint_item_t *item = &change->item;
+    return s_keep (core, now, change, out)
+           || (row_task (core, change->slot)->fence == item->fence
+               && take_resume (core, now, change->slot, item->delay, change->name));
 }
 
 //  A client repeats a success whose answer it has missed.
@@ -203,7 +209,8 @@ s_change_all (core_t *core, int64_t now, stint_message_t *message, s_change_fn *
               effects_t *out)
 {
     uint64_t bytes = 0, count = 0;
-    if (!s_is_sound (*message, change_one == s_keep, &bytes)) {
+    if (!s_is_sound (*message, change_one == s_keep || change_one == s_resume, &bytes)
+        || !group_note_valid (message->name)) {
         effects_refuse (out, "malformed", "the attempts are not as PROTOCOL.md says");
         return;
     }
@@ -212,7 +219,7 @@ s_change_all (core_t *core, int64_t now, stint_message_t *message, s_change_fn *
         return;
     }
     uint32_t group = groups_find (&core->groups, message->group);
-    s_change_t change;
+    s_change_t change = {.name = message->name};
     while (stint_wire_next (message, &change.item)) {
         uint32_t slot = tasks_find (&core->tasks, change.item.id);
         change.slot = row_task (core, slot)->group == group ? slot : 0;
@@ -228,6 +235,7 @@ core_on_lease (core_t *core, int64_t now, stint_message_t *message, effects_t *o
 {
     stint_bytes_t operation = message->operation;
     s_change_fn *change = word_is (operation, "keep")     ? s_keep
+                          : word_is (operation, "resume") ? s_resume
                           : word_is (operation, "end")    ? s_end
                           : word_is (operation, "delete") ? s_delete
                           : word_is (operation, "return") ? s_return
@@ -239,7 +247,8 @@ core_on_lease (core_t *core, int64_t now, stint_message_t *message, effects_t *o
     else if (word_is (operation, "forget"))
         s_forget (core, message, out);
     else
-        effects_refuse (out, "invalid", "o is take, forget, keep, end, delete or return");
+        effects_refuse (out, "invalid",
+                        "o is take, forget, keep, resume, end, delete or return");
 }
 
 //  ---------------------------------------------------------------------------------
@@ -273,10 +282,9 @@ core_expire_leases (core_t *core, int64_t now)
                                ? "the attempt has reached its time limit"
                                : "the lease has run out: the receiver has neither ended "
                                  "nor kept the task";
-        core_end_attempt (core, now, slot,
-                          &(stint_item_t){.verdict = LEASE_RETRY,
-                                          .delay = lease->flags & LEASE_AT_ONCE ? 1 : 0,
-                                          .body = stint_bytes_of (text)});
+        core_end_attempt (
+            core, now, slot,
+            &(stint_item_t){.verdict = LEASE_RETRY, .body = stint_bytes_of (text)});
     }
     return false;
 }

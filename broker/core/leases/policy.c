@@ -3,6 +3,7 @@
 
 #include "broker/core/leases/policy.h"
 
+#include "broker/core/apply/apply.h"
 #include "broker/core/apply/pause.h"
 #include "broker/core/policy/lease.h"
 #include "broker/core/policy/preferred.h"
@@ -28,13 +29,65 @@ s_has_room (const s_answer_t *answer)
            && answer->header_bytes < STINT_HEADER_MAX - 2 * (size_t) STINT_INLINE_MAX;
 }
 
-int64_t
-take_lease_until (const core_t *core, const task_t *task, int64_t began, int64_t now,
-                  uint64_t lease_ms)
+//  Returns true if the pauses and limits of its batch, group and key let a task begin that
+//  the scheduler has not chosen.
+
+static bool
+s_has_turn (const core_t *core, int64_t now, uint32_t slot)
+{
+    const groups_t *groups = &core->groups;
+    const task_t *task = row_task (core, slot);
+    uint32_t lane = groups_lane (groups, task);
+    return !pause_holds (core, slot) && !groups_need (groups, task)
+           && !groups_may_prefer (groups, task) && groups_room (groups, task->group) > 0
+           && groups_lane_room (groups, lane) > 0 && groups_tokens (groups, lane, now) > 0;
+}
+
+//  Returns when a timed lease ends that is asked for now: after `lease_ms`, or at the time
+//  limit of its attempt, which began at `began`.
+
+static int64_t
+s_until (const core_t *core, const task_t *task, int64_t began, int64_t now,
+         uint64_t lease_ms)
 {
     int64_t limit_ms = (int64_t) lease_time_limit (&core->groups, task);
     return stint_clock_earlier (now + (int64_t) lease_ms,
                                 limit_ms > 0 ? began + limit_ms : CORE_NEVER);
+}
+
+void
+take_renew (core_t *core, int64_t now, uint32_t slot, uint64_t lease_ms)
+{
+    const task_t *task = row_task (core, slot);
+    record_t record;
+    leases_describe (&core->leases, task, &record);
+    record.delay = lease_ms > 0 ? lease_ms : record.delay;
+    record.until = s_until (core, task, task->until, now, record.delay);
+    apply_now (core, &record);
+}
+
+//  A retry resets the failures, so the attempts before it cannot be resumed. The journal
+//  no longer knows when the attempt began, so a time limit could not be kept.
+
+bool
+take_resume (core_t *core, int64_t now, uint32_t slot, uint64_t lease_ms,
+             stint_bytes_t name)
+{
+    const groups_t *groups = &core->groups;
+    const task_t *task = row_task (core, slot);
+    bool waits = task->state == STINT_READY || task->state == STINT_DELAYED;
+    if (!waits || !task->timed || task->failures == 0 || task->steps
+        || groups_order (groups, task) || lease_time_limit (groups, task) > 0
+        || !s_has_turn (core, now, slot))
+        return false;
+    record_t record = {
+        .kind = RECORD_LEASE, .id = task->id, .fence = task->fence, .at = now};
+    record.until = now + (int64_t) lease_ms;
+    record.delay = lease_ms;
+    record.state = LEASE_AT_ONCE;
+    record.name = name;
+    apply_now (core, &record);
+    return true;
 }
 
 static void
@@ -57,7 +110,7 @@ s_give (core_t *core, int64_t now, uint32_t slot, s_answer_t *answer, effects_t 
     const take_t *take = answer->take;
     const task_t *task = row_task (core, slot);
     record_t record = {.kind = RECORD_LEASE};
-    record.until = take_lease_until (core, task, now, now, take->lease_ms);
+    record.until = s_until (core, task, now, now, take->lease_ms);
     record.delay = take->lease_ms;
     record.producer = take->ticket ? take->ticket + answer->count : 0;
     record.state = take->flags & LEASE_DURABLE;
@@ -67,7 +120,7 @@ s_give (core_t *core, int64_t now, uint32_t slot, s_answer_t *answer, effects_t 
 }
 
 bool
-take_repeat (const core_t *core, const take_t *take, effects_t *out)
+take_repeat (core_t *core, int64_t now, const take_t *take, effects_t *out)
 {
     s_answer_t answer = {.take = take};
     while (take->ticket && s_has_room (&answer)) {
@@ -75,6 +128,7 @@ take_repeat (const core_t *core, const take_t *take, effects_t *out)
         uint32_t slot = id ? tasks_find (&core->tasks, id) : 0;
         if (!slot || row_task (core, slot)->group != take->group)
             break;
+        take_renew (core, now, slot, take->lease_ms);
         s_tell (core, slot, &answer, out);
     }
     if (answer.count > 0)
@@ -82,23 +136,18 @@ take_repeat (const core_t *core, const take_t *take, effects_t *out)
     return answer.count > 0;
 }
 
-//  Returns the next task of an order if it may begin together with those before it, or 0. A
-//  task that is to be retried at once has a delay of one millisecond.
+//  Returns the task of an order that may begin together with the task `last`, which has
+//  just begun, or 0. It does not overtake a task that still runs for an earlier take.
 
 static uint32_t
-s_follower (const core_t *core, int64_t now, const order_t *order)
+s_follower (const core_t *core, int64_t now, const order_t *order, uint32_t last)
 {
-    const groups_t *groups = &core->groups;
     uint32_t slot = order ? order->blocked.head : 0;
     const task_t *task = row_task (core, slot);
-    if (!slot || task->until > now + task->timed || pause_holds (core, slot)
-        || groups_need (groups, task) || groups_may_prefer (groups, task))
+    uint32_t running = row_task (core, last)->member.next;
+    if (!slot || task->until > now || (running && row_task (core, running)->id < task->id))
         return 0;
-    uint32_t lane = groups_lane (groups, task);
-    bool limited = groups_room (groups, task->group) == 0
-                   || groups_lane_room (groups, lane) == 0
-                   || groups_tokens (groups, lane, now) == 0;
-    return limited ? 0 : slot;
+    return s_has_turn (core, now, slot) ? slot : 0;
 }
 
 uint32_t
@@ -117,7 +166,7 @@ take_serve (core_t *core, int64_t now, uint32_t group, effects_t *out)
                                    ? groups_order (groups, row_task (core, slot))
                                    : NULL;
         groups_turn_lane (groups, lane);
-        for (; slot && s_has_room (&answer); slot = s_follower (core, now, order))
+        for (; slot && s_has_room (&answer); slot = s_follower (core, now, order, slot))
             s_give (core, now, slot, &answer, out);
     }
     if (answer.count == 0)

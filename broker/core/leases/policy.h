@@ -15,9 +15,9 @@
 //  their number; 0 when the next tasks belong to paused batches or prefer other workers.
 uint32_t take_serve (core_t *core, int64_t now, uint32_t group, effects_t *out);
 
-//  Answers a take with the leases that have its ticket: the client has missed the first
-//  answer, for example in a failover. Returns false if there are none.
-bool take_repeat (const core_t *core, const take_t *take, effects_t *out);
+//  Answers a take with the leases that have its ticket, and renews them: the client has
+//  missed the first answer, for example in a failover. Returns false if there are none.
+bool take_repeat (core_t *core, int64_t now, const take_t *take, effects_t *out);
 
 //  Answers the takes whose wait is over, some at a time. Returns true when more remain.
 bool take_expire (core_t *core, int64_t now, effects_t *out);
@@ -29,9 +29,14 @@ int64_t take_expire_at (const core_t *core);
 //  when the replies must be sent first.
 bool take_review (core_t *core, uint32_t session, const right_t *right, effects_t *out);
 
-//  Returns when a timed lease of a task ends that is asked for now: after `lease_ms`, or at
-//  the time limit of its attempt, which began at `began`.
-int64_t take_lease_until (const core_t *core, const task_t *task, int64_t began,
-                          int64_t now, uint64_t lease_ms);
+//  Lets the timed lease of a task end `lease_ms` from now, or at the time limit of its
+//  attempt. With 0, the lease gets the duration that was last asked for.
+void take_renew (core_t *core, int64_t now, uint32_t slot, uint64_t lease_ms);
+
+//  Gives the last attempt of a waiting task a new lease, after its timed lease has ended.
+//  Returns false for a task with an order, steps or a time limit, or that may not begin
+//  now.
+bool take_resume (core_t *core, int64_t now, uint32_t slot, uint64_t lease_ms,
+                  stint_bytes_t name);
 
 #endif

@@ -17,10 +17,10 @@
 //  The options of a take. Those of LEASE_DURABLE stand in the journal.
 
 enum {
-    LEASE_AT_ONCE = 1,  //  After the lease has expired, the task is ready without back-off
+    LEASE_AT_ONCE = 1,  //  After a failed attempt, the task is ready without back-off
     LEASE_ORDERS = 2,   //  The take may get several tasks of one order
     LEASE_CREATE = 4,   //  The take creates its group if necessary
-    LEASE_DURABLE = LEASE_AT_ONCE
+    LEASE_DURABLE = LEASE_AT_ONCE | LEASE_ORDERS
 };
 
 typedef struct {

@@ -353,8 +353,11 @@ lease_fail (core_t *core, int64_t now, uint32_t slot, lease_end_t end, uint64_t 
     if (end == LEASE_REFUSED || (end == LEASE_RETRY && record.failures >= most))
         s_die (core, now, task, &record);
     else {
-        int64_t wait = delay_ms > 0 ? (int64_t) delay_ms
-                                    : s_backoff (core, task, (uint32_t) record.failures);
+        bool at_once = task_is_timed (task)
+                       && leases_find (&core->leases, task->id)->flags & LEASE_AT_ONCE;
+        int64_t wait = delay_ms > 0 || at_once
+                           ? (int64_t) delay_ms
+                           : s_backoff (core, task, (uint32_t) record.failures);
         record.state = STINT_DELAYED;
         record.until = now + wait;
     }

@@ -535,8 +535,9 @@ s_order (explain_t *self)
     const task_t *pool = self->core->tasks.tasks.pool;
     if (task->state != STINT_BLOCKED || !task_list_linked (pool, (uint32_t) (task - pool)))
         return;
-    const task_t *before = &pool [order->current];
-    bool named = scope_task (self->core, self->asker, order->current);
+    uint32_t slot = order->current ? order->current : order->running.head;
+    const task_t *before = &pool [slot];
+    bool named = scope_task (self->core, self->asker, slot);
     explain_add (self, named ? "task " : "another task");
     if (named)
         stint_words_number (&self->words, before->id);

@@ -89,7 +89,11 @@ static void
 s_enter_lane (groups_t *self, task_t *tasks, uint32_t task, bool early)
 {
     uint32_t lane = groups_lane (self, &tasks [task]);
-    lane_enqueue (&self->lanes.lanes.pool [lane], tasks, task, early);
+    const order_t *order = groups_order (self, &tasks [task]);
+    if (order && order->rotates)
+        lane_rotate (&self->lanes.lanes.pool [lane], tasks, task);
+    else
+        lane_enqueue (&self->lanes.lanes.pool [lane], tasks, task, early);
     if (self->lanes.lanes.pool [lane].need)
         self->needs.rows.pool [self->lanes.lanes.pool [lane].need].ready++;
     if (!lane_turns_linked (self->lanes.lanes.pool, lane))
@@ -174,8 +178,6 @@ groups_count_running (groups_t *self, const task_t *task, bool running)
     uint32_t need = self->kinds.kinds.pool [task->kind].need;
     if (need)
         self->needs.rows.pool [need].running += running ? 1u : UINT32_MAX;
-    if (groups_order (self, task))
-        groups_order (self, task)->running += running ? 1u : UINT32_MAX;
     if (!slot)
         return;
     self->lanes.keys.pool [slot].running += running ? 1u : UINT32_MAX;

@@ -207,3 +207,13 @@ order_block (order_t *self, task_t *tasks, uint32_t task)
     }
     task_list_insert (&self->blocked, tasks, task, before);
 }
+
+void
+order_run (order_t *self, task_t *tasks, uint32_t task)
+{
+    uint32_t before = 0;
+    for (uint32_t at = self->running.tail; at && tasks [at].id > tasks [task].id;
+         at = task_members_before (tasks, at))
+        before = at;
+    task_members_insert (&self->running, tasks, task, before);
+}

@@ -14,20 +14,22 @@
 #include "broker/core/state/need_table.h"
 #include "common/containers/stint_table.h"
 
-//  The tasks of one group with the same --order, which run one after the other. All tasks
-//  of an order except the current one are blocked until the current task ends. Only a take
-//  (leases/state.h) can start several of them together; the others are then blocked until
-//  none of these runs.
+//  The tasks of one group with the same --order, which run one after the other. While one
+//  of them is ready, delayed or running, the others are blocked. Only a take with the
+//  option `orders` (leases/state.h) can start several of them together. If the lease of the
+//  first one ends early, that task waits again while the later ones still run.
 
 typedef struct {
     uint64_t hash;                   //  Hash of group and text; 0 when the slot is free
     char text [TERMS_TEXT_MAX + 1];  //  Text of the order
     uint32_t uses;                   //  Wishes with this order
-    uint32_t current;                //  Task that is ready, delayed or running; 0: none
-    uint32_t running;                //  Running tasks
-    task_list_t blocked;             //  The other tasks, by number
-    uint64_t gate;                   //  Block with the end of the previous task
-    uint32_t link;                   //  Next free slot
+    uint32_t current;                //  Task that is ready or delayed; 0: none
+    bool rotates;  //  The last task was taken with `orders`: the next one goes to the end
+                   //  of its lane, so that no order starves the others
+    task_members_t running;  //  The running tasks, by number
+    task_list_t blocked;     //  The other tasks, by number
+    uint64_t gate;           //  Block with the end of the previous task
+    uint32_t link;           //  Next free slot
 } order_t;
 
 //  The terms of tasks of one group, without their key.
@@ -94,5 +96,8 @@ kinds_terms (const kinds_t *self, uint32_t kind)
 
 //  Adds a task to the blocked tasks of an order.
 void order_block (order_t *self, task_t *tasks, uint32_t task);
+
+//  Adds a task to the running tasks of its order.
+void order_run (order_t *self, task_t *tasks, uint32_t task);
 
 #endif

@@ -125,7 +125,7 @@ static uint32_t
 s_place (const lane_t *self, const task_t *tasks, uint64_t id)
 {
     uint32_t tail = self->ready.tail;
-    if (!tail || tasks [tail].id < id)
+    if (!tail || (tasks [tail].id < id && self->passed < id))
         return 0;
     uint32_t at = self->ready.head;
     if (self->latest && tasks [self->latest].id < id)
@@ -146,6 +146,14 @@ lane_enqueue (lane_t *self, task_t *tasks, uint32_t task, bool early)
         if (before)
             self->latest = task;
     }
+}
+
+void
+lane_rotate (lane_t *self, task_t *tasks, uint32_t task)
+{
+    if (tasks [self->ready.tail].id > self->passed)
+        self->passed = tasks [self->ready.tail].id;
+    task_list_append (&self->ready, tasks, task);
 }
 
 bool

@@ -39,8 +39,10 @@ typedef struct {
 } lane_key_t;
 
 typedef struct {
-    task_list_t ready;        //  Tasks for their first attempt, by number
+    task_list_t ready;        //  Tasks for their first attempt, by number; among them the
+                              //  tasks of orders that rotate (kind.h), by their arrival
     task_again_t again;       //  Retried or delayed tasks, by number; these go first
+    uint64_t passed;          //  Highest number behind which a task has rotated
     uint32_t latest;          //  Last task that was added out of order; the search for the
                               //  next such task begins behind it; 0: at the head
     uint32_t group;           //  Slot of the lane's group
@@ -106,6 +108,9 @@ void lanes_close (lanes_t *self, lane_set_t *set, uint32_t lane);
 //  go first, and with `early` also a task that has only waited for another task. The tasks
 //  that go first and the other tasks are each sorted by number.
 void lane_enqueue (lane_t *self, task_t *tasks, uint32_t task, bool early);
+
+//  Adds a ready task to the end of its lane, whatever its number.
+void lane_rotate (lane_t *self, task_t *tasks, uint32_t task);
 
 //  Continues the search for the place of a task without earlier attempts in its lane. Each
 //  task that the search passes reduces `steps` by one. Returns true when the search has

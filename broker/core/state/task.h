@@ -30,8 +30,8 @@ typedef struct {
                           //  end of its retention
     stint_node_t node;    //  Link in the list or heap of the task's state: ready, retried,
                           //  delayed, held, blocked, orphaned, ended, suspect
-    stint_node_t member;  //  Link in the outcomes of the batch when the task has ended, or
-                          //  in the tasks set aside by a pause when it is ready
+    stint_node_t member;  //  Link in the outcomes of the batch (ended), in the tasks set
+                          //  aside by a pause (ready), or in those of its order (running)
     uint32_t group : 20;  //  Slot of the group; limits/groups is at most 1,000,000
     uint32_t meta : 12;   //  Bytes of metadata behind the payload
     uint32_t batch;       //  Slot of the batch; 0: none

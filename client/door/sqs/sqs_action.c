@@ -12,7 +12,7 @@ typedef struct {
     bool has_result;     //  Its answer has values
 } action_t;
 
-//  A change of the visibility needs no broker, so it works while the broker restarts.
+//  A change of the visibility uses no attribute that can change, so it saves the lookup.
 
 static const action_t s_actions [] = {
     {"SendMessage", sqs_send_one, 0, true},

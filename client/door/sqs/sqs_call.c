@@ -221,11 +221,11 @@ sqs_call_push (sqs_call_t *self, const stint_item_t *tasks, uint32_t count,
 }
 
 void
-sqs_call_take (sqs_call_t *self, uint32_t count, int64_t hold_ms, int64_t until,
-               sqs_heard_fn *heard)
+sqs_call_take (sqs_call_t *self, proxy_take_t take, sqs_heard_fn *heard)
 {
-    proxy_take_t take = {self->queue.group,         count, hold_ms, until, .at_once = true,
-                         .orders = self->queue.fifo};
+    take.group = self->queue.group;
+    take.at_once = true;
+    take.orders = self->queue.fifo;
     proxy_take (sqs_call_proxy (self), &take, s_on_proxy, s_part (self, heard, 0));
 }
 
@@ -233,18 +233,20 @@ void
 sqs_call_keep (sqs_call_t *self, proxy_attempt_t attempt, int64_t hold_ms,
                sqs_heard_fn *heard, size_t index)
 {
-    proxy_keep (sqs_call_proxy (self), attempt, hold_ms, 0, NULL, s_deadline (), s_on_proxy,
-                s_part (self, heard, index));
+    part_t *part = s_part (self, heard, index);
+    proxy_t *proxy = sqs_call_proxy (self);
+    if (self->queue.fifo)
+        proxy_keep (proxy, attempt, hold_ms, 0, NULL, s_deadline (), s_on_proxy, part);
+    else
+        proxy_resume (proxy, attempt, hold_ms, s_deadline (), s_on_proxy, part);
 }
 
 void
 sqs_call_end (sqs_call_t *self, proxy_attempt_t attempt, int verdict, const char *text,
               sqs_heard_fn *heard, size_t index)
 {
-    //  A delay of 0 would stand for the back-off of the group
-    proxy_end (sqs_call_proxy (self), attempt, verdict, verdict == STINT_RETRY,
-               stint_bytes_of (text), s_deadline (), s_on_proxy,
-               s_part (self, heard, index));
+    proxy_end (sqs_call_proxy (self), attempt, verdict, 0, stint_bytes_of (text),
+               s_deadline (), s_on_proxy, s_part (self, heard, index));
 }
 
 void

@@ -65,7 +65,7 @@ struct sqs_call {
     void (*clear) (void *state);    //  Frees what this memory points to; or null
     json_t *request;                //  Parameters; owned
     int fd;                         //  Socket of the client; -1: none
-    char base [SQS_BASE_SIZE];      //  Scheme and host by which the client reaches the door
+    char base [SQS_BASE_SIZE];      //  Address by which the client reaches the door
     char region [SQS_REGION_SIZE];  //  Region that the client names
     const char *trace;              //  Header X-Amzn-Trace-Id, or null; borrowed
     sqs_queue_t queue;              //  The queue of the call
@@ -105,10 +105,9 @@ stint_client_t *sqs_call_begin_push (sqs_call_t *self);
 void sqs_call_push (sqs_call_t *self, const stint_item_t *tasks, uint32_t count,
                     sqs_heard_fn *heard, size_t index);
 
-//  Start proxy_take for the group of the queue, proxy_keep, proxy_end with a text, or
-//  proxy_delete.
-void sqs_call_take (sqs_call_t *self, uint32_t count, int64_t hold_ms, int64_t until,
-                    sqs_heard_fn *heard);
+//  Start proxy_take for the group of the queue, proxy_keep (FIFO) or proxy_resume,
+//  proxy_end with a text, or proxy_delete.
+void sqs_call_take (sqs_call_t *self, proxy_take_t take, sqs_heard_fn *heard);
 void sqs_call_keep (sqs_call_t *self, proxy_attempt_t attempt, int64_t hold_ms,
                     sqs_heard_fn *heard, size_t index);
 void sqs_call_end (sqs_call_t *self, proxy_attempt_t attempt, int verdict, const char *text,

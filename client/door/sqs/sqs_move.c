@@ -200,8 +200,10 @@ s_take (sqs_call_t *call)
     int64_t left = self->most - self->moved, count = self->rate > 0 ? 1 : SQS_BATCH_MAX;
     if (left <= 0 || self->cancelled)
         return;
-    sqs_call_take (call, (uint32_t) (left < count ? left : count), SQS_TRANSFER_MS,
-                   stint_clock_ms () + EMPTY_MS, s_on_take);
+    proxy_take_t take = {.count = (uint32_t) (left < count ? left : count),
+                         .lease_ms = SQS_TRANSFER_MS,
+                         .until = stint_clock_ms () + EMPTY_MS};
+    sqs_call_take (call, take, s_on_take);
     call->next = s_count;
 }
 

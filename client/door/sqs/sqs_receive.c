@@ -5,15 +5,17 @@
 //  letters, and answers with the others. If none is left, it takes again.
 
 #include <poll.h>
+#include <xxhash.h>
 
 #include "client/door/sqs/sqs_action.h"
+#include "client/door/sqs/sqs_lookup.h"
 #include "client/door/sqs/sqs_transfer.h"
+#include "common/containers/stint_memory.h"
 #include "common/os/stint_clock.h"
 #include "common/os/stint_log.h"
 #include "common/text/stint_text.h"
 
-//  Least wait, in which the broker readies a message whose visibility has just ended.
-#define SHORT_MS 10
+#define ATTEMPT_ID_MAX 128  //  Most bytes of a ReceiveRequestAttemptId
 
 //  A call that finds only dead letters ends so long after its wait at the latest.
 #define OVERTIME_MS 1000
@@ -27,6 +29,7 @@ typedef struct {
     uint32_t most;            //  MaxNumberOfMessages
     int64_t hidden_ms;        //  VisibilityTimeout
     int64_t until;            //  End of the wait
+    uint64_t ticket;          //  Hash of the ReceiveRequestAttemptId; 0: none
     const json_t *names [2];  //  Names of the system attributes that the client asks for
     const json_t *patterns;   //  MessageAttributeNames
     bool opened;              //  The current message has a map of system attributes
@@ -208,7 +211,8 @@ s_deliver (sqs_call_t *call)
         if (!s_is_for_client (taken))
             continue;
         if (s_lease_ms (call) != self->hidden_ms)
-            sqs_call_keep (call, taken->attempt, self->hidden_ms, s_on_shortened, 0);
+            sqs_call_end (call, taken->attempt, STINT_RETRY, "its visibility time-out is 0",
+                          s_on_shortened, 0);
         if (count++ == 0)
             sqs_answer_list (&call->answer, "Messages", "Message");
         s_write_message (call, taken);
@@ -224,7 +228,9 @@ s_on_take (sqs_call_t *call, const sqs_heard_t *heard)
 {
     receive_t *self = call->state;
     const sqs_queue_t *queue = &call->queue;
-    if (!sqs_heard_well (heard, &call->fault))
+    if (heard->status == STINT_ERR_STALE)
+        sqs_lookup_again (call);
+    if (heard->status == STINT_ERR_STALE || !sqs_heard_well (heard, &call->fault))
         return;
     if (heard->count > 0 && s_has_gone (call)) {
         for (uint32_t at = 0; at < heard->count; at++)
@@ -247,7 +253,31 @@ static void
 s_take (sqs_call_t *call)
 {
     const receive_t *self = call->state;
-    sqs_call_take (call, self->most, s_lease_ms (call), self->until, s_on_take);
+    proxy_take_t take = {.count = self->most,
+                         .lease_ms = s_lease_ms (call),
+                         .until = self->until,
+                         .ticket = self->ticket,
+                         .version = &call->queue.version};
+    sqs_call_take (call, take, s_on_take);
+}
+
+//  Returns the ticket with which a repeated call gets the same messages of a FIFO queue, or
+//  0.
+
+static uint64_t
+s_ticket (sqs_call_t *call)
+{
+    const char *id =
+        sqs_request_text (call->request, "ReceiveRequestAttemptId", &call->fault);
+    if (!id || !call->queue.fifo)
+        return 0;
+    if (strlen (id) > ATTEMPT_ID_MAX)
+        sqs_fail (&call->fault, SQS_BAD_VALUE,
+                  "ReceiveRequestAttemptId has at most %d characters.", ATTEMPT_ID_MAX);
+    char *text = stint_format ("%s %s %s", call->account->name, call->queue.name, id);
+    uint64_t ticket = XXH3_64bits (text, strlen (text));
+    free (text);
+    return *id ? ticket : 0;
 }
 
 void
@@ -258,12 +288,13 @@ sqs_receive (sqs_call_t *call)
     receive_t *self = sqs_call_state (call, sizeof *self, s_clear);
     int64_t wait_s = sqs_request_number (request, "WaitTimeSeconds", 0, SQS_WAIT_MAX_S,
                                          call->queue.wait_s, fault);
-    self->until = stint_clock_ms () + (wait_s > 0 ? wait_s * 1000 : SHORT_MS);
+    self->until = stint_clock_ms () + wait_s * 1000;
     self->most = (uint32_t) sqs_request_number (request, "MaxNumberOfMessages", 1,
                                                 SQS_BATCH_MAX, 1, fault);
     self->hidden_ms = 1000
                       * sqs_request_number (request, "VisibilityTimeout", 0,
                                             SQS_HIDDEN_MAX_S, call->queue.hidden_s, fault);
+    self->ticket = s_ticket (call);
     self->names [0] = sqs_request_texts (request, "AttributeNames", fault);
     self->names [1] = sqs_request_texts (request, "MessageSystemAttributeNames", fault);
     self->patterns = sqs_request_texts (request, "MessageAttributeNames", fault);

@@ -130,6 +130,11 @@ sqs_server_drain (sqs_server_t *self)
 {
     self->visits.unready = "stint-door is stopping\n";
     http_daemon_drain (self->daemon);
+    sqs_service_t *service = &self->visits.service;
+    for (size_t at = 0; at < service->count; at++) {
+        proxy_drain (service->accounts [at].proxy);
+        service->accounts [at].due = 0;
+    }
 }
 
 bool

@@ -1,8 +1,10 @@
 //  sqs_settle: DeleteMessage and ChangeMessageVisibility, and their batches
 //  SPDX-License-Identifier: MPL-2.0
 //
-//  A receipt handle deletes its message also after the visibility time-out: the broker then
-//  cancels the task. In a FIFO queue, this holds until somebody else receives the message.
+//  As at Amazon, the receipt handle of a FIFO queue expires with the visibility time-out.
+//  In a standard queue, every handle of a message keeps working: a late one deletes the
+//  message by cancelling its task, hides it again, or changes the time-out of a later
+//  receive.
 
 #include "client/door/sqs/sqs_action.h"
 #include "client/door/sqs/sqs_batch.h"
@@ -61,7 +63,7 @@ static void
 s_fail_expired (sqs_call_t *call, size_t index)
 {
     sqs_fail (s_fault (call, index), SQS_BAD_VALUE,
-              "The receipt handle has expired: the message was received again. Use a "
+              "The receipt handle has expired: its visibility time-out has ended. Use a "
               "longer VisibilityTimeout.");
 }
 
@@ -79,12 +81,10 @@ s_on_delete (sqs_call_t *call, const sqs_heard_t *heard)
 static void
 s_on_late_end (sqs_call_t *call, const sqs_heard_t *heard)
 {
-    proxy_attempt_t attempt = s_attempt (call, heard->index);
-    if (s_is_left (call, heard)
-        && answer_number (heard->fields, FIELD_FENCE) != attempt.fence)
+    if (s_is_left (call, heard))
         s_fail_expired (call, heard->index);
     else if (!s_fault (call, heard->index)->error)
-        sqs_call_delete (call, attempt, s_on_delete, heard->index);
+        sqs_call_delete (call, s_attempt (call, heard->index), s_on_delete, heard->index);
 }
 
 static void
@@ -105,13 +105,21 @@ s_delete (sqs_call_t *call, size_t index)
 //  ---------------------------------------------------------------------------------
 //  ChangeMessageVisibility
 
+static sqs_entry_fn s_hide;
+
 static void
 s_on_late_hide (sqs_call_t *call, const sqs_heard_t *heard)
 {
-    const settle_t *self = call->state;
+    settle_t *self = call->state;
     sqs_fault_t *fault = s_fault (call, heard->index);
+    sqs_receipt_t *receipt = &self->receipts [heard->index];
+    uint64_t fence = answer_number (heard->fields, FIELD_FENCE);
     if (!s_is_left (call, heard))
         sqs_fail (fault, SQS_BAD_VALUE, "The message of this ReceiptHandle was deleted.");
+    else if (!call->queue.fifo && receipt->fence > 0 && receipt->fence < fence) {
+        receipt->fence = fence;
+        s_hide (call, heard->index);
+    }
     else if (self->hidden_s [heard->index] > 0
              || !answer_is (heard->fields, FIELD_STATE, "ready"))
         sqs_fail (fault, SQS_NOT_IN_FLIGHT,

@@ -306,5 +306,6 @@ sqs_signature_check (const sqs_signature_t *self, const sqs_head_t *head,
             && memeql_sec (self->signature.data, digits, self->signature.size))
            || sqs_fail (fault, SQS_BAD_SIGNATURE,
                         "The signature does not match the request. The secret must be the "
-                        "token of the key, and a proxy must not change the header Host.");
+                        "token of the key, and a proxy must change neither the path nor "
+                        "the header Host.");
 }

@@ -51,16 +51,24 @@ sqs_takings_fill (sqs_takings_t *self, const sqs_call_t *call, const sqs_heard_t
 //  ---------------------------------------------------------------------------------
 //  The steps of a move, whose call has the other queue
 
+//  A dead letter keeps the time of its first receive.
+
 static void
 s_on_push (sqs_call_t *call, const sqs_heard_t *heard)
 {
+    sqs_taken_t *taken = call->owner;
     if (heard->status == STINT_ERR_STALE)
         sqs_lookup_again (call);
     else if (heard->message && stint_text_is (heard->message->error, "ended"))
         sqs_fail (&call->fault, SQS_UNAVAILABLE,
                   "The message was deleted or received again before it was moved.");
     else
-        ((sqs_taken_t *) call->owner)->moved = sqs_heard_well (heard, &call->fault);
+        taken->moved = sqs_heard_well (heard, &call->fault);
+    sqs_first_t *firsts = call->service->firsts,
+                first = firsts [taken->attempt.id % SQS_FIRSTS];
+    if (taken->moved && taken->dead && heard->message && first.id == taken->attempt.id)
+        firsts [heard->message->id % SQS_FIRSTS] =
+            (sqs_first_t){heard->message->id, first.wall};
 }
 
 //  Returns the task for a message that the broker does not copy. Such a dead letter only

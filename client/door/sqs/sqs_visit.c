@@ -13,7 +13,8 @@
 #include "common/text/stint_text.h"
 
 #define TARGET_PREFIX "AmazonSQS."  //  What precedes the action in the header X-Amz-Target
-#define SMALL_MAX 16384             //  Bytes of a body for which there is always room
+#define PREFIX_MAX 128   //  Most bytes of a proxy's path in the address of a queue
+#define SMALL_MAX 16384  //  Bytes of a body for which there is always room
 
 typedef struct {
     sqs_visits_t *visits;                    //  The server
@@ -213,6 +214,21 @@ s_parse (const visit_t *self, sqs_call_t *call)
     return sqs_request_text (call->request, "Action", &call->fault);
 }
 
+//  Returns the length of the path under which a proxy has published the door: the part of a
+//  target before the account of a queue's address, without a final slash.
+
+static int
+s_prefix (const char *target)
+{
+    size_t size = target [0] == '/' ? strspn (target, SQS_LETTERS "/.~") : 0;
+    const char *account = strstr (target, "/" SQS_ACCOUNT);
+    if (account && account < target + size)
+        size = (size_t) (account - target);
+    while (size > 0 && target [size - 1] == '/')
+        size--;
+    return size <= PREFIX_MAX ? (int) size : 0;
+}
+
 static void
 s_call (visit_t *self)
 {
@@ -225,8 +241,8 @@ s_call (visit_t *self)
     call->trace = sqs_head_find (&self->head, "X-Amzn-Trace-Id");
     call->owner = self;
     call->done = s_on_done;
-    snprintf (call->base, sizeof call->base, "%s://%s", secure ? "https" : "http",
-              sqs_head_find (&self->head, "Host"));
+    snprintf (call->base, sizeof call->base, "%s://%s%.*s", secure ? "https" : "http",
+              sqs_head_find (&self->head, "Host"), s_prefix (self->target), self->target);
     memcpy (call->region, self->signature.region, sizeof call->region);
     const char *action = s_parse (self, call);
     stint_writer_clear (&self->body);

@@ -32,6 +32,7 @@ struct proxy {
     LIST_HEAD (, proxy_wait) waits;   //  Requests that wait for the broker
     uint64_t ticket;     //  Ticket of the last take; each takes a range of numbers
     int64_t overdue_at;  //  No take is overdue earlier
+    bool draining;       //  Takes do not wait
 };
 
 proxy_t *
@@ -100,6 +101,8 @@ s_request (proxy_t *self, const char *operation, const char *group)
     stint_client_request (self->client, STP_LEASE);
     stint_client_text (self->client, 'o', operation);
     stint_client_name (self->client, 'g', group);
+    if (strcmp (operation, "take") == 0 || strcmp (operation, "resume") == 0)
+        stint_client_text (self->client, 'n', self->name);
     return self->client;
 }
 
@@ -152,14 +155,17 @@ s_on_take (const stint_answer_t *answer, void *argument)
 proxy_wait_t *
 proxy_take (proxy_t *self, const proxy_take_t *take, proxy_fn *done, void *argument)
 {
-    int64_t now = stint_clock_ms (), until = take->until > now ? take->until : now;
+    int64_t now = stint_clock_ms (),
+            until = take->until > now && !self->draining ? take->until : now;
     const stint_entry_t options [] = {{true, "lease", NULL, (uint64_t) take->lease_ms},
                                       {take->at_once, "at_once", NULL, 1},
                                       {take->orders, "orders", NULL, 1},
                                       {take->create, "create", NULL, 1}};
     stint_client_t *client = s_request (self, "take", take->group);
-    stint_client_text (client, 'n', self->name);
-    stint_client_value (client, 'w', self->ticket += STINT_TAKE_MAX);
+    self->ticket += STINT_TAKE_MAX;
+    stint_client_value (client, 'w', take->ticket ? take->ticket : self->ticket);
+    if (take->version)
+        stint_write_number (stint_client_field (client, 'v'), *take->version);
     stint_client_value (client, 'c', take->count);
     stint_client_value (client, 'd', (uint64_t) (until - now));
     stint_client_entries (client, options, sizeof options / sizeof *options);
@@ -207,6 +213,13 @@ s_withdraw_overdue (proxy_t *self, int64_t now)
             s_withdraw (wait);
         self->overdue_at = stint_clock_earlier (self->overdue_at, wait->overdue_at);
     }
+}
+
+void
+proxy_drain (proxy_t *self)
+{
+    self->draining = true;
+    s_withdraw_overdue (self, INT64_MAX - 1);
 }
 
 int64_t
@@ -258,6 +271,14 @@ proxy_keep (proxy_t *self, proxy_attempt_t attempt, int64_t lease_ms, uint32_t p
         item.body = stint_note_cut (stint_bytes_of (note));
     }
     return s_change (s_wait_new (self, done, argument), "keep", attempt, item, deadline);
+}
+
+proxy_wait_t *
+proxy_resume (proxy_t *self, proxy_attempt_t attempt, int64_t lease_ms, int64_t deadline,
+              proxy_fn *done, void *argument)
+{
+    return s_change (s_wait_new (self, done, argument), "resume", attempt,
+                     (stint_item_t){.delay = (uint64_t) lease_ms}, deadline);
 }
 
 proxy_wait_t *

@@ -27,13 +27,16 @@ typedef struct {
 //  The parameters of a take. `group` is borrowed.
 
 typedef struct {
-    const char *group;  //  Group of the tasks, a valid name
-    uint32_t count;     //  Most tasks, up to STINT_TAKE_MAX
-    int64_t lease_ms;   //  Duration of their leases
-    int64_t until;      //  When to answer without tasks
-    bool at_once;       //  A task whose lease has expired is ready without back-off
-    bool orders;        //  The take may get several tasks of one order
-    bool create;        //  A missing group is created
+    const char *group;        //  Group of the tasks, a valid name
+    uint32_t count;           //  Most tasks, up to STINT_TAKE_MAX
+    int64_t lease_ms;         //  Duration of their leases
+    int64_t until;            //  When to answer without tasks
+    uint64_t ticket;          //  Takes with the same ticket get the same leases; 0: none
+    const uint64_t *version;  //  Version of the group's description, or STINT_ERR_STALE is
+                              //  the answer; null: any
+    bool at_once;             //  A task whose attempt has failed is ready without back-off
+    bool orders;              //  The take may get several tasks of one order
+    bool create;              //  A missing group is created
 } proxy_take_t;
 
 //  One attempt of a task. `group` is borrowed.
@@ -85,6 +88,10 @@ int proxy_fd (const proxy_t *self);
 //  Returns true if no request of the functions below waits for the broker.
 bool proxy_is_idle (const proxy_t *self);
 
+//  Lets all takes end without further waiting, also those that begin later. Each is
+//  answered by the broker, so no task is leased to a take that nobody reads.
+void proxy_drain (proxy_t *self);
+
 //  Sends and receives, and runs the functions of ended calls. Call it after any call was
 //  started, and before each wait. Returns the latest time of the next turn.
 int64_t proxy_turn (proxy_t *self);
@@ -100,6 +107,11 @@ proxy_wait_t *proxy_take (proxy_t *self, const proxy_take_t *take, proxy_fn *don
 proxy_wait_t *proxy_keep (proxy_t *self, proxy_attempt_t attempt, int64_t lease_ms,
                           uint32_t progress, const char *note, int64_t deadline,
                           proxy_fn *done, void *argument);
+
+//  Renews a lease, also one that has ended if no later attempt has begun (`resume` in
+//  PROTOCOL.md).
+proxy_wait_t *proxy_resume (proxy_t *self, proxy_attempt_t attempt, int64_t lease_ms,
+                            int64_t deadline, proxy_fn *done, void *argument);
 
 //  Ends an attempt, with verdict 0 and its result, or with a stint_verdict_t, the reason,
 //  and a delay instead of the back-off. Copies the body. Verdict 0 may be repeated.
