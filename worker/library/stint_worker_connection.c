@@ -633,10 +633,8 @@ s_on_message (stint_worker_connection_t *self, stint_message_t *message)
             s_on_heartbeat (self, message);
             break;
         case STP_REVOKE:
-            s_on_revoke (self, message, false);
-            break;
         case STP_STALE:
-            s_on_revoke (self, message, true);
+            s_on_revoke (self, message, message->command == STP_STALE);
             break;
         case STP_BYE:
             s_on_bye (self, message);
