@@ -27,7 +27,7 @@ s_header (const web_visit_t *self, const char *name)
 }
 
 //  ---------------------------------------------------------------------------------
-//  Who is it?
+//  Authentication
 
 //  Returns true if a proxy has passed the request on.
 
@@ -66,11 +66,16 @@ s_take_forwarded (void *argument, enum MHD_ValueKind kind, const char *name,
 
 //  Counts the request for the address that it comes from. Behind a proxy, X-Forwarded-For
 //  names it; only a proxy on this machine and a visitor with the token are believed.
-//  Returns false if this address has sent too many.
+//  Returns false if this address has sent too many. Probes have a limit of their own,
+//  because a load balancer sends them from the same address as its visitors' requests.
 
 static bool
-s_count (const web_visit_t *self)
+s_count (const web_visit_t *self, const char *url)
 {
+    web_server_t *server = self->server;
+    web_want_t want;
+    bool probe = web_want_path (&want, url)
+                 && (want.view == WEB_VIEW_LIVEZ || want.view == WEB_VIEW_READYZ);
     tcp_peer_t peer = http_connection_peer (self->connection);
     struct in6_addr address = peer.address;
     const char *forwarded = NULL;
@@ -78,7 +83,7 @@ s_count (const web_visit_t *self)
         MHD_get_connection_values (self->connection, MHD_HEADER_KIND, s_take_forwarded,
                                    &forwarded);
     tcp_peer_forwarded (forwarded, &address);
-    return web_limit_take (&self->server->limit, &address, self->server->now);
+    return web_limit_take (probe ? &server->probes : &server->limit, &address, server->now);
 }
 
 //  Returns the name of the visitor if he is a local user who needs no token, or "".
@@ -122,7 +127,7 @@ s_refuse (web_visit_t *self)
 }
 
 //  ---------------------------------------------------------------------------------
-//  What does he want?
+//  Parsing and answering
 
 typedef struct {
     web_want_t *want;                //  Takes the values
@@ -369,7 +374,7 @@ s_begin (web_server_t *server, struct MHD_Connection *connection, const char *ur
     bool calls = api_has (url);
     //  The limits of the broker apply to a known caller, not those of the page
     if (!calls || !api_knows (server->api, connection, s_user (self)))
-        self->refused = self->large = !s_count (self);
+        self->refused = self->large = !s_count (self, url);
     if (self->refused)
         return MHD_YES;
     if (calls) {

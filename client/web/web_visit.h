@@ -67,6 +67,7 @@ struct web_server {
     uint32_t waiting;                //  Questions at the keeper
     LIST_HEAD (, web_share) shares;  //  Answers that are kept or awaited
     web_limit_t limit;               //  Requests of each address
+    web_limit_t probes;              //  The same for /livez and /readyz
     struct web_visits late;          //  Visits that wait for the next snapshot, and
                                      //  refused ones, which are answered with them
     int64_t late_until;              //  When they get the old snapshot

@@ -136,6 +136,22 @@ class Web(Busy, Keyed):
     def polling(self, key):
         return self.request("/api/take/empty?wait=1h", self.keys[key])
 
+    def test_the_probes_are_answered_at_an_address_that_is_over_its_rate(self):
+        paths = ["/api/visitor"] * 78 + ["/livez", "/readyz"]
+        statuses = collections.defaultdict(set)
+
+        def limited():
+            peers = [(path, self.connect(self.request(path, {}, method="GET"))) for path in paths]
+            for path, peer in peers:
+                with peer:
+                    statuses[path].add(answer_of(peer)[0])
+            return 429 in statuses["/api/visitor"]
+
+        until("the address is limited", limited)
+        for _ in range(5):
+            limited()
+        self.assertNotIn(429, statuses["/livez"] | statuses["/readyz"])
+
     def test_requests_for_the_page_that_arrive_with_the_signal_do_not_abort_the_server(self):
         with self.frozen():
             peers = [self.connect(self.request(f"/api/tasks?count={count}", {}, method="GET"))

@@ -1,5 +1,5 @@
-//  http_daemon: an HTTP server in its program's event loop, which stays responsive under
-//  load SPDX-License-Identifier: MPL-2.0
+//  http_daemon: an HTTP server in its program's event loop, with admission control
+//  SPDX-License-Identifier: MPL-2.0
 
 #include "client/shared/http/http_daemon.h"
 
@@ -53,7 +53,7 @@ struct http_daemon {
     http_share_t all;                 //  What all requests use
     TAILQ_HEAD (, line) lines;        //  Open connections, least recently used first
     size_t count;                     //  Number of these connections
-    size_t max_lines;                 //  More connections than these are a crowd
+    size_t max_lines;                 //  Above this number, unadmitted ones are closed
     bool crowded;                     //  The last turn has closed surplus connections
     bool listening;                   //  The listening socket is open
     bool ending;                      //  The daemon is being destroyed
@@ -231,8 +231,8 @@ s_is_late (const line_t *line)
            && self->now >= line->since + (kept ? self->settings.idle_ms : HTTP_PATIENCE_MS);
 }
 
-//  Shuts down the connections that are late, and in a crowd also the oldest ones without
-//  an admitted request. The library then closes them.
+//  Shuts down the connections that are late, and above `max_lines` also the oldest ones
+//  without an admitted request. The library then closes them.
 
 static void
 s_sweep (http_daemon_t *self)
@@ -361,8 +361,9 @@ s_start (http_daemon_t *self, unsigned max_connections)
     // clang-format on
 }
 
-//  Of four descriptors, each pool gets one, and the rest of the program one. Half of the
-//  fourth is for idle connections, and half for new ones while the daemon makes room.
+//  Each pool gets a quarter of the file descriptors, and so does the rest of the program.
+//  The last quarter is for idle connections, and for new ones until idle ones have been
+//  closed.
 
 http_daemon_t *
 http_daemon_new (const http_daemon_settings_t *settings)

@@ -1,5 +1,5 @@
-//  http_daemon: an HTTP server in its program's event loop, which stays responsive under
-//  load SPDX-License-Identifier: MPL-2.0
+//  http_daemon: an HTTP server in its program's event loop, with admission control
+//  SPDX-License-Identifier: MPL-2.0
 //
 //  The daemon has no thread. Its owner calls http_daemon_turn when http_daemon_fd is
 //  readable or http_daemon_due has come. The owner's handlers use libmicrohttpd, and may
