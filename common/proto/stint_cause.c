@@ -27,6 +27,12 @@ stint_cause_words (stint_cause_t cause)
     return s_causes [cause].words;
 }
 
+bool
+stint_cause_is_application (const char *reason)
+{
+    return strncmp (reason, STINT_CAUSE_APPLICATION, strlen (STINT_CAUSE_APPLICATION)) == 0;
+}
+
 void
 stint_cause_advise (stint_words_t *out, const char *name, const char *subject)
 {

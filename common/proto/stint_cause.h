@@ -9,6 +9,8 @@
 #ifndef STINT_CAUSE_H
 #define STINT_CAUSE_H
 
+#include <stdbool.h>
+
 #include "common/text/stint_words.h"
 
 //  X (CAUSE, name, words, advice)
@@ -81,6 +83,12 @@ typedef enum {
 //  Return the name and the words of a cause.
 const char *stint_cause_name (stint_cause_t cause);
 const char *stint_cause_words (stint_cause_t cause);
+
+//  If the reason of a worker that can run no task begins with these words, the fault lies
+//  with the web application of --post. Such a reason replaces the words of the cause
+//  UNABLE.
+#define STINT_CAUSE_APPLICATION "its application "
+bool stint_cause_is_application (const char *reason);
 
 //  Adds the command that helps against the first cause with this name, or nothing.
 void stint_cause_advise (stint_words_t *out, const char *name, const char *subject);

@@ -214,6 +214,45 @@ survives missing '{"status":404,"body":"404 page not found"}' 'down: HTTP 404'
 survives proxied '{"status":502}' 'down: HTTP 502'
 survives reset '{"raw":""}' 'down: no response'
 
+# Nor does a task die that is alone in its group, whether or not its worker has seen the
+# application healthy.
+for outage in 404,new 502,new 404,old 503,old; do
+    group=alone-${outage/,/-}
+    work "$group" --post "$url/$group"
+    if [ "${outage#*,}" = old ]; then
+        ends 0 hello "$group" hello
+        await "$group: the worker probes" grep -qx "OPTIONS /jobs/$group" "$home/app.log"
+    fi
+    echo "{\"status\":${outage%,*},\"probes\":1}" > "$secret.down"
+    task=$(stint push "$group" hello --attempts 1)
+    await "$group: the worker pauses" grep -q "worker.paused.*down: HTTP ${outage%,*}" "$home/$group.log"
+    rm "$secret.down"
+    says hello stint result "$task" || fail "$group: $(cat "$home/said")"
+done
+
+# A worker that gets no further task notices the end of the outage, too.
+work idle --post "$url/idle"
+echo '{"status":502,"probes":1}' > "$secret.down"
+task=$(stint push idle hello)
+await 'the worker pauses' grep -q worker.paused "$home/idle.log"
+await 'the task is explained' says 'deferred repeatedly.*its application does not answer' \
+    stint explain idle
+stint -q cancel "$task" || fail 'cancel'
+rm "$secret.down"
+await 'the idle worker resumes' grep -q worker.resumed "$home/idle.log"
+
+# A frozen application costs an attempt for each slot, and gets no further task.
+echo '{"hang":1,"probes":1}' > "$secret.down"
+work frozen --slots 2 --time-limit 2s --post "$url/frozen"
+seq 20 | stint -q map frozen --attempts 2 --backoff 10ms --detach --batch frozen > /dev/null
+await 'the worker notices the frozen application' grep -q 'worker.paused' "$home/frozen.log"
+[ "$(count_log frozen 'task.failed')" -le 2 ] || fail "attempts: $(cat "$home/frozen.log")"
+says 'serves the group and its application does not answer' stint explain frozen &&
+    ! grep -q -- '--exec\|program' "$home/said" || fail "explain: $(cat "$home/said")"
+rm "$secret.down"
+seq 20 | stint -q map frozen --attempts 2 --backoff 10ms --batch frozen | cmp - <(seq 20) ||
+    fail 'tasks have died while the application was frozen'
+
 # Tasks that get such answers by themselves are dead, while the others succeed.
 work mixed --post "$url"
 for status in 404 502; do

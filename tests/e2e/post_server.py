@@ -15,7 +15,7 @@ is repeated. Any other payload is returned. An action is an object with these op
 
 The server verifies both signatures, and prints a line for each request. While the file
 SECRET_FILE.down exists, its content is the action for every task, as for a proxy without its
-application.
+application. With the member "probes", it is also the action for OPTIONS.
 
 SPDX-License-Identifier: MPL-2.0
 """
@@ -77,7 +77,9 @@ class Handler(http.server.BaseHTTPRequestHandler):
                 and self.headers["Stint-Signature"] == sign("\n".join(values).encode()))
 
     def do_OPTIONS(self):
-        self.answer(204)  # as a proxy does for CORS, also in an outage
+        outage = self.outage() or {}
+        note(f"OPTIONS {self.path}")
+        self.act("none", outage if "probes" in outage else {"status": 204})
 
     def do_POST(self):
         body = self.rfile.read(int(self.headers["Content-Length"]))

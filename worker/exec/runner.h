@@ -23,6 +23,9 @@ typedef struct {
     //  Returns true while the outcome of one task is withheld until another task has run.
     //  That task uses no slot. Null if the runner never does this.
     bool (*holds) (const void *self);
+    //  Returns true if the reason of the last pause is gone, although no task has shown
+    //  this yet. Null if the runner cannot know.
+    bool (*recovered) (const void *self);
 } runner_t;
 
 //  Creates a runner of programs, with an exec of its own.

@@ -365,10 +365,12 @@ s_resume (serve_t *self)
 static void
 s_end_pause (serve_t *self, int64_t now)
 {
-    if (!self->paused || now < self->pause_until)
-        return;
-    self->paused = false;
-    self->probing = true;
+    if (self->paused && now >= self->pause_until) {
+        self->paused = false;
+        self->probing = true;
+    }
+    if (self->runner.recovered && self->runner.recovered (self->runner.self))
+        s_resume (self);
 }
 
 //  ---------------------------------------------------------------------------------

@@ -5,6 +5,7 @@
 #include "common/containers/stint_memory.h"
 #include "common/os/stint_clock.h"
 #include "common/os/stint_require.h"
+#include "common/proto/stint_cause.h"
 #include "worker/data/source/data_source.h"
 #include "worker/data/source/remote_curl.h"
 #include "worker/post/post_health.h"
@@ -18,11 +19,13 @@
 
 #define PURPOSE "--post"  //  The user of libcurl, in messages
 #define EVENTS_A_TURN 64  //  Limit of events per epoll_wait
-#define REACH_MS 10000L   //  Limit for a connection to be made
+#define REACH_MS 10000L   //  Limit for a connection to be made, and for a probe
 #define IDLE_S 1L         //  Older connections are not used: a server may be closing them
 #define HOLD_MS 1000      //  Time for which a failure waits for another request to begin
+#define RECHECK_MS 5000   //  Time between two probes in an outage, if no task arrives
 #define LASTING_MS 1000   //  Shorter pauses are not reported
-#define TROUBLE_SIZE (DATA_SHOWN_SIZE + 64)  //  Size of the reason of a pause
+#define TROUBLE_SIZE (DATA_SHOWN_SIZE + CURL_ERROR_SIZE + 64)  //  Size of a pause's reason
+#define NO_ANSWER STINT_CAUSE_APPLICATION "does not answer: "
 
 typedef struct post post_t;
 
@@ -31,6 +34,7 @@ typedef struct request {
     CURL *easy;                    //  The transfer; null before the first task of the slot
     struct curl_slist *headers;    //  Headers of the transfer
     bool running;                  //  The transfer is in `multi`
+    bool parked;                   //  The task waits for the probe
     void *tag;                     //  Identifies the task to the caller
     program_task_t task;           //  The task
     int64_t started;               //  When the task was started
@@ -56,11 +60,14 @@ struct post {
     request_t *requests;             //  A request for each slot, and one for `held`
     uint32_t count;                  //  Number of requests
     request_t *held;                 //  The request whose failure may be due to an outage
-    request_t *free;                 //  Requests without a task
-    request_t *finished;             //  Requests whose outcome was not returned yet
-    request_t *returned;             //  The request whose outcome was returned last
-    uint32_t busy;                 //  Number of requests that are running, held or finished
-    post_health_t health;          //  State of the application
+    request_t probe;                 //  The request without a task
+    int64_t probed;                  //  When the last probe has ended
+    bool recovered;        //  A probe has ended an outage, and no task has ended since
+    request_t *free;       //  Requests without a task
+    request_t *finished;   //  Requests whose outcome was not returned yet
+    request_t *returned;   //  The request whose outcome was returned last
+    uint32_t busy;         //  Number of requests that have a task
+    post_health_t health;  //  State of the application
     char trouble [TROUBLE_SIZE];   //  Reason of the last pause
     char text [VERDICT_TEXT_MAX];  //  Text of the outcome that was returned last
 };
@@ -149,8 +156,6 @@ s_open (post_t *self, request_t *request)
     curl->easy_setopt (easy, CURLOPT_HEADERDATA, request);
     curl->easy_setopt (easy, CURLOPT_WRITEFUNCTION, s_on_body);
     curl->easy_setopt (easy, CURLOPT_WRITEDATA, request);
-    curl->easy_setopt (easy, CURLOPT_PREREQFUNCTION, s_on_connected);
-    curl->easy_setopt (easy, CURLOPT_PREREQDATA, request);
     if (authorities && *authorities)
         curl->easy_setopt (easy, CURLOPT_CAINFO, authorities);
 }
@@ -174,6 +179,8 @@ s_set_task (const post_t *self, request_t *request)
         s_add_header (self, request, *header);
         free (*header);
     }
+    self->curl.easy_setopt (request->easy, CURLOPT_PREREQFUNCTION, s_on_connected);
+    self->curl.easy_setopt (request->easy, CURLOPT_PREREQDATA, request);
     s_add_header (self, request, self->type);
     s_add_header (self, request, "Expect:");  //  libcurl would wait before a large body
     self->curl.easy_setopt (request->easy, CURLOPT_POSTFIELDSIZE_LARGE,
@@ -198,6 +205,27 @@ s_send (post_t *self, request_t *request)
     request->running = true;
 }
 
+//  Begins a probe if one is due. It closes its connection, which would block a server that
+//  handles one connection at a time.
+
+static void
+s_probe (post_t *self, bool awaited)
+{
+    const remote_curl_t *curl = &self->curl;
+    request_t *probe = &self->probe;
+    if (!post_health_begin_probe (&self->health, awaited))
+        return;
+    if (!probe->easy) {
+        s_open (self, probe);
+        curl->easy_setopt (probe->easy, CURLOPT_CUSTOMREQUEST, "OPTIONS");
+        curl->easy_setopt (probe->easy, CURLOPT_TIMEOUT_MS, REACH_MS);
+        curl->easy_setopt (probe->easy, CURLOPT_FORBID_REUSE, 1L);
+    }
+    post_answer_clear (&probe->answer);
+    curl->multi_add_handle (self->multi, probe->easy);
+    probe->running = true;
+}
+
 //  Ends a transfer. libcurl closes the connection unless it has read the whole answer.
 
 static void
@@ -205,7 +233,7 @@ s_stop (post_t *self, request_t *request)
 {
     if (request->running)
         self->curl.multi_remove_handle (self->multi, request->easy);
-    request->running = false;
+    request->running = request->parked = false;
 }
 
 static void
@@ -232,13 +260,14 @@ s_release (post_t *self, bool insists)
 }
 
 //  Returns when the held request counts as a failure of its task. If other requests run,
-//  they may take as long to fail as this one, as with the timeout of a proxy.
+//  they may take as long to fail as this one, as with the timeout of a proxy. A running
+//  probe is awaited.
 
 static int64_t
 s_held_until (const post_t *self)
 {
     const request_t *request = self->held;
-    if (!request)
+    if (!request || self->probe.running)
         return EXEC_NEVER;
     return request->ended + HOLD_MS
            + (self->busy > 1 ? request->ended - request->started : 0);
@@ -248,6 +277,7 @@ static void
 s_finish (post_t *self, request_t *request, verdict_ending_t ending)
 {
     s_stop (self, request);
+    self->recovered = false;
     request->ended = self->now;
     request->end.ending = ending;
     request->end.repeated =
@@ -266,6 +296,35 @@ s_finish (post_t *self, request_t *request, verdict_ending_t ending)
         self->held = request;
     else
         s_queue_outcome (self, request);
+    s_probe (self, false);
+}
+
+//  Sends the tasks that wait for the probe, or gives them up unsent.
+
+static void
+s_on_probed (post_t *self, CURLcode code)
+{
+    int status = self->probe.answer.status;
+    bool timed_out = code == CURLE_OPERATION_TIMEDOUT && !self->probe.answer.headed;
+    bool was_down = self->health.down_probe;
+    s_stop (self, &self->probe);
+    bool sends =
+        post_health_end_probe (&self->health, timed_out ? POST_HEALTH_TIMEOUT : status);
+    self->probed = self->now;
+    self->recovered |= was_down && !self->health.down_probe;
+    s_release (self, false);
+    for (uint32_t at = 0; at < self->count; at++) {
+        request_t *request = &self->requests [at];
+        if (!request->parked)
+            continue;
+        request->parked = false;
+        request->end.error = sends ? NULL : "requests time out";
+        if (sends)
+            s_send (self, request);
+        else
+            s_finish (self, request, ENDING_NONE);
+    }
+    s_probe (self, false);
 }
 
 static void
@@ -295,6 +354,16 @@ s_watch (post_t *self, request_t *request, int64_t now)
         s_finish (self, request, ENDING_LATE);
 }
 
+//  Returns when the next probe of an outage is due. Without it, a worker that gets no
+//  further task would report the outage for ever.
+
+static int64_t
+s_recheck_at (const post_t *self)
+{
+    return self->health.down_probe && !self->probe.running ? self->probed + RECHECK_MS
+                                                           : EXEC_NEVER;
+}
+
 //  Lets libcurl handle its sockets and its deadline, and ends requests that are late.
 
 static void
@@ -313,12 +382,17 @@ s_turn (post_t *self, int64_t now)
     for (CURLMsg *note; (note = curl->multi_info_read (self->multi, &left));) {
         void *request = NULL;
         curl->easy_getinfo (note->easy_handle, CURLINFO_PRIVATE, &request);
-        s_on_done (self, request, note->data.result);
+        if (request == &self->probe)
+            s_on_probed (self, note->data.result);
+        else
+            s_on_done (self, request, note->data.result);
     }
     for (uint32_t at = 0; at < self->count; at++)
         s_watch (self, &self->requests [at], now);
     if (s_held_until (self) <= now)
         s_release (self, true);
+    if (s_recheck_at (self) <= now)
+        s_probe (self, true);
 }
 
 //  ---------------------------------------------------------------------------------
@@ -354,6 +428,13 @@ s_holds (const void *runner)
 }
 
 static bool
+s_recovered (const void *runner)
+{
+    const post_t *self = runner;
+    return self->recovered;
+}
+
+static bool
 s_start (void *runner, void *tag, const program_task_t *task, int64_t now)
 {
     post_t *self = runner;
@@ -371,7 +452,11 @@ s_start (void *runner, void *tag, const program_task_t *task, int64_t now)
     request->end = (post_end_t){.address = self->address, .time_limit_ms = limit_ms};
     if (!request->easy)
         s_open (self, request);
-    s_send (self, request);
+    request->parked = post_health_doubts (&self->health);
+    if (request->parked)
+        s_probe (self, true);
+    else
+        s_send (self, request);
     return true;
 }
 
@@ -381,8 +466,9 @@ s_cancel (void *runner, const void *tag, int64_t now)
     post_t *self = runner;
     self->now = now;
     for (uint32_t at = 0; at < self->count; at++) {
-        if (self->requests [at].running && self->requests [at].tag == tag)
-            s_finish (self, &self->requests [at], ENDING_CANCELLED);
+        request_t *request = &self->requests [at];
+        if ((request->running || request->parked) && request->tag == tag)
+            s_finish (self, request, ENDING_CANCELLED);
     }
     if (self->held && self->held->tag == tag) {
         self->held->end.ending = ENDING_CANCELLED;
@@ -405,12 +491,18 @@ s_add_decision (post_t *self, const request_t *request, exec_outcome_t *outcome)
             decision->delay_ms / 2 + randombytes_uniform ((uint32_t) decision->delay_ms);
     }
     outcome->pause_ms = decision->pause_ms;
+    if (outcome->verdict == VERDICT_UNRUNNABLE) {
+        snprintf (self->trouble, sizeof self->trouble, NO_ANSWER "%.*s",
+                  (int) outcome->text.size, (const char *) outcome->text.data);
+        outcome->text = stint_bytes_of (self->trouble);
+    }
     if (decision->pause_ms < LASTING_MS)
         return;
     char status [16] = "no response";
     if (request->answer.status > 0)
         snprintf (status, sizeof status, "HTTP %d", request->answer.status);
-    snprintf (self->trouble, sizeof self->trouble, "%s is %s: %s", self->address,
+    snprintf (self->trouble, sizeof self->trouble, "%s%s is %s: %s",
+              down ? NO_ANSWER : STINT_CAUSE_APPLICATION "defers tasks: ", self->address,
               down ? "down" : "overloaded", status);
     outcome->trouble = self->trouble;
 }
@@ -451,6 +543,7 @@ s_deadline (const void *runner)
     int64_t deadline = self->finished
                            ? INT64_MIN
                            : stint_clock_earlier (self->curl_at, s_held_until (self));
+    deadline = stint_clock_earlier (deadline, s_recheck_at (self));
     for (uint32_t at = 0; at < self->count; at++) {
         if (self->requests [at].running)
             deadline = stint_clock_earlier (deadline, self->requests [at].until);
@@ -459,19 +552,24 @@ s_deadline (const void *runner)
 }
 
 static void
+s_close (post_t *self, request_t *request)
+{
+    //  The program exits next, and need not wait for a slow name server
+    if (request->easy)
+        self->curl.easy_setopt (request->easy, CURLOPT_QUICK_EXIT, 1L);
+    s_stop (self, request);
+    self->curl.easy_cleanup (request->easy);
+    self->curl.slist_free_all (request->headers);
+    free (request->answer.body.data);
+}
+
+static void
 s_destroy (void *runner)
 {
     post_t *self = runner;
-    for (uint32_t at = 0; at < self->count; at++) {
-        request_t *request = &self->requests [at];
-        //  The program exits next, and need not wait for a slow name server
-        if (request->easy)
-            self->curl.easy_setopt (request->easy, CURLOPT_QUICK_EXIT, 1L);
-        s_stop (self, request);
-        self->curl.easy_cleanup (request->easy);
-        self->curl.slist_free_all (request->headers);
-        free (request->answer.body.data);
-    }
+    for (uint32_t at = 0; at < self->count; at++)
+        s_close (self, &self->requests [at]);
+    s_close (self, &self->probe);
     self->curl.multi_cleanup (self->multi);
     close (self->epoll);
     free (self->requests);
@@ -534,5 +632,6 @@ post_runner (const post_settings_t *settings, const exec_settings_t *limits)
                       .next = s_next,
                       .deadline = s_deadline,
                       .destroy = s_destroy,
-                      .holds = s_holds};
+                      .holds = s_holds,
+                      .recovered = s_recovered};
 }

@@ -157,18 +157,26 @@ s_is_error_page (const buffer_t *body)
     return !text [strspn (text, " \t\r\n")];
 }
 
+bool
+post_answer_is_proxy_status (int status)
+{
+    return status == 0 || status == 404 || (status >= 502 && status <= 504);
+}
+
 post_sign_t
 post_answer_sign (const post_answer_t *self, const post_end_t *end)
 {
     if (!end->sent || end->ending == ENDING_CANCELLED)
         return POST_UNKNOWN;
+    if (!self->headed && end->ending == ENDING_LATE)
+        return POST_SILENT;
     if (!self->headed)
-        return self->status == 0 && end->ending == ENDING_NONE ? POST_DOWN : POST_UNKNOWN;
+        return self->status == 0 ? POST_DOWN : POST_UNKNOWN;
     if (s_is_overload (self))
         return POST_OVERLOADED;
     if (self->status == 404)
         return s_is_error_page (&self->body) ? POST_DOWN : POST_ALIVE;
-    return self->status >= 502 && self->status <= 504 ? POST_DOWN : POST_ALIVE;
+    return post_answer_is_proxy_status (self->status) ? POST_DOWN : POST_ALIVE;
 }
 
 //  Returns true if the status of the answer is a failure. The body of a failure need not be

@@ -39,7 +39,8 @@ typedef struct {
 //  The health of the application, as one request shows it.
 
 typedef enum {
-    POST_UNKNOWN,    //  Nothing: the request was not sent, or the worker has ended it
+    POST_UNKNOWN,    //  Nothing: the request was not sent, or was cancelled
+    POST_SILENT,     //  The time limit has passed without an answer
     POST_ALIVE,      //  The application has answered
     POST_DOWN,       //  There is no answer, or one that a proxy gives in its place
     POST_OVERLOADED  //  The application or its proxy asks for fewer requests
@@ -54,6 +55,10 @@ bool post_answer_line (post_answer_t *self, stint_bytes_t line, int64_t wall_s);
 
 //  Copies the next bytes of the body. Returns false if the rest must not be read.
 bool post_answer_body (post_answer_t *self, stint_bytes_t bytes);
+
+//  Returns true if a proxy may give this status in place of an application that is down.
+//  0 stands for no response.
+bool post_answer_is_proxy_status (int status);
 
 //  Returns what a request shows about the application.
 post_sign_t post_answer_sign (const post_answer_t *self, const post_end_t *end);

@@ -8,6 +8,7 @@
 #define NOT_FOUND_MS 5000     //  Time for which the 404 of a single task is not final
 #define COUNTED_MS 60000      //  Time for which a counted failure is evidence of an outage
 #define REMEMBER_MS 600000    //  Time for which a task is remembered after its delay
+#define FROZEN_PROBES 8       //  A frozen application gets a task after so many probes
 #define BACKOFF_FIRST_MS 125  //  First pause of an overload
 #define BACKOFF_MAX_MS 60000  //  Longest pause of an overload
 
@@ -20,7 +21,90 @@ s_min (int64_t one, int64_t other)
 post_ticket_t
 post_health_send (post_health_t *self)
 {
-    return (post_ticket_t){++self->sent, self->answered};
+    self->timeouts = 0;
+    return (post_ticket_t){++self->sent, self->answered, self->down_probe != 0};
+}
+
+//  Records that the application has answered the request with this number.
+
+static void
+s_on_answer (post_health_t *self, uint64_t number)
+{
+    if (number <= self->answered)
+        return;
+    self->answered = number;
+    self->deferred = 0;
+    if (number > self->down_probe)
+        self->down_probe = 0;
+    if (number > self->silent_sent)
+        self->silent_sent = 0;
+}
+
+//  ---------------------------------------------------------------------------------
+//  Probes
+
+static void
+s_suspect (post_health_t *self, const post_event_t *event)
+{
+    self->suspects = !event->ticket.down;
+    self->failed_sent = self->sent;
+    self->failed_status = event->status;
+}
+
+bool
+post_health_doubts (const post_health_t *self)
+{
+    return self->down_probe || self->silent_sent;
+}
+
+//  The baseline is renewed after each failure, because a deployment may have changed it.
+
+bool
+post_health_begin_probe (post_health_t *self, bool awaited)
+{
+    bool learns = self->answered > self->failed_sent
+                  && self->baseline_probe <= self->failed_sent && !self->down_probe;
+    if (self->probe || !(awaited || learns || self->suspects))
+        return false;
+    self->probe = ++self->sent;
+    self->suspects = false;
+    if (learns)
+        self->baseline_probe = self->probe;
+    return true;
+}
+
+static bool
+s_shows_outage (const post_health_t *self, int status)
+{
+    if (!post_answer_is_proxy_status (status))
+        return false;
+    if (self->has_baseline)
+        return status != self->baseline;
+    return status == self->failed_status || self->down_probe;
+}
+
+bool
+post_health_end_probe (post_health_t *self, int status)
+{
+    uint64_t probe = self->probe;
+    bool timed_out = status == POST_HEALTH_TIMEOUT;
+    self->probe = 0;
+    if (probe <= self->failed_sent && !timed_out)
+        return true;  //  The status may be from before or after the failure
+    if (probe == self->baseline_probe) {
+        self->has_baseline |= !timed_out;
+        self->baseline = timed_out ? self->baseline : status;
+    }
+    else if (!timed_out && !s_shows_outage (self, status)) {
+        if (self->down_probe)
+            s_on_answer (self, probe);
+    }
+    else if (!self->down_probe && self->answered <= self->failed_sent)
+        self->down_probe = probe;
+    if (!timed_out)
+        self->silent_sent = 0;
+    self->timeouts = self->silent_sent ? self->timeouts + 1 : 0;
+    return self->timeouts == 0 || self->timeouts >= FROZEN_PROBES;
 }
 
 //  ---------------------------------------------------------------------------------
@@ -96,7 +180,8 @@ s_defer (post_health_t *self, post_failure_t *row, s_outage_t outage, int64_t no
     post_decision_t decision = {.action = POST_DEFER, .delay_ms = PROBE_MS};
     decision.delay_ms += s_min ((now - outage.first_at) / 2, 2 * outage.count * PROBE_MS);
     row->until += decision.delay_ms;
-    if (outage.count > 0 && ++self->deferred >= self->slots + PAUSE_AFTER)
+    if (self->down_probe
+        || (outage.count > 0 && ++self->deferred >= self->slots + PAUSE_AFTER))
         decision.pause_ms = PROBE_MS;
     return decision;
 }
@@ -108,7 +193,7 @@ s_on_down (post_health_t *self, const post_event_t *event, int64_t now)
     post_failure_t *row = s_find (self, event->task, now);
     if (!row)
         row = s_add (self, event->task, now);
-    bool again = event->ticket.answered > row->sent;
+    bool again = event->ticket.answered > row->sent && !event->ticket.down;
     bool not_found = event->status == 404;
     //  A task cannot make others get a 404, so these show a new outage
     row->at_fault |= again && !(not_found && outage.count > 0);
@@ -118,7 +203,8 @@ s_on_down (post_health_t *self, const post_event_t *event, int64_t now)
     row->last_at = now;
     row->until = now + REMEMBER_MS;
     row->counted = false;
-    if (outage.count > 0 && (not_found || !again))
+    if (event->ticket.down || (self->down_probe && !row->at_fault)
+        || (outage.count > 0 && (not_found || !again)))
         return s_defer (self, row, outage, now);
     if (!row->at_fault && !not_found)
         return (post_decision_t){.action = POST_HOLD};
@@ -130,6 +216,17 @@ s_on_down (post_health_t *self, const post_event_t *event, int64_t now)
     return (post_decision_t){.action = POST_COUNT};
 }
 
+//  An attempt that reaches its time limit counts, unless it was sent during an outage.
+
+static post_decision_t
+s_on_silence (post_health_t *self, const post_event_t *event, int64_t now)
+{
+    if (!self->silent_sent)
+        self->silent_sent = self->sent;
+    return event->ticket.down ? s_on_down (self, event, now)
+                              : (post_decision_t){.action = POST_COUNT};
+}
+
 post_decision_t
 post_health_release (post_health_t *self, uint64_t task, bool insists, int64_t now)
 {
@@ -138,7 +235,7 @@ post_health_release (post_health_t *self, uint64_t task, bool insists, int64_t n
         return (post_decision_t){.action = POST_DEFER, .delay_ms = PROBE_MS};
     s_outage_t outage = s_outage (self, task, row->status, now);
     bool alone = s_is_disproved (self, row);
-    if (!alone && outage.count > 0)
+    if (!alone && (outage.count > 0 || self->down_probe))
         return s_defer (self, row, outage, now);
     row->counted = alone || insists;
     return (post_decision_t){.action = row->counted ? POST_COUNT : POST_HOLD};
@@ -170,13 +267,16 @@ post_decision_t
 post_health_judge (post_health_t *self, const post_event_t *event, int64_t now)
 {
     post_decision_t decision = {.action = POST_COUNT};
+    if (event->sign == POST_DOWN || event->sign == POST_SILENT)
+        s_suspect (self, event);
     if (event->sign == POST_DOWN)
         return s_on_down (self, event, now);
+    if (event->sign == POST_SILENT)
+        return s_on_silence (self, event, now);
     if (event->sign == POST_OVERLOADED)
         decision.pause_ms = s_back_off (self, event);
     if (event->sign == POST_ALIVE && event->ticket.number > self->answered) {
-        self->answered = event->ticket.number;
-        self->deferred = 0;
+        s_on_answer (self, event->ticket.number);
         if (event->ticket.number > self->overload_sent)
             self->backoff_ms = 0;
     }

@@ -363,6 +363,7 @@ s_explain_put_off (explain_t *self)
         return;
     explain_add (self, "it has been deferred repeatedly, for ");
     stint_words_span (&self->words, past->put_off);
+    explain_say_application (self);
     explain_gate (self, "put_off");
     explain_number (self, FIELD_FOR, past->put_off);
     explain_number (self, FIELD_TASK, task->id);
@@ -375,6 +376,7 @@ s_explain_all_put_off (explain_t *self)
     if (self->task || found.count == 0)
         return;
     stint_cause_put_off (&self->words, found.count, NULL, found.longest);
+    explain_say_application (self);
     explain_gate (self, "put_off");
     explain_number (self, FIELD_FOR, found.longest);
     explain_number (self, FIELD_TASK, found.task);

@@ -52,6 +52,10 @@ void explain_held_back (explain_t *self);
 void explain_needs (explain_t *self);
 void explain_suspect (explain_t *self);
 
+//  Adds to the sentence that a worker of the group waits for its web application. Returns
+//  the worker's reason, or null if there is no such worker.
+const char *explain_say_application (explain_t *self);
+
 //  Returns the most promising pool of the group whose workers would meet a need, or null.
 const pool_row_t *explain_find_pool (const explain_t *self, uint32_t need);
 

@@ -64,11 +64,33 @@ s_say_unable (explain_t *self, uint32_t slot)
         explain_add (self, " starts workers on demand, and none has connected yet");
     else {
         explain_add (self, starts ? " cannot start any" : " serves the group and ");
-        if (!starts)
+        bool own_words = !starts && stint_cause_is_application (why);
+        if (!starts && !own_words)
             explain_say (self, STINT_CAUSE_UNABLE);
-        explain_add (self, ": ");
+        explain_add (self, own_words ? "" : ": ");
         explain_add (self, why);
     }
+}
+
+//  Returns the reason of a worker that waits for its web application, or null.
+
+static const char *
+s_application (const explain_t *self, uint32_t slot)
+{
+    const char *why = slot ? explain_unable (self->core, self->asker, slot) : "";
+    return stint_cause_is_application (why) ? why : NULL;
+}
+
+const char *
+explain_say_application (explain_t *self)
+{
+    uint32_t slot = s_unable (self);
+    const char *why = s_application (self, slot);
+    if (why) {
+        explain_add (self, "; ");
+        s_say_unable (self, slot);
+    }
+    return why;
 }
 
 //  Explains a group without workers by its pools. Returns false if it has none. Tasks that
@@ -131,6 +153,8 @@ explain_no_worker (explain_t *self)
     explain_number (self, FIELD_SINCE, since);
     if (row_session (self->core, slot)->pool)
         explain_text (self, FIELD_POOL, row_session (self->core, slot)->name);
+    if (s_application (self, slot))
+        explain_text (self, FIELD_UNABLE, s_application (self, slot));
 }
 
 //  Returns true when a worker that serves the group gets no tasks from it, because the
@@ -255,7 +279,10 @@ explain_full (explain_t *self)
         explain_add (self, "; ");
         explain_say_pool (self, pool);
     }
+    const char *why = explain_say_application (self);
     explain_gate (self, "full");
+    if (why)
+        explain_text (self, FIELD_UNABLE, why);
     if (grows)
         explain_text (self, FIELD_POOL, pool->name);
     explain_number (self, FIELD_WORKERS, workers);

@@ -9,6 +9,7 @@
 
 #include "client/shared/print/ending.h"
 #include "common/containers/stint_memory.h"
+#include "common/proto/stint_cause.h"
 #include "common/proto/stint_stp.h"
 
 static bool
@@ -140,7 +141,7 @@ s_offer_all (alert_t *alert, const char *options)
     if (s_is (alert, "worker_gone"))
         s_offer_workers (alert, "start the lost worker again, or another one");
     //  Draining the last worker of a group would not make its tasks run
-    if (s_is (alert, "unable"))
+    if (s_is (alert, "unable") && !stint_cause_is_application (alert->reason))
         s_offer_workers (alert, "remove the cause there, or start a worker");
     if (s_is (alert, "dead"))
         s_offer_dead (alert);

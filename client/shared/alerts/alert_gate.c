@@ -68,6 +68,9 @@ alert_gate_advice (stint_bytes_t gate, const char *group, char text [ALERT_TEXT_
     stint_words_t words = {.size = 0};
     answer_text (gate, FIELD_GATE, kind, sizeof kind);
     text [0] = 0;
+    //  Another worker would not help against an application that is down
+    if (*answer_text (gate, FIELD_UNABLE, subject, sizeof subject))
+        return text;
     if (*answer_text (gate, FIELD_POOL, subject, sizeof subject)) {
         if (strcmp (kind, "pool") != 0)
             snprintf (text, ALERT_TEXT_SIZE, "stint worker");  //  Lists its launches

@@ -390,7 +390,8 @@ alert_complete (alert_t *alert, stint_bytes_t map)
         s_take_last (alert, gate);
         alert_say (alert, "%s of \"%s\" wait%s: %s", alert_tasks (alert->count, tasks),
                    alert->subject, alert->count == 1 ? "s" : "", text);
-        if (*answer_text (gate, FIELD_POOL, text, sizeof text))
+        if (*answer_text (gate, FIELD_POOL, text, sizeof text)
+            || *answer_text (gate, FIELD_UNABLE, text, sizeof text))
             alert_advise (alert, "", "%s",
                           alert_gate_advice (gate, alert->subject, advice));
         return;

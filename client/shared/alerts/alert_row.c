@@ -233,7 +233,8 @@ s_blame_worker (alerts_t *self, stint_bytes_t row, const char *name)
 }
 
 //  Reports a worker whose program cannot be run, for example because it is missing on that
-//  machine, or a pool that cannot start workers. Both try it again by themselves.
+//  machine, a worker whose application is down, or a pool that cannot start workers. They
+//  try again by themselves.
 
 static void
 s_take_unable (alerts_t *self, stint_bytes_t row, const char *name)
@@ -251,10 +252,14 @@ s_take_unable (alerts_t *self, stint_bytes_t row, const char *name)
     if (answer_number (row, FIELD_POOL) > 0)
         alert_say (alert, "pool %s has not been able to start workers for %s%s%s", name,
                    span, *why ? ": " : "", why);
+    else if (stint_cause_is_application (why))
+        alert_say (alert, "worker %s has been paused for %s: %s", name, span, why);
     else
         alert_say (alert, "worker %s %s, for %s%s%s", name,
                    stint_cause_words (STINT_CAUSE_UNABLE), span, *why ? ": " : "", why);
     s_advise_drain (alert, name);
+    if (stint_cause_is_application (why))
+        alert_advise (alert, "", "%s", "");
     s_blame_worker (self, row, name);
 }
 

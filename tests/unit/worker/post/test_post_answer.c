@@ -118,12 +118,12 @@ Test (post_answer, a_404_with_a_message_of_its_own_comes_from_the_application)
     }
 }
 
-Test (post_answer, a_lost_connection_may_be_an_outage_but_a_time_limit_is_none)
+Test (post_answer, a_lost_connection_differs_from_a_time_limit)
 {
     s_end.error = "reset";
     cr_assert_eq (post_answer_sign (&s_answer, &s_end), POST_DOWN);
     s_end.ending = ENDING_LATE;
-    cr_assert_eq (post_answer_sign (&s_answer, &s_end), POST_UNKNOWN);
+    cr_assert_eq (post_answer_sign (&s_answer, &s_end), POST_SILENT);
 }
 
 Test (post_answer, retry_after_is_seconds_or_a_date_and_at_most_a_day)

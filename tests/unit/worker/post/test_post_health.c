@@ -6,6 +6,7 @@
 #include <criterion/criterion.h>
 
 #define HOUR_MS 3600000
+#define SILENCE POST_HEALTH_TIMEOUT  //  Status of a request that times out
 
 static post_health_t s_health = {.slots = 2};
 static int64_t s_now = 1000;
@@ -13,10 +14,11 @@ static int64_t s_now = 1000;
 static post_decision_t
 s_end (post_ticket_t ticket, uint64_t task, int status, int64_t delay_ms)
 {
-    post_sign_t sign = status == 200   ? POST_ALIVE
-                       : status == 429 ? POST_OVERLOADED
-                                       : POST_DOWN;
-    post_event_t event = {ticket, task, sign, status, delay_ms};
+    post_sign_t sign = status == 200       ? POST_ALIVE
+                       : status == 429     ? POST_OVERLOADED
+                       : status == SILENCE ? POST_SILENT
+                                           : POST_DOWN;
+    post_event_t event = {ticket, task, sign, status == SILENCE ? 0 : status, delay_ms};
     return post_health_judge (&s_health, &event, s_now);
 }
 
@@ -172,6 +174,90 @@ Test (post_health, more_failing_tasks_than_are_remembered_all_end)
         }
     }
     cr_assert_eq (left, 0);
+}
+
+//  Runs the probe that is due. Returns false if tasks must not be sent.
+
+static bool
+s_probe (int status)
+{
+    cr_assert (post_health_begin_probe (&s_health, post_health_doubts (&s_health)));
+    return post_health_end_probe (&s_health, status);
+}
+
+Test (post_health, a_healthy_application_gets_one_probe)
+{
+    s_post (1, 200);
+    s_probe (405);
+    s_post (2, 200);
+    cr_assert_not (post_health_begin_probe (&s_health, false));
+}
+
+Test (post_health, a_single_task_survives_while_the_probe_differs_from_its_baseline)
+{
+    s_post (1, 200);
+    s_probe (404);
+    cr_assert_eq (s_post (2, 502).action, POST_HOLD);
+    s_probe (503);
+    cr_assert_eq (s_release (2, false), POST_DEFER);
+    for (int count = 0; count < 3600; count++, s_now += 1000) {
+        cr_assert (s_probe (502));
+        post_decision_t decision = s_post (2, 502);
+        cr_assert (decision.action == POST_DEFER && decision.pause_ms == 1000);
+    }
+    s_probe (404);
+    cr_assert_not (post_health_doubts (&s_health));
+}
+
+Test (post_health, a_probe_that_fails_as_in_health_shows_no_outage)
+{
+    s_post (1, 200);
+    s_probe (404);
+    s_post (2, 404);
+    s_probe (404);
+    s_now += 5000;
+    cr_assert_eq (s_post (2, 404).action, POST_COUNT);
+}
+
+Test (post_health, without_a_baseline_a_probe_must_fail_like_the_task)
+{
+    s_post (1, 502);
+    s_probe (404);
+    cr_assert_eq (s_release (1, true), POST_COUNT);
+    s_post (1, 404);
+    s_probe (404);
+    s_now += 5000;
+    cr_assert (s_probe (502));
+    cr_assert_eq (s_post (1, 502).action, POST_DEFER);
+    s_probe (404);
+    s_post (2, 200);
+    cr_assert_not (post_health_doubts (&s_health), "a task ends the outage, too");
+}
+
+Test (post_health, a_single_task_that_crashes_the_application_uses_up_its_attempts)
+{
+    s_post (1, 502);
+    s_probe (502);
+    cr_assert_eq (s_release (1, false), POST_DEFER);
+    for (int count = 0; count < 3; count++) {
+        s_probe (204);
+        cr_assert_eq (s_post (1, 502).action, POST_COUNT);
+        s_probe (502);
+    }
+}
+
+Test (post_health, a_frozen_application_gets_few_tasks_and_their_attempts_do_not_count)
+{
+    cr_assert_eq (s_post (1, SILENCE).action, POST_COUNT);
+    for (int count = 1; count <= 80; count++) {
+        cr_assert_eq (s_probe (SILENCE), count % 8 == 0);
+        if (count % 8 == 0)
+            cr_assert_eq (s_post (2, SILENCE).action, POST_DEFER);
+    }
+    cr_assert (s_probe (204));
+    cr_assert_eq (s_post (2, SILENCE).action, POST_COUNT);
+    cr_assert (s_probe (404));
+    cr_assert_eq (s_post (3, SILENCE).action, POST_COUNT, "the tasks are too slow");
 }
 
 Test (post_health, the_pause_of_an_overload_doubles_until_a_task_is_accepted)

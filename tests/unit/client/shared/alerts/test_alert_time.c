@@ -67,6 +67,20 @@ Test (alert_time, a_worker_without_its_program_is_an_alert_after_30_seconds)
     cr_expect_str_eq (s_alert_after (1), "unable");
 }
 
+Test (alert_time, the_alert_of_a_worker_whose_application_is_down_names_no_program)
+{
+    uint32_t worker = rig_worker (s_rig, 5, 1);
+    rig_begin (s_rig, STP_CREDIT);
+    rig_number (s_rig, 'c', 0);
+    rig_text (s_rig, 'm', "its application does not answer: why");
+    rig_send (s_rig, worker);
+    rig_turn (s_rig);
+    cr_assert_str_eq (s_alert_after (30000), "unable");
+    cr_expect (strstr (s_alerts.list [0].text, "s: its application does not answer: why"));
+    cr_expect_null (strstr (s_alerts.list [0].text, "program"));
+    cr_expect_str_eq (s_alerts.list [0].advice, "");
+}
+
 Test (alert_time, a_group_with_room_is_full_for_a_minute_after_its_refusal)
 {
     rig_set (s_rig, s_client, "bread", "max_tasks", 1);
