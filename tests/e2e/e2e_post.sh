@@ -247,8 +247,9 @@ work frozen --slots 2 --time-limit 2s --post "$url/frozen"
 seq 20 | stint -q map frozen --attempts 2 --backoff 10ms --detach --batch frozen > /dev/null
 await 'the worker notices the frozen application' grep -q 'worker.paused' "$home/frozen.log"
 [ "$(count_log frozen 'task.failed')" -le 2 ] || fail "attempts: $(cat "$home/frozen.log")"
-says 'serves the group and its application does not answer' stint explain frozen &&
-    ! grep -q -- '--exec\|program' "$home/said" || fail "explain: $(cat "$home/said")"
+says 'serves the group and its application does not answer' stint explain frozen ||
+    fail "explain: $(cat "$home/said")"
+! grep -q -- '--exec\|program' "$home/said" || fail "explain: $(cat "$home/said")"
 rm "$secret.down"
 seq 20 | stint -q map frozen --attempts 2 --backoff 10ms --batch frozen | cmp - <(seq 20) ||
     fail 'tasks have died while the application was frozen'
