@@ -150,6 +150,8 @@ s_locks (const locks_t *self)
         part = stint_index_mix (part ^ (uint64_t) record.at) + record.most;
         part = stint_index_mix (part ^ (uint64_t) record.until) + record.delay;
         part = stint_index_mix (part ^ record.task) + record.attempt;
+        if (record.state)
+            part = stint_index_text (record.owner.data, record.owner.size, part + 1);
         part = stint_index_text (record.name.data, record.name.size, part);
         digest += stint_index_text (record.by.data, record.by.size, part);
     }

@@ -27,7 +27,9 @@ s_audit_locker (const locks_t *locks, uint32_t slot)
     uint32_t found = locks_locker (locks, locker->lock, locker->owner);
     AUDIT (locks->locks.pool [locker->lock].key);
     AUDIT ((found == slot) == !locker->until);
-    AUDIT (locker_own_linked (pool, slot) == !locker->until);
+    AUDIT (locker_own_linked (pool, slot) == (!locker->until && !locker->expires));
+    AUDIT (locker_is_timed (locker) ? !locker->session && !locker->until && !locker->task
+                                    : !locker->expires);
     AUDIT (locker_kept_linked (pool, slot) == (locker->token > 0));
     AUDIT (!locker->token || locks_holder (locks, locker->lock, locker->token) == slot);
     AUDIT (locker->token || locker->session);
@@ -39,15 +41,17 @@ const char *
 core_audit_locks (const core_t *core)
 {
     const locks_t *locks = &core->locks;
-    uint32_t lost = 0, count = 0, free = 0, values = 0;
+    uint32_t lost = 0, timed = 0, count = 0, free = 0, values = 0;
     for (uint32_t slot = 1; slot <= locks->lockers.used; slot++) {
         if (!locks->lockers.pool [slot].owner)
             continue;
         PASS (s_audit_locker (locks, slot));
         PASS (s_audit_attempt (core, slot));
         lost += locks->lockers.pool [slot].until > 0;
+        timed += locker_is_timed (&locks->lockers.pool [slot]);
         count++;
     }
+    AUDIT (timed == locks->starting.count + locks->leases.count);
     AUDIT (count == locks->lockers.count && lost == locks->lost.count);
     AUDIT (count == locks->locker_index.count + lost);
     for (uint32_t slot = 1; slot <= locks->locks.used; slot++) {

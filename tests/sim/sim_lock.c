@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "tests/sim/sim_part.h"
 #include "tests/sim/sim_truth.h"
 
 static const struct {
@@ -19,8 +20,18 @@ enum {
     KEEP,
     RELEASE,
     BREAK,
-    PUT
+    PUT,
+    LEASE,
+    TRY_LEASE,
+    RENEW,
+    UNLOCK  //  A release that gives only the token
 };
+
+static bool
+s_takes (uint8_t what)
+{
+    return what == TAKE || what == TRY || what == LEASE || what == TRY_LEASE;
+}
 
 //  ---------------------------------------------------------------------------------
 //  Clients
@@ -44,11 +55,14 @@ static void
 s_send (sim_t *self, uint32_t peer, uint8_t what, uint64_t request)
 {
     sim_lock_t *lock = &self->peers [peer].client.lock;
+    static const uint8_t timed [] = {LEASE, TRY_LEASE, RENEW, UNLOCK, BREAK, PUT};
+    if (lock->timed && (what != RELEASE || lock->token))
+        what = timed [what];
     sim_message_t message = {.command = STP_LOCK, .setting = what, .request = request};
     message.group = lock->name;
-    message.producer = lock->owner;
-    message.id = what == TAKE || what == TRY ? 0 : lock->token;
-    if (what == TAKE || what == TRY || what == KEEP)
+    message.producer = what == RENEW || what == UNLOCK ? 0 : lock->owner;
+    message.id = s_takes (what) ? 0 : lock->token;
+    if (s_takes (what) || what == KEEP || what == RENEW)
         lock->request = request;
     if (what == TAKE || what == TRY)
         s_tie (self, &message);
@@ -85,6 +99,7 @@ sim_lock_act (sim_t *self, uint32_t peer, uint64_t request, uint64_t *chance)
     if (!lock->owner) {
         lock->name = (uint8_t) sim_random (chance, SIM_LOCKS);
         lock->owner = client->id;
+        lock->timed = request % 3 == 1;
         s_send (self, peer, self->calm ? BREAK : what < 2 ? TRY : TAKE, request);
         if (self->calm)
             lock->owner = 0;
@@ -112,7 +127,7 @@ sim_lock_hear (sim_t *self, uint32_t peer, const reply_t *reply)
     if (!lock->owner || reply->request != lock->request || reply->command == STP_STATE)
         return;
     if (reply->command == STP_ACCEPTED)
-        lock->token = reply->id;
+        lock->token = reply->id ? reply->id : lock->token;
     else {
         if (lock->token)
             lock->before = lock->token;
@@ -123,8 +138,8 @@ sim_lock_hear (sim_t *self, uint32_t peer, const reply_t *reply)
 void
 sim_lock_write (const sim_message_t *message, stint_writer_t *out)
 {
-    static const char *const what [] = {"take", "take", "keep", "release", "break", "put"};
-    bool takes = message->setting == TAKE || message->setting == TRY;
+    static const char *const what [] = {"take", "take",  "keep",  "release", "break",
+                                        "put",  "lease", "lease", "renew",   "release"};
     bool puts = message->setting == PUT;
     stint_wire_begin (out, STP_LOCK);
     stint_wire_number (out, 'r', message->request);
@@ -137,12 +152,16 @@ sim_lock_write (const sim_message_t *message, stint_writer_t *out)
         stint_write_text (out, "value");
         stint_write_bytes (out, (stint_bytes_t){(const uint8_t *) &message->id, 8});
     }
-    if (!takes) {
+    if (!s_takes (message->setting)) {
         stint_wire_number (out, 'i', message->id);
         return;
     }
-    stint_wire_number (out, 'x', message->setting == TRY);
+    stint_wire_number (out, 'x', message->setting == TRY || message->setting == TRY_LEASE);
     stint_wire_number (out, 'c', s_locks [message->group].most);
+    if (message->setting >= LEASE) {
+        stint_wire_number (out, 'd', s_locks [message->group].delay_ms);
+        return;
+    }
     stint_wire_field (out, 'f');
     stint_write_map (out, 3);
     stint_write_text (out, "delay");
@@ -167,12 +186,14 @@ s_holder (const sim_t *self, uint8_t name, uint64_t token)
 
 //  Returns true if it is correct that a lock has no holder any more: the message has
 //  released or broken the lock or ended the holder's session, or the holder is lost and
-//  the delay after its loss is over.
+//  the delay after its loss is over, or the lease that its client was told is over.
 
 static bool
 s_may_end (const sim_t *self, const sim_grant_t *grant, const sim_message_t *message,
            uint32_t session)
 {
+    if (!message && grant->timed)
+        return grant->promised <= self->broker.now;
     if (!message)
         return grant->until && grant->until <= self->broker.now;
     if (message->broken)
@@ -183,7 +204,7 @@ s_may_end (const sim_t *self, const sim_grant_t *grant, const sim_message_t *mes
         return false;
     bool named = !message->id || message->id == grant->token;
     return named
-           && (message->setting == BREAK
+           && (message->setting == BREAK || (message->setting == UNLOCK && grant->timed)
                || (message->setting == RELEASE && message->producer == grant->owner));
 }
 
@@ -217,6 +238,27 @@ s_judge_lost (sim_t *self, const sim_grant_t *grant, const locker_t *holder)
                "%s is lost, and free in %ld ms", name, holder->until - broker->now);
 }
 
+//  Notes a message that renews the lease of a holder. The lease must last from now on, and
+//  from the answer on.
+
+static void
+s_note_renewal (sim_t *self, sim_grant_t *grant, const sim_message_t *message,
+                uint32_t session)
+{
+    if (!message || message->broken || message->command != STP_LOCK
+        || message->group != grant->name || message->setting != RENEW
+        || message->id != grant->token)
+        return;
+    const reply_t *reply = sim_answer (self, message);
+    if (!reply || reply->command != STP_ACCEPTED)
+        return;
+    grant->renewal = message->request;
+    grant->renewer = session;
+    grant->promised = self->broker.now + s_locks [grant->name].delay_ms;
+    if (grant->token >> 40 < self->broker.core->epoch)
+        sim_seen (self, RARE_LOCK_RENEWED);
+}
+
 static void
 s_look_at (sim_t *self, sim_grant_t *grant, const sim_message_t *message, uint32_t session)
 {
@@ -227,9 +269,14 @@ s_look_at (sim_t *self, sim_grant_t *grant, const sim_message_t *message, uint32
                    grant->token);
         if (message && message->setting == BREAK)
             sim_seen (self, RARE_LOCK_BROKEN);
+        if (!message && grant->timed)
+            sim_seen (self, RARE_LOCK_EXPIRED);
         *grant = (sim_grant_t){0};
         return;
     }
+    sim_check (self, holder->timed == grant->timed && !(holder->timed && holder->until),
+               "S8", "the lease of %s depends on a session", s_locks [grant->name].name);
+    s_note_renewal (self, grant, message, session);
     bool keeps = message && !message->broken && message->command == STP_LOCK
                  && message->setting == KEEP && message->id == grant->token
                  && message->producer == grant->owner
@@ -307,11 +354,14 @@ s_note (sim_t *self, uint8_t name, const locker_t *holder, bool recovered)
                self->tokens [name]);
     if (holder->token > self->tokens [name])
         self->tokens [name] = holder->token;
-    self->grants [room] = (sim_grant_t){.token = holder->token,
-                                        .owner = holder->owner,
-                                        .session = holder->session,
-                                        .until = holder->until,
-                                        .name = name};
+    self->grants [room] =
+        (sim_grant_t){.token = holder->token,
+                      .owner = holder->owner,
+                      .session = holder->session,
+                      .until = holder->until,
+                      .name = name,
+                      .timed = holder->timed,
+                      .promised = self->broker.now + s_locks [name].delay_ms};
 }
 
 //  Checks that the value stored with a lock was changed only by a holder that gave the
@@ -373,8 +423,12 @@ sim_lock_leaves (sim_t *self, const sim_said_t *said)
     if (stale)
         sim_seen (self, RARE_LOCK_STALE);
     for (uint32_t at = 0; at < SIM_GRANTS && reply->command == STP_ACCEPTED; at++) {
-        if (reply->id && self->grants [at].token == reply->id)
-            self->grants [at].told = true;
+        sim_grant_t *grant = &self->grants [at];
+        bool grants = reply->id && grant->token == reply->id;
+        grant->told |= grants;
+        if (grants
+            || (grant->renewal == reply->request && grant->renewer == reply->session))
+            grant->promised = self->broker.now + s_locks [grant->name].delay_ms;
     }
 }
 
@@ -383,7 +437,8 @@ sim_lock_recovered (sim_t *self)
 {
     for (uint32_t at = 0; at < SIM_GRANTS; at++) {
         const sim_grant_t *grant = &self->grants [at];
-        sim_check (self, !grant->told || s_holder (self, grant->name, grant->token), "S8",
+        const locker_t *holder = s_holder (self, grant->name, grant->token);
+        sim_check (self, !grant->told || (holder && holder->timed == grant->timed), "S8",
                    "token %lx of %s was told, and a crash has lost it", grant->token,
                    s_locks [grant->name].name);
     }

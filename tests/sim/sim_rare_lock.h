@@ -9,6 +9,8 @@
     X (RARE_LOCK_LOST, "lock was lost with its holder")                                    \
     X (RARE_LOCK_ENDED, "lock was lost with the attempt that it was for")                  \
     X (RARE_LOCK_KEPT, "holder of a lock was back after a restart")                        \
+    X (RARE_LOCK_RENEWED, "lease of a lock was renewed after a restart")                   \
+    X (RARE_LOCK_EXPIRED, "lease of a lock ran out")                                       \
     X (RARE_LOCK_BROKEN, "lock was broken")                                                \
     X (RARE_LOCK_VALUE, "value of a lock was written")                                     \
     X (RARE_LOCK_STALE, "stale token was refused")

@@ -52,6 +52,7 @@ typedef struct {
     uint64_t request;  //  Last request about the lock
     uint64_t token;    //  Token of the lock; 0: not held
     uint64_t before;   //  Token of the previous lock
+    bool timed;        //  The client asks for a lease
 } sim_lock_t;
 
 //  A holder of a lock, as recorded by the last check.
@@ -63,6 +64,10 @@ typedef struct {
     uint32_t session;  //  Session; 0: lost, or not back after a restart
     uint8_t name;      //  Index of the lock's name
     bool told;         //  The token was sent to the client
+    bool timed;        //  The holder has a lease
+    int64_t promised;  //  If timed: the client may count on the lock until then
+    uint64_t renewal;  //  If timed: request of its last renewal; 0: none
+    uint32_t renewer;  //  Session of that request
 } sim_grant_t;
 
 typedef struct {

@@ -8,6 +8,16 @@
 
 #include <string.h>
 
+//  Returns true for a command on timed leases of tasks, or one that asks for a lock with a
+//  lease. An older broker could read the record of that lock, but not renew it.
+
+static bool
+s_is_lease (const stint_message_t *message)
+{
+    return message->command == STP_LEASE
+           || (message->command == STP_LOCK && word_is (message->operation, "lease"));
+}
+
 //  Returns the newest kind of record that a command may write. All versions know the kinds
 //  of the commands that are not named here.
 
@@ -19,7 +29,7 @@ s_newest (const stint_message_t *message)
     return message->command == STP_SCHEDULE ? RECORD_TIMETABLE_RUN
            : message->command == STP_STEP   ? RECORD_WAITING
            : message->command == STP_MARK   ? RECORD_PERIOD
-           : message->command == STP_LEASE  ? RECORD_LEASE
+           : s_is_lease (message)           ? RECORD_LEASE
            : message->command == STP_LOCK   ? RECORD_LOCK_VALUE
                                             : RECORD_GROUP;
 }
@@ -56,7 +66,7 @@ core_refuse_newer (core_t *core, const stint_message_t *message, effects_t *out)
         return false;
     const char *text = s_too_old (core, "this command");
     //  Programs of tasks and consumers wait for the upgrade: they must not fail for that
-    if (scope_is_program (message) || message->command == STP_LEASE)
+    if (scope_is_program (message) || s_is_lease (message))
         effects_full (out, text)->brief = true;
     else
         effects_refuse (out, "invalid", text)->brief = true;

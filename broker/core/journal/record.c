@@ -46,8 +46,8 @@ static const struct {
     [RECORD_UNIQUE] = {"UNIQUE", "giuN", 'i'},
     [RECORD_UNIQUE_GONE] = {"UNIQUE_GONE", "gN", 0},
     [RECORD_BATCH_ENDED] = {"BATCH_ENDED", "bs", 'b'},
-    [RECORD_LOCK] = {"LOCK", "NiftumdWkK", 'i'},
-    [RECORD_LOCK_GONE] = {"LOCK_GONE", "Nf", 0},
+    [RECORD_LOCK] = {"LOCK", "NiftumdWkKsw", 'i'},
+    [RECORD_LOCK_GONE] = {"LOCK_GONE", "Nfs", 0},
     [RECORD_LOCK_VALUE] = {"LOCK_VALUE", "NftP", 0},
     [RECORD_BODY] = {"BODY", "iP", 'i'},
     [RECORD_CLOCK] = {"CLOCK", "itudf", 0},
@@ -284,7 +284,8 @@ s_write_done (stint_writer_t *out, record_t *self)
 }
 
 //  Returns how many members of a record are written. An owner, a unique key and a recap at
-//  its end are left out when they are empty, which they are in most records.
+//  its end are left out when they are empty, which they are in most records. So is the
+//  state of a lock's holder, unless it is timed.
 
 static uint32_t
 s_count (const record_t *self, const char *layout)
@@ -292,7 +293,9 @@ s_count (const record_t *self, const char *layout)
     uint32_t count = (uint32_t) strlen (layout);
     count -= layout [count - 1] == 'G' && self->recap.size == 0;
     count -= layout [count - 1] == 'U' && self->unique.size == 0;
-    return count - (layout [count - 1] == 'w' && self->owner.size == 0);
+    count -= layout [count - 1] == 'w' && self->owner.size == 0;
+    bool lock = self->kind == RECORD_LOCK || self->kind == RECORD_LOCK_GONE;
+    return count - (lock && layout [count - 1] == 's' && self->state == 0);
 }
 
 void

@@ -20,6 +20,11 @@ apply_lock_check (const core_t *core, const record_t *record)
         return "it has a lock with invalid terms";
     if (record->by.size > STINT_GROUP_MAX || !group_note_valid (record->by))
         return "it has a lock whose holder has an invalid name";
+    if (record->state == LOCK_TIMED ? record->until || record->task || !record->delay
+                                          || record->owner.size > STINT_KEY_NAME_MAX
+                                          || !terms_is_text (record->owner)
+                                    : record->state || record->owner.size > 0)
+        return "it has a lock with an invalid lease";
     return NULL;
 }
 
@@ -66,6 +71,8 @@ apply_lock_gone (core_t *core, const record_t *record)
 {
     uint32_t lock = locks_find (&core->locks, record->name);
     uint32_t slot = lock ? locks_holder (&core->locks, lock, record->fence) : 0;
+    if (record->state == LOCK_RELEASED)
+        locks_note_release (&core->locks, record->fence);
     if (!slot)
         return NULL;
     apply_drop_record (core, &row_locker (core, slot)->kept);

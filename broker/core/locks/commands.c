@@ -1,4 +1,4 @@
-//  locks/commands: the command LOCK: take, keep, put, release and break locks
+//  locks/commands: the command LOCK: take, keep, renew, put, release and break locks
 //  SPDX-License-Identifier: MPL-2.0
 
 #include <string.h>
@@ -69,12 +69,52 @@ s_holder (const right_t *asker, stint_bytes_t said, uint8_t name [STINT_GROUP_MA
     return (stint_bytes_t){name, who.size + sizeof on + size};
 }
 
+//  Returns the name of the sender's key, which is empty without a key.
+
+static const char *
+s_key_name (const right_t *asker)
+{
+    return asker ? asker->name : "";
+}
+
+//  Makes a record that of a timed holder. Returns null, or an error message.
+
+static const char *
+s_read_lease (const stint_message_t *message, const right_t *asker, record_t *record)
+{
+    if (record->delay || record->task)
+        return "a lock with a lease has neither a delay nor a task";
+    if (message->delay == 0 || message->delay > STINT_LOCK_DELAY_MAX)
+        return "the lease of a lock lasts from a millisecond to an hour";
+    record->state = LOCK_TIMED;
+    record->delay = message->delay;
+    record->owner = stint_bytes_of (s_key_name (asker));
+    return NULL;
+}
+
+//  Lets a client wait for its token, which it gets at once if it repeats a request that was
+//  granted. The lease of a timed holder then counts from this answer.
+
 static void
-s_take (core_t *core, int64_t now, uint32_t session, const stint_message_t *message,
-        effects_t *out)
+s_seat (core_t *core, uint32_t slot, effects_t *out)
+{
+    const locker_t *locker = row_locker (core, slot);
+    if (locker_is_timed (locker))
+        grant_renew (core, slot);
+    else
+        locks_seat (&core->locks, slot, out->session, out->request);
+    if (locker->token)
+        grant_tell (core, slot, out->session, out->request, out);
+}
+
+static void
+s_take (core_t *core, int64_t now, const stint_message_t *message, effects_t *out)
 {
     record_t record = {.kind = RECORD_LOCK, .at = now};
     const char *fault = s_read (message, &record);
+    bool timed = word_is (message->operation, "lease");
+    if (!fault && timed)
+        fault = s_read_lease (message, out->asker, &record);
     uint8_t name [STINT_GROUP_MAX];
     record.by = s_holder (out->asker, record.by, name);
     locks_t *locks = &core->locks;
@@ -83,6 +123,8 @@ s_take (core_t *core, int64_t now, uint32_t session, const stint_message_t *mess
     const lock_t *row = &locks->locks.pool [lock];
     if (!fault && row->holders.count + row->waiters.count > 0 && row->most != record.most)
         fault = "the lock is in use with another count of holders";
+    if (!fault && slot && row_locker (core, slot)->timed != timed)
+        fault = "a client cannot change between \"take\" and \"lease\" at a lock";
     bool busy = row->waiters.count > 0 || !lock_has_place (row);
     bool holds = slot && row_locker (core, slot)->token;
     if (fault)
@@ -97,13 +139,8 @@ s_take (core_t *core, int64_t now, uint32_t session, const stint_message_t *mess
         effects_full (
             out,
             "the number of locks, or of clients that use them, has reached limits/locks");
-    else {
-        if (!slot)
-            slot = locks_ask (locks, &record);
-        locks_seat (locks, slot, session, message->request);
-        if (holds)
-            grant_tell (core, slot, out);
-    }
+    else
+        s_seat (core, slot ? slot : locks_ask (locks, &record), out);
 }
 
 //  Takes a lock away from its holder, and notifies the holder if the holder has asked for
@@ -181,28 +218,62 @@ s_release_lost (core_t *core, uint32_t lock, const stint_message_t *message)
         grant_free (core, slot);
 }
 
+//  Handles "keep" and "release" of a client that gives its number.
+
 static void
-s_release (core_t *core, int64_t now, uint32_t slot)
+s_change (core_t *core, int64_t now, const stint_message_t *message, uint32_t lock,
+          effects_t *out)
 {
-    const locker_t *locker = row_locker (core, slot);
-    if (slot && locker->token) {
-        locks_note_release (&core->locks, locker->token);
-        lock_times_add (&core->lock_times, core->locks.locks.pool [locker->lock].key,
-                        now - locker->at);
+    uint32_t slot = lock ? locks_locker (&core->locks, lock, message->worker) : 0;
+    bool holds = slot && message->id && row_locker (core, slot)->token == message->id;
+    bool keeps = word_is (message->operation, "keep");
+    if (!keeps && !holds && s_again (core, now, message->id))
+        effects_accept (out);
+    else if (!holds && (keeps || message->id)) {
+        if (!keeps)
+            s_release_lost (core, lock, message);
+        effects_refuse (out, "stale", s_stale);
     }
-    if (slot)
-        grant_free (core, slot);
+    else if (keeps && row_locker (core, slot)->timed)
+        effects_refuse (out, "invalid", "a lock with a lease is kept with \"renew\"");
+    else if (keeps)
+        locks_seat (&core->locks, slot, out->session, message->request);
+    else {
+        if (slot)
+            grant_release (core, now, slot);
+        effects_accept (out);
+    }
+}
+
+//  Handles "renew" and "release" of a timed holder that only its token names. Tokens are no
+//  secrets, so the sender must have the key that has taken the lock.
+
+static void
+s_change_timed (core_t *core, int64_t now, const stint_message_t *message, uint32_t lock,
+                effects_t *out)
+{
+    uint32_t slot = lock ? locks_holder (&core->locks, lock, message->id) : 0;
+    const locker_t *locker = row_locker (core, slot);
+    bool own = strcmp (locker->taker, s_key_name (out->asker)) == 0;
+    bool holds = slot && locker->timed && own;
+    bool renews = word_is (message->operation, "renew");
+    if (!holds && (renews || !locks_was_released (&core->locks, message->id))) {
+        effects_refuse (out, "stale", s_stale);
+        return;
+    }
+    if (renews)
+        grant_renew (core, slot);
+    else if (holds)
+        grant_release (core, now, slot);
+    effects_accept (out);
 }
 
 void
 core_on_lock (core_t *core, int64_t now, stint_message_t *message, effects_t *out)
 {
-    uint32_t session = out->session;
     stint_bytes_t what = message->operation;
     uint32_t lock = locks_find (&core->locks, message->name);
-    uint32_t slot = lock ? locks_locker (&core->locks, lock, message->worker) : 0;
-    bool holds = slot && message->id && row_locker (core, slot)->token == message->id;
-    bool keeps = word_is (what, "keep");
+    bool releases = word_is (what, "release");
     if (!stint_wire_name_valid (message->name))
         effects_refuse (out, "invalid",
                         "the name of a lock is 1 to 64 of A-Z a-z 0-9 . _ -, not beginning "
@@ -211,24 +282,15 @@ core_on_lock (core_t *core, int64_t now, stint_message_t *message, effects_t *ou
         s_break_all (core, message, lock, out);
     else if (word_is (what, "put"))
         s_put (core, now, message, lock, out);
+    else if (word_is (what, "renew") || (releases && !message->worker && message->id))
+        s_change_timed (core, now, message, lock, out);
     else if (message->worker == 0)
         effects_refuse (out, "invalid", "w is the number of who asks, and not 0");
-    else if (word_is (what, "take"))
-        s_take (core, now, session, message, out);
-    else if (!keeps && !word_is (what, "release"))
+    else if (word_is (what, "take") || word_is (what, "lease"))
+        s_take (core, now, message, out);
+    else if (releases || word_is (what, "keep"))
+        s_change (core, now, message, lock, out);
+    else
         effects_refuse (out, "invalid",
-                        "o is \"take\", \"keep\", \"put\", \"release\" or \"break\"");
-    else if (!keeps && !holds && s_again (core, now, message->id))
-        effects_accept (out);
-    else if (!holds && (keeps || message->id)) {
-        if (!keeps)
-            s_release_lost (core, lock, message);
-        effects_refuse (out, "stale", s_stale);
-    }
-    else if (keeps)
-        locks_seat (&core->locks, slot, session, message->request);
-    else {
-        s_release (core, now, slot);
-        effects_accept (out);
-    }
+                        "o is take, keep, lease, renew, put, release or break");
 }

@@ -4,11 +4,12 @@
 #include "broker/core/locks/policy.h"
 
 #include "broker/core/apply/apply.h"
+#include "common/os/stint_clock.h"
 
 #define RUN_MAX 256  //  Most holders checked in one run
 
-void
-grant_free (core_t *core, uint32_t slot)
+static void
+s_remove (core_t *core, uint32_t slot, uint64_t state)
 {
     record_t record = {.kind = RECORD_LOCK_GONE};
     if (!row_locker (core, slot)->token) {
@@ -16,17 +17,90 @@ grant_free (core_t *core, uint32_t slot)
         return;
     }
     locks_describe (&core->locks, slot, &record);
+    record.state = state;
     apply_now (core, &record);
 }
 
 void
-grant_tell (core_t *core, uint32_t slot, effects_t *out)
+grant_free (core_t *core, uint32_t slot)
+{
+    s_remove (core, slot, 0);
+}
+
+void
+grant_release (core_t *core, int64_t now, uint32_t slot)
+{
+    const locker_t *locker = row_locker (core, slot);
+    if (locker->token) {
+        locks_note_release (&core->locks, locker->token);
+        lock_times_add (&core->lock_times, core->locks.locks.pool [locker->lock].key,
+                        now - locker->at);
+    }
+    s_remove (core, slot, locker->timed ? LOCK_RELEASED : 0);
+}
+
+void
+grant_tell (core_t *core, uint32_t slot, uint32_t session, uint64_t request, effects_t *out)
 {
     locker_t *locker = row_locker (core, slot);
-    reply_t *reply = effects_accepted (out, locker->session, locker->request);
+    reply_t *reply = effects_accepted (out, session, request);
     reply->id = locker->token;
     reply->count = core->locks.locks.pool [locker->lock].holders.count;
     locker->request = 0;
+}
+
+//  ---------------------------------------------------------------------------------
+//  Leases
+
+//  The record of a renewal changes nothing, but the answer has to wait for it. Otherwise a
+//  leader that was replaced could confirm a lease of which its successor knows nothing.
+
+void
+grant_renew (core_t *core, uint32_t slot)
+{
+    record_t record = {.kind = RECORD_LOCK};
+    locks_describe (&core->locks, slot, &record);
+    apply_now (core, &record);
+    locks_renew (&core->locks, slot);
+}
+
+//  Returns a timed holder whose lease can start, or 0.
+
+static uint32_t
+s_starter (const core_t *core)
+{
+    uint32_t slot = core->locks.starting.head;
+    return slot && journal_is_durable (core->journal, row_locker (core, slot)->kept.block)
+               ? slot
+               : 0;
+}
+
+//  Returns when the next lease expires: later while a renewal may be among unread messages.
+
+static int64_t
+s_expiry_at (const core_t *core)
+{
+    const locker_leases_t *leases = &core->locks.leases;
+    return leases->count > 0
+               ? core_patience (core, row_locker (core, leases->slots [0])->expires)
+               : CORE_NEVER;
+}
+
+//  Starts and ends leases. Returns true when there may be more to do.
+
+static bool
+s_run_leases (core_t *core, int64_t now)
+{
+    for (int count = 0; count < RUN_MAX; count++) {
+        uint32_t starter = s_starter (core);
+        if (starter)
+            locks_start_lease (&core->locks, starter, now);
+        else if (s_expiry_at (core) <= now)
+            grant_free (core, core->locks.leases.slots [0]);
+        else
+            return false;
+    }
+    return true;
 }
 
 //  ---------------------------------------------------------------------------------
@@ -130,12 +204,14 @@ static void
 s_give (core_t *core, int64_t now, uint32_t lock, effects_t *out)
 {
     uint32_t slot = core->locks.locks.pool [lock].waiters.head;
+    uint32_t session = row_locker (core, slot)->session;
+    uint64_t request = row_locker (core, slot)->request;
     record_t record = {.kind = RECORD_LOCK};
     locks_describe (&core->locks, slot, &record);
     record.at = now;
     record.fence = core_fence (core->epoch, ++core->attempts);
     apply_now (core, &record);
-    grant_tell (core, slot, out);
+    grant_tell (core, slot, session, request, out);
 }
 
 bool
@@ -143,6 +219,8 @@ grant_run (core_t *core, int64_t now, effects_t *out)
 {
     const locks_t *locks = &core->locks;
     int count = 0;
+    if (s_run_leases (core, now))
+        return true;
     while (locks->doubts.head) {
         if (++count > RUN_MAX || effects_due (out))
             return true;
@@ -172,12 +250,12 @@ int64_t
 grant_at (const core_t *core)
 {
     const locks_t *locks = &core->locks;
-    if (locks->free.head || locks->doubts.head)
+    if (locks->free.head || locks->doubts.head || s_starter (core))
         return 0;
     int64_t at = CORE_NEVER;
     if (locks->sessions [0].head)
         at = core_patience (core, core->orphans_until);
     if (locks->lost.count > 0 && row_locker (core, locks->lost.slots [0])->until < at)
         at = row_locker (core, locks->lost.slots [0])->until;
-    return at;
+    return stint_clock_earlier (at, s_expiry_at (core));
 }

@@ -5,7 +5,7 @@
 //  that grows with each holder, also over restarts, like the fence of an attempt. The token
 //  is durable before the client gets it. After a restart of the broker, the holders of
 //  locks have as much time to reconnect as workers. Only a holder may write the value of a
-//  lock.
+//  lock. A timed holder needs no session, and holds its lock until its lease ends.
 
 #ifndef LOCKS_POLICY_H
 #define LOCKS_POLICY_H
@@ -17,11 +17,18 @@
 //  holder is removed.
 void grant_free (core_t *core, uint32_t locker);
 
-//  Sends the holder of a lock its token, when the token is durable.
-void grant_tell (core_t *core, uint32_t locker, effects_t *out);
+//  Removes a client that has released its lock, or has given up its place in the queue.
+void grant_release (core_t *core, int64_t now, uint32_t locker);
 
-//  grant_run gives free locks to waiting clients, and releases the locks of lost holders
-//  when the delay is over, while there is room for replies. grant_run returns true when it
+//  Renews the lease of a timed holder.
+void grant_renew (core_t *core, uint32_t locker);
+
+//  Answers a request with the token of a holder, when the token is durable.
+void grant_tell (core_t *core, uint32_t locker, uint32_t session, uint64_t request,
+                 effects_t *out);
+
+//  grant_run gives free locks to waiting clients, and releases the locks of holders whose
+//  delay or lease is over, while there is room for replies. grant_run returns true when it
 //  may have more to do. grant_at returns when to call grant_run next, or CORE_NEVER.
 bool grant_run (core_t *core, int64_t now, effects_t *out);
 int64_t grant_at (const core_t *core);

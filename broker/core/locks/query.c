@@ -13,7 +13,17 @@ s_state (const locker_t *locker)
         return "waits";
     if (locker->until)
         return "lost";
-    return locker->session ? "holds" : "awaited";
+    return locker->session || locker->timed ? "holds" : "awaited";
+}
+
+//  Returns the milliseconds until a lost or timed holder loses its place; otherwise 0.
+
+static uint64_t
+s_left_ms (const locker_t *locker, int64_t now)
+{
+    if (!locker_is_timed (locker))
+        return query_span (now, locker->until);
+    return locker->expires ? query_span (now, locker->expires) : locker->delay;
 }
 
 //  Lists the holders of a lock, or the clients that wait for it.

@@ -25,6 +25,7 @@ locks_clear (locks_t *self)
     stint_index_clear (&self->locker_index);
     stint_index_clear (&self->tasks);
     free (self->lost.slots);
+    free (self->leases.slots);
     free (self->sessions);
     *self = (locks_t){0};
 }
@@ -112,6 +113,8 @@ s_make_locker (locks_t *self, const record_t *record)
     pool [slot].lock = lock;
     pool [slot].delay = record->delay;
     word_copy (pool [slot].by, sizeof pool [slot].by, record->by);
+    pool [slot].timed = record->state == LOCK_TIMED;
+    word_copy (pool [slot].taker, sizeof pool [slot].taker, record->owner);
     locker_own_append (&self->sessions [0], pool, slot);
     pool [slot].task = record->task;
     pool [slot].attempt = record->attempt;
@@ -149,6 +152,52 @@ locks_trust (locks_t *self, uint32_t slot)
     locker_tasks_put (&self->tasks, self->lockers.pool, slot);
 }
 
+//  Removes an entry from its session, or a timed holder from the leases.
+
+static void
+s_unseat (locks_t *self, uint32_t slot)
+{
+    locker_t *pool = self->lockers.pool;
+    if (pool [slot].expires)
+        locker_leases_remove (&self->leases, pool, slot);
+    else if (locker_is_timed (&pool [slot]))
+        locker_own_remove (&self->starting, pool, slot);
+    else
+        locker_own_remove (&self->sessions [pool [slot].session], pool, slot);
+    pool [slot].expires = 0;
+    pool [slot].session = 0;
+    pool [slot].request = 0;
+}
+
+void
+locks_renew (locks_t *self, uint32_t slot)
+{
+    s_unseat (self, slot);
+    locker_own_append (&self->starting, self->lockers.pool, slot);
+}
+
+void
+locks_start_lease (locks_t *self, uint32_t slot, int64_t now)
+{
+    locker_t *pool = self->lockers.pool;
+    s_unseat (self, slot);
+    pool [slot].expires = now + (int64_t) pool [slot].delay;
+    locker_leases_push (&self->leases, pool, slot);
+}
+
+//  Turns a timed holder into one that is awaited after a restart. An older version reads
+//  the record of a timed holder that way, and may have written it again.
+
+static void
+s_forget_lease (locks_t *self, uint32_t slot)
+{
+    locker_t *pool = self->lockers.pool;
+    s_unseat (self, slot);
+    pool [slot].timed = false;
+    pool [slot].taker [0] = '\0';
+    locker_own_append (&self->sessions [0], pool, slot);
+}
+
 //  Separates the entry of a lost holder from its session, so that no client can continue to
 //  use it.
 
@@ -157,9 +206,7 @@ s_part (locks_t *self, uint32_t slot)
 {
     locker_t *pool = self->lockers.pool;
     locker_index_drop (&self->locker_index, pool, slot);
-    locker_own_remove (&self->sessions [pool [slot].session], pool, slot);
-    pool [slot].session = 0;
-    pool [slot].request = 0;
+    s_unseat (self, slot);
     if (locker_doubts_linked (pool, slot))
         locker_doubts_remove (&self->doubts, pool, slot);
     else if (pool [slot].task)
@@ -180,9 +227,13 @@ locks_hold (locks_t *self, const record_t *record)
             slot = s_make_locker (self, record);
         lock = pool [slot].lock;
         locker_list_append (&self->locks.pool [lock].holders, pool, slot);
+        if (pool [slot].timed)
+            locks_renew (self, slot);
         pool [slot].token = record->fence;
         pool [slot].at = record->at;
     }
+    if (pool [slot].timed && record->state != LOCK_TIMED)
+        s_forget_lease (self, slot);
     if (record->until && !pool [slot].until) {
         s_part (self, slot);
         pool [slot].until = record->until;
@@ -196,7 +247,7 @@ void
 locks_seat (locks_t *self, uint32_t slot, uint32_t session, uint64_t request)
 {
     locker_t *pool = self->lockers.pool;
-    assert (!pool [slot].until);
+    assert (!pool [slot].until && !locker_is_timed (&pool [slot]));
     locker_own_remove (&self->sessions [pool [slot].session], pool, slot);
     locker_own_append (&self->sessions [session], pool, slot);
     pool [slot].session = session;
@@ -275,4 +326,6 @@ locks_describe (const locks_t *self, uint32_t slot, record_t *record)
     record->by = stint_bytes_of (locker->by);
     record->task = locker->task;
     record->attempt = locker->attempt;
+    record->state = locker->timed ? LOCK_TIMED : 0;
+    record->owner = stint_bytes_of (locker->taker);
 }

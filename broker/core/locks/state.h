@@ -4,6 +4,11 @@
 //  A lock exists while it has a holder, a waiting client or a value. Only the holder may
 //  write the value. Holders and values of locks are durable, waiting clients are not. When
 //  a holder is lost, the next client gets the lock only after the lock's delay.
+//
+//  A timed holder belongs to no session, and holds its lock for a lease. The journal has
+//  the duration of the lease, but not its end: a lease starts when the record of its grant
+//  or renewal is durable, which is when the client gets the answer. After a recovery, each
+//  lease starts again. So neither a slow disk nor the clock of another broker shortens it.
 
 #ifndef LOCKS_STATE_H
 #define LOCKS_STATE_H
@@ -15,6 +20,8 @@
 #include "common/containers/stint_table.h"
 
 #define LOCK_RELEASES 1024  //  Most recent releases that are remembered
+#define LOCK_TIMED 1        //  `state` in the record of a timed holder
+#define LOCK_RELEASED 1     //  `state` in the record of a timed holder's release
 
 //  The entry of a client that holds a lock or waits for it.
 
@@ -22,23 +29,26 @@ typedef struct {
     uint64_t key;      //  Hash of the lock and the client's number
     uint64_t owner;    //  Number that the client chose; 0 when the slot is free
     uint32_t lock;     //  Slot of the lock
-    uint32_t session;  //  Session of the client; 0: lost, or not back since a restart
+    uint32_t session;  //  Session of the client; 0: lost, timed, or awaited
     uint64_t request;  //  Request to answer with the token, or when the token is lost; 0:
                        //  none
     uint64_t token;    //  Token of a holder; 0: a waiting client
     int64_t at;        //  When the client got the lock, or began to wait
     int64_t until;     //  When a lost holder's place is free; 0: not lost
-    uint64_t delay;    //  Milliseconds that a lost holder keeps its place
+    int64_t expires;   //  When the lease of a timed holder ends; 0: it has not started
+    uint64_t delay;    //  Milliseconds that a lost holder keeps its place, or of a lease
+    bool timed;        //  The client holds the lock for a lease, or waits for that
     uint64_t task;     //  Task that the lock is held for, 0: none
     uint64_t attempt;  //  Fence of that task's attempt, with which the lock ends
-    char by [STINT_GROUP_MAX + 1];  //  User name, as the client sent it; may be empty
-    stint_node_t node;              //  Link in the list of holders or waiting clients
-    stint_node_t own_node;          //  Link in the list of a session's entries
-    stint_node_t kept_node;         //  Link in the list of all holders, by `kept`
-    journal_place_t kept;           //  Location of the holder's last record
-    stint_node_t doubt_node;        //  Link in the list of holders in doubt
-    uint32_t place;                 //  Index in the heap of lost holders
-    uint32_t link;                  //  Next free slot
+    char by [STINT_GROUP_MAX + 1];        //  User name, as the client sent it; may be empty
+    char taker [STINT_KEY_NAME_MAX + 1];  //  If `timed`: name of the client's key, or empty
+    stint_node_t node;                    //  Link in the list of holders or waiting clients
+    stint_node_t own_node;                //  Link in a session's list, or in `starting`
+    stint_node_t kept_node;               //  Link in the list of all holders, by `kept`
+    journal_place_t kept;                 //  Location of the holder's last record
+    stint_node_t doubt_node;              //  Link in the list of holders in doubt
+    uint32_t place;                       //  Index in the heap of lost holders or leases
+    uint32_t link;                        //  Next free slot
 } locker_t;
 
 STINT_LIST_DEFINE (locker_list, locker_t, node);
@@ -49,6 +59,7 @@ STINT_INDEX_DEFINE (locker_tasks, locker_t, task, stint_index_next);
 STINT_INDEX_DEFINE (locker_index, locker_t, key, stint_index_mix);
 STINT_POOL_DEFINE (locker_pool, locker_t, link);
 STINT_HEAP_DEFINE (locker_lost, locker_t, until, place);
+STINT_HEAP_DEFINE (locker_leases, locker_t, expires, place);
 
 typedef struct {
     uint64_t key;                     //  Hash of the name; 0 when the slot is free
@@ -79,12 +90,21 @@ typedef struct {
     locker_doubts_t doubts;       //  Holders whose attempt may have ended
     locker_tasks_t tasks;         //  Holders with a running attempt, by its task
     locker_lost_t lost;           //  Lost holders, by the end of their delay
-    locker_kept_t kept;           //  Holders by location of their record, oldest first
+    locker_own_t starting;   //  Timed holders whose lease has not started, oldest first
+    locker_leases_t leases;  //  Other timed holders, by the end of their lease
+    locker_kept_t kept;      //  Holders by location of their record, oldest first
     locker_own_t *sessions;  //  Entries by session; of session 0: not back since a restart
     uint64_t salt;           //  Salt of the hashes
     uint64_t released [LOCK_RELEASES];  //  Tokens released last; a token's place follows
                                         //  from its number
 } locks_t;
+
+//  Returns true for a holder with a lease.
+static inline bool
+locker_is_timed (const locker_t *self)
+{
+    return self->timed && self->token;
+}
 
 //  Reserves room for `capacity` holders and waiting clients in `sessions` sessions, and for
 //  as many locks.
@@ -104,7 +124,8 @@ uint32_t locks_locker (const locks_t *self, uint32_t lock, uint64_t owner);
 uint32_t locks_holder (const locks_t *self, uint32_t lock, uint64_t token);
 
 //  Puts a client into the queue for a lock. The record has its name, id, most, at, delay,
-//  by, task and attempt. The table must have room for the client. Returns the slot.
+//  by, task, attempt, state and owner. The table must have room for the client. Returns the
+//  slot.
 uint32_t locks_ask (locks_t *self, const record_t *record);
 
 //  Applies the full record of a holder: gives a client the lock, or marks a holder as lost.
@@ -112,13 +133,19 @@ uint32_t locks_ask (locks_t *self, const record_t *record);
 //  its new place in the queue. The table must have room for the holder. Returns the slot.
 uint32_t locks_hold (locks_t *self, const record_t *record);
 
+//  locks_renew stops the lease of a timed holder, until locks_start_lease starts it again
+//  with its whole duration.
+void locks_renew (locks_t *self, uint32_t locker);
+void locks_start_lease (locks_t *self, uint32_t locker, int64_t now);
+
 //  locks_note_release remembers that the holder with a token has released its lock.
 //  locks_was_released returns true for such a token, unless the release was long ago: a
 //  client that missed the answer repeats its release, which is no error.
 void locks_note_release (locks_t *self, uint64_t token);
 bool locks_was_released (const locks_t *self, uint64_t token);
 
-//  Sets the session and the pending request of a client that holds or awaits a lock.
+//  Sets the session and the pending request of a client that holds or awaits a lock, and
+//  is neither a lost nor a timed holder.
 void locks_seat (locks_t *self, uint32_t locker, uint32_t session, uint64_t request);
 
 //  locks_doubt marks the holders whose attempt of a task may have ended. locks_trust

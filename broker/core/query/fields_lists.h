@@ -179,7 +179,7 @@
     NUMBER (token, locker->token, "its token")                                             \
     TEXT (by, locker->by, "its name")                                                      \
     NUMBER (since, query_span (locker->at, now), "milliseconds in this state")             \
-    NUMBER (until, query_span (now, locker->until),                                        \
-            "milliseconds until a lost holder's place is released")
+    NUMBER (until, s_left_ms (locker, now),                                                \
+            "milliseconds until a lost holder's place is released, or a lease ends")
 
 #endif

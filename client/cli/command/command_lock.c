@@ -101,6 +101,9 @@ s_add_lockers (table_t *table, stint_bytes_t lock, const char *name)
         answer_text (locker, FIELD_STATE, text, sizeof text);
         if (strcmp (text, "lost") == 0)
             snprintf (text, sizeof text, "lost, free in %s", text_span (until, span));
+        else if (until > 0)
+            snprintf (text, sizeof text, "holds, lease ends in %s",
+                      text_span (until, span));
         table_add (table, text);
         s_add_number (table, locker, FIELD_TOKEN);
         s_add_holder (table, locker);

@@ -35,7 +35,8 @@ s_record (record_kind_t kind)
                        .group = 3,
                        .number = 200,
                        .position = 65,
-                       .state = STINT_DEAD,
+                       .state =
+                           kind == RECORD_LOCK || kind == RECORD_LOCK_GONE ? 0 : STINT_DEAD,
                        .attempts = 5,
                        .failures = 4,
                        .lost = 1,
@@ -290,6 +291,25 @@ Test (record, the_bytes_of_every_kind_are_what_they_always_were)
         }
     }
     fclose (file);
+    journal_destroy (&journal);
+}
+
+//  The lease of a lock follows the other members, so that older versions skip it.
+
+Test (record, the_bytes_of_a_timed_holder_are_what_they_always_were)
+{
+    char hex [128];
+    journal_t *journal = journal_new (0);
+    record_t record = {.kind = RECORD_LOCK, .id = 2, .fence = 3, .at = 4, .most = 5};
+    record.delay = 6;
+    record.state = 1;
+    record.name = s_text ("a");
+    record.owner = s_text ("k");
+    s_hex (hex, s_write (journal, &record));
+    cr_assert_str_eq (hex, "9d1cc40161020304000506c400000001c4016b");
+    record.kind = RECORD_LOCK_GONE;
+    s_hex (hex, s_write (journal, &record));
+    cr_assert_str_eq (hex, "941dc401610301");
     journal_destroy (&journal);
 }
 
