@@ -15,7 +15,7 @@ cd "$(dirname "$0")/../.." || exit
 export PYTHONPATH=$PWD/tests/http STINT_BIN=$bin SEED=$seed
 
 #  The parts run at the same time, because the tests of faults mostly wait. Each has two ports.
-parts=(test_calls test_refusals test_repeats test_faults.{Restarts,Loss,Silence,Absence,Cluster,Kills}
+parts=(test_calls test_refusals test_repeats test_faults.{Restarts,Loss,Pair,Silence,Absence,Cluster,Kills}
     test_load.{Web,Door,Clients,Trickle})
 pids=()
 for at in "${!parts[@]}"; do

@@ -65,15 +65,19 @@ exchange ()
 }
 
 #  Tries tasks over HTTP with the broker of a release. Such a broker would give any token all
-#  rights, so stint-web must accept none. It has no timed leases, so a take is refused.
+#  rights, so stint-web must accept none. It has no timed leases, so takes and locks are refused.
 try_http ()
 {
-    local api=http://127.0.0.1:$((port + 2))/api curl=(curl -s --retry 9 --retry-connrefused)
+    local api=http://127.0.0.1:$((port + 2))/api curl=(curl -s --retry 9 --retry-connrefused) call
     begin_watched web stint-web --broker "ipc://$home/$1.sock" --listen "127.0.0.1:$((port + 2))" \
         --token-file "$home/token"
     says '"state":"ready"' "${curl[@]}" -H 'X-Stint: 1' -d one "$api/push/http?wait=10ms" || fail 'push'
     says 'upgrade\|too old\|older' curl -s -H 'X-Stint: 1' -d '' "$api/take/http" ||
         fail "a take at the broker of $1: $(cat "$home/said")"
+    for call in lock/http keep-lock/http/1 unlock/http/1; do
+        says 'too old for locks' curl -s -H 'X-Stint: 1' -d '' "$api/$call" ||
+            fail "$call at the broker of $1: $(cat "$home/said")"
+    done
     says 'too old to check tokens' curl -s -H "Authorization: Bearer stint_$(printf %064d 1)" \
         -d two "$api/push/http" || fail "the broker of $1 takes any token"
     kill "$last" && end "$last"

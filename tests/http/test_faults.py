@@ -4,12 +4,13 @@ import http.client
 import json
 import os
 import random
+import re
 import signal
 import subprocess
 import threading
 import time
 
-from scene import LOCAL, PATIENCE, Scene, until
+from scene import LOCAL, PATIENCE, Keyed, Scene, until
 
 #  The lines of stint-http(7), with a worker that notes each result that was confirmed.
 CURL = r"""
@@ -55,7 +56,7 @@ class Restarts(Scene):
     def test_a_stopped_server_answers_all_that_wait_and_frees_nothing_early(self):
         number = self.push("stop")
         task = self.take("stop")
-        self.post("lock/stop?lease=1h", status=200)
+        token = int(self.post("lock/stop?lease=1h", status=200).body)
         taken = self.pool.submit(self.post, "take/stop?wait=1h", status=503)
         pushed = self.pool.submit(self.post, "push/stop?wait=1h&delay=1h", status=202)
         until("the requests wait", lambda: self.slots("stop") == 2
@@ -69,6 +70,7 @@ class Restarts(Scene):
         self.assertEqual(self.state(number), "running")
         self.post(f"keep/{task.receipt}")
         self.post("lock/stop", status=409)
+        self.post(f"unlock/stop/{token}")
 
     def test_a_result_that_is_on_its_way_at_a_stop_may_have_been_recorded(self):
         self.push("unsure")
@@ -91,9 +93,36 @@ class Loss(Scene):
         token = int(self.post("lock/again?lease=4s", status=200).body)
         self.end(self.web)
         self.start_web()
-        self.refused(409, "another stint-web process", f"keep-lock/again/{token}")
         self.post("lock/again?wait=1h", status=200)
         self.assertGreater(time.monotonic() - began, 4)
+        self.refused(409, "does not hold the lock", f"keep-lock/again/{token}")
+
+
+class Pair(Keyed):
+    """Two servers at one broker."""
+
+    def test_a_lock_of_a_killed_server_is_renewed_and_released_at_the_other(self):
+        ann, bob = self.key("ann", "--push", "pair"), self.key("bob", "--push", "pair")
+        other = self.start("other", "stint-web", "--listen", "127.0.0.1:0")
+        port = until("the other server starts",
+                     lambda: re.search(r"http://127.0.0.1:(\d+)", self.log("other")), other)[1]
+        connection = http.client.HTTPConnection("127.0.0.1", int(port), timeout=PATIENCE)
+        self.addCleanup(connection.close)
+        connection.request("POST", "/api/lock/pair?lease=1h", b"", ann["headers"])
+        token = int(connection.getresponse().read())
+        self.post(f"keep-lock/pair/{token}", **ann)
+        self.end(other)
+        self.post(f"keep-lock/pair/{token}", **ann)
+        self.post(f"value/pair/{token}", b"mine", **ann)
+        self.assertRegex(self.stint("lock", "show", "pair"), "holds, lease ends in .* ann")
+        for stranger in bob, {}:
+            self.refused(409, "another key", f"keep-lock/pair/{token}", **stranger)
+            self.refused(409, "another key", f"unlock/pair/{token}", **stranger)
+            self.post("lock/pair", status=409, **stranger)
+        self.post(f"unlock/pair/{token}", **ann)
+        self.post(f"unlock/pair/{token}", **ann)
+        self.post(f"keep-lock/pair/{token}", status=409, **ann)
+        self.assertGreater(int(self.post("lock/pair", status=200, **bob).body), token)
 
 
 class Silence(Scene):

@@ -14,7 +14,7 @@
 #include "common/os/stint_clock.h"
 #include "common/text/stint_text.h"
 
-#define IDLE_MS 60000  //  A caller without requests, tasks and locks is dropped after this
+#define IDLE_MS 60000  //  A caller without requests is dropped after this
 
 api_caller_t *
 api_caller_find (api_t *api, const char *token)
@@ -32,7 +32,7 @@ api_caller_find (api_t *api, const char *token)
 static bool
 s_is_idle (const api_caller_t *self)
 {
-    return self->visits == 0 && LIST_EMPTY (&self->locks) && proxy_is_idle (self->proxy);
+    return self->visits == 0 && proxy_is_idle (self->proxy);
 }
 
 //  Returns false if there is no room for the key of another token.
@@ -118,7 +118,6 @@ api_caller_destroy (api_caller_t *self)
 {
     assert (self->visits == 0);
     LIST_REMOVE (self, link);
-    api_locks_clear (self);
     proxy_destroy (&self->proxy);
     if (self->key_file >= 0)
         close (self->key_file);
@@ -159,9 +158,7 @@ api_caller_prove (api_caller_t *self)
 bool
 api_caller_turn (api_caller_t *self, int64_t now)
 {
-    api_locks_turn (self, now);
     self->due = proxy_turn (self->proxy);
-    self->due = stint_clock_earlier (self->due, api_locks_turn (self, INT64_MIN));
     if (!s_is_idle (self))
         return true;
     self->due = stint_clock_earlier (self->due, self->used_at + IDLE_MS);

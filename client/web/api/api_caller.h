@@ -18,8 +18,6 @@
 #define API_CALL_MS                                                                        \
     10000  //  Longest wait for the broker; a cluster elects a leader in less
 
-typedef struct api_lock api_lock_t;
-
 typedef struct api_caller {
     LIST_ENTRY (api_caller) link;       //  All callers
     api_t *api;                         //  The api
@@ -31,7 +29,6 @@ typedef struct api_caller {
     bool proved;                        //  The broker has accepted the key
     uint32_t visits;                    //  Requests of the caller
     http_share_t share;                 //  What they use of the server
-    LIST_HEAD (, api_lock) locks;       //  Locks that the caller holds
     int64_t used_at;                    //  When the last request ended
     int64_t due;                        //  Time of the next turn; 0: at once
 } api_caller_t;
@@ -63,10 +60,5 @@ bool api_caller_turn (api_caller_t *self, int64_t now);
 
 //  Frees a caller without requests.
 void api_caller_destroy (api_caller_t *self);
-
-//  In api_lock.c: releases the locks of a caller whose leases have run out, and returns the
-//  next such time; forgets all its locks, which the broker then keeps for their leases.
-int64_t api_locks_turn (api_caller_t *caller, int64_t now);
-void api_locks_clear (api_caller_t *caller);
 
 #endif
