@@ -245,17 +245,86 @@ s_put_lock_terms (s_play_t *self)
 static bool
 s_put_lock_field (s_play_t *self, char letter)
 {
-    static const char *const asked [] = {"take", "keep", "put", "release", "break", "set"};
+    static const char *const asked [] = {"take",  "keep",  "put",   "release",
+                                         "break", "lease", "renew", "set"};
     const locker_pool_t *lockers = &self->rig->core->locks.lockers;
     uint64_t slot = lockers->used > 0 ? 1 + s_draw (self, lockers->used) : 0;
     if (letter == 'o')
-        rig_text (self->rig, 'o', asked [s_draw (self, s_draw (self, 8) > 0 ? 5 : 6)]);
+        rig_text (self->rig, 'o', asked [s_draw (self, s_draw (self, 8) > 0 ? 7 : 8)]);
     else if (letter == 'i' && slot && s_draw (self, 8) > 0)
         rig_number (self->rig, 'i', lockers->pool [slot].token);
     else if (letter == 'f')
         s_put_lock_terms (self);
+    else if (letter == 'd' && s_draw (self, 8) > 0)
+        rig_number (self->rig, 'd', 1 + s_draw (self, 5000));
     else
         return false;
+    return true;
+}
+
+//  Writes the options of a take.
+
+static void
+s_put_take_options (s_play_t *self)
+{
+    static const char *const names [] = {"at_once", "orders", "create", "other"};
+    stint_writer_t *out = &self->rig->header;
+    uint32_t count = (uint32_t) s_draw (self, 3);
+    stint_wire_field (out, 'f');
+    stint_write_map (out, 1 + count);
+    stint_write_text (out, "lease");
+    stint_write_number (out, s_draw (self, 2) ? s_draw (self, 20000) : s_draw_delay (self));
+    for (uint32_t index = 0; index < count; index++) {
+        stint_write_text (out, names [s_draw (self, s_draw (self, 16) ? 3 : 4)]);
+        stint_write_number (out, s_draw (self, 4));
+    }
+}
+
+//  The operations of LEASE, with their fields.
+
+static const struct {
+    const char *name;
+    const char *letters;
+} s_leases [] = {{"take", "rogcdfwn"}, {"take", "rogcf"}, {"forget", "roga"},
+                 {"keep", "rogt"},     {"end", "rogt"},   {"delete", "rogt"},
+                 {"return", "rogt"},   {"other", "rogt"}};
+
+//  Writes a field of LEASE. Returns false for a field that has the same meaning in all
+//  commands.
+
+static bool
+s_put_lease_field (s_play_t *self, char letter)
+{
+    //  Each operation has request numbers of its own. Otherwise an answer that waits for
+    //  the disk could look like one that does not
+    const uint64_t first = (uint64_t) 1 << 32, operation = self->step [3] % 8;
+    if (letter == 'o')
+        rig_text (self->rig, 'o', s_leases [operation].name);
+    else if (letter == 'r')
+        rig_number (self->rig, 'r', first + 8 * s_draw (self, 4) + operation);
+    else if (letter == 'a')
+        rig_number (self->rig, 'a', first + 8 * s_draw (self, 4));
+    else if (letter == 'f')
+        s_put_take_options (self);
+    else
+        return false;
+    return true;
+}
+
+//  Writes a field that has a meaning of its own in a command. Returns false for another
+//  one.
+
+static bool
+s_put_own_field (s_play_t *self, stp_command_t command, char letter)
+{
+    if (letter == 'o' && command == STP_BATCH && s_draw (self, 8) > 0)
+        rig_text (self->rig, 'o', "seal");
+    else if (letter == 'o' && command == STP_COLLECT)
+        rig_text (self->rig, 'o', "keep");
+    else if (command == STP_LEASE)
+        return s_put_lease_field (self, letter);
+    else
+        return command == STP_LOCK && s_put_lock_field (self, letter);
     return true;
 }
 
@@ -384,6 +453,10 @@ s_send (s_play_t *self, uint32_t session, stp_command_t command)
         usual = "rbcko";
     if (many && self->step [3] % 3 == 1)
         usual = self->step [3] % 2 ? "rg" : "rgxb";
+    if (command == STP_LOCK && self->step [3] % 2)
+        usual = self->step [3] % 4 == 1 ? "ronwdcx" : "roni";
+    if (command == STP_LEASE)
+        usual = s_leases [self->step [3] % 8].letters;
     if (usual)
         snprintf (letters, sizeof letters, "%s", one_task ? "ri" : usual);
     size_t count = strlen (letters);
@@ -400,11 +473,7 @@ s_send (s_play_t *self, uint32_t session, stp_command_t command)
     for (size_t index = 0; index < count; index++) {
         if (letters [index] == 't')
             s_put_list (self, command);
-        else if (letters [index] == 'o' && command == STP_BATCH && s_draw (self, 8) > 0)
-            rig_text (self->rig, 'o', "seal");
-        else if (letters [index] == 'o' && command == STP_COLLECT)
-            rig_text (self->rig, 'o', "keep");
-        else if (command != STP_LOCK || !s_put_lock_field (self, letters [index]))
+        else if (!s_put_own_field (self, command, letters [index]))
             s_put_field (self, letters [index]);
     }
     //  Sometimes one byte is changed
@@ -498,8 +567,12 @@ s_step (s_play_t *self)
     if (self->stopped)
         s_crash (self);
     if (what < 22 * 9) {
+        stp_command_t command = s_commands [what % COMMANDS];
+        //  A broker refuses STATE and ERROR alike, so most of these steps are better used
+        if ((command == STP_STATE || command == STP_ERROR) && self->step [4] % 8 > 0)
+            command = STP_LEASE;
         if (s_is_there (self, session))
-            s_send (self, session, s_commands [what % COMMANDS]);
+            s_send (self, session, command);
     }
     else if (what < 206)
         s_open (self);
