@@ -30,6 +30,7 @@
 #define FIELD_CLUSTER "cluster"
 #define FIELD_CONNECTED "connected"
 #define FIELD_DAY "day"
+#define FIELD_DEAD_LETTERS "dead_letters"
 #define FIELD_DELAYED "delayed"
 #define FIELD_DESCRIPTION "description"
 #define FIELD_END "end"

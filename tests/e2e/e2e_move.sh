@@ -210,4 +210,15 @@ grep -q '"payload":"late"' "$home/live" && fail 'a task waits for one that is no
 await 'the export tells what is missing' grep -q '1 task waits for .* left out' "$home/said"
 tail -1 "$home/live" | new import 2> /dev/null && fail 'an import succeeds although a task is missing'
 
+#  A description, in which the gateway for SQS keeps a queue, moves also without tasks, and does not
+#  replace another one. The group for dead letters need not exist.
+line='{"group":"queue","settings":{"description":"{\"tags\":1}","dead_letters":"failed"}}'
+old import <<< "$line" || fail 'no description is imported'
+for _ in 1 2; do
+    old export queue --settings | stint -b "$new" import 2> "$home/said" || fail 'the description does not move'
+    grep -q 'another description' "$home/said" && fail 'the same description counts as another one'
+done
+has 'queue has another description' stint -b "$new" import <<< "${line/1/2}"
+has "$line" new export queue --settings
+
 echo "e2e_move: ok: $((tasks + 13)) tasks"

@@ -50,6 +50,7 @@ s_drop_description (core_t *core, group_t *group)
 {
     apply_drop_record (core, &group->description);
     group->version = group->dead_letters = 0;
+    group->dead_name = (journal_place_t){0};
 }
 
 //  A description stays in the journal, like a payload, and takes no memory of its own.
@@ -67,6 +68,8 @@ s_on_description (core_t *core, const record_t *record)
     group->description = record_place (record, record->payload);
     group->version = record->fence;
     group->dead_letters = groups_key (&core->groups, record->name);
+    if (record->name.size > 0)
+        group->dead_name = record_place (record, record->name);
     journal_hold (core->journal, group->description);
     return NULL;
 }

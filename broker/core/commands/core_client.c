@@ -506,17 +506,20 @@ s_query_description (core_t *core, const stint_message_t *message, effects_t *ou
 {
     uint32_t slot = groups_find (&core->groups, message->group);
     const group_t *group = row_group (core, slot);
+    char name [STINT_GROUP_MAX + 1];
+    word_copy (name, sizeof name, task_bytes (core, group->dead_name));
     stint_bytes_t text = task_bytes (core, group->description);
     if (!slot) {
         effects_refuse (out, "unknown", "no such group");
         return;
     }
-    if (text.size != group->description.size) {
+    if (text.size != group->description.size || strlen (name) != group->dead_name.size) {
         effects_full (out, "the broker cannot read the description from its store now");
         return;
     }
     core->state.size = 0;
-    stint_write_map (&core->state, 2);
+    stint_write_map (&core->state, 3);
+    query_text (&core->state, FIELD_DEAD_LETTERS, name);
     query_number (&core->state, FIELD_VERSION, group->version);
     stint_write_text (&core->state, FIELD_DESCRIPTION);
     stint_write_bytes (&core->state, text);

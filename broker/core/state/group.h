@@ -22,7 +22,9 @@ typedef struct {
     stint_node_t run_node;            //  Link in the list of groups that can start tasks
     record_settings_t settings;       //  Settings of the group; 0: the broker's default
     journal_place_t description;      //  Location of the description; block 0: none
-    uint64_t version;                 //  Version of the description, a fence; 0: none
+    journal_place_t
+        dead_name;          //  Location of the name of `dead_letters`, in the same record
+    uint64_t version;       //  Version of the description, a fence; 0: none
     uint64_t dead_letters;  //  groups_key of the group that the description names; 0: none
     lane_set_t lanes;       //  Lanes of ready tasks
     uint32_t aside;         //  Ready tasks in no lane: see pause.h

@@ -256,6 +256,26 @@ s_write_page (s_export_t *self, stint_payloads_t *payloads, stint_bytes_t page)
     return COMMAND_OK;
 }
 
+//  Writes the description of a group. An older broker has none, and refuses the query.
+
+static int
+s_write_description (const s_export_t *self, const char *group)
+{
+    const stint_query_t query = {.what = "description", .group = group};
+    stint_bytes_t map = {NULL, 0};
+    int64_t away = 0;
+    int code = COMMAND_OPEN;
+    while (code == COMMAND_OPEN) {
+        stint_status_t status = stint_client_query (self->call->client, &query, &map);
+        if (status == STINT_ERR_INVALID || status == STINT_ERR_NOT_FOUND)
+            return COMMAND_OK;
+        code = s_judge (self, status, &away);
+    }
+    if (code == COMMAND_OK)
+        settings_line_write_description (stdout, group, map);
+    return code;
+}
+
 //  Writes the settings of a group, and of its batches that are not complete.
 
 static int
@@ -268,6 +288,9 @@ s_write_settings (s_export_t *self, const char *group)
     if (code != COMMAND_OK || answer_count (map, FIELD_GROUPS) == 0)
         return code == COMMAND_INPUT ? COMMAND_OK : code;
     settings_line_write_group (stdout, answer_first (map, FIELD_GROUPS));
+    code = s_write_description (self, group);
+    if (code != COMMAND_OK)
+        return code;
     map = (stint_bytes_t){NULL, 0};
     code = query_all (self->call, &(stint_query_t){.what = "batches", .group = group},
                       FIELD_BATCHES, &list, &map);

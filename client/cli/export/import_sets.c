@@ -12,6 +12,7 @@
 #include "client/cli/call/known_batch.h"
 #include "client/cli/export/export_waiting.h"
 #include "client/library/stint_client_key.h"
+#include "client/library/stint_client_request.h"
 #include "client/shared/print/answer.h"
 #include "common/containers/stint_memory.h"
 #include "common/os/stint_clock.h"
@@ -55,6 +56,21 @@ s_set_group (import_t *self)
 {
     return stint_client_group_set (self->call->client, self->task.group,
                                    self->settings.group, self->settings.count);
+}
+
+//  Gives a group the description of the line, unless the group has one: the broker then
+//  answers STINT_ERR_STALE.
+
+static stint_status_t
+s_describe (import_t *self)
+{
+    stint_client_t *client = self->call->client;
+    int64_t deadline = stint_client_request (client, STP_GROUP);
+    stint_client_name (client, 'g', self->task.group);
+    stint_client_text (client, 'o', "describe");
+    stint_client_name (client, 'n', self->settings.dead_letters);
+    stint_write_string (stint_client_field (client, 'm'), self->settings.description);
+    return stint_client_ask (client, STP_ACCEPTED, deadline);
 }
 
 static stint_status_t
@@ -208,12 +224,51 @@ import_enter (import_t *self)
     return self->sets [self->present].resume ? COMMAND_OK : s_begin (self);
 }
 
+//  Imports the description of a group. An existing one is from an earlier import, or
+//  belongs to a queue that is in use here, and stays as it is.
+
+static int
+s_take_description (import_t *self)
+{
+    stint_status_t status = STINT_OK;
+    stint_bytes_t map, wanted = self->settings.description;
+    const stint_query_t query = {.what = "description", .group = self->task.group};
+    int code = import_try (self, s_describe, &status);
+    if (code != COMMAND_OPEN)
+        return code;
+    if (status == STINT_ERR_INVALID
+        && strstr (stint_client_error (self->call->client), "o is"))
+        return command_fail (COMMAND_INPUT, "upgrade it and repeat the command",
+                             "the broker is too old to import descriptions of groups");
+    if (status != STINT_ERR_STALE)
+        return command_code (self->call, status);
+    code = export_ask (self->call, &query, &map);
+    if (code != COMMAND_OK)
+        return code == COMMAND_INPUT ? command_code (self->call, STINT_ERR_NOT_FOUND)
+                                     : code;
+    stint_bytes_t found = answer_bytes (map, FIELD_DESCRIPTION);
+    if (found.size != wanted.size || memcmp (found.data, wanted.data, found.size) != 0)
+        command_notice (self->call,
+                        "group %s has another description, which was not changed",
+                        self->task.group);
+    return COMMAND_OK;
+}
+
+static int
+s_take_group (import_t *self)
+{
+    int code = self->settings.count > 0 ? import_do (self, s_set_group) : COMMAND_OK;
+    return code == COMMAND_OK && self->settings.description.size > 0
+               ? s_take_description (self)
+               : code;
+}
+
 int
 import_settings (import_t *self)
 {
     char name [STINT_GROUP_MAX + 1];
     if (!self->task.batch)
-        return self->settings.count > 0 ? import_do (self, s_set_group) : COMMAND_OK;
+        return s_take_group (self);
     if (!s_name (self, name))
         return command_fail (COMMAND_INPUT, "use a shorter name for --batch",
                              "%s:%" PRIu64 ": the name of the batch is too long",

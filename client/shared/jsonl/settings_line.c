@@ -5,9 +5,11 @@
 
 #include <string.h>
 
+#include "client/shared/json/json.h"
 #include "client/shared/print/answer.h"
 #include "client/shared/print/text.h"
 #include "common/proto/stint_group_settings.h"
+#include "common/proto/stint_stp.h"
 #include "common/text/stint_json.h"
 #include "common/text/stint_text.h"
 #include "common/text/stint_units.h"
@@ -67,7 +69,7 @@ settings_line_write_group (FILE *file, stint_bytes_t row)
     }
 }
 
-//  Writes a text of a batch, if it has one.
+//  Writes a text of a row, if it has one.
 
 static void
 s_write_text (stint_json_t *json, stint_bytes_t row, const char *name)
@@ -75,6 +77,21 @@ s_write_text (stint_json_t *json, stint_bytes_t row, const char *name)
     char text [300];
     if (*answer_text (row, name, text, sizeof text))
         stint_json_text (json, name, text);
+}
+
+void
+settings_line_write_description (FILE *file, const char *group, stint_bytes_t map)
+{
+    stint_bytes_t text = answer_bytes (map, FIELD_DESCRIPTION);
+    if (text.size == 0)
+        return;
+    stint_json_t json = stint_json_begin (file);
+    stint_json_text (&json, "group", group);
+    stint_json_object (&json, "settings");
+    json_body (&json, FIELD_DESCRIPTION, text);
+    s_write_text (&json, map, FIELD_DEAD_LETTERS);
+    stint_json_object_end (&json);
+    stint_json_end_line (&json);
 }
 
 void
@@ -126,8 +143,21 @@ s_fail (settings_line_t *self, const json_member_t *member, const char *text)
 }
 
 static bool
+s_take_description (settings_line_t *self, const json_member_t *member, bool encoded)
+{
+    self->description = member->text;
+    if (member->kind != JSON_TEXT || (encoded && !json_read_base64 (&self->description)))
+        return s_fail (self, member, encoded ? "must be base64" : "must be a string");
+    return self->description.size <= STINT_DESCRIPTION_MAX
+           || s_fail (self, member, "has more than 65536 bytes");
+}
+
+static bool
 s_take_group (settings_line_t *self, const json_member_t *member)
 {
+    bool encoded = stint_text_is (member->name, FIELD_DESCRIPTION "_base64");
+    if (encoded || stint_text_is (member->name, FIELD_DESCRIPTION))
+        return s_take_description (self, member, encoded);
     size_t at = 0;
     while (at < SETTINGS && !stint_text_is (member->name, s_settings [at].name))
         at++;
@@ -186,7 +216,8 @@ s_take (settings_line_t *self, const json_member_t *member, settings_kind_t kind
         const char *name;
         const char **text;
         bool *flag;
-    } known [] = {{SETTINGS_OF_BATCH, "labels", &self->batch.labels, NULL},
+    } known [] = {{SETTINGS_OF_GROUP, FIELD_DEAD_LETTERS, &self->dead_letters, NULL},
+                  {SETTINGS_OF_BATCH, "labels", &self->batch.labels, NULL},
                   {SETTINGS_OF_BATCH, "paused_by", &self->by, NULL},
                   {SETTINGS_OF_BATCH, "paused_reason", &self->reason, NULL},
                   {SETTINGS_OF_BATCH, "sealed", NULL, &self->sealed},
@@ -224,6 +255,9 @@ settings_line_read (settings_line_t *self, const json_member_t *object,
     if (reader.fault)
         snprintf (self->fault, sizeof self->fault, "\"settings\" is not valid: %s",
                   reader.fault);
+    else if (self->dead_letters && self->description.size == 0)
+        snprintf (self->fault, sizeof self->fault,
+                  "\"dead_letters\" needs a \"description\"");
     else if (kind == SETTINGS_OF_SCHEDULE
              && (!self->schedule.line || (!self->paused && self->next_at == 0)))
         snprintf (self->fault, sizeof self->fault,

@@ -9,6 +9,10 @@
 //  The settings of a group have the names and values of stint group set. The number is the
 //  one by which tasks name the batch that they wait for.
 //
+//  A group with a description has one more line. Its text may be `description_base64`:
+//
+//      {"group":"mail","settings":{"description":"...","dead_letters":"failed"}}
+//
 //  A schedule has one line behind all tasks, with the task that it pushes:
 //
 //      {"group":"mail","schedule":"nightly","payload":"all","priority":7,
@@ -39,23 +43,28 @@ typedef enum {
 typedef struct {
     stint_setting_t group [SETTINGS_LINE_MAX];  //  Settings of a group
     size_t count;                               //  How many
-    stint_set_t batch;                          //  Settings of a batch, without `seal`
-    uint64_t number;                            //  Number of the batch in the file
-    bool sealed;                                //  The batch takes no more tasks
-    bool paused;                                //  No task of the batch starts; or the
-                                                //  schedule does not run
-    stint_schedule_t schedule;                  //  Settings of a schedule, without its task
-    uint64_t next_at;                           //  When the schedule runs next
-    const char *by;                             //  User who has paused it; or null
-    const char *reason;                         //  The reason; or null
-    char fault [160];                           //  What is wrong; "" if nothing is
+    stint_bytes_t description;                  //  Description of the group; empty: none
+    const char *dead_letters;   //  Group that it names for dead letters; or null
+    stint_set_t batch;          //  Settings of a batch, without `seal`
+    uint64_t number;            //  Number of the batch in the file
+    bool sealed;                //  The batch takes no more tasks
+    bool paused;                //  No task of the batch starts; or the
+                                //  schedule does not run
+    stint_schedule_t schedule;  //  Settings of a schedule, without its task
+    uint64_t next_at;           //  When the schedule runs next
+    const char *by;             //  User who has paused it; or null
+    const char *reason;         //  The reason; or null
+    char fault [160];           //  What is wrong; "" if nothing is
 } settings_line_t;
 
 //  Writes the settings of a group that are not the defaults of stint, or nothing if all
 //  are. `row` is the broker's description of the group (PROTOCOL.md, section 8).
 void settings_line_write_group (FILE *file, stint_bytes_t row);
 
-//  Writes the settings of a batch, likewise.
+//  Writes the answer to the QUERY `description`, or nothing if the group has none.
+void settings_line_write_description (FILE *file, const char *group, stint_bytes_t map);
+
+//  Writes the settings of a batch from the broker's description of it.
 void settings_line_write_batch (FILE *file, stint_bytes_t row);
 
 //  Writes the member `settings` of the line of a schedule.

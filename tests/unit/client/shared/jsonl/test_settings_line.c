@@ -61,6 +61,29 @@ Test (settings_line, a_group_has_the_values_of_stint_group_set)
     stint_writer_clear (&row);
 }
 
+Test (settings_line, a_description_may_have_any_bytes)
+{
+    char text [512] = "";
+    const stint_bytes_t bytes = {(const uint8_t *) "a\0\xff", 3};
+    stint_writer_t map = {NULL, 0, 0};
+    stint_write_map (&map, 2);
+    stint_write_text (&map, "description");
+    stint_write_bytes (&map, bytes);
+    stint_write_text (&map, "dead_letters");
+    stint_write_text (&map, "failed");
+    FILE *file = fmemopen (text, sizeof text, "w");
+    settings_line_write_description (file, "mail", stint_writer_bytes (&map));
+    fclose (file);
+    stint_writer_clear (&map);
+    cr_assert (s_read (text, SETTINGS_OF_GROUP), "%s", s_settings.fault);
+    cr_assert (s_settings.description.size == 3
+               && memcmp (s_settings.description.data, bytes.data, 3) == 0);
+    cr_assert_str_eq (s_settings.dead_letters, "failed");
+    cr_assert (!s_read ("{\"s\":{\"dead_letters\":\"failed\"}}", SETTINGS_OF_GROUP));
+    cr_assert (!s_read ("{\"s\":{\"description\":7}}", SETTINGS_OF_GROUP));
+    cr_assert (!s_read ("{\"s\":{\"description_base64\":\"*\"}}", SETTINGS_OF_GROUP));
+}
+
 Test (settings_line, a_batch_keeps_its_number_and_texts)
 {
     cr_assert (s_read ("{\"batch\":\"x\",\"settings\":{\"number\":7,\"max_failures\":4,"
