@@ -237,3 +237,10 @@ auth_named (auth_t *self, zmq_msg_t *frame)
     uint32_t number = valid ? auth_keys_find (self->keys, half) : 0;
     return number ? auth_keys_right (self->keys, number) : &self->unknown;
 }
+
+const right_t *
+auth_owner (void *argument, stint_bytes_t owner)
+{
+    const auth_t *self = argument;
+    return self ? auth_keys_owner (self->keys, owner) : NULL;
+}

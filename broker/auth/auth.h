@@ -71,4 +71,8 @@ right_t *auth_right (const auth_t *self, zmq_msg_t *frame);
 //  named none. The rights for an unknown key refuse everything.
 right_t *auth_named (auth_t *self, zmq_msg_t *frame);
 
+//  Finds a key by the owner of its tasks, for core_set_keys. The argument is an auth_t, or
+//  null.
+right_find_fn auth_owner;
+
 #endif

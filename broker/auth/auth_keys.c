@@ -425,3 +425,14 @@ auth_keys_right (auth_keys_t *self, uint32_t number)
     memcpy (self->replaced.name, row->right.name, sizeof row->right.name);
     return there ? &row->right : &self->replaced;
 }
+
+const right_t *
+auth_keys_owner (const auth_keys_t *self, stint_bytes_t owner)
+{
+    for (uint32_t number = 1; number <= self->count; number++) {
+        const right_t *right = &self->rows [number]->right;
+        if (!right->refused && right_owns (right, owner))
+            return right;
+    }
+    return NULL;
+}

@@ -52,4 +52,7 @@ uint32_t auth_keys_find (const auth_keys_t *self, const uint8_t *half);
 //  replaced key pair gets rights that refuse everything.
 right_t *auth_keys_right (auth_keys_t *self, uint32_t number);
 
+//  Returns the rights of the valid key that owns tasks under this name, or null.
+const right_t *auth_keys_owner (const auth_keys_t *self, stint_bytes_t owner);
+
 #endif

@@ -40,6 +40,10 @@ void core_set_group (core_t *self, const char *name, const record_settings_t *se
 //  Without a call, the core omits this metadata.
 void core_set_fetch (core_t *self, core_fetch_fn *fetch, void *argument);
 
+//  Sets the function that finds the quotas of a task's owner. Without a call, the core
+//  knows only those of the sender of a request.
+void core_set_keys (core_t *self, right_find_fn *find, void *argument);
+
 //  Returns the core's journal.
 journal_t *core_journal (const core_t *self);
 

@@ -98,6 +98,13 @@ core_begin_life (core_t *self, int64_t now, const char *cause)
 }
 
 void
+core_set_keys (core_t *self, right_find_fn *find, void *argument)
+{
+    self->find_key = find;
+    self->find_argument = argument;
+}
+
+void
 core_set_fetch (core_t *self, core_fetch_fn *fetch, void *argument)
 {
     self->fetch = fetch;

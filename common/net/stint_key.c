@@ -57,7 +57,7 @@ static const stint_option_t s_table [] = {
     ROW ("key/max_tasks", COUNT, 0, INT64_MAX, "COUNT",
          "maximum number of unfinished tasks"),
     ROW ("key/max_bytes", SIZE, 0, INT64_MAX, "SIZE",
-         "maximum payload bytes of unfinished tasks"),
+         "maximum bytes of unfinished tasks and their steps"),
     ROW ("key/max_connections", COUNT, 0, INT64_MAX, "COUNT",
          "maximum concurrent connections"),
     ROW ("curve/public-key", TEXT, HALF, HALF, "KEY", "public key"),

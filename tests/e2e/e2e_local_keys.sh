@@ -42,6 +42,15 @@ must 0 mail stint -k eye.key status
 must 77 'may not serve' stint-worker mail -k ann.key --exec cat
 must 0 '' stint push other hello
 
+#  A schedule waits for room of its key, which has no connection then
+stint -q key new few --push beat --max-tasks 1 -o few.key || fail 'key new few'
+stint -q -k few.key schedule set slow beat '@every 1s' x || fail 'a change of a schedule is refused'
+stint -q schedule set pace pace '@every 1s' x || fail 'a change of a schedule is refused'
+has_pace () { [ "$(stint -q --json ls pace | wc -l)" -ge 3 ]; }
+await 'another schedule runs three times' has_pace
+[ "$(stint --json ls beat | wc -l)" = 1 ] || fail 'a schedule exceeds max_tasks of its key'
+stint -q schedule remove pace || fail 'a change of a schedule is refused'
+
 #  The libraries for Python and Node
 cat > push.py << 'END'
 import sys

@@ -4,8 +4,9 @@
 #include "tests/sim/core_audit.h"
 
 //  Checks that the account of each client key has the right number of unfinished tasks
-//  pushed with this key. The number of tasks is multiplied by a number that is unique to
-//  the account, so that one pass over all tasks can check all accounts.
+//  pushed with this key, and of bytes in them and their steps. The number of tasks is
+//  multiplied by a number that is unique to the account, so that one pass over all tasks
+//  can check all accounts.
 
 static const char *
 s_audit_accounts (const core_t *core)
@@ -23,7 +24,8 @@ s_audit_accounts (const core_t *core)
         if (!task->id || task_ended (task->state) || !account)
             continue;
         tasks -= stint_index_mix (account);
-        bytes -= (task->payload.size - task->meta) * stint_index_mix (account);
+        bytes -= (task->payload.size + steps_of (&core->steps, task->id)->bytes)
+                 * stint_index_mix (account);
     }
     AUDIT (tasks == 0 && bytes == 0);
     return NULL;

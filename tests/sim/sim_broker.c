@@ -255,6 +255,8 @@ s_take_message (sim_t *self, uint32_t index)
         sim_stall_look (self, full.next_id, message);
         if (message->command == STP_PUSH || message->command == STP_BYE)
             sim_right_look (self, &before, session);
+        if (message->command == STP_RETRY)
+            sim_right_retried (self, &before, message->id);
         sim_scope_look (self, right, sent, session);
         if (sim_right_put_out (self, &before, session))
             message = &bye;

@@ -13,6 +13,17 @@
 
 #define SECOND_US 1000000
 
+static const right_t *
+s_find (void *argument, stint_bytes_t owner)
+{
+    const sim_t *self = argument;
+    for (size_t index = 0; index < SIM_RIGHTS; index++) {
+        if (right_owns (&self->rights [index], owner))
+            return &self->rights [index];
+    }
+    return NULL;
+}
+
 void
 sim_right_start (sim_t *self)
 {
@@ -23,6 +34,7 @@ sim_right_start (sim_t *self)
     };
     for (size_t index = 0; index < SIM_RIGHTS; index++)
         self->rights [index] = rights [index];
+    core_set_keys (self->broker.core, s_find, self);
 }
 
 //  Returns true while a key may only push tasks. If its scope is limited, such a key sees
@@ -136,6 +148,22 @@ sim_right_look (sim_t *self, const sim_right_before_t *before, uint32_t session)
                !right || !right->max_tasks || tasks <= before->tasks
                    || tasks <= right->max_tasks,
                "S12", "a key has %lu tasks, and may have %lu", tasks, right->max_tasks);
+}
+
+void
+sim_right_retried (sim_t *self, const sim_right_before_t *before, uint64_t id)
+{
+    const right_t *right = before->right;
+    const task_t *task = id ? sim_task (self, id) : NULL;
+    const kinds_t *kinds = &self->broker.core->groups.kinds;
+    if (!right || !right->max_tasks)
+        return;
+    uint64_t tasks = s_tasks (self, right);
+    bool own = task && right_owns (right, kinds_terms (kinds, task->kind)->by);
+    bool had_room = !own || before->tasks < right->max_tasks;
+    sim_check (self, tasks <= before->tasks || (had_room && tasks <= 2 * right->max_tasks),
+               "S12", "a retry takes a key from %lu tasks to %lu, and it may have %lu",
+               before->tasks, tasks, right->max_tasks);
 }
 
 void

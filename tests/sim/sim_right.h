@@ -35,6 +35,10 @@ right_t *sim_right_of (sim_t *self, uint32_t link);
 sim_right_before_t sim_right_before (const sim_t *self, const right_t *right);
 void sim_right_look (sim_t *self, const sim_right_before_t *before, uint32_t session);
 
+//  Checks after a RETRY of the task `id` (0: of many) that the sender's key had room for
+//  it, and that with the dependents it has at most twice its `max_tasks`.
+void sim_right_retried (sim_t *self, const sim_right_before_t *before, uint64_t id);
+
 //  Called when a worker registers with READY. While the key of the worker may serve only
 //  some groups, its attempts from before a restart of the broker need not continue.
 void sim_right_ready (sim_t *self, const right_t *right, const sim_message_t *message);

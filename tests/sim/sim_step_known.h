@@ -33,14 +33,15 @@ typedef struct {
 } sim_step_t;
 
 typedef struct {
-    uint32_t nonce;  //  Nonce of its value
-    int64_t at;      //  When the broker took it
-    uint8_t word;    //  Its name
-    uint8_t unique;  //  Its unique key; 0: none
-    uint8_t taker;   //  Step that has taken it, from 1
-    bool acked;      //  It was acknowledged
-    bool shown;      //  The step that has taken it was shown to a program
-    bool unsure;     //  A crash may have undone that a step has taken it
+    uint32_t nonce;         //  Nonce of its value
+    int64_t at;             //  When the broker took it
+    uint8_t word;           //  Its name
+    uint8_t unique;         //  Its unique key; 0: none
+    const right_t *sender;  //  Access key that has sent it; null: none
+    uint8_t taker;          //  Step that has taken it, from 1
+    bool acked;             //  It was acknowledged
+    bool shown;             //  The step that has taken it was shown to a program
+    bool unsure;            //  A crash may have undone that a step has taken it
 } sim_post_t;
 
 typedef struct {

@@ -9,22 +9,23 @@
 //  Messages to tasks
 
 static sim_post_t *
-s_same_key (sim_steps_t *known, uint64_t unique)
+s_same_key (sim_steps_t *known, uint64_t unique, const right_t *sender)
 {
     for (uint32_t index = 0; unique && index < known->post_count; index++) {
-        if (known->posts [index].unique == unique)
+        if (known->posts [index].unique == unique && known->posts [index].sender == sender)
             return &known->posts [index];
     }
     return NULL;
 }
 
-//  Only a message with a known unique key may have come before.
+//  Only a message with a known unique key of the same access key may have come before.
 
 void
 sim_post_sent (sim_t *self, sim_steps_t *known, const sim_message_t *message,
                const reply_t *reply, sim_step_ask_t *ask)
 {
-    sim_post_t *before = s_same_key (known, message->cursor);
+    const right_t *sender = core_right (self->broker.core, reply->session);
+    sim_post_t *before = s_same_key (known, message->cursor, sender);
     ask->value = message->items [0].body;
     if (reply->state == EFFECTS_FOUND) {
         sim_check (self, before || known->many || known->forgot, "S1",
@@ -44,6 +45,7 @@ sim_post_sent (sim_t *self, sim_steps_t *known, const sim_message_t *message,
     known->posts [known->post_count++] = (sim_post_t){.nonce = ask->value.nonce,
                                                       .at = self->broker.now,
                                                       .word = message->group,
+                                                      .sender = sender,
                                                       .unique = (uint8_t) message->cursor};
 }
 

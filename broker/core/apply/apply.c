@@ -101,8 +101,10 @@ s_end (core_t *core, uint32_t slot, const record_t *record, uint64_t state)
     if (!place_move (core, slot, state))
         return false;
     place_unblock (core, record->block, slot);
-    if (state != STINT_DONE)
+    if (state != STINT_DONE) {
         groups_renew_kind (&core->groups, task, true);
+        apply_steps_join (core, slot);
+    }
     task->until = record->until;
     task->kept_for = place_kept_for (core, task->group, record);
     task->holder = (uint32_t) record->position;
@@ -458,6 +460,7 @@ s_on_retried (core_t *core, const record_t *record)
         task_past_arrange (&core->past, task->id, task->group, record->at);
     groups_renew_kind (&core->groups, task, false);
     place_wait (core, slot, STINT_READY);
+    apply_steps_join (core, slot);
     return NULL;
 }
 
@@ -597,6 +600,7 @@ s_make_kind (core_t *core, uint32_t slot, const terms_t *terms)
         return;
     task->state = 0;
     place_bring (core, slot, state);
+    apply_steps_join (core, slot);
 }
 
 static const char *

@@ -12,6 +12,7 @@
 #include "broker/core/policy/need_limits.h"
 #include "broker/core/policy/origin.h"
 #include "broker/core/policy/permission.h"
+#include "broker/core/policy/quota.h"
 #include "broker/core/policy/room.h"
 #include "broker/core/policy/token.h"
 #include "broker/core/policy/undecided.h"
@@ -111,7 +112,10 @@ s_full_of (const s_push_t *push)
     if (((unique->asks && !unique->slot) || *push->token.text)
         && core->uniques.keys.count == core->uniques.keys.capacity)
         return "the broker keeps as many unique keys as its limits/tasks allows";
-    const char *full = permission_full (core, push->asker, message->list_count, bytes);
+    const char *full = NULL;
+    if (!message->after
+        || !quota_is_move (core, push->asker, message->after, &push->record))
+        full = permission_full (core, push->asker, message->list_count, bytes);
     if (!full)
         full = s_disk_full_of (push);
     if (!full)
@@ -243,7 +247,7 @@ s_read_tasks (s_push_t *push)
 {
     core_t *core = push->core;
     bool apart = push->bytes > journal_whole (core->journal);
-    if (!apart && !key_limits_exist (core, push->group)
+    if (!apart && !push->message->after && !key_limits_exist (core, push->group)
         && record_copy_tasks (&push->record, push->message))
         return true;
     if (!core->parsed)

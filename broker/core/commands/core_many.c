@@ -14,6 +14,7 @@
 #include "broker/core/policy/lease.h"
 #include "broker/core/policy/need_limits.h"
 #include "broker/core/policy/permission.h"
+#include "broker/core/policy/quota.h"
 #include "broker/core/policy/scope.h"
 #include "broker/core/policy/unique_key.h"
 #include "broker/core/steps/policy.h"
@@ -93,10 +94,13 @@ s_is_undone (const core_t *core, const task_t *task, const s_choice_t *choice)
 //  Returns an error message when a command has to wait for room; otherwise null.
 
 static const char *
-s_full_of (core_t *core, int64_t now, uint32_t slot, stp_command_t command)
+s_full_of (core_t *core, const right_t *asker, int64_t now, uint32_t slot,
+           stp_command_t command)
 {
-    return command == STP_RETRY ? need_limits_check_retry (core, now, row_task (core, slot))
-                                : NULL;
+    if (command != STP_RETRY)
+        return NULL;
+    const char *full = quota_full_retry (core, asker, row_task (core, slot));
+    return full ? full : need_limits_check_retry (core, now, row_task (core, slot));
 }
 
 //  Changes a task. Returns how many selected tasks have changed: a retry also brings back
@@ -227,7 +231,7 @@ s_on_one (core_t *core, int64_t now, const stint_message_t *message, effects_t *
         effects_refuse (out, "invalid", core->words.text)->brief = true;
         return;
     }
-    const char *full = may ? s_full_of (core, now, slot, command) : NULL;
+    const char *full = may ? s_full_of (core, out->asker, now, slot, command) : NULL;
     if (full) {
         effects_full (out, full);
         return;
@@ -318,7 +322,7 @@ s_on_all (core_t *core, int64_t now, const stint_message_t *message, effects_t *
         id = batch_skip (batch, &core->tasks, id + 1, end);
         if (!slot || !s_chosen (core, out->asker, now, slot, message->command, &choice))
             continue;
-        const char *full = s_full_of (core, now, slot, message->command);
+        const char *full = s_full_of (core, out->asker, now, slot, message->command);
         if (full && done == 0) {
             effects_full (out, full);
             return;

@@ -8,6 +8,7 @@
 #include "broker/core/policy/dependency.h"
 #include "broker/core/policy/lease.h"
 #include "broker/core/policy/need_limits.h"
+#include "broker/core/policy/quota.h"
 #include "broker/core/policy/scope.h"
 #include "broker/core/policy/unique_key.h"
 
@@ -44,7 +45,8 @@ s_follow (core_t *core, int64_t now)
         tasks_find (&core->tasks, depends_take (&core->depends, &core->depends.revived));
     const task_t *task = row_task (core, slot);
     if (task->payload.block == 0 || !unique_key_may_retry (core, now, task)
-        || clean_up_above (core, task) || need_limits_check_retry (core, now, task))
+        || clean_up_above (core, task) || need_limits_check_retry (core, now, task)
+        || !quota_lets_follow (core, task))
         return 0;
     return s_retry (core, now, slot) ? slot : 0;
 }

@@ -14,19 +14,42 @@
 _Static_assert(1 + OWNER_DIGITS + STINT_TOKEN_MAX <= TERMS_TEXT_MAX,
                "a token fits into the table of unique keys");
 
-//  Sets the text of a token. The hash is in the journal, so it has no secret salt; only the
-//  operator chooses the names of keys. Returns false if the name is invalid.
+//  Writes the hash of a text. The hash is in the journal, so it has no secret salt.
+
+static void
+s_write_hash (char digits [OWNER_DIGITS], stint_bytes_t text)
+{
+    uint64_t hash = stint_index_text (text.data, text.size, 0);
+    for (size_t at = 0; at < OWNER_DIGITS; at++, hash >>= 4)
+        digits [at] = "0123456789abcdef" [hash & 15];
+}
+
+//  Begins a text with the mark of the sender. Only the operator chooses the names of keys,
+//  so no key can get the mark of another one.
+
+static void
+s_write_owner (token_t *self, const right_t *asker)
+{
+    self->text [0] = UNIQUE_TOKEN;
+    s_write_hash (self->text + 1, permission_who (asker, stint_bytes_of ("")));
+}
+
+stint_bytes_t
+token_of_message (token_t *self, const right_t *asker, stint_bytes_t unique)
+{
+    s_write_owner (self, asker);
+    s_write_hash (self->text + 1 + OWNER_DIGITS, unique);
+    return (stint_bytes_t){(const uint8_t *) self->text, 1 + 2 * OWNER_DIGITS};
+}
+
+//  Sets the text of a token. Returns false if the name is invalid.
 
 static bool
 s_name (token_t *self, const right_t *asker, stint_bytes_t name)
 {
     if (name.size == 0 || name.size > STINT_TOKEN_MAX || !terms_is_text (name))
         return false;
-    stint_bytes_t owner = permission_who (asker, stint_bytes_of (""));
-    uint64_t hash = stint_index_text (owner.data, owner.size, 0);
-    self->text [0] = UNIQUE_TOKEN;
-    for (size_t at = 1; at <= OWNER_DIGITS; at++, hash >>= 4)
-        self->text [at] = "0123456789abcdef" [hash & 15];
+    s_write_owner (self, asker);
     memcpy (self->text + 1 + OWNER_DIGITS, name.data, name.size);
     return true;
 }

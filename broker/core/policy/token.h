@@ -37,6 +37,10 @@ void token_keep (core_t *core, const token_t *self, const record_t *push, uint32
 //  tasks. Returns false if the reservation is over.
 bool token_renew (core_t *core, int64_t now, uint32_t slot);
 
+//  Returns the form in which the unique key of a message is stored, which differs for each
+//  access key. The bytes lie in `self`.
+stint_bytes_t token_of_message (token_t *self, const right_t *asker, stint_bytes_t unique);
+
 //  Answers the QUERY `token`.
 void token_query (core_t *core, int64_t now, const stint_message_t *message,
                   effects_t *out);

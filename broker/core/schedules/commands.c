@@ -9,6 +9,7 @@
 #include "broker/core/policy/need_limits.h"
 #include "broker/core/policy/origin.h"
 #include "broker/core/policy/permission.h"
+#include "broker/core/policy/quota.h"
 #include "broker/core/policy/room.h"
 
 #define LATE_MS 60000  //  Most that a run may be late after a restart and is not missed
@@ -139,6 +140,8 @@ s_read (const right_t *asker, stint_message_t *message, record_t *record, uint64
     permission_sign (asker, &record->terms);
     if (!fault)
         fault = s_read_task (message, record);
+    if (!fault && permission_too_large (asker, 1, record->payload.size + record->meta.size))
+        fault = "the task of the schedule has more bytes than the key's max_bytes";
     if (!fault)
         fault = s_read_way (missed, &record->schedule.missed);
     if (!fault && s_lacks_unit (record->result))
@@ -291,7 +294,8 @@ core_on_schedule (core_t *core, int64_t now, stint_message_t *message, effects_t
 //  ---------------------------------------------------------------------------------
 //  Runs of schedules
 
-//  Returns true when the tables have room for the terms of a schedule's task.
+//  Returns true when the tables have room for the terms of a schedule's task, and its owner
+//  for the task.
 
 static bool
 s_has_terms_room (core_t *core, int64_t now, const timetable_row_t *row)
@@ -302,7 +306,8 @@ s_has_terms_room (core_t *core, int64_t now, const timetable_row_t *row)
         return true;
     terms_unpack (&terms, &reader);
     return !need_limits_check (core, now, row->group, terms.needs)
-           && key_limits_room (core, row->group, terms.key, row->body_size);
+           && key_limits_room (core, row->group, terms.key, row->body_size)
+           && quota_has_room (core, terms.by, row->body_size + row->meta_size);
 }
 
 //  Returns true when the group of a schedule has room for its task. Ended tasks that can be

@@ -16,7 +16,7 @@ typedef struct {
     char name [TERMS_TEXT_MAX + 1];  //  Name of the key
     uint32_t uses;                   //  Wishes that refer to the account
     uint64_t tasks;                  //  Unfinished tasks
-    uint64_t bytes;                  //  Bytes of the payloads of unfinished tasks
+    uint64_t bytes;                  //  Bytes of their payloads, metadata and steps
     uint32_t link;                   //  Next free slot
 } account_t;
 

@@ -200,8 +200,9 @@ groups_count_pending (groups_t *self, const task_t *task, bool pending)
     }
     uint32_t slot = kind->wish ? self->kinds.wishes.pool [kind->wish].account : 0;
     if (slot) {
+        uint64_t both = task->payload.size;  //  With the metadata
         self->kinds.accounts.rows.pool [slot].tasks += pending ? 1u : UINT64_MAX;
-        self->kinds.accounts.rows.pool [slot].bytes += bytes;
+        self->kinds.accounts.rows.pool [slot].bytes += pending ? both : -both;
     }
 }
 

@@ -37,6 +37,9 @@ typedef struct {
     bool changed;           //  Changed since the last review: see core_rights_changed
 } right_t;
 
+//  Returns the rights of the valid key that owns tasks under this name, or null.
+typedef const right_t *(right_find_fn) (void *argument, stint_bytes_t owner);
+
 //  Returns true when a key has a right for the group with a name; "*" stands for all
 //  groups.
 bool right_has (const right_t *self, right_kind_t kind, stint_bytes_t name);

@@ -148,6 +148,8 @@ struct core {
     pools_t pools;            //  Peers that start workers
     right_t **rights;         //  Rights by session; null: the session may do everything
     right_t crowded;          //  Rights of sessions above their key's max_sessions
+    right_find_fn *find_key;  //  Finds keys that need not have a session; or null
+    void *find_argument;      //  First argument of `find_key`
     bool reviewing;           //  Some rights have changed: see rights_review.h
     int64_t reviewed_at;      //  Last check for changed rights
     task_list_t orphans;      //  Running tasks whose worker has not reconnected

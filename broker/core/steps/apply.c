@@ -20,13 +20,15 @@ apply_step_check (const record_t *record)
     return NULL;
 }
 
-//  Notes that the bytes of a task's steps have changed, which its group counts.
+//  Adds bytes of a task's steps to its group and account; a negated number subtracts them.
 
 static void
-s_count (core_t *core, const step_task_t *entry, uint64_t before)
+s_count (core_t *core, const step_task_t *entry, uint64_t bytes)
 {
     if (entry->group)
-        row_group (core, entry->group)->bytes += entry->bytes - before;
+        row_group (core, entry->group)->bytes += bytes;
+    if (entry->account)
+        core->groups.kinds.accounts.rows.pool [entry->account].bytes += bytes;
 }
 
 void
@@ -34,11 +36,15 @@ apply_steps_join (core_t *core, uint32_t slot)
 {
     task_t *task = row_task (core, slot);
     step_task_t *entry = steps_of (&core->steps, task->id);
-    if (!entry->id || entry->group)
+    const kinds_t *kinds = &core->groups.kinds;
+    uint32_t account = kinds->wishes.pool [kinds->kinds.pool [task->kind].wish].account;
+    if (!entry->id)
         return;
+    s_count (core, entry, -entry->bytes);
     task->steps = true;
     entry->group = task->group;
-    s_count (core, entry, 0);
+    entry->account = task_ended (task->state) ? 0 : account;
+    s_count (core, entry, entry->bytes);
 }
 
 static void
@@ -48,8 +54,7 @@ s_remove (core_t *core, uint32_t slot)
     const step_task_t *entry = &core->steps.tasks.pool [step->owner];
     if (step->place.block)
         journal_drop (core->journal, step->place);
-    if (entry->group)
-        row_group (core, entry->group)->bytes -= step->place.size;
+    s_count (core, entry, -(uint64_t) step->place.size);
     steps_remove (&core->steps, slot);
 }
 
@@ -81,7 +86,7 @@ apply_step (core_t *core, const record_t *record)
         journal_drop (core->journal, step->place);
     journal_hold (core->journal, place);
     steps_record (steps, slot, record, place);
-    s_count (core, entry, before);
+    s_count (core, entry, entry->bytes - before);
     if (record->further)
         s_take (core, steps_message_at (steps, record->id, record->further));
     uint32_t batch = batches_find (&core->batches, record->batch);

@@ -13,7 +13,9 @@ const char *apply_step_check (const record_t *record);
 //  until a time without a worker.
 apply_fn apply_step, apply_steps_gone, apply_waiting;
 
-//  Connects a task that a recovery has just created with its steps, which came before it.
+//  Connects a task with its steps, which may have come before it in a recovery. Their bytes
+//  count for the task's group, and for its account while it is unfinished. So call this
+//  again when the task has failed, was retried, or has got its terms.
 void apply_steps_join (core_t *core, uint32_t task);
 
 //  Deletes all steps of a task that has succeeded or is deleted.

@@ -10,6 +10,7 @@
 
 #include "broker/core/apply/apply.h"
 #include "broker/core/policy/quota.h"
+#include "broker/core/policy/token.h"
 #include "broker/core/schedules/state.h"
 #include "broker/core/steps/policy.h"
 
@@ -316,12 +317,28 @@ s_wakes (const core_t *core, int64_t now, const step_ask_t *ask)
 }
 
 static bool
-s_exceeds_quota (const core_t *core, int64_t now, const step_ask_t *ask, effects_t *out)
+s_exceeds_quota (const core_t *core, int64_t now, const step_ask_t *ask,
+                 const record_t *record, effects_t *out)
 {
     return out->asker && out->asker->max_bytes
            && quota_refuse_step (core, row_task (core, ask->task),
-                                 ask->name.size + ask->unique.size + ask->value.size, 0,
+                                 ask->name.size + record->by.size + ask->value.size, 0,
                                  !s_wakes (core, now, ask), out);
+}
+
+//  Returns true if the task has had the message of a record. Otherwise limits the unique
+//  key of the record to the sender, in `scoped`. Older brokers store unique keys as they
+//  were sent, and so does a cluster in which such a broker can still become the leader.
+
+static bool
+s_is_repeated (const core_t *core, const right_t *asker, record_t *record, token_t *scoped)
+{
+    if (steps_find_record (&core->steps, record))
+        return true;
+    if (!core_may_write (core, RECORD_TOKEN))
+        return false;
+    record->by = token_of_message (scoped, asker, record->by);
+    return steps_find_record (&core->steps, record) != 0;
 }
 
 void
@@ -329,6 +346,7 @@ ask_send (core_t *core, int64_t now, step_ask_t *ask, effects_t *out)
 {
     const task_t *task = row_task (core, ask->task);
     const char *fault = s_refusal (core, ask);
+    token_t scoped;
     record_t record = {.kind = RECORD_STEP, .id = ask->id, .state = STEP_MESSAGE};
     record.by = ask->unique;
     record.sequence = ask->unique.size > 0;
@@ -340,9 +358,9 @@ ask_send (core_t *core, int64_t now, step_ask_t *ask, effects_t *out)
         effects_refuse (out, "ended", "the task has ended, and takes no messages");
     else if (fault)
         effects_refuse (out, "invalid", fault);
-    else if (ask->unique.size > 0 && steps_find_record (&core->steps, &record))
+    else if (ask->unique.size > 0 && s_is_repeated (core, out->asker, &record, &scoped))
         effects_accept (out)->state = EFFECTS_FOUND;
-    else if (s_exceeds_quota (core, now, ask, out))
+    else if (s_exceeds_quota (core, now, ask, &record, out))
         return;
     else if (!steps_ensure_record (&core->steps, &record))
         effects_full (out, "the number of steps has reached limits/tasks");

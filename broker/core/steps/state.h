@@ -166,6 +166,7 @@ typedef struct {
     uint32_t asked;     //  Number of steps without a record
     uint32_t left;      //  Recorded steps that the last attempt has not asked for
     uint32_t group;     //  Group that counts the bytes; 0: the task does not exist yet
+    uint32_t account;   //  Account that counts them until the task ends; 0: none
     uint32_t link;      //  Next free slot
     bool recorded;      //  The last attempt has recorded a new step
 } step_task_t;

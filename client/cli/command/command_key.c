@@ -57,7 +57,7 @@ static const command_option_t s_options [] = {
     OPTION_COUNT ("max-tasks", 0, max_tasks, "N", 1, INT64_MAX,
                   "new: maximum number of unfinished tasks"),
     OPTION_TEXT ("max-bytes", 0, max_bytes, "SIZE",
-                 "new: maximum payload bytes of unfinished tasks, such as 64M"),
+                 "new: maximum bytes of unfinished tasks and their steps, such as 64M"),
     OPTION_COUNT ("max-connections", 0, max_connections, "N", 1, INT64_MAX,
                   "new: maximum concurrent connections"),
     OPTION_PATH ("out", 'o', out, "FILE", "new, rotate: write the key to this file"),

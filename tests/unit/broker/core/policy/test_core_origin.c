@@ -169,3 +169,24 @@ Test (core_origin, dead_letters_go_only_where_a_key_that_reaches_this_group_has_
     cr_assert_str_eq (s_copy (s_bob, "deader", move, "rye"), "denied");
     cr_assert_str_eq (s_copy (s_bob, "dead", move, "rye"), "ACCEPTED");
 }
+
+Test (core_origin, a_key_at_its_quota_can_move_its_own_task_but_not_enlarge_it)
+{
+    static right_t key = {.name = "cleo", .groups = {"*", "*"}, .max_tasks = 1};
+    uint32_t client = core_open (s_rig->core, s_rig->now, &key);
+    uint32_t worker = core_open (s_rig->core, s_rig->now, &key);
+    cr_assert_str_eq (s_push (client, "bread", (move_t){0}, "rye", "a", "b"), "ACCEPTED");
+    rig_ready (s_rig, worker, worker, "bread", 1);
+    move_t move = {1, rig_given (s_rig, worker, 1), false};
+    cr_assert_str_eq (s_push (client, "dead", move, "spelt", "a", "b"), "FULL");
+    cr_assert_str_eq (s_copy (client, "dead", move, "rye"), "ACCEPTED");
+}
+
+Test (core_origin, metadata_counts_towards_the_quota)
+{
+    static right_t key = {.name = "cleo", .groups = {"*"}, .max_bytes = 100};
+    const char *value = "twenty bytes of text";
+    uint32_t client = core_open (s_rig->core, s_rig->now, &key);
+    cr_assert_str_eq (s_push (client, "bread", (move_t){0}, "", "a", value), "ACCEPTED");
+    cr_assert_str_eq (s_push (client, "bread", (move_t){0}, "", "a", value), "FULL");
+}

@@ -1,6 +1,7 @@
 //  test_core_quota: everything that an access key stores counts against its limits
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "tests/support/rig_request.h"
 #include "tests/support/step_scene.h"
 
 #include <criterion/criterion.h>
@@ -12,10 +13,17 @@ static step_scene_t s_scene;
 static right_t s_right = {.name = "ann", .groups = {"*", "*", "*"}, .max_bytes = LIMIT};
 static uint64_t s_sequence = 1;  //  Of the key's next push
 
+static const right_t *
+s_find (void *right, stint_bytes_t owner)
+{
+    return right_owns (right, owner) ? right : NULL;
+}
+
 static void
 s_connect (void)
 {
     rig_t *rig = s_scene.rig;
+    core_set_keys (rig->core, s_find, &s_right);
     s_scene.client = core_open (rig->core, rig->now, &s_right);
     rig->peers [s_scene.client]++;
     rig_turn (rig);
@@ -139,4 +147,190 @@ Test (core_quota, a_key_without_room_can_still_wake_a_waiting_task)
     EXPECT (s_store ("send", 2, "go", 2000), "FULL");
     EXPECT (s_store ("send", 2, "go", 100), "ACCEPTED");
     EXPECT (s_store ("send", 2, "go", 100), "FULL");
+}
+
+//  ---------------------------------------------------------------------------------
+//  The sum over the tasks of a key
+
+static uint64_t
+s_bytes (void)
+{
+    const accounts_t *accounts = &s_scene.rig->core->groups.kinds.accounts;
+    core_audit (s_scene.rig->core);
+    return accounts->rows.pool [accounts_find (accounts, stint_bytes_of ("ann"))].bytes;
+}
+
+static const char *
+s_change (stp_command_t command, uint64_t task)
+{
+    rig_ask (s_scene.rig, s_scene.client, command, "i", task, 0, 0);
+    return s_answer ();
+}
+
+Test (core_quota, messages_and_results_of_all_tasks_add_up)
+{
+    EXPECT (s_push ("cheese", 10), "ACCEPTED");
+    EXPECT (s_push ("cheese", 10), "ACCEPTED");
+    EXPECT (s_store ("send", 2, "m", 1500), "ACCEPTED");
+    EXPECT (s_store ("give", 2, "step", 1500), "ACCEPTED");
+    EXPECT (s_store ("send", 3, "m", 1500), "FULL");
+    EXPECT (s_push ("cheese", 1500), "FULL");
+    EXPECT (s_store ("give", 2, "step", 10), "ACCEPTED");
+    EXPECT (s_store ("send", 3, "m", 1500), "ACCEPTED");
+}
+
+Test (core_quota, a_message_of_another_key_needs_room_of_the_owner)
+{
+    static right_t other = {.name = "bob", .groups = {"*"}, .max_bytes = LIMIT};
+    EXPECT (s_push ("cheese", 3000), "ACCEPTED");
+    s_scene.client = core_open (s_scene.rig->core, s_scene.rig->now, &other);
+    rig_turn (s_scene.rig);
+    rig_deaf (s_scene.rig);
+    EXPECT (s_store ("send", 2, "m", 1500), "FULL");
+    EXPECT (s_store ("send", 2, "m", 500), "ACCEPTED");
+}
+
+Test (core_quota, steps_count_while_their_task_is_unfinished_also_after_a_restart)
+{
+    EXPECT (s_push ("cheese", 10), "ACCEPTED");
+    EXPECT (s_store ("send", 2, "m", 1500), "ACCEPTED");
+    uint64_t bytes = s_bytes ();
+    cr_assert_gt (bytes, 1510);
+    rig_crash (s_scene.rig, s_scene.rig->durable);
+    s_connect ();
+    cr_assert_eq (s_bytes (), bytes);
+    EXPECT (s_change (STP_CANCEL, 2), "ACCEPTED");
+    EXPECT (s_store ("give", 2, "step", 1000), "ACCEPTED");
+    cr_assert_eq (s_bytes (), 0);
+    EXPECT (s_change (STP_RETRY, 2), "ACCEPTED");
+    cr_assert_gt (s_bytes (), bytes + 1000);
+    EXPECT (s_change (STP_CANCEL, 2), "ACCEPTED");
+    EXPECT (s_change (STP_DROP, 2), "ACCEPTED");
+    cr_assert_eq (s_bytes (), 0);
+}
+
+//  ---------------------------------------------------------------------------------
+//  Retries and schedules
+
+Test (core_quota, a_retry_needs_room_for_the_task_and_its_steps)
+{
+    EXPECT (s_push ("cheese", 1000), "ACCEPTED");
+    EXPECT (s_store ("send", 2, "m", 1500), "ACCEPTED");
+    EXPECT (s_change (STP_CANCEL, 2), "ACCEPTED");
+    EXPECT (s_push ("cheese", 2000), "ACCEPTED");
+    EXPECT (s_change (STP_RETRY, 2), "FULL");
+    rig_request (s_scene.rig, STP_RETRY, NULL, "cheese");
+    EXPECT (rig_answer (s_scene.rig, s_scene.client), "FULL");
+
+    //  A client without quotas may exceed those of the owner
+    s_scene.client = rig_open (s_scene.rig);
+    EXPECT (s_change (STP_RETRY, 2), "ACCEPTED");
+}
+
+Test (core_quota, a_task_that_has_outgrown_the_quota_can_be_retried_alone)
+{
+    EXPECT (s_push ("cheese", 3000), "ACCEPTED");
+    EXPECT (s_change (STP_CANCEL, 2), "ACCEPTED");
+    EXPECT (s_store ("give", 2, "step", 3000), "ACCEPTED");
+    EXPECT (s_change (STP_RETRY, 2), "ACCEPTED");
+}
+
+static void
+s_push_after (uint64_t task)
+{
+    rig_t *rig = s_scene.rig;
+    rig_request_push (rig, "cheese");
+    stint_wire_field (&rig->header, 'q');
+    stint_write_map (&rig->header, 1);
+    stint_write_text (&rig->header, "after");
+    stint_write_array (&rig->header, 1);
+    stint_write_number (&rig->header, task);
+    rig_list (rig);
+    rig_item (rig, STP_PUSH, &(stint_item_t){.body = stint_bytes_of (s_text (1500))});
+    EXPECT (rig_answer (rig, s_scene.client), "ACCEPTED");
+}
+
+Test (core_quota, dependents_follow_a_retry_up_to_twice_the_quota)
+{
+    EXPECT (s_push ("cheese", 10), "ACCEPTED");
+    EXPECT (s_change (STP_CANCEL, 2), "ACCEPTED");
+    for (int count = 0; count < 10; count++)
+        s_push_after (2);
+    cr_assert_eq (s_bytes (), 0);
+    EXPECT (s_change (STP_RETRY, 2), "ACCEPTED");
+    cr_assert_eq (s_bytes (), 10 + 5 * 1500);
+}
+
+static const char *
+s_schedule (size_t size)
+{
+    rig_t *rig = s_scene.rig;
+    rig_request (rig, STP_SCHEDULE, "set", "cheese");
+    rig_text (rig, 'n', "tick");
+    stint_wire_field (&rig->header, 'f');
+    stint_write_map (&rig->header, 1);
+    stint_write_text (&rig->header, "line");
+    stint_write_text (&rig->header, "@every 1s");
+    rig_list (rig);
+    rig_item (rig, STP_SCHEDULE, &(stint_item_t){.body = stint_bytes_of (s_text (size))});
+    return rig_answer (rig, s_scene.client);
+}
+
+Test (core_quota, a_schedule_waits_for_room_of_its_key)
+{
+    EXPECT (s_schedule (1500), "ACCEPTED");
+    for (int count = 0; count < 6; count++)
+        rig_pass (s_scene.rig, 1000);
+    cr_assert_eq (s_bytes (), 2 * 1500);
+    s_connect ();
+    EXPECT (s_change (STP_CANCEL, 2), "ACCEPTED");
+    for (int count = 0; count < 3; count++)
+        rig_pass (s_scene.rig, 1000);
+    cr_assert (rig_task (s_scene.rig, 4) && !rig_task (s_scene.rig, 5));
+}
+
+Test (core_quota, a_schedule_whose_task_could_never_fit_is_refused)
+{
+    EXPECT (s_schedule (LIMIT + 1), "invalid");
+}
+
+//  ---------------------------------------------------------------------------------
+//  Unique keys of messages
+
+//  Returns true if the task takes a message with the unique key "order-17" as a new one.
+
+static bool
+s_is_new (right_t *right)
+{
+    rig_t *rig = s_scene.rig;
+    s_scene.client = core_open (rig->core, rig->now, right);
+    rig_turn (rig);
+    rig_deaf (rig);
+    step_scene_say (&s_scene, (step_scene_ask_t){.what = "send",
+                                                 .name = "m",
+                                                 .value = "paid",
+                                                 .field = "unique",
+                                                 .text = "order-17"});
+    EXPECT (s_answer (), "ACCEPTED");
+    return rig->last.reply.state != EFFECTS_FOUND;
+}
+
+static right_t s_other = {.name = "bob", .groups = {"*"}};
+
+Test (core_quota, a_key_cannot_suppress_the_message_of_another_one)
+{
+    cr_assert (s_is_new (&s_other));
+    cr_assert (s_is_new (NULL));
+    cr_assert (s_is_new (&s_right));
+    rig_crash (s_scene.rig, s_scene.rig->durable);
+    cr_assert (!s_is_new (&s_other) && !s_is_new (NULL) && !s_is_new (&s_right));
+}
+
+Test (core_quota, a_message_from_before_an_upgrade_is_not_taken_twice)
+{
+    core_tell_records (s_scene.rig->core, RECORD_WAITING, "tcp://old:5571");
+    cr_assert (s_is_new (&s_right));
+    cr_assert (!s_is_new (&s_other), "an older leader would not find a scoped key");
+    core_tell_records (s_scene.rig->core, RECORD_NEWEST, "tcp://old:5571");
+    cr_assert (!s_is_new (&s_right));
 }
