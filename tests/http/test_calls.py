@@ -202,7 +202,7 @@ class Calls(Scene):
         number = self.push("cancel")
         task = self.take("cancel")
         waiting = self.pool.submit(self.get, f"result/{number}?wait=1h", 410)
-        self.post(f"drop/{number}", status=400)
+        self.post(f"drop/{number}", status=409)
         self.assertEqual(self.post(f"cancel/{number}", status=200).json(), {"changed": 1})
         self.assertEqual(waiting.result().headers["Stint-State"], "cancelled")
         self.post(f"done/{task.receipt}", status=409)

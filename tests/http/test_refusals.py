@@ -3,7 +3,11 @@
 import contextlib
 import http.client
 import json
+import re
 import socket
+import urllib.parse
+
+import jsonschema
 
 from scene import LOCAL, PATIENCE, Keyed, Scene, until
 
@@ -33,7 +37,8 @@ BAD = [
     (400, "%00", "push/a?key=a%00b"),
     (400, "after is a number", "push/a?after=1,,2"),
     (400, "at most 256 tasks", "push/a?after=" + ",".join(["1"] * 257)),
-    (400, "the broker refused it", "push/a?after=999999"),
+    (409, "does not exist", "push/a?after=999999"),
+    (409, "does not exist", "push/a?after_batches=999999"),
     (400, "the broker refused it", "push/a?when=never"),
     (400, "at most 16 entries", "push/a?" + "&".join(f"meta.m{n}=1" for n in range(17))),
     (400, "control", "push/a?meta.m=a%0D%0AX:+y"),
@@ -58,6 +63,48 @@ BAD_LINES = [
     (b'{"payload":"a","meta":' + b"[" * 1_000_000, "line 1"),
     (b'{"payload":""}\n' * 100_001, "line 100001: a request has at most 100000 tasks"),
 ]
+
+
+#  Calls, parameters, and values on both sides of their limits
+VALUES = [
+    ("/lock/{lock}", "wait", "0|0s|1h|60m|61m|2h|1h1ms|3599.5s|3601s|3600000ms|3600001ms|0.5h|1d"),
+    ("/lock/{lock}", "lease", "0|0s|0.0s|1ms|0.001s|59m59s|59m61s|1s500ms|1.5m|90s|1.1h|30"),
+    ("/push/{group}", "backoff", "0|0s0ms|1h30m|0h5m|0.5s|999999999d|99999999999d"),
+    ("/push/{group}", "delay", "0|0s|1d2h3m4s5ms|99999999999d"),
+    ("/push/{group}", "key", "a b|Müller|a\tb|a\x7f|a\0"),
+    ("/push/{group}", "needs", "gpu=2 zone=eu ssd|gpu=2G|gpu=|a,b| |n=1234567890123"),
+    ("/push/{group}", "prefers", "host=1a ssd|a b c d e f g h|a b c d e f g h i|=a| "),
+    ("/send/{task}/{message}", "unique", "u"),
+    ("/send/{task}/{message}", "unique_then", "refuse"),
+    ("/schedule/{schedule}", "delay", "1s"),
+    ("/schedule/{schedule}", "unique", "u"),
+    ("/schedule/{schedule}", "zone", "UTC|+02:00|CET-1CEST,M3.5.0,M10.5.0/3|../x|0"),
+    ("/schedule/{schedule}", "line",
+     "*/15 9-17 1,15 jan-MAR mon-fri|59 23 31 12 7|60 * * * *|* 24 * * *|* * 0 * *|* * * 13 *|"
+     "* * * * 8|*/0 * * * *|* * * *|often|@daily|@often|@every 1h30m|@every 366d|@every 367d|"
+     "@every 0s|@every 5"),
+]
+
+
+class Description(Scene):
+    def admits(self, path, name, value):
+        return any(each["name"] == name
+                   and jsonschema.Draft4Validator(each["schema"]).is_valid(value)
+                   for each in self.description["paths"][path]["post"]["parameters"])
+
+    def test_the_description_admits_the_values_that_the_server_accepts(self):
+        for path, name, values in VALUES:
+            needed = {"group": "a", "line": "@daily"} if "schedule" in path else {}
+            for number, value in enumerate(values.split("|"), 1):
+                with self.subTest(name=name, value=value):
+                    address = re.sub("{[a-z]+}", str(number), path[1:])
+                    query = urllib.parse.urlencode({**needed, name: value})
+                    answer = self.post(f"{address}?{query}", status=None)
+                    self.assertEqual(self.admits(path, name, value), answer.status != 400)
+
+    def test_another_count_of_holders_is_a_conflict(self):
+        self.post("lock/counted?count=2&lease=1h", status=200)
+        self.refused(409, "another count", "lock/counted?count=3")
 
 
 class Input(Scene):

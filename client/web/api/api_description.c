@@ -10,13 +10,47 @@
 #include "common/text/stint_text.h"
 #include "common/text/stint_units.h"
 
-#define PART "[0-9]+([.][0-9]+)?(ms|s|m|h|d)"
-#define PART_ABOVE_ZERO "(0*[1-9][0-9]*([.][0-9]+)?|0+[.]0*[1-9][0-9]*)(ms|s|m|h|d)"
-#define DURATION "^(0|(" PART ")+)$"
-#define DURATION_ABOVE_ZERO "^(" PART ")*" PART_ABOVE_ZERO "(" PART ")*$"
 #define ID "0*[1-9][0-9]{0,18}"
-#define TASK "^(" ID "|[A-Za-z0-9_][A-Za-z0-9._-]{0,63}/.{1,64})$"
-#define NAME "^[A-Za-z0-9_][A-Za-z0-9._-]{0,63}$"
+#define WORD "[A-Za-z0-9_][A-Za-z0-9._-]{0,63}"
+#define NAME "^" WORD "$"
+#define TASK "^(" ID "|" WORD "/.{1,64})$"
+#define NO_NULL "^[^\\x00]*$"
+#define NO_CONTROL "^[^\\x00-\\x1f\\x7f]*$"
+#define NEED WORD "(=([A-Za-z_][A-Za-z0-9._-]{0,63}|[0-9]{1,12}))?"
+#define PREFERENCE WORD "(=" WORD ")?"
+
+//  A pattern cannot add the parts of a duration. These patterns therefore admit the usual
+//  spellings of the durations within a limit, and the server accepts some more.
+
+#define UNIT "(ms|s|m|h|d)"
+#define FRACTION "([.][0-9]+)?"
+#define BELOW_ONE "0[.]0*[1-9][0-9]*"
+#define PART "[0-9]{1,9}" FRACTION UNIT
+#define SPAN                                                                               \
+    "(" PART "){0,2}(0*[1-9][0-9]{0,8}" FRACTION "|" BELOW_ONE ")" UNIT "(" PART "){0,2}"
+#define TO_59 "([1-9]|[1-5][0-9])"
+#define TO_3599 "([1-9][0-9]{0,2}|[12][0-9]{3}|3[0-5][0-9]{2})"
+#define HOUR                                                                               \
+    "1h|60m|3600s|3600000ms|" BELOW_ONE "(ms|s|m|h)|" TO_59 FRACTION "m|" TO_3599 FRACTION \
+    "s|" TO_3599 "[0-9]{0,3}ms|" TO_59 "m[0-5]?[0-9]" FRACTION "s|" TO_59 "s[0-9]{1,3}ms"
+#define ZERO "0([.]0+)?" UNIT "|0|"
+
+//  The line of a schedule (cron.h in the broker).
+
+#define RANGE(value) "([*]|(" value ")(-(" value "))?)(/[1-9][0-9]{0,7})?"
+#define FIELD(value) RANGE (value) "(," RANGE (value) ")*"
+#define MONTH                                                                              \
+    "0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec|"                      \
+    "JAN|FEB|MAR|APR|MAY|JUN|JUL|AUG|SEP|OCT|NOV|DEC"
+#define WEEKDAY "0?[0-7]|sun|mon|tue|wed|thu|fri|sat|SUN|MON|TUE|WED|THU|FRI|SAT"
+#define CLOCK FIELD ("[0-5]?[0-9]") " +" FIELD ("[01]?[0-9]|2[0-3]")
+#define DATE FIELD ("0?[1-9]|[12][0-9]|3[01]") " +" FIELD (MONTH) " +" FIELD (WEEKDAY)
+#define EVERY                                                                              \
+    "[1-9][0-9]{0,6}s|[1-9][0-9]{0,4}m|[1-9][0-9]{0,2}h|"                                  \
+    "([12][0-9]{2}|3[0-5][0-9]|36[0-6])d|([1-9][0-9]?[smhd]){1,3}"
+#define LINE                                                                               \
+    "^(" CLOCK " +" DATE "|@every (" EVERY ")|"                                            \
+    "@(hourly|daily|midnight|weekly|monthly|yearly|annually))$"
 
 static const char s_head [] =
     "{\"openapi\":\"3.0.3\",\"info\":{\"title\":\"stint\",\"version\":\"" STINT_VERSION
@@ -54,6 +88,31 @@ s_choices (const api_parameter_t *parameter)
     return NULL;
 }
 
+//  Returns the pattern of a parameter's values, or null.
+
+static const char *
+s_pattern (const api_parameter_t *parameter)
+{
+    static const char *const texts [][2] = {
+        {"needs", "^ *(" NEED "( +" NEED "){0,15} *)?$"},
+        {"prefers", "^ *" PREFERENCE "( +" PREFERENCE "){0,7} *$"},
+        {"line", LINE},
+        {"zone", "^[A-Za-z<+-][A-Za-z0-9 <>/_:,.+-]*$"},
+        {"note", NO_NULL},
+        {"create", NO_NULL},
+        {API_REPEAT, "[^ \\t]"}};
+    if (parameter->kind == API_DURATION && parameter->most == API_HOUR_MS)
+        return parameter->least > 0 ? "^(" HOUR ")$" : "^(" ZERO HOUR ")$";
+    if (parameter->kind == API_DURATION)
+        return parameter->least > 0 ? "^" SPAN "$" : "^(0|(" PART "){1,5})$";
+    if (parameter->kind == API_NAME)
+        return NAME;
+    for (size_t at = 0; at < sizeof texts / sizeof texts [0]; at++)
+        if (strcmp (parameter->name, texts [at][0]) == 0)
+            return texts [at][1];
+    return parameter->kind == API_TEXT && !s_choices (parameter) ? NO_CONTROL : NULL;
+}
+
 static void
 s_print_schema (stint_json_t *json, const api_parameter_t *parameter)
 {
@@ -62,14 +121,13 @@ s_print_schema (stint_json_t *json, const api_parameter_t *parameter)
         [API_NAME] = "string",   [API_TEXT] = "string",     [API_NUMBERS] = "array"};
     stint_json_object (json, "schema");
     stint_json_text (json, "type", types [parameter->kind]);
-    if (parameter->kind == API_DURATION || parameter->kind == API_NAME)
-        stint_json_text (json, "pattern",
-                         parameter->kind == API_NAME ? NAME
-                         : parameter->least > 0      ? DURATION_ABOVE_ZERO
-                                                     : DURATION);
-    if (parameter->kind == API_NUMBERS)
+    if (s_pattern (parameter))
+        stint_json_text (json, "pattern", s_pattern (parameter));
+    if (parameter->kind == API_NUMBERS) {
         stint_json_raw (json, "items",
                         "{\"type\":\"integer\",\"format\":\"int64\",\"minimum\":1}");
+        stint_json_number (json, "maxItems", STINT_SOURCES_MAX);
+    }
     if (parameter->kind == API_COUNT) {
         stint_json_text (json, "format", "int64");
         stint_json_signed (json, "minimum", parameter->least);
@@ -93,7 +151,6 @@ static void
 s_print_parameter (stint_json_t *json, const api_parameter_t *parameter, const char *place)
 {
     char help [256], most [STINT_UNITS_SIZE];
-    //  A schema cannot state the limit of a duration
     if (parameter->kind == API_DURATION && parameter->most < STINT_SPAN_MAX)
         snprintf (help, sizeof help, "%s; at most %s", parameter->help,
                   stint_units_format (STINT_UNIT_DURATION, parameter->most, most));
@@ -107,6 +164,21 @@ s_print_parameter (stint_json_t *json, const api_parameter_t *parameter, const c
         stint_json_boolean (json, "required", true);
     s_print_schema (json, parameter);
     stint_json_object_end (json);
+}
+
+//  Returns false for an option of tasks that a route always refuses.
+
+static bool
+s_has_option (const api_route_t *route, const api_parameter_t *option)
+{
+    const char *name = option->name;
+    if (api_is_send (route))
+        return strcmp (name, "unique") != 0 && strcmp (name, "unique_then") != 0;
+    if (route->parameters & API_HAS (LINE))
+        return strcmp (name, "delay") != 0 && strcmp (name, "when") != 0
+               && strncmp (name, "unique", strlen ("unique")) != 0
+               && option->kind != API_NUMBERS;
+    return route->parameters & API_HAS (OPTIONS);
 }
 
 static void
@@ -144,7 +216,7 @@ s_print_parameters (stint_json_t *json, const api_route_t *route)
         if (route->parameters & 1u << at)
             s_print_parameter (json, &api_parameters [at], "query");
     for (const api_parameter_t *option = api_options; option->name; option++)
-        if (route->parameters & API_HAS (OPTIONS))
+        if (s_has_option (route, option))
             s_print_parameter (json, option, "query");
     if (api_is_push (route))
         s_print_parameter (json, &repeat, "header");

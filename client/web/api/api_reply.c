@@ -183,9 +183,11 @@ api_status_of (const stint_answer_t *answer)
                                          [-STINT_ERR_PENDING] = MHD_HTTP_CONFLICT,
                                          [-STINT_ERR_TAKEN] = MHD_HTTP_CONFLICT};
     const stint_message_t *message = answer->message;
+    //  An error with an id names a dependency that does not exist or would form a cycle
     if (answer->status == STINT_ERR_INVALID && message
-        && !stint_text_is (message->error, "invalid")
-        && !stint_text_is (message->error, "malformed"))
+        && (message->id
+            || (!stint_text_is (message->error, "invalid")
+                && !stint_text_is (message->error, "malformed"))))
         return MHD_HTTP_CONFLICT;
     return statuses [-answer->status];
 }
@@ -211,7 +213,11 @@ api_advice_of (const api_visit_t *self, const stint_answer_t *answer)
 void
 api_fail_answer (api_visit_t *self, const stint_answer_t *answer)
 {
-    api_fail (self, api_status_of (answer), answer->error, api_advice_of (self, answer));
+    unsigned status = api_status_of (answer);
+    if (status == MHD_HTTP_BAD_REQUEST && answer->message && self->wish.route
+        && api_is_checked (self->wish.route))
+        status = MHD_HTTP_CONFLICT;
+    api_fail (self, status, answer->error, api_advice_of (self, answer));
 }
 
 //  ---------------------------------------------------------------------------------

@@ -107,6 +107,10 @@ bool api_takes_key (const api_route_t *route);
 //  Returns true for the route that sends a message.
 bool api_is_send (const api_route_t *route);
 
+//  Returns true for a route whose requests are checked completely here, so that the broker
+//  calls them invalid only because of the state of their task or lock.
+bool api_is_checked (const api_route_t *route);
+
 #define API_REPEAT "Idempotency-Key"
 
 //  The call and the parameters that an URL names.

@@ -204,8 +204,9 @@ const api_error_t api_errors [] = {
     {405, "WrongMethod", false, "Allow",
      "The method is wrong; `Allow` lists the right ones."},
     {409, "Conflict", false, "Stint-Task?",
-     "The attempt or task has ended, the batch is sealed, or the unique key or lock is "
-     "taken. Also replaces 429 and 503 when a part of the request has taken effect."},
+     "The state forbids the request: for example, the attempt has ended, the batch is "
+     "sealed, the unique key or lock is taken, or a dependency does not exist. Also "
+     "replaces 429 and 503 when a part of the request has taken effect."},
     {410, "Cancelled", true, ENDED DIFFERS, "The task was cancelled."},
     {413, "TooLarge", false, "", "The body is too large."},
     {415, "Compressed", false, "", "Compressed bodies are not supported."},
