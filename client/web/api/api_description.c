@@ -16,8 +16,9 @@
 #define TASK "^(" ID "|" WORD "/.{1,64})$"
 #define NO_NULL "^[^\\x00]*$"
 #define NO_CONTROL "^[^\\x00-\\x1f\\x7f]*$"
-#define NEED WORD "(=([A-Za-z_][A-Za-z0-9._-]{0,63}|[0-9]{1,12}))?"
-#define PREFERENCE WORD "(=" WORD ")?"
+#define HOST "host=[A-Za-z0-9_:][A-Za-z0-9._:-]{0,62}"
+#define NEED "(" HOST "|" WORD "(=([A-Za-z_][A-Za-z0-9._-]{0,63}|[0-9]{1,12}))?)"
+#define PREFERENCE "(" HOST "|" WORD "(=" WORD ")?)"
 
 //  A pattern cannot add the parts of a duration. These patterns therefore admit the usual
 //  spellings of the durations within a limit, and the server accepts some more.
