@@ -152,7 +152,7 @@ s_run (program_t *self, int signals)
         if (!s_wait (self, signals, until))
             continue;
         signals = -1;
-        stint_systemd_tell (&self->systemd, "STOPPING=1", "Returning tasks");
+        stint_systemd_tell (&self->systemd, "STOPPING=1", "Closing the connections");
         if (self->sqs)
             sqs_server_drain (self->sqs);
     }

@@ -34,7 +34,6 @@ web_server_new (const web_server_settings_t *settings)
                                    .max_requests = API_REQUESTS_MAX,
                                    .body_bytes = API_BODIES_MAX,
                                    .header_bytes = HEADERS_MAX,
-                                   .idle_ms = HTTP_PATIENCE_MS,
                                    .log_event = "web.http",
                                    .context = self,
 
@@ -58,7 +57,8 @@ web_server_drain (web_server_t *self)
 bool
 web_server_is_drained (const web_server_t *self)
 {
-    return http_daemon_is_drained (self->daemon);
+    return http_daemon_is_draining (self->daemon)
+           && http_daemon_is_drained (self->daemon, !api_is_idle (self->api));
 }
 
 void
@@ -110,6 +110,8 @@ web_server_turn (web_server_t *self)
         web_visit_on_snapshot (self);
     api_turn (self->api);
     http_daemon_turn (self->daemon);
+    if (http_daemon_is_draining (self->daemon))
+        api_drain (self->api);
     self->api_due = api_turn (self->api);
     web_share_clean (self, false);
     web_visit_attend (self);

@@ -782,7 +782,7 @@ def case_a_stopped_door_keeps_messages_hidden(scene, door):
     poll = door.begin("ReceiveMessage", QueueUrl=queue.url, WaitTimeSeconds=20)
     until("the door polls", lambda: is_polling(scene))
     door.process.terminate()
-    refused("ServiceUnavailable", "stopping", finish, poll)
+    same(finish(poll), {})
     door.process.wait()
     queue = scene.door().queue("q")
     same((queue.receive(), queue.counts()), ([], (0, 1, 0)))

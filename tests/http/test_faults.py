@@ -57,14 +57,14 @@ class Restarts(Scene):
         number = self.push("stop")
         task = self.take("stop")
         token = int(self.post("lock/stop?lease=1h", status=200).body)
-        taken = self.pool.submit(self.post, "take/stop?wait=1h", status=503)
+        taken = self.pool.submit(self.post, "take/stop?wait=1h", status=204)
         pushed = self.pool.submit(self.post, "push/stop?wait=1h&delay=1h", status=202)
         until("the requests wait", lambda: self.slots("stop") == 2
               and len(self.stint("--json", "ls", "stop").splitlines()) == 2)
         self.push("later")  # ls also shows a push that the broker has not confirmed yet
         self.follow(f"follow/{number}")
         self.assertEqual(self.end(self.web, signal.SIGTERM), 0)
-        self.assertIn("stopping", taken.result().json()["error"])
+        self.assertEqual(taken.result().body, b"")
         self.start_web()
         self.assertEqual(self.state(pushed.result().json()["task"]), "delayed")
         self.assertEqual(self.state(number), "running")

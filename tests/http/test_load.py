@@ -88,7 +88,7 @@ class Busy:
             peers = [self.connect(self.pushing("bob")) for _ in range(400)]
         self.assertLessEqual({answer_of(peer)[0] for peer in peers}, {self.pushed, 503})
 
-    def test_a_stopping_server_completes_a_push_and_refuses_new_ones(self):
+    def test_a_stopping_server_completes_the_pushes_on_its_open_connections(self):
         def refuses_connections():
             with socket.socket() as peer:
                 return peer.connect_ex(("127.0.0.1", self.port))
@@ -106,14 +106,14 @@ class Busy:
         until("the server has stopped listening", refuses_connections)
         try:
             kept.sendall(request)
-            statuses = [answer_of(kept)[0]]
+            select.select([kept], [], [], 0.2)  # a refusal would arrive meanwhile
             self.broker.send_signal(signal.SIGCONT)
-            statuses.append(answer_of(active)[0])
+            statuses = [answer_of(kept)[0], answer_of(active)[0]]
         except OSError:
             statuses = None
         #  The server waits for three seconds, which a slow machine may exceed
         if time.monotonic() - began < 3:
-            self.assertEqual(statuses, [503, self.pushed])
+            self.assertEqual(statuses, [self.pushed, self.pushed])
         self.server.wait(PATIENCE)
 
 

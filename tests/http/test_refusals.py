@@ -258,7 +258,7 @@ class Origins(Keyed):
         for number, origin in enumerate(self.web_options[1].split(",")):
             asked = self.preflight(origin, "cancel/1")
             self.assertEqual((asked.status, asked.will_close), (204, False))
-            self.assertIn("Authorization", asked.headers["Access-Control-Allow-Headers"])
+            self.assertEqual(asked.headers["Access-Control-Allow-Headers"], "Authorization, *")
             page = self.key(f"page{number}", "--push", "a", "--serve", "a")
             page["headers"]["Origin"] = origin
             for answer in (asked, self.post("push/a", status=202, **page), self.take("a", **page),

@@ -20,6 +20,7 @@
 #define PURPOSE "--post"  //  The user of libcurl, in messages
 #define EVENTS_A_TURN 64  //  Limit of events per epoll_wait
 #define REACH_MS 10000L   //  Limit for a connection to be made, and for a probe
+#define DNS_S 1L          //  How long an address is cached: a deployment may change it
 #define IDLE_S 1L         //  Older connections are not used: a server may be closing them
 #define HOLD_MS 1000      //  Time for which a failure waits for another request to begin
 #define RECHECK_MS 5000   //  Time between two probes in an outage, if no task arrives
@@ -149,6 +150,7 @@ s_open (post_t *self, request_t *request)
     curl->easy_setopt (easy, CURLOPT_USERAGENT, "stint/" STINT_VERSION);
     curl->easy_setopt (easy, CURLOPT_CONNECTTIMEOUT_MS, REACH_MS);
     curl->easy_setopt (easy, CURLOPT_MAXAGE_CONN, IDLE_S);
+    curl->easy_setopt (easy, CURLOPT_DNS_CACHE_TIMEOUT, DNS_S);
     curl->easy_setopt (easy, CURLOPT_TCP_KEEPALIVE, 1L);
     curl->easy_setopt (easy, CURLOPT_NOSIGNAL, 1L);
     curl->easy_setopt (easy, CURLOPT_ERRORBUFFER, request->error);

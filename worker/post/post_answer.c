@@ -139,14 +139,14 @@ s_is_overload (const post_answer_t *self)
     return self->status == 429 || (self->status == 503 && self->postpones);
 }
 
-//  Returns true if a body may be the page of a proxy that has no route to the application.
-//  Any other body of a 404 is the application's own message.
+//  Returns true if a body may be the page of a proxy that has no route to the application,
+//  or denies access to it. Any other body of a 403 or 404 is the application's own message.
 
 static bool
 s_is_error_page (const buffer_t *body)
 {
-    static const char *const words [] = {"404",   "not found", "not_found",
-                                         "route", "<html",     "<!doctype"};
+    static const char *const words [] = {"404",       "not found", "not_found", "route",
+                                         "forbidden", "<html",     "<!doctype"};
     char text [VERDICT_TEXT_MAX + 1] = "";
     if (body->size > 0)
         memcpy (text, body->data, body->size);
@@ -158,9 +158,19 @@ s_is_error_page (const buffer_t *body)
 }
 
 bool
+post_answer_is_refusal (int status)
+{
+    return status == 403 || status == 404;
+}
+
+//  Cloudflare reports an origin that is down with 520 to 526, or with 530.
+
+bool
 post_answer_is_proxy_status (int status)
 {
-    return status == 0 || status == 404 || (status >= 502 && status <= 504);
+    return status == 0 || post_answer_is_refusal (status)
+           || (status >= 502 && status <= 504) || (status >= 520 && status <= 526)
+           || status == 530;
 }
 
 post_sign_t
@@ -174,7 +184,7 @@ post_answer_sign (const post_answer_t *self, const post_end_t *end)
         return self->status == 0 ? POST_DOWN : POST_UNKNOWN;
     if (s_is_overload (self))
         return POST_OVERLOADED;
-    if (self->status == 404)
+    if (post_answer_is_refusal (self->status))
         return s_is_error_page (&self->body) ? POST_DOWN : POST_ALIVE;
     return post_answer_is_proxy_status (self->status) ? POST_DOWN : POST_ALIVE;
 }

@@ -60,6 +60,9 @@ bool post_answer_body (post_answer_t *self, stint_bytes_t bytes);
 //  0 stands for no response.
 bool post_answer_is_proxy_status (int status);
 
+//  Returns true for those of these statuses that are final if a single task gets them.
+bool post_answer_is_refusal (int status);
+
 //  Returns what a request shows about the application.
 post_sign_t post_answer_sign (const post_answer_t *self, const post_end_t *end);
 

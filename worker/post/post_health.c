@@ -5,7 +5,7 @@
 
 #define PROBE_MS 1000         //  Pause between two tasks in an outage, and shortest delay
 #define PAUSE_AFTER 8         //  Deferred failures, besides one for each slot, before it
-#define NOT_FOUND_MS 5000     //  Time for which the 404 of a single task is not final
+#define REFUSED_MS 5000       //  Time for which a 403 or 404 of one task is not final
 #define COUNTED_MS 60000      //  Time for which a counted failure is evidence of an outage
 #define REMEMBER_MS 600000    //  Time for which a task is remembered after its delay
 #define FROZEN_PROBES 8       //  A frozen application gets a task after so many probes
@@ -194,9 +194,9 @@ s_on_down (post_health_t *self, const post_event_t *event, int64_t now)
     if (!row)
         row = s_add (self, event->task, now);
     bool again = event->ticket.answered > row->sent && !event->ticket.down;
-    bool not_found = event->status == 404;
-    //  A task cannot make others get a 404, so these show a new outage
-    row->at_fault |= again && !(not_found && outage.count > 0);
+    bool refused = post_answer_is_refusal (event->status);
+    //  A task cannot make others get a 403 or 404, so these show a new outage
+    row->at_fault |= again && !(refused && outage.count > 0);
     row->first_at = s_is_disproved (self, row) ? now : row->first_at;
     row->sent = self->sent;
     row->status = event->status;
@@ -204,14 +204,14 @@ s_on_down (post_health_t *self, const post_event_t *event, int64_t now)
     row->until = now + REMEMBER_MS;
     row->counted = false;
     if (event->ticket.down || (self->down_probe && !row->at_fault)
-        || (outage.count > 0 && (not_found || !again)))
+        || (outage.count > 0 && (refused || !again)))
         return s_defer (self, row, outage, now);
-    if (!row->at_fault && !not_found)
+    if (!row->at_fault && !refused)
         return (post_decision_t){.action = POST_HOLD};
-    if (!row->at_fault && now - row->first_at < NOT_FOUND_MS)
+    if (!row->at_fault && now - row->first_at < REFUSED_MS)
         return s_defer (self, row, outage, now);
     row->counted = true;
-    if (not_found)  //  The task is dead, and a user may retry it
+    if (refused)  //  The task is dead, and a user may retry it
         row->until = row->at_fault ? now : now + COUNTED_MS;
     return (post_decision_t){.action = POST_COUNT};
 }

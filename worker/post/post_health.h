@@ -8,7 +8,7 @@
 //    outage. The tasks are deferred, which uses up no attempt. After some more failures,
 //    the worker sends one task a second.
 //  - The first failure is held until the next request shows whether it has failed alone.
-//    A 404 is deferred for some seconds instead, because it would be final.
+//    A 403 or 404 is deferred for some seconds instead, because it would be final.
 //  - If a task fails again after the application has answered another one, the failure
 //    counts. A task that crashes the application thus uses up its attempts, although other
 //    tasks fail with it.

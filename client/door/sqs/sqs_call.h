@@ -13,7 +13,7 @@
 #include "client/door/sqs/sqs_service.h"
 #include "client/door/sqs/sqs_signature.h"
 
-#define SQS_BASE_SIZE 272  //  Size of the scheme and the host of an URL, with a null
+#define SQS_BASE_SIZE 400  //  Size of the scheme, host and path of the door, with a null
 
 typedef void (sqs_step_fn) (sqs_call_t *call);
 

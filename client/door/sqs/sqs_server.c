@@ -20,9 +20,8 @@
 #define REQUESTS_MAX 16384u              //  Most receives, and most other calls
 #define BODIES_MAX ((size_t) 256 << 20)  //  Most bytes of all large requests
 #define HEADERS_MAX ((size_t) 16 << 10)  //  Memory of a connection, for its headers
-#define IDLE_MS 300000     //  How long a client's connection stays open without a request
-#define PING_MS 1000       //  Time between two pings of the broker
-#define PING_WAIT_MS 3000  //  Longest wait for the answer to a ping
+#define PING_MS 1000                     //  Time between two pings of the broker
+#define PING_WAIT_MS 3000                //  Longest wait for the answer to a ping
 
 static const char s_no_broker [] = "the broker does not answer\n";
 
@@ -51,7 +50,6 @@ s_start_daemon (sqs_server_t *self, int socket)
         .max_requests = REQUESTS_MAX,
         .body_bytes = BODIES_MAX,
         .header_bytes = HEADERS_MAX,
-        .idle_ms = IDLE_MS,
         .log_event = "sqs.http",
         .context = visits,
         .on_target = sqs_visit_on_target,
@@ -140,7 +138,13 @@ sqs_server_drain (sqs_server_t *self)
 bool
 sqs_server_is_drained (const sqs_server_t *self)
 {
-    return http_daemon_is_drained (self->daemon);
+    const sqs_service_t *service = &self->visits.service;
+    bool busy = false;
+    if (!http_daemon_is_draining (self->daemon))
+        return false;
+    for (size_t at = 0; at < service->count; at++)
+        busy |= !proxy_is_idle (service->accounts [at].proxy);
+    return http_daemon_is_drained (self->daemon, busy);
 }
 
 void

@@ -105,8 +105,6 @@ http_admit (struct MHD_Connection *connection, http_share_t *share, http_pool_t 
 {
     line_t *line = s_line (connection);
     assert (pool != HTTP_BYTES && !line->held.used [pool]);
-    if (line->daemon->drain_until)
-        return "the server is stopping";
     if (!s_acquire (line, share, pool, 1))
         return pool == HTTP_WAITING ? "too many requests wait at once"
                                     : "too many requests are in progress at once";
@@ -228,7 +226,7 @@ s_is_late (const line_t *line)
     const http_daemon_t *self = line->daemon;
     bool kept = line->phase == LINE_IDLE && line->known;
     return line->phase != LINE_ANSWERING
-           && self->now >= line->since + (kept ? self->settings.idle_ms : HTTP_PATIENCE_MS);
+           && self->now >= line->since + (kept ? HTTP_IDLE_MS : HTTP_PATIENCE_MS);
 }
 
 //  Shuts down the connections that are late, and above `max_lines` also the oldest ones
@@ -352,7 +350,7 @@ s_start (http_daemon_t *self, unsigned max_connections)
         MHD_OPTION_LISTEN_SOCKET, settings->socket,
         MHD_OPTION_CONNECTION_LIMIT, max_connections,
         MHD_OPTION_CONNECTION_MEMORY_LIMIT, settings->header_bytes,
-        MHD_OPTION_CONNECTION_TIMEOUT, (unsigned) (settings->idle_ms / 1000),
+        MHD_OPTION_CONNECTION_TIMEOUT, (unsigned) (HTTP_IDLE_MS / 1000),
         MHD_OPTION_NOTIFY_CONNECTION, s_on_connection, self,
         MHD_OPTION_URI_LOG_CALLBACK, settings->on_target, settings->context,
         MHD_OPTION_NOTIFY_COMPLETED, s_on_end, self,
@@ -446,7 +444,7 @@ http_daemon_is_draining (const http_daemon_t *self)
 //  A long poll that has just begun counts as active: it may still wait for its push.
 
 bool
-http_daemon_is_drained (const http_daemon_t *self)
+http_daemon_is_drained (const http_daemon_t *self, bool busy)
 {
     const line_t *line;
     if (!self->drain_until || self->now >= self->drain_until)
@@ -457,7 +455,7 @@ http_daemon_is_drained (const http_daemon_t *self)
             || (line->phase != LINE_IDLE && !line->held.used [HTTP_WAITING]))
             return false;
     }
-    return !self->listening;
+    return !self->listening && !busy;
 }
 
 void

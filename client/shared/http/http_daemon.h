@@ -21,6 +21,10 @@
 
 #include "client/shared/http/tcp_peer.h"
 
+//  How long a client's connection stays open without a request. A load balancer must close
+//  it first, or a request may cross the close; that of AWS does so after 60 seconds.
+#define HTTP_IDLE_MS 300000
+
 #define HTTP_PATIENCE_MS 30000  //  See "Deadlines" above
 
 typedef struct http_daemon http_daemon_t;
@@ -50,7 +54,6 @@ typedef struct {
                             //  process's limit of open files is used
     size_t body_bytes;      //  Size of the pool HTTP_BYTES
     size_t header_bytes;    //  Memory of a connection, for its headers
-    int64_t idle_ms;        //  How long a connection stays open after an admitted request
     const char *log_event;  //  Name of the library's debug messages; a string literal
 
     void *context;                         //  First argument of the handlers
@@ -63,12 +66,14 @@ typedef struct {
 //  refuses, usually because of the certificate or the key.
 http_daemon_t *http_daemon_new (const http_daemon_settings_t *settings);
 
-//  Begins a graceful shutdown: the daemon closes its listening socket, and admits no
-//  further request. The owner continues its turns until http_daemon_is_drained returns
-//  true: when only long polls and streams are left, or after three seconds.
+//  Begins a graceful shutdown: the daemon closes its listening socket, and each
+//  connection after its next response. The owner continues its turns until
+//  http_daemon_is_drained returns true: when only long polls and streams are left, or after
+//  three seconds.
 void http_daemon_drain (http_daemon_t *self);
 bool http_daemon_is_draining (const http_daemon_t *self);
-bool http_daemon_is_drained (const http_daemon_t *self);
+//  `busy` is true while the caller waits for the broker to end long polls.
+bool http_daemon_is_drained (const http_daemon_t *self, bool busy);
 
 //  Sends the remaining answers for up to a second, closes all connections, and sets the
 //  pointer to null. The owner must have resumed all suspended connections, because the

@@ -27,6 +27,29 @@ api_new (const api_settings_t *settings)
 }
 
 void
+api_drain (api_t *self)
+{
+    api_caller_t *caller;
+    LIST_FOREACH (caller, &self->callers, link)
+    {
+        proxy_drain (caller->proxy);
+        caller->due = 0;
+    }
+}
+
+bool
+api_is_idle (const api_t *self)
+{
+    const api_caller_t *caller;
+    LIST_FOREACH (caller, &self->callers, link)
+    {
+        if (!proxy_is_idle (caller->proxy))
+            return false;
+    }
+    return true;
+}
+
+void
 api_stop (api_t *self)
 {
     api_visit_t *visit;

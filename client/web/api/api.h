@@ -29,8 +29,14 @@ typedef struct {
 //  Copies the settings, and borrows their texts but the address.
 api_t *api_new (const api_settings_t *settings);
 
+//  Lets the takes end without further waiting. Call it in each turn of a shutdown.
+void api_drain (api_t *self);
+
+//  Returns true if no take, and no change of a lease, waits for the broker.
+bool api_is_idle (const api_t *self);
+
 //  Answers all requests that wait. The server then ends its connections, and calls
-//  api_destroy, which gives held tasks back and sets the pointer to null.
+//  api_destroy, which sets the pointer to null.
 void api_stop (api_t *self);
 void api_destroy (api_t **self_p);
 

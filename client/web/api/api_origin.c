@@ -51,15 +51,16 @@ api_origin_is_preflight (const char *origins, struct MHD_Connection *connection,
                                            "Access-Control-Request-Method");
 }
 
+//  Libraries for tracing add headers of their own, so all headers are allowed. The wildcard
+//  does not cover Authorization (Fetch Standard, "CORS non-wildcard request-header name").
+
 struct MHD_Response *
 api_origin_preflight (void)
 {
     struct MHD_Response *response =
         MHD_create_response_from_buffer (0, NULL, MHD_RESPMEM_PERSISTENT);
     MHD_add_response_header (response, "Access-Control-Allow-Methods", "GET, HEAD, POST");
-    MHD_add_response_header (response, "Access-Control-Allow-Headers",
-                             "Authorization, Content-Type, " API_REPEAT
-                             ", Last-Event-ID, " STINT_TRACE_PARENT ", tracestate");
+    MHD_add_response_header (response, "Access-Control-Allow-Headers", "Authorization, *");
     MHD_add_response_header (response, "Access-Control-Max-Age", "7200");
     return response;
 }

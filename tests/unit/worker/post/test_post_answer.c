@@ -74,6 +74,9 @@ Test (post_answer, the_status_decides)
                  {502, VERDICT_RETRY, VERDICT_RETRY, false},
                  {503, VERDICT_RETRY, VERDICT_LATER, false},
                  {504, VERDICT_RETRY, VERDICT_RETRY, false},
+                 {403, VERDICT_REFUSED, VERDICT_REFUSED, false},
+                 {521, VERDICT_RETRY, VERDICT_RETRY, false},
+                 {530, VERDICT_RETRY, VERDICT_RETRY, false},
                  {999, VERDICT_RETRY, VERDICT_RETRY, true},
                  {100, VERDICT_RETRY, VERDICT_RETRY, false}};
     for (size_t at = 0; at < sizeof rows / sizeof *rows; at++) {
