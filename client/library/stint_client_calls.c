@@ -58,16 +58,16 @@ stint_call_t *
 stint_calls_ask_with (stint_client_t *client, stint_bytes_t body, int64_t deadline,
                       stint_answer_fn *done, void *argument)
 {
-    return stint_calls_ask_about (client, &(stint_item_t){.body = body}, deadline, done,
+    return stint_calls_ask_about (client, &(stint_item_t){.body = body}, 1, deadline, done,
                                   argument);
 }
 
 stint_call_t *
-stint_calls_ask_about (stint_client_t *client, const stint_item_t *item, int64_t deadline,
-                       stint_answer_fn *done, void *argument)
+stint_calls_ask_about (stint_client_t *client, const stint_item_t *items, uint32_t count,
+                       int64_t deadline, stint_answer_fn *done, void *argument)
 {
     stint_packet_t *packet = s_packet (client);
-    client->refused = s_write_tasks (client, packet, item, 1);
+    client->refused = s_write_tasks (client, packet, items, count);
     return stint_calls_add (client, packet, 0, deadline, done, argument);
 }
 

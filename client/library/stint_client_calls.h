@@ -23,9 +23,9 @@ stint_call_t *stint_calls_ask_with (stint_client_t *client, stint_bytes_t body,
                                     void *argument);
 
 //  Works like stint_calls_ask_with, for an element that has more than a body.
-stint_call_t *stint_calls_ask_about (stint_client_t *client, const stint_item_t *item,
-                                     int64_t deadline, stint_answer_fn *done,
-                                     void *argument);
+stint_call_t *stint_calls_ask_about (stint_client_t *client, const stint_item_t *items,
+                                     uint32_t count, int64_t deadline,
+                                     stint_answer_fn *done, void *argument);
 
 //  Starts a push of 1 to STINT_LIST_MAX tasks, which the broker accepts or refuses
 //  together. Copies the tasks; stint_client_item makes one with the client's current terms

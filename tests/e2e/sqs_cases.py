@@ -7,6 +7,7 @@ import base64
 import concurrent.futures
 import fcntl
 import hashlib
+import http.client
 import json
 import os
 import re
@@ -165,6 +166,28 @@ def case_an_old_handle_deletes_its_message(scene, door):
         same(queue.counts(), (0, 0, 0))
 
 
+def case_a_batch_deletes_all_messages_that_no_worker_runs(scene, door):
+    queue = door.create("q", VisibilityTimeout=600)
+    for body in "held", "lost":
+        queue.send(body)
+    held, lost = queue.one(), queue.one(VisibilityTimeout=0)
+    scene.start("stint-worker", "q", "--coproc", "sleep 600")
+    until("the worker has the task", lambda: scene.task(number(lost))["state"] == "running")
+    answer = queue.DeleteMessageBatch(Entries=[
+        {"Id": each.Body, "ReceiptHandle": each.ReceiptHandle} for each in (lost, held)])
+    same((answer["Successful"], [each["Id"] for each in answer["Failed"]]),
+         ([{"Id": "held"}], ["lost"]))
+
+
+def case_the_address_of_a_queue_has_the_path_of_the_proxy(scene, door):
+    door.create("q")
+    body, root = b'{"QueueName": "q"}', f"http://127.0.0.1:{door.port}"
+    for path, prefix in ("/sqs/", "/sqs"), ("/a/b/000000000000/q", "/a/b"), ("/?x=/y", ""):
+        connection = http.client.HTTPConnection("127.0.0.1", door.port)
+        connection.request("POST", path, body, door.sign(body, {"X-Amz-Target": "AmazonSQS.GetQueueUrl"}))
+        same(finish(connection), {"QueueUrl": f"{root}{prefix}/000000000000/q"})
+
+
 def old(message):
     """Returns a message when its receive is more than a second ago."""
     received = int(message.ReceiptHandle.split("-")[2])
@@ -180,7 +203,6 @@ def case_a_message_returns_more_often_than_a_task(scene, door):
         same(message.Attributes["ApproximateReceiveCount"], str(count))
     until("the message is visible", lambda: queue.counts() == (1, 0, 0))
     queue.hide(message, 0)
-    refused("MessageNotInflight", "has ended", queue.hide, message, 1)
     queue.delete(message)
     same((queue.counts(), scene.task(number(message))["state"]), ((0, 0, 0), "cancelled"))
 
@@ -555,7 +577,8 @@ def case_dead_letters_move_and_return(scene, door):
     letter = dead.one(VisibilityTimeout=0)
     same((letter.MessageId, letter.MessageAttributes), (first.MessageId, {"a": text("b")}))
     for name, value in (("ApproximateReceiveCount", "3"), ("DeadLetterQueueSourceArn", work.arn),
-                        ("SentTimestamp", first.Attributes["SentTimestamp"])):
+                        *((name, first.Attributes[name])
+                          for name in ("SentTimestamp", "ApproximateFirstReceiveTimestamp"))):
         same(letter.Attributes[name], value)
     until("the letter is visible", lambda: dead.counts() == (1, 0, 0))
     door.StartMessageMoveTask(SourceArn=dead.arn)

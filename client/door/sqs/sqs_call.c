@@ -250,10 +250,10 @@ sqs_call_end (sqs_call_t *self, proxy_attempt_t attempt, int verdict, const char
 }
 
 void
-sqs_call_delete (sqs_call_t *self, proxy_attempt_t attempt, sqs_heard_fn *heard,
-                 size_t index)
+sqs_call_delete (sqs_call_t *self, const proxy_attempt_t *attempts, uint32_t count,
+                 sqs_heard_fn *heard, size_t index)
 {
-    proxy_delete (sqs_call_proxy (self), attempt, s_deadline (), s_on_proxy,
+    proxy_delete (sqs_call_proxy (self), attempts, count, s_deadline (), s_on_proxy,
                   s_part (self, heard, index));
 }
 

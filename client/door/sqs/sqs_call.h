@@ -112,8 +112,8 @@ void sqs_call_keep (sqs_call_t *self, proxy_attempt_t attempt, int64_t hold_ms,
                     sqs_heard_fn *heard, size_t index);
 void sqs_call_end (sqs_call_t *self, proxy_attempt_t attempt, int verdict, const char *text,
                    sqs_heard_fn *heard, size_t index);
-void sqs_call_delete (sqs_call_t *self, proxy_attempt_t attempt, sqs_heard_fn *heard,
-                      size_t index);
+void sqs_call_delete (sqs_call_t *self, const proxy_attempt_t *attempts, uint32_t count,
+                      sqs_heard_fn *heard, size_t index);
 
 //  Returns the proxy of the call for a function that does not answer.
 proxy_t *sqs_call_proxy (sqs_call_t *self);

@@ -9,15 +9,30 @@
 #include <string.h>
 #include <xxhash.h>
 
+//  Writes a number with at least `width` digits, and returns their end. Each message needs
+//  a dozen numbers, for which snprintf would take a twentieth of the door's time.
+
+static char *
+s_put (char *to, uint64_t number, unsigned base, size_t width)
+{
+    char digits [20];
+    size_t count = 0;
+    for (; number > 0 || count < width; number /= base)
+        digits [count++] = "0123456789abcdef" [number % base];
+    while (count > 0)
+        *to++ = digits [--count];
+    return to;
+}
+
 const char *
 sqs_receipt_write (const sqs_receipt_t *self, const char *queue,
                    char handle [SQS_RECEIPT_SIZE])
 {
-    size_t size =
-        (size_t) snprintf (handle, SQS_RECEIPT_SIZE, "%" PRIu64 "-%" PRIu64 "-%" PRIu64 "-",
-                           self->id, self->fence, self->received_s);
-    uint32_t sum = XXH32 (handle, size, XXH32 (queue, strlen (queue), 0));
-    snprintf (handle + size, SQS_RECEIPT_SIZE - size, "%08" PRIx32, sum);
+    char *to = stpcpy (s_put (handle, self->id, 10, 1), "-");
+    to = stpcpy (s_put (to, self->fence, 10, 1), "-");
+    to = stpcpy (s_put (to, self->received_s, 10, 1), "-");
+    uint32_t sum = XXH32 (handle, (size_t) (to - handle), XXH32 (queue, strlen (queue), 0));
+    *s_put (to, sum, 16, 8) = 0;
     return handle;
 }
 
@@ -40,10 +55,11 @@ const char *
 sqs_receipt_uuid (uint64_t salt, uint64_t number, char uuid [SQS_UUID_SIZE])
 {
     const uint64_t low = 1000000000000;
-    snprintf (uuid, SQS_UUID_SIZE, "%08" PRIx32 "-%04x-4%03u-8%03u-%012" PRIu64,
-              (uint32_t) salt, (unsigned) (salt >> 32 & 0xffff),
-              (unsigned) (number / low / 1000 % 1000), (unsigned) (number / low % 1000),
-              number % low);
+    char *to = stpcpy (s_put (uuid, (uint32_t) salt, 16, 8), "-");
+    to = stpcpy (s_put (to, salt >> 32 & 0xffff, 16, 4), "-4");
+    to = stpcpy (s_put (to, number / low / 1000 % 1000, 10, 3), "-8");
+    to = stpcpy (s_put (to, number / low % 1000, 10, 3), "-");
+    *s_put (to, number % low, 10, 12) = 0;
     return uuid;
 }
 

@@ -76,6 +76,13 @@ s_on_delete (sqs_call_t *call, const sqs_heard_t *heard)
         sqs_heard_well (heard, s_fault (call, heard->index));
 }
 
+static void
+s_delete_one (sqs_call_t *call, size_t index)
+{
+    proxy_attempt_t attempt = s_attempt (call, index);
+    sqs_call_delete (call, &attempt, 1, s_on_delete, index);
+}
+
 //  The answer to a query is not durable, so a message that has ended is deleted again.
 
 static void
@@ -84,7 +91,7 @@ s_on_late_end (sqs_call_t *call, const sqs_heard_t *heard)
     if (s_is_left (call, heard))
         s_fail_expired (call, heard->index);
     else if (!s_fault (call, heard->index)->error)
-        sqs_call_delete (call, s_attempt (call, heard->index), s_on_delete, heard->index);
+        s_delete_one (call, heard->index);
 }
 
 static void
@@ -93,13 +100,38 @@ s_on_end (sqs_call_t *call, const sqs_heard_t *heard)
     s_conclude (call, heard, s_on_late_end);
 }
 
+//  The broker only counts the deleted messages. If one is missing, each is deleted again.
+
 static void
-s_delete (sqs_call_t *call, size_t index)
+s_on_delete_all (sqs_call_t *call, const sqs_heard_t *heard)
 {
-    if (call->queue.fifo)
-        sqs_call_end (call, s_attempt (call, index), 0, "", s_on_end, index);
-    else
-        sqs_call_delete (call, s_attempt (call, index), s_on_delete, index);
+    const settle_t *self = call->state;
+    for (size_t at = 0; at < self->batch.count; at++) {
+        if (s_fault (call, at)->error)
+            continue;
+        if (heard->status == STINT_ERR_NOT_FOUND)
+            s_delete_one (call, at);
+        else
+            sqs_heard_well (heard, s_fault (call, at));
+    }
+}
+
+static void
+s_delete_all (sqs_call_t *call)
+{
+    const settle_t *self = call->state;
+    proxy_attempt_t attempts [SQS_BATCH_MAX];
+    uint32_t count = 0;
+    for (size_t at = 0; at < self->batch.count; at++) {
+        if (s_fault (call, at)->error)
+            continue;
+        if (call->queue.fifo)
+            sqs_call_end (call, s_attempt (call, at), 0, "", s_on_end, at);
+        else
+            attempts [count++] = s_attempt (call, at);
+    }
+    if (count > 0)
+        sqs_call_delete (call, attempts, count, s_on_delete_all, 0);
 }
 
 //  ---------------------------------------------------------------------------------
@@ -158,6 +190,15 @@ s_hide (sqs_call_t *call, size_t index)
         sqs_call_keep (call, s_attempt (call, index), hidden_s * 1000, s_on_hide, index);
 }
 
+static void
+s_hide_all (sqs_call_t *call)
+{
+    const settle_t *self = call->state;
+    for (size_t at = 0; at < self->batch.count; at++)
+        if (!s_fault (call, at)->error)
+            s_hide (call, at);
+}
+
 //  ---------------------------------------------------------------------------------
 //  The calls
 
@@ -168,10 +209,10 @@ s_answer (sqs_call_t *call)
     sqs_batch_answer (&self->batch, call, self->element, NULL);
 }
 
-//  Starts `settle` for each valid entry. `element` is null for a single message.
+//  Reads the handles, and runs `settle`. `element` is null for a single message.
 
 static void
-s_settle (sqs_call_t *call, const char *element, sqs_entry_fn *settle)
+s_settle (sqs_call_t *call, const char *element, sqs_step_fn *settle)
 {
     settle_t *self = sqs_call_state (call, sizeof *self, NULL);
     self->element = element;
@@ -181,34 +222,34 @@ s_settle (sqs_call_t *call, const char *element, sqs_entry_fn *settle)
         sqs_entry_t *entry = &self->batch.entries [at];
         const char *handle =
             sqs_request_need (entry->request, "ReceiptHandle", &entry->fault);
-        if (handle
-            && sqs_receipt_read (&self->receipts [at], call->queue.name, handle,
-                                 &entry->fault))
-            settle (call, at);
+        if (handle)
+            sqs_receipt_read (&self->receipts [at], call->queue.name, handle,
+                              &entry->fault);
     }
+    settle (call);
     call->next = s_answer;
 }
 
 void
 sqs_settle_delete (sqs_call_t *call)
 {
-    s_settle (call, NULL, s_delete);
+    s_settle (call, NULL, s_delete_all);
 }
 
 void
 sqs_settle_delete_batch (sqs_call_t *call)
 {
-    s_settle (call, "DeleteMessageBatchResultEntry", s_delete);
+    s_settle (call, "DeleteMessageBatchResultEntry", s_delete_all);
 }
 
 void
 sqs_settle_hide (sqs_call_t *call)
 {
-    s_settle (call, NULL, s_hide);
+    s_settle (call, NULL, s_hide_all);
 }
 
 void
 sqs_settle_hide_batch (sqs_call_t *call)
 {
-    s_settle (call, "ChangeMessageVisibilityBatchResultEntry", s_hide);
+    s_settle (call, "ChangeMessageVisibilityBatchResultEntry", s_hide_all);
 }

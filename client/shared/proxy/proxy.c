@@ -22,6 +22,7 @@ struct proxy_wait {
     proxy_fn *done;                    //  The caller's function; null: nobody waits
     void *argument;                    //  Its argument
     uint64_t take;                     //  Request number of a take; 0: another request
+    uint32_t changes;                  //  Leases that another request changes
     int64_t overdue_at;                //  When to withdraw a take; INT64_MAX: never
     char group [STINT_GROUP_MAX + 1];  //  Group of a take
 };
@@ -236,10 +237,11 @@ proxy_turn (proxy_t *self)
 //  Changes of leases
 
 static void
-s_on_change (const stint_answer_t *answer, void *wait)
+s_on_change (const stint_answer_t *answer, void *argument)
 {
+    proxy_wait_t *wait = argument;
     proxy_answer_t said = {answer->status, answer->error, answer->hint, NULL, 0};
-    if (answer->status == STINT_OK && answer->message->count == 0) {
+    if (answer->status == STINT_OK && answer->message->count < wait->changes) {
         said.status = STINT_ERR_NOT_FOUND;
         said.error =
             "this attempt has ended: it has a result, its time has run out, or its "
@@ -252,9 +254,10 @@ static proxy_wait_t *
 s_change (proxy_wait_t *wait, const char *operation, proxy_attempt_t attempt,
           stint_item_t item, int64_t deadline)
 {
+    wait->changes = 1;
     item.id = attempt.id;
     item.fence = attempt.fence;
-    stint_calls_ask_about (s_request (wait->proxy, operation, attempt.group), &item,
+    stint_calls_ask_about (s_request (wait->proxy, operation, attempt.group), &item, 1,
                            deadline, s_on_change, wait);
     return wait;
 }
@@ -293,11 +296,18 @@ proxy_end (proxy_t *self, proxy_attempt_t attempt, int verdict, int64_t delay_ms
 }
 
 proxy_wait_t *
-proxy_delete (proxy_t *self, proxy_attempt_t attempt, int64_t deadline, proxy_fn *done,
-              void *argument)
+proxy_delete (proxy_t *self, const proxy_attempt_t *attempts, uint32_t count,
+              int64_t deadline, proxy_fn *done, void *argument)
 {
-    return s_change (s_wait_new (self, done, argument), "delete", attempt,
-                     (stint_item_t){.verdict = 0}, deadline);
+    stint_item_t items [PROXY_DELETE_MAX];
+    assert (count > 0 && count <= PROXY_DELETE_MAX);
+    for (uint32_t at = 0; at < count; at++)
+        items [at] = (stint_item_t){.id = attempts [at].id, .fence = attempts [at].fence};
+    proxy_wait_t *wait = s_wait_new (self, done, argument);
+    wait->changes = count;
+    stint_calls_ask_about (s_request (self, "delete", attempts->group), items, count,
+                           deadline, s_on_change, wait);
+    return wait;
 }
 
 void

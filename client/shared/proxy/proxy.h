@@ -119,10 +119,12 @@ proxy_wait_t *proxy_end (proxy_t *self, proxy_attempt_t attempt, int verdict,
                          int64_t delay_ms, stint_bytes_t body, int64_t deadline,
                          proxy_fn *done, void *argument);
 
-//  Ends an attempt with an empty result, or cancels its task if the lease has ended.
-//  STINT_OK: the task has ended. STINT_ERR_NOT_FOUND: a worker runs the task now.
-proxy_wait_t *proxy_delete (proxy_t *self, proxy_attempt_t attempt, int64_t deadline,
-                            proxy_fn *done, void *argument);
+#define PROXY_DELETE_MAX 10  //  Most attempts of proxy_delete
+
+//  Ends attempts of one group with empty results, and cancels the tasks whose leases have
+//  ended. STINT_OK: all tasks have ended. STINT_ERR_NOT_FOUND: a worker runs one of them.
+proxy_wait_t *proxy_delete (proxy_t *self, const proxy_attempt_t *attempts, uint32_t count,
+                            int64_t deadline, proxy_fn *done, void *argument);
 
 //  Gives a task back at once; the attempt does not count.
 void proxy_return (proxy_t *self, proxy_attempt_t attempt);
