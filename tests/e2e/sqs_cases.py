@@ -140,7 +140,7 @@ def case_a_message_is_hidden_until_its_time_out(scene, door):
     assert time.monotonic() - began >= 0.99
     same(second.MessageId, first.MessageId)
     same(second.Attributes, first.Attributes | {"ApproximateReceiveCount": "2"})
-    refused("MessageNotInflight", "not in flight", queue.hide, first, 5)
+    queue.hide(first, 500)
     same(queue.counts(), (0, 1, 0))
     refused(BAD, "from its receive", door.queue("q").hide, old(second), 43200)
     poll = door.begin("ReceiveMessage", QueueUrl=queue.url, WaitTimeSeconds=20,
@@ -173,6 +173,7 @@ def case_a_batch_deletes_all_messages_that_no_worker_runs(scene, door):
     held, lost = queue.one(), queue.one(VisibilityTimeout=0)
     scene.start("stint-worker", "q", "--coproc", "sleep 600")
     until("the worker has the task", lambda: scene.task(number(lost))["state"] == "running")
+    refused("MessageNotInflight", "not in flight", queue.hide, lost, 0)
     answer = queue.DeleteMessageBatch(Entries=[
         {"Id": each.Body, "ReceiptHandle": each.ReceiptHandle} for each in (lost, held)])
     same((answer["Successful"], [each["Id"] for each in answer["Failed"]]),
