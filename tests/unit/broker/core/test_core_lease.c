@@ -113,6 +113,56 @@ Test (core_lease, a_lease_ends_at_the_time_limit)
     cr_assert_eq (rig_task (s_rig, 1)->failures, 1);
 }
 
+//  Lets the lease of a new task expire, and returns its fence.
+
+static uint64_t
+s_let_expire (void)
+{
+    rig_push (s_rig, s_client, "bread", 1, 1, "rye");
+    s_take (0, 500);
+    rig_pass (s_rig, 500);
+    cr_assert_eq (rig_task (s_rig, 1)->failures, 1);
+    return rig_task (s_rig, 1)->fence;
+}
+
+//  Renews the lease of the first task. Returns true if the task runs afterwards.
+
+static bool
+s_renews (const char *operation, uint64_t fence)
+{
+    s_request (STP_LEASE, operation, 9);
+    stint_wire_field (&s_rig->header, 't');
+    stint_write_array (&s_rig->header, 1);
+    stint_wire_put (&s_rig->header, STP_LEASE,
+                    &(stint_item_t){.id = 1, .fence = fence, .delay = 60000});
+    s_send ();
+    return task_is_timed (rig_task (s_rig, 1));
+}
+
+Test (core_lease, a_resumed_attempt_is_neither_new_nor_failed_also_after_a_crash)
+{
+    uint64_t fence = s_let_expire ();
+    cr_assert_not (s_renews ("keep", fence));
+    cr_assert_not (s_renews ("resume", fence + 1));
+    cr_assert (s_renews ("resume", fence));
+    rig_crash (s_rig, s_rig->sealed);
+    const task_t *task = rig_task (s_rig, 1);
+    cr_assert (task_is_timed (task) && task->fence == fence);
+    cr_assert (task->attempts == 1 && task->failures == 0);
+}
+
+Test (core_lease, an_attempt_is_not_resumed_in_a_paused_group_or_with_a_time_limit)
+{
+    uint64_t fence = s_let_expire ();
+    rig_set (s_rig, s_client, "bread", "time_limit", 5000);
+    cr_assert_not (s_renews ("resume", fence));
+    rig_set (s_rig, s_client, "bread", "time_limit", 0);
+    rig_set (s_rig, s_client, "bread", "paused", 1);
+    cr_assert_not (s_renews ("resume", fence));
+    rig_set (s_rig, s_client, "bread", "paused", 0);
+    cr_assert (s_renews ("resume", fence));
+}
+
 Test (core_lease, a_worker_cannot_claim_a_timed_lease)
 {
     rig_push (s_rig, s_client, "bread", 1, 1, "rye");
