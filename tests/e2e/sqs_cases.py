@@ -185,7 +185,8 @@ def case_the_address_of_a_queue_has_the_path_of_the_proxy(scene, door):
     body, root = b'{"QueueName": "q"}', f"http://127.0.0.1:{door.port}"
     for path, prefix in ("/sqs/", "/sqs"), ("/a/b/000000000000/q", "/a/b"), ("/?x=/y", ""):
         connection = http.client.HTTPConnection("127.0.0.1", door.port)
-        connection.request("POST", path, body, door.sign(body, {"X-Amz-Target": "AmazonSQS.GetQueueUrl"}))
+        headers = door.sign(body, {"X-Amz-Target": "AmazonSQS.GetQueueUrl"})
+        connection.request("POST", path, body, headers)
         same(finish(connection), {"QueueUrl": f"{root}{prefix}/000000000000/q"})
 
 
