@@ -9,14 +9,15 @@
 //  broker. All tasks that were accepted before the simulated power failure must exist.
 //  SYNC is the setting of the store. With "interval", tasks may be missing that were
 //  accepted after the start of the sync that the anchor refers to. With "none", the
-//  anchor is removed, so that the broker opens the store although data is missing. This
-//  proves that the test detects losses. For one image in 25, the real BROKER is also
-//  started, which must report the same number of tasks.
+//  anchor and the witness are removed, so that the broker opens the store although data is
+//  missing. This proves that the test detects losses. For one image in 25, the real BROKER
+//  is also started, which must report the same number of tasks.
 //
 //  Prints one line of NAME=NUMBER, and exits with 1 if a task was lost. The first image
 //  with a lost task is kept in WORK/bad. "durable" counts the images in which any accepted
 //  task had been synced.
 
+#include "broker/store/store_witness.h"
 #include "tests/chaos/chaos_open.h"
 #include "tests/chaos/chaos_replica.h"
 #include "tests/chaos/crash.h"
@@ -35,7 +36,6 @@ typedef struct {
     const char *work;          //  Directory for images
     const char *program;       //  Broker program
     store_sync_t sync;         //  Sync setting of the store
-    bool anchors;              //  Keep the anchors
     int64_t at;                //  Time of the last image
     uint64_t images, unsure, late, durable, opened, refused, crashed, real, tasks, lost,
         duplicated, unexpected, bad;
@@ -56,16 +56,23 @@ s_remove (const char *directory)
 }
 
 static void
+s_remove_file (const s_power_t *self, const char *name)
+{
+    char path [300];
+    snprintf (path, sizeof path, "%s/%s", self->image, name);
+    unlink (path);
+}
+
+static void
 s_make (s_power_t *self, uint64_t chance)
 {
     s_remove (self->image);
     if (mkdir (self->image, 0700) != 0)
         crash_fail ("cannot make %s", self->image);
     self->unsure += chaos_replica_image (self->replica, self->image, &chance);
-    if (!self->anchors) {
-        char anchor [300];
-        snprintf (anchor, sizeof anchor, "%s/stint.anchor", self->image);
-        unlink (anchor);
+    if (self->sync == STORE_SYNC_NONE) {
+        s_remove_file (self, "stint.anchor");
+        s_remove_file (self, WITNESS_NAME);
     }
 }
 
@@ -190,8 +197,9 @@ main (int argc, char **argv)
         crash_fail ("usage: chaos_power LOG HISTORIES SEED CHANCE IMAGES SYNC WORK BROKER");
     s_power_t self = {.work = argv [7], .program = argv [8], .chance = 1};
     self.chance = crash_number (argv [4]);
-    self.sync = *argv [6] == 'i' ? STORE_SYNC_INTERVAL : STORE_SYNC_ALWAYS;
-    self.anchors = *argv [6] != 'n';
+    self.sync = *argv [6] == 'i'   ? STORE_SYNC_INTERVAL
+                : *argv [6] == 'n' ? STORE_SYNC_NONE
+                                   : STORE_SYNC_ALWAYS;
     self.plan = chaos_plan_read (argv [2], crash_number (argv [3]));
     snprintf (self.image, sizeof self.image, "%s/image", self.work);
     int64_t began = history_now ();
