@@ -168,6 +168,15 @@ sqs_lookup_again (sqs_call_t *call)
     call->next = s_restart;
 }
 
+bool
+sqs_lookup_outdated (sqs_call_t *call, const sqs_heard_t *heard)
+{
+    if (heard->status != STINT_ERR_STALE)
+        return false;
+    sqs_lookup_again (call);
+    return true;
+}
+
 void
 sqs_lookup_store (sqs_call_t *call, const json_t *record, int attempts, sqs_heard_fn *heard)
 {

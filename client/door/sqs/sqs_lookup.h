@@ -29,6 +29,10 @@ void sqs_lookup (sqs_call_t *call, unsigned flags);
 //  not have had an effect or written to its answer.
 void sqs_lookup_again (sqs_call_t *call);
 
+//  Returns true, and starts the call again, if the broker has refused a request because it
+//  named an older version of the queue.
+bool sqs_lookup_outdated (sqs_call_t *call, const sqs_heard_t *heard);
+
 //  Sets the error of a call whose queue does not exist.
 void sqs_lookup_fail (sqs_call_t *call);
 

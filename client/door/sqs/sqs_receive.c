@@ -228,9 +228,7 @@ s_on_take (sqs_call_t *call, const sqs_heard_t *heard)
 {
     receive_t *self = call->state;
     const sqs_queue_t *queue = &call->queue;
-    if (heard->status == STINT_ERR_STALE)
-        sqs_lookup_again (call);
-    if (heard->status == STINT_ERR_STALE || !sqs_heard_well (heard, &call->fault))
+    if (sqs_lookup_outdated (call, heard) || !sqs_heard_well (heard, &call->fault))
         return;
     if (heard->count > 0 && s_has_gone (call)) {
         for (uint32_t at = 0; at < heard->count; at++)

@@ -69,17 +69,6 @@ s_answer (sqs_call_t *call)
     sqs_batch_answer (&self->batch, call, "SendMessageBatchResultEntry", s_write);
 }
 
-//  Returns true, and lets the call begin again, if a push was meant for an older version of
-//  the queue.
-
-static bool
-s_is_outdated (sqs_call_t *call, const sqs_heard_t *heard)
-{
-    if (heard->status == STINT_ERR_STALE)
-        sqs_lookup_again (call);
-    return heard->status == STINT_ERR_STALE;
-}
-
 //  ---------------------------------------------------------------------------------
 //  Standard queues
 
@@ -87,7 +76,7 @@ static void
 s_on_all (sqs_call_t *call, const sqs_heard_t *heard)
 {
     send_t *self = call->state;
-    if (s_is_outdated (call, heard) || !sqs_heard_well (heard, &call->fault))
+    if (sqs_lookup_outdated (call, heard) || !sqs_heard_well (heard, &call->fault))
         return;
     uint64_t id = heard->message->id;
     for (size_t at = 0; at < self->batch.count; at++)
@@ -181,7 +170,7 @@ s_on_one (sqs_call_t *call, const sqs_heard_t *heard)
 {
     send_t *self = call->state;
     sent_t *sent = &self->sent [heard->index];
-    if (s_is_outdated (call, heard))
+    if (sqs_lookup_outdated (call, heard))
         return;
     bool well = heard->status == STINT_ERR_TAKEN
                 || sqs_heard_well (heard, &self->batch.entries [heard->index].fault);

@@ -20,6 +20,24 @@ static const record_settings_t s_settings = {
     {1000,  1 << 20, 5,   250, 60000, 86400000, 40, 3,  1,    1,     2,   9000,
      36000, 20,      600, 5,   2,     700,      20, 90, 8000, 30000, 5000}};
 
+static terms_t
+s_terms (void)
+{
+    return (terms_t){.priority = 7,
+                     .max_attempts = 3,
+                     .time_limit = 30000,
+                     .expires = 60000,
+                     .deadline = 90000,
+                     .backoff = 2000,
+                     .backoff_max = 9000,
+                     .key = s_text ("ann"),
+                     .order = s_text ("cart 5"),
+                     .unique = s_text ("mail 8"),
+                     .needs = s_text ("gpu=1 zone=eu"),
+                     .unique_for = 3600000,
+                     .unique_then = TERMS_REPLACE};
+}
+
 //  Returns a record of the given kind, with a different value in each member.
 
 static record_t
@@ -62,22 +80,10 @@ s_record (record_kind_t kind)
                        .zone = s_text ("Europe/Berlin"),
                        .rule = s_text ("CET-1CEST,M3.5.0,M10.5.0/3"),
                        .schedule = {{2, 1, 1700000070000, 1700000050000, 4700, 8, 9, 1, 0}},
-                       .terms = {.priority = 7,
-                                 .max_attempts = 3,
-                                 .time_limit = 30000,
-                                 .expires = 60000,
-                                 .deadline = 90000,
-                                 .backoff = 2000,
-                                 .backoff_max = 9000},
+                       .terms = s_terms (),
                        .recent_count = 2,
                        .other_count = 2,
                        .others = {4725, 4700}};
-    record.terms.key = s_text ("ann");
-    record.terms.order = s_text ("cart 5");
-    record.terms.unique = s_text ("mail 8");
-    record.terms.needs = s_text ("gpu=1 zone=eu");
-    record.terms.unique_for = 3600000;
-    record.terms.unique_then = TERMS_REPLACE;
     record.recent [0] = (record_push_t){69000, 3000, 1000};
     record.recent [1] = (record_push_t){70000, 4000, 1};
     if (kind == RECORD_BODY_META || kind == RECORD_TIMETABLE_META)
