@@ -5,6 +5,8 @@
 
 #include <string.h>
 
+#include "common/text/stint_text.h"
+
 enum {
     PLACE_START,   //  Before the first byte
     PLACE_PLAIN,   //  In a field without quotes
@@ -102,6 +104,41 @@ stint_csv_fields (stint_bytes_t row, stint_bytes_t *fields, size_t room)
     while (at.fields < room && status == STINT_CSV_FIELD)
         status = s_next_field (&at, row, &fields [at.fields]);
     return at.fields;
+}
+
+//  Returns the size of the text in quotes at the beginning of the bytes, with its quotes,
+//  or 0.
+
+static size_t
+s_quoted_size (stint_bytes_t bytes)
+{
+    if (bytes.size == 0 || bytes.data [0] != '"')
+        return 0;
+    for (size_t at = 1; at < bytes.size; at++) {
+        if (bytes.data [at] == '"' && (++at == bytes.size || bytes.data [at] != '"'))
+            return at;
+    }
+    return 0;
+}
+
+bool
+stint_csv_take (stint_bytes_t *row, char separator, stint_bytes_t *field)
+{
+    size_t size = s_quoted_size (*row);
+    if (size < row->size && row->data [size] != (uint8_t) separator) {
+        const uint8_t *end = memchr (row->data, separator, row->size);
+        size = end ? (size_t) (end - row->data) : row->size;
+    }
+    bool more = size < row->size;
+    *field = (stint_bytes_t){row->data, size};
+    *row = stint_text_skip (*row, size + more);
+    return more;
+}
+
+bool
+stint_csv_is_quoted (stint_bytes_t field)
+{
+    return field.size > 0 && s_quoted_size (field) == field.size;
 }
 
 size_t

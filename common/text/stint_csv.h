@@ -54,6 +54,14 @@ bool stint_csv_field (stint_bytes_t row, size_t number, stint_bytes_t *field);
 //  not set.
 size_t stint_csv_fields (stint_bytes_t row, stint_bytes_t *fields, size_t room);
 
+//  Removes the first field from a row without its line end, with the separator behind it,
+//  and sets *field to it as written. Returns false if it is the last field. No row is
+//  invalid here: a quote is text, unless it encloses a whole field.
+bool stint_csv_take (stint_bytes_t *row, char separator, stint_bytes_t *field);
+
+//  Returns true if quotes enclose a field, and all quotes between them are doubled.
+bool stint_csv_is_quoted (stint_bytes_t field);
+
 //  Writes a field without its quotes. Returns the number of bytes written, at most the
 //  field's size.
 size_t stint_csv_unquote (stint_bytes_t field, uint8_t *text);

@@ -142,10 +142,10 @@ refused ()
 printf '\377\376a\0\n\0' > wide
 printf 'a\0b\0c\0d\0\n\0' > unmarked
 printf 'PK\3\4 and so on' > archive
-refused 65 'iconv' read "0+* lines $home/wide"
-refused 65 'iconv -f UTF-16LE' read "0+* lines $home/unmarked"
-iconv -f UTF-16LE -t UTF-8 unmarked > converted
-[ "$(stint-data read "0+* lines $home/converted")" = abcd ] || fail 'iconv does not help'
+[ "$(stint-data read "0+* lines $home/wide")" = a ] || fail 'UTF-16 is not converted'
+[ "$(stint-data read "0+* lines $home/unmarked")" = abcd ] || fail 'UTF-16 without a mark is not converted'
+gzip wide
+refused 65 'UTF-16; decompress it' read "0+* lines $home/wide.gz"
 refused 65 'ZIP archive' read "0+* lines $home/archive"
 refused 65 'ZIP archive' list archive
 

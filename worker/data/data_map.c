@@ -11,6 +11,7 @@
 #include "worker/data/shuffle/shuffle_options.h"
 #include "worker/data/shuffle/shuffle_program.h"
 #include "worker/data/shuffle/shuffle_records.h"
+#include "worker/data/shuffle/shuffle_rows.h"
 #include "worker/data/source/data_source.h"
 
 #include <errno.h>
@@ -98,11 +99,12 @@ s_run_program (const char *shell, s_records_t *records, shuffle_feed_t *feed)
 //  Passes the records themselves to the feed.
 
 static int
-s_read_records (s_records_t *records, shuffle_feed_t *feed)
+s_read_records (s_records_t *records, shuffle_rows_t *rows, shuffle_feed_t *feed)
 {
     shuffle_records_t lines = {.piece = &records->piece, .feed = feed};
     records->code =
-        data_records_copy (&records->piece, shuffle_records_take, &lines, records->fault);
+        data_records_copy_table (&records->piece, (char) rows->plan->key.tab, &rows->head,
+                                 shuffle_records_take, &lines, records->fault);
     if (lines.fault)
         return data_fail (DATA_INPUT, "map: %s", lines.fault);
     return records->code == DATA_OK ? DATA_OK
@@ -113,12 +115,17 @@ s_read_records (s_records_t *records, shuffle_feed_t *feed)
 
 static int
 s_map (const shuffle_options_t *options, s_records_t *records, shuffle_sorter_t *sorter,
-       const char *fault)
+       char *fault)
 {
-    shuffle_feed_t feed = {.take = shuffle_sorter_add, .argument = sorter};
+    shuffle_rows_t rows = {
+        .piece = &records->piece, .plan = &options->plan, .sorter = sorter, .fault = fault};
+    shuffle_feed_t feed = {.take = shuffle_rows_add, .argument = &rows};
+    if (options->program)
+        feed = (shuffle_feed_t){.take = shuffle_sorter_add, .argument = sorter};
     int code = options->program ? s_run_program (options->program, records, &feed)
-                                : s_read_records (records, &feed);
+                                : s_read_records (records, &rows, &feed);
     bool done = shuffle_feed_end (&feed);
+    shuffle_rows_clear (&rows);
     if (code != DATA_OK || done)
         return code;
     return feed.too_long ? data_fail (DATA_INPUT, "map: a line is longer than 64 MiB")
@@ -143,7 +150,7 @@ s_read_piece (const char *pieces, stint_piece_t *piece)
 //  Maps the pieces one after the other. The program runs for each of them.
 
 static int
-s_map_all (const shuffle_options_t *options, shuffle_sorter_t *sorter, const char *fault)
+s_map_all (const shuffle_options_t *options, shuffle_sorter_t *sorter, char *fault)
 {
     bool several = strchr (options->piece, '\n') != NULL;
     int code = DATA_OK;

@@ -89,7 +89,7 @@ s_read_places (s_places_t *places)
                               "LOCATION, as in: 1 0 4096 /data/x",
                               places->count);
     }
-    if (code == DATA_OK && ferror (stdin))
+    if (code == DATA_OK && (ferror (stdin) || !feof (stdin)))
         code = data_fail (DATA_LATER, "reduce: standard input: %s", strerror (errno));
     free (line);
     return code;

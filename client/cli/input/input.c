@@ -1,4 +1,4 @@
-//  input: reads the tasks of a map one by one, from files or standard input
+//  input: reads the tasks of a map or an import one by one, from files or standard input
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "client/cli/input/input.h"
@@ -17,12 +17,11 @@
 #include "client/cli/input/rows.h"
 #include "client/cli/input/span.h"
 #include "common/containers/stint_memory.h"
+#include "common/text/stint_content.h"
 #include "common/text/stint_text.h"
 
 //  ---------------------------------------------------------------------------------
 //  Reading and decoding files
-
-#define SOURCE_BEGIN_SIZE ((size_t) 4096)  //  Examined to detect binary files
 
 typedef enum {
     SOURCE_MORE,   //  New bytes were read
@@ -34,19 +33,22 @@ typedef enum {
 //  The state of a source. Initially, `file` is -1 and all other members are zero.
 
 typedef struct {
-    int file;           //  Descriptor of the current file; -1: none
-    bool regular;       //  The file is a regular file, not a pipe
-    bool whole;         //  The whole file was read
-    stint_text_t text;  //  State of the decoder
-    uint8_t *raw;       //  Bytes before decoding
-    uint8_t *data;      //  Decoded bytes
-    size_t start;       //  Number of decoded bytes that were used
-    size_t size;        //  Number of decoded bytes
-    size_t capacity;    //  Capacity of `data`
+    int file;                           //  Descriptor of the current file; -1: none
+    bool regular;                       //  The file is a regular file, not a pipe
+    bool whole;                         //  The whole file was read
+    stint_text_t text;                  //  State of the decoder
+    uint8_t *raw;                       //  Bytes before decoding
+    uint8_t *data;                      //  Decoded bytes
+    size_t start;                       //  Number of decoded bytes that were used
+    size_t size;                        //  Number of decoded bytes
+    size_t capacity;                    //  Capacity of `data`
+    uint8_t head [STINT_CONTENT_HEAD];  //  First bytes of the file, before decoding
+    size_t head_size;                   //  Their number
 } source_t;
 
 #define READ_SIZE ((size_t) 64 << 10)
-#define READ_ROOM (2 * READ_SIZE)  //  Room for the bytes of one read after decoding
+#define READ_ROOM (2 * READ_SIZE)       //  Room for the bytes of one read after decoding
+#define GROWTH_MAX ((size_t) 16 << 20)  //  Most bytes by which the memory grows at once
 
 static void
 s_close_file (source_t *self)
@@ -64,18 +66,22 @@ static bool
 s_source_open (source_t *self, const char *name, bool decodes)
 {
     struct stat about;
-    self->file = strcmp (name, "-") == 0 ? STDIN_FILENO : open (name, O_RDONLY | O_CLOEXEC);
+    //  Without O_NONBLOCK, opening a named pipe would wait for its writer
+    self->file = strcmp (name, "-") == 0 ? STDIN_FILENO
+                                         : open (name, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
     if (self->file < 0 || fstat (self->file, &about))
         return false;
     self->regular = S_ISREG (about.st_mode);
     self->whole = false;
+    self->head_size = 0;
     self->text = (stint_text_t){.form = decodes ? STINT_TEXT_UNKNOWN : STINT_TEXT_PLAIN};
     return true;
 }
 
-//  Makes room for the bytes of one more read.
+//  Makes room for the bytes of one more read. The input decides how much memory this takes,
+//  so a lack of it is an error of reading: returns false and sets errno.
 
-static void
+static bool
 s_make_room (source_t *self)
 {
     if (self->start > 0) {
@@ -83,10 +89,16 @@ s_make_room (source_t *self)
         self->size -= self->start;
         self->start = 0;
     }
-    if (self->capacity - self->size < READ_ROOM) {
-        self->capacity = self->capacity ? self->capacity * 2 : READ_ROOM;
-        self->data = stint_resize (self->data, self->capacity);
-    }
+    if (self->capacity - self->size >= READ_ROOM)
+        return true;
+    size_t growth = self->capacity < GROWTH_MAX ? self->capacity : GROWTH_MAX;
+    size_t capacity = self->capacity + (growth > 0 ? growth : READ_ROOM);
+    uint8_t *data = realloc (self->data, capacity);
+    if (!data)
+        return false;
+    self->data = data;
+    self->capacity = capacity;
+    return true;
 }
 
 //  Detects the encoding of a file, once enough of it was read, and decodes the bytes.
@@ -109,20 +121,15 @@ s_find_form (source_t *self)
         stint_text_decode (&self->text, bytes, self->whole, self->data + self->size);
 }
 
-//  Returns true if a file begins with text, or cannot be examined in advance.
+//  Keeps the bytes of a read, as far as they belong to the head of the file.
 
-static bool
-s_source_is_text (const char *name)
+static void
+s_keep_head (source_t *self, stint_bytes_t bytes)
 {
-    uint8_t bytes [SOURCE_BEGIN_SIZE];
-    size_t mark;
-    int file = open (name, O_RDONLY | O_CLOEXEC);
-    ssize_t size = file < 0 ? 0 : read (file, bytes, sizeof bytes);
-    if (file >= 0)
-        close (file);
-    stint_bytes_t begin = {bytes, size > 0 ? (size_t) size : 0};
-    return size <= 0 || !memchr (bytes, 0, begin.size)
-           || stint_text_form (begin, true, &mark) != STINT_TEXT_PLAIN;
+    size_t room = sizeof self->head - self->head_size;
+    size_t size = bytes.size < room ? bytes.size : room;
+    memcpy (self->head + self->head_size, bytes.data, size);
+    self->head_size += size;
 }
 
 //  Reads more of the file, without waiting.
@@ -135,14 +142,17 @@ s_source_read (source_t *self)
         if (poll (&item, 1, 0) <= 0)
             return SOURCE_LATER;
     }
-    s_make_room (self);
+    if (!s_make_room (self))
+        return SOURCE_ERROR;
     bool decodes = self->text.form > STINT_TEXT_PLAIN;
     uint8_t *end = self->data + self->size;
-    ssize_t got = read (self->file, decodes ? self->raw : end, READ_SIZE);
+    uint8_t *to = decodes ? self->raw : end;
+    ssize_t got = read (self->file, to, READ_SIZE);
     if (got < 0)
         return errno == EAGAIN || errno == EINTR ? SOURCE_LATER : SOURCE_ERROR;
 
-    stint_bytes_t bytes = {self->raw, (size_t) got};
+    stint_bytes_t bytes = {to, (size_t) got};
+    s_keep_head (self, bytes);
     self->whole = got == 0;
     self->size +=
         decodes ? stint_text_decode (&self->text, bytes, self->whole, end) : bytes.size;
@@ -178,7 +188,10 @@ s_source_close (source_t *self)
 //  ---------------------------------------------------------------------------------
 //  Tasks
 
-#define RETURNS_SIZE ((size_t) 1 << 20)  //  If there is no LF in this size, lines end in CR
+//  The longest line of JSON, with each escape as one byte: a task in base64, and its
+//  options.
+#define JSON_MAX (INPUT_TASK_MAX / 3 * 4 + ((size_t) 1 << 20))
+#define ESCAPE_MAX 6  //  Bytes of the longest escape, such as \u0000
 
 struct input {
     char *const *names;            //  Names of the files, or the tasks themselves
@@ -198,22 +211,27 @@ struct input {
     source_t source;               //  The current file
     bool ended;                    //  All files were read
     size_t searched;               //  Bytes of the unread rest without a separator
+    size_t escapes;                //  Backslashes in these bytes, if the lines are JSON
+    bool has_text;                 //  The current file has had a line that is not blank
     size_t blank;                  //  Blank bytes at the beginning of the unread rest
     uint64_t taken;                //  Tasks read from this file; for CSV, lines
     uint64_t consumed;             //  Size of all tasks so far, with separators
     uint64_t bytes;                //  Size of all files; 0 if unknown
     char error [512];              //  Error text
-    const char *advice;            //  Remedy for the error; null if it is obvious
-    char note [400];               //  Warning that a task may be read wrongly
+    char advice [200];             //  Remedy for the error; empty if it is obvious
+    char note [INPUT_NOTE_SIZE];   //  Warnings that a task may be read wrongly
     unsigned noted;                //  Bit set of the warnings given so far
     bool skips;                    //  Blank lines are not tasks
+    bool json;                     //  The lines are JSON
 };
 
 //  Warnings that are given only once.
 
 enum {
     NOTE_ENCODING = 1,
-    NOTE_BLANK = 2
+    NOTE_BLANK = 2,
+    NOTE_RETURN = 4,
+    NOTE_DIALECT = 8
 };
 
 static char *const s_standard_input [] = {"-"};
@@ -280,6 +298,12 @@ input_skip_blank (input_t *self)
 }
 
 void
+input_set_json (input_t *self)
+{
+    self->json = true;
+}
+
+void
 input_destroy (input_t **self_p)
 {
     assert (self_p);
@@ -299,27 +323,61 @@ s_is_standard_input (const char *name)
     return name [0] == '-' && name [1] == 0;
 }
 
+//  Returns the name of a file as messages show it.
+
+static const char *
+s_shown (const char *name)
+{
+    return s_is_standard_input (name) ? "standard input" : name;
+}
+
+static void
+s_advise (input_t *self, const char *advice)
+{
+    snprintf (self->advice, sizeof self->advice, "%s", advice ? advice : "");
+}
+
 static bool
 s_fail (input_t *self, const char *name)
 {
-    snprintf (self->error, sizeof self->error, "cannot read %s: %s",
-              s_is_standard_input (name) ? "standard input" : name, strerror (errno));
+    snprintf (self->error, sizeof self->error, "cannot read %s: %s", s_shown (name),
+              strerror (errno));
     return false;
 }
 
-//  Sets the error text for a binary file. The user may have meant the name of the file as
-//  the task, or a table in the file.
+//  Checks that a file that begins with these bytes has lines. If it has none, the user may
+//  have meant its name as the task. `last` means that no more bytes follow.
 
 static bool
-s_fail_binary (input_t *self, const char *name)
+s_check_head (input_t *self, const char *name, stint_bytes_t head, bool last)
 {
-    snprintf (self->error, sizeof self->error,
-              "%.256s is not text: it has null bytes and no %s to use as tasks",
-              s_is_standard_input (name) ? "standard input" : name,
-              self->rows ? "rows" : "lines");
-    self->advice = self->rows ? "for a workbook: save the sheet as CSV"
-                              : "if its name is the task: stint map --files GROUP FILE...";
+    const stint_content_t *content = stint_content_find (head);
+    if (!self->separator || (!content && !stint_content_is_binary (head, last)))
+        return true;
+    snprintf (self->error, sizeof self->error, "%.256s is not text: it %s %s",
+              s_shown (name), content ? "is" : "has",
+              content ? content->name : "null bytes");
+    if (self->rows || self->json)
+        s_advise (self, content ? content->help : NULL);
+    else
+        snprintf (self->advice, sizeof self->advice,
+                  "%s\n       if its name is the task: stint map --files GROUP FILE...",
+                  content ? content->help : "if null bytes end the tasks, add -0");
     return false;
+}
+
+//  Checks the beginning of a regular file before its turn.
+
+static bool
+s_check_file (input_t *self, const char *name)
+{
+    uint8_t bytes [STINT_CONTENT_HEAD];
+    int file = open (name, O_RDONLY | O_CLOEXEC);
+    ssize_t size = file < 0 ? 0 : read (file, bytes, sizeof bytes);
+    if (file >= 0)
+        close (file);
+    return size <= 0
+           || s_check_head (self, name, (stint_bytes_t){bytes, (size_t) size}, true);
 }
 
 //  Counts the numbers in all lists such as "1-100". Returns false, with an error text, if a
@@ -335,7 +393,7 @@ s_check_lists (input_t *self)
             || self->total + count > INT64_MAX) {
             snprintf (self->error, sizeof self->error,
                       "\"%.200s\" is not a list of numbers", self->names [at]);
-            self->advice = "a range, a step and a list are as in: 1-1000 1-100:2 3,5,8";
+            s_advise (self, "a range, a step and a list are as in: 1-1000 1-100:2 3,5,8");
             return false;
         }
         if (span_is_doubtful (self->names [at]))
@@ -362,7 +420,9 @@ input_check (input_t *self)
         bool standard = s_is_standard_input (name);
         struct stat about;
         if (standard ? fstat (STDIN_FILENO, &about) : stat (name, &about)) {
-            self->advice = "if that is the task itself: stint map --files GROUP TASK...";
+            if (!self->json)
+                s_advise (self,
+                          "if that is the task itself: stint map --files GROUP TASK...");
             return s_fail (self, name);
         }
         if (!standard && access (name, R_OK))
@@ -371,9 +431,8 @@ input_check (input_t *self)
             errno = EISDIR;
             return s_fail (self, name);
         }
-        if (!standard && S_ISREG (about.st_mode) && self->separator
-            && !s_source_is_text (name))
-            return s_fail_binary (self, name);
+        if (!standard && S_ISREG (about.st_mode) && !s_check_file (self, name))
+            return false;
         off_t begin = standard ? lseek (STDIN_FILENO, 0, SEEK_CUR) : 0;
         known = known && S_ISREG (about.st_mode) && begin >= 0;
         if (known && about.st_size > begin)
@@ -402,6 +461,7 @@ s_open (input_t *self)
     self->taken = 0;
     self->searched = 0;
     self->blank = 0;
+    self->has_text = false;
     self->ends = self->separator;
     if (self->rows)
         rows_begin (self->rows);
@@ -413,23 +473,24 @@ s_open (input_t *self)
 static input_status_t
 s_read (input_t *self)
 {
+    source_t *source = &self->source;
     const char *name = self->names [self->at - 1];
-    source_status_t status = s_source_read (&self->source);
+    bool checked = source->head_size == sizeof source->head;
+    source_status_t status = s_source_read (source);
     if (status == SOURCE_LATER)
         return INPUT_LATER;
-    stint_bytes_t rest = s_source_rest (&self->source);
-    if (status == SOURCE_ERROR)
-        s_fail (self, name);
-    else if (self->rows && self->taken == 0 && rest.size > 0
-             && memchr (rest.data, 0,
-                        rest.size < SOURCE_BEGIN_SIZE ? rest.size : SOURCE_BEGIN_SIZE))
-        s_fail_binary (self, name);
-    else
-        return INPUT_TASK;
-    return INPUT_FAULT;
+    if (status == SOURCE_ERROR) {
+        snprintf (self->error, sizeof self->error,
+                  "cannot read line %" PRIu64 " of %.256s: %s", self->taken + 1,
+                  s_shown (name), strerror (errno));
+        return INPUT_FAULT;
+    }
+    stint_bytes_t head = {source->head, source->head_size};
+    return checked || s_check_head (self, name, head, source->whole) ? INPUT_TASK
+                                                                     : INPUT_FAULT;
 }
 
-//  Sets a warning about the last task, if this kind of warning was not given before.
+//  Adds a warning about the last task, if this kind of warning was not given before.
 
 static void
 s_note (input_t *self, unsigned about, const char *what)
@@ -438,7 +499,9 @@ s_note (input_t *self, unsigned about, const char *what)
     if (self->noted & about)
         return;
     self->noted |= about;
-    snprintf (self->note, sizeof self->note, "%s %s", input_where (self, where), what);
+    size_t size = strlen (self->note);
+    snprintf (self->note + size, sizeof self->note - size, "%s%s %s",
+              size > 0 ? "\n       " : "", input_where (self, where), what);
 }
 
 //  Warns if a task is not UTF-8, because the file may have been saved in another
@@ -447,7 +510,7 @@ s_note (input_t *self, unsigned about, const char *what)
 static void
 s_check_encoding (input_t *self, stint_bytes_t task)
 {
-    if ((self->noted & NOTE_ENCODING) || !(self->source.regular || self->rows))
+    if (self->noted & NOTE_ENCODING)
         return;
     while (task.size > 0 && *task.data < 0x80)
         task = stint_text_skip (task, 1);
@@ -469,6 +532,7 @@ s_take (input_t *self, size_t size, size_t separator, stint_bytes_t *task)
     self->consumed += (size + separator) << wide;
     self->source.start += size + separator;
     self->searched = 0;
+    self->escapes = 0;
     self->blank -= self->blank < size + separator ? self->blank : size + separator;
     s_check_encoding (self, *task);
     return INPUT_TASK;
@@ -485,9 +549,8 @@ s_fail_row (input_t *self)
                   name, rows_fault (self->rows));
     else
         snprintf (self->error, sizeof self->error, "%.256s: line %" PRIu64 " %s",
-                  s_is_standard_input (name) ? "standard input" : name, self->taken + 1,
-                  rows_fault (self->rows));
-    self->advice = rows_advice (self->rows);
+                  s_shown (name), self->taken + 1, rows_fault (self->rows));
+    s_advise (self, rows_advice (self->rows));
     return INPUT_FAULT;
 }
 
@@ -512,7 +575,7 @@ s_find_row (input_t *self, stint_bytes_t *task)
         *task = row;
         const char *note = rows_note (self->rows);
         if (note)
-            snprintf (self->note, sizeof self->note, "%s", note);
+            s_note (self, NOTE_DIALECT, note);
         if (status == ROWS_TASK)
             return INPUT_TASK;
     }
@@ -532,25 +595,33 @@ s_blank (stint_bytes_t bytes, size_t known)
     return known;
 }
 
-//  Takes a line as a task. Blank lines at the end of a file are no tasks, because editors
-//  add them.
+//  Takes a line as a task. Blank lines at the end of a file with text are no tasks, because
+//  editors add them. So a blank line waits until text follows it.
 
 static input_status_t
 s_take_line (input_t *self, size_t size, size_t separator, stint_bytes_t *task)
 {
     stint_bytes_t rest = s_source_rest (&self->source);
-    bool blank = self->source.regular && self->ends != 0 && self->taken > 0
-                 && s_blank ((stint_bytes_t){rest.data, size}, 0) == size;
-    if (blank && rest.size <= INPUT_TASK_MAX) {
+    bool blank = self->ends != 0 && s_blank ((stint_bytes_t){rest.data, size}, 0) == size;
+    if (blank && self->has_text && rest.size <= INPUT_TASK_MAX) {
         self->blank = s_blank (rest, self->blank);
         if (self->blank == rest.size) {
             self->source.start += self->source.whole ? rest.size : 0;
             return INPUT_LATER;
         }
     }
+    self->has_text |= !blank;
     s_take (self, size, separator, task);
-    if (blank && !self->skips)
-        s_note (self, NOTE_BLANK, "is blank: a task without payload");
+    if (self->json)  //  The last read has left room behind a line without an end
+        self->source.data [task->data - self->source.data + (ptrdiff_t) task->size] = 0;
+    else if (blank)
+        s_note (self, NOTE_BLANK,
+                self->skips ? "is blank and is skipped; an empty task is as in: ::: ''"
+                            : "is blank: a task without payload");
+    else if (self->ends == '\n' && memchr (task->data, '\r', task->size))
+        s_note (
+            self, NOTE_RETURN,
+            "contains a CR and is one task; if a CR ends a line: tr '\\r' '\\n' < FILE");
     return INPUT_TASK;
 }
 
@@ -563,29 +634,32 @@ s_find_line (input_t *self, stint_bytes_t *task)
     stint_bytes_t rest = s_source_rest (source);
     if (rest.size == 0)
         return INPUT_LATER;
+    if (self->taken == 0 && self->ends == '\n' && self->searched < STINT_CONTENT_LINE
+        && (source->whole || rest.size >= STINT_CONTENT_LINE)
+        && stint_content_has_returns (rest)) {
+        self->ends = '\r';
+        self->searched = 0;
+    }
     const uint8_t *end =
         memchr (rest.data + self->searched, self->ends, rest.size - self->searched);
     if (end)
         return s_take_line (self, (size_t) (end - rest.data), 1, task);
-    if ((source->whole || rest.size > RETURNS_SIZE) && source->regular && self->taken == 0
-        && self->ends == '\n' && memchr (rest.data, '\r', rest.size)) {
-        self->ends = '\r';
-        self->searched = 0;
-        return s_find_line (self, task);
-    }
+    for (size_t at = self->searched; self->json && at < rest.size; at++)
+        self->escapes += rest.data [at] == '\\';
     self->searched = rest.size;
     return source->whole ? s_take_line (self, rest.size, 0, task) : INPUT_LATER;
 }
 
-//  Returns true if a line is blank and not a task.
+//  Returns true if the unread bytes, which hold no whole task, are too many for one.
 
 static bool
-s_is_skipped (input_t *self, stint_bytes_t line)
+s_is_too_long (const input_t *self)
 {
-    if (!self->skips || s_blank (line, 0) < line.size)
-        return false;
-    s_note (self, NOTE_BLANK, "is blank and is skipped; an empty task is as in: ::: ''");
-    return true;
+    size_t size = s_source_rest (&self->source).size;
+    if (!self->json)
+        return size > INPUT_TASK_MAX;
+    size_t escapes = self->escapes < INPUT_TASK_MAX ? self->escapes : INPUT_TASK_MAX;
+    return size > JSON_MAX + escapes * (ESCAPE_MAX - 1);
 }
 
 //  Searches the unread bytes for a whole task. Returns INPUT_LATER if no whole task was
@@ -597,18 +671,19 @@ s_find (input_t *self, stint_bytes_t *task)
     input_status_t status;
     do
         status = self->rows ? s_find_row (self, task) : s_find_line (self, task);
-    while (status == INPUT_TASK && s_is_skipped (self, *task));
-    if (status != INPUT_LATER || s_source_rest (&self->source).size <= INPUT_TASK_MAX)
+    while (status == INPUT_TASK && (self->skips || self->json)
+           && s_blank (*task, 0) == task->size);
+    if (status != INPUT_LATER || !s_is_too_long (self))
         return status;
 
-    const char *name = self->names [self->at - 1];
     snprintf (self->error, sizeof self->error,
               "%.256s: %s %" PRIu64 " is longer than %zu MiB, the limit for a task",
-              s_is_standard_input (name) ? "standard input" : name,
+              s_shown (self->names [self->at - 1]),
               self->separator == '\n' ? "line" : "task", self->taken + 1,
               INPUT_TASK_MAX >> 20);
-    self->advice = "keep such tasks in files and push their names: stint map --files "
-                   "GROUP FILE...";
+    s_advise (self, self->json ? "keep such tasks in files and push their names"
+                               : "keep such tasks in files and push their names: stint map "
+                                 "--files GROUP FILE...");
     return INPUT_FAULT;
 }
 
@@ -695,9 +770,14 @@ input_where (const input_t *self, char *text)
         snprintf (text, INPUT_WHERE_SIZE, "task %zu, \"%.256s\",", self->at, name);
     else
         snprintf (text, INPUT_WHERE_SIZE, "%s %" PRIu64 " of %.256s",
-                  self->separator == '\n' ? "line" : "task", self->taken,
-                  s_is_standard_input (name) ? "standard input" : name);
+                  self->separator == '\n' ? "line" : "task", self->taken, s_shown (name));
     return text;
+}
+
+uint64_t
+input_line (const input_t *self)
+{
+    return self->taken;
 }
 
 const char *
@@ -743,5 +823,5 @@ input_error (const input_t *self)
 const char *
 input_advice (const input_t *self)
 {
-    return self->advice;
+    return *self->advice ? self->advice : NULL;
 }

@@ -1,9 +1,10 @@
-//  input: reads the tasks of a map one by one, from files or standard input
+//  input: reads the tasks of a map or an import one by one, from files or standard input
 //  SPDX-License-Identifier: MPL-2.0
 //
 //  Functions of the input never wait. If a pipe has no data now, input_next returns
 //  INPUT_LATER, so that the map can fetch results in the meantime. The input holds one task
-//  and the data that was read ahead.
+//  and the data that was read ahead. The same bytes give the same tasks and messages,
+//  whether they come from a file or a pipe.
 
 #ifndef CLIENT_INPUT_H
 #define CLIENT_INPUT_H
@@ -13,7 +14,7 @@
 
 #define INPUT_TASK_MAX STINT_PAYLOAD_MAX  //  Longest task, in bytes
 #define INPUT_WHERE_SIZE 320              //  Size of the text of input_where
-#define INPUT_NOTE_SIZE 400               //  Size of a warning
+#define INPUT_NOTE_SIZE 1500              //  Size of the warnings about a task
 
 typedef struct input input_t;
 
@@ -26,9 +27,8 @@ typedef enum {
 
 //  Creates an input that reads tasks from files. Each task ends in the separator. "-" is
 //  standard input, which is also read if no file is named. If the separator is a newline,
-//  lines may end in LF or CR LF, and in files also in CR, and the text may be UTF-8 with a
-//  byte order mark or UTF-16. Blank lines at the end of a file are not tasks. Borrows the
-//  names.
+//  lines may end in LF, CR LF or CR, and the text may be UTF-8 with a byte order mark or
+//  UTF-16. Blank lines at the end of a file with text are not tasks. Borrows the names.
 input_t *input_new_lines (char *const *names, size_t count, char separator);
 
 //  Creates an input whose tasks are the words themselves. Borrows the words.
@@ -66,6 +66,10 @@ void input_set_names (input_t *self, rows_judge_fn *judge, void *argument);
 //  may be empty.
 void input_skip_blank (input_t *self);
 
+//  Makes the input read JSON Lines: blank lines are skipped, a line may be longer than a
+//  task by its escapes, and a null follows each line, which the caller may change.
+void input_set_json (input_t *self);
+
 //  Closes the files and sets the caller's pointer to null.
 void input_destroy (input_t **self_p);
 
@@ -85,7 +89,10 @@ stint_bytes_t input_header (const input_t *self);
 //  `text`, which has INPUT_WHERE_SIZE bytes.
 char *input_where (const input_t *self, char *text);
 
-//  Writes a new warning that a task may be read differently than intended. Returns
+//  Returns the number of the line in its file in which the last task has ended.
+uint64_t input_line (const input_t *self);
+
+//  Writes the new warnings that a task may be read differently than intended. Returns
 //  `text`, which has INPUT_NOTE_SIZE bytes, or null if there is no new warning.
 const char *input_note (input_t *self, char *text);
 
@@ -100,7 +107,7 @@ uint64_t input_total (const input_t *self, uint64_t brought, bool *exact);
 //  Returns the error text, one line, which is valid until the input is destroyed.
 const char *input_error (const input_t *self);
 
-//  Returns a remedy for the error, one line, or null if it is obvious.
+//  Returns a remedy for the error, or null if it is obvious.
 const char *input_advice (const input_t *self);
 
 #endif

@@ -10,27 +10,12 @@
 
 #include "client/cli/input/fields.h"
 #include "common/containers/stint_memory.h"
-#include "common/text/stint_csv.h"
+#include "common/text/stint_dialect.h"
 #include "common/text/stint_text.h"
 
 #define QUOTES                                                                             \
     "put a field with a comma, a quote or a line break in quotes, and double the quotes "  \
     "in it: \"2\"\"x4\"\" plank\""
-#define SNIFF_MAX ((size_t) 1 << 20)  //  Examined size of a first row
-
-static const char s_separators [] = {',', ';', '\t'};
-
-#define SEPARATORS sizeof s_separators
-
-//  The dialect of a CSV file, found in its first row.
-
-typedef struct {
-    size_t at;                   //  Number of examined bytes
-    bool quoted;                 //  The examined bytes end inside quotes
-    size_t count [SEPARATORS];   //  Number of each separator outside quotes
-    size_t spaced [SEPARATORS];  //  Number of separators followed by a space
-    bool returns;                //  The row ends in CR without LF
-} s_sniff_t;
 
 typedef struct {
     uint8_t *data;  //  The copied bytes; null: none
@@ -44,24 +29,25 @@ typedef enum {
 } s_head_t;
 
 struct rows {
-    bool header;           //  The first row of each file names the fields
-    char separator;        //  Requested separator; 0: none
-    char told;             //  Separator from a line "sep=;" in the file; 0: none
-    bool seen;             //  The current file has had a row with text
-    s_head_t head;         //  Whether a header is expected
-    bool settled;          //  The dialect is known
-    s_sniff_t sniff;       //  Statistics for finding the dialect
-    stint_csv_t row;       //  Parser state of the current row
-    size_t fields;         //  Number of fields in each row; 0: not known yet
-    s_copy_t names;        //  The header of the first file
-    bool named;            //  `names` is complete
-    size_t above;          //  Rows before the header
+    bool header;                  //  The first row of each file names the fields
+    char separator;               //  Requested separator; 0: none
+    char told;                    //  Separator from a line "sep=;" in the file; 0: none
+    bool seen;                    //  The current file has had a row with text
+    s_head_t head;                //  Whether a header is expected
+    bool settled;                 //  The dialect is known
+    stint_dialect_signs_t signs;  //  What the current row shows of the dialect
+    char rival;                   //  Another plausible separator, not reported yet; 0: none
+    stint_csv_t row;              //  Parser state of the current row
+    size_t fields;                //  Number of fields in each row; 0: not known yet
+    s_copy_t names;               //  The header of the first file
+    bool named;                   //  `names` is complete
+    size_t above;                 //  Rows before the header
     rows_judge_fn *judge;  //  Decides whether a row is the header; null: the first row is
     void *argument;        //  Argument for `judge`
     s_copy_t plain;        //  Row converted to RFC 4180; `size` is the capacity
     char fault [240];      //  Error text
     const char *advice;    //  Remedy for the error
-    const char *note;      //  Warning that rows may be read wrongly
+    char note [160];       //  Warning that rows may be read wrongly
 };
 
 rows_t *
@@ -100,7 +86,7 @@ rows_begin (rows_t *self)
     self->seen = false;
     self->told = 0;
     self->above = 0;
-    self->sniff = (s_sniff_t){.at = 0};
+    self->signs = (stint_dialect_signs_t){.at = 0};
     self->row = (stint_csv_t){.at = 0};
 }
 
@@ -115,83 +101,15 @@ s_fail (rows_t *self, const char *fault, const char *advice)
 //  ---------------------------------------------------------------------------------
 //  Dialects
 
-//  Examines one byte of a first row. `next` is the following byte, or 0.
-
-static void
-s_sniff_byte (s_sniff_t *sniff, const uint8_t *at, uint8_t next)
-{
-    //  A quote begins a field; inside a field it stands for inches
-    bool begins = sniff->at == 0 || memchr (",;\t\" ", at [-1], 5);
-    if (*at == '"')
-        sniff->quoted = !sniff->quoted && begins;
-    for (size_t kind = 0; kind < SEPARATORS && !sniff->quoted; kind++) {
-        sniff->count [kind] += *at == (uint8_t) s_separators [kind];
-        sniff->spaced [kind] += *at == (uint8_t) s_separators [kind] && next == ' ';
-    }
-}
-
-//  Examines bytes up to the end of the first row. Returns false if the first row continues
-//  after the examined bytes.
-
-static bool
-s_sniff_row (s_sniff_t *sniff, stint_bytes_t bytes, bool last)
-{
-    for (; sniff->at < bytes.size && sniff->at < SNIFF_MAX; sniff->at++) {
-        uint8_t byte = bytes.data [sniff->at];
-        bool more = sniff->at + 1 < bytes.size;
-        if (!more && !last && byte != '\n')
-            return false;
-        uint8_t next = more ? bytes.data [sniff->at + 1] : 0;
-        if (byte == '\n' && !sniff->quoted)
-            return true;
-        sniff->returns = byte == '\r' && !sniff->quoted && more && next != '\n';
-        if (sniff->returns)
-            return true;
-        s_sniff_byte (sniff, bytes.data + sniff->at, next);
-    }
-    return last || sniff->at >= SNIFF_MAX;
-}
-
-//  Chooses the separator and the other properties of the dialect. Without a header a comma
-//  has priority, because fields may contain semicolons. With a header the comma has no
-//  priority, because names of fields hardly ever contain semicolons.
+//  Chooses the dialect of the row that was examined.
 
 static void
 s_settle (rows_t *self)
 {
-    const s_sniff_t *sniff = &self->sniff;
-    size_t best = 0;
-    for (size_t kind = 1; kind < SEPARATORS; kind++) {
-        if (sniff->count [kind] > sniff->count [best]
-            && (self->head != HEAD_NONE || sniff->count [0] == 0))
-            best = kind;
-    }
-    char asked = self->separator ? self->separator : self->told;
-    char separator = asked ? asked : s_separators [best];
-    self->row.dialect = (stint_csv_dialect_t){
-        .separator = separator == ',' ? 0 : separator,
-        .returns = sniff->returns,
-        .spaced = self->head != HEAD_NONE && !asked && sniff->count [best] > 0
-                  && sniff->spaced [best] == sniff->count [best]};
+    self->row.dialect =
+        stint_dialect_choose (&self->signs, self->head != HEAD_NONE,
+                              self->separator ? self->separator : self->told, &self->rival);
     self->settled = true;
-    if (!asked && best == 0 && sniff->count [0] > 0
-        && (sniff->count [1] >= sniff->count [0] || sniff->count [2] >= sniff->count [0]))
-        self->note =
-            "fields are assumed to be separated by commas; to change this: --separator ';'";
-}
-
-//  Returns the separator from a row such as "sep=;", or 0. Excel writes and reads this
-//  row at the beginning of a file.
-
-static char
-s_told_separator (stint_bytes_t row)
-{
-    char text [8] = "";
-    if (row.size < 5 || row.size > 7)
-        return 0;
-    memcpy (text, row.data, row.size);
-    const char *at = text + (text [0] == '"');
-    return strncasecmp (at, "sep=", 4) == 0 && (!at [5] || at [5] == '"') ? at [4] : 0;
 }
 
 static void
@@ -231,7 +149,7 @@ static stint_bytes_t
 s_rewrite (rows_t *self, stint_bytes_t row)
 {
     stint_csv_t at = {.dialect = self->row.dialect};
-    if (!at.dialect.separator && !at.dialect.spaced && !at.dialect.returns)
+    if (at.dialect.separator == ',' && !at.dialect.spaced && !at.dialect.returns)
         return row;
     s_reserve (&self->plain, row.size * 3 + 2);
     size_t size = 0;
@@ -256,37 +174,7 @@ s_rewrite (rows_t *self, stint_bytes_t row)
 static size_t
 s_filled (stint_bytes_t row)
 {
-    size_t filled = 0;
-    bool text = false;
-    bool quoted = false;
-    for (size_t at = 0; at < row.size; at++) {
-        uint8_t byte = row.data [at];
-        quoted ^= byte == '"';
-        bool ends = byte == ',' && !quoted;
-        filled += ends && text;
-        text = !ends && (text || !memchr (" \t\r\n\"", byte, 5));
-    }
-    return filled + text;
-}
-
-//  Returns true if a field of the row is a number. The row is then not a header.
-
-static bool
-s_has_number (stint_bytes_t row)
-{
-    stint_bytes_t field;
-    for (size_t number = 1; number <= 100 && stint_csv_field (row, number, &field);
-         number++) {
-        size_t digits = 0;
-        size_t others = 0;
-        for (size_t at = 0; at < field.size; at++) {
-            digits += field.data [at] >= '0' && field.data [at] <= '9';
-            others += !memchr ("0123456789.,-+%\" ", field.data [at], 17);
-        }
-        if (digits > 0 && others == 0)
-            return true;
-    }
-    return false;
+    return stint_dialect_shape (row, ',').filled;
 }
 
 static void
@@ -309,7 +197,7 @@ s_compare_header (rows_t *self, stint_bytes_t row)
         return ROWS_PASSED;
     }
     if (s_filled (row) == 1 && s_filled (rows_header (self)) > 1
-        && ++self->above < ROWS_ABOVE_MAX)
+        && ++self->above < STINT_DIALECT_ABOVE_MAX)
         return ROWS_PASSED;
     return s_fail (self, "has other field names than the first file", NULL);
 }
@@ -325,7 +213,7 @@ s_judge_header (rows_t *self, stint_bytes_t row, size_t fields)
     if (found || self->above == 0
         || (s_filled (rows_header (self)) < 2 && s_filled (row) > 1))
         s_keep_names (self, row, fields);
-    if (found || ++self->above == ROWS_ABOVE_MAX) {
+    if (found || ++self->above == STINT_DIALECT_ABOVE_MAX) {
         self->head = HEAD_NONE;
         self->named = true;
         self->fields = found ? fields : 0;
@@ -342,13 +230,13 @@ s_doubt_header (rows_t *self, stint_bytes_t row, size_t fields)
 {
     self->head = HEAD_NONE;
     self->named = true;
-    if (s_filled (row) < 2 || (fields == self->fields && s_has_number (row)))
+    if (!stint_dialect_is_title (stint_dialect_shape (rows_header (self), ','),
+                                 stint_dialect_shape (row, ',')))
         return ROWS_TASK;
     snprintf (self->fault, sizeof self->fault,
               "has %zu fields, but the row above it has a single name, \"%.80s\"", fields,
               (const char *) self->names.data);
-    self->advice = "if that is a title, remove it, because the first row must name all "
-                   "columns; or set the separator: --separator ,";
+    self->advice = STINT_DIALECT_TITLE "; or set the separator: --separator ,";
     return ROWS_FAULT;
 }
 
@@ -378,29 +266,15 @@ rows_end (rows_t *self)
 //  ---------------------------------------------------------------------------------
 //  Rows
 
-//  Returns true if a row has no text. Spreadsheets save an empty row as a row of
-//  separators.
-
-static bool
-s_is_blank (const rows_t *self, stint_bytes_t row)
-{
-    char separator = self->row.dialect.separator ? self->row.dialect.separator : ',';
-    for (size_t at = 0; at < row.size; at++) {
-        if (row.data [at] != (uint8_t) separator && !memchr (" \t\r", row.data [at], 3))
-            return false;
-    }
-    return true;
-}
-
 //  Checks a whole row. Until the header is found, the dialect is detected again in each
 //  row, because a title contains no separators.
 
 static rows_status_t
 s_take_row (rows_t *self, stint_bytes_t *row, size_t fields)
 {
-    if (s_is_blank (self, *row))
+    if (stint_dialect_is_blank (*row, self->row.dialect.separator))
         return ROWS_PASSED;
-    char told = self->seen || self->told ? 0 : s_told_separator (*row);
+    char told = self->seen || self->told ? 0 : stint_dialect_told (*row);
     if (told) {
         self->told = told;
         return ROWS_PASSED;
@@ -426,7 +300,7 @@ rows_status_t
 rows_find (rows_t *self, stint_bytes_t bytes, bool last, stint_bytes_t *row, size_t *taken)
 {
     if (!self->settled) {
-        if (!s_sniff_row (&self->sniff, bytes, last))
+        if (!stint_dialect_examine (&self->signs, bytes, last))
             return ROWS_MORE;
         s_settle (self);
     }
@@ -448,7 +322,7 @@ rows_find (rows_t *self, stint_bytes_t bytes, bool last, stint_bytes_t *row, siz
     rows_status_t found = s_take_row (self, row, fields);
     self->row = (stint_csv_t){.dialect = self->row.dialect};
     self->settled = self->head == HEAD_NONE && self->seen;
-    self->sniff = (s_sniff_t){.at = 0};
+    self->signs = (stint_dialect_signs_t){.at = 0};
     return found;
 }
 
@@ -467,9 +341,17 @@ rows_advice (const rows_t *self)
 const char *
 rows_note (rows_t *self)
 {
-    const char *note = self->note;
-    self->note = NULL;
-    return note;
+    char rival = self->rival;
+    self->rival = 0;
+    //  The separators of a title do not matter
+    if (!rival || !self->seen || self->head != HEAD_NONE)
+        return NULL;
+    snprintf (self->note, sizeof self->note,
+              "is ambiguous: its fields are assumed to be separated by %s; if %s separate "
+              "them: --separator %s",
+              stint_dialect_name (self->row.dialect.separator), stint_dialect_name (rival),
+              stint_dialect_typed (rival));
+    return self->note;
 }
 
 stint_bytes_t

@@ -1,17 +1,13 @@
 //  rows: finds and checks the rows of CSV that are tasks of an input
 //  SPDX-License-Identifier: MPL-2.0
 //
-//  Spreadsheets save tables in several dialects: with commas, semicolons or tabs between
-//  the fields, and with LF, CR LF or CR at the end of a row. The dialect is detected in
-//  the first row. Tasks are always rows as in RFC 4180, with commas. Rows without text
-//  are skipped.
+//  Spreadsheets save tables in several dialects, which stint_dialect.h detects. Tasks are
+//  always rows as in RFC 4180, with commas. Rows without text are skipped.
 
 #ifndef CLIENT_ROWS_H
 #define CLIENT_ROWS_H
 
 #include "common/stint.h"
-
-#define ROWS_ABOVE_MAX 20  //  Limit of rows above the header
 
 typedef struct rows rows_t;
 
@@ -55,7 +51,8 @@ void rows_end (rows_t *self);
 const char *rows_fault (const rows_t *self);
 const char *rows_advice (const rows_t *self);
 
-//  Returns a new warning that rows may be read differently than intended, or null.
+//  Returns a new warning that the last row may be read differently than intended, as in
+//  "has tabs and commas; ...", or null.
 const char *rows_note (rows_t *self);
 
 //  Returns the header, or an empty row if no header was read yet.

@@ -19,6 +19,7 @@
 #define ENDED ": the program has ended with exit code "  //  The same, of a failed program
 #define INSIDE "map: this was in "  //  The same, followed by one of several pieces
 #define ERROR_SHOWN 2000            //  Bytes of standard error in a message
+#define OTHER_NUMBERS "\n       add up other numbers with a program: --reduce SHELL"
 
 static bool
 s_has (stint_bytes_t text, const char *part)
@@ -158,6 +159,19 @@ s_shorten (stint_bytes_t error)
     return error;
 }
 
+//  Returns what may help if --sum finds no number. A map program gets the header itself.
+
+static const char *
+s_hint_header (const reduce_options_t *options)
+{
+    if (options->map)
+        return "leave out a header: --records lines,header, and begin --map with: tail -n "
+               "+2 |" OTHER_NUMBERS;
+    return reduce_options_has_rows (options)
+               ? "leave out a header: --records rows,header" OTHER_NUMBERS
+               : "leave out a header: --records lines,header" OTHER_NUMBERS;
+}
+
 //  Returns what may help against the failure of a step, or null.
 
 static const char *
@@ -172,8 +186,7 @@ s_hint (const reduce_t *self, reduce_kind_t kind, int code, stint_bytes_t error)
         return "free disk space, or use another disk: --shuffle DIR for the output of the "
                "steps,\n       and TMPDIR, in the environment of the worker, for sorting";
     if (s_has (error, "does not end in a whole number") && self->options->sum)
-        return "leave out a header: --records lines,header --map 'tail -n +2'\n"
-               "       add up other numbers with a program: --reduce SHELL";
+        return s_hint_header (self->options);
     if (s_has (error, "{}") && kind == REDUCE_MAP)
         return "the program reads its piece from standard input; \"$STINT_FILE\" names the "
                "file";

@@ -100,12 +100,24 @@ reduce_options_check (const command_call_t *call)
     return command_check (call, mistakes, sizeof mistakes / sizeof *mistakes);
 }
 
+bool
+reduce_options_has_rows (const reduce_options_t *options)
+{
+    return options->records && strncmp (options->records, "rows", 4) == 0;
+}
+
 void
 reduce_options_warn (const command_call_t *call)
 {
     const reduce_options_t *options = call->options;
     static const char *const places [] = {"{/}", "{.}", "{//}", "{/.}"};
     const char *map = options->map ? options->map : "";
+    if (reduce_options_has_rows (options) && options->reduce && !options->map
+        && !options->separator && options->key != 0)
+        command_notice (
+            call, "--records rows: without --separator, the key of a row ends at a tab\n"
+                  "       for --reduce to get rows that are grouped by a field of CSV: "
+                  "--separator ,");
     for (size_t at = 0; at < sizeof places / sizeof *places; at++) {
         if (!strstr (map, places [at]) || strstr (map, "parallel"))
             continue;

@@ -40,4 +40,7 @@ int reduce_options_check (const command_call_t *call);
 //  shell. GNU parallel has the same ones.
 void reduce_options_warn (const command_call_t *call);
 
+//  Returns true if the records are rows of CSV.
+bool reduce_options_has_rows (const reduce_options_t *options);
+
 #endif

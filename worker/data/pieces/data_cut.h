@@ -20,7 +20,7 @@ typedef enum {
     DATA_CUT_FAULT   //  The bytes have no records of this kind: see data_cut_fault
 } data_cut_status_t;
 
-//  The dialect of a CSV file: see data_rows_dialect.
+//  The dialect of a CSV file: see stint_dialect.h.
 
 typedef struct {
     char separator;     //  Separator of the fields in the first row

@@ -51,6 +51,13 @@ extern const data_format_t data_gzip;
 extern const data_format_t data_xz;
 extern const data_format_t data_zstd;
 
+//  Text that is not compressed, but must be converted. This format has no function `is`.
+extern const data_format_t data_text;
+
+//  Returns true if a file is in UTF-16, or, with `lines`, if its lines end in CR alone. The
+//  window of the input has the beginning of the file, as after data_format_find.
+bool data_text_differs (data_input_t *input, bool lines);
+
 //  Sets *format to the format of a file, or to null if the file is not compressed. Returns
 //  false after an error, for example if the format is known and not supported.
 bool data_format_find (data_input_t *input, const data_format_t **format);

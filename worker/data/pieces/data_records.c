@@ -15,7 +15,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <strings.h>
 #include <sys/sendfile.h>
 #include <time.h>
 #include <unistd.h>
@@ -26,7 +25,6 @@
 #include "common/text/stint_text.h"
 #include "worker/data/pieces/data_cut.h"
 #include "worker/data/pieces/data_format.h"
-#include "worker/data/pieces/data_rows.h"
 
 //  ---------------------------------------------------------------------------------
 //  The content of a range of a file, decompressed if necessary
@@ -134,7 +132,9 @@ typedef struct {
     //  null.
     int64_t (*pour) (void *argument, int file, uint64_t from, uint64_t size);
 
-    void *argument;  //  First argument of both functions
+    void *argument;              //  First argument of both functions
+    char preferred;              //  Separator of rows that the receiver expects, or 0
+    stint_dialect_head_t *head;  //  Receives the beginning of a file of rows; may be null
 } data_receiver_t;
 
 //  All positions count the bytes of the content since the first block of the piece.
@@ -293,28 +293,37 @@ s_is_text (const s_reader_t *self)
     return self->piece->end_size == 1 && self->piece->end [0] == '\n';
 }
 
-//  Returns the size of a first line such as "sep=;", which spreadsheets write before the
-//  header, or 0. `kept` are the first bytes of the file.
+//  Finds the dialect of CSV in `kept`, which are the first bytes of the file. Returns the
+//  offset of its first row with text.
 
 static size_t
-s_find_separator (const s_reader_t *self)
+s_find_dialect (s_reader_t *self)
 {
-    size_t look = self->kept.size < 8 ? self->kept.size : 8;
-    const uint8_t *end = memchr (self->kept.data, '\n', look);
-    return end && self->piece->records == STINT_PIECE_ROWS
-                   && strncasecmp ((const char *) self->kept.data, "sep=", 4) == 0
-               ? (size_t) (end + 1 - self->kept.data)
-               : 0;
+    size_t mark;
+    //  All pieces must find the same dialect, however many bytes a server has sent
+    stint_bytes_t bytes = {self->kept.data,
+                           self->kept.size < START_LOOK ? self->kept.size : START_LOOK};
+    stint_text_form (bytes, true, &mark);
+    stint_dialect_head_t head = stint_dialect_head (
+        stint_text_skip (bytes, mark), self->piece->header, self->to->preferred);
+    self->dialect =
+        (data_dialect_t){head.dialect.separator, head.fields > 0 ? head.fields - 1 : 0,
+                         head.dialect.returns};
+    if (self->to->head)
+        *self->to->head = head;
+    if (head.titled && self->piece->header)
+        data_input_fail (self->input, DATA_INPUT, STINT_DIALECT_TITLED);
+    return mark + head.begin;
 }
 
-//  Sets `header` to the first record of the file, with what tells its separator. `more` is
-//  true if the file continues behind the kept bytes.
+//  Sets `header` to the file up to the end of the record at offset `begin`, so that it
+//  includes a line such as "sep=;". `more` is true if the file continues behind the kept
+//  bytes.
 
 static void
-s_find_header (s_reader_t *self, data_flow_t *flow, bool more)
+s_find_header (s_reader_t *self, data_flow_t *flow, size_t begin, bool more)
 {
     data_cut_t *cut = data_cut_new (self->piece, self->dialect, true);
-    size_t begin = s_find_separator (self);
     size_t fed = begin;
     data_cut_status_t status =
         data_cut_feed (cut, self->kept.data + fed, self->kept.size - fed);
@@ -351,11 +360,9 @@ s_read_start (s_reader_t *self, const data_format_t *format)
     while (more && self->kept.size < START_LOOK)
         more = s_keep_part (self, flow);
     if (self->kept.size > 0) {
-        //  All pieces must find the same dialect, however many bytes a server has sent
-        self->dialect = data_rows_dialect (
-            self->kept.data, self->kept.size < START_LOOK ? self->kept.size : START_LOOK);
+        size_t begin = self->piece->records == STINT_PIECE_ROWS ? s_find_dialect (self) : 0;
         if (self->piece->header && self->piece->from > 0)
-            s_find_header (self, flow, more);
+            s_find_header (self, flow, begin, more);
     }
     self->kept.size = 0;
     s_flow_destroy (&flow);
@@ -363,7 +370,8 @@ s_read_start (s_reader_t *self, const data_format_t *format)
 }
 
 //  Leaves out a byte order mark, which would become a part of the first key, and refuses
-//  UTF-16, whose newlines have two bytes. `bytes` are the first ones of the file.
+//  compressed UTF-16, whose newlines have two bytes. `bytes` are the first ones of the
+//  file.
 
 static bool
 s_check_text (s_reader_t *self, const uint8_t *bytes, size_t size)
@@ -375,11 +383,7 @@ s_check_text (s_reader_t *self, const uint8_t *bytes, size_t size)
     self->begin = mark;
     return form == STINT_TEXT_PLAIN
            || data_input_fail (self->input, DATA_INPUT,
-                               "this is text in UTF-16; convert it first: iconv -f %s -t "
-                               "UTF-8 FILE > NEW",
-                               mark > 0                          ? "UTF-16"
-                               : form == STINT_TEXT_UTF16_LITTLE ? "UTF-16LE"
-                                                                 : "UTF-16BE");
+                               "this is compressed text in UTF-16; decompress it first");
 }
 
 //  ---------------------------------------------------------------------------------
@@ -485,7 +489,12 @@ s_read (s_reader_t *self)
         s_read_bytes (self);
         return;
     }
-    if (!data_format_find (self->input, &format)
+    if (!data_format_find (self->input, &format))
+        return;
+    if (!format && s_is_text (self)
+        && data_text_differs (self->input, piece->records == STINT_PIECE_LINES))
+        format = &data_text;
+    if (self->input->code != DATA_OK
         || (!format && !s_check_text (self, self->input->bytes, self->input->size)))
         return;
     //  The first piece has all of a file that cannot be split
@@ -531,7 +540,15 @@ data_exit_t
 data_records_copy (const stint_piece_t *piece, data_take_fn *take, void *argument,
                    char *fault)
 {
-    data_receiver_t receiver = {take, NULL, argument};
+    return data_records_copy_table (piece, 0, NULL, take, argument, fault);
+}
+
+data_exit_t
+data_records_copy_table (const stint_piece_t *piece, char preferred,
+                         stint_dialect_head_t *head, data_take_fn *take, void *argument,
+                         char *fault)
+{
+    data_receiver_t receiver = {take, NULL, argument, preferred, head};
     return s_run (piece, &receiver, fault);
 }
 
@@ -580,7 +597,7 @@ data_exit_t
 data_records_write (const stint_piece_t *piece, int file, char *fault)
 {
     s_writer_t writer = {.file = file};
-    data_receiver_t receiver = {s_write_bytes, s_pour_bytes, &writer};
+    data_receiver_t receiver = {s_write_bytes, s_pour_bytes, &writer, 0, NULL};
     fcntl (file, F_SETPIPE_SZ, PIPE_SIZE);  //  Faster, and not necessary
     writer.is_large = fcntl (file, F_GETPIPE_SZ) >= PIPE_SIZE;
     data_exit_t code = s_run (piece, &receiver, fault);

@@ -2,7 +2,8 @@
 //  SPDX-License-Identifier: MPL-2.0
 //
 //  The rule that decides which records a piece has is in stint_piece.h. Compressed files
-//  are decompressed, except for pieces of "bytes", which are the stored bytes.
+//  are decompressed and text in UTF-16 is converted, except for pieces of "bytes", which
+//  are the stored bytes.
 //
 //  These functions return DATA_OK, or an exit code after an error. They then write a
 //  message to `fault`, which must have DATA_FAULT_SIZE bytes (see data_source.h). Records
@@ -14,6 +15,7 @@
 #include "worker/data/source/data_exit.h"
 
 #include "common/proto/stint_piece.h"
+#include "common/text/stint_dialect.h"
 #include <stdbool.h>
 #include <stddef.h>
 
@@ -24,6 +26,12 @@ typedef bool (data_take_fn) (void *argument, const uint8_t *bytes, size_t size);
 //  Passes the records of a piece to `take`.
 data_exit_t data_records_copy (const stint_piece_t *piece, data_take_fn *take,
                                void *argument, char *fault);
+
+//  Like data_records_copy, for a receiver that reads the fields of rows. Sets *head to the
+//  beginning of a file of rows before `take` is called: see stint_dialect_head.
+data_exit_t data_records_copy_table (const stint_piece_t *piece, char preferred,
+                                     stint_dialect_head_t *head, data_take_fn *take,
+                                     void *argument, char *fault);
 
 //  Writes the records of a piece to a file, pipe or socket. This is faster than
 //  data_records_copy, because the kernel moves the bytes of files of this machine. Ends

@@ -31,7 +31,4 @@ uint64_t data_rows_least (const data_rows_t *self);
 //  Returns why the search has failed.
 const char *data_rows_fault (const data_rows_t *self);
 
-//  Finds the dialect of a file from its first bytes.
-data_dialect_t data_rows_dialect (const uint8_t *bytes, size_t size);
-
 #endif

@@ -6,6 +6,11 @@
 
 #include "worker/data/shuffle/shuffle_line.h"
 
+#include <string.h>
+
+#include "common/text/stint_csv.h"
+#include "common/text/stint_text.h"
+
 #ifdef __SSE2__
 #include <emmintrin.h>
 #endif
@@ -32,6 +37,40 @@ s_match (const uint8_t *bytes, uint8_t wanted)
     return found;
 }
 
+//  Removes a field and the separator behind it. Returns false if the field is the last one.
+
+static bool
+s_skip_field (const shuffle_key_t *key, stint_bytes_t *rest)
+{
+    stint_bytes_t field = {rest->data, 0};
+    if (shuffle_line_has_quotes (key)) {
+        //  A closing quote may stand before the CR of a line end
+        stint_bytes_t row = *rest;
+        row.size -= row.size > 0 && row.data [row.size - 1] == '\r';
+        if (!stint_csv_take (&row, (char) key->tab, &field))
+            return false;
+    }
+    else {
+        const uint8_t *end = memchr (rest->data, key->tab, rest->size);
+        if (!end)
+            return false;
+        field.size = (size_t) (end - rest->data);
+    }
+    *rest = stint_text_skip (*rest, field.size + 1);
+    return true;
+}
+
+size_t
+shuffle_line_key (const shuffle_key_t *key, stint_bytes_t line)
+{
+    stint_bytes_t rest = line;
+    for (uint32_t count = 0; count < key->fields; count++) {
+        if (!s_skip_field (key, &rest))
+            return line.size;
+    }
+    return key->fields > 0 ? line.size - rest.size - 1 : line.size;
+}
+
 size_t
 shuffle_line_find (const shuffle_key_t *key, const uint8_t *bytes, size_t size, size_t *at,
                    shuffle_line_t *lines, size_t room)
@@ -41,6 +80,7 @@ shuffle_line_find (const shuffle_key_t *key, const uint8_t *bytes, size_t size, 
     size_t key_end = NO_KEY;
     uint32_t fields = 0;
     bool has_fields = key->fields > 0 || key->numbered;
+    bool has_quotes = !key->numbered && shuffle_line_has_quotes (key);
     for (size_t base = from; base < size; base += 64) {
         uint64_t inside = size - base < 64 ? ((uint64_t) 1 << (size - base)) - 1 : ~0ull;
         uint64_t ends = s_match (bytes + base, '\n') & inside;
@@ -52,6 +92,11 @@ shuffle_line_find (const shuffle_key_t *key, const uint8_t *bytes, size_t size, 
                     key_end = here;
                 continue;
             }
+            if (has_quotes && key_end != NO_KEY
+                && memchr (bytes + from, '"', key_end - from))
+                key_end =
+                    from
+                    + shuffle_line_key (key, (stint_bytes_t){bytes + from, here - from});
             lines [count++] = (shuffle_line_t){
                 (uint32_t) from, (uint32_t) ((key_end == NO_KEY ? here : key_end) - from),
                 (uint32_t) (here - from)};

@@ -4,9 +4,7 @@
 #ifndef WORKER_SHUFFLE_LINE_H
 #define WORKER_SHUFFLE_LINE_H
 
-#include <stdbool.h>
-#include <stddef.h>
-#include <stdint.h>
+#include "common/stint.h"
 
 #define SHUFFLE_SLACK 64             //  Readable bytes that must follow any lines
 #define SHUFFLE_LINE_MAX (64 << 20)  //  Bytes of the longest line, with its newline
@@ -24,6 +22,18 @@ typedef struct {
     uint32_t key;   //  Bytes of the key, which begins the line
     uint32_t size;  //  Bytes of the line, without its newline
 } shuffle_line_t;
+
+//  Returns true if a field in quotes may contain the separator, as in CSV. Programs write
+//  tabs and blanks without regard to quotes, so this holds only for the other usual ones.
+static inline bool
+shuffle_line_has_quotes (const shuffle_key_t *key)
+{
+    return key->tab == ',' || key->tab == ';' || key->tab == '|';
+}
+
+//  Returns the size of the first `key->fields` fields of a line without its newline, or the
+//  size of the line if no further field follows them.
+size_t shuffle_line_key (const shuffle_key_t *key, stint_bytes_t line);
 
 //  Finds up to `room` complete lines from offset *at on, sets *at to the byte behind them,
 //  and returns their number. `size` is less than 4 GiB, and SHUFFLE_SLACK bytes behind it

@@ -54,17 +54,11 @@ shuffle_number_split (const shuffle_key_t *key, const uint8_t *bytes, shuffle_li
     size_t before = (size_t) (last - bytes);
     if (!shuffle_number_read (last + 1, line->size - before - 1, number))
         return false;
-    line->key = (uint32_t) before;
-    size_t from = 0;
-    for (uint32_t field = 0; field < key->fields && !key->numbered; field++) {
-        const uint8_t *end =
-            from > before ? NULL : memchr (bytes + from, key->tab, before + 1 - from);
-        if (!end)
-            return false;
-        line->key = (uint32_t) (end - bytes);
-        from = line->key + 1;
-    }
-    return true;
+    size_t size = key->numbered || key->fields == 0
+                      ? before
+                      : shuffle_line_key (key, (stint_bytes_t){bytes, line->size});
+    line->key = (uint32_t) size;
+    return size <= before;
 }
 
 //  Passes the current key and its sum on.

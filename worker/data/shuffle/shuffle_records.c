@@ -5,6 +5,8 @@
 
 #include <string.h>
 
+#include "common/text/stint_content.h"
+
 #define PART 16384  //  Bytes that are converted at once
 #define BREAK                                                                              \
     "a record contains a line break, and needs a program that writes it as a line: --map " \
@@ -34,8 +36,8 @@ s_check (const stint_piece_t *piece, const uint8_t *bytes, size_t size)
     if (piece->records == STINT_PIECE_LINES && piece->end_size > 1)
         return "records that end in several bytes need a program that writes lines: --map "
                "SHELL";
-    if (s_is_lines (piece) && size > 1 && !memchr (bytes, '\n', size)
-        && memchr (bytes, '\r', size - 1))
+    if (s_is_lines (piece) && size > 1 && bytes [size - 1] != '\n'
+        && stint_content_has_returns ((stint_bytes_t){bytes, size - 1}))
         return "the lines end in CR alone; read them with --records end=0d";
     return NULL;
 }
@@ -49,7 +51,7 @@ s_move (int place, uint8_t byte)
         return place == PLACE_START || place == PLACE_CLOSED ? PLACE_QUOTED
                : place == PLACE_QUOTED                       ? PLACE_CLOSED
                                                              : place;
-    if (place == PLACE_QUOTED)
+    if (place == PLACE_QUOTED || (place == PLACE_START && byte == ' '))
         return place;
     return byte == ',' || byte == ';' || byte == '\t' || byte == '|' ? PLACE_START
                                                                      : PLACE_PLAIN;

@@ -8,6 +8,7 @@
 #include "worker/data/shuffle/shuffle_sorter.h"
 #include "common/containers/stint_memory.h"
 #include "common/os/stint_write.h"
+#include "common/text/stint_dialect.h"
 #include "worker/data/shuffle/shuffle_block.h"
 #include "worker/data/shuffle/shuffle_file.h"
 #include "worker/data/shuffle/shuffle_merge.h"
@@ -166,7 +167,9 @@ s_add_batch (shuffle_sorter_t *self, const uint8_t *bytes, shuffle_line_t *lines
         shuffle_line_t line = lines [at];
         const uint8_t *text = bytes + line.from;
         shuffle_line_trim (text, &line);
-        if (is_sum && line.size == 0)
+        if (is_sum
+            && stint_dialect_is_blank ((stint_bytes_t){text, line.size},
+                                       (char) self->plan.key.tab))
             continue;
         if (is_sum && !shuffle_number_split (&self->plan.key, text, &line, &numbers [kept]))
             return s_fail_number (self, text, line.size);

@@ -7,6 +7,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/text/stint_text.h"
+
 //  A setting that is read from a section of a file.
 
 typedef struct {
@@ -65,7 +67,9 @@ s_read_section (const char *path, const char *section, const s_setting_t *settin
     bool inside = false;
     bool found = false;
     while (getline (&line, &room, file) > 0) {
-        char *text = s_trim (line);
+        size_t mark;
+        stint_text_form (stint_bytes_of (line), true, &mark);
+        char *text = s_trim (line + mark);
         char *end = *text == '[' ? strchr (text, ']') : NULL;
         if (end) {
             *end = '\0';

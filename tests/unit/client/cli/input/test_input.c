@@ -2,13 +2,13 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 #include <criterion/criterion.h>
-#include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "client/cli/input/input.h"
+#include "common/text/stint_content.h"
 #include "tests/support/check.h"
 
 static char s_folder [64];
@@ -211,10 +211,10 @@ Test (input, a_pipe_that_says_nothing_is_not_waited_for)
 
 Test (input, a_task_of_more_than_64_mib_is_a_fault, .description = CHECK_LONG)
 {
-    int file = open (s_names [0], O_WRONLY | O_CREAT, 0600);
-    cr_assert_geq (file, 0);
-    cr_assert_eq (ftruncate (file, (off_t) INPUT_TASK_MAX + 200000), 0);
-    close (file);
+    char text [STINT_CONTENT_HEAD];
+    memset (text, 'x', sizeof text);
+    s_write (0, text, sizeof text);
+    cr_assert_eq (truncate (s_names [0], (off_t) INPUT_TASK_MAX + 200000), 0);
     char *names [] = {s_names [0]};
     input_t *input = input_new_lines (names, 1, '\n');
     s_expect_status (input, INPUT_FAULT);
@@ -226,7 +226,9 @@ Test (input, a_task_of_more_than_64_mib_is_a_fault, .description = CHECK_LONG)
 Test (input, a_task_that_is_too_long_is_told_by_its_place_in_its_file)
 {
     s_write (0, "one\ntwo\n", 8);
-    s_write (1, "three\nfour\n", 11);
+    char text [STINT_CONTENT_HEAD] = "three\nfour\n";
+    memset (text + 11, 'x', sizeof text - 11);
+    s_write (1, text, sizeof text);
     cr_assert_eq (truncate (s_names [1], (off_t) INPUT_TASK_MAX + 200000), 0);
     char *names [] = {s_names [0], s_names [1]};
     input_t *input = input_new_lines (names, 2, '\n');
@@ -332,17 +334,58 @@ Test (input, what_may_be_meant_otherwise_is_said_once)
     input_destroy (&input);
 }
 
-Test (input, blank_lines_of_a_pipe_are_tasks)
+Test (input, a_blank_line_of_a_pipe_is_a_task_when_text_follows)
 {
+    char note [INPUT_NOTE_SIZE];
     int writer = s_pipe ();
     cr_assert_eq (write (writer, "a\n\n", 3), 3);
     input_t *input = input_new_lines (NULL, 0, '\n');
     s_expect (input, "a");
-    s_expect (input, "");
-    cr_assert_eq (write (writer, "b\rc\n", 4), 4);
+    s_expect_status (input, INPUT_LATER);
+    cr_assert_eq (write (writer, "b\rc\n\n", 5), 5);
     close (writer);
+    s_expect (input, "");
     s_expect (input, "b\rc");
     s_expect_status (input, INPUT_END);
+    cr_assert_not_null (input_note (input, note));
+    cr_expect (strstr (note, "line 2 of standard input is blank"), "%s", note);
+    cr_expect (strstr (note, "line 3 of standard input contains a CR"), "%s", note);
+    input_destroy (&input);
+}
+
+Test (input, a_file_without_text_has_a_task_for_each_line)
+{
+    s_write (0, "\n\n\n", 3);
+    char *names [] = {s_names [0]};
+    input_t *input = input_new_lines (names, 1, '\n');
+    for (size_t at = 0; at < 3; at++)
+        s_expect (input, "");
+    s_expect_status (input, INPUT_END);
+    input_destroy (&input);
+}
+
+Test (input, a_format_is_recognized_in_a_pipe_that_brings_single_bytes)
+{
+    int writer = s_pipe ();
+    input_t *input = input_new_lines (NULL, 0, '\n');
+    for (const char *at = "\x1f\x8b\x08"; *at; at++) {
+        s_expect_status (input, INPUT_LATER);
+        cr_assert_eq (write (writer, at, 1), 1);
+    }
+    s_expect_status (input, INPUT_FAULT);
+    cr_expect_str_eq (input_error (input),
+                      "standard input is not text: it is compressed with gzip");
+    close (writer);
+    input_destroy (&input);
+}
+
+Test (input, mustard_is_no_tar_archive)
+{
+    char text [300];
+    s_write (0, text, (size_t) snprintf (text, sizeof text, "%255s\nmustard\n", "salt"));
+    char *names [] = {s_names [0]};
+    input_t *input = input_new_lines (names, 1, '\n');
+    cr_expect (input_check (input), "%s", input_error (input));
     input_destroy (&input);
 }
 

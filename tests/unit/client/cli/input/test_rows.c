@@ -76,9 +76,17 @@ s_has_file (void *argument, stint_bytes_t row)
 
 Test (rows, the_first_row_tells_the_separator)
 {
-    s_expect ("a;1,5;x\r\nb;\"2;5\";\n", false, NULL, "has a quote in an invalid place");
+    s_expect ("a;1,5;x\r\nb;\"2;5\";\n", false, NULL, "a,\"1,5\",x|b,\"2;5\",|");
     s_expect ("a;1;x\r\nb;\"2;5\";\n", false, NULL, "a,1,x|b,\"2;5\",|");
-    s_expect ("a\t1,5\nb, c\t2", false, NULL, "a\t1,5|b, c\t2|");
+    s_expect ("a\t1,5\nb, c\t2", false, NULL, "a,\"1,5\"|\"b, c\",2|");
+    s_expect ("a\tb, c, d\n", false, NULL, "a,\"b, c, d\"|");
+    s_expect ("a,\tb,c\t\n", false, NULL, "a,\tb,c\t|");
+    s_expect ("a,b;c;d\n", false, NULL, "a,b;c;d|");
+    s_expect ("a, b; c\n", false, NULL, "a, b; c|");
+    s_expect ("ls | wc\n", false, NULL, "ls | wc|");
+    s_expect ("file|size\na|1,5\n", true, NULL, "file,size: a,\"1,5\"|");
+    s_expect ("file\tsize, in cm, about\na\t1\n", true, NULL,
+              "file,\"size, in cm, about\": a,1|");
     s_expect ("file;size\na;1,5\nb;2\n", true, NULL, "file,size: a,\"1,5\"|b,2|");
     s_expect ("file\tsize, cm\ttitle\na\t1,5\t\"x\"\"y\"\n", true, NULL,
               "file,\"size, cm\",title: a,\"1,5\",\"x\"\"y\"|");
@@ -128,11 +136,12 @@ Test (rows, a_title_is_refused_when_nobody_knows_the_names)
               "has 2 fields, but the row above it has a single name, \"Photos,\"");
     s_expect ("file\na\nb\n", true, NULL, "file: a|b|");
     s_expect ("file,\na,1\nb,\n", true, NULL, "file,: a,1|b,|");
+    s_expect (",size\na,big\n", true, NULL, ",size: a,big|");
     s_expect ("file\n", true, NULL, "file: ");
     s_expect ("", true, NULL, ": ");
 }
 
-Test (rows, commas_win_over_semicolons_and_that_is_said)
+Test (rows, a_doubtful_separator_is_said)
 {
     rows_t *rows = rows_new (false, 0);
     stint_bytes_t row;
@@ -140,9 +149,11 @@ Test (rows, commas_win_over_semicolons_and_that_is_said)
     rows_begin (rows);
     cr_assert_eq (rows_find (rows, stint_bytes_of ("a;1,5\n"), true, &row, &taken),
                   ROWS_TASK);
-    cr_expect_not_null (rows_note (rows));
+    cr_expect_str_eq (rows_note (rows),
+                      "is ambiguous: its fields are assumed to be separated by semicolons; "
+                      "if commas separate them: --separator ,");
     cr_expect_null (rows_note (rows));
-    cr_assert_eq (rows_find (rows, stint_bytes_of ("a;1\n"), true, &row, &taken),
+    cr_assert_eq (rows_find (rows, stint_bytes_of ("a,1\n"), true, &row, &taken),
                   ROWS_FAULT);
     rows_destroy (&rows);
 

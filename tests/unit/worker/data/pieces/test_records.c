@@ -93,9 +93,11 @@ s_write_row (packed_file_t *file, const char *alphabet, uint64_t *seed)
 }
 
 static packed_file_t
-s_write_content (const s_kind_t *kind, size_t size, uint64_t *seed)
+s_write_content (const s_kind_t *kind, const char *first, size_t size, uint64_t *seed)
 {
     packed_file_t file = {0};
+    if (*first)
+        packed_append (&file, first, strlen (first));
     while (!kind->end && file.size < size)
         s_write_row (&file, kind->alphabet, seed);
     while (file.size < size)
@@ -164,13 +166,18 @@ Test (records, each_record_of_a_random_file_is_in_one_piece)
     for (size_t run = 0; run < 400; run++) {
         const s_kind_t *kind = &s_kinds [run % KINDS];
         packed_t format = (packed_t) packed_random (&seed, PACKED_COUNT);
-        packed_file_t content = s_write_content (kind, packed_random (&seed, 150), &seed);
+        bool header = packed_random (&seed, 2) == 0;
+        //  A header of rows must not look like a title, and lines without LF end in CR
+        const char *first = kind == s_kinds        ? "a\r\n"
+                            : !kind->end && header ? "\"a\n\",b\n"
+                                                   : "";
+        packed_file_t content =
+            s_write_content (kind, first, packed_random (&seed, 150), &seed);
         packed_file_t packed = {0};
         packed_write (format, (stint_bytes_t){content.bytes, content.size}, 60, &seed,
                       &packed);
         s_stored_t stored = s_store (packed.bytes, packed.size);
         size_t size = packed_random (&seed, packed.size + 2) + 1;
-        bool header = packed_random (&seed, 2) == 0;
         fprintf (stderr, "%s %s %zu of %zu\n", packed_names [format], kind->records, size,
                  packed.size);
         s_check_pieces (kind, &content, &stored, packed.size, size, header);
@@ -184,7 +191,7 @@ Test (records, blocks_of_bzip2_begin_at_any_bit)
 {
     uint64_t seed = check_seed ();
     static const s_kind_t kind = {"lines", "\n", "abcdefghijklmnopqrstuvwxyz 0123456789\n"};
-    packed_file_t content = s_write_content (&kind, 450000, &seed);
+    packed_file_t content = s_write_content (&kind, "", 450000, &seed);
     packed_file_t packed = {0};
     packed_write (PACKED_BZIP2, (stint_bytes_t){content.bytes, content.size}, 900000, &seed,
                   &packed);
@@ -194,6 +201,32 @@ Test (records, blocks_of_bzip2_begin_at_any_bit)
     close (stored.file);
     free (content.bytes);
     free (packed.bytes);
+}
+
+//  Both files are longer than the bytes that are converted at once.
+
+Test (records, the_first_piece_has_all_of_a_text_that_is_converted)
+{
+    static const stint_bytes_t lines [] = {{(const uint8_t *) "a\0b\0\xe9\0\r\0", 8},
+                                           {(const uint8_t *) "ab\xc3\xa9\r", 5}};
+    const size_t count = 600000;
+    for (size_t kind = 0; kind < 2; kind++) {
+        char fault [DATA_FAULT_SIZE];
+        packed_file_t file = {0};
+        packed_file_t read = {0};
+        for (size_t at = 0; at < count; at++)
+            packed_append (&file, lines [kind].data, lines [kind].size);
+        s_stored_t stored = s_store (file.bytes, file.size);
+        cr_assert_eq (s_read (&stored, "1001+* lines", &read, fault), DATA_OK, "%s", fault);
+        cr_assert_eq (read.size, 0);
+        cr_assert_eq (s_read (&stored, "0+1001 lines", &read, fault), DATA_OK, "%s", fault);
+        cr_assert_eq (read.size, 5 * count);
+        cr_assert (memcmp (read.bytes, "ab\xc3\xa9\n", 5) == 0);
+        cr_assert (memcmp (read.bytes, read.bytes + 5, read.size - 5) == 0);
+        close (stored.file);
+        free (read.bytes);
+        free (file.bytes);
+    }
 }
 
 //  ---------------------------------------------------------------------------------

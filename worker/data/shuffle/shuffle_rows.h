@@ -1,0 +1,36 @@
+//  shuffle_rows: prepares the rows of a table for sorting, if no map program reads them
+//  SPDX-License-Identifier: MPL-2.0
+//
+//  The header, a line such as "sep=;" and rows of CSV without text are left out. The fields
+//  of CSV get the separator of the key, whichever the file has, and lose needless quotes,
+//  so that a key is the same however its file was saved. Rows stay as they are if the key
+//  is the whole line, or if they are only sorted and the separator is the default tab.
+
+#ifndef WORKER_SHUFFLE_ROWS_H
+#define WORKER_SHUFFLE_ROWS_H
+
+#include "common/proto/stint_pack.h"
+#include "common/proto/stint_piece.h"
+#include "common/text/stint_dialect.h"
+#include "worker/data/shuffle/shuffle_sorter.h"
+
+//  The caller sets the first four members, and the others are zero.
+
+typedef struct {
+    const stint_piece_t *piece;  //  Tells whether the lines are CSV, and have a header
+    const shuffle_plan_t *plan;  //  Tells the key
+    shuffle_sorter_t *sorter;    //  Receives the lines
+    char *fault;                 //  Receives error messages: see data_source.h
+    stint_dialect_head_t head;   //  Beginning of the file, if it is CSV
+    bool seen;                   //  The first row with text has passed
+    stint_writer_t lines;        //  The prepared lines
+} shuffle_rows_t;
+
+//  Passes complete lines on to the sorter. Returns false after an error. This function is a
+//  shuffle_lines_fn, and `self` is a shuffle_rows_t.
+bool shuffle_rows_add (void *self, const uint8_t *lines, size_t size);
+
+//  Frees the memory.
+void shuffle_rows_clear (shuffle_rows_t *self);
+
+#endif
