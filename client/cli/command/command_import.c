@@ -8,8 +8,8 @@
 //  A line can name tasks of earlier lines that its task waits for. Their new numbers are
 //  found by their places in the batches.
 
-#include <errno.h>
 #include <inttypes.h>
+#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -19,13 +19,15 @@
 #include "client/cli/call/command_options.h"
 #include "client/cli/export/export_waiting.h"
 #include "client/cli/export/import_sets.h"
+#include "client/cli/input/input.h"
+#include "client/cli/map/map_loop.h"
 #include "client/library/stint_client_payloads.h"
 #include "client/library/stint_client_tasks.h"
 #include "client/shared/print/answer.h"
 #include "common/containers/stint_index.h"
 #include "common/text/stint_json.h"
 
-#define LINE_MAX_SIZE ((size_t) 6 * STINT_PAYLOAD_MAX + 65536)  //  Each byte as \u0000
+#define INPUT_MS 100  //  Longest wait for input before the next look for Ctrl-C
 
 typedef struct {
     const char *batch;  //  --batch
@@ -353,10 +355,29 @@ s_take_settings (import_t *self)
                : s_fail_line (self, self->settings.fault);
 }
 
-static int
-s_take_line (import_t *self, char *line)
+//  Warns once if a line names another batch than the one that gets its task. In an export,
+//  whose tasks have numbers, the name only tells where a task comes from.
+
+static void
+s_check_batch (import_t *self, const import_set_t *set)
 {
-    if (!task_line_read (&self->task, line))
+    const task_line_t *task = &self->task;
+    if (!task->batch || task->origin > 0 || set->origin > 0 || self->batch_reported
+        || strcmp (task->batch, set->name) == 0)
+        return;
+    self->batch_reported = true;
+    command_notice (self->call,
+                    "%s:%" PRIu64 ": \"batch\" has no effect, and the task joins batch %s\n"
+                    "       to name the batch: stint import --batch NAME",
+                    self->file, self->line, set->name);
+}
+
+static int
+s_take_line (import_t *self, stint_bytes_t line)
+{
+    if (memchr (line.data, 0, line.size))
+        return s_fail_line (self, "it has a null byte");
+    if (!task_line_read (&self->task, (char *) (uintptr_t) line.data))
         return s_fail_line (self, self->task.fault);
     if (strlen (self->task.group) > STINT_GROUP_MAX)
         return s_fail_line (self, "the name of the group is too long");
@@ -376,6 +397,7 @@ s_take_line (import_t *self, char *line)
     if (code != COMMAND_OK)
         return code;
     import_set_t *set = &self->sets [self->present];
+    s_check_batch (self, set);
     set->place++;
     if (map_resume_knows (set->resume, set->place))
         code = s_compare (self);
@@ -387,32 +409,28 @@ s_take_line (import_t *self, char *line)
     return s_remember (self, (uint32_t) self->present, set->place, code);
 }
 
-static bool
-s_is_blank (const char *line)
-{
-    return line [strspn (line, " \t\r\n")] == 0;
-}
-
 static int
-s_take_all (import_t *self, FILE *file)
+s_take_all (import_t *self, input_t *input)
 {
-    char *line = NULL;
-    size_t capacity = 0;
-    ssize_t size;
     int code = COMMAND_OK;
-    while (code == COMMAND_OK && (size = getline (&line, &capacity, file)) >= 0) {
-        self->line++;
-        if ((size_t) size > LINE_MAX_SIZE)
-            code = s_fail_line (self, "it exceeds the maximum task size");
-        else if (!s_is_blank (line))
+    while (code == COMMAND_OK) {
+        stint_bytes_t line;
+        input_status_t status = input_next (input, &line);
+        struct pollfd item = {.fd = input_descriptor (input), .events = POLLIN};
+        if (status == INPUT_END)
+            break;
+        if (status == INPUT_FAULT)
+            return map_fail_input (input);
+        if (status == INPUT_LATER)
+            poll (&item, 1, INPUT_MS);
+        else {
+            self->line = input_line (input);
+            map_say_note (self->call, input, NULL);
             code = s_take_line (self, line);
+        }
         if (code == COMMAND_OK && command_interrupted ())
             code = COMMAND_INTERRUPTED;
     }
-    if (code == COMMAND_OK && ferror (file))
-        code = command_fail (COMMAND_INPUT, NULL, "cannot read %s: %s", self->file,
-                             strerror (errno));
-    free (line);
     return code;
 }
 
@@ -469,11 +487,11 @@ s_count_accepted (import_t *self)
 }
 
 static int
-s_import (import_t *self, FILE *file)
+s_import (import_t *self, input_t *input)
 {
     stint_status_t status;
     command_hold_interrupt ();
-    int code = s_take_all (self, file);
+    int code = s_take_all (self, input);
     //  Tasks before a bad line stay, so make sure that they are there
     int rc = code == COMMAND_OK ? import_do (self, import_flush)
                                 : import_try (self, import_flush, &status);
@@ -492,23 +510,19 @@ static int
 s_on_import (command_call_t *call)
 {
     const s_options_t *options = call->options;
-    import_t self = {.call = call, .batch_name = options->batch, .file = "standard input"};
-    FILE *file = stdin;
-    if (call->count > 0 && strcmp (call->words [0], "-") != 0) {
-        self.file = call->words [0];
-        file = fopen (self.file, "re");
-    }
-    if (!file)
-        return command_fail (COMMAND_INPUT, NULL, "cannot read %s: %s", self.file,
-                             strerror (errno));
-    if (file == stdin && isatty (STDIN_FILENO))
+    bool standard = call->count == 0 || strcmp (call->words [0], "-") == 0;
+    import_t self = {.call = call,
+                     .batch_name = options->batch,
+                     .file = standard ? "standard input" : call->words [0]};
+    input_t *input = input_new_lines (call->words, (size_t) call->count, '\n');
+    input_set_json (input);
+    if (standard && isatty (STDIN_FILENO))
         command_notice (call,
                         "reads tasks such as {\"group\":\"mail\",\"payload\":\"...\"}, "
                         "one a line, until Ctrl-D");
-    int code = s_import (&self, file);
+    int code = input_check (input) ? s_import (&self, input) : map_fail_input (input);
     import_clear (&self);
-    if (file != stdin)
-        fclose (file);
+    input_destroy (&input);
     return command_finish (code);
 }
 

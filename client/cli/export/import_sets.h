@@ -50,6 +50,7 @@ typedef struct {
     uint64_t schedules;               //  Schedules that were created
     uint64_t results;                 //  Results that were left out
     bool has_meta;                    //  The client has the metadata of a line
+    bool batch_reported;              //  The user was told that a line's batch is not used
     bool full_reported;               //  The user was told that the import waits for room
 } import_t;
 

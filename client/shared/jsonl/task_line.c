@@ -34,10 +34,11 @@ static const struct {
 
 #define TERMS (sizeof s_terms / sizeof s_terms [0])
 
-#define OTHERS 10  //  Further names in a line that have an effect
+#define OTHERS 11            //  Further names in a line that have an effect
+#define ATTEMPTS "attempts"  //  The name that stint push has for max_attempts
 
 //  Names in a line that are for people, and have no effect on the new task.
-static const char *const s_notes [] = {"task", "state", "attempts"};
+static const char *const s_notes [] = {"task", "state"};
 
 #define NOTES (sizeof s_notes / sizeof s_notes [0])
 
@@ -185,9 +186,9 @@ task_line_write_result (FILE *file, const char *group, const stint_result_t *tas
 static bool
 s_fail_name (task_line_t *self, const json_member_t *member)
 {
-    const char *names [TERMS + OTHERS] = {"group",    "payload", "payload_base64", "meta",
-                                          "after",    "when",    "after_batches",  "batch",
-                                          "schedule", "settings"};
+    const char *names [TERMS + OTHERS] = {"group",    "payload",  "payload_base64", "meta",
+                                          "after",    "when",     "after_batches",  "batch",
+                                          "schedule", "settings", ATTEMPTS};
     char name [40];
     for (size_t index = 0; index < TERMS; index++)
         names [index + OTHERS] = s_terms [index].json;
@@ -219,6 +220,10 @@ static bool
 s_take_term (task_line_t *self, const json_member_t *member, size_t index)
 {
     void *to = (uint8_t *) &self->terms + s_terms [index].offset;
+    _Static_assert(TERMS <= 32, "a bit for each option");
+    if (self->named & 1u << index)
+        return s_fail_value (self, member, "given only once");
+    self->named |= 1u << index;
     if (s_terms [index].text) {
         const char *text = (const char *) member->text.data;
         if (!s_is_text (member))
@@ -228,6 +233,10 @@ s_take_term (task_line_t *self, const json_member_t *member, size_t index)
     }
     if (member->kind != JSON_NUMBER || member->number < 0)
         return s_fail_value (self, member, "a whole number, and not below 0");
+    //  For the broker, 0 means the default, which is neither the lowest nor the fewest
+    if (member->number == 0
+        && (to == &self->terms.priority || to == &self->terms.max_attempts))
+        return s_fail_value (self, member, "at least 1");
     if (member->number > s_terms [index].most) {
         snprintf (self->fault, sizeof self->fault, "\"%s\" is at most %" PRId64,
                   s_terms [index].json, s_terms [index].most);
@@ -274,6 +283,14 @@ s_take_numbers (task_line_t *self, const json_member_t *member, int64_t *numbers
         at = end;
     }
     return true;
+}
+
+static bool
+s_names_term (stint_bytes_t name, size_t index)
+{
+    return stint_text_is (name, s_terms [index].json)
+           || (s_terms [index].offset == offsetof (stint_terms_t, max_attempts)
+               && stint_text_is (name, ATTEMPTS));
 }
 
 //  Returns true if a name is that of a text in base64, because the text is not UTF-8.
@@ -336,6 +353,7 @@ s_take (task_line_t *self, json_member_t *member)
     } texts [] = {{"group", &self->group},
                   {"schedule", &self->schedule},
                   {"missing", &self->missing},
+                  {"batch", &self->batch},
                   {"when", &self->terms.when}};
     if (member->kind == JSON_NULL)
         return true;
@@ -346,7 +364,7 @@ s_take (task_line_t *self, json_member_t *member)
             return true;
     }
     for (size_t index = 0; index < TERMS; index++) {
-        if (stint_text_is (member->name, s_terms [index].json))
+        if (s_names_term (member->name, index))
             return s_take_term (self, member, index);
         if (s_is_encoded (member->name, index))
             return s_take_encoded (self, member, index);
@@ -370,10 +388,6 @@ s_take (task_line_t *self, json_member_t *member)
             continue;
         *texts [index].text = (const char *) member->text.data;
         return s_is_text (member) || s_fail_value (self, member, "a string");
-    }
-    if (stint_text_is (member->name, "batch")) {
-        self->batch = s_is_text (member) ? (const char *) member->text.data : NULL;
-        return true;
     }
     if (stint_text_is (member->name, "payload"))
         return s_take_payload (self, member, false);
@@ -399,6 +413,8 @@ task_line_amend (task_line_t *self, char *line)
 {
     json_member_t member;
     json_reader_t reader = json_read_begin (line);
+    const char *when = self->terms.when;
+    self->named = 0;
     while (json_read_next (&reader, &member)) {
         if (!s_take (self, &member))
             return false;
@@ -422,5 +438,13 @@ task_line_amend (task_line_t *self, char *line)
     else if (self->payload.data && self->settings.object && !self->schedule)
         snprintf (self->fault, sizeof self->fault,
                   "it has \"settings\" besides the \"payload\" of a task");
+    else if (self->terms.when != when && self->after_count + self->batch_count == 0)
+        snprintf (self->fault, sizeof self->fault,
+                  "\"when\" needs \"after\" or \"after_batches\"");
+    else if (!self->payload.data
+             && (self->named
+                 || self->meta_count + self->after_count + self->batch_count > 0))
+        snprintf (self->fault, sizeof self->fault,
+                  "it has options of a task, but no \"payload\"");
     return !self->fault [0] && !self->missing;
 }

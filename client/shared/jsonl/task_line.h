@@ -46,6 +46,7 @@ typedef struct {
     json_member_t settings;  //  The line has settings, and no task but that of a schedule:
                              //  see settings_line.h
     uint64_t origin;         //  Its number at the broker that it comes from; 0: unknown
+    uint32_t named;          //  A bit for each option that the line has named; private
     char fault [160];        //  What is wrong with the line; "" if nothing is
 } task_line_t;
 

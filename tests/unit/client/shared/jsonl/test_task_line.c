@@ -41,6 +41,33 @@ Test (task_line, options_have_the_names_that_export_writes)
     cr_assert_null (s_task.terms.unique);
 }
 
+Test (task_line, attempts_has_its_name_of_the_command_line_too)
+{
+    cr_assert (s_read ("{\"group\":\"a\",\"payload\":\"b\",\"attempts\":1}"));
+    cr_assert_eq (s_task.terms.max_attempts, 1);
+}
+
+Test (task_line, an_option_that_would_have_no_effect_is_refused)
+{
+    static const char *const members [][2] = {
+        {"\"payload\":\"\",\"atempts\":1",
+         "a task has no \"atempts\"; is \"attempts\" meant?"},
+        {"\"payload\":\"\",\"attempts\":0", "\"attempts\" must be at least 1"},
+        {"\"payload\":\"\",\"priority\":0", "\"priority\" must be at least 1"},
+        {"\"payload\":\"\",\"max_attempts\":1,\"attempts\":2",
+         "\"attempts\" must be given only once"},
+        {"\"payload\":\"\",\"batch\":7", "\"batch\" must be a string"},
+        {"\"payload\":\"\",\"when\":\"failure\"",
+         "\"when\" needs \"after\" or \"after_batches\""},
+        {"\"settings\":{},\"priority\":7", "it has options of a task, but no \"payload\""}};
+    for (size_t at = 0; at < sizeof members / sizeof *members; at++) {
+        char line [200];
+        snprintf (line, sizeof line, "{\"group\":\"a\",%s}", members [at][0]);
+        cr_expect_not (s_read (line), "%s", line);
+        cr_expect_str_eq (s_task.fault, members [at][1]);
+    }
+}
+
 Test (task_line, escapes_and_base64_give_any_bytes)
 {
     cr_assert (s_read ("{\"group\":\"a\",\"payload\":\"\\u0000\\n\\\"\\ud83d\\ude00\"}"));
