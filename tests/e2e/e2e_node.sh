@@ -210,7 +210,8 @@ run_examples "$home/folder"
     stint -q key new gone > "$home/gone.key" && stint -q key revoke gone || fail 'no key is revoked'
     refused 'it refuses the key' "$address" "$home/gone.key"
     refused 'it may need a key' "$address" ''
-    refused 'is not a stint key file: it has no broker-key' "$address" "$home/npm.log"
+    grep -v broker-key "$home/gone.key" > "$home/half.key"
+    refused 'is not a stint key file: it has no broker-key' "$address" "$home/half.key"
 ) || exit
 
 declare -A tests=()

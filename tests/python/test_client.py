@@ -379,7 +379,8 @@ class Client(scene.Scene):
         names = {"public-key": "p" * 40, "secret-key": "SECRET" * 6 + "1234",
                  "broker-key": "b" * 40}
         key = self.home / "key"
-        key.write_text("".join(f'    {name} = "{value}"\n' for name, value in names.items()))
+        lines = (f'    {name} = "{value}"\n' for name, value in names.items())
+        key.write_text("curve\n" + "".join(lines))
         deaf = socket.socket()
         self.addCleanup(deaf.close)
         deaf.bind(("127.0.0.1", 0))

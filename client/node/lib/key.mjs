@@ -6,7 +6,14 @@ import { homedir } from "node:os";
 
 import { Refused } from "./errors.mjs";
 
-const SETTING = /^ +([^\s=#]+) *= *(?:"([^"]*)"|'([^']*)'|([^"'# ][^#]*?)) *(?:#.*)?$/;
+const BLANK = /^[ \t]*(?:#.*)?$/s;
+const SECTION = /^(key|curve) *(?:#.*)?$/s;
+const SETTING = /^ {4}([\w-]+) *= *(?:(?:"([^"]*)"|'([^']*)'|([^"'#\s][^#\t]*?)) *(?:#.*)?)?$/s;
+const NAMES = {
+    key: ["name", "role", "broker", "listen", "push", "serve", "manage", "see", "scope",
+        "max_tasks", "max_bytes", "max_connections"],
+    curve: ["public-key", "secret-key", "former-key", "broker-key"],
+};
 const HOME = /^(~|\$HOME|\$\{HOME\})(?=\/)/;
 const CURVE_KEYS = ["broker-key", "public-key", "secret-key"];
 const Z85 = "0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ" +
@@ -35,11 +42,28 @@ function readText(file) {
     return new TextDecoder(encoding).decode(bytes);
 }
 
+//  Returns the values in a file by their names. Errors quote nothing, which may be secret.
+function parse(file) {
+    const key = {};
+    let names = [];
+    for (const [index, line] of readText(file).split(/\r\n?|\n/).entries()) {
+        const refuse = (fault) =>
+            new Refused(`${file} is not a stint key file: line ${index + 1} ${fault}`);
+        const [, section] = SECTION.exec(line) ?? [];
+        const [, name, ...values] = SETTING.exec(line) ?? [];
+        if (section) names = NAMES[section];
+        if (section || BLANK.test(line)) continue;
+        if (!name) throw refuse("is not a section, nor NAME = VALUE after four spaces");
+        if (!names.includes(name) || name in key) throw refuse("has an unknown or repeated setting");
+        key[name] = values.join("");
+    }
+    return key;
+}
+
 //  Returns the texts of a key file by their names. A tcp endpoint needs all three CURVE keys. Over
 //  ipc the public key is enough.
 export function readKey(file, endpoint = "") {
-    const lines = readText(file).split(/[\r\n]/).map((line) => SETTING.exec(line)).filter(Boolean);
-    const key = Object.fromEntries(lines.map(([, name, ...values]) => [name, values.join("")]));
+    const key = parse(file);
     const needed = endpoint.startsWith("tcp:") ? CURVE_KEYS : ["public-key"];
     const missing = needed.find((name) => !(name in key));
     if (missing) throw new Refused(`${file} is not a stint key file: it has no ${missing}`);

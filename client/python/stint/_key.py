@@ -7,7 +7,12 @@ import os
 import re
 from typing import Optional
 
-SETTING = r""" +([^\s=#]+) *= *(?:"([^"]*)"|'([^']*)'|([^"'# ][^#]*?)) *(?:#.*)?"""
+BLANK = r"[ \t]*(?:#.*)?"
+SECTION = r"(key|curve) *(?:#.*)?"
+SETTING = r""" {4}([\w-]+) *= *(?:(?:"([^"]*)"|'([^']*)'|([^"'#\s][^#\t]*?)) *(?:#.*)?)?"""
+NAMES = {"key": ("name", "role", "broker", "listen", "push", "serve", "manage", "see", "scope",
+                 "max_tasks", "max_bytes", "max_connections"),
+         "curve": ("public-key", "secret-key", "former-key", "broker-key")}
 HOME = r"^\$(HOME|\{HOME\})(?=/)"
 CURVE_KEYS = ("public-key", "secret-key", "broker-key")
 Z85 = "0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ.-:+=^!/*?&<>()[]{}@%$#"
@@ -31,6 +36,25 @@ def _read_text(file: str) -> str:
     return octets.decode(encoding, "replace")
 
 
+def _parse(text: str) -> tuple[dict[str, str], list[str]]:
+    """Returns the values by name, and the faults. These quote nothing, which may be secret."""
+    key: dict[str, str] = {}
+    faults = []
+    names: tuple[str, ...] = ()
+    for number, line in enumerate(re.split(r"\r\n?|\n", text), 1):
+        section, setting = re.fullmatch(SECTION, line), re.fullmatch(SETTING, line)
+        if section:
+            names = NAMES[section[1]]
+        elif not setting:
+            if not re.fullmatch(BLANK, line):
+                faults.append(f"line {number} is not a section, nor NAME = VALUE after four spaces")
+        elif setting[1] not in names or setting[1] in key:
+            faults.append(f"line {number} has an unknown or repeated setting")
+        else:
+            key[setting[1]] = setting[2] or setting[3] or setting[4] or ""
+    return key, faults
+
+
 def read_key(file: Optional[str], endpoint: str = "") -> dict[str, str]:
     """Returns the values of a key file by name; nothing without a file.
 
@@ -38,10 +62,9 @@ def read_key(file: Optional[str], endpoint: str = "") -> dict[str, str]:
     """
     if not file:
         return {}
-    lines = (re.fullmatch(SETTING, line) for line in re.split(r"[\r\n]", _read_text(file)))
-    key = {line[1]: line[2] or line[3] or line[4] or "" for line in lines if line}
+    key, faults = _parse(_read_text(file))
     needed = CURVE_KEYS if endpoint.startswith("tcp:") else ("public-key",)
-    faults = [f"it has no {name}" for name in needed if name not in key]
+    faults += [f"it has no {name}" for name in needed if name not in key]
     faults += [f"its {name} is not a CURVE key" for name in CURVE_KEYS
                if name in key and not _is_curve_key(key[name])]
     if faults:
