@@ -123,17 +123,18 @@ s_best (const stint_dialect_signs_t *signs, bool header)
     return firm [BAR] > 0 ? BAR : COMMA;
 }
 
-//  A header rarely contains a separator as text, so a rival must be as frequent as the
-//  best one there. A table with vertical bars may also be one with a single column.
+//  Punctuation is no rival of a separator that does not look like text. A header rarely
+//  contains a separator as text, so a rival must be as frequent as the best one there.
+//  A table with vertical bars may also be one with a single column.
 
 static size_t
 s_rival (const stint_dialect_signs_t *signs, bool header, size_t best)
 {
     for (size_t kind = COMMA; kind <= SEMICOLON; kind++) {
         size_t count = signs->count [kind];
-        bool spaced = count == signs->spaced [kind];
-        if (kind != best && count > 0
-            && (count >= signs->count [best] ? !spaced || best != TAB : !spaced && !header))
+        bool plausible =
+            count > signs->spaced [kind] || (count > 0 && signs->firm [best] == 0);
+        if (kind != best && plausible && (!header || count >= signs->count [best]))
             return kind;
     }
     return best == BAR && !header ? COMMA : NONE;

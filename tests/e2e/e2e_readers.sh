@@ -126,10 +126,16 @@ for text in $'city;note;n\n'"$semicolons" $'\nsep=;\ncity;note, long, free;n\n'"
     table --header rows,header
 done
 form='no header'
-for text in "$commas" "$tabs"; do
+for text in "$commas" "$tabs" "${tabs//$'\t'/;}"; do
     save plain <<< "$text"
     table '' rows
 done
+
+form='line breaks in quotes'
+save plain <<< $'Rome,"two\nlines",3\nRome,,4'
+gives $'Rome\t7' reduced --records rows --sum
+save plain <<< $'Rome,"open,3\nRome,,4'
+tells 1 'a quote that is never closed' reduced --records rows --count
 
 form='keys in quotes'
 save plain <<< "$commas"

@@ -101,7 +101,8 @@ s_run_program (const char *shell, s_records_t *records, shuffle_feed_t *feed)
 static int
 s_read_records (s_records_t *records, shuffle_rows_t *rows, shuffle_feed_t *feed)
 {
-    shuffle_records_t lines = {.piece = &records->piece, .feed = feed};
+    shuffle_records_t lines = {
+        .piece = &records->piece, .feed = feed, .folds = shuffle_rows_may_fold (rows)};
     records->code =
         data_records_copy_table (&records->piece, (char) rows->plan->key.tab, &rows->head,
                                  shuffle_records_take, &lines, records->fault);

@@ -68,12 +68,13 @@ s_copy_rows (shuffle_records_t *self, const uint8_t *bytes, size_t size, uint8_t
         bool second = bytes [at] == '\n' && self->returned;
         bool ends =
             self->place != PLACE_QUOTED && (bytes [at] == '\n' || bytes [at] == '\r');
-        if (bytes [at] == '\n' && !ends)
+        bool breaks = bytes [at] == '\n' && !ends;
+        if (breaks && !self->folds)
             self->fault = BREAK;
         self->returned = ends && bytes [at] == '\r';
         self->place = ends ? PLACE_START : s_move (self->place, bytes [at]);
         if (!second)
-            to [written++] = ends ? '\n' : bytes [at];
+            to [written++] = ends ? '\n' : breaks ? '\r' : bytes [at];
     }
     return written;
 }

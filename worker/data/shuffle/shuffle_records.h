@@ -4,7 +4,7 @@
 //  Without a map program, the records are the lines that are sorted. All get a newline as
 //  their end: those that end in CR LF, so that files of Windows and others have the same
 //  keys, those that end in another byte, and rows of CSV. A record that contains a newline
-//  cannot be a line.
+//  cannot be a line, unless the receiver only needs its other fields.
 
 #ifndef WORKER_SHUFFLE_RECORDS_H
 #define WORKER_SHUFFLE_RECORDS_H
@@ -15,6 +15,7 @@
 typedef struct {
     const stint_piece_t *piece;  //  Tells how the records end
     shuffle_feed_t *feed;        //  Receives the lines
+    bool folds;                  //  A newline within quotes becomes a CR, and is no error
     int place;                   //  Place within a row of CSV; private
     bool returned;               //  The last byte was a CR: it has ended a row, or waits
     bool begun;                  //  The first bytes were seen

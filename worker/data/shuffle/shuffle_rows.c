@@ -73,6 +73,11 @@ s_write_fields (shuffle_rows_t *self, stint_bytes_t row)
         if (in_key && !shuffle_line_has_quotes (key) && s_has (field, key->tab))
             return s_fail (self, row, "has the separator within its key; choose another: ",
                            "--separator ,");
+        if (shuffle_rows_may_fold (self) && s_has (field, '\r')
+            && (in_key || !stint_csv_is_quoted (field)))
+            return s_fail (self, row,
+                           "has a line break in its key, or a quote that is never closed",
+                           "");
         s_write_field (self, field, in_key || self->plan->sum == SHUFFLE_SUM);
         if (more)
             s_write_byte (self, key->tab);
@@ -90,6 +95,12 @@ s_rewrites (const shuffle_rows_t *self)
     const shuffle_plan_t *plan = self->plan;
     return self->piece->records == STINT_PIECE_ROWS && plan->key.fields > 0
            && (plan->sum != SHUFFLE_LINES || plan->key.tab != '\t');
+}
+
+bool
+shuffle_rows_may_fold (const shuffle_rows_t *self)
+{
+    return s_rewrites (self) && self->plan->sum != SHUFFLE_LINES;
 }
 
 //  Refuses a table whose separator is uncertain, because a worker cannot warn the user.
@@ -112,6 +123,17 @@ s_check_dialect (const shuffle_rows_t *self, stint_bytes_t row)
                stint_dialect_typed (head->rival));
 }
 
+//  Checks the fields of the header as those of other rows, and leaves them out.
+
+static bool
+s_skip_header (shuffle_rows_t *self, stint_bytes_t row)
+{
+    size_t size = self->lines.size;
+    bool valid = s_write_fields (self, row);
+    self->lines.size = size;
+    return valid;
+}
+
 static bool
 s_add_row (shuffle_rows_t *self, stint_bytes_t row)
 {
@@ -123,8 +145,8 @@ s_add_row (shuffle_rows_t *self, stint_bytes_t row)
     self->seen = true;
     if (first && s_rewrites (self) && !s_check_dialect (self, row))
         return false;
-    if (first && self->piece->header)
-        return true;
+    if (first && self->piece->header)  //  An open quote would hide the rows below it
+        return !s_rewrites (self) || s_skip_header (self, row);
     if (!s_rewrites (self))
         stint_write_raw (&self->lines, row);
     else if (!s_write_fields (self, row))

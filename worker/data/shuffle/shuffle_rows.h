@@ -30,6 +30,10 @@ typedef struct {
 //  shuffle_lines_fn, and `self` is a shuffle_rows_t.
 bool shuffle_rows_add (void *self, const uint8_t *lines, size_t size);
 
+//  Returns true if only the key and the last field of a row reach the result. The other
+//  fields may then contain line breaks, each as a CR.
+bool shuffle_rows_may_fold (const shuffle_rows_t *self);
+
 //  Frees the memory.
 void shuffle_rows_clear (shuffle_rows_t *self);
 
