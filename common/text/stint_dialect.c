@@ -234,6 +234,7 @@ stint_dialect_head (stint_bytes_t bytes, bool header, char preferred)
     stint_dialect_shape_t first = {.fields = 0};
     char told = 0;
     size_t rows = 0;
+    size_t named = 0;  //  Fields of the previous row
     for (size_t at = 0; at < bytes.size && rows < STINT_DIALECT_ABOVE_MAX;) {
         char rival;
         size_t begin = at;
@@ -252,9 +253,16 @@ stint_dialect_head (stint_bytes_t bytes, bool header, char preferred)
             head = (stint_dialect_head_t){dialect, rival, begin, shape.fields, false};
             first = shape;
         }
-        head.titled = stint_dialect_is_title (first, shape);
-        if (shape.filled > 1)
+        //  The row below a supposed header shows whether its separators were only text
+        if (head.titled) {
+            head.titled = shape.fields == named;
             break;
+        }
+        head.titled = stint_dialect_is_title (first, shape);
+        if (!head.titled && shape.filled > 1)
+            break;
+        named = shape.fields;
+        told = head.titled ? dialect.separator : told;
     }
     return head;
 }

@@ -161,6 +161,10 @@ await 'the worker names the title' grep -q 'if that is a title, remove it' worke
 tells 1 'if that is a title, remove it' reduced --records rows,header --count
 tells 1 'if that is a title, remove it' reduced --records rows --count
 
+form='commas that are text'
+save plain <<< $'a:b\n1:x, y\n2:z'
+gives $'1:x, y\n2:z\na:b' in_pieces --csv --header --separator :
+
 #  ---------------------------------------------------------------------------------
 #  Input that has no lines, or cannot be read
 

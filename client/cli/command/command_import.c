@@ -532,7 +532,8 @@ s_on_import (command_call_t *call)
 static const char s_text [] =
     "Each line is a JSON object in the format of stint export. Only \"group\" and\n"
     "\"payload\" are required. Options are named as in stint push, with _ for - and\n"
-    "the suffix _ms for durations. \"meta\" is an object of strings.\n\n"
+    "the suffix _ms for durations. \"meta\" is an object of strings. A line with an\n"
+    "unknown member stops the import.\n\n"
     "    echo '{\"group\":\"mail\",\"payload\":\"hello\",\"priority\":7}' | stint "
     "import\n\n"
     "Repeat an interrupted import to resume it. A task is pushed twice only if it\n"
