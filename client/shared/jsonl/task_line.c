@@ -194,6 +194,10 @@ s_fail_name (task_line_t *self, const json_member_t *member)
         names [index + OTHERS] = s_terms [index].json;
     text_first_line (member->name, 30, name, sizeof name);
     const char *meant = text_nearest (name, names, TERMS + OTHERS, sizeof names [0]);
+    for (size_t index = 0; index < TERMS; index++) {  //  A duration without its suffix
+        if (stint_text_is (member->name, s_terms [index].name))
+            meant = s_terms [index].json;
+    }
     snprintf (self->fault, sizeof self->fault, "a task has no \"%s\"%s%s%s", name,
               meant ? "; is \"" : "", meant ? meant : "", meant ? "\" meant?" : "");
     return false;

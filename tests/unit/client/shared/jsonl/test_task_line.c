@@ -50,6 +50,7 @@ Test (task_line, attempts_has_its_name_of_the_command_line_too)
 Test (task_line, an_option_that_would_have_no_effect_is_refused)
 {
     static const char *const members [][2] = {
+        {"\"payload\":\"\",\"delay\":5", "a task has no \"delay\"; is \"delay_ms\" meant?"},
         {"\"payload\":\"\",\"atempts\":1",
          "a task has no \"atempts\"; is \"attempts\" meant?"},
         {"\"payload\":\"\",\"attempts\":0", "\"attempts\" must be at least 1"},
