@@ -72,7 +72,7 @@ s_series (const history_note_t *note)
     uint64_t series = stint_index_mix ((uint64_t) note->kind + 1);
     series = stint_index_text (note->groups.data, note->groups.size, series);
     series = stint_index_text (note->by.data, note->by.size, series);
-    return stint_index_text (note->alert.data, note->alert.size, series);
+    return stint_index_text (note->cause.data, note->cause.size, series);
 }
 
 //  Returns the event that takes the repetitions of a series, or null.
@@ -110,6 +110,20 @@ history_folds (core_t *core, int64_t now, const history_note_t *note)
     if (self->write_at == CORE_NEVER)
         self->write_at = now + WRITE_MS;
     return true;
+}
+
+uint32_t
+history_recent (const core_t *core, int64_t now, const history_note_t *note)
+{
+    const events_t *events = &core->history.events;
+    uint32_t count = 0;
+    for (uint32_t place = events->rows.count; place-- > 0;) {
+        const event_t *event = events_at (events, place);
+        if (event->at <= history_wall (core, now) - HOUR_MS)
+            break;
+        count += event->kind == note->kind && stint_text_is (note->groups, event->groups);
+    }
+    return count;
 }
 
 //  Copies as many whole characters of a text as fit into `most` bytes, with a question mark

@@ -1,8 +1,8 @@
 //  history/policy: records events, folds their repetitions, and closes periods
 //  SPDX-License-Identifier: MPL-2.0
 //
-//  Events of one kind, with the same groups and the same author or alert, are a series. Two
-//  rules keep a flood from costing writes, and from displacing the other events:
+//  Events of one kind, with the same groups and the same author and cause, are a series.
+//  Two rules keep a flood from costing writes, and from displacing the other events:
 //
 //  1. When a series has had its burst (event_kind.h) in the last hour, a further event only
 //     adds to the count of the newest one, if that has happened in the last five minutes
@@ -23,7 +23,7 @@ typedef struct {
     event_kind_t kind;     //  What has happened
     stint_bytes_t groups;  //  Names of its groups, as in event_t
     stint_bytes_t by;      //  Its author
-    stint_bytes_t alert;   //  Key of its alert
+    stint_bytes_t cause;   //  Key of its alert, or its reason, limit or state
     stint_bytes_t name;    //  Name of its worker
     uint64_t worker;       //  Number of its worker
     uint64_t task;         //  Number of its task
@@ -47,6 +47,9 @@ void history_note (core_t *core, int64_t now, const history_note_t *note, const 
 //  Returns true when an event was folded, or cannot be recorded. Otherwise the caller
 //  writes its sentence, and calls history_note.
 bool history_folds (core_t *core, int64_t now, const history_note_t *note);
+
+//  Returns how many events of the last hour have the kind and the groups of this one.
+uint32_t history_recent (const core_t *core, int64_t now, const history_note_t *note);
 
 //  Writes the repetitions of events that the journal does not have yet.
 void history_write (core_t *core);

@@ -7,6 +7,7 @@
 #include "broker/core/policy/permission.h"
 
 #define STALL_MS 3000  //  Shortest stall that is an event
+#define DEAD_MAX 30    //  Events of a group in an hour that name the reason of a dead task
 
 static void
 s_add_bytes (stint_words_t *words, stint_bytes_t bytes)
@@ -161,7 +162,7 @@ history_launch (core_t *core, int64_t now, uint32_t session, uint32_t number,
     stint_words_add (&words, state == STINT_LAUNCH_FAILED ? " has " : " is ");
     stint_words_add (&words, stint_launch_name (state));
     history_note_t note = {EVENT_ORDER, stint_bytes_of (groups.text),
-                           .alert = stint_bytes_of (stint_launch_name (state)),
+                           .cause = stint_bytes_of (stint_launch_name (state)),
                            .name = stint_bytes_of (name.text)};
     history_note (core, now, &note, words.text);
 }
@@ -199,24 +200,37 @@ history_orphan (core_t *core, int64_t now, uint32_t slot)
     history_note (core, now, &note, words.text);
 }
 
+//  Each reason is a series of its own. When a group has had many, further reasons share a
+//  series, so that errors which all differ do not cost an event each.
+
 void
 history_dead (core_t *core, int64_t now, const record_t *record, uint32_t session,
               stint_bytes_t failure)
 {
     const session_t *own = row_session (core, session);
-    history_note_t note = {
-        EVENT_DEAD, stint_bytes_of (row_group (core, record->group)->name),
-        .name = stint_bytes_of (own->name), .worker = own->worker, .task = record->id};
+    char line [STINT_REASON_MAX + 1];
+    char reason [REASON_MAX + 1];
+    failure.size = record->result.size;
+    stint_reason_line (failure, line);
+    reason_fold (line, reason);
+    history_note_t note = {EVENT_DEAD,
+                           stint_bytes_of (row_group (core, record->group)->name),
+                           .cause = stint_bytes_of (reason),
+                           .name = stint_bytes_of (own->name),
+                           .worker = own->worker,
+                           .task = record->id};
     if (history_folds (core, now, &note))
         return;
-    char reason [STINT_REASON_MAX + 1];
+    bool other = history_recent (core, now, &note) >= DEAD_MAX;
+    if (other)
+        note.cause = stint_bytes_of (REASON_OTHER);
     stint_words_t words = {.size = 0};
-    failure.size = record->result.size;
-    stint_reason_line (failure, reason);
     stint_words_add (&words, "task ");
     stint_words_number (&words, record->id);
-    stint_words_add (&words, " is dead");
-    s_add_after (&words, ": ", stint_bytes_of (reason));
+    stint_words_add (&words,
+                     other ? " is dead, for one of many different reasons" : " is dead");
+    if (!other)
+        s_add_after (&words, ": ", stint_bytes_of (line));
     history_note (core, now, &note, words.text);
 }
 
@@ -423,7 +437,7 @@ history_mark (core_t *core, int64_t now, const record_t *mark, stint_bytes_t by)
     stint_words_t words = {.size = 0};
     if (mark->state == MARK_ALERT) {
         note = (history_note_t){mark->until ? EVENT_BEGAN : EVENT_ENDED, mark->payload,
-                                .alert = mark->name};
+                                .cause = mark->name};
         s_add_alert (&words, mark, history_wall (core, now));
     }
     else

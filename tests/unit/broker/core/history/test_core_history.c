@@ -202,6 +202,55 @@ Test (core_history, a_worker_that_does_not_come_back_after_a_restart_is_lost)
     cr_assert_eq (answer_number (s_event ("attempt_lost"), "lost"), 2);
 }
 
+//  Lets a task of "bread" die with an error.
+
+static void
+s_kill (uint32_t worker, const char *error)
+{
+    uint64_t id = s_rig->core->next_id;
+    rig_push (s_rig, s_client, "bread", s_sequence++, 1, "x");
+    rig_result (s_rig, worker, id, rig_given (s_rig, worker, id), REFUSED, error, 0);
+}
+
+Test (core_history, dead_tasks_are_folded_only_with_those_of_the_same_reason)
+{
+    uint32_t worker = rig_worker (s_rig, 7, 1);
+    for (int count = 0; count < 5; count++)
+        s_kill (worker, count % 2 ? "burnt for 2 min" : "burnt for 3 min");
+    s_kill (worker, "no flour");
+    stint_bytes_t map = s_ask ("events", NULL);
+    stint_bytes_t folded =
+        answer_find (map, "events", "text", "task 3 is dead: burnt for 3 min");
+    stint_bytes_t other = answer_find (map, "events", "text", "task 6 is dead: no flour");
+    cr_assert_eq (answer_number (folded, "count"), 3);
+    cr_assert_eq (answer_number (other, "count"), 1);
+}
+
+Test (core_history, a_flood_of_different_reasons_is_folded_without_naming_one)
+{
+    uint32_t worker = rig_worker (s_rig, 7, 1);
+    for (int count = 0; count < 52; count++)
+        s_kill (worker, (char []){'x', (char) ('a' + count / 26), 'x',
+                                  (char) ('a' + count % 26), 0});
+    stint_bytes_t map = s_ask ("events", NULL);
+    stint_bytes_t folded = answer_find (
+        map, "events", "text", "task 33 is dead, for one of many different reasons");
+    cr_assert_eq (answer_count (map, "events"), 1 + 33);
+    cr_assert_eq (answer_number (folded, "count"), 20);
+}
+
+Test (core_history, pushes_that_different_limits_refuse_are_not_folded)
+{
+    rig_set (s_rig, s_client, "bread", "max_tasks", 1);
+    for (int count = 0; count < 3; count++)
+        rig_push (s_rig, s_client, "bread", count > 0 ? 2 : 1, 1, "flour");
+    rig_set (s_rig, s_client, "bread", "max_tasks", 9);
+    rig_set (s_rig, s_client, "bread", "max_bytes", 8);
+    rig_push (s_rig, s_client, "bread", 2, 1, "flour");
+    cr_assert_str_eq (s_kinds (NULL), "group|limit|settings|settings|limit|");
+    cr_assert_eq (answer_number (s_event ("limit"), "count"), 2);
+}
+
 Test (core_history, only_settings_that_change_are_told)
 {
     rig_set (s_rig, s_client, "bread", "rate", 7200);
