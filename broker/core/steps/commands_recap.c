@@ -45,8 +45,8 @@ recap_make (core_t *core, int64_t now, const task_t *task, size_t result_bytes)
         return none;
     journal_place_t payload = task_payload (task);
     journal_place_t failure = task->result;
-    if (failure.size > RECAP_FAILURE)
-        failure.size = RECAP_FAILURE;
+    if (failure.size > RECAP_FAILURE)  //  The next byte tells where a character ends
+        failure.size = RECAP_FAILURE + 1;
 
     stint_writer_t *out = &core->recaps.draft;
     out->size = 0;
@@ -54,7 +54,7 @@ recap_make (core_t *core, int64_t now, const task_t *task, size_t result_bytes)
     stint_write_number (out, last);
     stint_write_bytes (out,
                        payload.size <= RECAP_PAYLOAD ? task_bytes (core, payload) : none);
-    stint_write_bytes (out, task_bytes (core, failure));
+    stint_write_bytes (out, stint_note_cut_to (task_bytes (core, failure), RECAP_FAILURE));
     size_t map = stint_write_map_open (out);
     query_past (out, task_past_find (&core->past, task->id), now);
     stint_write_map_close (out, map);

@@ -61,7 +61,7 @@ static stint_bytes_t
 s_bytes (const core_t *core, const step_t *step)
 {
     journal_place_t place = step->place;
-    uint32_t most = step->value_at + TEXT;
+    uint32_t most = step->value_at + TEXT + 1;  //  One more, to find the end of a character
     place.size = place.size < most ? place.size : most;
     return task_fetch (core, place);
 }
@@ -131,7 +131,9 @@ s_write (core_t *core, const right_t *asker, const task_t *task, const step_t *s
     query_number (out, FIELD_SIZE, valued ? step_value (step).size : 0);
     stint_write_text (out, FIELD_VALUE);
     stint_bytes_t bytes = valued ? s_bytes (core, step) : (stint_bytes_t){NULL, 0};
-    stint_write_bytes (out, bytes.data ? stint_text_skip (bytes, step->value_at) : bytes);
+    if (bytes.data)
+        bytes = stint_note_cut_to (stint_text_skip (bytes, step->value_at), TEXT);
+    stint_write_bytes (out, bytes);
     if (step_failures (step) > 0)
         query_number (out, FIELD_FAILURES, step_failures (step));
     if (batch)

@@ -80,6 +80,14 @@ Test (core_failures, each_reason_has_its_count_its_last_task_and_its_times)
     cr_assert_eq (answer_number (row, "last") / 100, 25);
 }
 
+Test (core_failures, a_long_error_is_cut_between_characters)
+{
+    static char text [STINT_ERROR_MAX + 3];
+    memset (text, 'x', STINT_ERROR_MAX - 1);
+    memcpy (text + STINT_ERROR_MAX - 1, "\u20ac", 4);
+    cr_assert_eq (rig_task (s_me.rig, s_fail (text))->result.size, STINT_ERROR_MAX - 1);
+}
+
 Test (core_failures, reasons_are_there_after_crashes_and_when_blocks_were_moved)
 {
     uint64_t first = s_fail ("timeout after 3 s");
