@@ -12,6 +12,7 @@
 #include "worker/exec/serve.h"
 #include "worker/exec/unit_variables.h"
 #include "worker/library/stint_worker_key.h"
+#include "worker/library/stint_worker_peek.h"
 #include "worker/pool/broker_link.h"
 #include "worker/pool/member.h"
 #include "worker/pool/pool.h"
@@ -322,6 +323,7 @@ s_run_worker (const worker_options_t *options)
     stint_worker_t *worker = s_new_worker (options);
     if (!worker)
         return STINT_PROGRAM_DENIED;
+    stint_worker_set_slots (worker, options->run.slots);
     runner_t runner = options->post.url ? post_runner (&options->post, &settings)
                                         : runner_of_programs (&settings);
     serve_t *serve = serve_new (worker, &runner, options->run.slots, options->member);

@@ -70,6 +70,7 @@ core_new (const state_limits_t *limits, uint64_t seed)
     recaps_init (&self->recaps, tasks);
     ended_keys_init (&self->ended_keys, tasks, salt);
     reasons_init (&self->reasons, tasks, limits->groups, salt);
+    reasons_init (&self->retrying, tasks, limits->groups, salt);
     tallies_init (&self->tallies, tasks, limits->groups);
     sessions_init (&self->sessions, limits->sessions);
     self->rights = stint_make ((size_t) limits->sessions + 1, sizeof (right_t *));
@@ -108,6 +109,7 @@ core_destroy (core_t **self_p)
     recaps_clear (&self->recaps);
     ended_keys_clear (&self->ended_keys);
     reasons_clear (&self->reasons);
+    reasons_clear (&self->retrying);
     tallies_clear (&self->tallies);
     sessions_clear (&self->sessions);
     pools_clear (&self->pools);
@@ -325,6 +327,8 @@ s_count_refusal (core_t *core, int64_t now, const stint_message_t *message,
         return;
     history_note_t note = {.kind = EVENT_LIMIT};
     note.groups = group ? message->group : note.groups;
+    if (!reply->brief)  //  A brief text may name a key, and differ each time
+        note.cause = stint_bytes_of (reply->text);
     history_note (core, now, &note, reply->text);
 }
 

@@ -12,7 +12,7 @@ typedef enum {
     SHAPE_NONE,     //  The command has no list
     SHAPE_PAYLOAD,  //  body, or [body, delay, terms or key]
     SHAPE_TASK,     //  [id, fence, attempt, body, limit, metadata]
-    SHAPE_NOTE,     //  [id, fence, done, text]
+    SHAPE_NOTE,     //  [id, fence, done, text, age]
     SHAPE_RESULT,   //  [id, fence, verdict, body, delay]
     SHAPE_OUTCOME,  //  [id, number, state, attempts, body]
     SHAPE_ATTEMPT   //  [id, fence]
@@ -329,7 +329,7 @@ s_take_item (stint_message_t *self, s_shape_t shape, uint32_t values, stint_item
 {
     static const char *const orders [] = {
         [SHAPE_NONE] = "",      [SHAPE_PAYLOAD] = "bdq",  [SHAPE_TASK] = "ifnbdq",
-        [SHAPE_NOTE] = "ifnb",  [SHAPE_RESULT] = "ifvbd", [SHAPE_OUTCOME] = "invab",
+        [SHAPE_NOTE] = "ifnbd", [SHAPE_RESULT] = "ifvbd", [SHAPE_OUTCOME] = "invab",
         [SHAPE_ATTEMPT] = "if",
     };
     const char *order = orders [shape];
@@ -546,10 +546,9 @@ stint_wire_put (stint_writer_t *out, stp_command_t command, const stint_item_t *
     else if (command == STP_TASK && item->terms.size > 0)
         at = s_put_marked (at, item);
     else if (command == STP_TASK || command == STP_PROGRESS) {
-        bool limited = command == STP_TASK && item->delay > 0;
-        at = s_put_attempt (at, limited ? 5 : 4, item);
+        at = s_put_attempt (at, item->delay > 0 ? 5 : 4, item);
         at = s_put_body (stint_put_number (at, item->number), item);
-        at = limited ? stint_put_number (at, item->delay) : at;
+        at = item->delay > 0 ? stint_put_number (at, item->delay) : at;
     }
     else if (s_commands [command].shape == SHAPE_RESULT)
         at = s_put_result (at, item);

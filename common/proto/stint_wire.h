@@ -50,7 +50,7 @@ typedef struct {
     uint32_t verdict;     //  RESULT: 0 done or a stint_verdict_t; OUTCOME: a stint_state_t
     uint32_t attempts;    //  OUTCOME: attempts used
     uint64_t delay;       //  Milliseconds. RESULT: instead of the back-off; PUSH: delay;
-                          //  TASK: how long the attempt may run
+                          //  TASK: how long the attempt may run; PROGRESS: its age
     stint_bytes_t body;   //  Payload, result, error text or progress text
     size_t frame;         //  Number of the payload frame with the body, from 1; 0: in the
                           //  header

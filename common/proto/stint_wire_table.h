@@ -84,8 +84,9 @@
     NUMBER (u, heartbeat, "milliseconds between heartbeats")                               \
     NUMBER (y, liveness, "number of heartbeats that may be missed")                        \
     NUMBER (z, wanted,                                                                     \
-            "slots that the tasks in the groups of this worker need; a slot is room for "  \
-            "one task at a worker")                                                        \
+            "from the broker: slots that the tasks in the groups of this worker need; a "  \
+            "slot is room for one task at a worker. From a worker: how many tasks it can " \
+            "run at once")                                                                 \
     NUMBER (                                                                               \
         x, state,                                                                          \
         "in READY: 1 when another READY follows. In RESULT: 1 when the worker waits for "  \
@@ -95,7 +96,8 @@
         "1 when there are more "                                                           \
         "tasks to look at. In the BYE of a standby: 1 when it is ready. In the greeting "  \
         "of the broker: 1 when it offers direct "                                          \
-        "connections. Otherwise a state of a task; 9 to select dead tasks by `m`")         \
+        "connections. Otherwise a state of a task; 9 to select dead tasks by `m`; in "     \
+        "QUERY 10 to select retrying ones")                                                \
     NUMBER (l, bytes,                                                                      \
             "maximum payload bytes that a worker holds. From the broker: minimum size of " \
             "a payload in shared memory")                                                  \

@@ -21,6 +21,7 @@
 #define IF_FULL(name, value, meaning)                                                      \
     ROW (name, "after a push was refused for lack of room: " meaning)
 #define IF_RUNNING(name, value, meaning) ROW (name, "while tasks run: " meaning)
+#define IF_RETRIES(name, value, meaning) ROW (name, "while tasks are retried: " meaning)
 #define IF_PUT_OFF(name, value, meaning) ROW (name, "while tasks are deferred: " meaning)
 #define IF_WAITS(name, value, meaning)                                                     \
     ROW (name, "while steps wait or need an operator: " meaning)
@@ -55,6 +56,7 @@ table_answer_groups (FILE *out)
     fputs (HEAD, out);
     PRINT (FIELDS_OF_GROUP, ALWAYS);
     fputs (METRICS_OF_GROUP (PRINT_GROUP_METRIC), out);
+    PRINT (FIELDS_OF_RETRIES, IF_RETRIES);
     PRINT (FIELDS_OF_LONGEST, IF_RUNNING);
     PRINT (FIELDS_OF_FULL, IF_FULL);
     PRINT (FIELDS_OF_PUT_OFF, IF_PUT_OFF);
@@ -143,6 +145,7 @@ table_field_constants (FILE *out)
         NAMES (FIELDS_OF_BROKER)
         NAMES (FIELDS_OF_STORE)
         NAMES (FIELDS_OF_GROUP)
+        NAMES (FIELDS_OF_RETRIES)
         NAMES (FIELDS_OF_LONGEST)
         NAMES (FIELDS_OF_FULL)
         NAMES (FIELDS_OF_PUT_OFF)

@@ -19,6 +19,7 @@ typedef struct {
 #define IF_PAUSED(name, value, meaning) {#name, "if paused or draining: " meaning},
 #define IF_FULL(name, value, meaning) {#name, "after a limit has refused a push: " meaning},
 #define IF_RUNNING(name, value, meaning) {#name, "while tasks run: " meaning},
+#define IF_RETRIES(name, value, meaning) {#name, "while tasks are retried: " meaning},
 #define IF_PUT_OFF(name, value, meaning) {#name, "while tasks are deferred: " meaning},
 #define IF_WAITS(name, value, meaning)                                                     \
     {#name, "while steps wait or need an operator: " meaning},
@@ -61,11 +62,12 @@ table_json_manual (FILE *out)
     FIELDS ("stint status: store", FIELDS_OF_STORE (FIELD, FIELD, FIELD));
     FIELDS ("stint status: groups",
             FIELDS_OF_GROUP (FIELD, FIELD, FIELD) METRICS_OF_GROUP (GROUP_COUNTER)
-                FIELDS_OF_LONGEST (IF_RUNNING, IF_RUNNING, IF_RUNNING)
-                    FIELDS_OF_FULL (IF_FULL, IF_FULL, IF_FULL)
-                        FIELDS_OF_PUT_OFF (IF_PUT_OFF, IF_PUT_OFF, IF_PUT_OFF)
-                            FIELDS_OF_WAITS (IF_WAITS, IF_WAITS, IF_WAITS)
-                                FIELDS_OF_PAUSE (IF_PAUSED, IF_PAUSED, IF_PAUSED));
+                FIELDS_OF_RETRIES (IF_RETRIES, IF_RETRIES, IF_RETRIES)
+                    FIELDS_OF_LONGEST (IF_RUNNING, IF_RUNNING, IF_RUNNING)
+                        FIELDS_OF_FULL (IF_FULL, IF_FULL, IF_FULL)
+                            FIELDS_OF_PUT_OFF (IF_PUT_OFF, IF_PUT_OFF, IF_PUT_OFF)
+                                FIELDS_OF_WAITS (IF_WAITS, IF_WAITS, IF_WAITS)
+                                    FIELDS_OF_PAUSE (IF_PAUSED, IF_PAUSED, IF_PAUSED));
     FIELDS ("stint worker", FIELDS_OF_WORKER (FIELD, FIELD, FIELD)
                                 FIELDS_OF_UNABLE (IF_UNABLE, IF_UNABLE, IF_UNABLE)
                                     FIELDS_OF_POOL (IF_POOL, IF_POOL, IF_POOL));

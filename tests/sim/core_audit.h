@@ -22,7 +22,7 @@ const char *core_audit_locks (const core_t *core);
 //  Checks the rights of client keys, and the number of tasks pushed with each key.
 const char *core_audit_rights (const core_t *core);
 
-//  Checks the lists of dead tasks by their reason.
+//  Checks the lists of dead and retrying tasks by their reason.
 const char *core_audit_reasons (const core_t *core);
 
 //  Checks the counters of all groups. core_audit_fault does not call this function, because

@@ -8,6 +8,8 @@
 
 #include "tests/sim/core_audit.h"
 
+#include "broker/core/apply/retrying.h"
+
 static uint64_t
 s_terms (const terms_t *self)
 {
@@ -323,7 +325,7 @@ core_digest (const core_t *self)
         terms_t terms = groups_terms (&self->groups, task);
         if (task->id)
             digest += s_task (task, self->batches.batches.pool [task->batch].id,
-                              s_terms (&terms));
+                              s_terms (&terms) + retrying_has_failed (self, slot));
     }
     digest += s_groups (&self->groups) + s_rates (&self->groups);
     digest += s_batches (&self->batches) + s_past_if_complete (self);

@@ -648,7 +648,7 @@ stint_attempt_progress (stint_attempt_t *self, double done, const char *text)
     if (!self->word)
         self->word = stint_word_new (stint_worker_connection_words (worker->connection),
                                      self->task->id, self->task->fence);
-    stint_word_set (self->word, thousandths, cut);
+    stint_word_set (self->word, stint_clock_ms (), thousandths, cut);
     bool sooner = stint_worker_connection_has_word (worker->connection);
     pthread_mutex_unlock (&worker->lock);
     if (sooner)

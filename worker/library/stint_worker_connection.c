@@ -197,7 +197,7 @@ s_send_progress (stint_worker_connection_t *self)
 {
     stint_word_t *word = self->words.first;
     while (word && self->dealer && !self->broken) {
-        if (stint_words_write (&word, &self->writer) > 0)
+        if (stint_words_write (&word, self->now, &self->writer) > 0)
             s_send (self);
     }
     self->words.fresh = false;
@@ -280,6 +280,8 @@ s_write_ready (stint_worker_connection_t *self, const stint_refs_t *refs, uint32
     for (uint32_t index = 0; index < settings->group_count; index++)
         stint_write_text (&self->writer, settings->groups [index]);
     stint_wire_number (&self->writer, 'c', self->capacity);
+    if (settings->slots > 0)
+        stint_wire_number (&self->writer, 'z', settings->slots);
     stint_wire_text (&self->writer, 'n', self->name);
     stint_wire_text (&self->writer, 'o', "confirm");
     s_write_offers (self, offers, idle);

@@ -31,6 +31,7 @@ typedef struct {
     char (*groups) [STINT_GROUP_MAX + 1];  //  Groups to serve
     uint32_t group_count;                  //  Number of groups, 1 to 16
     const char *offers;                    //  Offers of the worker; may be empty
+    uint32_t slots;   //  Tasks that the worker can run at once; 0: its capacity
     int64_t idle_ms;  //  Time without need after which to leave; 0: never
     uint64_t worker;  //  Random number of the worker; not 0
     uint64_t secret;  //  Random number that no other process knows

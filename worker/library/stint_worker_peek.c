@@ -80,6 +80,13 @@ stint_worker_set_unable (stint_worker_t *self, stint_bytes_t why)
 }
 
 void
+stint_worker_set_slots (stint_worker_t *self, uint32_t slots)
+{
+    assert (self && !self->connection);
+    self->settings.slots = slots;
+}
+
+void
 stint_worker_set_report (stint_worker_t *self, stint_bytes_t map)
 {
     assert (self && self->connection);

@@ -31,6 +31,10 @@ void stint_worker_answer_peek (stint_worker_t *self, const stint_peek_t *peek,
                                const stint_attempt_t *attempt, uint64_t from,
                                stint_bytes_t bytes);
 
+//  Sets how many tasks the worker can run at once, if its capacity includes prefetched
+//  ones. Call this function before the worker starts.
+void stint_worker_set_slots (stint_worker_t *self, uint32_t slots);
+
 //  Sends a packed map as `f` of PROGRESS, if the worker is connected. Borrows the map.
 void stint_worker_tell_usage (stint_worker_t *self, stint_bytes_t fields);
 

@@ -44,10 +44,11 @@ stint_word_is (const stint_word_t *self, uint32_t done, stint_bytes_t text)
 }
 
 void
-stint_word_set (stint_word_t *self, uint32_t done, stint_bytes_t text)
+stint_word_set (stint_word_t *self, int64_t now, uint32_t done, stint_bytes_t text)
 {
     assert (done <= STINT_NOTE_DONE && text.size <= STINT_NOTE_MAX);
     self->fresh = true;
+    self->at = now;
     self->done = (uint16_t) done;
     self->size = (uint8_t) text.size;
     if (text.size > 0)
@@ -63,7 +64,7 @@ stint_words_renew (stint_words_t *self)
 }
 
 uint32_t
-stint_words_write (stint_word_t **word_p, stint_writer_t *out)
+stint_words_write (stint_word_t **word_p, int64_t now, stint_writer_t *out)
 {
     uint32_t count = 0;
     stint_wire_begin (out, STP_PROGRESS);
@@ -74,6 +75,7 @@ stint_words_write (stint_word_t **word_p, stint_writer_t *out)
             continue;
         stint_item_t item = {.id = word->id, .fence = word->fence, .number = word->done};
         item.body = (stint_bytes_t){(const uint8_t *) word->text, word->size};
+        item.delay = now > word->at ? (uint64_t) (now - word->at) : 0;
         stint_wire_put (out, STP_PROGRESS, &item);
         word->fresh = false;
         count++;

@@ -18,6 +18,7 @@ typedef struct stint_word {
     struct stint_word *previous;  //  Previous report in the list
     uint64_t id;                  //  Number of the task
     uint64_t fence;               //  Fence of the attempt
+    int64_t at;                   //  When the program has made the report
     bool fresh;                   //  The report was not sent yet
     uint16_t done;                //  Progress in thousandths
     uint8_t size;                 //  Size of the text
@@ -42,14 +43,14 @@ void stint_word_destroy (stint_words_t *words, stint_word_t **self_p);
 
 //  Return whether a progress report has this content, and set its content. Copy the text.
 bool stint_word_is (const stint_word_t *self, uint32_t done, stint_bytes_t text);
-void stint_word_set (stint_word_t *self, uint32_t done, stint_bytes_t text);
+void stint_word_set (stint_word_t *self, int64_t now, uint32_t done, stint_bytes_t text);
 
-//  Marks all reports as new, because the broker may have lost them.
+//  Marks all reports as new, because the broker may have lost them. They keep their age.
 void stint_words_renew (stint_words_t *self);
 
 //  Writes a PROGRESS message with new reports, beginning at *word_p, and marks them as
 //  sent. Moves *word_p past the last report that fits into the message. Returns the number
 //  of reports in the message.
-uint32_t stint_words_write (stint_word_t **word_p, stint_writer_t *out);
+uint32_t stint_words_write (stint_word_t **word_p, int64_t now, stint_writer_t *out);
 
 #endif

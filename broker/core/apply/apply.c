@@ -7,6 +7,7 @@
 #include "broker/core/apply/apply_place.h"
 #include "broker/core/apply/apply_table.h"
 #include "broker/core/apply/hold.h"
+#include "broker/core/apply/retrying.h"
 #include "broker/core/journal/record_items.h"
 #include "broker/core/state/state.h"
 #include "broker/core/steps/apply_recap.h"
@@ -307,6 +308,7 @@ s_on_lease (core_t *core, const record_t *record)
     if ((begins || resumes) && !s_start (core, record, 0, record->id, 0))
         return "it starts a task that has ended";
     if (resumes) {
+        retrying_remove (core, slot);
         task->attempts = attempts;
         task->failures = task->failures > 0 ? (uint16_t) (task->failures - 1) : 0;
     }
@@ -359,6 +361,10 @@ s_on_failed (core_t *core, const record_t *record)
     if (task_ended (task->state))
         return "it fails a task that was not running";
     s_note_attempt (core, task, record);
+    bool retries =
+        record->state != STINT_DEAD && (uint16_t) record->failures > task->failures;
+    if (!retries)
+        retrying_remove (core, slot);
     task->attempts = (uint16_t) record->attempts;
     task->failures = (uint16_t) record->failures;
     task->lost = (uint16_t) record->lost;
@@ -367,6 +373,8 @@ s_on_failed (core_t *core, const record_t *record)
     body_keep (core, task->group, &task->result, record_place (record, record->result));
     bool legal = record->state == STINT_DEAD ? s_end (core, slot, record, STINT_DEAD)
                                              : place_wait (core, slot, record->state);
+    if (retries)
+        retrying_add (core, slot, record->result, 1);
     s_apply_reason (core, slot, record->result);
     s_index_key (core, slot);
     return legal ? NULL : "it fails a task that was not running";
@@ -571,6 +579,7 @@ s_on_ended (core_t *core, record_t *record, uint64_t state)
             body_let_go (core, task->group, &task->payload);
         groups_keep_owner (&core->groups, task, record->owner, record->unique);
         row_group (core, task->group)->finished++;
+        streak_succeed (&row_group (core, task->group)->streak);
     }
     else {
         row_group (core, task->group)->cancellations++;
@@ -606,7 +615,8 @@ s_make_kind (core_t *core, uint32_t slot, const terms_t *terms)
 static const char *
 s_on_kept_task (core_t *core, const record_t *record)
 {
-    if (!tasks_find (&core->tasks, record->id)) {
+    bool known = tasks_find (&core->tasks, record->id);
+    if (!known) {
         const char *fault = s_restore (core, record);
         if (fault)
             return fault;
@@ -642,6 +652,8 @@ s_on_kept_task (core_t *core, const record_t *record)
         body_keep (core, task->group, &task->result, record_place (record, record->result));
     else
         body_let_go (core, task->group, &task->result);
+    if (!known && !task_ended (task->state) && task->failures > 0 && !record->position)
+        retrying_add (core, slot, record->result, task->failures);
     s_apply_reason (core, slot, record->result);
     apply_blame (core, slot, record->result);
     s_index_key (core, slot);

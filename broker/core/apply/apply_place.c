@@ -5,6 +5,7 @@
 
 #include "broker/core/apply/hold.h"
 #include "broker/core/apply/pause.h"
+#include "broker/core/apply/retrying.h"
 
 //  Adds a task that begins to run to the running tasks of its group, order and batch, or
 //  removes a task that stops running.
@@ -218,6 +219,8 @@ s_move (core_t *core, uint32_t slot, uint64_t state, uint32_t session)
         task->timed = false;
     task->state = state & 15;
     s_link (core, slot, before, session);
+    if (task->failures > 0)
+        retrying_update (core, slot);
     groups_update (&core->groups, task->group);
     const kind_t *kind = &core->groups.kinds.kinds.pool [task->kind];
     if (kind->key || kind->wish)

@@ -186,6 +186,24 @@ s_end_former (core_t *core, uint32_t slot, effects_t *out)
     }
 }
 
+static uint32_t
+s_tasks (uint64_t count)
+{
+    return count < STINT_CAPACITY_MAX ? (uint32_t) count : STINT_CAPACITY_MAX;
+}
+
+//  Takes from READY or CREDIT how many tasks a worker may hold, and how many it can run.
+
+static void
+s_set_capacity (core_t *core, uint32_t slot, const stint_message_t *message)
+{
+    session_t *session = row_session (core, slot);
+    session->capacity = s_tasks (message->count);
+    if (stint_wire_has (message, 'z'))
+        session->runs = s_tasks (message->wanted);
+    sessions_update (&core->sessions, &core->groups, slot);
+}
+
 void
 core_on_ready (core_t *core, int64_t now, stint_message_t *message, effects_t *out)
 {
@@ -220,9 +238,7 @@ core_on_ready (core_t *core, int64_t now, stint_message_t *message, effects_t *o
         s_end_former (core, slot, out);
     }
     session->bytes_max = message->bytes > 0 ? message->bytes : WORKER_BYTES;
-    session->capacity = message->count < STINT_CAPACITY_MAX ? (uint32_t) message->count
-                                                            : STINT_CAPACITY_MAX;
-    sessions_update (&core->sessions, &core->groups, slot);
+    s_set_capacity (core, slot, message);
     sessions_note_starter (&core->sessions, slot);
     reply_t *reply = effects_answer (out, STP_ACCEPTED);
     reply->delay_ms = core->sessions.pace.told_ms;
@@ -253,10 +269,7 @@ core_on_credit (core_t *core, int64_t now, stint_message_t *message, effects_t *
     s_note_unable (row_session (core, slot), message->text);
     if (message->fields.size > 0)
         pool_report (core, now, slot, message->fields);
-    row_session (core, slot)->capacity = message->count < STINT_CAPACITY_MAX
-                                             ? (uint32_t) message->count
-                                             : STINT_CAPACITY_MAX;
-    sessions_update (&core->sessions, &core->groups, slot);
+    s_set_capacity (core, slot, message);
 }
 
 //  ---------------------------------------------------------------------------------
@@ -341,7 +354,9 @@ s_is_sound (stint_message_t message)
     bool result = message.command == STP_RESULT;
     stint_item_t item;
     while (stint_wire_next (&message, &item)) {
-        if (result ? item.verdict > LEASE_REFUSED || item.delay > RECORD_SPAN_MAX
+        if (item.delay > RECORD_SPAN_MAX)
+            return false;
+        if (result ? item.verdict > LEASE_REFUSED
                    : item.number > STINT_NOTE_DONE || item.body.size > STINT_NOTE_MAX)
             return false;
     }
@@ -416,7 +431,7 @@ core_on_progress (core_t *core, int64_t now, stint_message_t *message, effects_t
         effects_refuse (
             out, "malformed",
             "progress is [task, fence, thousandths up to 1000, text of at most 128 "
-            "bytes]");
+            "bytes, age]");
         return;
     }
     while (stint_wire_next (message, &item)) {

@@ -117,7 +117,9 @@ typedef struct {
                          //  of a push: the first place, and 1 for checksums; of a token:
                          //  the checksum of its request
     uint64_t position;   //  Place among the ended tasks of the batch, or the cursor;
-                         //  RECORD_STEP: checksum of the payloads of children
+                         //  RECORD_STEP: checksum of the payloads of children;
+                         //  RECORD_KEPT_TASK of an unfinished task: 1 when it has
+                         //  failures, but its last attempt is none of them
     uint64_t state;      //  A stint_state_t; of a batch: its flags; of a step: its kind
     uint64_t attempts;   //  Attempts begun
     uint64_t failures;   //  Attempts that count as failures of the task

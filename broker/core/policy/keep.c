@@ -4,6 +4,7 @@
 #include "broker/core/policy/keep.h"
 
 #include "broker/core/apply/apply.h"
+#include "broker/core/apply/retrying.h"
 #include "broker/core/policy/own_clock.h"
 
 #define KEEP(kind_of_record, table, list, rows, describe)                                  \
@@ -112,6 +113,8 @@ s_keep_task (s_keeper_t *self, uint64_t id)
     //  sealed and its memory reused
     record_t record = {.kind = RECORD_KEPT_TASK};
     keep_describe (core, slot, &record);
+    if (!task_ended (task->state))
+        record.position = task->failures > 0 && !retrying_has_failed (core, slot);
     s_describe_terms (core, slot, &record);
     uint32_t waiter = task->waits ? depends_find (&core->depends, id) : 0;
     size_t payload = task->payload.size;

@@ -878,6 +878,7 @@ explain_task (core_t *core, const right_t *asker, int64_t now, uint32_t slot)
     explain_text (&self, FIELD_STATE, stint_state_name ((stint_state_t) task->state));
     explain_number (&self, FIELD_ATTEMPTS, task->attempts);
     explain_number (&self, FIELD_FAILURES, task->failures);
+    query_last_error (core, slot);
     uint64_t own = kinds_terms (&core->groups.kinds, task->kind)->max_attempts;
     explain_number (&self, FIELD_MAX_ATTEMPTS, own ? own : settings.max_attempts);
     explain_number (&self, FIELD_PUSHED, query_span (task->at, now));
@@ -901,6 +902,8 @@ s_explain_group (core_t *core, const right_t *asker, int64_t now, uint32_t slot)
     explain_text (&self, FIELD_GROUP, self.group->name);
     explain_number (&self, FIELD_DELAYED, self.group->counts [STINT_DELAYED]);
     explain_number (&self, FIELD_WAITS, query_waits (core, asker, slot, now).count);
+    explain_number (&self, FIELD_RETRYING, core->retrying.groups [slot].waiting);
+    query_retries (core, asker, slot, now);
     explain_number (&self, FIELD_BLOCKED, self.group->counts [STINT_BLOCKED]);
     explain_number (&self, FIELD_READY, self.group->counts [STINT_READY]);
     explain_number (&self, FIELD_RUNNING, self.group->counts [STINT_RUNNING]);

@@ -170,12 +170,14 @@ s_holds_back (const explain_t *self, uint32_t session)
 //  The slots of a group's workers, including slots that run tasks of other groups.
 
 typedef struct {
-    uint64_t slots;     //  Slots of the workers
-    uint64_t used;      //  Slots in use
-    bool all;           //  All workers were counted
-    uint32_t reserved;  //  Workers reserved for suspects; their slots are not counted
-    uint32_t freed;     //  Workers whose reservation ends now; not counted either
-    uint32_t back;      //  Workers with an open breaker; not counted either
+    uint64_t slots;       //  Slots of the workers
+    uint64_t used;        //  Slots in use
+    uint64_t prefetch;    //  Slots that only hold tasks, and run none
+    uint64_t prefetched;  //  Those of them that are in use
+    bool all;             //  All workers were counted
+    uint32_t reserved;    //  Workers reserved for suspects; their slots are not counted
+    uint32_t freed;       //  Workers whose reservation ends now; not counted either
+    uint32_t back;        //  Workers with an open breaker; not counted either
 } s_slots_t;
 
 static s_slots_t
@@ -202,6 +204,10 @@ s_slots (const explain_t *self)
         }
         slots.slots += pool [slot].capacity;
         slots.used += pool [slot].held.count;
+        uint32_t runs = pool [slot].capacity - pool [slot].prefetch;
+        slots.prefetch += pool [slot].prefetch;
+        if (pool [slot].prefetch > 0 && pool [slot].held.count > runs)
+            slots.prefetched += pool [slot].held.count - runs;
     }
     return slots;
 }
@@ -267,9 +273,9 @@ explain_full (explain_t *self)
     }
     if (!slots.all)
         explain_add (self, "at least ");
-    stint_words_number (&self->words, slots.used);
+    stint_words_number (&self->words, slots.used - slots.prefetched);
     explain_add (self, " of ");
-    stint_words_count (&self->words, slots.slots, "slot");
+    stint_words_count (&self->words, slots.slots - slots.prefetch, "slot");
     explain_add (self, slots.used < slots.slots && slots.all
                            ? " in use, and no room for more bytes of payload"
                            : " in use");

@@ -25,6 +25,9 @@
     PART (groups, s_groups_of (core, slot), "names of its groups")                         \
     NUMBER (held, session->held.count,                                                     \
             "tasks assigned to the worker, running or prefetched")                         \
+    NUMBER (                                                                               \
+        slots, session_runs (session),                                                     \
+        "tasks that the worker can run at once; `capacity` if it does not report them")    \
     NUMBER (capacity, session->capacity,                                                   \
             "maximum number of assigned tasks, including prefetched ones")                 \
     NUMBER (pool, session_starters_linked (core->sessions.sessions.pool, slot),            \

@@ -48,17 +48,34 @@
 
 #define FIELDS_OF_GROUP(NUMBER, TEXT, PART)                                                \
     NUMBER (bytes, group->bytes, "bytes of the payloads, results and steps")               \
+    NUMBER (retrying, core->retrying.groups [slot].waiting,                                \
+            "delayed and ready tasks whose last attempt failed")                           \
     NUMBER (aside, group->aside, "ready tasks whose batch is paused")                      \
     NUMBER (oldest, s_oldest (core, slot, now),                                            \
             "how long the first ready task has waited: since its push, the end of its "    \
             "delay, its retry, or the loss of its worker")                                 \
     NUMBER (workers, group->workers + leases_serve (group, now),                           \
             "workers that serve the group; all consumers of gateways count as one")        \
-    NUMBER (slots, group->slots + leases_slots (group),                                    \
-            "maximum number of tasks that the group's workers can hold")                   \
+    NUMBER (slots, group->slots - group->prefetch + leases_slots (group),                  \
+            "tasks that the group's workers can run at once")                              \
     NUMBER (wanted, scale_of_group (core, now, slot).wanted,                               \
             "slots needed for the backlog")                                                \
     NUMBER (unmet, s_unmet (core, slot), "ready tasks whose needs no free worker meets")
+
+//  A group with tasks whose last attempt has failed, also if they run again.
+
+#define FIELDS_OF_RETRIES(NUMBER, TEXT, PART)                                              \
+    TEXT (last_error, seen ? latest->example : "",                                         \
+          "error line of the latest failure; empty unless the access key can see all "     \
+          "tasks of the group")                                                            \
+    NUMBER (last_error_task, seen ? row_task (core, latest->tasks.tail)->id : 0,           \
+            "id of the task that failed last; 0: not visible to the access key")           \
+    NUMBER (failing, streak.failed,                                                        \
+            "failed attempts since more than nine in ten began to fail; 0: they do not, "  \
+            "or too few have failed")                                                      \
+    NUMBER (failing_done, streak.done, "successful attempts in that time")                 \
+    NUMBER (failing_for, streak.failed ? query_span (streak.since, now) : 0,               \
+            "length of that time")
 
 //  A group with tasks at workers.
 
@@ -125,15 +142,18 @@
     TEXT (paused_reason, note->reason, "reason that the user gave")                        \
     NUMBER (paused_at, query_span (note->at, now), "milliseconds since the pause began")
 
-//  A reason for which tasks of a group are dead.
+//  A reason for which tasks of a group are dead or retrying.
 
 #define FIELDS_OF_FAILURE(NUMBER, TEXT, PART)                                              \
     TEXT (group, row_group (core, reason->group)->name, "the group")                       \
     TEXT (reason, reason->text, "failure reason, with numbers and names masked")           \
     TEXT (example, reason->example, "complete error line of one failure")                  \
-    NUMBER (count, reason->tasks.count, "number of dead tasks with this reason")           \
+    NUMBER (count, dead ? reason->tasks.count : 0,                                         \
+            "number of dead tasks with this reason; 0 in a row of retrying tasks")         \
+    NUMBER (retrying, reason->waiting,                                                     \
+            "number of retrying tasks with this reason; 0 in a row of dead tasks")         \
     NUMBER (task, row_task (core, reason->tasks.tail)->id,                                 \
-            "id of the task that died most recently")                                      \
+            "id of the task that failed most recently")                                    \
     NUMBER (first, s_ago (core, reason->tasks.head, now),                                  \
             "milliseconds since the first failure")                                        \
     NUMBER (last, s_ago (core, reason->tasks.tail, now),                                   \

@@ -3,6 +3,7 @@
 
 #include "broker/core/query/query.h"
 #include "broker/core/apply/hold.h"
+#include "broker/core/apply/retrying.h"
 
 #include "broker/core/history/query.h"
 #include "broker/core/journal/word.h"
@@ -20,25 +21,29 @@
 #include "broker/core/steps/query_export.h"
 #include "broker/core/steps/query_recap.h"
 
-#define LANES_MAX 256   //  Most lanes of a group checked
-#define AGAIN_MAX 1024  //  Most retried or delayed tasks of a group compared
+#define LANES_MAX 256    //  Most lanes of a group checked
+#define AGAIN_MAX 1024   //  Most retried or delayed tasks of a group compared
+#define FEW_BATCHES 256  //  Most batches of a group that are found by its own list
 
 #define WRITE_OF_GROUP(name, ...) query_number (out, #name, group->name);
 #define WRITE_OF_BROKER(member, name, ...) query_number (out, #name, core->totals.member);
 
 //  ---------------------------------------------------------------------------------
-//  Dead tasks by reason
+//  Dead and retrying tasks by reason
 
-//  Returns how long ago a dead task has ended.
+//  Returns how long ago a dead or retrying task has failed.
 
 static uint64_t
-s_ago (const core_t *core, uint32_t task, int64_t now)
+s_ago (const core_t *core, uint32_t slot, int64_t now)
 {
-    return query_span (room_ended_at (core, row_task (core, task)), now);
+    const task_t *task = row_task (core, slot);
+    bool dead = task->state == STINT_DEAD;
+    return query_span (dead ? room_ended_at (core, task) : retrying_failed_at (core, slot),
+                       now);
 }
 
 static void
-s_reason (core_t *core, const reason_t *reason, int64_t now)
+s_reason (core_t *core, const reason_t *reason, bool dead, int64_t now)
 {
     stint_writer_t *out = &core->state;
     size_t map = stint_write_map_open (out);
@@ -53,7 +58,8 @@ static void
 s_query_failures (core_t *core, const right_t *asker, uint32_t group,
                   const stint_message_t *message, int64_t now)
 {
-    const reason_pool_t *reasons = &core->reasons.reasons;
+    bool dead = message->state != STINT_RETRYING;
+    const reason_pool_t *reasons = dead ? &core->reasons.reasons : &core->retrying.reasons;
     bool hides = false;
     size_t map = stint_write_map_open (&core->state);
     query_rows_t rows =
@@ -61,14 +67,15 @@ s_query_failures (core_t *core, const right_t *asker, uint32_t group,
     rows.limit = query_limit (message->count, QUERY_ROWS_MAX);
     for (uint32_t slot; (slot = query_next (&rows));) {
         const reason_t *reason = &reasons->pool [slot];
-        if (!reason->key || (group && reason->group != group))
+        if (!reason->key || (group && reason->group != group)
+            || (!dead && !reason->waiting))
             continue;
         if (!permission_sees (core, asker, reason->group)
             || !scope_group (core, asker, reason->group)) {
             hides = true;
             continue;
         }
-        s_reason (core, reason, now);
+        s_reason (core, reason, dead, now);
         rows.count++;
     }
     stint_write_array_close (rows.out, rows.where, rows.count);
@@ -141,9 +148,10 @@ s_query_histograms (core_t *core, const right_t *asker, uint32_t group,
     s_counts (out, FIELD_SYNCED, FIELD_SYNCED_SUM, &core->disk.commits);
     s_bounds (out, FIELD_BOUNDS, histogram_of_tasks.bounds);
     query_rows_t rows = query_open (out, FIELD_GROUPS, message->after, groups->used);
+    if (group)
+        query_only (&rows, group);
     for (uint32_t slot; (slot = query_next (&rows));) {
-        if (groups->pool [slot].used && (!group || slot == group)
-            && permission_sees (core, asker, slot))
+        if (groups->pool [slot].used && permission_sees (core, asker, slot))
             rows.count += s_group_histograms (core, &groups->pool [slot]);
     }
     query_close (&rows);
@@ -356,6 +364,20 @@ s_paused (stint_writer_t *out, const group_note_t *note, int64_t now)
     QUERY_WRITE (FIELDS_OF_PAUSE)
 }
 
+void
+query_retries (core_t *core, const right_t *asker, uint32_t slot, int64_t now)
+{
+    stint_writer_t *out = &core->state;
+    const reason_t *latest = retrying_latest (core, slot);
+    if (!latest)
+        return;
+    bool seen = scope_group (core, asker, slot);
+    streak_t streak = row_group (core, slot)->streak;
+    if (!streak_is_long (&streak))
+        streak = (streak_t){0};
+    QUERY_WRITE (FIELDS_OF_RETRIES)
+}
+
 static void
 s_group (core_t *core, const right_t *asker, uint32_t slot, const task_t *longest,
          int64_t now)
@@ -379,6 +401,7 @@ s_group (core_t *core, const right_t *asker, uint32_t slot, const task_t *longes
     }
     if (longest)
         s_query_write_longest (core, asker, longest, now);
+    query_retries (core, asker, slot, now);
     query_write_put_off (&put_off, out);
     query_write_waits (&waits, out);
     if (stopped)
@@ -540,6 +563,23 @@ s_wants_batch (const core_t *core, const right_t *asker, const stint_message_t *
            && (message->name.size == 0 || word_is (message->name, batch->name));
 }
 
+//  Skips the rows before the next batch of a group that has few, so that a query for each
+//  group does not look at all batches each time.
+
+static void
+s_skip_to_group (const core_t *core, uint32_t group, query_rows_t *rows)
+{
+    const stint_list_t *own = &row_group (core, group)->batches;
+    if (!group || own->count > FEW_BATCHES)
+        return;
+    uint64_t skip = rows->end;
+    for (uint32_t slot = own->head; slot; slot = row_batch (core, slot)->age.sibling.next) {
+        uint64_t before = UINT32_MAX - slot - 1;
+        skip = before >= rows->slot && before < skip ? before : skip;
+    }
+    rows->slot = skip;
+}
+
 //  Lists batches, newest first: all, or only those of a group, with a name or with a
 //  number. A single possible batch is looked up directly. The rows are counted from
 //  UINT32_MAX down: so a list can be continued when batches were added in the meantime.
@@ -560,10 +600,11 @@ s_batches (core_t *core, const right_t *asker, uint32_t group,
     if (only)
         query_only (&rows, UINT32_MAX - only);
     for (uint32_t row; (row = query_next (&rows));) {
-        if (!s_wants_batch (core, asker, message, group, UINT32_MAX - row))
-            continue;
-        s_batch (core, &batches->batches.pool [UINT32_MAX - row], now);
-        rows.count++;
+        if (s_wants_batch (core, asker, message, group, UINT32_MAX - row)) {
+            s_batch (core, &batches->batches.pool [UINT32_MAX - row], now);
+            rows.count++;
+        }
+        s_skip_to_group (core, group, &rows);
     }
     query_close (&rows);
     stint_write_map_close (&core->state, map);

@@ -41,6 +41,11 @@ void query_terms (const terms_t *terms, stint_writer_t *out);
 //  Writes the full state of a task, and its failed attempts if `past` is true.
 void query_task (core_t *core, uint32_t slot, bool past, int64_t now);
 
+//  Write whether a task is retrying, with its last error, and FIELDS_OF_RETRIES of a group.
+//  They write nothing unless a last attempt has failed.
+void query_last_error (core_t *core, uint32_t slot);
+void query_retries (core_t *core, const right_t *asker, uint32_t slot, int64_t now);
+
 //  Writes the name `past` and a list of attempts, unless `past` is null.
 void query_past (stint_writer_t *out, const task_past_row_t *past, int64_t now);
 

@@ -2,6 +2,7 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "broker/core/apply/hold.h"
+#include "broker/core/apply/retrying.h"
 #include "broker/core/journal/word.h"
 #include "broker/core/policy/permission.h"
 #include "broker/core/policy/room.h"
@@ -14,7 +15,7 @@
 #include "common/proto/stint_meta.h"
 
 #define ROWS_DEFAULT 100  //  Default number of rows
-#define READS_MAX 8       //  Most blocks read for the metadata of one answer
+#define READS_MAX 8       //  Most blocks read for one answer
 
 //  Bytes after which an answer gets no further task. Clients refuse a message with more
 //  than 64 * STINT_LIST_MAX values, and a task may have hundreds of dependencies.
@@ -144,6 +145,17 @@ s_ended (core_t *core, const task_t *task, int64_t now)
 }
 
 void
+query_last_error (core_t *core, uint32_t slot)
+{
+    char line [STINT_REASON_MAX + 1];
+    if (!retrying_has_failed (core, slot))
+        return;
+    stint_reason_line (task_bytes (core, row_task (core, slot)->result), line);
+    query_number (&core->state, FIELD_RETRYING, retrying_waits (core, slot));
+    query_text (&core->state, FIELD_LAST_ERROR, line);
+}
+
+void
 query_task (core_t *core, uint32_t slot, bool past, int64_t now)
 {
     stint_writer_t *out = &core->state;
@@ -193,6 +205,7 @@ query_task (core_t *core, uint32_t slot, bool past, int64_t now)
     }
     s_waits (out, &core->depends, waiter);
     s_note (out, note, now);
+    query_last_error (core, slot);
     if (task->recap)
         query_recap_task (core, recap, past, now);
     else if (past)
@@ -258,14 +271,26 @@ s_wants_task (const core_t *core, const right_t *asker, const stint_message_t *m
     uint64_t state = reason_state (message->state);
     return slot && (!group || task->group == group)
            && permission_sees (core, asker, task->group) && scope_task (core, asker, slot)
-           && (!state || task->state == state)
+           && (!state || task->state == state
+               || (state == STINT_RETRYING && retrying_waits (core, slot)))
            && (!stint_wire_has (message, 'm')
                || reasons_picks (&core->reasons, slot, reason))
            && (!message->batch || row_batch (core, task->batch)->id == message->batch);
 }
 
+//  Returns how many blocks that are not in memory the description of a task needs.
+
+static uint32_t
+s_reads (const core_t *core, uint32_t slot)
+{
+    const task_t *task = row_task (core, slot);
+    bool error = retrying_has_failed (core, slot) && task->result.size > 0
+                 && !journal_bytes (core->journal, task->result).data;
+    return (uint32_t) error + !task_meta_is_near (core, task);
+}
+
 //  Lists tasks in the order of their numbers, which are looked up one by one. Stops after
-//  QUERY_LOOKUPS_MAX numbers, when the answer is long, or when the metadata of the tasks is
+//  QUERY_LOOKUPS_MAX numbers, when the answer is long, or when metadata and errors are
 //  in many blocks that are not in memory. Writes how far it has come, so that the client
 //  can ask for the rest. The tasks of a worker are found without looking up others.
 
@@ -294,10 +319,9 @@ query_tasks (core_t *core, const right_t *asker, uint32_t group,
         id = held ? tasks.ids [count + 1] : tasks_skip (&core->tasks, id + 1, end);
         if (!s_wants_task (core, asker, message, group, &reason, slot))
             continue;
-        const task_t *task = row_task (core, slot);
-        reads += !task_meta_is_near (core, task);
+        reads += s_reads (core, slot);
         if (reads > READS_MAX) {
-            id = task->id;
+            id = row_task (core, slot)->id;
             break;
         }
         query_task (core, slot, false, now);

@@ -9,6 +9,7 @@
 #include "broker/core/state/histogram.h"
 #include "broker/core/state/kind.h"
 #include "broker/core/state/prefer_table.h"
+#include "broker/core/state/streak.h"
 #include "broker/core/state/usual.h"
 #include "common/proto/stint_metrics.h"
 
@@ -52,12 +53,14 @@ typedef struct {
     uint32_t subscribers;  //  Sessions that serve the group, drained ones included
     uint32_t workers;      //  Workers that take tasks
     uint64_t slots;        //  Slots of the workers in `workers`
+    uint64_t prefetch;     //  Those of them that only hold tasks, and run none
     uint64_t shares;       //  The group's share of these slots, in SUBSCRIPTION_SHARES
     demand_t demand;       //  Estimates how many slots the group needs
     int64_t manned_at;     //  When the first of the present workers came
     int64_t served_at;     //  Without workers: when the last one was heard
     char served_by [STINT_GROUP_MAX + 1];  //  Name of the last one; empty: none
     METRICS_OF_GROUP (GROUP_METRIC)
+    streak_t streak;            //  Attempts of which nearly all have failed
     group_full_t full;          //  The last task that was refused for lack of room
     histogram_t waited;         //  How long tasks could start until they did, in ms
     histogram_t ran;            //  How long attempts ran, in ms

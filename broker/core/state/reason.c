@@ -1,4 +1,4 @@
-//  reason: dead tasks by the reason of their failure
+//  reason: dead or retrying tasks by the reason of their failure
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "broker/core/state/reason.h"
@@ -89,6 +89,7 @@ s_add (reasons_t *self, uint32_t group, const char *text)
     reason_t *reason = &self->reasons.pool [slot];
     memcpy (reason->text, bytes.data, bytes.size + 1);
     reason->group = group;
+    reason_list_append (&self->groups [group].all, self->reasons.pool, slot);
     if (s_is_other (reason))
         self->others++;
     else
@@ -128,8 +129,10 @@ s_make_room (reasons_t *self, uint32_t group)
     s_show (&self->reasons.pool [other], self->reasons.pool [oldest].example,
             self->reasons.pool [oldest].line);
     uint32_t task = self->reasons.pool [oldest].tasks.head;
+    bool waits = self->tasks [task].waits;
     reasons_take (self, task);
     reasons_put (self, other, task, 0);
+    reasons_set_waits (self, task, waits);
     return true;
 }
 
@@ -167,10 +170,20 @@ void
 reasons_put (reasons_t *self, uint32_t reason, uint32_t task, uint32_t before)
 {
     assert (reason && self->tasks [task].reason == 0);
-    self->tasks [task].reason = reason;
+    self->tasks [task].reason = reason & INT32_MAX;
     self->tasks [task].line = self->reasons.pool [reason].line;
     reason_tasks_insert (&self->reasons.pool [reason].tasks, self->tasks, task, before);
     s_update (self, reason);
+}
+
+void
+reasons_set_waits (reasons_t *self, uint32_t task, bool waits)
+{
+    reason_t *reason = &self->reasons.pool [self->tasks [task].reason];
+    uint32_t more = (uint32_t) waits - self->tasks [task].waits;  //  Modulo 2^32
+    self->tasks [task].waits = waits;
+    reason->waiting += more;
+    self->groups [reason->group].waiting += more;
 }
 
 void
@@ -180,6 +193,7 @@ reasons_take (reasons_t *self, uint32_t task)
     reason_t *reason = &self->reasons.pool [slot];
     if (!slot)
         return;
+    reasons_set_waits (self, task, false);
     reason_tasks_remove (&reason->tasks, self->tasks, task);
     self->tasks [task] = (reason_task_t){0};
     s_update (self, slot);
@@ -189,5 +203,6 @@ reasons_take (reasons_t *self, uint32_t task)
         self->others--;
     else
         self->groups [reason->group].count--;
+    reason_list_remove (&self->groups [reason->group].all, self->reasons.pool, slot);
     reason_pool_remove (&self->reasons, slot);
 }

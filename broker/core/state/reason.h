@@ -1,10 +1,11 @@
-//  reason: dead tasks by the reason of their failure
+//  reason: dead or retrying tasks by the reason of their failure
 //  SPDX-License-Identifier: MPL-2.0
 //
 //  The reason is one line of the failure's text, without the names and numbers in it (see
 //  reason_fold.c), so that one cause is one reason. Dead tasks of a group that have the
 //  same reason are on one list, in the order of their ends. The lists follow from the tasks
-//  and are not durable: a replay of the journal creates them again.
+//  and are not durable: a replay of the journal creates them again. A second table has
+//  the tasks that will be tried again in place of the dead ones: see retrying.h.
 //
 //  A group has at most REASONS_OF_GROUP reasons, and the broker REASONS_MAX. Beyond that,
 //  the tasks with the oldest reason that only one task of the group has, or otherwise the
@@ -28,9 +29,10 @@
 //  The reason of one dead task. The slot is that of the task.
 
 typedef struct {
-    uint32_t reason;    //  Slot of the reason; 0: the task is not dead
-    uint32_t line;      //  Hash of the line that the reason is made of
-    stint_node_t node;  //  Link in the list of tasks with this reason
+    uint32_t reason : 31;  //  Slot of the reason; 0: the task has none
+    bool waits : 1;        //  The task waits for its next attempt
+    uint32_t line;         //  Hash of the line that the reason is made of
+    stint_node_t node;     //  Link in the list of tasks with this reason
 } reason_task_t;
 
 STINT_LIST_DEFINE (reason_tasks, reason_task_t, node);
@@ -42,16 +44,21 @@ typedef struct {
     uint32_t line;                        //  Hash of `example`
     uint32_t group;                       //  Slot of the group
     reason_tasks_t tasks;  //  Dead tasks with this reason, in the order of their ends
+    uint32_t waiting;      //  Number of these tasks that wait for their next attempt
+    stint_node_t node;     //  Link in the list of the group's reasons
     stint_node_t single;   //  Link in the list of reasons with one task
     uint32_t link;         //  Next free slot
 } reason_t;
 
+STINT_LIST_DEFINE (reason_list, reason_t, node);
 STINT_LIST_DEFINE (reason_singles, reason_t, single);
 STINT_TABLE_DEFINE (reason_pool, reason_t, key, stint_index_mix, link);
 
 typedef struct {
     uint32_t count;            //  Reasons of the group, without REASON_OTHER
     reason_singles_t singles;  //  Those with one task, the oldest first
+    reason_list_t all;         //  All reasons of the group
+    uint32_t waiting;          //  Tasks of the group that wait for their next attempt
 } reason_group_t;
 
 typedef struct {
@@ -105,6 +112,9 @@ uint32_t reasons_open (reasons_t *self, uint32_t group, stint_bytes_t failure);
 
 //  Puts a dead task on the list of a reason, before another task; 0: at the end.
 void reasons_put (reasons_t *self, uint32_t reason, uint32_t task, uint32_t before);
+
+//  Counts a task that has a reason as waiting for its next attempt, or no longer.
+void reasons_set_waits (reasons_t *self, uint32_t task, bool waits);
 
 //  Takes a task off its list. A reason without tasks is deleted.
 void reasons_take (reasons_t *self, uint32_t task);

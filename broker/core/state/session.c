@@ -128,12 +128,15 @@ s_count_slots (sessions_t *self, groups_t *groups, uint32_t slot, uint32_t slots
     session_t *session = &self->sessions.pool [slot];
     const subscription_t *own = sessions_subscriptions (self, slot);
     uint64_t more = (uint64_t) slots - session->counted;  //  May be negative, modulo 2^64
+    uint32_t prefetch = slots > session_runs (session) ? slots - session_runs (session) : 0;
     for (uint32_t index = 0; index < session->groups; index++) {
         group_t *served = &groups->groups.pool [own [index].group];
         served->slots += more;
+        served->prefetch += (uint64_t) prefetch - session->prefetch;
         served->shares += more * (SUBSCRIPTION_SHARES / session->groups);
     }
     session->counted = slots;
+    session->prefetch = prefetch;
 }
 
 //  Updates whether a session counts as a worker of its groups, and how many slots it adds.

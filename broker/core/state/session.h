@@ -22,7 +22,8 @@ typedef struct {
     uint64_t worker;                  //  Number that a worker chose; 0: a client
     char name [STINT_GROUP_MAX + 1];  //  Name of a worker, for people
     uint64_t gate;                    //  Block with the record of the worker
-    uint32_t capacity;                //  Slots of the worker
+    uint32_t capacity;                //  Tasks that the worker may hold
+    uint32_t runs;                    //  Tasks that it can run at once; 0: not reported
     uint64_t bytes_max;               //  Most bytes of payloads at the worker
     uint64_t bytes;                   //  Bytes of payloads at the worker
     task_list_t held;                 //  Tasks at the worker, running or queued
@@ -36,6 +37,7 @@ typedef struct {
     stint_node_t starter_node;        //  Link in the list of sessions that start workers
     uint64_t trial;                   //  Fence of the last suspect at the worker
     uint32_t counted;                 //  Worker slots counted by the groups; 0: no worker
+    uint32_t prefetch;                //  Those of them that only hold tasks, and run none
     uint64_t peeked, peek;    //  Task whose output the client wants, and its request
     int64_t idle_ms;          //  Idle time after which a worker may leave; 0: never
     int64_t needed_at;        //  When the worker was last needed
@@ -113,6 +115,13 @@ session_has_room (const session_t *self)
     return !self->gone && !self->draining && !self->reserved_for
            && self->held.count < self->capacity
            && (self->bytes < self->bytes_max || self->held.count == 0);
+}
+
+//  Returns how many tasks a worker can run at once. The rest of its capacity is prefetch.
+static inline uint32_t
+session_runs (const session_t *self)
+{
+    return self->runs > 0 ? self->runs : self->capacity;
 }
 
 //  Returns how many slots a worker adds to its groups.

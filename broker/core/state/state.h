@@ -135,6 +135,7 @@ struct core {
     //  Not durable
     ended_keys_t ended_keys;  //  Ended tasks by their unique key
     reasons_t reasons;        //  Dead tasks by the reason of their failure
+    reasons_t retrying;       //  Tasks whose last attempt has failed: see retrying.h
     tallies_t tallies;        //  Tasks whose steps wait, by the names of these steps
     revoked_t revoked;        //  Cancelled attempts whose programs may still run
     task_past_t runs;         //  Attempts of tasks in logged batches

@@ -40,7 +40,7 @@ task_notes_put (task_notes_t *self, int64_t now, const stint_item_t *said)
     task_note_list_renew (&self->by_time, self->notes.pool, slot);
     task_note_t *note = &self->notes.pool [slot];
     note->fence = said->fence;
-    note->at = now;
+    note->at = now - (int64_t) said->delay;
     note->done = (uint16_t) said->number;
     note->size = (uint8_t) said->body.size;
     if (said->body.size > 0)

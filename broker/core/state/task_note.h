@@ -17,7 +17,7 @@ typedef struct {
     uint64_t id;                 //  The task; 0 when the slot is free
     uint64_t fence;              //  Fence of the attempt
     int64_t at;                  //  Time of the report
-    stint_node_t node;           //  Link in the list of all reports, by `at`
+    stint_node_t node;           //  Link in the list of all reports, by arrival
     uint16_t done;               //  Progress in thousandths, up to STINT_NOTE_DONE
     uint8_t size;                //  Bytes of the text
     char text [STINT_NOTE_MAX];  //  Text of the report
@@ -28,7 +28,7 @@ STINT_TABLE_DEFINE (task_note_pool, task_note_t, id, stint_index_next, node.next
 
 typedef struct {
     task_note_pool_t notes;    //  All reports
-    task_note_list_t by_time;  //  Reports by time, the oldest first
+    task_note_list_t by_time;  //  Reports by arrival, the oldest first
 } task_notes_t;
 
 //  Stores the report of a running attempt, a valid element of PROGRESS, in place of the

@@ -2,6 +2,7 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "broker/core/steps/apply.h"
+#include "broker/core/apply/retrying.h"
 #include "broker/core/state/group_lanes.h"
 
 #include "broker/core/apply/apply_place.h"
@@ -95,8 +96,10 @@ apply_step (core_t *core, const record_t *record)
     uint32_t task = tasks_find (&core->tasks, record->id);
     if (task)
         apply_steps_join (core, task);
-    if (task && record->state & STEP_PROGRESS)
+    if (task && record->state & STEP_PROGRESS) {
+        retrying_remove (core, task);
         row_task (core, task)->failures = 0;
+    }
     return NULL;
 }
 
@@ -141,6 +144,7 @@ apply_waiting (core_t *core, const record_t *record)
     if (!slot || task->fence != record->fence)
         return NULL;
     if (task->state == STINT_RUNNING) {
+        retrying_remove (core, slot);
         task->until = record->until;
         return place_wait (core, slot, STINT_DELAYED)
                    ? NULL

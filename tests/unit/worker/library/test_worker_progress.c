@@ -129,14 +129,19 @@ Test (worker_progress, odd_values_are_mended, .description = CHECK_LONG)
     }
 }
 
-Test (worker_progress, a_broker_that_was_away_is_told_again)
+//  The report is repeated a second after it was sent, at the earliest.
+
+Test (worker_progress, a_broker_that_was_away_is_told_again_with_the_age)
 {
     stint_attempt_progress (s_attempts [1], 0.1, "begun");
     s_hears (1, 100, "begun");
     puppet_close (s_broker);
     puppet_open (s_broker);
     puppet_accept (s_broker, puppet_await (s_broker, STP_READY)->request, 1000, 1000);
-    s_hears (1, 100, "begun");
+    stint_item_t item;
+    cr_assert (s_hear (1, &item));
+    cr_assert (item.number == 100 && item.body.size == 5);
+    cr_assert_geq (item.delay, 500);
 }
 
 Test (worker_progress, an_attempt_that_has_ended_or_was_cancelled_says_nothing)

@@ -75,6 +75,18 @@ Test (core_progress, the_last_word_of_an_attempt_counts)
     cr_assert (s_is_not_told (worker));
 }
 
+Test (core_progress, a_repeated_report_keeps_its_age)
+{
+    rig_push (s_rig, s_client, "bread", 1, 1, "flour");
+    uint32_t worker = rig_worker (s_rig, 1, 1);
+    stint_item_t item = {.id = 1, .fence = rig_given (s_rig, worker, 1), .delay = 17000};
+    rig_begin (s_rig, STP_PROGRESS);
+    rig_list (s_rig);
+    rig_item (s_rig, STP_PROGRESS, &item);
+    rig_send (s_rig, worker);
+    cr_assert_eq (task_notes_find (&s_rig->core->notes, 1)->at, s_rig->now - 17000);
+}
+
 Test (core_progress, only_the_attempt_that_runs_is_listened_to)
 {
     rig_push (s_rig, s_client, "bread", 1, 2, "flour");
