@@ -127,7 +127,8 @@ s_check_item (stp_command_t command, const stint_item_t *item, const stint_item_
     cr_assert_eq (item->number, number ? sent->number : 0);
     cr_assert_eq (item->verdict, verdict ? sent->verdict : 0);
     cr_assert_eq (item->attempts, command == STP_OUTCOME ? sent->attempts : 0);
-    bool delay = command == STP_PUSH || command == STP_RESULT || command == STP_TASK;
+    bool delay = command == STP_PUSH || command == STP_RESULT || command == STP_TASK
+                 || command == STP_PROGRESS;
     cr_assert_eq (item->delay, delay ? sent->delay : 0);
     cr_assert_eq (item->terms.size, command == STP_PUSH ? sent->terms.size : 0);
     cr_assert_eq (item->body.size, body ? sent->body.size : 0);

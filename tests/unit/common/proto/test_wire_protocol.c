@@ -84,6 +84,8 @@ s_write_list (stp_command_t command)
     if (command != STP_TASK)  //  There the terms would be metadata
         large.terms = stint_bytes_of ("\x81\xa3key\xa3"
                                       "ann");
+    if (command == STP_PROGRESS)  //  There it would be the age, which is optional
+        large.delay = 0;
     stint_wire_put (&s_writer, command, &large);
     stint_write_array_close (&s_writer, list, 2);
 }
