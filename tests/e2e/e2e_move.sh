@@ -221,4 +221,32 @@ done
 has 'queue has another description' stint -b "$new" import <<< "${line/1/2}"
 has "$line" new export queue --settings
 
+#  An export of all groups finds the tasks of many small ones in one pass. It writes the same as
+#  an export of each group by its name, which costs a look at all tasks for each
+start_broker 3 --sync none
+many () { stint -q -b "$broker_endpoint" "$@"; }
+seq 100000 | many map large --detach > /dev/null || fail 'the large group is not pushed'
+for round in 1 2; do
+    seq -f '{"group":"g%g","payload":"'$round'"}' 999
+done | many import > /dev/null || fail 'the small groups are not imported'
+many cancel --group g7 > /dev/null || fail 'a small group is not cancelled'
+mapfile -t names < <(echo large; seq -f 'g%g' 999)
+#  Sets $cost to the broker's CPU time for an export: export_to FILE ARGUMENT...
+export_to ()
+{
+    processor "$broker"
+    cost=$used
+    many export "${@:2}" > "$home/$1" || fail "no export of $1"
+    processor "$broker"
+    cost=$((used - cost))
+}
+export_to named --settings "${names[@]}"
+by_name=$cost
+export_to all --settings
+[ "$(grep -c '"payload"' "$home/all")" = 101996 ] || fail 'tasks of small groups are missing'
+cmp "$home/all" "$home/named" || fail 'the tasks of small groups are exported differently'
+[ $((2 * cost)) -lt "$by_name" ] || fail "all groups cost $cost ms, and $by_name ms by their names"
+export_to all --state cancelled
+[ "$(grep -c '"group":"g7"' "$home/all") $(wc -l < "$home/all")" = '2 2' ] || fail 'the state is ignored'
+
 echo "e2e_move: ok: $((tasks + 13)) tasks"

@@ -12,6 +12,7 @@
 #include "client/cli/call/command_options.h"
 #include "client/cli/call/known_batch.h"
 #include "client/cli/call/query_all.h"
+#include "client/cli/export/export_index.h"
 #include "client/cli/export/export_schedules.h"
 #include "client/cli/export/export_steps.h"
 #include "client/cli/export/export_waiting.h"
@@ -62,6 +63,7 @@ typedef struct {
     char missing [160];           //  Names the last of them, with the reason
     stint_writer_t steps;         //  Steps of the present task
     export_waiting_t waiting;     //  Tasks that wait for others
+    export_index_t index;         //  Tasks of small groups
 } s_export_t;
 
 //  Repeats a call while the broker is away. Returns COMMAND_OPEN to repeat it.
@@ -303,6 +305,16 @@ s_write_settings (s_export_t *self, const char *group)
     return code;
 }
 
+static int
+s_write_result (const s_export_t *self, const char *group, uint64_t id)
+{
+    stint_result_t task;
+    int code = s_read (self, id, false, &task);
+    if (code == COMMAND_OK)
+        task_line_write_result (stdout, group, &task);
+    return code == COMMAND_INPUT ? COMMAND_OK : ferror (stdout) ? COMMAND_DISK : code;
+}
+
 //  Writes the results of a group's tasks that are done.
 
 static int
@@ -314,18 +326,39 @@ s_write_results (s_export_t *self, const char *group)
         stint_bytes_t page = {NULL, 0};
         code = s_ask_page (self, group, STINT_DONE, after, &page);
         stint_bytes_t rows = answer_elements (page, FIELD_TASKS);
-        for (stint_bytes_t row; code == COMMAND_OK && answer_next (&rows, &row);) {
-            stint_result_t task;
-            code = s_read (self, answer_number (row, FIELD_TASK), false, &task);
-            if (code == COMMAND_OK)
-                task_line_write_result (stdout, group, &task);
-            code = code == COMMAND_INPUT ? COMMAND_OK
-                   : ferror (stdout)     ? COMMAND_DISK
-                                         : code;
-        }
+        for (stint_bytes_t row; code == COMMAND_OK && answer_next (&rows, &row);)
+            code = s_write_result (self, group, answer_number (row, FIELD_TASK));
         after = code == COMMAND_OK ? answer_number (page, FIELD_AFTER) : after;
         last = code == COMMAND_OK ? answer_number (page, FIELD_LAST) : last;
     }
+    return code;
+}
+
+//  Writes a task of the index, unless it has changed since so that it is not wanted.
+
+static int
+s_write_indexed (s_export_t *self, uint64_t id)
+{
+    stint_bytes_t row;
+    int code = export_ask (self->call, &(stint_query_t){.what = "task", .task = id}, &row);
+    if (code != COMMAND_OK)
+        return code == COMMAND_INPUT ? COMMAND_OK : code;
+    if ((self->state && !answer_is (row, FIELD_STATE, stint_state_name (self->state)))
+        || !s_is_wanted (self, row))
+        return COMMAND_OK;
+    self->page.size = 0;
+    stint_write_raw (&self->page, row);
+    return s_write_single (self, stint_writer_bytes (&self->page), NULL);
+}
+
+static int
+s_write_small (s_export_t *self, const export_group_t *group)
+{
+    int code = COMMAND_OK;
+    for (size_t at = 0; at < group->count && code == COMMAND_OK; at++)
+        code = s_write_indexed (self, group->tasks [at]);
+    for (size_t at = 0; at < group->result_count && code == COMMAND_OK; at++)
+        code = s_write_result (self, group->name, group->results [at]);
     return code;
 }
 
@@ -335,6 +368,9 @@ s_export_group (s_export_t *self, const char *group)
     stint_payloads_t payloads = {.group = group, .state = self->state};
     uint64_t after = 0, last = 1;
     int code = self->options->settings ? s_write_settings (self, group) : COMMAND_OK;
+    const export_group_t *small = export_index_find (&self->index, group);
+    if (code == COMMAND_OK && small)
+        return s_write_small (self, small);
     while (code == COMMAND_OK && after < last) {
         stint_bytes_t page = {NULL, 0};
         code = s_ask_page (self, group, self->state, after, &page);
@@ -363,10 +399,15 @@ s_export_all (s_export_t *self)
     int code = query_all (self->call, &(stint_query_t){.what = "groups"}, FIELD_GROUPS,
                           &list, &map);
     stint_bytes_t rows = answer_elements (map, FIELD_GROUPS);
+    self->index = (export_index_t){.state = self->state, .results = self->options->results};
+    if (code == COMMAND_OK)
+        code = export_index_read (&self->index, self->call, rows);
+    self->waiting.newest = self->index.newest;
     for (stint_bytes_t row; code == COMMAND_OK && answer_next (&rows, &row);) {
         char name [80];
         code = s_export_group (self, answer_text (row, FIELD_GROUP, name, sizeof name));
     }
+    export_index_clear (&self->index);
     stint_writer_clear (&list);
     return code;
 }
