@@ -7,6 +7,9 @@
 #
 #  The counters of a new group may begin above 0, and increase () does not see the first
 #  events then. What happens once is therefore taken from gauges.
+#
+#  The rules respect `stint maintenance`: stint_alert lacks the alerts that a window silences,
+#  and rules that use other metrics ask stint:maintenance.
 
 groups:
   - name: stint
@@ -18,6 +21,10 @@ groups:
           stint_alert
           or last_over_time(stint_alert[5m]) unless on (instance, job) stint_uptime_seconds > 120
 
+      #  A window counts for five more minutes, as long as the rules below look back
+      - record: stint:maintenance
+        expr: max_over_time(stint_maintenance[5m]) == 1
+
       - alert: StintWebDown
         expr: up{job=~".*stint.*"} == 0 or on () absent(stint_up)
         for: 2m
@@ -27,7 +34,9 @@ groups:
           description: "On its machine: journalctl -u stint-web. Prometheus needs its token, or --open-metrics"
 
       - alert: StintBrokerDown
-        expr: last_over_time(stint_up[5m]) == 0
+        expr: >-
+          last_over_time(stint_up[5m]) == 0
+          unless on (instance, job) stint:maintenance{of="broker"}
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -65,6 +74,14 @@ groups:
           summary: "Tasks of the group {{ $labels.group }} have failed permanently: {{ $value }}"
           description: "Their reasons, and how to run them again: stint alerts"
 
+      - alert: StintAttemptsFail
+        expr: stint:alert{kind="failing"} > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "Nearly all attempts of the group {{ $labels.group }} fail. Retrying tasks: {{ $value }}"
+          description: "Their errors: stint failures {{ $labels.group }}"
+
       - alert: StintNoWorker
         expr: stint:alert{kind="no_worker"} > 0
         for: 5m
@@ -75,7 +92,7 @@ groups:
 
       #  All other kinds, except what somebody has paused
       - alert: StintNeedsPerson
-        expr: stint:alert{kind!~"dead|no_worker|put_off|broker_gone|disk_stalled|.*paused|draining"} > 0
+        expr: stint:alert{kind!~"dead|failing|no_worker|put_off|broker_gone|disk_stalled|.*paused|draining"} > 0
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -86,6 +103,7 @@ groups:
         expr: >-
           last_over_time(stint_oldest_ready_seconds[5m]) > 900
           unless on (instance, job, group) last_over_time(stint_group_paused{group!="_other"}[5m]) == 1
+          unless on (instance, job, group) stint:maintenance{of="group"}
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -101,7 +119,9 @@ groups:
           description: "The task, and how to allow more time: stint alerts"
 
       - alert: StintPushesRefused
-        expr: rate(stint_pushes_refused_total[5m]) > 0
+        expr: >-
+          rate(stint_pushes_refused_total[5m]) > 0
+          unless on (instance, job, group) stint:maintenance{of="group"}
         for: 10m
         labels: {severity: warning}
         annotations:
@@ -109,7 +129,9 @@ groups:
           description: "A limit was reached, or clients send what the broker does not take: stint group list"
 
       - alert: StintWorkersLost
-        expr: increase(stint_workers_lost_total[15m]) > 3
+        expr: >-
+          increase(stint_workers_lost_total[15m]) > 3
+          unless on (instance, job) max_over_time(stint_maintenance{of="worker"}[15m]) == 1
         labels: {severity: warning}
         annotations:
           summary: "{{ $value | humanize }} workers were lost in 15 minutes."
@@ -126,7 +148,9 @@ groups:
           description: Each push and each result waits for it.
 
       - alert: StintStandbyGone
-        expr: last_over_time(stint_cluster_member_up[5m]) == 0
+        expr: >-
+          last_over_time(stint_cluster_member_up[5m]) == 0
+          unless on (instance, job) stint:maintenance{of="broker"}
         for: 2m
         labels: {severity: warning}
         annotations:
@@ -134,7 +158,9 @@ groups:
           description: "stint cluster"
 
       - alert: StintClusterWithoutSpare
-        expr: last_over_time(stint_cluster_spare[5m]) == 0
+        expr: >-
+          last_over_time(stint_cluster_spare[5m]) == 0
+          unless on (instance, job) stint:maintenance{of="broker"}
         for: 2m
         labels: {severity: critical}
         annotations:

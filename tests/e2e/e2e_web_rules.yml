@@ -256,3 +256,59 @@ tests:
       - {eval_time: 40m, alertname: StintDiskSlow}
       - {eval_time: 32m, alertname: StintStandbyGone}
       - {eval_time: 32m, alertname: StintClusterWithoutSpare}
+
+  #  The attempts of one group fail for ten minutes, those of another for a moment
+  - interval: 1m
+    input_series:
+      - {series: 'stint_uptime_seconds', values: "1000+60x20"}
+      - {series: 'stint_alert{kind="failing", group="hooks"}', values: "20x9 stale"}
+      - {series: 'stint_alert{kind="failing", group="brief"}', values: "_x4 3 stale"}
+    alert_rule_test:
+      - {eval_time: 1m, alertname: StintAttemptsFail}
+      - eval_time: 6m
+        alertname: StintAttemptsFail
+        exp_alerts:
+          - exp_labels: {severity: warning, kind: failing, group: hooks}
+            exp_annotations:
+              summary: "Nearly all attempts of the group hooks fail. Retrying tasks: 20"
+              description: "Their errors: stint failures hooks"
+      - {eval_time: 8m, alertname: StintNeedsPerson}
+      - {eval_time: 10m, alertname: StintAttemptsFail}
+
+  #  A group and a worker are maintained for twenty minutes, and their troubles go on afterwards
+  - interval: 1m
+    input_series:
+      - {series: 'stint_maintenance{of="group", group="mail"}', values: "1x20 stale"}
+      - {series: 'stint_maintenance{of="worker", group=""}', values: "1x20 0x30"}
+      - {series: 'stint_oldest_ready_seconds{group="mail"}', values: "1200x50"}
+      - {series: 'stint_oldest_ready_seconds{group="other"}', values: "1200x20 0x30"}
+      - {series: 'stint_pushes_refused_total{group="mail"}', values: "0+5x50"}
+      - {series: 'stint_workers_lost_total', values: "0+1x50"}
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: StintTasksWaitLong
+        exp_alerts:
+          - exp_labels: {severity: warning, group: other}
+            exp_annotations:
+              summary: A task of the group other has waited for 20m 0s.
+              description: "More workers help if all slots are in use: stint explain other"
+      - {eval_time: 20m, alertname: StintPushesRefused}
+      - {eval_time: 20m, alertname: StintWorkersLost}
+    promql_expr_test:
+      - eval_time: 45m
+        expr: count(ALERTS{alertstate="firing", alertname=~"Stint(TasksWaitLong|PushesRefused|WorkersLost)"})
+        exp_samples: [{labels: "{}", value: 3}]
+
+  #  Only one of two brokers that are down is maintained
+  - interval: 1m
+    input_series:
+      - {series: 'stint_maintenance{of="broker", instance="planned"}', values: "1x20"}
+      - {series: 'stint_maintenance{of="broker", instance="gone"}', values: "0x20"}
+      - {series: 'stint_up{instance="planned"}', values: "0x20"}
+      - {series: 'stint_up{instance="gone"}', values: "0x20"}
+      - {series: 'stint_cluster_member_up{instance="planned", member="b"}', values: "0x20"}
+      - {series: 'stint_cluster_spare{instance="planned"}', values: "0x20"}
+    promql_expr_test:
+      - eval_time: 10m
+        expr: count by (alertname, instance) (ALERTS)
+        exp_samples: [{labels: '{alertname="StintBrokerDown", instance="gone"}', value: 1}]
