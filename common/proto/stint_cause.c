@@ -85,3 +85,16 @@ stint_cause_put_off (stint_words_t *out, uint64_t count, const char *group,
     stint_words_add (out, count == 1 ? ", for " : ", the first one for ");
     stint_words_span (out, longest_ms);
 }
+
+void
+stint_cause_failing (stint_words_t *out, uint64_t failed, uint64_t done, uint64_t span_ms)
+{
+    stint_words_count (out, failed, "attempt");
+    stint_words_add (out, " failed and ");
+    if (done > 0)
+        stint_words_number (out, done);
+    else
+        stint_words_add (out, "none");
+    stint_words_add (out, " succeeded in ");
+    stint_words_span (out, span_ms);
+}

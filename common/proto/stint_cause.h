@@ -103,4 +103,8 @@ void stint_cause_stopped (stint_words_t *out, const char *by, uint64_t since_ms,
 void stint_cause_put_off (stint_words_t *out, uint64_t count, const char *group,
                           uint64_t longest_ms);
 
+//  Writes how many attempts have failed and succeeded in a time in which nearly all failed.
+void stint_cause_failing (stint_words_t *out, uint64_t failed, uint64_t done,
+                          uint64_t span_ms);
+
 #endif

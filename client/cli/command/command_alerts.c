@@ -132,7 +132,7 @@ static const char s_alerts_text [] =
     "before you run a suggested command. With NAME, lists the matching alerts\n"
     "individually. NAME is an alert id, group, worker, schedule or lock.\n\n"
     "    stint alerts --late 10m\n\n"
-    "    FAILS    tasks fail or are refused: dead tasks, a full disk, a lost broker\n"
+    "    FAILS    tasks fail or are refused: dead tasks, failing attempts, a full disk\n"
     "    waits    tasks are waiting, for example in a group without workers\n"
     "    stopped  paused on purpose\n\n"
     "Exit codes follow the Nagios convention: 0 if all is well, 1 if tasks are\n"

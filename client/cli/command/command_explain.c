@@ -12,7 +12,9 @@
 #include "client/shared/json/json.h"
 #include "client/shared/print/answer.h"
 #include "client/shared/print/ending.h"
+#include "client/shared/print/task_view.h"
 #include "client/shared/print/text.h"
+#include "common/proto/stint_cause.h"
 
 //  Prints the sentence of each gate. Returns the number of gates.
 
@@ -55,16 +57,37 @@ s_print_open (const command_call_t *call, stint_bytes_t map)
         printf ("  the group is not paused; %s running\n", running);
 }
 
+static bool
+s_waits (stint_bytes_t task)
+{
+    return answer_is (task, FIELD_STATE, "ready")
+           || answer_is (task, FIELD_STATE, "delayed");
+}
+
+//  Prints the error of the last attempt of a task, or the latest one of a group, and what
+//  its exit status means.
+
+static void
+s_print_last_error (stint_bytes_t map)
+{
+    char error [TASK_VIEW_ERROR_SIZE];
+    char meaning [ENDING_SIZE];
+    if (!*task_view_last_error (map, sizeof error, error))
+        return;
+    printf ("  last error: %s\n", error);
+    if (*ending_explain (stint_bytes_of (error), meaning))
+        printf ("  %s\n", meaning);
+}
+
 static void
 s_print_task_head (stint_bytes_t map, const char *group)
 {
-    char state [32];
+    char state [TEXT_NUMBER_SIZE];
     char span [TEXT_NUMBER_SIZE];
-    answer_text (map, FIELD_STATE, state, sizeof state);
+    task_view_state (map, state);
     printf ("task %" PRIu64 " \"%s\" %s, pushed %s ago", answer_number (map, FIELD_TASK),
             group, state, text_span ((int64_t) answer_number (map, FIELD_PUSHED), span));
-    bool waits = strcmp (state, "ready") == 0 || strcmp (state, "delayed") == 0;
-    if (waits)
+    if (s_waits (map))
         printf (", attempt %" PRIu64 " of %" PRIu64,
                 answer_number (map, FIELD_FAILURES) + 1,
                 answer_number (map, FIELD_MAX_ATTEMPTS));
@@ -77,8 +100,7 @@ s_print_task_tail (const command_call_t *call, stint_bytes_t map, uint32_t gates
     char number [TEXT_NUMBER_SIZE];
     uint64_t ahead = answer_number (map, FIELD_AHEAD);
     uint64_t start = answer_number (map, FIELD_START);
-    bool waits =
-        answer_is (map, FIELD_STATE, "ready") || answer_is (map, FIELD_STATE, "delayed");
+    bool waits = s_waits (map);
     if (ahead > 0)
         printf ("  %s%s task%s ahead of it in the queue\n",
                 ahead >= answer_number (map, FIELD_AHEAD_MOST) ? "at least " : "",
@@ -106,6 +128,28 @@ s_print_group_head (const command_call_t *call, stint_bytes_t map, const char *g
     putchar ('\n');
 }
 
+//  Prints how many tasks of a group are retrying, and whether its attempts keep failing.
+
+static void
+s_print_retrying (const command_call_t *call, stint_bytes_t map, const char *group)
+{
+    char number [TEXT_NUMBER_SIZE];
+    uint64_t count = answer_number (map, FIELD_RETRYING);
+    stint_words_t words = {.size = 0};
+    if (count > 0)
+        printf (
+            "  %s task%s retrying after a failed attempt: stint ls --state retrying %s\n",
+            text_number (count, call->terminal, number), count == 1 ? " is" : "s are",
+            group);
+    if (answer_number (map, FIELD_FAILING) > 0) {
+        stint_cause_failing (&words, answer_number (map, FIELD_FAILING),
+                             answer_number (map, FIELD_FAILING_DONE),
+                             answer_number (map, FIELD_FAILING_FOR));
+        printf ("  %s\n", words.text);
+    }
+    s_print_last_error (map);
+}
+
 //  Prints what is true of the tasks of a group besides its gates.
 
 static void
@@ -117,11 +161,12 @@ s_print_group_tail (const command_call_t *call, stint_bytes_t map, const char *g
         answer_number (map, FIELD_DELAYED) - answer_number (map, FIELD_WAITS);
     if (gates == 0 && (delayed == 0 || answer_number (map, FIELD_READY) > 0))
         puts ("  nothing prevents its tasks from starting");
-    if (delayed > 0)
+    if (delayed > answer_number (map, FIELD_RETRYING))
         printf ("  %s task%s for the end of a delay or back-off: stint ls --state delayed "
                 "%s\n",
                 text_number (delayed, call->terminal, number),
                 delayed == 1 ? " waits" : "s wait", group);
+    s_print_retrying (call, map, group);
 }
 
 //  Prints how many tasks of a group are dead: they do not run either, although no gate
@@ -199,6 +244,8 @@ s_print (command_call_t *call, stint_bytes_t map, bool task)
         s_print_task_head (map, group);
     else
         s_print_group_head (call, map, group);
+    if (task)
+        s_print_last_error (map);
     uint32_t gates = s_print_gates (map);
     if (task)
         s_print_task_tail (call, map, gates);
@@ -214,11 +261,15 @@ s_print (command_call_t *call, stint_bytes_t map, bool task)
 static int
 s_on_explain (command_call_t *call)
 {
-    static const json_name_t names [] = {
-        {FIELD_PUSHED, "pushed_ms"},     {FIELD_START, "start_ms"},
-        {FIELD_EXPECTED, "expected_ms"}, {FIELD_SINCE, "since_ms"},
-        {FIELD_UNTIL, "until_ms"},       {FIELD_KEPT, "kept_ms"},
-        {FIELD_FOR, "for_ms"},           {NULL, NULL}};
+    static const json_name_t names [] = {{FIELD_PUSHED, "pushed_ms"},
+                                         {FIELD_START, "start_ms"},
+                                         {FIELD_EXPECTED, "expected_ms"},
+                                         {FIELD_SINCE, "since_ms"},
+                                         {FIELD_UNTIL, "until_ms"},
+                                         {FIELD_KEPT, "kept_ms"},
+                                         {FIELD_FOR, "for_ms"},
+                                         {FIELD_FAILING_FOR, "failing_for_ms"},
+                                         {NULL, NULL}};
     stint_query_t query = {.what = "explain"};
     const char *word = call->words [0];
     bool task = strspn (word, "0123456789") == strlen (word) || strchr (word, '/');

@@ -3,6 +3,7 @@
 
 #include <inttypes.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "client/cli/call/command_call.h"
 #include "client/cli/call/command_list.h"
@@ -15,12 +16,13 @@
 #include "client/shared/print/text.h"
 #include "common/containers/stint_memory.h"
 #include "common/proto/stint_pack.h"
+#include "common/proto/stint_stp.h"
 #include "common/run/run_place.h"
 
 #define LIMIT 100       //  Default of --limit
 #define PAGE 1000       //  Tasks per query when only the newest ones are listed
 #define INPUT_SHOWN 40  //  Characters of a payload in a list of dead tasks
-#define ERROR_SHOWN 80  //  Characters of an error in a list of dead tasks
+#define ERROR_SHOWN 80  //  Characters of an error
 
 #define COLUMNS ">TASK GROUP STATE ?WAITS >ATTEMPTS ?>PROGRESS >AGE >PAYLOAD >RESULT WORKER"
 
@@ -48,7 +50,7 @@ s_add_task (table_t *table, const command_call_t *call, stint_bytes_t task)
     char number [TEXT_NUMBER_SIZE];
     list_number (table, task, FIELD_TASK, false);
     list_text (table, task, FIELD_GROUP);
-    list_text (table, task, FIELD_STATE);
+    table_add (table, task_view_state (task, number));
     list_text (table, task, FIELD_WAITS);
     list_number (table, task, FIELD_ATTEMPTS, false);
     table_add (table, task_view_percent (task, number));
@@ -89,12 +91,17 @@ s_take_tasks (const command_call_t *call, stint_bytes_t map, bool running, table
     const stint_bytes_t none = {NULL, 0};
     stint_bytes_t tasks = answer_elements (map, FIELD_TASKS);
     for (stint_bytes_t task; answer_next (&tasks, &task);) {
-        if (call->json)
+        char error [TASK_VIEW_ERROR_SIZE];
+        if (call->json) {
             task_view_put_json (stdout, task, none, none);
-        else
-            s_add_task (table, call, task);
-        if (running && !call->json)
+            continue;
+        }
+        s_add_task (table, call, task);
+        if (running)
             s_add_running (table, task);
+        else
+            table_add (table,
+                       *task_view_last_error (task, ERROR_SHOWN, error) ? error : "-");
     }
     return answer_count (map, FIELD_TASKS);
 }
@@ -176,6 +183,24 @@ s_list_dead (command_call_t *call, stint_query_t *query)
     return code;
 }
 
+//  Reads --state. An older broker would list no retrying task, although it may have some.
+
+static int
+s_read_state (command_call_t *call, const char *name, stint_query_t *query)
+{
+    if (strcmp (name, "retrying") != 0)
+        return command_state (name, &query->state);
+    stint_bytes_t map;
+    query->state = (stint_state_t) STINT_RETRYING;
+    int code = command_query (
+        call, &(stint_query_t){.what = "groups", .group = query->group}, &map);
+    if (code != COMMAND_OK || answer_count (map, FIELD_GROUPS) == 0
+        || answer_has_number (answer_first (map, FIELD_GROUPS), FIELD_RETRYING))
+        return code;
+    return command_fail (COMMAND_UNREACHABLE, "instead: stint ls --state delayed",
+                         "the broker is too old to list retrying tasks");
+}
+
 static int
 s_on_ls (command_call_t *call)
 {
@@ -184,7 +209,7 @@ s_on_ls (command_call_t *call)
     query.group = call->count > 0 ? call->words [0] : NULL;
     query.limit = options->limit > 0 ? (uint32_t) options->limit : LIMIT;
     query.after = (uint64_t) options->after;
-    int code = options->state ? command_state (options->state, &query.state) : COMMAND_OK;
+    int code = options->state ? s_read_state (call, options->state, &query) : COMMAND_OK;
     if (code == COMMAND_OK && options->batch)
         code = known_batch_id (call, NULL, options->batch, &query.batch);
     if (code != COMMAND_OK)
@@ -193,8 +218,9 @@ s_on_ls (command_call_t *call)
         return s_list_dead (call, &query);
 
     bool more;
-    table_t *table = table_new (
-        query.state == STINT_RUNNING ? COLUMNS " >RAN ?>USUAL ?>CPU ?>MEMORY" : COLUMNS);
+    table_t *table =
+        table_new (query.state == STINT_RUNNING ? COLUMNS " >RAN ?>USUAL ?>CPU ?>MEMORY"
+                                                : COLUMNS " ?ERROR");
     code = s_collect (call, &query, table, &more);
     list_end (call, &table);
     code = command_finish (code);
@@ -208,6 +234,8 @@ s_on_ls (command_call_t *call)
 
 static const char s_ls_text [] =
     "The states are delayed, blocked, ready, running, done, dead and cancelled.\n"
+    "A delayed or ready task whose last attempt failed is shown as retrying, with its\n"
+    "error; --state retrying selects these tasks.\n"
     "\n"
     "    stint ls resize --state dead\n";
 

@@ -241,8 +241,8 @@ s_print_task (command_call_t *call, stint_bytes_t task)
     char span [TEXT_NUMBER_SIZE];
     s_print_number (task, FIELD_TASK, "task", "");
     s_print_line ("group", answer_text (task, FIELD_GROUP, text, sizeof text));
-    s_print_line ("state", answer_text (task, FIELD_STATE, text, sizeof text));
-    if (strcmp (text, "delayed") == 0)
+    s_print_line ("state", task_view_state (task, text));
+    if (answer_is (task, FIELD_STATE, "delayed"))
         s_print_ready (task);
     if (*answer_text (task, FIELD_WORKER, text, sizeof text))
         s_print_line ("worker", text);

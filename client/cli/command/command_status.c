@@ -15,12 +15,15 @@
 #include "client/shared/alerts/alert.h"
 #include "client/shared/print/answer.h"
 #include "client/shared/print/stopped.h"
+#include "client/shared/print/task_view.h"
 #include "client/shared/print/text.h"
 #include "common/os/stint_clock.h"
 #include "common/proto/stint_cause.h"
 
 #define WATCH_MS 1000
 #define WATCH_STEP_MS 100  //  Interval for checking for Ctrl-C
+#define ERRORS_SHOWN 10    //  Groups whose last error is printed
+#define ERROR_SHOWN 120    //  Characters of such an error
 #define RED "\033[31m"
 #define PLAIN "\033[0m"
 
@@ -116,9 +119,9 @@ s_stands (stint_bytes_t group)
 //  Columns of the table of groups. Each word is the name of a field in the broker's answer.
 //  table.h explains the signs before the names.
 
-static const char s_columns [] =
-    "group >delayed ?>blocked >ready >oldest >running >done >dead ?>forgotten >finished "
-    "?>failed >retried >workers ?>wanted";
+static const char s_columns [] = "group >delayed ?>blocked >ready >oldest >running "
+                                 "?>retrying >done >dead ?>forgotten >finished "
+                                 "?>failed >retried >workers ?>wanted";
 
 static void
 s_add_group (table_t *table, const command_call_t *call, stint_bytes_t group)
@@ -160,6 +163,25 @@ s_print_stops (const command_call_t *call, stint_bytes_t groups)
     }
     if (stops > 0 && call->terminal)
         command_print_line ("resume with: stint group resume GROUP");
+}
+
+//  Prints the last error of the first groups that have retrying tasks.
+
+static void
+s_print_errors (stint_bytes_t groups)
+{
+    uint32_t count = 0;
+    for (stint_bytes_t group; answer_next (&groups, &group);) {
+        char name [80];
+        char error [TASK_VIEW_ERROR_SIZE];
+        if (answer_number (group, FIELD_RETRYING) > 0
+            && *task_view_last_error (group, ERROR_SHOWN, error) && count++ < ERRORS_SHOWN)
+            printf ("retrying in %s: %s\n",
+                    answer_text (group, FIELD_GROUP, name, sizeof name), error);
+    }
+    if (count > ERRORS_SHOWN)
+        command_print_line ("retrying in %" PRIu32 " more: stint failures",
+                            count - ERRORS_SHOWN);
 }
 
 //  Prints what the broker has deleted early to free space, and which setting prevents
@@ -214,6 +236,7 @@ s_print_status (const command_call_t *call, stint_bytes_t map)
     }
     list_end (call, &table);
     s_print_stops (call, all);
+    s_print_errors (all);
     s_print_evicted (map);
     if (!call->terminal)
         return;
@@ -343,6 +366,7 @@ static const char s_status_text [] =
     "This is the default command.\n\n"
     "    stint status --watch\n\n"
     "    OLDEST    how long the first ready task has waited for a worker; - if none\n"
+    "    RETRYING  delayed and ready tasks whose last attempt failed\n"
     "    DONE      successful tasks whose results are still stored\n"
     "    FINISHED  tasks that have succeeded since the group was created\n"
     "    FAILED    tasks that have died since the group was created\n"

@@ -13,9 +13,9 @@
 #include "client/cli/call/command_options.h"
 #include "client/library/stint_client_admin.h"
 #include "client/shared/print/answer.h"
+#include "client/shared/print/task_view.h"
 #include "client/shared/print/text.h"
 #include "common/os/stint_clock.h"
-#include "common/proto/stint_cause.h"
 #include "common/proto/stint_launch.h"
 #include "common/proto/stint_pack.h"
 #include "common/proto/stint_stp.h"
@@ -66,19 +66,18 @@ s_add_state (table_t *table, stint_bytes_t worker)
     bool draining =
         answer_number (worker, FIELD_DRAINING) || answer_number (worker, FIELD_STOPPING);
     bool pool = answer_number (worker, FIELD_POOL) > 0;
-    table_add (
-        table,
-        draining                                     ? "draining"
-        : answer_number (worker, FIELD_STANDBY) > 0  ? "pool on standby"
-        : answer_number (worker, FIELD_RESERVED) > 0 ? "reserved"
-        : held_back                                  ? text
-        : answer_has_number (worker, FIELD_UNABLE_FOR)
-            ? (pool ? "pool cannot start workers" : stint_cause_words (STINT_CAUSE_UNABLE))
-        : pool ? "pool supervisor"
-        : answer_number (worker, FIELD_CAPACITY) == 0
-            ? (answer_number (worker, FIELD_HELD) > 0 ? "draining" : "no slots")
-        : answer_number (worker, FIELD_HELD) > 0 ? "busy"
-                                                 : "idle");
+    table_add (table,
+               draining                                     ? "draining"
+               : answer_number (worker, FIELD_STANDBY) > 0  ? "pool on standby"
+               : answer_number (worker, FIELD_RESERVED) > 0 ? "reserved"
+               : held_back                                  ? text
+               : answer_has_number (worker, FIELD_UNABLE_FOR)
+                   ? (pool ? "pool cannot start workers" : task_view_unable (worker))
+               : pool ? "pool supervisor"
+               : answer_number (worker, FIELD_CAPACITY) == 0
+                   ? (answer_number (worker, FIELD_HELD) > 0 ? "draining" : "no slots")
+               : answer_number (worker, FIELD_HELD) > 0 ? "busy"
+                                                        : "idle");
 }
 
 //  Adds a row for each launch of a pool that has no connected worker.
@@ -113,12 +112,13 @@ s_add_launches (table_t *table, stint_bytes_t pool)
 static void
 s_add_worker (table_t *table, const command_call_t *call, stint_bytes_t worker)
 {
-    static const char *const numbers [] = {"held", "capacity", "done"};
+    char slots [TEXT_NUMBER_SIZE];
     list_text (table, worker, FIELD_NAME);
     list_number (table, worker, FIELD_WORKER, false);
     s_add_groups (table, worker);
-    for (size_t at = 0; at < sizeof numbers / sizeof numbers [0]; at++)
-        list_number (table, worker, numbers [at], call->terminal);
+    list_number (table, worker, FIELD_HELD, call->terminal);
+    table_add (table, text_number (task_view_slots (worker), call->terminal, slots));
+    list_number (table, worker, FIELD_DONE, call->terminal);
     list_span (table, worker, FIELD_HEARD);
     list_text (table, worker, FIELD_OFFERS);
     s_add_state (table, worker);
@@ -214,7 +214,8 @@ s_on_worker (command_call_t *call)
 
 static const char s_worker_text [] =
     "Without arguments, lists the workers, the pools and their pending launches.\n"
-    "To start a worker, run stint-worker.\n\n"
+    "A worker runs as many tasks at once as it has SLOTS; HELD also counts those that\n"
+    "it has prefetched. To start a worker, run stint-worker.\n\n"
     "    stint worker drain alpha/1 --wait\n\n"
     "drain is a graceful shutdown: the worker returns its prefetched tasks,\n"
     "finishes the running ones and exits with 0. To drain a whole pool, give the\n"

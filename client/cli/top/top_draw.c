@@ -11,6 +11,7 @@
 #include "client/shared/alerts/alert_order.h"
 #include "client/shared/alerts/alert_print.h"
 #include "client/shared/print/text.h"
+#include "common/proto/stint_fields.h"
 
 #define LINE_SIZE 2048  //  Size of a line with its attributes
 #define NAME_LEAST 10   //  Least and largest width of the column of names
@@ -83,6 +84,10 @@ s_draw_totals (const top_state_t *state, const top_paper_t *paper)
             sum > 0 && sums [at].name [0] == 'd' && at == 2 ? TOP_RED : "", text,
             sums [at].name, sum > 0 && at == 2 ? TOP_PLAIN : "");
     }
+    uint64_t retrying = top_table_sum (groups, FIELD_RETRYING, TOP_COUNT);
+    if (retrying > 0)
+        snprintf (line + size, sizeof line - size,
+                  "   " TOP_YELLOW "%" PRIu64 " retrying" TOP_PLAIN, retrying);
     paper->add (paper->context, line);
 }
 

@@ -14,6 +14,7 @@
 #include "client/shared/print/answer.h"
 #include "client/shared/print/text.h"
 #include "common/containers/stint_memory.h"
+#include "common/proto/stint_stp.h"
 
 #define TASKS_SHOWN 50    //  Most tasks on a page
 #define REASONS_SHOWN 20  //  Most reasons of failures on a page
@@ -96,16 +97,22 @@ s_add_gates (s_page_t *self, const char *group)
     }
 }
 
+//  Lists the reasons of dead tasks, or of retrying ones, which an older broker does not
+//  count.
+
 static void
-s_add_failures (s_page_t *self, const char *group)
+s_add_failures (s_page_t *self, const char *group, bool dead)
 {
     stint_bytes_t map;
-    if (!s_ask (self, &(stint_query_t){.what = "failures", .group = group}, 0, &map))
+    const char *field = dead ? FIELD_COUNT : FIELD_RETRYING;
+    stint_query_t query = {.what = "failures", .group = group};
+    query.state = (stint_state_t) (dead ? 0 : STINT_RETRYING);
+    if (!s_ask (self, &query, 0, &map)
+        || answer_number (answer_first (map, FIELD_FAILURES), field) == 0)
         return;
     uint32_t count = answer_count (map, FIELD_FAILURES);
     stint_bytes_t failures = answer_elements (map, FIELD_FAILURES);
-    if (count > 0)
-        s_add (self, "\nDEAD      LAST    REASON");
+    s_add (self, "\n%-8s  LAST    REASON", dead ? "DEAD" : "RETRYING");
     for (uint32_t at = 0; at < count && at < REASONS_SHOWN; at++) {
         char reason [280];
         char line [280];
@@ -114,8 +121,7 @@ s_add_failures (s_page_t *self, const char *group)
         answer_text (failure, FIELD_REASON, reason, sizeof reason);
         text_first_line (stint_bytes_of (reason), 250, line, sizeof line);
         text_span ((int64_t) answer_number (failure, FIELD_LAST), span);
-        s_add (self, "%-8" PRIu64 "  %s  %s", answer_number (failure, FIELD_COUNT), span,
-               line);
+        s_add (self, "%-8" PRIu64 "  %s  %s", answer_number (failure, field), span, line);
     }
 }
 
@@ -199,7 +205,8 @@ s_write_row (s_page_t *self, top_view_t view, const top_row_t *row)
     snprintf (group, sizeof group, "%.*s", (int) strcspn (row->name, "/"), row->name);
     if (view == TOP_GROUPS) {
         s_add_gates (self, group);
-        s_add_failures (self, group);
+        s_add_failures (self, group, true);
+        s_add_failures (self, group, false);
     }
     if (view == TOP_WORKERS)
         s_add_tasks (self, (stint_query_t){.what = "tasks"}, row->number);

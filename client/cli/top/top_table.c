@@ -9,12 +9,16 @@
 
 #include "client/shared/print/answer.h"
 #include "client/shared/print/stopped.h"
+#include "client/shared/print/task_view.h"
 #include "client/shared/print/text.h"
 #include "common/containers/stint_memory.h"
 #include "common/proto/stint_pack.h"
 
 //  ---------------------------------------------------------------------------------
 //  The lists
+
+#define RUNS 0  //  Columns of workers
+#define SLOTS 1
 
 static void
 s_describe_group (top_row_t *row, stint_bytes_t group)
@@ -23,9 +27,13 @@ s_describe_group (top_row_t *row, stint_bytes_t group)
     answer_text (group, FIELD_GROUP, row->name, sizeof row->name);
     text_first_line (stint_bytes_of (stopped_text (group, stop)), sizeof row->note,
                      row->note, sizeof row->note);
+    char error [TASK_VIEW_ERROR_SIZE];
+    if (!*row->note && *task_view_last_error (group, sizeof error, error))
+        snprintf (row->note, sizeof row->note, "last error: %s", error);
 }
 
-//  Describes a worker by its groups, and by why it gets no tasks.
+//  Describes a worker by its groups, and by why it gets no tasks. The tasks that it
+//  holds beyond its slots do not run.
 
 static void
 s_describe_worker (top_row_t *row, stint_bytes_t worker)
@@ -37,6 +45,10 @@ s_describe_worker (top_row_t *row, stint_bytes_t worker)
     answer_text (worker, FIELD_NAME, name, sizeof name);
     text_first_line (stint_bytes_of (name), sizeof row->name, row->name, sizeof row->name);
     row->number = answer_number (worker, FIELD_WORKER);
+    row->values [SLOTS] = task_view_slots (worker);
+    if (row->values [SLOTS] > 0 && row->values [RUNS] > row->values [SLOTS])
+        row->values [RUNS] = row->values [SLOTS];
+    bool unable = answer_has_number (worker, FIELD_UNABLE_FOR);
     row->note [0] = 0;
     for (uint32_t at = 0; at < count && size < sizeof row->note - 120; at++) {
         stint_reader_t reader = stint_reader_of (answer_take (&groups));
@@ -46,8 +58,8 @@ s_describe_worker (top_row_t *row, stint_bytes_t worker)
                                    (const char *) group.data);
     }
     snprintf (
-        row->note + size, sizeof row->note - size, "%s%s%s%s",
-        answer_has_number (worker, FIELD_UNABLE_FOR) ? ", cannot run its program" : "",
+        row->note + size, sizeof row->note - size, "%s%s%s%s%s", unable ? ", " : "",
+        unable ? task_view_unable (worker) : "",
         answer_number (worker, FIELD_DRAINING) > 0 ? ", draining" : "",
         answer_number (worker, FIELD_HELD_BACK) > 0 ? ", held back: it fails too often"
                                                     : "",
@@ -76,20 +88,16 @@ s_describe_batch (top_row_t *row, stint_bytes_t batch)
               answer_number (batch, FIELD_COMPLETE) > 0 ? "" : stopped_text (batch, stop));
 }
 
-static const top_column_t s_group_columns [] = {{"READY", "ready", TOP_COUNT, 6, 10},
-                                                {"OLDEST", "oldest", TOP_SPAN, 6, 7},
-                                                {"RUNNING", "running", TOP_COUNT, 7, 9},
-                                                {"DEAD", "dead", TOP_COUNT, 6, 8},
-                                                {"DELAYED", "delayed", TOP_COUNT, 7, 2},
-                                                {"BLOCKED", "blocked", TOP_COUNT, 7, 1},
-                                                {"PUSHED/S", "pushed", TOP_RATE, 8, 4},
-                                                {"DONE/S", "finished", TOP_RATE, 7, 6},
-                                                {"FAILED/S", "failed", TOP_RATE, 8, 3},
-                                                {"WORKERS", "workers", TOP_COUNT, 7, 5},
-                                                {.head = NULL}};
+static const top_column_t s_group_columns [] = {
+    {"READY", "ready", TOP_COUNT, 6, 11},      {"OLDEST", "oldest", TOP_SPAN, 6, 8},
+    {"RUNNING", "running", TOP_COUNT, 7, 10},  {"DEAD", "dead", TOP_COUNT, 6, 9},
+    {"DELAYED", "delayed", TOP_COUNT, 7, 2},   {"BLOCKED", "blocked", TOP_COUNT, 7, 1},
+    {"PUSHED/S", "pushed", TOP_RATE, 8, 4},    {"DONE/S", "finished", TOP_RATE, 7, 7},
+    {"FAILED/S", "failed", TOP_RATE, 8, 3},    {"WORKERS", "workers", TOP_COUNT, 7, 6},
+    {"RETRYING", "retrying", TOP_COUNT, 8, 5}, {.head = NULL}};
 
 static const top_column_t s_worker_columns [] = {
-    {"RUNS", "held", TOP_COUNT, 6, 5},  {"SLOTS", "capacity", TOP_COUNT, 6, 4},
+    {"RUNS", "held", TOP_COUNT, 6, 5},  {"SLOTS", "slots", TOP_COUNT, 6, 4},
     {"DONE", "done", TOP_COUNT, 7, 2},  {"DONE/S", "done", TOP_RATE, 7, 3},
     {"HEARD", "heard", TOP_SPAN, 6, 1}, {.head = NULL}};
 
@@ -194,8 +202,8 @@ top_table_take (top_table_t *self, stint_bytes_t page)
     for (stint_bytes_t answer; answer_next (&answers, &answer);) {
         self->rows = stint_grow (self->rows, self->count, sizeof *self->rows);
         top_row_t *row = &self->rows [self->count++];
-        self->describe (row, answer);
         s_read_values (self, row, answer);
+        self->describe (row, answer);
         s_set_rates (self, row);
     }
 }

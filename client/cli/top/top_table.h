@@ -39,7 +39,8 @@ typedef struct {
     const char *head;             //  Head of the first column, which has the names
     const char *note;             //  Head of the last column, which has the notes
     const top_column_t *columns;  //  The other columns; the last one has no head
-    void (*describe) (top_row_t *row, stint_bytes_t answer);  //  Sets name, note and number
+    void (*describe) (top_row_t *row,
+                      stint_bytes_t answer);  //  Completes a row with values
 
     top_row_t *rows;      //  The rows, in the order of the broker
     size_t count;         //  Number of rows

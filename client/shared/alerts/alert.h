@@ -68,7 +68,7 @@ struct alert {
     char *group;       //  The group that it concerns; "": none, or several
     char *worker;      //  The worker that it concerns; "": none, or several
     char *reason;    //  dead: as in the query `failures`; paused: from the user; full: the
-                     //  setting; or ""
+                     //  setting; failing: the last error; or ""
     char *example;   //  dead: an error in full, if `reason` has no names and numbers; or ""
     uint64_t count;  //  Tasks concerned; 0: none, or unknown
     uint64_t task;   //  Number of the last of these tasks; 0: unknown

@@ -149,6 +149,8 @@ s_offer_all (alert_t *alert, const char *options)
         s_offer_advice (alert);
     if ((s_is (alert, "put_off") || s_is (alert, "slow")) && alert->task > 0)
         s_offer (alert, "cancel", "cancel the task", "stint cancel %" PRIu64, alert->task);
+    if (s_is (alert, "failing") && alert->task > 0)
+        s_offer (alert, "show", "show the task", "stint show %" PRIu64, alert->task);
     if (alert->part_count > 1)
         s_offer (alert, "open", "open", "stint alerts %s", alert_quote (alert->id, word));
     if (!*alert->advice && alert->action_count > 0)

@@ -13,6 +13,7 @@
 #include "client/shared/alerts/alert_long.h"
 #include "client/shared/alerts/alert_order.h"
 #include "client/shared/print/answer.h"
+#include "client/shared/print/task_view.h"
 #include "client/shared/print/text.h"
 #include "common/proto/stint_cause.h"
 #include "common/text/stint_units.h"
@@ -54,6 +55,30 @@ s_stopped (alerts_t *self, stint_bytes_t group, const char *name)
                : alert->count == 1 ? " waits"
                                    : "");
     alert_advise_against (alert, "resume", alert->kind, name);
+}
+
+//  Reports that nearly all attempts of a group have failed for a while. Such tasks may take
+//  hours to die. A paused group makes no attempts.
+
+static void
+s_failing (alerts_t *self, stint_bytes_t group, const char *name)
+{
+    char error [TASK_VIEW_ERROR_SIZE];
+    uint64_t since = answer_number (group, FIELD_FAILING_FOR);
+    if (since < ALERT_WAIT_MS || answer_number (group, FIELD_PAUSED) > 0)
+        return;
+    alert_t *alert = alert_add (self, "failing", ALERT_FAILS, name);
+    alert->count = answer_number (group, FIELD_RETRYING);
+    alert->task = answer_number (group, FIELD_LAST_ERROR_TASK);
+    alert->since_ms = since;
+    alert->growth = alert_growth (alert->count, since);
+    alert_set (&alert->reason, task_view_last_error (group, REASON_MAX, error));
+    stint_words_t words = {.size = 0};
+    stint_cause_failing (&words, answer_number (group, FIELD_FAILING),
+                         answer_number (group, FIELD_FAILING_DONE), since);
+    alert_say (alert, "tasks of \"%s\" keep failing%s%s (%s)", name, *error ? ": " : "",
+               error, words.text);
+    alert_advise (alert, "", "stint ls --state retrying %s", name);
 }
 
 //  Writes which setting refuses the tasks of a group: "max_tasks", "max_bytes",
@@ -270,14 +295,16 @@ s_late (alerts_t *self, stint_bytes_t group, const char *name, uint64_t oldest)
     alert->count = s_in_line (group);
     alert->since_ms = oldest;
     alert->growth = alert_growth (alert->count, oldest);
-    if (answer_number (group, FIELD_RUNNING) == 1)
+    uint64_t running = answer_number (group, FIELD_RUNNING);
+    uint64_t slots = answer_number (group, FIELD_SLOTS);
+    if (running == 1)
         alert_blame (alert, "slow", name);
     alert_say (alert,
                "%s of \"%s\" wait%s, the first one for %s: %" PRIu64 " of %" PRIu64
                " slots of its workers are in use",
                alert_tasks (alert->count, tasks), name, alert->count == 1 ? "s" : "",
-               text_span ((int64_t) oldest, span), answer_number (group, FIELD_RUNNING),
-               answer_number (group, FIELD_SLOTS));
+               text_span ((int64_t) oldest, span), running < slots ? running : slots,
+               slots);
     alert_advise_against (alert, "", "no_worker", name);
 }
 
@@ -323,6 +350,7 @@ alert_group (alerts_t *self, stint_bytes_t group, uint64_t uptime_ms)
     answer_text (group, FIELD_GROUP, name, sizeof name);
     if (answer_number (group, FIELD_DEAD) > 0)
         alert_dead (self, name, answer_number (group, FIELD_DEAD));
+    s_failing (self, group, name);
     s_full (self, group, name);
     s_stopped (self, group, name);
     s_waiting (self, group, name, uptime_ms);

@@ -33,6 +33,7 @@ typedef struct {
 static const s_kind_t s_kinds [] = {
     {.name = ""},
     {.name = "dead", .durable = true, .grouped = true},
+    {.name = "failing", .durable = true, .grouped = true},
     {.name = "schedule"},
     {.name = "schedule_paused", .durable = true},
     {.name = "batch_aborted", .durable = true, .grouped = true},

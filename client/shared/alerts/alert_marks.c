@@ -106,15 +106,16 @@ s_names_worker (const char *name, const char *worker)
                || (strlen (name) == size && strncmp (name, worker, size) == 0));
 }
 
-//  Maintenance explains that work waits where it takes place. It explains no dead task and
-//  no full disk, which remain afterwards, and nothing that began earlier.
+//  Maintenance explains that work waits, or is tried again, where it takes place. It
+//  explains no dead task and no full disk, which remain afterwards, and nothing that began
+//  earlier.
 
 static bool
 s_explains (const alert_mark_t *mark, const alert_t *alert, int64_t now)
 {
-    static const char *const of_group [] = {"no_worker", "needs",        "late",
-                                            "full",      "paused",       "draining",
-                                            "put_off",   "batch_paused", NULL};
+    static const char *const of_group [] = {
+        "no_worker", "needs",   "late",         "full",    "paused",
+        "draining",  "put_off", "batch_paused", "failing", NULL};
     static const char *const of_worker [] = {"no_worker", "unable", "held_back", NULL};
     static const char *const of_broker [] = {"broker_gone", "standby", NULL};
     if (now - (int64_t) alert->since_ms < mark->from - EARLY_MS)

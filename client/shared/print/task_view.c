@@ -1,4 +1,4 @@
-//  task_view: prints what stint ls and stint show have in common
+//  task_view: prints what the commands that list and show tasks have in common
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "client/shared/print/task_view.h"
@@ -9,6 +9,7 @@
 #include "client/shared/json/json.h"
 #include "client/shared/print/answer.h"
 #include "client/shared/print/text.h"
+#include "common/proto/stint_cause.h"
 #include "common/proto/stint_task_options.h"
 
 bool
@@ -24,6 +25,38 @@ task_view_ended (stint_bytes_t task)
 {
     return answer_is (task, FIELD_STATE, "done") || answer_is (task, FIELD_STATE, "dead")
            || answer_is (task, FIELD_STATE, "cancelled");
+}
+
+char *
+task_view_state (stint_bytes_t task, char *line)
+{
+    if (answer_number (task, FIELD_RETRYING) == 0)
+        return answer_text (task, FIELD_STATE, line, TEXT_NUMBER_SIZE);
+    snprintf (line, TEXT_NUMBER_SIZE, "retrying");
+    return line;
+}
+
+char *
+task_view_last_error (stint_bytes_t row, size_t most, char line [TASK_VIEW_ERROR_SIZE])
+{
+    return text_first_line (answer_bytes (row, FIELD_LAST_ERROR), most, line,
+                            TASK_VIEW_ERROR_SIZE);
+}
+
+uint64_t
+task_view_slots (stint_bytes_t worker)
+{
+    bool known = answer_has_number (worker, FIELD_SLOTS);
+    return answer_number (worker, known ? FIELD_SLOTS : FIELD_CAPACITY);
+}
+
+const char *
+task_view_unable (stint_bytes_t worker)
+{
+    char reason [sizeof STINT_CAUSE_APPLICATION];
+    answer_text (worker, FIELD_UNABLE, reason, sizeof reason);
+    return stint_cause_is_application (reason) ? "waits for its application"
+                                               : stint_cause_words (STINT_CAUSE_UNABLE);
 }
 
 #define NUMBER(name, bit, unit, ...) {#name, STINT_JSON_##unit (name)},

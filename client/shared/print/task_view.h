@@ -1,4 +1,4 @@
-//  task_view: prints what stint ls and stint show have in common
+//  task_view: prints what the commands that list and show tasks have in common
 //  SPDX-License-Identifier: MPL-2.0
 //
 //  The task_view functions get a task as the packed map from the broker's answer to a
@@ -15,6 +15,25 @@ bool task_view_has_payload (stint_bytes_t task);
 
 //  Returns true if the task has ended, successfully or not.
 bool task_view_ended (stint_bytes_t task);
+
+//  Writes the state of a task for people: "retrying" in place of "delayed" or "ready" if
+//  its last attempt has failed. Returns `line`, which must have TEXT_NUMBER_SIZE bytes.
+char *task_view_state (stint_bytes_t task, char *line);
+
+//  Size of the last error of a task or a group, with its terminating null.
+#define TASK_VIEW_ERROR_SIZE 280
+
+//  Writes the last error of a task or a group, cut to `most` characters, or "" if no last
+//  attempt has failed. Returns `line`.
+char *task_view_last_error (stint_bytes_t row, size_t most,
+                            char line [TASK_VIEW_ERROR_SIZE]);
+
+//  Returns how many tasks a worker can run at once. An older broker only knows how many it
+//  may hold.
+uint64_t task_view_slots (stint_bytes_t worker);
+
+//  Returns why a worker with the field `unable_for` can run no task, in a few words.
+const char *task_view_unable (stint_bytes_t worker);
 
 //  Writes a task as one line of JSON, with the text of its last error and its steps, a
 //  packed map for each, unless they are empty.

@@ -138,6 +138,20 @@ Test (alert, a_paused_group_is_one_alert)
     cr_expect_str_eq (LOOK (UINT64_MAX, {"draining", 1}), "0 draining:g");
 }
 
+Test (alert, attempts_that_keep_failing_are_an_alert_after_half_a_minute)
+{
+    cr_expect_str_eq (LOOK (UINT64_MAX, {"retrying", 20}), "");
+    cr_expect_str_eq (LOOK (UINT64_MAX, {"failing", 300}, {"failing_for", 29999}), "");
+    cr_expect_str_eq (
+        LOOK (UINT64_MAX, {"failing", 300}, {"failing_done", 2}, {"failing_for", 30000}),
+        "2 failing:g");
+    cr_expect_str_eq (
+        s_alerts.list [0].text,
+        "tasks of \"g\" keep failing (300 attempts failed and 2 succeeded in 30 s)");
+    cr_expect_str_eq (LOOK (UINT64_MAX, {"failing_for", 30000}, {"paused", 1}),
+                      "0 paused:g");
+}
+
 Test (alert, tasks_that_are_put_off_are_an_alert_after_the_time_that_the_group_allows)
 {
     cr_expect_str_eq (LOOK (UINT64_MAX, {"put_off", 2}, {"put_off_for", 60000}), "");
