@@ -52,8 +52,7 @@ prints "^seen  *$alert" alerts
 
 murder "$broker"
 start_broker
-status_of_hooks=$(ask --json group list hooks)
-[ "$(number retrying <<< "$status_of_hooks")" = 12 ] || fail "after a restart: $status_of_hooks"
+status_is retrying 12 || fail "$(status retrying) tasks are retrying after a restart"
 prints "^seen  *$alert" alerts
 
 touch "$home/mended"
@@ -67,5 +66,5 @@ start_worker quick --name beta --slots 2 --exec true
 seq 50 | ask -q map quick > /dev/null || fail 'the quick tasks do not run'
 prints '^beta  *[0-9]*  *quick  *0  *2 ' worker
 prints '"name":"beta".*"slots":2,' --json worker
-prints '"slots":2,' --json group list quick
+prints '"group":"quick".*"slots":2,' --json status
 echo 'ok: prefetch does not count as slots'
