@@ -27,8 +27,11 @@ s_answer_state (core_t *core, const task_t *task, effects_t *out)
 bool
 core_on_peek (core_t *core, const stint_message_t *message, effects_t *out)
 {
-    bool output = word_is (message->operation, "output");
-    if (!output && !word_is (message->operation, "error"))
+    uint8_t kind = word_is (message->operation, "output")  ? 1
+                   : word_is (message->operation, "error") ? 2
+                   : word_is (message->operation, "take")  ? 3
+                                                           : 0;
+    if (!kind)
         return false;
     uint32_t slot = tasks_find (&core->tasks, message->id);
     const task_t *task = row_task (core, slot);
@@ -42,7 +45,7 @@ core_on_peek (core_t *core, const stint_message_t *message, effects_t *out)
         asker->peek = message->request;
         reply_t *reply = effects_add (out, STP_PEEK, task->holder);
         reply->request = out->session;
-        reply->state = output ? 1 : 2;
+        reply->state = kind;
         reply->id = task->id;
         reply->fence = task->fence;
         reply->count = message->after;

@@ -68,6 +68,8 @@ s_kind (const core_t *core, const stint_message_t *message)
         case STP_LOCK:
             return word_is (message->operation, "break") ? RIGHT_MANAGE : RIGHT_USE;
         case STP_QUERY:
+            if (word_is (message->operation, "take"))  //  It deletes output
+                return RIGHT_PUSH;
             //  `runs` begins the log of a batch, or deletes an entry
             return word_is (message->operation, "runs") ? RIGHT_USE : RIGHT_KINDS;
         default:  //  A new command without a case of its own

@@ -107,3 +107,14 @@ Test (core_output, only_the_last_question_is_answered_and_once_by_who_was_asked)
     s_answer (worker, s_client, 2, second);
     cr_assert_null (rig_hear (s_rig, s_client, STP_STATE));
 }
+
+Test (core_output, the_worker_is_told_when_a_client_takes_the_output)
+{
+    rig_push (s_rig, s_client, "bread", 1, 1, "flour");
+    uint32_t worker = rig_worker (s_rig, 1, 1);
+    rig_given (s_rig, worker, 1);
+    s_ask (s_client, 5, "take", 1);
+    const rig_said_t *said = rig_hear (s_rig, worker, STP_PEEK);
+    cr_assert_not_null (said);
+    cr_assert (said->reply.state == 3 && said->reply.count == 70);
+}

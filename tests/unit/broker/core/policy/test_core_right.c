@@ -495,6 +495,7 @@ Test (core_right, a_key_that_may_only_look_sees_everything_and_changes_nothing)
         {STP_WORKER, "drain", false}, {STP_QUERY, "runs", true},
         {STP_LOCK, "take", false},    {STP_LOCK, "break", false},
         {STP_CLUSTER, "add", false},  {STP_SCHEDULE, "pause", false},
+        {STP_QUERY, "take", true},
     };
     uint32_t client = rig_open (s_rig);
     rig_push (s_rig, client, "bread", 1, 1, "flour");
