@@ -225,6 +225,8 @@ core_on_batch (core_t *core, int64_t now, stint_message_t *message, effects_t *o
     s_fulfil (core, now, slot, &wishes);
     batch_t *batch = row_batch (core, slot);
     uint64_t most = groups_settings (&core->groups, batch->group).max_tasks;
+    if (most > core->limits.tasks)
+        most = core->limits.tasks;
     reply_t *reply = effects_accept (out);
     reply->id = most < STINT_LIST_MAX ? most : STINT_LIST_MAX;
     reply->batch = batch_alias (batch);
