@@ -605,7 +605,8 @@ s_on_peek (stint_worker_connection_t *self, stint_message_t *message)
                          .fence = item.fence,
                          .request = message->request,
                          .from = message->after,
-                         .error = message->state == 2};
+                         .error = message->state == 2,
+                         .takes = message->state == 3};
     stint_peeks_add (&self->news.peeks, &peek);
     self->news.fresh = true;
 }

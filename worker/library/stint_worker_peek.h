@@ -18,6 +18,7 @@ typedef struct {
     uint64_t request;  //  Request number, to be returned in the answer
     uint64_t from;     //  Offset of the first requested byte
     bool error;        //  Standard error instead of standard output
+    bool takes;        //  The client acknowledges the output before `from`
 } stint_peek_t;
 
 //  Takes the oldest request for output, and returns true. Sets *attempt to the requested
