@@ -11,6 +11,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -151,6 +152,18 @@ s_set_variable (char *text)
     free (both);
 }
 
+//  Tells the worker that the client takes the output: see worker/exec/stream.h.
+
+static void
+s_ask_for_stream (void)
+{
+    struct stat about;
+    const char *text = getenv ("STINT_PROGRESS_FD");
+    int file = text ? (int) strtol (text, NULL, 10) : -1;
+    if (file > STDERR_FILENO && fstat (file, &about) == 0 && S_ISFIFO (about.st_mode))
+        dprintf (file, "stream\n");
+}
+
 //  Reads what follows the number of words: see run_place.h.
 
 static void
@@ -169,6 +182,8 @@ s_take_place (s_place_t *self, const char *head)
             s_set_variable (text);
         else if (kind == RUN_PLACE_TRY || kind == RUN_PLACE_FOLDER)
             s_enter (self, text, kind);
+        else if (kind == RUN_PLACE_STREAM)
+            s_ask_for_stream ();
         free (text);
     }
 }

@@ -69,3 +69,19 @@ frames_put_exit (FILE *file, int code)
     fprintf (file, "%s%d\n", s_names [FRAMES_EXIT], code);
     return fflush (file) == 0;
 }
+
+size_t
+frames_take_origin (stint_bytes_t *result)
+{
+    size_t offset = 0;
+    size_t word = strlen (FRAMES_ORIGIN);
+    if (result->size < word || memcmp (result->data, FRAMES_ORIGIN, word) != 0)
+        return 0;
+    stint_bytes_t rest = stint_text_skip (*result, word);
+    const uint8_t *end = memchr (rest.data, '\n', rest.size);
+    stint_bytes_t digits = {rest.data, end ? (size_t) (end - rest.data) : 0};
+    if (!end || !stint_text_number (digits, SIZE_MAX, &offset) || offset == 0)
+        return 0;
+    *result = stint_text_skip (rest, digits.size + 1);
+    return offset;
+}

@@ -8,6 +8,9 @@
 //      err 10         10 bytes of standard error follow, in the order of writing
 //      not found
 //      exit 3         the exit code; no more output follows
+//
+//  If the worker has deleted output that stint run has printed, the result begins with a
+//  line such as "from 4194304": the offset of the bytes behind it, maybe within a frame.
 
 #ifndef FRAMES_H
 #define FRAMES_H
@@ -16,7 +19,8 @@
 
 #include <stdio.h>
 
-#define FRAMES_HEADER 32  //  Size of the longest header line, with the final null
+#define FRAMES_HEADER 32       //  Size of the longest header line, with the final null
+#define FRAMES_ORIGIN "from "  //  Begins the line with the offset of a result
 
 typedef enum {
     FRAMES_MORE,    //  No complete frame for now
@@ -43,5 +47,8 @@ frames_status_t frames_next (frames_t *self, stint_bytes_t bytes, stint_bytes_t 
 //  Write a frame to a file. Return false if writing fails.
 bool frames_put (FILE *file, frames_status_t kind, stint_bytes_t bytes);
 bool frames_put_exit (FILE *file, int code);
+
+//  Removes the line with the offset from a result. Returns the offset, or 0 without one.
+size_t frames_take_origin (stint_bytes_t *result);
 
 #endif

@@ -91,6 +91,12 @@ run_place_put (FILE *file, const char *folder, const char *names)
     }
 }
 
+void
+run_place_put_stream (FILE *file)
+{
+    s_put (file, RUN_PLACE_STREAM, "");
+}
+
 stint_bytes_t
 run_place_skip (stint_bytes_t payload)
 {

@@ -8,6 +8,7 @@
 //      t   a folder; if the worker has none of this name, the command runs in an empty one
 //      d   a folder; the command runs only there
 //      v   a variable, as NAME=VALUE
+//      s   no bytes; the client takes the output while the command runs
 //
 //  Workers of stint 0.1 read only the number, and run the command in their own folder.
 
@@ -21,12 +22,16 @@
 #define RUN_PLACE_TRY 't'
 #define RUN_PLACE_FOLDER 'd'
 #define RUN_PLACE_VARIABLE 'v'
+#define RUN_PLACE_STREAM 's'
 
 //  Writes the folder and the variables for a command. `folder` is one of the worker, or
 //  null for the present folder of this process. `names` has the names of the variables,
 //  separated by commas, or is "all": all but those that describe this machine, this session
 //  or the task that this process belongs to. Null: none, because the broker stores them.
 void run_place_put (FILE *file, const char *folder, const char *names);
+
+//  Writes that the worker need not keep output that the client has taken.
+void run_place_put_stream (FILE *file);
 
 //  Returns the words of a command without their number, folder and variables. Returns other
 //  payloads unchanged.

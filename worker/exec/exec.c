@@ -304,21 +304,48 @@ exec_is_silent (exec_t *self, int64_t now)
     return self->heard;
 }
 
-stint_bytes_t
-exec_written (const exec_t *self, const void *tag, bool error, size_t most, uint64_t *from)
+//  Returns the slot in which a program was started for this task, or null.
+
+static slot_t *
+s_find_program (exec_t *self, const void *tag)
 {
-    uint32_t index = 0;
-    while (index < self->settings.slots
-           && (self->slots [index].state != SLOT_BUSY || self->slots [index].tag != tag))
-        index++;
-    if (index == self->settings.slots || self->settings.manner != EXEC_ONCE)
-        return (stint_bytes_t){NULL, 0};
-    const slot_t *slot = &self->slots [index];
-    const buffer_t *buffer = error ? &slot->error : &slot->output;
+    for (uint32_t index = 0; index < self->settings.slots; index++) {
+        slot_t *slot = &self->slots [index];
+        if (slot->state == SLOT_BUSY && slot->tag == tag)
+            return self->settings.manner == EXEC_ONCE ? slot : NULL;
+    }
+    return NULL;
+}
+
+static stint_bytes_t
+s_part (const buffer_t *buffer, size_t most, uint64_t *from)
+{
     uint64_t end = buffer->lost + buffer->size;
     *from = *from < buffer->lost ? buffer->lost : *from < end ? *from : end;
     size_t size = end - *from < most ? (size_t) (end - *from) : most;
     return (stint_bytes_t){size ? buffer->data + (*from - buffer->lost) : NULL, size};
+}
+
+stint_bytes_t
+exec_written (exec_t *self, const void *tag, bool error, size_t most, uint64_t *from)
+{
+    slot_t *slot = s_find_program (self, tag);
+    if (!slot)
+        return (stint_bytes_t){NULL, 0};
+    if (!error)
+        stream_peek (&slot->stream);
+    return s_part (error ? &slot->error : &slot->output, most, from);
+}
+
+stint_bytes_t
+exec_take (exec_t *self, const void *tag, size_t most, uint64_t *from, int64_t now)
+{
+    slot_t *slot = s_find_program (self, tag);
+    if (slot && slot_take (slot, *from, most, now))
+        return s_part (&slot->output, most, from);
+    if (slot)
+        *from = slot->stream.first;
+    return (stint_bytes_t){NULL, 0};
 }
 
 void
@@ -370,6 +397,8 @@ s_turn (exec_t *self, int64_t now)
         return;
     for (uint32_t index = 0; index < self->settings.slots; index++) {
         slot_t *slot = &self->slots [index];
+        if (slot->held)
+            slot_pace (slot, now);
         if (slot->pid && slot->until <= now) {
             slot_on_deadline (slot, now);
             s_attend (self, slot, now);
@@ -429,6 +458,8 @@ exec_deadline (const exec_t *self)
         const slot_t *slot = &self->slots [index];
         if (slot->pid && slot->until < deadline)
             deadline = slot->until;
+        if (slot->held && slot->stream.until < deadline)
+            deadline = slot->stream.until;
     }
     return deadline;
 }

@@ -135,8 +135,14 @@ bool exec_is_silent (exec_t *self, int64_t now);
 //  on, and sets *from to the offset of the first returned byte. Only the end of standard
 //  error is kept. The output of resident programs is not available. The bytes are valid
 //  until the next call on the exec.
-stint_bytes_t exec_written (const exec_t *self, const void *tag, bool error, size_t most,
+stint_bytes_t exec_written (exec_t *self, const void *tag, bool error, size_t most,
                             uint64_t *from);
+
+//  Like exec_written for standard output, for a client that acknowledges the output before
+//  *from: see stream.h. If that is no position of this output, returns no bytes, and sets
+//  *from to the first offset that is available.
+stint_bytes_t exec_take (exec_t *self, const void *tag, size_t most, uint64_t *from,
+                         int64_t now);
 
 //  Makes the exec finish: no more tasks can be started. Resident programs that have
 //  answered see the end of their input, and are ended after the grace period.

@@ -134,6 +134,10 @@ s_end_line (progress_lines_t *self)
         self->forked = true;
         return;
     }
+    if (strcmp (self->line, "stream") == 0) {
+        self->streams = true;
+        return;
+    }
     uint64_t code = s_read_exit (self->line);
     if (code > 0) {
         self->exit = self->exit ? self->exit : code;

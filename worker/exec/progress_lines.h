@@ -7,6 +7,7 @@
 //
 //  If the shell that sets the limits of a program (program.c) cannot start the program, the
 //  shell writes the line "unstarted". The shell that saves its output writes "forked".
+//  stint execute writes "stream": see stream.h.
 //
 //  A program must not go on after a failed `stint step`, but shells go on behind "||". The
 //  command therefore writes "exit 3", and waits until the worker has killed the program.
@@ -32,6 +33,7 @@ typedef struct {
     char text [STINT_NOTE_MAX + 1];  //  Text of the last line
     bool unstarted;                  //  The program could not be started
     bool forked;                     //  The process of the program can receive SIGTERM
+    bool streams;                    //  A client takes the output while the program runs
     uint64_t exit;                   //  Exit code with which it must end; 0: none
     bool faulty;                     //  There was an invalid line
     char fault [64];                 //  Beginning of the first invalid line

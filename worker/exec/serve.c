@@ -543,7 +543,10 @@ s_show (serve_t *self)
     while (stint_worker_next_peek (self->worker, &peek, &attempt)) {
         uint64_t from = peek.from;
         stint_bytes_t bytes = {NULL, 0};
-        if (self->runner.programs)
+        if (self->runner.programs && peek.takes)
+            bytes = exec_take (self->runner.programs, attempt, STINT_PEEK_BYTES, &from,
+                               self->now);
+        else if (self->runner.programs)
             bytes = exec_written (self->runner.programs, attempt, peek.error,
                                   STINT_PEEK_BYTES, &from);
         stint_worker_answer_peek (self->worker, &peek, attempt, from, bytes);

@@ -24,7 +24,7 @@
 #define PROCESSES_MAX 1024  //  Most processes of a program that are measured
 
 static void s_begin (slot_t *self, int64_t now);
-static void s_on_progress (slot_t *self);
+static void s_on_progress (slot_t *self, int64_t now);
 
 static bool
 s_is_resident (const slot_t *self)
@@ -101,7 +101,7 @@ slot_end (slot_t *self, verdict_ending_t why, int64_t now)
     //  An unread "forked" would cause a second SIGTERM for a program that got the first
     if (self->pid && self->home->settings->limits.results
         && self->channel [SLOT_PROGRESS] >= 0)
-        s_on_progress (self);
+        s_on_progress (self, now);
     self->ending = why;
     self->until = now + self->home->settings->grace_ms;
     s_signal (self, SIGTERM);
@@ -187,11 +187,14 @@ s_must_end (const slot_t *self)
 }
 
 static void
-s_on_progress (slot_t *self)
+s_on_progress (slot_t *self, int64_t now)
 {
     bool forked = self->lines.forked;
+    bool streams = self->lines.streams;
     if (!progress_lines_read (&self->lines, self->channel [SLOT_PROGRESS]))
         stint_close (&self->channel [SLOT_PROGRESS]);
+    if (!streams && self->lines.streams && !s_is_resident (self))
+        stream_begin (&self->stream, now);
     if (!forked && self->lines.forked && self->ending != ENDING_NONE)
         s_signal (self, SIGTERM);  //  The first one may be lost: see KEEP in program.c
     if (!s_must_end (self) || self->killed)
@@ -210,6 +213,29 @@ s_on_output (slot_t *self, int64_t now)
         slot_end (self, ENDING_LONG, now);
     if (!open || self->output.size > most)
         stint_close (&self->channel [SLOT_OUTPUT]);
+    slot_pace (self, now);
+}
+
+//  The rest of the output of an ended program is read in any case.
+
+void
+slot_pace (slot_t *self, int64_t now)
+{
+    bool open = self->channel [SLOT_OUTPUT] >= 0;
+    bool held = open && !self->ended && stream_is_full (&self->stream, &self->output, now);
+    if (open && held != self->held)
+        s_watch (self, SLOT_OUTPUT, !held);
+    self->held = held;
+}
+
+bool
+slot_take (slot_t *self, uint64_t from, size_t most, int64_t now)
+{
+    if (!self->lines.streams)
+        return true;
+    bool known = stream_take (&self->stream, &self->output, from, most, now);
+    slot_pace (self, now);
+    return known;
 }
 
 //  ---------------------------------------------------------------------------------
@@ -355,7 +381,7 @@ s_read_rest (slot_t *self, int64_t now)
     if (self->channel [SLOT_ERROR] >= 0)
         s_on_error (self);
     if (self->channel [SLOT_PROGRESS] >= 0)
-        s_on_progress (self);
+        s_on_progress (self, now);
 }
 
 static void
@@ -448,7 +474,7 @@ slot_on_event (slot_t *self, unsigned channel, int64_t now)
     else if (channel == SLOT_ERROR)
         s_on_error (self);
     else if (channel == SLOT_PROGRESS)
-        s_on_progress (self);
+        s_on_progress (self, now);
     else if (channel == SLOT_OUTPUT && resident)
         s_on_resident_output (self, now);
     else if (channel == SLOT_OUTPUT)
@@ -542,6 +568,8 @@ s_spawn (slot_t *self)
     self->ending = ENDING_NONE;
     self->killed = self->ended = self->waited = self->retiring = false;
     self->answers = 0;
+    self->stream = (stream_t){0};
+    self->held = false;
     self->output.size = 0;
     int error = s_find_place (self);
     if (!error)

@@ -26,6 +26,7 @@
 #include "worker/exec/exec.h"
 #include "worker/exec/program_input.h"
 #include "worker/exec/progress_lines.h"
+#include "worker/exec/stream.h"
 
 //  The channels of a slot: descriptors for a program.
 
@@ -84,6 +85,8 @@ typedef struct slot {
     stint_portion_t portion;  //  Units that no other program has
     int channel [SLOT_CHANNELS];  //  Descriptors; -1: closed
     buffer_t output;              //  Standard output so far
+    stream_t stream;              //  The client that takes this output
+    bool held;                    //  The output is not read until this client takes some
     buffer_t error;               //  End of standard error so far
     uint64_t answers;             //  Number of answered tasks
     int64_t measured_at;          //  When the memory was last compared with its limit
@@ -136,6 +139,12 @@ void slot_close (slot_t *self, int64_t now);
 //  Handle an event of a channel, and the end of the time in `until`.
 void slot_on_event (slot_t *self, unsigned channel, int64_t now);
 void slot_on_deadline (slot_t *self, int64_t now);
+
+//  Lets a client take output, as stream_take does, if the program streams its output.
+bool slot_take (slot_t *self, uint64_t from, size_t most, int64_t now);
+
+//  Stops or resumes reading the output, as the state of `stream` requires.
+void slot_pace (slot_t *self, int64_t now);
 
 //  Returns true if a resident program has begun to read its first task but not answered.
 bool slot_is_silent (const slot_t *self);
