@@ -20,6 +20,7 @@
 #include "common/net/stint_key_news.h"
 #include "common/os/stint_exit.h"
 #include "common/os/stint_log.h"
+#include "common/os/stint_process.h"
 
 #include <errno.h>
 #include <malloc.h>
@@ -694,6 +695,7 @@ s_serve (s_main_t *self)
 int
 main (int argc, char **argv)
 {
+    stint_process_guard_fds ();
     s_main_t self = {
         .argc = argc, .argv = argv, .config = s_load (argc, argv), .service = {.file = -1}};
     int code = 0;

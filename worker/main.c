@@ -4,6 +4,7 @@
 #include "common/os/stint_clock.h"
 #include "common/os/stint_hangup.h"
 #include "common/os/stint_log.h"
+#include "common/os/stint_process.h"
 #include "common/os/stint_require.h"
 #include "common/os/stint_slots.h"
 #include "common/os/stint_systemd.h"
@@ -451,6 +452,7 @@ s_run_pool (const worker_options_t *options)
 int
 main (int argc, char **argv)
 {
+    stint_process_guard_fds ();
     worker_options_t options;
     int code = worker_options_load (&options, argc, argv);
     if (code != STINT_PROGRAM_GO_ON)

@@ -10,6 +10,7 @@
 #include "client/cli/command/command_line.h"
 #include "client/cli/command/command_table.h"
 #include "client/cli/local/task_program.h"
+#include "common/os/stint_process.h"
 
 static volatile sig_atomic_t s_signal;  //  Signal that has ended the command; 0: none
 
@@ -112,6 +113,7 @@ s_run (command_call_t *call)
 int
 main (int argc, char **argv)
 {
+    stint_process_guard_fds ();
     command_call_t call = {.command = NULL};
     s_catch_signals ();
     if (s_wants_json (argc, argv))

@@ -18,6 +18,16 @@
 
 const sigset_t stint_process_unblocked = {0};
 
+void
+stint_process_guard_fds (void)
+{
+    static const int modes [] = {O_WRONLY, O_RDONLY, O_WRONLY};
+    for (int fd = STDIN_FILENO; fd <= STDERR_FILENO; fd++) {
+        if (fcntl (fd, F_GETFD) < 0)
+            open ("/dev/null", modes [fd]);  //  Takes the lowest free number
+    }
+}
+
 //  ---------------------------------------------------------------------------------
 //  Spawning
 

@@ -40,6 +40,11 @@ typedef struct {
 //  The mask that blocks no signal.
 extern const sigset_t stint_process_unblocked;
 
+//  Occupies those of the descriptors 0 to 2 that are closed, so that no file or socket gets
+//  their numbers. Reading such an input and writing such an output still fail; messages to
+//  such a standard error are discarded. Each main program calls this function first.
+void stint_process_guard_fds (void);
+
 //  Starts the program argv [0], which is searched in $PATH unless it has a slash. Returns 0
 //  and sets *pid, or returns an errno, also if the program cannot be executed.
 int stint_process_spawn (char *const *argv, const stint_process_options_t *options,

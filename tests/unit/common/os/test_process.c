@@ -9,6 +9,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <sys/prctl.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #define SHELL(line) ((char *[]){"sh", "-c", line, NULL})
@@ -133,4 +134,22 @@ Test (process, the_death_signal_arrives_even_if_the_parent_ends_at_once)
     }
     cr_assert_eq (stint_children_wait (parent), 0);
     cr_assert_eq (stint_children_wait (-parent), 128 + SIGKILL);
+}
+
+Test (process, closed_standard_descriptors_are_occupied_and_still_fail)
+{
+    pid_t child = fork ();
+    if (child == 0) {
+        char byte = 0;
+        close_range (STDIN_FILENO, STDERR_FILENO, 0);
+        stint_process_guard_fds ();
+        _exit (open ("/dev/null", O_RDONLY) <= STDERR_FILENO            ? 1
+               : read (STDIN_FILENO, &byte, 1) >= 0 || errno != EBADF   ? 2
+               : write (STDOUT_FILENO, &byte, 1) >= 0 || errno != EBADF ? 3
+               : write (STDERR_FILENO, &byte, 1) != 1                   ? 4
+                                                                        : 0);
+    }
+    int status;
+    cr_assert_eq (waitpid (child, &status, 0), child);
+    cr_expect_eq (status, 0, "check %d has failed", WEXITSTATUS (status));
 }
