@@ -328,7 +328,7 @@ run 64 push odd --then '-x'
 run 64 map odd "$home/numbers" --after 1 --then told
 says 'needs --detach'
 run 1 map odd "$home/numbers" --batch short
-says 'batch odd/short continues: it has 8 tasks, of which 8 have ended'
+says 'batch odd/short is complete: no task runs, and the results are those of an earlier run'
 run 65 map odd "$home/numbers" --batch short --detach
 says 'batch "short" is sealed: it accepts no more tasks'
 run 64 batch sael short

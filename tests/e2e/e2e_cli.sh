@@ -449,7 +449,7 @@ printf 'good\nbad cat\nfine\n' > "$home/in"
 run 1 map picky "$home/in"
 says out good fine
 has err '^stint: 1 of 3 tasks failed:$'
-has err '^  #2  +bad cat  1 attempt  +exit 65: no such page: bad cat$'
+has err '^  task [0-9]+  bad cat  1 attempt  +exit 65: no such page: bad cat$'
 run 1 map picky --json "$home/in"
 is_json
 has out '^\{"number":2,"task":[0-9]+,"state":"dead","attempts":1,"error":"exit 65: no such'

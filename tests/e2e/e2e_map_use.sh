@@ -116,6 +116,25 @@ run 64 stint map pair --out "$home/none" --detach "$home/first"
 run 64 stint map --local --then 'pair x' -- cat ::: 1
 run 64 stint map --local --needs gpu=1 -- cat ::: 1
 
+#  A failed task is listed with its own number, and a finished map leaves no open batch.
+start_worker ends --exec 'grep -v bad || exit 65'
+printf 'good\nbad\n' > "$home/ends"
+run 1 stint map ends "$home/ends"
+talks "^  task $(stint --json ls ends --state dead | number task)  bad "
+run 1 stint map --local -- test {} = good ::: good bad
+talks '^  input 2  bad '
+run 0 stint array ends 1-3
+lacks '\bopen\b' stint batch list ends || fail "an open batch remains: $(< "$home/said")"
+
+#  A batch that only repeats its results says so, and its hint makes it run again.
+run 0 stint array ends 1-3 --batch over
+run 0 stint array ends 1-3 --batch over
+talks 'batch ends/over is complete: no task runs, and the results are those of an earlier run'
+talks 'run it again: stint batch drop ends/over; then repeat the command'
+run 0 stint batch drop ends/over
+run 0 stint array ends 1-3 --batch over
+talks 'all tasks of this map run again'
+
 #  A map tells what its tasks wait for.
 begin_watched delayed stint map text --delay 1h "$home/first"
 begin_watched unable stint map text --needs gpu=1 "$home/first"

@@ -61,7 +61,7 @@ await 'the worker connects' says odd stint worker list
 seq 100 | stint map odd --batch numbers > "$home/out" 2> "$home/talk"
 [ "$(wc -l < "$home/out")" = 49 ] || fail "not a line for each result: $(wc -l < "$home/out")"
 told talk '51 of 100 tasks failed'
-told talk '^  #50 +50 +1 attempt +ValueError: fifty$'
+told talk '^  task [0-9]+ +50 +1 attempt +ValueError: fifty$'
 told talk 'and 47 more with the same error$'
 [ "$(wc -l < "$home/talk")" -lt 14 ] || fail "too much is told: $(cat "$home/talk")"
 stint ls odd --state dead --limit 40 > "$home/out" 2> "$home/talk" || fail 'no list of dead tasks'

@@ -20,8 +20,8 @@
 #include "client/library/stint_client_sets.h"
 #include "common/os/stint_clock.h"
 
-#define WINDOW 4096                    //  Default of --window: tasks in progress at once
-#define HELD_MAX ((size_t) 256 << 20)  //  Limit of results that wait for an earlier one
+#define WINDOW 4096                   //  Default of --window: tasks in progress at once
+#define HELD_MAX ((size_t) 32 << 20)  //  Memory for results that wait for an earlier one
 #define LARGE_PIECE (32 << 20)  //  Results of such pieces may be too long for a broker
 #define CALL_MS 1000            //  Longest call of the library after the batch was opened
 
@@ -59,6 +59,7 @@ s_open (map_t *self)
     if (code == COMMAND_OK && progress.pushed == 0 && !follow_late (&options->task))
         code = follow_batch (call, &options->task, self->batch);
     self->seals = options->batch || options->detach || follow_wanted (&options->task);
+    self->owns = self->batch && !self->seals && !self->local;
     self->latest = self->resume == NULL;
     self->output.client = call->client;
     self->call_ms = command_timeout (call) < CALL_MS ? command_timeout (call) : CALL_MS;
@@ -264,6 +265,8 @@ s_on_map (command_call_t *call)
         self.ordered = !options->unordered && (!options->out || call->json);
         self.reorder = reorder_new (window, HELD_MAX, self.ordered);
         self.report = map_report_new (self.group, !call->quiet, self.moved_at);
+        if (self.local)
+            map_report_use_places (self.report);
         code = map_loop_run (&self);
     }
     code = map_output_close (&self.output, code);

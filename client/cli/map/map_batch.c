@@ -148,6 +148,16 @@ s_check_output (const command_call_t *call)
                          call->words [0], options->batch);
 }
 
+void
+map_batch_say_complete (const command_call_t *call, const char *group, const char *name)
+{
+    command_notice (call,
+                    "batch %s/%s is complete: no task runs, and the results are those of "
+                    "an earlier run\n"
+                    "       run it again: stint batch drop %s/%s; then repeat the command",
+                    group, name, group, name);
+}
+
 //  Tells the user that the batch continues, and how many tasks it has. Sets *sealed if
 //  the batch accepts no more tasks.
 
@@ -159,13 +169,17 @@ s_tell (command_call_t *call, uint64_t number, uint64_t tasks, bool *sealed)
     int code = s_check_output (call);
     if (code == COMMAND_OK)
         code = known_batch_number (call, number, &batch);
-    if (code == COMMAND_OK)
+    if (code != COMMAND_OK)
+        return code;
+    *sealed = answer_number (batch, FIELD_SEALED) > 0;
+    if (*sealed && known_batch_ended (batch) == tasks)
+        map_batch_say_complete (call, call->words [0], options->batch);
+    else
         command_notice (call,
                         "batch %s/%s continues: it has %" PRIu64 " tasks, of which %" PRIu64
                         " have ended",
                         call->words [0], options->batch, tasks, known_batch_ended (batch));
-    *sealed = code == COMMAND_OK && answer_number (batch, FIELD_SEALED) > 0;
-    return code;
+    return COMMAND_OK;
 }
 
 //  Returns an exit code, after an error message, if the batch is sealed: the tasks of a
@@ -282,15 +296,12 @@ map_batch_again (command_call_t *call, stint_batch_t **batch, map_resume_t *resu
     return COMMAND_INTERRUPTED;
 }
 
-//  Seals a batch that no client will open again, so that the broker may delete its tasks
-//  when it needs room, and closes it. Returns true if the broker has kept the failed
-//  task.
+//  Closes a batch without a name. Returns true if the broker has kept the failed task.
 
 static bool
 s_leave_failed (const command_call_t *call, stint_batch_t **batch, uint64_t task)
 {
     stint_result_t result;
-    stint_batch_seal (*batch);
     stint_batch_close (batch);
     return stint_client_read (call->client, task, false, &result) == STINT_OK;
 }

@@ -40,6 +40,10 @@ void map_batch_say_left (const command_call_t *call, stint_batch_t *batch, bool 
 void map_batch_say_failed (const command_call_t *call, stint_batch_t **batch,
                            uint64_t task);
 
+//  Prints that a repeated command only repeats old results, and how to run it anew.
+void map_batch_say_complete (const command_call_t *call, const char *group,
+                             const char *name);
+
 //  Prints that a batch was not sealed, and how to seal or cancel it.
 void map_batch_say_open (const command_call_t *call, const stint_batch_t *batch);
 

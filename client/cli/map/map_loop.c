@@ -13,6 +13,7 @@
 #include <inttypes.h>
 #include <poll.h>
 #include <stdio.h>
+#include <string.h>
 #include <unistd.h>
 
 #include "client/cli/call/change_all.h"
@@ -34,7 +35,8 @@
 #define OLD_MAX 4096     //  Earlier results read before new ones are fetched
 #define HALT_MS 1000     //  Interval for cancelling the remaining tasks after --halt
 #define FETCH_MS 100     //  Longest wait for results
-#define TRICKLE_MS 10    //  Longest wait for results while more input may arrive
+#define FETCH_BYTES (4 << 20)  //  Results fetched before they are printed
+#define TRICKLE_MS 10          //  Longest wait for results while more input may arrive
 
 typedef enum {
     FEED_MORE,   //  There may be more input, and there is room
@@ -504,13 +506,13 @@ s_fetch_old (map_t *self)
     return false;
 }
 
-//  Fetches all new results. Waits up to wait_ms for the first result. Returns false if no
-//  result is expected.
+//  Fetches new results, up to FETCH_BYTES. Waits up to wait_ms for the first result.
+//  Returns false if no result is expected.
 
 static bool
 s_fetch (map_t *self, int wait_ms)
 {
-    while (self->code == COMMAND_OK) {
+    for (size_t bytes = 0; self->code == COMMAND_OK && bytes < FETCH_BYTES;) {
         stint_result_t result;
         stint_status_t status = stint_batch_next (self->batch, wait_ms, &result);
         if (status == STINT_ERR_PENDING || status == STINT_ERR_NOT_FOUND) {
@@ -524,6 +526,7 @@ s_fetch (map_t *self, int wait_ms)
         }
         self->away = 0;
         wait_ms = 0;
+        bytes += result.result.size;
         s_end (self, &result);
     }
     return true;
@@ -536,6 +539,10 @@ static int
 s_put (map_t *self, reorder_task_t task)
 {
     map_output_t *output = &self->output;
+    if (task.error)
+        return command_fail (COMMAND_DISK, NULL,
+                             "cannot read a result from its temporary file: %s",
+                             strerror (task.error));
     if (!output->files || map_output_stores (output, task.state))
         return map_output_put (output, &task);
     int code = map_output_read (output, task.state, &task.result);
@@ -674,7 +681,6 @@ s_leave (map_t *self)
         command_notice (call,
                         "stopped because the output was closed; cancelled tasks: %" PRIu64,
                         self->pushed - self->ended);
-    stint_batch_seal (self->batch);
     self->code = code;
 }
 
@@ -688,6 +694,16 @@ map_wait_for_input (const map_t *self)
     poll (&item, item.fd >= 0, FETCH_MS);
 }
 
+//  Seals a batch that no command will continue, so that it becomes complete, and the broker
+//  may delete its tasks when it needs room. A failure does not affect the results.
+
+static void
+s_seal_own (map_t *self)
+{
+    if (self->owns && !self->lost && self->away == 0)
+        self->owns = stint_batch_seal (self->batch) != STINT_OK;
+}
+
 //  Seals the batch after the last task was pushed, so that tasks that follow the batch can
 //  start. The batch is not sealed before the broker has accepted all of its tasks.
 
@@ -696,7 +712,10 @@ s_seal (map_t *self)
 {
     stint_progress_t progress = {.pushed = 0};
     stint_batch_progress (self->batch, &progress);
-    if (!self->seals || progress.pushed < self->pushed)
+    if (progress.pushed < self->pushed)
+        return;
+    s_seal_own (self);
+    if (!self->seals)
         return;
     stint_status_t status = stint_batch_seal (self->batch);
     self->seals = status != STINT_OK;
@@ -757,6 +776,7 @@ s_finish (map_t *self)
         map_report_hide (self->report);
     if (stopped && !self->lost && self->batch && !self->options->local)
         s_leave (self);
+    s_seal_own (self);
     if (self->code != COMMAND_OK)
         return self->code;
 
@@ -764,9 +784,7 @@ s_finish (map_t *self)
     if (self->halted_at)
         s_say_halted (self, &counts);
     bool wanted = self->halted_at && self->halt.why == HALT_SUCCESS;
-    if (wanted && !self->options->batch)
-        stint_batch_seal (self->batch);  //  Lets the broker delete the other results
-    else
+    if (!wanted || self->options->batch)
         map_batch_say_failed (self->call, &self->batch, self->failure);
     return command_finish (self->failed > 0 && !wanted ? COMMAND_FAILED : COMMAND_OK);
 }

@@ -54,6 +54,7 @@ typedef struct {
     char note [90];          //  What the unfinished tasks wait for; "": one is running
     bool lost;               //  The batch is gone, or was begun with another input
     bool seals;              //  Seal the batch after the last task
+    bool owns;               //  The batch is open, and only this map has a use for it
     map_halt_t halt;         //  When to stop before the end
     int64_t halted_at;       //  When --halt last cancelled tasks; 0: not stopped
     uint64_t given_up;       //  Tasks cancelled by --halt

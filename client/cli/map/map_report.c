@@ -26,6 +26,7 @@
 
 typedef struct {
     uint64_t number;                  //  Place of the task in the map
+    uint64_t id;                      //  Number by which the list names the task
     char label [REORDER_LABEL_SIZE];  //  First line of the payload
     uint32_t attempts;                //  Attempts of the task
     char error [ERROR_SIZE];          //  Most important line of the last error
@@ -36,6 +37,7 @@ typedef struct {
 
 struct map_report {
     bool progress;                        //  A progress display is wanted
+    bool places;                          //  Tasks are named by their places
     bool shown;                           //  The progress display is on the terminal now
     progress_t line;                      //  State of the progress display
     failure_t failures [MAP_REPORT_MAX];  //  The first, but only a few per error
@@ -161,12 +163,19 @@ map_report_failure (map_report_t *self, const reorder_task_t *task)
 
     failure_t *failure = &self->failures [self->listed++];
     failure->number = task->number;
+    failure->id = self->places ? task->number : task->id;
     failure->attempts = task->attempts;
     failure->first = alike == 0;
     failure->text = alike == 0 ? s_copy_lines (task->result) : NULL;
     memcpy (failure->error, error, sizeof error);
     text_first_line (stint_bytes_of (task->label), LABEL_MOST, failure->label,
                      sizeof failure->label);
+}
+
+void
+map_report_use_places (map_report_t *self)
+{
+    self->places = true;
 }
 
 static int
@@ -199,17 +208,20 @@ s_list_failures (map_report_t *self, uint64_t pushed)
     size_t count = self->listed;
     qsort (self->failures, count, sizeof self->failures [0], s_compare);
     size_t widest = 0;
+    int digits = 0;
     for (size_t at = 0; at < count; at++) {
         size_t length = text_width (self->failures [at].label);
         widest = length > widest ? length : widest;
+        int own = snprintf (NULL, 0, "%" PRIu64, self->failures [at].id);
+        digits = own > digits ? own : digits;
     }
     fprintf (stderr, "stint: %" PRIu64 " of %" PRIu64 " tasks failed:\n", self->failed,
              pushed);
     for (size_t at = 0; at < count; at++) {
         const failure_t *failure = &self->failures [at];
         size_t blank = widest - text_width (failure->label);
-        fprintf (stderr, "  #%-6" PRIu64 "  %s%*s", failure->number, failure->label,
-                 (int) blank, "");
+        fprintf (stderr, "  %s %-*" PRIu64 "  %s%*s", self->places ? "input" : "task",
+                 digits, failure->id, failure->label, (int) blank, "");
         fprintf (stderr, "  %" PRIu32 " attempt%s  %s\n", failure->attempts,
                  failure->attempts == 1 ? " " : "s", failure->error);
         lines -= s_print_lines (failure->text, lines);

@@ -31,6 +31,9 @@ void map_report_draw (map_report_t *self, const progress_counts_t *counts, int64
 //  Records a failed task. Copies the task.
 void map_report_failure (map_report_t *self, const reorder_task_t *task);
 
+//  Lists failed tasks by their places in the input, because their broker is temporary.
+void map_report_use_places (map_report_t *self);
+
 //  Draws the final progress, which remains visible, and lists the failed tasks.
 void map_report_end (map_report_t *self, const progress_counts_t *counts, int64_t now);
 

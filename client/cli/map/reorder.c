@@ -12,24 +12,26 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "client/cli/map/spill.h"
 #include "common/containers/stint_memory.h"
 #include "common/proto/stint_pack.h"
 
 #define NONE UINT32_MAX
-#define KEPT_MAX 65536  //  Larger buffers are freed instead of reused
+#define KEPT_MAX 4096  //  Larger buffers are freed instead of reused
 
 typedef struct {
-    uint64_t number;                  //  Place of the task in the input, from 1
-    uint64_t id;                      //  Number of the task at the broker
-    stint_writer_t result;            //  Copy of the result, if the task has ended
-    size_t result_size;               //  Size of the result
-    uint32_t next;                    //  Next entry in the chain; NONE at its end
-    uint32_t next_ended;              //  Next entry in the queue of ended tasks
-    uint32_t attempts;                //  Attempts of the task
-    stint_state_t state;              //  State of the ended task
-    bool ended;                       //  The task has ended
-    size_t payload;                   //  Size of the payload
-    uint8_t *kept;                    //  Copy of the payload; null if it is not needed
+    uint64_t number;        //  Place of the task in the input, from 1
+    uint64_t id;            //  Number of the task at the broker
+    stint_writer_t result;  //  Copy of the result, if the task has ended
+    size_t result_size;     //  Size of the result
+    off_t spilled_at;       //  Place of the result in `spill`; -1: it is not there
+    uint32_t next;          //  Next entry in the chain; NONE at its end
+    uint32_t next_ended;    //  Next entry in the queue of ended tasks
+    uint32_t attempts;      //  Attempts of the task
+    stint_state_t state;    //  State of the ended task
+    bool ended;             //  The task has ended
+    size_t payload;         //  Size of the payload
+    uint8_t *kept;          //  Copy of the payload; null if it is not needed
     char label [REORDER_LABEL_SIZE];  //  Description of the task for users
 } entry_t;
 
@@ -37,7 +39,8 @@ struct reorder {
     bool ordered;         //  Return results in the order of the input
     size_t window;        //  Limit of entries in use
     size_t held_max;      //  Limit in bytes for waiting results
-    size_t held;          //  Size of the waiting results
+    size_t held;          //  Size of the waiting results in memory
+    spill_t spill;        //  The other waiting results
     size_t count;         //  Number of entries in use
     uint64_t pushed;      //  Place of the last pushed task
     uint64_t taken;       //  Place of the last returned task
@@ -74,6 +77,7 @@ reorder_new (size_t window, size_t held_max, bool ordered)
     self->mask = chains - 1;
     self->ended_head = NONE;
     self->out = NONE;
+    self->spill = spill_none ();
     return self;
 }
 
@@ -89,6 +93,7 @@ reorder_destroy (reorder_t **self_p)
         stint_writer_clear (&self->entries [at].result);
         free (self->entries [at].kept);
     }
+    spill_close (&self->spill);
     free (self->entries);
     free (self->chains);
     free (self);
@@ -98,7 +103,8 @@ reorder_destroy (reorder_t **self_p)
 bool
 reorder_full (const reorder_t *self)
 {
-    return self->count >= self->window || reorder_heavy (self);
+    return self->count >= self->window || self->spill.size / REORDER_SPILL >= self->held_max
+           || (self->spill.failed && reorder_heavy (self));
 }
 
 bool
@@ -196,7 +202,9 @@ reorder_end (reorder_t *self, uint64_t number, const stint_result_t *result, boo
     entry->state = result->state;
     entry->result_size = result->result.size;
     entry->result.size = 0;
-    if (!stored)
+    bool spills = !stored && reorder_heavy (self) && number != reorder_next (self);
+    entry->spilled_at = spills ? spill_put (&self->spill, result->result) : -1;
+    if (!stored && entry->spilled_at < 0)
         stint_write_raw (&entry->result, result->result);
     self->held += entry->result.size;
     if (!self->ordered) {
@@ -236,6 +244,9 @@ reorder_take (reorder_t *self)
         self->ended_head = entry->next_ended;
     self->taken = entry->number;
     self->held -= entry->result.size;
+    int error = entry->spilled_at < 0 ? 0
+                                      : spill_take (&self->spill, entry->spilled_at,
+                                                    entry->result_size, &entry->result);
     self->count--;
     self->out = at;
     self->task =
@@ -247,6 +258,7 @@ reorder_take (reorder_t *self)
                          .result_size = entry->result_size,
                          .label = entry->label,
                          .size = entry->payload,
-                         .payload = {entry->kept, entry->kept ? entry->payload : 0}};
+                         .payload = {entry->kept, entry->kept ? entry->payload : 0},
+                         .error = error};
     return &self->task;
 }

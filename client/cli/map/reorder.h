@@ -1,9 +1,10 @@
 //  reorder: the tasks of a map in progress, whose results are returned in input order
 //  SPDX-License-Identifier: MPL-2.0
 //
-//  A reorder_t limits the number of tasks in progress to `window`, and the total size of
-//  results that wait for the result of an earlier task to `held_max` bytes. The memory use
-//  is therefore limited, however long the input is.
+//  A reorder_t limits the number of tasks in progress to `window`. Results that wait for an
+//  earlier one fill `held_max` bytes of memory, and then go to a temporary file, so that
+//  workers need not wait for a slow task. No task is pushed while the file has
+//  REORDER_SPILL times as much, or cannot be written.
 
 #ifndef CLIENT_REORDER_H
 #define CLIENT_REORDER_H
@@ -11,6 +12,7 @@
 #include "client/library/stint_client.h"
 
 #define REORDER_LABEL_SIZE 160  //  Bytes of a task's label, with the final null
+#define REORDER_SPILL 32        //  See above
 
 typedef struct reorder reorder_t;
 
@@ -27,6 +29,7 @@ typedef struct {
     const char *label;      //  Description of the task, as given to reorder_push
     size_t size;            //  Size of the payload
     stint_bytes_t payload;  //  The payload, if reorder_keep was called
+    int error;              //  Why the result could not be read back: an errno; or 0
 } reorder_task_t;
 
 //  Creates the state for a window of at least 1 task. If `ordered` is false, results are
@@ -39,7 +42,7 @@ void reorder_destroy (reorder_t **self_p);
 //  Returns true if no task can be pushed now, because a limit is reached.
 bool reorder_full (const reorder_t *self);
 
-//  Returns true if the waiting results have reached held_max.
+//  Returns true if the waiting results in memory have reached held_max.
 bool reorder_heavy (const reorder_t *self);
 
 //  If results are ordered, returns the place in the input of the task whose result is

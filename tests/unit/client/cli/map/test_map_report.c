@@ -21,6 +21,7 @@ s_report (const char *const *errors, uint64_t count)
     for (uint64_t number = 1; number <= count; number++) {
         reorder_task_t task = {.number = number, .attempts = 1, .state = STINT_DEAD};
         task.result = stint_bytes_of (errors [number - 1]);
+        task.id = 97 + number;
         task.label = "a";
         map_report_failure (report, &task);
     }
@@ -45,13 +46,13 @@ Test (map_report, what_a_failed_program_has_printed_is_shown_once)
     cr_expect_str_eq (
         s_written,
         "stint: 4 of 4 tasks failed:\n"
-        "  #1       a  1 attempt   exit 1: E assert 4 == 5\n"
+        "  task 98   a  1 attempt   exit 1: E assert 4 == 5\n"
         "           | exit 1: F\n"
         "           | E  assert 4 == 5\n"
         "           | test_a.py:6\n"
-        "  #2       a  1 attempt   exit 1: E assert 4 == 5\n"
-        "  #3       a  1 attempt   exit 1: disk full\n"
-        "  #4       a  1 attempt   exit 65: b: not a photo\n"
+        "  task 99   a  1 attempt   exit 1: E assert 4 == 5\n"
+        "  task 100  a  1 attempt   exit 1: disk full\n"
+        "  task 101  a  1 attempt   exit 65: b: not a photo\n"
         "           exit 65 is a permanent failure and is not retried; exit 1 would be\n");
 }
 

@@ -115,20 +115,39 @@ Test (reorder, what_nobody_waits_for_is_refused)
     reorder_destroy (&reorder);
 }
 
-Test (reorder, large_results_that_wait_stop_the_input)
+//  Ends the tasks from the second on with their numbers as results, until no further task
+//  may be pushed. Then ends the first, and checks all results. Returns the number of tasks.
+
+static uint64_t
+s_fill_behind_first (reorder_t *reorder)
 {
-    reorder_t *reorder = reorder_new (100, 6, true);
-    for (int at = 0; at < 3; at++)
-        reorder_push (reorder, "", 0);
-    s_end (reorder, 2, "abc");
-    cr_expect_not (reorder_full (reorder));
-    s_end (reorder, 3, "abc");
-    cr_expect (reorder_full (reorder));
-    s_end (reorder, 1, "");
-    while (reorder_take (reorder))
-        ;
+    char text [24];
+    uint64_t count = reorder_push (reorder, "", 0);
+    while (!reorder_full (reorder)) {
+        count = reorder_push (reorder, "", 0);
+        snprintf (text, sizeof text, "%03" PRIu64, count);
+        s_end (reorder, count, text);
+    }
+    s_end (reorder, 1, "001");
+    for (uint64_t number = 1; number <= count; number++) {
+        snprintf (text, sizeof text, "%03" PRIu64, number);
+        s_expect (reorder_take (reorder), number, text);
+    }
     cr_expect_not (reorder_full (reorder));
     reorder_destroy (&reorder);
+    return count;
+}
+
+Test (reorder, large_results_that_wait_fill_a_file_and_then_stop_the_input)
+{
+    setenv ("TMPDIR", "/tmp", 0);
+    cr_expect_eq (s_fill_behind_first (reorder_new (100, 6, true)), 3 + 2 * REORDER_SPILL);
+}
+
+Test (reorder, without_a_file_large_results_that_wait_stop_the_input)
+{
+    setenv ("TMPDIR", "/dev/null", 1);
+    cr_expect_eq (s_fill_behind_first (reorder_new (100, 6, true)), 4);
 }
 
 Test (reorder, a_long_label_is_cut)
