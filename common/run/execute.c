@@ -19,6 +19,7 @@
 #include "common/os/stint_beside.h"
 #include "common/os/stint_children.h"
 #include "common/os/stint_process.h"
+#include "common/os/stint_write.h"
 #include "common/run/frames.h"
 #include "common/run/run_place.h"
 
@@ -203,6 +204,8 @@ s_pass (int file, frames_status_t kind)
     return size > 0 && frames_put (stdout, kind, (stint_bytes_t){part, (size_t) size});
 }
 
+//  Closes an output that cannot be passed on, so that the command gets SIGPIPE.
+
 static void
 s_pass_all (int output, int error)
 {
@@ -214,7 +217,7 @@ s_pass_all (int output, int error)
         for (int at = 0; at < 2; at++) {
             if (items [at].revents
                 && !s_pass (items [at].fd, FRAMES_OUTPUT + (unsigned) at))
-                items [at].fd = -1;
+                stint_close (&items [at].fd);
         }
     }
 }

@@ -60,7 +60,7 @@ frames_put (FILE *file, frames_status_t kind, stint_bytes_t bytes)
     fprintf (file, "%s%zu\n", s_names [kind], bytes.size);
     if (bytes.size > 0)
         fwrite (bytes.data, 1, bytes.size, file);
-    return fflush (file) == 0;
+    return fflush (file) == 0 && !ferror (file);
 }
 
 bool
