@@ -9,10 +9,10 @@
 
 #define PATIENCE_MS 1000  //  Timeout for a worker that may not answer
 
-stint_status_t
-peek_ask (stint_client_t *client, uint64_t task, bool error, uint64_t from, peek_t *peek)
+static stint_status_t
+s_ask (stint_client_t *client, const char *what, uint64_t task, uint64_t from, peek_t *peek)
 {
-    stint_query_t query = {.what = error ? "error" : "output", .task = task, .after = from};
+    stint_query_t query = {.what = what, .task = task, .after = from};
     stint_bytes_t map;
     stint_client_set_timeout (client, PATIENCE_MS);
     stint_status_t status = stint_client_query (client, &query, &map);
@@ -26,4 +26,16 @@ peek_ask (stint_client_t *client, uint64_t task, bool error, uint64_t from, peek
     answer_text (map, FIELD_STATE, peek->state, sizeof peek->state);
     peek->ended = task_view_ended (map);
     return STINT_OK;
+}
+
+stint_status_t
+peek_ask (stint_client_t *client, uint64_t task, bool error, uint64_t from, peek_t *peek)
+{
+    return s_ask (client, error ? "error" : "output", task, from, peek);
+}
+
+stint_status_t
+peek_take (stint_client_t *client, uint64_t task, uint64_t from, peek_t *peek)
+{
+    return s_ask (client, "take", task, from, peek);
 }

@@ -20,4 +20,9 @@ typedef struct {
 stint_status_t peek_ask (stint_client_t *client, uint64_t task, bool error, uint64_t from,
                          peek_t *peek);
 
+//  Like peek_ask for standard output, and lets the worker delete the output before `from`.
+//  STINT_ERR_INVALID: the broker is too old for this.
+stint_status_t peek_take (stint_client_t *client, uint64_t task, uint64_t from,
+                          peek_t *peek);
+
 #endif

@@ -1,6 +1,7 @@
 //  command_run: runs a command on a worker as if it ran here
 //  SPDX-License-Identifier: MPL-2.0
 
+#include <errno.h>
 #include <inttypes.h>
 #include <limits.h>
 #include <signal.h>
@@ -12,18 +13,18 @@
 #include "client/cli/call/command_call.h"
 #include "client/cli/call/command_options.h"
 #include "client/cli/call/map_group.h"
-#include "client/cli/call/peek.h"
 #include "client/cli/call/task_options.h"
+#include "client/cli/map/run_output.h"
 #include "client/shared/json/json.h"
 #include "common/containers/stint_memory.h"
 #include "common/os/stint_clock.h"
-#include "common/run/frames.h"
 #include "common/run/run_place.h"
 #include "common/text/stint_text.h"
 
 #define GROUP "commands"  //  Default of --group
 #define LOOK_MS 100       //  Interval for fetching the output of the command
 #define STALL_MS 2000     //  After this time, explain why the command has not started
+#define TOO_LONG "the result is longer"  //  Begins the error of a worker
 
 typedef struct {
     const char *group;      //  --group
@@ -52,49 +53,9 @@ typedef struct {
     command_call_t *call;        //  The parsed command line
     const s_options_t *options;  //  Options of the command
     const char *group;           //  Group whose workers run the command
-    uint64_t id;                 //  Number of the task
-    uint64_t attempt;            //  Attempt whose output was printed; 0: none
-    frames_t frames;             //  Position in the output of this attempt
-    FILE *output;                //  Destination of the command's standard output
-    FILE *error;                 //  Destination of the command's standard error
-    int code;                    //  Exit code of the command; -1: it has not ended
+    run_output_t printer;        //  The task, and how much of its output was printed
     int64_t tell_at;             //  When to report that there is no worker; 0: done
 } s_run_t;
-
-//  Prints the output in all frames that were not printed yet.
-
-static frames_status_t
-s_print_frames (s_run_t *self, stint_bytes_t bytes)
-{
-    frames_status_t status = FRAMES_OUTPUT;
-    while (status == FRAMES_OUTPUT || status == FRAMES_ERROR) {
-        stint_bytes_t part = {NULL, 0};
-        size_t before = self->frames.at;
-        status = frames_next (&self->frames, bytes, &part, &self->code);
-        if (status == FRAMES_ERROR)
-            fflush (self->output);  //  Keeps the order of the two outputs
-        if (part.size > 0)
-            fwrite (part.data, 1, part.size,
-                    status == FRAMES_OUTPUT ? self->output : self->error);
-        bytes = stint_text_skip (bytes, self->frames.at - before);
-    }
-    fflush (self->output);
-    return status;
-}
-
-//  Starts printing the output of an attempt. The output of a new attempt is printed from
-//  its beginning, even if output of an earlier attempt was printed.
-
-static void
-s_begin_attempt (s_run_t *self, uint64_t attempt)
-{
-    if (self->attempt && self->attempt != attempt) {
-        command_notice (self->call, "it runs again, from its beginning");
-        self->frames = (frames_t){.at = 0};
-        self->code = -1;
-    }
-    self->attempt = attempt;
-}
 
 //  Tells the user once if the command has not started because there is no worker.
 
@@ -116,23 +77,24 @@ s_look_for_worker (s_run_t *self)
 static int
 s_look (s_run_t *self)
 {
-    peek_t peek;
-    size_t before;
-    do {
-        before = self->frames.at;
-        if (peek_ask (self->call->client, self->id, false, before, &peek) != STINT_OK)
-            return LOOK_MS;
-        if (peek.ended)
-            return command_timeout (self->call);
-        if (peek.attempt == 0) {
-            s_look_for_worker (self);
-            return LOOK_MS;
-        }
-        s_begin_attempt (self, peek.attempt);
-        if (peek.from == self->frames.at)
-            s_print_frames (self, peek.bytes);
-    } while (self->frames.at > before && !command_interrupted ());
-    return LOOK_MS;
+    if (!run_output_follow (&self->printer) && !self->printer.ended)
+        s_look_for_worker (self);
+    return self->printer.ended ? command_timeout (self->call) : LOOK_MS;
+}
+
+//  Returns the exit code after the output could not be printed, or after Ctrl-C.
+
+static int
+s_stopped (const s_run_t *self)
+{
+    int failure = self->printer.failure;
+    clearerr (stdout);  //  Otherwise command_finish would report the failure again
+    if (failure == 0 || failure == EINTR)
+        return COMMAND_INTERRUPTED;
+    if (failure == EPIPE)
+        return COMMAND_DISK;
+    return command_fail (COMMAND_DISK, NULL, "cannot write to standard output: %s",
+                         strerror (failure));
 }
 
 //  Handles the end of the task. Returns the exit code of the command, or of this program
@@ -141,29 +103,41 @@ s_look (s_run_t *self)
 static int
 s_end (s_run_t *self, const stint_result_t *result)
 {
+    stint_bytes_t text = result->result;
+    if (result->state == STINT_DEAD && text.size >= strlen (TOO_LONG)
+        && memcmp (text.data, TOO_LONG, strlen (TOO_LONG)) == 0)
+        return command_fail (
+            COMMAND_FAILED, NULL,
+            "the command was ended: its output is longer than %zu MiB, the limit "
+            "with --json, or with an old broker or worker",
+            STINT_PAYLOAD_MAX >> 20);
     if (result->state != STINT_DONE)
         return command_print_result (self->call, result);
-    if (self->attempt)
-        s_begin_attempt (self, result->attempts);
-    size_t at = self->frames.at;
-    stint_bytes_t rest = {result->result.data, result->result.size};
-    if (at > 0 && at <= rest.size)
-        rest = (stint_bytes_t){rest.data + at, rest.size - at};
-    if (self->code >= 0 || s_print_frames (self, rest) == FRAMES_EXIT)
-        return self->code;
+    if (!run_output_finish (&self->printer, result))
+        return command_fail (COMMAND_FAILED, NULL,
+                             "output is missing: another client has taken a part of it");
+    if (self->printer.failure)
+        return s_stopped (self);
+    if (self->printer.code >= 0)
+        return self->printer.code;
+    if (text.size > 0 && *text.data == '/')
+        return command_fail (
+            COMMAND_INPUT, "for stint run, start the worker without --results",
+            "the worker has answered with the name of a file: stint result %" PRIu64,
+            result->id);
     return command_fail_workers (self->group);
 }
 
-//  Handles Ctrl-C: cancels the task, which ends the command.
+//  Cancels the task, which ends the command, after Ctrl-C or because nobody reads on.
 
 static int
 s_cancel (s_run_t *self)
 {
     stint_client_set_timeout (self->call->client, command_timeout (self->call));
-    stint_status_t status = stint_client_cancel (self->call->client, self->id);
+    stint_status_t status = stint_client_cancel (self->call->client, self->printer.id);
     if (status != STINT_OK && status != STINT_ERR_NOT_FOUND)
         command_code (self->call, status);
-    return COMMAND_INTERRUPTED;
+    return s_stopped (self);
 }
 
 static int
@@ -172,10 +146,10 @@ s_await (s_run_t *self)
     int64_t away = 0;
     int wait_ms = LOOK_MS;
     stint_client_t *client = self->call->client;
-    while (!command_interrupted ()) {
+    while (!command_interrupted () && !self->printer.failure) {
         stint_result_t result;
         stint_client_set_timeout (client, wait_ms);
-        stint_status_t status = stint_client_wait (client, self->id, &result);
+        stint_status_t status = stint_client_wait (client, self->printer.id, &result);
         if (status == STINT_OK)
             return s_end (self, &result);
         if (status == STINT_ERR_PENDING) {
@@ -196,15 +170,15 @@ s_await_json (s_run_t *self)
 {
     char *texts [2];
     size_t sizes [2];
-    self->output = stint_open_text (&texts [0], &sizes [0]);
-    self->error = stint_open_text (&texts [1], &sizes [1]);
+    self->printer.output = stint_open_text (&texts [0], &sizes [0]);
+    self->printer.error = stint_open_text (&texts [1], &sizes [1]);
     int code = s_await (self);
-    fclose (self->output);
-    fclose (self->error);
-    if (self->code >= 0) {
+    fclose (self->printer.output);
+    fclose (self->printer.error);
+    if (self->printer.code >= 0) {
         stint_json_t json = stint_json_begin (stdout);
-        stint_json_number (&json, "task", self->id);
-        stint_json_signed (&json, "exit", self->code);
+        stint_json_number (&json, "task", self->printer.id);
+        stint_json_signed (&json, "exit", self->printer.code);
         json_body (&json, "output", (stint_bytes_t){(uint8_t *) texts [0], sizes [0]});
         json_body (&json, "error", (stint_bytes_t){(uint8_t *) texts [1], sizes [1]});
         stint_json_end_line (&json);
@@ -226,6 +200,8 @@ s_push (s_run_t *self, stint_bytes_t input)
     FILE *stream = stint_open_text (&payload, &size);
     fprintf (stream, "%d", self->call->count);
     run_place_put (stream, self->options->folder, self->options->variables);
+    if (!self->call->json)
+        run_place_put_stream (stream);
     fputc (0, stream);
     for (int at = 0; at < self->call->count; at++)
         fwrite (self->call->words [at], 1, strlen (self->call->words [at]) + 1, stream);
@@ -233,7 +209,8 @@ s_push (s_run_t *self, stint_bytes_t input)
         fwrite (input.data, 1, input.size, stream);
     fclose (stream);
     stint_status_t status = command_push_patiently (
-        self->call, self->group, (stint_bytes_t){(uint8_t *) payload, size}, &self->id);
+        self->call, self->group, (stint_bytes_t){(uint8_t *) payload, size},
+        &self->printer.id);
     free (payload);
     return command_pushed (self->call, self->group, status);
 }
@@ -243,7 +220,9 @@ s_on_run (command_call_t *call)
 {
     s_options_t *options = call->options;
     s_run_t self = {
-        .call = call, .options = options, .output = stdout, .error = stderr, .code = -1};
+        .call = call,
+        .options = options,
+        .printer = {.call = call, .output = stdout, .error = stderr, .code = -1}};
     self.group = options->group ? options->group : GROUP;
     self.tell_at = stint_clock_ms () + STALL_MS;
     if (options->task.terms.max_attempts == 0)
@@ -270,7 +249,8 @@ static const char s_run_text [] =
     "Prints the command's output and exits with its exit code, or with 128 plus the\n"
     "signal number if it was killed. Ctrl-C cancels the command. Standard input is\n"
     "empty without --stdin. The command gets one attempt unless you set --attempts,\n"
-    "but runs again if its worker is lost.\n\n"
+    "but runs again if its worker is lost. The output may have any size, except\n"
+    "with --json (64 MiB); a closed output cancels the command.\n\n"
     "    stint run --needs gpu=1 -- python3 train.py --epochs 3\n\n"
     "The command runs in your working directory, with the worker's environment plus\n"
     "--env. A remote worker needs the same files at the same path.\n\n"
