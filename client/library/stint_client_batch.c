@@ -262,6 +262,7 @@ stint_batch_push (stint_batch_t *self, stint_bytes_t payload)
     stint_item_t item = stint_client_item (client, payload);
     if (client->asked.reach > self->waiting && (status = s_reach (self, &item)) != STINT_OK)
         return status;
+    client->pushes.linked |= client->asked.reach > 0;
     s_add (self, item);
     s_poll (self, stint_batch_push_is_full (self));
     return STINT_OK;

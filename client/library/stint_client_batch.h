@@ -75,6 +75,16 @@ stint_batch_push_is_full (const stint_batch_t *self)
     return self->waiting >= self->ripe || self->waiting_bytes >= RIPE_BYTES;
 }
 
+//  Returns true if stint_batch_push would wait for a broker that lacks room. The room may
+//  come only from taking results.
+
+static inline bool
+stint_batch_lacks_room (const stint_batch_t *self)
+{
+    const stint_pushes_t *pushes = &self->client->pushes;
+    return stint_batch_push_is_full (self) && (pushes->full || pushes->part_max > 0);
+}
+
 //  Moves the open push to the client's unanswered pushes, which must have room for it.
 void stint_batch_submit (stint_batch_t *self);
 

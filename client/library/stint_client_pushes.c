@@ -19,8 +19,12 @@
 #define FULL_MIN_MS 1
 #define FULL_MAX_MS 60000
 
-//  Time that the client waits before it repeats pushes after the error `sequence`.
+//  Time that the client waits before it repeats pushes after the error `sequence`, or
+//  sends a smaller part.
 #define SEQUENCE_MS 10
+
+//  These words are in the refusal of a push that would fit in smaller parts.
+#define TOO_LARGE "one push"
 
 static void
 s_new_producer (stint_pushes_t *self)
@@ -60,6 +64,7 @@ s_pop (stint_pushes_t *self, stint_dealer_t *dealer)
     else
         stint_dealer_release (dealer, &push->packet);
     push->packet = NULL;
+    stint_dealer_release (dealer, &push->whole);
 }
 
 static void
@@ -85,7 +90,8 @@ stint_pushes_follow (stint_pushes_t *self, uint64_t batch)
     self->batch = batch;
     self->batch_accepted = 0;
     self->batch_status = STINT_OK;
-    self->alone = false;
+    self->alone = self->linked = false;
+    self->part_max = 0;
     self->before = 0;
     self->row_count = 0;
 }
@@ -145,14 +151,14 @@ stint_pushes_room (const stint_pushes_t *self)
     return stint_pushes_unanswered (self) < STINT_PUSHES_MAX && !s_holds_single (self);
 }
 
-//  Writes the header of a PUSH: r g p s [b k] t, with the list of tasks last.
+//  Writes the header of a PUSH: r g p s [b k] t, with the list of tasks last. `before` is
+//  null, or the value of k.
 
 static void
 s_write_header (const stint_pushes_t *self, const stint_push_t *push, stint_bytes_t group,
-                stint_bytes_t elements)
+                const uint64_t *before, stint_bytes_t elements)
 {
     stint_writer_t out = {NULL, 0, 0};
-    bool alone = self->alone && push->batch == self->batch;
     stint_wire_begin (&out, STP_PUSH);
     stint_wire_number (&out, 'r', push->request);
     stint_wire_string (&out, 'g', group);
@@ -160,8 +166,8 @@ s_write_header (const stint_pushes_t *self, const stint_push_t *push, stint_byte
     stint_wire_number (&out, 's', push->sequence);
     if (push->batch)
         stint_wire_number (&out, 'b', push->batch);
-    if (alone)
-        stint_wire_number (&out, 'k', self->before);
+    if (before)
+        stint_wire_number (&out, 'k', *before);
     stint_wire_field (&out, 't');
     stint_write_array (&out, push->count);
     stint_packet_head (push->packet, stint_writer_bytes (&out), elements);
@@ -192,10 +198,60 @@ stint_pushes_add (stint_pushes_t *self, stint_packet_t *packet, uint64_t request
         self->single_status = STINT_ERR_PENDING;
         self->single_sent = false;
     }
-    s_write_header (self, push, group, elements);
+    bool alone = self->alone && batch == self->batch;
+    s_write_header (self, push, group, alone ? &self->before : NULL, elements);
     if (batch != 0 && batch == self->batch)
         self->before += count;
 }
+
+//  Returns true if a push, or its present part, can be replaced by a smaller part.
+
+static bool
+s_is_divisible (const stint_pushes_t *self, const stint_push_t *push)
+{
+    return push->batch != 0 && push->batch == self->batch && !self->linked
+           && push->count > 1 && push->refusals == push->sends;
+}
+
+//  Makes the next tasks of a push its present part. The part has a request number of its
+//  own, so that late answers about other parts are ignored.
+
+static void
+s_cut (stint_pushes_t *self, stint_dealer_t *dealer, stint_push_t *push)
+{
+    const stint_bytes_t nothing = {NULL, 0};
+    uint32_t left = push->count + push->rest;
+    if (push->whole)
+        stint_dealer_release (dealer, &push->packet);
+    else
+        push->whole = push->packet;
+    push->packet = stint_dealer_packet (dealer);
+    push->count = self->part_max > 0 && self->part_max < left ? self->part_max : left;
+    push->rest = left - push->count;
+    push->request = stint_dealer_random ();
+    push->sends = push->refusals = push->expected = 0;
+    stint_packet_add (push->packet, nothing, nothing);
+
+    stint_packet_decode (push->whole);
+    stint_message_t *message = &push->whole->message;
+    stint_writer_t elements = {NULL, 0, 0};
+    stint_item_t item;
+    for (uint32_t at = 0; at < push->done + push->count && stint_wire_next (message, &item);
+         at++) {
+        if (at < push->done)
+            continue;
+        bool apart = stint_dealer_add (dealer, push->packet, item.body);
+        item.frame = apart ? push->packet->count - 1 : 0;
+        stint_wire_put (&elements, STP_PUSH, &item);
+    }
+    uint64_t before = message->cursor + push->done;
+    s_write_header (self, push, message->group,
+                    stint_wire_has (message, 'k') ? &before : NULL,
+                    stint_writer_bytes (&elements));
+    stint_writer_clear (&elements);
+}
+
+//  While there is little room, only the oldest push is sent.
 
 int64_t
 stint_pushes_send (stint_pushes_t *self, stint_dealer_t *dealer, int64_t now)
@@ -212,6 +268,12 @@ stint_pushes_send (stint_pushes_t *self, stint_dealer_t *dealer, int64_t now)
     self->again_at = 0;
     while (self->cursor < self->tail) {
         stint_push_t *push = s_push (self, self->cursor);
+        if (self->cursor > self->head
+            && (self->part_max > 0 || s_push (self, self->head)->rest > 0))
+            break;
+        if (self->part_max > 0 && push->count > self->part_max
+            && s_is_divisible (self, push))
+            s_cut (self, dealer, push);
         if (!push->accepted) {
             if (!stint_dealer_send (dealer, push->packet))
                 break;
@@ -240,6 +302,19 @@ s_keep_id (stint_pushes_t *self, uint64_t id)
     self->runs [self->run_count++] = (stint_run_t){index, id};
 }
 
+//  Continues with the next part of the oldest push.
+
+static void
+s_next_part (stint_pushes_t *self, stint_dealer_t *dealer, stint_push_t *push)
+{
+    push->done += push->count;
+    push->sequence += push->count;
+    push->count = 0;
+    push->accepted = false;
+    s_cut (self, dealer, push);
+    self->cursor = self->head;
+}
+
 static void
 s_on_accepted (stint_pushes_t *self, stint_dealer_t *dealer, stint_push_t *push,
                const stint_message_t *message)
@@ -251,7 +326,7 @@ s_on_accepted (stint_pushes_t *self, stint_dealer_t *dealer, stint_push_t *push,
     push->found = message->state == 1;
     self->full = false;
     while (self->head < self->tail && s_push (self, self->head)->accepted) {
-        const stint_push_t *first = s_push (self, self->head);
+        stint_push_t *first = s_push (self, self->head);
         if (first->batch == 0)
             self->single_status = STINT_OK;
         else if (first->batch == self->batch) {
@@ -261,7 +336,11 @@ s_on_accepted (stint_pushes_t *self, stint_dealer_t *dealer, stint_push_t *push,
             self->rows [self->row_count++ % STINT_REACH_MAX] =
                 (stint_row_t){first->id, first->count};
         }
-        s_pop (self, dealer);
+        self->part_max = self->part_max < STINT_LIST_MAX ? 2 * self->part_max : 0;
+        if (first->rest > 0)
+            s_next_part (self, dealer, first);
+        else
+            s_pop (self, dealer);
     }
 }
 
@@ -299,6 +378,10 @@ s_on_full (stint_pushes_t *self, stint_dealer_t *dealer, stint_push_t *push, uin
     uint64_t wait = message->delay;
     wait = wait < FULL_MIN_MS ? FULL_MIN_MS : wait > FULL_MAX_MS ? FULL_MAX_MS : wait;
     self->full = true;
+    if (s_is_divisible (self, push)) {
+        self->part_max = push->count / 2;
+        wait = wait < SEQUENCE_MS ? wait : SEQUENCE_MS;
+    }
     self->again_at = now + (int64_t) wait;
     if (self->cursor > place)
         self->cursor = place;
@@ -337,6 +420,17 @@ s_on_sequence (stint_pushes_t *self, stint_dealer_t *dealer, const stint_push_t 
         self->again_at = now + SEQUENCE_MS;
 }
 
+//  Returns true if the broker has refused a push because it alone exceeds a limit.
+
+static bool
+s_is_too_large (const stint_message_t *message)
+{
+    return message->command == STP_ERROR && stint_text_is (message->error, "invalid")
+           && message->text.size > 0
+           && memmem (message->text.data, message->text.size, TOO_LARGE,
+                      strlen (TOO_LARGE));
+}
+
 bool
 stint_pushes_answer (stint_pushes_t *self, stint_dealer_t *dealer,
                      const stint_message_t *message, int64_t now)
@@ -358,12 +452,15 @@ stint_pushes_answer (stint_pushes_t *self, stint_dealer_t *dealer,
     bool stale = push->expected > 1;
     if (push->expected > 0)
         push->expected--;
+    bool large = s_is_too_large (message);
+    push->refusals += sequence || large || message->command == STP_FULL;
+    bool full = message->command == STP_FULL || (large && s_is_divisible (self, push));
 
     if (message->command == STP_ACCEPTED)
         s_on_accepted (self, dealer, push, message);
-    else if (push->accepted || (stale && (sequence || message->command == STP_FULL)))
+    else if (push->accepted || (stale && (sequence || full || large)))
         return true;  //  An answer to an earlier transmission of this push
-    else if (message->command == STP_FULL)
+    else if (full)
         s_on_full (self, dealer, push, place, message, now);
     else if (sequence)
         s_on_sequence (self, dealer, push, message, now);

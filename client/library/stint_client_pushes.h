@@ -11,6 +11,10 @@
 //  push was sent once and refused. Otherwise the client starts a new producer, whose
 //  sequence numbers begin at 1.
 //
+//  A push of a batch that does not fit is sent in parts, whose size halves with each
+//  refusal and doubles with each acceptance. A part changes only when the broker has
+//  refused all its transmissions, because one that is still on its way may be accepted.
+//
 //  A push belongs to a batch or is single (from stint_client_push). While a single push is
 //  unanswered, the client sends no other push.
 
@@ -31,9 +35,13 @@ typedef struct {
     uint64_t id;             //  Number of the first task, when accepted
     uint32_t count;          //  Number of tasks
     uint32_t sends;          //  How often the push was sent
+    uint32_t refusals;       //  Transmissions that have certainly had no effect
     uint32_t expected;       //  Expected answers in this session
     bool accepted;           //  The push was accepted, but an earlier push is unanswered
     bool found;              //  The push created no task, because the task already existed
+    stint_packet_t *whole;   //  The original, if the members above describe a part; or null
+    uint32_t done;           //  Tasks of `whole` before this part
+    uint32_t rest;           //  Tasks of `whole` behind this part
 } stint_push_t;
 
 //  Accepted tasks of a batch with consecutive numbers.
@@ -69,10 +77,12 @@ typedef struct {
     bool single_found;   //  The task already existed
     bool single_sent;    //  The single push was sent at least once
 
-    uint64_t batch;           //  The batch whose pushes are tracked
-    bool alone;               //  Refuse the pushes if another client pushes to the batch
-    uint64_t before;          //  If `alone`: tasks in the batch before the next push
-    uint64_t batch_accepted;  //  Accepted tasks of the batch
+    uint64_t batch;     //  The batch whose pushes are tracked
+    bool alone;         //  Refuse the pushes if another client pushes to the batch
+    bool linked;        //  Tasks refer to others of their push, so it cannot be divided
+    uint32_t part_max;  //  Most tasks in a part; 0: there is room for whole pushes
+    uint64_t before;    //  If `alone`: tasks in the batch before the next push
+    uint64_t batch_accepted;             //  Accepted tasks of the batch
     stint_status_t batch_status;         //  STINT_OK, or why the batch was refused for good
     stint_row_t rows [STINT_REACH_MAX];  //  The last accepted tasks of the batch
     uint64_t row_count;                  //  Number of rows ever added

@@ -21,6 +21,7 @@
 #include "client/cli/call/known_batch.h"
 #include "client/cli/map/map_batch.h"
 #include "client/cli/map/map_log.h"
+#include "client/library/stint_client_batch.h"
 #include "client/library/stint_client_sets.h"
 #include "client/shared/print/answer.h"
 #include "client/shared/print/text.h"
@@ -373,7 +374,8 @@ static feed_t
 s_feed (map_t *self)
 {
     for (size_t count = 0; count < PUSHES_MAX; count++) {
-        if (reorder_full (self->reorder) || s_is_busy (self))
+        if (reorder_full (self->reorder) || s_is_busy (self)
+            || stint_batch_lacks_room (self->batch))
             return FEED_FULL;
 
         if (!self->holds_task) {
