@@ -7,10 +7,11 @@ import { countFitting, toBytes, unpackBody } from "./bodies.mjs";
 import { TimedOut, Failed } from "./errors.mjs";
 import { numberTasks } from "./keys.mjs";
 import { random } from "./producers.mjs";
-import { BATCH, CANCEL, DROP, QUERY, STATES } from "./protocol.mjs";
+import { BATCH, CANCEL, COLLECT, DROP, QUERY, STATES } from "./protocol.mjs";
 
 const WINDOW = 4096; //  Tasks on their way
 const CHUNK = 1000; //  Tasks in a push
+const HELD = 32 << 20; //  Bytes of results that wait here for an earlier one
 const CLEANING = 5000; //  Milliseconds for the removal of tasks that are not needed any more
 
 //  Returns a result: the bytes, and what is known about the task.
@@ -50,29 +51,77 @@ class Mapping {
     #requests;
     #producers;
     #group;
+    #name; //  Of the batch
     #terms;
     #outcomes;
     #waiting = []; //  Bodies that are not pushed yet
     #most; //  Tasks that the broker takes in one push
+    #part; //  Tasks for which it may have room now
     #pushing; //  A promise, while tasks are pushed
     #pushed = 0;
+    #pushes = []; //  For each with results that were not shown: its last place, and the task there
+    #early = new Map(); //  Results that wait for an earlier one, by place
+    #held = 0; //  Their bytes
     #shown = 0;
     #open = true; //  While there may be more payloads
 
-    constructor(requests, producers, group, terms, { b, v }) {
+    constructor(requests, producers, { g, n }, terms, { b, v }) {
         [this.#requests, this.#producers] = [requests, producers];
-        [this.#group, this.#terms] = [group, terms];
-        this.#most = Math.min(CHUNK, v || CHUNK);
+        [this.#group, this.#name, this.#terms] = [g, n, terms];
+        this.#most = this.#part = Math.min(CHUNK, v || CHUNK);
         this.#outcomes = new Outcomes(b);
     }
 
     async #push(signal) {
         while (this.#waiting.length && !this.#outcomes.fault) {
-            const some = this.#waiting.splice(0, countFitting(this.#waiting, this.#most));
-            const batch = { b: this.#outcomes.b };
-            await this.#producers.push(this.#group, some, this.#terms, batch, { signal });
-            this.#pushed += some.length;
+            const some = this.#waiting.slice(0, countFitting(this.#waiting, this.#part));
+            const [batch, count] = [{ b: this.#outcomes.b }, some.length];
+            try {
+                const { i } = await this.#producers.push(this.#group, some, this.#terms, batch,
+                    { signal, divisible: count > 1 });
+                this.#waiting.splice(0, count);
+                this.#pushed += count;
+                this.#pushes.push([this.#pushed, i + count - 1]);
+                if (count === this.#part) this.#part = Math.min(2 * count, this.#most);
+            } catch (error) {
+                if (error.code !== "full") throw error;
+                this.#part = count >> 1;
+            }
         }
+    }
+
+    //  Waits for news, and returns the results among it. While many bytes wait here, only the
+    //  result whose turn it is leaves the broker.
+    async #fetch(signal) {
+        const outcomes = this.#outcomes;
+        while (this.#pushes[0]?.[0] <= this.#shown) this.#pushes.shift();
+        if (this.#held >= HELD && this.#pushes.length) {
+            const [place, task] = this.#pushes[0];
+            const i = task - (place - this.#shown - 1);
+            const [{ t }, frames] = await this.#requests.ask(COLLECT, { i }, { signal });
+            return [[unpackResult(frames, t[0])], outcomes.k];
+        }
+        if (!outcomes.results.length) await this.#requests.hold(once(outcomes, "news"));
+        return [outcomes.results.splice(0), outcomes.cursor];
+    }
+
+    //  Yields the results whose turn it is. The others stay among the early ones.
+    *#inOrder(results) {
+        const early = this.#early;
+        for (const result of results.filter(({ place }) => place > this.#shown)) {
+            this.#held += result.length - (early.get(result.place)?.length ?? 0);
+            early.set(result.place, result);
+        }
+        for (let next; (next = early.get(this.#shown + 1)); ) {
+            early.delete(next.place);
+            this.#held -= next.length;
+            yield next;
+        }
+    }
+
+    //  Lets the batch become complete.
+    #seal(limit) {
+        return this.#requests.ask(BATCH, { g: this.#group, n: this.#name, o: "seal" }, limit);
     }
 
     async #feed(payloads, signal) {
@@ -99,7 +148,7 @@ class Mapping {
     async *run(payloads, ordered, stop) {
         const { signal } = stop;
         const outcomes = this.#outcomes;
-        const [early, failed] = [new Map(), []];
+        const failed = [];
         signal.addEventListener("abort", () => outcomes.fail(signal.reason));
         this.#requests.watch(outcomes);
         this.#feed(payloads, signal).catch((error) => outcomes.fail(error)).finally(() => {
@@ -108,11 +157,8 @@ class Mapping {
         });
         try {
             while (!this.#complete && !outcomes.fault) {
-                if (!outcomes.results.length)
-                    await this.#requests.hold(once(outcomes, "news"));
-                const [results, cursor] = [outcomes.results.splice(0), outcomes.cursor];
-                const next = ordered ? inOrder(results, early, this.#shown) : results;
-                for (const result of next) {
+                const [results, cursor] = await this.#fetch(signal);
+                for (const result of ordered ? this.#inOrder(results) : results) {
                     this.#shown++;
                     if (result.state === "done") yield result;
                     else failed.push(result);
@@ -146,6 +192,7 @@ class Mapping {
             this.#requests.unwatch(outcomes);
             for (const command of rest ? [CANCEL, DROP] : [])
                 await sweep(this.#requests, command, { g: this.#group, b: outcomes.b }, limit);
+            await this.#seal(limit);
         } catch { //  The broker deletes the tasks after keep_results
             this.#requests.unwatch(outcomes);
         }
@@ -160,12 +207,6 @@ export async function sweep(requests, command, selection, limit) {
         count += answer.c;
     }
     return count;
-}
-
-//  Yields the results whose turn it is. The others stay among the early ones.
-function* inOrder(results, early, shown) {
-    for (const result of results) early.set(result.place, result);
-    for (let next; (next = early.get(++shown)); early.delete(shown)) yield next;
 }
 
 //  setTimeout ends at once when the time is longer than it can count.
@@ -185,7 +226,7 @@ export async function* map(requests, producers, group, payloads, { ordered, term
         await numberTasks(requests, terms, { signal: stop.signal });
         const fields = { g: group, n: `map-${random()}` };
         const [batch] = await requests.ask(BATCH, fields, { signal: stop.signal });
-        const mapping = new Mapping(requests, producers, group, terms, batch);
+        const mapping = new Mapping(requests, producers, fields, terms, batch);
         yield* mapping.run(payloads, ordered, stop);
     } finally {
         clearTimeout(clock);

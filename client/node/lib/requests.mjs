@@ -106,14 +106,17 @@ export class Requests extends Peer {
 
     //  Returns the fields and frames of the answer. Throws Refused, TimedOut when the time
     //  `until` has come, or the reason of the signal. `pending` says what has not happened if
-    //  the broker waits before it answers.
-    async ask(command, fields, { frames = [], until = Infinity, signal, pending } = {}) {
+    //  the broker waits before it answers. A `divisible` push for which the broker certainly
+    //  has no room is refused with the code "full".
+    async ask(command, fields, { frames = [], until = Infinity, signal, pending, divisible } = {}) {
         for (;;) {
             const r = this.#numbers++;
             const header = encode(command, { r, ...fields });
             const all = [header, ...frames];
             const request = { r, command, frames: all, until, pending, sent: 0 };
             const [said, answer, bodies, sent] = await this.expect(this.#answer(request, signal));
+            if (divisible && sent === 1 && (said === FULL || answer.m?.includes("one push")))
+                throw new Refused(answer.m, { code: "full" });
             if (said === ERROR) throw Object.assign(refusal(answer), { sent });
             if (said !== FULL) return [answer, bodies];
             if (performance.now() + answer.d > until)

@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import asyncio
+import collections
+import contextlib
 import time
 from typing import Any, AsyncIterator, Iterable, Iterator, Optional
 
@@ -16,6 +18,7 @@ from ._source import Source
 from ._values import STATES, Body, Result
 
 WINDOW = 4096  # tasks of a map that are on their way
+HELD = 32 << 20  # bytes of results that wait here for an earlier one; others stay at the broker
 
 
 class Map:
@@ -27,12 +30,16 @@ class Map:
         self.session, self._group, self._options = session, group, options
         self._ordered = ordered
         self._batch = 0
+        self._name = f"map-{identity():x}"
         self._cursor = 0  # outcomes that have arrived
         self._taken = 0  # outcomes that the caller has got, which the broker can delete
         self._pushed = self._again = 0  # tasks, and those among them that end once more
         self._outcomes: asyncio.Queue[Any] = asyncio.Queue()
         self._room = asyncio.Semaphore(WINDOW)
         self._early: dict[int, Result] = {}  # results that wait for earlier ones, by place
+        self._held = 0  # their bytes
+        #  For each push with results that were not shown: its last place, and the task there
+        self._pushes: collections.deque[tuple[int, int]] = collections.deque()
         self._shown = 0  # place of the last result in order
         self._failed: list[Result] = []
         self._source: Source
@@ -41,8 +48,7 @@ class Map:
     async def open(self, payloads: Iterable[Body]) -> None:
         """Makes the batch, and begins to push."""
         self._options = await number_tasks(self.session, self._options)
-        name = f"map-{identity():x}"
-        opened, _ = await self.session.ask(wire.BATCH, g=self._group, n=name)
+        opened, _ = await self.session.ask(wire.BATCH, g=self._group, n=self._name)
         self._batch = opened["b"]
         self._source = Source(payloads, opened.get("v") or wire.LIST_MAX)
         self._feeder = self.session.later(self._feed())
@@ -62,22 +68,49 @@ class Map:
         self._outcomes.put_nowait((fields, frames))
 
     async def _feed(self) -> None:
+        most = wire.LIST_MAX  # twice what the broker had room for at last
         while some := await self._source.some():
             for _ in some:
                 await self._room.acquire()
-            await self.session.push(self._group, some, self._options, b=self._batch)
-            self._pushed += len(some)
+            while some:
+                answer = await self.session.push_some(
+                    self._group, some[:most], self._options, b=self._batch)
+                count = answer["c"]
+                most = 2 * count if count < len(some) else max(most, 2 * count)
+                del some[:count]
+                self._pushed += count
+                if self._ordered:
+                    self._pushes.append((self._pushed, answer["i"] + count - 1))
+        await self._seal()
+
+    async def _seal(self) -> None:
+        """Lets the batch become complete. The results do not depend on that."""
+        with contextlib.suppress(Refused):
+            await self.session.ask(wire.BATCH, g=self._group, n=self._name, o="seal")
+
+    async def _results(self) -> list[Result]:
+        """Waits for news, and returns the results that can be shown after it.
+
+        While many bytes wait here, only the result whose turn it is leaves the broker.
+        """
+        while self._pushes and self._pushes[0][0] <= self._shown:
+            self._pushes.popleft()
+        if self._held >= HELD and self._pushes:
+            place, task = self._pushes[0]
+            answer, frames = await self.session.ask(
+                wire.COLLECT, i=task - (place - self._shown - 1))
+            return self._release([make_result(answer["t"][0], frames)])
+        if outcome := await self._outcomes.get():
+            return self._take(*outcome)
+        self._feeder.result()  # raises what has ended it
+        return []
 
     async def next(self) -> Optional[list[Result]]:
         """Returns the next results, or None at the end; raises Failed if tasks have failed."""
         self._taken = self._cursor
         self.collect()
         while not self._feeder.done() or self._cursor < self._pushed + self._again:
-            outcome = await self._outcomes.get()
-            if not outcome:
-                self._feeder.result()  # raises what has ended it
-                continue
-            results = self._take(*outcome)
+            results = await self._results()
             self._failed += [result for result in results if result.state != "done"]
             if good := [result for result in results if result.state == "done"]:
                 return good
@@ -97,13 +130,21 @@ class Map:
         known = len(items) - (fields.get("k", 0) - self._cursor)  # from an earlier connection
         self._cursor = max(self._cursor, fields.get("k", 0))
         self._again = fields.get("j", self._again)
-        results = [make_result(item, frames) for item in items[max(known, 0):] if item[0]]
+        return self._release(
+            [make_result(item, frames) for item in items[max(known, 0):] if item[0]])
+
+    def _release(self, results: list[Result]) -> list[Result]:
+        """Returns the results whose turn it is, and keeps the other ones."""
         if self._ordered:
-            self._early.update((result.place, result) for result in results)
+            for result in results:
+                if result.place > self._shown:
+                    self._held += len(result) - len(self._early.get(result.place, b""))
+                    self._early[result.place] = result
             results = []
             while self._shown + 1 in self._early:
                 self._shown += 1
                 results.append(self._early.pop(self._shown))
+                self._held -= len(results[-1])
         for _ in results:
             self._room.release()
         return results
@@ -121,6 +162,7 @@ class Map:
         await asyncio.wait({self._feeder})
         await select(self.session, wire.CANCEL, g=self._group, b=self._batch)
         await select(self.session, wire.DROP, g=self._group, b=self._batch)
+        await self._seal()
 
 
 def make_result(item: list[Any], frames: wire.Frames) -> Result:

@@ -87,6 +87,7 @@ class Request:
         self.answer: Any = None  # a future of the event loop, or of the thread that waits for it
         self.task: Any = None  # which asks; the request itself after ask_once()
         self.waits = True  # False if nobody waits for the answer
+        self.divisible = False  # True if a part of the tasks can be pushed instead
         self.sent = 0  # how often
         self.full = ""  # why the broker had no room for it
 
@@ -121,6 +122,9 @@ class Request:
         If the message was sent twice, its other copy may still be on its way and have an effect,
         but not if the message is invalid.
         """
+        if self.divisible:
+            return self.sent == 1 and (answer.get("e") == "full"
+                                       or "one push" in answer.get("m", ""))
         return (self.pushes is not None and len(self.pushes) > 1
                 and (answer.get("e") in ("invalid", "malformed")
                      or self.sent == 1 and answer.get("e") not in ("unknown", "sequence")))
@@ -307,6 +311,20 @@ class Session(Peer):
         """Pushes tasks with one message, and returns the answer when they are durable."""
         return await self._produce(
             make_push(group, bodies, await self._terms(options), **batch))
+
+    async def push_some(self, group: str, bodies: Sequence[bytes], options: wire.Fields,
+                        **batch: int) -> wire.Fields:
+        """The same for the first bodies that the broker has room for; `c` is their number."""
+        terms = await self._terms(options)
+        request = make_push(group, bodies, terms, **batch)
+        while True:
+            request.divisible = len(bodies) > 1
+            try:
+                return await self._produce(request)
+            except Apart:
+                bodies, refused = bodies[:len(bodies) // 2], request.fields
+                request = make_push(group, bodies, terms, **batch)
+                request.produce(refused["p"], refused["s"])
 
     async def push_each(self, group: str, tasks: Sequence[tuple[bytes, wire.Fields]],
                         **batch: int) -> wire.Fields:
