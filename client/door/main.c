@@ -17,6 +17,7 @@
 #include "client/door/zguide/door_worker.h"
 #include "common/os/stint_clock.h"
 #include "common/os/stint_log.h"
+#include "common/os/stint_process.h"
 #include "common/os/stint_require.h"
 #include "common/os/stint_systemd.h"
 
@@ -265,6 +266,7 @@ s_open (program_t *self, const door_options_t *options)
 int
 main (int argc, char **argv)
 {
+    stint_process_guard_fds ();
     static program_t self;
     door_options_t options;
     int code = door_options_load (&options, argc, argv);

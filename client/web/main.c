@@ -17,6 +17,7 @@
 #include "client/web/web_server.h"
 #include "common/os/stint_clock.h"
 #include "common/os/stint_hangup.h"
+#include "common/os/stint_process.h"
 #include "common/os/stint_require.h"
 #include "common/os/stint_systemd.h"
 
@@ -219,6 +220,7 @@ s_close (program_t *self, int code)
 int
 main (int argc, char **argv)
 {
+    stint_process_guard_fds ();
     web_options_t options;
     int code = web_options_load (&options, argc, argv);
     if (code != STINT_PROGRAM_GO_ON)

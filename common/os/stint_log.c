@@ -14,7 +14,6 @@
 
 #include <assert.h>
 #include <errno.h>
-#include <fcntl.h>
 #include <inttypes.h>
 #include <stdatomic.h>
 #include <stdio.h>
@@ -412,13 +411,6 @@ s_stderr_is_journal (void)
 void
 stint_log_start (stint_log_level_t level)
 {
-    int descriptor;
-    do
-        descriptor = open ("/dev/null", O_RDWR | O_CLOEXEC);
-    while (descriptor >= 0 && descriptor <= STDERR_FILENO);
-    if (descriptor > STDERR_FILENO)
-        close (descriptor);
-
     atomic_store (&s_journal, s_stderr_is_journal ());
     stint_log_set_level (level);
 }

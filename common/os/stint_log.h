@@ -60,9 +60,7 @@ typedef struct {
 } stint_field_t;
 
 //  Sets the level; the default is info. Detects whether stderr is the systemd journal.
-//  Opens /dev/null on descriptors 0 to 2 if they are closed, so that no line is written
-//  into a file or socket of the program. Call stint_log_start once, at the start of a
-//  program, before other threads exist.
+//  Call stint_log_start once, at the start of a program, before other threads exist.
 void stint_log_start (stint_log_level_t level);
 
 //  Changes the level after the start, for example when the configuration is reloaded. From

@@ -2,6 +2,7 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "common/containers/stint_memory.h"
+#include "common/os/stint_process.h"
 #include "common/stint.h"
 #include "worker/data/data_command.h"
 
@@ -53,6 +54,7 @@ s_hide_addresses (int count, char **words)
 int
 main (int argc, char **argv)
 {
+    stint_process_guard_fds ();
     const char *name = argc > 1 ? argv [1] : "--help";
     if (strcmp (name, "--help") == 0 || strcmp (name, "-h") == 0) {
         s_print_help ();

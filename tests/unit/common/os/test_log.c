@@ -287,21 +287,6 @@ Test (log, a_line_that_was_not_taken_is_counted)
     free (text);
 }
 
-Test (log, descriptors_that_were_closed_are_taken_up_before_anything_else_gets_them)
-{
-    pid_t child = fork ();
-    if (child == 0) {
-        close (STDIN_FILENO);
-        close (STDERR_FILENO);
-        stint_log_start (STINT_LOG_INFO);
-        int next = open ("/dev/null", O_RDONLY);
-        _exit (next > STDERR_FILENO && fcntl (STDIN_FILENO, F_GETFD) != -1 ? 0 : 1);
-    }
-    int status;
-    cr_assert_eq (waitpid (child, &status, 0), child);
-    cr_expect (WIFEXITED (status) && WEXITSTATUS (status) == 0);
-}
-
 Test (log, a_fatal_event_tells_what_was_folded_and_ends_with_its_code)
 {
     caught_t caught = s_catch ();
