@@ -251,5 +251,6 @@ for attempt in first second; do
         fail "older worker with --batch, $attempt time: exit $?: $(cat "$home/talk")"
     sort "$home/out" | cmp - "$home/wanted" || fail "wrong numbers of a batch, $attempt time"
 done
-grep -q 'continues: 130 of 130 pieces' "$home/talk" || fail "not continued: $(cat "$home/talk")"
+grep -q 'batch commands/older is complete: no task runs' "$home/talk" ||
+    fail "not continued: $(cat "$home/talk")"
 echo "mapreduce_edges: lost runs, a result of 70 MB, and 130 small files; $SECONDS s"

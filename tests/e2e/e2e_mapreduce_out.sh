@@ -120,7 +120,7 @@ run 1 "$mine is not the place of this run" --map "echo other > '$mine/.stint-run
 #  The repeated command continues, and notices that a part was deleted
 again=(--batch kept --partitions 3 --key 0 --reduce "echo >> '$home/reduces'; cat" --out "$mine" "$home/many")
 run 0 '' "${again[@]}"
-run 0 'batch commands/kept continues: 1 of 1 pieces and 3 partitions have ended' "${again[@]}"
+run 0 'batch commands/kept is complete: no task runs' "${again[@]}"
 [ "$(wc -l < "$home/reduces")" = 3 ] || fail 'a partition was reduced again'
 mv "$mine/part-00001" "$home/part-00001"
 run 65 'batch commands/kept has ended, but a part of its results was deleted' "${again[@]}"
@@ -163,7 +163,7 @@ cp -p "$home/many" "$home/same"
 echo 21 >> "$home/many"
 run 65 'was begun with another command, or its input has changed' "${again[@]}"
 cp -p "$home/same" "$home/many"
-run 0 'batch commands/kept continues: 1 of 1 pieces and 3 partitions' "${again[@]}"
+run 0 'batch commands/kept is complete: no task runs' "${again[@]}"
 
 #  The broker has deleted results: half of the answer must not pass for the whole
 half=(--batch half --partitions 2 --count "$home/many")

@@ -12,6 +12,7 @@
 #include "client/cli/call/change_all.h"
 #include "client/cli/call/command_call.h"
 #include "client/cli/call/known_batch.h"
+#include "client/cli/map/map_batch.h"
 #include "client/cli/reduce/reduce.h"
 #include "client/cli/reduce/reduce_claim.h"
 #include "client/cli/reduce/reduce_failure.h"
@@ -128,6 +129,10 @@ reduce_resume (reduce_t *self)
         change_all (self->call->client, STINT_CHANGE_CANCEL, selection, UINT64_MAX, &count);
     if (status != STINT_OK && status != STINT_ERR_NOT_FOUND)
         return command_code (self->call, status);
+    if (self->work && reduce_work_finished (self->work)) {
+        map_batch_say_complete (self->call, self->group, self->options->batch);
+        return COMMAND_OK;
+    }
     command_notice (self->call,
                     "batch %s/%s continues: %" PRIu32 " of %zu pieces and %" PRIu32
                     " partitions have ended",
