@@ -672,7 +672,7 @@ has out '^\*later, for '"$span"': paused by ann: "moving disks"$'
 run 0 group list --json
 has out '"paused_by":"ann","paused_reason":"moving disks","paused_at_ms":[0-9]+\}$'
 run 65 group pause later --reason "$(printf 'two\nlines')"
-has err 'm is the reason and n the user: at most 256 and 64 bytes of UTF-8 without control char'
+has err 'the reason has at most 256 bytes, and the name of the user 64, of UTF-8 without control'
 STINT_USER=$(printf '%065d' 0) run 65 group drain later
 has err '^stint: .STINT_USER is a name of at most 64 bytes'
 run 64 group resume later --reason x

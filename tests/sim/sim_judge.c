@@ -427,10 +427,10 @@ s_note_full (sim_t *self, const char *text)
         const char *words;
         sim_rare_t rare;
     } causes [] = {
-        {"max_tasks", RARE_FULL_GROUP},         {"max_bytes", RARE_FULL_BYTES},
-        {"limits/tasks", RARE_FULL_TASKS},      {"too slow", RARE_FULL_DISK},
-        {"store/size_max", RARE_FULL_STORE},    {"limits/producers", RARE_FULL_PRODUCERS},
-        {"groups or batches", RARE_FULL_NAMES}, {"limits/groups", RARE_FULL_NAMES},
+        {"max_tasks", RARE_FULL_GROUP},      {"max_bytes", RARE_FULL_BYTES},
+        {"limits/tasks", RARE_FULL_TASKS},   {"too slow", RARE_FULL_DISK},
+        {"store/size_max", RARE_FULL_STORE}, {"limits/producers", RARE_FULL_PRODUCERS},
+        {"limits/batches", RARE_FULL_NAMES}, {"limits/groups", RARE_FULL_NAMES},
     };
     for (size_t index = 0; index < sizeof causes / sizeof causes [0]; index++) {
         if (strstr (text, causes [index].words)) {

@@ -109,13 +109,12 @@ s_read_wishes (const stint_message_t *message, s_wishes_t *wishes)
         return "by and reason of a batch have an effect only with a pause";
     if (wishes->by.size > STINT_GROUP_MAX || !group_note_valid (wishes->by)
         || !group_note_valid (wishes->reason))
-        return "by is the user and reason the reason: at most 64 and 256 bytes of UTF-8 "
-               "without control characters";
-    if (reader.bad || wishes->labels.size > BATCH_LABELS_MAX
-        || !group_note_valid (wishes->labels))
-        return "max_failures of a batch is a number, its labels are a text of at most 128 "
-               "bytes without control characters";
-    return NULL;
+        return GROUP_NOTE_LIMITS;
+    if (wishes->labels.size > BATCH_LABELS_MAX || !group_note_valid (wishes->labels))
+        return "labels of a batch are at most 128 bytes of UTF-8 without control "
+               "characters";
+    return reader.bad ? "max_failures of a batch is a number, and its labels are a text"
+                      : NULL;
 }
 
 //  Records who pauses a batch and why, or clears both when the batch resumes. A repeated
@@ -219,7 +218,11 @@ core_on_batch (core_t *core, int64_t now, stint_message_t *message, effects_t *o
     if (!slot)
         slot = core_batch (core, out->asker, now, message->group, message->name);
     if (!slot) {
-        effects_full (out, "the broker has as many groups or batches as its limits allow");
+        bool groups = !groups_find (&core->groups, message->group)
+                      && core->groups.groups.count >= core->limits.groups;
+        effects_full (
+            out, groups ? "the broker has as many groups as its limits/groups allows"
+                        : "the broker has as many batches as its limits/batches allows");
         return;
     }
     s_fulfil (core, now, slot, &wishes);
@@ -426,7 +429,9 @@ s_collect_task (core_t *core, uint32_t session, const stint_message_t *message,
         return;
     }
     if (core->watches.count == core->watches.capacity) {
-        effects_full (out, "too many clients wait for single tasks");
+        effects_full (
+            out,
+            "as many clients wait for single tasks as the broker's limits/sessions allows");
         return;
     }
     uint32_t watch = watch_pool_add (&core->watches);

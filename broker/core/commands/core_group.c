@@ -23,11 +23,30 @@
 #define NAME_NUMBER(name, ...) " " #name
 #define NAME_SWITCH(name, ...) " " #name
 
+//  Describes the valid values of a setting, or lists all settings for RECORD_SETTINGS.
+
+static void
+s_say_range (stint_words_t *words, size_t index)
+{
+    words->size = 0;
+    if (index == RECORD_SETTINGS) {
+        stint_words_add (words,
+                         "a group has no such setting, or its value is not a number from 0 "
+                         "on; there are" STINT_GROUP_SETTINGS (NAME_NUMBER, NAME_SWITCH));
+        return;
+    }
+    stint_words_add (words, record_setting_table [index].name);
+    stint_words_add (words, " of a group is out of range: as a number, it is at most ");
+    stint_words_number (words, record_setting_table [index].most);
+}
+
 //  Reads the settings of a group from a message. Settings that the message lacks keep their
-//  present values. Notes whether the message pauses, drains or resumes the group.
+//  present values. Notes whether the message pauses, drains or resumes the group. Returns
+//  false, and says why in `words`, if a setting is not valid.
 
 static bool
-s_read_settings (const stint_message_t *message, record_settings_t *settings, bool *stops)
+s_read_settings (const stint_message_t *message, record_settings_t *settings, bool *stops,
+                 stint_words_t *words)
 {
     if (message->fields.size == 0)
         return true;
@@ -38,8 +57,10 @@ s_read_settings (const stint_message_t *message, record_settings_t *settings, bo
         uint64_t value = stint_read_number (&reader);
         size_t index = record_setting (name);
         if (reader.bad || index == RECORD_SETTINGS
-            || value > record_setting_table [index].most)
+            || value > record_setting_table [index].most) {
+            s_say_range (words, reader.bad ? RECORD_SETTINGS : index);
             return false;
+        }
         settings->list [index] = value;
         *stops |= group_note_setting (index);
     }
@@ -75,14 +96,10 @@ s_set_group (core_t *core, int64_t now, const stint_message_t *message, effects_
         groups_describe (&core->groups, found, &record);
     else
         record.group = groups_next (&core->groups);
-    if (!s_read_settings (message, &record.settings, &stops))
-        effects_refuse (out, "invalid",
-                        "a group has no such setting, or it is out of its range; there "
-                        "are" STINT_GROUP_SETTINGS (NAME_NUMBER, NAME_SWITCH));
+    if (!s_read_settings (message, &record.settings, &stops, &core->words))
+        effects_refuse (out, "invalid", core->words.text)->brief = true;
     else if (!group_note_valid (message->text) || !group_note_valid (message->name))
-        effects_refuse (out, "invalid",
-                        "m is the reason and n the user: at most 256 and 64 bytes of UTF-8 "
-                        "without control characters");
+        effects_refuse (out, "invalid", GROUP_NOTE_LIMITS);
     else if (!record.group)
         effects_full (out, "the broker has as many groups as its limits/groups allows");
     else {

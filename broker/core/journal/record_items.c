@@ -108,8 +108,10 @@ record_parse_tasks (record_t *self, const stint_message_t *message, record_task_
     self->tasks = tasks;
     self->item_count = 0;
     while (stint_wire_next (&copy, &item)) {
-        if (item.delay > RECORD_SPAN_MAX)
+        if (item.delay > RECORD_SPAN_MAX) {
+            self->fault = "the delay of a task is" TERMS_TOO_LONG;
             return false;
+        }
         self->fault = s_parse (self, &item, message->list_count, &tasks [self->item_count]);
         if (self->fault)
             return false;

@@ -163,14 +163,15 @@ terms_is_text (stint_bytes_t text)
 }
 
 #define RANGE_COUNT(name, least, largest) #name " is " #least " to " #largest
-#define RANGE_DURATION(name, least, largest) #name " is too long"
+#define RANGE_DURATION(name, least, largest) #name " is" TERMS_TOO_LONG
 #define CHECK_NUMBER(name, bit, unit, flag, value, least, most, largest, ...)              \
     if (self->name > (uint64_t) largest)                                                   \
         return "a term of a task is out of range: " RANGE_##unit (name, least, largest);
 #define CHECK_TEXT(name, bit, unit, flag, value, least, most, largest, ...)                \
     if (!s_is_text (self->name, largest))                                                  \
-        return #name " of a task is at most " #largest                                     \
-                     " bytes of text without control characters";
+        return #name                                                                       \
+            " of a task is at most " #largest                                              \
+            " bytes of text without control characters; for another text, use its hash";
 
 static const char *
 s_check_ranges (const terms_t *self)

@@ -14,7 +14,10 @@
 #include "common/proto/stint_pack.h"
 #include "common/proto/stint_task_options.h"
 
-#define TERMS_TEXT_MAX 64      //  Most bytes of a key, an order and a unique key
+#define TERMS_TEXT_MAX 64  //  Most bytes of a key, an order and a unique key
+
+//  The end of the error message for a span above RECORD_SPAN_MAX.
+#define TERMS_TOO_LONG " too long: at most 26687997791d"
 #define TERMS_PRIORITIES 9     //  Priorities from 1, the lowest, to 9
 #define TERMS_PRIORITY 5       //  Default priority
 #define TERMS_PREFERS_MS 3000  //  Default of prefers_for

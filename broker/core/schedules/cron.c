@@ -333,7 +333,8 @@ cron_parse (cron_t *self, stint_bytes_t line)
         return "a schedule needs a line that says when it runs, as in \"30 7 * * mon-fri\" "
                "or \"@every 90s\"";
     if (line.size > CRON_LINE_MAX)
-        return "a line has at most 128 bytes";
+        return "a line of times has at most 128 bytes: use ranges and steps, such as "
+               "0-30/5";
     for (size_t index = 0; index < sizeof s_names / sizeof s_names [0]; index++) {
         if (s_begins (line, s_names [index].name)
             && line.size == strlen (s_names [index].name))

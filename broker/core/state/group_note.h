@@ -29,6 +29,11 @@ typedef struct {
 //  characters.
 bool group_note_valid (stint_bytes_t text);
 
+//  The error message for a reason or a user that is not valid.
+#define GROUP_NOTE_LIMITS                                                                  \
+    "the reason has at most 256 bytes, and the name of the user 64, of UTF-8 without "     \
+    "control characters: use one short line"
+
 //  Returns true for `paused` and `draining`, the two settings for which a group stores who
 //  has set them, and why. For settings from a configuration file, nobody is stored.
 bool group_note_setting (size_t index);

@@ -162,12 +162,12 @@ Test (core, a_push_without_producer_sequence_or_tasks_is_malformed)
     cr_assert_eq (core_totals (s_rig->core).tasks, 0);
 }
 
-Test (core, a_delay_beyond_all_bounds_is_malformed)
+Test (core, a_delay_beyond_all_bounds_is_invalid)
 {
     s_push_raw (7, 1, 0, UINT64_MAX);
-    s_refused ("malformed");
+    s_refused ("invalid");
     s_push_raw (7, 1, 0, RECORD_SPAN_MAX + 1);
-    s_refused ("malformed");
+    s_refused ("invalid");
     cr_assert_eq (core_totals (s_rig->core).tasks, 0);
     s_push_raw (7, 1, 0, RECORD_SPAN_MAX);
     s_accepted (1, 1);
