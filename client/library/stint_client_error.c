@@ -37,6 +37,8 @@ stint_client_fail (stint_client_t *self, stint_status_t status, const char *form
     va_start (arguments, format);
     vsnprintf (self->error, sizeof self->error, format, arguments);
     va_end (arguments);
+    self->error [stint_text_head (stint_bytes_of (self->error), sizeof self->error - 1)
+                     .size] = '\0';
     if (status == STINT_ERR_DENIED && !self->hint [0] && self->dealer.key [0])
         snprintf (self->hint, sizeof self->hint,
                   "rights of this key, on the broker's machine: stint key show %s",

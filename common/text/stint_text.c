@@ -183,10 +183,41 @@ stint_text_is (stint_bytes_t text, const char *word)
     return text.size == strlen (word) && memcmp (text.data, word, text.size) == 0;
 }
 
+static bool
+s_continues (uint8_t byte)
+{
+    return (byte & 0xc0) == 0x80;
+}
+
+stint_bytes_t
+stint_text_head (stint_bytes_t text, size_t most)
+{
+    if (text.size < most)
+        return text;
+    uint8_t low;
+    uint8_t high;
+    size_t last = 1;  //  Bytes of the last character before the cut
+    while (last < 3 && last < most && s_continues (text.data [most - last]))
+        last++;
+    bool part = most > 0 && s_follow (text.data [most - last], &low, &high) >= (int) last;
+    return (stint_bytes_t){text.data, part ? most - last : most};
+}
+
+stint_bytes_t
+stint_text_tail (stint_bytes_t text, size_t most)
+{
+    if (text.size < most)
+        return text;
+    text = stint_text_skip (text, text.size - most);
+    for (int step = 0; step < 3 && text.size > 0 && s_continues (*text.data); step++)
+        text = stint_text_skip (text, 1);
+    return text;
+}
+
 void
 stint_text_copy_line (char *to, size_t size, stint_bytes_t text)
 {
-    size_t length = text.size < size - 1 ? text.size : size - 1;
+    size_t length = stint_text_head (text, size - 1).size;
     for (size_t index = 0; index < length; index++) {
         uint8_t letter = text.data [index];
         to [index] = letter < 0x20 || letter == 0x7f ? '?' : (char) letter;

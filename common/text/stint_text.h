@@ -73,8 +73,14 @@ bool stint_text_number (stint_bytes_t text, uint64_t most, uint64_t *number);
 //  Returns true when the bytes equal a word.
 bool stint_text_is (stint_bytes_t text, const char *word);
 
-//  Copies a text as a single line, cut to `size` bytes with the final null. Replaces
-//  control characters, which a terminal might interpret, by question marks.
+//  These return the beginning or the end of a text, with at most `most` bytes, and without
+//  a part of a character at the cut. A text of exactly `most` bytes may have been cut by
+//  its reader, so it loses such a part, too.
+stint_bytes_t stint_text_head (stint_bytes_t text, size_t most);
+stint_bytes_t stint_text_tail (stint_bytes_t text, size_t most);
+
+//  Copies a text as a single line, cut between characters to `size` bytes with the final
+//  null. Replaces control characters, which a terminal might interpret, by question marks.
 void stint_text_copy_line (char *to, size_t size, stint_bytes_t text);
 
 //  Returns true when the bytes are well-formed UTF-8.

@@ -10,8 +10,11 @@
 
 #include "common/os/stint_exit.h"
 #include "common/proto/stint_reason.h"
+#include "common/text/stint_text.h"
 
-#define PRINTED_MAX 4096  //  Most bytes of standard output behind those of standard error
+#define PRINTED_MAX 4096   //  Most bytes of standard output behind those of standard error
+#define QUOTED_MAX 60      //  Most bytes of an invalid answer in a text
+#define NAME_MAX_SIZE 200  //  Most bytes of the name of a program or a directory in a text
 
 static verdict_t
 s_of_exit (int code)
@@ -64,41 +67,50 @@ verdict_of (const verdict_end_t *end)
     return verdict == VERDICT_DONE && end->resident ? VERDICT_RETRY : verdict;
 }
 
+//  Returns how many bytes of a name a text quotes.
+
+static int
+s_quoted (const char *name)
+{
+    return (int) stint_text_head (stint_bytes_of (name), NAME_MAX_SIZE).size;
+}
+
 static int
 s_put_failure (const verdict_end_t *end, char *text)
 {
     if (end->failure == E2BIG)
         return snprintf (text, VERDICT_TEXT_MAX,
-                         "a payload of %zu bytes does not fit into an argument of %.200s; "
+                         "a payload of %zu bytes does not fit into an argument of %.*s; "
                          "read it from standard input instead",
-                         end->payload_size, end->name);
+                         end->payload_size, s_quoted (end->name), end->name);
     if (end->failure == EILSEQ)
         return snprintf (text, VERDICT_TEXT_MAX,
-                         "the payload holds a zero byte, which no argument of %.200s can; "
+                         "the payload holds a zero byte, which no argument of %.*s can; "
                          "read it from standard input instead",
-                         end->name);
+                         s_quoted (end->name), end->name);
     if (end->failure == EBADMSG)
         return snprintf (text, VERDICT_TEXT_MAX,
-                         "the payload holds a line end, and %.200s takes one line a task",
-                         end->name);
+                         "the payload holds a line end, and %.*s takes one line a task",
+                         s_quoted (end->name), end->name);
     if (end->failure == ENODATA)
         return snprintf (
             text, VERDICT_TEXT_MAX,
-            "the payload, as a row of CSV, lacks fields that the arguments of %.200s name",
-            end->name);
+            "the payload, as a row of CSV, lacks fields that the arguments of %.*s name",
+            s_quoted (end->name), end->name);
     if (end->failure == ENOMSG)
         return snprintf (text, VERDICT_TEXT_MAX,
                          "the payload, or a field of it, is empty, so a path in the "
-                         "arguments of %.200s would lose a part",
-                         end->name);
+                         "arguments of %.*s would lose a part",
+                         s_quoted (end->name), end->name);
     if (end->failure == ENOTSUP)
         return snprintf (text, VERDICT_TEXT_MAX,
                          "the task names a piece of a file; only a stint-worker with "
                          "--data ROOT, and without --coproc, reads files for tasks");
+    const char *directory = end->directory ? end->directory : "";
     const char *why = end->script ? end->script : strerrordesc_np (end->failure);
-    return snprintf (text, VERDICT_TEXT_MAX, "cannot start %.200s%s%.200s: %s", end->name,
-                     end->directory ? " in " : "", end->directory ? end->directory : "",
-                     why ? why : "unknown error");
+    return snprintf (text, VERDICT_TEXT_MAX, "cannot start %.*s%s%.*s: %s",
+                     s_quoted (end->name), end->name, end->directory ? " in " : "",
+                     s_quoted (directory), directory, why ? why : "unknown error");
 }
 
 //  Describes how the program has ended by itself.
@@ -115,8 +127,8 @@ s_put_exit (const verdict_end_t *end, char *text)
     if (WEXITSTATUS (end->status) == 0 && !end->unread && end->resident)
         early = " without an answer";
     if (end->script)
-        return snprintf (text, VERDICT_TEXT_MAX, "cannot start %.200s: %s", end->name,
-                         end->script);
+        return snprintf (text, VERDICT_TEXT_MAX, "cannot start %.*s: %s",
+                         s_quoted (end->name), end->name, end->script);
     return snprintf (text, VERDICT_TEXT_MAX, "exit %d%s", WEXITSTATUS (end->status), early);
 }
 
@@ -131,7 +143,9 @@ s_put_wrong (stint_bytes_t output, char *text)
         line++;
         output.size--;
     }
-    while (size < 60 && (size_t) size < output.size && line [size] != '\n')
+    output =
+        stint_text_head ((stint_bytes_t){(const uint8_t *) line, output.size}, QUOTED_MAX);
+    while ((size_t) size < output.size && line [size] != '\n')
         size++;
     return snprintf (text, VERDICT_TEXT_MAX, "it wrote an invalid answer, \"%.*s\"", size,
                      line);
@@ -141,7 +155,8 @@ static int
 s_put_status (const verdict_end_t *end, char *text)
 {
     if (end->answer)
-        return snprintf (text, VERDICT_TEXT_MAX, "%.*s", (int) end->output.size,
+        return snprintf (text, VERDICT_TEXT_MAX, "%.*s",
+                         (int) stint_text_head (end->output, VERDICT_TEXT_MAX - 1).size,
                          (const char *) end->output.data);
     switch (end->ending) {
         case ENDING_CANCELLED:
@@ -175,10 +190,12 @@ s_put_status (const verdict_end_t *end, char *text)
 static stint_bytes_t
 s_tail (stint_bytes_t text, size_t most)
 {
+    //  Standard error was cut to this size while it was read
+    if (text.size == VERDICT_TEXT_MAX)
+        text = stint_text_tail (text, VERDICT_TEXT_MAX);
     while (text.size && memchr (" \t\r\n", text.data [text.size - 1], 4))
         text.size--;
-    size_t skipped = text.size > most ? text.size - most : 0;
-    return (stint_bytes_t){text.data + skipped, text.size - skipped};
+    return stint_text_tail (text, most);
 }
 
 //  Returns the last bytes that a program has printed on its standard output, if they are
@@ -201,7 +218,7 @@ static size_t
 s_add (char *text, size_t size, size_t most, const char *separator, stint_bytes_t added)
 {
     size_t between = size > 0 ? strlen (separator) : 0;
-    if (added.size == 0)
+    if (added.size == 0 || size + between >= most)
         return size;
     added = s_tail (added, most - size - between);
     memcpy (text + size, separator, between);

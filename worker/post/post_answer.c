@@ -235,8 +235,9 @@ s_put_failure (const post_answer_t *self, char *text)
                                   self->status, self->location);
     size_t size = (size_t) snprintf (text, VERDICT_TEXT_MAX, "HTTP %d: ", self->status);
     const uint8_t *body = self->body.data;
-    size_t shown = VERDICT_TEXT_MAX - size;
-    shown = self->body.size < shown ? self->body.size : shown;
+    size_t shown =
+        stint_text_head ((stint_bytes_t){body, self->body.size}, VERDICT_TEXT_MAX - size)
+            .size;
     while (shown > 0 && memchr (" \t\r\n", body [shown - 1], 4))
         shown--;
     if (shown == 0 || memchr (body, 0, shown))

@@ -9,6 +9,7 @@
 #include "common/containers/stint_memory.h"
 #include "common/os/stint_clock.h"
 #include "common/proto/stint_note.h"
+#include "common/text/stint_text.h"
 
 #define ANSWER_MS 10000  //  Longest wait for the broker after the end of a take's wait
 
@@ -288,8 +289,8 @@ proxy_wait_t *
 proxy_end (proxy_t *self, proxy_attempt_t attempt, int verdict, int64_t delay_ms,
            stint_bytes_t body, int64_t deadline, proxy_fn *done, void *argument)
 {
-    if (verdict != 0 && body.size > STINT_ERROR_MAX)
-        body.size = STINT_ERROR_MAX;
+    if (verdict != 0)
+        body = stint_text_head (body, STINT_ERROR_MAX);
     stint_item_t item = {
         .verdict = (uint32_t) verdict, .delay = (uint64_t) delay_ms, .body = body};
     return s_change (s_wait_new (self, done, argument), "end", attempt, item, deadline);

@@ -98,3 +98,19 @@ Test (text_form, one_decoder_tells_the_code_point_or_how_much_is_broken)
         cr_expect (size == cases [at].size && code == cases [at].code, "case %zu", at);
     }
 }
+
+Test (text_form, a_text_is_cut_between_characters)
+{
+    static const size_t heads [] = {0, 1, 1, 3, 3, 3, 6, 6, 6, 6, 10, 10};
+    static const size_t tails [] = {0, 0, 0, 0, 4, 4, 4, 7, 7, 9, 10, 10};
+    stint_bytes_t text = stint_bytes_of ("aä€😀");
+    for (size_t most = 0; most < sizeof heads / sizeof *heads; most++) {
+        char line [16];
+        stint_bytes_t tail = stint_text_tail (text, most);
+        cr_expect_eq (stint_text_head (text, most).size, heads [most], "%zu bytes", most);
+        cr_expect_eq (tail.size, tails [most], "%zu bytes", most);
+        cr_expect_eq (tail.data + tail.size, text.data + text.size);
+        stint_text_copy_line (line, most + 1, text);
+        cr_expect_eq (strlen (line), heads [most], "%zu bytes", most);
+    }
+}

@@ -216,3 +216,17 @@ Test (post_answer, an_attempt_counts_only_if_its_task_was_sent)
     s_end.ending = ENDING_CANCELLED;
     s_expect (VERDICT_CANCELLED, "cancelled");
 }
+
+Test (post_answer, a_long_error_is_cut_between_characters)
+{
+    for (size_t shift = 0; shift < 3; shift++) {
+        char text [VERDICT_TEXT_MAX];
+        s_head (500, "Server: any\r\n");
+        post_answer_body (&s_answer, (stint_bytes_t){(const uint8_t *) "xx", shift});
+        while (post_answer_body (&s_answer, stint_bytes_of ("€")))
+            continue;
+        size_t size = post_answer_text (&s_answer, &s_end, text);
+        cr_assert_gt (size, VERDICT_TEXT_MAX - 3);
+        cr_assert_arr_eq (text + size - 3, "€", 3);
+    }
+}
