@@ -184,7 +184,7 @@ PURE := $(call below,broker/core broker/cluster/raft) \
 #  The simulator: the broker's own pure objects, and a world around them.
 SIM := $(call object,tests/sim/*.c broker/backup/backups.c broker/store/store_verify.c \
                       worker/pool/launches.c worker/pool/survey.c \
-                      $(addprefix common/*/stint_,backup.c log.c units.c))
+                      $(addprefix common/*/stint_,backup.c log.c say.c units.c))
 
 all: $(PROGRAMS) $(B)/libstint.a $(B)/libstint.so
 

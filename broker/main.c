@@ -21,6 +21,7 @@
 #include "common/os/stint_exit.h"
 #include "common/os/stint_log.h"
 #include "common/os/stint_process.h"
+#include "common/os/stint_say.h"
 
 #include <errno.h>
 #include <malloc.h>
@@ -134,7 +135,7 @@ static int
 s_tell_faults (const stint_config_t *config)
 {
     for (size_t index = 0; index < stint_config_faults (config); index++)
-        fprintf (stderr, "stint-broker: %s\n", stint_config_fault (config, index));
+        stint_say ("stint-broker: %s", stint_config_fault (config, index));
     return stint_config_exit_code (config);
 }
 
@@ -378,8 +379,8 @@ s_leave_cluster (const broker_options_t *options)
     int rc = leaves ? hard_state_remove (directory) : 0;
     if (rc == 0 || rc == ENOENT)
         return 0;
-    fprintf (stderr, "stint-broker: store %s cannot leave its cluster: %s\n", directory,
-             strerror (rc));
+    stint_say ("stint-broker: store %s cannot leave its cluster: %s", directory,
+               strerror (rc));
     return STINT_PROGRAM_FILE;
 }
 
@@ -395,7 +396,7 @@ s_serve_clients (s_main_t *self, const broker_options_t *options, uint64_t files
     if (!broker && options->store.cluster && !cluster_leads (options->store.cluster))
         return BROKER_REPLACED;
     if (!broker) {
-        fprintf (stderr, "stint-broker: %s\n", error);
+        stint_say ("stint-broker: %s", error);
         return code;
     }
     if (self->latest) {
@@ -422,7 +423,7 @@ s_serve_alone (s_main_t *self, broker_options_t *options, uint64_t files)
     if (options->store.directory
         && !hard_state_leave (&options->store, options->leaves_cluster, error,
                               sizeof error)) {
-        fprintf (stderr, "stint-broker: %s\n", error);
+        stint_say ("stint-broker: %s", error);
         return STINT_PROGRAM_CONFIG;
     }
     if (options->keys)
@@ -447,7 +448,7 @@ s_open_standby (s_main_t *self)
         stint_systemd_watch (&self->service.systemd, true);  //  s_restart may have ended it
     }
     else
-        fprintf (stderr, "stint-broker: %s\n", error);
+        stint_say ("stint-broker: %s", error);
     return code;
 }
 
@@ -533,7 +534,7 @@ s_serve_in_cluster (s_main_t *self, broker_options_t *options, uint64_t files)
     options->store.cluster =
         code ? NULL : cluster_new (&cluster, error, sizeof error, &code);
     if (code && *error)
-        fprintf (stderr, "stint-broker: %s\n", error);
+        stint_say ("stint-broker: %s", error);
     //  A leader that loses its place while it ends does not wait for another term
     while (code == 0 && !self->draining) {
         code = s_stand_by (self, options->store.cluster);
@@ -597,7 +598,7 @@ s_restore (const stint_config_t *config, const broker_options_t *options)
     }
     int code = restore_store (&restore, error, sizeof error);
     if (code) {
-        fprintf (stderr, "stint-broker: %s\n", error);
+        stint_say ("stint-broker: %s", error);
         return code;
     }
     if (!restore.file && !restore.aside [0]) {
@@ -708,10 +709,9 @@ main (int argc, char **argv)
     else if (stint_config_faults (self.config) > 0)
         code = s_tell_faults (self.config);
     else if (stint_config_positionals (self.config) > 0) {
-        fprintf (stderr,
-                 "stint-broker: what is \"%s\"? only flags are accepted; to read a "
-                 "configuration file, use --config FILE\n",
-                 stint_config_positional (self.config, 0));
+        stint_say ("stint-broker: what is \"%s\"? only flags are accepted; to read a "
+                   "configuration file, use --config FILE",
+                   stint_config_positional (self.config, 0));
         code = STINT_PROGRAM_USAGE;
     }
     else if (stint_config_boolean (self.config, "print-config"))

@@ -6,6 +6,7 @@
 #include "common/os/stint_log.h"
 #include "common/os/stint_process.h"
 #include "common/os/stint_require.h"
+#include "common/os/stint_say.h"
 #include "common/os/stint_slots.h"
 #include "common/os/stint_systemd.h"
 #include "worker/exec/exec.h"
@@ -110,12 +111,11 @@ s_print_start (const worker_options_t *options)
     fprintf (stderr, "%u slot%s for ", options->run.slots,
              options->run.slots == 1 ? "" : "s");
     s_print_groups (options);
-    fprintf (stderr, "%s %s\n",
-             strchr (options->endpoint.address, ',') ? "brokers" : "broker",
-             options->endpoint.address);
+    stint_say ("%s %s", strchr (options->endpoint.address, ',') ? "brokers" : "broker",
+               options->endpoint.address);
     if (options->secret_file)
-        fprintf (stderr, "stint-worker: requests are signed with the secret in %s\n",
-                 options->secret_file);
+        stint_say ("stint-worker: requests are signed with the secret in %s",
+                   options->secret_file);
 }
 
 //  Sends systemd the sign of life that is due, with the number of tasks or workers.
@@ -139,7 +139,7 @@ s_new_worker (const worker_options_t *options)
 {
     stint_worker_t *worker = stint_worker_new (options->endpoint.address);
     if (options->key_file && stint_worker_set_key (worker, options->key_file) != STINT_OK) {
-        fprintf (stderr, "stint-worker: %s\n", stint_worker_error (worker));
+        stint_say ("stint-worker: %s", stint_worker_error (worker));
         stint_worker_destroy (&worker);
         return NULL;
     }
@@ -175,16 +175,15 @@ static int
 s_part (stint_worker_t *worker, const worker_options_t *options, int code)
 {
     if (stint_worker_denied (worker)) {
-        fprintf (stderr, "stint-worker: %s\n", stint_worker_error (worker));
+        stint_say ("stint-worker: %s", stint_worker_error (worker));
         if (*stint_worker_hint (worker))
-            fprintf (stderr, "       %s\n", stint_worker_hint (worker));
+            stint_say ("       %s", stint_worker_hint (worker));
         code = STINT_PROGRAM_DENIED;
     }
     else if (!stint_worker_connected (worker)) {
-        fprintf (stderr,
-                 "stint-worker: %s (endpoint from: %s)\n"
-                 "       tasks whose results it has not confirmed will run again\n",
-                 stint_worker_error (worker), options->endpoint.source);
+        stint_say ("stint-worker: %s (endpoint from: %s)\n"
+                   "       tasks whose results it has not confirmed will run again",
+                   stint_worker_error (worker), options->endpoint.source);
         code = STINT_PROGRAM_LISTEN;
     }
     stint_worker_destroy (&worker);
@@ -206,10 +205,10 @@ s_on_worker_signal (serve_t *serve, int number, int count, bool member, int *cod
         serve_end (serve, stint_clock_ms ());
         uint32_t running = serve_running (serve);
         if (running && !member)
-            fprintf (stderr,
-                     "stint-worker: %u task%s still running; a second signal ends them and "
-                     "returns their tasks\n",
-                     running, running == 1 ? "" : "s");
+            stint_say (
+                "stint-worker: %u task%s still running; a second signal ends them and "
+                "returns their tasks",
+                running, running == 1 ? "" : "s");
         return true;
     }
     *code = number == SIGINT ? EXIT_INTERRUPTED : 0;
@@ -285,10 +284,9 @@ s_open_folder (const worker_options_t *options, folder_t **folder)
     *folder = options->folders ? folder_new () : NULL;
     if (*folder || !options->folders)
         return true;
-    fprintf (stderr,
-             "stint-worker: --dir tmp: no directory can be made: %s\n"
-             "       set $TMPDIR to a writable directory (default /tmp)\n",
-             strerrordesc_np (errno));
+    stint_say ("stint-worker: --dir tmp: no directory can be made: %s\n"
+               "       set $TMPDIR to a writable directory (default /tmp)",
+               strerrordesc_np (errno));
     return false;
 }
 
@@ -367,10 +365,10 @@ s_on_pool_signal (supervisor_t *self, int count)
     uint32_t members = s_pool_size (self);
     stint_systemd_tell (&s_systemd, "STOPPING=1", "Finishing the running tasks");
     if (count == 1 && members)
-        fprintf (stderr, "stint-worker: workers still %s: %u; a second signal %s\n",
-                 self->launch ? "running or starting" : "running", members,
-                 self->launch ? "does not wait for them"
-                              : "ends their tasks and hands them back");
+        stint_say ("stint-worker: workers still %s: %u; a second signal %s",
+                   self->launch ? "running or starting" : "running", members,
+                   self->launch ? "does not wait for them"
+                                : "ends their tasks and hands them back");
     pool_stop (self->pool);
 }
 

@@ -6,6 +6,7 @@
 #include "common/os/stint_beside.h"
 #include "common/os/stint_children.h"
 #include "common/os/stint_process.h"
+#include "common/os/stint_say.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -42,7 +43,7 @@ s_become (const char *address, const char *directory)
                             NULL};
     char *path = reader_find ();
     execv (path ? path : READER, words);
-    fprintf (stderr, "stint-worker: cannot run %s: %s\n", READER, strerror (errno));
+    stint_say ("stint-worker: cannot run %s: %s", READER, strerror (errno));
     _exit (127);
 }
 
@@ -82,7 +83,7 @@ reader_share (const char *address, const char *directory)
     if (lines)
         fclose (lines);
     if (!ready) {
-        fprintf (stderr, "stint-worker: --share %s: the files cannot be served\n", address);
+        stint_say ("stint-worker: --share %s: the files cannot be served", address);
         close (input [1]);
         return false;
     }

@@ -18,6 +18,7 @@
 #include "common/containers/stint_memory.h"
 #include "common/net/stint_pooled.h"
 #include "common/net/stint_program.h"
+#include "common/os/stint_say.h"
 #include "common/proto/stint_need.h"
 #include "common/proto/stint_wire.h"
 #include "common/text/stint_units.h"
@@ -161,7 +162,7 @@ s_advise (const char *file, char *advice, size_t size)
     snprintf (example, sizeof example, "%.*s/example.zpl", (int) (slash - file), file);
     if (access (example, R_OK) != 0)
         return "";
-    snprintf (advice, size, "       to create it: cp %s %s\n", example, file);
+    snprintf (advice, size, "to create it: cp %s %s", example, file);
     return advice;
 }
 
@@ -269,11 +270,10 @@ s_warn_line (const char *line)
     const char *place = fill_place (line, &size);
     if (place && !strstr (line, "find") && !strstr (line, "xargs")
         && !strstr (line, "parallel"))
-        fprintf (
-            stderr,
+        stint_say (
             "stint-worker: %.*s is not replaced in a SHELL line, which reads the payload "
             "from standard input\n"
-            "       as an argument: stint-worker GROUP -- PROGRAM %.*s\n",
+            "       as an argument: stint-worker GROUP -- PROGRAM %.*s",
             (int) size, place, (int) size, place);
 }
 
@@ -287,10 +287,10 @@ s_warn_unknown (const worker_options_t *self)
     for (char *const *word = self->run.argv; *word && !place; word++)
         place = fill_unknown (*word, self->run.csv, &size);
     if (place)
-        fprintf (stderr, "stint-worker: %.*s is passed to the program as it is; %s\n",
-                 (int) size, place,
-                 self->run.csv ? "the fields of a row are {1} {2} and so on"
-                               : "with --csv it stands for a field of the payload");
+        stint_say ("stint-worker: %.*s is passed to the program as it is; %s", (int) size,
+                   place,
+                   self->run.csv ? "the fields of a row are {1} {2} and so on"
+                                 : "with --csv it stands for a field of the payload");
 }
 
 //  Warns of texts in braces that are not what they seem to be.
@@ -306,11 +306,10 @@ s_warn_placeholders (const worker_options_t *self)
     s_warn_unknown (self);
     const char *name = fill_code (self->run.argv, self->run.csv);
     if (name)
-        fprintf (stderr,
-                 "stint-worker: {} is in the program text of %s, so payloads can contain "
-                 "commands\n"
-                 "       safe: an argument of its own, as in: sh -c 'wc \"$1\"' sh {}\n",
-                 name);
+        stint_say ("stint-worker: {} is in the program text of %s, so payloads can contain "
+                   "commands\n"
+                   "       safe: an argument of its own, as in: sh -c 'wc \"$1\"' sh {}",
+                   name);
 }
 
 //  ---------------------------------------------------------------------------------
@@ -443,7 +442,7 @@ s_prepare_post (worker_options_t *self)
                                stint_config_text (self->config, "worker/post-secret-file"));
     if (!fault)
         return true;
-    fprintf (stderr, "stint-worker: %s\n", fault);
+    stint_say ("stint-worker: %s", fault);
     free (fault);
     return false;
 }
@@ -454,7 +453,7 @@ s_prepare_post (worker_options_t *self)
 static bool
 s_refuse_root (const char *root, const char *why)
 {
-    fprintf (stderr, "stint-worker: --data \"%s\": %s\n", root, why);
+    stint_say ("stint-worker: --data \"%s\": %s", root, why);
     return false;
 }
 
@@ -579,10 +578,9 @@ s_take_groups (worker_options_t *self)
         size_t size = strcspn (next, ",");
         stint_bytes_t name = {(const uint8_t *) next, size};
         if (!stint_wire_name_valid (name) || self->group_count == WORKER_OPTIONS_GROUPS) {
-            fprintf (
-                stderr,
+            stint_say (
                 "stint-worker: \"%s\": not a list of groups; up to %d names, each 1 to "
-                "%d of A-Z a-z 0-9 . _ -, with commas between them\n",
+                "%d of A-Z a-z 0-9 . _ -, with commas between them",
                 self->group_list, WORKER_OPTIONS_GROUPS, WORKER_OPTIONS_NAME);
             return false;
         }
@@ -662,7 +660,7 @@ s_is_there (const worker_options_t *self, const char *flag, const char *path, in
     snprintf (inside, sizeof inside, "%s/.", path);
     if (self->pool.launch || access (inside, use) == 0)
         return true;
-    fprintf (stderr, "stint-worker: %s \"%s\": %s\n", flag, path, strerrordesc_np (errno));
+    stint_say ("stint-worker: %s \"%s\": %s", flag, path, strerrordesc_np (errno));
     return false;
 }
 
@@ -764,10 +762,9 @@ s_take (worker_options_t *self, char *const *rest)
     if (stint_config_positionals (config) == 0)
         return stint_program_usage ("stint-worker", "the first argument must be a group");
     if (stint_config_positionals (config) > 1) {
-        fprintf (stderr,
-                 "stint-worker: \"%s\": unexpected argument after the group; put \"--\" "
-                 "before the program, or commas between groups\n",
-                 stint_config_positional (config, 1));
+        stint_say ("stint-worker: \"%s\": unexpected argument after the group; put \"--\" "
+                   "before the program, or commas between groups",
+                   stint_config_positional (config, 1));
         return 64;
     }
     self->group_list = stint_config_positional (config, 0);

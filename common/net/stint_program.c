@@ -2,16 +2,16 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "common/net/stint_program.h"
+#include "common/os/stint_say.h"
 
 #include <sys/resource.h>
 
 int
 stint_program_usage (const char *program, const char *text)
 {
-    fprintf (stderr,
-             "%s: %s\n"
-             "       %s --help shows the usage\n",
-             program, text, program);
+    stint_say ("%s: %s\n"
+               "       %s --help shows the usage",
+               program, text, program);
     return STINT_PROGRAM_USAGE;
 }
 
@@ -19,8 +19,10 @@ int
 stint_program_fail (const char *program, const stint_config_t *config, const char *advice)
 {
     for (size_t at = 0; at < stint_config_faults (config); at++)
-        fprintf (stderr, "%s: %s\n", program, stint_config_fault (config, at));
-    fprintf (stderr, "%s       %s --help shows the usage\n", advice, program);
+        stint_say ("%s: %s", program, stint_config_fault (config, at));
+    if (*advice)
+        stint_say ("       %s", advice);
+    stint_say ("       %s --help shows the usage", program);
     return stint_config_exit_code (config);
 }
 
@@ -46,12 +48,12 @@ stint_program_reach (const char *program, const char *given, const char *key_fil
     char error [512];
     *key = (stint_key_t){.role = STINT_ROLE_CLIENT};
     if (key_file && stint_key_load (key, key_file, error, sizeof error) != STINT_OK) {
-        fprintf (stderr, "%s: %s\n", program, error);
+        stint_say ("%s: %s", program, error);
         return STINT_PROGRAM_DENIED;
     }
     if (stint_endpoint_find (endpoint, given, key->broker) != STINT_OK) {
-        fprintf (stderr, "%s: \"%s\" (from %s) %s; as in ipc://PATH or tcp://HOST:PORT\n",
-                 program, endpoint->address, endpoint->source, endpoint->fault);
+        stint_say ("%s: \"%s\" (from %s) %s; as in ipc://PATH or tcp://HOST:PORT", program,
+                   endpoint->address, endpoint->source, endpoint->fault);
         return given && *given ? STINT_PROGRAM_USAGE : STINT_PROGRAM_CONFIG;
     }
     return STINT_PROGRAM_GO_ON;

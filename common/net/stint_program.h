@@ -36,8 +36,8 @@
 int stint_program_answer (const char *program, const char *about,
                           const stint_config_t *config);
 
-//  Prints the faults of a configuration, and `advice`, which may be "". Returns the exit
-//  code.
+//  Prints the faults of a configuration, and a line of `advice`, unless it is "". Returns
+//  the exit code.
 int stint_program_fail (const char *program, const stint_config_t *config,
                         const char *advice);
 

@@ -9,6 +9,7 @@
 
 #include "common/os/stint_log.h"
 
+#include "common/os/stint_say.h"
 #include "common/text/stint_text.h"
 #include "common/text/stint_units.h"
 
@@ -64,54 +65,24 @@ static const char *const s_levels [] = {"error", "warning", "info", "debug"};
 //  -------------------------------------------------------------------------------------
 //  Values
 
-//  Returns true for invisible characters that affect a terminal or the order of the
-//  surrounding text: control characters, line separators and direction marks.
-static bool
-s_hidden (uint32_t code)
-{
-    return stint_text_controls (code) || (code >= 0x200b && code <= 0x200f)
-           || (code >= 0x2028 && code <= 0x202e) || (code >= 0x2060 && code <= 0x206f)
-           || code == 0xfeff;
-}
-
-//  Writes the escape sequence of a character, at most eight bytes.
-static void
-s_escape (char *escape, uint32_t code, bool is_byte)
-{
-    if (code == '\n' || code == '\r' || code == '\t')
-        snprintf (escape, 8, "\\%c", code == '\n' ? 'n' : code == '\r' ? 'r' : 't');
-    else if (code == '"' || code == '\\')
-        snprintf (escape, 8, "\\%c", (char) code);
-    else if (is_byte || code < 0x80)
-        snprintf (escape, 8, "\\x%02x", (unsigned) code & 0xff);
-    else
-        snprintf (escape, 8, "\\u%04x", (unsigned) code & 0xffff);
-}
-
 //  Adds the next character of the data to the value. Returns the size of this character in
 //  the data, or 0 if the value is full.
 static size_t
 s_value_add (value_t *self, const uint8_t *data, size_t size)
 {
-    uint32_t code;
-    size_t taken = stint_text_take ((stint_bytes_t){data, size}, &code);
-    bool broken = code == STINT_TEXT_BROKEN;
-    if (broken) {
-        code = data [0];
-        taken = 1;
-    }
-    bool plain = !broken && code != '"' && code != '\\' && !s_hidden (code);
-    char escape [8];
-    if (!plain)
-        s_escape (escape, code, broken);
+    char escape [STINT_SAY_ESCAPE_SIZE];
+    size_t taken = stint_say_escape ((stint_bytes_t){data, size}, escape);
+    if (*data == '"' || *data == '\\')
+        snprintf (escape, sizeof escape, "\\%c", *data);
 
+    bool plain = !*escape;
     size_t length = plain ? taken : strlen (escape);
     if (self->used + length > sizeof self->text - 3)
         return 0;
 
     memcpy (self->text + self->used, plain ? (const char *) data : escape, length);
     self->used += length;
-    self->quoted = self->quoted || !plain || code == ' ' || code == '=';
+    self->quoted = self->quoted || !plain || *data == ' ' || *data == '=';
     return taken;
 }
 

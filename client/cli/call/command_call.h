@@ -43,7 +43,7 @@ void command_talk_of (const command_call_t *call);
 char *command_same_broker (char *text, size_t size);
 
 //  Prints a hint with these options. A command in it begins the text, or follows a colon or
-//  a semicolon.
+//  a semicolon. Control characters stay text (stint_say.h), as in all errors and notices.
 void command_put_hint (FILE *file, const char *hint);
 
 //  Returns true if the broker or the worker of --local has ended. They have told the reason

@@ -7,12 +7,15 @@
 #include <inttypes.h>
 #include <stdarg.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "client/shared/alerts/alert_list.h"
 #include "client/shared/json/json.h"
 #include "client/shared/print/ending.h"
 #include "client/shared/print/text.h"
+#include "common/os/stint_say.h"
+#include "common/text/stint_text.h"
 
 #define ERROR_SIZE 4096  //  Size of an error message
 
@@ -67,8 +70,10 @@ s_takes_options (const char *word, size_t size)
            && strncmp (word + size, " -k", 3) != 0;
 }
 
-void
-command_put_hint (FILE *file, const char *hint)
+//  Prints a text, and adds the options of this call to the commands in it.
+
+static void
+s_put_with_options (FILE *file, const char *hint)
 {
     const char *at = hint;
     for (const char *next = hint; (next = strstr (next, "stint"));) {
@@ -88,6 +93,29 @@ command_put_hint (FILE *file, const char *hint)
     fputs (at, file);
 }
 
+void
+command_put_hint (FILE *file, const char *hint)
+{
+    char *text;
+    size_t size;
+    FILE *memory = open_memstream (&text, &size);
+    if (!memory)
+        abort ();
+    s_put_with_options (memory, hint);
+    fclose (memory);
+    stint_say_text (file, text);
+    free (text);
+}
+
+//  Formats a message into ERROR_SIZE bytes.
+
+static __attribute__ ((format (printf, 2, 0))) void
+s_format (char *text, const char *format, va_list arguments)
+{
+    vsnprintf (text, ERROR_SIZE, format, arguments);
+    text [stint_text_head (stint_bytes_of (text), ERROR_SIZE - 1).size] = '\0';
+}
+
 int
 command_fail (int code, const char *hint, const char *format, ...)
 {
@@ -95,7 +123,7 @@ command_fail (int code, const char *hint, const char *format, ...)
     char text [ERROR_SIZE];
     va_list arguments;
     va_start (arguments, format);
-    vsnprintf (text, sizeof text, format, arguments);
+    s_format (text, format, arguments);
     va_end (arguments);
     if (s_json) {
         stint_json_t json = stint_json_begin (stderr);
@@ -104,7 +132,7 @@ command_fail (int code, const char *hint, const char *format, ...)
         stint_json_end_line (&json);
         return code;
     }
-    fprintf (stderr, "stint: %s\n", text);
+    stint_say ("stint: %s", text);
     if (hint) {
         fputs ("       ", stderr);
         command_put_hint (stderr, hint);
@@ -122,7 +150,7 @@ command_notice (const command_call_t *call, const char *format, ...)
     char text [ERROR_SIZE];
     va_list arguments;
     va_start (arguments, format);
-    vsnprintf (text, sizeof text, format, arguments);
+    s_format (text, format, arguments);
     va_end (arguments);
     fputs ("stint: ", stderr);
     command_put_hint (stderr, text);
@@ -135,9 +163,9 @@ command_print_line (const char *format, ...)
     char text [ERROR_SIZE];
     va_list arguments;
     va_start (arguments, format);
-    vsnprintf (text, sizeof text, format, arguments);
+    s_format (text, format, arguments);
     va_end (arguments);
-    command_put_hint (stdout, text);
+    s_put_with_options (stdout, text);
     putchar ('\n');
 }
 

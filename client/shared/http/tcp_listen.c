@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "common/containers/stint_memory.h"
+#include "common/os/stint_say.h"
 #include "common/text/stint_text.h"
 
 #define PEM_MAX ((size_t) 1 << 20)  //  Largest file with a certificate or a key
@@ -37,7 +38,7 @@ s_resolve (const char *program, const char *flag, const char *address)
     char *host = stint_copy_part (address + six, (size_t) (port - address) - 1 - 2 * six);
     int code = getaddrinfo (host, port, &hints, &found);
     if (code != 0)
-        fprintf (stderr, "%s: %s %s: %s\n", program, flag, address, gai_strerror (code));
+        stint_say ("%s: %s %s: %s", program, flag, address, gai_strerror (code));
     free (host);
     return code == 0 ? found : NULL;
 }
@@ -58,11 +59,10 @@ tcp_listen (const char *program, const char *flag, const char *address)
     freeaddrinfo (found);
     if (bound)
         return server;
-    fprintf (stderr, "%s: cannot listen on %s: %s\n", program, address,
-             strerrordesc_np (error));
+    stint_say ("%s: cannot listen on %s: %s", program, address, strerrordesc_np (error));
     if (error == EADDRINUSE)
-        fprintf (stderr, "       another %s may run; %s ADDRESS:PORT takes another port\n",
-                 program, flag);
+        stint_say ("       another %s may run; %s ADDRESS:PORT takes another port", program,
+                   flag);
     if (server >= 0)
         close (server);
     return -1;
@@ -84,7 +84,7 @@ tcp_listen_pem (const char *program, const char *file)
     int descriptor = open (file, O_RDONLY | O_CLOEXEC);
     ssize_t size = descriptor < 0 ? -1 : read (descriptor, text, PEM_MAX - 1);
     if (size < 0)
-        fprintf (stderr, "%s: %s: %s\n", program, file, strerrordesc_np (errno));
+        stint_say ("%s: %s: %s", program, file, strerrordesc_np (errno));
     if (descriptor >= 0)
         close (descriptor);
     if (size >= 0)
