@@ -14,7 +14,7 @@ stint_client_group_set_by (stint_client_t *self, const char *group,
     int64_t deadline = stint_client_request (self, STP_GROUP);
     stint_client_name (self, 'g', group);
     stint_client_text (self, 'o', "set");
-    stint_client_text (self, 'n', by);
+    stint_client_label (self, "a user", by);
     stint_client_text (self, 'm', reason);
     stint_write_map (stint_client_field (self, 'f'), (uint32_t) count);
     for (size_t index = 0; index < count; index++) {
@@ -53,7 +53,7 @@ stint_client_worker_drain (stint_client_t *self, const char *name, uint64_t numb
     *count = 0;
     int64_t deadline = stint_client_request (self, STP_WORKER);
     stint_client_text (self, 'o', "drain");
-    stint_client_text (self, 'n', name);
+    stint_client_label (self, "a worker", name);
     stint_client_value (self, 'w', number);
     stint_status_t status = stint_client_ask (self, STP_ACCEPTED, deadline);
     if (status == STINT_OK)

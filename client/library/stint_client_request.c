@@ -5,6 +5,8 @@
 
 #include "client/library/stint_client_self.h"
 
+#include <string.h>
+
 uint64_t
 stint_client_number (stint_client_t *self)
 {
@@ -31,6 +33,17 @@ stint_client_name (stint_client_t *self, char letter, const char *name)
     stint_client_text (self, letter, name);
     if (name && self->refused == STINT_OK && !stint_wire_name_valid (stint_bytes_of (name)))
         self->refused = stint_client_bad_name (self, name);
+}
+
+void
+stint_client_label (stint_client_t *self, const char *whose, const char *name)
+{
+    stint_client_text (self, 'n', name);
+    if (name && self->refused == STINT_OK && strlen (name) > STINT_GROUP_MAX)
+        self->refused =
+            stint_client_fail (self, STINT_ERR_INVALID,
+                               "the name of %s has at most %d bytes, and this one has %zu",
+                               whose, STINT_GROUP_MAX, strlen (name));
 }
 
 void

@@ -19,6 +19,10 @@ int64_t stint_client_request (stint_client_t *self, stp_command_t command);
 //  stint_client_field adds only the letter, and returns the writer for the value.
 void stint_client_text (stint_client_t *self, char letter, const char *text);
 void stint_client_name (stint_client_t *self, char letter, const char *name);
+
+//  Adds the field `n` with a name of any characters, and refuses the request if the name is
+//  too long. `whose` is for the message, as in "a worker".
+void stint_client_label (stint_client_t *self, const char *whose, const char *name);
 void stint_client_value (stint_client_t *self, char letter, uint64_t number);
 stint_writer_t *stint_client_field (stint_client_t *self, char letter);
 

@@ -112,7 +112,8 @@ s_write_terms (stint_client_t *self, const stint_terms_t *terms, bool newer)
     out->size = 0;
     if (count == 0)
         return;
-    if (count == 1 && terms->key && *terms->key) {
+    //  Only a short key can stand for the map
+    if (count == 1 && terms->key && *terms->key && strlen (terms->key) <= UINT8_MAX) {
         stint_write_bytes (out, stint_bytes_of (terms->key));
         return;
     }

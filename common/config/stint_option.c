@@ -7,9 +7,10 @@
 #include <assert.h>
 #include <string.h>
 
-#define NEAREST_MAX 40  //  Longer words are not compared
-#define HELP_COLUMN 28  //  Column where the help of an option begins
-#define HELP_WIDTH 80   //  Column where the help ends
+#define NEAREST_MAX 40   //  Longer words are not compared
+#define DAY_MS 86400000  //  Milliseconds of a day
+#define HELP_COLUMN 28   //  Column where the help of an option begins
+#define HELP_WIDTH 80    //  Column where the help ends
 
 //  -------------------------------------------------------------------------------------
 //  Values
@@ -51,6 +52,13 @@ static const struct {
     [STINT_OPTION_PERCENT] = {STINT_UNIT_PERCENT, "a share such as 20%"},
 };
 
+//  Returns true if an option has a maximum that ordinary values may reach.
+static bool
+s_has_maximum (const stint_option_t *option)
+{
+    return option->maximum && option->maximum < INT64_MAX / 4;
+}
+
 //  Describes the valid values of an option: "from 1 to 4096" or "1 or more".
 static void
 s_range_text (const stint_option_t *option, char *range, size_t size)
@@ -59,7 +67,7 @@ s_range_text (const stint_option_t *option, char *range, size_t size)
     char most [STINT_UNITS_SIZE];
     stint_unit_t unit = s_numbers [option->type].unit;
     stint_units_format (unit, option->minimum, least);
-    if (option->maximum && option->maximum < INT64_MAX / 4)
+    if (s_has_maximum (option))
         snprintf (range, size, "from %s to %s", least,
                   stint_units_format (unit, option->maximum, most));
     else
@@ -72,11 +80,40 @@ s_in_range (const stint_option_t *option, int64_t number)
     return number >= option->minimum && (!option->maximum || number <= option->maximum);
 }
 
+//  Returns true if a text that cannot be parsed is valid with smaller numbers in it.
+static bool
+s_overflows (stint_unit_t unit, const char *text)
+{
+    char small [STINT_UNITS_SIZE];
+    size_t size = 0;
+    int64_t number;
+    while (*text && size < sizeof small - 1) {
+        size_t digits = strspn (text, "0123456789");
+        small [size++] = digits > 0 ? '1' : *text;
+        text += digits > 0 ? digits : 1;
+    }
+    small [size] = '\0';
+    return !*text && stint_units_parse (unit, small, &number);
+}
+
+//  Describes a number above the maximum of an option, or above all that can be stored.
+static void
+s_too_large (const stint_option_t *option, const char *shown, char *problem)
+{
+    char most [STINT_UNITS_SIZE];
+    int64_t maximum = option->maximum ? option->maximum : INT64_MAX;
+    if (option->type == STINT_OPTION_DURATION)
+        maximum -= maximum % DAY_MS;
+    snprintf (problem, STINT_OPTION_PROBLEM_MAX, "%s is out of range: at most %s", shown,
+              stint_units_format (s_numbers [option->type].unit, maximum, most));
+}
+
 static bool
 s_read_number (const stint_option_t *option, const char *text, int64_t *number,
                char *problem)
 {
-    bool parsed = stint_units_parse (s_numbers [option->type].unit, text, number);
+    stint_unit_t unit = s_numbers [option->type].unit;
+    bool parsed = stint_units_parse (unit, text, number);
     if (parsed && s_in_range (option, *number))
         return true;
 
@@ -84,7 +121,10 @@ s_read_number (const stint_option_t *option, const char *text, int64_t *number,
     char shown [STINT_OPTION_SHOWN_MAX];
     s_range_text (option, range, sizeof range);
     stint_option_shown (text, strlen (text), shown);
-    if (parsed)
+    bool large = parsed ? *number > option->minimum : s_overflows (unit, text);
+    if (large && !s_has_maximum (option))
+        s_too_large (option, shown, problem);
+    else if (parsed || large)
         snprintf (problem, STINT_OPTION_PROBLEM_MAX, "%s is out of range: %s", shown,
                   range);
     else {
@@ -166,8 +206,9 @@ s_read_text (const stint_option_t *option, const char *text, int64_t *number, ch
         snprintf (problem, STINT_OPTION_PROBLEM_MAX, "must not be empty");
     else
         snprintf (problem, STINT_OPTION_PROBLEM_MAX,
-                  "has %lld bytes; from %lld to %lld fit", (long long) size,
-                  (long long) option->minimum, (long long) most);
+                  "has %lld bytes; use a text of at %s %lld", (long long) size,
+                  size > most ? "most" : "least",
+                  (long long) (size > most ? most : option->minimum));
     return false;
 }
 

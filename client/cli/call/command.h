@@ -58,9 +58,10 @@ typedef struct {
     bool help;             //  --help
     bool version;          //  --version
 
-    void *options;  //  The command's own struct of options; null if it has none
-    char **words;   //  Arguments after the name of the command
-    int count;      //  Number of these arguments
+    void *options;   //  The command's own struct of options; null if it has none
+    uint64_t given;  //  A bit for each of these options that was given, in their order
+    char **words;    //  Arguments after the name of the command
+    int count;       //  Number of these arguments
 
     stint_endpoint_t endpoint;  //  Endpoint of the broker, and the source of this endpoint
     stint_client_t *client;     //  Null until command_connect

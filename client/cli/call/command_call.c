@@ -23,6 +23,7 @@
 #include "common/net/stint_key.h"
 #include "common/net/stint_monitor.h"
 #include "common/net/stint_peer.h"
+#include "common/os/stint_say.h"
 #include "common/proto/stint_pack.h"
 #include "common/proto/stint_stp.h"
 #include "common/proto/stint_wire.h"
@@ -30,10 +31,10 @@
 
 #define READ_SIZE ((size_t) 64 << 10)
 
-//  Hints for a group or a broker that is full
-#define DELETE_TASKS                                                                       \
-    "delete tasks: stint drop, stint group purge      or raise it in the broker's "        \
-    "configuration"
+#define FULL_HINT_SIZE 256
+
+//  Hints for a broker or a group that is full
+#define DELETE_TASKS "delete tasks: stint drop, stint group purge"
 #define MORE_TASKS(setting)                                                                \
     "limits: stint group list      more: stint group set GROUP " setting "=N"
 
@@ -83,8 +84,8 @@ command_connect (command_call_t *call)
     if (code != COMMAND_OK)
         return code;
     if (call->verbose)
-        fprintf (stderr, "stint: the broker at %s (from %s)\n", call->endpoint.address,
-                 call->endpoint.source);
+        stint_say ("stint: the broker at %s (from %s)", call->endpoint.address,
+                   call->endpoint.source);
     call->client = stint_client_new (call->endpoint.address);
     if (call->key_file && stint_client_set_key (call->client, call->key_file) != STINT_OK)
         return command_fail (COMMAND_DENIED, NULL, "%s", stint_client_error (call->client));
@@ -129,6 +130,33 @@ command_check_local (const command_call_t *call)
                          "the broker or the worker of --local has ended");
 }
 
+//  Writes what helps if the broker's reason names a limit of its configuration. Returns
+//  false if it names none.
+
+static bool
+s_advise_limit (const char *reason, char hint [FULL_HINT_SIZE])
+{
+    static const struct {
+        const char *limit;  //  Setting, or its section
+        const char *room;   //  What makes room below it
+    } limits [] = {{"limits/batches", "delete the tasks of a batch: stint batch drop NAME"},
+                   {"limits/groups", "remove a group: stint group remove GROUP"},
+                   {"limits/schedules", "remove a schedule: stint schedule remove NAME"},
+                   {"limits/tasks", DELETE_TASKS},
+                   {"store/", DELETE_TASKS},
+                   {"limits/", "try again later"}};
+    for (size_t at = 0; at < sizeof limits / sizeof *limits; at++) {
+        const char *limit = strstr (reason, limits [at].limit);
+        if (!limit)
+            continue;
+        snprintf (hint, FULL_HINT_SIZE,
+                  "%s      or raise %.*s in the broker's configuration", limits [at].room,
+                  (int) strcspn (limit, " ,:;"), limit);
+        return true;
+    }
+    return false;
+}
+
 int
 command_code (const command_call_t *call, stint_status_t status)
 {
@@ -143,6 +171,8 @@ command_code (const command_call_t *call, stint_status_t status)
     if (!*hint && status == STINT_ERR_TIMEOUT)
         snprintf (hint, sizeof hint, "wait longer for it: --timeout 5m      broker: %s",
                   call->endpoint.source);
+    else if (!*hint && status == STINT_ERR_FULL)
+        s_advise_limit (text, hint);
     else if (status == STINT_ERR_UNREACHABLE)
         snprintf (hint, sizeof hint,
                   "%s      endpoint from: %s      another one: stint -b ENDPOINT ...",
@@ -158,25 +188,30 @@ command_pushed (const command_call_t *call, const char *group, stint_status_t st
     static const struct {
         const char *part;  //  Part of the broker's reason
         const char *hint;  //  What helps
-    } hints [] = {{"drains", "details: stint status      resume: stint group resume GROUP"},
-                  {"deleted or moved", "save the tasks that it has: stint backup FILE"},
-                  {"does not respond", "check the disk on the broker's machine: dmesg"},
-                  {"disk is too slow", "wait longer for it: --timeout 5m"},
-                  {"the disk", "free space on it, then try again"},
-                  {"older broker", "the brokers: stint cluster"},
-                  {"different needs", "as in: mem=16 for all tasks that need 9 to 16"},
-                  {"store/", DELETE_TASKS},
-                  {"limits/", DELETE_TASKS},
-                  {"key_tasks", MORE_TASKS ("key_tasks")},
-                  {"key_bytes", MORE_TASKS ("key_bytes")},
-                  {"", MORE_TASKS ("max_tasks")}};
+    } hints [] = {
+        {"drains", "details: stint status      resume: stint group resume GROUP"},
+        {"deleted or moved", "save the tasks that it has: stint backup FILE"},
+        {"does not respond", "check the disk on the broker's machine: dmesg"},
+        {"disk is too slow", "wait longer for it: --timeout 5m"},
+        {"the disk", "free space on it, then try again"},
+        {"older broker", "the brokers: stint cluster"},
+        {"different needs", "as in: mem=16 for all tasks that need 9 to 16"},
+        {"key_tasks", MORE_TASKS ("key_tasks")},
+        {"key_bytes", MORE_TASKS ("key_bytes")},
+        {"the key has", "its limits, on the broker's machine: stint key show NAME"},
+        {"its max_bytes allows", MORE_TASKS ("max_bytes")},
+        {"max_tasks", MORE_TASKS ("max_tasks")},
+        {"", NULL}};
     if (status != STINT_ERR_FULL)
         return command_code (call, status);
     const char *text = stint_client_error (call->client);
     size_t at = 0;
     while (!strstr (text, hints [at].part))
         at++;
-    return command_fail (COMMAND_FULL, hints [at].hint, "no %s group \"%s\": %s",
+    char limit [FULL_HINT_SIZE];
+    const char *hint =
+        !hints [at].hint && s_advise_limit (text, limit) ? limit : hints [at].hint;
+    return command_fail (COMMAND_FULL, hint, "no %s group \"%s\": %s",
                          at < 3 ? "task for" : "room for a task of", group,
                          *text ? text : stint_strerror (status));
 }

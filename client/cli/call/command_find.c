@@ -45,6 +45,34 @@ command_find_action (const command_call_t *call, const command_action_t *actions
     return NULL;
 }
 
+static bool
+s_is_for (const char *help, const char *action)
+{
+    for (size_t size; (size = strcspn (help, ",: ")) && help [size]; help += size + 2) {
+        if (help [size] != ' ' && size == strlen (action)
+            && strncmp (help, action, size) == 0)
+            return true;
+        if (help [size] != ',')
+            break;
+    }
+    return false;
+}
+
+void
+command_note_ignored (const command_call_t *call, const command_action_t *action)
+{
+    const command_option_table_t *tables = call->command->options;
+    uint64_t given = call->given;
+    for (size_t at = 0; at < COMMAND_TABLES && tables [at].rows; at++) {
+        for (const command_option_t *option = tables [at].rows; option->row.flag;
+             option++, given >>= 1) {
+            if ((given & 1) && !s_is_for (option->row.help, action->name))
+                command_notice (call, "--%s has no effect on %s %s", option->row.flag,
+                                call->command->name, action->name);
+        }
+    }
+}
+
 const char *
 command_usage (const command_call_t *call, char *hint)
 {

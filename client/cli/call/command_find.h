@@ -27,6 +27,10 @@ typedef struct {
 const command_action_t *command_find_action (const command_call_t *call,
                                              const command_action_t *actions);
 
+//  Prints a notice for each option of the command that was given, and that this action does
+//  not use. The help of an option begins with the actions that use it: "new, rotate: ...".
+void command_note_ignored (const command_call_t *call, const command_action_t *action);
+
 //  Writes and returns a hint with the usage of the command, or of the program.
 const char *command_usage (const command_call_t *call, char *hint);
 

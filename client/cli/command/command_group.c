@@ -257,6 +257,7 @@ s_on_group (command_call_t *call)
     if (options->why && action->run != s_stop)
         return command_fail (COMMAND_USAGE, "as in: stint group pause GROUP --reason TEXT",
                              "group %s: --reason is for pause and drain", action->name);
+    command_note_ignored (call, action);
     return action->run (call);
 }
 

@@ -869,6 +869,8 @@ s_on_key (command_call_t *call)
         {"new", 2, 2, s_new},   {"revoke", 2, 2, s_revoke}, {"rotate", 2, 2, s_rotate},
         {.name = NULL}};
     const command_action_t *action = command_find_action (call, actions);
+    if (action)
+        command_note_ignored (call, action);
     return action ? action->run (call) : COMMAND_USAGE;
 }
 

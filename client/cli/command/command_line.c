@@ -25,6 +25,7 @@ typedef struct {
     const stint_option_t *rows [OPTIONS_MAX];  //  The options
     void *values [OPTIONS_MAX];                //  Where the value of each is stored
     size_t count;                              //  Number of rows
+    size_t common;  //  Number of the first rows, which all commands have
 } options_t;
 
 static void
@@ -66,11 +67,14 @@ s_take_meta (command_meta_t *to, const char *text)
 //  Stores the value of an option in the property that belongs to the option.
 
 static int
-s_take_option (const options_t *options, const stint_option_t *option, const char *text)
+s_take_option (command_call_t *call, const options_t *options, const stint_option_t *option,
+               const char *text)
 {
     size_t index = 0;
     while (options->rows [index] != option)
         index++;
+    if (index >= options->common)
+        call->given |= (uint64_t) 1 << (index - options->common);
     void *to = options->values [index];
     int64_t number;
     char problem [STINT_OPTION_PROBLEM_MAX];
@@ -107,7 +111,7 @@ s_take_options (command_call_t *call, const options_t *options, stint_arguments_
             return command_fail (COMMAND_USAGE, command_usage (call, hint), "%s",
                                  line->text);
         if (found == STINT_ARGUMENT_OPTION) {
-            int code = s_take_option (options, line->option, line->text);
+            int code = s_take_option (call, options, line->option, line->text);
             if (code != COMMAND_OK)
                 return code;
         }
@@ -186,6 +190,7 @@ command_parse (command_call_t *call, int argc, char **argv)
     call->commands = command_table ();
     options_t options = {.count = 0};
     s_add_options (&options, options_common, (char *) call);
+    options.common = options.count;
     stint_arguments_t line = {.argv = argv,
                               .argc = argc,
                               .at = 1,

@@ -231,6 +231,8 @@ s_on_lock (command_call_t *call)
     if (!action->name)
         return command_hold (call, call->options);
     action = command_find_action (call, actions);
+    if (action)
+        command_note_ignored (call, action);
     return action ? action->run (call) : COMMAND_USAGE;
 }
 

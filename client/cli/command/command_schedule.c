@@ -262,6 +262,8 @@ s_on_schedule (command_call_t *call)
         {"resume", 2, 2, s_do}, {"remove", 2, 2, s_do}, {.name = NULL}};
 
     const command_action_t *action = command_find_action (call, actions);
+    if (action && action->run != s_set)
+        command_note_ignored (call, action);
     return action ? action->run (call) : COMMAND_USAGE;
 }
 

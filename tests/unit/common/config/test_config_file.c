@@ -162,7 +162,7 @@ Test (config_file, hostile_text_in_a_file_comes_out_harmless)
     memset (text, 'x', sizeof text);
     memcpy (text, "store\n    dir = ", 16);
     text [sizeof text - 1] = 0;
-    s_expect_faults (text, "FILE:2: dir: has 8175 bytes; from 1 to 4096 fit\n");
+    s_expect_faults (text, "FILE:2: dir: has 8175 bytes; use a text of at most 4096\n");
     memset (text, 'x', sizeof text);
     text [sizeof text - 1] = 0;
     stint_config_t *config = fixture_new ();
