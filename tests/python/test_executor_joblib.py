@@ -41,6 +41,15 @@ class Joblib(scene.Scene):
             self.assertEqual(joblib.Parallel(timeout=TIMEOUT)([joblib.delayed(abs)(-1)]), [1])
         scene.until("all tasks have ended", lambda: not self.client.ls("numbers"))
 
+    def test_a_function_cannot_interrupt_or_end_its_caller(self):
+        for kind, call in ((KeyboardInterrupt, joblib.delayed(signal.default_int_handler)(2, None)),
+                           (SystemExit, joblib.delayed(sys.exit)(0))):
+            with joblib.parallel_backend("stint", group="numbers", n_jobs=2):
+                with self.assertRaises(BaseException) as caught:
+                    joblib.Parallel(timeout=TIMEOUT)([call, call])
+            self.assertIsInstance(caught.exception, Exception)
+            self.assertIsInstance(caught.exception.__cause__, kind)
+
     def test_a_time_out_raises_what_other_backends_raise(self):
         sleep = joblib.delayed(time.sleep)
         with joblib.parallel_backend("stint", group="numbers", n_jobs=2):

@@ -122,7 +122,7 @@ class Pushes(scene.Scene):
                               ("unfit", "c", {"meta": {"a": "\ud83d"}}), ("unfit", "d", {}),
                               ("unfit", "e", {"unique": "u", "priority": 1 << 70}))
         self.assertEqual([type(each) for each in results],
-                         [int, OverflowError, UnicodeEncodeError, int, OverflowError])
+                         [int, stint.Refused, UnicodeEncodeError, int, stint.Refused])
 
     def test_a_full_group_takes_as_many_as_it_has_room_for(self):
         async def fill():

@@ -216,7 +216,7 @@ class Function:
             calls.append(self.prepare(*arguments))
         if any(call._sources for call in calls):
             return [await app._push(blocks, call) for call in calls]
-        bodies = [call.payload for call in calls]
+        bodies = [call._body() for call in calls]
         tasks = await app._way(blocks).push_many(app.group, bodies, self._terms)
         app._watch(tasks)
         return [Handle(app, task) for task in tasks]

@@ -6,11 +6,12 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any, Optional
 
 from . import _requests, _tasks
+from ._calls import Content
 from ._front import AwaitingPart
 from ._options import Options
 from ._settings import settings, user
 from ._terms import Limit, check_name, seconds
-from ._values import Body, Result
+from ._values import Result
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack
@@ -183,14 +184,15 @@ class AsyncSchedules(AwaitingPart):
         return await self._run(_tasks.rows, "schedules", {})
 
     async def set(
-            self, name: str, group: str, line: str, payload: Body = None, *, zone: str =
-            "UTC", missed: str = "skip",
+            self, name: str, group: str, line: str, payload: Content = None, *,
+            zone: str = "UTC", missed: str = "skip",
             **options: Unpack[Options]) -> None:  # type: ignore[misc]
         """Has the broker push a task at certain times: "minute hour day month weekday".
 
         The line may also be @hourly, @daily, @weekly, @monthly, @yearly or "@every 90s". missed
         says what happens to runs during which the broker was away: skip, once or all. The
-        options are those of push(), without delay, unique, after and batch.
+        options are those of push(), without delay, unique, after and batch. The payload may be a
+        function of an App or a prepared call, whose options then apply unless they are given here.
 
         >>> await client.schedule.set("pulse", "upper", "@every 90s", missed="once", attempts=1)
         >>> await client.schedule.remove("pulse")

@@ -9,6 +9,8 @@ from . import _locks, _maps, _pieces, _tasks, _workflows
 from . import _wire as wire
 from ._async_admin import AsyncBatches, AsyncGroups, AsyncSchedules, AsyncWorkers
 from ._caller import warn
+from ._calls import Content, make_item
+from ._errors import refuse_options
 from ._front import Awaiting, Part
 from ._keys import Task
 from ._options import Options
@@ -133,8 +135,11 @@ class AsyncClient(Awaiting):
         2 b'TWO'
         """
         terms = traced(options)
+        refuse_options(terms, ("batch", "after_batch"), "a map")
         if split is not None:
             payloads, terms = _pieces.split(payloads, split, records, terms)
+        elif records != "lines":
+            warn("records has no effect without split: give the size of a piece, as split='64M'")
         return _maps.iterate_async(
             self._run, seconds(timeout), check_name(group), several(payloads), ordered, terms)
 
@@ -179,7 +184,7 @@ class AsyncClient(Awaiting):
 
     async def send(
             self, task: Task, message: str, value: Any = None, *,
-            unique: Optional[str] = None, create: Body = None,
+            unique: Optional[str] = None, create: Content = None,
             options: Optional[Options] = None) -> Optional[int]:
         """Sends a message to a task, whose handler gets the value from payload.receive().
 
@@ -188,7 +193,8 @@ class AsyncClient(Awaiting):
         same unique key has no effect.
 
         With create, first pushes a task with this payload and these options, unless "GROUP/KEY" is
-        unfinished. Concurrent senders reach the same task, whose number is returned.
+        unfinished. Concurrent senders reach the same task, whose number is returned. create may be
+        a prepared call, whose options then apply, too.
 
         >>> task = await client.push("nobody", "x")
         >>> await client.send(task, "approval", "yes", unique="form 7")
@@ -196,9 +202,8 @@ class AsyncClient(Awaiting):
         """
         sent = check_name(message, "message"), encode_message(value), check_unique(unique)
         if create is not None:
-            return await self._run(
-                _workflows.create_and_send, self._kept, task, to_bytes(create),
-                traced(options or {}), *sent)
+            first = make_item(create, str(task).partition("/")[0], traced(options or {}))
+            return await self._run(_workflows.create_and_send, self._kept, task, *first, *sent)
         if options:
             raise TypeError("options belong to the task that create=PAYLOAD pushes")
         await self._run(_workflows.send, task, *sent)
@@ -247,7 +252,7 @@ class AsyncClient(Awaiting):
 
     async def retry(
             self, *tasks: Task, group: Optional[str] = None, batch: Optional[str] = None,
-            state: Optional[str] = "dead", from_step: Optional[str] = None) -> int:
+            state: Optional[str] = _tasks.DEAD, from_step: Optional[str] = None) -> int:
         """Makes dead or cancelled tasks ready again, and returns how many; as cancel().
 
         from_step discards this step and all later ones, so that they run again.
@@ -263,7 +268,7 @@ class AsyncClient(Awaiting):
 
     async def drop(
             self, *tasks: Task, group: Optional[str] = None, batch: Optional[str] = None,
-            state: Optional[str] = "dead") -> int:
+            state: Optional[str] = _tasks.DEAD) -> int:
         """Deletes tasks that have ended, and returns how many; as cancel().
 
         >>> await client.drop(group="upper", state="cancelled")

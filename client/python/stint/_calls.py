@@ -8,11 +8,15 @@ from __future__ import annotations
 
 import itertools
 import json
-from typing import Any, Iterator, Mapping, NamedTuple, Sequence, Union
+from typing import TYPE_CHECKING, Any, Iterator, Mapping, NamedTuple, Sequence, Union
 
 from . import _wire as wire
 from ._address import identity
-from ._values import to_bytes
+from ._caller import warn
+from ._values import Body, to_bytes
+
+if TYPE_CHECKING:
+    from ._app import Function
 
 Path = tuple[Union[int, str], ...]  # the keys that lead to a place in a call
 
@@ -107,7 +111,15 @@ class Call:
 
     @property
     def payload(self) -> bytes:
-        """The payload of its task, for a schedule, a map or the children of a step."""
+        """The payload of its task, as for a map. Warns if the call has options, which it lacks."""
+        body = self._body()
+        if self._terms:
+            warn(f"the payload of {self._name} lacks its options ({', '.join(self._terms)}): pass"
+                 " the call itself to a schedule, to children() or as create; elsewhere repeat the"
+                 f" options, and use options({next(iter(self._terms))}=None) on the function")
+        return body
+
+    def _body(self) -> bytes:
         if self._sources:
             raise TypeError(f"this call of {self._name} needs results of others: push it")
         return json_bytes(self._text, "call")
@@ -115,7 +127,7 @@ class Call:
     def _item(self, places: Mapping[Call, int], batch: Any) -> Item:
         """Returns its task in a push in which the calls have these places."""
         if not self._sources and len(places) == 1:
-            return Item(self.payload, self._terms)
+            return Item(self._body(), self._terms)
         inputs = [(places[source] - places[self] if isinstance(source, Call) else source.task,
                    *path) for source, path in self._sources]
         terms = dict(self._terms)
@@ -132,6 +144,19 @@ class Call:
         text = f'{self._text[:-1]},"inputs":{to_json(inputs)}}}' if inputs else self._text
         return Item(json_bytes(text, "call"), {name: value for name, value in terms.items()
                                                if value or name not in ("after", "batch")})
+
+
+Content = Union[Body, Call, "Function"]  # a function stands for its call without arguments
+
+
+def make_item(task: Content, group: str, terms: dict[str, Any]) -> Item:
+    """Returns a task of a group. The options of a call apply, unless these terms replace them."""
+    call = getattr(task, "prepare", lambda: task)()
+    if not isinstance(call, Call):
+        return Item(to_bytes(call), terms)
+    if call._group != group:
+        raise ValueError(f"{call._name} is a function of the group {call._group}, not of {group}")
+    return Item(call._body(), {**call._terms, **terms})
 
 
 def plan(last: Call) -> list[Item]:

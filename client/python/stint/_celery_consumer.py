@@ -10,7 +10,6 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
-import logging
 import os
 import threading
 from typing import Any, Callable, Iterable, Optional, TypeVar, cast
@@ -18,6 +17,7 @@ from typing import Any, Callable, Iterable, Optional, TypeVar, cast
 from ._address import Address
 from ._async_client import AsyncClient
 from ._errors import Error, Later, Refused
+from ._log import log
 from ._pipe import Pipe
 from ._relay import Relay
 from ._serve import describe
@@ -27,7 +27,6 @@ from ._worker import Worker
 
 W = TypeVar("W", bound="_Far")
 
-log = logging.getLogger("stint")
 BEGINNING = 1  # seconds after which a consumer starts the process for its heartbeats
 PATIENCE = 2  # seconds that the end of a consumer waits for a broker that is away
 

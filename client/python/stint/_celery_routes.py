@@ -7,15 +7,14 @@ have declared. The lock is taken to change them.
 from __future__ import annotations
 
 import json
-import logging
 import zlib
 from typing import Callable, Optional
 
 from ._client import Client
 from ._errors import Refused
+from ._log import log
 from ._values import Body
 
-log = logging.getLogger("stint")
 Binding = tuple[str, Optional[str], str]  # routing key, pattern for it, and queue
 
 

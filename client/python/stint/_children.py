@@ -32,7 +32,7 @@ class Children:
         check_options(options, OPTIONS | {"default"})
         self.group, common, given = check_name(group), traced(options), list(several(payloads))
         self._calls = {at for at, one in enumerate(given) if isinstance(one, Call)}
-        self.bodies = [one.payload if isinstance(one, Call) else to_bytes(one) for one in given]
+        self.bodies = [one._body() if isinstance(one, Call) else to_bytes(one) for one in given]
         self.options = [{**self._options_of(one), **common} if isinstance(one, Call) else common
                         for one in given]
         self._batch = 0  # its number, after push()

@@ -8,6 +8,8 @@ from . import _locks, _maps, _pieces, _tasks, _workflows
 from . import _wire as wire
 from ._admin import Batches, Groups, Schedules, Workers
 from ._caller import warn
+from ._calls import Content, make_item
+from ._errors import refuse_options
 from ._front import Blocking, Part
 from ._keys import Task
 from ._options import Options
@@ -132,8 +134,11 @@ class Client(Blocking):
         2 b'TWO'
         """
         terms = traced(options)
+        refuse_options(terms, ("batch", "after_batch"), "a map")
         if split is not None:
             payloads, terms = _pieces.split(payloads, split, records, terms)
+        elif records != "lines":
+            warn("records has no effect without split: give the size of a piece, as split='64M'")
         return _maps.iterate(
             self._run, seconds(timeout), check_name(group), several(payloads), ordered, terms)
 
@@ -178,7 +183,7 @@ class Client(Blocking):
 
     def send(
             self, task: Task, message: str, value: Any = None, *,
-            unique: Optional[str] = None, create: Body = None,
+            unique: Optional[str] = None, create: Content = None,
             options: Optional[Options] = None) -> Optional[int]:
         """Sends a message to a task, whose handler gets the value from payload.receive().
 
@@ -187,7 +192,8 @@ class Client(Blocking):
         same unique key has no effect.
 
         With create, first pushes a task with this payload and these options, unless "GROUP/KEY" is
-        unfinished. Concurrent senders reach the same task, whose number is returned.
+        unfinished. Concurrent senders reach the same task, whose number is returned. create may be
+        a prepared call, whose options then apply, too.
 
         >>> task = client.push("nobody", "x")
         >>> client.send(task, "approval", "yes", unique="form 7")
@@ -195,9 +201,8 @@ class Client(Blocking):
         """
         sent = check_name(message, "message"), encode_message(value), check_unique(unique)
         if create is not None:
-            return self._run(
-                _workflows.create_and_send, self._kept, task, to_bytes(create),
-                traced(options or {}), *sent)
+            first = make_item(create, str(task).partition("/")[0], traced(options or {}))
+            return self._run(_workflows.create_and_send, self._kept, task, *first, *sent)
         if options:
             raise TypeError("options belong to the task that create=PAYLOAD pushes")
         self._run(_workflows.send, task, *sent)
@@ -246,7 +251,7 @@ class Client(Blocking):
 
     def retry(
             self, *tasks: Task, group: Optional[str] = None, batch: Optional[str] = None,
-            state: Optional[str] = "dead", from_step: Optional[str] = None) -> int:
+            state: Optional[str] = _tasks.DEAD, from_step: Optional[str] = None) -> int:
         """Makes dead or cancelled tasks ready again, and returns how many; as cancel().
 
         from_step discards this step and all later ones, so that they run again.
@@ -262,7 +267,7 @@ class Client(Blocking):
 
     def drop(
             self, *tasks: Task, group: Optional[str] = None, batch: Optional[str] = None,
-            state: Optional[str] = "dead") -> int:
+            state: Optional[str] = _tasks.DEAD) -> int:
         """Deletes tasks that have ended, and returns how many; as cancel().
 
         >>> client.drop(group="upper", state="cancelled")

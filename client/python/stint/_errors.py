@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import traceback
 from types import TracebackType
-from typing import TYPE_CHECKING, Any, Optional, Sequence
+from typing import TYPE_CHECKING, Any, Iterable, Mapping, Optional, Sequence
 
 from ._terms import Limit, count_seconds
+from ._text import shown
 
 if TYPE_CHECKING:
     from ._values import Result
@@ -102,13 +103,20 @@ class Failed(Error):
 
     def __init__(self, results: Sequence[Result]) -> None:
         first, more = results[0], len(results) - 1
-        text = first.decode(errors="replace")
+        text = shown(first.decode(errors="replace"), "\n\t")
         super().__init__(f"task {first.task} is {first.state}: {text}"
                          + f" (and {more} more)" * (more > 0))
         self.results = list(results)
 
     def __reduce__(self) -> tuple[Any, ...]:
         return type(self), (self.results,)
+
+
+def refuse_options(terms: Mapping[str, Any], names: Iterable[str], what: str) -> None:
+    """Raises Refused if the terms have one of these options."""
+    for name in filter(terms.get, names):
+        raise Refused(f"tasks of {what} cannot have the option {name}: leave it out, or remove it"
+                      f" from a function with options({name}=None)", "invalid")
 
 
 def throw(error: BaseException) -> None:

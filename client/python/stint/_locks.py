@@ -5,7 +5,6 @@ from __future__ import annotations
 import asyncio
 import contextlib
 import inspect
-import logging
 import os
 import time
 from concurrent.futures import Future
@@ -18,6 +17,7 @@ from ._address import Address, identity, own_name
 from ._caller import frames
 from ._engine import Run, block
 from ._errors import Refused, Timeout
+from ._log import log
 from ._session import Session
 from ._terms import Limit, check_name, seconds
 from ._values import Payload
@@ -111,7 +111,8 @@ class _Block:
     """Knows during a block that it holds a lock, and which function has the block."""
 
     def __init__(self, run: Run, name: str, hold: Hold) -> None:
-        self._lock, self._hold = (name, str(run.engine.address)), hold
+        self._lock = name, str(run.engine.address)
+        self._held: Optional[Lock] = hold.lock
         self._process = os.getpid()
         self._frame: Optional[FrameType] = None
 
@@ -122,11 +123,13 @@ class _Block:
         _around.set((*(block for block in _around.get() if block._frame), self))
 
     def __exit__(self, *_: object) -> None:
-        self._frame = None
+        #  The context of the next lock has this block, which must not keep all earlier ones
+        self._frame = self._held = None
 
     def holds(self, lock: tuple[str, str]) -> bool:
         """Returns whether this block holds the lock with this name and broker."""
-        return bool(self._frame) and self._lock == lock and not self._hold.lock.lost
+        held = self._held
+        return bool(self._frame and held and not held.lost) and self._lock == lock
 
     def is_running(self) -> bool:
         """Returns whether the calling code is inside the block, and was not only started there."""
@@ -183,7 +186,7 @@ async def _take(session: Session, taken: list[Hold], inside: _Inside, name: str,
             elif inside.for_ever or not wait:
                 raise Refused(f"{inside.why}, and would wait for itself", error.code) from None
             else:
-                logging.getLogger("stint").warning("%s: waiting for its end", inside.why)
+                log.warning("%s: waiting for its end", inside.why)
         else:
             taken.append(hold)  # a caller that was cancelled meanwhile still finds it there
             return
@@ -198,7 +201,8 @@ async def _release(session: Session, taken: list[Hold]) -> None:
 def _begin(run: Run, taken: list[Hold], name: str, count: int, wait: Union[bool, Limit], delay: int,
            attempt: Optional[Payload], timeout: Optional[float]) -> Future[None]:
     """Begins to take a lock, and returns the future of that call."""
-    limit = timeout if isinstance(wait, bool) else seconds(wait)
+    limits = timeout, None if isinstance(wait, bool) else seconds(wait)
+    limit = min((one for one in limits if one is not None), default=None)
     return run.engine.call(_take, taken, _find_self(run, name, limit), name, count,
                            wait is not False, delay, attempt, timeout=limit)
 

@@ -8,7 +8,6 @@ so a request that was given up while the broker was away never reaches it later.
 from __future__ import annotations
 
 import asyncio
-import logging
 import random
 import struct
 import time
@@ -20,6 +19,7 @@ import zmq
 from . import _wire as wire
 from ._address import Address, may_follow
 from ._key import read_key
+from ._log import log
 from ._pulse import Pulse
 from ._route import CONTEXT_FILES, SOCKET_FILES, Route, has_room
 from ._share import Share
@@ -28,8 +28,6 @@ METADATA = 95  # ZMQ_METADATA, which older versions of pyzmq do not name
 CONNECT_MAX_MS = 10_000  # the address of a replaced pod may never answer
 RETRY_MS = 100  # first wait of libzmq between its own attempts to connect a socket
 RETRY_MAX_MS = 1000
-
-log = logging.getLogger("stint")
 
 
 def backoff(failed: int, chance: int) -> int:

@@ -8,7 +8,6 @@ their code by cloudpickle, if it is installed.
 from __future__ import annotations
 
 import io
-import logging
 import pickle
 import threading
 import traceback
@@ -16,6 +15,7 @@ from concurrent.futures.process import BrokenProcessPool
 from typing import Any, Callable, Iterable, Optional
 
 from ._errors import Error, Later, Refused
+from ._log import log
 from ._values import Payload, to_bytes
 
 try:
@@ -25,7 +25,6 @@ except ImportError:
 
 ATTEMPTS = "stint.attempts"  # in the metadata of a call: how often it is tried in all
 OF_SYSTEM = ("errno", "strerror", "filename", "filename2")  # attributes that OSError keeps itself
-log = logging.getLogger("stint")
 _prepared: dict[str, Optional[BaseException]] = {}  # by executor: how its initializer has ended
 _preparing = threading.Lock()
 

@@ -53,9 +53,9 @@ class Renewal:
         if not self._size or (size := _resident_bytes(pid)) < self._size:
             return False
         if tasks == 1 and not self._warned:
-            import logging  # serve() starts its second process before it loads this module
+            from ._log import log  # serve() starts its second process before it loads logging
             self._warned = True
-            logging.getLogger("stint").warning(
+            log.warning(
                 "a process has %dM after its first task, and is renewed at %dM: raise the limit,"
                 " or each task may need a new process", size // MIB, self._size // MIB)
         return True

@@ -29,6 +29,7 @@ from . import _wire as wire
 from ._address import Address, identity
 from ._errors import Refused
 from ._host import encode_hosts
+from ._log import log
 from ._peer import Peer
 from ._pipe import Codec, Pipe
 
@@ -229,7 +230,7 @@ class Relay(Peer):
         for item in items:
             if len(items) == 1:
                 reason = f"the broker refuses the result: {text}"
-                logging.getLogger("stint").error("task %d: %s", item[0], reason)
+                log.error("task %d: %s", item[0], reason)
                 item = [*item[:2], wire.FAILED, reason.encode(), 0]
             self._submit([item])
 
@@ -270,9 +271,8 @@ async def _relay(end: socket.socket, parent: int, brokers: str, key_file: Option
     relay = Relay(Address(brokers, key_file), *options)
     relay.pipe = pipe = await Pipe.open(end, relay.take, codec)
     pipe.lost.add_done_callback(lambda _: os._exit(1))
-    logger = logging.getLogger("stint")
-    logger.addHandler(_ToHandlers(pipe))
-    logger.propagate = False
+    log.addHandler(_ToHandlers(pipe))
+    log.propagate = False
     watch = asyncio.create_task(_watch(parent))
     life = asyncio.create_task(relay.live())
     await asyncio.wait({life, relay.left}, return_when=asyncio.FIRST_COMPLETED)

@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import asyncio
 import inspect
-import logging
 import queue
 import threading
 import weakref
@@ -17,6 +16,7 @@ from . import _requests, _tasks
 from . import _wire as wire
 from ._calls import Item
 from ._errors import Failed, Refused
+from ._log import log
 from ._session import Session
 from ._terms import OWN, Limit
 from ._trace import current
@@ -148,7 +148,7 @@ class _Ends:
             try:
                 tell(task, end)
             except Exception:
-                logging.getLogger("stint").exception("a listener for task %d has failed", task)
+                log.exception("a listener for task %d has failed", task)
 
     def close(self) -> None:
         self._news.put(None)

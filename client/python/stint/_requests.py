@@ -7,13 +7,16 @@ from typing import Any, Mapping
 
 from . import _tasks
 from . import _wire as wire
+from ._calls import Content, make_item
+from ._errors import refuse_options
 from ._session import Session
 from ._settings import user
-from ._terms import check_name, terms
-from ._values import Body, Result, to_bytes
+from ._terms import check_name, check_worker, terms
+from ._values import Result
 from ._zone import read_zone
 
 SCHEDULE_MAX = 4096  # bytes of the payload of a schedule
+UNSCHEDULED = "delay", "unique", "after", "after_batch", "after_batches", "batch"  # options
 
 
 async def set_group(session: Session, group: str, values: dict[str, int]) -> None:
@@ -31,15 +34,16 @@ async def remove_group(session: Session, group: str) -> None:
     await session.ask(wire.GROUP, g=group, o="remove")
 
 
-def describe_schedule(name: str, group: str, line: str, payload: Body, zone: str, missed: str,
+def describe_schedule(name: str, group: str, line: str, payload: Content, zone: str, missed: str,
                       options: Mapping[str, Any]) -> tuple[str, str, dict[str, Any]]:
     """Returns the arguments with which change_schedule() sets a schedule."""
-    body = to_bytes(payload)
+    body, own = make_item(payload, group, terms(options))
+    refuse_options(own, UNSCHEDULED, "a schedule")
     if len(body) > SCHEDULE_MAX:
         raise ValueError(f"the payload of a schedule has at most {SCHEDULE_MAX} bytes, and"
                          f" this one has {len(body)}")
     times = {"line": line, **read_zone(zone), "missed": missed, "by": user()}
-    task = {"t": [body], "q": terms(options)}
+    task = {"t": [body], "q": own}
     return check_name(name, "schedule"), "set", {"g": check_name(group), "f": times, **task}
 
 
@@ -51,7 +55,7 @@ async def change_schedule(session: Session, name: str, what: str,
 
 async def drain_worker(session: Session, name: str) -> int:
     """Tells workers to finish, and returns how many there are."""
-    answer, _ = await session.ask(wire.WORKER, o="drain", n=name)
+    answer, _ = await session.ask(wire.WORKER, o="drain", n=check_worker(name))
     return int(answer.get("c", 0))
 
 

@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Any, Iterable, Optional, Union
 
 from ._address import Address, own_name
 from ._pooled import Renewal, take_settings
-from ._terms import Span, check_name, milliseconds
+from ._terms import Span, check_name, check_worker, milliseconds
 
 if TYPE_CHECKING:
     from ._pieces import Path
@@ -57,7 +57,7 @@ def describe(groups: Union[str, Iterable[str]], handler: Handler, slots: int, ad
     if not isinstance(slots, int) or not 1 <= slots <= SLOTS_MAX:
         raise ValueError(f"a worker has 1 to {SLOTS_MAX} slots, not {slots}")
     return [os.getpid(), str(address), address.key_file, [check_name(group) for group in names],
-            slots, name or own_name(), offers, idle, quota]
+            slots, check_worker(name or own_name()), offers, idle, quota]
 
 
 def start(options: list[Any]) -> tuple[socket.socket, subprocess.Popen[bytes]]:

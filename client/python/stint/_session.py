@@ -15,6 +15,7 @@ from ._address import Address, identity
 from ._errors import Error, Refused, Timeout
 from ._peer import Peer
 from ._pushes import Apart, Push
+from ._text import shown
 from ._trace import join
 
 T = TypeVar("T")
@@ -417,7 +418,7 @@ class Session(Peer):
         if any(request.full for request in mine):
             return late + mine[0].full
         if not self.ready and not any(request.sent for request in mine):
-            return late + self.absence() + "; nothing was sent"
+            return late + shown(self.absence()) + "; nothing was sent"
         if not mine:
             return late + "results are missing"
         if mine[0].command == wire.COLLECT:

@@ -6,8 +6,9 @@ import os
 from typing import Any
 
 from ._caller import warn
-from ._terms import check_options, milliseconds
-from ._units import parse_count, parse_percent, parse_rate, parse_size
+from ._terms import LABEL_MAX, check_options, milliseconds
+from ._text import cut
+from ._units import NUMBER_MAX, parse_count, parse_percent, parse_rate, parse_size
 
 #  begin table group_names_python: make tables
 SPANS = {
@@ -46,7 +47,7 @@ def _setting(name: str, value: Any) -> int:
         if name in RATES and value > 0:
             warn(f"{name}={value} means {value} per hour: write '{value}/h', or '{value}/s' for"
                  " a rate per second")
-        return value
+        return min(value, NUMBER_MAX)  # the broker knows the limit
     parse, example = ((parse_size, "10M") if name in SIZES
                       else (parse_rate, "100/s") if name in RATES
                       else (parse_percent, "20%") if name in PERCENTS
@@ -60,6 +61,6 @@ def user() -> str:
     """Returns the name of the user, which the broker shows to people."""
     import getpass  # is slow to load, and few programs need it
     try:
-        return (os.environ.get("STINT_USER") or getpass.getuser())[:64]
+        return cut(os.environ.get("STINT_USER") or getpass.getuser(), LABEL_MAX)
     except (KeyError, OSError, ImportError):  # a user without a name
         return ""

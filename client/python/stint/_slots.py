@@ -11,7 +11,6 @@ import asyncio
 import contextlib
 import inspect
 import io
-import logging
 import multiprocessing
 import os
 import queue
@@ -25,6 +24,7 @@ from typing import Any, Awaitable, Callable, NamedTuple, Optional, Union
 from . import _forks
 from ._dispatch import Dispatcher
 from ._errors import Later, Over, Refused, describe
+from ._log import log
 from ._pipe import Codec, Pipe
 from ._pooled import Renewal
 from ._terms import count_milliseconds
@@ -66,7 +66,6 @@ def failure(error: BaseException, payload: Payload) -> Outcome:
     If a step has decided how the attempt ends, the exception only tells where.
     """
     about = f"task {payload.task} of {payload.group}"
-    log = logging.getLogger("stint")
     trace = error.__traceback__
     while trace and trace.tb_frame.f_globals is globals():  # without the call of the handler
         trace = trace.tb_next
@@ -194,7 +193,7 @@ class Threads:
     @staticmethod
     def _warn(payload: Payload, ended: asyncio.Future[Outcome]) -> None:
         if not ended.done():
-            logging.getLogger("stint").warning(
+            log.warning(
                 "task %d of %s is over, but its handler still runs and occupies a slot; with"
                 " processes=True it would have been ended", payload.task, payload.group)
 
@@ -276,7 +275,7 @@ class Processes:
         await self._retire(child)
         pause, trouble = BACKOFF_FIRST, trouble or await self._add()
         while trouble:
-            logging.getLogger("stint").error("%s; the next one starts in %d s", trouble, pause)
+            log.error("%s; the next one starts in %d s", trouble, pause)
             self._withhold(len(self._replacing), trouble)
             await asyncio.sleep(pause)
             pause, trouble = min(2 * pause, BACKOFF_LAST), await self._add()
@@ -377,7 +376,7 @@ class _Child:
         text = self.describe_end()
         if not self.ready.done():
             return Outcome(LATER, text.encode(), 1)
-        logging.getLogger("stint").error("task %d of %s: %s", payload.task, payload.group, text)
+        log.error("task %d of %s: %s", payload.task, payload.group, text)
         return Outcome(FAILED, text.encode())
 
     def describe_end(self) -> str:

@@ -19,6 +19,13 @@ NUMBERS = {name: number for number, name in STATES.items()}
 KEPT_MAX = 65536
 
 
+class _Usual(str):
+    """A default value; is compared with "is"."""
+
+
+DEAD = _Usual("dead")  # the state that selects tasks of a group, but not tasks that are named
+
+
 class Kept:
     """Tasks that wait() must not delete, because others may still need them."""
 
@@ -107,7 +114,7 @@ async def change(session: Session, command: int, tasks: tuple[Task, ...],
     if bool(tasks) == bool(group or batch):
         raise TypeError("name tasks by their numbers, or a group or a batch, and not both")
     count = 0
-    only = {"x": state_number(state)} if state and command == wire.CANCEL else {}
+    only = {"x": state_number(state)} if state and state is not DEAD else {}
     fields: dict[str, Any] = {}
     if step is not None:
         fields.update(n=check_name(step, "step"), w=identity())

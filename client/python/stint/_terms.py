@@ -34,6 +34,8 @@ NAMES = OPTIONS | set(OTHER_NAMES) | {"batch", "after_batch", "after_batches"}
 OTHER_TOOLS = {"countdown": "delay", "depends_on": "after", "max_retries": "attempts",
                "retries": "attempts", "ttl": "expires"}  # names that other task queues have
 NAME = re.compile(r"[A-Za-z0-9_][A-Za-z0-9._-]{0,63}")
+LABEL_MAX = 64  # bytes of the name of a worker or a user
+DAYS_MAX = NUMBER_MAX // 4 // 86400000  # of a duration that the broker accepts
 
 
 class _Own(float):
@@ -72,7 +74,9 @@ def milliseconds(span: Span, what: str = "a duration") -> int:
     elif _may_be_seconds(span):
         warn(f"{what}={span} means {span} milliseconds: write '{span}ms', or '{span}s' for"
              " seconds")
-    if not 0 <= span <= NUMBER_MAX:
+    if span > NUMBER_MAX:
+        raise ValueError(f"{what} is too long: at most {DAYS_MAX}d")
+    if not span >= 0:
         raise ValueError(f"{what} is from 0 on, not {span}")
     return _round_up(span)
 
@@ -91,6 +95,14 @@ def check_name(name: str, what: str = "group") -> str:
     if not NAME.fullmatch(name):
         raise ValueError(f"{name!r} is not a valid {what} name: it has 1 to 64 characters out of"
                          " A-Z a-z 0-9 . _ - and does not begin with . or -")
+    return name
+
+
+def check_worker(name: str) -> str:
+    """Returns the name of a worker if it is short enough."""
+    if (size := len(name.encode(errors="replace"))) > LABEL_MAX:
+        raise ValueError(f"the name of a worker has at most {LABEL_MAX} bytes, and this one has"
+                         f" {size}")
     return name
 
 
@@ -121,7 +133,9 @@ def _value(name: str, value: Any) -> Any:
             return encode_hosts(value) if name in ("needs", "prefers") else value
         raise TypeError(f"{name} is text, not {type(value).__name__}")
     if isinstance(value, int) and not isinstance(value, bool) and value >= 0:
-        return value
+        if value == 0:
+            warn(f"{name}=0 has no effect: give a number from 1 on, or None")
+        return min(value, NUMBER_MAX)  # the broker knows the limit
     raise TypeError(f"{name} is a whole number from 0 on, not {value!r}")
 
 
@@ -132,6 +146,8 @@ def terms(options: Mapping[str, Any]) -> dict[str, Any]:
     """
     check_options(options, NAMES)
     check_unique(options.get("unique"))
+    if options.get("after_batch") and options.get("after_batches"):
+        raise TypeError("after_batch was given twice, by two names")
     checked: dict[str, Any] = {}
     for given, value in options.items():
         name = OTHER_NAMES.get(given, given)

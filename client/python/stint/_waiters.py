@@ -7,12 +7,12 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
-import logging
 import os
 from typing import Any, Iterator, Union
 
 from ._engine import Engine
 from ._errors import Error, Timeout
+from ._log import log
 from ._session import Session
 from ._tasks import explain
 
@@ -71,4 +71,4 @@ class Waiters:
         wait.reason = gate.get("text", "")
         if gate and gate["function"] not in self._reported:
             self._reported.add(gate["function"])
-            logging.getLogger("stint").warning("%s", wait.reason)
+            log.warning("%s", wait.reason)

@@ -5,7 +5,6 @@ from __future__ import annotations
 import asyncio
 import contextlib
 import functools
-import logging
 import os
 import signal
 import socket
@@ -16,15 +15,16 @@ from typing import Any, Optional, Union
 
 from . import _forks
 from ._errors import Error, Refused
+from ._log import log
 from ._orphans import Orphans
 from ._pipe import Codec, Pipe
 from ._pooled import Renewal
 from ._serve import start
 from ._slots import Coroutines, Handler, Outcome, Processes, Threads, choose, print_lines
+from ._text import cut, shown
 from ._values import Payload
 from ._wire import FAILED
 
-log = logging.getLogger("stint")
 NOTE_MAX = 128  # bytes of the text of a progress, or of why no task can run
 LATE = 1.0  # seconds after which a task that has not begun is reported
 
@@ -154,7 +154,7 @@ class Worker:
 
 
 def _note(text: str) -> str:
-    return text.encode(errors="replace")[:NOTE_MAX].decode(errors="ignore")
+    return cut(text, NOTE_MAX)
 
 
 def _announce(text: str) -> None:
@@ -162,7 +162,7 @@ def _announce(text: str) -> None:
     if log.hasHandlers():
         log.info("%s", text)
     else:
-        print(f"stint: {text}", file=sys.stderr, flush=True)
+        print(f"stint: {shown(text)}", file=sys.stderr, flush=True)
 
 
 def work(worker: Worker) -> None:

@@ -17,7 +17,6 @@ import concurrent.futures
 import contextlib
 import functools
 import itertools
-import logging
 import os
 import threading
 import time
@@ -27,12 +26,12 @@ from typing import Any, Callable, Iterable, Iterator, Optional, TypeVar
 
 from ._async_client import AsyncClient
 from ._errors import Error, Failed, throw
+from ._log import log
 from ._pickles import (
     ATTEMPTS, Unprepared, call_each, call_prepared, dump_call, load_outcome)
 from ._terms import SPANS, check_name, terms
 from ._trace import Trace, current, enter
 
-log = logging.getLogger("stint")
 PATIENCE = 10  # seconds after which shutdown() says that it waits
 BRIEFLY = 2  # seconds that the end waits for the answer to a cancellation
 WAITING = "ready", "delayed", "blocked"  # states of a call that does not run

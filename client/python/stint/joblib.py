@@ -21,13 +21,22 @@ from joblib.parallel import (  # type: ignore[import]
     AutoBatchingMixin, ParallelBackendBase, SequentialBackend, register_parallel_backend)
 
 from ._client import Client
+from ._errors import Error
 from .executor import Executor, Future
+
+try:
+    from joblib.my_exceptions import WorkerInterrupt  # type: ignore[import]
+except ImportError:  # later versions of joblib do not have it
+    WorkerInterrupt = Error
 
 BATCH_BYTES = 4 << 20  # of calls and results, from which on a batch becomes no larger
 
 
 class Backend(AutoBatchingMixin, ParallelBackendBase):  # type: ignore[misc]
     """The backend "stint". Its options are those of stint.Executor.
+
+    KeyboardInterrupt and SystemExit in a function do not end the program that has called Parallel:
+    they are the cause of an ordinary exception.
 
     >>> import joblib, stint.joblib
     >>> with joblib.parallel_backend("stint", group="numbers"):
@@ -99,7 +108,7 @@ class Backend(AutoBatchingMixin, ParallelBackendBase):  # type: ignore[misc]
 
     def retrieve_result_callback(self, out: Future[Any]) -> Any:
         """Returns the results of a batch that has ended."""
-        return out.result()
+        return _get(out)
 
     def abort_everything(self, ensure_ready: bool = True) -> None:
         """Cancels all batches after an exception in one of them."""
@@ -117,11 +126,13 @@ class Backend(AutoBatchingMixin, ParallelBackendBase):  # type: ignore[misc]
 def _get(future: Future[Any], timeout: Optional[float] = None) -> Any:
     """Returns the results of a batch; after the time-out raises what joblib's backends raise."""
     try:
-        return future.result(timeout)
-    except concurrent.futures.TimeoutError as error:
-        if future.done():  # it is an error of the function
-            raise
-        raise multiprocessing.TimeoutError(f"no result after {timeout} s") from error
+        error = future.exception(timeout)
+    except concurrent.futures.TimeoutError as late:
+        raise multiprocessing.TimeoutError(f"no result after {timeout} s") from late
+    if error is not None and not isinstance(error, Exception):  # it would end this program
+        kind = WorkerInterrupt if isinstance(error, KeyboardInterrupt) else Error
+        raise kind(f"a function on a worker has raised {error!r}") from error
+    return future.result()
 
 
 register_parallel_backend("stint", Backend)
