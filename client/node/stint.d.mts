@@ -232,7 +232,7 @@ export class Client {
      * await client.send("carts/ann", "add", "apple", { create: "", options: { deadline: "7d" } });
      */
     send(task: `${string}/${string}`, message: string, value: unknown,
-        options: CallOptions & { unique?: string; create: Body; options?: TaskOptions }):
+        options: CallOptions & { unique?: string; create: Body | Call; options?: TaskOptions }):
         Promise<number>;
 
     /**
@@ -528,10 +528,11 @@ export interface Schedule {
     readonly name: string;
     /**
      * Pushes a task to the group at each time that `line` describes, as `"30 2 * * *"` or
-     * `"@every 90s"`.
+     * `"@every 90s"`. The options of a call or a function apply, unless they are given here.
      */
-    set(group: string, line: string, payload?: Body, options?: TaskOptions & CallOptions &
-        { zone?: string; missed?: "skip" | "once" | "all" }): Promise<void>;
+    set(group: string, line: string, payload?: Body | Call | { prepare(): Call },
+        options?: TaskOptions & CallOptions & { zone?: string; missed?: "skip" | "once" | "all" }):
+        Promise<void>;
     pause(options?: CallOptions): Promise<void>;
     resume(options?: CallOptions): Promise<void>;
     remove(options?: CallOptions): Promise<void>;
@@ -566,7 +567,7 @@ declare const result: unique symbol;
 
 /** A call that is not pushed yet, from {@link AppFunction.prepare}. */
 export interface Call<T = any> {
-    /** The payload of its task, for a schedule, a map or the children of a step. */
+    /** The payload of its task, as for a map. Warns if the call has options, which it lacks. */
     readonly payload: string;
     /** Only for the type checker. */
     readonly [result]: T;

@@ -4,7 +4,7 @@
 import { EventEmitter } from "node:events";
 
 import { toBytes } from "./bodies.mjs";
-import { Call, Known, toTerms } from "./calls.mjs";
+import { Call, Known, replaceOptions } from "./calls.mjs";
 import { dispatch, findMisfit } from "./dispatch.mjs";
 import { Failed } from "./errors.mjs";
 import { WORKS, findPlace } from "./in_place.mjs";
@@ -12,7 +12,6 @@ import { checkName, checkTask } from "./names.mjs";
 import { APP, misnamed } from "./options.mjs";
 import { Remote } from "./remote.mjs";
 import { serve } from "./serve.mjs";
-import { toTermName } from "./terms.mjs";
 import { fromRecord } from "./values.mjs";
 
 const EVENTS = ["done", "dead", "cancelled", "unknown"];
@@ -73,14 +72,6 @@ class Handle extends Known {
     async send(message, value, options) {
         await this.#way().send(this.task, message, value, options);
     }
-}
-
-//  Returns options with others in their place, also if these have another spelling.
-function replaceOptions(options, others) {
-    toTerms(others); //  Throws now, and not with the first push
-    const given = Object.keys(others).map(toTermName);
-    const kept = Object.entries(options).filter(([name]) => !given.includes(toTermName(name)));
-    return { ...Object.fromEntries(kept), ...others };
 }
 
 //  JSON would make null of them, and the default values of the parameters would not apply.
@@ -165,7 +156,7 @@ export class App extends EventEmitter {
             for (const call of calls) handles.push(await this.#push(call));
             return handles;
         }
-        const bodies = calls.map(({ payload }) => toBytes(payload, "the call"));
+        const bodies = calls.map((call) => toBytes(Call.toText(call), "the call"));
         const tasks = await this.#way().pushAll(this.group, bodies, options);
         this.#watch(tasks);
         return tasks.map((task) => new Handle(this.#way, task));
@@ -183,10 +174,11 @@ export class App extends EventEmitter {
 
     //  Waits until a batch is sealed and has ended, and returns its values in their order.
     async results(batch, options = {}) {
-        const results = await this.#way().results(this.group, checkName(batch, "batch"), options);
+        const { default: other, ...limit } = options;
+        const results = await this.#way().results(this.group, checkName(batch, "batch"), limit);
         const failed = results.filter(({ state }) => state !== "done");
         if (failed.length && !("default" in options)) throw new Failed(failed);
-        return results.map((one) => (one.state === "done" ? fromRecord(one) : options.default));
+        return results.map((one) => (one.state === "done" ? fromRecord(one) : other));
     }
 
     //  Has the listeners hear the ends of these tasks, too.

@@ -1,12 +1,11 @@
 //  batch: many tasks of a group as one
 //  SPDX-License-Identifier: MPL-2.0
 
-import { setTimeout as sleep } from "node:timers/promises";
-
 import { TimedOut } from "./errors.mjs";
 import { unpackResult } from "./map.mjs";
 import { BATCH as BATCH_OPTIONS } from "./options.mjs";
 import { BATCH, QUERY } from "./protocol.mjs";
+import { sleep } from "./signals.mjs";
 import { readLimit, readTerms } from "./terms.mjs";
 
 const LOOK = 200; //  Milliseconds between two queries while wait is called
@@ -83,7 +82,7 @@ export class Batch {
             if (performance.now() > until)
                 throw new TimedOut(`batch ${this.name} is not complete: ` +
                     `${batch.done} of ${batch.pushed} tasks are done`, { sent: true });
-            await sleep(LOOK, undefined, { signal });
+            await sleep(LOOK, signal);
         }
     }
 

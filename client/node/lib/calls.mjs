@@ -6,9 +6,11 @@
 
 import { HEADER, countFitting, toBytes } from "./bodies.mjs";
 import { pack } from "./msgpack.mjs";
+import { warn } from "./options.mjs";
 import { random } from "./producers.mjs";
 import { AFTER_MOST, LIST_MOST } from "./protocol.mjs";
-import { readTerms } from "./terms.mjs";
+import { readTerms, toTermName } from "./terms.mjs";
+import { head } from "./text.mjs";
 
 const MARK = `stint-input-${random()}-`; //  Stands for a result while the places are looked for
 
@@ -52,7 +54,7 @@ export function toJson(whole, mark) {
         const loss = findLoss(value, converted);
         if (loss === undefined) return converted;
         throw new TypeError(`${loss} cannot pass through JSON` +
-            (key ? ` (at ${JSON.stringify(key.slice(0, 64))})` : ""));
+            (key ? ` (at ${JSON.stringify(head(key, 64))})` : ""));
     });
 }
 
@@ -93,11 +95,39 @@ export class Call {
         this.#text = JSON.stringify(call);
     }
 
-    //  The payload of its task, for a schedule, a map or the children of a step.
+    //  The payload of its task, as for a map. Warns if the call has options, which it lacks.
     get payload() {
-        if (this.#sources.length)
-            throw new TypeError(`this call of ${this.#name} needs results of others: push it`);
-        return this.#text;
+        const text = Call.toText(this);
+        const names = Object.keys(this.#options).filter((one) => this.#options[one] !== undefined);
+        if (names.length)
+            warn(`the payload of ${this.#name} lacks its options (${names.join(", ")}): pass the ` +
+                "call itself to a schedule, to children or as create; elsewhere repeat the " +
+                `options, and use options ({ ${names[0]}: undefined }) on the function`);
+        return text;
+    }
+
+    static toText(call) {
+        if (call.#sources.length)
+            throw new TypeError(`this call of ${call.#name} needs results of others: push it`);
+        return call.#text;
+    }
+
+    //  Returns the body and the options of a task of this group. It is a payload, a call, or a
+    //  function, which stands for its call without arguments. `options` replace those of a call.
+    static toTask(task, group, options) {
+        const call = task?.prepare?.() ?? task;
+        if (!(call instanceof Call)) return { body: toBytes(task, "the payload"), options };
+        call.#checkGroup(group);
+        const given = Object.entries(options).filter(([, value]) => value !== undefined);
+        return {
+            body: toBytes(Call.toText(call), "the call"),
+            options: replaceOptions(call.#options, Object.fromEntries(given)),
+        };
+    }
+
+    #checkGroup(group) {
+        if (this.#group !== group)
+            throw new TypeError(`${this.#name} is a call of the group ${this.#group}, not of ${group}`);
     }
 
     //  Returns its task in a push in which the calls have these places. A negative number in the
@@ -125,8 +155,7 @@ export class Call {
 
     //  Returns the options of a call that is to be a child in this group.
     static toChild(call, group) {
-        if (call.#group !== group)
-            throw new TypeError(`${call.#name} is a call of the group ${call.#group}, not of ${group}`);
+        call.#checkGroup(group);
         if (call.#options.unique || call.#options.batch)
             throw new TypeError(`a child has neither unique nor batch: remove them from ${call.#name}`);
         return toTerms(call.#options);
@@ -163,3 +192,11 @@ export class Call {
 //  Returns the options of a push that belong to its task, as the protocol has them.
 export const toTerms = (options) =>
     readTerms({ ...options, batch: undefined, timeout: undefined, signal: undefined });
+
+//  Returns options with others in their place, also if these have another spelling.
+export function replaceOptions(options, others) {
+    toTerms(others); //  Throws now, and not with the first push
+    const given = Object.keys(others).map(toTermName);
+    const kept = Object.entries(options).filter(([name]) => !given.includes(toTermName(name)));
+    return { ...Object.fromEntries(kept), ...others };
+}

@@ -52,7 +52,7 @@ export class Children {
         this.#calls = all.map((one) =>
             (one instanceof Call ? { ...Call.toChild(one, group), ...this.#terms } : undefined));
         this.#bodies = all.map((one, at) =>
-            toBytes(this.#calls[at] ? one.payload : one, `payload ${at + 1}`));
+            toBytes(this.#calls[at] ? Call.toText(one) : one, `payload ${at + 1}`));
     }
 
     //  A checksum of the payloads and their order.

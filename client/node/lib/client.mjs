@@ -5,13 +5,16 @@ import { inspect } from "node:util";
 
 import { Batch } from "./batch.mjs";
 import { countFitting, toBytes, unpackBody } from "./bodies.mjs";
+import { Call } from "./calls.mjs";
 import { Failed, Refused } from "./errors.mjs";
 import { findTask, hasKeys, numberTasks } from "./keys.mjs";
 import { Locks } from "./lock.mjs";
 import { Group, Schedule } from "./manage.mjs";
 import { map, sweep, unpackResult } from "./map.mjs";
 import { checkName, checkTask, splitBatch } from "./names.mjs";
-import { CLIENT, HOLD, RETRY as RETRY_OPTIONS, SEND, warnMisnamed } from "./options.mjs";
+import {
+    CLIENT, HOLD, RETRY as RETRY_OPTIONS, SELECTION, SEND, misnamed, warnMisnamed,
+} from "./options.mjs";
 import { Producers, random } from "./producers.mjs";
 import { CANCEL, COLLECT, DROP, LIST_MOST, LOCK, QUERY, RETRY, STATES } from "./protocol.mjs";
 import { Requests } from "./requests.mjs";
@@ -28,11 +31,14 @@ const LOCK_DELAY = 10_000; //  Milliseconds for which the place of a lost holder
 export const [PUSH_EACH, FIND_BATCH] = [Symbol("pushEach"), Symbol("findBatch")];
 
 //  Returns the fields that select tasks.
-function select({ group, state, batch }) {
+function select({ group, state, batch, ...others }) {
+    warnMisnamed(others, SELECTION);
+    if (batch !== undefined && batch !== null && batch.number === undefined)
+        throw new TypeError("the batch of a selection is what client.batch (group, name) returns");
     const x = state === undefined ? undefined : STATES.indexOf(state);
     if (x < 1)
         throw new TypeError(`${state} is not a state; there are ${STATES.slice(1).join(", ")}`);
-    return { g: group, x, b: batch?.number };
+    return { g: group && checkName(group, "group"), x, b: batch?.number };
 }
 
 export class Client {
@@ -78,14 +84,14 @@ export class Client {
     //  Returns the number of the task. Nothing can lose the task any more.
     async push(group, payload, options = {}) {
         const body = toBytes(arguments.length < 2 ? null : payload, "the payload");
-        const limit = readLimit(options, this.#timeout);
+        const limit = this.#limitPush(options);
         return (await this.#push(group, [body], options, limit)).tasks[0];
     }
 
     //  Pushes a task for each payload, and returns their numbers. An error has the numbers of
     //  the tasks that were pushed before it as `tasks`.
     async pushAll(group, payloads, options = {}) {
-        const limit = readLimit(options, this.#timeout);
+        const limit = this.#limitPush(options);
         const bodies = Array.from(payloads, (one, at) => toBytes(one, `payload ${at + 1}`));
         const tasks = [];
         while (tasks.length < bodies.length) {
@@ -98,6 +104,10 @@ export class Client {
             }
         }
         return tasks;
+    }
+
+    #limitPush({ timeout, signal }) {
+        return readLimit({ timeout, signal }, this.#timeout);
     }
 
     //  Pushes bodies that fit into one message. Returns the tasks, and whether they existed.
@@ -184,10 +194,12 @@ export class Client {
             if (options) throw new TypeError("options belong to the task that `create` pushes");
             return send(this.#requests, task, message, limit);
         }
-        if (Object.keys(options ?? {}).some((one) => /^unique([-_]?then)?$/i.test(one)))
+        const first = Call.toTask(create, String(task).split("/")[0], options ?? {});
+        const isUnique = ([one, set]) => set !== undefined && /^unique([-_]?then)?$/i.test(one);
+        if (Object.entries(first.options).some(isUnique))
             throw new TypeError("the options for `create` have neither unique nor uniqueThen");
         const push = (group, key) =>
-            this.#push(group, [toBytes(create, "the payload")], { ...options, unique: key }, limit);
+            this.#push(group, [first.body], { ...first.options, unique: key }, limit);
         return createAndSend(this.#requests, push, task, message, limit);
     }
 
@@ -245,6 +257,8 @@ export class Client {
         if (typeof tasks !== "object" || tasks === null)
             return (await this.#askAbout(tasks, command, fields, options))[0].c;
         checkName(tasks.group, "group");
+        for (const [name, value] of Object.entries(tasks)) //  It might select too many tasks
+            if (value !== undefined && !SELECTION.includes(name, 1)) throw misnamed(name, SELECTION);
         const limit = readLimit(options, this.#timeout);
         return sweep(this.#requests, command, { ...select(tasks), ...fields }, limit);
     }
@@ -281,9 +295,9 @@ export class Client {
     }
 
     //  Returns what keeps a task, or the tasks of a group, from running.
-    explain(subject, options) {
+    async explain(subject, options) {
         if (typeof subject === "string" && !subject.includes("/"))
-            return this.#query("explain", { g: subject }, options);
+            return this.#query("explain", { g: checkName(subject, "group") }, options);
         return this.#askAbout(subject, QUERY, { o: "explain" }, options).then(([{ f }]) => f);
     }
 
@@ -351,12 +365,13 @@ export class Client {
             options;
         warnMisnamed(others, HOLD);
         const span = typeof wait === "boolean" ? (wait ? Infinity : this.#timeout) : wait;
-        const longest = timeout ?? span;
+        const read = (time, what) => (time === Infinity ? time : toSpan(time, what));
+        const longest = read(timeout ?? span, "wait");
         const settings = {
             count,
             wait: wait !== false,
             delay: toSpan(delay, "delay"),
-            timeout: longest === Infinity ? longest : toSpan(longest, "wait"),
+            timeout: typeof wait === "boolean" ? longest : Math.min(longest, read(wait, "wait")),
             attempt: attempt && { task: attempt.task, fence: attempt.fence },
         };
         return this.#locks.take(checkName(name, "lock"), settings, signal);
@@ -366,14 +381,15 @@ export class Client {
     async put(name, token, value, options = {}) {
         const bytes = new Uint8Array(toBytes(value, "the value"));
         const limit = readLimit(options, this.#timeout);
-        const own = this.#locks.find(name, token);
+        const own = this.#locks.find(checkName(name, "lock"), token);
         if (own !== undefined) await this.#locks.put(own, bytes, limit);
         else await this.#ask(LOCK, { o: "put", n: name, i: token, f: { value: bytes } }, options);
     }
 
     //  Returns the value of a lock, which is empty if there is none.
     async get(name, options) {
-        const { locks: [lock] } = await this.#query("locks", { n: name }, options);
+        const fields = { n: checkName(name, "lock") };
+        const { locks: [lock] } = await this.#query("locks", fields, options);
         return unpackBody([], lock?.value);
     }
 

@@ -7,6 +7,7 @@ import { toBytes } from "./bodies.mjs";
 import { toJson } from "./calls.mjs";
 import { Later, Refused } from "./errors.mjs";
 import { NAME } from "./names.mjs";
+import { head } from "./text.mjs";
 import { toRecord } from "./values.mjs";
 
 const UTF8 = new TextDecoder("utf-8", { fatal: true });
@@ -41,7 +42,7 @@ export function readCall(payload) {
     if (!isMap(call) || typeof call.function !== "string") throw noCall("it names no function");
     for (const [name, value] of Object.entries(call))
         if (!FIELDS.get(name)?.(value))
-            throw noCall(`${JSON.stringify(name.slice(0, 64))} ` +
+            throw noCall(`${JSON.stringify(head(name, 64))} ` +
                 (FIELDS.has(name) ? "has the wrong type" : "is unknown"));
     return { args: [], kwargs: {}, inputs: [], ...call };
 }
@@ -83,7 +84,7 @@ export function findMisfit(name, { length }, args) {
 //  A newer worker may have a missing function. The broker reads its name (common/PROTOCOL.md).
 function findWork(works, { function: name }, final) {
     if (works.has(name)) return works.get(name);
-    const shown = NAME.test(name) ? name : JSON.stringify(name.slice(0, 64));
+    const shown = NAME.test(name) ? name : JSON.stringify(head(name, 64));
     throw new (final || shown !== name ? Refused : Later)(
         `the worker has no function ${shown}; it has: ${[...works.keys()].sort().join(", ")}`);
 }

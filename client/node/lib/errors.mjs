@@ -2,6 +2,7 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 import { toSpan } from "./terms.mjs";
+import { show } from "./text.mjs";
 
 //  The broker does not do what was asked. `code` is the word for the reason in
 //  common/PROTOCOL.md, and `task` the number of the task that prevents it, if there is one. A
@@ -18,7 +19,7 @@ export class Refused extends Error {
 export class Failed extends Error {
     constructor(results) {
         const [first, ...more] = results;
-        super(`task ${first.task} is ${first.state}: ${first}` +
+        super(`task ${first.task} is ${first.state}: ${show(first, "\n\t")}` +
             (more.length ? ` (and ${more.length} more)` : ""));
         this.results = results;
     }

@@ -2,6 +2,7 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 import { Refused, TimedOut, tell } from "./errors.mjs";
+import { head } from "./text.mjs";
 import { fromRecord } from "./values.mjs";
 
 const TEXT_MOST = 8192; //  Characters of each recorded text
@@ -10,7 +11,7 @@ const TEXT_MOST = 8192; //  Characters of each recorded text
 const CLASSES = [Refused, TimedOut, EvalError, RangeError, ReferenceError, SyntaxError, TypeError,
     URIError];
 
-const cut = (value) => (typeof value === "string" ? value.slice(0, TEXT_MOST) : value);
+const cut = (value) => (typeof value === "string" ? head(value, TEXT_MOST) : value);
 
 //  Objects are left out, because they may hold secrets, such as the headers of a request.
 const isKept = ([key, value]) => !["name", "message", "stack"].includes(key) &&
@@ -40,7 +41,7 @@ export function fromFailure(body) {
         define(key, typeof value?.$bytes === "string" ? Buffer.from(value.$bytes, "base64") : value,
             true);
     define("name", name, false);
-    const [head, rest] = [`${name}: ${message}`, String(trace ?? "")];
-    error.stack = rest.startsWith(head) ? rest : `${head}\n${rest}`.trimEnd();
+    const [title, rest] = [`${name}: ${message}`, String(trace ?? "")];
+    error.stack = rest.startsWith(title) ? rest : `${title}\n${rest}`.trimEnd();
     return { error, after, cancelled };
 }

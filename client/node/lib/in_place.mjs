@@ -5,7 +5,6 @@
 //  number, which jumps to the next such time while the test waits for a task that has not ended.
 
 import { AsyncLocalStorage } from "node:async_hooks";
-import { setTimeout as sleep } from "node:timers/promises";
 
 import { Branches } from "./branches.mjs";
 import { toTerms } from "./calls.mjs";
@@ -17,7 +16,9 @@ import { DONE, FAILED, LATER } from "./protocol.mjs";
 import { withValue } from "./recorder.mjs";
 import { Rehearsal } from "./rehearsal.mjs";
 import { judge } from "./serve.mjs";
+import { sleep } from "./signals.mjs";
 import { readLimit } from "./terms.mjs";
+import { show } from "./text.mjs";
 import { toMessage } from "./values.mjs";
 
 const JUMPS_MOST = 10_000; //  Of the time in one wait, after which a task counts as endless
@@ -241,7 +242,8 @@ class Place {
             Object.assign(task, { state: "ready", until: [] });
         else if (verdict === DONE) this.#end(task, "done", body);
         else {
-            console.error(`stint: task ${task.number} of ${task.group} is dead in place: ${body}`);
+            console.error(`stint: task ${task.number} of ${task.group} is dead in place: ` +
+                show(body, "\n\t"));
             this.#end(task, "dead", body);
         }
     }
@@ -274,7 +276,7 @@ class Place {
             else if ((own || !isBusy) && jumps < JUMPS_MOST && this.#jump()) jumps++;
             else if (!isBusy) throw new TimedOut(`${late}, and nothing in place can change that`);
             else if (performance.now() > until) throw new TimedOut(`${late} in time`);
-            else await sleep(PAUSE, undefined, { signal });
+            else await sleep(PAUSE, signal);
         }
         await this.#run();
     }

@@ -6,6 +6,7 @@ import { once } from "node:events";
 import { Refused, unpackError } from "./errors.mjs";
 import { findInside, runInside } from "./inside.mjs";
 import { warn } from "./options.mjs";
+import { onAbort } from "./signals.mjs";
 import { startThread } from "./thread.mjs";
 
 const LONG = 10_000; //  Milliseconds until a program is told that it waits for its own lock
@@ -117,8 +118,7 @@ export class Locks {
         if (this.#closed) throw new Refused("the client is closed");
         const id = this.#numbers++;
         const shared = new Int32Array(new SharedArrayBuffer(4));
-        const cancel = () => this.#thread.postMessage({ id, cancel: true });
-        signal?.addEventListener("abort", cancel);
+        const forget = onAbort(signal, () => this.#thread.postMessage({ id, cancel: true }));
         const watch = this.#watch(name);
         try {
             const token = await this.#call(id, { take: { name, lost: shared, ...options } });
@@ -129,7 +129,7 @@ export class Locks {
             throw signal?.aborted ? signal.reason : error;
         } finally {
             clearTimeout(watch);
-            signal?.removeEventListener("abort", cancel);
+            forget();
         }
     }
 

@@ -5,7 +5,6 @@
 //  them, however long the program of the user computes. lock.mjs talks to it.
 
 import { hostname } from "node:os";
-import { setTimeout as sleep } from "node:timers/promises";
 
 import { Refused, packError } from "./errors.mjs";
 import { random } from "./producers.mjs";
@@ -85,7 +84,9 @@ class Hold {
         this.#ended.abort();
         const released = this.#requests.ask(LOCK, { o: "release", i: this.token, ...this.#own });
         released.catch(() => {});
-        await Promise.race([released, sleep(RELEASING, undefined, { ref: false })]);
+        let clock;
+        const late = new Promise((resolve) => (clock = setTimeout(resolve, RELEASING).unref()));
+        await Promise.race([released, late]).finally(() => clearTimeout(clock));
     }
 
     cancel() {

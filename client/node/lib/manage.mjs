@@ -1,11 +1,17 @@
 //  manage: settings of groups, and schedules
 //  SPDX-License-Identifier: MPL-2.0
 
-import { packBodies, toBytes } from "./bodies.mjs";
+import { packBodies } from "./bodies.mjs";
+import { Call } from "./calls.mjs";
+import { Refused } from "./errors.mjs";
+import { checkName } from "./names.mjs";
 import { GROUP as GROUP_OPTIONS } from "./options.mjs";
 import { GROUP, SCHEDULE } from "./protocol.mjs";
-import { readTerms } from "./terms.mjs";
+import { readTerms, toTermName } from "./terms.mjs";
 import { readZone } from "./zone.mjs";
+
+//  Options that the tasks of a schedule cannot have
+const UNSCHEDULED = ["delay", "unique", "after", "after_batches", "batch"];
 
 //  A group of tasks. The broker makes it with its first task or setting.
 export class Group {
@@ -56,8 +62,15 @@ export class Schedule {
 
     //  Makes the schedule, or changes it. `line` has the times, as "30 2 * * *" or "@every 90s".
     async set(group, line, payload = "", options = {}) {
-        const { zone, missed, timeout, signal, ...terms } = options;
-        const [t, frames] = packBodies([toBytes(payload, "the payload")]);
+        const { zone, missed, ...given } = options;
+        const task = Call.toTask(payload, checkName(group, "group"), given);
+        const { timeout, signal, ...terms } = task.options;
+        for (const [name, value] of Object.entries(terms))
+            if (value && UNSCHEDULED.includes(toTermName(name)))
+                throw new Refused(`tasks of a schedule cannot have the option ${name}: leave it ` +
+                    `out, or remove it from a function with options ({ ${name}: undefined })`,
+                { code: "invalid" });
+        const [t, frames] = packBodies([task.body]);
         if (frames.length)
             throw new RangeError(`the payload of a schedule has ${frames[0].length} bytes, ` +
                 "and at most 4096 are possible");

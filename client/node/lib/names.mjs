@@ -2,6 +2,9 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 import { Refused } from "./errors.mjs";
+import { head } from "./text.mjs";
+
+const WORKER_MOST = 64; //  Bytes of the name of a worker
 
 export const NAME = /^[A-Za-z0-9_][A-Za-z0-9._-]{0,63}$/;
 
@@ -10,10 +13,18 @@ export function checkName(value, what) {
     if (typeof value !== "string")
         throw new TypeError(`the ${what} is ${String(value)}; it must be a name`);
     if (!NAME.test(value))
-        throw new Refused(`the ${what} ${JSON.stringify(value.slice(0, 80))} is invalid: ` +
+        throw new Refused(`the ${what} ${JSON.stringify(head(value, 80))} is invalid: ` +
             "it has 1 to 64 of A-Z a-z 0-9 . _ -, and does not begin with . or -",
         { code: "invalid" });
     return value;
+}
+
+//  Returns the name of a worker.
+export function checkWorker(name) {
+    const size = Buffer.byteLength(name);
+    if (size <= WORKER_MOST) return name;
+    throw new Refused(`the name of a worker has at most ${WORKER_MOST} bytes, and this one has ` +
+        `${size}`, { code: "invalid" });
 }
 
 //  Returns the group and the name of the batch GROUP/NAME, or NAME of this group.

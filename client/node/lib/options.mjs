@@ -1,6 +1,8 @@
 //  options: the names of options, and those that a user has probably meant
 //  SPDX-License-Identifier: MPL-2.0
 
+import { show } from "./text.mjs";
+
 //  Names of options, as on the command line. The first word of each list is for messages. The
 //  protocol has other names for those in ALIASES; the values of TASK_SPANS are durations.
 
@@ -53,6 +55,8 @@ export const SLEEP = ["sleep", "at", "zone"];
 export const RECEIVE = ["wait for a message", "within", "default"];
 export const SEND = ["message", "unique", "create", "options", "timeout", "signal"];
 export const RETRY = ["retry", "from", "timeout", "signal"];
+export const CALL = ["this call", "timeout", "signal"];
+export const SELECTION = ["selection", "group", "state", "batch"];
 export const CLIENT = ["Client", "keyFile", "timeout", "log"];
 export const APP = ["stint.App", "endpoint", "keyFile", "timeout", "log"];
 export const HOLD = ["lock", "count", "wait", "delay", "attempt", "timeout", "signal"];
@@ -65,7 +69,7 @@ const told = new Set();
 
 //  Warns once for each text.
 export function warn(text) {
-    if (!told.has(text)) process.emitWarning(text, "StintWarning");
+    if (!told.has(text)) process.emitWarning(show(text), "StintWarning");
     told.add(text);
 }
 
@@ -91,17 +95,18 @@ export function findNear(name, names) {
     return steps(near) <= name.length / 3 ? near : undefined;
 }
 
-//  Returns the error for an option that does not exist.
-export function misnamed(name, [what, ...names]) {
+function advise(name, [, ...names]) {
     const near = findNear(name, names);
-    const advice = near ? `Did you mean "${near}"?` : `There are: ${names.join(", ")}`;
-    return new TypeError(`a ${what} has no option "${name}". ${advice}`);
+    return near ? `Did you mean "${near}"?` : `There are: ${names.join(", ")}`;
 }
 
-//  Warns of options without a meaning that are probably misspelt. Others may be for the caller.
-export function warnMisnamed(options, [what, ...names]) {
-    for (const name of Object.keys(options)) {
-        const near = findNear(name, names);
-        if (near) warn(`${what} ignores the option "${name}". Did you mean "${near}"?`);
-    }
+//  Returns the error for an option that does not exist.
+export const misnamed = (name, known) =>
+    new TypeError(`a ${known[0]} has no option "${name}". ${advise(name, known)}`);
+
+//  Warns of options that have no meaning for a call, unless they are undefined.
+export function warnMisnamed(options, known) {
+    for (const [name, value] of Object.entries(options))
+        if (value !== undefined)
+            warn(`${known[0]} ignores the option "${name}". ${advise(name, known)}`);
 }

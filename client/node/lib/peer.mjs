@@ -13,6 +13,7 @@ import {
     BYE, CONNECT_MS, ELECTION_WAITS, HEADER_MOST, HEARTBEAT, HEARTBEAT_MS, LIVENESS, RECONNECT_MAX,
     RECONNECT_MS,
 } from "./protocol.mjs";
+import { show } from "./text.mjs";
 import { COMMAND, Feeder, MORE, greet, head, listen, ready } from "./zmtp.mjs";
 
 const TICK = 100; //  Milliseconds between two looks at the clock
@@ -123,7 +124,7 @@ export class Peer {
                 const refused = `it refuses the ${this.#curve ? "key" : "connection"}`;
                 if (!feeder.feed(chunk)) this.#fail(refused);
             } catch (error) { //  It may have been an answer: a new connection asks again
-                this.log?.warn(`stint: ${this.endpoint}: ${error.message}`);
+                this.log?.warn(show(`stint: ${this.endpoint}: ${error.message}`));
                 this.#fail(error.message);
             }
         });
@@ -158,7 +159,7 @@ export class Peer {
         const urgent = this.#standby || this.holdsTasks();
         const failed = urgent ? Math.min(this.#failed, ELECTION_WAITS) : this.#failed;
         this.#again = performance.now() + backoff(failed);
-        if (++this.#failed === FAILURES_SILENT) this.log?.warn(`stint: ${this.explain()}`);
+        if (++this.#failed === FAILURES_SILENT) this.log?.warn(`stint: ${show(this.explain())}`);
     }
 
     //  Returns why there is no connection, for people.

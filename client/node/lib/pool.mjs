@@ -10,6 +10,7 @@ import { fileURLToPath } from "node:url";
 
 import { Later, unpackError } from "./errors.mjs";
 import { findFile } from "./files.mjs";
+import { showThrown } from "./text.mjs";
 
 const GRACE = 1000; //  Milliseconds for the end of a function after its signal
 const BACKOFF_FIRST = 1000; //  Milliseconds after a process has failed without a task
@@ -148,7 +149,7 @@ export class Pool {
 
     async #backOff(error, pause) {
         this.#log?.error(`stint: a process has failed; the next one starts in ${pause / 1000} s:`,
-            error);
+            showThrown(error));
         this.#trouble = `the module cannot be loaded: ${error.message}`;
         this.#resize(this.#usable.size, this.#trouble);
         for (const give of this.#waiting.splice(0)) give();

@@ -62,8 +62,8 @@ export class Remote {
     }
 
     //  Waits until a batch is complete, and returns how each of its tasks has ended.
-    async results(group, name, { timeout = Infinity, signal }) {
-        const [limit, results] = [{ timeout, signal }, []];
+    async results(group, name, options) {
+        const [limit, results] = [{ ...options, timeout: options.timeout ?? Infinity }, []];
         const batch = await this.#client[FIND_BATCH](group, name, limit);
         let counts;
         do counts = await this.#waiters.add(group, batch.wait(limit)); //  Returns at an abort

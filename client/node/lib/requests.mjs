@@ -1,11 +1,11 @@
 //  requests: asks the broker, and repeats each request until it is answered
 //  SPDX-License-Identifier: MPL-2.0
 
-import { setTimeout as sleep } from "node:timers/promises";
-
 import { Refused, TimedOut } from "./errors.mjs";
 import { Peer, encode } from "./peer.mjs";
 import { COLLECT, ERROR, FULL, LOCK, OUTCOME, QUERY, STEP } from "./protocol.mjs";
+import { onAbort, sleep } from "./signals.mjs";
+import { show } from "./text.mjs";
 
 //  Requests that the broker keeps for later, and forgets with a client that was silent
 const STANDING = [COLLECT, LOCK];
@@ -79,7 +79,7 @@ export class Requests extends Peer {
         const why = this.ready ? `${this.endpoint} has not answered in time` : this.explain();
         const effect =
             sent ? "the request was sent, and may still have its effect" : "nothing was sent";
-        return new TimedOut(`${why}; ${effect}`, { sent });
+        return new TimedOut(`${show(why)}; ${effect}`, { sent });
     }
 
     //  Keeps the program running until the promise is settled.
@@ -121,7 +121,7 @@ export class Requests extends Peer {
             if (said !== FULL) return [answer, bodies];
             if (performance.now() + answer.d > until)
                 throw new TimedOut(answer.m ?? "the broker has no room now");
-            await this.hold(sleep(answer.d, undefined, { signal }));
+            await this.hold(sleep(answer.d, signal));
         }
     }
 
@@ -145,14 +145,13 @@ export class Requests extends Peer {
             if (this.#closed) throw new Refused("the client is closed");
             signal?.throwIfAborted();
             const { r } = request;
-            const abort = () => request.reject(signal.reason);
+            const forget = onAbort(signal, () => request.reject(signal.reason));
             const settle = (how) => (value) => {
-                signal?.removeEventListener("abort", abort);
+                forget();
                 how(value);
                 return this.#asked.delete(r);
             };
             [request.resolve, request.reject] = [settle(resolve), settle(reject)];
-            signal?.addEventListener("abort", abort);
             this.#asked.set(r, request);
             this.#send(request);
         });

@@ -9,7 +9,7 @@ import { findBroker, splitBrokers } from "./address.mjs";
 import { join, split, toBytes } from "./bodies.mjs";
 import { Later, Refused, findBlamed, tell, unpackError } from "./errors.mjs";
 import { readKey } from "./key.mjs";
-import { checkName } from "./names.mjs";
+import { checkName, checkWorker } from "./names.mjs";
 import { SERVE, warnMisnamed } from "./options.mjs";
 import { watchOrphans } from "./orphans.mjs";
 import { handle } from "./payload.mjs";
@@ -17,7 +17,9 @@ import { Pool } from "./pool.mjs";
 import { Renewal, takeSettings } from "./pooled.mjs";
 import { DONE, FAILED, LATER, LIST_MOST, REASON_MOST, REFUSED } from "./protocol.mjs";
 import { Recorder } from "./recorder.mjs";
+import { onAbort } from "./signals.mjs";
 import { toSpan } from "./terms.mjs";
+import { cut, show, showThrown } from "./text.mjs";
 import { startThread } from "./thread.mjs";
 
 const STEP = 10; //  Milliseconds for the beginning of tasks until results are sent
@@ -26,15 +28,6 @@ const NOTE_MOST = 128; //  Bytes of the text that goes with the progress
 const LINGER = 10_000; //  Milliseconds for the exit of a process whose worker has left its pool
 
 let serving = 0; //  Number of workers in this process
-
-//  Returns the beginning of a text, with at most so many bytes and complete characters.
-function cut(text, most) {
-    const bytes = Buffer.from(text);
-    if (bytes.length <= most) return bytes;
-    let end = most;
-    while ((bytes[end] & 0xc0) === 0x80) end--;
-    return bytes.subarray(0, end);
-}
 
 //  Returns the verdict of a failed attempt, its reason, and the delay of the next one.
 export function judge(error) {
@@ -96,7 +89,7 @@ class Server {
     #hear({ call, tasks, stop, reason, warning, ready, ...rest }) {
         if (ready) this.#announce(ready);
         if (call) this.#thread.postMessage({});
-        if (warning) this.#log?.warn(warning);
+        if (warning) this.#log?.warn(show(warning));
         for (const fence of stop ?? []) this.#stop(fence, reason ?? "the task was taken away");
         if (tasks) this.#begin(tasks, rest);
     }
@@ -113,8 +106,8 @@ class Server {
         const names = groups.map((group) => `"${group}"`).join(", ");
         const text = `stint: ready: ${slots} slot${slots > 1 ? "s" : ""} for ` +
             `group${groups.length > 1 ? "s" : ""} ${names}, broker ${endpoint}`;
-        if (log === console) log.error(text);
-        else log?.info?.(text);
+        if (log === console) log.error(show(text));
+        else log?.info?.(show(text));
     }
 
     //  Functions that compute for long would keep the results of others back, so there is a
@@ -156,7 +149,8 @@ class Server {
 
     #tell({ task, group, attempt }, verdict, error) {
         if (verdict === FAILED)
-            this.#log?.error(`stint: task ${task} of ${group} failed, attempt ${attempt}:`, error);
+            this.#log?.error(`stint: task ${task} of ${group} failed, attempt ${attempt}:`,
+                showThrown(error));
     }
 
     #flush() {
@@ -188,7 +182,7 @@ function readSettings(groups, options) {
         slots,
         endpoint: brokers,
         keyFile: key,
-        name: name ?? `${os.hostname()}/${process.pid}`.slice(0, 64),
+        name: checkWorker(name ?? `${os.hostname()}/${process.pid}`.slice(0, 64)),
         offers: typeof offers === "object"
             ? Object.entries(offers).map((pair) => pair.join("=")).join(" ") : offers,
         idle: idle === undefined ? undefined : toSpan(idle, "idle"),
@@ -234,7 +228,7 @@ export async function serve(groups, handler, { signal, log = console, ...options
         server.leave();
     };
     process.once("SIGTERM", leave).once("SIGINT", leave);
-    signal?.addEventListener("abort", leave);
+    const forget = onAbort(signal, leave);
     const clock = process.pid === 1 && process.platform === "linux" && watchOrphans(log);
     serving++;
     try {
@@ -246,7 +240,7 @@ export async function serve(groups, handler, { signal, log = console, ...options
     } finally {
         serving--;
         process.off("SIGTERM", leave).off("SIGINT", leave);
-        signal?.removeEventListener("abort", leave);
+        forget();
         pool?.close();
         clearInterval(clock);
     }

@@ -4,14 +4,15 @@
 //  This file has the requests of each kind of step (common/PROTOCOL.md). attempt.mjs decides
 //  whether a step may begin or return, and turns.mjs when.
 
-import { setMaxListeners } from "node:events";
 import { clearTimeout, setTimeout } from "node:timers";
 
 import { Attempt, around } from "./attempt.mjs";
 import { Children } from "./children.mjs";
 import { Later, Refused, TimedOut, usedTwice } from "./errors.mjs";
 import { fromFailure, toFailure } from "./failures.mjs";
+import { onAbort } from "./signals.mjs";
 import { findBackoff, readFirst, readReceive, readSleep, readStep } from "./step_terms.mjs";
+import { head } from "./text.mjs";
 import { fromRecord, toRecord } from "./values.mjs";
 
 const TIMER_MOST = 2 ** 31 - 1; //  Milliseconds; a longer timer would fire at once
@@ -50,9 +51,8 @@ async function withLimit(call, timeLimit, outer) {
         clearTimeout(timer);
         stop.abort(outer.reason);
     };
-    if (outer) setMaxListeners(0, outer); //  Any number of steps can run at once
     if (outer?.aborted) follow();
-    outer?.addEventListener("abort", follow);
+    const forget = onAbort(outer, follow);
     try {
         return await call(stop.signal);
     } catch (cause) {
@@ -60,7 +60,7 @@ async function withLimit(call, timeLimit, outer) {
         throw Object.assign(late, { cause });
     } finally {
         clearTimeout(timer);
-        outer?.removeEventListener("abort", follow);
+        forget();
     }
 }
 
@@ -69,7 +69,7 @@ function readWinner(step, body, cases) {
     const end = body.includes("\n") ? body.indexOf("\n") : body.length;
     const name = String(body.subarray(0, end));
     if (Object.hasOwn(cases, name)) return { name, value: fromRecord(body.subarray(end + 1)) };
-    throw new Refused(`its recorded winner ${JSON.stringify(name.slice(0, 64))} is none of ` +
+    throw new Refused(`its recorded winner ${JSON.stringify(head(name, 64))} is none of ` +
         `${Object.keys(cases).join(", ")}: give one with stint retry --step ${step}=CASE`);
 }
 

@@ -5,12 +5,13 @@
 
 import { encodeHosts } from "./host.mjs";
 import {
-    ALIASES, GROUP_COUNTS, GROUP_PERCENTS, GROUP_RATES, GROUP_SIZES, GROUP_SPANS, TASK, TASK_SPANS,
-    misnamed, warn,
+    ALIASES, CALL, GROUP_COUNTS, GROUP_PERCENTS, GROUP_RATES, GROUP_SIZES, GROUP_SPANS, TASK,
+    TASK_SPANS, misnamed, warn, warnMisnamed,
 } from "./options.mjs";
 import { parseCount, parseDuration, parsePercent, parseRate, parseSize } from "./units.mjs";
 
 const SPANS = [...TASK_SPANS, ...GROUP_SPANS, "idle"];
+const DAYS_MOST = 26_687_997_791; //  Of a duration that the broker accepts
 const LISTS = new Set(["after", "after_batches"]);
 
 //  Numbers that can be written as text: the options of each kind, its parser, and its description
@@ -60,6 +61,8 @@ function warnOfSeconds(value, name) {
 
 function toTerm(word, value, name) {
     const kind = KINDS.find(({ words }) => words.includes(word));
+    if (kind === DURATION && typeof value === "number" && value > DAYS_MOST * 86_400_000)
+        throw new RangeError(`${name}: ${value} is too long: at most ${DAYS_MOST}d`);
     if (kind === DURATION && typeof value === "number") warnOfSeconds(value, name);
     if (word === "prefers_for") return Math.max(1, toSpan(value, name)); //  0: not given
     if (kind && typeof value === "string") return fromText(value, name, kind);
@@ -88,12 +91,15 @@ export function readTerms(options, known = TASK) {
         words ??= known.slice(1).map(toTermName);
         if (!words.includes(word)) throw misnamed(name, known);
         terms[word] = toTerm(word, value, name);
+        if (known === TASK && value === 0 && !TASK_SPANS.includes(word))
+            warn(`${name}: 0 has no effect: give a number from 1 on, or leave it out`);
     }
     return terms;
 }
 
 //  Returns what applies to one call: when it must have ended, and its signal.
-export function readLimit({ timeout, signal }, usual = Infinity) {
+export function readLimit({ timeout, signal, ...others }, usual = Infinity) {
+    warnMisnamed(others, CALL);
     const span = timeout ?? usual;
     const longest = span === Infinity ? span : toSpan(span, "timeout");
     return { until: performance.now() + longest, signal };

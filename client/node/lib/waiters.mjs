@@ -6,6 +6,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
 import { TimedOut } from "./errors.mjs";
+import { show } from "./text.mjs";
 
 const POLL = 2000; //  Milliseconds
 const POLLS_MOST = 8; //  Waits that the broker is asked about at a time
@@ -56,6 +57,6 @@ export class Waiters {
         wait.reason = found?.text;
         if (!found || this.#reported.has(found.function)) return;
         this.#reported.add(found.function);
-        this.#log?.warn(`stint: ${found.text}`);
+        this.#log?.warn(`stint: ${show(found.text)}`);
     }
 }
