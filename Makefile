@@ -193,7 +193,7 @@ $(B)/stint-worker: $(WORKER) $(B)/libstint.a
 $(B)/stint: $(B)/client/cli/main.o $(B)/client.a $(B)/libstint.a
 $(B)/stint-web: $(WEB) $(B)/client.a $(B)/libstint.a
 $(B)/stint-web: EXTRA = -lmicrohttpd -ljansson
-$(B)/client/web/web_reply.o: client/web/page.html
+$(B)/client/web/web_page.o: $(wildcard client/web/page/*)
 $(B)/stint-door: $(DOOR) $(B)/client.a $(B)/libstint.a
 $(B)/stint-door: EXTRA = $(DOOR_LIBS)
 $(B)/stint-data: $(DATA) $(B)/libstint.a

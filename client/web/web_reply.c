@@ -11,6 +11,7 @@
 
 #include "client/shared/http/http_daemon.h"
 #include "client/web/api/api.h"
+#include "client/web/web_page.h"
 #include "common/containers/stint_memory.h"
 #include "common/os/stint_require.h"
 
@@ -57,45 +58,8 @@ web_reply_error (const char *error, const char *advice)
 //  ---------------------------------------------------------------------------------
 //  Pages
 
-//  The assembler reads the file. The Makefile runs the compiler in the top directory.
-
-__asm__(".pushsection .rodata\n"
-        ".global web_page_begin\n"
-        ".hidden web_page_begin\n"
-        "web_page_begin: .incbin \"client/web/page.html\"\n"
-        ".global web_page_end\n"
-        ".hidden web_page_end\n"
-        "web_page_end: .byte 0\n"
-        ".popsection\n");
-
-extern const uint8_t web_page_begin [];
-extern const uint8_t web_page_end [];
-
-stint_bytes_t
-web_page (void)
-{
-    return (stint_bytes_t){web_page_begin,
-                           (uintptr_t) web_page_end - (uintptr_t) web_page_begin};
-}
-
-void
-web_page_print (stint_bytes_t page, const char *nonce, FILE *file)
-{
-    static const char *const tags [] = {"<style>", "<script>"};
-    for (size_t at = 0; at < 2; at++) {
-        const uint8_t *found = memmem (page.data, page.size, tags [at], strlen (tags [at]));
-        if (!found)
-            continue;
-        size_t size = (size_t) (found - page.data) + strlen (tags [at]);
-        fwrite (page.data, 1, size - 1, file);
-        fprintf (file, " nonce=\"%s\">", nonce);
-        page = (stint_bytes_t){page.data + size, page.size - size};
-    }
-    fwrite (page.data, 1, page.size, file);
-}
-
 static struct MHD_Response *
-s_page (stint_bytes_t page, const char *form)
+s_page (void (*print) (const char *nonce, FILE *file), const char *form)
 {
     char nonce [NONCE_SIZE];
     char policy [512];
@@ -111,7 +75,7 @@ s_page (stint_bytes_t page, const char *form)
               "frame-ancestors 'none'",
               nonce, nonce, form);
     FILE *file = stint_open_text (&text, &size);
-    web_page_print (page, nonce, file);
+    print (nonce, file);
     fclose (file);
     struct MHD_Response *response = s_create (text, size, "text/html; charset=utf-8");
     s_add (response, "Content-Security-Policy", policy);
@@ -121,25 +85,13 @@ s_page (stint_bytes_t page, const char *form)
 struct MHD_Response *
 web_reply_page (void)
 {
-    return s_page (web_page (), "'none'");
+    return s_page (web_page_print, "'none'");
 }
 
 struct MHD_Response *
 web_reply_form (void)
 {
-    static const char form [] =
-        "<!DOCTYPE html><html lang=\"en\"><meta charset=\"utf-8\">"
-        "<meta name=\"viewport\" content=\"width=device-width\"><title>stint</title>"
-        "<style>:root{color-scheme:light dark;font:1em/1.5 system-ui,sans-serif}"
-        "body{max-width:36em;margin:2em auto;padding:0 1em}"
-        "input,button{font:inherit;padding:.4em}</style>"
-        "<h1>stint needs a token</h1>"
-        "<p>When stint-web started, it printed an address with the token, or the name of "
-        "the "
-        "file that has it.</p>"
-        "<form><label>Token <input name=\"token\" type=\"password\" required "
-        "autocomplete=\"off\"></label> <button>Continue</button></form></html>";
-    return s_page (stint_bytes_of (form), "'self'");
+    return s_page (web_page_print_form, "'self'");
 }
 
 struct MHD_Response *

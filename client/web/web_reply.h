@@ -17,13 +17,6 @@ struct MHD_Response *web_reply_text (char *text, size_t size);
 //  Creates a response with an error as JSON: a sentence, and what helps, which may be null.
 struct MHD_Response *web_reply_error (const char *error, const char *advice);
 
-//  Returns the file page.html, which is built into the program.
-stint_bytes_t web_page (void);
-
-//  Writes a page with a nonce in its first elements `<script>` and `<style>`, which must
-//  have no attributes.
-void web_page_print (stint_bytes_t page, const char *nonce, FILE *file);
-
 //  Creates a response with the page. Its scripts and styles run only because they have the
 //  random number that the header Content-Security-Policy names, so text of users that gets
 //  into the page does not run.

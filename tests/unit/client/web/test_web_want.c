@@ -1,4 +1,4 @@
-//  Tests of web_want, web_action and web_reply: what visitors send, and what they get
+//  Tests of web_want and web_action: what visitors send
 //  SPDX-License-Identifier: MPL-2.0
 
 #include <criterion/criterion.h>
@@ -6,8 +6,6 @@
 #include <string.h>
 
 #include "client/web/web_action.h"
-#include "client/web/web_reply.h"
-#include "common/proto/stint_cause.h"
 
 static web_want_t s_want;
 static web_action_t s_action;
@@ -177,44 +175,4 @@ Test (web_action, everything_else_is_refused)
         cr_expect_not (s_read (bad [at]), "%s", bad [at]);
         cr_expect (*s_problem, "nothing is said about %s", bad [at]);
     }
-}
-
-Test (web_page, scripts_and_styles_get_the_nonce)
-{
-    char *text;
-    size_t size;
-    FILE *file = open_memstream (&text, &size);
-    web_page_print (
-        stint_bytes_of ("<style>a</style>\n<script>b</script><script>c</script>"), "12ab",
-        file);
-    fclose (file);
-    cr_expect_str_eq (text,
-                      "<style nonce=\"12ab\">a</style>\n<script nonce=\"12ab\">b</script>"
-                      "<script>c</script>");
-    free (text);
-}
-
-Test (web_page, the_page_says_why_workers_get_no_tasks_in_the_words_of_stint)
-{
-    static const stint_cause_t causes [] = {STINT_CAUSE_HELD_BACK, STINT_CAUSE_UNABLE};
-    stint_bytes_t page = web_page ();
-    for (size_t at = 0; at < 2; at++) {
-        const char *words = stint_cause_words (causes [at]);
-        cr_expect (memmem (page.data, page.size, words, strlen (words)), "%s", words);
-    }
-}
-
-//  Under the policy of the page, everything else would have no effect.
-
-Test (web_page, the_page_has_one_script_and_one_style_element_and_no_others)
-{
-    stint_bytes_t page = web_page ();
-    static const char *const never [] = {" style=\"", " onclick=\"",
-                                         "<link rel=\"stylesheet", "src=\"http"};
-    cr_assert_gt (page.size, 100);
-    for (size_t at = 0; at < sizeof never / sizeof never [0]; at++)
-        cr_expect_null (memmem (page.data, page.size, never [at], strlen (never [at])),
-                        "%s", never [at]);
-    cr_expect (memmem (page.data, page.size, "<script>", 8));
-    cr_expect (memmem (page.data, page.size, "<style>", 7));
 }

@@ -1,0 +1,102 @@
+//  groups: the views of all groups and of one
+//  SPDX-License-Identifier: MPL-2.0
+
+import { button, pauseButton } from "./actions.js";
+import { charts, endings, sum } from "./charts.js";
+import { groupLink, h, link, theirs, to } from "./elements.js";
+import { lastEvents } from "./events.js";
+import { maintenanceButton, markButton, markList } from "./marks.js";
+import { facts, heading, pages, part, table, titled } from "./parts.js";
+import { settings } from "./settings.js";
+import { seen, visitor } from "./state.js";
+import { gates } from "./steps.js";
+import { manyButtons, states } from "./tasks.js";
+import { ago, number, span, speed } from "./texts.js";
+
+export const deadCount = (row) => h("span", row.dead ? { class: "bad" } : {}, number(row.dead));
+
+export function groupTable(rows, sorted) {
+    return table("Groups", rows, "group", [
+        ["Group", (row) => [groupLink(row.group), (row.paused || row.draining) > 0
+            && h("span.wait", {}, row.paused ? " paused" : " draining")], "", "name"],
+        ["Last hour", (row) => endings(row.history), "chart"],
+        ["Per second", (row) => speed(row.rate?.finished), "number.more", "rate"],
+        ["Ready", (row) => number(row.ready), "number", "ready"],
+        ["Oldest", (row) => (row.oldest ? span(row.oldest) : ""), "number.more", "oldest"],
+        ["Running", (row) => number(row.running), "number", "running"],
+        ["Dead", deadCount, "number", "dead"],
+        ["Workers", (row) => number(row.workers), "number.more"],
+    ], sorted);
+}
+
+export function groupList({ groups }, { query }) {
+    const { find, sort = "name" } = query;
+    return [h("section", {}, heading(titled("Groups", query)),
+        groups.rows.length ? groupTable(groups.rows,
+            { by: sort, address: (by) => to("groups", { find, sort: by }) })
+            : h("p", {}, find ? "No group name matches." : "There are no groups yet."),
+        pages(groups, "groups", query, 50))];
+}
+
+function failures(list, group) {
+    const title = "Dead tasks by reason";
+    return list?.length > 0 && part(title, table(title, list, "reason", [
+        ["Reason", (row) => link(to("tasks", { group, state: "dead", reason: row.reason }),
+            theirs(row.reason || "without a reason"))],
+        ["Tasks", (row) => number(row.count), "number"],
+        ["First", (row) => ago(row.first), "number.more"],
+        ["Last", (row) => ago(row.last), "number"],
+        [h("span.unseen", {}, "Actions"), (row) => h("div.buttons", {},
+            manyButtons({ group, reason: row.reason }, row.count, "dead")), "more"],
+    ]));
+}
+
+//  The duration that a part of the tasks has not exceeded. The broker counts tasks by ranges.
+function within(part, counts, bounds) {
+    let left = part * sum(counts);
+    const at = counts.findIndex((count) => (left -= count) <= 0);
+    return at < bounds.length ? "\u2264 " + span(bounds[at]) : "> " + span(bounds.at(-1));
+}
+
+function durations({ bounds = [], waited = [], ran = [] } = {}) {
+    const rows = [["Waiting for a worker", waited], ["Running", ran]]
+        .filter(([, counts]) => sum(counts) > 0).map(([what, counts]) => ({ what, counts }));
+    const column = (title, part) => [title, (row) => within(part, row.counts, bounds), "number"];
+    return rows.length > 0 && h("section", {}, h("div.head", {}, h("h2", {}, "Durations"),
+        h("span.quiet", {}, "since the broker started")),
+    table("Durations", rows, "what", [["Phase", (row) => row.what],
+        column("Median", 0.5), column("95 %", 0.95), column("99 %", 0.99)]));
+}
+
+//  A task runs a program on a worker, so the token of the page is not enough for it.
+function testButton(group) {
+    return visitor?.user && button("Test task", { do: "push", group }, (count, task) => {
+        location.hash = to("task/" + task);
+        return `Task ${task} is pushed.`;
+    }, {
+        title: `Push one task to group ${group}?`, fields: { value: "Payload" }, yes: "Push",
+        text: "A worker runs it like any other task.",
+    });
+}
+
+export function group({ group: answer, marks, timeline }, { name }) {
+    const { group: row } = answer;
+    const note = marks.marks?.find((mark) => mark.kind === "note" && mark.group === name);
+    return [
+        h("section", {},
+            heading(theirs(name), testButton(name),
+                markButton("Note", { kind: "note", group: name }, {
+                    title: `Leave a note on group ${name}?`, why: "Note", hours: 720, old: note,
+                    text: "It is shown with the group and its alerts." }),
+                maintenanceButton(`group ${name}`, { group: name }, "tasks of the group wait"),
+                pauseButton({ group: name }, name, row.paused || row.draining)),
+            markList(marks),
+            facts("figures", [...states(row, { group: name }),
+                ["Workers", link(to("workers", { find: name }), number(row.workers))]]),
+            gates(answer.gates)),
+        failures(answer.failures, name), settings(row), charts(answer.history),
+        durations(answer.durations), lastEvents(timeline, { group: name }),
+        seen.may?.includes("push") && visitor?.user === "" && h("p.quiet", {},
+            "A test task cannot be pushed with the token of this page, because a task runs a program."
+            + " Open the page on the machine of stint-web as its user, or see man stint-http.")];
+}

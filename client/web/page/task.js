@@ -1,0 +1,97 @@
+//  task: the view of one task
+//  SPDX-License-Identifier: MPL-2.0
+
+import { CANCELLED, again, button } from "./actions.js";
+import { groupLink, h, link, taskLink, theirs, to } from "./elements.js";
+import { lastEvents } from "./events.js";
+import { body, facts, heading, part, table } from "./parts.js";
+import { searchLink } from "./search.js";
+import { answers, get } from "./state.js";
+import { gates, steps } from "./steps.js";
+import { stateOf, uses } from "./tasks.js";
+import { lasted, printed, since, span } from "./texts.js";
+
+function cancelButton(task, group) {
+    return button("Cancel task", { do: "cancel", task }, () => `Task ${task} is cancelled.`,
+        { title: `Cancel task ${task} of group ${group}?`, text: CANCELLED, yes: "Cancel task" });
+}
+
+const ENDS = { failed: "failed", lost: "its worker was lost", later: "deferred",
+    done: "succeeded" };
+
+function attempts(past) {
+    return past?.length > 0 && part("Attempts that ended", table("Attempts that ended",
+        past.map((row, at) => ({ ...row, at: at + 1 })), "at", [
+            ["Began", (row) => since(row.began)],
+            ["Ran for", (row) => span(row.ran), "number"],
+            ["End", (row) => ENDS[row.end] ?? row.end],
+            ["Worker", (row) => theirs(row.worker), "more"],
+        ]));
+}
+
+function taskButtons({ task, state, group }) {
+    if (!["dead", "cancelled", "done"].includes(state)) return cancelButton(task, group);
+    return [
+        state !== "done" && button("Try again", { do: "retry", task }, again),
+        button("Delete", { do: "drop", task }, () => `Task ${task} is deleted.`,
+            { title: `Delete task ${task} of group ${group}?`, text: "It cannot be restored.",
+                yes: "Delete" }),
+    ];
+}
+
+function taskFacts(row, why) {
+    const { progress: done, after = [], meta = {} } = row;
+    const words = Object.entries(meta).map(([name, value]) =>
+        h("div", {}, theirs(`${name}=${value}`)));
+    return facts("facts", [
+        ["State", h("b", row.state === "dead" ? { class: "bad" } : {}, stateOf(row))],
+        ["Now", gates(why) || undefined],
+        ["Group", groupLink(row.group)],
+        ["Unique key", row.unique && theirs(row.unique)],
+        ["Pushed", since(row.pushed)],
+        ["Ended", row.ended === undefined ? undefined : since(row.ended)],
+        ["Pushed by", row.by && theirs(row.by)],
+        ["Worker", row.worker && theirs(row.worker)],
+        ["Has run for", row.ran === undefined ? undefined : lasted(row.ran, row.usual)],
+        ["Uses", uses(row)],
+        ["Attempts", `${row.attempts}, ${row.failures} failed, ${row.lost} lost`],
+        ["Progress", done === undefined ? done : [`${done / 10} % `, theirs(row.note)]],
+        ["Batch", row.batch ? link(to("batch/" + row.batch), row.batch) : undefined],
+        ["Waits for", after.length ? after.map((other) => [taskLink(other), " "]) : undefined],
+        ["Trace", meta.traceparent && theirs(meta.traceparent.split("-")[1])],
+        ["Metadata", words.length ? words : undefined],
+    ]);
+}
+
+export function task({ task: answer, timeline }, { query }) {
+    const { task: row, gates: why, error = row.failure, payload, result } = answer;
+    const [, step] = /^step ([\w.-]+): /.exec(error ?? "") ?? [];
+    const title = ({ dead: "Error", done: "Error of an earlier attempt" }[row.state]
+        ?? "Error of the last attempt") + (step ? ` in step "${step}"` : "");
+    return [h("section", {}, heading(`Task ${row.task}`, taskButtons(row)),
+        searchLink(query), taskFacts(row, why)),
+        error && body(title, { text: printed(error) }),
+        row.state === "running"
+            && [output.show("output", "Output"), output.show("errors", "Error output")],
+        steps(row, answer.steps, query), attempts(row.past), body("Payload", payload),
+        body("Result", result), lastEvents(timeline, { task: row.task })];
+}
+
+//  What the program of a running attempt writes. Only the end is kept.
+export const output = {
+    of: "", parts: {},
+    async read(task) {
+        const attempt = `${task}/${answers?.task?.task.attempts}`;
+        if (this.of !== attempt) [this.of, this.parts] = [attempt, {}];
+        await Promise.all(["output", "errors"].map(async (stream) => {
+            const kept = this.parts[stream] ?? { text: "", next: 0 };
+            const url = `api/task/${task}/${stream}?from=${kept.next}`;
+            const { text = "", next = kept.next } = await get(url).catch(() => ({}));
+            this.parts[stream] = { text: (kept.text + text).slice(-65536), next };
+        }));
+    },
+    show(stream, title) {
+        const text = this.parts[stream]?.text;
+        return text && body(title, { text: printed(text) }, "pre.tail");
+    },
+};
