@@ -61,14 +61,13 @@ web_board_stale (const web_board_t *self, int64_t now)
 static void
 s_put_rates (const web_board_t *self, uint32_t group, stint_json_t *json)
 {
-    static const char *const names [] = {"pushed", "finished", "failed"};
     stint_json_object (json, "rate");
     for (web_counter_t at = 0; at < WEB_RATES; at++) {
         uint64_t rate = web_history_rate (self->history, group, at);
         char digits [32];
         snprintf (digits, sizeof digits, "%" PRIu64 ".%03u", rate / 1000,
                   (unsigned) (rate % 1000));
-        stint_json_raw (json, names [at], digits);
+        stint_json_raw (json, web_history_name (at), digits);
     }
     stint_json_object_end (json);
 }
@@ -103,12 +102,19 @@ s_put_totals (const web_board_t *self, stint_json_t *json)
     } totals [] = {{"ready", WEB_GAUGE_READY},     {"delayed", WEB_GAUGE_DELAYED},
                    {"blocked", WEB_GAUGE_BLOCKED}, {"running", WEB_GAUGE_RUNNING},
                    {"done", WEB_GAUGE_DONE},       {"dead", WEB_GAUGE_DEAD},
-                   {"busy", WEB_GAUGE_RUNNING},    {"cancelled", WEB_GAUGE_CANCELLED}};
+                   {"busy", WEB_GAUGE_RUNNING},    {"cancelled", WEB_GAUGE_CANCELLED},
+                   {"oldest", WEB_GAUGE_OLDEST},   {"retrying", WEB_GAUGE_RETRYING}};
     const web_snapshot_t *snapshot = self->snapshot;
     stint_json_object (json, "totals");
     for (size_t at = 0; at < sizeof totals / sizeof totals [0]; at++)
         stint_json_number (json, totals [at].name,
                            snapshot ? web_snapshot_sum (snapshot, totals [at].gauge) : 0);
+    for (web_counter_t at = 0; at < WEB_RATES; at++) {
+        uint64_t sum = 0;
+        for (uint32_t group = 0; snapshot && group < snapshot->count; group++)
+            sum += snapshot->groups [group].counters [at];
+        stint_json_number (json, web_history_name (at), sum);
+    }
     uint64_t workers = 0;
     if (snapshot)
         workers = answer_number (stint_writer_bytes (&snapshot->status), FIELD_WORKERS);
@@ -202,7 +208,8 @@ s_rank (const web_board_t *self, uint32_t group, web_sort_t sort)
             return gauges [WEB_GAUGE_DEAD];
         case WEB_SORT_RATE:
             return web_history_rate (self->history, group, WEB_COUNTER_finished)
-                   + web_history_rate (self->history, group, WEB_COUNTER_failed);
+                   + web_history_rate (self->history, group, WEB_COUNTER_failed)
+                   + web_history_rate (self->history, group, WEB_COUNTER_retried);
         case WEB_SORT_OLDEST:
             return gauges [WEB_GAUGE_OLDEST];
     }

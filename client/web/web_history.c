@@ -10,7 +10,13 @@
 #include "common/containers/stint_memory.h"
 #include "common/text/stint_json.h"
 
-#define KEPT (WEB_RATES + 1)  //  Values of a step: those with rates, and ready tasks
+//  A step has the counters with rates, and then these gauges.
+static const struct {
+    const char *name;
+    web_gauge_t gauge;
+} s_levels [] = {{"ready", WEB_GAUGE_READY}, {"retrying", WEB_GAUGE_RETRYING}};
+
+#define KEPT (WEB_RATES + sizeof s_levels / sizeof s_levels [0])
 
 typedef uint32_t step_t [KEPT];
 
@@ -157,13 +163,15 @@ s_follow (web_history_t *self, track_t *track, const web_group_t *group, int64_t
         s_spread (&self->all, at, risen, self->at, now);
         self->all.last [at] += risen;
     }
-    uint64_t ready = group->gauges [WEB_GAUGE_READY];
-    uint32_t shown = ready < UINT32_MAX ? (uint32_t) ready : UINT32_MAX;
-    if (shown > 0 && !track->steps)
-        track->steps = stint_make (WEB_STEPS, sizeof (step_t));
-    if (track->steps)
-        s_step (track, self->step) [WEB_RATES] = shown;
-    s_step (&self->all, self->step) [WEB_RATES] += shown;
+    for (size_t at = WEB_RATES; at < KEPT; at++) {
+        uint64_t level = group->gauges [s_levels [at - WEB_RATES].gauge];
+        uint32_t shown = level < UINT32_MAX ? (uint32_t) level : UINT32_MAX;
+        if (shown > 0 && !track->steps)
+            track->steps = stint_make (WEB_STEPS, sizeof (step_t));
+        if (track->steps)
+            s_step (track, self->step) [at] = shown;
+        s_step (&self->all, self->step) [at] += shown;
+    }
     if (same)
         s_confirm (self, track);
     memcpy (track->last, group->counters, sizeof track->last);
@@ -205,7 +213,8 @@ s_turn (web_history_t *self, int64_t now)
         s_advance (&self->tracks [at], self->step, step);
     s_advance (&self->all, self->step, step);
     self->step = step;
-    s_step (&self->all, step) [WEB_RATES] = 0;
+    for (size_t at = WEB_RATES; at < KEPT; at++)
+        s_step (&self->all, step) [at] = 0;
 }
 
 //  Both lists are sorted by name, so that one pass finds which groups are new or gone.
@@ -247,6 +256,15 @@ s_track (const web_history_t *self, uint32_t group)
     return group == WEB_ALL ? &self->all : &self->tracks [group];
 }
 
+const char *
+web_history_name (web_counter_t counter)
+{
+    static const char *const names [WEB_RATES] = {"pushed", "finished", "failed",
+                                                  "retried"};
+    assert (counter < WEB_RATES);
+    return names [counter];
+}
+
 uint64_t
 web_history_rate (const web_history_t *self, uint32_t group, web_counter_t counter)
 {
@@ -258,14 +276,14 @@ web_history_rate (const web_history_t *self, uint32_t group, web_counter_t count
 }
 
 //  Writes one list. The values of several steps become one element: the sum of what was
-//  counted, or the last number of ready tasks.
+//  counted, or the last value of a gauge.
 
 static void
 s_print_list (const web_history_t *self, const track_t *track, uint32_t kind, int64_t width,
               stint_json_t *json)
 {
-    const char *names [] = {"pushed", "finished", "failed", "ready"};
-    stint_json_array (json, names [kind]);
+    stint_json_array (json, kind < WEB_RATES ? web_history_name (kind)
+                                             : s_levels [kind - WEB_RATES].name);
     int64_t points = WEB_STEPS / width;
     for (int64_t point = points; point > 0; point--) {
         int64_t end = self->step - (point - 1) * width;

@@ -33,8 +33,11 @@
 #define WEB_ALL UINT32_MAX  //  Stands for all groups together
 
 //  The counters that have a history and a rate are the first ones: pushed, finished,
-//  failed.
-#define WEB_RATES 3
+//  failed, retried.
+#define WEB_RATES 4
+
+//  Returns the name of such a counter.
+const char *web_history_name (web_counter_t counter);
 
 typedef struct web_history web_history_t;
 
@@ -50,10 +53,10 @@ void web_history_add (web_history_t *self, const web_snapshot_t *snapshot);
 uint64_t web_history_rate (const web_history_t *self, uint32_t group,
                            web_counter_t counter);
 
-//  Writes {"step":MS,"pushed":[...],"finished":[...],"failed":[...],"ready":[...]} with at
-//  most `points` elements, 1 to WEB_STEPS, the oldest first. The counts belong to a whole
-//  step, "ready" to its end, and the last element to the present step. An element is null
-//  if this program did not watch the broker at that time.
+//  Writes {"step":MS,"pushed":[...],...}: a list for each counter with a history, and for
+//  "ready" and "retrying", with at most `points` elements, 1 to WEB_STEPS, the oldest
+//  first. Counts belong to a whole step, numbers of tasks to its end, and the last element
+//  to the present step. An element is null if this program did not watch the broker then.
 void web_history_print (const web_history_t *self, uint32_t group, uint32_t points,
                         stint_json_t *json, const char *name);
 

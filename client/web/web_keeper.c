@@ -53,7 +53,7 @@ struct web_keeper {
     int64_t alert_ms;        //  How long that usually takes
     int64_t histogram_at;    //  When to ask for histograms next
     int64_t histogram_ms;    //  How long that usually takes
-    uint64_t slots;          //  Tasks that all workers can hold
+    uint64_t slots;          //  Tasks that all workers can run at once
 };
 
 static int64_t
@@ -90,8 +90,8 @@ s_ask_groups (web_keeper_t *self, web_snapshot_t *snapshot)
     return pages.status;
 }
 
-//  Adds up how many tasks all workers can hold. A worker can serve several groups, so the
-//  slots of the groups are more.
+//  Adds up how many tasks all workers can run at once. A worker can serve several groups,
+//  so the slots of the groups are more. An older broker knows only what they can hold.
 
 static stint_status_t
 s_ask_slots (web_keeper_t *self)
@@ -99,7 +99,8 @@ s_ask_slots (web_keeper_t *self)
     uint64_t slots = 0;
     pages_t pages = {.client = self->client, .query = {.what = "workers"}};
     for (stint_bytes_t worker; pages_row (&pages, &worker);)
-        slots += answer_number (worker, FIELD_CAPACITY);
+        slots += answer_number (
+            worker, answer_has_number (worker, FIELD_SLOTS) ? FIELD_SLOTS : FIELD_CAPACITY);
     if (pages.status == STINT_OK)
         self->slots = slots;
     return pages.status;

@@ -8,9 +8,9 @@
 
 //  Each module follows those that it imports.
 #define MODULES                                                                            \
-    "state, texts, elements, charts, actions, parts, marks, steps, alerts, events, "       \
-    "settings, tasks, groups, overview, workers, batches, schedules, locks, cluster, "     \
-    "search, task, views, loop, main"
+    "state, texts, calls, elements, charts, actions, parts, flow, marks, steps, alerts, "  \
+    "events, settings, tasks, groups, overview, workers, batches, schedules, locks, "      \
+    "cluster, search, timeline, task, views, loop, main"
 
 //  Defines a text that the assembler reads from files. The Makefile runs the compiler in
 //  the top directory.

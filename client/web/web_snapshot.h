@@ -31,13 +31,15 @@
     GAUGE (WORKERS, "workers", 11, "stint_group_workers", NULL, false,                     \
            "Connected workers that serve the group.")                                      \
     GAUGE (SLOTS, "slots", 12, "stint_slots", NULL, false,                                 \
-           "Tasks that the workers of the group can hold at once.")                        \
+           "Tasks that the workers of the group can run at once.")                         \
     GAUGE (WANTED, "wanted", 13, "stint_slots_wanted", NULL, false,                        \
            "Slots needed for the group's backlog; intended for autoscalers.")              \
     GAUGE (PAUSED, "paused", 10, "stint_group_paused", NULL, false,                        \
            "1 if the group is paused and starts no tasks.")                                \
     GAUGE (PUT_OFF_OVER, "put_off_over", 9, "stint_put_off_overdue_seconds", NULL, true,   \
-           "Time by which a deferred task exceeds the group's put_off_max.")
+           "Time by which a deferred task exceeds the group's put_off_max.")               \
+    GAUGE (RETRYING, "retrying", 14, "stint_tasks_retrying", NULL, false,                  \
+           "Delayed and ready tasks whose last attempt failed.")
 
 //  The counters of a group are those of METRICS_OF_GROUP. They only rise while the group
 //  exists and the broker runs.
@@ -65,7 +67,7 @@ typedef struct {
     web_group_t *groups;    //  Groups, sorted by name
     uint32_t count;         //  Number of groups
     uint64_t epoch;         //  Start of the broker to which the snapshot belongs
-    uint64_t slots;         //  Tasks that all workers can hold
+    uint64_t slots;         //  Tasks that all workers can run at once
     int64_t at;             //  When the broker answered, by the monotonic clock, in ms
     int64_t time;           //  The same in milliseconds since 1970
 } web_snapshot_t;

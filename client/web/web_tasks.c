@@ -15,8 +15,9 @@
 #include "common/proto/stint_pack.h"
 #include "common/proto/stint_reason.h"
 
-#define PAGES_MAX 10                        //  Most answers that are read for one list
-#define SEARCHED 1000                       //  A search covers so many numbers of tasks
+#define PAGES_MAX 10   //  Most answers that are read for one list
+#define RANGES_MAX 30  //  The same for a list that begins with the newest task
+#define SEARCHED 1000  //  A search covers so many numbers of tasks
 #define BODY_MAX ((uint64_t) 128 << 10)     //  Larger bodies are not read
 #define LIST_BYTES ((uint64_t) 1 << 20)     //  Bytes of bodies that a list reads
 #define LIST_MS 200                         //  Time in which it reads them
@@ -107,6 +108,58 @@ s_collect (pages_t *pages, stint_writer_t *rows)
     }
 }
 
+//  Copies the last `wanted` rows of an answer that are not above the task `end`, the last
+//  one first, and counts them off. Returns the task before them, or 0 if there is none.
+
+static uint64_t
+s_collect_reversed (stint_bytes_t answer, uint64_t end, uint32_t *wanted,
+                    stint_writer_t *rows)
+{
+    stint_bytes_t found [WEB_ROWS_MAX], left = answer_elements (answer, FIELD_TASKS);
+    uint32_t count = 0;
+    while (count < WEB_ROWS_MAX && answer_next (&left, &found [count])
+           && answer_number (found [count], FIELD_TASK) <= end)
+        count++;
+    for (; count > 0 && *wanted > 0; --*wanted)
+        stint_write_raw (rows, found [--count]);
+    return count > 0 ? answer_number (found [count - 1], FIELD_TASK) : 0;
+}
+
+//  Copies the rows of the tasks up to `end`, the newest first. The broker lists tasks only
+//  in ascending order, so this asks for one range of numbers after another. The next range
+//  is wider if one answer has covered the last one, and otherwise that one is narrowed.
+//  Returns the highest number that was not looked at, or 0.
+
+static uint64_t
+s_collect_newest (pages_t *pages, uint64_t end, stint_writer_t *rows)
+{
+    uint32_t wanted = pages->query.limit;
+    uint64_t width = wanted;
+    for (int ranges = 0; ranges < RANGES_MAX && wanted > 0 && end > 0; ranges++) {
+        stint_bytes_t answer;
+        uint64_t start = end > width ? end - width : 0;
+        pages_t range = *pages;
+        range.query.after = start;
+        range.query.limit = width < WEB_ROWS_MAX ? (uint32_t) width : WEB_ROWS_MAX;
+        if (!pages_next (&range, &answer)) {
+            pages->status = range.status;
+            break;
+        }
+        uint64_t reached = answer_number (answer, FIELD_AFTER);
+        uint64_t last = answer_number (answer, FIELD_LAST);
+        if (end > last)
+            end = last;
+        else if (reached < end)
+            width = (end - start + 1) / 2;
+        else {
+            uint64_t rest = s_collect_reversed (answer, end, &wanted, rows);
+            width = 2 * (end - start);
+            end = rest > 0 ? rest : start;
+        }
+    }
+    return end;
+}
+
 stint_status_t
 web_tasks_list (stint_json_t *json, stint_client_t *client, const web_want_t *want)
 {
@@ -123,7 +176,11 @@ web_tasks_list (stint_json_t *json, stint_client_t *client, const web_want_t *wa
                                .limit = want->count},
                      .reason = *want->reason ? want->reason : NULL,
                      .most = PAGES_MAX};
-    s_collect (&pages, &rows);
+    uint64_t rest = 0;
+    if (want->before)
+        rest = s_collect_newest (&pages, want->before - 1, &rows);
+    else
+        s_collect (&pages, &rows);
     s_reader_t reader = {client, LIST_BYTES, stint_clock_ms () + LIST_MS, false};
     stint_json_object (json, NULL);
     stint_json_array (json, "rows");
@@ -136,8 +193,9 @@ web_tasks_list (stint_json_t *json, stint_client_t *client, const web_want_t *wa
         stint_json_object_end (json);
     }
     stint_json_array_end (json);
-    stint_json_number (json, "after", pages.query.after);
-    stint_json_boolean (json, "more", !pages.ended);
+    stint_json_number (json, want->before ? "before" : "after",
+                       want->before ? rest + 1 : pages.query.after);
+    stint_json_boolean (json, "more", want->before ? rest > 0 : !pages.ended);
     stint_json_object_end (json);
     stint_writer_clear (&rows);
     return pages.status;

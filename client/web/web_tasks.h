@@ -17,7 +17,8 @@
 //  Writes {"rows":[...],"after":N,"more":B}: tasks in the order of their numbers. The
 //  broker stops looking after many tasks, so an answer can have fewer rows than wanted,
 //  although there are more. With want->bodies, rows also have `payload_text`, and
-//  `error_text` or `result_text`, as far as the budget lasts.
+//  `error_text` or `result_text`, as far as the budget lasts. With want->before, the newest
+//  task comes first, and the answer has "before" instead of "after".
 stint_status_t web_tasks_list (stint_json_t *json, stint_client_t *client,
                                const web_want_t *want);
 

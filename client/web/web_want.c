@@ -174,6 +174,16 @@ s_read_sort (web_sort_t *sort, const char *value, char problem [WEB_PROBLEM_MAX]
 }
 
 static bool
+s_read_state (stint_state_t *state, const char *value, char problem [WEB_PROBLEM_MAX])
+{
+    if (strcmp (value, "retrying") != 0)
+        return web_want_state (value, state)
+               || s_wrong (problem, "state", "a state of a task, such as ready or dead");
+    *state = (stint_state_t) STINT_RETRYING;
+    return true;
+}
+
+static bool
 s_read_count (uint32_t *count, const char *name, const char *value, uint32_t most,
               char problem [WEB_PROBLEM_MAX])
 {
@@ -193,11 +203,9 @@ web_want_value (web_want_t *self, const char *name, const char *value,
     const struct {
         const char *name;
         uint64_t *number;
-    } numbers [] = {{"batch", &self->batch},
-                    {"after", &self->after},
-                    {"from", &self->from},
-                    {"bodies", &self->bodies},
-                    {"task", &self->task}};
+    } numbers [] = {{"batch", &self->batch},   {"after", &self->after},
+                    {"before", &self->before}, {"from", &self->from},
+                    {"bodies", &self->bodies}, {"task", &self->task}};
     if (!value || !*value)
         return true;
     for (size_t at = 0; at < sizeof numbers / sizeof numbers [0]; at++) {
@@ -220,8 +228,7 @@ web_want_value (web_want_t *self, const char *name, const char *value,
     if (strcmp (name, "reason") == 0)
         return s_read_text (self->reason, name, value, problem);
     if (strcmp (name, "state") == 0)
-        return web_want_state (value, &self->state)
-               || s_wrong (problem, name, "a state of a task, such as ready or dead");
+        return s_read_state (&self->state, value, problem);
     if (strcmp (name, "group") != 0)
         return true;
     if (!stint_wire_name_valid (stint_bytes_of (value)))
@@ -237,8 +244,8 @@ web_want_same (const web_want_t *one, const web_want_t *other)
            && strcmp (one->group, other->group) == 0 && strcmp (one->find, other->find) == 0
            && strcmp (one->reason, other->reason) == 0 && one->state == other->state
            && one->sort == other->sort && one->batch == other->batch
-           && one->after == other->after && one->from == other->from
-           && strcmp (one->worker, other->worker) == 0 && one->task == other->task
-           && one->bodies == other->bodies && one->count == other->count
-           && one->points == other->points;
+           && one->after == other->after && one->before == other->before
+           && one->from == other->from && strcmp (one->worker, other->worker) == 0
+           && one->task == other->task && one->bodies == other->bodies
+           && one->count == other->count && one->points == other->points;
 }

@@ -75,10 +75,11 @@ typedef struct {
     char reason [WEB_FIND_MAX + 1];    //  Reason of dead tasks; "": any
     char worker [WEB_FIND_MAX + 1];    //  Name of the worker of events; "": any
     uint64_t task;                     //  Task of events; 0: any
-    stint_state_t state;               //  State of the tasks; 0: any
+    stint_state_t state;               //  Of the tasks, or STINT_RETRYING; 0: any
     web_sort_t sort;                   //  Order of groups
     uint64_t batch;                    //  Batch of the tasks; 0: any
     uint64_t after;                    //  Last task of the previous part of the list
+    uint64_t before;                   //  Not 0: tasks below this one, the newest first
     uint64_t from;                     //  First row, or first octet of an output
     uint64_t bodies;                   //  Not 0: tasks come with parts of their bodies
     uint32_t count;                    //  Most rows

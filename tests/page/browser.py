@@ -112,9 +112,9 @@ class Browser:
         """Sends a command of the Chrome DevTools Protocol."""
         return self._post("/goog/cdp/execute", {"cmd": name, "params": parameters})
 
-    def look(self, width, scheme):
-        """Sets the width of the window and the colour scheme of the user."""
-        self.command("Emulation.setDeviceMetricsOverride", width=width, height=900,
+    def look(self, width, scheme, height=900):
+        """Sets the size of the window and the colour scheme of the user."""
+        self.command("Emulation.setDeviceMetricsOverride", width=width, height=height,
                      deviceScaleFactor=1, mobile=False)
         self.command("Emulation.setEmulatedMedia",
                      features=[{"name": "prefers-color-scheme", "value": scheme}])

@@ -39,7 +39,11 @@ FREEZE = """((kept) => {
     return () => { [draw, frame] = kept; };
 })([draw, frame])"""
 VIEWS = ["", "groups", "workers", "batches", "schedules", "locks", "cluster", "nothing/like/this",
-         "lock/deploy", "search?find=e", "events", "events?group=mail"]
+         "lock/deploy", "search?find=e", "events", "events?group=mail", "tasks"]
+ALERTS = "?all=1"  # the overview with all alerts, since other tests leave some
+#  Finds the line of the alert with a text
+ALERT = """[...document.querySelectorAll(".alerts > ul > li")]
+    .find((node) => node.querySelector(".text").textContent.includes(arguments[0]))"""
 
 
 def command(*words):
@@ -111,7 +115,7 @@ class Page(unittest.TestCase):
         subprocess.run(["stint", "-q", "drop", "--group", "mail", "--state", "dead"], check=False)
         pathlib.Path(os.environ["FIXED"]).unlink(missing_ok=True)
         tasks = self.fail_in_mail("row 1", "row 2")  # have the same reason
-        self.visit()
+        self.visit(ALERTS)
         self.sees(".alert.failing", "refused: row #")
         pathlib.Path(os.environ["FIXED"]).touch()
         self.press_in_alert('2 tasks of "mail"', "Try again", 'Run 2 tasks of "mail" again?')
@@ -175,7 +179,7 @@ class Page(unittest.TestCase):
             self.visit(address)
             self.sees("main p", text)
         self.assertIn("None of the scanned", self.browser.run("""
-            answers = { tasks: { rows: [], more: true, after: 9 } };
+            answers = { tasks: { rows: [], more: true, after: 9 }, groups: { rows: [] } };
             return h("p", {}, tasks(answers, { query: {} })).textContent"""))
 
     def test_an_all_clear_names_what_is_not_known(self):
@@ -183,9 +187,9 @@ class Page(unittest.TestCase):
         self.assertEqual(self.browser.run("""events.close();
             seen = { at: 1, alerts: [], alert_count: 0, totals: { workers: 1 },
                      clear: "no alerts found, but" };
-            return attention().textContent"""),
-                         "No alerts found, but1 worker connected, 0 tasks running, "
-                         "0 tasks ready.")
+            return verdict().textContent"""),
+                         "No task is ready or running0 tasks succeed and 0 attempts fail "
+                         "per second. No alerts found, but.")
 
     def test_seen_alerts_do_not_count_and_an_incomplete_command_is_no_button(self):
         self.visit()
@@ -193,7 +197,7 @@ class Page(unittest.TestCase):
             seen = { ...seen, alert_count: 1, unseen_count: 0, alerts: [{ kind: "late", text: "t",
                 seen: { by: "Ann", until: seen.at },
                 actions: [{ action: "raise", label: "raise", command: "rate=N/s" }] }] };
-            return [...attention().querySelectorAll("h1, code, button")]
+            return [...alertList().querySelectorAll("h2, code, button")]
                 .map((node) => node.textContent)"""),
                          ["All alerts are acknowledged or silenced", "rate=N/s", "Copy",
                           "Unacknowledge"])
@@ -203,7 +207,7 @@ class Page(unittest.TestCase):
         lines = ["stint-worker a,b --exec COMMAND", "stint-worker c --exec COMMAND"]
         self.assertEqual(self.browser.run("""
             const actions = arguments[0].map((command) => ({ action: "", label: "try", command }));
-            return [...showAlert({ kind: "lost", text: "t", actions }, true)
+            return [...showAlert({ kind: "lost", text: "t", actions })
                 .querySelectorAll("code, .command + p")].map((node) => node.textContent)""", lines),
                          [*lines, "Replace COMMAND with the program for these tasks, on a machine "
                                   "that has it."])
@@ -231,11 +235,9 @@ class Page(unittest.TestCase):
                          [1, "moving disks"])
         waits = command("push", "report", "x")[0]["task"]
         self.assertEqual(command("explain", waits)[0]["gates"][0]["gate"], "paused")
-        self.visit()
+        self.visit(ALERTS)
         self.sees(".alert.stopped .main", "Show the group")
-        self.click(".alert.stopped button", "Resume")
-        self.sees("dialog", 'Resume group "report"')
-        self.click("dialog button", "Resume")
+        self.press_in_alert('"report" is paused', "Resume", 'Resume group "report"')
         self.sees("#notice", "report continues.")
         until("the task runs", lambda: command("show", waits)[0]["state"] == "done")
         self.browser.wait("the alert is gone", "return !document.querySelector('.alert.stopped')")
@@ -335,22 +337,26 @@ class Page(unittest.TestCase):
         self.addCleanup(command, "group", "purge", "zoo")
         self.browser.look(400, "light")
         for address, table, row, pattern in (
-                ("schedules", "Schedules", "first", r"zebra\s+dead, "),
+                ("schedules", "Schedules", "first", r"zebra\s+dead "),
                 ("workers", "Workers", "first", r"cannot run its program"),
-                ("tasks?group=mail&state=dead", "Tasks", "last",
-                 r"dead, .*\s+.*refused: stripes\s+stripes")):
+                ("tasks?group=mail&state=dead", "Tasks", "first",
+                 r"dead\s+stripes\s+.*refused: stripes")):
             self.visit(address)
             shown = (f"return document.querySelector('[aria-label={table}] tbody tr:{row}-child')"
                      "?.innerText ?? ''")
             until(pattern, lambda: re.search(pattern, self.browser.run(shown)))
 
+    def open_alert(self, text):
+        """Opens the first alert with a text, unless it is open."""
+        if self.browser.wait(text, f"return {ALERT}?.firstChild.open.toString()", text) == "false":
+            self.click_found(text, f"return {ALERT}?.querySelector('summary')", text)
+
     def press_in_alert(self, text, label, question):
         """Presses a button of the first alert with a text, and confirms its question."""
-        self.click_found(f"{label} of {text}", """
-            const alert = [...document.querySelectorAll(arguments[0])]
-                .find((node) => node.querySelector(".text").textContent.includes(arguments[1]));
-            return [...alert?.children[1].children ?? []]
-                .find((node) => node.textContent === arguments[2])""", ".alert", text, label)
+        self.open_alert(text)
+        self.click_found(f"{label} of {text}", f"""
+            return [...{ALERT}?.querySelector(".buttons").children ?? []]
+                .find((node) => node.textContent === arguments[1])""", text, label)
         if question:
             self.sees("dialog", question)
             self.click("dialog button", label)
@@ -360,12 +366,14 @@ class Page(unittest.TestCase):
         self.addCleanup(command, "group", "purge", "photos")
         for word in "red", "green", "blue", "white", "black", "grey":
             last = command("push", "photos", word)[0]["task"]
-        self.visit()
+        self.visit(ALERTS)
+        self.open_alert('6 tasks of "photos"')
         self.click("summary", "Show the 6 reasons")
         self.assertEqual(self.browser.run("""
             return [...document.querySelectorAll("section > ul > li")]
             .filter((line) => line.textContent.includes("photos"))
-            .map((line) => [...line.children[1].children].map((one) => one.textContent))"""),
+            .map((line) => [...line.querySelector(".buttons").children]
+                .map((one) => one.textContent))"""),
                          [["Show the input", "Delete", "Try again after a fix", "Acknowledge"]])
         self.check_view("parts")
         self.click_found("the button of one reason", """
@@ -376,7 +384,7 @@ class Page(unittest.TestCase):
         self.sees("#notice", "1 task deleted.")
         self.press_in_alert('5 tasks of "photos"', "Show the input", None)
         self.sees("pre[aria-label=Error]", "exit 65")
-        self.visit()
+        self.visit(ALERTS)
         self.press_in_alert('5 tasks of "photos"', "Delete", 'Delete 5 tasks of "photos"')
         self.sees("#notice", "5 tasks deleted.")
         self.assertNotIn(last, [row["task"] for row in command("ls")])
@@ -386,7 +394,7 @@ class Page(unittest.TestCase):
         self.start("stint-worker", "tight", "--exec", "exit 75")
         task = command("push", "tight", "x")[0]["task"]
         self.start("sh", "-c", "until stint push tight --delay 1h y; do sleep 0.2; done")
-        self.visit()
+        self.visit(ALERTS)
         self.press_in_alert('"tight" is full', "Raise the limit", 'Set max_tasks of "tight" to 2?')
         until("the push succeeds", lambda: group("tight")["pushed"] == 2)
         self.press_in_alert("deferred", "Cancel the task", f'Cancel task {task} of "tight"?')
@@ -406,7 +414,7 @@ class Page(unittest.TestCase):
         self.addCleanup(command, "group", "resume", "ferry")
         command("push", "ferry", "x")
         self.addCleanup(command, "group", "purge", "ferry")
-        self.visit()
+        self.visit(ALERTS)
         self.press_in_alert('"ferry"', "Acknowledge", None)
         self.check_view("seen-dialog")
         end = time.strftime("%Y-%m-%dT09:00", time.localtime(time.time() + 2 * 86400))
@@ -432,7 +440,7 @@ class Page(unittest.TestCase):
         command("group", "pause", "bridge")
         self.addCleanup(command, "group", "resume", "bridge")
         command("push", "bridge", "x")
-        self.visit()
+        self.visit(ALERTS)
         self.sees(".alert.known", ": new paintNote by Ann: ask the harbour")
         self.go("events?group=bridge")
         for left in 1, 0:
@@ -463,6 +471,144 @@ class Page(unittest.TestCase):
         self.sees("main p", "The broker has recorded no such event.")
         self.assertIn("too old to keep a history", self.browser.run(
             "return happened({ timeline: {} }, { query: {} })[0].textContent"))
+
+    def figures(self, place):
+        """Returns the figures in a part of the page, by their names."""
+        return self.browser.run("""return Object.fromEntries(
+            [...document.querySelectorAll(`${arguments[0]} [data-figure]`)].map((node) =>
+                [node.dataset.figure, Number(node.textContent.replaceAll("\\u202f", ""))]))""", place)
+
+    def shows(self, place, figures):
+        until(f"{place} has {figures}", lambda: figures.items() <= self.figures(place).items())
+
+    def test_the_first_screen_has_the_figures_and_the_worst_of_twelve_alerts(self):
+        names = "ant bee cat dog eel fox gnu hen ibis jay koi lynx".split()
+        self.start("stint-worker", ",".join(names), "--exec", "cat >&2; exit 65")
+        for name in names:
+            self.addCleanup(command, "group", "purge", name)
+            command("push", name, f"the {name} has eaten the input, " + "and more " * 8)
+        self.visit()
+        self.browser.wait("there are twelve alerts", "return seen.alert_count >= 12")
+        self.sees(".alerts .aside", "Show all")
+        for width, height, alerts in (1400, 900, 5), (400, 800, 1):
+            self.browser.look(width, "light", height)
+            shown = self.browser.run("""return arguments[0].map((place) =>
+                [...document.querySelectorAll(place)].filter((node) => {
+                    const { left, right, bottom } = node.getBoundingClientRect();
+                    return node.checkVisibility() && left >= 0 && right <= innerWidth
+                        && bottom <= innerHeight;
+                }).length)""", ["main h1", ".totals b", "figure:first-child", "main button",
+                                ".alerts > ul > li"])
+            self.assertEqual(shown[:4], [1, 8, 1, 0])
+            self.assertIn(shown[4], range(alerts, 6))
+        self.assertTrue(self.browser.run("""draw(true);
+            return document.querySelector(".alert").dataset.key === seen.alerts[0].id"""))
+        self.click_found("all alerts", "return document.querySelector('.alerts .aside')")
+        self.browser.wait("all are shown", """
+            return document.querySelectorAll(".alerts > ul > li").length === seen.alert_count""")
+
+    def test_failed_attempts_are_in_totals_charts_groups_and_tasks(self):
+        command("group", "set", "hooks", "backoff=1h", "backoff_max=1h")
+        self.addCleanup(command, "group", "purge", "hooks")
+        self.start("stint-worker", "hooks", "--slots", "3", "--exec", "echo no answer >&2; exit 1")
+        for _ in range(7):
+            command("push", "hooks", '{"function": "welcome", "args": [2]}')
+        command("push", "hooks", "x", "--attempts", 1)
+        command("push", "hooks", "x", "--delay", "1h")
+        figures = {"succeeded": 0, "failed-attempts": 8, "retrying": 7, "dead": 1, "workers": 1}
+        self.visit("groups?find=hooks")
+        self.shows("[data-key=hooks]", figures)
+        self.go("group/hooks")
+        self.shows(".totals", {**figures, "delayed": 8, "slots": 3})
+        self.shows("figure", {"chart-finished": 0, "chart-retried": 7, "chart-failed": 1})
+        self.sees("figure svg title", "0 ready; 7 retrying")
+        self.sees("main p", "Last error: exit 1: no answer")
+        self.go("workers?find=hooks")
+        self.shows("[aria-label=Workers]", {"slots": 3})
+        self.go("")
+        until("the totals have them", lambda: self.figures(".totals")["failed-attempts"] == sum(
+            row["retried"] + row["failed"] for row in command("status")[0]["groups"]))
+        self.click(".totals .name", "Retrying")
+        self.sees("h1", "Retrying tasks")
+        self.sees("select", "hooks")
+        self.browser.run("""const choice = document.querySelector("select");
+            choice.value = "hooks"; choice.dispatchEvent(new Event("change"))""")
+        self.sees("h1", "Retrying tasks of hooks")
+        self.shows(".tabs", {"retrying": 7, "dead": 1})
+        self.assertEqual(self.browser.run("""return [...document.querySelectorAll("tbody tr")]
+            .map(({ cells }) => `${cells[1].innerText}\\n${cells[2].innerText}`)"""),
+                         ["retrying\nwelcome(2)\nexit 1: no answer"] * 7)
+        self.check_view("retrying")
+
+    def test_the_first_line_says_whether_work_flows(self):
+        self.visit()
+        for totals, alerts, line in (
+                ({"rate": {"finished": 5, "retried": 1}}, 0, "Work is flowing"),
+                ({"rate": {"finished": 5}}, 2, "Work is flowing, but 2 alerts need attention"),
+                ({"rate": {"finished": 1, "failed": 5}}, 0, "Most attempts are failing"),
+                ({"rate": {"retried": 5}}, 1, "Every attempt is failing; 1 alert needs attention"),
+                ({"running": 1, "ready": 9, "workers": 1}, 0, "Work is running"),
+                ({"ready": 9, "workers": 0}, 0, "Work is stuck: there is no worker"),
+                ({"ready": 9, "workers": 1}, 0, "Work is waiting: no task is running"),
+                ({"retrying": 3}, 0, "Work is waiting to be retried")):
+            self.assertEqual(self.browser.run("""
+                seen = { ...seen, totals: arguments[0], unseen_count: arguments[1] };
+                return verdict().firstChild.textContent""", totals, alerts), line)
+
+    def test_charts_have_labelled_axes(self):
+        self.visit()
+        self.assertEqual(self.browser.run("""
+            seen = { ...seen, at: new Date(2027, 0, 5, 10, 12).getTime() };
+            const [finished, retried, failed] = [230, 40, 1].map((one) => Array(120).fill(one));
+            return [...outcomeChart({ step: 30000, finished, retried, failed })
+                .querySelectorAll("text")].map((label) => label.textContent)"""),
+                         ["0", "150", "300", "now", "10:00", "09:50", "09:40", "09:30", "09:20"])
+
+    def test_calls_are_written_as_calls_and_other_payloads_as_they_are(self):
+        self.visit()
+        for payload, shown in (
+                ('{"function":"now"}', "now()"),
+                ('{"args": [9007199254740993, 1.0], "function": "a.b"}',
+                 "a.b(9007199254740993, 1.0)"),
+                (r'{"function":"f","args":["\u00e4\",]"],"kwargs":{"to":{"a":[1,null]}}}',
+                 r'f("' "\u00e4" r'\",]", to={"a": [1, null]})'),
+                ('{"function":"f","args":[[null]],"inputs":[[17,"args",0,0]]}',
+                 "f([<result of task 17>])"),
+                ('{"function":"f","args":[1,["cut he\u2026', 'f(1, ["cut he\u2026'),
+                ('{"function":"f","other":1}', None), ('{"function":"<b>"}', None),
+                ('{"function":"f","args":7}', None), ('{"function":"f"', None), ("{}", None),
+                ('{"function":"f","args":' + "[" * 30000, None), ("null", None)):
+            self.assertEqual(self.browser.run("return payloadText(...arguments)", payload,
+                                              payload.endswith("\u2026")), shown or payload)
+
+    def test_ended_tasks_are_listed_from_the_newest_and_waiting_ones_like_a_queue(self):
+        pushed = []
+        with stint.Client(timeout=WAIT) as client:
+            for count, gap in (260, 900), (3, 70), (40, 1):
+                pushed += client.push_many("dense", ["x"] * count, delay="1h")
+                client.push_many("between", ["x"] * gap, delay="1h")
+        for name in "dense", "between":
+            self.addCleanup(command, "group", "purge", name)
+        listed = """return [...document.querySelectorAll("tbody th")]
+            .map((cell) => Number(cell.textContent))"""
+        self.visit("tasks?group=dense&state=delayed")
+        self.assertEqual(self.browser.run(listed), pushed[:50])
+        self.go("tasks?group=dense")
+        for start in range(0, len(pushed), 50):
+            if start:
+                self.click("main a", "Next")
+            wanted = pushed[::-1][start:start + 50]
+            until(f"the tasks from {wanted[0]} down", lambda: self.browser.run(listed) == wanted)
+
+    def test_a_worker_is_not_blamed_for_its_application(self):
+        with socket.socket() as unused:
+            unused.bind(("127.0.0.1", 0))  # refuses connections, since it does not listen
+            self.start("stint-worker", "crm", "--post",
+                       f"http://127.0.0.1:{unused.getsockname()[1]}/")
+            command("push", "crm", "x")
+            self.addCleanup(command, "group", "purge", "crm")
+            self.visit("workers?find=crm")
+            self.sees("td", "paused: its application ")
 
     def test_a_pool_shows_its_launches(self):
         self.start("stint-worker", "ocean", "--name", "<b>far", "--min", "2", "--max", "2",
@@ -500,8 +646,9 @@ class Page(unittest.TestCase):
         self.sees("dd", "customer=42")
         self.sees("dl div", "Has run for")
         self.assertEqual(self.browser.run("""return taskTable([{ ...answers.task.task, ran: 61000,
-            usual: 2000, processor: 250, memory: 3e6 }]).querySelector("td").textContent"""),
-                         "running for 1 min, usually 2 s250 % of a core, 3.0 MB")
+            usual: 2000, processor: 250, memory: 3e6 }]).querySelector("tbody tr").textContent"""),
+                         f"{task}running1 B250 % of a core, 3.0 MBslow"
+                         f"{command('show', task)[0]['worker']}1for 1 min, usually 2 s")
         self.assertIn("Trace" + trace, self.browser.run(
             "return [...document.querySelectorAll('dl div')].map((row) => row.textContent)"))
         self.click("main button", "Cancel task")
@@ -523,9 +670,9 @@ class Page(unittest.TestCase):
             self.assertFalse(self.browser.run("return window.hacked || document.images.length"))
         self.assertNotIn("Security", "".join(self.browser.log()))
 
-    def run_program(self, program, state, *options):
+    def run_program(self, program, state, *options, attempts=1):
         """Pushes a program for bash, and opens the view of its task when it has this state."""
-        task = command("push", "shell", program, "--attempts", 1, *options)[0]["task"]
+        task = command("push", "shell", program, "--attempts", attempts, *options)[0]["task"]
         self.addCleanup(subprocess.run, f"stint -q cancel {task}; stint -q drop {task}",
                         shell=True, check=False, stderr=subprocess.DEVNULL)
         until(f"it is {state}", lambda: command("show", task)[0]["state"] == state)
@@ -556,7 +703,7 @@ class Page(unittest.TestCase):
         self.assertFalse(self.browser.run("return window.hacked || document.images.length"))
         self.check_view("steps")
         self.visit("tasks?group=shell")
-        self.sees("td", "delayed, waits for a message")
+        self.sees("td", "delayed waits for a message")
         self.visit("group/shell")
         self.sees("li", '1 task waits in step "boss"')
         self.check_view("steps-of-group")
@@ -598,6 +745,22 @@ class Page(unittest.TestCase):
         self.click("main button", "Set a step result")
         self.enter("d", "Tab", *"given")
         self.ends_with(task, "a1b2c2given")
+
+    def test_attempts_and_steps_are_on_a_time_line(self):
+        self.run_program("stint step fetch -- true; [ $STINT_ATTEMPT = 2 ] || exit 1;"
+                         "stint step store -- true; exit 65", "dead", attempts=2)
+        rows = self.browser.run("""
+            return [...document.querySelectorAll("[aria-label='Time line'] tbody tr")].map((row) => {
+                const { x1, x2 } = row.querySelector("line:last-child");
+                return [row.cells[0].textContent, row.cells[3].textContent.split(" ")[0],
+                    x1.baseVal.valueInSpecifiedUnits, x2.baseVal.valueInSpecifiedUnits];
+            })""")
+        self.assertEqual([row[:2] for row in rows], [
+            ["Pushed", ""], ["Attempt 1", "failed"], ["Step fetch", "succeeded"],
+            ["Attempt 2", "failed"], ["Step store", "succeeded"], ["Ended", "dead"]])
+        pushed, first, fetch, second, store, ended = [row[2:] for row in rows]
+        places = [pushed[0], first[0], fetch[0], first[1], second[0], store[0], second[1], ended[0]]
+        self.assertEqual([places[0], places[-1], places], [0, 100, sorted(places)])
 
     def test_steps_with_an_unknown_outcome_are_decided(self):
         program = "stint step pay --at-most-once -- sh -c '[ $STINT_ATTEMPT = 2 ] && printf again'"
@@ -761,7 +924,8 @@ class Page(unittest.TestCase):
         self.assertRegex(self.browser.run(
             "return document.querySelector('table[aria-label=Durations] td').textContent"),
                          r"^[≤>] \d+ (ms|s|min|h)$")
-        self.sees(".axis", "grey: not recorded")
+        self.assertIn("not recorded", self.browser.run(
+            "return backlogChart({ ready: [null, 1], retrying: [null, 0], step: 1 }).textContent"))
         self.assertEqual(self.browser.run("""return [
             [0.5, [10, 0, 0]], [0.95, [10, 9, 1]], [0.99, [1, 0, 9]],
         ].map(([part, counts]) => within(part, counts, [1, 3000]))"""),

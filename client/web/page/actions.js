@@ -29,8 +29,9 @@ async function act(request, said) {
     dispatchEvent(new Event("acted"));
 }
 
-//  Shows a dialog. `fields` has the label of a text field for each member of a request, and `values`
-//  their first texts. Resolves with the members that were entered, or with undefined after "Back".
+//  Shows a dialog. `fields` has the label of a text field for each member of a request, and
+//  `values` their first texts. Resolves with the members that were entered, or with undefined
+//  after "Back".
 export function ask({ title, text, fields = {}, values = {}, yes, no = "Back" }) {
     return new Promise((resolve) => {
         const limits = { why: { maxlength: 200 }, step: { maxlength: 64, required: "" },
@@ -81,7 +82,8 @@ export const RETRIED = "They run from the beginning, and their earlier failures 
 export const DELETED = "They cannot be restored.";
 export const CANCELLED = "Running programs are stopped.";
 export const drained = (name) => `${plain(name)} finishes its tasks and exits.`;
-export const DRAINED = "The worker finishes its tasks, gets no more, and exits. This cannot be undone.";
+export const DRAINED =
+    "The worker finishes its tasks, gets no more, and exits. This cannot be undone.";
 export const broken = (lock) => `The lock ${lock} is broken.`;
 export const BROKEN =
     "The next client gets the lock at once. The holder is notified, but may still be working.";

@@ -5,11 +5,12 @@ import { BROKEN, CANCELLED, DELETED, DRAINED, RETRIED, again, broken, button, ch
     drained } from "./actions.js";
 import { h, link, theirs, to } from "./elements.js";
 import { markButton, markText, unmarkButton } from "./marks.js";
-import { command, excerpt, heading } from "./parts.js";
+import { badge, command, excerpt } from "./parts.js";
 import { seen } from "./state.js";
 import { capital, many, moment, number, plain } from "./texts.js";
 
-const WORDS = [["stopped", "Stopped"], ["waiting", "Waiting"], ["failing", "Failing"]];
+const WORDS = [["stopped", "idle"], ["waiting", "wait"], ["failing", "bad"]]; //  By severity
+const WORST = 5; //  Alerts on the first screen
 
 //  The request for an action of an alert, what to say afterwards, and what to say before.
 //  Has none for an action whose command the user must complete.
@@ -48,7 +49,8 @@ function alertButton({ action, label, question, command: line }, alert) {
 //  Leads to what a person should see before a change
 function lookButton({ kind, subject, group, task }) {
     const [label, path] = kind === "lock" ? ["Show the holder", "lock/" + subject]
-        : task ? ["Show the task", "task/" + task] : group ? ["Show the group", "group/" + group] : [];
+        : task ? ["Show the task", "task/" + task]
+            : group ? ["Show the group", "group/" + group] : [];
     return label && h("a.button", { href: to(path) }, label);
 }
 
@@ -75,56 +77,63 @@ function alertFacts(alert, buttons) {
     ].filter(Boolean).map((one, at) => [at > 0 && " · ", one]));
 }
 
-//  One cause, or one of its parts. The first step has the filled button, which changes nothing. An
-//  action without a button, as the start of a worker, is shown as its command.
-function showAlert(alert, cause) {
-    const { id, severity, text, advice, parts = [], part_count: count = 0 } = alert;
-    const [name, word] = WORDS[severity] ?? WORDS[1];
-    const known = alert.seen || alert.maintenance;
-    const actions = (alert.actions ?? [{ label: "try", command: advice }])
+//  What a person can do about a cause, or about one of its parts. The first step has the filled
+//  button, which changes nothing. An action without a button, as the start of a worker, is shown
+//  as its command.
+function alertHelp(alert, cause) {
+    const actions = (alert.actions ?? [{ label: "try", command: alert.advice }])
         .filter(({ action }) => action !== "open");
     const buttons = actions.map((action) => alertButton(action, alert));
-    const noun = parts.every((one) => one.kind === "dead" && one.group === alert.group) ? "reasons"
-        : new Set(parts.map((one) => one.group)).size === parts.length ? "groups" : "alerts";
     const look = cause && actions[0]?.action && !isLink(actions[0]) && lookButton(alert);
-    if (cause && !known && (look || buttons[0])?.href) (look || buttons[0]).classList.add("main");
-    return h(`li.alert.${name}${known ? ".known" : ""}`, { "data-key": id },
-        h("div", {}, h("p.text", {}, cause && h("b", {}, word + ": "), theirs(text)),
-            cause && ["maintenance", "seen", "note"].map((kind) => alert[kind]
-                && h("p.wait", {}, markText({ kind, ...alert[kind] }))),
-            alertFacts(alert, [look, ...buttons]),
-            actions.map((action, at) => !buttons[at]
-                && command(action.command, action.label, at === 0 && cause && !known)),
-            cause && actions.some((action) => action.command?.endsWith(" --exec COMMAND"))
-                && h("p.quiet", {}, PROGRAM)),
-        h("div.buttons", {}, look, buttons, cause && seenButton(alert)),
-        count > 1 && h("details.below", {}, h("summary", {}, `Show the ${number(count)} ${noun}`),
-            h("ul", {}, parts.map((one) => showAlert(one, false))),
-            count > parts.length && h("p.quiet", {}, `The first ${parts.length} are shown.`)));
+    if (cause && (look || buttons[0])?.href) (look || buttons[0]).classList.add("main");
+    return [alertFacts(alert, [look, ...buttons]),
+        actions.map((action, at) => !buttons[at] && command(action.command, action.label)),
+        cause && actions.some((action) => action.command?.endsWith(" --exec COMMAND"))
+            && h("p.quiet", {}, PROGRAM),
+        h("div.buttons", {}, look, buttons, cause && seenButton(alert))];
 }
 
-//  What the list of alerts means is said by the broker's side: "nothing needs a person", or
-//  that a part of it is not known.
-export const needs = (count) => (count === 1 ? "1 active alert" : `${number(count)} active alerts`);
+function alertParts({ parts = [], part_count: count = 0, group }) {
+    const noun = parts.every((one) => one.kind === "dead" && one.group === group) ? "reasons"
+        : new Set(parts.map((one) => one.group)).size === parts.length ? "groups" : "alerts";
+    return count > 1 && h("details", {}, h("summary", {}, `Show the ${number(count)} ${noun}`),
+        h("ul", {}, parts.map((one) => h("li.alert.help", { "data-key": one.id },
+            h("p.text", {}, theirs(one.text)), alertHelp(one, false)))),
+        count > parts.length && h("p.quiet", {}, `The first ${parts.length} are shown.`));
+}
 
+//  The sentence of an alert, in which the first mention of its subject stands out
+function alertText({ text, subject }) {
+    const name = [`"${subject}"`, ` ${subject} `].find((one) => text.includes(one));
+    const [before, ...others] = text.split(name);
+    return h("bdi", {}, plain(before), h("b", {}, name && plain(name)), plain(others.join(name)));
+}
+
+//  One line, which opens to its actions
+function showAlert(alert) {
+    const [word, tone] = WORDS[alert.severity] ?? WORDS[1];
+    const known = alert.maintenance ? "planned" : alert.seen && "seen";
+    return h(`li.alert.${word}${known ? ".known" : ""}`, { "data-key": alert.id }, h("details", {},
+        h("summary", {}, badge(known ? "idle" : tone, known || word),
+            h("span.text", {}, alertText(alert), ["maintenance", "seen", "note"].map((kind) =>
+                alert[kind] && h("span.wait", {}, markText({ kind, ...alert[kind] })))),
+            h("span.opener", {}, h("span.more", {}, "Actions"))),
+        h("div.help", {}, alertHelp(alert, true), alertParts(alert))));
+}
+
+export const needs = (count) => many(count, "active alert");
 export const unseen = (overview) => overview.unseen_count ?? overview.alert_count;
 
-export function attention() {
-    const { alerts = [], alert_count: count = 0, clear, totals = {}, at, broker } = seen;
-    if (count === 0 && !at)
-        return h("section", {}, heading("Waiting for the broker"),
-            h("p.quiet", {}, plain(broker?.endpoint)));
-    if (count === 0)
-        return h("section", {}, heading(capital(clear)), h("p.quiet", {},
-            `${many(totals.workers, "worker")} connected, ${many(totals.running, "task")} running,`
-            + ` ${many(totals.ready, "task")} ready.`));
-    return h("section", {},
-        heading(unseen(seen) ? needs(unseen(seen)) : "All alerts are acknowledged or silenced"),
-        h("p.quiet", {}, "The most urgent comes first.",
-            seen.may?.length > 0 && " The buttons here ask before they change a task, group, worker or lock.",
-            seen.marks && seen.may?.includes("mark")
-            && ' "Acknowledge" tells your colleagues that you are working on it.'),
-        h("ul", {}, alerts.map((alert) => showAlert(alert, true))),
-        count > alerts.length
+//  The worst alerts, or with `all` as many as stint-web sends
+export function alertList(all) {
+    const { alerts = [], alert_count: count = 0 } = seen;
+    return count > 0 && h("section.card.alerts", { "data-key": "alerts" },
+        h("div.head", {},
+            h("h2", {}, unseen(seen) ? "Alerts" : "All alerts are acknowledged or silenced"),
+            h("span.quiet", {}, "the worst first"),
+            count > WORST && h("a.aside", { href: to("", { all: !all && 1 }) },
+                all ? "Show the five worst" : `Show all ${number(count)}`)),
+        h("ul", {}, alerts.slice(0, all ? count : WORST).map(showAlert)),
+        all && count > alerts.length
             && h("p.quiet", {}, `The ${alerts.length} most urgent ones are shown.`));
 }

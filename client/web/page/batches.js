@@ -4,8 +4,8 @@
 import { pauseButton } from "./actions.js";
 import { progress } from "./charts.js";
 import { groupLink, h, link, theirs, to } from "./elements.js";
-import { deadCount } from "./groups.js";
-import { facts, heading, pages, stopped, table, titled } from "./parts.js";
+import { figure } from "./flow.js";
+import { badge, facts, heading, pages, stopped, table, titled } from "./parts.js";
 import { manyButtons } from "./tasks.js";
 import { ago, capital, number, plain, since } from "./texts.js";
 
@@ -15,11 +15,11 @@ const batchState = (row) =>
 export function batchTable(rows) {
     return table("Batches", rows, "batch", [
         ["Batch", (row) => link(to("batch/" + row.batch), theirs(row.name || row.batch))],
-        ["State", (row) => h("span", row.aborted ? { class: "bad" } : {}, batchState(row))],
+        ["State", (row) => badge(row.aborted ? "bad" : "idle", batchState(row))],
         ["Ended", progress, "chart.more"],
         ["Group", (row) => groupLink(row.group), "more"],
         ["Tasks", (row) => number(row.pushed), "number"],
-        ["Dead", deadCount, "number"],
+        ["Dead", (row) => figure("dead", row.dead, "bad"), "number"],
         ["Opened", (row) => ago(row.opened), "number.more"],
     ]);
 }

@@ -3,7 +3,7 @@
 
 import { plain } from "./texts.js";
 
-const SHAPES = new Set(["svg", "path", "rect", "title"]);
+const SHAPES = new Set(["svg", "path", "rect", "line", "circle", "text", "title"]);
 
 //  Makes an element: h("td.number", { title }, child...). Attributes whose names begin with
 //  "on" are functions. Texts become text nodes. Empty children are left out.
@@ -34,6 +34,7 @@ function renew(old, fresh) {
     for (const { name, value } of fresh.attributes)
         if (old.getAttribute(name) !== value) old.setAttribute(name, value);
     old.onclick = fresh.onclick;
+    old.onchange = fresh.onchange;
     renewChildren(old, fresh);
 }
 

@@ -1,7 +1,7 @@
 //  events: the view of the event log
 //  SPDX-License-Identifier: MPL-2.0
 
-import { endingsFigure } from "./charts.js";
+import { outcomeChart, percent } from "./charts.js";
 import { groupLink, h, link, taskLink, theirs, to } from "./elements.js";
 import { maintenanceButton, markList } from "./marks.js";
 import { heading, part, table } from "./parts.js";
@@ -25,38 +25,41 @@ function eventTable(rows) {
         ["Time", ({ at }) => h("time", { title: stamp(at) },
             stamp(at).slice(seen.at - at < 43200e3 ? -8 : 5))],
         ["Event", (row) => [
-            h("p", {}, row.group && [groupLink(row.group), row.groups && " and others", ": "],
-                h("span", isTrouble(row) ? { class: "bad" } : {}, theirs(row.text))),
+            h("p", {}, isTrouble(row) && h("span.mark.failed"),
+                row.group && [groupLink(row.group), row.groups && " and others", ": "],
+                theirs(row.text)),
             h("p.quiet", {}, about(row).map((one, at) => [at > 0 && " · ", one]))]],
     ]);
 }
 
-export const lastEvents = ({ events: rows = [] }, query) => rows.length > 0 && h("section", {},
+export const lastEvents = ({ events: rows = [] }, query) => rows.length > 0 && h("section.card", {},
     h("div.head", {}, h("h2", {}, "What happened"),
-        link(to("events", query), "all events, and the last day and month")), eventTable(rows));
+        h("a.aside", { href: to("events", query) }, "All events, and the last day and month")),
+    eventTable(rows));
 
 //  The counts of the last day or month, in the form of the history of the last hour
 function periods({ span: step, periods: rows } = {}, length, now) {
     if (!step) return undefined;
-    const [finished, failed] = [0, 1].map(() => Array(length / step).fill(0));
-    for (const { at, done, dead } of rows) {
+    const [finished, retried, failed] = [0, 1, 2].map(() => Array(length / step).fill(0));
+    for (const { at, done, retried: tries, dead } of rows) {
         const place = finished.length - 1 - Math.floor((now - at) / step);
-        if (place in finished) [finished[place], failed[place]] = [done, dead];
+        if (place in finished)
+            [finished[place], retried[place], failed[place]] = [done, tries, dead];
     }
-    return { step, finished, failed, begun: now % step };
+    return { step, finished, retried, failed, begun: now % step };
 }
 
-//  A chart with a tick for each event below it
+//  A chart with a tick for each event above it
 function eventChart(name, history, { events: rows, now }) {
     if (!history?.finished?.length) return undefined;
     const { step, finished: { length }, begun = step } = history;
     //  Ticks of trouble are drawn last, so that no others hide them
-    const ticks = rows.toSorted((a, b) => isTrouble(a) - isTrouble(b)).map((row) => h(
-        isTrouble(row) ? "rect.failed" : "rect.other",
-        { x: Math.min(995, 1000 * (1 - (now - row.at + step - begun) / (step * length))), width: 5,
-            height: 10 }, h("title", {}, `${when(row.at)}: ${plain(row.text)}`)));
-    return endingsFigure(history, name, h("svg.ticks", { viewBox: "0 0 1000 10",
-        preserveAspectRatio: "none", "aria-hidden": "true" }, ticks));
+    const back = (row) => (now - row.at + step - begun) / (step * length);
+    const ticks = rows.filter((row) => back(row) <= 1).sort((a, b) => isTrouble(a) - isTrouble(b))
+        .map((row) => h(isTrouble(row) ? "rect.failed" : "rect.other",
+            { x: percent(1 - back(row)), y: -8, width: 2, height: 6 },
+            h("title", {}, `${when(row.at)}: ${plain(row.text)}`)));
+    return outcomeChart(history, name, ticks);
 }
 
 export function happened({ timeline, rates, marks, hour }, { query }) {
@@ -76,6 +79,6 @@ export function happened({ timeline, rates, marks, hour }, { query }) {
             eventChart("hour", hour, timeline),
             eventChart("day", periods(rates.day, 86400e3, rates.now), timeline),
             eventChart("month", periods(rates.month, 30 * 86400e3, rates.now), timeline)),
-        h("p.quiet", {}, "The ticks below a chart are the listed events.",
+        h("p.quiet", {}, "The ticks above a chart are the listed events.",
             name && " A period counts only the 32 groups with the most failures and tasks.")))];
 }

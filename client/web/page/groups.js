@@ -2,30 +2,35 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 import { button, pauseButton } from "./actions.js";
-import { charts, endings, sum } from "./charts.js";
+import { charts, sparkline, sum } from "./charts.js";
 import { groupLink, h, link, theirs, to } from "./elements.js";
 import { lastEvents } from "./events.js";
+import { failedAttempts, figure, flow, flowBadge, totals } from "./flow.js";
 import { maintenanceButton, markButton, markList } from "./marks.js";
-import { facts, heading, pages, part, table, titled } from "./parts.js";
+import { excerpt, heading, pages, part, table, titled } from "./parts.js";
 import { settings } from "./settings.js";
 import { seen, visitor } from "./state.js";
 import { gates } from "./steps.js";
-import { manyButtons, states } from "./tasks.js";
+import { manyButtons } from "./tasks.js";
 import { ago, number, span, speed } from "./texts.js";
 
-export const deadCount = (row) => h("span", row.dead ? { class: "bad" } : {}, number(row.dead));
-
 export function groupTable(rows, sorted) {
+    const count = (name, tone) => (row) => figure(name, row[name], tone);
     return table("Groups", rows, "group", [
-        ["Group", (row) => [groupLink(row.group), (row.paused || row.draining) > 0
-            && h("span.wait", {}, row.paused ? " paused" : " draining")], "", "name"],
-        ["Last hour", (row) => endings(row.history), "chart"],
-        ["Per second", (row) => speed(row.rate?.finished), "number.more", "rate"],
-        ["Ready", (row) => number(row.ready), "number", "ready"],
-        ["Oldest", (row) => (row.oldest ? span(row.oldest) : ""), "number.more", "oldest"],
-        ["Running", (row) => number(row.running), "number", "running"],
-        ["Dead", deadCount, "number", "dead"],
-        ["Workers", (row) => number(row.workers), "number.more"],
+        ["Group", (row) => groupLink(row.group), "", "name"],
+        ["State", flowBadge],
+        ["Activity", (row) => sparkline(row.history), "chart.more.wide"],
+        ["Done per second", (row) => h(row.rate?.finished ? "span" : "span.zero", {},
+            speed(row.rate?.finished)), "number.more.wide", "rate"],
+        ["Succeeded", (row) => figure("succeeded", row.finished), "number.more"],
+        ["Failed attempts", (row) => figure("failed-attempts", failedAttempts(row),
+            flow(row)[0] === "bad" ? "bad" : ""), "number"],
+        ["Running", count("running"), "number.more", "running"],
+        ["Ready", count("ready"), "number", "ready"],
+        ["Oldest", (row) => (row.oldest ? span(row.oldest) : ""), "number.more.wide", "oldest"],
+        ["Retrying", count("retrying", "wait"), "number.more"],
+        ["Dead", count("dead", "bad"), "number", "dead"],
+        ["Workers", count("workers"), "number.more"],
     ], sorted);
 }
 
@@ -62,7 +67,7 @@ function durations({ bounds = [], waited = [], ran = [] } = {}) {
     const rows = [["Waiting for a worker", waited], ["Running", ran]]
         .filter(([, counts]) => sum(counts) > 0).map(([what, counts]) => ({ what, counts }));
     const column = (title, part) => [title, (row) => within(part, row.counts, bounds), "number"];
-    return rows.length > 0 && h("section", {}, h("div.head", {}, h("h2", {}, "Durations"),
+    return rows.length > 0 && h("section.card", {}, h("div.head", {}, h("h2", {}, "Durations"),
         h("span.quiet", {}, "since the broker started")),
     table("Durations", rows, "what", [["Phase", (row) => row.what],
         column("Median", 0.5), column("95 %", 0.95), column("99 %", 0.99)]));
@@ -84,19 +89,20 @@ export function group({ group: answer, marks, timeline }, { name }) {
     const note = marks.marks?.find((mark) => mark.kind === "note" && mark.group === name);
     return [
         h("section", {},
-            heading(theirs(name), testButton(name),
+            heading([theirs(name), " ", flowBadge(row)], testButton(name),
                 markButton("Note", { kind: "note", group: name }, {
                     title: `Leave a note on group ${name}?`, why: "Note", hours: 720, old: note,
                     text: "It is shown with the group and its alerts." }),
                 maintenanceButton(`group ${name}`, { group: name }, "tasks of the group wait"),
                 pauseButton({ group: name }, name, row.paused || row.draining)),
             markList(marks),
-            facts("figures", [...states(row, { group: name }),
-                ["Workers", link(to("workers", { find: name }), number(row.workers))]]),
-            gates(answer.gates)),
-        failures(answer.failures, name), settings(row), charts(answer.history),
-        durations(answer.durations), lastEvents(timeline, { group: name }),
+            gates(answer.gates),
+            row.last_error && h("p", {}, link(to("tasks", { group: name, state: "retrying" }),
+                "Last error"), ": ", excerpt(row.last_error))),
+        totals(row, { group: name }), charts(answer.history), failures(answer.failures, name),
+        durations(answer.durations), settings(row), lastEvents(timeline, { group: name }),
         seen.may?.includes("push") && visitor?.user === "" && h("p.quiet", {},
-            "A test task cannot be pushed with the token of this page, because a task runs a program."
-            + " Open the page on the machine of stint-web as its user, or see man stint-http.")];
+            "A test task cannot be pushed with the token of this page, because a task runs a"
+            + " program. Open the page on the machine of stint-web as its user, or see"
+            + " man stint-http.")];
 }

@@ -40,7 +40,8 @@ export function lock({ lock: { lock: row } }, { name }) {
             ["State", (one) => HOLDS[one.state] ?? one.state],
             ["Held for", (one) => lasted(one.since, usual)],
             ["Token", (one) => one.token_text, "number.more"],
-            [h("span.unseen", {}, "Actions"), (one) => h("div.buttons", {}, breakButton(name, one))],
+            [h("span.unseen", {}, "Actions"),
+                (one) => h("div.buttons", {}, breakButton(name, one))],
         ]) : h("p", {}, "Nobody holds this lock.")),
     line.length > 0 && part("Waiting", table("Waiting", line, undefined,
         [who, ["Waits for", (one) => span(one.since), "number"]]))];

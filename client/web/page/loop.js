@@ -8,7 +8,7 @@ import { command, heading } from "./parts.js";
 import { searchLink } from "./search.js";
 import { answers, get, keep, received, seen, visitor } from "./state.js";
 import { output } from "./task.js";
-import { plain, span } from "./texts.js";
+import { plain, size, span } from "./texts.js";
 import { VIEWS, from } from "./views.js";
 
 const EVERY = 2000; //  Milliseconds between two questions for the same view
@@ -85,8 +85,11 @@ function frame() {
     const count = unseen(seen);
     const title = place().view ? main.querySelector("h1")?.textContent + " - " : "";
     document.title = `${count ? `(${count}) ` : ""}${title}stint`;
-    put("#broker", broker.version ? `stint ${broker.version}, up ${span(broker.uptime)}, ${
-        plain(broker.endpoint)}${seen.may?.length ? "" : ", read-only"}` : "");
+    const { bytes, free } = broker.store ?? {};
+    put("#broker", !broker.version ? "" : [`stint ${broker.version}`, `up ${span(broker.uptime)}`,
+        plain(broker.endpoint), bytes > 0 && `store ${size(bytes)}`,
+        free > 0 && `${size(free)} free on disk`, !seen.may?.length && "read-only",
+    ].filter(Boolean).join(" · "));
     const age = heard ? Date.now() - heard : 0;
     const late = problem && answers && !document.hidden ? Date.now() - answered : 0;
     const old = document.querySelector("#stale");
@@ -159,10 +162,13 @@ export function move() {
         tell("");
     }
     if (drawn.path !== undefined) main.setAttribute("aria-busy", "true");
-    for (const item of document.querySelectorAll("nav a"))
+    for (const item of document.querySelectorAll("header nav a"))
         if (["", "s", "es"].some((end) => item.hash === `#/${at.view}${at.view && end}`))
             item.setAttribute("aria-current", "page");
         else item.removeAttribute("aria-current");
+    //  On a telephone, the links scroll sideways
+    const current = document.querySelector("header [aria-current]");
+    current?.parentNode.scrollTo(current.offsetLeft - innerWidth / 2, 0);
     if (document.activeElement !== find) find.value = at.query.find ?? "";
     refresh(true);
 }

@@ -9,7 +9,7 @@ import { facts } from "./parts.js";
 const single = () => localStorage.getItem("keys") !== "off";
 
 async function showKeys() {
-    const keys = [["/", "search"], ["1 to 8", "the views, from left to right"],
+    const keys = [["/", "search"], ["1 to 9", "the views, from left to right"],
         ["?", "this list"]];
     const change = await ask({ title: "Shortcuts", no: "Close",
         yes: single() ? "Turn off" : "Turn on",
@@ -19,8 +19,9 @@ async function showKeys() {
 
 function press(event) {
     const { key, target, ctrlKey, altKey, metaKey } = event;
-    if (ctrlKey || altKey || metaKey || !single() || target.closest("input, dialog")) return;
-    const item = /^[1-8]$/.test(key) && document.querySelectorAll("nav a")[key - 1];
+    if (ctrlKey || altKey || metaKey || !single() || target.closest("input, select, dialog"))
+        return;
+    const item = /^[1-9]$/.test(key) && document.querySelectorAll("header nav a")[key - 1];
     if (key !== "/" && key !== "?" && !item) return;
     event.preventDefault();
     if (item) location.hash = item.hash;

@@ -1,36 +1,46 @@
-//  overview: the first screen
+//  overview: the first screen: whether work flows, totals, charts, the worst alerts, groups
 //  SPDX-License-Identifier: MPL-2.0
 
-import { attention } from "./alerts.js";
+import { alertList, unseen } from "./alerts.js";
 import { charts } from "./charts.js";
-import { h, link, to } from "./elements.js";
+import { h, to } from "./elements.js";
+import { failedAttempts, flow, totals } from "./flow.js";
 import { groupTable } from "./groups.js";
-import { command, facts, part } from "./parts.js";
+import { command, heading, part } from "./parts.js";
 import { seen } from "./state.js";
-import { number, size, speed } from "./texts.js";
+import { capital, many, number, plain, speed } from "./texts.js";
 
-export function overview({ groups, history }) {
-    const { ready, running, delayed, dead, workers, busy, slots, rate } = seen.totals ?? {};
-    const { store } = seen.broker ?? {};
-    const sorted = { address: (sort) => to("groups", { sort }) };
-    //  Groups with dead tasks first, and otherwise by name, so that rows do not move all the time
-    const rows = [...groups.rows].sort((a, b) => !a.dead - !b.dead || (a.group < b.group ? -1 : 1));
-    if (!seen.at) return attention(); //  The broker has told nothing yet
-    if (!groups.count)
-        return [attention(), part("Groups",
+//  What an empty list of alerts means is said by stint-web: that nothing needs a person, or that
+//  a part is not known.
+function verdict() {
+    const { totals: all, clear, stale, alert_count: count } = seen;
+    const [tone, , sentence] = stale ? ["bad", "", "The broker does not answer"] : flow(all);
+    const active = stale ? 0 : unseen(seen);
+    const rates = `${speed(all.rate?.finished)} tasks succeed and ${
+        speed(failedAttempts(all.rate))} attempts fail per second.`;
+    return h("section.verdict", {},
+        h("h1", { tabindex: -1 }, h("span.dot." + (active && tone !== "bad" ? "wait" : tone)),
+            sentence, active > 0 && [tone === "good" ? ", but " : "; ",
+                `${many(active, "alert needs", "alerts need")} attention`]),
+        h("p.quiet", {}, !stale && rates, !count && clear && ` ${capital(clear)}.`));
+}
+
+//  Groups in trouble come first. Otherwise the order is by name, so that rows rarely move.
+const trouble = (row) => ({ bad: 3, wait: 2 }[flow(row)[0]] ?? Number(row.dead > 0));
+const byTrouble = (a, b) => trouble(b) - trouble(a) || (a.group < b.group ? -1 : 1);
+
+export function overview({ groups: { rows, count }, history }, { query }) {
+    const alerts = alertList(query.all);
+    if (!seen.at) //  The broker has told nothing yet
+        return [h("section", {}, heading("Waiting for the broker"),
+            h("p.quiet", {}, plain(seen.broker?.endpoint))), alerts];
+    if (!count)
+        return [verdict(), alerts, part("Groups",
             h("p", {}, "There are none yet. The first push creates a group:"),
             command("stint push mygroup hello"))];
-    return [attention(),
-        h("section", {}, h("h2", {}, "Tasks"), facts("figures", [
-            ["Finished per second", speed(rate?.finished)], ["Ready", number(ready)],
-            ["Running", link(to("tasks", { state: "running" }), number(running))],
-            ["Delayed", number(delayed)], ["Dead", number(dead)],
-            ["Workers", number(workers)], ["Slots in use", `${number(busy)} of ${number(slots)}`],
-            ["Store", store?.bytes > 0 ? size(store.bytes) : ""],
-            ["Free on disk", store?.free > 0 ? size(store.free) : ""]]),
-        charts(history)),
-        h("section", {}, h("div.head", {},
-            h("h2", {}, groups.count > rows.length ? "Busiest groups" : "Groups"),
-            groups.count > rows.length && link("#/groups", `all ${number(groups.count)}`)),
-        groupTable(rows, sorted))];
+    return [verdict(), totals(seen.totals), charts(history), alerts,
+        h("section.card", { "data-key": "groups" }, h("div.head", {},
+            h("h2", {}, count > rows.length ? "Busiest groups" : "Groups"),
+            count > rows.length && h("a.aside", { href: "#/groups" }, `Show all ${number(count)}`)),
+        groupTable(rows.toSorted(byTrouble), { address: (sort) => to("groups", { sort }) }))];
 }

@@ -2,6 +2,7 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 import { tell } from "./actions.js";
+import { callText } from "./calls.js";
 import { h, link, theirs, to } from "./elements.js";
 import { ago, capital, number, plain, size } from "./texts.js";
 
@@ -20,18 +21,19 @@ export function table(label, rows, key, columns, sorted) {
     const line = (row, place) => h("tr", { "data-key": row[key] }, used.map((one, at) => (at === 0
         ? h("th", { scope: "row" }, one.cells[place])
         : h(kind("td", one.column[2]), {}, one.cells[place]))));
-    return h("table", { "aria-label": label }, h("thead", {}, h("tr", {}, used.map(title))),
-        h("tbody", {}, rows.map(line)));
+    return h("div.table", {}, h("table", { "aria-label": label },
+        h("thead", {}, h("tr", {}, used.map(title))), h("tbody", {}, rows.map(line))));
 }
 
 export const heading = (text, ...buttons) => h("div.head", {}, h("h1", { tabindex: -1 }, text),
     h("div.buttons", {}, buttons));
 export const titled = (title, { find }) => (find ? [title, " with ", theirs(find)] : title);
-export const part = (title, ...children) => h("section", {}, h("h2", {}, title), ...children);
+export const part = (title, ...children) => h("section.card", {}, h("h2", {}, title), ...children);
 
 //  Names and values: facts("figures", [[name, value]...]). Values that are missing are left out.
-export const facts = (kind, pairs) => h("dl." + kind, {}, pairs.filter(([, value]) => value !== undefined
-    && value !== "").map(([name, value]) => h("div", {}, h("dt", {}, name), h("dd", {}, value))));
+export const facts = (kind, pairs) => h("dl." + kind, {},
+    pairs.filter(([, value]) => value !== undefined && value !== "")
+        .map(([name, value]) => h("div", {}, h("dt", {}, name), h("dd", {}, value))));
 
 //  "51 to 100 of 10 000", with links to the pages before and after
 export function pages({ count, rows, more }, path, query, step) {
@@ -39,16 +41,17 @@ export function pages({ count, rows, more }, path, query, step) {
     if (count <= rows.length) return undefined;
     const turn = (text, start) => link(to(path, { ...query, from: start }), text);
     return h("p.head", {},
-        rows.length > 0 && h("span.quiet", {}, `${number(from + 1)} to ${number(from + rows.length)} of ${
-            more ? "more than " : ""}${number(count)}`),
+        rows.length > 0 && h("span.quiet", {}, `${number(from + 1)} to ${
+            number(from + rows.length)} of ${more ? "more than " : ""}${number(count)}`),
         from > 0 && turn("Previous", Math.max(0, from - step)),
         from + rows.length < count && turn("Next", from + step));
 }
 
-export function command(text, label, best) {
+export function command(text, label) {
     //  A long list of groups wraps behind a comma, and not inside a name
-    const code = h("code", {}, plain(text).split(",").map((part, at) => [at > 0 && [",", h("wbr")], part]));
-    return h("div.command", {}, label && h("span", {}, capital(label) + ":"), code, h(best ? "button.main" : "button", {
+    const code = h("code", {}, plain(text).split(",").map((word, at) =>
+        [at > 0 && [",", h("wbr")], word]));
+    return h("div.command", {}, label && h("span", {}, capital(label) + ":"), code, h("button", {
         "aria-label": "Copy the command",
         onclick: async (event) => {
             const shown = event.target.previousSibling;
@@ -72,10 +75,17 @@ export function body(title, content, kind = "pre") {
     if (!shown && !length) return undefined;
     const note = [length && size(length), base64 && "not a text, shown as base64",
         cut && (shown ? "only the beginning is shown" : "too large to be shown here")];
-    return h("section", {}, h("div.head", {}, h("h2", {}, title),
+    return h("section.card", {}, h("div.head", {}, h("h2", {}, title),
         h("span.quiet", {}, note.filter(Boolean).join(", "))),
     shown && h(kind, { tabindex: 0, role: "region", "aria-label": title, dir: "auto" },
         plain(shown)));
 }
 
 export const excerpt = (text) => text && h("code", {}, theirs(text));
+
+//  A word for a state. Tones are "good", "wait", "bad", "busy" and "idle".
+export const badge = (tone, word) => h(`span.badge.${tone}`, {}, word);
+
+//  A payload, as a call if it is one
+export const payloadText = (text, cut) =>
+    callText(cut ? text.replace(/\u2026$/, "") : text, cut) ?? text;

@@ -11,7 +11,7 @@ export function scheduleTable(rows) {
     return table("Schedules", rows, "schedule", [
         ["Schedule", (row) => theirs(row.schedule)],
         ["Last", (row) => (row.ran ? link(to("task/" + row.task),
-            row.state ? taskState(row) : "task " + row.task, `, ${ago(row.ran)}`) : "never")],
+            row.state ? taskState(row) : "task " + row.task, ` ${ago(row.ran)}`) : "never")],
         ["Next", (row) => (row.paused ? h("span.wait", {}, "paused") : "in " + span(row.next)),
             "number"],
         ["Times", (row) => [h("code", {}, plain(row.line)), " ", theirs(row.zone)], "more"],

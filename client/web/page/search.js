@@ -23,7 +23,8 @@ export function search(found, { query }) {
     const { rows, looked, unread, more, task: named } = found.search;
     const lists = FOUND.filter(([name]) => found[name].count > 0).map(([name, show]) =>
         part(capital(name), show(found[name].rows), found[name].count > found[name].rows.length
-            && h("p", {}, link(to(name, { find: query.find }), `all ${number(found[name].count)}`))));
+            && h("p", {}, link(to(name, { find: query.find }),
+                `all ${number(found[name].count)}`))));
     return [h("section", {}, heading(["Search for ", theirs(query.find)]),
         named && h("p", {}, link(to("task/" + named), "Task ", named), " has this unique key."),
         !lists.length && h("p", {}, "No group, worker, batch, schedule or lock has this text.")),
@@ -35,6 +36,7 @@ export function search(found, { query }) {
         ["Pushed", (row) => ago(row.pushed), "number.more"],
     ]) : h("p", {}, "No scanned task contains this text."),
     h("p.quiet", {}, `Looked at metadata, payload, error and result of ${more ? "the last " : ""}${
-        many(looked, "task")}.`, unread > 0 && ` Of ${number(unread)} of them, a part was not read.`,
+        many(looked, "task")}.`,
+    unread > 0 && ` Of ${number(unread)} of them, a part was not read.`,
     " The payload of a successful task is deleted, unless it had steps."))];
 }

@@ -82,7 +82,7 @@ export function settings(row) {
         change?.setAttribute("aria-label", `Change ${name}`);
         return h("div.buttons", {}, change);
     };
-    return h("details", {}, h("summary", {}, "Limits, rates and other settings"),
+    return h("details.card", {}, h("summary", {}, "Limits, rates and other settings"),
         table("Settings", rows, "name", [
             ["Setting", (one) => one.name],
             ["Value", (one) => one.value || h("span.quiet", {}, "not set"), "number"],

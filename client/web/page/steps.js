@@ -3,7 +3,7 @@
 
 import { again, button } from "./actions.js";
 import { h, link, theirs, to } from "./elements.js";
-import { table } from "./parts.js";
+import { excerpt, table } from "./parts.js";
 import { answers } from "./state.js";
 import { ago, clock, plain, size, span } from "./texts.js";
 
@@ -72,8 +72,8 @@ export const gates = (list) => list?.length > 0 && h("ul", {}, list.map((gate) =
 
 //  A failure is JSON that begins with its message, and may be cut off anywhere.
 function failureText({ kind, value, failures: tries = 1, over, until }) {
-    const [, text, end] =
-        /^\{\s*"message":\s*"((?:[^"\\\p{Cc}]|\\["\\/bfnrt]|\\u\p{AHex}{4})*)("?)/u.exec(value) ?? [];
+    const start = /^\{\s*"message":\s*"((?:[^"\\\p{Cc}]|\\["\\/bfnrt]|\\u\p{AHex}{4})*)("?)/u;
+    const [, text, end] = start.exec(value) ?? [];
     const message = text === undefined ? value : JSON.parse(`"${text}"`) + (end ? "" : "\u2026");
     return h("span", {}, kind === "retries" ? h("span.wait", {}, `try ${tries} failed`)
         : h("span.bad", {}, tries > 1 ? `all ${tries} tries failed` : "failed"),
@@ -102,7 +102,7 @@ function stepText(row) {
     const note = [{ checkpoint: "checkpoint", message: "message, not taken yet" }[kind],
         row.failures > 0 && `try ${row.failures + 1}`,
         cut ? size(length) : length === 0 && "empty"].filter(Boolean).join(", ");
-    return h("span", {}, h("code", {}, theirs(cut ? line.replace(/\ufffd+$/, "") + "\u2026" : line)),
+    return h("span", {}, excerpt(cut ? line.replace(/\ufffd+$/, "") + "\u2026" : line),
         note && h("span.quiet", {}, ` (${note})`));
 }
 
@@ -112,11 +112,12 @@ export function steps({ task, state }, { rows = [], after, last } = {}, query) {
     const turn = (text, start) => link(to("task/" + task, { after: start || "" }), text);
     const start = Number(query.after) || 0;
     if (!rows.length && !start) return undefined;
-    return h("section", {}, h("div.head", {}, h("h2", {}, "Steps"),
+    return h("section.card", {}, h("div.head", {}, h("h2", {}, "Steps"),
         h("div.buttons", {}, ended && giveButton("Set a step result", task))),
     table("Steps", rows, "number", [
         ["Name", (row) => theirs(row.name)],
-        ["Recorded", (row) => h("span", { title: clock(row.recorded) }, ago(row.recorded)), "number"],
+        ["Recorded", (row) => h("span", { title: clock(row.recorded) }, ago(row.recorded)),
+            "number"],
         ["Value", (row) => h("div.step", {}, stepText(row), ended && row.kind !== "message"
             && h("div.buttons", {}, row.kind === "cleanup" ? goOnButton(task, row.name)
                 : fromButton("Retry from here", task, row.name)))],

@@ -2,31 +2,20 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 import { CANCELLED, again, button } from "./actions.js";
+import { callText } from "./calls.js";
 import { groupLink, h, link, taskLink, theirs, to } from "./elements.js";
 import { lastEvents } from "./events.js";
-import { body, facts, heading, part, table } from "./parts.js";
+import { body, excerpt, facts, heading } from "./parts.js";
 import { searchLink } from "./search.js";
 import { answers, get } from "./state.js";
 import { gates, steps } from "./steps.js";
-import { stateOf, uses } from "./tasks.js";
-import { lasted, printed, since, span } from "./texts.js";
+import { taskState, uses } from "./tasks.js";
+import { lasted, printed, since } from "./texts.js";
+import { timeLine } from "./timeline.js";
 
 function cancelButton(task, group) {
     return button("Cancel task", { do: "cancel", task }, () => `Task ${task} is cancelled.`,
         { title: `Cancel task ${task} of group ${group}?`, text: CANCELLED, yes: "Cancel task" });
-}
-
-const ENDS = { failed: "failed", lost: "its worker was lost", later: "deferred",
-    done: "succeeded" };
-
-function attempts(past) {
-    return past?.length > 0 && part("Attempts that ended", table("Attempts that ended",
-        past.map((row, at) => ({ ...row, at: at + 1 })), "at", [
-            ["Began", (row) => since(row.began)],
-            ["Ran for", (row) => span(row.ran), "number"],
-            ["End", (row) => ENDS[row.end] ?? row.end],
-            ["Worker", (row) => theirs(row.worker), "more"],
-        ]));
 }
 
 function taskButtons({ task, state, group }) {
@@ -39,12 +28,20 @@ function taskButtons({ task, state, group }) {
     ];
 }
 
+//  `failures` begins again at each recorded step, and `past` has only the last 8 attempts.
+function attemptCounts({ attempts, failures, lost, past = [], last_step: stepped }) {
+    const listed = past.filter(({ end }) => end === "failed").length;
+    const failed = Math.max(failures, Math.min(listed, attempts));
+    return `${attempts}, ${stepped && past.length >= 8 ? "at least " : ""}${failed} failed, ${
+        lost} lost`;
+}
+
 function taskFacts(row, why) {
     const { progress: done, after = [], meta = {} } = row;
     const words = Object.entries(meta).map(([name, value]) =>
         h("div", {}, theirs(`${name}=${value}`)));
     return facts("facts", [
-        ["State", h("b", row.state === "dead" ? { class: "bad" } : {}, stateOf(row))],
+        ["State", taskState(row)],
         ["Now", gates(why) || undefined],
         ["Group", groupLink(row.group)],
         ["Unique key", row.unique && theirs(row.unique)],
@@ -54,7 +51,7 @@ function taskFacts(row, why) {
         ["Worker", row.worker && theirs(row.worker)],
         ["Has run for", row.ran === undefined ? undefined : lasted(row.ran, row.usual)],
         ["Uses", uses(row)],
-        ["Attempts", `${row.attempts}, ${row.failures} failed, ${row.lost} lost`],
+        ["Attempts", attemptCounts(row)],
         ["Progress", done === undefined ? done : [`${done / 10} % `, theirs(row.note)]],
         ["Batch", row.batch ? link(to("batch/" + row.batch), row.batch) : undefined],
         ["Waits for", after.length ? after.map((other) => [taskLink(other), " "]) : undefined],
@@ -68,13 +65,15 @@ export function task({ task: answer, timeline }, { query }) {
     const [, step] = /^step ([\w.-]+): /.exec(error ?? "") ?? [];
     const title = ({ dead: "Error", done: "Error of an earlier attempt" }[row.state]
         ?? "Error of the last attempt") + (step ? ` in step "${step}"` : "");
+    const call = payload?.text && callText(payload.text, payload.cut);
     return [h("section", {}, heading(`Task ${row.task}`, taskButtons(row)),
-        searchLink(query), taskFacts(row, why)),
-        error && body(title, { text: printed(error) }),
-        row.state === "running"
-            && [output.show("output", "Output"), output.show("errors", "Error output")],
-        steps(row, answer.steps, query), attempts(row.past), body("Payload", payload),
-        body("Result", result), lastEvents(timeline, { task: row.task })];
+        call && h("p.call", {}, excerpt(call)), searchLink(query)),
+    h("div.card", {}, taskFacts(row, why)), timeLine(row, answer.steps?.rows),
+    error && body(title, { text: printed(error) }),
+    row.state === "running"
+        && [output.show("output", "Output"), output.show("errors", "Error output")],
+    steps(row, answer.steps, query), body("Payload", payload), body("Result", result),
+    lastEvents(timeline, { task: row.task })];
 }
 
 //  What the program of a running attempt writes. Only the end is kept.

@@ -3,18 +3,14 @@
 
 import { CANCELLED, DELETED, RETRIED, again, button, deleted } from "./actions.js";
 import { groupLink, h, link, taskLink, theirs, to } from "./elements.js";
-import { excerpt, heading, table } from "./parts.js";
-import { get } from "./state.js";
+import { figure } from "./flow.js";
+import { badge, excerpt, heading, payloadText, table } from "./parts.js";
+import { get, seen } from "./state.js";
 import { WAITS } from "./steps.js";
-import { ago, capital, lasted, many, number, size } from "./texts.js";
+import { ago, capital, lasted, many, number, plain, size, span } from "./texts.js";
 
-const STATES = ["ready", "running", "delayed", "blocked", "dead", "cancelled", "done"];
-
-//  Numbers of tasks by state, with links to these tasks
-export const states = (row, query) => STATES.filter((state) => row[state] > 0 || state === "ready")
-    .map((state) => [capital(state),
-        link(to("tasks", { ...query, state }), h("span", state === "dead" && row.dead
-            ? { class: "bad" } : {}, number(row[state])))]);
+const STATES = { running: "busy", ready: "idle", retrying: "wait", delayed: "idle",
+    blocked: "idle", done: "good", dead: "bad", cancelled: "idle" }; //  With their tones
 
 //  Asks how many tasks of a group, a batch or a reason are in a state. Resolves with undefined if
 //  the broker does not count them.
@@ -44,48 +40,88 @@ export function manyButtons(which, count, state) {
             (count) => `${many(count, "task")} cancelled.`);
 }
 
-export const stateOf = ({ state, waits }) => (waits ? `${state}, waits for ${WAITS[waits]}` : state);
+export function taskState({ state, retrying, waits }) {
+    const word = retrying ? "retrying" : state;
+    return [badge(STATES[word] ?? "idle", word), waits && ` waits for ${WAITS[waits]}`];
+}
 
-export const taskState = (row) => h("span", row.state === "dead" ? { class: "bad" } : {}, stateOf(row));
 export const uses = ({ processor, memory }) => (processor === undefined ? undefined
     : `${number(processor)} % of a core, ${size(memory)}`);
+
+//  The time that matters in the state of a task
+function taskTime({ ended, ran, usual, until, state, waits, pushed }) {
+    if (ended !== undefined) return `ended ${ago(ended)}`;
+    if (ran !== undefined) return `for ${lasted(ran, usual)}`;
+    return state === "delayed" && until > 0 ? `${waits ? "at most" : "starts in"} ${span(until)}`
+        : `pushed ${ago(pushed)}`;
+}
+
+//  The payload, and below it the last error, the result or the progress
+function taskWork(row) {
+    const { payload_text: text, payload, result_text: result, progress: done, note } = row;
+    const error = row.last_error || row.error_text;
+    //  An excerpt has 120 bytes
+    return [text ? excerpt(payloadText(text, payload > 120))
+        : payload > 0 && row.state !== "done" && h("span.quiet", {}, size(payload)),
+    error && h("div.bad", {}, excerpt(error)),
+    result && h("div.quiet", {}, "result: ", excerpt(result)),
+    done !== undefined && h("div.quiet", {}, `${Math.floor(done / 10)} % `, theirs(note)),
+    uses(row) && h("div.quiet", {}, uses(row))];
+}
 
 export function taskTable(rows) {
     return table("Tasks", rows, "task", [
         ["Task", (row) => taskLink(row.task)],
-        ["State", (row) => [taskState(row), row.ended !== undefined && `, ${ago(row.ended)}`,
-            row.ran !== undefined && ` for ${lasted(row.ran, row.usual)}`,
-            uses(row) && h("div.quiet", {}, uses(row)),
-            row.error_text && h("div", {}, excerpt(row.error_text))]],
-        ["Payload", (row) => excerpt(row.payload_text) || (row.payload > 0 && row.state !== "done"
-            && h("span.quiet", {}, size(row.payload)))],
-        ["Result", (row) => excerpt(row.result_text), "more"],
+        ["State", taskState],
+        ["Payload and outcome", taskWork, "work"],
         ["Group", (row) => groupLink(row.group), "more"],
-        ["Pushed", (row) => ago(row.pushed), "number.more"],
+        ["Worker", (row) => theirs(row.worker ?? ""), "more.wide"],
         ["Attempts", (row) => number(row.attempts), "number.more"],
-        ["Worker", (row) => theirs(row.worker ?? ""), "more"],
-        ["Progress", (row) => [row.progress !== undefined && `${Math.floor(row.progress / 10)} % `,
-            theirs(row.note ?? "")], "more"],
+        ["Time", taskTime, "number.more"],
     ]);
 }
 
-export function tasks({ tasks: answer }, { query }) {
+//  Tasks that have not ended are listed like a queue, and all others with the newest first.
+export const newestFirst = ({ state, after }) =>
+    !after && (!state || ["done", "dead", "cancelled"].includes(state));
+
+//  A tab for each state, with the number of its tasks if `counts` has it
+function stateTabs(query, counts) {
+    return h("nav.tabs", { "aria-label": "States" }, ["", ...Object.keys(STATES)].map((state) =>
+        h("a", {
+            href: to("tasks", { group: query.group, batch: query.batch, state,
+                reason: state === "dead" && query.reason }),
+            "aria-current": state === (query.state ?? "") && "true",
+        }, capital(state || "all"), state && counts && figure(state, counts[state]))));
+}
+
+function groupChoice({ group: chosen = "", state }, rows) {
+    const names = new Set(["", ...rows.map((row) => row.group).sort(), chosen]);
+    return h("select", {
+        "aria-label": "Group", "data-key": "of " + chosen,
+        onchange: ({ target }) => (location.hash = to("tasks", { group: target.value, state })),
+    }, [...names].map((value) => h("option",
+        { value, selected: value === chosen && "", "data-key": "/" + value },
+        plain(value) || "All groups")));
+}
+
+export function tasks({ tasks: answer, groups }, { query }) {
     const { group: name, state, reason, batch } = query;
-    const filter = (text, change) => h("a", { href: to("tasks", { ...query, after: "", ...change }),
-        "aria-current": change.state === (state ?? "") && "true" }, text);
+    const { rows, more, after, before } = answer;
     const which = { group: name, state, reason, batch: batch && Number(batch) };
+    const counts = name ? groups.rows.find((row) => row.group === name) : seen.totals;
+    const turn = (text, place) => link(to("tasks", { ...which, ...place }), text);
     return [h("section", {},
         heading([state ? `${capital(state)} tasks` : "Tasks", name && [" of ", groupLink(name)]],
-            answer.rows.length > 0 && name && manyButtons(which, 0, state)),
-        reason && h("p", {}, "Reason: ", theirs(reason), " ",
-            filter("all reasons", { reason: "" })),
+            rows.length > 0 && name && manyButtons(which, 0, state),
+            groupChoice(query, groups.rows)),
+        reason && h("p", {}, "Reason: ", theirs(reason), " ", turn("all reasons", { reason: "" })),
         state === "dead" && name && !reason
             && h("p", {}, link(to("group/" + name), "Show them by reason")),
         batch && h("p", {}, "Batch: ", link(to("batch/" + batch), batch)),
-        h("p.head", {}, filter("all", { state: "" }),
-            STATES.map((word) => filter(word,
-                { state: word, reason: word === "dead" ? reason : "" }))),
-        answer.rows.length ? taskTable(answer.rows) : h("p", {}, answer.more
-            ? "None of the scanned tasks match." : "There are no such tasks."),
-        answer.more && h("p", {}, link(to("tasks", { ...query, after: answer.after }), "Next")))];
+        stateTabs(query, !batch && !reason && counts),
+        rows.length ? taskTable(rows)
+            : h("p", {}, more ? "None of the scanned tasks match." : "There are no such tasks."),
+        h("p.head", {}, (query.after || query.before) && turn("First"),
+            more && turn("Next", { after, before })))];
 }

@@ -17,7 +17,8 @@ export const printed = (text) => text.replace(/\x1b\[[0-9;?]*[A-Za-z]/g, "").spl
 //  12345 becomes "12 345", as in the output of stint.
 export const number = (value) => String(value ?? 0).replace(/\B(?=(\d{3})+$)/g, "\u202f");
 export const capital = (word) => word[0].toUpperCase() + word.slice(1);
-export const many = (count, one, more = one + "s") => `${number(count)} ${count === 1 ? one : more}`;
+export const many = (count, one, more = one + "s") =>
+    `${number(count)} ${count === 1 ? one : more}`;
 
 //  Tasks per second
 export function speed(value) {

@@ -10,7 +10,7 @@ import { overview } from "./overview.js";
 import { schedules } from "./schedules.js";
 import { FOUND, search } from "./search.js";
 import { task } from "./task.js";
-import { tasks } from "./tasks.js";
+import { newestFirst, tasks } from "./tasks.js";
 import { worker, workers } from "./workers.js";
 
 //  Each view has the function that draws it, and the addresses of the answers that it needs.
@@ -20,11 +20,13 @@ const one = (path) => ({ name }) => ({ [path]: `api/${path}/${encodeURIComponent
 const list = (path) => (at) => ({ [path]: from(path, at, { count: 100, sort: "dead" }) });
 export const VIEWS = {
     "": [overview, () => ({
-        groups: "api/groups?sort=rate&count=20&points=30", history: "api/history" })],
-    groups: [groupList, (at) => ({ groups: from("groups", at, { count: 50, points: 30 }) })],
+        groups: "api/groups?sort=rate&count=20&points=60", history: "api/history" })],
+    groups: [groupList, (at) => ({ groups: from("groups", at, { count: 50, points: 60 }) })],
     group: [group, (at) => ({ ...one("group")(at), marks: from("marks", {}, { group: at.name }),
         timeline: from("timeline", {}, { group: at.name, count: 5 }) })],
-    tasks: [tasks, (at) => ({ tasks: from("tasks", at, { count: 50, bodies: 1 }) })],
+    tasks: [tasks, (at) => ({ groups: "api/groups?sort=rate&count=50",
+        tasks: from("tasks", at, { count: 50, bodies: 1,
+            before: at.query.before ?? (newestFirst(at.query) ? Number.MAX_SAFE_INTEGER : 0) }) })],
     task: [task, (at) => ({ task: from("task/" + encodeURIComponent(at.name), at),
         timeline: from("timeline", {}, { task: at.name, count: 5 }) })],
     workers: [workers, (at) => ({ ...list("workers")(at), lost: "api/lost?count=100" })],
@@ -35,7 +37,8 @@ export const VIEWS = {
     locks: [locks, list("locks")],
     lock: [lock, ({ name }) => ({ lock: "api/locks/" + encodeURIComponent(name) })],
     search: [search, (at) => Object.fromEntries([["search", from("search", at)],
-        ...FOUND.map(([name]) => [name, from(name, at, { count: 10, sort: "dead", points: 30 })])])],
+        ...FOUND.map(([name]) =>
+            [name, from(name, at, { count: 10, sort: "dead", points: 60 })])])],
     events: [happened, (at) => ({
         timeline: from("timeline", at, { count: at.query.all ? 1000 : 100 }),
         rates: from("rates", at), marks: from("marks", at), hour: from("history", at) })],

@@ -4,8 +4,9 @@
 import { DRAINED, button, drained } from "./actions.js";
 import { groupLink, h, link, taskLink, theirs, to } from "./elements.js";
 import { groupsOf } from "./events.js";
+import { figure } from "./flow.js";
 import { maintenanceButton } from "./marks.js";
-import { command, heading, pages, part, table, titled } from "./parts.js";
+import { badge, command, heading, pages, part, table, titled } from "./parts.js";
 import { taskTable } from "./tasks.js";
 import { ago, number, plain, when } from "./texts.js";
 
@@ -18,25 +19,33 @@ function poolState({ launches = [], stopping, standby, unable, unable_for: since
     const counts = new Map();
     for (const { state } of launches) counts.set(state, (counts.get(state) ?? 0) + 1);
     const summary = [...counts].map(([state, count]) => `${count} ${state}`).join(", ");
-    return [stopping ? "draining pool" : standby ? "pool on standby" : "pool", summary && `: ${summary}`,
-        since !== undefined && h("span.bad", {}, "; cannot start workers", unable && [": ", theirs(unable)])];
+    const pool = stopping ? "draining pool" : standby ? "pool on standby" : "pool";
+    return [pool, summary && `: ${summary}`, since !== undefined
+        && h("span.bad", {}, "; cannot start workers", unable && [": ", theirs(unable)])];
 }
+
+const workerEvents = (name) => link(to("events", { worker: name }), theirs(name));
 
 function launchTable({ name, launches }) {
     return table("Launches", launches, "number", [
-        ["Worker", (row) => link(to("events", { worker: `${name}/${row.number}` }), theirs(`${name}/${row.number}`))],
+        ["Worker", (row) => workerEvents(`${name}/${row.number}`)],
         ["State", (row) => (row.state === "failed" ? h("span.bad", {}, row.state) : row.state)],
         ["Since", (row) => ago(row.since), "number"],
     ]);
 }
 
+//  Begins the reason of a worker whose web application is at fault: see stint_cause.h.
+const APPLICATION = "its application ";
+
 function workerState(row) {
     const { draining, held_back: back, unable, unable_for: since, held } = row;
     if (row.launches) return poolState(row);
     if (since !== undefined)
-        return h("span.bad", {}, "cannot run its program", unable && [": ", theirs(unable)]);
+        return h("span.bad", {}, unable?.startsWith(APPLICATION) ? "paused"
+            : "cannot run its program", unable && [": ", theirs(unable)]);
     if (back) return h("span.bad", {}, "held back for failing more than the others");
-    return draining || (held && !row.capacity) ? "draining" : held ? "busy" : "idle";
+    return draining || (held && !row.capacity) ? badge("wait", "draining")
+        : held ? badge("busy", "busy") : badge("idle", "idle");
 }
 
 export function workerTable(rows) {
@@ -44,7 +53,8 @@ export function workerTable(rows) {
         ["Worker", (row) => link(to("worker/" + row.worker_text), theirs(row.name))],
         ["State", workerState],
         ["Groups", (row) => row.groups.map((name) => [groupLink(name), " "])],
-        ["Tasks", (row) => `${number(row.held)} of ${number(row.capacity)}`, "number"],
+        ["Tasks held", (row) => figure("held", row.held), "number"],
+        ["Slots", (row) => figure("slots", row.slots ?? row.capacity), "number"],
         ["Done", (row) => number(row.done), "number.more"],
         ["Last seen", (row) => ago(row.heard), "number.more"],
         ["Offers", (row) => theirs(row.offers), "more"],
@@ -53,7 +63,7 @@ export function workerTable(rows) {
 
 function lostTable(rows) {
     return table("Lost workers", rows, "number", [
-        ["Worker", (row) => link(to("events", { worker: row.worker_name }), theirs(row.worker_name))],
+        ["Worker", (row) => workerEvents(row.worker_name)],
         ["State", (row) => h("span.bad", {}, `lost at ${when(row.at)}`)],
         ["Groups", (row) => groupsOf(row).map((name) => [groupLink(name), " "])],
         ["Last task", (row) => (row.task ? taskLink(row.task) : "none"), "number"],

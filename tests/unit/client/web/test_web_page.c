@@ -73,4 +73,5 @@ Test (web_page, the_page_says_why_workers_get_no_tasks_in_the_words_of_stint)
 {
     cr_expect (strstr (s_page, stint_cause_words (STINT_CAUSE_HELD_BACK)));
     cr_expect (strstr (s_page, stint_cause_words (STINT_CAUSE_UNABLE)));
+    cr_expect (strstr (s_page, "\"" STINT_CAUSE_APPLICATION "\""));
 }
