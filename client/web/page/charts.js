@@ -97,8 +97,8 @@ function chart({ title, unit, legend, label, series, lines = [], step, over }) {
             countAxis(top), timeAxis(seen.at, step * first.length),
             unknown > first.length / 3
                 && h("text", { x: percent(unknown / first.length / 2), y: "30%" }, "not recorded"),
-            h("svg", stretched(first.length), bars(series, top), lines.map((one) => level(one, top)),
-                first.map((_, x) =>
+            h("svg", stretched(first.length), bars(series, top),
+                lines.map((one) => level(one, top)), first.map((_, x) =>
                     h("rect.hint", { x, width: 1, height: 100 }, h("title", {}, hint(x))))),
             over));
 }

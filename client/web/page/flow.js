@@ -11,12 +11,13 @@ export const failedAttempts = ({ retried = 0, failed = 0 } = {}) => retried + fa
 
 //  Returns [tone, word, sentence] for the row of a group, or for the totals. Rates cover the last
 //  10 to 20 seconds; where no attempt has ended in that time, the waiting tasks decide.
-export function flow({ rate, running, ready, retrying, workers, paused, draining, failing }) {
+export function flow({ rate, running, ready, retrying, workers, paused, draining, failing, full }) {
     const [good, bad] = [rate?.finished ?? 0, failedAttempts(rate)];
     if (paused) return ["idle", "paused", "Work is paused"];
     if (ready > 0 && !workers) return ["wait", "no worker", "Work is stuck: there is no worker"];
     if (bad > good || failing > 0)
         return ["bad", "failing", good ? "Most attempts are failing" : "Every attempt is failing"];
+    if (full < 60e3) return ["wait", "full", "Pushes are refused"];
     if (draining) return ["idle", "draining", "Work is draining"];
     if (good > 0) return ["good", "flowing", "Work is flowing"];
     if (running > 0) return ["good", "running", "Work is running"];
