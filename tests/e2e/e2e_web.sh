@@ -120,6 +120,10 @@ expect 200 '"gate":"no_worker"' api/group/mail
 expect 200 "alert ('1')" api/task/1
 expect 200 '"error":"exit 64: no file 17"' api/task/3
 expect 200 '"name":"alpha"' api/workers
+expect 200 '"rows":[{"task":3,' 'api/tasks?before=4&count=2'
+expect 200 '"before":2,"more":true}' 'api/tasks?before=4&count=2'
+expect 200 '"before":1,"more":false}' 'api/tasks?before=2'
+expect 200 '"rows":[]' 'api/tasks?state=retrying'
 expect 200 ok livez
 expect 200 ok readyz
 expect 200 '<script nonce="' ''
