@@ -575,6 +575,8 @@ class Page(unittest.TestCase):
                 ('{"function":"f","args":[[null]],"inputs":[[17,"args",0,0]]}',
                  "f([<result of task 17>])"),
                 ('{"function":"f","args":[1,["cut he\u2026', 'f(1, ["cut he\u2026'),
+                ('{"function":"f","args":["%s"]}' % ("x" * 999), 'f("' + "x" * 297 + "\u2026"),
+                ('{"function":"f","inputs":[[{"toString":1},{"toString":1}]]}', "f()"),
                 ('{"function":"f","other":1}', None), ('{"function":"<b>"}', None),
                 ('{"function":"f","args":7}', None), ('{"function":"f"', None), ("{}", None),
                 ('{"function":"f","args":' + "[" * 30000, None), ("null", None)):

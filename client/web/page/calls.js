@@ -5,6 +5,7 @@
 //  read as tokens, which are shown as they were written.
 const TOKEN = /"(?:[^"\\]|\\.)*"?|[[\]{}]|[^\s"[\]{},:]+/g;
 const TOKENS_MAX = 400;
+const CALL_MAX = 300; //  Characters
 const CALL_FIELDS = ["function", "args", "kwargs", "inputs"];
 
 function parsed(text) {
@@ -52,10 +53,13 @@ export function callText(payload, cut) {
     const name = /^"([\w.-]{1,64})"$/.exec(fields.get("function"))?.[1];
     if (!name || members.some(([field, value]) => !CALL_FIELDS.includes(field)
         || (field !== "function" && !value.members))) return undefined;
-    const inputs = new Map([parsed(payload)?.inputs ?? []].flat().filter(Array.isArray)
+    const inputs = new Map([parsed(payload)?.inputs ?? []].flat()
+        .filter((input) => Array.isArray(input) && input.every((one) => typeof one !== "object"))
         .map(([task, ...path]) => [path.join("\n"), Number(task)]));
     const texts = ["args", "kwargs"].flatMap((field) => (fields.get(field)?.members ?? []).map(
         ([key, value]) => (field === "args" ? "" : `${key}=`)
             + valueText(value, [field, key], inputs)));
-    return `${name}(${texts.join(", ")}${members.whole ? ")" : "\u2026"}`;
+    const call = [...`${name}(${texts.join(", ")}`];
+    const whole = members.whole && call.length <= CALL_MAX;
+    return call.slice(0, CALL_MAX).join("") + (whole ? ")" : "\u2026");
 }

@@ -14,9 +14,9 @@ import { VIEWS, from } from "./views.js";
 const EVERY = 2000; //  Milliseconds between two questions for the same view
 export const main = document.querySelector("main");
 export const find = document.querySelector("#find input");
-let heard = 0; //  When it came
+let heard = 0; //  When the last overview came
 let events; //  The stream of overviews
-let answered = 0; //  When they came
+let answered = 0; //  When the last answers for the view came
 let problem; //  Why there are none, or no newer ones
 let timer; //  Of the next question
 let drawn = {}; //  The address of the view that is drawn, its path, and when it was drawn
@@ -53,14 +53,14 @@ function take(overview) {
 const scrolled = () => [...main.querySelectorAll("pre.tail")]
     .filter((node) => node.scrollTop + node.clientHeight < node.scrollHeight - 9);
 
-//  Draws the view. A button under the pointer stays there for a while, so that a click does
-//  not meet another one.
+//  Draws the view. A button or row under the pointer stays there for a while, so that a click
+//  does not meet another one.
 function draw(now) {
     const at = place();
     const moved = at.path !== drawn.path;
     if (!answers && !problem) return;
     if (!now && Date.now() - drawn.at < 5000 && matchMedia("(hover: hover)").matches
-        && main.querySelector("button:hover")) return;
+        && main.querySelector("button:hover, summary:hover, tbody a:hover")) return;
     const fresh = h("main", {}, !answers ? [h("section", {}, heading("This cannot be shown"),
         h("p", {}, plain(problem.message)), searchLink(at.query),
         problem.advice && command(problem.advice))]
