@@ -16,6 +16,7 @@
 #include "client/web/web_change.h"
 #include "client/web/web_tasks.h"
 #include "common/containers/stint_memory.h"
+#include "common/os/stint_clock.h"
 #include "common/text/stint_text.h"
 
 #define PAGES_MAX 10                    //  Most answers that are read for one list
@@ -349,15 +350,19 @@ s_put_part (stint_json_t *json, stint_client_t *client, uint64_t task, bool payl
 
 //  Writes the steps of a task whose numbers are above `after`, as many as one answer has.
 //  Writes nothing if the task was deleted in the meantime, or the broker knows no steps.
+//  "lag" is the most by which the ages of the steps exceed those in an answer that was
+//  requested at the time `began`.
 
 static void
-s_put_steps (stint_json_t *json, stint_client_t *client, const web_want_t *want)
+s_put_steps (stint_json_t *json, stint_client_t *client, const web_want_t *want,
+             int64_t began)
 {
     stint_bytes_t answer;
     stint_query_t query = {.what = "steps", .task = want->number, .after = want->after};
     if (stint_client_query (client, &query, &answer) != STINT_OK)
         return;
     stint_json_object (json, "steps");
+    stint_json_signed (json, "lag", stint_clock_ms () - began + 1);
     json_packed (json, "rows", answer_value (answer, FIELD_STEPS), NULL);
     stint_json_number (json, "after", answer_number (answer, FIELD_AFTER));
     stint_json_number (json, "last", answer_number (answer, FIELD_LAST));
@@ -368,6 +373,7 @@ static stint_status_t
 s_task (stint_json_t *json, stint_client_t *client, const web_want_t *want)
 {
     stint_bytes_t answer;
+    int64_t began = stint_clock_ms ();
     stint_query_t query = {.what = "task", .task = want->number};
     stint_status_t status = stint_client_query (client, &query, &answer);
     if (status != STINT_OK)
@@ -383,7 +389,7 @@ s_task (stint_json_t *json, stint_client_t *client, const web_want_t *want)
     s_put_member (json, FIELD_GATES,
                   status == STINT_OK ? answer : (stint_bytes_t){NULL, 0});
     if (kept) {
-        s_put_steps (json, client, want);
+        s_put_steps (json, client, want, began);
         s_put_part (json, client, want->number, true, payload);
     }
     s_put_part (json, client, want->number, false, result);

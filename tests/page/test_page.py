@@ -476,7 +476,8 @@ class Page(unittest.TestCase):
         """Returns the figures in a part of the page, by their names."""
         return self.browser.run("""return Object.fromEntries(
             [...document.querySelectorAll(`${arguments[0]} [data-figure]`)].map((node) =>
-                [node.dataset.figure, Number(node.textContent.replaceAll("\\u202f", ""))]))""", place)
+                [node.dataset.figure, Number(node.textContent.replaceAll("\\u202f", ""))]))
+            """, place)
 
     def shows(self, place, figures):
         until(f"{place} has {figures}", lambda: figures.items() <= self.figures(place).items())
@@ -554,6 +555,9 @@ class Page(unittest.TestCase):
             self.assertEqual(self.browser.run("""
                 seen = { ...seen, totals: arguments[0], unseen_count: arguments[1] };
                 return verdict().firstChild.textContent""", totals, alerts), line)
+        self.assertEqual(self.browser.run(
+            "return groupStates([{ failing: 9 }, { ready: 1 }, {}, { ready: 2 }]).textContent"),
+                         "Groups1 failing2 no worker")
 
     def test_charts_have_labelled_axes(self):
         self.visit()
@@ -749,14 +753,15 @@ class Page(unittest.TestCase):
         self.ends_with(task, "a1b2c2given")
 
     def test_attempts_and_steps_are_on_a_time_line(self):
-        self.run_program("stint step fetch -- true; [ $STINT_ATTEMPT = 2 ] || exit 1;"
-                         "stint step store -- true; exit 65", "dead", attempts=2)
-        rows = self.browser.run("""
-            return [...document.querySelectorAll("[aria-label='Time line'] tbody tr")].map((row) => {
-                const { x1, x2 } = row.querySelector("line:last-child");
-                return [row.cells[0].textContent, row.cells[3].textContent.split(" ")[0],
-                    x1.baseVal.valueInSpecifiedUnits, x2.baseVal.valueInSpecifiedUnits];
-            })""")
+        self.run_program("stint step fetch -- true; sleep 0.2; [ $STINT_ATTEMPT = 2 ] || exit 1;"
+                         "stint step store -- true; sleep 0.2; exit 65", "dead", attempts=2)
+        self.sees("dd", "2, 2 failed, 0 lost")
+        rows = self.browser.wait("an answer with exact times of the steps", """draw(true);
+            return answers.task.steps.lag < 200
+                && [...document.querySelectorAll("[aria-label='Time line'] tbody tr")].map((row) =>
+                    [row.cells[0].textContent, row.cells[3].textContent.split(" ")[0],
+                        ...["x1", "x2"].map((end) =>
+                            parseFloat(row.querySelector("line + line").getAttribute(end)))])""")
         self.assertEqual([row[:2] for row in rows], [
             ["Pushed", ""], ["Attempt 1", "failed"], ["Step fetch", "succeeded"],
             ["Attempt 2", "failed"], ["Step store", "succeeded"], ["Ended", "dead"]])
@@ -906,8 +911,8 @@ class Page(unittest.TestCase):
         self.browser.command("Network.setBlockedURLs", urls=["*api/events*"])
         self.addCleanup(self.browser.command, "Network.disable")
         self.visit()
-        command("push", "unserved", "x")
-        self.sees("tbody", "unserved")
+        command("push", "abandoned", "x")
+        self.sees("tbody", "abandoned")
         self.assertEqual(self.browser.run("return events.readyState"), 2)
 
     def test_figures_stay_when_there_were_too_many_requests(self):

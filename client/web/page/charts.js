@@ -50,9 +50,9 @@ export function sparkline(history) {
         "aria-label": described(series) }, bars(series, highest(series)));
 }
 
-//  The least round number that is not below a count, and whose half is a whole number
+//  The least round number from 10 on that is not below a count, and whose half is whole
 function roundUp(count) {
-    const power = 10 ** Math.floor(Math.log10(Math.max(1, count)));
+    const power = 10 ** Math.floor(Math.log10(Math.max(10, count)));
     return [1, 1.2, 1.6, 2, 3, 4, 5, 6, 8, 10].map((digit) => Math.round(digit * power))
         .find((top) => top >= count && top % 2 === 0);
 }
@@ -70,7 +70,7 @@ function timeAxis(end, length) {
     const local = end - new Date(end).getTimezoneOffset() * 60e3;
     const labels = [h("text.now", { x: "100%", y: "100%", dy: 17 }, "now")];
     for (let back = local % every; back <= length; back += every)
-        if (back > length / 8)
+        if (back > length / 6)
             labels.push(h("text", { x: percent(1 - back / length), y: "100%", dy: 17 },
                 stamp(end - back).slice(...every < 86400e3 ? [11, 16] : [5, 10])));
     return labels;

@@ -6,13 +6,22 @@ import { charts } from "./charts.js";
 import { h, to } from "./elements.js";
 import { failedAttempts, flow, totals } from "./flow.js";
 import { groupTable } from "./groups.js";
-import { command, heading, part } from "./parts.js";
+import { badge, command, heading, part } from "./parts.js";
 import { seen } from "./state.js";
 import { capital, many, number, plain, speed } from "./texts.js";
 
+//  How many groups are in each state, besides the idle ones
+function groupStates(groups) {
+    const states = groups.map(flow).filter(([, word]) => word !== "idle");
+    const tones = new Map(states.map(([tone, word]) => [word, tone]));
+    return tones.size > 0 && h("p.states", {}, h("span.quiet", {}, "Groups"),
+        [...tones].map(([word, tone]) =>
+            badge(tone, `${states.filter((one) => one[1] === word).length} ${word}`)));
+}
+
 //  What an empty list of alerts means is said by stint-web: that nothing needs a person, or that
 //  a part is not known.
-function verdict() {
+function verdict(groups) {
     const { totals: all, clear, stale, alert_count: count } = seen;
     const [tone, , sentence] = stale ? ["bad", "", "The broker does not answer"] : flow(all);
     const active = stale ? 0 : unseen(seen);
@@ -22,7 +31,8 @@ function verdict() {
         h("h1", { tabindex: -1 }, h("span.dot." + (active && tone !== "bad" ? "wait" : tone)),
             sentence, active > 0 && [tone === "good" ? ", but " : "; ",
                 `${many(active, "alert needs", "alerts need")} attention`]),
-        h("p.quiet", {}, !stale && rates, !count && clear && ` ${capital(clear)}.`));
+        h("p.quiet", {}, !stale && rates, !count && clear && ` ${capital(clear)}.`),
+        !stale && groups && groupStates(groups));
 }
 
 //  Groups in trouble come first. Otherwise the order is by name, so that rows rarely move.
@@ -38,9 +48,10 @@ export function overview({ groups: { rows, count }, history }, { query }) {
         return [verdict(), alerts, part("Groups",
             h("p", {}, "There are none yet. The first push creates a group:"),
             command("stint push mygroup hello"))];
-    return [verdict(), totals(seen.totals), charts(history), alerts,
+    const sorted = rows.toSorted(byTrouble);
+    return [verdict(count === rows.length && sorted), totals(seen.totals), charts(history), alerts,
         h("section.card", { "data-key": "groups" }, h("div.head", {},
             h("h2", {}, count > rows.length ? "Busiest groups" : "Groups"),
             count > rows.length && h("a.aside", { href: "#/groups" }, `Show all ${number(count)}`)),
-        groupTable(rows.toSorted(byTrouble), { address: (sort) => to("groups", { sort }) }))];
+        groupTable(sorted, { address: (sort) => to("groups", { sort }) }))];
 }

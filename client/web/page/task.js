@@ -68,7 +68,7 @@ export function task({ task: answer, timeline }, { query }) {
     const call = payload?.text && callText(payload.text, payload.cut);
     return [h("section", {}, heading(`Task ${row.task}`, taskButtons(row)),
         call && h("p.call", {}, excerpt(call)), searchLink(query)),
-    h("div.card", {}, taskFacts(row, why)), timeLine(row, answer.steps?.rows),
+    h("div.card", {}, taskFacts(row, why)), timeLine(row, answer.steps),
     error && body(title, { text: printed(error) }),
     row.state === "running"
         && [output.show("output", "Output"), output.show("errors", "Error output")],

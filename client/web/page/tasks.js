@@ -105,11 +105,11 @@ function groupChoice({ group: chosen = "", state }, rows) {
         plain(value) || "All groups")));
 }
 
-export function tasks({ tasks: answer, groups }, { query }) {
+export function tasks({ tasks: answer, groups, named }, { query }) {
     const { group: name, state, reason, batch } = query;
     const { rows, more, after, before } = answer;
     const which = { group: name, state, reason, batch: batch && Number(batch) };
-    const counts = name ? groups.rows.find((row) => row.group === name) : seen.totals;
+    const counts = name ? named.rows.find((row) => row.group === name) : seen.totals;
     const turn = (text, place) => link(to("tasks", { ...which, ...place }), text);
     return [h("section", {},
         heading([state ? `${capital(state)} tasks` : "Tasks", name && [" of ", groupLink(name)]],

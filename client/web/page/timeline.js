@@ -29,18 +29,20 @@ function attemptEntries({ past = [], attempts, ran, worker, state }) {
         kind: "running", from: ran, until: 0, text: `running for ${span(ran)}` }];
 }
 
-function stepEntry({ name, kind: word, recorded: from, over }, task) {
+//  The steps were read up to `lag` after the task, and must not seem older than their attempt.
+function stepEntry({ name, kind: word, recorded: age, over }, task, lag) {
+    const from = Math.max(age - lag, task.ended ?? 0);
     const [kind, text] = STEP_ENDS[word] ?? ["finished", "succeeded"];
     const waiting = word === "waits" && !over && task.ended === undefined;
     return { name: ["Step ", theirs(name)], kind, from, until: waiting ? 0 : from,
         text: waiting ? `waiting for ${span(from)}` : text };
 }
 
-function timeEntries(task, steps) {
+function timeEntries(task, { rows: steps = [], lag } = {}) {
     const { pushed, ended, until, state, waits, attempts } = task;
     const point = (name, kind, from, text = "") => ({ name, kind, from, until: from, text });
     return [point("Pushed", "other", pushed),
-        ...[...attemptEntries(task), ...steps.map((step) => stepEntry(step, task))]
+        ...[...attemptEntries(task), ...steps.map((step) => stepEntry(step, task, lag))]
             .sort((a, b) => b.from - a.from),
         ended !== undefined
             && point("Ended", { done: "finished", dead: "failed" }[state] ?? "other", ended,
@@ -58,7 +60,7 @@ function offset(ms) {
     return `+${span(ms)}${ms % whole >= least ? " " + span(ms % whole) : ""}`;
 }
 
-export function timeLine(task, steps = []) {
+export function timeLine(task, steps) {
     const entries = timeEntries(task, steps);
     const first = Math.max(...entries.map((one) => one.from));
     const last = Math.min(task.ended ?? 0, ...entries.map((one) => one.until));

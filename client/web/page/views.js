@@ -25,6 +25,7 @@ export const VIEWS = {
     group: [group, (at) => ({ ...one("group")(at), marks: from("marks", {}, { group: at.name }),
         timeline: from("timeline", {}, { group: at.name, count: 5 }) })],
     tasks: [tasks, (at) => ({ groups: "api/groups?sort=rate&count=50",
+        ...at.query.group && { named: from("groups", {}, { find: at.query.group }) },
         tasks: from("tasks", at, { count: 50, bodies: 1,
             before: at.query.before ?? (newestFirst(at.query) ? Number.MAX_SAFE_INTEGER : 0) }) })],
     task: [task, (at) => ({ task: from("task/" + encodeURIComponent(at.name), at),
