@@ -96,6 +96,15 @@ form=Windows-1252
 printf 'a\nM\374ller\n' > saved
 tells 0 'line 2 of saved is not UTF-8' named lines
 tells 0 'line 2 of standard input is not UTF-8' piped lines
+tells 0 'line 2 of saved is not UTF-8' named lines --detach
+
+form='the children of a step'
+#  shellcheck disable=SC2016
+start_worker steps --exec 'stint step all --map lines < "$(cat)"'
+save windows <<< "$list"
+gives "$list" ask push steps "$home/saved" --wait
+save wide <<< "$list"
+tells 1 'needs lines in UTF-8' ask push steps "$home/saved" --wait
 
 #  ---------------------------------------------------------------------------------
 #  Tables

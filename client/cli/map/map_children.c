@@ -16,6 +16,8 @@
 #include "client/shared/print/text.h"
 #include "common/os/stint_exit.h"
 #include "common/proto/stint_reason.h"
+#include "common/text/stint_content.h"
+#include "common/text/stint_text.h"
 
 //  Adds the result of a child and a line end. Returns false if the child has failed, and
 //  there is no value for that.
@@ -88,6 +90,26 @@ s_collect (command_call_t *call, const stint_step_t *step, const stint_children_
     return failed > 0 ? s_give_up (step, failed, count, reason) : COMMAND_OK;
 }
 
+//  Removes a byte order mark. Returns an exit code, after an error message, if the lines
+//  cannot be used as they are.
+
+static int
+s_check_lines (stint_bytes_t *lines)
+{
+    size_t mark;
+    const stint_content_t *content = stint_content_find (*lines);
+    if (content)
+        return command_fail (COMMAND_INPUT, content->help,
+                             "standard input is not text: it is %s", content->name);
+    if (stint_text_form (*lines, true, &mark) != STINT_TEXT_PLAIN
+        || stint_content_has_returns (*lines))
+        return command_fail (COMMAND_INPUT,
+                             "convert it: iconv -f UTF-16 -t UTF-8, or tr '\\r' '\\n'",
+                             "--map needs lines in UTF-8 that end in LF or CR LF");
+    *lines = stint_text_skip (*lines, mark);
+    return COMMAND_OK;
+}
+
 //  The program does not wait for room, because it holds a slot that children may need. The
 //  next attempt goes on where this one has stopped.
 
@@ -96,12 +118,15 @@ map_children_run (command_call_t *call, stint_branch_t *branch, const char *grou
                   const char *fallback, stint_bytes_t lines, stint_writer_t *results)
 {
     stint_writer_t payloads = {NULL, 0, 0};
-    int code = command_code (call, stint_client_take_trace (call->client));
+    int code = s_check_lines (&lines);
+    if (code == COMMAND_OK)
+        code = command_code (call, stint_client_take_trace (call->client));
     if (code != COMMAND_OK)
         return code;
     step_answer_allow (call, lines.size);
     while (lines.size > 0) {
         stint_bytes_t line = text_take_line (&lines);
+        line.size -= line.size > 0 && line.data [line.size - 1] == '\r';
         stint_write_raw (&payloads, (stint_bytes_t){(const uint8_t *) &line, sizeof line});
     }
     stint_children_t children = {.group = group,

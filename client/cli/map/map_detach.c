@@ -156,6 +156,7 @@ s_push_all (s_way_t *self)
         struct pollfd item = {.events = POLLIN};
         switch (input_next (self->input, &self->task)) {
             case INPUT_TASK:
+                map_say_note (self->call, self->input, NULL);
                 self->place++;
                 code = s_push (self);
                 break;
