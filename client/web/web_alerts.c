@@ -18,15 +18,32 @@ s_compare (const void *one, const void *other)
     return order != 0 ? order : strcmp (left->group, right->group);
 }
 
-//  Adds up the alerts with the same kind and group.
+static void
+s_add_window (web_alerts_t *self, const alerts_t *alerts, const alert_mark_t *mark,
+              const char *group)
+{
+    self->windows = stint_grow (self->windows, self->window_count, sizeof *self->windows);
+    web_window_t *window = &self->windows [self->window_count++];
+    window->of = *group ? "group" : *mark->alert ? "worker" : "broker";
+    snprintf (window->group, sizeof window->group, "%s", group);
+    window->from = mark->from - alerts->ahead_ms;
+    window->until = mark->until - alerts->ahead_ms;
+}
+
+//  Adds up the alerts with the same kind and group, except those that maintenance silences.
 
 static void
 s_add_up (web_alerts_t *self, const alerts_t *alerts)
 {
     const alert_t **list = alerts_single (alerts);
     size_t count = 0;
-    while (list [count])
-        count++;
+    for (const alert_t **alert = list; *alert; alert++) {
+        const alert_mark_t *mark = (*alert)->maintenance;
+        if (!mark)
+            list [count++] = *alert;
+        else if (*(*alert)->group && !*mark->group)
+            s_add_window (self, alerts, mark, (*alert)->group);
+    }
     self->rows = stint_make (count + 1, sizeof *self->rows);
     for (size_t at = 0; at < count; at++) {
         web_alert_t *row = &self->rows [at];
@@ -69,6 +86,10 @@ web_alerts_new (const alerts_t *alerts)
     self->marked = alerts->marked;
     self->clear = alerts_all_clear (alerts);
     s_add_up (self, alerts);
+    for (size_t at = 0; at < alerts->mark_count; at++) {
+        if (strcmp (alerts->marks [at].kind, "maintenance") == 0)
+            s_add_window (self, alerts, &alerts->marks [at], alerts->marks [at].group);
+    }
     return self;
 }
 
@@ -80,6 +101,7 @@ web_alerts_destroy (web_alerts_t **self_p)
         return;
     free (self->json);
     free (self->rows);
+    free (self->windows);
     free (self);
     *self_p = NULL;
 }

@@ -165,6 +165,38 @@ s_put_alerts (const web_board_t *board, FILE *file)
     }
 }
 
+//  Writes whether a maintenance window is open. A group has a series only meanwhile.
+
+static void
+s_put_window (const web_alerts_t *alerts, const char *of, const char *group, int64_t now,
+              FILE *file)
+{
+    bool open = false;
+    for (size_t at = 0; alerts && at < alerts->window_count && !open; at++) {
+        const web_window_t *window = &alerts->windows [at];
+        open = window->from <= now && now < window->until && strcmp (window->of, of) == 0
+               && strcmp (window->group, group) == 0;
+    }
+    if (open || !*group)
+        fprintf (file, "stint_maintenance{of=\"%s\",group=\"%s\"} %d\n", of, group, open);
+}
+
+//  Windows also begin and end while the broker does not answer.
+
+static void
+s_put_maintenance (const web_board_t *board, int64_t now, FILE *file)
+{
+    s_head (file, "stint_maintenance", "gauge",
+            "1 during the maintenance of a broker, a worker or a group.");
+    s_put_window (board->alerts, "broker", "", now, file);
+    s_put_window (board->alerts, "worker", "", now, file);
+    for (uint32_t at = 0; at < board->snapshot->count; at++) {
+        if (web_history_labelled (board->history, at))
+            s_put_window (board->alerts, "group", board->snapshot->groups [at].name, now,
+                          file);
+    }
+}
+
 //  ---------------------------------------------------------------------------------
 //  The broker
 
@@ -268,6 +300,7 @@ web_metrics_print (const web_board_t *board, int64_t now, FILE *file)
     fputs ("stint_snapshot_age_seconds ", file);
     s_put_value (file, (uint64_t) (now - snapshot->at), true);
     s_put_alerts (board, file);
+    s_put_maintenance (board, now, file);
     s_put_numbers (status, file);
     stint_bytes_t cluster = answer_value (status, FIELD_CLUSTER);
     if (cluster.size > 0)

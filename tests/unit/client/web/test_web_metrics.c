@@ -8,6 +8,7 @@
 #include "client/shared/alerts/alert_list.h"
 #include "client/web/web_metrics.h"
 #include "client/web/web_views.h"
+#include "common/containers/stint_memory.h"
 #include "tests/support/web_fixture.h"
 
 static web_board_t s_board;
@@ -100,6 +101,40 @@ Test (web_metrics, alerts_are_counted_by_kind_and_group)
     fclose (file);
     s_expect ("\nstint_alert{kind=\"broker_gone\",group=\"\"} 1\n");
     s_expect ("\nstint_alert{kind=\"dead\",group=\"a\"} 9\n");
+}
+
+//  The group "b" waits for the worker that is maintained. The time of day is 1000 ms ahead.
+
+Test (web_metrics, maintenance_hides_its_alerts_and_has_series_while_it_lasts)
+{
+    const alert_mark_t marks [] = {
+        {.kind = "maintenance", .alert = "worker:w", .until = 9000},
+        {.kind = "maintenance", .group = "a", .from = 6000, .until = 12000},
+        {.kind = "maintenance", .from = 9000, .until = 12000},
+        {.kind = "note", .group = "a", .until = 12000}};
+    alerts_t alerts = {
+        .marks = stint_make (4, sizeof *marks), .mark_count = 4, .ahead_ms = 1000};
+    memcpy (alerts.marks, marks, sizeof marks);
+    alert_t *alert = alert_add (&alerts, "no_worker", ALERT_WAITS, "b");
+    alert->maintenance = stint_make (1, sizeof *marks);
+    *alert->maintenance = marks [0];
+    web_fixture_show (&s_board, 2000, 1, s_groups);
+    s_board.alerts = web_alerts_new (&alerts);
+    alerts_clear (&alerts);
+    FILE *file = s_open ();
+    web_metrics_print (&s_board, 3250, file);
+    fclose (file);
+    cr_expect_null (strstr (s_text, "no_worker"));
+    s_expect ("\nstint_maintenance{of=\"broker\",group=\"\"} 0\n"
+              "stint_maintenance{of=\"worker\",group=\"\"} 1\n"
+              "stint_maintenance{of=\"group\",group=\"b\"} 1\n#");
+    s_board.gone = true;
+    file = s_open ();
+    web_metrics_print (&s_board, 8000, file);
+    fclose (file);
+    s_expect ("\nstint_maintenance{of=\"broker\",group=\"\"} 1\n"
+              "stint_maintenance{of=\"worker\",group=\"\"} 0\n"
+              "stint_maintenance{of=\"group\",group=\"a\"} 1\n#");
 }
 
 Test (web_metrics, without_a_broker_there_is_only_stint_up)
