@@ -37,6 +37,21 @@ scenario("a map that begins while the broker is away gets all results", async ()
     await stop(worker);
 });
 
+scenario("a restarted broker is told the progress of a task, with its age", async () => {
+    const worker = startNode(`await serve("aged", async (payload, signal, progress) => {
+            progress(0.25);
+            await new Promise((done) => signal.addEventListener("abort", done));
+        });`);
+    const task = await client.push("aged", "x");
+    await until("the report is old", async () => (await client.show(task)).noted >= 3000);
+    await killBroker();
+    startBroker();
+    await until("it is known again", async () => (await client.show(task)).progress === 250);
+    assert.ok((await client.show(task)).noted >= 2900);
+    await client.cancel(task);
+    await stop(worker);
+});
+
 scenario("a map can be left while the broker is away", async () => {
     await client.group("none").set({ attempts: 3 }); //  ls fails for an unknown group
     const leave = new AbortController();

@@ -193,6 +193,17 @@ class Worker(scene.Scene):
         self.client.cancel(task)  # payload.over ends the handler
         scene.until("the slot is free", lambda: self.workers("progress")[0]["capacity"] == 1)
 
+    def test_progress_keeps_its_age_over_a_restart_of_the_broker(self):
+        self.serve("aged", "payload.progress(0.25)\nwhile not payload.over: time.sleep(0.01)")
+        task = self.client.push("aged", "x")
+        scene.until("it is old", lambda: self.client.show(task).get("noted", 0) >= 3000)
+        self.end(self.broker, signal.SIGKILL)
+        self.start_broker()
+        shown = scene.until("progress", lambda: self.client.show(task).get("progress")
+                            and self.client.show(task))
+        self.assertGreaterEqual(shown["noted"], 2900)
+        self.client.cancel(task)
+
     def test_a_clean_up_begins_when_the_cancelled_handler_has_ended(self):
         #  The broker waits only 10 s for a worker that does not promise to report the end
         self.serve("trip", "if payload == b'undo': return str(os.path.exists('booked'))\n"

@@ -61,7 +61,7 @@ class Link extends Peer {
     #allow(always = false) {
         if (this.#credit === this.#room && !always) return;
         this.#credit = this.#room;
-        this.send(stp.CREDIT, { c: this.#credit, m: this.#unable || undefined });
+        this.send(stp.CREDIT, { c: this.#credit, z: this.slots, m: this.#unable || undefined });
     }
 
     begin() {
@@ -70,10 +70,10 @@ class Link extends Peer {
         for (const [fence, task] of this.#revoked) held.push([task, fence]);
         const t = [...held, ...[...results, ...this.#ended].map((item) => item.slice(0, 2))];
         this.#credit = this.#room;
-        const { groups: h, name: n, idle } = this;
+        const { groups: h, name: n, slots: z, idle } = this;
         const offers = encodeHosts(this.offers);
         const fields =
-            { r: 0, w: this.#number, h, c: this.#credit, n, o: "confirm", f: { offers, idle } };
+            { r: 0, w: this.#number, h, c: this.#credit, z, n, o: "confirm", f: { offers, idle } };
         for (let k = 0; k === 0 || k < t.length; k += LIST_MOST) {
             const more = k + LIST_MOST < t.length ? 1 : undefined;
             const some = t.slice(k, k + LIST_MOST);
@@ -81,7 +81,8 @@ class Link extends Peer {
         }
         if (this.#unable) this.#allow(true);
         for (const r of this.#unsure.keys()) this.#transmit(r);
-        for (const attempt of this.#running.values()) attempt.reported = 0;
+        for (const attempt of this.#running.values()) //  A new broker knows no progress
+            [attempt.reported, attempt.fresh] = [0, Boolean(attempt.progress)];
     }
 
     hear(command, fields, frames) {
@@ -147,7 +148,7 @@ class Link extends Peer {
         }
         for (const [fence, attempt] of this.#running) {
             if (now > attempt.until) this.#expire(fence, attempt);
-            else if (attempt.progress && now > attempt.reported + PROGRESS_PAUSE)
+            else if (attempt.fresh && now > attempt.reported + PROGRESS_PAUSE)
                 this.#report(fence, attempt, now);
         }
         this.#allow();
@@ -178,9 +179,10 @@ class Link extends Peer {
     }
 
     #report(fence, attempt, now) {
-        const [done, text] = attempt.progress;
-        if (!this.send(stp.PROGRESS, { t: [[attempt.task, fence, done, text]] })) return;
-        [attempt.reported, attempt.progress] = [now, undefined];
+        const [done, text, at] = attempt.progress;
+        const age = Math.floor(now - at);
+        if (!this.send(stp.PROGRESS, { t: [[attempt.task, fence, done, text, age]] })) return;
+        [attempt.reported, attempt.fresh] = [now, false];
     }
 
     //  Takes messages of the main thread.
@@ -197,7 +199,8 @@ class Link extends Peer {
         }
         if (progress) {
             const attempt = this.#running.get(progress.fence);
-            if (attempt) attempt.progress = [progress.done, progress.text];
+            const report = [progress.done, progress.text, performance.now()];
+            if (attempt) [attempt.progress, attempt.fresh] = [report, true];
         }
         if (ended) {
             const bodies = split(bytes, ended.map(([, , size]) => size));

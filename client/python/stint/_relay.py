@@ -43,6 +43,7 @@ class _Attempt:
         self.limit = limit
         self.timer: Optional[asyncio.TimerHandle] = None
         self.progress: Optional[list[Any]] = None  # as reported last
+        self.noted = 0.0  # when that was, by the monotonic clock
         self.reporting: Optional[asyncio.TimerHandle] = None  # runs for a second after a report
 
 
@@ -73,7 +74,7 @@ class Relay(Peer):
 
     def _allow(self) -> None:
         unable = {"m": self._trouble} if self._trouble and not self._credit() else {}
-        self.send(wire.CREDIT, c=self._credit(), **unable)
+        self.send(wire.CREDIT, c=self._credit(), z=self._slots, **unable)
 
     def holds_tasks(self) -> bool:
         return bool(self._running or self._stuck or self._ended or self._unsure)
@@ -89,14 +90,15 @@ class Relay(Peer):
                 more["x"] = 1
             self.send(wire.READY, r=self._registering, w=self._identity, h=self._groups,
                       c=self._credit(), n=self._name, t=held[at:at + wire.LIST_MAX],
-                      f=self._fields, o="confirm", **more)
+                      f=self._fields, o="confirm", z=self._slots, **more)
         if self._trouble:
             self._allow()
         for number, items in self._unsure.items():
             self._transmit(number, items)
         for key, attempt in self._running.items():
             if attempt.progress:
-                self.send(wire.PROGRESS, t=[[*key, *attempt.progress]])
+                age = int((time.monotonic() - attempt.noted) * 1000)
+                self.send(wire.PROGRESS, t=[[*key, *attempt.progress, age]])
 
     def hear(self, command: int, fields: wire.Fields, frames: wire.Frames) -> None:
         if command == wire.TASK:
@@ -185,7 +187,7 @@ class Relay(Peer):
     def _progress(self, key: Key, progress: list[Any]) -> None:
         """Reports at once, and then at most once a second."""
         if attempt := self._running.get(key):
-            attempt.progress = progress
+            attempt.progress, attempt.noted = progress, time.monotonic()
             if not attempt.reporting:
                 self._report(key, None)
 
