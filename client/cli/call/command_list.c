@@ -28,6 +28,7 @@ const json_name_t command_names [] = {
     {FIELD_LONGEST_RAN, "longest_ran_ms"},
     {FIELD_USUAL, "usual_ms"},
     {FIELD_USUAL_MOST, "usual_most_ms"},
+    {FIELD_FAILING_FOR, "failing_for_ms"},
     {FIELD_PUT_OFF_FOR, "put_off_for_ms"},
     {FIELD_PUT_OFF_OVER, "put_off_over_ms"},
     {FIELD_UNANSWERED_FOR, "unanswered_for_ms"},

@@ -66,6 +66,8 @@ static const api_member_t s_task [] = {
     {"attempts", NUMBER, true, "attempts so far"},
     {"failures", NUMBER, true, "attempts that failed"},
     {"lost", NUMBER, true, "attempts that were lost with their worker"},
+    {"retrying", NUMBER, false, "1: it waits for another attempt after a failed one"},
+    {"last_error", TEXT, false, "error line of its last attempt, if that has failed"},
     {"batch", NUMBER, true, "id of its batch; 0: none"},
     {"number", NUMBER, true, "its place in the batch"},
     {"payload", NUMBER, false, "bytes of the payload"},
