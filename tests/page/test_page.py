@@ -541,6 +541,14 @@ class Page(unittest.TestCase):
                          ["retrying\nwelcome(2)\nexit 1: no answer"] * 7)
         self.check_view("retrying")
 
+    def test_a_deferral_is_no_failed_attempt(self):
+        command("group", "set", "patient", "backoff=1h", "backoff_max=1h")
+        self.addCleanup(command, "group", "purge", "patient")
+        self.start("stint-worker", "patient", "--exec", "exit 75")
+        command("push", "patient", "x")
+        self.visit("group/patient")
+        self.shows(".totals", {"delayed": 1, "failed-attempts": 0, "retrying": 0})
+
     def test_the_first_line_says_whether_work_flows(self):
         self.visit()
         for totals, alerts, line in (

@@ -341,6 +341,8 @@ lease_fail (core_t *core, int64_t now, uint32_t slot, lease_end_t end, uint64_t 
         record.failures++;
     else if (task->attempts > 1 || !task->steps || !steps_last (&core->steps, task->id))
         record.attempts--;
+    if (end == LEASE_LATER)
+        record.group = 0;  //  No group counts a deferral among its failed attempts
     s_count_run (core, now, task);
     s_log (core, now, task, end == LEASE_LATER ? TASK_PAST_LATER : TASK_PAST_FAILED);
     if (end == LEASE_LATER && delay_ms == 0 && task_past_function (text).size > 0)
