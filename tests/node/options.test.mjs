@@ -89,6 +89,7 @@ scenario("any number of calls share a signal, which ends them all", async () => 
         const ends = Promise.allSettled([
             ...tasks.map((task) => client.wait(task, { signal })),
             ...many(() => batch.wait({ signal })),
+            ...many(() => client.map("idle", ["x"], { signal }).next()),
             ...many(() => client.lock("gate", { signal })),
         ]);
         await client.ping();

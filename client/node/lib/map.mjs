@@ -8,6 +8,7 @@ import { TimedOut, Failed } from "./errors.mjs";
 import { numberTasks } from "./keys.mjs";
 import { random } from "./producers.mjs";
 import { BATCH, CANCEL, COLLECT, DROP, QUERY, STATES } from "./protocol.mjs";
+import { onAbort } from "./signals.mjs";
 
 const WINDOW = 4096; //  Tasks on their way
 const CHUNK = 1000; //  Tasks in a push
@@ -217,8 +218,7 @@ const startTimer = (action, until) =>
 export async function* map(requests, producers, group, payloads, { ordered, terms, limit }) {
     const { until, signal } = limit;
     const stop = new AbortController();
-    const abort = () => stop.abort(signal.reason);
-    signal?.addEventListener("abort", abort);
+    const forget = onAbort(signal, () => stop.abort(signal.reason));
     const late = () => stop.abort(new TimedOut("the map has not ended in time", { sent: true }));
     const clock = until === Infinity ? undefined : startTimer(late, until);
     try {
@@ -230,6 +230,6 @@ export async function* map(requests, producers, group, payloads, { ordered, term
         yield* mapping.run(payloads, ordered, stop);
     } finally {
         clearTimeout(clock);
-        signal?.removeEventListener("abort", abort);
+        forget();
     }
 }
