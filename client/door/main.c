@@ -19,6 +19,7 @@
 #include "common/os/stint_log.h"
 #include "common/os/stint_process.h"
 #include "common/os/stint_require.h"
+#include "common/os/stint_say.h"
 #include "common/os/stint_systemd.h"
 
 #define TURN_MAX 512  //  Most messages from a socket before a look at everything else
@@ -190,19 +191,18 @@ s_listen (program_t *self, const door_options_t *options)
             door_socket_open (self->context, endpoint, error, sizeof error);
         umask (mask);
         if (!self->routers [side]) {
-            fprintf (stderr, "stint-door: cannot listen at %s: %s\n", endpoint, error);
-            fprintf (stderr, "       --%s takes another address\n",
-                     side ? "listen-pirates" : "listen");
+            stint_say ("stint-door: cannot listen at %s: %s", endpoint, error);
+            stint_say ("       --%s takes another address",
+                       side ? "listen-pirates" : "listen");
             return false;
         }
         self->watches [side] =
             door_socket_watch (self->context, self->routers [side], side);
         if (!s_is_local (endpoint))
-            fprintf (
-                stderr,
+            stint_say (
                 "stint-door: %s is open to other machines. The protocols of the guide "
                 "know no\n       passwords: everybody who reaches it can send requests, "
-                "and take those of others\n",
+                "and take those of others",
                 endpoint);
     }
     return true;
@@ -241,10 +241,10 @@ s_open_guide (program_t *self, const door_options_t *options)
                                         .seed = s_random (),
                                         .routers = {self->routers [0], self->routers [1]}};
     self->workers = door_workers_new (&settings);
-    fprintf (stderr,
-             "stint-door " STINT_VERSION ": clients and MDP workers at %s, Paranoid Pirate "
-             "workers at %s, broker %s\n",
-             options->listen [0], options->listen [1], options->broker.broker);
+    stint_say ("stint-door " STINT_VERSION
+               ": clients and MDP workers at %s, Paranoid Pirate "
+               "workers at %s, broker %s",
+               options->listen [0], options->listen [1], options->broker.broker);
     return STINT_PROGRAM_GO_ON;
 }
 
@@ -258,8 +258,8 @@ s_open (program_t *self, const door_options_t *options)
     if (!self->sqs)
         return code;
     door_gate_spare (sqs_server_listener (self->sqs));
-    fprintf (stderr, "stint-door " STINT_VERSION ": clients of SQS at %s, broker %s\n",
-             sqs_server_url (self->sqs), options->sqs.broker);
+    stint_say ("stint-door " STINT_VERSION ": clients of SQS at %s, broker %s",
+               sqs_server_url (self->sqs), options->sqs.broker);
     return code;
 }
 

@@ -19,6 +19,7 @@
 #include "common/os/stint_hangup.h"
 #include "common/os/stint_process.h"
 #include "common/os/stint_require.h"
+#include "common/os/stint_say.h"
 #include "common/os/stint_systemd.h"
 
 //  Everything that runs.
@@ -61,7 +62,7 @@ s_new_client (const web_options_t *options)
     stint_client_t *client = stint_client_new (options->endpoint.address);
     if (!options->key_file || stint_client_set_key (client, options->key_file) == STINT_OK)
         return client;
-    fprintf (stderr, "stint-web: %s\n", stint_client_error (client));
+    stint_say ("stint-web: %s", stint_client_error (client));
     stint_client_destroy (&client);
     return NULL;
 }
@@ -83,12 +84,11 @@ s_print_address (const web_options_t *options, const program_t *self)
     }
     const char *scheme = settings->key ? "https" : "http";
     bool shows = *settings->token && isatty (STDERR_FILENO);
-    fprintf (stderr, "stint-web " STINT_VERSION ": %s://%s/%s%s, broker %s\n", scheme,
-             address, shows ? "?token=" : "", shows ? settings->token : "",
-             options->endpoint.address);
+    stint_say ("stint-web " STINT_VERSION ": %s://%s/%s%s, broker %s", scheme, address,
+               shows ? "?token=" : "", shows ? settings->token : "",
+               options->endpoint.address);
     if (*settings->token && !shows)
-        fprintf (stderr, "       the token for other visitors is in %s\n",
-                 options->token_file);
+        stint_say ("       the token for other visitors is in %s", options->token_file);
     if (!tcp_peer_is_loopback (&peer) && !settings->key)
         fputs (
             "       this is plain HTTP, which others on the network can read: use a proxy\n"
@@ -110,15 +110,14 @@ s_load_token (const web_options_t *options, program_t *self)
     if (web_access_load_token (options->token_file, page, self->settings.token, &renewed,
                                problem, sizeof problem)) {
         if (renewed)
-            fprintf (
-                stderr,
+            stint_say (
                 "stint-web: the token in %s is new: the old one was for another port,\n"
-                "       or for other rights\n",
+                "       or for other rights",
                 options->token_file);
         return true;
     }
     bool local = tcp_peer_is_loopback (&peer);
-    fprintf (stderr, "stint-web: --token-file %s\n", problem);
+    stint_say ("stint-web: --token-file %s", problem);
     if (local)
         fputs ("       without it, only your own user on this machine gets answers\n",
                stderr);

@@ -2,6 +2,7 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "common/os/stint_process.h"
+#include "common/os/stint_say.h"
 
 #include <assert.h>
 #include <errno.h>
@@ -149,7 +150,7 @@ stint_process_exec (char *const *argv)
 {
     execvp (argv [0], argv);
     int error = errno;
-    fprintf (stderr, "stint: cannot run %s: %s\n", argv [0], strerror (error));
+    stint_say ("stint: cannot run %s: %s", argv [0], strerror (error));
     _exit (stint_process_exec_code (error));
 }
 

@@ -2,6 +2,7 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "common/config/stint_arguments.h"
+#include "common/os/stint_say.h"
 #include "common/proto/stint_piece.h"
 #include "worker/data/data_command.h"
 #include "worker/data/pieces/data_format.h"
@@ -172,8 +173,8 @@ s_list (s_list_t *self, const char *word)
     if (!data_source_list (location, s_on_found, self, self->fault))
         return false;
     if (self->files == 0 && self->code == DATA_OK)
-        fprintf (stderr, "stint-data: warning: %s: there are no files\n",
-                 data_shown (location, shown));
+        stint_say ("stint-data: warning: %s: there are no files",
+                   data_shown (location, shown));
     return self->code == DATA_OK;
 }
 

@@ -3,6 +3,7 @@
 
 #include "worker/exec/unit_variables.h"
 #include "common/containers/stint_memory.h"
+#include "common/os/stint_say.h"
 #include "common/text/stint_text.h"
 #include "worker/exec/environment.h"
 #include <inttypes.h>
@@ -105,11 +106,10 @@ unit_variables_warn (const char *offers, uint32_t workers)
         return;
     for (const stint_need_word_t *word = all.words; word < all.words + all.count; word++) {
         if (word->name == gpu.words [0].name && word->amount * workers > s_length (list))
-            fprintf (
-                stderr,
+            stint_say (
                 "stint-worker: %" PRIu64
                 " GPUs are offered, but only %s are visible, so tasks will share them\n"
-                "       --offers applies to each worker; lower it, or --max\n",
+                "       --offers applies to each worker; lower it, or --max",
                 word->amount * workers, list);
     }
 }

@@ -22,6 +22,7 @@
 #include "common/net/stint_key.h"
 #include "common/os/stint_clock.h"
 #include "common/os/stint_procfs.h"
+#include "common/os/stint_say.h"
 #include "common/proto/stint_host.h"
 #include "common/proto/stint_meta.h"
 #include "common/text/stint_text.h"
@@ -73,7 +74,7 @@ s_join_pool (stint_worker_t *self)
     const stint_pooled_t *pooled = &self->pooled;
     const char *error = stint_pooled_take (&self->pooled);
     if (error) {
-        fprintf (stderr, "stint: %s\n", error);
+        stint_say ("stint: %s", error);
         snprintf (self->news.cause, sizeof self->news.cause, "%s", error);
         self->invalid = self->news.draining = true;
         atomic_store (&self->stopped, true);
@@ -858,8 +859,7 @@ stint_attempt_fail (stint_attempt_t **self_p, stint_verdict_t verdict, int64_t d
 {
     assert (self_p && *self_p && (*self_p)->worker);
     assert (verdict >= STINT_RETRY && verdict <= STINT_REFUSE);
-    if (text.size > STINT_ERROR_MAX)
-        text.size = STINT_ERROR_MAX;
+    text = stint_text_head (text, STINT_ERROR_MAX);
     stint_item_t item = {.id = (*self_p)->task->id,
                          .fence = (*self_p)->task->fence,
                          .verdict = (uint32_t) verdict,

@@ -4,6 +4,7 @@
 #include "client/cli/local/lock_keeper.h"
 #include "common/os/stint_children.h"
 #include "common/os/stint_process.h"
+#include "common/os/stint_say.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -91,7 +92,7 @@ s_keep (char **words, const stint_process_options_t *options, int orders, int64_
     if (command == 0)
         stint_process_exec (words);
     if (command < 0) {
-        fprintf (stderr, "stint: cannot run %s: %s\n", words [0], strerror (errno));
+        stint_say ("stint: cannot run %s: %s", words [0], strerror (errno));
         _exit (126);
     }
     s_close_others (&orders, &ended);

@@ -132,9 +132,12 @@ static bool
 s_quote (step_run_t *self, const char *separator, const stint_writer_t *output, size_t most)
 {
     stint_bytes_t text = stint_writer_bytes (output);
+    //  Standard error was cut to this size while it was read
+    if (text.size == ERROR_MAX)
+        text = stint_text_tail (text, ERROR_MAX);
     while (text.size > 0 && isspace (text.data [text.size - 1]))
         text.size--;
-    text = stint_text_skip (text, text.size > most ? text.size - most : 0);
+    text = stint_text_tail (text, most);
     if (text.size == 0 || memchr (text.data, 0, text.size))
         return false;
     size_t size = strlen (self->failure);

@@ -15,6 +15,7 @@
 #include "common/os/stint_clock.h"
 #include "common/os/stint_exit.h"
 #include "common/os/stint_require.h"
+#include "common/os/stint_say.h"
 
 #define PROGRAM "stint-door"
 #define REQUESTS_MAX 16384u              //  Most receives, and most other calls
@@ -79,22 +80,21 @@ s_prepare (sqs_server_t *self, const sqs_settings_t *settings, int socket)
     snprintf (self->url, sizeof self->url, "%s://%s",
               settings->certificate ? "https" : "http", tcp_peer_print (&own, address));
     if (!sqs_service_start (&self->visits.service, settings, problem, sizeof problem)) {
-        fprintf (stderr, PROGRAM ": %s\n", problem);
+        stint_say (PROGRAM ": %s", problem);
         return STINT_PROGRAM_DENIED;
     }
     if (!tcp_peer_is_loopback (&own) && !settings->keys) {
-        fprintf (stderr,
-                 PROGRAM ": other machines can reach %s, so clients need keys: --sqs-keys "
-                         "FOLDER\n",
-                 address);
+        stint_say (PROGRAM
+                   ": other machines can reach %s, so clients need keys: --sqs-keys "
+                   "FOLDER",
+                   address);
         return STINT_PROGRAM_USAGE;
     }
     if (!tcp_peer_is_loopback (&own) && !settings->certificate)
-        fprintf (stderr,
-                 PROGRAM ": %s is plain HTTP, which others on the network can read and "
-                         "repeat:\n       use a proxy with TLS, or --tls-certificate and "
-                         "--tls-key\n",
-                 address);
+        stint_say (PROGRAM ": %s is plain HTTP, which others on the network can read and "
+                           "repeat:\n       use a proxy with TLS, or --tls-certificate and "
+                           "--tls-key",
+                   address);
     if (!settings->certificate)
         return STINT_PROGRAM_GO_ON;
     self->pem [0] = tcp_listen_pem (PROGRAM, settings->certificate);

@@ -16,6 +16,7 @@
 #include "common/containers/stint_memory.h"
 #include "common/os/stint_log.h"
 #include "common/os/stint_require.h"
+#include "common/os/stint_say.h"
 
 #define OPEN_MS 2000         //  Longest time to open a batch
 #define PUSH_MS 100          //  Longest time to wait until a push has room
@@ -55,7 +56,7 @@ door_lane_client (const door_settings_t *settings)
     if (!settings->key_file
         || stint_client_set_key (client, settings->key_file) == STINT_OK)
         return client;
-    fprintf (stderr, "stint-door: %s\n", stint_client_error (client));
+    stint_say ("stint-door: %s", stint_client_error (client));
     stint_client_destroy (&client);
     return NULL;
 }

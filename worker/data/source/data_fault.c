@@ -3,23 +3,27 @@
 //
 //  The last byte of a fault holds the exit code, behind the final null of the message.
 
+#include "common/os/stint_say.h"
 #include "worker/data/source/data_source.h"
 
 #include <errno.h>
 #include <stdarg.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
 int
 data_fail (data_exit_t code, const char *format, ...)
 {
+    char *text;
     va_list arguments;
     va_start (arguments, format);
-    fputs ("stint-data: ", stderr);
-    vfprintf (stderr, format, arguments);
-    fputc ('\n', stderr);
+    if (vasprintf (&text, format, arguments) < 0)
+        abort ();
     va_end (arguments);
+    stint_say ("stint-data: %s", text);
+    free (text);
     return (int) code;
 }
 
