@@ -301,7 +301,7 @@ s_failing (const core_t *core, int64_t now, const task_t *task, stint_bytes_t te
     record.failures = task->failures;
     record.lost = task->lost;
     record.batch = task->batch ? row_batch (core, task->batch)->id : 0;
-    record.result = stint_note_cut_to (text, STINT_ERROR_MAX);
+    record.result = stint_text_head (text, STINT_ERROR_MAX);
     const char *worker = hold_name (core, task);
     if (worker)
         record.by = stint_bytes_of (worker);

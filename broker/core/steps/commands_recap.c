@@ -54,7 +54,7 @@ recap_make (core_t *core, int64_t now, const task_t *task, size_t result_bytes)
     stint_write_number (out, last);
     stint_write_bytes (out,
                        payload.size <= RECAP_PAYLOAD ? task_bytes (core, payload) : none);
-    stint_write_bytes (out, stint_note_cut_to (task_bytes (core, failure), RECAP_FAILURE));
+    stint_write_bytes (out, stint_text_head (task_bytes (core, failure), RECAP_FAILURE));
     size_t map = stint_write_map_open (out);
     query_past (out, task_past_find (&core->past, task->id), now);
     stint_write_map_close (out, map);

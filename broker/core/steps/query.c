@@ -132,7 +132,7 @@ s_write (core_t *core, const right_t *asker, const task_t *task, const step_t *s
     stint_write_text (out, FIELD_VALUE);
     stint_bytes_t bytes = valued ? s_bytes (core, step) : (stint_bytes_t){NULL, 0};
     if (bytes.data)
-        bytes = stint_note_cut_to (stint_text_skip (bytes, step->value_at), TEXT);
+        bytes = stint_text_head (stint_text_skip (bytes, step->value_at), TEXT);
     stint_write_bytes (out, bytes);
     if (step_failures (step) > 0)
         query_number (out, FIELD_FAILURES, step_failures (step));
