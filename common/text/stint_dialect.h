@@ -27,7 +27,7 @@
 //  The error for a table whose head is `titled`.
 #define STINT_DIALECT_TITLED "the first row has a single name; " STINT_DIALECT_TITLE
 
-//  What a row shows of its dialect. At the beginning of a row, all members are zero.
+//  The separators that a row contains. At the beginning of a row, all members are zero.
 
 typedef struct {
     size_t at;                                 //  Number of examined bytes
