@@ -146,6 +146,20 @@ stint_batch_state (stint_batch_t *self)
     return STINT_OK;
 }
 
+bool
+stint_batch_accept_abort (stint_batch_t *self)
+{
+    stint_pushes_t *pushes = &self->client->pushes;
+    if (!pushes->aborted)
+        return false;
+    pushes->aborted = pushes->full = false;
+    pushes->batch_status = self->failed = STINT_OK;
+    stint_dealer_release (&self->client->dealer, &self->open);
+    self->elements.size = self->waiting_bytes = 0;
+    self->waiting = 0;
+    return true;
+}
+
 //  Sets the error text after a timeout while tasks were being pushed.
 
 static stint_status_t

@@ -85,6 +85,10 @@ stint_batch_lacks_room (const stint_batch_t *self)
     return stint_batch_push_is_full (self) && (pushes->full || pushes->part_max > 0);
 }
 
+//  If the broker has refused a push because the batch is aborted, discards the tasks that
+//  were not accepted, so that the results of the others can be read, and returns true.
+bool stint_batch_accept_abort (stint_batch_t *self);
+
 //  Moves the open push to the client's unanswered pushes, which must have room for it.
 void stint_batch_submit (stint_batch_t *self);
 

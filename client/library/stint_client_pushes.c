@@ -90,7 +90,7 @@ stint_pushes_follow (stint_pushes_t *self, uint64_t batch)
     self->batch = batch;
     self->batch_accepted = 0;
     self->batch_status = STINT_OK;
-    self->alone = self->linked = false;
+    self->alone = self->linked = self->aborted = false;
     self->part_max = 0;
     self->before = 0;
     self->row_count = 0;
@@ -398,6 +398,7 @@ s_on_error (stint_pushes_t *self, stint_dealer_t *dealer, stint_push_t *push,
     //  The broker no longer knows this producer, so it may have accepted the push earlier
     if (status == STINT_ERR_NOT_FOUND && push->sequence > 1 && push->sends > 1)
         status = STINT_ERR_TIMEOUT;
+    self->aborted = push->batch == self->batch && stint_text_is (message->error, "aborted");
     s_refuse (self, dealer, push, status);
 }
 
@@ -444,11 +445,13 @@ stint_pushes_answer (stint_pushes_t *self, stint_dealer_t *dealer,
     self->answered_at = now;
     //  If the first push of a new producer was refused with FULL, the broker does not
     //  know the producer. Later pushes of this producer are then out of order, not
-    //  invalid
-    bool sequence =
-        message->command == STP_ERROR
-        && (stint_text_is (message->error, "sequence")
-            || (place > self->head && stint_text_is (message->error, "unknown")));
+    //  invalid. The abort of a batch counts only when all earlier pushes are answered, so
+    //  that the number of accepted tasks is exact
+    bool sequence = message->command == STP_ERROR
+                    && (stint_text_is (message->error, "sequence")
+                        || (place > self->head
+                            && (stint_text_is (message->error, "unknown")
+                                || stint_text_is (message->error, "aborted"))));
     bool stale = push->expected > 1;
     if (push->expected > 0)
         push->expected--;

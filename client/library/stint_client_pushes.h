@@ -84,6 +84,7 @@ typedef struct {
     uint64_t before;    //  If `alone`: tasks in the batch before the next push
     uint64_t batch_accepted;             //  Accepted tasks of the batch
     stint_status_t batch_status;         //  STINT_OK, or why the batch was refused for good
+    bool aborted;                        //  It was refused because it is aborted
     stint_row_t rows [STINT_REACH_MAX];  //  The last accepted tasks of the batch
     uint64_t row_count;                  //  Number of rows ever added
     bool keeps_ids;     //  Remember the numbers of all accepted tasks of the batch

@@ -139,11 +139,57 @@ bash -c "${advice[0]} && ${advice[1]}" > "$home/out" 2> "$home/talk" ||
 #  Too many tasks die: the others are cancelled
 echo 1 > "$BAD"
 printf '%s\n' 1 1 1 3 3 3 3 3 > "$home/numbers"
-run 1 map odd "$home/numbers" --batch short --max-failures 1
+run 0 group pause odd
+begin short stint map odd "$home/numbers" --batch short --max-failures 1
+map=$last
+has_tasks () { [ "$(stint --json batch show "$1" 2> /dev/null | number pushed)" = "$2" ]; }
+await 'the map has pushed' has_tasks short 8
+run 0 group resume odd
+end "$map"
+[ "$code" -eq 1 ] && ! grep -q 'not pushed' "$home/short.log" ||
+    fail "an aborted map ends with $code: $(cat "$home/short.log")"
 run 0 batch
 has '^odd/short +aborted +8 '
 run 0 --json batch show short
 has '"max_failures":1,"sealed":1,"complete":1,"aborted":1,.*"percent":100,"left_ms":0}$'
+
+#  The batch is aborted while the map has input left: cut_short GROUP OPTION...
+mkfifo "$home/slow"
+is_aborted () { stint --json batch list "$1" 2> /dev/null | grep -q '"aborted":1'; }
+cut_short ()
+{
+    start_worker "$1" --exec 'read -r text; [ "$text" != 1 ] || exit 65; echo "$text"'
+    stint map "$@" --max-failures 1 < "$home/slow" > "$home/out" 2> "$home/talk" &
+    alive[$!]=1 map=$!
+    exec 6> "$home/slow"
+    printf '%s\n' 3 1 1 >&6
+    await 'the batch is aborted' is_aborted "$1"
+    seq 4 3000 >&6
+    exec 6>&-
+    end "$map"
+    [ "$code" -eq 1 ] || fail "map $* ends with $code: $(cat "$home/talk")"
+    says '^stint: stopped by --max-failures after 3 tasks: the rest of the input was not pushed$'
+    ! grep -E 'continues|is open|repeat the command' "$home/talk" || fail "map $* misleads"
+}
+has_first_results ()
+{
+    [ "$(cat "$home/out")" = 3 ] || fail "not the one result: $(cat "$home/out")"
+    says '^stint: 2 of 3 tasks failed'
+}
+cut_short unnamed
+has_first_results
+cut_short detached --detach
+cut_short named --batch early-end
+has_first_results
+printf '%s\n' 3 1 1 4 5 > "$home/longer"
+run 1 map named "$home/longer" --batch early-end
+has_first_results
+says 'after 3 tasks: the rest of the input was not pushed'
+bash -c "$(sed -n 's/^ *start again: //p' "$home/talk")" 2> /dev/null
+run 1 map named "$home/longer" --batch early-end
+[ "$(cat "$home/out")" = $'3\n4\n5' ] || fail "the map does not start again: $(cat "$home/talk")"
+run 0 --json batch show early-end
+has '"aborted":0'
 
 #  Single pushes into an open batch, and tasks that follow single tasks
 run 0 batch set odd/slow labels='for ann' max_failures=5

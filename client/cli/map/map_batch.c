@@ -159,7 +159,7 @@ map_batch_say_complete (const command_call_t *call, const char *group, const cha
 }
 
 //  Tells the user that the batch continues, and how many tasks it has. Sets *sealed if
-//  the batch accepts no more tasks.
+//  the batch has its whole input, which an aborted batch may lack.
 
 static int
 s_tell (command_call_t *call, uint64_t number, uint64_t tasks, bool *sealed)
@@ -171,8 +171,9 @@ s_tell (command_call_t *call, uint64_t number, uint64_t tasks, bool *sealed)
         code = known_batch_number (call, number, &batch);
     if (code != COMMAND_OK)
         return code;
-    *sealed = answer_number (batch, FIELD_SEALED) > 0;
-    if (*sealed && known_batch_ended (batch) == tasks)
+    bool closed = answer_number (batch, FIELD_SEALED) > 0;
+    *sealed = closed && answer_number (batch, FIELD_ABORTED) == 0;
+    if (closed && known_batch_ended (batch) == tasks)
         map_batch_say_complete (call, call->words [0], options->batch);
     else
         command_notice (call,
@@ -296,6 +297,18 @@ map_batch_again (command_call_t *call, stint_batch_t **batch, map_resume_t *resu
     return COMMAND_INTERRUPTED;
 }
 
+int
+map_batch_say_aborted (const command_call_t *call, stint_batch_t *batch)
+{
+    const map_options_t *options = call->options;
+    uint64_t tasks = s_tasks (batch);
+    char hint [HINT_SIZE];
+    return command_fail (COMMAND_FAILED, options->batch ? s_anew (call, "", hint) : NULL,
+                         "stopped by --max-failures after %" PRIu64
+                         " task%s: the rest of the input was not pushed",
+                         tasks, tasks == 1 ? "" : "s");
+}
+
 //  Closes a batch without a name. Returns true if the broker has kept the failed task.
 
 static bool
@@ -307,7 +320,8 @@ s_leave_failed (const command_call_t *call, stint_batch_t **batch, uint64_t task
 }
 
 void
-map_batch_say_failed (const command_call_t *call, stint_batch_t **batch, uint64_t task)
+map_batch_say_failed (const command_call_t *call, stint_batch_t **batch, uint64_t task,
+                      bool cut)
 {
     const map_options_t *options = call->options;
     const char *group = call->words [0];
@@ -315,12 +329,12 @@ map_batch_say_failed (const command_call_t *call, stint_batch_t **batch, uint64_
     if (task == 0 || options->local)
         return;
     snprintf (name, sizeof name, "%s", stint_batch_name (*batch));
-    if (options->batch)
+    if (options->batch && !cut)
         command_notice (call,
                         "list: stint ls --batch %s/%s --state dead\n"
                         "       retry: stint batch retry %s/%s; then repeat the command",
                         group, name, group, name);
-    else if (s_leave_failed (call, batch, task))
+    else if (options->batch || s_leave_failed (call, batch, task))
         command_notice (
             call,
             "list: stint ls --batch %s/%s --state dead\n"

@@ -36,9 +36,14 @@ void map_batch_say_left (const command_call_t *call, stint_batch_t *batch, bool 
                          uint64_t keep_ms);
 
 //  Prints how to list and retry the failed tasks, if the broker has kept them. `task` is
-//  the number of a failed task, or 0 if no task has failed. Closes a batch without a name.
-void map_batch_say_failed (const command_call_t *call, stint_batch_t **batch,
-                           uint64_t task);
+//  the number of a failed task, or 0 if no task has failed. `cut`: the batch lacks a part
+//  of the input. Closes a batch without a name.
+void map_batch_say_failed (const command_call_t *call, stint_batch_t **batch, uint64_t task,
+                           bool cut);
+
+//  Prints that the batch was aborted before the whole input was pushed. Returns
+//  COMMAND_FAILED.
+int map_batch_say_aborted (const command_call_t *call, stint_batch_t *batch);
 
 //  Prints that a repeated command only repeats old results, and how to run it anew.
 void map_batch_say_complete (const command_call_t *call, const char *group,

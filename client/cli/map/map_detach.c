@@ -10,6 +10,7 @@
 #include "client/cli/call/command_call.h"
 #include "client/cli/map/map_batch.h"
 #include "client/cli/map/map_loop.h"
+#include "client/library/stint_client_batch.h"
 #include "client/library/stint_client_sets.h"
 #include "common/os/stint_clock.h"
 #include "common/text/stint_json.h"
@@ -29,6 +30,7 @@ typedef struct {
     uint64_t place;                //  Its place
     bool begun;                    //  A task was pushed that the batch did not have
     bool taken;                    //  Another client pushes to the batch
+    bool aborted;                  //  The rest of the input was refused: see --max-failures
 } s_way_t;
 
 //  A function that calls the library, so that the call can be repeated.
@@ -73,6 +75,9 @@ s_try (s_way_t *self, s_step_fn *step, bool expected, stint_status_t *status)
         self->taken = *status == STINT_ERR_TAKEN;
         if (*status == STINT_OK)
             return COMMAND_OK;
+        self->aborted = stint_batch_accept_abort (*self->batch);
+        if (self->aborted)
+            return map_batch_say_aborted (self->call, *self->batch);
         if (*status == STINT_ERR_FULL) {
             full = full ? full : stint_clock_ms ();
             if (stint_clock_ms () - full > FULL_MS)
@@ -200,7 +205,7 @@ map_detach (command_call_t *call, input_t *input, stint_batch_t **batch_p,
     if (code == COMMAND_OK)
         code = s_try (&way, s_seal, false, &status);
     if (code != COMMAND_OK) {
-        if (batch && !way.taken) {
+        if (batch && !way.taken && !way.aborted) {
             stint_batch_flush (batch);
             map_batch_say_open (call, batch);
         }

@@ -50,14 +50,31 @@ typedef enum {
 //  ---------------------------------------------------------------------------------
 //  Monitoring the broker and the group
 
-//  Handles a failed call of the library. Returns true, after a short wait, if the broker
-//  may come back. Otherwise prints an error message and sets `code`.
+//  Ends the input at the last accepted task if the broker has refused a push because the
+//  batch is aborted. Returns false after any other error.
+
+static bool
+s_accept_abort (map_t *self)
+{
+    stint_progress_t progress = {.pushed = 0};
+    if (!stint_batch_accept_abort (self->batch))
+        return false;
+    stint_batch_progress (self->batch, &progress);
+    reorder_cut (self->reorder, progress.pushed);
+    self->pushed = progress.pushed;
+    self->aborted = true;
+    return true;
+}
+
+//  Handles a failed call of the library. Returns true if the map goes on: its batch is
+//  aborted and has results, or the broker may come back. Otherwise prints an error message
+//  and sets `code`.
 
 static bool
 s_endure (map_t *self, stint_status_t status)
 {
     map_report_hide (self->report);
-    if (command_patient (self->call, status, &self->away))
+    if (s_accept_abort (self) || command_patient (self->call, status, &self->away))
         return true;
     self->code = map_batch_fail (self->call, status);
     return false;
@@ -729,7 +746,7 @@ static void
 s_run (map_t *self)
 {
     while (self->code == COMMAND_OK && !command_interrupted ()) {
-        feed_t feed = self->halted_at ? FEED_END : s_feed (self);
+        feed_t feed = self->halted_at || self->aborted ? FEED_END : s_feed (self);
         if (feed == FEED_END)
             s_seal (self);
         if (feed == FEED_STOP || self->code != COMMAND_OK)
@@ -786,9 +803,12 @@ s_finish (map_t *self)
     if (self->halted_at)
         s_say_halted (self, &counts);
     bool wanted = self->halted_at && self->halt.why == HALT_SUCCESS;
+    if (self->aborted)
+        map_batch_say_aborted (self->call, self->batch);
     if (!wanted || self->options->batch)
-        map_batch_say_failed (self->call, &self->batch, self->failure);
-    return command_finish (self->failed > 0 && !wanted ? COMMAND_FAILED : COMMAND_OK);
+        map_batch_say_failed (self->call, &self->batch, self->failure, self->aborted);
+    bool failed = (self->failed > 0 || self->aborted) && !wanted;
+    return command_finish (failed ? COMMAND_FAILED : COMMAND_OK);
 }
 
 int

@@ -55,6 +55,7 @@ typedef struct {
     bool lost;               //  The batch is gone, or was begun with another input
     bool seals;              //  Seal the batch after the last task
     bool owns;               //  The batch is open, and only this map has a use for it
+    bool aborted;            //  The rest of the input was refused: see --max-failures
     map_halt_t halt;         //  When to stop before the end
     int64_t halted_at;       //  When --halt last cancelled tasks; 0: not stopped
     uint64_t given_up;       //  Tasks cancelled by --halt

@@ -188,6 +188,19 @@ reorder_keep (reorder_t *self, stint_bytes_t payload)
         memcpy (self->entries [at].kept, payload.data, payload.size);
 }
 
+void
+reorder_cut (reorder_t *self, uint64_t number)
+{
+    for (s_release (self); self->pushed > number; self->pushed--) {
+        uint32_t *link = s_link (self, self->pushed);
+        assert (*link != NONE && !self->entries [*link].ended);
+        self->out = *link;
+        *link = self->entries [*link].next;
+        self->count--;
+        s_release (self);
+    }
+}
+
 bool
 reorder_end (reorder_t *self, uint64_t number, const stint_result_t *result, bool stored)
 {
