@@ -70,6 +70,18 @@ grep -q '^stint: standard input: line 5 has 1 field, and the first row 2$' "$hom
 [ "$(stint array --local -- echo n{} ::: 08-10 20-30:10)" = $'n08\nn09\nn10\nn20\nn30' ] ||
     fail 'not the numbers'
 
+#  An empty list has no tasks, and the other input sources of GNU parallel are refused
+for command in map 'map --csv --header' 'map --split 1M' array; do
+    #  shellcheck disable=SC2086
+    stint $command --local -- echo ran ::: < "$home/in" > "$home/out" 2>&1 && [ ! -s "$home/out" ] ||
+        fail "$command of an empty list: $(head -n 3 "$home/out")"
+done
+for source in :::: ::::+ :::+ :::; do
+    run 64 -- echo {} ::: a "$source" "$home/in"
+    grep -qF "map: \"$source\" " "$home/talk" || fail "of $source: $(cat "$home/talk")"
+done
+run 64 -- echo {} :::: "$home/in" < /dev/null
+
 #  A failed task is not retried
 run 1 -- sh -c 'echo "$1" >> "$0"; exit "$1"' "$home/runs" {} ::: 0 3 0
 grep -q '^stint: 1 of 3 tasks failed:$' "$home/talk" || fail "$(cat "$home/talk")"

@@ -77,7 +77,19 @@ cmp "$home/out" "$data/lines" || fail 'the results are not the file'
 pieces=$(stint map one --split 100k "$data/lines" | sort | uniq -c | sed 's/^ *//')
 [[ $pieces =~ ^1[5-8]\ lines\ 1\ 0$ ]] || fail "programs that read one line: $pieces"
 same 'records that end in null bytes' "$(cksum < "$data/nulls")" \
-    "$(stint map cat -0 --split 1M < "$data/nulls" | tr -d '\n' | cksum)"
+    "$(stint map cat -0 --split 1M < "$data/nulls" | cksum)"
+tr '\n' ';' < "$data/lines" > "$data/semicolons"
+same 'records that end in a character' "$(cksum < "$data/semicolons")" \
+    "$(stint map cat --separator ';' --split 400k "$data/semicolons" | cksum)"
+for size in 400k 32M; do
+    for packer in gzip bzip2; do
+        stint map --local --split $size -- $packer ::: "$data"/many/[ab] > "$home/out" &&
+            $packer -d < "$home/out" | cmp - "$data/lines" || fail "pieces of $size through $packer"
+    done
+done
+same 'empty results' 1 "$(stint map --local --split 400k -- sed -n '/^777 /p' ::: "$data/lines" | wc -l)"
+same 'text without a newline' 20000 \
+    "$(stint map --local --split 400k -- sh -c 'wc -l | tr -d "\n"' ::: "$data/lines" | sum)"
 same 'rows' "$(stint map cat --csv --split 100k "$data/rows.csv" | cksum)" "$(cksum < "$data/rows.csv")"
 same 'headers' "$(stint map cat --csv --header --split 100k "$data/rows.csv" | grep -c id,text)" \
     "$(stint map one --csv --split 100k "$data/rows.csv" | wc -l)"

@@ -173,9 +173,14 @@ s_open_pieces (map_t *self, char *const *names, size_t count)
                              "%s: use only one of --split, --files and array",
                              self->call->command->name);
     int code = map_split_new (self->call, names, count, &self->split);
-    if (code == COMMAND_OK)
-        self->input = map_split_input (self->split);
-    return code;
+    if (code != COMMAND_OK)
+        return code;
+    const char *end = self->options->csv ? NULL : self->options->separator;
+    self->input = map_split_input (self->split);
+    self->output.pieces = true;
+    if (end && *end)
+        self->output.end = end [strlen (end) - 1];
+    return COMMAND_OK;
 }
 
 //  Opens the input that the options and arguments describe.
@@ -188,6 +193,10 @@ s_open_input (map_t *self)
     char **names = call->words + 1;
     size_t count = (size_t) call->count - 1;
     char separator = 0;
+    if (self->local && options->files && count == 0) {  //  ":::" and an empty list
+        self->input = input_new_words (names, 0);
+        return COMMAND_OK;
+    }
     if (options->split > 0)
         return s_open_pieces (self, names, count);
     if (options->at_worker)
@@ -359,10 +368,11 @@ static const char s_map_text [] =
     "URL. The worker, started with --data, reads the piece and feeds it to the\n"
     "program's standard input. Pieces end at record boundaries: newlines by\n"
     "default, or as set by -0, --separator or --csv. With --header, each piece\n"
-    "begins with the first record of its FILE.\n\n"
+    "begins with the first record of its FILE. Binary and empty results are printed\n"
+    "without an added newline.\n\n"
     "    stint-worker count --slots 4 --data /data --exec 'wc -l' &\n"
     "    stint map count --split 64M /data/access.log\n"
-    "    stint map --local --split 64M -- wc -l ::: access.log\n\n"
+    "    stint map --local --split 64M -- gzip ::: access.log > access.log.gz\n\n"
     "--then, --else and --finally tasks run after all tasks of the map have ended,\n"
     "even if this command has exited. They read the results with stint inputs.\n\n"
     "    ls *.txt | stint map count --batch words --then 'sum all' --detach\n";

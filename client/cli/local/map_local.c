@@ -356,6 +356,28 @@ s_find_roots (map_local_t *self, const command_call_t *call)
     return COMMAND_OK;
 }
 
+//  Refuses the other input sources of GNU parallel, which would be taken as plain words.
+
+static int
+s_check_sources (const command_call_t *call)
+{
+    int lists = 0;
+    for (int at = 0; at < call->count; at++) {
+        const char *word = call->words [at];
+        lists += strcmp (word, ":::") == 0;
+        if (strcmp (word, "::::") == 0 || strcmp (word, "::::+") == 0)
+            return command_fail (
+                COMMAND_USAGE, "read the tasks from standard input: ... -- gzip {} < FILE",
+                "%s: \"%s\" of GNU parallel is not supported", call->command->name, word);
+        if (lists > 1 || strcmp (word, ":::+") == 0)
+            return command_fail (
+                COMMAND_USAGE, "give rows with --csv, and use their fields as {1} and {2}",
+                "%s: \"%s\" begins a second list, but lists cannot be combined",
+                call->command->name, word);
+    }
+    return COMMAND_OK;
+}
+
 static int
 s_check (const command_call_t *call, const map_local_options_t *options)
 {
@@ -373,7 +395,7 @@ s_check (const command_call_t *call, const map_local_options_t *options)
             options->split ? "as in: stint map --local --split 64M -- wc -l ::: FILE..."
                            : NULL,
             "there is no program \"%s\"", call->words [0]);
-    return COMMAND_OK;
+    return s_check_sources (call);
 }
 
 //  Returns how many programs can run at once with the open files that are allowed.

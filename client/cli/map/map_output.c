@@ -15,6 +15,7 @@
 
 #include "client/cli/call/command_call.h"
 #include "client/cli/map/map_log.h"
+#include "common/text/stint_text.h"
 
 int
 map_output_open (map_output_t *self)
@@ -99,6 +100,32 @@ s_put_json (const reorder_task_t *task, const char *path)
     return COMMAND_OK;
 }
 
+//  Returns true if a result is text that lacks the end of its last record, such as a count.
+//  Other results of pieces are parts of one stream, which a newline would corrupt.
+
+static bool
+s_is_open_text (const map_output_t *self, stint_bytes_t bytes)
+{
+    uint8_t last = bytes.size > 0 ? bytes.data [bytes.size - 1] : 0;
+    return last >= ' ' && last != (uint8_t) self->end && !memchr (bytes.data, 0, bytes.size)
+           && stint_text_is_utf8 (bytes);
+}
+
+static void
+s_print (map_output_t *self, stint_bytes_t bytes)
+{
+    if (self->open)
+        putchar ('\n');
+    if (bytes.size > 0)
+        fwrite (bytes.data, 1, bytes.size, stdout);
+    bool ended = bytes.size > 0 ? bytes.data [bytes.size - 1] == '\n' : self->terminal;
+    if (self->pieces && !self->terminal)
+        ended = !s_is_open_text (self, bytes);
+    self->open = self->files && !ended && !self->terminal;
+    if (!ended && !self->open && (self->terminal || !self->exact))
+        putchar ('\n');
+}
+
 int
 map_output_put (map_output_t *self, const reorder_task_t *task)
 {
@@ -109,18 +136,8 @@ map_output_put (map_output_t *self, const reorder_task_t *task)
         snprintf (path, sizeof path, "%s/%" PRIu64, self->out, task->number);
     if (self->json)
         return s_put_json (task, stored ? path : NULL);
-
-    stint_bytes_t bytes = task->result;
-    if (!self->out && task->state == STINT_DONE) {
-        if (self->open)
-            putchar ('\n');
-        if (bytes.size > 0)
-            fwrite (bytes.data, 1, bytes.size, stdout);
-        bool ended = bytes.size > 0 ? bytes.data [bytes.size - 1] == '\n' : self->terminal;
-        self->open = self->files && !ended && !self->terminal;
-        if (!ended && !self->open && (self->terminal || !self->exact))
-            putchar ('\n');
-    }
+    if (!self->out && task->state == STINT_DONE)
+        s_print (self, task->result);
     return ferror (stdout) ? command_finish (COMMAND_OK) : COMMAND_OK;
 }
 

@@ -11,6 +11,8 @@
 typedef struct {
     bool json;               //  Print a line of JSON for each task, including failed ones
     bool exact;              //  Do not add a newline to results
+    bool pieces;             //  The tasks are pieces of files
+    char end;                //  With `pieces`: last character of --separator; 0: none
     bool files;              //  Each result is the name of a file that has its bytes
     bool open;               //  With `files`: the last result had no newline at its end
     bool terminal;           //  Print for a terminal: each result begins on a new line
@@ -41,7 +43,8 @@ int map_output_store (const map_output_t *self, uint64_t number, stint_bytes_t r
 //  Prints one task, whose result was stored if map_output_stores is true. On standard
 //  output, a result without a final newline gets one, unless `exact` is set. With `files`,
 //  it gets one when another result follows, so that pieces of a text can be the text again.
-//  Has the same return values as map_output_open.
+//  With `pieces`, only text that lacks the end of a record gets one. Has the same return
+//  values as map_output_open.
 int map_output_put (map_output_t *self, const reorder_task_t *task);
 
 //  Closes the log file, and releases the directory. Returns `code`, or COMMAND_DISK, after
