@@ -558,7 +558,8 @@ await_from "$runner" 'the first output' test -s "$home/lines"
 touch "$home/second"
 ends_with 0 "$runner" 'run of a command that takes its time'
 [ "$(cat "$home/lines")" = $'first\nsecond' ] || fail 'not both lines'
-start_worker talker --exec "echo begun >&2; set '$home/went'; until [ -e \"\$1\" ]; do sleep 0.05; done; exit 65"
+start_worker talker --exec "echo begun >&2; set '$home/went'; until [ -e \"\$1\" ]; do sleep 0.05; done
+    echo last >&2; echo printed; exit 65"
 run 0 push talker x
 talk=$(cat "$home/out")
 stint logs -f "$talk" > "$home/logs" 2> /dev/null &
@@ -570,7 +571,11 @@ run_briefly 0 begun logs "$talk" --json
 says out "{\"task\":$talk,\"attempt\":1,\"from\":0,\"error\":\"begun\\n\"}"
 touch "$home/went"
 ends_with 1 "$follower" 'logs -f of a task that failed'
-run_briefly 1 '^       exit 65: begun$' logs "$talk"
+says logs begun last
+run_briefly 1 '^       exit 65$' logs "$talk"
+says out begun last
+run_briefly 1 '^       exit 65$' logs "$talk" --output
+says out printed
 run_briefly 65 'there is no task' logs 999999
 
 env --default-signal=INT stint run sh -c 'echo $$ > "$0"; exec sleep infinity' "$home/began" &

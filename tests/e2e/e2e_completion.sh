@@ -53,6 +53,8 @@ candidates 'mail maps' stint export mail ''
 candidates ':files -' stint import ''
 candidates 'pause purge' stint group p
 candidates 'delayed done dead' stint ls --state d
+candidates 'ready running retrying' stint ls --state r
+candidates 'ready running' stint cancel --state r
 candidates 'auto always' stint --color a
 candidates 'client worker operator viewer' stint key new far --role ''
 candidates 'skip once all' stint schedule set nightly mail --missed ''

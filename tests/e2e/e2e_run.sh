@@ -112,6 +112,23 @@ kill -INT "$runner"
 ends_with 130
 start_worker commands --exec 'stint execute'
 
+#  With --attempts a failed command runs again, with its input: attempt STATUS GOOD OPTION...
+attempt ()
+{
+    rm -f "$home/runs"
+    echo input | stint run --stdin --backoff 1ms "${@:3}" -- sh -c \
+        'cat >> "$0"; run=$(wc -l < "$0"); echo "$run"; [ "$run" = "$2" ] || exit "$1"' \
+        "$home/runs" "$1" "$2" 2> "$home/talk" | tr '\n' ' '
+    echo "ends with ${PIPESTATUS[1]}"
+}
+[ "$(attempt 3 never --attempts 3)" = '1 2 3 ends with 3' ] || fail "three attempts: $(< "$home/talk")"
+[ "$(attempt 3 2 --attempts 3)" = '1 2 ends with 0' ] || fail "a second attempt: $(< "$home/talk")"
+[[ $(attempt 3 2 --attempts 3 --json) == *'"exit":0,"output":"1\n2\n"'* ]] || fail 'attempts in JSON'
+[ "$(attempt 65 2 --attempts 3)" = '1 ends with 65' ] && grep -q 'rules out' "$home/talk" ||
+    fail "a final exit code: $(< "$home/talk")"
+[ "$(attempt 3 2)" = '1 ends with 3' ] && grep -q 'no effect without --attempts' "$home/talk" ||
+    fail "one attempt: $(< "$home/talk")"
+
 #  Where the output is not streamed, the message names the reason.
 start_run "$home/out" --json seq $lines
 ends_with 1

@@ -12,8 +12,11 @@
 #include "client/cli/call/peek.h"
 #include "client/library/stint_client_tasks.h"
 #include "client/shared/json/json.h"
+#include "common/proto/stint_reason.h"
+#include "common/text/stint_text.h"
 
-#define LOOK_MS 250  //  Interval of the queries with --follow
+#define LOOK_MS 250    //  Interval of the queries with --follow
+#define SEEN_MAX 1024  //  Printed bytes that are searched for in the kept output
 
 typedef struct {
     bool follow;  //  --follow
@@ -36,6 +39,9 @@ typedef struct {
     uint64_t at;                 //  Printed or discarded bytes of `attempt`
     bool more;                   //  More output may be available at once
     int64_t away;                //  Since when the broker is away; see command_patient
+    uint8_t seen [SEEN_MAX];     //  The last bytes that were printed
+    size_t seen_size;            //  Their number
+    uint64_t seen_attempt;       //  The attempt that wrote them
 } s_logs_t;
 
 static void
@@ -54,8 +60,76 @@ s_print (const s_logs_t *self, uint64_t from, stint_bytes_t bytes)
     fflush (stdout);
 }
 
-//  Handles a task that has ended. For a failed task it prints the last error, which
-//  includes the end of the output.
+//  Remembers the end of what was printed, without the blanks that the broker does not keep.
+
+static void
+s_remember (s_logs_t *self, stint_bytes_t bytes)
+{
+    while (bytes.size > 0 && memchr (" \t\r\n", bytes.data [bytes.size - 1], 4))
+        bytes.size--;
+    if (bytes.size == 0)
+        return;
+    self->seen_size = bytes.size < SEEN_MAX ? bytes.size : SEEN_MAX;
+    memcpy (self->seen, bytes.data + bytes.size - self->seen_size, self->seen_size);
+    self->seen_attempt = self->attempt;
+}
+
+//  Cuts a text before the first occurrence of a mark, and returns what follows the mark.
+//  Without the mark, returns the whole text and leaves it unchanged.
+
+static stint_bytes_t
+s_cut (stint_bytes_t *text, stint_bytes_t mark)
+{
+    stint_bytes_t whole = *text;
+    const uint8_t *found =
+        whole.size > 0 ? memmem (whole.data, whole.size, mark.data, mark.size) : NULL;
+    if (!found)
+        return whole;
+    text->size = (size_t) (found - whole.data);
+    return stint_text_skip (whole, text->size + mark.size);
+}
+
+//  Cuts a failure behind the way in which its program has ended, and returns the rest. Any
+//  other failure, such as a traceback, counts as output.
+
+static stint_bytes_t
+s_take_output (stint_bytes_t *failure)
+{
+    static const char late [] = "time limit";
+    stint_bytes_t whole = *failure;
+    if (stint_reason_code (whole) == 0
+        && !stint_text_is (stint_text_head (whole, sizeof late - 1), late)) {
+        failure->size = 0;
+        return whole;
+    }
+    stint_bytes_t rest = s_cut (failure, stint_bytes_of (": "));
+    return failure->size < whole.size ? rest : (stint_bytes_t){NULL, 0};
+}
+
+//  Prints the output that a failure contains, unless it was printed while the task ran, and
+//  reports how the task has ended. A failure reads "exit 1: STANDARD ERROR", and may go on
+//  with standard output. If it has only one of the two, it does not say which.
+
+static int
+s_print_kept (const s_logs_t *self, stint_result_t result)
+{
+    stint_bytes_t kept = s_take_output (&result.result);
+    stint_bytes_t output = s_cut (&kept, stint_bytes_of ("\n" STINT_REASON_OUTPUT "\n"));
+    stint_bytes_t all = self->options->output ? output : kept;
+    stint_bytes_t rest = all;
+    if (self->seen_size > 0 && self->seen_attempt == result.attempts)
+        rest = s_cut (&all, (stint_bytes_t){self->seen, self->seen_size});
+    if (rest.data != all.data && rest.size > 0 && *rest.data == '\n')
+        rest = stint_text_skip (rest, 1);
+    if (rest.size > 0) {
+        fwrite (rest.data, 1, rest.size, stdout);
+        putchar ('\n');
+    }
+    return command_print_result (self->call, &result);
+}
+
+//  Handles a task that has ended. The last error of a failed task includes the end of its
+//  output, which a terminal shows as a part of the message.
 
 static int
 s_end (const s_logs_t *self, const char *state)
@@ -74,8 +148,11 @@ s_end (const s_logs_t *self, const char *state)
     stint_client_set_timeout (self->call->client, command_timeout (self->call));
     stint_status_t status =
         stint_client_read (self->call->client, self->id, false, &result);
-    return status == STINT_OK ? command_print_result (self->call, &result)
-                              : command_code (self->call, status);
+    if (status != STINT_OK)
+        return command_code (self->call, status);
+    return self->call->json || self->call->terminal || result.state != STINT_DEAD
+               ? command_print_result (self->call, &result)
+               : s_print_kept (self, result);
 }
 
 //  Handles a worker or a broker that does not answer. Has the same return values as s_look.
@@ -124,6 +201,7 @@ s_look (s_logs_t *self)
     else if (peek.bytes.size > 0) {
         self->attempt = peek.attempt;
         s_print (self, peek.from, peek.bytes);
+        s_remember (self, peek.bytes);
         self->at = peek.from + peek.bytes.size;
         self->more = true;
     }
@@ -153,8 +231,8 @@ s_on_logs (command_call_t *call)
 
 static const char s_logs_text [] =
     "For a running task, fetches the last 16 KiB from its worker. A failed task\n"
-    "keeps this output with its error; a successful task does not. With -f, the\n"
-    "exit code is 1 if the task fails. Only stint-worker captures output, and not\n"
+    "keeps this output with its error; a successful task does not. The exit code\n"
+    "is 1 if the task has failed. Only stint-worker captures output, and not\n"
     "for --coproc programs.\n\n"
     "    stint logs -f 812\n";
 

@@ -16,14 +16,18 @@
 #include "client/cli/call/task_options.h"
 #include "client/cli/map/run_output.h"
 #include "client/shared/json/json.h"
+#include "client/shared/print/text.h"
 #include "common/containers/stint_memory.h"
 #include "common/os/stint_clock.h"
+#include "common/os/stint_exit.h"
 #include "common/run/run_place.h"
 #include "common/text/stint_text.h"
 
-#define GROUP "commands"  //  Default of --group
-#define LOOK_MS 100       //  Interval for fetching the output of the command
-#define STALL_MS 2000     //  After this time, explain why the command has not started
+#define GROUP "commands"       //  Default of --group
+#define LOOK_MS 100            //  Interval for fetching the output of the command
+#define STALL_MS 2000          //  After this time, explain why the command has not started
+#define BACKOFF_MS 1000        //  Default of --backoff, as in a new group
+#define BACKOFF_MAX_MS 300000  //  Default of --backoff-max, likewise
 #define TOO_LONG "the result is longer"  //  Begins the error of a worker
 
 typedef struct {
@@ -50,11 +54,13 @@ static const command_option_t s_options [] = {
 };
 
 typedef struct {
-    command_call_t *call;        //  The parsed command line
-    const s_options_t *options;  //  Options of the command
-    const char *group;           //  Group whose workers run the command
-    run_output_t printer;        //  The task, and how much of its output was printed
-    int64_t tell_at;             //  When to report that there is no worker; 0: done
+    command_call_t *call;  //  The parsed command line
+    s_options_t *options;  //  Options of the command; its terms are those of the next task
+    const char *group;     //  Group whose workers run the command
+    run_output_t printer;  //  The task, and how much of its output was printed
+    int64_t tell_at;       //  When to report that there is no worker; 0: done
+    stint_bytes_t input;   //  Standard input for the command
+    uint32_t attempts;     //  Attempts of the last task, if the command has exited; or 0
 } s_run_t;
 
 //  Tells the user once if the command has not started because there is no worker.
@@ -118,8 +124,10 @@ s_end (s_run_t *self, const stint_result_t *result)
                              "output is missing: another client has taken a part of it");
     if (self->printer.failure)
         return s_stopped (self);
-    if (self->printer.code >= 0)
+    if (self->printer.code >= 0) {
+        self->attempts = result->attempts;
         return self->printer.code;
+    }
     if (text.size > 0 && *text.data == '/')
         return command_fail (
             COMMAND_INPUT, "for stint run, start the worker without --results",
@@ -162,39 +170,14 @@ s_await (s_run_t *self)
     return s_cancel (self);
 }
 
-//  Waits for the end of the task like s_await, but prints all output in one line of JSON at
-//  the end.
-
-static int
-s_await_json (s_run_t *self)
-{
-    char *texts [2];
-    size_t sizes [2];
-    self->printer.output = stint_open_text (&texts [0], &sizes [0]);
-    self->printer.error = stint_open_text (&texts [1], &sizes [1]);
-    int code = s_await (self);
-    fclose (self->printer.output);
-    fclose (self->printer.error);
-    if (self->printer.code >= 0) {
-        stint_json_t json = stint_json_begin (stdout);
-        stint_json_number (&json, "task", self->printer.id);
-        stint_json_signed (&json, "exit", self->printer.code);
-        json_body (&json, "output", (stint_bytes_t){(uint8_t *) texts [0], sizes [0]});
-        json_body (&json, "error", (stint_bytes_t){(uint8_t *) texts [1], sizes [1]});
-        stint_json_end_line (&json);
-    }
-    free (texts [0]);
-    free (texts [1]);
-    return code;
-}
-
 //  Pushes a task whose payload has the number of words with the place of the command, the
 //  words of the command, each terminated by a null byte, and then the standard input for
 //  the command.
 
 static int
-s_push (s_run_t *self, stint_bytes_t input)
+s_push (s_run_t *self)
 {
+    stint_bytes_t input = self->input;
     char *payload = NULL;
     size_t size = 0;
     FILE *stream = stint_open_text (&payload, &size);
@@ -215,30 +198,104 @@ s_push (s_run_t *self, stint_bytes_t input)
     return command_pushed (self->call, self->group, status);
 }
 
+//  Changes the terms for another attempt after the command has exited with this code.
+//  Returns false if none follows.
+
+static bool
+s_prepare_retry (s_run_t *self, int code)
+{
+    stint_terms_t *terms = &self->options->task.terms;
+    char span [TEXT_NUMBER_SIZE];
+    if (code == 0 || self->attempts == 0 || self->attempts >= terms->max_attempts)
+        return false;
+    if (stint_exit_is_final (code)) {
+        command_notice (self->call, "exit code %d rules out further attempts", code);
+        return false;
+    }
+    terms->max_attempts -= self->attempts;
+    terms->delay = terms->backoff > 0 ? terms->backoff : BACKOFF_MS;
+    int64_t most = terms->backoff_max > 0          ? terms->backoff_max
+                   : terms->delay > BACKOFF_MAX_MS ? terms->delay
+                                                   : BACKOFF_MAX_MS;
+    terms->delay = terms->delay < most ? terms->delay : most;
+    terms->backoff = 2 * terms->delay < most ? 2 * terms->delay : most;
+    command_notice (self->call, "exit code %d; it runs again in %s", code,
+                    text_span (terms->delay, span));
+    return true;
+}
+
+//  Runs the command until it succeeds or has no attempt left. To the broker, a command that
+//  has exited is a task that is done, with the output and the exit code as its result. So
+//  another attempt is another task.
+
+static int
+s_run (s_run_t *self)
+{
+    int code;
+    do {
+        self->attempts = 0;
+        self->printer = (run_output_t){.call = self->call,
+                                       .output = self->printer.output,
+                                       .error = self->printer.error,
+                                       .code = -1};
+        stint_client_set_timeout (self->call->client, command_timeout (self->call));
+        code = task_options_apply (self->call, &self->options->task, true);
+        if (code == COMMAND_OK)
+            code = s_push (self);
+        if (code == COMMAND_OK)
+            code = s_await (self);
+    } while (s_prepare_retry (self, code));
+    return code;
+}
+
+//  Runs the command like s_run, but prints all output in one line of JSON at
+//  the end.
+
+static int
+s_run_json (s_run_t *self)
+{
+    char *texts [2];
+    size_t sizes [2];
+    self->printer.output = stint_open_text (&texts [0], &sizes [0]);
+    self->printer.error = stint_open_text (&texts [1], &sizes [1]);
+    int code = s_run (self);
+    fclose (self->printer.output);
+    fclose (self->printer.error);
+    if (self->printer.code >= 0) {
+        stint_json_t json = stint_json_begin (stdout);
+        stint_json_number (&json, "task", self->printer.id);
+        stint_json_signed (&json, "exit", self->printer.code);
+        json_body (&json, "output", (stint_bytes_t){(uint8_t *) texts [0], sizes [0]});
+        json_body (&json, "error", (stint_bytes_t){(uint8_t *) texts [1], sizes [1]});
+        stint_json_end_line (&json);
+    }
+    free (texts [0]);
+    free (texts [1]);
+    return code;
+}
+
 static int
 s_on_run (command_call_t *call)
 {
     s_options_t *options = call->options;
+    stint_terms_t *terms = &options->task.terms;
     s_run_t self = {
-        .call = call,
-        .options = options,
-        .printer = {.call = call, .output = stdout, .error = stderr, .code = -1}};
+        .call = call, .options = options, .printer = {.output = stdout, .error = stderr}};
     self.group = options->group ? options->group : GROUP;
     self.tell_at = stint_clock_ms () + STALL_MS;
-    if (options->task.terms.max_attempts == 0)
-        options->task.terms.max_attempts = 1;
-    stint_bytes_t input = {NULL, 0};
-    int code = options->input ? command_read_file (STDIN_FILENO, "standard input", &input)
-                              : COMMAND_OK;
+    if (terms->max_attempts == 0 && (terms->backoff > 0 || terms->backoff_max > 0))
+        command_notice (call,
+                        "--backoff and --backoff-max have no effect without --attempts");
+    if (terms->max_attempts == 0)
+        terms->max_attempts = 1;
+    int code = options->input
+                   ? command_read_file (STDIN_FILENO, "standard input", &self.input)
+                   : COMMAND_OK;
     command_hold_interrupt ();
     signal (SIGPIPE, SIG_IGN);
     if (code == COMMAND_OK)
-        code = task_options_apply (call, &options->task, true);
-    if (code == COMMAND_OK)
-        code = s_push (&self, input);
-    free ((void *) (uintptr_t) input.data);
-    if (code == COMMAND_OK)
-        code = call->json ? s_await_json (&self) : s_await (&self);
+        code = call->json ? s_run_json (&self) : s_run (&self);
+    free ((void *) (uintptr_t) self.input.data);
     return command_finish (code);
 }
 
@@ -248,9 +305,9 @@ s_on_run (command_call_t *call)
 static const char s_run_text [] =
     "Prints the command's output and exits with its exit code, or with 128 plus the\n"
     "signal number if it was killed. Ctrl-C cancels the command. Standard input is\n"
-    "empty without --stdin. The command gets one attempt unless you set --attempts,\n"
-    "but runs again if its worker is lost. The output may have any size, except\n"
-    "with --json (64 MiB); a closed output cancels the command.\n\n"
+    "empty without --stdin. The command runs again if its worker is lost, and with\n"
+    "--attempts also if it fails. The output may have any size, except with --json\n"
+    "(64 MiB); a closed output cancels the command.\n\n"
     "    stint run --needs gpu=1 -- python3 train.py --epochs 3\n\n"
     "The command runs in your working directory, with the worker's environment plus\n"
     "--env. A remote worker needs the same files at the same path.\n\n"

@@ -106,6 +106,8 @@ s_offer_states (const s_line_t *self)
 {
     for (int state = STINT_DELAYED; state <= STINT_BLOCKED; state++)
         s_offer (self, stint_state_name ((stint_state_t) state), "");
+    if (self->command && strcmp (self->command->name, "ls") == 0)  //  Only a query takes it
+        s_offer (self, FIELD_RETRYING, "");
 }
 
 //  Offers each word of a text such as "auto|always".
