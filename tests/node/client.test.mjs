@@ -117,6 +117,20 @@ scenario("a map yields all results in order, and names the tasks that failed", a
     assert.deepEqual(error.results.map(({ place }) => place), [2]);
 });
 
+scenario("a map reads large payloads only as fast as the broker accepts them", async () => {
+    await client.group("narrow").set({ maxTasks: 2 });
+    let read = 0;
+    function* payloads() {
+        while (read++ < 200) yield Buffer.alloc(1 << 20);
+    }
+    const waiting = collect(client.map("narrow", payloads()));
+    await until("a task is there", async () => (await stint("ls", "narrow")).includes("narrow"));
+    assert.ok(read < 30, `${read} payloads were read`);
+    const sizes = startNode(`await serve("narrow", (payload) => String(payload.length));`);
+    assert.deepEqual(await waiting, Array(200).fill(String(1 << 20)));
+    await stop(sizes);
+});
+
 scenario("a map that is left early leaves no tasks", async () => {
     for await (const result of client.map("upper", Array(500).fill("a"))) {
         assert.equal(String(result), "A");

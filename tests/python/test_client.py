@@ -234,8 +234,10 @@ class Client(scene.Scene):
         self.assertEqual(got, [b"A", b"B", b"C"])
 
     def test_an_error_of_the_iterable_ends_the_map(self):
-        with self.assertRaisesRegex(TypeError, "text or bytes, not dict"):
+        with self.assertRaisesRegex(TypeError, "^payload 2 of the map: .*text or bytes, not dict"):
             list(self.client.map("upper", ["a", {}], timeout=TIMEOUT))
+        with self.assertRaisesRegex(ValueError, "^payload 3 of the map: .* at most"):
+            list(self.client.map("upper", ["a", "b", bytes(65 << 20)], timeout=TIMEOUT))
         with self.assertRaises(ZeroDivisionError):
             list(self.client.map("upper", (str(1 // at) for at in (1, 0)), timeout=TIMEOUT))
         received = threading.Event()

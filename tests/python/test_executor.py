@@ -94,6 +94,31 @@ class Executing(scene.Scene):
         self.assertEqual(list(self.executor.map(pow, range(500), [2] * 500, timeout=TIMEOUT)),
                          [number ** 2 for number in range(500)])
 
+    def test_a_burst_of_calls_uses_the_room_that_the_group_has(self):
+        self.client.group.set("narrow", max_tasks=5, max_bytes="10k")
+        self.start_worker("narrow")
+        with Executor("narrow") as executor:
+            sizes = [20000 if at == 70 else at for at in range(200)]
+            futures = [executor.submit(len, bytes(size)) for size in sizes]
+            self.assertIsInstance(futures.pop(70).exception(TIMEOUT), stint.Refused)
+            self.assertEqual([future.result(TIMEOUT) for future in futures],
+                             sizes[:70] + sizes[71:])
+
+    def test_a_map_reads_large_arguments_only_as_fast_as_the_broker_accepts_them(self):
+        self.client.group.set("slim", max_tasks=2)
+        read = []
+        arguments = (read.append(at) or bytes(1 << 20) for at in range(100))
+        executor = Executor("slim")
+        self.addCleanup(executor.shutdown)
+        try:
+            with self.assertRaises(concurrent.futures.TimeoutError):
+                list(executor.map(len, arguments, timeout=1))
+        finally:
+            self.start_worker("slim")
+        self.assertLess(len(read), 40)
+        rest = [1 << 20] * (100 - len(read))
+        self.assertEqual(list(executor.map(len, arguments, timeout=TIMEOUT)), rest)
+
     def test_chunks_give_the_same_results(self):
         self.assertEqual(list(self.executor.map(pow, range(50), [2] * 50, chunksize=7)),
                          [number ** 2 for number in range(50)])

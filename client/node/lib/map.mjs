@@ -13,6 +13,7 @@ import { onAbort } from "./signals.mjs";
 const WINDOW = 4096; //  Tasks on their way
 const CHUNK = 1000; //  Tasks in a push
 const HELD = 32 << 20; //  Bytes of results that wait here for an earlier one
+const AHEAD = 16 << 20; //  Bytes of payloads that are read before they are pushed
 const CLEANING = 5000; //  Milliseconds for the removal of tasks that are not needed any more
 
 //  Returns a result: the bytes, and what is known about the task.
@@ -56,6 +57,7 @@ class Mapping {
     #terms;
     #outcomes;
     #waiting = []; //  Bodies that are not pushed yet
+    #ahead = 0; //  Their bytes
     #most; //  Tasks that the broker takes in one push
     #part; //  Tasks for which it may have room now
     #pushing; //  A promise, while tasks are pushed
@@ -81,6 +83,8 @@ class Mapping {
                 const { i } = await this.#producers.push(this.#group, some, this.#terms, batch,
                     { signal, divisible: count > 1 });
                 this.#waiting.splice(0, count);
+                this.#ahead -= some.reduce((sum, { length }) => sum + length, 0);
+                this.#outcomes.emit("room");
                 this.#pushed += count;
                 this.#pushes.push([this.#pushed, i + count - 1]);
                 if (count === this.#part) this.#part = Math.min(2 * count, this.#most);
@@ -131,13 +135,16 @@ class Mapping {
         for await (const payload of payloads) {
             if (!this.#open || outcomes.fault) break;
             this.#waiting.push(toBytes(payload, `payload ${++at} of the map`));
+            this.#ahead += this.#waiting.at(-1).length;
             this.#pushing ??= this.#push(signal).catch((error) => outcomes.fail(error))
                 .finally(() => (this.#pushing = undefined));
-            while (this.#open && !outcomes.fault &&
-                this.#pushed + this.#waiting.length >= this.#shown + WINDOW)
-                await once(outcomes, "room");
+            while (this.#open && !outcomes.fault && this.#full) await once(outcomes, "room");
         }
         await this.#pushing;
+    }
+
+    get #full() {
+        return this.#ahead >= AHEAD || this.#pushed + this.#waiting.length >= this.#shown + WINDOW;
     }
 
     get #complete() {

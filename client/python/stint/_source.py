@@ -15,6 +15,14 @@ from ._values import Body, to_bytes
 AHEAD = 2 * wire.LIST_MAX  # payloads that are read before they are needed
 
 
+def _to_bytes(payload: Body, place: int) -> bytes:
+    try:
+        return to_bytes(payload)
+    except (TypeError, ValueError) as error:
+        kind = TypeError if isinstance(error, TypeError) else ValueError
+        raise kind(f"payload {place} of the map: {error}") from None
+
+
 class Source:
     """Reads in a thread of its own, because an iterable may wait for a file or a network."""
 
@@ -35,8 +43,8 @@ class Source:
 
     def _read(self) -> None:
         try:
-            for payload in self._payloads:
-                body = to_bytes(payload)
+            for place, payload in enumerate(self._payloads, 1):
+                body = _to_bytes(payload, place)
                 with self._change:
                     while self._full():
                         self._change.wait()

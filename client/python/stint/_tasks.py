@@ -94,6 +94,20 @@ async def push(session: Session, kept: Kept, group: str, bodies: list[bytes],
     return tasks
 
 
+async def push_some(session: Session, kept: Kept, group: str, bodies: list[bytes],
+                    options: dict[str, Any]) -> range:
+    """The same for the first bodies that fit into one message and into the broker."""
+    options = await number_batches(session, options)
+    fields = await open_batch(session, group, options.pop("batch", None))
+    some = next(wire.split(bodies, 1 if "unique" in options else wire.LIST_MAX))
+    answer = await session.push_some(group, some, options, **fields)
+    tasks = range(answer["i"], answer["i"] + answer["c"])
+    kept.add(options.get("after", ()))
+    if "unique" in options:
+        kept.add(tasks)
+    return tasks
+
+
 def take_result(answer: wire.Fields, frames: wire.Frames) -> Result:
     """Returns the result in the answer to COLLECT; raises Failed if the task has none."""
     result = make_result(answer["t"][0], frames)

@@ -24,16 +24,19 @@ import uuid
 from concurrent.futures.process import BrokenProcessPool
 from typing import Any, Callable, Iterable, Iterator, Optional, TypeVar
 
+from . import _tasks
+from . import _wire as wire
 from ._async_client import AsyncClient
-from ._errors import Error, Failed, throw
+from ._errors import Error, Failed, Refused, throw
 from ._log import log
 from ._pickles import (
     ATTEMPTS, Unprepared, call_each, call_prepared, dump_call, load_outcome)
 from ._terms import SPANS, check_name, terms
-from ._trace import Trace, current, enter
+from ._trace import Trace, current, enter, traced
 
 PATIENCE = 10  # seconds after which shutdown() says that it waits
 BRIEFLY = 2  # seconds that the end waits for the answer to a cancellation
+AHEAD = 32 << 20  # bytes of calls without a task, at which map() reads no further arguments
 WAITING = "ready", "delayed", "blocked"  # states of a call that does not run
 T = TypeVar("T")
 Future = concurrent.futures.Future
@@ -92,6 +95,8 @@ class Executor(concurrent.futures.Executor):
         self._client = AsyncClient(endpoint, key_file, timeout=None)
         self._process = os.getpid()
         self._guard = threading.Lock()  # for everything that several threads use
+        self._room = threading.Condition(self._guard)  # tells that _ahead has shrunk
+        self._ahead = 0  # bytes of the calls that are not pushed yet
         self._closed = False
         self._broken: Optional[BaseException] = None  # the error of the initializer
         self._submitted: list[_Call] = []  # calls that the event loop has not taken yet
@@ -126,6 +131,7 @@ class Executor(concurrent.futures.Executor):
             if not error:
                 self._calls[future] = call
                 self._submitted.append(call)
+                self._ahead += len(call.body)
                 if len(self._submitted) == 1:
                     self._loop.call_soon_threadsafe(self._flush)
         if error:
@@ -139,7 +145,8 @@ class Executor(concurrent.futures.Executor):
         """Yields the results of fn in the order of its arguments, as the function map() does.
 
         Each task has chunksize calls; for short functions many are faster. After an exception, or
-        when the time-out in seconds is over, calls that wait are cancelled.
+        when the time-out in seconds is over, calls that wait are cancelled. All calls are submitted
+        before map() returns, but large ones only as fast as the broker accepts them.
 
         >>> with stint.Executor("numbers") as executor:
         ...     list(executor.map(pow, range(5), [2] * 5, chunksize=3))
@@ -150,11 +157,29 @@ class Executor(concurrent.futures.Executor):
         until = None if timeout is None else time.monotonic() + timeout
         rows = zip(*iterables)
         if chunksize == 1:
-            return self._results(collections.deque(self.submit(fn, *row) for row in rows), until)
+            return self._results(self._submit_each(fn, rows, until), until)
         chunks = iter(lambda: list(itertools.islice(rows, chunksize)), [])
-        results = self._results(
-            collections.deque(self.submit(call_each, fn, chunk) for chunk in chunks), until)
-        return (result for some in results for result in some)
+        futures = self._submit_each(call_each, ((fn, chunk) for chunk in chunks), until)
+        return (result for some in self._results(futures, until) for result in some)
+
+    def _submit_each(self, fn: Callable[..., Any], rows: Iterable[tuple[Any, ...]],
+                     until: Optional[float]) -> collections.deque[Future[Any]]:
+        futures: collections.deque[Future[Any]] = collections.deque()
+        for row in rows:
+            if not self._await_room(until):
+                self._withdraw(futures)
+                raise concurrent.futures.TimeoutError(
+                    f"the broker has not accepted the first {len(futures)} calls in time")
+            futures.append(self.submit(fn, *row))
+        return futures
+
+    def _await_room(self, until: Optional[float]) -> bool:
+        """Waits while many bytes are not pushed; returns False at the time-out."""
+        if threading.current_thread() is self._thread:  # a callback would stop the pushes
+            return True
+        with self._room:
+            return self._room.wait_for(lambda: self._ahead < AHEAD,
+                                       until and until - time.monotonic())
 
     def _results(self, futures: collections.deque[Future[Any]],
                  until: Optional[float]) -> Iterator[Any]:
@@ -224,17 +249,33 @@ class Executor(concurrent.futures.Executor):
             self._loop.create_task(self._push(list(some), trace))
 
     async def _push(self, calls: list[_Call], trace: Trace) -> None:
+        """Pushes the calls in parts that fit, and collects their results, which makes room."""
         enter(trace)  # it is that of the thread that has submitted the calls
-        try:
-            tasks = await self._client.push_many(
-                self._group, [call.body for call in calls], **self._options)
-        except Exception as error:
-            for call in calls:
-                self._finish(call, functools.partial(throw, error))
-            return
-        for call, call.task in zip(calls, tasks):
-            call.body = b""
-            self._loop.create_task(self._follow(call))
+        client, most = self._client, wire.LIST_MAX  # twice what the broker had room for at last
+        while calls:
+            try:
+                tasks = await client._run(
+                    _tasks.push_some, client._kept, self._group,
+                    [call.body for call in calls[:most]], traced(self._options))
+            except Exception as error:
+                alone = isinstance(error, Refused) and "one push" in str(error)  # is too large
+                for call in self._take(calls, 1 if alone else len(calls)):
+                    self._finish(call, functools.partial(throw, error))
+                continue
+            most = 2 * len(tasks)
+            for call, call.task in zip(self._take(calls, len(tasks)), tasks):
+                self._loop.create_task(self._follow(call))
+
+    def _take(self, calls: list[_Call], count: int) -> list[_Call]:
+        """Removes the first calls from the list, and frees their bodies."""
+        taken = calls[:count]
+        del calls[:count]
+        with self._room:
+            for call in taken:
+                self._ahead -= len(call.body)
+                call.body = b""
+            self._room.notify_all()
+        return taken
 
     async def _follow(self, call: _Call) -> None:
         """Waits for the outcome of a task."""
