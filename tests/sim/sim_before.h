@@ -22,6 +22,7 @@ typedef struct {
     uint32_t told_ms;
     uint64_t next_batch;
     uint64_t next_task;
+    uint64_t retried;  //  Sum of the groups' counts of retried attempts
     totals_t totals;
     struct {
         bool matches;   //  The attempt belongs to the session

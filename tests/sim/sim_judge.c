@@ -58,6 +58,16 @@ s_note_cursor (sim_t *self, const sim_message_t *message, uint32_t session)
         self->acked [at].cursor = message->cursor;
 }
 
+static uint64_t
+s_count_retried (const sim_t *self)
+{
+    const groups_t *groups = &self->broker.core->groups;
+    uint64_t count = 0;
+    for (uint32_t slot = 1; slot <= groups->groups.used; slot++)
+        count += groups->groups.pool [slot].used ? groups->groups.pool [slot].retried : 0;
+    return count;
+}
+
 void
 sim_truth_before (sim_t *self, const sim_message_t *message, uint32_t session)
 {
@@ -65,6 +75,7 @@ sim_truth_before (sim_t *self, const sim_message_t *message, uint32_t session)
     self->before.message = message;
     self->before.replies = self->broker.effects.count;
     self->before.claims = message->command == STP_READY;
+    self->before.retried = s_count_retried (self);
     sim_notice_before (self, message, session);
     sim_stale_before (self, message, session);
     if (s_lists (message) || message->command == STP_PROGRESS) {
@@ -205,6 +216,25 @@ s_judge_item (sim_t *self, uint32_t index)
         s_judge_failure (self, index, task);
 }
 
+//  Checks that the groups count the failed attempts that are tried again, and no deferral.
+
+static void
+s_judge_retried (sim_t *self)
+{
+    const sim_before_t *before = &self->before;
+    uint64_t retries = 0;
+    for (uint32_t index = 0; index < before->message->item_count; index++) {
+        const task_t *task = sim_task (self, before->message->items [index].id);
+        retries += task && !s_comes_again (before->message, index)
+                   && task->state == STINT_DELAYED
+                   && task->failures > before->tasks [index].failures;
+    }
+    uint64_t counted = s_count_retried (self) - before->retried;
+    sim_check (self, counted == retries, "S7",
+               "%lu attempts have failed and are retried, and the groups count %lu",
+               retries, counted);
+}
+
 static void
 s_judge_cancel (sim_t *self)
 {
@@ -260,6 +290,8 @@ s_judge_push (sim_t *self, const reply_t *reply)
 void
 sim_truth_after (sim_t *self, const sim_message_t *message, uint32_t session)
 {
+    if (message->command == STP_RESULT)
+        s_judge_retried (self);
     sim_notice_after (self, message, session);
     sim_many_after (self, message);
     if (s_lists (message)) {

@@ -84,6 +84,8 @@ sim_notice_after (sim_t *self, const sim_message_t *message, uint32_t session)
     sim_room_after (self);
     if (message->command == STP_RESULT)
         sim_output_ran (self, message);
+    if (message->command == STP_QUERY)
+        sim_output_asked (self, message);
     if (message->command == STP_GROUP && core->groups.groups.count < before->groups) {
         sim_seen (self, RARE_GROUP_GONE);
         sim_rate_forget ();

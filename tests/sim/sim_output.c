@@ -6,9 +6,13 @@
 #include <string.h>
 
 #define PEEK ((uint64_t) 7 << 56)  //  The request number contains the task's number
+#define QUERY_OUTPUT 9             //  QUERY setting that only looks at the output
+#define QUERY_TAKE                                                                         \
+    11  //  QUERY setting that lets the worker delete the output before an offset
 #define WHAT(request) ((request) & (PEEK - 1) & ~PEEK)
 
-//  Requests the live output of several tasks that run at the same worker.
+//  Requests the live output of several tasks that run at the same worker. For half of the
+//  tasks, the request acknowledges output, as stint run does.
 
 void
 sim_output_ask (sim_t *self, uint32_t peer, uint64_t *chance)
@@ -17,10 +21,31 @@ sim_output_ask (sim_t *self, uint32_t peer, uint64_t *chance)
         self->plan.clients + (uint32_t) sim_random (chance, self->plan.workers);
     const sim_worker_t *worker = &self->peers [index].worker;
     for (uint32_t at = 0; at < worker->held_count && at < 3; at++) {
-        sim_message_t message = {.command = STP_QUERY, .setting = 9};
-        message.id = worker->held [at].id;
+        sim_message_t message = {.command = STP_QUERY, .id = worker->held [at].id};
+        message.setting = message.id % 2 ? QUERY_TAKE : QUERY_OUTPUT;
+        message.cursor = 1 + message.id % 100;
         message.request = PEEK | message.id;
         sim_link_send (self, peer, &message);
+    }
+}
+
+//  Called when the core has handled a query. A worker deletes the output that a PEEK
+//  acknowledges, so the kind and the offset must be those that the client has sent.
+
+void
+sim_output_asked (sim_t *self, const sim_message_t *message)
+{
+    const effects_t *effects = &self->broker.effects;
+    for (size_t at = self->before.replies; at < effects->count; at++) {
+        const reply_t *reply = &effects->replies [at];
+        if (reply->command != STP_PEEK || message->broken)
+            continue;
+        sim_check (self, reply->state == (message->setting == QUERY_TAKE ? 3 : 1), "S18",
+                   "a request for the output of task %lu reaches its worker as kind %d",
+                   message->id, (int) reply->state);
+        sim_check (self, reply->count == message->cursor, "S18",
+                   "the output of task %lu is requested from %lu, not from %lu",
+                   message->id, (uint64_t) reply->count, message->cursor);
     }
 }
 

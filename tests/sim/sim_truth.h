@@ -107,6 +107,7 @@ void sim_note_audit (sim_t *self);
 void sim_note_forget (sim_t *self);
 void sim_note_shown (sim_t *self, stint_bytes_t answer);
 void sim_output_shown (sim_t *self, const reply_t *reply);
+void sim_output_asked (sim_t *self, const sim_message_t *message);
 void sim_output_ran (sim_t *self, const sim_message_t *message);
 void sim_output_write (const sim_message_t *message, stint_writer_t *out);
 //  Check the reasons that the broker gives why a task has not started. Called before and

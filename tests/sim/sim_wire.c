@@ -217,7 +217,7 @@ s_write_query (const sim_message_t *message)
 {
     static const char *const operations [] = {"ping",    "status", "groups", "workers",
                                               "batches", "tasks",  "task",   "nonsense",
-                                              "explain", "output", "runs"};
+                                              "explain", "output", "runs",   "take"};
     stint_wire_begin (&s_header, STP_QUERY);
     if (message->batch)
         stint_wire_number (&s_header, 'b', message->batch);
