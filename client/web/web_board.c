@@ -246,6 +246,11 @@ web_board_print_groups (const web_board_t *self, const web_want_t *want, FILE *f
     if (want->sort != WEB_SORT_NAME && count > 1)
         qsort (places, count, sizeof *places, s_compare);
     stint_json_t json = stint_json_begin (file);
+    //  The first screen shows these beside the rows, so they come from the same snapshot
+    if (want->points > 0) {
+        s_put_totals (self, &json);
+        web_history_print (self->history, WEB_ALL, WEB_STEPS, &json, "history");
+    }
     stint_json_array (&json, "rows");
     for (uint64_t at = want->from; at < count && at - want->from < want->count; at++)
         s_put_row (self, places [at].group, want->points, &json, NULL);

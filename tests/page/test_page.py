@@ -185,9 +185,8 @@ class Page(unittest.TestCase):
     def test_an_all_clear_names_what_is_not_known(self):
         self.visit()
         self.assertEqual(self.browser.run("""events.close();
-            seen = { at: 1, alerts: [], alert_count: 0, totals: { workers: 1 },
-                     clear: "no alerts found, but" };
-            return verdict().textContent"""),
+            seen = { at: 1, alerts: [], alert_count: 0, clear: "no alerts found, but" };
+            return verdict({ workers: 1 }).textContent"""),
                          "No task is ready or running0 tasks succeed and 0 attempts fail "
                          "per second. No alerts found, but.")
 
@@ -552,20 +551,67 @@ class Page(unittest.TestCase):
     def test_the_first_line_says_whether_work_flows(self):
         self.visit()
         for totals, alerts, line in (
-                ({"rate": {"finished": 5, "retried": 1}}, 0, "Work is flowing"),
+                ({"rate": {"finished": 10, "retried": 1}}, 0, "Work is flowing"),
+                ({"rate": {"finished": 4, "retried": 1}}, 0, "20 % of attempts are failing"),
+                ({"rate": {"retried": 0.07}, "running": 1}, 0, "Work is running"),
                 ({"rate": {"finished": 5}}, 2, "Work is flowing, but 2 alerts need attention"),
-                ({"rate": {"finished": 1, "failed": 5}}, 0, "Most attempts are failing"),
+                ({"rate": {"finished": 1, "failed": 5}}, 0, "83 % of attempts are failing"),
                 ({"rate": {"retried": 5}}, 1, "Every attempt is failing; 1 alert needs attention"),
                 ({"running": 1, "ready": 9, "workers": 1}, 0, "Work is running"),
                 ({"ready": 9, "workers": 0}, 0, "Work is stuck: there is no worker"),
-                ({"ready": 9, "workers": 1}, 0, "Work is waiting: no task is running"),
+                ({"ready": 9, "workers": 1}, 0, "Work is held up: no task is running"),
                 ({"retrying": 3}, 0, "Work is waiting to be retried")):
             self.assertEqual(self.browser.run("""
-                seen = { ...seen, totals: arguments[0], unseen_count: arguments[1] };
-                return verdict().firstChild.textContent""", totals, alerts), line)
+                seen = { ...seen, unseen_count: arguments[1] };
+                return verdict(arguments[0]).firstChild.textContent""", totals, alerts), line)
         self.assertEqual(self.browser.run(
             "return groupStates([{ failing: 9 }, { ready: 1 }, {}, { ready: 2 }]).textContent"),
                          "Groups1 failing2 no worker")
+
+    def test_the_colour_of_failures_follows_their_share(self):
+        self.visit()
+        for finished, retried, tones in ((9, 0.07, ["good", ""]), (90, 1, ["good", ""]),
+                                         (8, 2, ["wait", "wait"]), (12, 12, ["bad", "bad"])):
+            self.assertEqual(self.browser.run("""const row = { rate: arguments[0] };
+                return [flow(row)[0], totals(row).children[1].querySelector(".note").lastChild
+                    .className]""", {"finished": finished, "retried": retried}), tones)
+
+    def test_alerts_and_groups_have_the_same_word_for_a_trouble(self):
+        self.visit()
+        self.assertEqual(self.browser.run("""return [["failing", 2], ["dead", 2], ["no_worker", 1]]
+            .map(([kind, severity]) => showAlert({ kind, severity, text: "t", actions: [] })
+                .querySelector(".badge").textContent)"""), ["failing", "dead tasks", "no worker"])
+
+    def test_the_figures_of_the_first_screen_add_up_while_tasks_end(self):
+        self.visit()
+        self.assertEqual(self.browser.run("""
+            take({ ...seen, totals: { ...seen.totals, finished: 1e9 } });  // a later snapshot
+            draw(true);
+            const { totals: all, rows, count } = answers.groups;
+            return [Number(main.querySelector("[data-figure=succeeded]").textContent
+                .replaceAll("\\u202f", "")) - all.finished,
+                count > rows.length ? 0 : sum(rows.map((row) => row.finished)) - all.finished]
+            """), [0, 0])
+
+    def test_the_legend_of_a_chart_names_the_time_that_was_recorded(self):
+        self.visit()
+        self.assertEqual(self.browser.run("""const some = [null, null, 1, 1, 1, 1];
+            return outcomeChart({ step: 30000, finished: some, retried: some, failed: some })
+                .querySelector(".legend").textContent"""),
+                         "Last 2 min:4 succeeded4 failed, retried4 failed, dead")
+
+    def test_a_done_task_says_what_the_broker_has_not_kept(self):
+        task = command("push", "report", '{"function": "welcome", "args": [2]}')[0]["task"]
+        until("it succeeds", lambda: command("show", task)[0]["state"] == "done")
+        self.visit(f"task/{task}")
+        self.sees("main p", "The broker deletes the payload")
+        self.sees("main p", "does not record the start and the worker")
+        self.assertEqual(self.browser.run("""
+            return [...timeLine({ state: "done", attempts: 1, pushed: 540, ended: 500 })
+                .querySelector(".axis").children].map((label) => label.textContent)"""),
+                         ["0", "+20 ms", "+40 ms"])
+        self.go("tasks?group=report&state=done")
+        self.sees("main p", "The broker deletes the payload")
 
     def test_charts_have_labelled_axes(self):
         self.visit()

@@ -9,7 +9,11 @@ import { badge, command, excerpt } from "./parts.js";
 import { seen } from "./state.js";
 import { capital, many, moment, number, plain } from "./texts.js";
 
-const WORDS = [["stopped", "idle"], ["waiting", "wait"], ["failing", "bad"]]; //  By severity
+const SEVERITIES = [["stopped", "idle"], ["waiting", "wait"], ["failing", "bad"]]; //  Class, tone
+//  The badge of an alert names its kind, with the words that the states of groups have for it.
+const KIND_WORDS = { dead: "dead tasks", batch_aborted: "aborted", batch_open: "not sealed",
+    broker_gone: "no broker", standby: "cluster", worker_gone: "no worker", needs: "no worker",
+    unable: "cannot run", put_off: "deferred", batch_paused: "paused", schedule_paused: "paused" };
 const WORST = 5; //  Alerts on the first screen
 
 //  The request for an action of an alert, what to say afterwards, and what to say before.
@@ -111,9 +115,11 @@ function alertText({ text, subject }) {
 
 //  One line, which opens to its actions
 function showAlert(alert) {
-    const [word, tone] = WORDS[alert.severity] ?? WORDS[1];
+    const [severity, tone] = SEVERITIES[alert.severity] ?? SEVERITIES[1];
+    const word = KIND_WORDS[alert.kind] ?? alert.kind.replaceAll("_", " ");
     const known = alert.maintenance ? "planned" : alert.seen && "seen";
-    return h(`li.alert.${word}${known ? ".known" : ""}`, { "data-key": alert.id }, h("details", {},
+    const classes = `li.alert.${severity}${known ? ".known" : ""}`;
+    return h(classes, { "data-key": alert.id }, h("details", {},
         h("summary", {}, badge(known ? "idle" : tone, known || word),
             h("span.text", {}, alertText(alert), ["maintenance", "seen", "note"].map((kind) =>
                 alert[kind] && h("span.wait", {}, markText({ kind, ...alert[kind] })))),

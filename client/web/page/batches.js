@@ -9,8 +9,9 @@ import { badge, facts, heading, pages, stopped, table, titled } from "./parts.js
 import { manyButtons } from "./tasks.js";
 import { ago, capital, number, plain, since } from "./texts.js";
 
-const batchState = (row) =>
-    ["paused", "aborted", "complete", "sealed"].find((state) => row[state]) ?? "open";
+//  As in stint batch: a pause means nothing to a batch that is complete.
+const batchState = (row) => (row.paused && !row.complete ? "paused"
+    : ["aborted", "complete", "sealed"].find((state) => row[state]) ?? "open");
 
 export function batchTable(rows) {
     return table("Batches", rows, "batch", [

@@ -103,14 +103,19 @@ function chart({ title, unit, legend, label, series, lines = [], step, over }) {
             over));
 }
 
+const isKnown = (count) => count !== null;
+
+//  The sums in the legend name their period, because the totals above them cover a longer one.
 export function outcomeChart(history, period, over) {
     const series = outcomes(history);
+    const covered = `Last ${period ?? span(history.step * sum(history.failed.map(isKnown)))}`;
     return chart({
-        title: period ? `Last ${period}` : "Attempts", series, step: history.step, over,
+        title: period ? covered : "Attempts", series, step: history.step, over,
         unit: `${period ? "attempts " : ""}per ${span(history.step)}`,
-        label: `Last ${period ?? span(history.step * history.failed.length)}: ${described(series)}`,
-        legend: series.map(([kind, counts, words]) => h("span", {}, h("span.mark." + kind),
-            h("b", { "data-figure": "chart-" + kind }, number(sum(counts))), " ", words)),
+        label: `${covered}: ${described(series)}`,
+        legend: [!period && h("span.quiet", {}, covered + ":"),
+            series.map(([kind, counts, words]) => h("span", {}, h("span.mark." + kind),
+                h("b", { "data-figure": "chart-" + kind }, number(sum(counts))), " ", words))],
     });
 }
 

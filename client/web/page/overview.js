@@ -21,8 +21,8 @@ function groupStates(groups) {
 
 //  What an empty list of alerts means is said by stint-web: that nothing needs a person, or that
 //  a part is not known.
-function verdict(groups) {
-    const { totals: all, clear, stale, alert_count: count } = seen;
+function verdict(all, groups) {
+    const { clear, stale, alert_count: count } = seen;
     const [tone, , sentence] = stale ? ["bad", "", "The broker does not answer"] : flow(all);
     const active = stale ? 0 : unseen(seen);
     const rates = `${speed(all.rate?.finished)} tasks succeed and ${
@@ -39,17 +39,18 @@ function verdict(groups) {
 const trouble = (row) => ({ bad: 3, wait: 2 }[flow(row)[0]] ?? Number(row.dead > 0));
 const byTrouble = (a, b) => trouble(b) - trouble(a) || (a.group < b.group ? -1 : 1);
 
-export function overview({ groups: { rows, count }, history }, { query }) {
+//  Totals, charts and table come from one answer, so that their figures add up.
+export function overview({ groups: { rows, count, totals: all, history } }, { query }) {
     const alerts = alertList(query.all);
     if (!seen.at) //  The broker has told nothing yet
         return [h("section", {}, heading("Waiting for the broker"),
             h("p.quiet", {}, plain(seen.broker?.endpoint))), alerts];
     if (!count)
-        return [verdict(), alerts, part("Groups",
+        return [verdict(all), alerts, part("Groups",
             h("p", {}, "There are none yet. The first push creates a group:"),
             command("stint push mygroup hello"))];
     const sorted = rows.toSorted(byTrouble);
-    return [verdict(count === rows.length && sorted), totals(seen.totals), charts(history), alerts,
+    return [verdict(all, count === rows.length && sorted), totals(all), charts(history), alerts,
         h("section.card", { "data-key": "groups" }, h("div.head", {},
             h("h2", {}, count > rows.length ? "Busiest groups" : "Groups"),
             count > rows.length && h("a.aside", { href: "#/groups" }, `Show all ${number(count)}`)),

@@ -9,7 +9,7 @@ import { body, excerpt, facts, heading } from "./parts.js";
 import { searchLink } from "./search.js";
 import { answers, get } from "./state.js";
 import { gates, steps } from "./steps.js";
-import { taskState, uses } from "./tasks.js";
+import { NO_PAYLOAD, lacksPayload, taskState, uses } from "./tasks.js";
 import { lasted, printed, since } from "./texts.js";
 import { timeLine } from "./timeline.js";
 
@@ -67,7 +67,8 @@ export function task({ task: answer, timeline }, { query }) {
         ?? "Error of the last attempt") + (step ? ` in step "${step}"` : "");
     const call = payload?.text && callText(payload.text, payload.cut);
     return [h("section", {}, heading(`Task ${row.task}`, taskButtons(row)),
-        call && h("p.call", {}, excerpt(call)), searchLink(query)),
+        call && h("p.call", {}, excerpt(call)),
+        lacksPayload(row) && h("p.quiet", {}, NO_PAYLOAD), searchLink(query)),
     h("div.card", {}, taskFacts(row, why)), timeLine(row, answer.steps),
     error && body(title, { text: printed(error) }),
     row.state === "running"

@@ -12,6 +12,10 @@ import { ago, capital, lasted, many, number, plain, size, span } from "./texts.j
 const STATES = { running: "busy", ready: "idle", retrying: "wait", delayed: "idle",
     blocked: "idle", done: "good", dead: "bad", cancelled: "idle" }; //  With their tones
 
+//  The broker keeps the payload of a done task only together with its steps.
+export const lacksPayload = ({ state, history }) => state === "done" && !history;
+export const NO_PAYLOAD = "The broker deletes the payload of a task when the task succeeds.";
+
 //  Asks how many tasks of a group, a batch or a reason are in a state. Resolves with undefined if
 //  the broker does not count them.
 async function countOf({ group, batch, reason }, state) {
@@ -122,6 +126,7 @@ export function tasks({ tasks: answer, groups, named }, { query }) {
         stateTabs(query, !batch && !reason && counts),
         rows.length ? taskTable(rows)
             : h("p", {}, more ? "None of the scanned tasks match." : "There are no such tasks."),
+        rows.some(lacksPayload) && h("p.quiet", {}, NO_PAYLOAD),
         h("p.head", {}, (query.after || query.before) && turn("First"),
             more && turn("Next", { after, before })))];
 }

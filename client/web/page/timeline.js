@@ -54,6 +54,7 @@ function timeEntries(task, { rows: steps = [], lag } = {}) {
 
 //  Time since the push. It has two units, so that entries close to each other differ.
 function offset(ms) {
+    if (ms < 1000) return "+" + span(ms);
     if (ms < 60e3) return `+${(ms / 1000).toFixed(1)} s`;
     const [whole, least] = ms < 3600e3 ? [60e3, 1000] : ms < 86400e3 ? [3600e3, 60e3]
         : [86400e3, 3600e3];
@@ -68,7 +69,7 @@ export function timeLine(task, steps) {
     const track = ({ kind, from, until }) => h("svg.track", { "aria-hidden": "true" },
         h("line.grid", { x2: "100%", y1: "50%", y2: "50%" }),
         h("line." + kind, { x1: place(from), x2: place(until), y1: "50%", y2: "50%" }));
-    const axis = h("span.axis", {}, h("span", {}, "0 s"),
+    const axis = h("span.axis", {}, h("span", {}, "0"),
         h("span.more", {}, offset((first - last) / 2)), h("span", {}, offset(first - last)));
     return part("Time line", table("Time line", entries, undefined, [
         ["What", (one) => one.name],
@@ -76,5 +77,6 @@ export function timeLine(task, steps) {
         [axis, track, "track"],
         ["Outcome", (one) => h(one.kind === "failed" ? "span.bad" : "span", {}, one.text)],
         ["Worker", (one) => theirs(one.worker), "more"],
-    ]));
+    ]), task.state === "done" && h("p.quiet", {},
+        "The broker does not record the start and the worker of the attempt that succeeds."));
 }

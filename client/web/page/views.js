@@ -19,8 +19,7 @@ export const from = (path, { query = {} }, more) =>
 const one = (path) => ({ name }) => ({ [path]: `api/${path}/${encodeURIComponent(name)}` });
 const list = (path) => (at) => ({ [path]: from(path, at, { count: 100, sort: "dead" }) });
 export const VIEWS = {
-    "": [overview, () => ({
-        groups: "api/groups?sort=rate&count=20&points=60", history: "api/history" })],
+    "": [overview, () => ({ groups: "api/groups?sort=rate&count=20&points=60" })],
     groups: [groupList, (at) => ({ groups: from("groups", at, { count: 50, points: 60 }) })],
     group: [group, (at) => ({ ...one("group")(at), marks: from("marks", {}, { group: at.name }),
         timeline: from("timeline", {}, { group: at.name, count: 5 }) })],
