@@ -1,6 +1,5 @@
 #!/bin/bash
-#  Runs a random workload, and compares the figures of the command line, its JSON, the page and
-#  the metrics with those of a model.
+#  Compares the figures of the command line, the page and the metrics with a model of a workload.
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs                       (.build/release)
