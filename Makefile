@@ -120,7 +120,8 @@ COMMON := $(filter-out $(RUN),$(call below,common))
 LIBSTINT := $(COMMON) $(call below,client/library worker/library)
 BROKER := $(COMMON) $(call below,broker)
 HTTP_DAEMON := $(B)/client/shared/http/http_daemon.o
-CLIENT := $(RUN) $(filter-out $(HTTP_DAEMON),$(call below,client/cli client/shared))
+LAZY := $(call below,client/cli/lazy)
+CLIENT := $(RUN) $(filter-out $(HTTP_DAEMON) $(LAZY),$(call below,client/cli client/shared))
 WEB := $(call below,client/web) $(HTTP_DAEMON)
 DOOR := $(call below,client/door) $(HTTP_DAEMON)
 DOOR_LIBS := -lmicrohttpd -ljansson -lnettle
@@ -170,7 +171,7 @@ CLIENT_ORDER := $(COMMON_ORDER) common/run client/library \
 WEB_ORDER := client/web/api client/web
 DOOR_ORDER := client/door/sqs client/door/zguide client/door
 ORDER := $(COMMON_ORDER) $(PURE_FOLDERS) $(addprefix broker/,store backup auth net cluster) broker, \
-         $(CLIENT_ORDER) $(addprefix client/cli/,input call local map reduce top export command) \
+         $(CLIENT_ORDER) $(addprefix client/cli/,lazy input call local map reduce top export command) \
              client/cli, \
          $(CLIENT_ORDER) $(WEB_ORDER), $(CLIENT_ORDER) $(DOOR_ORDER), \
          $(COMMON_ORDER) common/run $(addprefix worker/,library exec pool data/source data/pieces \
@@ -190,7 +191,8 @@ all: $(PROGRAMS) $(B)/libstint.a $(B)/libstint.so
 
 $(B)/stint-broker: $(BROKER)
 $(B)/stint-worker: $(WORKER) $(B)/libstint.a
-$(B)/stint: $(B)/client/cli/main.o $(B)/client.a $(B)/libstint.a
+$(B)/stint: $(B)/client/cli/main.o $(B)/client.a $(B)/libstint.a $(B)/lazy.a
+$(B)/stint: private LIB_LIBS = -Wl,--exclude-libs,lazy.a $(shell pkg-config --libs libsodium)
 $(B)/stint-web: $(WEB) $(B)/client.a $(B)/libstint.a
 $(B)/stint-web: EXTRA = -lmicrohttpd -ljansson
 $(B)/client/web/web_page.o: $(wildcard client/web/page/*)
@@ -239,6 +241,7 @@ $(B)/fuzz_sqs_%: LDLIBS += -ljansson -lnettle
 
 $(B)/libstint.a: $(LIBSTINT)
 $(B)/client.a: $(filter-out %/main.o,$(CLIENT))
+$(B)/lazy.a: $(LAZY)
 $(B)/fuzzed.a: $(FUZZED)
 $(B)/%.a:
 	@echo "  link  $@"
@@ -357,7 +360,7 @@ BY_ORDER = awk -v order='$(ORDER)' -v features='$(FEATURES)' -v pure='$(PURE_FOL
 layers: calls
 	@$(BY_ORDER) -f tests/lint/layers.awk $(C_FILES) && echo '$@: ok'
 
-calls: $(call below,common broker worker client)
+calls: $(filter-out $(LAZY),$(call below,common broker worker client))
 	@nm --quiet -A $^ | $(BY_ORDER) -f tests/lint/calls.awk
 
 guards: C_FILES += $(SCRIPTS)

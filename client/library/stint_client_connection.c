@@ -16,6 +16,7 @@
 
 #include "common/containers/stint_memory.h"
 #include "common/net/stint_socket.h"
+#include "common/net/stint_zmtp.h"
 #include "common/os/stint_clock.h"
 #include "common/text/stint_text.h"
 
@@ -28,6 +29,8 @@
 //  If the first message on a connection has this size, its transfer may take longer than
 //  the time after which a silent broker counts as lost.
 #define LARGE ((size_t) 64 << 10)
+
+#define PLAIN_MS 50  //  Longest wait for the handshake of a plain connection
 
 #define FLUSH_MS 10  //  Time between attempts to send messages that the broker did not read
 
@@ -107,11 +110,38 @@ stint_dealer_add (stint_dealer_t *self, stint_packet_t *packet, stint_bytes_t pa
 //  ---------------------------------------------------------------------------------
 //  The state of the connection, and the cause of a failure
 
+//  Returns true if there is a socket or a plain connection.
+
+static bool
+s_is_open (const stint_dealer_t *self)
+{
+    return self->socket || self->route.plain;
+}
+
+//  Returns true if the open socket has a connection, or the plain connection has not ended.
+
+static bool
+s_is_connected (const stint_dealer_t *self)
+{
+    if (self->socket)
+        return stint_socket_events (self->socket) & ZMQ_POLLOUT;
+    struct pollfd item = {stint_direct_file (self->route.plain), POLLRDHUP, 0};
+    return poll (&item, 1, 0) != 1;
+}
+
+static stint_pulse_t *
+s_pulse (stint_dealer_t *self)
+{
+    return self->socket ? stint_monitor_pulse (self->monitor) : &self->pulse;
+}
+
 bool
 stint_dealer_well (stint_dealer_t *self)
 {
     if (!self->up || !self->heard)
         return false;
+    if (self->route.plain)
+        return s_is_connected (self);
     stint_link_t link = stint_monitor_poll (self->monitor);
     return link != STINT_LINK_FAILED && link != STINT_LINK_LOST;
 }
@@ -129,12 +159,14 @@ const char *
 stint_dealer_cause (stint_dealer_t *self, stint_status_t *status)
 {
     *status = self->status ? self->status : STINT_ERR_UNREACHABLE;
-    if (!self->socket || self->kept)
+    if (!s_is_open (self) || self->kept)
         return self->cause;
     *status = STINT_ERR_UNREACHABLE;
     if (self->ignored > 0 && !self->heard)
         return s_format_cause (self, "answers, but not in the protocol of stint");
-    if (stint_monitor_poll (self->monitor) == STINT_LINK_UP)
+    if (self->route.plain && !s_is_connected (self))
+        return s_format_cause (self, "has ended the connection");
+    if (self->route.plain || stint_monitor_poll (self->monitor) == STINT_LINK_UP)
         return s_format_cause (self, "is connected, but the broker does not answer");
     *status = stint_monitor_status (self->monitor);
     return stint_monitor_cause (self->monitor);
@@ -157,7 +189,8 @@ s_save_cause (stint_dealer_t *self)
     const char *cause = stint_dealer_cause (self, &status);
     if (cause != self->cause)
         snprintf (self->cause, sizeof self->cause, "%s", cause);
-    snprintf (self->hint, sizeof self->hint, "%s", stint_monitor_hint (self->monitor));
+    snprintf (self->hint, sizeof self->hint, "%s",
+              self->socket ? stint_monitor_hint (self->monitor) : "");
     self->status = status;
 }
 
@@ -219,9 +252,12 @@ s_set_options (void *socket)
 static void
 s_close (stint_dealer_t *self, int64_t now)
 {
+    if (self->route.plain)
+        stint_pulse_end (&self->pulse);
     stint_monitor_destroy (&self->monitor);
     stint_route_end (&self->route);
-    zmq_close (self->socket);
+    if (self->socket)
+        zmq_close (self->socket);
     self->socket = NULL;
     self->up = false;
     self->heard = false;
@@ -346,7 +382,7 @@ stint_dealer_set_key (stint_dealer_t *self, const char *file, char *error,
         return status;
     free (self->key_file);
     self->key_file = file ? stint_copy (file) : NULL;
-    if (self->socket)
+    if (s_is_open (self))
         s_close (self, 0);
     self->retry_at = 0;
     return STINT_OK;
@@ -355,16 +391,15 @@ stint_dealer_set_key (stint_dealer_t *self, const char *file, char *error,
 void
 stint_dealer_stop (stint_dealer_t *self)
 {
-    if (self->socket) {
-        if (self->heard) {
-            uint8_t bye [] = {'S', 'T', 'P', STINT_WIRE_VERSION, STP_BYE};
-            int linger = LINGER_MS;
-            zmq_setsockopt (self->socket, ZMQ_LINGER, &linger, sizeof linger);
-            stint_dealer_send_bytes (self, (stint_bytes_t){bye, sizeof bye});
-        }
+    if (self->heard) {
+        uint8_t bye [] = {'S', 'T', 'P', STINT_WIRE_VERSION, STP_BYE};
+        int linger = LINGER_MS;
         if (self->socket)
-            s_close (self, 0);
+            zmq_setsockopt (self->socket, ZMQ_LINGER, &linger, sizeof linger);
+        stint_dealer_send_bytes (self, (stint_bytes_t){bye, sizeof bye});
     }
+    if (s_is_open (self))
+        s_close (self, 0);
     while (self->spare) {
         stint_packet_t *packet = self->spare;
         self->spare = packet->next;
@@ -397,10 +432,30 @@ s_on_connected (stint_dealer_t *self, int64_t now)
     self->up = true;
     self->greeted = false;
     self->spoken = false;
-    self->ended = stint_monitor_ended (self->monitor);
+    self->ended = self->socket ? stint_monitor_ended (self->monitor) : 0;
     stint_route_reset (&self->route);
     stint_peer_sent (&self->peer, now);
     s_new_session (self);
+}
+
+//  Opens a plain connection if the client may have one, and otherwise a socket.
+
+static void
+s_connect (stint_dealer_t *self, int64_t now)
+{
+    bool plainly = self->plainly && !self->key_file && self->brokers.count == 1;
+    stint_direct_t *plain = plainly ? stint_zmtp_connect (self->endpoint, PLAIN_MS) : NULL;
+    self->plainly = false;
+    if (!plain) {
+        s_open (self, now);
+        return;
+    }
+    self->sockets++;
+    stint_route_begin_plain (&self->route, plain, self->endpoint, stint_dealer_random ());
+    stint_pulse_start (&self->pulse);
+    stint_pulse_begin (&self->pulse, stint_direct_file (plain));
+    stint_peer_start (&self->peer, now, self->peer.heartbeat_ms, self->peer.liveness);
+    s_on_connected (self, now);
 }
 
 //  Closes the socket, and selects the next broker of the list.
@@ -419,7 +474,7 @@ s_lose (stint_dealer_t *self, int64_t now)
 void
 stint_dealer_lose (stint_dealer_t *self)
 {
-    if (self->socket)
+    if (s_is_open (self))
         s_lose (self, stint_clock_ms ());
 }
 
@@ -443,7 +498,7 @@ stint_dealer_enter (stint_dealer_t *self, int64_t now)
     self->standby = STINT_STANDBY_NONE;
     self->kept = false;
     self->alive = self->heard;
-    if (self->up && away > AWAY_MS && !(stint_socket_events (self->socket) & ZMQ_POLLOUT))
+    if (self->up && away > AWAY_MS && !s_is_connected (self))
         self->up = false;
 
     //  After a long silence of this client, the broker may have forgotten its requests
@@ -484,9 +539,8 @@ s_due (stint_dealer_t *self)
 {
     int64_t due = stint_peer_gone_at (&self->peer);
     if (self->up) {
-        const stint_pulse_t *pulse = stint_monitor_pulse (self->monitor);
         due = stint_clock_earlier (due, stint_peer_beat_at (&self->peer));
-        due = stint_clock_earlier (due, stint_pulse_due (pulse, &self->peer));
+        due = stint_clock_earlier (due, stint_pulse_due (s_pulse (self), &self->peer));
     }
     else
         due = stint_clock_earlier (due, self->connect_until);
@@ -517,8 +571,12 @@ s_maintain (stint_dealer_t *self, int64_t now)
 {
     if (self->invalid)
         return INT64_MAX;
-    if (self->socket)
-        stint_pulse_look (stint_monitor_pulse (self->monitor), &self->peer, now);
+    if (self->route.plain && !self->up) {
+        s_save_cause (self);
+        s_close (self, now);
+    }
+    if (s_is_open (self))
+        stint_pulse_look (s_pulse (self), &self->peer, now);
     bool direct = stint_route_file (&self->route) >= 0;  //  It shows by itself when it ends
     if (self->socket && !direct && stint_monitor_ended (self->monitor) != self->ended)
         self->up = false;
@@ -529,14 +587,17 @@ s_maintain (stint_dealer_t *self, int64_t now)
     }
     if (self->socket && !self->up && stint_monitor_final (self->monitor))
         s_give_up (self, now);
-    if (self->socket
+    if (s_is_open (self)
         && (now >= stint_peer_gone_at (&self->peer) || s_should_fail_over (self, now)))
         s_lose (self, now);
-    if (!self->socket && now >= self->retry_at)
-        s_open (self, now);
+    if (!s_is_open (self) && now >= self->retry_at) {
+        s_connect (self, now);
+        if (self->up)
+            return now;
+    }
     if (self->refused)
         return now;
-    if (!self->socket)
+    if (!s_is_open (self))
         return self->retry_at;
     if (self->up && now >= stint_peer_beat_at (&self->peer)) {
         uint8_t beat [] = {'S', 'T', 'P', STINT_WIRE_VERSION, STP_HEARTBEAT};
@@ -570,8 +631,7 @@ s_wait_up (stint_dealer_t *self, int span)
     size_t size = sizeof items [0].fd;
     int rc = direct ? 0 : zmq_getsockopt (self->socket, ZMQ_FD, &items [0].fd, &size);
     assert (rc == 0);
-    if (poll (items, self->wake > 0 ? 2 : 1, span) == 0
-        && !(stint_socket_events (self->socket) & ZMQ_POLLOUT))
+    if (poll (items, self->wake > 0 ? 2 : 1, span) == 0 && !s_is_connected (self))
         self->up = false;
 }
 
@@ -647,7 +707,7 @@ s_announce (stint_dealer_t *self, const stint_packet_t *packet)
                                     0,         0xa1, 'o',  0xa4,
                                     'p',       'i',  'n',  'g'};
     if (!self->spoken && stint_packet_size (packet) >= LARGE)
-        stint_socket_send_bytes (self->socket, ping, sizeof ping, ZMQ_DONTWAIT);
+        stint_route_send_bytes (&self->route, (stint_bytes_t){ping, sizeof ping});
     self->spoken = true;
 }
 
@@ -819,7 +879,7 @@ s_falls_back (stint_dealer_t *self)
 stint_packet_t *
 stint_dealer_receive (stint_dealer_t *self)
 {
-    for (size_t index = 0; self->socket && index < BURST; index++) {
+    for (size_t index = 0; s_is_open (self) && index < BURST; index++) {
         stint_packet_t *packet = stint_dealer_packet (self);
         bool received = stint_packet_receive (packet, &self->route);
         if (received && s_on_message (self, packet))
@@ -828,6 +888,8 @@ stint_dealer_receive (stint_dealer_t *self)
         if (!received && !s_falls_back (self))
             break;
     }
+    if (self->route.plain && !self->route.unread && stint_direct_ended (self->route.plain))
+        self->up = false;
     return NULL;
 }
 
@@ -846,6 +908,8 @@ s_poll (stint_dealer_t *self)
         s_wait_down (self, 0);
     if (self->up && stint_route_file (&self->route) >= 0)
         return self->route.unread || !was_up ? now : due;
+    if (self->route.plain)
+        return now;
     int events = self->socket ? stint_socket_events (self->socket) : 0;
     bool changed = self->up != was_up || self->up != ((events & ZMQ_POLLOUT) != 0);
     self->up = self->up && (events & ZMQ_POLLOUT);
@@ -873,7 +937,7 @@ stint_dealer_watch (stint_dealer_t *self, stint_watch_t *watch)
 {
     int64_t due = s_poll (self);
     int direct = self->up ? stint_route_file (&self->route) : -1;
-    int count = !self->socket ? 0 : self->up ? 1 : 2;
+    int count = self->up ? 1 : self->socket ? 2 : 0;
     bool writes = direct >= 0 && !stint_route_flush (&self->route);
     if (due < INT64_MAX && due > self->left_at)
         self->left_at = due;

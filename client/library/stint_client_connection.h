@@ -8,6 +8,9 @@
 //  silence the socket is closed and replaced, with back-off and jitter (Paranoid Pirate,
 //  ZeroMQ RFC 6). With a list of brokers, the next socket connects to another broker.
 //
+//  If `plainly` is set, the first connection to a local broker is a plain one, without
+//  libzmq (stint_zmtp.h). When it ends or cannot be had, a socket takes over.
+//
 //  Two counters show the caller when to repeat unanswered requests. `session` increases
 //  with each new connection, when the broker does not know this client any more, and when a
 //  message cannot be decoded. `greeting` increases together with `session`, and also when
@@ -37,9 +40,11 @@ typedef struct {
     char *endpoint;            //  Endpoint of the broker in use
     stint_brokers_t brokers;   //  All brokers, and which one comes next
     void *context;             //  A libzmq context of its own, which never delays the exit
-    void *socket;              //  Null between two attempts to connect
+    void *socket;              //  Null between attempts to connect, and if `route` is plain
     stint_monitor_t *monitor;  //  Monitor of the socket; knows why it does not connect
     stint_peer_t peer;         //  Heartbeats of the broker
+    stint_pulse_t pulse;       //  Traffic of the plain connection, while there is one
+    bool plainly;              //  The next attempt to connect may do without libzmq
     bool six;                  //  The broker's host name has only IPv6 addresses
     bool invalid;              //  The endpoint can never be reached
     bool up;                   //  The socket is connected

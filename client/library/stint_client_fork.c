@@ -81,6 +81,7 @@ stint_client_own (stint_client_t *self)
     dealer->monitor = NULL;
     dealer->route.shm = (stint_shm_link_t){0};
     stint_route_reset (&dealer->route);
+    stint_direct_destroy (&dealer->route.plain);
     dealer->up = false;
     dealer->heard = false;
     dealer->retry_at = 0;

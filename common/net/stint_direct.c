@@ -7,6 +7,7 @@
 #include "common/proto/stint_stp.h"
 
 #include <assert.h>
+#include <endian.h>
 #include <errno.h>
 #include <sys/queue.h>
 #include <sys/socket.h>
@@ -19,6 +20,9 @@
 #define KEPT ((size_t) 256 << 10)  //  Largest buffer for sending that is kept when empty
 #define PARTS 32                   //  Most chunks in one system call
 
+#define ZMTP_MORE 1  //  Flag of ZMTP: another frame follows
+#define ZMTP_LONG 2  //  Flag of ZMTP: the size has eight bytes, in network order, not one
+
 //  Bytes that the socket did not take. Each chunk is freed as soon as it is sent.
 
 typedef struct s_chunk {
@@ -30,6 +34,7 @@ typedef struct s_chunk {
 
 struct stint_direct {
     int file;                  //  Descriptor of the socket
+    bool zmtp;                 //  Frames have the format of ZMTP
     bool torn;                 //  The peer no longer reads
     bool ended;                //  The peer has ended the connection, or sent invalid bytes
     bool empty;                //  The last read got all that the socket had
@@ -64,6 +69,14 @@ stint_direct_new (int file)
     self->file = file;
     self->buffers = stint_buffers_new ();
     STAILQ_INIT (&self->backlog);
+    return self;
+}
+
+stint_direct_t *
+stint_direct_new_zmtp (int file)
+{
+    stint_direct_t *self = stint_direct_new (file);
+    self->zmtp = true;
     return self;
 }
 
@@ -209,14 +222,29 @@ s_send_all (stint_direct_t *self, stint_bytes_t large)
     return sent > kept ? sent - kept : 0;
 }
 
+//  Adds the bytes that precede a frame. ZMTP allows the long size for all frames.
+
+static void
+s_keep_head (stint_direct_t *self, size_t size, bool more)
+{
+    if (!self->zmtp) {
+        uint32_t head = (uint32_t) size | (more ? MORE : 0);
+        s_keep (self, &head, sizeof head);
+        return;
+    }
+    uint8_t flags = more ? ZMTP_LONG | ZMTP_MORE : ZMTP_LONG;
+    uint64_t ordered = htobe64 (size);
+    s_keep (self, &flags, sizeof flags);
+    s_keep (self, &ordered, sizeof ordered);
+}
+
 static void
 s_add (stint_direct_t *self, stint_bytes_t bytes, zmq_msg_t *frame, bool more)
 {
     assert (bytes.size < MORE);
-    uint32_t head = (uint32_t) bytes.size | (more ? MORE : 0);
     if (self->torn)
         return;
-    s_keep (self, &head, sizeof head);
+    s_keep_head (self, bytes.size, more);
     if (bytes.size < LARGE) {
         if (bytes.size > 0)
             s_keep (self, bytes.data, bytes.size);
@@ -294,22 +322,56 @@ s_read (stint_direct_t *self)
     return true;
 }
 
+//  Reads the bytes that precede a frame, and sets `more` and *size. Returns their number,
+//  or 0 if some are missing.
+
+static size_t
+s_read_head (stint_direct_t *self, uint64_t *size)
+{
+    uint32_t head;
+    if (self->in_end - self->in_at < sizeof head)
+        return 0;
+    memcpy (&head, self->in + self->in_at, sizeof head);
+    self->more = (head & MORE) != 0;
+    *size = head & ~MORE;
+    return sizeof head;
+}
+
+//  Like s_read_head. The broker sends no commands after the handshake, so they get an
+//  invalid size.
+
+static size_t
+s_read_zmtp_head (stint_direct_t *self, uint64_t *size)
+{
+    const uint8_t *head = self->in + self->in_at;
+    size_t have = self->in_end - self->in_at;
+    size_t needed = have > 0 && (head [0] & ZMTP_LONG) ? 1 + sizeof *size : 2;
+    if (have < needed)
+        return 0;
+    *size = 0;
+    for (size_t at = 1; at < needed; at++)
+        *size = *size << 8 | head [at];
+    if (head [0] > (ZMTP_LONG | ZMTP_MORE))
+        *size = UINT64_MAX;
+    self->more = (head [0] & ZMTP_MORE) != 0;
+    return needed;
+}
+
 //  Begins the next frame. Returns false if its size has not arrived, or is invalid.
 
 static bool
 s_begin (stint_direct_t *self)
 {
-    uint32_t head;
-    if (self->in_end - self->in_at < sizeof head)
+    uint64_t size;
+    size_t head = self->zmtp ? s_read_zmtp_head (self, &size) : s_read_head (self, &size);
+    if (head == 0)
         return false;
-    memcpy (&head, self->in + self->in_at, sizeof head);
-    if ((head & ~MORE) > STINT_PAYLOAD_MAX) {
+    if (size > STINT_PAYLOAD_MAX) {
         self->ended = true;
         return false;
     }
-    self->in_at += sizeof head;
-    stint_buffers_frame (self->buffers, &self->frame, head & ~MORE);
-    self->more = (head & MORE) != 0;
+    self->in_at += head;
+    stint_buffers_frame (self->buffers, &self->frame, (size_t) size);
     self->have = 0;
     self->within = true;
     return true;

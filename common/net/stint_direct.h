@@ -24,6 +24,10 @@ typedef struct stint_direct stint_direct_t;
 //  Uses a connected Unix socket of the type SOCK_STREAM, which it closes in the end.
 stint_direct_t *stint_direct_new (int file);
 
+//  Like stint_direct_new, for a socket that has completed the handshake of ZMTP. Its frames
+//  begin with flags and a size as in that protocol.
+stint_direct_t *stint_direct_new_zmtp (int file);
+
 //  Closes the connection, and sets the caller's pointer to null. Unsent bytes are lost.
 void stint_direct_destroy (stint_direct_t **self_p);
 

@@ -94,6 +94,15 @@ stint_probe_connect (const char *endpoint)
     return error;
 }
 
+int
+stint_probe_open_local (const char *endpoint)
+{
+    int handle = -1;
+    if (strncmp (endpoint, "ipc://", 6) == 0 && s_connect (endpoint, 0, &handle) != 0)
+        stint_close (&handle);
+    return handle;
+}
+
 //  Waits until the connection is established. Returns 0 or an errno.
 
 static int

@@ -17,4 +17,7 @@ int stint_probe_connect (const char *endpoint);
 //  broker does that is about to end; or the errno of connecting.
 int stint_probe_greeting (const char *endpoint, char mechanism [STINT_PROBE_MECHANISM]);
 
+//  Returns a non-blocking descriptor that is connected to an ipc endpoint, or -1.
+int stint_probe_open_local (const char *endpoint);
+
 #endif

@@ -23,6 +23,14 @@ stint_route_begin (stint_route_t *self, void *socket, const char *endpoint, uint
 }
 
 void
+stint_route_begin_plain (stint_route_t *self, stint_direct_t *plain, const char *endpoint,
+                         uint64_t salt)
+{
+    stint_route_begin (self, NULL, endpoint, salt);
+    self->plain = plain;
+}
+
+void
 stint_route_reset (stint_route_t *self)
 {
     stint_shm_link_reset (&self->shm);
@@ -37,9 +45,18 @@ void
 stint_route_end (stint_route_t *self)
 {
     stint_route_reset (self);
+    stint_direct_destroy (&self->plain);
     free (self->frames);
     self->frames = NULL;
     self->socket = NULL;
+}
+
+//  Returns the connection that carries the messages, or null if libzmq's socket does.
+
+static stint_direct_t *
+s_stream (const stint_route_t *self)
+{
+    return self->state == STINT_ROUTE_DIRECT ? self->direct : self->plain;
 }
 
 //  ---------------------------------------------------------------------------------
@@ -82,9 +99,7 @@ s_on_direct (stint_route_t *self, const stint_message_t *message)
     if (file < 0)
         return;
     self->direct = stint_direct_new (file);
-    if (stint_socket_send_bytes (self->socket, confirmation, sizeof confirmation,
-                                 ZMQ_DONTWAIT)
-        >= 0)
+    if (stint_route_send_bytes (self, (stint_bytes_t){confirmation, sizeof confirmation}))
         self->state = STINT_ROUTE_DIRECT;
 }
 
@@ -126,7 +141,7 @@ stint_route_is_lost (stint_route_t *self)
 int
 stint_route_file (const stint_route_t *self)
 {
-    return self->state == STINT_ROUTE_DIRECT ? stint_direct_file (self->direct) : -1;
+    return s_stream (self) ? stint_direct_file (s_stream (self)) : -1;
 }
 
 //  ---------------------------------------------------------------------------------
@@ -135,18 +150,24 @@ stint_route_file (const stint_route_t *self)
 bool
 stint_route_flush (stint_route_t *self)
 {
+    //  The broker reads the direct connection only after the last message of the plain one
+    if (self->plain && stint_direct_flush (self->plain) > 0)
+        return false;
     return self->state != STINT_ROUTE_DIRECT || stint_direct_flush (self->direct) == 0;
 }
 
-//  Sends the frames that were added to the direct connection. If the broker does not read,
+//  Sends the frames that were added to the stream. If the broker does not read,
 //  waits, unless messages waited already, and leaves the rest to stint_route_flush.
 
 static void
 s_push (stint_route_t *self, bool waits)
 {
-    struct pollfd item = {stint_direct_file (self->direct), POLLOUT, 0};
-    while (!stint_route_flush (self) && waits)
+    while (!stint_route_flush (self) && waits) {
+        bool behind = self->plain && stint_direct_unsent (self->plain) > 0;
+        struct pollfd item = {stint_direct_file (behind ? self->plain : self->direct),
+                              POLLOUT, 0};
         waits = poll (&item, 1, PATIENCE_MS) == 1;
+    }
 }
 
 //  Sends a copy of a frame. Returns false if libzmq refuses.
@@ -154,8 +175,8 @@ s_push (stint_route_t *self, bool waits)
 static bool
 s_add (stint_route_t *self, zmq_msg_t *frame, bool more)
 {
-    if (self->state == STINT_ROUTE_DIRECT) {
-        stint_direct_share (self->direct, frame, more);
+    if (s_stream (self)) {
+        stint_direct_share (s_stream (self), frame, more);
         return true;
     }
     zmq_msg_t copy;
@@ -216,7 +237,7 @@ stint_route_send (stint_route_t *self, zmq_msg_t *header, zmq_msg_t *payloads, s
     stint_sent_t sent = s_add_all (self, header, payloads, count);
     if (self->state != STINT_ROUTE_DIRECT)
         self->sent++;
-    else if (!self->lazy)
+    if (s_stream (self) && !self->lazy)
         s_push (self, waits);
     return sent;
 }
@@ -224,13 +245,14 @@ stint_route_send (stint_route_t *self, zmq_msg_t *header, zmq_msg_t *payloads, s
 bool
 stint_route_send_bytes (stint_route_t *self, stint_bytes_t bytes)
 {
-    if (self->state == STINT_ROUTE_DIRECT) {
+    if (self->state != STINT_ROUTE_DIRECT)
+        self->sent++;
+    if (s_stream (self)) {
         bool waits = stint_route_flush (self);
-        stint_direct_add (self->direct, bytes, false);
+        stint_direct_add (s_stream (self), bytes, false);
         s_push (self, waits);
         return true;
     }
-    self->sent++;
     return stint_socket_send_bytes (self->socket, bytes.data, bytes.size, ZMQ_DONTWAIT)
            >= 0;
 }
@@ -264,9 +286,9 @@ size_t
 stint_route_receive (stint_route_t *self, zmq_msg_t **frames)
 {
     size_t count = 0;
-    if (self->state == STINT_ROUTE_DIRECT) {
+    if (s_stream (self)) {
         zmq_msg_t *direct;
-        count = stint_direct_receive (self->direct, &direct);
+        count = stint_direct_receive (s_stream (self), &direct);
         if (count > 0)
             memcpy (self->frames, direct, count * sizeof *direct);
     }

@@ -9,6 +9,9 @@
 //  their order: on libzmq's socket, the answer is the last message of the broker, and the
 //  confirmation is the last one of this side. The socket stays open, and shows whether the
 //  broker is running. When the direct connection ends, both sides use the socket again.
+//
+//  A plain connection (stint_zmtp.h) may take the place of libzmq's socket. The broker sees
+//  no difference.
 
 #ifndef STINT_ROUTE_H
 #define STINT_ROUTE_H
@@ -27,7 +30,8 @@ typedef enum {
 } stint_route_state_t;
 
 typedef struct {
-    void *socket;               //  DEALER socket; borrowed
+    void *socket;               //  DEALER socket; borrowed; null if there is `plain`
+    stint_direct_t *plain;      //  Plain connection; null: none
     const char *endpoint;       //  Endpoint of the broker; borrowed
     uint64_t salt;              //  Random number that no other process knows
     stint_shm_link_t shm;       //  Memory that is shared with the broker
@@ -54,6 +58,10 @@ typedef enum {
 void stint_route_begin (stint_route_t *self, void *socket, const char *endpoint,
                         uint64_t salt);
 void stint_route_end (stint_route_t *self);
+
+//  Like stint_route_begin, with a plain connection, which the route takes.
+void stint_route_begin_plain (stint_route_t *self, stint_direct_t *plain,
+                              const char *endpoint, uint64_t salt);
 
 //  Uses only the socket, because the connection has begun anew, the broker does not know
 //  this peer, or stint_route_is_lost. Frames in the shared memory remain valid.
@@ -90,8 +98,9 @@ size_t stint_route_receive (stint_route_t *self, zmq_msg_t **frames);
 //  stint_route_reset, and repeats all messages that were not answered.
 bool stint_route_is_lost (stint_route_t *self);
 
-//  Returns the descriptor of the direct connection, which is readable when a message
-//  arrives, or -1 while libzmq's socket is used. Wait for it only if `unread` is false.
+//  Returns the descriptor of the direct or plain connection, which is readable when a
+//  message arrives, or -1 while libzmq's socket is used. Wait for it only if `unread` is
+//  false.
 int stint_route_file (const stint_route_t *self);
 
 #endif

@@ -259,10 +259,12 @@ for page in $pages; do
     done < <(print_sessions "$page"; echo '#0')
 done
 
-#  Succeeds if a program has read its arguments: it has ended, or libzmq has started a thread.
+#  Succeeds if a program has read its arguments: it has ended, libzmq has started a thread, or
+#  it has opened a socket by itself.
 has_begun ()
 {
-    has_ended "$1" || grep -qs ZMQ "/proc/$1"/task/*/comm
+    has_ended "$1" || grep -qs ZMQ "/proc/$1"/task/*/comm ||
+        [ -n "$(find "/proc/$1/fd" -lname 'socket:*' 2> /dev/null)" ]
 }
 
 #  Runs an example of a command from stint.md. The options and arguments of the

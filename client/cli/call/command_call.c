@@ -16,6 +16,7 @@
 
 #include "client/cli/input/typed.h"
 #include "client/library/stint_client_key.h"
+#include "client/library/stint_client_self.h"
 #include "client/library/stint_client_step.h"
 #include "client/shared/print/answer.h"
 #include "client/shared/print/text.h"
@@ -87,6 +88,7 @@ command_connect (command_call_t *call)
         stint_say ("stint: the broker at %s (from %s)", call->endpoint.address,
                    call->endpoint.source);
     call->client = stint_client_new (call->endpoint.address);
+    call->client->dealer.plainly = true;
     if (call->key_file && stint_client_set_key (call->client, call->key_file) != STINT_OK)
         return command_fail (COMMAND_DENIED, NULL, "%s", stint_client_error (call->client));
     stint_client_set_timeout (call->client, command_timeout (call));

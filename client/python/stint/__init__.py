@@ -14,7 +14,7 @@ AsyncClient and serve_async are the same for asyncio. App pushes and serves func
 in_place runs them in tests. Executor runs any function on other machines.
 """
 #  SPDX-License-Identifier: MPL-2.0
-from typing import TYPE_CHECKING
+TYPE_CHECKING = False  # as in typing, which takes longer to load than Python to start
 
 if TYPE_CHECKING:
     from ._app import App, Function, Handle
