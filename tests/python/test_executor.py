@@ -104,6 +104,17 @@ class Executing(scene.Scene):
             self.assertEqual([future.result(TIMEOUT) for future in futures],
                              sizes[:70] + sizes[71:])
 
+    def test_a_slow_callback_loses_no_result_in_a_full_group(self):
+        self.client.group.set("single", max_tasks=1)
+        with Executor("single") as executor:
+            futures = []
+            for number in range(4):
+                futures.append(executor.submit(abs, -number))
+                time.sleep(0.05)  # so that each call may get a push of its own
+            futures[0].add_done_callback(lambda _: time.sleep(2))  # holds the executor's thread
+            self.start_worker("single")
+            self.assertEqual([future.result(TIMEOUT) for future in futures], [0, 1, 2, 3])
+
     def test_a_map_reads_large_arguments_only_as_fast_as_the_broker_accepts_them(self):
         self.client.group.set("slim", max_tasks=2)
         read = []

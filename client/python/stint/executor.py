@@ -100,6 +100,7 @@ class Executor(concurrent.futures.Executor):
         self._closed = False
         self._broken: Optional[BaseException] = None  # the error of the initializer
         self._submitted: list[_Call] = []  # calls that the event loop has not taken yet
+        self._pushing: Optional[asyncio.Task[None]] = None  # takes and pushes those calls
         self._calls: dict[Future[Any], _Call] = {}  # all unfinished ones
         self._loop = asyncio.new_event_loop()
         self._over = self._loop.create_future()  # ends the event loop
@@ -243,10 +244,19 @@ class Executor(concurrent.futures.Executor):
             self._over.set_result(None)
 
     def _flush(self) -> None:
-        with self._guard:
-            calls, self._submitted = self._submitted, []
-        for trace, some in itertools.groupby(calls, lambda call: call.trace):
-            self._loop.create_task(self._push(list(some), trace))
+        if not self._pushing or self._pushing.done():
+            self._pushing = self._loop.create_task(self._push_all())
+
+    async def _push_all(self) -> None:
+        """Pushes the submitted calls, with one push at a time.
+
+        In a full group, a push evicts the results for which no client waits yet.
+        """
+        while self._submitted:
+            with self._guard:
+                calls, self._submitted = self._submitted, []
+            for trace, some in itertools.groupby(calls, lambda call: call.trace):
+                await self._push(list(some), trace)
 
     async def _push(self, calls: list[_Call], trace: Trace) -> None:
         """Pushes the calls in parts that fit, and collects their results, which makes room."""
@@ -265,6 +275,7 @@ class Executor(concurrent.futures.Executor):
             most = 2 * len(tasks)
             for call, call.task in zip(self._take(calls, len(tasks)), tasks):
                 self._loop.create_task(self._follow(call))
+            await asyncio.sleep(0)  # they ask for their results before the next push
 
     def _take(self, calls: list[_Call], count: int) -> list[_Call]:
         """Removes the first calls from the list, and frees their bodies."""
