@@ -48,7 +48,7 @@ s_read (int file, uint8_t *bytes, size_t size, int64_t deadline)
         int64_t left_ms = deadline - stint_clock_ms ();
         if (poll (&item, 1, left_ms > 0 ? (int) left_ms : 0) != 1)
             return false;
-        ssize_t got = recv (file, bytes, size, 0);
+        ssize_t got = read (file, bytes, size);
         if (got <= 0)
             return false;
         bytes += got;
