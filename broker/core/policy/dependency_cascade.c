@@ -132,16 +132,18 @@ dependency_release (core_t *core, int64_t now)
         depends_free_held (depends);
     }
     for (int count = 0; depends->freed.head && count < FREED_MAX; count++) {
-        const waiter_t *waiter = &depends->waiters.pool [depends->freed.head];
+        waiter_t *waiter = &depends->waiters.pool [depends->freed.head];
         //  The task may have been retried, or a crash may have lost the marks of its push
         clean_up_mark_failed (core, now, waiter->id);
         if (clean_up_waits (core, waiter)) {
             core->revoked.changed |= clean_up_unsure (core);
             depends_hold (depends);
         }
-        else
+        else {
+            waiter->released = now;
             place_release (
                 core, tasks_find (&core->tasks, depends_take (depends, &depends->freed)));
+        }
     }
     return depends->freed.head != 0;
 }

@@ -41,8 +41,7 @@ s_list_starts (const core_t *core, const uint32_t *tasks, uint32_t count, record
         record->others [record->other_count++] = row_task (core, tasks [index])->id;
 }
 
-//  Counts how long tasks waited for their first attempt: from the push, or from the end of
-//  their delay.
+//  Counts how long tasks waited for their first attempt while they were ready.
 
 static void
 s_count_waits (const core_t *core, int64_t now, const uint32_t *tasks, uint32_t count,
@@ -52,7 +51,7 @@ s_count_waits (const core_t *core, int64_t now, const uint32_t *tasks, uint32_t 
         const task_t *task = row_task (core, tasks [index]);
         if (task->attempts == 0)
             histogram_add (&group->waited, &histogram_of_tasks,
-                           now - (task->until > task->at ? task->until : task->at));
+                           now - core_ready_since (core, task));
     }
 }
 

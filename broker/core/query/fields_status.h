@@ -53,7 +53,7 @@
     NUMBER (aside, group->aside, "ready tasks whose batch is paused")                      \
     NUMBER (oldest, s_oldest (core, slot, now),                                            \
             "how long the first ready task has waited: since its push, the end of its "    \
-            "delay, its retry, or the loss of its worker")                                 \
+            "delay or dependencies, its retry, or the loss of its worker")                 \
     NUMBER (workers, group->workers + leases_serve (group, now),                           \
             "workers that serve the group; all consumers of gateways count as one")        \
     NUMBER (slots, group->slots - group->prefetch + leases_slots (group),                  \

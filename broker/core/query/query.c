@@ -291,14 +291,13 @@ s_query_sums (core_t *core, const stint_message_t *message)
 //  ---------------------------------------------------------------------------------
 //  Groups
 
-//  Returns the earlier of a time and the time from which a task has waited to begin: its
-//  push, the end of its delay, its retry, or the loss of its worker. Slot 0 is no task.
+//  Returns the earlier of a time and the time from which a task has waited to begin. Slot 0
+//  is no task.
 
 static int64_t
 s_earlier (const core_t *core, uint32_t slot, int64_t at)
 {
-    const task_t *task = row_task (core, slot);
-    int64_t since = task->until > task->at ? task->until : task->at;
+    int64_t since = core_ready_since (core, row_task (core, slot));
     return slot && since < at ? since : at;
 }
 

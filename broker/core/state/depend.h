@@ -44,6 +44,8 @@ typedef struct {
     uint64_t broken;    //  Key of the first source without success; 0: none. Of an ended
                         //  task: of the source because of which it was cancelled
     uint64_t gate;      //  Block with the end of its last source
+    int64_t released;   //  When its dependencies stopped blocking the task; 0: not since
+                        //  the start of the broker
     uint32_t first;     //  First edge of the waiter
     uint32_t last;      //  Last edge of the waiter
     uint32_t waiting;   //  Edges whose source has not ended

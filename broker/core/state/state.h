@@ -269,4 +269,21 @@ row_locker (const core_t *core, uint64_t slot)
     return &core->locks.lockers.pool [slot];
 }
 
+//  Returns the time from which a ready task has waited to begin: its push, its retry, the
+//  loss of its worker, or the end of its delay or dependencies. The journal does not have
+//  the last of these, so after a restart the start of the broker takes its place.
+
+static inline int64_t
+core_ready_since (const core_t *core, const task_t *task)
+{
+    int64_t since = task->until > task->at ? task->until : task->at;
+    if (!task->waits)
+        return since;
+    const depends_t *depends = &core->depends;
+    int64_t released = depends->waiters.pool [depends_find (depends, task->id)].released;
+    if (released == 0)
+        released = core->started_at;
+    return released > since ? released : since;
+}
+
 #endif

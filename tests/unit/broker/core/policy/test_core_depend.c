@@ -1,7 +1,9 @@
 //  test_core_depend: tasks that depend on other tasks
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "client/shared/print/answer.h"
 #include "tests/support/after_fixture.h"
+#include "tests/support/rig_query.h"
 
 #include <criterion/criterion.h>
 #include <string.h>
@@ -68,6 +70,36 @@ s_back (void)
 
 //  ---------------------------------------------------------------------------------
 //  Dependencies
+
+//  Returns a number of the first group in the answer to a query.
+
+static uint64_t
+s_figure (const char *what, const char *name)
+{
+    stint_bytes_t answer = rig_query (s_me.rig, s_me.client, what, "", NULL, 0);
+    return answer_number (answer_first (answer, "groups"), name);
+}
+
+Test (core_depend, the_wait_for_a_dependency_is_no_wait_for_a_worker)
+{
+    uint64_t one = s_push (0, 0, NULL);
+    uint64_t fence = rig_given (s_me.rig, s_worker, one);
+    uint64_t two = s_push ((int64_t) one, 0, NULL);
+    rig_set (s_me.rig, s_me.client, "bread", "paused", 1);
+    rig_pass (s_me.rig, 2000);
+    rig_result (s_me.rig, s_worker, one, fence, 0, "", 0);
+    rig_pass (s_me.rig, 0);
+    cr_assert_eq (s_state (two), STINT_READY);
+    rig_pass (s_me.rig, 300);
+    cr_expect_eq (s_figure ("groups", "oldest"), 300);
+
+    s_back ();  //  The journal does not have the time of the release
+    rig_pass (s_me.rig, 200);
+    cr_expect_eq (s_figure ("groups", "oldest"), 200);
+    rig_set (s_me.rig, s_me.client, "bread", "paused", 0);
+    cr_assert_eq (s_state (two), STINT_RUNNING);
+    cr_expect_eq (s_figure ("histograms", "waited_sum"), 200);
+}
 
 Test (core_depend, a_task_begins_when_all_that_it_waits_for_have_ended_well)
 {
