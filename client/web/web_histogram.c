@@ -216,7 +216,7 @@ web_histograms_print (const web_histograms_t *self, const web_snapshot_t *snapsh
                 others = true;
         }
         if (others)
-            s_put (file, metrics [kind], "_other", &self->bounds, self->rest [kind], 1000);
+            s_put (file, metrics [kind], WEB_OTHER, &self->bounds, self->rest [kind], 1000);
     }
     fputs ("# HELP stint_store_sync_seconds Duration of fsync.\n"
            "# TYPE stint_store_sync_seconds histogram\n",

@@ -184,7 +184,8 @@ s_follow (web_history_t *self, track_t *track, const web_group_t *group, int64_t
 static track_t
 s_begin (web_history_t *self, const web_group_t *group, bool same)
 {
-    track_t track = {.labelled = self->labelled < self->labels, .certain = same};
+    bool labelled = self->labelled < self->labels && strcmp (group->name, WEB_OTHER) != 0;
+    track_t track = {.labelled = labelled, .certain = same};
     memcpy (track.name, group->name, sizeof track.name);
     self->labelled += track.labelled;
     if (!same)

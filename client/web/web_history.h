@@ -30,6 +30,7 @@
 #define WEB_STEP_MS 30000         //  Length of a step
 #define WEB_STEPS WEB_POINTS_MAX  //  Steps of the history: an hour
 #define WEB_RATE_MS 10000   //  Rates are means over at least this time, if there is as much
+#define WEB_OTHER "_other"  //  Stands for all groups without time series of their own
 #define WEB_ALL UINT32_MAX  //  Stands for all groups together
 
 //  The counters that have a history and a rate are the first ones: pushed, finished,

@@ -8,8 +8,6 @@
 
 #include "client/shared/print/answer.h"
 
-#define OTHER "_other"  //  Stands for all groups without time series of their own
-
 static void
 s_head (FILE *file, const char *name, const char *type, const char *help)
 {
@@ -89,7 +87,7 @@ s_put_gauge (const web_board_t *board, const char *metric, const series_t *serie
             rest = value;
     }
     if (others)
-        s_put_series (file, metric, OTHER, series, rest);
+        s_put_series (file, metric, WEB_OTHER, series, rest);
 }
 
 static void
@@ -103,7 +101,7 @@ s_put_counter (const web_board_t *board, const char *metric, const series_t *ser
                           counters [series->value]);
     }
     if (others)
-        s_put_series (file, metric, OTHER, series,
+        s_put_series (file, metric, WEB_OTHER, series,
                       web_history_counters (board->history, WEB_ALL) [series->value]);
 }
 
@@ -159,7 +157,7 @@ s_put_alerts (const web_board_t *board, FILE *file)
         else if (group)  //  Otherwise it was deleted since
             others += row->tasks;
         if (others > 0 && (at + 1 == count || strcmp (row->kind, row [1].kind) != 0)) {
-            s_put_alert (file, row->kind, OTHER, others);
+            s_put_alert (file, row->kind, WEB_OTHER, others);
             others = 0;
         }
     }

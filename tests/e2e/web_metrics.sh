@@ -49,6 +49,11 @@ for name in $names; do
     metrics=$((metrics + 1))
 done
 
+for name in $(curl -s "$url/metrics" | sed -n 's/^# TYPE \([a-z_]*\) .*/\1/p') \
+    $(grep -o 'stint_cluster_[a-z_]*' client/web/web_metrics.c); do
+    grep -q "^| .*\`$name\`.* |" common/docs/stint-web.md || fail "the manual lacks the metric $name"
+done
+
 #  Prometheus understands every query of the dashboard, whose variables Grafana replaces.
 # shellcheck disable=SC2016
 "$PYTHON" -c 'import json, sys

@@ -144,6 +144,16 @@ Test (web_history, a_new_group_starts_at_zero)
     cr_expect_eq (s_pushed (1), 3);
 }
 
+//  Its series would be there twice as soon as other groups are summed under this name.
+
+Test (web_history, a_group_with_the_name_of_the_sum_is_part_of_the_sum)
+{
+    s_history = web_history_new (1);
+    s_add (START, 1, (web_fixture_group_t []){{.name = "_other"}, {.name = "a"}, {0}});
+    cr_expect_not (web_history_labelled (s_history, 0));
+    cr_expect (web_history_labelled (s_history, 1));
+}
+
 Test (web_history, groups_above_the_limit_are_one_counter_that_never_falls)
 {
     s_history = web_history_new (1);
