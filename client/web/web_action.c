@@ -197,7 +197,7 @@ s_read_text (web_action_t *self, unsigned member, const json_t *value)
     if (member == MEMBER_WHY)
         return s_read_line (value, self->why, sizeof self->why);
     return json_is_string (value)
-           && web_want_state (json_string_value (value), &self->state);
+           && web_want_listed_state (json_string_value (value), &self->state);
 }
 
 //  Reads one member of the object. Returns its bit, or 0 after setting the problem.
@@ -339,6 +339,9 @@ s_read_object (web_action_t *self, json_t *object, char problem [WEB_PROBLEM_MAX
     if (self->by_reason && self->state && self->state != STINT_DEAD)
         return s_wrong (problem, "state", "dead, and only dead tasks have a reason");
     const char *word = json_string_value (json_object_get (object, "do"));
+    if (self->state == STINT_RETRYING && word && strcmp (word, "cancel") != 0)
+        return s_wrong (problem, "state",
+                        "that of an ended task; retrying tasks can be cancelled");
     const s_setting_t *setting =
         s_find_setting (json_string_value (json_object_get (object, "setting")));
     return s_find (self, word ? word : "", members, problem)

@@ -13,6 +13,8 @@
 #include "client/shared/print/answer.h"
 #include "common/text/stint_json.h"
 
+#define RETRYING_MAX 100  //  Retrying tasks that are cancelled in one part
+
 stint_status_t
 web_change_can_select (stint_client_t *client)
 {
@@ -44,6 +46,46 @@ web_change_find_last (stint_client_t *client, const char *group, uint64_t *last)
     return status;
 }
 
+//  Cancels the next part of the retrying tasks of a group. The broker selects these only in
+//  a query, so they are cancelled one by one.
+
+static stint_status_t
+s_cancel_retrying (stint_client_t *client, const web_action_t *action,
+                   stint_changed_t *changed)
+{
+    stint_bytes_t answer;
+    stint_query_t query = {.what = "tasks",
+                           .group = action->group,
+                           .state = action->state,
+                           .after = action->after,
+                           .limit = RETRYING_MAX};
+    stint_status_t status = stint_client_query (client, &query, &answer);
+    if (status != STINT_OK)
+        return status;
+    uint64_t ids [RETRYING_MAX];
+    size_t count = 0;
+    changed->after = answer_number (answer, FIELD_AFTER);
+    changed->more = changed->after > action->after;
+    stint_bytes_t list = answer_elements (answer, FIELD_TASKS);
+    for (stint_bytes_t task; count < RETRYING_MAX && answer_next (&list, &task);) {
+        uint64_t id = answer_number (task, FIELD_TASK);
+        if (id <= action->last
+            && (!action->batch || answer_number (task, FIELD_BATCH) == action->batch))
+            ids [count++] = id;
+    }
+    for (size_t at = 0; at < count; at++) {
+        stint_changed_t one = {.count = 0};
+        status = stint_client_change (client, STINT_CHANGE_CANCEL,
+                                      &(stint_selection_t){.task = ids [at]}, &one);
+        //  The task may have ended since the query
+        if (status != STINT_OK && status != STINT_ERR_NOT_FOUND
+            && status != STINT_ERR_INVALID)
+            return status;
+        changed->count += one.count;
+    }
+    return STINT_OK;
+}
+
 //  Changes one task, or the next part of the tasks of a group. Tasks that are pushed
 //  meanwhile stay as they are.
 
@@ -61,7 +103,9 @@ s_change_tasks (stint_client_t *client, web_action_t *action, uint64_t *count)
         status = web_change_find_last (client, action->group, &action->last);
     if (status == STINT_OK && action->by_reason && action->after == 0)
         status = web_change_can_select (client);
-    if (status == STINT_OK)
+    if (status == STINT_OK && action->state == STINT_RETRYING)
+        status = s_cancel_retrying (client, action, &changed);
+    else if (status == STINT_OK)
         status = stint_client_change_failed (client, s_kind (action->what), &selection,
                                              action->by_reason ? action->reason : NULL,
                                              &changed);

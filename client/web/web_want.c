@@ -173,14 +173,20 @@ s_read_sort (web_sort_t *sort, const char *value, char problem [WEB_PROBLEM_MAX]
     return s_wrong (problem, "sort", "one of name, ready, running, dead, rate, oldest");
 }
 
+bool
+web_want_listed_state (const char *name, stint_state_t *state)
+{
+    if (strcmp (name, "retrying") != 0)
+        return web_want_state (name, state);
+    *state = (stint_state_t) STINT_RETRYING;
+    return true;
+}
+
 static bool
 s_read_state (stint_state_t *state, const char *value, char problem [WEB_PROBLEM_MAX])
 {
-    if (strcmp (value, "retrying") != 0)
-        return web_want_state (value, state)
-               || s_wrong (problem, "state", "a state of a task, such as ready or dead");
-    *state = (stint_state_t) STINT_RETRYING;
-    return true;
+    return web_want_listed_state (value, state)
+           || s_wrong (problem, "state", "a state of a task, such as ready or dead");
 }
 
 static bool

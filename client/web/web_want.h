@@ -103,6 +103,9 @@ bool web_want_number (const char *text, uint64_t *number);
 //  Sets *state to the state with this name. Returns false if there is none.
 bool web_want_state (const char *name, stint_state_t *state);
 
+//  The same for a list of tasks, whose state may also be "retrying".
+bool web_want_listed_state (const char *name, stint_state_t *state);
+
 //  Returns true if both wants have the same answer.
 bool web_want_same (const web_want_t *one, const web_want_t *other);
 

@@ -54,7 +54,8 @@ candidates ':files -' stint import ''
 candidates 'pause purge' stint group p
 candidates 'delayed done dead' stint ls --state d
 candidates 'ready running retrying' stint ls --state r
-candidates 'ready running' stint cancel --state r
+candidates 'ready running retrying' stint cancel --state r
+candidates 'ready running' stint export --state r
 candidates 'auto always' stint --color a
 candidates 'client worker operator viewer' stint key new far --role ''
 candidates 'skip once all' stint schedule set nightly mail --missed ''

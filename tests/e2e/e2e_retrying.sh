@@ -61,6 +61,28 @@ is_over () { ! says 'keep failing' ask alerts && [ "$code" = 0 ]; }
 await 'the alert ends when attempts succeed' ticking is_over
 echo 'ok: attempts that keep failing are an alert, until they succeed'
 
+ask -q group set down backoff=1d backoff_max=1d || fail 'no group'
+start_worker down --slots 2 --exec 'exit 1'
+seq 3 | ask -q map down --detach > /dev/null || fail 'no push'
+later=$(ask push down x --delay 1d) || fail 'no push'
+await 'all attempts fail' says '3 tasks are retrying' ask explain down
+for verb in retry drop; do
+    prints 'have not ended' "$verb" --group down --state retrying
+done
+prints 'have not ended' export down --state retrying
+prints 'would cancel 3 tasks of down' cancel --group down --state retrying --dry-run
+prints 'cancelled 3 tasks of down' cancel --group down --state retrying
+prints '^state  *delayed$' show "$later"
+echo 'ok: retrying tasks are cancelled without those that are only delayed'
+
+dead=$(ask push down x --attempts 1) || fail 'no push'
+await 'the task is dead' says '^state  *dead$' ask show "$dead"
+prints '^pushed .* ago$' show "$dead"
+pass_time 1000
+ask -q retry "$dead" || fail 'no retry'
+prints '^retried .* ago$' show "$dead"
+echo 'ok: the time of a retry is not called the time of the push'
+
 #  A worker prefetches quick tasks, unless the machine is very slow
 start_worker quick --name beta --slots 2 --exec true
 seq 50 | ask -q map quick > /dev/null || fail 'the quick tasks do not run'

@@ -522,7 +522,7 @@ class Page(unittest.TestCase):
         self.shows(".totals", {**figures, "delayed": 8, "slots": 3})
         self.shows("figure", {"chart-finished": 0, "chart-retried": 7, "chart-failed": 1})
         self.sees("figure svg title", "0 ready; 7 retrying")
-        self.sees("main p", "Last error: exit 1: no answer")
+        self.sees("main p", "Last error of a retrying task: exit 1: no answer")
         self.go("workers?find=hooks")
         self.shows("[aria-label=Workers]", {"slots": 3})
         self.go("")
@@ -539,6 +539,70 @@ class Page(unittest.TestCase):
             .map(({ cells }) => `${cells[1].innerText}\\n${cells[2].innerText}`)"""),
                          ["retrying\nwelcome(2)\nexit 1: no answer"] * 7)
         self.check_view("retrying")
+
+    def test_all_retrying_tasks_are_cancelled_without_the_delayed_ones(self):
+        command("group", "set", "down", "backoff=1h", "backoff_max=1h")
+        self.addCleanup(command, "group", "purge", "down")
+        self.start("stint-worker", "down", "--slots", "3", "--exec", "exit 1")
+        with stint.Client(timeout=WAIT) as client:
+            client.push_many("down", ["x"] * 120)  # more than one request of stint-web
+        command("push", "down", "x", "--delay", "1h")
+        until("all have failed", lambda: group("down")["retrying"] == 120)
+        self.visit("tasks?group=down&state=retrying")
+        self.click("button", "Cancel all tasks")
+        self.sees("dialog", "Cancel 120 retrying tasks of group down?")
+        self.click("dialog button", "Cancel all tasks")
+        self.sees("#notice", "120 tasks cancelled.")
+        self.assertEqual([group("down")[state] for state in ("delayed", "cancelled")], [1, 120])
+
+    def test_a_retry_on_request_is_on_the_time_line_in_place_of_the_push(self):
+        pathlib.Path(os.environ["FIXED"]).unlink(missing_ok=True)
+        task, = self.fail_in_mail("again")
+        self.addCleanup(command, "drop", task)
+        command("retry", task)
+        until("it is dead again", lambda: command("show", task)[0]["state"] == "dead")
+        self.visit(f"task/{task}")
+        self.sees("dt", "Retried")
+        self.assertEqual(self.browser.run("""return [...document.querySelectorAll(
+            "[aria-label='Time line'] tbody th")].map((cell) => cell.textContent)"""),
+                         ["Attempt 1", "Retried", "Attempt 2", "Ended"])
+
+    def select(self, place):
+        """Selects the first characters of an element, and returns them."""
+        return self.browser.wait(f"{place} is selected", """
+            const node = document.querySelector(arguments[0]);
+            const text = node && document.createNodeIterator(node, NodeFilter.SHOW_TEXT).nextNode();
+            if (text) getSelection().setBaseAndExtent(text, 1, text, 5);
+            return text && String(getSelection())""", place)
+
+    def test_what_is_being_read_stays_when_a_task_starts_and_writes(self):
+        self.addCleanup(command, "group", "purge", "reader")
+        more = pathlib.Path(os.environ["FIXED"] + ".more")
+        task = command("push", "reader", "a long payload\n" * 200)[0]["task"]
+        self.visit(f"task/{task}")
+        payload = "document.querySelector('pre[aria-label=Payload]')"
+        selected = self.select("pre[aria-label=Payload]")
+        self.browser.run(f"{payload}.scrollTop = 300")
+        self.start("stint-worker", "reader", "--exec", f"""echo first line
+            until [ -e {more} ]; do sleep 0.1; done; echo second line; exec sleep 1000""")
+        self.addCleanup(command, "cancel", task)
+        self.sees("pre.tail", "first line")
+        self.assertEqual(self.browser.run(f"return [{payload}.scrollTop, String(getSelection())]"),
+                         [300, selected])
+        selected = self.select("pre.tail")
+        more.touch()
+        self.sees("pre.tail", "second line")
+        self.assertEqual(self.browser.run("return String(getSelection())"), selected)
+
+    def test_a_selection_stays_when_its_row_moves(self):
+        for name in "sorted-a", "sorted-b":
+            self.addCleanup(command, "group", "purge", name)
+            command("push", name, "a payload")
+        self.visit("groups?find=sorted-&sort=ready")
+        selected = self.select("[data-key=sorted-b] th")
+        command("push", "sorted-b", "a payload")
+        self.sees("tbody tr:first-child", "sorted-b")
+        self.assertEqual(self.browser.run("return String(getSelection())"), selected)
 
     def test_a_deferral_is_no_failed_attempt(self):
         command("group", "set", "patient", "backoff=1h", "backoff_max=1h")

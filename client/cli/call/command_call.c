@@ -387,6 +387,10 @@ command_state (const char *name, stint_state_t *state)
             return COMMAND_OK;
         }
     }
+    if (strcmp (name, FIELD_RETRYING) == 0)
+        return command_fail (COMMAND_USAGE, "only stint ls and stint cancel select it",
+                             "--state: retrying tasks have not ended; they are delayed or "
+                             "ready");
     const char *near = text_nearest (name, names, STINT_BLOCKED, sizeof names [0]);
     if (near)
         return command_fail (COMMAND_USAGE, NULL,
@@ -395,4 +399,23 @@ command_state (const char *name, stint_state_t *state)
     return command_fail (COMMAND_USAGE,
                          "states: delayed blocked ready running done dead cancelled",
                          "--state: \"%s\" is not a state", name);
+}
+
+//  An older broker would list no retrying task, although it may have some.
+
+int
+command_listed_state (command_call_t *call, const char *name, const char *group,
+                      stint_state_t *state)
+{
+    if (strcmp (name, FIELD_RETRYING) != 0)
+        return command_state (name, state);
+    stint_bytes_t map;
+    *state = (stint_state_t) STINT_RETRYING;
+    int code =
+        command_query (call, &(stint_query_t){.what = "groups", .group = group}, &map);
+    if (code != COMMAND_OK || answer_count (map, FIELD_GROUPS) == 0
+        || answer_has_number (answer_first (map, FIELD_GROUPS), FIELD_RETRYING))
+        return code;
+    return command_fail (COMMAND_UNREACHABLE, "instead: stint ls --state delayed",
+                         "the broker is too old to list retrying tasks");
 }

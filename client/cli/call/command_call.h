@@ -95,6 +95,11 @@ int command_task_numbers (command_call_t *call, uint64_t **ids);
 //  error message.
 int command_state (const char *name, stint_state_t *state);
 
+//  Like command_state, for a query of the tasks of a group, or of all if `group` is null.
+//  Also reads "retrying", if the broker can list such tasks.
+int command_listed_state (command_call_t *call, const char *name, const char *group,
+                          stint_state_t *state);
+
 //  Queries the broker. Returns COMMAND_OK and a well-formed map, which is valid until the
 //  next call of the client, or another exit code after an error message.
 int command_query (command_call_t *call, const stint_query_t *query, stint_bytes_t *map);

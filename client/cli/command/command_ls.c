@@ -183,24 +183,6 @@ s_list_dead (command_call_t *call, stint_query_t *query)
     return code;
 }
 
-//  Reads --state. An older broker would list no retrying task, although it may have some.
-
-static int
-s_read_state (command_call_t *call, const char *name, stint_query_t *query)
-{
-    if (strcmp (name, "retrying") != 0)
-        return command_state (name, &query->state);
-    stint_bytes_t map;
-    query->state = (stint_state_t) STINT_RETRYING;
-    int code = command_query (
-        call, &(stint_query_t){.what = "groups", .group = query->group}, &map);
-    if (code != COMMAND_OK || answer_count (map, FIELD_GROUPS) == 0
-        || answer_has_number (answer_first (map, FIELD_GROUPS), FIELD_RETRYING))
-        return code;
-    return command_fail (COMMAND_UNREACHABLE, "instead: stint ls --state delayed",
-                         "the broker is too old to list retrying tasks");
-}
-
 static int
 s_on_ls (command_call_t *call)
 {
@@ -209,7 +191,9 @@ s_on_ls (command_call_t *call)
     query.group = call->count > 0 ? call->words [0] : NULL;
     query.limit = options->limit > 0 ? (uint32_t) options->limit : LIMIT;
     query.after = (uint64_t) options->after;
-    int code = options->state ? s_read_state (call, options->state, &query) : COMMAND_OK;
+    int code = options->state
+                   ? command_listed_state (call, options->state, query.group, &query.state)
+                   : COMMAND_OK;
     if (code == COMMAND_OK && options->batch)
         code = known_batch_id (call, NULL, options->batch, &query.batch);
     if (code != COMMAND_OK)

@@ -340,8 +340,8 @@ s_is_meant (const stint_selection_t *selection, stint_change_t change, stint_byt
            && (!selection->batch || answer_number (task, FIELD_BATCH) == selection->batch);
 }
 
-//  Changes tasks like s_change_all, for --error-like and --dry-run. The broker cannot
-//  select tasks by their error, so this function lists the tasks and checks each of them.
+//  Changes tasks like s_change_all, for --error-like, --dry-run and retrying tasks. The
+//  broker cannot select such tasks for a change, so this function lists them.
 
 static int
 s_change_listed (command_call_t *call, stint_change_t change, stint_selection_t selection,
@@ -396,7 +396,11 @@ s_change_selected (command_call_t *call, stint_change_t change)
     const char *state = options->state ? options->state : s_words [change].usual;
     uint64_t last = 0;
     uint64_t count = 0;
-    int code = state ? command_state (state, &selection.state) : COMMAND_OK;
+    int code = COMMAND_OK;
+    if (state)
+        code = change == STINT_CHANGE_CANCEL
+                   ? command_listed_state (call, state, options->group, &selection.state)
+                   : command_state (state, &selection.state);
     if (code == COMMAND_OK)
         code = s_find_last (call, options->group, &last);
     if (code == COMMAND_OK && options->batch)
@@ -406,7 +410,7 @@ s_change_selected (command_call_t *call, stint_change_t change)
     if (code != COMMAND_OK)
         return command_finish (code);
 
-    if (options->dry_run || options->error_like)
+    if (options->dry_run || options->error_like || selection.state == STINT_RETRYING)
         code = s_change_listed (call, change, selection, last, &count);
     else if (options->why)
         code = command_code (
@@ -449,7 +453,7 @@ s_on_change (command_call_t *call)
         return command_fail (COMMAND_USAGE, "instead: --error-like TEXT",
                              "%s: --reason and --from cannot be used together", verb);
     if (dead && options->state && strcmp (options->state, "dead") != 0)
-        return command_fail (COMMAND_USAGE, NULL, "--%s: only dead tasks have a last error",
+        return command_fail (COMMAND_USAGE, NULL, "--%s: it selects only dead tasks",
                              options->why ? "reason" : "error-like");
     int code = options->given ? s_give_step (call) : COMMAND_OK;
     if (code != COMMAND_OK)
@@ -532,7 +536,8 @@ static const char s_cancel_text [] =
     "Running tasks are stopped. A cancelled task is kept for the group's\n"
     "keep_results and can be retried. Exits with 65 if a task has already ended or\n"
     "does not exist.\n\n"
-    "    stint cancel --group resize --state ready\n";
+    "    stint cancel --group resize --state ready\n"
+    "    stint cancel --group resize --state retrying\n";
 
 const command_t command_cancel = {
     .name = "cancel",

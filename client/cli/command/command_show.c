@@ -248,7 +248,10 @@ s_print_task (command_call_t *call, stint_bytes_t task)
         s_print_line ("worker", text);
     s_print_running (task);
     s_print_progress (task);
-    printf ("%-10s%s ago\n", "pushed",
+    //  `stint retry` renews the time of the push, so earlier attempts are older than that
+    bool retried = answer_number (answer_first (task, FIELD_PAST), FIELD_BEGAN)
+                   > answer_number (task, FIELD_PUSHED);
+    printf ("%-10s%s ago\n", retried ? "retried" : "pushed",
             text_span ((int64_t) answer_number (task, FIELD_PUSHED), span));
     printf ("%-10s%" PRIu64 ", %" PRIu64 " failed, %" PRIu64 " lost with their worker\n",
             "attempts", answer_number (task, FIELD_ATTEMPTS),

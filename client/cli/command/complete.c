@@ -106,7 +106,8 @@ s_offer_states (const s_line_t *self)
 {
     for (int state = STINT_DELAYED; state <= STINT_BLOCKED; state++)
         s_offer (self, stint_state_name ((stint_state_t) state), "");
-    if (self->command && strcmp (self->command->name, "ls") == 0)  //  Only a query takes it
+    const char *name = self->command ? self->command->name : "";
+    if (strcmp (name, "ls") == 0 || strcmp (name, "cancel") == 0)
         s_offer (self, FIELD_RETRYING, "");
 }
 

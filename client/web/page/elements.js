@@ -26,7 +26,8 @@ export const theirs = (text) => text && h("bdi", {}, plain(text));
 //  stay as they are. A <details> that the user has opened stays open.
 function renew(old, fresh) {
     if (old.nodeType === Node.TEXT_NODE) {
-        if (old.data !== fresh.data) old.data = fresh.data;
+        if (!fresh.data.startsWith(old.data)) old.data = fresh.data;
+        else if (fresh.length > old.length) old.appendData(fresh.data.slice(old.length));
         return;
     }
     for (const { name } of [...old.attributes])
@@ -36,6 +37,15 @@ function renew(old, fresh) {
     old.onclick = fresh.onclick;
     old.onchange = fresh.onchange;
     renewChildren(old, fresh);
+}
+
+//  Removes the siblings from `first` up to `end`, or all of them if that is null.
+function removeUntil(first, end) {
+    for (let node = first; node !== end;) {
+        const next = node.nextSibling;
+        node.remove();
+        node = next;
+    }
 }
 
 //  Elements with the same data-key are the same thing, wherever it has moved to.
@@ -53,15 +63,17 @@ export function renewChildren(old, fresh) {
             old.insertBefore(child, place);
             continue;
         }
+        known.delete(key);
+        //  A node that is moved loses its selection, so the others are moved around it
+        if (same.parentNode === old && same.contains(getSelection().anchorNode)) {
+            removeUntil(place, same);
+            place = same;
+        }
         if (same === place) place = place.nextSibling;
         else old.insertBefore(same, place);
         renew(same, child);
     }
-    while (place) {
-        const next = place.nextSibling;
-        place.remove();
-        place = next;
-    }
+    removeUntil(place, null);
 }
 
 //  The address of a view, with the values that are not empty: to("tasks", { group })

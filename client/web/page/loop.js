@@ -65,6 +65,10 @@ function draw(now) {
         h("p", {}, plain(problem.message)), searchLink(at.query),
         problem.advice && command(problem.advice))]
         : (VIEWS[at.view] ?? VIEWS[""])[0](answers, at));
+    //  Parts of a view come and go. Each is known by its title, and so keeps its nodes.
+    for (const part of fresh.children)
+        part.dataset.key ??= part.querySelector("h1") ? "heading"
+            : part.querySelector("h2")?.firstChild.textContent ?? part.className;
     const focused = document.activeElement;
     if (!drawn.at) performance.mark("first view"); //  Tests measure it
     if (moved) main.replaceChildren();

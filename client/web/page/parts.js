@@ -11,7 +11,7 @@ import { ago, capital, number, plain, size } from "./texts.js";
 //  Columns that narrow windows do not show are left out everywhere while they are empty.
 export function table(label, rows, key, columns, sorted) {
     const cells = columns.map(([, cell]) => rows.map(cell));
-    const used = columns.map((column, at) => ({ column, cells: cells[at] })).filter(
+    const used = columns.map((column, at) => ({ column, at, cells: cells[at] })).filter(
         (one) => !one.column[2]?.includes("more") || one.cells.flat(4).some(Boolean));
     const kind = (name, classes) => name + (classes ? "." + classes : "");
     const title = ({ column: [text, , classes, sort] }) => h(kind("th", classes), {
@@ -20,7 +20,7 @@ export function table(label, rows, key, columns, sorted) {
     }, sort && sorted ? link(sorted.address(sort), text) : text);
     const line = (row, place) => h("tr", { "data-key": row[key] }, used.map((one, at) => (at === 0
         ? h("th", { scope: "row" }, one.cells[place])
-        : h(kind("td", one.column[2]), {}, one.cells[place]))));
+        : h(kind("td", one.column[2]), { "data-key": "column " + one.at }, one.cells[place]))));
     return h("div.table", {}, h("table", { "aria-label": label },
         h("thead", {}, h("tr", {}, used.map(title))), h("tbody", {}, rows.map(line))));
 }
@@ -33,7 +33,8 @@ export const part = (title, ...children) => h("section.card", {}, h("h2", {}, ti
 //  Names and values: facts("figures", [[name, value]...]). Values that are missing are left out.
 export const facts = (kind, pairs) => h("dl." + kind, {},
     pairs.filter(([, value]) => value !== undefined && value !== "")
-        .map(([name, value]) => h("div", {}, h("dt", {}, name), h("dd", {}, value))));
+        .map(([name, value]) => h("div", { "data-key": name }, h("dt", {}, name),
+            h("dd", {}, value))));
 
 //  "51 to 100 of 10 000", with links to the pages before and after
 export function pages({ count, rows, more }, path, query, step) {

@@ -11,7 +11,7 @@ import { answers, get } from "./state.js";
 import { gates, steps } from "./steps.js";
 import { NO_PAYLOAD, lacksPayload, taskState, uses } from "./tasks.js";
 import { lasted, printed, since } from "./texts.js";
-import { timeLine } from "./timeline.js";
+import { pushWord, timeLine } from "./timeline.js";
 
 function cancelButton(task, group) {
     return button("Cancel task", { do: "cancel", task }, () => `Task ${task} is cancelled.`,
@@ -45,7 +45,7 @@ function taskFacts(row, why) {
         ["Now", gates(why) || undefined],
         ["Group", groupLink(row.group)],
         ["Unique key", row.unique && theirs(row.unique)],
-        ["Pushed", since(row.pushed)],
+        [pushWord(row), since(row.pushed)],
         ["Ended", row.ended === undefined ? undefined : since(row.ended)],
         ["Pushed by", row.by && theirs(row.by)],
         ["Worker", row.worker && theirs(row.worker)],

@@ -39,7 +39,7 @@ export function manyButtons(which, count, state) {
             change("retry", `Try ${all}again`, (tasks) => `Try ${tasks} again?`, RETRIED, again),
             change("drop", `Delete ${all}`.trim(), (tasks) => `Delete ${tasks}?`, DELETED, deleted),
         ];
-    return ["ready", "delayed", "blocked", "running"].includes(state)
+    return ["ready", "retrying", "delayed", "blocked", "running"].includes(state)
         && change("cancel", `Cancel ${all}tasks`, (tasks) => `Cancel ${tasks}?`, CANCELLED,
             (count) => `${many(count, "task")} cancelled.`);
 }

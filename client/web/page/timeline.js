@@ -38,12 +38,15 @@ function stepEntry({ name, kind: word, recorded: age, over }, task, lag) {
         text: waiting ? `waiting for ${span(from)}` : text };
 }
 
+//  A retry on request renews the time of the push, so earlier attempts are older than that.
+export const pushWord = ({ pushed, past = [] }) => (past[0]?.began > pushed ? "Retried" : "Pushed");
+
 function timeEntries(task, { rows: steps = [], lag } = {}) {
     const { pushed, ended, until, state, waits, attempts } = task;
     const point = (name, kind, from, text = "") => ({ name, kind, from, until: from, text });
-    return [point("Pushed", "other", pushed),
-        ...[...attemptEntries(task), ...steps.map((step) => stepEntry(step, task, lag))]
-            .sort((a, b) => b.from - a.from),
+    return [
+        ...[point(pushWord(task), "other", pushed), ...attemptEntries(task),
+            ...steps.map((step) => stepEntry(step, task, lag))].sort((a, b) => b.from - a.from),
         ended !== undefined
             && point("Ended", { done: "finished", dead: "failed" }[state] ?? "other", ended,
                 state === "done" && attempts > 1 ? `done in attempt ${attempts}` : state),
@@ -52,7 +55,7 @@ function timeEntries(task, { rows: steps = [], lag } = {}) {
     ].filter(Boolean);
 }
 
-//  Time since the push. It has two units, so that entries close to each other differ.
+//  Time since the first entry. It has two units, so that entries close to each other differ.
 function offset(ms) {
     if (ms < 1000) return "+" + span(ms);
     if (ms < 60e3) return `+${(ms / 1000).toFixed(1)} s`;
