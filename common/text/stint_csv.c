@@ -136,6 +136,29 @@ stint_csv_take (stint_bytes_t *row, char separator, stint_bytes_t *field)
 }
 
 bool
+stint_csv_take_spaced (stint_bytes_t *row, stint_csv_dialect_t dialect,
+                       stint_bytes_t *field)
+{
+    while (dialect.spaced && row->size > 0 && *row->data == ' ')
+        *row = stint_text_skip (*row, 1);
+    return stint_csv_take (row, dialect.separator, field);
+}
+
+size_t
+stint_csv_quote (stint_bytes_t text, uint8_t *field)
+{
+    size_t size = 0;
+    field [size++] = '"';
+    for (size_t at = 0; at < text.size; at++) {
+        if (text.data [at] == '"')
+            field [size++] = '"';
+        field [size++] = text.data [at];
+    }
+    field [size++] = '"';
+    return size;
+}
+
+bool
 stint_csv_is_quoted (stint_bytes_t field)
 {
     return field.size > 0 && s_quoted_size (field) == field.size;

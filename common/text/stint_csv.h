@@ -59,6 +59,15 @@ size_t stint_csv_fields (stint_bytes_t row, stint_bytes_t *fields, size_t room);
 //  invalid here: a quote is text, unless it encloses a whole field.
 bool stint_csv_take (stint_bytes_t *row, char separator, stint_bytes_t *field);
 
+//  Like stint_csv_take, but leaves out the blanks before a field if the dialect ignores
+//  them.
+bool stint_csv_take_spaced (stint_bytes_t *row, stint_csv_dialect_t dialect,
+                            stint_bytes_t *field);
+
+//  Writes a text as a field in quotes. Returns its size, at most twice that of the text
+//  plus 2.
+size_t stint_csv_quote (stint_bytes_t text, uint8_t *field);
+
 //  Returns true if quotes enclose a field, and all quotes between them are doubled.
 bool stint_csv_is_quoted (stint_bytes_t field);
 

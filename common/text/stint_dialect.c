@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "common/text/stint_text.h"
+#include "common/text/stint_tsv.h"
 
 #define ROW_MAX ((size_t) 1 << 20)  //  Examined size of a first row
 
@@ -74,9 +75,11 @@ static void
 s_examine_byte (stint_dialect_signs_t *signs, uint8_t before, uint8_t byte, uint8_t next)
 {
     //  A quote begins a field; inside a field it stands for inches
-    if (byte == '"')
+    if (byte == '"' && !signs->literal)
         signs->quoted = !signs->quoted && memchr (",;\t|\" \n", before, 7);
     size_t kind = s_kind ((char) byte);
+    signs->hidden |= signs->quoted && kind == TAB;
+    signs->joined |= signs->quoted && (byte == '\n' || byte == '\r');
     if (signs->quoted || kind == NONE)
         return;
     signs->count [kind]++;
@@ -84,8 +87,8 @@ s_examine_byte (stint_dialect_signs_t *signs, uint8_t before, uint8_t byte, uint
     signs->firm [kind] += !s_may_be_text (kind, before, next);
 }
 
-bool
-stint_dialect_examine (stint_dialect_signs_t *signs, stint_bytes_t bytes, bool last)
+static bool
+s_examine_row (stint_dialect_signs_t *signs, stint_bytes_t bytes, bool last)
 {
     for (; signs->at < bytes.size && signs->at < ROW_MAX; signs->at++) {
         uint8_t byte = bytes.data [signs->at];
@@ -102,6 +105,28 @@ stint_dialect_examine (stint_dialect_signs_t *signs, stint_bytes_t bytes, bool l
                         next);
     }
     return last || signs->at >= ROW_MAX;
+}
+
+//  Returns true if the quotes of an examined row are text that hides the tabs of a table.
+
+static bool
+s_has_lone_quote (const stint_dialect_signs_t *signs, stint_bytes_t bytes)
+{
+    bool others = signs->firm [COMMA] + signs->firm [SEMICOLON] + signs->firm [BAR] > 0;
+    return signs->hidden && (signs->joined || signs->quoted)
+           && (signs->firm [TAB] > 0 || !others)
+           && stint_tsv_is_even ((stint_bytes_t){bytes.data, signs->at}, signs->quoted);
+}
+
+bool
+stint_dialect_examine (stint_dialect_signs_t *signs, stint_bytes_t bytes, bool last)
+{
+    if (!s_examine_row (signs, bytes, last))
+        return false;
+    if (!s_has_lone_quote (signs, bytes))
+        return true;
+    *signs = (stint_dialect_signs_t){.literal = true};
+    return s_examine_row (signs, bytes, last);
 }
 
 static size_t
@@ -189,6 +214,7 @@ s_add_field (stint_dialect_shape_t *shape, stint_bytes_t field)
         others |= !memchr ("0123456789.,-+%\" ", field.data [at], 17);
     }
     shape->indented |= shape->fields == 0 && !text;
+    shape->padded = shape->fields > 0 && !text;
     shape->fields++;
     shape->filled += text;
     shape->number |= digits && !others;
@@ -213,6 +239,22 @@ stint_dialect_is_title (stint_dialect_shape_t row, stint_dialect_shape_t below)
     bool indexed = row.fields == 2 && below.fields == 2 && row.indented;
     return row.filled < 2 && !indexed && below.filled > 1
            && !(below.fields == row.fields && below.number);
+}
+
+const char *
+stint_dialect_doubt (stint_dialect_shape_t first, stint_dialect_shape_t second, bool header,
+                     bool apart)
+{
+    if (!header)
+        return first.filled == 1 && !first.indented && second.filled > 1
+                       && (first.fields > 2 || apart)
+                   ? "follows a row with a single value; if that is a title, remove it"
+                   : NULL;
+    bool grouped =
+        first.filled + first.indented < first.fields && second.filled > first.filled;
+    return !second.number && (grouped || (second.indented && !first.indented))
+               ? "is read as data; if it belongs to the header, leave a single row of names"
+               : NULL;
 }
 
 //  Returns true if an examined row has a separator outside quotes. Of a separator that is
@@ -241,16 +283,21 @@ stint_dialect_head (stint_bytes_t bytes, bool header, char preferred)
         stint_dialect_signs_t signs = {.at = 0};
         stint_dialect_examine (&signs, stint_text_skip (bytes, at), true);
         stint_bytes_t row = {bytes.data + at, signs.at};
-        row.size -= row.size > 0 && row.data [row.size - 1] == '\r';
-        at += signs.at + 1;
         char asked = told ? told : s_contains (&signs, row, preferred) ? preferred : 0;
         stint_csv_dialect_t dialect = stint_dialect_choose (&signs, header, asked, &rival);
+        stint_tsv_t tabs = {.at = 0};
+        if (dialect.separator == '\t'
+            && stint_tsv_find (&tabs, dialect, stint_text_skip (bytes, at), true))
+            row.size = tabs.at;
+        at += row.size + 1;
+        row.size -= row.size > 0 && row.data [row.size - 1] == '\r';
         if (stint_dialect_is_blank (row, dialect.separator)
             || (rows == 0 && !told && (told = stint_dialect_told (row))))
             continue;
         stint_dialect_shape_t shape = stint_dialect_shape (row, dialect.separator);
         if (rows++ == 0) {
-            head = (stint_dialect_head_t){dialect, rival, begin, shape.fields, false};
+            head = (stint_dialect_head_t){dialect,      rival,        begin, at,
+                                          shape.fields, shape.padded, false};
             first = shape;
         }
         //  The row below a supposed header shows whether its separators were only text

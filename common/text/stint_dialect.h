@@ -32,6 +32,9 @@
 typedef struct {
     size_t at;                                 //  Number of examined bytes
     bool quoted;                               //  The examined bytes end inside quotes
+    bool hidden;                               //  Quotes have hidden a tab
+    bool joined;                               //  Quotes have hidden a line end
+    bool literal;                              //  Quotes are text: see stint_tsv.h
     bool returns;                              //  The row ends in CR without LF
     size_t count [STINT_DIALECT_SEPARATORS];   //  Number of each separator
     size_t spaced [STINT_DIALECT_SEPARATORS];  //  How many of them a space follows
@@ -69,6 +72,7 @@ typedef struct {
     size_t fields;  //  Number of fields
     size_t filled;  //  How many of them contain text
     bool indented;  //  The first one has none
+    bool padded;    //  The last of several has none
     bool number;    //  One of them is a number
 } stint_dialect_shape_t;
 
@@ -78,13 +82,24 @@ stint_dialect_shape_t stint_dialect_shape (stint_bytes_t row, char separator);
 //  Returns true if a row is probably a title, and the row below it the header.
 bool stint_dialect_is_title (stint_dialect_shape_t row, stint_dialect_shape_t below);
 
+//  Returns a warning about the second row with text, as in "is read as data; ...", if it or
+//  the first one may be no data; or else null. `apart` means that a blank row is between
+//  them.
+const char *stint_dialect_doubt (stint_dialect_shape_t first, stint_dialect_shape_t second,
+                                 bool header, bool apart);
+
+//  The warning about a row that equals the header, as after files were joined.
+#define STINT_DIALECT_REPEATED "repeats the header and is left out"
+
 //  The beginning of a table, for readers that have all of it in memory.
 
 typedef struct {
     stint_csv_dialect_t dialect;  //  Dialect of the first row with text
     char rival;                   //  Another plausible separator, or 0
     size_t begin;                 //  Offset of this row, behind blank ones and "sep=;"
+    size_t end;                   //  Offset behind its line end, even if that is missing
     size_t fields;                //  Its number of fields
+    bool padded;                  //  It ends in a separator
     bool titled;                  //  It is probably a title
 } stint_dialect_head_t;
 

@@ -9,7 +9,7 @@
 #define BROKEN 0xfffd  //  Replaces what cannot be decoded
 
 //  The first bytes of a text in each encoding. The value 1 stands for any byte except null:
-//  UTF-16 without a byte order mark is recognized by two ASCII characters at the beginning.
+//  UTF-16 without a mark and a line end is recognized by two ASCII characters.
 
 static const struct {
     const char *bytes;
@@ -17,8 +17,8 @@ static const struct {
     size_t mark;
     stint_text_form_t form;
 } s_beginnings [] = {
-    {"\xef\xbb\xbf", 3, 3, STINT_TEXT_PLAIN}, {"\xff\xfe", 2, 2, STINT_TEXT_UTF16_LITTLE},
-    {"\xfe\xff", 2, 2, STINT_TEXT_UTF16_BIG}, {"\1\0\1\0", 4, 0, STINT_TEXT_UTF16_LITTLE},
+    {STINT_TEXT_MARK, 3, 3, STINT_TEXT_PLAIN}, {"\xff\xfe", 2, 2, STINT_TEXT_UTF16_LITTLE},
+    {"\xfe\xff", 2, 2, STINT_TEXT_UTF16_BIG},  {"\1\0\1\0", 4, 0, STINT_TEXT_UTF16_LITTLE},
     {"\0\1\0\1", 4, 0, STINT_TEXT_UTF16_BIG},
 };
 
@@ -34,12 +34,69 @@ s_begins (stint_bytes_t bytes, const char *with, size_t size)
     return true;
 }
 
+//  Counts the line ends in bytes, if these are UTF-16 in this form. Returns -1 if they have
+//  a unit that text does not have.
+
+static int
+s_count_wide_ends (stint_bytes_t bytes, stint_text_form_t form)
+{
+    const size_t low = form == STINT_TEXT_UTF16_BIG;
+    bool paired = false;
+    int ends = 0;
+    for (size_t at = 0; at + 1 < bytes.size; at += 2) {
+        uint32_t unit = (uint32_t) bytes.data [at + 1 - low] << 8 | bytes.data [at + low];
+        if (unit < '\t' || paired != (unit >= 0xdc00 && unit < 0xe000))
+            return -1;
+        paired = unit >= 0xd800 && unit < 0xdc00;
+        ends += unit == '\n' || unit == '\r';
+    }
+    return ends;
+}
+
+//  Returns true if bytes are UTF-8 whose only control characters are spaces and nulls.
+
+static bool
+s_is_readable (stint_bytes_t bytes)
+{
+    for (size_t at = 0; at < bytes.size; at++) {
+        if (bytes.data [at] < ' ' && !memchr ("\t\r\n", bytes.data [at], 4))
+            return false;
+    }
+    return stint_text_is_utf8 (bytes);
+}
+
+//  Recognizes UTF-16 in any script by its line ends, which have a null byte. Other letters
+//  may contain the byte of a line end, too. A null may also stand beside a line end by
+//  chance, so bytes that are readable as they are stay so.
+
+static stint_text_form_t
+s_find_wide (stint_bytes_t bytes, bool last)
+{
+    int ends = 0;
+    bool few = bytes.size < STINT_TEXT_HEAD;
+    bytes.size = few ? bytes.size : STINT_TEXT_HEAD;
+    for (size_t at = 0; at < bytes.size; at++)
+        ends += bytes.data [at] == '\n' || bytes.data [at] == '\r';
+    int little = s_count_wide_ends (bytes, STINT_TEXT_UTF16_LITTLE);
+    int big = s_count_wide_ends (bytes, STINT_TEXT_UTF16_BIG);
+    int most = little > big ? little : big;
+    if (most == 0 && ends == 0 && few && !last)
+        return STINT_TEXT_UNKNOWN;
+    if (most <= 0 || 4 * most < ends || (few && last && bytes.size % 2 == 1)
+        || s_is_readable (stint_text_head (bytes, STINT_TEXT_HEAD)))
+        return STINT_TEXT_PLAIN;
+    return little >= big ? STINT_TEXT_UTF16_LITTLE : STINT_TEXT_UTF16_BIG;
+}
+
 stint_text_form_t
 stint_text_form (stint_bytes_t bytes, bool last, size_t *mark)
 {
+    stint_text_form_t wide = s_find_wide (bytes, last);
+    bool open = wide == STINT_TEXT_UNKNOWN;
     *mark = 0;
-    bool open = bytes.size == 0;
-    for (size_t at = 0; at < BEGINNINGS && bytes.size > 0; at++) {
+    for (size_t at = 0; at < BEGINNINGS; at++) {
+        if (s_beginnings [at].mark == 0 && wide > STINT_TEXT_PLAIN)
+            return wide;
         if (!s_begins (bytes, s_beginnings [at].bytes, s_beginnings [at].size))
             continue;
         if (bytes.size >= s_beginnings [at].size) {
@@ -49,6 +106,14 @@ stint_text_form (stint_bytes_t bytes, bool last, size_t *mark)
         open = true;
     }
     return open && !last ? STINT_TEXT_UNKNOWN : STINT_TEXT_PLAIN;
+}
+
+stint_bytes_t
+stint_text_unmark (stint_bytes_t line)
+{
+    while (line.size >= 3 && memcmp (line.data, STINT_TEXT_MARK, 3) == 0)
+        line = stint_text_skip (line, 3);
+    return line;
 }
 
 size_t

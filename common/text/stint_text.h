@@ -14,6 +14,9 @@
 #include <string.h>
 #include <strings.h>
 
+#define STINT_TEXT_HEAD ((size_t) 4096)  //  Bytes that show the encoding
+#define STINT_TEXT_MARK "\xef\xbb\xbf"   //  The byte order mark in UTF-8
+
 typedef enum {
     STINT_TEXT_UNKNOWN,       //  More bytes are needed
     STINT_TEXT_PLAIN,         //  UTF-8, ASCII, or an unknown encoding
@@ -36,6 +39,10 @@ typedef struct {
 //  Detects the encoding of a text from its first bytes; `last` means that no more bytes
 //  follow. Sets *mark to the size of the byte order mark.
 stint_text_form_t stint_text_form (stint_bytes_t bytes, bool last, size_t *mark);
+
+//  Returns a line without the byte order mark that it has if it was the first one of a
+//  file, before cat joined it to others.
+stint_bytes_t stint_text_unmark (stint_bytes_t line);
 
 //  Decodes the next bytes of a text in UTF-16 and returns the number of bytes written to
 //  `out`, which must have room for STINT_TEXT_ROOM. Invalid units become U+FFFD. If `last`

@@ -41,6 +41,9 @@ save ()
         mac) tr '\n' '\r' ;;
         wide) sed 's/$/\r/' | iconv -f UTF-8 -t UTF-16 ;;
         wide_mac) tr '\n' '\r' | iconv -f UTF-8 -t UTF-16BE ;;
+        bare) iconv -f UTF-8 -t UTF-16LE ;;
+        bare_big) iconv -f UTF-8 -t UTF-16BE ;;
+        joined) sed 's/^/\xef\xbb\xbf/' ;;
         unended) head -c -1 ;;
         padded) cat && printf '\n \n' ;;
         gzip) gzip ;;
@@ -78,7 +81,7 @@ start_worker commands --slots 2 --exec 'stint execute'
 list=$'Müller\t1\nRome\t2\ncat one.jpg\t3'
 tasks='{"group":"mail","payload":"Müller","attempts":1}
 {"group":"mail","payload":"two","priority":7}'
-for form in plain windows mac wide wide_mac unended padded; do
+for form in plain windows mac wide wide_mac unended padded joined; do
     save $form <<< "$list"
     gives "$list" named lines
     gives "$list" piped lines
@@ -92,11 +95,27 @@ for form in plain windows mac wide wide_mac unended padded; do
     gives $'Müller "max_attempts":1\ntwo "priority":7' imported_from_pipe
 done
 
+for form in bare bare_big; do
+    for text in $'Москва\t1\nОмск\t2' $'一月\t2\n上海\t1' $'aß€\t1\nとうきょう\t2'; do
+        save $form <<< "$text"
+        gives "$text" named lines
+        gives "$text" piped lines
+        gives "$text" in_pieces
+        gives "$text" reduced --sum
+    done
+done
+
+form='blank lines'
+save plain <<< $'a\n\nb\n \na\n'
+gives $'a\t2\nb\t1' reduced --count
+
 form=Windows-1252
 printf 'a\nM\374ller\n' > saved
 tells 0 'line 2 of saved is not UTF-8' named lines
 tells 0 'line 2 of standard input is not UTF-8' piped lines
 tells 0 'line 2 of saved is not UTF-8' named lines --detach
+tells 0 'line 2 of saved is not UTF-8' in_pieces
+tells 0 'line 2 of saved is not UTF-8' reduced --count
 
 form='the children of a step'
 #  shellcheck disable=SC2016
@@ -123,7 +142,7 @@ table ()
 commas=$'"Paris, TX",hot,3\n"Paris, FR",old,4\n"Paris, TX","a ""b""",5'
 semicolons=$'Paris, TX;1,5;3\n;;\n"Paris, FR";old;"4"\n"Paris, TX";;5'
 tabs=$'Paris, TX\thot, dry, flat\t3\nParis, FR\told\t4\n"Paris, TX"\t\t5'
-for form in plain windows mac wide padded; do
+for form in plain windows mac wide padded joined; do
     save $form <<< $'city,note,n\n'"$commas"
     table --header rows,header
 done
@@ -145,6 +164,74 @@ save plain <<< $'Rome,"two\nlines",3\nRome,,4'
 gives $'Rome\t7' reduced --records rows --sum
 save plain <<< $'Rome,"open,3\nRome,,4'
 tells 1 'a quote that is never closed' reduced --records rows --count
+
+#  Expects the same rows of a table with tabs, wherever it is cut: with_tabs ROWS [--header]
+with_tabs ()
+{
+    local size
+    gives "$1" named rows --csv ${2:+"$2"}
+    gives "$1" piped rows --csv ${2:+"$2"}
+    for size in 7 19 1M; do
+        gives "${1//=/$'\t'}" reduced --records "rows${2:+,header}" --sum --split $size
+    done
+}
+
+form='lone quotes between tabs'
+for form in plain windows mac; do
+    save $form <<< $'"a\tx\t1\nb\t, "y\t2\nc\t"open\t3\nd\t"Hi" she said\t4\ne 36"\t5" x\t5'
+    with_tabs $'"a=1\nb=2\nc=3\nd=4\ne 36"=5'
+done
+save plain <<< $'"name\tsize\tn\na\t"open\t1\nb\tx\t2'
+with_tabs $'a=1\nb=2' --header
+save plain <<< $'a\t"two\nlines"\t1\n"b 36"""\t"x\ty"\t2\nc\t"x\ty\nz"\t3'
+with_tabs $'a=1\nb 36"=2\nc=3'
+save plain <<< $'a\t"open\t1\nb\tx\t2\nc\t36"\t3'
+tells 0 'line 1 of saved has a quote that is taken as text' named rows --csv
+[ "$(< out)" = $'a=1\nb=2\nc=3' ] || fail "rows between two quotes: $(< out)"
+tells 0 'saved: line 1 has a quote that is taken as text' reduced --records rows --sum
+[ "$(sort out)" = $'a\t1\nb\t2\nc\t3' ] || fail "sums between two quotes: $(< out)"
+
+form='numbers of spreadsheets'
+save plain <<< $'city,n,\nRome,1.30E+03,\nRome,4.0,\nRome, +2,\nRome,-10e-1,'
+gives $'Rome\t1305' reduced --records rows,header --sum
+save plain <<< $'city,year,\nRome,2020,\nRome,2021,5'
+tells 1 'line 3: .* has a last field' reduced --records rows,header --sum
+save plain <<< $'city,year,\nRome,2021,5\nRome,2020,'
+tells 1 'line 3: .* lacks the last field' reduced --records rows,header --sum
+save plain <<< $'city,year,\nRome,2021,5\nRome,2020,1'
+gives $'Rome\t6' reduced --records rows,header --sum
+for text in 1.000 1.5 1e-1 1e19 e3 .; do
+    save plain <<< "Rome,a,$text"
+    tells 1 'does not end in a whole number' reduced --records rows --sum
+done
+
+form='several headers'
+save plain <<< $'city,year,n\nRome,2020,1'
+printf '"City";month;N\nRome;5;2\n' > same
+printf 'town,year,n\nRome,2020,4\n' > renamed
+printf 'city,n,year\nRome,8,2020\n' > turned
+gives $'Rome\t3' reduced --records rows,header --sum same
+gives $'Rome\t2' reduced --records rows,header --count turned
+tells 0 'the column "(town|city)" of .* is taken as' reduced --records rows,header --sum renamed
+for _ in first again; do
+    tells 65 'the headers differ: .* has the column' reduced --records rows,header --sum --batch turned turned
+done
+tells 65 'other field names than the first file' named rows --csv --header turned
+save joined <<< $'city,year,n\nRome,2020,1\ncity,year,n\nRome,2021,2'
+tells 0 'line 3 of saved repeats the header' named rows --csv --header
+[ "$(< out)" = $'Rome=1\nRome=2' ] || fail "joined tables: $(< out)"
+tells 0 'line 3 repeats the header' reduced --records rows,header --sum
+[ "$(< out)" = $'Rome\t3' ] || fail "the sum of joined tables: $(< out)"
+
+form='rows that may be no data'
+save plain <<< $'Cities,,\n,,\n'"$commas"
+tells 0 'line 3 of saved follows a row with a single value' named rows --csv
+tells 0 'line 3 follows a row with a single value' reduced --records rows --count
+for text in $'Place,,Sales\ncity,note,n' $'city,note,n\n,,kg'; do
+    save plain <<< "$text"$'\n'"$commas"
+    tells 0 'line 2 of saved is read as data; if it belongs to the header' named rows --csv --header
+    tells 0 'line 2 is read as data' reduced --records rows,header --count
+done
 
 form='keys in quotes'
 save plain <<< "$commas"
@@ -196,7 +283,8 @@ tells 1 'cut short' reduced --sum
 form='null bytes'
 printf 'one\0two\0' > saved
 tells 65 'if null bytes end the tasks, add -0' named lines
-tells 65 'if null bytes end the tasks, add -0' piped lines
+tells 0 'line 1 of standard input has null bytes.*add -0' piped lines
+cmp -s out <(cat saved && echo) || fail "a binary line has changed: $(od -c out)"
 printf '%5000s\n\0{"group":"mail","payload":"a"}\n' '' > saved
 tells 65 'saved:2: it has a null byte' imported saved
 
@@ -210,11 +298,25 @@ form='an endless line'
 tells 65 'standard input: line 2 is longer than 64 MiB' ask import \
     < <(printf '\n{"group":"mail","payload":"' && tr '\0' x < /dev/zero)
 
+form='a quote in a large table'
+{ printf 'a,b,1\n"x\ny","open,2\n' && yes a,b,3 | head -c 65M; } > saved
+tells 65 'line 3 has a quote that is not closed within 64 MiB' named rows --csv
+tells 1 'line 2 has a quote that is not closed within 64 MiB' reduced --records rows --sum --split 1G
+form='a long line'
+{ echo a && head -c 65M /dev/zero | tr '\0' x; } > saved
+tells 1 'line 2 is longer than 64 MiB' reduced --count --split 1G
+
+form='a pipe for mapreduce'
+tells 65 '/dev/stdin is a pipe' ask mapreduce --count /dev/stdin < <(echo a)
+
 form='the longest payload'
 { printf '{"group":"large","payload_base64":"' && head -c 64M /dev/zero | base64 -w 0 && echo '"}'; } > saved
 tells 0 'imported 1 task' ask import saved
 
 form='a batch without settings'
 tells 0 'standard input:1: "batch" has no effect' ask import <<< '{"group":"a","payload":"","batch":"may"}'
+
+form='zeros for the defaults'
+tells 0 'standard input:1: "priority":0 means the default' ask import <<< '{"group":"b","payload":"","priority":0}'
 
 echo "e2e_readers: $checks checks of the same input through each way in"

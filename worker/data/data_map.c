@@ -96,41 +96,54 @@ s_run_program (const char *shell, s_records_t *records, shuffle_feed_t *feed)
     return feed->stopped ? DATA_OK : code;
 }
 
-//  Passes the records themselves to the feed.
+//  Passes the output of the map program to the sorter.
 
 static int
-s_read_records (s_records_t *records, shuffle_rows_t *rows, shuffle_feed_t *feed)
+s_map_program (const char *shell, s_records_t *records, shuffle_sorter_t *sorter,
+               char *fault)
 {
-    shuffle_records_t lines = {
-        .piece = &records->piece, .feed = feed, .folds = shuffle_rows_may_fold (rows)};
-    records->code =
-        data_records_copy_table (&records->piece, (char) rows->plan->key.tab, &rows->head,
-                                 shuffle_records_take, &lines, records->fault);
-    if (lines.fault)
-        return data_fail (DATA_INPUT, "map: %s", lines.fault);
-    return records->code == DATA_OK ? DATA_OK
-                                    : data_fail (records->code, "map: %s", records->fault);
+    shuffle_feed_t feed = {.take = shuffle_sorter_add, .argument = sorter};
+    uint64_t before = shuffle_sorter_count (sorter);
+    int code = s_run_program (shell, records, &feed);
+    if (shuffle_feed_end (&feed) || code != DATA_OK)
+        return code;
+    if (!feed.too_long)
+        return s_fail (fault);
+    return data_fail (DATA_INPUT,
+                      "map: line %" PRIu64 " of the program's output is longer than 64 MiB",
+                      shuffle_sorter_count (sorter) - before + 1);
 }
 
-//  Passes all lines of the piece to the sorter.
+//  Passes the records themselves to the sorter of `rows`.
 
 static int
-s_map (const shuffle_options_t *options, s_records_t *records, shuffle_sorter_t *sorter,
-       char *fault)
+s_map_records (s_records_t *records, shuffle_rows_t rows)
 {
-    shuffle_rows_t rows = {
-        .piece = &records->piece, .plan = &options->plan, .sorter = sorter, .fault = fault};
+    char what [DATA_FAULT_SIZE / 2];
     shuffle_feed_t feed = {.take = shuffle_rows_add, .argument = &rows};
-    if (options->program)
-        feed = (shuffle_feed_t){.take = shuffle_sorter_add, .argument = sorter};
-    int code = options->program ? s_run_program (options->program, records, &feed)
-                                : s_read_records (records, &rows, &feed);
+    shuffle_records_t lines = {.piece = rows.piece,
+                               .feed = &feed,
+                               .head = &rows.head,
+                               .folds = shuffle_rows_may_fold (&rows)};
+    rows.doubtful = &lines.doubtful;
+    records->code =
+        data_records_copy_table (rows.piece, (char) rows.plan->key.tab, &rows.head,
+                                 shuffle_records_take, &lines, records->fault);
+    shuffle_records_end (&lines);
+    //  After an error, the last line is incomplete
+    feed.stopped |= lines.fault || records->code != DATA_OK;
     bool done = shuffle_feed_end (&feed);
+    snprintf (what, sizeof what, ": %s", lines.fault ? lines.fault : "");
+    if (lines.fault)
+        shuffle_rows_fail (&rows, what);
+    else if (feed.too_long)
+        shuffle_rows_fail (&rows, shuffle_records_is_open (&lines)
+                                      ? " has a quote that is not closed within 64 MiB"
+                                      : " is longer than 64 MiB");
     shuffle_rows_clear (&rows);
-    if (code != DATA_OK || done)
-        return code;
-    return feed.too_long ? data_fail (DATA_INPUT, "map: a line is longer than 64 MiB")
-                         : s_fail (fault);
+    if (records->code != DATA_OK && !lines.fault)
+        return data_fail (records->code, "map: %s", records->fault);
+    return done ? DATA_OK : s_fail (rows.fault);
 }
 
 //  Returns the length of the first of several pieces, each of which is a line.
@@ -151,7 +164,8 @@ s_read_piece (const char *pieces, stint_piece_t *piece)
 //  Maps the pieces one after the other. The program runs for each of them.
 
 static int
-s_map_all (const shuffle_options_t *options, shuffle_sorter_t *sorter, char *fault)
+s_map_all (const shuffle_options_t *options, shuffle_sorter_t *sorter, FILE *notes,
+           char *fault)
 {
     bool several = strchr (options->piece, '\n') != NULL;
     int code = DATA_OK;
@@ -160,7 +174,10 @@ s_map_all (const shuffle_options_t *options, shuffle_sorter_t *sorter, char *fau
         size_t size = s_first (at);
         s_read_piece (at, &records.piece);
         data_variables_set (&records.piece);
-        code = s_map (options, &records, sorter, fault);
+        shuffle_rows_t rows = {&records.piece, &options->plan, sorter, fault,
+                               .notes = notes};
+        code = options->program ? s_map_program (options->program, &records, sorter, fault)
+                                : s_map_records (&records, rows);
         if (code != DATA_OK && several)
             data_fail (DATA_OK, "map: this was in %.*s", (int) size, at);
         at += size + (at [size] == '\n');
@@ -211,10 +228,35 @@ s_store (const shuffle_options_t *options, shuffle_sorter_t *sorter, char *fault
     return done ? DATA_OK : s_fail (fault);
 }
 
+//  Maps and stores the pieces. Notes are printed only after a success, so that they do not
+//  hide an error.
+
+static int
+s_run (shuffle_options_t *options)
+{
+    char fault [DATA_FAULT_SIZE];
+    char *text = NULL;
+    size_t size = 0;
+    stint_piece_t piece;
+    FILE *notes = stint_open_text (&text, &size);
+    s_read_piece (options->piece, &piece);
+    options->plan.skips = !options->program && piece.end_size == 1 && piece.end [0] == '\n';
+    shuffle_program_order ();
+    shuffle_sorter_t *sorter = shuffle_sorter_new (&options->plan, fault);
+    int code = s_map_all (options, sorter, notes, fault);
+    if (code == DATA_OK)
+        code = s_store (options, sorter, fault);
+    shuffle_sorter_destroy (&sorter);
+    fclose (notes);
+    if (code == DATA_OK)
+        fputs (text, stderr);
+    free (text);
+    return code;
+}
+
 static int
 s_on_map (int count, char **words)
 {
-    char fault [DATA_FAULT_SIZE];
     shuffle_options_t options;
     int code = shuffle_options_read ("map", count, words, &options);
     if (code >= 0)
@@ -229,13 +271,7 @@ s_on_map (int count, char **words)
     const char *wrong = stint_piece_check_location (stint_bytes_of (options.store));
     if (wrong)
         return data_fail (DATA_USAGE, "map: --store \"%s\": %s", options.store, wrong);
-    shuffle_program_order ();
-    shuffle_sorter_t *sorter = shuffle_sorter_new (&options.plan, fault);
-    code = s_map_all (&options, sorter, fault);
-    if (code == DATA_OK)
-        code = s_store (&options, sorter, fault);
-    shuffle_sorter_destroy (&sorter);
-    return code;
+    return s_run (&options);
 }
 
 const data_command_t data_map = {"map", "OPTION...",

@@ -16,11 +16,10 @@
 #include <unistd.h>
 
 #include "client/cli/call/command_call.h"
+#include "client/cli/call/command_input.h"
 #include "client/cli/call/command_options.h"
 #include "client/cli/export/export_waiting.h"
 #include "client/cli/export/import_sets.h"
-#include "client/cli/input/input.h"
-#include "client/cli/map/map_loop.h"
 #include "client/library/stint_client_payloads.h"
 #include "client/library/stint_client_tasks.h"
 #include "client/shared/print/answer.h"
@@ -372,6 +371,20 @@ s_check_batch (import_t *self, const import_set_t *set)
                     self->file, self->line, set->name);
 }
 
+//  Prints the warning about the present line, unless the last one was about the same
+//  member.
+
+static void
+s_warn (const import_t *self, uint64_t *noted)
+{
+    const char *note = self->task.note;
+    uint64_t kind = stint_index_text ((const uint8_t *) note, strcspn (note, ":"), 0);
+    if (!*note || kind == *noted)
+        return;
+    *noted = kind;
+    command_notice (self->call, "%s:%" PRIu64 ": %s", self->file, self->line, note);
+}
+
 static int
 s_take_line (import_t *self, stint_bytes_t line)
 {
@@ -413,6 +426,7 @@ static int
 s_take_all (import_t *self, input_t *input)
 {
     int code = COMMAND_OK;
+    uint64_t noted = 0;  //  Hash of the member in the last warning
     while (code == COMMAND_OK) {
         stint_bytes_t line;
         input_status_t status = input_next (input, &line);
@@ -420,13 +434,14 @@ s_take_all (import_t *self, input_t *input)
         if (status == INPUT_END)
             break;
         if (status == INPUT_FAULT)
-            return map_fail_input (input);
+            return command_input_fail (input);
         if (status == INPUT_LATER)
             poll (&item, 1, INPUT_MS);
         else {
             self->line = input_line (input);
-            map_say_note (self->call, input, NULL);
+            command_input_warn (self->call, input);
             code = s_take_line (self, line);
+            s_warn (self, &noted);
         }
         if (code == COMMAND_OK && command_interrupted ())
             code = COMMAND_INTERRUPTED;
@@ -520,7 +535,7 @@ s_on_import (command_call_t *call)
         command_notice (call,
                         "reads tasks such as {\"group\":\"mail\",\"payload\":\"...\"}, "
                         "one a line, until Ctrl-D");
-    int code = input_check (input) ? s_import (&self, input) : map_fail_input (input);
+    int code = input_check (input) ? s_import (&self, input) : command_input_fail (input);
     import_clear (&self);
     input_destroy (&input);
     return command_finish (code);

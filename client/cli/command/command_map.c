@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "client/cli/call/command_call.h"
+#include "client/cli/call/command_input.h"
 #include "client/cli/call/command_options.h"
 #include "client/cli/call/task_options.h"
 #include "client/cli/map/map_batch.h"
@@ -105,8 +106,8 @@ s_start_local (map_t *self)
     if (status == INPUT_LATER)
         return COMMAND_INTERRUPTED;
     if (status == INPUT_FAULT)
-        return map_fail_input (self->input);
-    map_say_note (self->call, self->input, NULL);
+        return command_input_fail (self->input);
+    command_input_warn (self->call, self->input);
     return map_local_start (self->local, self->call, input_header (self->input),
                             self->holds_task ? self->task : (stint_bytes_t){NULL, 0});
 }
@@ -119,7 +120,7 @@ s_begin (map_t *self, size_t *window)
     map_options_t *options = self->options;
     command_call_t *call = self->call;
     if (!input_check (self->input))
-        return map_fail_input (self->input);
+        return command_input_fail (self->input);
     int code = follow_check (&options->task);
     if (code == COMMAND_OK && follow_late (&options->task) && !options->detach)
         return command_fail (

@@ -221,6 +221,7 @@ struct input {
     char advice [200];             //  Remedy for the error; empty if it is obvious
     char note [INPUT_NOTE_SIZE];   //  Warnings that a task may be read wrongly
     unsigned noted;                //  Bit set of the warnings given so far
+    const char *row_note;          //  The last warning about a row
     bool skips;                    //  Blank lines are not tasks
     bool json;                     //  The lines are JSON
 };
@@ -231,7 +232,7 @@ enum {
     NOTE_ENCODING = 1,
     NOTE_BLANK = 2,
     NOTE_RETURN = 4,
-    NOTE_DIALECT = 8
+    NOTE_NULL = 8
 };
 
 static char *const s_standard_input [] = {"-"};
@@ -346,13 +347,15 @@ s_fail (input_t *self, const char *name)
 }
 
 //  Checks that a file that begins with these bytes has lines. If it has none, the user may
-//  have meant its name as the task. `last` means that no more bytes follow.
+//  have meant its name as the task. `last` means that no more bytes follow. Programs pipe
+//  binary lines on purpose, so null bytes are an error only in rows and in named files.
 
 static bool
-s_check_head (input_t *self, const char *name, stint_bytes_t head, bool last)
+s_check_head (input_t *self, const char *name, stint_bytes_t head, bool last, bool named)
 {
     const stint_content_t *content = stint_content_find (head);
-    if (!self->separator || (!content && !stint_content_is_binary (head, last)))
+    bool binary = (named || self->rows) && stint_content_is_binary (head, last);
+    if (!self->separator || (!content && !binary))
         return true;
     snprintf (self->error, sizeof self->error, "%.256s is not text: it %s %s",
               s_shown (name), content ? "is" : "has",
@@ -377,7 +380,7 @@ s_check_file (input_t *self, const char *name)
     if (file >= 0)
         close (file);
     return size <= 0
-           || s_check_head (self, name, (stint_bytes_t){bytes, (size_t) size}, true);
+           || s_check_head (self, name, (stint_bytes_t){bytes, (size_t) size}, true, true);
 }
 
 //  Counts the numbers in all lists such as "1-100". Returns false, with an error text, if a
@@ -486,8 +489,8 @@ s_read (input_t *self)
         return INPUT_FAULT;
     }
     stint_bytes_t head = {source->head, source->head_size};
-    return checked || s_check_head (self, name, head, source->whole) ? INPUT_TASK
-                                                                     : INPUT_FAULT;
+    return checked || s_check_head (self, name, head, source->whole, false) ? INPUT_TASK
+                                                                            : INPUT_FAULT;
 }
 
 //  Adds a warning about the last task, if this kind of warning was not given before.
@@ -515,9 +518,7 @@ s_check_encoding (input_t *self, stint_bytes_t task)
     while (task.size > 0 && *task.data < 0x80)
         task = stint_text_skip (task, 1);
     if (!stint_text_is_utf8 (task))
-        s_note (self, NOTE_ENCODING,
-                "is not UTF-8 and is pushed unchanged; to convert a file from Windows: "
-                "iconv -f WINDOWS-1252 -t UTF-8 FILE");
+        s_note (self, NOTE_ENCODING, INPUT_FOREIGN);
 }
 
 //  Returns a task of this size, and removes it and its separator from the unread bytes.
@@ -538,6 +539,18 @@ s_take (input_t *self, size_t size, size_t separator, stint_bytes_t *task)
     return INPUT_TASK;
 }
 
+//  Counts the line ends in the first `size` unread bytes of a table.
+
+static uint64_t
+s_count_ends (const input_t *self, size_t size)
+{
+    const uint8_t *bytes = s_source_rest (&self->source).data;
+    uint64_t count = 0;
+    for (size_t at = 0; at < size; at++)
+        count += bytes [at] == '\n';
+    return count;
+}
+
 //  Sets the error text for an invalid row.
 
 static input_status_t
@@ -549,9 +562,28 @@ s_fail_row (input_t *self)
                   name, rows_fault (self->rows));
     else
         snprintf (self->error, sizeof self->error, "%.256s: line %" PRIu64 " %s",
-                  s_shown (name), self->taken + 1, rows_fault (self->rows));
+                  s_shown (name),
+                  self->taken + 1 + s_count_ends (self, rows_offset (self->rows)),
+                  rows_fault (self->rows));
     s_advise (self, rows_advice (self->rows));
     return INPUT_FAULT;
+}
+
+//  Skips a byte order mark at the beginning of a line, and returns the unread bytes.
+//  Returns none if they may be a part of a mark, because a search must not begin in it.
+
+static stint_bytes_t
+s_begin_line (input_t *self)
+{
+    stint_bytes_t rest = s_source_rest (&self->source);
+    if (self->separator != '\n')
+        return rest;
+    stint_bytes_t line = stint_text_unmark (rest);
+    self->source.start += rest.size - line.size;
+    if (line.size > 0 && line.size < 3 && !self->source.whole
+        && memcmp (line.data, STINT_TEXT_MARK, line.size) == 0)
+        line.size = 0;
+    return line;
 }
 
 //  Searches the unread bytes for a row that is a task.
@@ -560,7 +592,7 @@ static input_status_t
 s_find_row (input_t *self, stint_bytes_t *task)
 {
     stint_bytes_t rest;
-    while ((rest = s_source_rest (&self->source)).size > 0) {
+    while ((rest = s_begin_line (self)).size > 0) {
         size_t taken;
         stint_bytes_t row;
         rows_status_t status =
@@ -569,13 +601,12 @@ s_find_row (input_t *self, stint_bytes_t *task)
             return INPUT_LATER;
         if (status == ROWS_FAULT)
             return s_fail_row (self);
-        for (size_t at = 0; at + 1 < taken; at++)
-            self->taken += rest.data [at] == '\n';
+        self->taken += s_count_ends (self, taken - 1);
         s_take (self, taken, 0, task);
         *task = row;
         const char *note = rows_note (self->rows);
-        if (note)
-            s_note (self, NOTE_DIALECT, note);
+        if (note && note != self->row_note)
+            s_note (self, 0, self->row_note = note);
         if (status == ROWS_TASK)
             return INPUT_TASK;
     }
@@ -618,6 +649,9 @@ s_take_line (input_t *self, size_t size, size_t separator, stint_bytes_t *task)
         s_note (self, NOTE_BLANK,
                 self->skips ? "is blank and is skipped; an empty task is as in: ::: ''"
                             : "is blank: a task without payload");
+    else if (self->ends != 0 && memchr (task->data, 0, task->size))
+        s_note (self, NOTE_NULL,
+                "has null bytes and is one task; if null bytes end the tasks, add -0");
     else if (self->ends == '\n' && memchr (task->data, '\r', task->size))
         s_note (
             self, NOTE_RETURN,
@@ -631,7 +665,7 @@ static input_status_t
 s_find_line (input_t *self, stint_bytes_t *task)
 {
     const source_t *source = &self->source;
-    stint_bytes_t rest = s_source_rest (source);
+    stint_bytes_t rest = s_begin_line (self);
     if (rest.size == 0)
         return INPUT_LATER;
     if (self->taken == 0 && self->ends == '\n' && self->searched < STINT_CONTENT_LINE
@@ -675,6 +709,8 @@ s_find (input_t *self, stint_bytes_t *task)
            && s_blank (*task, 0) == task->size);
     if (status != INPUT_LATER || !s_is_too_long (self))
         return status;
+    if (self->rows && !rows_check_closed (self->rows))
+        return s_fail_row (self);
 
     snprintf (self->error, sizeof self->error,
               "%.256s: %s %" PRIu64 " is longer than %zu MiB, the limit for a task",
@@ -824,4 +860,32 @@ const char *
 input_advice (const input_t *self)
 {
     return *self->advice ? self->advice : NULL;
+}
+
+uint64_t
+input_find_foreign (const char *name)
+{
+    struct stat about;
+    size_t mark;
+    int file = stat (name, &about) == 0 && S_ISREG (about.st_mode)
+                   ? open (name, O_RDONLY | O_CLOEXEC)
+                   : -1;
+    if (file < 0)
+        return 0;
+    uint8_t *bytes = stint_resize (NULL, STINT_CONTENT_LINE);
+    ssize_t size = read (file, bytes, STINT_CONTENT_LINE);
+    close (file);
+    stint_bytes_t rest = stint_text_head (
+        (stint_bytes_t){bytes, size > 0 ? (size_t) size : 0}, STINT_CONTENT_LINE);
+    bool text = !stint_content_find (rest) && !stint_content_is_binary (rest, true)
+                && stint_text_form (rest, true, &mark) == STINT_TEXT_PLAIN;
+    uint32_t end = stint_content_has_returns (rest) ? '\r' : '\n';
+    uint32_t code = 0;
+    uint64_t line = 1;
+    while (text && rest.size > 0 && code != STINT_TEXT_BROKEN) {
+        rest = stint_text_skip (rest, stint_text_take (rest, &code));
+        line += code == end;
+    }
+    free (bytes);
+    return code == STINT_TEXT_BROKEN ? line : 0;
 }

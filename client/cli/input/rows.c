@@ -12,6 +12,7 @@
 #include "common/containers/stint_memory.h"
 #include "common/text/stint_dialect.h"
 #include "common/text/stint_text.h"
+#include "common/text/stint_tsv.h"
 
 #define QUOTES                                                                             \
     "put a field with a comma, a quote or a line break in quotes, and double the quotes "  \
@@ -38,6 +39,11 @@ struct rows {
     stint_dialect_signs_t signs;  //  What the current row shows of the dialect
     char rival;                   //  Another plausible separator, not reported yet; 0: none
     stint_csv_t row;              //  Parser state of the current row
+    stint_tsv_t tabs;             //  The same if tabs separate the fields
+    stint_dialect_shape_t first;  //  Shape of the header, or else of the first task
+    size_t tasks;                 //  Number of tasks in the current file
+    bool apart;                   //  A blank row has followed the first task
+    const char *doubt;            //  Warning about the last row, not reported yet; or null
     size_t fields;                //  Number of fields in each row; 0: not known yet
     s_copy_t names;               //  The header of the first file
     bool named;                   //  `names` is complete
@@ -88,6 +94,9 @@ rows_begin (rows_t *self)
     self->above = 0;
     self->signs = (stint_dialect_signs_t){.at = 0};
     self->row = (stint_csv_t){.at = 0};
+    self->tabs = (stint_tsv_t){.at = 0};
+    self->tasks = 0;
+    self->apart = false;
 }
 
 static rows_status_t
@@ -125,21 +134,16 @@ s_reserve (s_copy_t *copy, size_t size)
 //  field.
 
 static size_t
-s_rewrite_field (const stint_csv_dialect_t *dialect, stint_bytes_t field, uint8_t *out)
+s_rewrite_field (stint_bytes_t field, uint8_t *out)
 {
-    while (dialect->spaced && field.size > 0 && *field.data == ' ')
-        field = stint_text_skip (field, 1);
-    bool quotes =
-        field.size > 0 && *field.data != '"'
-        && (memchr (field.data, ',', field.size) || memchr (field.data, '\r', field.size)
-            || memchr (field.data, '\n', field.size));
-    if (quotes)
-        *out++ = '"';
+    bool needs = false;
+    for (size_t at = 0; at < field.size && !needs; at++)
+        needs = memchr (",\"\r\n", field.data [at], 4) != NULL;
+    if (needs && !stint_csv_is_quoted (field))
+        return stint_csv_quote (field, out);
     if (field.size > 0)
         memcpy (out, field.data, field.size);
-    if (quotes)
-        out [field.size] = '"';
-    return field.size + (quotes ? 2 : 0);
+    return field.size;
 }
 
 //  Converts a row from any dialect to RFC 4180. In a file whose rows end with CR, even a
@@ -148,19 +152,16 @@ s_rewrite_field (const stint_csv_dialect_t *dialect, stint_bytes_t field, uint8_
 static stint_bytes_t
 s_rewrite (rows_t *self, stint_bytes_t row)
 {
-    stint_csv_t at = {.dialect = self->row.dialect};
-    if (at.dialect.separator == ',' && !at.dialect.spaced && !at.dialect.returns)
+    stint_csv_dialect_t dialect = self->row.dialect;
+    if (dialect.separator == ',' && !dialect.spaced && !dialect.returns)
         return row;
     s_reserve (&self->plain, row.size * 3 + 2);
     size_t size = 0;
-    stint_csv_status_t status = STINT_CSV_FIELD;
-    while (status == STINT_CSV_FIELD) {
-        size_t start = at.start;
-        status = stint_csv_next (&at, row);
-        size_t end = at.at - (status == STINT_CSV_FIELD);
-        stint_bytes_t field = {row.data + start, end - start};
-        size += s_rewrite_field (&at.dialect, field, self->plain.data + size);
-        if (status == STINT_CSV_FIELD)
+    for (bool more = true; more;) {
+        stint_bytes_t field;
+        more = stint_csv_take_spaced (&row, dialect, &field);
+        size += s_rewrite_field (field, self->plain.data + size);
+        if (more)
             self->plain.data [size++] = ',';
     }
     return (stint_bytes_t){self->plain.data, size};
@@ -266,14 +267,39 @@ rows_end (rows_t *self)
 //  ---------------------------------------------------------------------------------
 //  Rows
 
+//  Handles a row below the header. Files that cat has joined repeat their header.
+
+static rows_status_t
+s_take_task (rows_t *self, stint_bytes_t row)
+{
+    stint_bytes_t names = rows_header (self);
+    if (self->fields > 1 && row.size == names.size
+        && memcmp (row.data, names.data, row.size) == 0) {
+        self->doubt = STINT_DIALECT_REPEATED;
+        return ROWS_PASSED;
+    }
+    if (self->tasks++ > !self->header)
+        return ROWS_TASK;
+    stint_dialect_shape_t shape = stint_dialect_shape (row, ',');
+    if (self->header)
+        self->first = stint_dialect_shape (names, ',');
+    if (!self->header && self->tasks == 1)
+        self->first = shape;
+    else if (!self->doubt)
+        self->doubt = stint_dialect_doubt (self->first, shape, self->header, self->apart);
+    return ROWS_TASK;
+}
+
 //  Checks a whole row. Until the header is found, the dialect is detected again in each
 //  row, because a title contains no separators.
 
 static rows_status_t
 s_take_row (rows_t *self, stint_bytes_t *row, size_t fields)
 {
-    if (stint_dialect_is_blank (*row, self->row.dialect.separator))
+    if (stint_dialect_is_blank (*row, self->row.dialect.separator)) {
+        self->apart |= self->tasks > 0;
         return ROWS_PASSED;
+    }
     char told = self->seen || self->told ? 0 : stint_dialect_told (*row);
     if (told) {
         self->told = told;
@@ -291,19 +317,18 @@ s_take_row (rows_t *self, stint_bytes_t *row, size_t fields)
             self->fields == 1 ? "if the first row is a title, remove it" : QUOTES;
         return ROWS_FAULT;
     }
-    if (status == ROWS_TASK)
-        self->fields = fields;
-    return status;
+    if (status != ROWS_TASK)
+        return status;
+    self->fields = fields;
+    return s_take_task (self, *row);
 }
 
-rows_status_t
-rows_find (rows_t *self, stint_bytes_t bytes, bool last, stint_bytes_t *row, size_t *taken)
+//  Finds the end of a row that has no tabs as separators. Returns ROWS_TASK for any row,
+//  and sets its size without the LF.
+
+static rows_status_t
+s_find_strictly (rows_t *self, stint_bytes_t bytes, bool last, size_t *size, size_t *fields)
 {
-    if (!self->settled) {
-        if (!stint_dialect_examine (&self->signs, bytes, last))
-            return ROWS_MORE;
-        s_settle (self);
-    }
     stint_csv_status_t status = STINT_CSV_FIELD;
     while (status == STINT_CSV_FIELD)
         status = stint_csv_next (&self->row, bytes);
@@ -313,17 +338,67 @@ rows_find (rows_t *self, stint_bytes_t bytes, bool last, stint_bytes_t *row, siz
         return s_fail (self, "has a quote in an invalid place", QUOTES);
     if (status == STINT_CSV_MORE && !stint_csv_may_end (&self->row))
         return s_fail (self, "has a quote that is never closed", QUOTES);
+    *size = self->row.at;
+    *fields = self->row.fields + (status == STINT_CSV_MORE);
+    return ROWS_TASK;
+}
 
-    size_t fields = self->row.fields + (status == STINT_CSV_MORE);
-    size_t size = self->row.at;
-    *taken = size + (status == STINT_CSV_ROW);
+//  The same for a row with tabs.
+
+static rows_status_t
+s_find_tabs (rows_t *self, stint_bytes_t bytes, bool last, size_t *size, size_t *fields)
+{
+    if (!stint_tsv_find (&self->tabs, self->row.dialect, bytes, last))
+        return ROWS_MORE;
+    stint_bytes_t field;
+    bytes.size = *size = self->tabs.at;
+    bytes.size -= bytes.size > 0 && bytes.data [bytes.size - 1] == '\r';
+    for (*fields = 1; stint_csv_take_spaced (&bytes, self->row.dialect, &field);)
+        ++*fields;
+    if (self->tabs.doubtful)
+        self->doubt = STINT_TSV_DOUBT;
+    return ROWS_TASK;
+}
+
+rows_status_t
+rows_find (rows_t *self, stint_bytes_t bytes, bool last, stint_bytes_t *row, size_t *taken)
+{
+    size_t size;
+    size_t fields;
+    if (!self->settled) {
+        if (!stint_dialect_examine (&self->signs, bytes, last))
+            return ROWS_MORE;
+        s_settle (self);
+    }
+    rows_status_t found = self->row.dialect.separator == '\t'
+                              ? s_find_tabs (self, bytes, last, &size, &fields)
+                              : s_find_strictly (self, bytes, last, &size, &fields);
+    if (found != ROWS_TASK)
+        return found;
+    *taken = size + (size < bytes.size);
     size -= size > 0 && bytes.data [size - 1] == '\r';
     *row = (stint_bytes_t){bytes.data, size};
-    rows_status_t found = s_take_row (self, row, fields);
+    found = s_take_row (self, row, fields);
     self->row = (stint_csv_t){.dialect = self->row.dialect};
+    self->tabs = (stint_tsv_t){.at = 0};
     self->settled = self->head == HEAD_NONE && self->seen;
     self->signs = (stint_dialect_signs_t){.at = 0};
     return found;
+}
+
+size_t
+rows_offset (const rows_t *self)
+{
+    return self->row.start + self->tabs.open;
+}
+
+bool
+rows_check_closed (rows_t *self)
+{
+    if (self->tabs.open == 0 && stint_csv_may_end (&self->row))
+        return true;
+    s_fail (self, "has a quote that is not closed within 64 MiB", QUOTES);
+    return false;
 }
 
 const char *
@@ -342,10 +417,12 @@ const char *
 rows_note (rows_t *self)
 {
     char rival = self->rival;
+    const char *doubt = self->doubt;
     self->rival = 0;
+    self->doubt = NULL;
     //  The separators of a title do not matter
     if (!rival || !self->seen || self->head != HEAD_NONE)
-        return NULL;
+        return doubt;
     snprintf (self->note, sizeof self->note,
               "is ambiguous: its fields are assumed to be separated by %s; if %s separate "
               "them: --separator %s",

@@ -44,6 +44,13 @@ void rows_begin (rows_t *self);
 rows_status_t rows_find (rows_t *self, stint_bytes_t bytes, bool last, stint_bytes_t *row,
                          size_t *taken);
 
+//  Returns the offset in `bytes` of the field at which rows_find has failed or stopped.
+size_t rows_offset (const rows_t *self);
+
+//  Checks a row that has outgrown the limit for a task. Returns false, with an error text,
+//  if an open quote is the cause.
+bool rows_check_closed (rows_t *self);
+
 //  Ends a file.
 void rows_end (rows_t *self);
 

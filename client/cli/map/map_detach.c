@@ -8,6 +8,7 @@
 #include <stdio.h>
 
 #include "client/cli/call/command_call.h"
+#include "client/cli/call/command_input.h"
 #include "client/cli/map/map_batch.h"
 #include "client/cli/map/map_loop.h"
 #include "client/library/stint_client_batch.h"
@@ -161,7 +162,7 @@ s_push_all (s_way_t *self)
         struct pollfd item = {.events = POLLIN};
         switch (input_next (self->input, &self->task)) {
             case INPUT_TASK:
-                map_say_note (self->call, self->input, NULL);
+                command_input_warn (self->call, self->input);
                 self->place++;
                 code = s_push (self);
                 break;
@@ -177,7 +178,7 @@ s_push_all (s_way_t *self)
                            ? s_differs (self, STINT_ERR_PENDING)
                            : COMMAND_OK;
             case INPUT_FAULT:
-                code = map_fail_input (self->input);
+                code = command_input_fail (self->input);
         }
     }
     return code;

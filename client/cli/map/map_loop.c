@@ -18,6 +18,7 @@
 
 #include "client/cli/call/change_all.h"
 #include "client/cli/call/command_call.h"
+#include "client/cli/call/command_input.h"
 #include "client/cli/call/known_batch.h"
 #include "client/cli/map/map_batch.h"
 #include "client/cli/map/map_log.h"
@@ -282,21 +283,17 @@ s_stop (map_t *self, int code)
     return FEED_STOP;
 }
 
-int
-map_fail_input (const input_t *input)
-{
-    return command_fail (COMMAND_INPUT, input_advice (input), "%s", input_error (input));
-}
+//  Prints the new warnings about the input, in place of the progress line.
 
-void
-map_say_note (const command_call_t *call, input_t *input, map_report_t *report)
+static void
+s_warn (map_t *self)
 {
     char text [INPUT_NOTE_SIZE];
-    if (!input_note (input, text))
+    if (!input_note (self->input, text))
         return;
-    if (report)
-        map_report_hide (report);
-    command_notice (call, "%s", text);
+    if (self->report)
+        map_report_hide (self->report);
+    command_notice (self->call, "%s", text);
 }
 
 //  Records that the current task was pushed.
@@ -405,10 +402,10 @@ s_feed (map_t *self)
                                : FEED_END;
                 case INPUT_FAULT:
                     map_report_hide (self->report);
-                    return s_stop (self, map_fail_input (self->input));
+                    return s_stop (self, command_input_fail (self->input));
                 case INPUT_TASK:
                     self->holds_task = true;
-                    map_say_note (self->call, self->input, self->report);
+                    s_warn (self);
             }
         }
         feed_t feed = s_push_task (self);

@@ -69,11 +69,4 @@ int map_loop_run (map_t *self);
 //  Waits for more input for a short time, when neither tasks nor results can be processed.
 void map_wait_for_input (const map_t *self);
 
-//  Prints the error of an input. Returns COMMAND_INPUT.
-int map_fail_input (const input_t *input);
-
-//  Prints a warning that the input may be read differently than intended. `report` may be
-//  null.
-void map_say_note (const command_call_t *call, input_t *input, map_report_t *report);
-
 #endif

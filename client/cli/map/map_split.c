@@ -12,7 +12,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "client/cli/call/command_call.h"
+#include "client/cli/call/command_input.h"
 #include "client/cli/map/map_hosts.h"
 #include "client/cli/map/map_options.h"
 #include "client/library/stint_client_pieces.h"
@@ -184,6 +184,8 @@ s_find_files (map_split_t *self)
         if (status != STINT_OK)
             code = s_fail_file (self, status);
     }
+    if (code == COMMAND_OK && strncmp (self->records, "end=", 4) != 0)
+        command_input_warn_files (self->call, self->names, self->count);
     return code;
 }
 

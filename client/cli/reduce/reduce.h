@@ -90,6 +90,7 @@ typedef struct reduce {
     bool idle_said;              //  The user was told that there is no worker
     bool lost_said;              //  The user was told that parts were lost
     bool later_said;             //  The user was told that a failed step is repeated
+    int warnings;                //  Number of warnings about the input so far
     bool fetched;                //  Some output was too large for the result of a task
     reduce_form_t form;          //  Form of the pieces. A change ends the run, to repeat it
     bool differs;                //  The tasks of the batch differ, so it stays as it is
@@ -111,6 +112,11 @@ int reduce_resume (reduce_t *self);
 //  be in self->answer. Returns false if it is not a valid answer, or if the file with the
 //  output cannot be read. In reduce_run.c.
 bool reduce_take (reduce_t *self);
+
+//  Prints the warnings in self->answer, which is that of a map step, and compares its
+//  headers with earlier ones. Returns false, and sets `code`, if the columns of two files
+//  differ in their order. In reduce_notes.c.
+bool reduce_take_notes (reduce_t *self);
 
 //  Returns true if the output of a reduce step may be too large for the result of a task,
 //  so that it has to be a file. In reduce_fetch.c.

@@ -15,7 +15,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "client/cli/call/command_call.h"
+#include "client/cli/call/command_input.h"
 #include "client/cli/reduce/reduce.h"
 #include "client/shared/print/text.h"
 #include "common/containers/stint_memory.h"
@@ -50,9 +50,15 @@ s_find (s_input_t *input, bool local)
     for (size_t at = 0; at < input->count; at++) {
         const char *word = input->words [at];
         bool url = strstr (word, "://") != NULL;
+        struct stat about;
         if (strcmp (word, "-") == 0)
             return command_fail (COMMAND_INPUT, "store it in a file first",
                                  "mapreduce does not read standard input");
+        if (!url && stat (word, &about) == 0
+            && (S_ISFIFO (about.st_mode) || S_ISSOCK (about.st_mode)))
+            return command_fail (
+                COMMAND_INPUT, "store its content in a file first",
+                "%s is a pipe, and mapreduce needs files that workers can open", word);
         char *path = url ? NULL : realpath (word, NULL);
         if (!path && !url && (*word != '/' || local))
             return command_fail (COMMAND_INPUT, NULL, "%s: %s", word, strerror (errno));
@@ -233,8 +239,14 @@ reduce_list (reduce_t *self)
     int code = s_find (&inputs [0], self->options->local);
     if (code == COMMAND_OK)
         code = s_find (&inputs [1], self->options->local);
-    for (int side = 0; side < 2 && code == COMMAND_OK; side++)
+    const char *records = self->options->records;
+    bool text = !records || strncmp (records, "lines", 5) == 0
+                || reduce_options_has_rows (self->options);
+    for (int side = 0; side < 2 && code == COMMAND_OK; side++) {
         s_check_out (self, &inputs [side]);
+        if (text)
+            command_input_warn_files (self->call, inputs [side].words, inputs [side].count);
+    }
     uint64_t first = split ? split : reduce_plan_split (UINT32_MAX);
     if (code == COMMAND_OK)
         code = s_list_all (self, inputs, first);

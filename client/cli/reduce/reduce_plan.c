@@ -70,6 +70,8 @@ reduce_plan_clear (reduce_plan_t *self)
         free (self->pieces [at].prefers);
     }
     free (self->pieces);
+    free (self->headers [0]);
+    free (self->headers [1]);
     *self = (reduce_plan_t){.count = 0};
 }
 

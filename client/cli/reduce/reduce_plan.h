@@ -22,6 +22,8 @@ typedef struct {
     reduce_piece_t *pieces;  //  In the order of the input
     size_t count;            //  Number of pieces
     uint64_t size_bytes;     //  Size of the input as stored, as far as it is known
+    char *headers [2];       //  The first header of each side that a step has reported, as
+                             //  in stint_note.h; or null
 } reduce_plan_t;
 
 //  Adds the pieces of one side of the input: the output of stint-data list. Copies the

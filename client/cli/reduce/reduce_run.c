@@ -320,9 +320,10 @@ reduce_take (reduce_t *self)
         return true;
     }
     stint_bytes_t place = reduce_answer_place (answer);
-    bool valid = reduce_work_mapped (self->work, answer->step.index, place);
+    bool fits = reduce_take_notes (self);
+    bool valid = fits && reduce_work_mapped (self->work, answer->step.index, place);
     const uint8_t *slash = memrchr (place.data, '/', place.size);
-    if (valid && slash)
+    if ((valid || !fits) && slash)
         reduce_guard_add_folder (
             self, (stint_bytes_t){place.data, (size_t) (slash - place.data)});
     free ((void *) (uintptr_t) place.data);

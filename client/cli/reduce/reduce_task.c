@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "common/containers/stint_memory.h"
+#include "common/text/stint_note.h"
 #include "common/text/stint_text.h"
 
 #define WORDS_MAX 40  //  More words than a command of stint-data has
@@ -31,6 +32,7 @@ static const char s_map_script [] =
                  "    exit 75\n"
                  "}\n"
                  "shift 2\n"
+                 "export " STINT_NOTE_HEADERS "=1\n"
                  "exec stint-data map --store \"$place\" \"$@\"\n";
 
 //  A worker that does not answer soon is gone, and its files are made again.

@@ -37,11 +37,6 @@ static const struct {
 #define OTHERS 11            //  Further names in a line that have an effect
 #define ATTEMPTS "attempts"  //  The name that stint push has for max_attempts
 
-//  Names in a line that are for people, and have no effect on the new task.
-static const char *const s_notes [] = {"task", "state"};
-
-#define NOTES (sizeof s_notes / sizeof s_notes [0])
-
 //  ---------------------------------------------------------------------------------
 //  Writing
 
@@ -226,7 +221,8 @@ s_take_term (task_line_t *self, const json_member_t *member, size_t index)
     void *to = (uint8_t *) &self->terms + s_terms [index].offset;
     _Static_assert(TERMS <= 32, "a bit for each option");
     if (self->named & 1u << index)
-        return s_fail_value (self, member, "given only once");
+        snprintf (self->note, sizeof self->note,
+                  "\"%s\" is given twice; the last one applies", s_terms [index].json);
     self->named |= 1u << index;
     if (s_terms [index].text) {
         const char *text = (const char *) member->text.data;
@@ -237,10 +233,9 @@ s_take_term (task_line_t *self, const json_member_t *member, size_t index)
     }
     if (member->kind != JSON_NUMBER || member->number < 0)
         return s_fail_value (self, member, "a whole number, and not below 0");
-    //  For the broker, 0 means the default, which is neither the lowest nor the fewest
-    if (member->number == 0
-        && (to == &self->terms.priority || to == &self->terms.max_attempts))
-        return s_fail_value (self, member, "at least 1");
+    if (member->number == 0 && to == &self->terms.priority)
+        snprintf (self->note, sizeof self->note,
+                  "\"priority\":0 means the default, 5; the lowest priority is 1");
     if (member->number > s_terms [index].most) {
         snprintf (self->fault, sizeof self->fault, "\"%s\" is at most %" PRId64,
                   s_terms [index].json, s_terms [index].most);
@@ -289,12 +284,25 @@ s_take_numbers (task_line_t *self, const json_member_t *member, int64_t *numbers
     return true;
 }
 
+//  Applies "attempts" after all other members. Beside a "state" it is the number of earlier
+//  attempts, as in the descriptions of tasks.
+
 static bool
-s_names_term (stint_bytes_t name, size_t index)
+s_take_attempts (task_line_t *self, const json_member_t *member, bool has_state)
 {
-    return stint_text_is (name, s_terms [index].json)
-           || (s_terms [index].offset == offsetof (stint_terms_t, max_attempts)
-               && stint_text_is (name, ATTEMPTS));
+    size_t index = 0;
+    while (s_terms [index].offset != offsetof (stint_terms_t, max_attempts))
+        index++;
+    bool named = self->named & 1u << index;
+    if (has_state)
+        return true;
+    if (member->kind != JSON_NUMBER || (member->number != 0 && !named))
+        return s_take_term (self, member, index);
+    if (!named || member->number != self->terms.max_attempts)
+        snprintf (self->note, sizeof self->note,
+                  "\"" ATTEMPTS "\":%" PRId64 " has no effect%s", member->number,
+                  named ? " beside \"max_attempts\"" : "; the least is 1");
+    return true;
 }
 
 //  Returns true if a name is that of a text in base64, because the text is not UTF-8.
@@ -363,12 +371,15 @@ s_take (task_line_t *self, json_member_t *member)
         return true;
     if (member->kind == JSON_NUMBER && stint_text_is (member->name, "task"))
         self->origin = (uint64_t) member->number;
-    for (size_t index = 0; index < NOTES; index++) {
-        if (stint_text_is (member->name, s_notes [index]))
-            return true;
+    if (stint_text_is (member->name, "task"))
+        return true;
+    if (stint_text_is (member->name, "batch") && !s_is_text (member)) {
+        snprintf (self->note, sizeof self->note,
+                  "\"batch\" is no string and has no effect");
+        return true;
     }
     for (size_t index = 0; index < TERMS; index++) {
-        if (s_names_term (member->name, index))
+        if (stint_text_is (member->name, s_terms [index].json))
             return s_take_term (self, member, index);
         if (s_is_encoded (member->name, index))
             return s_take_encoded (self, member, index);
@@ -412,17 +423,33 @@ task_line_read (task_line_t *self, char *line)
     return task_line_amend (self, line);
 }
 
+//  Reads the members of a line, up to its end or an error of its syntax.
+
+static bool
+s_take_all (task_line_t *self, json_reader_t *reader)
+{
+    json_member_t member;
+    json_member_t attempts = {.kind = JSON_NULL};
+    bool has_state = false;
+    self->named = 0;
+    while (json_read_next (reader, &member)) {
+        if (stint_text_is (member.name, ATTEMPTS))
+            attempts = member;
+        else if (stint_text_is (member.name, "state"))
+            has_state = true;
+        else if (!s_take (self, &member))
+            return false;
+    }
+    return attempts.kind == JSON_NULL || s_take_attempts (self, &attempts, has_state);
+}
+
 bool
 task_line_amend (task_line_t *self, char *line)
 {
-    json_member_t member;
     json_reader_t reader = json_read_begin (line);
     const char *when = self->terms.when;
-    self->named = 0;
-    while (json_read_next (&reader, &member)) {
-        if (!s_take (self, &member))
-            return false;
-    }
+    if (!s_take_all (self, &reader))
+        return false;
     if (reader.fault)
         snprintf (self->fault, sizeof self->fault, "it is not a JSON object: %s",
                   reader.fault);
@@ -442,10 +469,11 @@ task_line_amend (task_line_t *self, char *line)
     else if (self->payload.data && self->settings.object && !self->schedule)
         snprintf (self->fault, sizeof self->fault,
                   "it has \"settings\" besides the \"payload\" of a task");
-    else if (self->terms.when != when && self->after_count + self->batch_count == 0)
+    else if (self->terms.when != when && strcmp (self->terms.when, "success") != 0
+             && self->after_count + self->batch_count == 0)
         snprintf (self->fault, sizeof self->fault,
                   "\"when\" needs \"after\" or \"after_batches\"");
-    else if (!self->payload.data
+    else if (!self->payload.data && !self->is_result
              && (self->named
                  || self->meta_count + self->after_count + self->batch_count > 0))
         snprintf (self->fault, sizeof self->fault,

@@ -48,6 +48,7 @@ typedef struct {
     uint64_t origin;         //  Its number at the broker that it comes from; 0: unknown
     uint32_t named;          //  A bit for each option that the line has named; private
     char fault [160];        //  What is wrong with the line; "" if nothing is
+    char note [96];          //  Warning about a member without its likely effect; or ""
 } task_line_t;
 
 //  Reads a line, which ends in a null. The task points into the line, which changes.

@@ -10,7 +10,7 @@
 
 #include "worker/data/pieces/data_input.h"
 
-#define DATA_FORMAT_HEAD ((size_t) 512)  //  Bytes that identify a format
+#define DATA_FORMAT_HEAD ((size_t) 4096)  //  Bytes that identify a format and an encoding
 
 //  Consecutive bytes of the content of a file.
 

@@ -154,7 +154,49 @@ typedef struct {
     stint_writer_t kept;  //  The last bytes before it, which may belong to the piece
     uint8_t *header;      //  The first record of the file, if it is still to be passed on
     size_t header_size;   //  Its size
+    size_t header_end;    //  With tabs: offset behind the first row, if that is known; or 0
+    bool unmarks;         //  Byte order marks at the beginning of lines are left out
+    bool within;          //  The next byte cannot be a part of such a mark
+    size_t held;          //  Bytes of a possible mark that were not passed on yet
 } s_reader_t;
+
+//  Passes on the bytes that have begun like a byte order mark, and are none.
+
+static bool
+s_release (s_reader_t *self)
+{
+    size_t held = self->held;
+    self->held = 0;
+    return held == 0
+           || self->to->take (self->to->argument, (const uint8_t *) STINT_TEXT_MARK, held);
+}
+
+//  Passes on lines without the byte order marks of the files that cat has joined.
+
+static bool
+s_pass_unmarked (s_reader_t *self, const uint8_t *bytes, size_t size)
+{
+    const uint8_t *const mark = (const uint8_t *) STINT_TEXT_MARK;
+    const uint8_t *const end = bytes + size;
+    while (bytes < end) {
+        if (!self->within && *bytes == mark [self->held]) {
+            self->held = (self->held + 1) % 3;
+            bytes++;
+            continue;
+        }
+        const uint8_t *next = bytes;
+        do
+            next = memchr (next + 1, *mark, (size_t) (end - next - 1));
+        while (next && next [-1] != '\n' && next [-1] != '\r');
+        next = next ? next : end;
+        self->within = next [-1] != '\n' && next [-1] != '\r';
+        if (!s_release (self)
+            || !self->to->take (self->to->argument, bytes, (size_t) (next - bytes)))
+            return false;
+        bytes = next;
+    }
+    return true;
+}
 
 static bool
 s_pass_on (s_reader_t *self, const uint8_t *bytes, size_t size)
@@ -164,7 +206,8 @@ s_pass_on (s_reader_t *self, const uint8_t *bytes, size_t size)
     size_t header = self->header_size;
     self->header_size = 0;
     return (header == 0 || self->to->take (self->to->argument, self->header, header))
-           && self->to->take (self->to->argument, bytes, size);
+           && (self->unmarks ? s_pass_unmarked (self, bytes, size)
+                             : self->to->take (self->to->argument, bytes, size));
 }
 
 //  Passes on what certainly belongs to the piece, drops what certainly does not, and keeps
@@ -266,8 +309,9 @@ s_finish (s_reader_t *self)
 {
     data_cut_status_t first = self->first ? data_cut_end (self->first) : DATA_CUT_MORE;
     data_cut_status_t next = self->next ? data_cut_end (self->next) : DATA_CUT_MORE;
-    if (self->at > 0 && s_apply (self, first, next))
-        s_sort_out (self, (const uint8_t *) "", 0);
+    if (self->at > 0 && s_apply (self, first, next)
+        && s_sort_out (self, (const uint8_t *) "", 0))
+        s_release (self);
 }
 
 //  ---------------------------------------------------------------------------------
@@ -309,6 +353,8 @@ s_find_dialect (s_reader_t *self)
     self->dialect =
         (data_dialect_t){head.dialect.separator, head.fields > 0 ? head.fields - 1 : 0,
                          head.dialect.returns};
+    if (head.dialect.separator == '\t' && mark + head.end < bytes.size)
+        self->header_end = mark + head.end;
     if (self->to->head)
         *self->to->head = head;
     if (head.titled && self->piece->header)
@@ -326,7 +372,9 @@ s_find_header (s_reader_t *self, data_flow_t *flow, size_t begin, bool more)
     data_cut_t *cut = data_cut_new (self->piece, self->dialect, true);
     size_t fed = begin;
     data_cut_status_t status =
-        data_cut_feed (cut, self->kept.data + fed, self->kept.size - fed);
+        self->header_end > 0
+            ? DATA_CUT_FOUND
+            : data_cut_feed (cut, self->kept.data + fed, self->kept.size - fed);
     while (status == DATA_CUT_MORE && more && self->kept.size < HEADER_MAX) {
         fed = self->kept.size;
         more = s_keep_part (self, flow);
@@ -335,7 +383,8 @@ s_find_header (s_reader_t *self, data_flow_t *flow, size_t begin, bool more)
     if (status == DATA_CUT_MORE && !more)
         status = data_cut_end (cut);
     if (status == DATA_CUT_FOUND) {
-        size_t size = begin + (size_t) data_cut_least (cut);
+        size_t size =
+            self->header_end > 0 ? self->header_end : begin + (size_t) data_cut_least (cut);
         size_t mark = 0;
         if (s_is_text (self))
             stint_text_form ((stint_bytes_t){self->kept.data, size}, true, &mark);
@@ -398,7 +447,8 @@ s_pour (s_reader_t *self, data_flow_t *flow, uint64_t until)
     uint64_t from = self->piece->from + self->at;
     int64_t size = 1;
     int file = data_source_descriptor (self->input->source);
-    if (!self->to->pour || file < 0 || self->first || self->header_size > 0)
+    if (!self->to->pour || file < 0 || self->first || self->header_size > 0
+        || self->unmarks)
         return true;
     while (size > 0 && from < until) {
         size = self->to->pour (self->to->argument, file, from, until - from);
@@ -497,6 +547,9 @@ s_read (s_reader_t *self)
     if (self->input->code != DATA_OK
         || (!format && !s_check_text (self, self->input->bytes, self->input->size)))
         return;
+    //  The kernel can copy a file only unchanged, so that one without a mark is not
+    //  searched
+    self->unmarks = s_is_text (self) && (format || self->begin > 0 || !self->to->pour);
     //  The first piece has all of a file that cannot be split
     if (piece->from > 0 && format && !format->splits)
         return;

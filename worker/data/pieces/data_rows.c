@@ -6,9 +6,13 @@
 //  that are left have found the same end of a row. For files that conform to RFC 4180, the
 //  right guess is always among them. Without any quotes, nothing contradicts the guess that
 //  the bytes are within quotes, so a limit for the size of a field ends it.
+//
+//  If tabs separate the fields and the search fails, the table has no quoting (see
+//  stint_tsv.h), so that the first line end is the result.
 
 #include "worker/data/pieces/data_rows.h"
 #include "common/containers/stint_memory.h"
+#include "common/text/stint_text.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -44,6 +48,8 @@ typedef struct {
 struct data_rows {
     s_guess_t guesses [PLACE_COUNT];
     uint64_t at;             //  Position of the next byte
+    uint64_t line;           //  Position behind the first line end, or 0
+    bool literal;            //  That position may be the result
     data_dialect_t dialect;  //  How fields and rows end
     s_count_t count;         //  Fields of rows
     bool limited;            //  The limit for the size of a field has ended a guess
@@ -55,6 +61,7 @@ data_rows_new (data_dialect_t dialect, bool known)
 {
     data_rows_t *self = stint_make (1, sizeof *self);
     self->dialect = dialect;
+    self->literal = dialect.separator == '\t';
     for (int place = 0; place < PLACE_COUNT; place++)
         self->guesses [place].place =
             known && place != PLACE_START ? PLACE_WRONG : (s_place_t) place;
@@ -72,6 +79,8 @@ uint64_t
 data_rows_least (const data_rows_t *self)
 {
     uint64_t least = self->at;
+    if (self->literal && self->line > 0)
+        return self->line;
     for (size_t at = 0; at < PLACE_COUNT; at++) {
         const s_guess_t *guess = &self->guesses [at];
         if (guess->place != PLACE_WRONG && guess->end > 0 && guess->end < least)
@@ -99,10 +108,23 @@ s_is_even (const data_rows_t *self)
                    || count->first == self->dialect.separators));
 }
 
+//  Returns the state of a search that has a `fault`. In a table with tabs, the search
+//  continues up to the first line end.
+
+static data_cut_status_t
+s_give_up (data_rows_t *self, bool last)
+{
+    if (!self->literal || (self->limited && !s_is_even (self)))
+        return DATA_CUT_FAULT;
+    for (size_t at = 0; at < PLACE_COUNT; at++)
+        self->guesses [at].place = PLACE_WRONG;
+    return self->line > 0 || last ? DATA_CUT_FOUND : DATA_CUT_MORE;
+}
+
 //  Compares the guesses that are left.
 
 static data_cut_status_t
-s_decide (data_rows_t *self)
+s_decide (data_rows_t *self, bool last)
 {
     const s_guess_t *found = NULL;
     bool same = true;
@@ -123,12 +145,19 @@ s_decide (data_rows_t *self)
     else if (same && self->limited && !s_is_even (self))
         self->fault = "has a field of more than 1 MiB in quotes, or rows with different "
                       "numbers of fields";
-    return self->fault ? DATA_CUT_FAULT : same ? DATA_CUT_FOUND : DATA_CUT_MORE;
+    else if (!same && last)
+        self->fault = "has a quote in an invalid place, or one that is never closed";
+    if (self->fault)
+        return s_give_up (self, last);
+    self->literal &= !same;
+    return same ? DATA_CUT_FOUND : DATA_CUT_MORE;
 }
 
 static bool
 s_is_separator (const data_rows_t *self, uint8_t byte)
 {
+    if (self->dialect.separator == '\t')
+        return byte == '\t';
     return byte == ',' || byte == ';' || byte == '\t' || byte == '|'
            || byte == (uint8_t) self->dialect.separator;
 }
@@ -160,7 +189,8 @@ s_pass (data_rows_t *self, s_guess_t *guess, const uint8_t *bytes, size_t size)
     const uint8_t *end = guess->end ? NULL : memchr (bytes, s_row_end (self), size);
     if (end)
         guess->end = self->at + (uint64_t) (end - bytes) + 1;
-    while (size > 0 && bytes [size - 1] == ' ')
+    //  Spaces, and the byte order mark of a joined file, may stand before a quote
+    while (size > 0 && memchr (" " STINT_TEXT_MARK, bytes [size - 1], 4))
         size--;
     if (size > 0)
         guess->place =
@@ -258,10 +288,13 @@ data_rows_feed (data_rows_t *self, const uint8_t *bytes, size_t size)
                 s_pass (self, guess, bytes, step);
         }
         s_count_fields (self, bytes, step);
+        const uint8_t *end = self->line ? NULL : memchr (bytes, s_row_end (self), step);
+        if (end)
+            self->line = self->at + (uint64_t) (end - bytes) + 1;
         self->at += step;
         bytes += step;
         size -= step;
-        status = s_decide (self);
+        status = s_decide (self, false);
     }
     return status;
 }
@@ -276,8 +309,5 @@ data_rows_end (data_rows_t *self)
         if (guess->end == 0)
             guess->end = self->at;  //  The end of the file is also the end of its last row
     }
-    data_cut_status_t status = s_decide (self);
-    if (status == DATA_CUT_MORE)
-        self->fault = "has a quote in an invalid place, or one that is never closed";
-    return status == DATA_CUT_FOUND ? DATA_CUT_FOUND : DATA_CUT_FAULT;
+    return s_decide (self, true);
 }

@@ -3,9 +3,12 @@
 
 #include "worker/data/shuffle/shuffle_number.h"
 #include "common/containers/stint_memory.h"
+#include "common/text/stint_text.h"
 
 #include <stdlib.h>
 #include <string.h>
+
+#define DIGITS_MAX 48  //  Limit of digits in a number with a point or an exponent
 
 bool
 shuffle_number_read (const uint8_t *bytes, size_t size, int64_t *number)
@@ -25,6 +28,60 @@ shuffle_number_read (const uint8_t *bytes, size_t size, int64_t *number)
         return false;
     *number = negative ? value : -value;
     return true;
+}
+
+//  Reads the exponent at the end of a number, such as "E+03", and removes it. Returns false
+//  if it is invalid.
+
+static bool
+s_cut_exponent (stint_bytes_t *text, int64_t *exponent)
+{
+    size_t at = 0;
+    while (at < text->size && (text->data [at] | 0x20) != 'e')
+        at++;
+    if (at == text->size)
+        return true;
+    stint_bytes_t rest = stint_text_skip (*text, at + 1);
+    rest = stint_text_skip (rest, rest.size > 0 && *rest.data == '+');
+    text->size = at;
+    return rest.size < 5 && shuffle_number_read (rest.data, rest.size, exponent);
+}
+
+//  Reads a whole number as spreadsheets write it: " 12", "+12", "12.0" or "1.2E+01".
+//  "1.000" is refused, because its point may separate thousands.
+
+static bool
+s_read_written (stint_bytes_t text, int64_t *number)
+{
+    uint8_t digits [DIGITS_MAX];
+    int64_t exponent = 0;
+    while (text.size > 0 && text.data [text.size - 1] == ' ')
+        text.size--;
+    while (text.size > 0 && *text.data == ' ')
+        text = stint_text_skip (text, 1);
+    text =
+        stint_text_skip (text, text.size > 1 && *text.data == '+' && text.data [1] != '-');
+    size_t whole = text.size;
+    if (!s_cut_exponent (&text, &exponent) || text.size == 0 || text.size > DIGITS_MAX)
+        return false;
+    size_t size = 0;
+    size_t point = text.size;
+    for (size_t at = 0; at < text.size; at++) {
+        if (text.data [at] == '.' && point == text.size)
+            point = at;
+        else
+            digits [size++] = text.data [at];
+    }
+    if (size == 0 || digits [size - 1] == '-'
+        || (text.size == whole && point + 4 == text.size))
+        return false;
+    exponent -= (int64_t) (size - (point < size ? point : size));
+    for (; exponent < 0 && size > 1 && digits [size - 1] == '0' && digits [size - 2] != '-';
+         exponent++)
+        size--;
+    for (; exponent > 0 && size < DIGITS_MAX; exponent--)
+        digits [size++] = '0';
+    return shuffle_number_read (digits, size, number) && (exponent == 0 || *number == 0);
 }
 
 size_t
@@ -52,7 +109,9 @@ shuffle_number_split (const shuffle_key_t *key, const uint8_t *bytes, shuffle_li
     if (!last)
         return false;
     size_t before = (size_t) (last - bytes);
-    if (!shuffle_number_read (last + 1, line->size - before - 1, number))
+    stint_bytes_t text = {last + 1, line->size - before - 1};
+    if (!shuffle_number_read (text.data, text.size, number)
+        && !s_read_written (text, number))
         return false;
     size_t size = key->numbered || key->fields == 0
                       ? before

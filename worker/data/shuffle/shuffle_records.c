@@ -6,11 +6,12 @@
 #include <string.h>
 
 #include "common/text/stint_content.h"
+#include "common/text/stint_text.h"
 
 #define PART 16384  //  Bytes that are converted at once
 #define BREAK                                                                              \
-    "a record contains a line break, and needs a program that writes it as a line: --map " \
-    "SHELL"
+    "a record contains a line break or a quote that is never closed, and needs a program " \
+    "that writes it as a line: --map SHELL"
 
 //  Places within a row, as in RFC 4180.
 
@@ -45,7 +46,7 @@ s_check (const stint_piece_t *piece, const uint8_t *bytes, size_t size)
 //  Returns the place behind a byte that does not end a row.
 
 static int
-s_move (int place, uint8_t byte)
+s_move (int place, uint8_t byte, uint8_t separator)
 {
     if (byte == '"')
         return place == PLACE_START || place == PLACE_CLOSED ? PLACE_QUOTED
@@ -53,8 +54,7 @@ s_move (int place, uint8_t byte)
                                                              : place;
     if (place == PLACE_QUOTED || (place == PLACE_START && byte == ' '))
         return place;
-    return byte == ',' || byte == ';' || byte == '\t' || byte == '|' ? PLACE_START
-                                                                     : PLACE_PLAIN;
+    return byte == separator ? PLACE_START : PLACE_PLAIN;
 }
 
 //  Copies bytes of rows, whose ends LF, CR LF and CR become an LF. Returns the number of
@@ -63,20 +63,70 @@ s_move (int place, uint8_t byte)
 static size_t
 s_copy_rows (shuffle_records_t *self, const uint8_t *bytes, size_t size, uint8_t *to)
 {
+    uint8_t separator = self->head ? (uint8_t) self->head->dialect.separator : ',';
     size_t written = 0;
-    for (size_t at = 0; at < size; at++) {
+    for (size_t at = 0; at < size && !self->fault; at++) {
         bool second = bytes [at] == '\n' && self->returned;
         bool ends =
             self->place != PLACE_QUOTED && (bytes [at] == '\n' || bytes [at] == '\r');
         bool breaks = bytes [at] == '\n' && !ends;
         if (breaks && !self->folds)
             self->fault = BREAK;
-        self->returned = ends && bytes [at] == '\r';
-        self->place = ends ? PLACE_START : s_move (self->place, bytes [at]);
+        self->returned = bytes [at] == '\r';
+        self->place = ends ? PLACE_START : s_move (self->place, bytes [at], separator);
         if (!second)
             to [written++] = ends ? '\n' : breaks ? '\r' : bytes [at];
     }
     return written;
+}
+
+//  Passes on a row with tabs as a line. The row is changed, as is the byte behind it.
+
+static bool
+s_pass_row (shuffle_records_t *self, uint8_t *row, size_t size)
+{
+    size_t written = 0;
+    size -= size > 0 && row [size - 1] == '\r';
+    bool breaks = memchr (row, '\n', size) != NULL;
+    if (breaks && !self->folds) {
+        self->fault = BREAK;
+        return false;
+    }
+    for (size_t at = 0; breaks && at < size; at++) {
+        if (row [at] != '\r' || row [at + 1] != '\n')
+            row [written++] = row [at] == '\n' ? '\r' : row [at];
+    }
+    size = breaks ? written : size;
+    row [size] = '\n';
+    return shuffle_feed_copy (self->feed, row, size + 1);
+}
+
+//  Passes on the complete rows with tabs. What a quote means depends on the bytes behind
+//  it, so that a row is kept until it is complete.
+
+static bool
+s_take_tabs (shuffle_records_t *self, stint_bytes_t bytes, bool last)
+{
+    stint_writer_t *kept = &self->kept;
+    size_t used = 0;
+    stint_write_raw (kept, bytes);
+    stint_writer_reserve (kept, 1);
+    while (used < kept->size
+           && stint_tsv_find (&self->tabs, self->head->dialect,
+                              stint_text_skip (stint_writer_bytes (kept), used), last)) {
+        size_t size = self->tabs.at;
+        self->doubtful |= self->tabs.doubtful;
+        self->tabs = (stint_tsv_t){.at = 0};
+        if (!s_pass_row (self, kept->data + used, size))
+            return false;
+        used += size + (used + size < kept->size);
+    }
+    kept->size -= used;
+    if (used > 0)
+        memmove (kept->data, kept->data + used, kept->size);
+    if (kept->size >= SHUFFLE_LINE_MAX)
+        self->feed->stopped = self->feed->too_long = true;
+    return !self->feed->stopped;
 }
 
 //  Copies bytes of lines without the carriage returns before newlines. One at the end of
@@ -103,8 +153,10 @@ s_copy_records (shuffle_records_t *self, const uint8_t *bytes, size_t size, uint
 {
     uint8_t end = self->piece->end [0];
     for (size_t at = 0; at < size; at++) {
-        if (bytes [at] == '\n')
+        if (bytes [at] == '\n') {
             self->fault = BREAK;
+            return at;
+        }
         to [at] = bytes [at] == end ? '\n' : bytes [at];
     }
     return size;
@@ -120,6 +172,8 @@ shuffle_records_take (void *argument, const uint8_t *bytes, size_t size)
     self->begun = true;
     if (self->fault)
         return false;
+    if (self->head && self->head->dialect.separator == '\t')
+        return s_take_tabs (self, (stint_bytes_t){bytes, size}, false);
     bool lines = s_is_lines (self->piece);
     if (self->piece->records == STINT_PIECE_BYTES
         || (lines && !self->returned && !memchr (bytes, '\r', size)))
@@ -130,10 +184,24 @@ shuffle_records_take (void *argument, const uint8_t *bytes, size_t size)
                              ? s_copy_rows (self, bytes, taken, part)
                          : lines ? s_copy_lines (self, bytes, taken, part)
                                  : s_copy_records (self, bytes, taken, part);
-        if (self->fault || !shuffle_feed_copy (self->feed, part, written))
+        if (!shuffle_feed_copy (self->feed, part, written) || self->fault)
             return false;
         bytes += taken;
         size -= taken;
     }
     return true;
+}
+
+void
+shuffle_records_end (shuffle_records_t *self)
+{
+    if (self->kept.size > 0 && !self->fault && !self->feed->stopped)
+        s_take_tabs (self, (stint_bytes_t){NULL, 0}, true);
+    stint_writer_clear (&self->kept);
+}
+
+bool
+shuffle_records_is_open (const shuffle_records_t *self)
+{
+    return self->place == PLACE_QUOTED || self->tabs.open > 0;
 }

@@ -14,16 +14,26 @@
 #include "common/text/stint_dialect.h"
 #include "worker/data/shuffle/shuffle_sorter.h"
 
-//  The caller sets the first four members, and the others are zero.
+#include <stdio.h>
+
+//  The caller sets the first six members, and the others are zero.
 
 typedef struct {
-    const stint_piece_t *piece;  //  Tells whether the lines are CSV, and have a header
-    const shuffle_plan_t *plan;  //  Tells the key
-    shuffle_sorter_t *sorter;    //  Receives the lines
-    char *fault;                 //  Receives error messages: see data_source.h
-    stint_dialect_head_t head;   //  Beginning of the file, if it is CSV
-    bool seen;                   //  The first row with text has passed
-    stint_writer_t lines;        //  The prepared lines
+    const stint_piece_t *piece;   //  Tells whether the lines are CSV, and have a header
+    const shuffle_plan_t *plan;   //  Tells the key
+    shuffle_sorter_t *sorter;     //  Receives the lines
+    char *fault;                  //  Receives error messages: see data_source.h
+    const bool *doubtful;         //  Becomes true before a doubtful row: see stint_tsv.h
+    FILE *notes;                  //  Receives warnings and the header: see stint_note.h
+    stint_dialect_head_t head;    //  Beginning of the file, if it is CSV
+    uint64_t line;                //  Number of lines of the piece that have passed
+    uint64_t rows;                //  Number of rows with text among them
+    stint_dialect_shape_t first;  //  Shape of the first such row
+    bool apart;                   //  A blank row has followed it
+    bool padded;                  //  The rows of the piece end in a separator
+    bool warned;                  //  There was a warning about this piece
+    stint_writer_t header;        //  The header, if it has several fields
+    stint_writer_t lines;         //  The prepared lines
 } shuffle_rows_t;
 
 //  Passes complete lines on to the sorter. Returns false after an error. This function is a
@@ -33,6 +43,10 @@ bool shuffle_rows_add (void *self, const uint8_t *lines, size_t size);
 //  Returns true if only the key and the last field of a row reach the result. The other
 //  fields may then contain line breaks, each as a CR.
 bool shuffle_rows_may_fold (const shuffle_rows_t *self);
+
+//  Writes an error message about the next line, with its number before `what`. Returns
+//  false.
+bool shuffle_rows_fail (const shuffle_rows_t *self, const char *what);
 
 //  Frees the memory.
 void shuffle_rows_clear (shuffle_rows_t *self);

@@ -34,6 +34,7 @@ struct shuffle_sorter {
     int file;                //  Temporary file with the runs, or -1
     uint64_t *ends;          //  For each run: the offset behind each of its partitions
     size_t runs;             //  Number of runs
+    uint64_t count;          //  Number of added lines
 };
 
 //  A store needs a fraction of the memory of the table that it empties: a line instead of
@@ -167,7 +168,7 @@ s_add_batch (shuffle_sorter_t *self, const uint8_t *bytes, shuffle_line_t *lines
         shuffle_line_t line = lines [at];
         const uint8_t *text = bytes + line.from;
         shuffle_line_trim (text, &line);
-        if (is_sum
+        if ((is_sum || self->plan.skips)
             && stint_dialect_is_blank ((stint_bytes_t){text, line.size},
                                        (char) self->plan.key.tab))
             continue;
@@ -191,6 +192,7 @@ shuffle_sorter_add (void *argument, const uint8_t *bytes, size_t size)
     size_t count;
     while ((count = shuffle_line_find (&self->plan.key, bytes, size, &at, lines,
                                        SHUFFLE_TABLE_BATCH))) {
+        self->count += count;
         if (self->table) {
             if (!s_add_batch (self, bytes, lines, count))
                 return false;
@@ -203,6 +205,12 @@ shuffle_sorter_add (void *argument, const uint8_t *bytes, size_t size)
         }
     }
     return true;
+}
+
+uint64_t
+shuffle_sorter_count (const shuffle_sorter_t *self)
+{
+    return self->count;
 }
 
 //  ---------------------------------------------------------------------------------
@@ -244,7 +252,7 @@ static bool
 s_combiner_start (s_combiner_t *self, const shuffle_plan_t *plan, uint32_t partition,
                   char *fault)
 {
-    shuffle_plan_t sorted = {plan->key, SHUFFLE_LINES, 1, plan->memory / 4, NULL};
+    shuffle_plan_t sorted = {plan->key, SHUFFLE_LINES, 1, plan->memory / 4, NULL, false};
     *self = (s_combiner_t){.plan = plan, .partition = partition, .fault = fault};
     self->feed = (shuffle_feed_t){.take = s_on_combined, .argument = self};
     int why = shuffle_filter_start (&self->filter, plan->combine, &self->feed);

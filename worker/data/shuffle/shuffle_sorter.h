@@ -24,6 +24,7 @@ typedef struct {
     uint32_t partitions;  //  Number of partitions, at most SHUFFLE_PARTITIONS_MAX
     size_t memory;        //  Limit of the memory in bytes
     const char *combine;  //  Program for each sorted partition, or null
+    bool skips;           //  Blank lines are not counted
 } shuffle_plan_t;
 
 typedef struct shuffle_sorter shuffle_sorter_t;
@@ -37,6 +38,9 @@ void shuffle_sorter_destroy (shuffle_sorter_t **self_p);
 //  Adds complete lines. SHUFFLE_SLACK bytes behind them are readable. This function is a
 //  shuffle_lines_fn, and `self` is the sorter.
 bool shuffle_sorter_add (void *self, const uint8_t *lines, size_t size);
+
+//  Returns the number of lines that were added.
+uint64_t shuffle_sorter_count (const shuffle_sorter_t *self);
 
 //  Writes all partitions to a file, one behind the other, as blocks, and sets sizes [n] to
 //  the bytes of partition n. The sorter is empty afterwards.

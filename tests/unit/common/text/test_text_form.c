@@ -28,7 +28,21 @@ Test (text_form, the_first_bytes_tell_it)
     s_expect_form ("a\0b\0", 4, false, STINT_TEXT_UTF16_LITTLE, 0);
     s_expect_form ("\0a\0b", 4, false, STINT_TEXT_UTF16_BIG, 0);
     s_expect_form ("\0\0\0b", 4, false, STINT_TEXT_PLAIN, 0);
-    s_expect_form ("\xff\xd8\xff\xe0", 4, false, STINT_TEXT_PLAIN, 0);
+    s_expect_form ("\xff\xd8\xff\xe0\0\0", 6, false, STINT_TEXT_PLAIN, 0);
+}
+
+#define EXPECT_FORM(bytes, form) s_expect_form (bytes, sizeof (bytes) - 1, true, form, 0)
+
+Test (text_form, line_ends_tell_utf16_in_other_scripts)
+{
+    EXPECT_FORM ("\x14\x04\x30\x04\n\0", STINT_TEXT_UTF16_LITTLE);
+    EXPECT_FORM ("\x04\x14\x04\x30\0\r\0\n", STINT_TEXT_UTF16_BIG);
+    EXPECT_FORM ("\n\x4e\x77\x6d\x87\x65\n\0", STINT_TEXT_UTF16_LITTLE);
+    EXPECT_FORM ("\0\x4e\x08\x67\n\0\n\x4e\x77\x6d\n\0", STINT_TEXT_UTF16_LITTLE);
+    EXPECT_FORM ("abcd\0\n", STINT_TEXT_PLAIN);
+    EXPECT_FORM ("one\0two\0", STINT_TEXT_PLAIN);
+    EXPECT_FORM ("abcd\0\nefg\n", STINT_TEXT_PLAIN);
+    s_expect_form ("\x14\x04\x30\x04", 4, false, STINT_TEXT_UNKNOWN, 0);
 }
 
 Test (text_form, more_bytes_are_wanted_only_while_they_matter)

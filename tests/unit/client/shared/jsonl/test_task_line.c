@@ -53,11 +53,6 @@ Test (task_line, an_option_that_would_have_no_effect_is_refused)
         {"\"payload\":\"\",\"delay\":5", "a task has no \"delay\"; is \"delay_ms\" meant?"},
         {"\"payload\":\"\",\"atempts\":1",
          "a task has no \"atempts\"; is \"attempts\" meant?"},
-        {"\"payload\":\"\",\"attempts\":0", "\"attempts\" must be at least 1"},
-        {"\"payload\":\"\",\"priority\":0", "\"priority\" must be at least 1"},
-        {"\"payload\":\"\",\"max_attempts\":1,\"attempts\":2",
-         "\"attempts\" must be given only once"},
-        {"\"payload\":\"\",\"batch\":7", "\"batch\" must be a string"},
         {"\"payload\":\"\",\"when\":\"failure\"",
          "\"when\" needs \"after\" or \"after_batches\""},
         {"\"settings\":{},\"priority\":7", "it has options of a task, but no \"payload\""}};
@@ -66,6 +61,32 @@ Test (task_line, an_option_that_would_have_no_effect_is_refused)
         snprintf (line, sizeof line, "{\"group\":\"a\",%s}", members [at][0]);
         cr_expect_not (s_read (line), "%s", line);
         cr_expect_str_eq (s_task.fault, members [at][1]);
+    }
+}
+
+Test (task_line, lines_that_releases_have_read_are_read_alike)
+{
+    static const struct {
+        const char *members;
+        int64_t attempts;
+        const char *note;
+    } lines [] = {
+        {"\"priority\":0", 0, "\"priority\":0 means the default"},
+        {"\"attempts\":0", 0, "\"attempts\":0 has no effect"},
+        {"\"max_attempts\":0,\"when\":\"success\"", 0, ""},
+        {"\"attempts\":2,\"max_attempts\":7", 7, "\"attempts\":2 has no effect"},
+        {"\"attempts\":2,\"state\":\"dead\"", 0, ""},
+        {"\"max_attempts\":2,\"max_attempts\":3", 3, "\"max_attempts\" is given twice"},
+        {"\"batch\":7", 0, "\"batch\" is no string"}};
+    for (size_t at = 0; at < sizeof lines / sizeof *lines; at++) {
+        char line [200];
+        const char *note = lines [at].note;
+        snprintf (line, sizeof line, "{\"group\":\"a\",\"payload\":\"\",%s}",
+                  lines [at].members);
+        cr_expect (s_read (line), "%s", line);
+        cr_expect_eq (s_task.terms.max_attempts, lines [at].attempts, "%s", line);
+        cr_expect_eq (strncmp (s_task.note, note, *note ? strlen (note) : 1), 0, "%s",
+                      line);
     }
 }
 

@@ -135,7 +135,7 @@ Test (shuffle, any_lines_are_sorted_as_a_plain_sort_does)
         shuffle_key_t key = {(uint32_t) s_random (&state, 4), '\t', false};
         size_t memory = (size_t) 1 << (12 + s_random (&state, 12));
         size_t count = s_random (&state, LINES_MOST);
-        shuffle_plan_t plan = {key, SHUFFLE_LINES, PARTITIONS, memory, NULL};
+        shuffle_plan_t plan = {key, SHUFFLE_LINES, PARTITIONS, memory, NULL, false};
         uint64_t sizes [PARTITIONS];
         FILE *file = tmpfile ();
         shuffle_sorter_t *sorter = shuffle_sorter_new (&plan, s_fault);
@@ -158,8 +158,8 @@ Test (shuffle, the_memory_does_not_change_the_sums)
     char *bytes [2];
     memset (s_text, 0, sizeof s_text);
     for (int turn = 0; turn < 2; turn++) {
-        shuffle_plan_t plan = {
-            {1, '\t', false}, SHUFFLE_COUNT, PARTITIONS, turn ? 1 << 24 : 1 << 12, NULL};
+        shuffle_plan_t plan = {{1, '\t', false},         SHUFFLE_COUNT, PARTITIONS,
+                               turn ? 1 << 24 : 1 << 12, NULL,          false};
         FILE *file = tmpfile ();
         shuffle_sorter_t *sorter = shuffle_sorter_new (&plan, s_fault);
         size_t size =
