@@ -194,6 +194,8 @@ tells 0 'saved: line 1 has a quote that is taken as text' reduced --records rows
 form='numbers of spreadsheets'
 save plain <<< $'city,n,\nRome,1.30E+03,\nRome,4.0,\nRome, +2,\nRome,-10e-1,'
 gives $'Rome\t1305' reduced --records rows,header --sum
+save plain <<< $'city,n,note\nRome,1,old'
+tells 1 'adds up the last field' reduced --records rows,header --sum
 save plain <<< $'city,year,\nRome,2020,\nRome,2021,5'
 tells 1 'line 3: .* has a last field' reduced --records rows,header --sum
 save plain <<< $'city,year,\nRome,2021,5\nRome,2020,'
@@ -305,6 +307,15 @@ tells 1 'line 2 has a quote that is not closed within 64 MiB' reduced --records 
 form='a long line'
 { echo a && head -c 65M /dev/zero | tr '\0' x; } > saved
 tells 1 'line 2 is longer than 64 MiB' reduced --count --split 1G
+{ echo a && head -c 64M /dev/zero | tr '\0' x && echo x; } > saved
+tells 65 'line 2 is longer than 64 MiB' named lines
+
+form='lines that the library or the broker refuses'
+for text in '"group":"é"' '"group":"c","needs":"a !"' '"group":"c","unique":"a","unique_then":"x"' \
+    "\"group\":\"c\",\"key\":\"$(printf %065d 0)\""; do
+    printf '{%s,"payload":""}\n\n' '"group":"c"' "$text" '"group":"c"' '"group":"c"' > saved
+    tells 65 'imported 1 task; the same command continues at line 3$' ask import --batch "b$checks" saved
+done
 
 form='a pipe for mapreduce'
 tells 65 '/dev/stdin is a pipe' ask mapreduce --count /dev/stdin < <(echo a)
@@ -318,5 +329,8 @@ tells 0 'standard input:1: "batch" has no effect' ask import <<< '{"group":"a","
 
 form='zeros for the defaults'
 tells 0 'standard input:1: "priority":0 means the default' ask import <<< '{"group":"b","payload":"","priority":0}'
+printf '{"group":"d","payload":"","%s":0}\n' priority attempts priority attempts > saved
+tells 0 'saved:2: "attempts":0 has no effect' ask import saved
+[ "$(grep -c '^stint: saved:' err)" -eq 2 ] || fail "warnings are repeated: $(< err)"
 
 echo "e2e_readers: $checks checks of the same input through each way in"

@@ -24,9 +24,12 @@
 #include "client/library/stint_client_tasks.h"
 #include "client/shared/print/answer.h"
 #include "common/containers/stint_index.h"
+#include "common/containers/stint_memory.h"
 #include "common/text/stint_json.h"
 
 #define INPUT_MS 100  //  Longest wait for input before the next look for Ctrl-C
+
+#define NOTES_MAX 16  //  Most warnings about members of lines
 
 typedef struct {
     const char *batch;  //  --batch
@@ -371,17 +374,22 @@ s_check_batch (import_t *self, const import_set_t *set)
                     self->file, self->line, set->name);
 }
 
-//  Prints the warning about the present line, unless the last one was about the same
-//  member.
+//  Prints the warning about the present line, unless there was one about the same member.
+//  `noted` has a hash for each of these members, and then zeros.
 
 static void
-s_warn (const import_t *self, uint64_t *noted)
+s_warn (const import_t *self, uint64_t noted [NOTES_MAX])
 {
     const char *note = self->task.note;
-    uint64_t kind = stint_index_text ((const uint8_t *) note, strcspn (note, ":"), 0);
-    if (!*note || kind == *noted)
+    if (!*note)
         return;
-    *noted = kind;
+    uint64_t kind = stint_index_text ((const uint8_t *) note, strcspn (note, ":"), 0);
+    size_t at = 0;
+    while (at < NOTES_MAX && noted [at] != 0 && noted [at] != kind)
+        at++;
+    if (at == NOTES_MAX || noted [at] == kind)
+        return;
+    noted [at] = kind;
     command_notice (self->call, "%s:%" PRIu64 ": %s", self->file, self->line, note);
 }
 
@@ -415,6 +423,7 @@ s_take_line (import_t *self, stint_bytes_t line)
     if (map_resume_knows (set->resume, set->place))
         code = s_compare (self);
     else {
+        self->lines [set->place % IMPORT_LINES] = self->line;
         code = s_push (self, s_push_one);
         self->pushed += code == COMMAND_OK;
         set->place -= code != COMMAND_OK;
@@ -426,7 +435,7 @@ static int
 s_take_all (import_t *self, input_t *input)
 {
     int code = COMMAND_OK;
-    uint64_t noted = 0;  //  Hash of the member in the last warning
+    uint64_t noted [NOTES_MAX] = {0};
     while (code == COMMAND_OK) {
         stint_bytes_t line;
         input_status_t status = input_next (input, &line);
@@ -441,7 +450,8 @@ s_take_all (import_t *self, input_t *input)
             self->line = input_line (input);
             command_input_warn (self->call, input);
             code = s_take_line (self, line);
-            s_warn (self, &noted);
+            s_warn (self, noted);
+            self->refused = code == COMMAND_INPUT ? self->line : 0;
         }
         if (code == COMMAND_OK && command_interrupted ())
             code = COMMAND_INTERRUPTED;
@@ -454,6 +464,10 @@ s_report (const import_t *self, int code)
 {
     const char *known = self->known > 0 ? "; the others were there before" : "";
     char count [48] = "the task";
+    char rest [64] = "; the same command continues there";
+    if (self->refused > 0)
+        snprintf (rest, sizeof rest, "; the same command continues at line %" PRIu64,
+                  self->refused);
     if (self->results > 0)
         command_notice (self->call,
                         "left out %" PRIu64 " result%s: a broker takes only tasks",
@@ -479,18 +493,21 @@ s_report (const import_t *self, int code)
     else
         command_notice (self->call, "imported %" PRIu64 " task%s%s%s", self->pushed,
                         self->pushed == 1 ? "" : "s", known,
-                        code == COMMAND_OK ? "" : "; the same command continues there");
+                        code == COMMAND_OK ? "" : rest);
 }
 
-//  Corrects the number of pushed tasks after the broker has refused the last ones. It may
-//  have accepted more tasks than the client has heard of.
+//  Corrects the number of pushed tasks after the broker has refused the last ones, and
+//  finds the line of the first of them. The broker answers late, and may have accepted more
+//  tasks than the client has heard of.
 
 static void
 s_count_accepted (import_t *self)
 {
     stint_bytes_t map;
+    uint64_t line = self->refused;
     if (!self->batch)
         return;
+    self->refused = 0;
     stint_query_t query = {.what = "batches", .batch = stint_batch_number (self->batch)};
     if (stint_client_query (self->call->client, &query, &map) != STINT_OK
         || answer_count (map, FIELD_BATCHES) != 1)
@@ -499,6 +516,8 @@ s_count_accepted (import_t *self)
     uint64_t place = self->sets [self->present].place;
     uint64_t refused = place > accepted ? place - accepted : 0;
     self->pushed -= refused < self->pushed ? refused : self->pushed;
+    if (refused < IMPORT_LINES)
+        self->refused = refused > 0 ? self->lines [(accepted + 1) % IMPORT_LINES] : line;
 }
 
 static int
@@ -531,6 +550,7 @@ s_on_import (command_call_t *call)
                      .file = standard ? "standard input" : call->words [0]};
     input_t *input = input_new_lines (call->words, (size_t) call->count, '\n');
     input_set_json (input);
+    self.lines = stint_make (IMPORT_LINES, sizeof *self.lines);
     if (standard && isatty (STDIN_FILENO))
         command_notice (call,
                         "reads tasks such as {\"group\":\"mail\",\"payload\":\"...\"}, "

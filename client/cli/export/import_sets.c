@@ -307,6 +307,7 @@ import_clear (import_t *self)
     for (size_t index = 0; index < self->count; index++)
         map_resume_destroy (&self->sets [index].resume);
     free (self->sets);
+    free (self->lines);
     stint_writer_clear (&self->body);
     import_places_clear (&self->places);
 }

@@ -16,6 +16,7 @@
 #include "common/proto/stint_stp.h"
 
 #define IMPORT_SINGLE UINT32_MAX  //  Stands for the batch of a task that belongs to none
+#define IMPORT_LINES 65536        //  Number of the last pushes whose lines are remembered
 
 typedef struct {
     char group [STINT_GROUP_MAX + 1];
@@ -31,12 +32,14 @@ typedef struct {
 
 typedef struct {
     command_call_t *call;
-    const char *batch_name;           //  --batch; null if not given
-    const char *file;                 //  Name of the input, for people
-    uint64_t line;                    //  Number of the present line
-    task_line_t task;                 //  Task in that line
-    stint_writer_t body;              //  Its payload and its steps, if it has any
-    settings_line_t settings;         //  Settings in that line
+    const char *batch_name;    //  --batch; null if not given
+    const char *file;          //  Name of the input, for people
+    uint64_t line;             //  Number of the present line
+    uint64_t *lines;           //  Lines of the last pushes, by place modulo IMPORT_LINES
+    uint64_t refused;          //  First line that was refused; 0: none, or unknown
+    task_line_t task;          //  Task in that line
+    stint_writer_t body;       //  Its payload and its steps, if it has any
+    settings_line_t settings;  //  Settings in that line
     char name [STINT_GROUP_MAX + 1];  //  Name of the import's own batches
     import_set_t *sets;               //  Batches so far
     size_t count;                     //  How many

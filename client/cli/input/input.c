@@ -707,15 +707,16 @@ s_find (input_t *self, stint_bytes_t *task)
         status = self->rows ? s_find_row (self, task) : s_find_line (self, task);
     while (status == INPUT_TASK && (self->skips || self->json)
            && s_blank (*task, 0) == task->size);
-    if (status != INPUT_LATER || !s_is_too_long (self))
+    bool large = status == INPUT_TASK && !self->json && task->size > INPUT_TASK_MAX;
+    if (!large && (status != INPUT_LATER || !s_is_too_long (self)))
         return status;
-    if (self->rows && !rows_check_closed (self->rows))
+    if (!large && self->rows && !rows_check_closed (self->rows))
         return s_fail_row (self);
 
     snprintf (self->error, sizeof self->error,
               "%.256s: %s %" PRIu64 " is longer than %zu MiB, the limit for a task",
               s_shown (self->names [self->at - 1]),
-              self->separator == '\n' ? "line" : "task", self->taken + 1,
+              self->separator == '\n' ? "line" : "task", self->taken + !large,
               INPUT_TASK_MAX >> 20);
     s_advise (self, self->json ? "keep such tasks in files and push their names"
                                : "keep such tasks in files and push their names: stint map "

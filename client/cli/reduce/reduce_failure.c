@@ -167,6 +167,8 @@ s_hint_header (const reduce_options_t *options)
     if (options->map)
         return "leave out a header: --records lines,header, and begin --map with: tail -n "
                "+2 |" OTHER_NUMBERS;
+    if (options->records && strstr (options->records, ",header"))
+        return "--sum adds up the last field; select another one with --map" OTHER_NUMBERS;
     return reduce_options_has_rows (options)
                ? "leave out a header: --records rows,header" OTHER_NUMBERS
                : "leave out a header: --records lines,header" OTHER_NUMBERS;

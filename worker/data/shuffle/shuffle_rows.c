@@ -100,8 +100,8 @@ s_write_field (shuffle_rows_t *self, stint_bytes_t field, bool compared)
 }
 
 //  Removes the separator that ends each row of some tables, because a sum needs the last
-//  field. If only some rows end in one, their last value is missing, and the field before it
-//  must not take its place. Returns false after an error.
+//  field. If only some rows end in one, their last value is missing, and the field before
+//  it must not take its place. Returns false after an error.
 
 static bool
 s_unpad (shuffle_rows_t *self, stint_bytes_t row)
@@ -114,8 +114,9 @@ s_unpad (shuffle_rows_t *self, stint_bytes_t row)
     if (self->rows <= 1u + header)  //  A header may only lack the name of its last column
         self->padded = padded || !header;
     if (padded != self->padded)
-        return s_fail (self, row, padded ? "lacks the last field of the rows above it"
-                                         : "has a last field, which the first row lacks",
+        return s_fail (self, row,
+                       padded ? "lacks the last field of the rows above it"
+                              : "has a last field, which the first row lacks",
                        header || padded ? "" : "; " STINT_DIALECT_TITLE);
     lines->size -= padded;
     return true;

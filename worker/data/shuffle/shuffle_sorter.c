@@ -9,6 +9,7 @@
 #include "common/containers/stint_memory.h"
 #include "common/os/stint_write.h"
 #include "common/text/stint_dialect.h"
+#include "common/text/stint_text.h"
 #include "worker/data/shuffle/shuffle_block.h"
 #include "worker/data/shuffle/shuffle_file.h"
 #include "worker/data/shuffle/shuffle_merge.h"
@@ -146,7 +147,8 @@ s_fail_number (shuffle_sorter_t *self, const uint8_t *line, size_t size)
 {
     return data_fault (self->fault, DATA_INPUT,
                        "the line \"%.*s\" does not end in a whole number after its key",
-                       (int) (size < SHOWN ? size : SHOWN), (const char *) line);
+                       (int) stint_text_head ((stint_bytes_t){line, size}, SHOWN).size,
+                       (const char *) line);
 }
 
 static bool
