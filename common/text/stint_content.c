@@ -10,7 +10,6 @@
 #define UNPACK "unpack it and name its files"
 #define EXPORT "export its rows as CSV first"
 #define CONVERT "convert it first: iconv -f UTF-32 -t UTF-8 FILE"
-#define PIPE(program) "decompress it first: " program " -dc FILE"
 
 //  The bytes by which a format is recognized.
 
@@ -26,16 +25,25 @@ typedef struct {
     {                                                                                      \
         from, sizeof (head) - 1, head,                                                     \
         {                                                                                  \
-            name, help                                                                     \
+            name, help, NULL                                                               \
+        }                                                                                  \
+    }
+
+#define PACKED(from, head, program)                                                        \
+    {                                                                                      \
+        from, sizeof (head) - 1, head,                                                     \
+        {                                                                                  \
+            "compressed with " program, "decompress it first: " program " -dc FILE",       \
+                program                                                                    \
         }                                                                                  \
     }
 
 static const s_other_t s_others [] = {
-    OTHER (0, "\x1f\x8b\x08", "compressed with gzip", PIPE ("gzip")),
-    OTHER (4, "1AY&SY", "compressed with bzip2", PIPE ("bzip2")),
-    OTHER (0, "\3757zXZ\0", "compressed with xz", PIPE ("xz")),
-    OTHER (0, "\x28\xb5\x2f\xfd", "compressed with zstd", PIPE ("zstd")),
-    OTHER (0, "P*M\x18", "compressed with zstd", PIPE ("zstd")),
+    PACKED (0, "\x1f\x8b\x08", "gzip"),
+    PACKED (4, "1AY&SY", "bzip2"),
+    PACKED (0, "\3757zXZ\0", "xz"),
+    PACKED (0, "\x28\xb5\x2f\xfd", "zstd"),
+    PACKED (0, "P*M\x18", "zstd"),
     OTHER (0, "\xff\xfe\0\0", "encoded in UTF-32", CONVERT),
     OTHER (0, "\0\0\xfe\xff", "encoded in UTF-32", CONVERT),
     OTHER (257, "ustar\0", "a tar archive", UNPACK),
@@ -73,7 +81,7 @@ s_has (stint_bytes_t head, size_t most, uint8_t wanted)
 const stint_content_t *
 stint_content_find (stint_bytes_t head)
 {
-    static const stint_content_t orc = {"an ORC file", EXPORT};
+    static const stint_content_t orc = {"an ORC file", EXPORT, NULL};
     for (size_t at = 0; at < sizeof s_others / sizeof *s_others; at++) {
         const s_other_t *other = &s_others [at];
         if (head.size >= other->from + other->size

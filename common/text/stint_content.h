@@ -15,8 +15,9 @@
 //  A format without lines that users may mistake for text.
 
 typedef struct {
-    const char *name;  //  Completes "this is", as in "a tar archive"
-    const char *help;  //  How to get lines from such a file
+    const char *name;     //  Completes "this is", as in "a tar archive"
+    const char *help;     //  How to get lines from such a file
+    const char *program;  //  Decompresses it with the options -dc; null: it is not read
 } stint_content_t;
 
 //  Returns the format of a file that begins with these bytes, or null if the file may be

@@ -188,4 +188,11 @@ refused 64 'must be lines' list --records words text
 stint-data read "0+* lines $home/text" 2> error.log > /dev/full
 expect $? 75 'No space left' 'a full disk'
 
+#  A map without --split reads the same formats, and also streams that were joined
+for packer in gzip bgzip bzip2 xz zstd; do
+    { echo one | $packer && echo two | $packer; } > joined
+    [ "$(env -u STINT_BROKER stint -q map --local -j 1 -- echo {} < joined)" = $'one\ntwo' ] ||
+        fail "a map does not read $packer"
+done
+
 echo "$scene: $checked pieces are together as their files; $SECONDS s"

@@ -81,7 +81,7 @@ start_worker commands --slots 2 --exec 'stint execute'
 list=$'Müller\t1\nRome\t2\ncat one.jpg\t3'
 tasks='{"group":"mail","payload":"Müller","attempts":1}
 {"group":"mail","payload":"two","priority":7}'
-for form in plain windows mac wide wide_mac unended padded joined; do
+for form in plain windows mac wide wide_mac unended padded joined gzip; do
     save $form <<< "$list"
     gives "$list" named lines
     gives "$list" piped lines
@@ -142,7 +142,7 @@ table ()
 commas=$'"Paris, TX",hot,3\n"Paris, FR",old,4\n"Paris, TX","a ""b""",5'
 semicolons=$'Paris, TX;1,5;3\n;;\n"Paris, FR";old;"4"\n"Paris, TX";;5'
 tabs=$'Paris, TX\thot, dry, flat\t3\nParis, FR\told\t4\n"Paris, TX"\t\t5'
-for form in plain windows mac wide padded joined; do
+for form in plain windows mac wide padded joined gzip; do
     save $form <<< $'city,note,n\n'"$commas"
     table --header rows,header
 done
@@ -266,21 +266,36 @@ gives $'1:x, y\n2:z\na:b' in_pieces --csv --header --separator :
 #  ---------------------------------------------------------------------------------
 #  Input that has no lines, or cannot be read
 
-form=gzip
-save gzip <<< "$list"
-gives "$list" in_pieces
-gives "$list" reduced --sum
+form='several compressed files'
+echo plain > plain
+seq 100000 | gzip > many.gz
+save gzip <<< last
+ask map --detach many many.gz plain saved > /dev/null || fail "$form are refused"
+ask -q export many | sed -n 's/.*"payload":"\([^"]*\)".*/\1/p' | cmp -s - <(seq 100000 && echo plain && echo last) ||
+    fail "$form give other tasks"
+printf 'a\0b\0' | gzip > saved
+gives $'a\nb' locally -0 -- echo {}
+
+form='a missing program'
+mkdir empty
+tells 65 'saved is compressed with gzip, which is not installed' env PATH="$home/empty" "$bin/stint" import saved
+
+form='a compressed archive'
+tar -czf saved plain
 for way in 'named lines' 'piped lines' 'piped rows --csv' 'locally -- echo {}' 'imported saved' \
     imported_from_pipe; do
     # shellcheck disable=SC2086
-    tells 65 'is not text: it is compressed with gzip' $way
-    grep -q 'gzip -dc FILE' err || fail "$way has no remedy: $(< err)"
+    tells 65 'is not text: it is a tar archive' $way
 done
+tells 65 'a tar archive' reduced --count
+
 form='cut short'
 save cut <<< "$list"
 tells 1 'failed' in_pieces
 await 'the worker names the damage' grep -q 'cut short' worker.log
 tells 1 'cut short' reduced --sum
+tells 65 'of saved: it is damaged or cut short' named lines
+tells 65 'of standard input: it is damaged or cut short' piped lines
 
 form='null bytes'
 printf 'one\0two\0' > saved

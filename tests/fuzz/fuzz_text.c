@@ -18,6 +18,7 @@
 #include "common/net/stint_endpoint.h"
 #include "common/proto/stint_pack.h"
 #include "common/run/frames.h"
+#include "common/text/stint_content.h"
 #include "common/text/stint_csv.h"
 #include "common/text/stint_text.h"
 #include "common/text/stint_units.h"
@@ -331,6 +332,9 @@ s_try_input (const char *file, size_t size, size_t kind)
 static void
 s_try_lines (stint_bytes_t bytes)
 {
+    const stint_content_t *content = stint_content_find (bytes);
+    if (content && content->program)  //  Another program would read these bytes
+        return;
     int descriptor = memfd_create ("fuzz_text", MFD_CLOEXEC);
     must (descriptor >= 0, "no file in memory");
     must (write (descriptor, bytes.data, bytes.size) == (ssize_t) bytes.size,

@@ -16,6 +16,7 @@
 
 #include "client/cli/input/rows.h"
 #include "client/cli/input/span.h"
+#include "client/cli/input/unpack.h"
 #include "common/containers/stint_memory.h"
 #include "common/text/stint_content.h"
 #include "common/text/stint_text.h"
@@ -24,10 +25,12 @@
 //  Reading and decoding files
 
 typedef enum {
-    SOURCE_MORE,   //  New bytes were read
-    SOURCE_LATER,  //  A pipe has no data now
-    SOURCE_END,    //  The whole file was read
-    SOURCE_ERROR   //  Reading has failed; see errno
+    SOURCE_MORE,     //  New bytes were read
+    SOURCE_LATER,    //  A pipe has no data now
+    SOURCE_END,      //  The whole file was read
+    SOURCE_ERROR,    //  Reading has failed; see errno
+    SOURCE_MISSING,  //  The program that decompresses the file is not installed
+    SOURCE_DAMAGED   //  This program has failed
 } source_status_t;
 
 //  The state of a source. Initially, `file` is -1 and all other members are zero.
@@ -35,6 +38,7 @@ typedef enum {
 typedef struct {
     int file;                           //  Descriptor of the current file; -1: none
     bool regular;                       //  The file is a regular file, not a pipe
+    bool decodes;                       //  The encoding of the file is detected
     bool whole;                         //  The whole file was read
     stint_text_t text;                  //  State of the decoder
     uint8_t *raw;                       //  Bytes before decoding
@@ -44,6 +48,8 @@ typedef struct {
     size_t capacity;                    //  Capacity of `data`
     uint8_t head [STINT_CONTENT_HEAD];  //  First bytes of the file, before decoding
     size_t head_size;                   //  Their number
+    const stint_content_t *packed;      //  Compression of the file; null: none
+    pid_t child;  //  Decompresses the file and writes to `file`; 0: none
 } source_t;
 
 #define READ_SIZE ((size_t) 64 << 10)
@@ -74,6 +80,8 @@ s_source_open (source_t *self, const char *name, bool decodes)
     self->regular = S_ISREG (about.st_mode);
     self->whole = false;
     self->head_size = 0;
+    self->packed = NULL;
+    self->decodes = decodes;
     self->text = (stint_text_t){.form = decodes ? STINT_TEXT_UNKNOWN : STINT_TEXT_PLAIN};
     return true;
 }
@@ -132,6 +140,39 @@ s_keep_head (source_t *self, stint_bytes_t bytes)
     self->head_size += size;
 }
 
+//  Returns the compression of a file whose bytes so far are all unused, or null. Only one
+//  layer is removed.
+
+static const stint_content_t *
+s_find_packing (const source_t *self, size_t before)
+{
+    if (self->packed || self->text.form > STINT_TEXT_PLAIN || before >= sizeof self->head
+        || self->size != before)
+        return NULL;
+    const stint_content_t *content =
+        stint_content_find ((stint_bytes_t){self->head, self->head_size});
+    return content && content->program ? content : NULL;
+}
+
+//  Begins the file anew, as the output of the program that decompresses it. `head` has all
+//  bytes that were read.
+
+static source_status_t
+s_unpack (source_t *self, const stint_content_t *content, stint_bytes_t head)
+{
+    int file = unpack_start (content->program, head, self->file, &self->child);
+    if (file < 0)
+        return SOURCE_ERROR;
+    s_close_file (self);
+    self->file = file;
+    self->packed = content;
+    self->regular = false;
+    self->size = self->head_size = 0;
+    self->text =
+        (stint_text_t){.form = self->decodes ? STINT_TEXT_UNKNOWN : STINT_TEXT_PLAIN};
+    return SOURCE_LATER;
+}
+
 //  Reads more of the file, without waiting.
 
 static source_status_t
@@ -151,8 +192,15 @@ s_source_read (source_t *self)
     if (got < 0)
         return errno == EAGAIN || errno == EINTR ? SOURCE_LATER : SOURCE_ERROR;
 
+    unpack_end_t how = got == 0 && self->child ? unpack_wait (&self->child) : UNPACK_DONE;
+    if (how != UNPACK_DONE)
+        return how == UNPACK_MISSING ? SOURCE_MISSING : SOURCE_DAMAGED;
     stint_bytes_t bytes = {to, (size_t) got};
+    size_t before = self->head_size;
     s_keep_head (self, bytes);
+    const stint_content_t *packing = s_find_packing (self, before);
+    if (packing)
+        return s_unpack (self, packing, (stint_bytes_t){self->data, before + bytes.size});
     self->whole = got == 0;
     self->size +=
         decodes ? stint_text_decode (&self->text, bytes, self->whole, end) : bytes.size;
@@ -179,6 +227,7 @@ s_source_rest (const source_t *self)
 static void
 s_source_close (source_t *self)
 {
+    unpack_stop (&self->child);
     s_close_file (self);
     free (self->raw);
     free (self->data);
@@ -348,7 +397,8 @@ s_fail (input_t *self, const char *name)
 
 //  Checks that a file that begins with these bytes has lines. If it has none, the user may
 //  have meant its name as the task. `last` means that no more bytes follow. Programs pipe
-//  binary lines on purpose, so null bytes are an error only in rows and in named files.
+//  binary lines on purpose, so null bytes are an error only in rows, and in a file that is
+//  `named` or compressed.
 
 static bool
 s_check_head (input_t *self, const char *name, stint_bytes_t head, bool last, bool named)
@@ -379,8 +429,9 @@ s_check_file (input_t *self, const char *name)
     ssize_t size = file < 0 ? 0 : read (file, bytes, sizeof bytes);
     if (file >= 0)
         close (file);
-    return size <= 0
-           || s_check_head (self, name, (stint_bytes_t){bytes, (size_t) size}, true, true);
+    stint_bytes_t head = {bytes, size > 0 ? (size_t) size : 0};
+    const stint_content_t *content = stint_content_find (head);
+    return (content && content->program) || s_check_head (self, name, head, true, true);
 }
 
 //  Counts the numbers in all lists such as "1-100". Returns false, with an error text, if a
@@ -471,6 +522,27 @@ s_open (input_t *self)
     return INPUT_TASK;
 }
 
+//  Sets the error text for a file that cannot be decompressed.
+
+static input_status_t
+s_fail_packed (input_t *self, const char *name, bool missing)
+{
+    assert (self->source.packed);
+    const char *program = self->source.packed->program;
+    if (missing)
+        snprintf (self->error, sizeof self->error, "%.256s is %s, which is not installed",
+                  s_shown (name), self->source.packed->name);
+    else
+        snprintf (self->error, sizeof self->error,
+                  "cannot read line %" PRIu64 " of %.256s: it is damaged or cut short",
+                  self->taken + 1, s_shown (name));
+    snprintf (self->advice, sizeof self->advice,
+              missing ? "install %s, or decompress the file elsewhere"
+                      : "details: %s -t FILE",
+              program);
+    return INPUT_FAULT;
+}
+
 //  Reads more of the current file. Returns INPUT_TASK if there are new bytes to search.
 
 static input_status_t
@@ -480,8 +552,12 @@ s_read (input_t *self)
     const char *name = self->names [self->at - 1];
     bool checked = source->head_size == sizeof source->head;
     source_status_t status = s_source_read (source);
+    if (source->packed)  //  The size of the file no longer tells the number of tasks
+        self->bytes = 0;
     if (status == SOURCE_LATER)
         return INPUT_LATER;
+    if (status == SOURCE_MISSING || status == SOURCE_DAMAGED)
+        return s_fail_packed (self, name, status == SOURCE_MISSING);
     if (status == SOURCE_ERROR) {
         snprintf (self->error, sizeof self->error,
                   "cannot read line %" PRIu64 " of %.256s: %s", self->taken + 1,
@@ -489,8 +565,9 @@ s_read (input_t *self)
         return INPUT_FAULT;
     }
     stint_bytes_t head = {source->head, source->head_size};
-    return checked || s_check_head (self, name, head, source->whole, false) ? INPUT_TASK
-                                                                            : INPUT_FAULT;
+    return checked || s_check_head (self, name, head, source->whole, source->packed != NULL)
+               ? INPUT_TASK
+               : INPUT_FAULT;
 }
 
 //  Adds a warning about the last task, if this kind of warning was not given before.

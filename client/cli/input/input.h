@@ -33,7 +33,8 @@ typedef enum {
 //  Creates an input that reads tasks from files. Each task ends in the separator. "-" is
 //  standard input, which is also read if no file is named. If the separator is a newline,
 //  lines may end in LF, CR LF or CR, and the text may be UTF-8 with a byte order mark or
-//  UTF-16. Blank lines at the end of a file with text are not tasks. Borrows the names.
+//  UTF-16. Blank lines at the end of a file with text are not tasks. A compressed file is
+//  decompressed by a child process. Borrows the names.
 input_t *input_new_lines (char *const *names, size_t count, char separator);
 
 //  Creates an input whose tasks are the words themselves. Borrows the words.

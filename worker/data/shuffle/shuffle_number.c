@@ -42,7 +42,8 @@ s_cut_exponent (stint_bytes_t *text, int64_t *exponent)
     if (at == text->size)
         return true;
     stint_bytes_t rest = stint_text_skip (*text, at + 1);
-    rest = stint_text_skip (rest, rest.size > 0 && *rest.data == '+');
+    rest =
+        stint_text_skip (rest, rest.size > 1 && *rest.data == '+' && rest.data [1] != '-');
     text->size = at;
     return rest.size < 5 && shuffle_number_read (rest.data, rest.size, exponent);
 }

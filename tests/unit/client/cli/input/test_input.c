@@ -2,13 +2,17 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 #include <criterion/criterion.h>
+#include <fcntl.h>
+#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include "client/cli/input/input.h"
 #include "common/text/stint_content.h"
+#include "common/text/stint_text.h"
 #include "tests/support/check.h"
 
 static char s_folder [64];
@@ -178,7 +182,7 @@ static int
 s_pipe (void)
 {
     int ends [2];
-    cr_assert_eq (pipe (ends), 0);
+    cr_assert_eq (pipe2 (ends, O_CLOEXEC), 0);
     cr_assert_eq (dup2 (ends [0], STDIN_FILENO), STDIN_FILENO);
     close (ends [0]);
     return ends [1];
@@ -368,15 +372,77 @@ Test (input, a_format_is_recognized_in_a_pipe_that_brings_single_bytes)
 {
     int writer = s_pipe ();
     input_t *input = input_new_lines (NULL, 0, '\n');
-    for (const char *at = "\x1f\x8b\x08"; *at; at++) {
+    for (const char *at = "PK\3\4"; *at; at++) {
         s_expect_status (input, INPUT_LATER);
         cr_assert_eq (write (writer, at, 1), 1);
     }
     s_expect_status (input, INPUT_FAULT);
-    cr_expect_str_eq (input_error (input),
-                      "standard input is not text: it is compressed with gzip");
+    cr_expect_str_eq (
+        input_error (input),
+        "standard input is not text: it is a ZIP archive or a spreadsheet (.xlsx, .ods)");
     close (writer);
     input_destroy (&input);
+}
+
+//  Waits for the next status that is not INPUT_LATER.
+
+static input_status_t
+s_await (input_t *input, stint_bytes_t *task)
+{
+    input_status_t status;
+    while ((status = input_next (input, task)) == INPUT_LATER)
+        poll (&(struct pollfd){.fd = input_descriptor (input), .events = POLLIN}, 1, -1);
+    return status;
+}
+
+//  The text "one\ntwo", compressed.
+static const char s_gzip [] = "\x1f\x8b\x08\x00\x00\x00\x00\x00\x02\x03\xcb\xcf\x4b\xe5"
+                              "\x2a\x29\xcf\x07\x00\x75\xc6\x88\x02\x07\x00\x00\x00";
+
+Test (input, a_compressed_pipe_may_bring_single_bytes)
+{
+    stint_bytes_t task;
+    int writer = s_pipe ();
+    input_t *input = input_new_lines (NULL, 0, '\n');
+    for (size_t at = 0; at < sizeof s_gzip - 1; at++) {
+        if (at < 5)
+            s_expect_status (input, INPUT_LATER);
+        cr_assert_eq (write (writer, s_gzip + at, 1), 1);
+    }
+    close (writer);
+    cr_assert_eq (s_await (input, &task), INPUT_TASK);
+    cr_expect (stint_text_is (task, "one"));
+    cr_assert_eq (s_await (input, &task), INPUT_TASK);
+    cr_expect (stint_text_is (task, "two"));
+    cr_expect_eq (s_await (input, &task), INPUT_END);
+    input_destroy (&input);
+}
+
+Test (input, the_last_line_of_a_file_that_is_cut_short_is_no_task)
+{
+    stint_bytes_t task;
+    s_write (0, s_gzip, sizeof s_gzip - 3);
+    char *names [] = {s_names [0]};
+    input_t *input = input_new_lines (names, 1, '\n');
+    cr_assert (input_check (input));
+    input_status_t status;
+    while ((status = s_await (input, &task)) == INPUT_TASK)
+        cr_expect (stint_text_is (task, "one"));
+    cr_assert_eq (status, INPUT_FAULT);
+    cr_expect (strstr (input_error (input), "damaged or cut short"));
+    input_destroy (&input);
+}
+
+Test (input, destroying_ends_a_child_that_waits_for_its_pipe)
+{
+    int writer = s_pipe ();
+    input_t *input = input_new_lines (NULL, 0, '\n');
+    cr_assert_eq (write (writer, s_gzip, 5), 5);
+    s_expect_status (input, INPUT_LATER);
+    cr_assert_eq (waitpid (-1, NULL, WNOHANG), 0);
+    input_destroy (&input);
+    cr_expect_eq (waitpid (-1, NULL, WNOHANG), -1);
+    close (writer);
 }
 
 Test (input, mustard_is_no_tar_archive)

@@ -74,6 +74,20 @@ s_has_file (void *argument, stint_bytes_t row)
     return memmem (row.data, row.size, "file", 4) != NULL;
 }
 
+Test (rows, a_lone_quote_between_tabs_is_text)
+{
+    s_expect ("a\t\"open\nb\t36\" x\n", false, NULL, "a,\"\"\"open\"|b,\"36\"\" x\"|");
+    s_expect ("\"a\t1\nb\t2\n", false, NULL, "\"\"\"a\",1|b,2|");
+    s_expect ("a\t\"x\ny\"\t1\nb\tz\t2", false, NULL, "a,\"x\ny\",1|b,z,2|");
+}
+
+Test (rows, a_repeated_header_is_no_task)
+{
+    s_expect ("file,n\na,1\nfile,n\nb,2\n", true, NULL, "file,n: a,1|b,2|");
+    s_expect ("file\na\nfile\n", true, NULL, "file: a|file|");
+    s_expect ("a,1\na,1\n", false, NULL, "a,1|a,1|");
+}
+
 Test (rows, the_first_row_tells_the_separator)
 {
     s_expect ("a;1,5;x\r\nb;\"2;5\";\n", false, NULL, "a,\"1,5\",x|b,\"2;5\",|");

@@ -1,6 +1,7 @@
 //  test_records: the records of pieces, for all kinds of records and compressions
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "common/text/stint_text.h"
 #include "tests/support/check.h"
 #include "tests/support/packed_fixture.h"
 #include "worker/data/pieces/data_records.h"
@@ -245,6 +246,42 @@ s_expect_fault (const packed_file_t *file, const char *words, const char *text)
     cr_assert (strstr (fault, text), "%s: %s", words, fault);
     close (stored.file);
     free (read.bytes);
+}
+
+//  Expects these records from the two pieces of a file, wherever it is cut.
+
+static void
+s_expect_halves (const char *records, const char *content, const char *wanted)
+{
+    size_t size = strlen (content);
+    s_stored_t stored = s_store (content, size);
+    for (size_t cut = 1; cut < size; cut++) {
+        char words [64];
+        char fault [DATA_FAULT_SIZE];
+        packed_file_t read = {0};
+        snprintf (words, sizeof words, "0+%zu %s", cut, records);
+        cr_assert_eq (s_read (&stored, words, &read, fault), DATA_OK, "%s", fault);
+        snprintf (words, sizeof words, "%zu+%zu %s", cut, size - cut, records);
+        cr_assert_eq (s_read (&stored, words, &read, fault), DATA_OK, "%s", fault);
+        packed_append (&read, "", 1);
+        cr_expect_str_eq ((const char *) read.bytes, wanted, "cut at %zu", cut);
+        free (read.bytes);
+    }
+    close (stored.file);
+}
+
+Test (records, joined_files_lose_their_byte_order_marks)
+{
+    s_expect_halves ("lines", "a\n" STINT_TEXT_MARK "b" STINT_TEXT_MARK "\n\xef\xbb",
+                     "a\nb" STINT_TEXT_MARK "\n\xef\xbb");
+    s_expect_halves ("rows", "a,1\n" STINT_TEXT_MARK "\"b, c\",2\nd,3\n",
+                     "a,1\n\"b, c\",2\nd,3\n");
+}
+
+Test (records, lone_quotes_between_tabs_hide_no_row)
+{
+    const char *table = "a\t36\" x\t1\nb\t\"open\t2\nc\t\"Hi\" she said\t3\nd\te\t4\n";
+    s_expect_halves ("rows", table, table);
 }
 
 Test (records, a_file_that_has_shrunk_is_no_shorter_piece)
