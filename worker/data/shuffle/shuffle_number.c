@@ -15,7 +15,7 @@ shuffle_number_read (const uint8_t *bytes, size_t size, int64_t *number)
 {
     bool negative = size > 0 && bytes [0] == '-';
     int64_t value = 0;
-    if (size == negative)
+    if (size == (negative ? 1 : 0))
         return false;
     for (size_t at = negative; at < size; at++) {
         int digit = bytes [at] - '0';
@@ -54,7 +54,7 @@ s_cut_exponent (stint_bytes_t *text, int64_t *exponent)
 static bool
 s_read_written (stint_bytes_t text, int64_t *number)
 {
-    uint8_t digits [DIGITS_MAX];
+    uint8_t digits [DIGITS_MAX] = {0};
     int64_t exponent = 0;
     while (text.size > 0 && text.data [text.size - 1] == ' ')
         text.size--;
