@@ -5,11 +5,11 @@
 //  one signal ends all parts of its pipeline.
 
 #include "client/cli/input/unpack.h"
+#include "common/os/stint_process.h"
 
 #include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
-#include <spawn.h>
 #include <sys/mman.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -27,26 +27,14 @@ s_spawn (const char *program, int head, int file, int output, pid_t *child)
 {
     char *words [] = {"sh", "-c", (char *) (uintptr_t) s_script,
                       (char *) (uintptr_t) program, NULL};
-    posix_spawn_file_actions_t actions;
-    posix_spawnattr_t attributes;
-    sigset_t signals;
-    posix_spawn_file_actions_init (&actions);
-    posix_spawn_file_actions_adddup2 (&actions, file, STDIN_FILENO);
-    posix_spawn_file_actions_adddup2 (&actions, output, STDOUT_FILENO);
-    posix_spawn_file_actions_adddup2 (&actions, head, 3);
-    posix_spawn_file_actions_addopen (&actions, STDERR_FILENO, "/dev/null", O_WRONLY, 0);
-    posix_spawnattr_init (&attributes);
-    sigemptyset (&signals);
-    posix_spawnattr_setsigmask (&attributes, &signals);
-    sigfillset (&signals);
-    posix_spawnattr_setsigdefault (&attributes, &signals);
-    posix_spawnattr_setflags (&attributes, POSIX_SPAWN_SETPGROUP | POSIX_SPAWN_SETSIGMASK
-                                               | POSIX_SPAWN_SETSIGDEF);
+    const stint_process_options_t options = {
+        .fds = {STINT_FD (file), STINT_FD (output), STINT_FD_NULL, STINT_FD (head)},
+        .set_group = true,
+        .mask = &stint_process_unblocked,
+        .default_signals = {SIGPIPE, SIGTERM},
+        .path = "/bin/sh"};
     signal (SIGCHLD, SIG_DFL);  //  If it is ignored, the exit status is lost
-    int why = posix_spawn (child, "/bin/sh", &actions, &attributes, words, environ);
-    posix_spawnattr_destroy (&attributes);
-    posix_spawn_file_actions_destroy (&actions);
-    return why;
+    return stint_process_spawn (words, &options, child);
 }
 
 int
