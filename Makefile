@@ -204,6 +204,7 @@ $(B)/check: $(CHECK) $(WHOLE) $(filter-out %/main.o,$(WEB) $(DOOR) $(DATA))
 $(B)/check: EXTRA = -lcriterion $(DOOR_LIBS) $(DATA_LIBS)
 $(BENCHES): $(B)/%: $(T)/bench/%.o $(BENCH_PARTS) $(WHOLE)
 $(B)/bench_peers: $(T)/bench/bench_tasks.o $(call object,tests/peers/*.c) $(BENCH_PARTS) $(WHOLE)
+$(B)/bench_peers: EXTRA = -lssl -lcrypto
 $(CRASHES): $(B)/%: $(T)/chaos/%.o $(T)/chaos/history.o $(B)/libstint.a
 $(CHAOSES): $(B)/%: $(T)/chaos/%.o $(CHAOS_PARTS) $(WHOLE)
 $(SOAKS): $(B)/%: $(T)/chaos/%.o $(T)/chaos/zmtp.o $(B)/libstint.a
@@ -311,6 +312,7 @@ PACKAGES := build man $(if $(filter no,$(RAFT)),,raft) $(filter demo deb html va
                                   objects warnings tidy lint proof) \
             $(call for_goals,check,check warnings tidy cppcheck format%) \
             $(call for_goals,fuzz,fuzz fuzzers test-sanitize proof) \
+            $(call for_goals,tls,check objects warnings tidy lint) $(if $(PEERS_TOO),tls) \
             $(call for_goals,compare,compare proof)
 RUN_TESTS = tests/run.sh --build $(B) --only '$(value E2E)'
 

@@ -112,6 +112,8 @@ deb       fakeroot         program  fakeroot
 valgrind  valgrind         program  valgrind
 compare   beanstalkd       program  beanstalkd
 bench     gnuplot-nox      program  gnuplot
+tls       libssl-dev       module   libssl
+peers     openssl          program  openssl
 peers     parallel         program  parallel
 peers     redis-server     program  redis-server
 peers     etcd-server      program  etcd

@@ -112,7 +112,7 @@ function show_row (section, way,    row, text, relay, packed, epoll, peer, slowe
     slower = part(row, section SUBSEP "relay", "p50")
     if (json) {
         printf "{\"row\":\"%s\",\"payload\":%d,\"by\":\"%s\",\"workers\":%d,\"rate\":%.0f", \
-            way, size [section], tcp [section] ? "tcp" : "ipc", pool [section], rate [row]
+            way, size [section], by [section], pool [section], rate [row]
         print pair("spread", spread(row), 3) pair("of_relay", relay, 3) \
             pair("of_packed", packed, 3) pair("of_epoll", epoll, 3) pair("of_peer", peer, 3) \
             pair("cpu", median(row, "cpu"), 3) pair("memory", median(row, "memory"), 1) \
@@ -120,7 +120,7 @@ function show_row (section, way,    row, text, relay, packed, epoll, peer, slowe
             pair("p999", median(row, "p999"), 0) pair("p50_of_relay", slower, 3) "}"
         return
     }
-    text = sprintf ("%-15s %-23s %10s %6s %6s %6s %6s %6s %8s %6s %7s %7s %7s %7s", \
+    text = sprintf ("%-20s %-23s %10s %6s %6s %6s %6s %6s %8s %6s %7s %7s %7s %7s", \
         name [section], title [way], thousands(rate [row]), \
         percent(spread(row)), digits(relay, 2), digits(packed, 2), \
         digits(epoll, 2), digits(peer, 2), digits(median(row, "cpu"), 2), \
@@ -133,14 +133,14 @@ function show_row (section, way,    row, text, relay, packed, epoll, peer, slowe
 function show_head () {
     if (json)
         return
-    printf "1 client, 2 workers, %d processors, ipc, store on %s; ", processors, disk
+    printf "1 client, 2 workers, %d processors, store on %s; ", processors, disk
     printf "%s of %s s, every result checked; load before %s\n\n", \
         rounds == 1 ? "one round" : "medians of " rounds " rounds", seconds, load
     if (!rows)  # only clusters were measured
         return
-    head = "%-15s %-23s %10s %6s %6s %6s %6s %6s %8s %6s %7s %7s %7s %7s\n"
+    head = "%-20s %-23s %10s %6s %6s %6s %6s %6s %8s %6s %7s %7s %7s %7s\n"
     printf head, "", "", "", "", "of", "of", "of", "of", "CPU s", "peak", "one in", "flight,", "us", "p50"
-    printf head, "payload", "carried by", "tasks/s", "spread", "relay", "packed", "epoll", "peer", \
+    printf head, "payload, transport", "carried by", "tasks/s", "spread", "relay", "packed", "epoll", "peer", \
         "/million", "MiB", "p50", "p99", "p99.9", "of relay"
 }
 
@@ -188,20 +188,17 @@ function note_line (row) {
 #  Measurements with more tasks in flight belong to the table of clusters.
 value("peer") != "" && value("nodes") + 0 < 2 && value("window") + 0 <= 4096 {
     way = value("peer")
-    over_tcp = value("by") == "tcp" && (way == "stint" || way == "relay")
     if (way == "relay" && value("pack") > 1)
         way = "packed"
     if (value("durable") == 1)
         way = way "+"
-    section = value("payload") SUBSEP (over_tcp ? "tcp" : "") SUBSEP value("workers")
+    section = value("payload") SUBSEP value("by") SUBSEP value("workers")
     if (!(section in size)) {
         size [section] = value("payload")
-        tcp [section] = over_tcp
+        by [section] = value("by")
         pool [section] = value("workers")
         sections [++section_count] = section
-        name [section] = name [value("payload")]
-        if (over_tcp)
-            name [section] = name [section] ", tcp"
+        name [section] = name [value("payload")] ", " value("by")
         if (value("workers") != 2)
             name [section] = name [section] ", " value("workers") " worker" (value("workers") > 1 ? "s" : "")
     }

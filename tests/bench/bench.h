@@ -38,7 +38,7 @@ typedef struct {
     const char *socket;        //  Path of the ipc or unix socket
     uint16_t port;             //  Port on 127.0.0.1 for TCP; 0: use the socket
     uint16_t link_port;        //  First port for connections between servers
-    const char *key;           //  Key file for TCP, if the broker requires one; or null
+    const char *key;           //  File with the key that encrypts TCP; or null
     size_t payload;            //  Bytes of a task, a multiple of 8
     uint32_t pack;             //  Tasks per message, for the relays
     uint32_t window;           //  Tasks in flight; 1 measures latency instead of throughput
@@ -84,6 +84,7 @@ struct bench_peer_t {
     //  Connects the client. The tally of its results exists until the process ends.
     void (*open) (const bench_t *bench, bench_tally_t *tally, bench_way_t *way);
     bool stops;     //  SIGTERM ends the server with exit code 0; others are killed
+    bool encrypts;  //  TCP can be encrypted with bench->key
     bool clusters;  //  Several servers can act as one
 };
 

@@ -4,10 +4,12 @@
 #
 #  usage: tests/bench/bench.sh [--json]   needs the built tree
 #
-#    BENCH        quick: one short round; long: ten rounds    (three rounds, 6 minutes)
+#    BENCH        quick: one short round; long: ten rounds    (three rounds, 9 minutes)
 #    ROUNDS       number of rounds, if not that of BENCH
 #    ONLY         cluster: only a single durable broker, and clusters of three servers;
-#                 elastic: instead a pool beside Dask, see bench_elastic.sh
+#                 transports: only stint, the relay, Redis and gearmand, over a Unix
+#                 socket, TCP and encrypted TCP; elastic: instead a pool beside Dask, see
+#                 bench_elastic.sh
 #    PEERS        yes: also measure Redis, gearmand, beanstalkd, NATS and RabbitMQ, and the
 #                 locks of Redis and etcd
 #    SCALE        yes, or BENCH=long: up to 10 million tasks; no: none  (up to a million)
@@ -45,7 +47,10 @@ long)  rounds=10 flow=3 single=3 ;;
 esac
 rounds=${ROUNDS:-$rounds}
 [[ $rounds =~ ^[1-9][0-9]?$ ]] || usage "ROUNDS is a number from 1 to 99, and not \"$rounds\""
-case ${ONLY:-} in cluster | elastic | '') ;; *) usage 'ONLY is cluster, elastic or not set' ;; esac
+case ${ONLY:-} in
+cluster | transports | elastic | '') ;;
+*) usage 'ONLY is cluster, transports, elastic or not set' ;;
+esac
 case ${PEERS:-no} in yes | no) ;; *) usage "PEERS is yes, no or not set" ;; esac
 case ${SCALE:-} in yes | no | '') ;; *) usage "SCALE is yes, no or not set" ;; esac
 
@@ -120,11 +125,12 @@ lines=$sockets/lines
 : > "$lines"
 
 . tests/bench/bench_rows.sh
+make_keys
 for ((round = 1; round <= rounds; round++)); do
     measure_round
 done
-[ "${ONLY:-}" != cluster ] || SCALE=no
-[ "${ONLY:-}" = cluster ] || { more cost; more lock; }
+[ -z "${ONLY:-}" ] || SCALE=no
+[ -n "${ONLY:-}" ] || { more cost; more lock; }
 [ "${SCALE:-}" = no ] || more scale
 say ''
 mv "$lines" "$results/lines.json"

@@ -82,7 +82,7 @@ value("nodes") + 0 > 1 {
 
 #  The single broker: a durable one with the same clients and workers.
 value("nodes") + 0 < 2 && value("peer") == "stint" && value("durable") == 1 &&
-value("by") == "ipc" && value("workers") == 2 && (value("window") == 1 || value("window") + 0 > 4096) {
+value("by") == "tcp" && value("workers") == 2 && (value("window") == 1 || value("window") + 0 > 4096) {
     note_line(cluster_row(value("payload"), "single"))
 }
 

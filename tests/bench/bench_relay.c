@@ -5,6 +5,7 @@
 //  socket; each message has one or more tasks. The sockets have no high-water marks,
 //  because the window limits the tasks in flight, so no message is ever dropped.
 
+#include "common/net/stint_key.h"
 #include "tests/bench/bench.h"
 
 #include <errno.h>
@@ -20,6 +21,22 @@ typedef struct {
     size_t size;           //  Size of the payload
     void *socket;          //  Connection to the relay's front
 } side_t;
+
+//  Encrypts a socket with CURVE. Both sides use the key pair in a key file of stint.
+
+static void
+s_encrypt (void *socket, const char *file, bool server)
+{
+    stint_key_t key;
+    char error [512];
+    int yes = 1;
+    if (stint_key_load (&key, file, error, sizeof error) != STINT_OK)
+        bench_fail ("%s", error);
+    memcpy (key.broker_key, key.public_key, sizeof key.broker_key);
+    if (!stint_key_use (&key, socket)
+        || (server && zmq_setsockopt (socket, ZMQ_CURVE_SERVER, &yes, sizeof yes) != 0))
+        bench_fail ("the relay cannot encrypt: %s", zmq_strerror (errno));
+}
 
 //  Creates a socket without high-water marks, and binds or connects it to the endpoint
 //  for clients or for workers.
@@ -40,6 +57,8 @@ s_socket (const bench_t *bench, int type, bool back, bool server)
     zmq_setsockopt (socket, ZMQ_SNDHWM, &none, sizeof none);
     zmq_setsockopt (socket, ZMQ_RCVHWM, &none, sizeof none);
     zmq_setsockopt (socket, ZMQ_LINGER, &none, sizeof none);
+    if (bench->key)
+        s_encrypt (socket, bench->key, server);
     if ((server ? zmq_bind (socket, endpoint) : zmq_connect (socket, endpoint)) != 0)
         bench_fail ("%s: %s", endpoint, zmq_strerror (errno));
     return socket;
@@ -161,4 +180,4 @@ s_serve (const bench_t *bench)
 }
 
 const bench_peer_t bench_relay = {
-    .name = "relay", .serve = s_serve, .work = s_work, .open = s_open};
+    .name = "relay", .serve = s_serve, .work = s_work, .open = s_open, .encrypts = true};

@@ -7,7 +7,11 @@
 #  with 64 tasks per message. "stint3+" is a cluster of three brokers. Each measurement is
 #  written as a line of JSON into the file $lines.
 #
-#  Clusters are measured with three servers on this machine. An acknowledgement means:
+#  Systems are compared only on the same transport: ipc (a Unix socket), tcp (127.0.0.1),
+#  or encrypted, which is tcp with CURVE for libzmq and with TLS for Redis.
+#
+#  Clusters are measured over tcp, with three servers on this machine. An acknowledgement
+#  means:
 #
 #    stint      synced to the disk by two of three brokers
 #    rabbitmq   quorum queues: synced to the disk by two of three servers
@@ -20,16 +24,19 @@
 # shellcheck disable=SC2154
 declare -A failures=()  # number of failed measurements by system
 
-floors=(relay packed epoll epoll+)
 ours=(stint stint+)
 clusters=(stint3+)
-peers=()
+declare -A peers=([ipc]='' [tcp]='' [encrypted]='')  # other queues by transport
 tasks=bench_tasks
 if [ "${PEERS:-no}" = yes ]; then
     tasks=bench_peers
     sh tests/packages.sh peers >&2 || echo 'bench: goes on with the peers that are there' >&2
-    peers=(redis redis+ redis-pop gearmand gearmand+ beanstalkd beanstalkd+ nats nats+
-        rabbitmq rabbitmq+)
+    redis='redis redis+ redis-pop'
+    peers=([ipc]=$redis [tcp]="$redis gearmand" [encrypted]=$redis)
+    if [ "${ONLY:-}" != transports ]; then
+        peers[ipc]+=' beanstalkd beanstalkd+'
+        peers[tcp]+=' gearmand+ beanstalkd beanstalkd+ nats nats+ rabbitmq rabbitmq+'
+    fi
     clusters+=(redis3+ redis-sure3+ nats3+ rabbitmq3+)
 fi
 
@@ -53,7 +60,18 @@ find_port ()
     done
 }
 
-#  Measures one system once: measure WAY PAYLOAD WINDOW SECONDS [OPTION...]
+#  Creates the keys for the encrypted transport.
+make_keys ()
+{
+    export STINT_KEYS=$sockets/keys STINT_BROKER=ipc://$sockets/none
+    "$STINT_BIN/stint" -q key init --listen tcp://127.0.0.1:1 > /dev/null &&
+        "$STINT_BIN/stint" -q key new bench --role operator --out "$sockets/curve" > /dev/null ||
+        exit 1
+    [ -z "${peers[encrypted]}" ] || openssl req -x509 -newkey ed25519 -nodes -subj /CN=bench \
+        -keyout "$sockets/tls" -out "$sockets/tls" 2> /dev/null
+}
+
+#  Measures one system once over the transport $by: measure WAY PAYLOAD WINDOW SECONDS [OPTION...]
 measure ()
 {
     local way=$1 payload=$2 window=$3 seconds=$4 peer=${1%+} port arguments
@@ -68,16 +86,19 @@ measure ()
     packed) arguments+=(--pack 64) ;;
     epoll*) [ "$window" -lt 4096 ] || arguments+=(--pack 64) ;;
     stint*) arguments+=(--program "$STINT_BIN/stint-broker") ;;
-    gearmand* | nats* | rabbitmq*) find_port; arguments+=(--port "$port") ;;
-    redis*3+) find_port; arguments+=(--link-port "$port") ;;
+    esac
+    [ "$by" = ipc ] || { find_port; arguments+=(--port "$port"); }
+    case $by:$way in
+    encrypted:redis*) arguments+=(--key-file "$sockets/tls") ;;
+    encrypted:*)      arguments+=(--key-file "$sockets/curve") ;;
     esac
     [[ $way != *+ ]] || arguments+=(--store "$stores/store")
-    say "bench, round $round of $rounds: $way, $payload bytes, window $window $*"
+    say "bench, round $round of $rounds: $way, $by, $payload bytes, window $window $*"
     if "$STINT_BIN/$tasks" "${arguments[@]}" > "$sockets/line" 2> "$sockets/why"; then
         cat "$sockets/line" >> "$lines"
         [ "$json" -eq 0 ] || cat "$sockets/line"
     else
-        give_up "$way" "$payload bytes, window $window" "$*"
+        give_up "$way" "$by, $payload bytes, window $window" "$*"
     fi
     rm -rf "$sockets"/s* "$stores/store"
 }
@@ -125,7 +146,7 @@ row ()
 #  processors are busy.
 measure_clusters ()
 {
-    local payload way
+    local payload way by=tcp
     for payload in 64 1024; do
         for way in stint+ "${clusters[@]}"; do
             measure "$way" $payload 16384 "$flow"
@@ -134,35 +155,53 @@ measure_clusters ()
     done
 }
 
-#  Measures every row of the table once.
-measure_round ()
+#  Measures the relay, stint and the other queues on each transport. The systems that are
+#  compared follow each other, so that they meet the same state of the machine.
+measure_transports ()
 {
-    local payload way port window
-    if [ "${ONLY:-}" = cluster ]; then
-        measure_clusters
-        return
-    fi
+    local by payload way window ways
+    for by in ipc tcp encrypted; do
+        read -ra ways <<< "relay ${ours[*]} ${peers[$by]}"
+        for way in "${ways[@]}"; do
+            measure "$way" 64 1 "$single"
+        done
+        for payload in 64 1024 65536; do
+            choose_window $payload
+            for way in "${ways[@]}"; do
+                measure "$way" $payload "$window" "$flow"
+            done
+        done
+    done
+}
+
+#  Measures the rows that only stint and the relays have.
+measure_rest ()
+{
+    local by=ipc payload way workers
     for payload in 64 1024 65536 1048576; do
-        for way in "${floors[@]}" "${ours[@]}"; do
+        for way in packed epoll epoll+; do
             #  Packing is useful only for small tasks
             [[ $way = packed && $payload -gt 4096 ]] || row "$way" $payload
         done
     done
-    for way in relay packed stint; do
-        find_port
-        row $way 64 --port "$port"
+    for way in relay "${ours[@]}"; do
+        measure "$way" 1024 1 "$single"
+        measure "$way" 65536 1 "$single"
+        row "$way" 1048576
     done
     for workers in 1 4; do
         for way in packed epoll epoll+ "${ours[@]}"; do
             measure "$way" 64 4096 "$flow" --workers $workers
         done
     done
-    for payload in 64 1024 65536; do
-        for way in "${peers[@]}"; do
-            choose_window $payload
-            measure "$way" $payload "$window" "$flow"
-            [ $payload -gt 64 ] || measure "$way" 64 1 "$single"
-        done
-    done
-    measure_clusters
+    by=tcp
+    row packed 64
+}
+
+#  Measures every row of the table once.
+measure_round ()
+{
+    [ "${ONLY:-}" = cluster ] || measure_transports
+    [ -n "${ONLY:-}" ] || measure_rest
+    [ "${ONLY:-}" = transports ] || measure_clusters
 }

@@ -152,7 +152,7 @@ s_add_cluster (const bench_t *bench, const char **words)
     char socket [sizeof list];
     snprintf (socket, sizeof socket, "%s.link", bench->socket);
     links.socket = socket;
-    links.port = 0;
+    links.port = bench->link_port;
     bench_server_endpoints (&links, 0, bench->nodes, list);
     bench_home_make (bench, "store", home);
     snprintf (store, sizeof store, "%s/store", home);
@@ -189,4 +189,5 @@ const bench_peer_t bench_stint = {.name = "stint",
                                   .work = s_work,
                                   .open = s_open,
                                   .stops = true,
+                                  .encrypts = true,
                                   .clusters = true};

@@ -96,6 +96,8 @@ void
 bench_stream_open (bench_stream_t *self, const bench_t *bench)
 {
     bench_stream_connect (self, bench->socket, bench->port);
+    if (bench->key)
+        self->tls = bench_tls_new (self->file, bench->key);
 }
 
 void
@@ -146,16 +148,26 @@ bench_stream_print (bench_stream_t *self, const char *format, ...)
     bench_stream_add (self, text, (size_t) size);
 }
 
+//  Reads into the free space of the buffer. Returns as recv does.
+
+static ssize_t
+s_read (bench_stream_t *self, int flags)
+{
+    uint8_t *place = s_reserve (&self->in, READ_MIN);
+    size_t room = self->in.room - self->in.end;
+    return self->tls ? bench_tls_receive (self->tls, place, room, flags)
+                     : recv (self->file, place, room, flags);
+}
+
 //  Calls recv once with the given flags. Returns the number of received bytes, or 0 if no
 //  data has arrived in time.
 
 static size_t
 s_receive (bench_stream_t *self, int flags)
 {
-    uint8_t *place = s_reserve (&self->in, READ_MIN);
     ssize_t got;
     do
-        got = recv (self->file, place, self->in.room - self->in.end, flags);
+        got = s_read (self, flags);
     while (got == -1 && errno == EINTR);
     if (got == -1 && errno != EAGAIN)
         s_fail (self, strerror (errno));
@@ -237,8 +249,7 @@ bench_stream_line (bench_stream_t *self)
 bool
 bench_stream_read (bench_stream_t *self)
 {
-    uint8_t *place = s_reserve (&self->in, READ_MIN);
-    ssize_t got = recv (self->file, place, self->in.room - self->in.end, MSG_DONTWAIT);
+    ssize_t got = s_read (self, MSG_DONTWAIT);
     if (got > 0)
         self->in.end += (size_t) got;
     return got > 0 || (got == -1 && (errno == EAGAIN || errno == EINTR));
@@ -248,8 +259,11 @@ bool
 bench_stream_write (bench_stream_t *self)
 {
     while (self->out.at < self->out.end) {
-        ssize_t sent = send (self->file, self->out.data + self->out.at,
-                             self->out.end - self->out.at, MSG_DONTWAIT | MSG_NOSIGNAL);
+        const uint8_t *bytes = self->out.data + self->out.at;
+        size_t size = self->out.end - self->out.at;
+        ssize_t sent = self->tls
+                           ? bench_tls_send (self->tls, bytes, size)
+                           : send (self->file, bytes, size, MSG_DONTWAIT | MSG_NOSIGNAL);
         if (sent == -1 && errno != EINTR)
             return errno == EAGAIN;
         self->out.at += sent > 0 ? (size_t) sent : 0;

@@ -23,7 +23,10 @@ typedef struct {
     size_t room;    //  Size of the memory
 } bench_buffer_t;
 
+typedef struct bench_tls bench_tls_t;
+
 typedef struct {
+    bench_tls_t *tls;    //  Encrypts the connection; or null
     int file;            //  Socket
     bench_buffer_t in;   //  Received data that was not taken
     bench_buffer_t out;  //  Queued data that was not sent
@@ -35,7 +38,7 @@ typedef struct {
 //  server listens. Overwrites the stream.
 void bench_stream_connect (bench_stream_t *self, const char *path, uint16_t port);
 
-//  Connects to bench->port, or else to bench->socket.
+//  Connects to bench->port, or else to bench->socket. With bench->key it uses TLS.
 void bench_stream_open (bench_stream_t *self, const bench_t *bench);
 
 //  Creates a stream for a connected socket. The socket is closed when the stream is
@@ -86,5 +89,14 @@ bool bench_stream_write (bench_stream_t *self);
 //  Returns how many tasks to push at a time, so that they need one system call and the
 //  window never runs empty: at most 256, a quarter of the window, and 256 KiB; at least 1.
 uint32_t bench_stream_chunk (const bench_t *bench);
+
+//  TLS for a connected socket (tests/peers/bench_tls.c), which is linked only into
+//  bench_peers, and lasts until the process ends. Both sides have the key and certificate
+//  in the file `pem`. Receiving and sending work like recv and send; sending never waits.
+bench_tls_t *bench_tls_new (int file, const char *pem) __attribute__ ((weak));
+ssize_t bench_tls_receive (bench_tls_t *self, void *bytes, size_t size, int flags)
+    __attribute__ ((weak));
+ssize_t bench_tls_send (bench_tls_t *self, const void *bytes, size_t size)
+    __attribute__ ((weak));
 
 #endif

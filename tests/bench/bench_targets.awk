@@ -43,7 +43,7 @@ function target (what, have, sign, want, goal, count,    text) {
 function peer_target (section, way, want,    row, part_of) {
     row = fastest(section, way == "stint+")
     split (row, part_of, SUBSEP)
-    target(name [size [section]] (way == "stint+" ? " durable" : " volatile") \
+    target(name [section] (way == "stint+" ? " durable" : " volatile") \
         ", of the fastest peer" (row == "" ? "" : ": " title [part_of [4]]), \
         part(section SUBSEP way, row, "rate"), ">=", want, "", 2)
 }
@@ -58,7 +58,7 @@ function carrying_targets (    section, at, want) {
         part(small "stint+", small "epoll+", "rate"), ">=", "", 0.8, 2)
     split ("1024 65536", want, " ")
     for (at = 1; at <= 2; at++) {
-        section = want [at] SUBSEP "" SUBSEP 2
+        section = want [at] SUBSEP "ipc" SUBSEP 2
         peer_target(section, "stint", 1)
         peer_target(section, "stint+", 1)
         target(name [want [at]] " volatile, of the best libzmq relay", \
@@ -91,8 +91,22 @@ function latency_targets (    bare, sync) {
         median(small "stint+", "cpu"), "<=", 2, 1, 2)
 }
 
+#  Compares stint with the relay and with other queues, all over tcp.
+function tcp_targets (    tcp, large) {
+    tcp = 64 SUBSEP "tcp" SUBSEP 2 SUBSEP
+    large = 65536 SUBSEP "tcp" SUBSEP 2 SUBSEP
+    target("tcp, one in flight, volatile, p50, of the relay", \
+        part(tcp "stint", tcp "relay", "p50"), "<=", 1.15, "", 2)
+    target("tcp, one in flight, durable, p50, of Redis", \
+        part(tcp "stint+", tcp "redis+", "p50"), "<=", 1, "", 2)
+    target("tcp, 64 B volatile, of redis-pop", \
+        part(tcp "stint", tcp "redis-pop", "rate"), ">=", 1, "", 2)
+    target("tcp, 64 KiB volatile, of gearmand", \
+        part(large "stint", large "gearmand", "rate"), ">=", 1, "", 2)
+}
+
 BEGIN {
-    SMALL = 64 SUBSEP "" SUBSEP 2
+    SMALL = 64 SUBSEP "ipc" SUBSEP 2
     small = SMALL SUBSEP ""
 }
 
@@ -105,6 +119,7 @@ END {
     if (count [small "stint", "rate"]) {
         carrying_targets()
         latency_targets()
+        tcp_targets()
     }
     if (cluster_rows)
         cluster_targets()

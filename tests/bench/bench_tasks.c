@@ -12,6 +12,9 @@
 //  four more for connections between them, from --link-port on or after the others. A
 //  window of 1 measures latency. Prints one line of JSON. If a result is missing, wrong or
 //  duplicate, it prints an error and exits with 1.
+//
+//  --key-file encrypts TCP. It names a key file of stint, or for Redis a PEM file with a
+//  key and its certificate.
 
 #include "tests/bench/bench_server.h"
 
@@ -46,7 +49,10 @@ s_print (const bench_t *bench, const bench_report_t *report, double memory)
 {
     printf ("{\"peer\":\"%s\",\"durable\":%d,\"by\":\"%s\",\"payload\":%zu,\"pack\":%u,"
             "\"window\":%u,\"workers\":%u,\"nodes\":%u",
-            bench->peer->name, bench->store != NULL, bench->port ? "tcp" : "ipc",
+            bench->peer->name, bench->store != NULL,
+            bench->key    ? "encrypted"
+            : bench->port ? "tcp"
+                          : "ipc",
             bench->payload, bench->pack, bench->window, bench->workers, bench->nodes);
     printf (",\"tasks\":%llu,\"seconds\":%.3f,\"rate\":%.0f,\"cpu\":%.3f,\"memory\":%.1f",
             (unsigned long long) report->tasks, report->seconds,
@@ -205,6 +211,11 @@ main (int argc, char **argv)
         || !bench.pack || bench.window < bench.pack || bench.seconds <= 0
         || bench.workers == 0 || bench.workers > BENCH_WORKERS_MAX) {
         fputs ("bench: --peer and --socket are needed, and numbers that make sense\n",
+               stderr);
+        return 64;
+    }
+    if (bench.key && (!bench.port || !bench.peer->encrypts || bench.nodes > 1)) {
+        fputs ("bench: --key-file needs --port, and a single stint, relay or Redis\n",
                stderr);
         return 64;
     }

@@ -353,10 +353,10 @@ s_write_cluster (const bench_t *bench, const char *home)
     if (primary == 0)
         bench_fail ("redis replicates over TCP: --link-port is needed");
     if (bench->node == 0)
-        bench_home_write (home, "cluster.conf", "port %u\nrepl-diskless-sync-delay 0\n",
+        bench_home_write (home, "more.conf", "port %u\nrepl-diskless-sync-delay 0\n",
                           primary);
     else
-        bench_home_write (home, "cluster.conf", "replicaof 127.0.0.1 %u\n", primary);
+        bench_home_write (home, "more.conf", "replicaof 127.0.0.1 %u\n", primary);
 }
 
 //  The server must not rewrite its log during the measurement, because that would reduce
@@ -370,9 +370,15 @@ s_serve (const bench_t *bench)
     bench_home_make (bench, "redis", home);
     if (bench->port == 0)
         bench_server_socket (bench, bench->node, socket, sizeof socket);
-    bench_home_write (home, "cluster.conf", "\n");
     if (bench->nodes > 1)
         s_write_cluster (bench, home);
+    else if (bench->key)
+        bench_home_write (home, "more.conf",
+                          "port 0\ntls-port %u\ntls-cert-file \"%s\"\n"
+                          "tls-key-file \"%s\"\ntls-ca-cert-file \"%s\"\n",
+                          bench->port, bench->key, bench->key, bench->key);
+    else
+        bench_home_write (home, "more.conf", "\n");
     bench_home_write (
         home, "redis.conf",
         "save \"\"\n"
@@ -384,7 +390,7 @@ s_serve (const bench_t *bench)
         "appendonly %s\n"
         "appendfsync %s\n"
         "auto-aof-rewrite-percentage 0\n"
-        "include \"%s/cluster.conf\"\n",
+        "include \"%s/more.conf\"\n",
         home, bench->port ? bench->port + bench->node : 0, socket,
         bench->store ? "yes" : "no",
         bench->node == 0 || bench->peer == &bench_redis_sure ? "always" : "everysec", home);
@@ -396,6 +402,7 @@ const bench_peer_t bench_redis = {.name = "redis",
                                   .serve = s_serve,
                                   .work = s_work_moving,
                                   .open = s_open,
+                                  .encrypts = true,
                                   .clusters = true};
 
 const bench_peer_t bench_redis_sure = {.name = "redis-sure",
@@ -404,5 +411,8 @@ const bench_peer_t bench_redis_sure = {.name = "redis-sure",
                                        .open = s_open,
                                        .clusters = true};
 
-const bench_peer_t bench_redis_pop = {
-    .name = "redis-pop", .serve = s_serve, .work = s_work_popping, .open = s_open};
+const bench_peer_t bench_redis_pop = {.name = "redis-pop",
+                                      .serve = s_serve,
+                                      .work = s_work_popping,
+                                      .open = s_open,
+                                      .encrypts = true};
