@@ -30,6 +30,8 @@
 #define FINISH_MS 5000    //  Longest wait for acknowledgements at the end
 #define TURN_MAX 256      //  Limit of messages processed in a turn
 #define FLUSH_MS 10  //  Time between attempts to send messages that the broker did not read
+#define KEEP_FROM ((size_t) 256 << 10)  //  Size of a message after which pages are kept
+#define KEEP_BYTES ((size_t) 16 << 20)  //  Most free memory that the allocator then keeps
 
 //  ---------------------------------------------------------------------------------
 //  News for the caller
@@ -429,9 +431,24 @@ s_return_parcel (stint_worker_connection_t *self, const stint_parcel_t *parcel)
     stint_refs_clear (&refs);
 }
 
+//  libzmq allocates each received message, and glibc returns the pages of large ones to the
+//  kernel, which clears them for the next: 7 page faults for a task of 64 KiB. glibc keeps
+//  twice the size of the largest block that was freed, unless the program has used mallopt.
+
+static void
+s_keep_pages (stint_worker_connection_t *self)
+{
+    if (self->keeps_pages || self->direct_fd >= 0 || self->bytes [0].size < KEEP_FROM)
+        return;
+    self->keeps_pages = true;
+    void *volatile block = malloc (KEEP_BYTES / 2);
+    free (block);
+}
+
 static void
 s_on_task (stint_worker_connection_t *self, size_t frame_count)
 {
+    s_keep_pages (self);
     stint_parcel_t *parcel = stint_parcel_new (self->frames, frame_count);
     if (parcel)
         stint_shm_link_measure (&self->route.shm, parcel->largest);

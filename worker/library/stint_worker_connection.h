@@ -97,6 +97,7 @@ typedef struct {
     int64_t doubt_at;          //  When to report a slow connection; 0: done
     int64_t bye_at;            //  When the broker last sent BYE
     bool broken;               //  Close the connection at the end of this turn
+    bool keeps_pages;          //  The allocator keeps the pages of large messages
     char cause [STINT_CAUSE_MAX];       //  Reason for closing the connection
     char hint [STINT_HINT_MAX];         //  Remedy for `cause`
     char key [STINT_KEY_NAME_MAX + 1];  //  Name of the worker's key; "": none
