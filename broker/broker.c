@@ -437,7 +437,8 @@ s_commit (broker_t *self)
     commits_look (&self->commits, self->core, engine->busy (self->store), durable);
     journal_durable (self->journal, durable);
     outbox_release (self->outbox, self->now, engine->keeps ? UINT64_MAX : durable);
-    self->rides = directs_flush (peers_directs (self->peers), self->now);
+    self->rides = directs_flush (peers_directs (self->peers), self->now)
+                  || outbox_has_riders (self->outbox);
     uint64_t trim = journal_trim (self->journal);
     if (self->backups)
         trim = backups_trim (self->backups, self->now, trim, disk_is_short (self->core));

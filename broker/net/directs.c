@@ -295,7 +295,7 @@ directs_look (directs_t *self, int64_t now)
     struct epoll_event events [EVENTS];
     int fresh = EVENTS;
     self->now = now;
-    while (fresh == EVENTS) {
+    while (self->count > 0 && fresh == EVENTS) {
         int count = epoll_wait (self->watch, events, EVENTS, 0);
         fresh = 0;
         for (int index = 0; index < count; index++) {

@@ -10,6 +10,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#define RIDE_MS 2  //  Ticks of the clock after which a rider is sent alone
+
 //  A message that is being packed for one session.
 
 typedef struct {
@@ -54,11 +56,15 @@ typedef enum {
 } s_haste_t;
 
 typedef struct {
-    s_parcel_t now;     //  Elements that need not wait
-    s_parcel_t later;   //  Elements that wait for a durable block
-    uint64_t gate;      //  Block that the last delayed OUTCOME has waited for
-    bool listed_now;    //  The session is in the outbox's list `now`
-    bool listed_later;  //  The session is in the outbox's list `later`
+    s_parcel_t now;       //  Elements that need not wait
+    s_parcel_t later;     //  Elements that wait for a durable block
+    uint64_t gate;        //  Block that the last delayed OUTCOME has waited for
+    zmq_msg_t rider;      //  ACCEPTED that waits for the next message
+    uint64_t rider_peer;  //  Its receiver; 0: there is no rider
+    int64_t rider_until;  //  When it is sent alone
+    bool listed_rider;    //  The session is in the outbox's list `riders`
+    bool listed_now;      //  The session is in the outbox's list `now`
+    bool listed_later;    //  The session is in the outbox's list `later`
 } s_box_t;
 
 struct outbox {
@@ -71,6 +77,8 @@ struct outbox {
     uint32_t now_count;         //  Number of sessions in `now`
     uint32_t *later;            //  Sessions with elements that wait
     uint32_t later_count;       //  Number of sessions in `later`
+    uint32_t *riders;           //  Sessions that may have a rider
+    uint32_t rider_count;       //  Number of sessions in `riders`
     s_letter_t *letters;        //  Ring of closed messages that wait
     uint64_t letters_first;     //  Number of the first letter
     uint64_t letters_next;      //  Number after the last letter
@@ -95,9 +103,10 @@ outbox_new (const outbox_options_t *options)
     self->boxes = calloc (boxes, sizeof *self->boxes);
     self->now = calloc (boxes, sizeof *self->now);
     self->later = calloc (boxes, sizeof *self->later);
+    self->riders = calloc (boxes, sizeof *self->riders);
     self->letters_room = 1024;
     self->letters = calloc (self->letters_room, sizeof *self->letters);
-    if (!self->boxes || !self->now || !self->later || !self->letters)
+    if (!self->boxes || !self->now || !self->later || !self->riders || !self->letters)
         abort ();
     return self;
 }
@@ -133,6 +142,14 @@ s_close_letter (s_letter_t *letter)
     free (letter->frames);
 }
 
+static void
+s_drop_rider (s_box_t *box)
+{
+    if (box->rider_peer)
+        zmq_msg_close (&box->rider);
+    box->rider_peer = 0;
+}
+
 void
 outbox_destroy (outbox_t **self_p)
 {
@@ -142,6 +159,7 @@ outbox_destroy (outbox_t **self_p)
     for (uint32_t slot = 0; slot <= self->with.sessions; slot++) {
         s_clear_parcel (&self->boxes [slot].now);
         s_clear_parcel (&self->boxes [slot].later);
+        s_drop_rider (&self->boxes [slot]);
     }
     for (; self->letters_first < self->letters_next; self->letters_first++)
         s_close_letter (s_letter (self, self->letters_first));
@@ -152,8 +170,15 @@ outbox_destroy (outbox_t **self_p)
     free (self->boxes);
     free (self->now);
     free (self->later);
+    free (self->riders);
     free (self);
     *self_p = NULL;
+}
+
+bool
+outbox_has_riders (const outbox_t *self)
+{
+    return self->rider_count > 0;
 }
 
 uint64_t
@@ -219,6 +244,10 @@ s_send_frames (outbox_t *self, uint32_t session, zmq_msg_t *header, zmq_msg_t *f
     peers_t *peers = self->with.peers;
     void *router = self->with.router;
     bool there = peers_begin (peers, router, session, haste == S_RIDES);
+    s_box_t *box = &self->boxes [session];
+    if (there && box->rider_peer == peers_of (peers, session))
+        peers_add (peers, router, session, &box->rider, true);
+    s_drop_rider (box);
     if (there && frame_count > 0)
         frame_count = s_send_places (self, session, frames, frame_count);
     if (there)
@@ -697,6 +726,49 @@ outbox_take (outbox_t *self, int64_t now, effects_t *effects)
 //  ---------------------------------------------------------------------------------
 //  Sending of delayed messages
 
+//  Keeps a letter as the rider of its session. Returns false if it must be sent now. A
+//  second ACCEPTED takes the first one along, so that a peer never runs out of its window.
+
+static bool
+s_rides (outbox_t *self, int64_t now, s_letter_t *letter)
+{
+    s_box_t *box = &self->boxes [letter->session];
+    if (!letter->rides || self->post || box->rider_peer
+        || !peers_takes_riders (self->with.peers, letter->session))
+        return false;
+    zmq_msg_init (&box->rider);
+    zmq_msg_move (&box->rider, &letter->header);
+    box->rider_peer = letter->peer;
+    box->rider_until = now + RIDE_MS;
+    if (!box->listed_rider)
+        self->riders [self->rider_count++] = letter->session;
+    box->listed_rider = true;
+    return true;
+}
+
+//  Sends the riders that no message has taken along in time.
+
+static void
+s_release_riders (outbox_t *self, int64_t now)
+{
+    uint32_t kept = 0;
+    for (uint32_t index = 0; index < self->rider_count; index++) {
+        uint32_t session = self->riders [index];
+        s_box_t *box = &self->boxes [session];
+        box->listed_rider = box->rider_peer && now < box->rider_until;
+        if (box->listed_rider)
+            self->riders [kept++] = session;
+        else if (box->rider_peer) {
+            bool there = box->rider_peer == s_peer (self, session);
+            box->rider_peer = 0;
+            if (there)
+                s_send (self, now, session, &box->rider, NULL, 0, S_NOW);
+            zmq_msg_close (&box->rider);
+        }
+    }
+    self->rider_count = kept;
+}
+
 static void
 s_release_letters (outbox_t *self, int64_t now, uint64_t durable)
 {
@@ -706,7 +778,7 @@ s_release_letters (outbox_t *self, int64_t now, uint64_t durable)
             return;
         self->letters_first++;
         self->waiting -= letter->bytes;
-        if (s_peer (self, letter->session) == letter->peer)
+        if (s_peer (self, letter->session) == letter->peer && !s_rides (self, now, letter))
             s_send (self, now, letter->session, &letter->header, letter->frames,
                     letter->frame_count, letter->rides ? S_RIDES : S_NOW);
         s_close_letter (letter);
@@ -736,4 +808,5 @@ outbox_release (outbox_t *self, int64_t now, uint64_t durable)
         s_close (self, now, session, &box->later, durable);
     }
     self->later_count = kept;
+    s_release_riders (self, now);
 }

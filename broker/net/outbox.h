@@ -7,6 +7,11 @@
 //  must wait for the disk is complete when its block is sealed. So a message contains many
 //  replies under load, and without load no reply is delayed. Messages that wait for the
 //  disk are sent in their original order.
+//
+//  An ACCEPTED that its peer does not wait for becomes a rider, if the peer allows it: the
+//  first frame of the next message to that peer. Over tcp, a lone task then takes four
+//  messages instead of six. A rider is durable already, is never overtaken, and is sent
+//  alone after one or two milliseconds.
 
 #ifndef BROKER_OUTBOX_H
 #define BROKER_OUTBOX_H
@@ -61,6 +66,9 @@ void outbox_take (outbox_t *self, int64_t now, effects_t *effects);
 //  Sends messages that need not wait for the disk, and messages that wait for blocks up to
 //  `durable`.
 void outbox_release (outbox_t *self, int64_t now, uint64_t durable);
+
+//  Returns true if riders wait, so that outbox_release is due in a millisecond.
+bool outbox_has_riders (const outbox_t *self);
 
 //  Returns the last block for which a reply to a client waits, so that the block should be
 //  written soon.

@@ -6,6 +6,7 @@
 #include "broker/auth/auth_users.h"
 #include "broker/net/libc.h"
 #include "common/containers/stint_index.h"
+#include "common/net/stint_route.h"
 #include "common/net/stint_socket.h"
 
 #include <string.h>
@@ -17,6 +18,7 @@ typedef struct {
     int file;          //  Descriptor of the connection to the ROUTER
     uid_t user;        //  User of the process at its other end
     pid_t process;     //  This process; 0: a tcp peer, or unknown
+    bool riders;       //  The peer accepts an ACCEPTED in front of another message
 } s_peer_t;
 
 STINT_INDEX_DEFINE (s_index, s_peer_t, id, stint_index_mix);
@@ -209,6 +211,13 @@ peers_watch (peers_t *self, uint32_t session, zmq_msg_t *frame)
     s_peer_t *peer = &self->peers [session];
     peer->file = zmq_msg_get (frame, ZMQ_SRCFD);
     peer->process = s_process (frame, &peer->user);
+    peer->riders = zmq_msg_gets (frame, STINT_ROUTE_RIDERS) != NULL;
+}
+
+bool
+peers_takes_riders (const peers_t *self, uint32_t session)
+{
+    return self->peers [session].riders && !directs_has (self->directs, session);
 }
 
 //  A descriptor that belongs to another connection by now does no harm: the next heartbeat

@@ -65,6 +65,9 @@ void peers_drop (peers_t *self, uint32_t session);
 //  libzmq reports them with a received frame.
 void peers_watch (peers_t *self, uint32_t session, zmq_msg_t *frame);
 
+//  Returns true if an ACCEPTED to a session may be the first frame of the next message.
+bool peers_takes_riders (const peers_t *self, uint32_t session);
+
 //  Tells the core which silent sessions are in the middle of sending a message: bytes have
 //  arrived since their last complete message.
 void peers_listen (const peers_t *self, core_t *core, int64_t now);

@@ -560,7 +560,8 @@ s_should_fail_over (stint_dealer_t *self, int64_t now)
     bool failed = link == STINT_LINK_FAILED || link == STINT_LINK_LOST
                   || (link == STINT_LINK_TRYING && now >= self->connect_until)
                   || (self->six && stint_monitor_nameless (self->monitor));
-    return failed && !(stint_socket_events (self->socket) & ZMQ_POLLIN);
+    return failed && !self->route.behind
+           && !(stint_socket_events (self->socket) & ZMQ_POLLIN);
 }
 
 //  Connects, sends heartbeats and detects a lost connection, as far as these actions are
@@ -626,7 +627,7 @@ s_wait_up (stint_dealer_t *self, int span)
     struct pollfd items [] = {{.fd = stint_route_file (&self->route), .events = POLLIN},
                               {.fd = self->wake, .events = POLLIN}};
     bool direct = items [0].fd >= 0;
-    if (direct ? self->route.unread : stint_socket_events (self->socket) & ZMQ_POLLIN)
+    if (stint_route_has_more (&self->route))
         return;
     size_t size = sizeof items [0].fd;
     int rc = direct ? 0 : zmq_getsockopt (self->socket, ZMQ_FD, &items [0].fd, &size);
@@ -913,7 +914,7 @@ s_poll (stint_dealer_t *self)
     int events = self->socket ? stint_socket_events (self->socket) : 0;
     bool changed = self->up != was_up || self->up != ((events & ZMQ_POLLOUT) != 0);
     self->up = self->up && (events & ZMQ_POLLOUT);
-    return changed || (events & ZMQ_POLLIN) ? now : due;
+    return changed || (events & ZMQ_POLLIN) || self->route.behind > 0 ? now : due;
 }
 
 void

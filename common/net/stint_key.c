@@ -2,6 +2,7 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "common/net/stint_key.h"
+#include "common/net/stint_socket.h"
 
 #include "common/config/stint_config.h"
 #include "common/containers/stint_memory.h"
@@ -26,7 +27,6 @@
 #include <zmq.h>
 
 #define HALF (STINT_KEY_SIZE - 1)
-#define METADATA 95   //  ZMQ_METADATA, which zmq.h hides as a draft
 #define OWNER_PART 9  //  Bytes that an owner has behind the name of its key: ".4f1a9c07"
 
 #define MOUNT_ADVICE                                                                       \
@@ -500,8 +500,8 @@ static bool
 s_name (const stint_key_t *self, void *socket)
 {
     char text [sizeof STINT_KEY_PROPERTY + STINT_KEY_SIZE];
-    int size = snprintf (text, sizeof text, STINT_KEY_PROPERTY ":%s", self->public_key);
-    return zmq_setsockopt (socket, METADATA, text, (size_t) size) == 0;
+    snprintf (text, sizeof text, STINT_KEY_PROPERTY ":%s", self->public_key);
+    return stint_socket_set_property (socket, text);
 }
 
 stint_status_t

@@ -18,6 +18,8 @@ stint_route_begin (stint_route_t *self, void *socket, const char *endpoint, uint
     self->salt = salt;
     self->socket = socket;
     self->endpoint = endpoint;
+    if (strncmp (endpoint, "tcp://", 6) == 0)
+        stint_socket_set_property (socket, STINT_ROUTE_RIDERS ":1");
     if (!self->frames)
         self->frames = stint_resize (NULL, (STINT_FRAMES_MAX + 1) * sizeof *self->frames);
 }
@@ -46,6 +48,8 @@ stint_route_end (stint_route_t *self)
 {
     stint_route_reset (self);
     stint_direct_destroy (&self->plain);
+    for (; self->behind > 0; self->behind--)
+        zmq_msg_close (&self->frames [self->behind]);
     free (self->frames);
     self->frames = NULL;
     self->socket = NULL;
@@ -282,18 +286,44 @@ s_receive (stint_route_t *self)
     return count;
 }
 
+//  Separates an ACCEPTED from the message behind it, which has been received completely:
+//  libzmq may abort if a connection ends between two frames. Returns the frames that
+//  remain.
+
+static size_t
+s_separate (stint_route_t *self, size_t count)
+{
+    static const uint8_t accepted [] = {'S', 'T', 'P', STINT_WIRE_VERSION, STP_ACCEPTED};
+    if (count < 2 || zmq_msg_size (&self->frames [0]) < sizeof accepted
+        || memcmp (zmq_msg_data (&self->frames [0]), accepted, sizeof accepted) != 0)
+        return count;
+    self->behind = count - 1;
+    return 1;
+}
+
+bool
+stint_route_has_more (const stint_route_t *self)
+{
+    if (s_stream (self))
+        return self->unread;
+    return self->behind > 0 || (stint_socket_events (self->socket) & ZMQ_POLLIN);
+}
+
 size_t
 stint_route_receive (stint_route_t *self, zmq_msg_t **frames)
 {
-    size_t count = 0;
-    if (s_stream (self)) {
+    size_t count = self->behind;
+    self->behind = 0;
+    if (count > 0)
+        memmove (self->frames, self->frames + 1, count * sizeof *self->frames);
+    else if (s_stream (self)) {
         zmq_msg_t *direct;
         count = stint_direct_receive (s_stream (self), &direct);
         if (count > 0)
             memcpy (self->frames, direct, count * sizeof *direct);
     }
     else
-        count = s_receive (self);
+        count = s_separate (self, s_receive (self));
     if (count > 0 && stint_shm_frames (&self->frames [0]) > 0) {
         size_t all =
             stint_shm_unfold (self->shm.memory, self->frames, count, STINT_FRAMES_MAX);

@@ -12,12 +12,19 @@
 //
 //  A plain connection (stint_zmtp.h) may take the place of libzmq's socket. The broker sees
 //  no difference.
+//
+//  On libzmq's socket, each message wakes two threads at either end. So this side lets the
+//  broker put an ACCEPTED that is not urgent in front of its next message, as a first
+//  frame.
 
 #ifndef STINT_ROUTE_H
 #define STINT_ROUTE_H
 
 #include "common/net/stint_direct.h"
 #include "common/net/stint_shm_link.h"
+
+//  The ZMTP property of a peer that accepts an ACCEPTED in front of another message.
+#define STINT_ROUTE_RIDERS "X-Stint-Riders"
 
 //  How far both sides have agreed on a direct connection.
 typedef enum {
@@ -41,6 +48,7 @@ typedef struct {
     int passing;                //  If ASKED: connection over which the broker passes it
     uint64_t token;             //  If ASKED: number that was sent over `passing`
     zmq_msg_t *frames;          //  Frames of the last received message
+    size_t behind;              //  Frames of a message that came behind the last one
     bool lazy;                  //  Sending never waits: stint_route_flush sends it all
     bool unread;                //  More messages may have arrived
 } stint_route_t;
@@ -93,6 +101,9 @@ bool stint_route_flush (stint_route_t *self);
 //  STINT_FRAMES_MAX + 1. If the message names places that are wrong, its first frame is
 //  still the MEMORY with them.
 size_t stint_route_receive (stint_route_t *self, zmq_msg_t **frames);
+
+//  Returns true if stint_route_receive may have a message that no descriptor shows.
+bool stint_route_has_more (const stint_route_t *self);
 
 //  Returns true if the direct connection has ended. The caller then calls
 //  stint_route_reset, and repeats all messages that were not answered.

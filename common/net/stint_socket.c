@@ -9,7 +9,8 @@
 #include <sys/eventfd.h>
 #include <unistd.h>
 
-#define ROOM 16  //  Free descriptors needed; a context with socket and monitor has 11
+#define ROOM 16      //  Free descriptors needed; a context with socket and monitor has 11
+#define METADATA 95  //  ZMQ_METADATA, which zmq.h hides as a draft
 
 //  Returns true if a call failed only because of a signal.
 
@@ -40,6 +41,12 @@ stint_socket_connect (void *socket, const char *endpoint, bool six)
         rc = zmq_connect (socket, endpoint);
     while (s_interrupted (rc));
     return rc;
+}
+
+bool
+stint_socket_set_property (void *socket, const char *property)
+{
+    return zmq_setsockopt (socket, METADATA, property, strlen (property)) == 0;
 }
 
 int

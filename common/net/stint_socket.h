@@ -26,6 +26,10 @@ bool stint_socket_has_room (void);
 //  both, and most brokers listen on IPv4.
 int stint_socket_connect (void *socket, const char *endpoint, bool six);
 
+//  Sets a ZMTP property, "NAME:VALUE", for later connections. Returns false if libzmq is
+//  older than 4.3.
+bool stint_socket_set_property (void *socket, const char *property);
+
 //  Starts to publish the events of a socket at an inproc endpoint. Returns 0 or -1.
 int stint_socket_tell (void *socket, const char *endpoint);
 

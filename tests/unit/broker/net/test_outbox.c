@@ -2,6 +2,7 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "broker/net/outbox.h"
+#include "common/net/stint_route.h"
 #include "tests/support/check.h"
 #include "tests/support/core_fixture.h"
 
@@ -16,23 +17,26 @@ static effects_t *s_effects;
 static void *s_context, *s_router, *s_dealers [3];  //  Sockets of the peers, by session
                                                     //  from 1
 
-//  Connects a client whose session has the given number.
+//  Connects a client whose session has the given number, optionally with a route.
 
 static void
-s_connect (uint32_t session)
+s_connect (uint32_t session, const char *endpoint, stint_route_t *route)
 {
     peers_message_t *message = calloc (1, sizeof *message);
     int none = 0, patience = PATIENCE_MS;
     void *dealer = zmq_socket (s_context, ZMQ_DEALER);
     zmq_setsockopt (dealer, ZMQ_LINGER, &none, sizeof none);
     zmq_setsockopt (dealer, ZMQ_RCVTIMEO, &patience, sizeof patience);
-    cr_assert_eq (zmq_connect (dealer, "inproc://outbox"), 0);
+    if (route)
+        stint_route_begin (route, dealer, endpoint, 1);
+    cr_assert_eq (zmq_connect (dealer, endpoint), 0);
     cr_assert_eq (zmq_send (dealer, "here", 4, 0), 4);
     zmq_pollitem_t item = {s_router, 0, ZMQ_POLLIN, 0};
     cr_assert_eq (zmq_poll (&item, 1, PATIENCE_MS), 1);
     peers_wake (s_peers);
     cr_assert (peers_receive (s_peers, s_router, message));
     peers_put (s_peers, message->peer, session);
+    peers_watch (s_peers, session, &message->frames [0]);
     peers_done (message);
     free (message);
     s_dealers [session] = dealer;
@@ -54,8 +58,8 @@ s_begin (void)
                                                .router = s_router,
                                                .sessions = limits.sessions,
                                                .liveness = 3});
-    s_connect (1);
-    s_connect (2);
+    s_connect (1, "inproc://outbox", NULL);
+    s_connect (2, "inproc://outbox", NULL);
 }
 
 static void
@@ -296,4 +300,126 @@ Test (outbox, no_result_follows_the_element_that_ends_an_answer)
     s_release (1);
     s_hears (1, STP_OUTCOME, 0);
     s_hears (1, STP_OUTCOME, 7);
+}
+
+//  ---------------------------------------------------------------------------------
+//  Riders
+
+static stint_route_t s_route;  //  Of session 1, which takes riders; session 2 does not
+
+static void
+s_begin_tcp (void)
+{
+    static char endpoint [64];
+    size_t size = sizeof endpoint;
+    s_begin ();
+    cr_assert_eq (zmq_bind (s_router, "tcp://127.0.0.1:*"), 0);
+    zmq_getsockopt (s_router, ZMQ_LAST_ENDPOINT, endpoint, &size);
+    for (uint32_t session = 1; session <= 2; session++) {
+        zmq_close (s_dealers [session]);
+        peers_drop (s_peers, session);
+        s_connect (session, endpoint, session == 1 ? &s_route : NULL);
+    }
+}
+
+static void
+s_end_tcp (void)
+{
+    stint_route_end (&s_route);
+    s_end ();
+}
+
+TestSuite (riders, .init = s_begin_tcp, .fini = s_end_tcp);
+
+static void
+s_say_patiently (uint32_t session, uint64_t request)
+{
+    reply_t *reply = effects_add (s_effects, STP_ACCEPTED, session);
+    reply->durable = reply->patient = true;
+    reply->request = request;
+    outbox_take (s_outbox, 0, s_effects);
+}
+
+static void
+s_say_drain (uint32_t session)
+{
+    effects_add (s_effects, STP_DRAIN, session);
+    outbox_take (s_outbox, 0, s_effects);
+}
+
+//  Expects the next message of the route, and whether another one came together with it.
+
+static void
+s_route_hears (stp_command_t command, uint64_t request, bool rides)
+{
+    zmq_pollitem_t item = {s_dealers [1], 0, ZMQ_POLLIN, 0};
+    zmq_msg_t *frames;
+    stint_message_t message;
+    cr_assert (stint_route_has_more (&s_route) || zmq_poll (&item, 1, PATIENCE_MS) == 1);
+    cr_assert_eq (stint_route_receive (&s_route, &frames), 1);
+    stint_bytes_t frame = {zmq_msg_data (frames), zmq_msg_size (frames)};
+    cr_assert_eq (stint_wire_decode (&message, &frame, 1), STINT_WIRE_OK);
+    cr_assert_eq (message.command, command, "%s", stint_wire_name (message.command));
+    cr_assert_eq (message.request, request);
+    cr_assert_eq (s_route.behind > 0, rides);
+    zmq_msg_close (frames);
+}
+
+Test (riders, an_answer_rides_in_front_of_the_next_message_if_the_peer_allows_it)
+{
+    s_say_patiently (1, 5);
+    s_say_patiently (2, 5);
+    s_release (0);
+    s_hears (2, STP_ACCEPTED, 0);
+    cr_assert (outbox_has_riders (s_outbox));
+    s_say_drain (1);
+    s_route_hears (STP_ACCEPTED, 5, true);
+    s_route_hears (STP_DRAIN, 0, false);
+    s_release (0);
+    cr_assert_not (outbox_has_riders (s_outbox));
+}
+
+Test (riders, an_answer_does_not_ride_before_it_is_durable)
+{
+    s_write ();
+    s_say_patiently (1, 5);
+    s_seal ();
+    outbox_release (s_outbox, 1000, 0);
+    s_say_drain (1);
+    s_route_hears (STP_DRAIN, 0, false);
+    s_release (1);
+    s_say_drain (1);
+    s_route_hears (STP_ACCEPTED, 5, true);
+}
+
+Test (riders, a_rider_leaves_alone_after_two_milliseconds)
+{
+    s_say_patiently (1, 5);
+    outbox_release (s_outbox, 10, 0);
+    outbox_release (s_outbox, 11, 0);
+    cr_assert (outbox_has_riders (s_outbox));
+    outbox_release (s_outbox, 12, 0);
+    cr_assert_not (outbox_has_riders (s_outbox));
+    s_route_hears (STP_ACCEPTED, 5, false);
+}
+
+Test (riders, a_second_answer_takes_the_first_along)
+{
+    s_say_patiently (1, 5);
+    s_say_patiently (1, 6);
+    s_release (0);
+    s_route_hears (STP_ACCEPTED, 5, true);
+    s_route_hears (STP_ACCEPTED, 6, false);
+}
+
+Test (riders, the_next_peer_of_a_session_gets_no_rider_of_the_last)
+{
+    s_say_patiently (1, 5);
+    s_release (0);
+    uint64_t other = peers_of (s_peers, 2);
+    peers_drop (s_peers, 1);
+    peers_drop (s_peers, 2);
+    peers_put (s_peers, other, 1);
+    s_say_drain (1);
+    s_hears (2, STP_DRAIN, 0);
 }
