@@ -651,7 +651,7 @@ s_wait_down (stint_dealer_t *self, int span)
         items [count++] = (zmq_pollitem_t){events, 0, ZMQ_POLLIN, 0};
         items [count++] = (zmq_pollitem_t){self->socket, 0, ZMQ_POLLIN | ZMQ_POLLOUT, 0};
     }
-    int ready = zmq_poll (items, count, span);
+    int ready = zmq_poll (items, count, self->socket && self->route.behind > 0 ? 0 : span);
     if (ready > 0 && self->socket && (items [count - 1].revents & ZMQ_POLLOUT))
         s_on_connected (self, stint_clock_ms ());
 }

@@ -12,9 +12,19 @@
 #define DIRECT_FROM 8     //  Messages after which a direct connection is worth its costs
 #define PATIENCE_MS 1000  //  Longest wait for a broker that does not read
 
+//  Drops a message that came behind an ACCEPTED, and was not taken.
+
+static void
+s_drop_behind (stint_route_t *self)
+{
+    for (; self->behind > 0; self->behind--)
+        zmq_msg_close (&self->frames [self->behind]);
+}
+
 void
 stint_route_begin (stint_route_t *self, void *socket, const char *endpoint, uint64_t salt)
 {
+    s_drop_behind (self);  //  After a fork, it belongs to the parent
     self->salt = salt;
     self->socket = socket;
     self->endpoint = endpoint;
@@ -48,8 +58,7 @@ stint_route_end (stint_route_t *self)
 {
     stint_route_reset (self);
     stint_direct_destroy (&self->plain);
-    for (; self->behind > 0; self->behind--)
-        zmq_msg_close (&self->frames [self->behind]);
+    s_drop_behind (self);
     free (self->frames);
     self->frames = NULL;
     self->socket = NULL;

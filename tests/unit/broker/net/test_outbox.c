@@ -423,3 +423,14 @@ Test (riders, the_next_peer_of_a_session_gets_no_rider_of_the_last)
     s_say_drain (1);
     s_hears (2, STP_DRAIN, 0);
 }
+
+Test (riders, a_new_socket_gets_no_message_that_came_over_the_last)
+{
+    zmq_msg_t *frames;
+    s_say_patiently (1, 5);
+    s_release (0);
+    s_say_drain (1);
+    s_route_hears (STP_ACCEPTED, 5, true);
+    stint_route_begin (&s_route, s_dealers [2], "inproc://outbox", 1);
+    cr_assert_eq (stint_route_receive (&s_route, &frames), 0);
+}
