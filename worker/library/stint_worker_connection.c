@@ -436,9 +436,14 @@ s_return_parcel (stint_worker_connection_t *self, const stint_parcel_t *parcel)
 //  twice the size of the largest block that was freed, unless the program has used mallopt.
 
 static void
-s_keep_pages (stint_worker_connection_t *self)
+s_keep_pages (stint_worker_connection_t *self, size_t frame_count)
 {
-    if (self->keeps_pages || self->direct_fd >= 0 || self->bytes [0].size < KEEP_FROM)
+    if (self->keeps_pages || self->direct_fd >= 0)
+        return;
+    size_t size = 0;
+    for (size_t index = 0; index < frame_count; index++)
+        size += self->bytes [index].size;
+    if (size < KEEP_FROM)
         return;
     self->keeps_pages = true;
     void *volatile block = malloc (KEEP_BYTES / 2);
@@ -448,7 +453,7 @@ s_keep_pages (stint_worker_connection_t *self)
 static void
 s_on_task (stint_worker_connection_t *self, size_t frame_count)
 {
-    s_keep_pages (self);
+    s_keep_pages (self, frame_count);
     stint_parcel_t *parcel = stint_parcel_new (self->frames, frame_count);
     if (parcel)
         stint_shm_link_measure (&self->route.shm, parcel->largest);
