@@ -29,9 +29,9 @@ function target (what, have, sign, want, goal, count,    text) {
         return
     }
     if (have == "")
-        text = sprintf ("%-62s %11s", what, "not measured")
+        text = sprintf ("%-64s %11s", what, "not measured")
     else
-        text = sprintf ("%-62s %12s   %2s %10s %-4s %10s %-4s", what, digits(have, count), \
+        text = sprintf ("%-64s %12s   %2s %10s %-4s %10s %-4s", what, digits(have, count), \
             sign, digits(want, count), verdict(have, sign, want), digits(goal, count), \
             verdict(have, sign, goal))
     sub (/ +$/, "", text)
@@ -43,8 +43,8 @@ function target (what, have, sign, want, goal, count,    text) {
 function peer_target (section, way, want,    row, part_of) {
     row = fastest(section, way == "stint+")
     split (row, part_of, SUBSEP)
-    target(name [section] (way == "stint+" ? " durable" : " volatile") \
-        ", of the fastest peer" (row == "" ? "" : ": " title [part_of [4]]), \
+    target(name [section] (way == "stint+" ? ", durable" : ", volatile") \
+        ", of the fastest" (row == "" ? "" : ": " title [part_of [4]]), \
         part(section SUBSEP way, row, "rate"), ">=", want, "", 2)
 }
 
@@ -114,7 +114,7 @@ END {
     if (plot)
         exit
     if (!json)
-        printf "%-62s %12s   %13s %-4s %10s %-4s\n", "what the design wants", "have", \
+        printf "%-64s %12s   %13s %-4s %10s %-4s\n", "what the design wants", "have", \
             "target", "met", "goal", "met"
     if (count [small "stint", "rate"]) {
         carrying_targets()
