@@ -60,10 +60,10 @@ find_port ()
     done
 }
 
-#  Creates the keys for the encrypted transport.
+#  Creates the keys for the encrypted transport. Brokers on other transports have none.
 make_keys ()
 {
-    export STINT_KEYS=$sockets/keys STINT_BROKER=ipc://$sockets/none
+    local -x STINT_KEYS=$sockets/keys-encrypted STINT_BROKER=ipc://$sockets/none
     "$STINT_BIN/stint" -q key init --listen tcp://127.0.0.1:1 > /dev/null &&
         "$STINT_BIN/stint" -q key new bench --role operator --out "$sockets/curve" > /dev/null ||
         exit 1
@@ -94,7 +94,8 @@ measure ()
     esac
     [[ $way != *+ ]] || arguments+=(--store "$stores/store")
     say "bench, round $round of $rounds: $way, $by, $payload bytes, window $window $*"
-    if "$STINT_BIN/$tasks" "${arguments[@]}" > "$sockets/line" 2> "$sockets/why"; then
+    if STINT_KEYS=$sockets/keys-$by "$STINT_BIN/$tasks" "${arguments[@]}" \
+        > "$sockets/line" 2> "$sockets/why"; then
         cat "$sockets/line" >> "$lines"
         [ "$json" -eq 0 ] || cat "$sockets/line"
     else
