@@ -157,6 +157,7 @@ s_spared_deadline (const spared_t *self)
 #define QUICK_MS 50          //  Programs that run for less time are quick
 #define INSTANT_MS 1         //  Resident programs that answer sooner are instant
 #define INSTANT_WAITING 64   //  Waiting tasks per slot if answers are instant
+#define DISTANT_TRIPS 10     //  Programs shorter than so many round trips need prefetch
 #define MEAN_SHARE 0.125     //  Weight of the newest program in the mean
 #define STALL_MS 1000        //  Return waiting tasks if no slot is free for this time
 #define PAUSE_FIRST_MS 1000  //  First pause if a program cannot be run; doubles each time
@@ -205,7 +206,7 @@ serve_new (stint_worker_t *worker, const runner_t *runner, uint32_t slots, bool 
     self->runner = *runner;
     self->reach = reach_new ();
     self->slots = slots;
-    self->waiting_room = serve_capacity (slots, 0);
+    self->waiting_room = serve_capacity (slots, 0, 0);
     self->spared = s_spared_new (slots);
     self->usage = runner->programs ? usage_new (worker, runner->programs, slots) : NULL;
     self->running = stint_make (slots + 1, sizeof (stint_attempt_t *));
@@ -266,12 +267,25 @@ serve_destroy (serve_t **self_p)
 //  ---------------------------------------------------------------------------------
 //  Capacity and pauses
 
+//  A slot that has ended a task gets another one a round trip later. A distant worker
+//  therefore holds the tasks that its slots finish in two round trips, unless they would
+//  wait for so long that it returns them.
+
 uint32_t
-serve_capacity (uint32_t slots, double mean_ms)
+serve_capacity (uint32_t slots, double mean_ms, double trip_ms)
 {
-    if (mean_ms < 0 || mean_ms >= QUICK_MS)
+    if (mean_ms < 0)
         return slots;
-    return mean_ms < INSTANT_MS ? (1 + INSTANT_WAITING) * slots : 2 * slots;
+    if (mean_ms < INSTANT_MS)
+        return (1 + INSTANT_WAITING) * slots;
+    uint32_t least = mean_ms < QUICK_MS ? slots : 0;
+    if (mean_ms >= DISTANT_TRIPS * trip_ms || mean_ms >= STALL_MS / 2.0)
+        return slots + least;
+    double each = 2 * trip_ms / mean_ms;
+    if (each >= INSTANT_WAITING)
+        return (1 + INSTANT_WAITING) * slots;
+    uint32_t waiting = (uint32_t) (each * slots) + 1;
+    return slots + (waiting > least ? waiting : least);
 }
 
 static uint32_t
@@ -282,8 +296,11 @@ s_capacity (const serve_t *self)
     uint32_t held = self->runner.holds && self->runner.holds (self->runner.self);
     if (self->probing)
         return held + 1;
+    if (self->stalled)
+        return held + self->slots;
     return held
-           + (self->stalled ? self->slots : serve_capacity (self->slots, self->mean_ms));
+           + serve_capacity (self->slots, self->mean_ms,
+                             stint_worker_trip_ms (self->worker));
 }
 
 static void

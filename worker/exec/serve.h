@@ -59,7 +59,8 @@ uint32_t serve_running (const serve_t *self);
 bool serve_finished (const serve_t *self);
 
 //  Returns how many tasks a worker with this number of slots should hold, if programs run
-//  for mean_ms on average. mean_ms is negative if the average is unknown. Pure.
-uint32_t serve_capacity (uint32_t slots, double mean_ms);
+//  for mean_ms on average, and the round trip to the broker takes trip_ms. mean_ms is
+//  negative if the average is unknown. Pure.
+uint32_t serve_capacity (uint32_t slots, double mean_ms, double trip_ms);
 
 #endif

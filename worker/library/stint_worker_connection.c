@@ -167,6 +167,20 @@ s_send_return (stint_worker_connection_t *self, const stint_refs_t *refs)
     }
 }
 
+//  Starts to time the next RESULT, unless an earlier one is being timed. A broker that
+//  can pass a direct connection is on this machine.
+
+static void
+s_time_result (stint_worker_connection_t *self)
+{
+    bool local =
+        self->route.state != STINT_ROUTE_SOCKET && self->route.state != STINT_ROUTE_NONE;
+    if (local || !self->ready || (self->timed_at && self->first != self->unsent))
+        return;
+    self->timed = self->unsent->request;
+    self->timed_at = stint_clock_us ();
+}
+
 //  Sends the results that were not yet sent on this connection.
 
 static void
@@ -174,6 +188,7 @@ s_send_results (stint_worker_connection_t *self)
 {
     while (self->unsent && self->dealer && !self->broken) {
         self->sent = true;
+        s_time_result (self);
         if (!stint_outbox_send (self->unsent, &self->route)) {
             s_on_send_error (self);
             return;
@@ -488,6 +503,19 @@ s_take_outbox (stint_worker_connection_t *self, uint64_t request)
     return NULL;
 }
 
+//  Keeps the shortest round trip, which includes the least waiting for the broker's disk.
+
+static void
+s_note_trip (stint_worker_connection_t *self)
+{
+    int64_t trip_us = stint_clock_us () - self->timed_at;
+    self->timed_at = 0;
+    if (self->news.trip_us > 0 && trip_us >= self->news.trip_us)
+        return;
+    self->news.trip_us = trip_us;
+    self->news.fresh = true;
+}
+
 static void
 s_on_accepted (stint_worker_connection_t *self, const stint_message_t *message)
 {
@@ -504,6 +532,8 @@ s_on_accepted (stint_worker_connection_t *self, const stint_message_t *message)
         s_report_state (self, true, "");
         return;
     }
+    if (self->timed_at && message->request == self->timed)
+        s_note_trip (self);
     stint_outbox_t *outbox = s_take_outbox (self, message->request);
     if (outbox)
         s_drop_attempts (self, &outbox->refs);
@@ -803,6 +833,7 @@ s_close (stint_worker_connection_t *self, int linger_ms)
     self->dealer_fd = self->monitor_fd = -1;
     self->ready = false;
     self->unsent = self->first;
+    self->timed_at = self->news.trip_us = 0;
 }
 
 //  Sets the worker's key for the socket. Reads the key file again. Returns false on

@@ -58,6 +58,7 @@ typedef struct {
     uint64_t stale;         //  Number of refused results so far
     uint64_t wanted;        //  Slots that the tasks of the worker's groups need
     uint64_t slots;         //  Slots of all workers that serve the same groups
+    int64_t trip_us;        //  Shortest round trip of a RESULT; 0: unknown, or local
     bool connected;         //  The broker answers
     const char *broker;     //  Endpoint of the broker that answered last, or the list
     bool draining;          //  The broker has told the worker to drain
@@ -116,6 +117,8 @@ typedef struct {
     stint_outbox_t *first;             //  Unacknowledged results, oldest first
     stint_outbox_t *last;              //  The newest unacknowledged results
     stint_outbox_t *unsent;            //  First results not sent on this connection
+    uint64_t timed;                    //  RESULT whose answer is being timed
+    int64_t timed_at;                  //  When it was sent, in microseconds; 0: none
     stint_words_t words;               //  Progress reports of attempts
     stint_news_t news;                 //  News for the caller
 

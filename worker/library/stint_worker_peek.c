@@ -86,6 +86,12 @@ stint_worker_set_slots (stint_worker_t *self, uint32_t slots)
     self->settings.slots = slots;
 }
 
+double
+stint_worker_trip_ms (const stint_worker_t *self)
+{
+    return (double) self->news.trip_us / 1000;
+}
+
 void
 stint_worker_set_report (stint_worker_t *self, stint_bytes_t map)
 {

@@ -36,6 +36,10 @@ void stint_worker_answer_peek (stint_worker_t *self, const stint_peek_t *peek,
 //  ones. Call this function before the worker starts.
 void stint_worker_set_slots (stint_worker_t *self, uint32_t slots);
 
+//  Returns the shortest time in which the broker has acknowledged a result on this
+//  connection, in milliseconds; 0 if there was none, or if the broker is on this machine.
+double stint_worker_trip_ms (const stint_worker_t *self);
+
 //  Sends a packed map as `f` of PROGRESS, if the worker is connected. Borrows the map.
 void stint_worker_tell_usage (stint_worker_t *self, stint_bytes_t fields);
 

@@ -106,3 +106,19 @@ Test (worker_peek, questions_that_nobody_answers_are_lost_and_hold_nothing_up,
     cr_assert_null (stint_worker_next (s_worker, 0));
     puppet_await (s_broker, STP_RESULT);
 }
+
+Test (worker_peek, the_round_trip_lasts_until_a_result_is_acknowledged)
+{
+    stint_attempt_t *attempt = stint_worker_next (s_worker, PATIENCE_MS);
+    stint_attempt_done (&attempt, stint_bytes_of ("done"));
+    cr_assert_null (stint_worker_next (s_worker, 0));
+    uint64_t request = puppet_await (s_broker, STP_RESULT)->request;
+    cr_assert (stint_worker_trip_ms (s_worker) == 0);
+    cr_assert_not (puppet_heard (s_broker, STP_RESULT, 20));
+    puppet_accept (s_broker, request, 0, 0);
+    puppet_tasks (s_broker, 2, 2);
+    attempt = stint_worker_next (s_worker, PATIENCE_MS);
+    cr_assert_not_null (attempt);
+    cr_assert_geq (stint_worker_trip_ms (s_worker), 15);
+    stint_attempt_return (&attempt);
+}
