@@ -6,7 +6,7 @@
 #    make test-long      run the other tiers: test-system, test-clients, test-sanitize,
 #                        test-mutants, test-source and test-packages
 #    make test-all       run both
-#    make test-platforms run pools on real Kubernetes, Slurm and OpenSSH, as root
+#    make test-platforms run pools on real Kubernetes, Slurm and OpenSSH, and try make dist, as root
 #    make test-fresh     run make demo and make test on minimal Debian systems, as root
 #    make lint           run linters and type checkers on new files in any language
 #    make check          check format, warnings (gcc, clang), clang-tidy, cppcheck, source rules
@@ -19,6 +19,7 @@
 #    make compare        compare what beanstalkd and stint lose after a disk error
 #    make install        install into $(DESTDIR)$(PREFIX); make uninstall removes it
 #    make deb            build Debian packages into .build/packages
+#    make dist           build archives, wheels and npm packages with the programs into .build/dist
 #    make html           write the manual as HTML, with a search, into .build/html
 #    make fuzz           run libFuzzer, 30 seconds or SECONDS=n for each target; FUZZ=name
 #    make fuzz-coverage  measure the branch coverage of the fuzz corpora
@@ -43,6 +44,7 @@ MODES := release debug asan coverage fuzz tsan
 MODE := $(or $(filter $(MODES),$(MODE)),release)
 B := .build/$(MODE)
 PREFIX ?= /usr/local
+MACHINE := $(shell uname -m)
 Q := $(if $(filter-out 0,$(V)),,@)
 
 #  Build with all processors, unless a make above us or a -j decides that.
@@ -73,13 +75,13 @@ RAFT_STATIC = $(if $(filter static,$(RAFT)),| sed 's/-lraft/-l:libraft.a/')
 WARNINGS := -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Wstrict-prototypes \
             -Wmissing-prototypes -Wvla -Wswitch-enum
 HARDENED := -U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=3 -fstack-protector-strong \
-            $(if $(filter x86_64,$(shell uname -m)),-fstack-clash-protection -fcf-protection)
+            $(if $(filter x86_64,$(MACHINE)),-fstack-clash-protection -fcf-protection)
 SANITIZED := -fsanitize=address,undefined -fno-sanitize-recover=undefined
 
 #  The tuning is for any x86-64 of the last ten years: it clears rows with stores and not
 #  with rep stos, which is slow to start and took a twentieth of the broker's time.
 #  The reports of sanitizers need only line numbers, and -g1 compiles them a fifth faster.
-MODE_release := -O2 $(if $(filter x86_64,$(shell uname -m)),-mtune=skylake) $(HARDENED)
+MODE_release := -O2 $(if $(filter x86_64,$(MACHINE)),-mtune=skylake) $(HARDENED)
 MODE_debug := -O0
 MODE_asan := -O1 -g1 $(SANITIZED) -fno-omit-frame-pointer
 MODE_coverage := -O0 --coverage
@@ -306,7 +308,7 @@ TIERS_test-all := $(TIERS_test) $(TIERS_test-long)
 TEST_GOALS := test test-long test-all test-platforms $(TIERS_test-all:%=test-%)
 TIERS := $(foreach goal,$(filter $(TEST_GOALS),$(GOALS)),$(or $(TIERS_$(goal)),$(goal:test-%=%)))
 for_goals = $(if $(filter $2,$(GOALS) $(TIERS:%=test-%)),$1)
-PACKAGES := build man $(if $(filter no,$(RAFT)),,raft) $(filter demo deb html valgrind,$(GOALS)) \
+PACKAGES := build man $(if $(filter no,$(RAFT)),,raft) $(filter demo deb dist html valgrind,$(GOALS)) \
             $(call for_goals,test,$(TEST_GOALS) soak proof check links) \
             $(call for_goals,unit,test-main test-system test-sanitize %coverage check %/check \
                                   objects warnings tidy lint proof) \
@@ -586,6 +588,10 @@ uninstall:
 deb: | packages
 	@.packages/build.sh .build/packages
 
+#  For each processor, the script runs this Makefile again with a cross-compiler.
+dist: | packages
+	+@.packages/dist/dist.sh .build/dist $(ARCHITECTURES)
+
 html: $(MAN3) | packages
 	@common/docs/tools/website.py .build/html $(MAN3)
 
@@ -600,4 +606,4 @@ help:
 .PHONY: all scenes watched packages $(TEST_GOALS) run-tiers test-fresh sanitized check $(HOUSE) \
         tables calls format format-check lint warnings objects \
         tidy tidied cppcheck coverage sim mutants fuzz fuzzers fuzz-coverage tsan valgrind demo bench soak proof \
-        compare install uninstall deb html clean help
+        compare install uninstall deb dist html clean help

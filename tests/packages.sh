@@ -109,6 +109,13 @@ deb       build-essential  package  build-essential
 deb       debhelper        program  dh
 deb       dpkg-dev         program  dpkg-buildpackage
 deb       fakeroot         program  fakeroot
+dist      clang            program  clang
+dist      lld              program  ld.lld
+dist      llvm             program  llvm-objcopy
+dist      cmake            program  cmake
+dist      dpkg-dev         program  dpkg-source
+dist      debian-archive-keyring file /usr/share/keyrings/debian-archive-keyring.gpg
+dist      python3          python   dataclasses
 valgrind  valgrind         program  valgrind
 compare   beanstalkd       program  beanstalkd
 bench     gnuplot-nox      program  gnuplot

@@ -1,7 +1,7 @@
 """Builds the package for pip (PEP 517 and 660) with the standard library alone.
 
 pip builds in an empty environment, and would have to download any other backend. The metadata
-are those in pyproject.toml.
+are those in pyproject.toml. make dist calls build_wheel_with_programs.
 """
 #  SPDX-License-Identifier: MPL-2.0
 from __future__ import annotations
@@ -14,11 +14,10 @@ import pathlib
 import re
 import tarfile
 import zipfile
-from typing import Any, Optional
+from typing import Any, Collection, Optional
 
 ROOT = pathlib.Path(__file__).resolve().parent
 PACKAGE = "stint"
-TAG = "py3-none-any"
 OLDEST = (1980, 1, 1, 0, 0, 0)  # in an archive; the same source gives the same bytes
 
 
@@ -59,22 +58,29 @@ def _sources() -> dict[str, bytes]:
     return {f"{PACKAGE}/{file.name}": file.read_bytes() for file in files}
 
 
-def _write_wheel(folder: str, files: dict[str, bytes]) -> str:
+def _stem() -> str:
+    """Returns the name and the version of the distribution, as they stand in names of files."""
+    return f"{_project()['name'].replace('-', '_')}-{_project()['version']}"
+
+
+def _write_wheel(folder: str, files: dict[str, bytes], platform: str = "any",
+                 executables: Collection[str] = ()) -> str:
     """Writes a wheel with these files and the metadata, and returns its name."""
-    name = f"{PACKAGE}-{_project()['version']}"
+    name, tag, pure = _stem(), f"py3-none-{platform}", str(platform == "any").lower()
     about = f"{name}.dist-info"
     files = {**files, f"{about}/METADATA": _metadata().encode(), f"{about}/LICENSE": _license(),
-             f"{about}/WHEEL": f"Wheel-Version: 1.0\nGenerator: stint\nRoot-Is-Purelib: true\n"
-                               f"Tag: {TAG}\n".encode()}
+             f"{about}/WHEEL": f"Wheel-Version: 1.0\nGenerator: stint\nRoot-Is-Purelib: {pure}\n"
+                               f"Tag: {tag}\n".encode()}
     record = "".join(f"{file},{_digest(content)},{len(content)}\n"
                      for file, content in files.items())
     files[f"{about}/RECORD"] = f"{record}{about}/RECORD,,\n".encode()
-    with zipfile.ZipFile(pathlib.Path(folder) / f"{name}-{TAG}.whl", "w") as wheel:
+    with zipfile.ZipFile(pathlib.Path(folder) / f"{name}-{tag}.whl", "w") as wheel:
         for file, content in files.items():
             entry = zipfile.ZipInfo(file, OLDEST)
-            entry.external_attr, entry.compress_type = 0o100644 << 16, zipfile.ZIP_DEFLATED
+            entry.external_attr = (0o100755 if file in executables else 0o100644) << 16
+            entry.compress_type = zipfile.ZIP_DEFLATED
             wheel.writestr(entry, content)
-    return f"{name}-{TAG}.whl"
+    return f"{name}-{tag}.whl"
 
 
 def _digest(content: bytes) -> str:
@@ -88,6 +94,22 @@ def build_wheel(wheel_directory: str, config_settings: Optional[dict[str, Any]] 
     return _write_wheel(wheel_directory, _sources())
 
 
+def build_wheel_with_programs(wheel_directory: str, prefix: str, platform: str) -> str:
+    """Writes a wheel that also installs the tree below prefix into the environment.
+
+    The programs are installed as they are, because a launcher in Python would delay each command.
+    """
+    files, executables = _sources(), set()
+    for file in sorted(filter(pathlib.Path.is_file, pathlib.Path(prefix).rglob("*"))):
+        path = file.relative_to(prefix)
+        place = f"scripts/{path.name}" if path.parts[0] == "bin" else f"data/{path}"
+        name = f"{_stem()}.data/{place}"
+        files[name] = file.read_bytes()
+        if file.stat().st_mode & 0o100:
+            executables.add(name)
+    return _write_wheel(wheel_directory, files, platform, executables)
+
+
 def build_editable(wheel_directory: str, config_settings: Optional[dict[str, Any]] = None,
                    metadata_directory: Optional[str] = None) -> str:
     """Writes a wheel that refers to this folder, for `pip install -e`."""
@@ -96,7 +118,7 @@ def build_editable(wheel_directory: str, config_settings: Optional[dict[str, Any
 
 def build_sdist(sdist_directory: str, config_settings: Optional[dict[str, Any]] = None) -> str:
     """Writes an archive of the sources, and returns its name."""
-    name = f"{PACKAGE}-{_project()['version']}"
+    name = _stem()
     files = {**_sources(), "LICENSE": _license(), "PKG-INFO": _metadata().encode()}
     for file in ("README.md", "backend.py", "pyproject.toml"):
         files[file] = (ROOT / file).read_bytes()

@@ -50,7 +50,7 @@ sys.path.insert(0, "client/python")
 import backend
 backend.build_sdist(sys.argv[1])
 END
-install "$(echo "$home"/stint-*.tar.gz)"
+install "$(echo "$home"/stint_queue-*.tar.gz)"
 
 #  Succeeds if a test program has ended, or has reported a further test: has_advanced NAME BYTES
 has_advanced ()

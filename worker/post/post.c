@@ -139,7 +139,7 @@ static void
 s_open (post_t *self, request_t *request)
 {
     const remote_curl_t *curl = &self->curl;
-    const char *authorities = getenv ("CURL_CA_BUNDLE");
+    const char *authorities = remote_curl_authorities ();
     CURL *easy = request->easy = curl->easy_init ();
     assert (easy);
     curl->easy_setopt (easy, CURLOPT_PRIVATE, request);
@@ -158,7 +158,7 @@ s_open (post_t *self, request_t *request)
     curl->easy_setopt (easy, CURLOPT_HEADERDATA, request);
     curl->easy_setopt (easy, CURLOPT_WRITEFUNCTION, s_on_body);
     curl->easy_setopt (easy, CURLOPT_WRITEDATA, request);
-    if (authorities && *authorities)
+    if (authorities)
         curl->easy_setopt (easy, CURLOPT_CAINFO, authorities);
 }
 

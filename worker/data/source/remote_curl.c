@@ -5,6 +5,8 @@
 #include "worker/data/source/data_library.h"
 
 #include <assert.h>
+#include <stdlib.h>
+#include <unistd.h>
 
 char *
 remote_curl_open (remote_curl_t *self, const char *purpose)
@@ -38,4 +40,22 @@ remote_curl_open (remote_curl_t *self, const char *purpose)
     if (!fault)
         self->global_init (CURL_GLOBAL_DEFAULT);
     return fault;
+}
+
+//  The libcurl of make dist knows only Debian's file, but also runs on Red Hat and SUSE.
+
+const char *
+remote_curl_authorities (void)
+{
+    static const char *const others [] = {"/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem",
+                                          "/etc/ssl/ca-bundle.pem"};
+    const char *chosen = getenv ("CURL_CA_BUNDLE");
+    if (chosen && *chosen)
+        return chosen;
+    if (access ("/etc/ssl/certs/ca-certificates.crt", R_OK) == 0)
+        return NULL;
+    for (size_t at = 0; at < sizeof others / sizeof *others; at++)
+        if (access (others [at], R_OK) == 0)
+            return others [at];
+    return NULL;
 }

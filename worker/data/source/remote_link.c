@@ -309,15 +309,15 @@ s_sign (remote_link_t *self, const remote_key_t *key)
         s_add_header (self, text);
 }
 
-//  Names the file with the authorities that may sign the certificates of servers, if the
-//  user has another one than the system's: the variables of curl and of Amazon's tools.
+//  Names the file with the authorities that may sign the certificates of servers. For S3,
+//  the variable of Amazon's tools comes first.
 
 static void
 s_set_authorities (remote_link_t *self, const remote_request_t *request)
 {
     const char *path = request->key ? getenv ("AWS_CA_BUNDLE") : NULL;
-    path = path && *path ? path : getenv ("CURL_CA_BUNDLE");
-    if (path && *path)
+    path = path && *path ? path : remote_curl_authorities ();
+    if (path)
         self->curl.easy_setopt (self->easy, CURLOPT_CAINFO, path);
 }
 

@@ -1,0 +1,15 @@
+//  The types of "stint/testing"
+//  SPDX-License-Identifier: MPL-2.0
+
+export interface PrivateBroker {
+    readonly endpoint: string;
+    /** Ends the broker, removes its files and restores $STINT_BROKER. */
+    close(): Promise<void>;
+}
+
+/**
+ * Starts an ephemeral broker. $STINT_BROKER names it until it is closed, so new clients, workers
+ * and child processes use it. `flags` are added to the command line of stint-broker, which ignores
+ * the settings of the machine. Throws if there is no stint-broker, or if it does not start.
+ */
+export function privateBroker(...flags: string[]): Promise<PrivateBroker>;

@@ -1,0 +1,252 @@
+#!/bin/bash
+#  Tests the files of make dist and the other ways to install, with the commands of the manual.
+#  SPDX-License-Identifier: MPL-2.0
+#
+#    ONLY    run only the checks whose names match this regular expression, as in "arm64 wheel"
+#
+#  The systems have no compiler, no network and no view of the checkout. .build/platforms/dist keeps
+#  what was downloaded for them.
+#
+#  Tier: platforms
+#  Needs: root namespaces mounts history mmdebstrap qemu-user-static binutils git openssl iproute2
+#  Needs: python3-pip python3-venv
+#  Start: alone
+
+set -uo pipefail
+cd "$(dirname "$0")/../.." || exit
+. tests/e2e/scene.sh dist
+
+top=$PWD dist=$PWD/.build/dist cache=$PWD/.build/platforms/dist
+passed=0 skipped=0
+TOOLS=base-files,bash,dash,coreutils,diffutils,findutils,grep,gzip,mawk,sed,tar
+
+#  Runs a check, unless ONLY excludes it: check NAME COMMAND...
+check ()
+{
+    [[ $1 =~ ${ONLY:-} ]] || return 0
+    local began=$SECONDS
+    rm -f "$home"/*.log
+    ("${@:2}") > "$home/check.log" 2>&1
+    case $? in
+        0) echo "ok $1 ($((SECONDS - began)) s)"; passed=$((passed + 1)) ;;
+        77) skip_check "$1: $(tail -n 1 "$home/check.log")"; skipped=$((skipped + 1)) ;;
+        *) tail -n 60 "$home/check.log"; echo "dist: FAILED: $1"; exit 1 ;;
+    esac
+}
+
+#  Prints the first block of code in a page that contains a text: block TEXT [PAGE]
+block ()
+{
+    awk -v RS='```[a-z]*\n' -v text="$1" 'NR % 2 == 0 && index ($0, text) { printf "%s", $0; found = 1; exit }
+        END { exit !found }' "$top/${2:-common/docs/install.md}" || echo "echo 'no block with $1'; false"
+}
+
+#  ---------------------------------------------------------------------------------
+#  Minimal systems
+
+#  Unpacks packages of Debian and their dependencies into $root, without running their scripts:
+#  unpack_system RELEASE ARCHITECTURE PACKAGES
+unpack_system ()
+{
+    local archive=$cache/$1-$2-${3##*,}.tar
+    if [ ! -e "$archive" ]; then
+        mmdebstrap --variant=extract --format=tar --architectures="$2" --include="$3" \
+            --aptopt="$(apt-config dump | grep -iE '^Acquire::(https?::Proxy|Check-)'; echo 'Acquire::Retries "3";')" \
+            "$1" "$archive.new" && mv "$archive.new" "$archive" || return
+    fi
+    root=$home/root
+    rm -rf "$root"
+    mkdir -p "$root"/{proc,dev,tmp,home/ann} && tar -xf "$archive" -C "$root" || return
+    ln -s mawk "$root/usr/bin/awk"
+    echo 'root:x:0:0::/home/ann:/bin/sh' > "$root/etc/passwd"
+    echo '127.0.0.1 localhost' > "$root/etc/hosts"
+    cp "$dist"/*.{tar.gz,whl,tgz} "$root/home/ann"
+    ! compgen -G "$root/usr/bin/*cc" || { echo 'the system has a compiler'; return 1; }
+}
+
+#  Runs the commands on standard input in the home directory of $root. In a user namespace, qemu can
+#  be registered for arm64 without a change to the machine.
+inside ()
+{
+    cat > "$root/tmp/commands"
+    # shellcheck disable=SC2016
+    timeout $((10 * TEST_TIMEOUT)) unshare --map-root-user --net --pid --fork --kill-child --mount-proc bash -ec '
+        ip link set lo up
+        mount --rbind /dev "$1/dev"
+        mount -t proc none "$1/proc"
+        if [ "$2" != "$(dpkg --print-architecture)" ]; then
+            mount -t binfmt_misc none /proc/sys/fs/binfmt_misc || { echo "needs Linux 6.7 for qemu"; exit 77; }
+            cat "/usr/lib/binfmt.d/qemu-$3.conf" > /proc/sys/fs/binfmt_misc/register
+        fi
+        chroot "$1" /usr/bin/env -i -C /home/ann HOME=/home/ann PATH=/usr/bin:/bin DEMO_FILES=100 \
+            TEST_TIMEOUT="$TEST_TIMEOUT" PIP_NO_INDEX=1 PIP_FIND_LINKS=/tmp/wheels npm_config_offline=true \
+            bash -ex /tmp/commands' bash "$root" "$architecture" "$machine" < /dev/null
+}
+
+try_archive ()
+{
+    unpack_system "$release" "$architecture" "$TOOLS" || return
+    openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=localhost -addext subjectAltName=DNS:localhost \
+        -keyout "$root/home/ann/tls.key" -out "$root/home/ann/tls.pem" || return
+    { block 'tar -xf' && cat tests/platforms/dist_features.sh; } | inside
+}
+
+#  Downloads what the wheel depends on, for the Python of $root.
+download_wheels ()
+{
+    local python folder
+    python=$(readlink "$root/usr/bin/python3") folder=$cache/wheels-$release-$architecture
+    [ -e "$folder" ] || "$PYTHON" -m pip download --quiet --only-binary :all: --dest "$folder" \
+        --python-version "${python#python}" --platform="manylinux"{2014,_2_28,_2_34}"_$machine" \
+        "$dist"/*_"$machine".whl || return
+    cp -r "$folder" "$root/tmp/wheels" && rm "$root"/tmp/wheels/stint*
+}
+
+try_wheel ()
+{
+    unpack_system "$release" "$architecture" "$TOOLS,python3-venv" && download_wheels || return
+    { block 'pip install' && cat << 'END'; } | inside
+test "$(command -v stint-broker)" = ~/env/bin/stint-broker
+deactivate
+env/bin/python -c '
+import stint, stint.testing
+with stint.testing.private_broker(), stint.Client(timeout="1h") as client:
+    client.push("mail", "hello")
+    assert len(client.ls("mail")) == 1'
+env/bin/pip uninstall --yes stint-queue
+test -z "$(find env -ipath '*stint*' -type f)"
+END
+}
+
+try_npm ()
+{
+    unpack_system "$release" "$architecture" "$TOOLS,npm" || return
+    { block 'npm install' && cat << 'END'; } | inside
+test "$(command -v stint-broker)" = ~/node_modules/.bin/stint-broker
+PATH=/usr/bin:/bin
+node --input-type=module -e '
+import assert from "node:assert/strict";
+import { Client } from "stint";
+import { privateBroker } from "stint/testing";
+const broker = await privateBroker();
+const client = new Client(undefined, { timeout: "1h" });
+assert.ok(await client.push("mail", "hello") > 0);
+await client.close();
+await broker.close();'
+npm uninstall stint
+test ! -e node_modules/stint
+END
+}
+
+#  The packages without programs install on any machine.
+try_pure ()
+{
+    unpack_system "$release" "$architecture" "$TOOLS,npm,python3-venv,tzdata" && download_wheels || return
+    inside << 'END'
+python3 -m venv env
+env/bin/pip install ./stint_queue-*-any.whl
+env/bin/python -c 'import stint; stint.Client'
+npm install ./stint-*.*.?.tgz
+node --input-type=module -e 'import { Client } from "stint"; import "stint/testing"'
+test ! -e env/bin/stint -a ! -e node_modules/.bin/stint
+END
+}
+
+#  ---------------------------------------------------------------------------------
+#  glibc 2.34
+
+#  Sets $old to the headers and libraries of glibc 2.34, which conda-forge has from AlmaLinux 9.
+install_glibc ()
+{
+    old=$cache/glibc/x86_64-conda-linux-gnu/sysroot
+    [ ! -e "$old" ] || return 0
+    command -v micromamba > /dev/null || { echo 'needs micromamba in PATH, for conda-forge'; return 77; }
+    CONDA_OVERRIDE_GLIBC=2.34 micromamba create --quiet --yes --root-prefix "$cache/mamba" \
+        --prefix "$cache/glibc" --platform linux-64 --override-channels --channel conda-forge \
+        sysroot_linux-64=2.34 libgcc
+}
+
+has_only_old_symbols ()
+{
+    local archive newest
+    for archive in "$dist"/*.tar.gz; do
+        tar -xf "$archive" -C "$home" || return
+    done
+    newest=$(readelf --version-info "$home"/stint-*/{bin,lib/stint}/* | grep -o 'GLIBC_[0-9A-Z][^ ]*' | sort -uV | tail -n 1)
+    echo "the newest is $newest"
+    [ "$newest" = GLIBC_2.34 ]
+}
+
+#  The shell of the system needs its own glibc, so only the programs of stint are given the old one.
+runs_with_old_glibc ()
+{
+    local file
+    install_glibc && unpack_system "$release" "$architecture" "$TOOLS" || return
+    mkdir -p "$root/old" && cp -L "$old"/lib64/{ld-linux-x86-64.so.2,lib{c,m}.so.6,lib{dl.so.2,rt.so.1,pthread.so.0}} \
+        "$cache/glibc/lib/libgcc_s.so.1" "$root/old" || return
+    tar -xf "$dist"/*-x86_64.tar.gz -C "$root/old" --strip-components 1 || return
+    mv "$root"/old/lib*.so.* "$root/old/lib/stint" || return
+    for file in "$root"/old/bin/*; do
+        sed -i 's|/lib64/ld-linux-x86-64.so.2|////old/ld-linux-x86-64.so.2|; s|////old/ld|///old/ld|' "$file" || return
+    done
+    openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=localhost -addext subjectAltName=DNS:localhost \
+        -keyout "$root/home/ann/tls.key" -out "$root/home/ann/tls.pem" || return
+    cat - tests/platforms/dist_features.sh << 'END' | inside
+export PATH=/old/bin:$PATH
+/old/ld-linux-x86-64.so.2 --version | grep 'version 2\.34'
+LD_TRACE_LOADED_OBJECTS=1 stint-broker | grep 'libc.so.6 => /old/'
+bash /old/share/stint/examples/demo.sh
+END
+}
+
+#  The other libraries are those of make dist; their headers come after the old glibc's.
+builds_with_old_glibc ()
+{
+    local debian=$dist/amd64/root/usr libraries=$home/libraries
+    install_glibc || return
+    mkdir "$libraries" || return
+    ln -s "$debian"/lib/lib{zmq,czmq}.so "$debian"/lib/x86_64-linux-gnu/lib{expat.a,z.so,deflate.so} \
+        "$debian"/lib/x86_64-linux-gnu/lib{bz2,lzma,zstd,lz4,jansson,nettle,microhttpd}.so \
+        "$debian"/lib/x86_64-linux-gnu/lib{sodium,lmdb,xxhash,raft}.so "$libraries"
+    make PACKAGES= MODE=debug B="$home/build" CC="clang --target=x86_64-linux-gnu --sysroot=$old" \
+        CFLAGS='-g0 -Werror=implicit-function-declaration' LIB_CFLAGS="-idirafter $debian/include" \
+        LDFLAGS="-fuse-ld=lld --gcc-toolchain=$debian -L$libraries" \
+        LIB_LIBS='-lczmq -lzmq -llmdb -lxxhash -lsodium -lraft' \
+        "$home"/build/stint{,-broker,-worker,-data,-web,-door}
+}
+
+#  ---------------------------------------------------------------------------------
+#  From a git URL
+
+#  sudo is replaced, so that the programs end up in the test's own directory.
+installs_from_git ()
+{
+    export repository=file://$home/repository PATH=$home/local/bin:${PATH#"$bin":}
+    git -c safe.directory='*' clone -q --bare "$top" "$home/repository" && cd "$home" || return
+    bash -exc "sudo () { \"\$@\" PREFIX=$home/local LDCONFIG=true; }; $(block 'git clone')" || return
+    [ "$(command -v stint)" = "$home/local/bin/stint" ] || return
+    STINT_BIN=$home/local/bin DEMO_FILES=100 stint/examples/demo.sh || return
+    "$PYTHON" -m venv env && . env/bin/activate || return
+    bash -exc "$(block 'git+' client/python/README.md)" || return
+    rm -rf stint
+    python -c '
+import stint, stint.testing
+with stint.testing.private_broker(), stint.Client(timeout="1h") as client:
+    assert client.push("mail", "hello")'
+}
+
+mkdir -p "$cache"
+make dist || fail 'make dist'
+check 'symbols' has_only_old_symbols
+for system in bookworm:amd64:x86_64 trixie:amd64:x86_64 bookworm:arm64:aarch64; do
+    IFS=: read -r release architecture machine <<< "$system"
+    for way in archive wheel npm; do
+        check "$release $architecture $way" "try_$way"
+    done
+done
+release=bookworm architecture=amd64 machine=x86_64
+check 'pure packages' try_pure
+check 'glibc 2.34 runs' runs_with_old_glibc
+check 'glibc 2.34 builds' builds_with_old_glibc
+check 'git' installs_from_git
+echo "$passed passed, 0 failed, $skipped skipped"
