@@ -111,7 +111,7 @@ deb       dpkg-dev         program  dpkg-buildpackage
 deb       fakeroot         program  fakeroot
 dist      clang            program  clang
 dist      lld              program  ld.lld
-dist      llvm             program  llvm-objcopy
+dist      llvm             program  llvm-readelf
 dist      cmake            program  cmake
 dist      dpkg-dev         program  dpkg-source
 dist      debian-archive-keyring file /usr/share/keyrings/debian-archive-keyring.gpg

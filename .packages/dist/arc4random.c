@@ -1,16 +1,17 @@
-//  arc4random: arc4random_buf for Debian's expat, because glibc lacks it before version 2.36
+//  arc4random: random numbers for Debian's expat and libstdc++, which glibc lacks before version 2.36
 //  SPDX-License-Identifier: MPL-2.0
 
 #include <errno.h>
+#include <stdint.h>
 #include <stdlib.h>
 #include <sys/random.h>
 
-__attribute__ ((visibility ("hidden"))) void stint_arc4random_buf (void *buffer, size_t size);
-
-//  Fills a buffer with random bytes. expat salts its hash tables with them.
+//  Strict C11 keeps glibc from declaring these, and they must not be exported.
+__attribute__ ((visibility ("hidden"))) void arc4random_buf (void *buffer, size_t size);
+__attribute__ ((visibility ("hidden"))) uint32_t arc4random (void);
 
 void
-stint_arc4random_buf (void *buffer, size_t size)
+arc4random_buf (void *buffer, size_t size)
 {
     for (size_t filled = 0; filled < size;) {
         ssize_t count = getrandom ((char *) buffer + filled, size - filled, 0);
@@ -18,4 +19,12 @@ stint_arc4random_buf (void *buffer, size_t size)
             abort ();
         filled += count > 0 ? (size_t) count : 0;
     }
+}
+
+uint32_t
+arc4random (void)
+{
+    uint32_t number;
+    arc4random_buf (&number, sizeof number);
+    return number;
 }

@@ -12,7 +12,7 @@
 
 set -euo pipefail
 
-#  The libraries of Debian 12 use nothing of glibc after 2.34, except for expat; see arc4random.c.
+#  The libraries of Debian 12 use nothing of glibc after 2.34, except for the functions in arc4random.c.
 BINARIES=(libc6 libc6-dev linux-libc-dev libgcc-s1 libgcc-12-dev libstdc++-12-dev gcc-12-base
     libsodium23 libsodium-dev liblmdb0 liblmdb-dev libxxhash0 libxxhash-dev libmsgpackc2 libmsgpack-dev
     libjansson4 libjansson-dev libnettle8 nettle-dev liblz4-1 liblz4-dev zlib1g zlib1g-dev

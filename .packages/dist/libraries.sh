@@ -25,6 +25,18 @@ build ()
     DESTDIR=$root cmake --install "$objects"
 }
 
+#  expat and libstdc++ are linked statically, so that they can be given the functions that they miss.
+mkdir -p "$folder/objects"
+# shellcheck disable=SC2086
+$CC $CFLAGS -std=c11 -fPIC -c -o "$folder/objects/arc4random.o" "$here/arc4random.c"
+for archive in "$root/usr/lib/$machine-linux-gnu/libexpat.a" "$root"/usr/lib/gcc/*/*/libstdc++.a; do
+    llvm-ar rs "$archive" "$folder/objects/arc4random.o"
+done
+rm -f "$root/usr/lib/$machine-linux-gnu/libexpat.so"
+
+#  Without this header, stint calls the kernel itself, as it does with glibc 2.34.
+rm -f "$root/usr/include/$machine-linux-gnu/sys/pidfd.h"
+
 #  When it cross-compiles, libzmq omits the tests for the features in ZMQ_HAVE_*.
 LDFLAGS+=' -static-libstdc++ -Wl,--exclude-libs,ALL' build zeromq3 \
     -DCMAKE_UNITY_BUILD=ON -DCMAKE_UNITY_BUILD_BATCH_SIZE=64 \
@@ -41,15 +53,3 @@ build curl -DCMAKE_UNITY_BUILD=ON -DHTTP_ONLY=ON -DCURL_USE_GNUTLS=ON -DPICKY_CO
     -DCURL_CA_BUNDLE=/etc/ssl/certs/ca-certificates.crt -DCURL_CA_PATH=none \
     -DCURL_USE_{LIBPSL,LIBSSH2}=OFF -DUSE_{NGHTTP2,LIBIDN2}=OFF -DCURL_{ZLIB,BROTLI,ZSTD}=OFF \
     -DBUILD_{CURL_EXE,EXAMPLES,LIBCURL_DOCS,MISC_DOCS}=OFF -DENABLE_CURL_MANUAL=OFF
-
-#  Without this header, stint calls the kernel itself, as it does with glibc 2.34.
-rm -f "$root/usr/include/$machine-linux-gnu/sys/pidfd.h"
-
-#  expat is linked statically, so that it can be given the one function that it misses.
-expat=usr/lib/$machine-linux-gnu/libexpat
-rm -f "$root/$expat.so"
-llvm-objcopy --redefine-sym arc4random_buf=stint_arc4random_buf \
-    "$folder/packages/libexpat1-dev/$expat.a" "$root/$expat.a"
-# shellcheck disable=SC2086
-$CC $CFLAGS -fPIC -c -o "$folder/objects/arc4random.o" "$here/arc4random.c"
-llvm-ar rs "$root/$expat.a" "$folder/objects/arc4random.o"

@@ -10,6 +10,7 @@ export interface PrivateBroker {
 /**
  * Starts an ephemeral broker. $STINT_BROKER names it until it is closed, so new clients, workers
  * and child processes use it. `flags` are added to the command line of stint-broker, which ignores
- * the settings of the machine. Throws if there is no stint-broker, or if it does not start.
+ * the settings of the machine. The broker ends with this process at the latest.
+ * Throws if there is no stint-broker, or if it does not start.
  */
 export function privateBroker(...flags: string[]): Promise<PrivateBroker>;

@@ -2,41 +2,58 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 import { spawn } from "node:child_process";
-import { existsSync, mkdtempSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 
 //  Only the package with the programs has this file.
 const BUNDLED = fileURLToPath(new URL("programs/bin/stint-broker", import.meta.url));
 
-//  Starts stint-broker. `ended` resolves to an error that says why it has ended or did not start.
-function launch(endpoint, flags) {
-    const program = existsSync(BUNDLED) ? BUNDLED : "stint-broker";
+//  Takes a folder and a command. When this process dies, the shell's standard input ends; the shell
+//  then removes the folder and kills the command.
+const GUARD = `folder=$1; shift; exec 3<&0
+{ read -r _ <&3; rm -rf "$folder"; kill -9 -$$; } > /dev/null 2>&1 &
+exec "$@" 3<&-`;
+
+function findBroker() {
+    const installed = (process.env.PATH ?? "").split(":").map((folder) => resolve(folder, "stint-broker"));
+    const program = [BUNDLED, ...installed].find((file) => existsSync(file));
+    if (program) return program;
+    throw new Error("stint-broker is neither in this package nor in $PATH; " +
+        "install stint's package with the programs, or add them to $PATH");
+}
+
+//  Says why the broker did not start. The shell's "not found" may refer to the C library.
+function explain(program, code, signal, log) {
+    if (code === 126 || code === 127)
+        return `${program} cannot run on this machine (${log}); it needs Linux with glibc 2.34 or ` +
+            "later, the processor that it was built for, and the permission to execute it";
+    return `${program} ended with ${signal ?? `exit code ${code}`}: ${log}`;
+}
+
+//  Starts the broker. `ended` resolves to an error that says why it has ended.
+function launch(program, folder, flags) {
     const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith("STINT_")));
-    const child = spawn(program, ["--ephemeral", "--listen", endpoint, "--config", "/dev/null", ...flags],
-        { env, stdio: ["ignore", "ignore", "pipe"] });
+    const child = spawn("/bin/sh", ["-c", GUARD, "sh", folder, program, ...flags],
+        { env, detached: true, stdio: ["pipe", "ignore", "pipe"] });
     let log = "";
     child.stderr.on("data", (text) => (log = (log + text).slice(-4096)));
-    const ended = new Promise((resolve) => {
-        child.on("error", (error) => resolve(error.code !== "ENOENT" ? error : new Error(
-            "stint-broker is neither in this package nor in $PATH; " +
-            "install stint's package with the programs, or add them to $PATH")));
-        child.on("close", (code, signal) =>
-            resolve(new Error(`${program} ended with ${signal ?? `exit code ${code}`}: ${log.trim()}`)));
+    const ended = new Promise((settle) => {
+        child.on("error", settle);
+        child.on("close", (code, signal) => settle(new Error(explain(program, code, signal, log.trim()))));
     });
     return { child, ended };
 }
 
 export async function privateBroker(...flags) {
+    const program = findBroker();
     const folder = mkdtempSync("/tmp/stint-test-"); // $TMPDIR may be too long for the path of a socket
     const endpoint = `ipc://${folder}/broker.sock`;
-    const { child, ended } = launch(endpoint, flags);
-    const remove = () => {
-        process.off("exit", remove);
-        child.kill("SIGKILL");
-        rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
-    };
-    process.on("exit", remove);
+    writeFileSync(`${folder}/broker.conf`, "");
+    const { child, ended } = launch(program, folder,
+        ["--ephemeral", "--listen", endpoint, "--config", `${folder}/broker.conf`, ...flags]);
+    const remove = () => rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
     while (!existsSync(`${folder}/broker.sock`)) {
         const error = await Promise.race([ended, sleep(2)]);
         if (error) {
@@ -46,7 +63,7 @@ export async function privateBroker(...flags) {
     }
     const before = process.env.STINT_BROKER;
     process.env.STINT_BROKER = endpoint;
-    const handles = [child, child.stderr];
+    const handles = [child, child.stdin, child.stderr];
     handles.forEach((handle) => handle.unref()); // a broker that is not closed ends with the process
 
     let closed;
@@ -54,8 +71,9 @@ export async function privateBroker(...flags) {
         if (before === undefined) delete process.env.STINT_BROKER;
         else process.env.STINT_BROKER = before;
         handles.forEach((handle) => handle.ref());
-        remove();
+        child.kill("SIGKILL");
         await ended;
+        remove();
     }
     return { endpoint, close: () => (closed ??= close()) };
 }

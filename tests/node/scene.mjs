@@ -14,7 +14,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 export const PACKAGE = new URL("../../client/node/stint.mjs", import.meta.url).href;
 const RELEASE = new URL("../../.build/release", import.meta.url);
-const BIN = process.env.STINT_BIN ?? fileURLToPath(RELEASE);
+export const BIN = process.env.STINT_BIN ?? fileURLToPath(RELEASE);
 const TIMEOUT = 1000 * (process.env.TEST_TIMEOUT ?? 180); //  After which a wait has hung
 
 export const folder = mkdtempSync(`${tmpdir()}/stint-node-`);

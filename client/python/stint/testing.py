@@ -6,24 +6,41 @@ import contextlib
 import os
 import pathlib
 import shutil
-import site
+import signal
 import subprocess
-import sysconfig
 import tempfile
 import time
 from typing import Iterator
 
 __all__ = ["private_broker"]
 
+#  Takes a folder and a command. When this process dies, the shell's standard input ends; the shell
+#  then removes the folder and kills the command.
+_GUARD = """folder=$1; shift; exec 3<&0
+{ read -r _ <&3; rm -rf "$folder"; kill -9 -$$; } > /dev/null 2>&1 &
+exec "$@" 3<&-"""
+
 
 def _find_broker() -> str:
-    """Returns the path of stint-broker. The environment of this Python need not be activated."""
-    folders = [sysconfig.get_path("scripts"), *os.get_exec_path(), f"{site.getuserbase()}/bin"]
-    program = shutil.which("stint-broker", path=os.pathsep.join(folders))
+    """Returns the path of stint-broker. The environment of this package need not be activated."""
+    packages = pathlib.Path(__file__).absolute().parents[1]
+    #  pip install --target puts the programs beside the package, and otherwise above lib/python3/*
+    for prefix in (packages, packages.parent.parent.parent):
+        if (prefix / "lib" / "stint").is_dir() and (prefix / "bin" / "stint-broker").exists():
+            return str(prefix / "bin" / "stint-broker")
+    program = shutil.which("stint-broker")
     if program is None:
         raise FileNotFoundError("stint-broker is neither in this environment nor in $PATH; "
                                 "install stint's wheel with the programs, or add them to $PATH")
     return program
+
+
+def _explain(program: str, code: int, log: str) -> str:
+    """Says why the broker did not start. The shell's "not found" may refer to the C library."""
+    if code in (126, 127):
+        return (f"{program} cannot run on this machine ({log}); it needs Linux with glibc 2.34 or "
+                "later, the processor that it was built for, and the permission to execute it")
+    return f"{program} ended with exit code {code}: {log}"
 
 
 @contextlib.contextmanager
@@ -45,6 +62,7 @@ def private_broker(*flags: str) -> Iterator[str]:
 
     $STINT_BROKER names the broker meanwhile, so new clients, workers and child processes use it.
     flags are added to the command line of stint-broker, which ignores the settings of the machine.
+    The broker also ends if this process is killed.
     Raises FileNotFoundError if there is no stint-broker, and RuntimeError if it does not start.
     """
     program = _find_broker()
@@ -53,18 +71,22 @@ def private_broker(*flags: str) -> Iterator[str]:
     with tempfile.TemporaryDirectory(prefix="stint-test-", dir="/tmp") as folder:
         socket, log = pathlib.Path(folder, "broker.sock"), pathlib.Path(folder, "broker.log")
         endpoint = f"ipc://{socket}"
+        settings = pathlib.Path(folder, "broker.conf")
+        settings.touch()
         with log.open("wb") as output:
             broker = subprocess.Popen(
-                [program, "--ephemeral", "--listen", endpoint, "--config", os.devnull, *flags],
-                env=variables, stdin=subprocess.DEVNULL, stdout=output, stderr=output)
-        try:
-            while not socket.exists():
-                if broker.poll() is not None:
-                    raise RuntimeError(f"{program} ended with exit code {broker.returncode}: "
-                                       f"{log.read_text(errors='replace').strip()}")
-                time.sleep(0.002)
-            with _announce(endpoint):
-                yield endpoint
-        finally:
-            broker.kill()
-            broker.wait()
+                ["/bin/sh", "-c", _GUARD, "sh", folder, program, "--ephemeral", "--listen", endpoint,
+                 "--config", str(settings), *flags], env=variables, start_new_session=True,
+                stdin=subprocess.PIPE, stdout=output, stderr=output)
+        with broker:
+            try:
+                while not socket.exists():
+                    if broker.poll() is not None:
+                        raise RuntimeError(_explain(program, broker.returncode,
+                                                    log.read_text(errors="replace").strip()))
+                    time.sleep(0.002)
+                with _announce(endpoint):
+                    yield endpoint
+            finally:
+                with contextlib.suppress(ProcessLookupError):
+                    os.killpg(broker.pid, signal.SIGKILL)
