@@ -9,7 +9,7 @@
 #
 #  Tier: platforms
 #  Needs: root namespaces mounts history mmdebstrap qemu-user-static binutils git openssl iproute2
-#  Needs: python3-pip python3-venv
+#  Needs: python3-pip python3-venv npm registry
 #  Start: alone
 
 set -uo pipefail
@@ -83,11 +83,16 @@ inside ()
             bash -ex /tmp/commands' bash "$root" "$architecture" "$machine" < /dev/null
 }
 
+make_certificate ()
+{
+    openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=localhost -addext subjectAltName=DNS:localhost \
+        -keyout "$root/home/ann/tls.key" -out "$root/home/ann/tls.pem"
+}
+
 try_archive ()
 {
     unpack_system "$release" "$architecture" "$TOOLS" || return
-    openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=localhost -addext subjectAltName=DNS:localhost \
-        -keyout "$root/home/ann/tls.key" -out "$root/home/ann/tls.pem" || return
+    make_certificate || return
     { block 'tar -xf' && cat tests/platforms/dist_features.sh; } | inside
 }
 
@@ -135,6 +140,27 @@ await client.close();
 await broker.close();'
 npm uninstall stint
 test ! -e node_modules/stint
+END
+}
+
+#  pip and npm have other places than a project's environment, and refuse another processor.
+try_places ()
+{
+    unpack_system "$release" "$architecture" "$TOOLS,npm,python3-venv,tzdata" && download_wheels || return
+    inside << 'END'
+python3 -m venv env
+use='import stint, stint.testing
+with stint.testing.private_broker(), stint.Client(timeout="1h") as client:
+    assert client.push("mail", "hello")'
+pip () { env/bin/pip --python /usr/bin/python3 install --break-system-packages "$@"; }
+pip --target 'my folder' ./stint_queue-*_x86_64.whl
+PYTHONPATH='my folder' python3 -c "$use"
+pip --user ./stint_queue-*_x86_64.whl
+python3 -c "$use"
+npm install --global --ignore-scripts ./stint-*-x86_64.tgz
+test "$(echo a | /usr/local/bin/stint map --local -- cat)" = a
+pip ./stint_queue-*_aarch64.whl 2>&1 | grep 'not a supported wheel'
+npm install ./stint-*-aarch64.tgz 2>&1 | grep EBADPLATFORM
 END
 }
 
@@ -187,10 +213,9 @@ runs_with_old_glibc ()
     tar -xf "$dist"/*-x86_64.tar.gz -C "$root/old" --strip-components 1 || return
     mv "$root"/old/lib*.so.* "$root/old/lib/stint" || return
     for file in "$root"/old/bin/*; do
-        sed -i 's|/lib64/ld-linux-x86-64.so.2|////old/ld-linux-x86-64.so.2|; s|////old/ld|///old/ld|' "$file" || return
+        sed -i 's|/lib64/ld-linux|///old/ld-linux|' "$file" || return
     done
-    openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=localhost -addext subjectAltName=DNS:localhost \
-        -keyout "$root/home/ann/tls.key" -out "$root/home/ann/tls.pem" || return
+    make_certificate || return
     cat - tests/platforms/dist_features.sh << 'END' | inside
 export PATH=/old/bin:$PATH
 /old/ld-linux-x86-64.so.2 --version | grep 'version 2\.34'
@@ -228,7 +253,9 @@ installs_from_git ()
     STINT_BIN=$home/local/bin DEMO_FILES=100 stint/examples/demo.sh || return
     "$PYTHON" -m venv env && . env/bin/activate || return
     bash -exc "$(block 'git+' client/python/README.md)" || return
+    bash -exc "$(block 'npm install' client/node/README.md)" || return
     rm -rf stint
+    node --input-type=module -e 'import "stint"; import "stint/testing"' || return
     python -c '
 import stint, stint.testing
 with stint.testing.private_broker(), stint.Client(timeout="1h") as client:
@@ -245,6 +272,7 @@ for system in bookworm:amd64:x86_64 trixie:amd64:x86_64 bookworm:arm64:aarch64; 
     done
 done
 release=bookworm architecture=amd64 machine=x86_64
+check 'other places' try_places
 check 'pure packages' try_pure
 check 'glibc 2.34 runs' runs_with_old_glibc
 check 'glibc 2.34 builds' builds_with_old_glibc

@@ -16,6 +16,15 @@ await ()
     done
 }
 
+#  The programs find their libraries and each other from any path, also through a link, and
+#  prefer the libraries to those of $LD_LIBRARY_PATH.
+tree=$(dirname "$(command -v stint)")/..
+mkdir 'other place' links broken
+cp -r "$tree"/{bin,lib} 'other place'
+ln -s "$PWD/other place/bin/stint" links
+touch broken/lib{zmq.so.5,czmq.so.4,sodium.so.23}
+test "$(echo a | PATH=/usr/bin:/bin LD_LIBRARY_PATH=$PWD/broken links/stint map --local -- cat)" = a
+
 #  A cluster over TCP with keys: libraft, LMDB, libzmq with CURVE, libsodium and CZMQ.
 stint key init --address tcp://127.0.0.1:5571,tcp://127.0.0.1:5572,tcp://127.0.0.1:5573
 stint key new ops --role operator > ops.key
