@@ -32,7 +32,8 @@ s_find (s_function_t *_Atomic *known, const char *library, const char *name)
     }
     //  ISO C has no conversion between pointers to objects and to functions.
     memcpy (&function, &address, sizeof function);
-    return *known = function;
+    *known = function;
+    return function;
 }
 
 //  Defines the function `own`, which calls the function `name` of a library.
