@@ -19,6 +19,7 @@ cd "$(dirname "$0")/../.." || exit
 top=$PWD dist=$PWD/.build/dist cache=$PWD/.build/platforms/dist
 passed=0 skipped=0
 TOOLS=base-files,bash,dash,coreutils,diffutils,findutils,grep,gzip,mawk,sed,tar
+FOR_WHEELS=python3-venv,libstdc++6  # the wheel of pyzmq needs libstdc++
 
 #  Runs a check, unless ONLY excludes it: check NAME COMMAND...
 check ()
@@ -48,7 +49,8 @@ block ()
 #  unpack_system RELEASE ARCHITECTURE PACKAGES
 unpack_system ()
 {
-    local archive=$cache/$1-$2-${3##*,}.tar
+    local archive
+    archive=$cache/$1-$2-$(cksum <<< "$3" | cut -d ' ' -f 1).tar
     if [ ! -e "$archive" ]; then
         mmdebstrap --variant=extract --format=tar --architectures="$2" --include="$3" \
             --aptopt="$(apt-config dump | grep -iE '^Acquire::(https?::Proxy|Check-)'; echo 'Acquire::Retries "3";')" \
@@ -96,20 +98,21 @@ try_archive ()
     { block 'tar -xf' && cat tests/platforms/dist_features.sh; } | inside
 }
 
-#  Downloads what the wheel depends on, for the Python of $root.
-download_wheels ()
+#  Downloads what the wheel depends on, for the Python of $root. pip does not start without certificates.
+prepare_pip ()
 {
     local python folder
     python=$(readlink "$root/usr/bin/python3") folder=$cache/wheels-$release-$architecture
     [ -e "$folder" ] || "$PYTHON" -m pip download --quiet --only-binary :all: --dest "$folder" \
         --python-version "${python#python}" --platform="manylinux"{2014,_2_28,_2_34}"_$machine" \
         "$dist"/*_"$machine".whl || return
+    cat "$root"/usr/share/ca-certificates/*/*.crt > "$root/etc/ssl/certs/ca-certificates.crt" || return
     cp -r "$folder" "$root/tmp/wheels" && rm "$root"/tmp/wheels/stint*
 }
 
 try_wheel ()
 {
-    unpack_system "$release" "$architecture" "$TOOLS,python3-venv" && download_wheels || return
+    unpack_system "$release" "$architecture" "$TOOLS,$FOR_WHEELS" && prepare_pip || return
     { block 'pip install' && cat << 'END'; } | inside
 test "$(command -v stint-broker)" = ~/env/bin/stint-broker
 deactivate
@@ -146,7 +149,7 @@ END
 #  pip and npm have other places than a project's environment, and refuse another processor.
 try_places ()
 {
-    unpack_system "$release" "$architecture" "$TOOLS,npm,python3-venv,tzdata" && download_wheels || return
+    unpack_system "$release" "$architecture" "$TOOLS,$FOR_WHEELS,npm" && prepare_pip || return
     inside << 'END'
 python3 -m venv env
 use='import stint, stint.testing
@@ -167,7 +170,7 @@ END
 #  The packages without programs install on any machine.
 try_pure ()
 {
-    unpack_system "$release" "$architecture" "$TOOLS,npm,python3-venv,tzdata" && download_wheels || return
+    unpack_system "$release" "$architecture" "$TOOLS,$FOR_WHEELS,npm" && prepare_pip || return
     inside << 'END'
 python3 -m venv env
 env/bin/pip install ./stint_queue-*-any.whl
@@ -198,7 +201,7 @@ has_only_old_symbols ()
     for archive in "$dist"/*.tar.gz; do
         tar -xf "$archive" -C "$home" || return
     done
-    newest=$(readelf --version-info "$home"/stint-*/{bin,lib/stint}/* | grep -o 'GLIBC_[0-9A-Z][^ ]*' | sort -uV | tail -n 1)
+    newest=$(readelf --version-info "$home"/stint-*/{bin,lib/stint}/* | grep -o 'GLIBC_[0-9A-Z][0-9A-Z_.]*' | sort -uV | tail -n 1)
     echo "the newest is $newest"
     [ "$newest" = GLIBC_2.34 ]
 }
