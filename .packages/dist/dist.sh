@@ -77,7 +77,7 @@ pack_node ()
 
 build_architecture ()
 {
-    . "$here/toolchain.sh" "$out/$architecture" "$architecture"
+    . .packages/dist/toolchain.sh "$out/$architecture" "$architecture"
     local name=stint-$version-linux-$machine
     mkdir -p "$folder"
     step_once fetch

@@ -2,11 +2,10 @@
 #  Builds libzmq, CZMQ and libcurl with only the features that stint uses, into FOLDER/root.
 #  SPDX-License-Identifier: MPL-2.0
 #
-#  usage: .packages/dist/libraries.sh FOLDER amd64|arm64      after fetch.sh
+#  usage: .packages/dist/libraries.sh FOLDER amd64|arm64      from the top of the sources, after fetch.sh
 
 set -euo pipefail
-here=$(dirname "$0")
-. "$here/toolchain.sh" "$@"
+. .packages/dist/toolchain.sh "$@"
 
 export CFLAGS="-O2 -D_FORTIFY_SOURCE=2 -fstack-protector-strong -ffile-prefix-map=$folder/sources/="
 export CXXFLAGS=$CFLAGS
@@ -28,7 +27,7 @@ build ()
 #  expat and libstdc++ are linked statically, so that they can be given the functions that they miss.
 mkdir -p "$folder/objects"
 # shellcheck disable=SC2086
-$CC $CFLAGS -std=c11 -fPIC -c -o "$folder/objects/arc4random.o" "$here/arc4random.c"
+$CC $CFLAGS -std=c11 -fPIC -c -o "$folder/objects/arc4random.o" .packages/dist/arc4random.c
 for archive in "$root/usr/lib/$machine-linux-gnu/libexpat.a" "$root"/usr/lib/gcc/*/*/libstdc++.a; do
     llvm-ar rs "$archive" "$folder/objects/arc4random.o"
 done

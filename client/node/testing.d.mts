@@ -3,14 +3,16 @@
 
 export interface PrivateBroker {
     readonly endpoint: string;
-    /** Ends the broker, removes its files and restores $STINT_BROKER. */
+    /** Ends the broker, removes its files and restores the environment. */
     close(): Promise<void>;
 }
 
 /**
- * Starts an ephemeral broker. $STINT_BROKER names it until it is closed, so new clients, workers
- * and child processes use it. `flags` are added to the command line of stint-broker, which ignores
- * the settings of the machine. The broker ends with this process at the latest.
+ * Starts an ephemeral broker. Until it is closed, $STINT_BROKER names it and $STINT_KEY_FILE is
+ * unset, so new clients, workers and child processes use it. `flags` are added to the command line
+ * of stint-broker, which ignores the settings of the machine. The broker ends with this process at
+ * the latest.
+ *
  * Throws if there is no stint-broker, or if it does not start.
  */
 export function privateBroker(...flags: string[]): Promise<PrivateBroker>;

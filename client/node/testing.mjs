@@ -46,6 +46,17 @@ function launch(program, folder, flags) {
     return { child, ended };
 }
 
+//  Sets variables of the environment, or unsets them for undefined. Returns their previous values.
+function setVariables(values) {
+    const before = {};
+    for (const [name, value] of Object.entries(values)) {
+        before[name] = process.env[name];
+        if (value === undefined) delete process.env[name];
+        else process.env[name] = value;
+    }
+    return before;
+}
+
 export async function privateBroker(...flags) {
     const program = findBroker();
     const folder = mkdtempSync("/tmp/stint-test-"); // $TMPDIR may be too long for the path of a socket
@@ -61,15 +72,13 @@ export async function privateBroker(...flags) {
             throw error;
         }
     }
-    const before = process.env.STINT_BROKER;
-    process.env.STINT_BROKER = endpoint;
+    const before = setVariables({ STINT_BROKER: endpoint, STINT_KEY_FILE: undefined });
     const handles = [child, child.stdin, child.stderr];
     handles.forEach((handle) => handle.unref()); // a broker that is not closed ends with the process
 
     let closed;
     async function close() {
-        if (before === undefined) delete process.env.STINT_BROKER;
-        else process.env.STINT_BROKER = before;
+        setVariables(before);
         handles.forEach((handle) => handle.ref());
         child.kill("SIGKILL");
         await ended;

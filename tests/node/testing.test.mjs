@@ -7,7 +7,7 @@ import { existsSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { Client } from "../../client/node/stint.mjs";
 import { privateBroker } from "../../client/node/testing.mjs";
-import { BIN, PACKAGE, endpoint, folder, scenario, startNode, until } from "./scene.mjs";
+import { BIN, PACKAGE, folder, scenario, startNode, until } from "./scene.mjs";
 
 process.env.PATH = `${BIN}:${process.env.PATH}`;
 
@@ -19,6 +19,8 @@ function isLeft(address) {
 }
 
 scenario("each broker is empty and leaves nothing", async () => {
+    process.env.STINT_KEY_FILE = `${folder}/production.key`;
+    const before = { ...process.env };
     for (const payload of ["a", "b"]) {
         const broker = await privateBroker();
         const client = new Client();
@@ -29,7 +31,7 @@ scenario("each broker is empty and leaves nothing", async () => {
         await client.close();
         assert.ok(isLeft(broker.endpoint));
         await broker.close();
-        assert.equal(process.env.STINT_BROKER, endpoint);
+        assert.deepEqual({ ...process.env }, before);
         await until("nothing is left", () => !isLeft(broker.endpoint));
     }
 });

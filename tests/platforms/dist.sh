@@ -254,6 +254,7 @@ installs_from_git ()
     bash -exc "sudo () { \"\$@\" PREFIX=$home/local LDCONFIG=true; }; $(block 'git clone')" || return
     [ "$(command -v stint)" = "$home/local/bin/stint" ] || return
     STINT_BIN=$home/local/bin DEMO_FILES=100 stint/examples/demo.sh || return
+    # shellcheck source=/dev/null
     "$PYTHON" -m venv env && . env/bin/activate || return
     bash -exc "$(block 'git+' client/python/README.md)" || return
     bash -exc "$(block 'npm install' client/node/README.md)" || return

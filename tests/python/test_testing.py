@@ -49,14 +49,15 @@ class PrivateBroker(unittest.TestCase):
         return process, endpoint
 
     def test_each_broker_is_empty_and_leaves_nothing(self):
-        before = os.environ["STINT_BROKER"]
+        os.environ["STINT_KEY_FILE"] = str(self.home / "production.key")
+        before = dict(os.environ)
         with private_broker() as outer, stint.Client(timeout=TIMEOUT) as client:
             client.push("mail", "a")
             with private_broker() as inner, stint.Client(timeout=TIMEOUT) as other:
                 other.push("mail", "b")
                 self.assertEqual(len(other.ls("mail")), 1)
             self.assertEqual(os.environ["STINT_BROKER"], outer)
-        self.assertEqual(os.environ["STINT_BROKER"], before)
+        self.assertEqual(dict(os.environ), before)
         scene.until("nothing is left", lambda: not is_left(outer) and not is_left(inner))
 
     def test_the_broker_ends_with_a_killed_process(self):

@@ -45,24 +45,25 @@ def _explain(program: str, code: int, log: str) -> str:
 
 @contextlib.contextmanager
 def _announce(endpoint: str) -> Iterator[None]:
-    """Sets $STINT_BROKER, and restores it."""
-    before = os.environ.get("STINT_BROKER")
+    """Sets $STINT_BROKER, hides the key for another broker, and restores both variables."""
+    names = ("STINT_BROKER", "STINT_KEY_FILE")
+    before = {name: os.environ.pop(name) for name in names if name in os.environ}
     os.environ["STINT_BROKER"] = endpoint
     try:
         yield
     finally:
         os.environ.pop("STINT_BROKER", None)
-        if before is not None:
-            os.environ["STINT_BROKER"] = before
+        os.environ.update(before)
 
 
 @contextlib.contextmanager
 def private_broker(*flags: str) -> Iterator[str]:
     """Runs an ephemeral broker for the length of a with statement, and yields its endpoint.
 
-    $STINT_BROKER names the broker meanwhile, so new clients, workers and child processes use it.
-    flags are added to the command line of stint-broker, which ignores the settings of the machine.
-    The broker also ends if this process is killed.
+    Meanwhile, $STINT_BROKER names the broker and $STINT_KEY_FILE is unset, so new clients, workers
+    and child processes use it. flags are added to the command line of stint-broker, which ignores
+    the settings of the machine. The broker also ends if this process is killed.
+
     Raises FileNotFoundError if there is no stint-broker, and RuntimeError if it does not start.
     """
     program = _find_broker()
@@ -75,9 +76,9 @@ def private_broker(*flags: str) -> Iterator[str]:
         settings.touch()
         with log.open("wb") as output:
             broker = subprocess.Popen(
-                ["/bin/sh", "-c", _GUARD, "sh", folder, program, "--ephemeral", "--listen", endpoint,
-                 "--config", str(settings), *flags], env=variables, start_new_session=True,
-                stdin=subprocess.PIPE, stdout=output, stderr=output)
+                ["/bin/sh", "-c", _GUARD, "sh", folder, program, "--ephemeral",
+                 "--listen", endpoint, "--config", str(settings), *flags], env=variables,
+                start_new_session=True, stdin=subprocess.PIPE, stdout=output, stderr=output)
         with broker:
             try:
                 while not socket.exists():
