@@ -3,6 +3,8 @@
 #  SPDX-License-Identifier: MPL-2.0
 #
 #  usage: .packages/dist/bundle.sh FOLDER amd64|arm64 TREE PROGRAM...      from the top of the sources
+#
+#  The libraries are in libexec, because pip install --target drops the folder lib of a wheel.
 
 set -euo pipefail
 . .packages/dist/toolchain.sh "$1" "$2"
@@ -30,7 +32,7 @@ credit ()
 add_library ()
 {
     local file package
-    [[ ! $1 =~ $OF_THE_SYSTEM && ! -e $tree/lib/stint/$1 ]] || return 0
+    [[ ! $1 =~ $OF_THE_SYSTEM && ! -e $tree/libexec/stint/$1 ]] || return 0
     case $1 in
         libzmq.*) package=zeromq3 file=$root/usr/lib/$1 ;;
         libczmq.*) package=czmq file=$root/usr/lib/$1 ;;
@@ -39,7 +41,7 @@ add_library ()
             [ -n "$file" ] || { echo "no package in fetch.sh has $1"; exit 1; }
             package=${file#"$folder/packages/"} ;;
     esac
-    install -D -m 644 "$file" "$tree/lib/stint/$1"
+    install -D -m 644 "$file" "$tree/libexec/stint/$1"
     credit "${package%%/*}" "$1"
     add_needed "$file"
 }
@@ -60,7 +62,7 @@ stint is licensed under the Mozilla Public License 2.0; see LICENSE.
 
 This distribution also contains the software below. The folder licenses has the copyright notices
 and terms of each source package, and licenses/common the texts that they refer to as
-/usr/share/common-licenses. The shared libraries are in lib/stint, where you may replace them.
+/usr/share/common-licenses. The shared libraries are in libexec/stint, where you may replace them.
 
 All sources are Debian's, without further changes. Get them with "apt-get source PACKAGE=VERSION",
 or from Debian's snapshot archive. libzmq, CZMQ and libcurl were compiled with the options in
@@ -96,7 +98,7 @@ install -D -m 644 -t "$tree/share/stint" client/web/{rules.yml,grafana.json}
 install -D -t "$tree/share/stint/examples" examples/demo.sh
 install -D -t "$tree/share/stint/examples/wordcount" examples/wordcount/*.sh
 
-if llvm-readelf --dyn-syms "$tree"/bin/* "$tree"/lib/stint/* | grep -E 'GLIBC_2\.(3[5-9]|[4-9][0-9])'; then
+if llvm-readelf --dyn-syms "$tree"/bin/* "$tree"/libexec/stint/* | grep -E 'GLIBC_2\.(3[5-9]|[4-9][0-9])'; then
     echo 'these symbols are newer than glibc 2.34'
     exit 1
 fi

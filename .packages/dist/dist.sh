@@ -47,7 +47,7 @@ compile ()
     [ "$build" -nt "$folder/libraries.done" ] || rm -rf "$build"
     # shellcheck disable=SC2016
     make MODE=release B="$build" MACHINE="$machine" PACKAGES= RAFT=yes CC="$CC" AR=llvm-ar CFLAGS=-g0 \
-        LDFLAGS="$LDFLAGS"' -Wl,--disable-new-dtags,-rpath,\$$ORIGIN/../lib/stint' \
+        LDFLAGS="$LDFLAGS"' -Wl,--disable-new-dtags,-rpath,\$$ORIGIN/../libexec/stint' \
         "${PROGRAMS[@]/#/$build/}" "$build/man/converted" && grep -qx yes "$build/raft"
 }
 

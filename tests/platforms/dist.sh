@@ -67,7 +67,8 @@ unpack_system ()
 }
 
 #  Runs the commands on standard input in the home directory of $root. In a user namespace, qemu can
-#  be registered for arm64 without a change to the machine.
+#  be registered for arm64 without a change to the machine. qemu cannot map a file that may grow
+#  beyond the memory of the machine, so the store gets a lower limit.
 inside ()
 {
     cat > "$root/tmp/commands"
@@ -79,8 +80,9 @@ inside ()
         if [ "$2" != "$(dpkg --print-architecture)" ]; then
             mount -t binfmt_misc none /proc/sys/fs/binfmt_misc || { echo "needs Linux 6.7 for qemu"; exit 77; }
             cat "/usr/lib/binfmt.d/qemu-$3.conf" > /proc/sys/fs/binfmt_misc/register
+            emulated=STINT_STORE_SIZE_MAX=1G
         fi
-        chroot "$1" /usr/bin/env -i -C /home/ann HOME=/home/ann PATH=/usr/bin:/bin DEMO_FILES=100 \
+        chroot "$1" /usr/bin/env -i -C /home/ann HOME=/home/ann PATH=/usr/bin:/bin DEMO_FILES=100 $emulated \
             TEST_TIMEOUT="$TEST_TIMEOUT" PIP_NO_INDEX=1 PIP_FIND_LINKS=/tmp/wheels npm_config_offline=true \
             bash -ex /tmp/commands' bash "$root" "$architecture" "$machine" < /dev/null
 }
@@ -201,7 +203,7 @@ has_only_old_symbols ()
     for archive in "$dist"/*.tar.gz; do
         tar -xf "$archive" -C "$home" || return
     done
-    newest=$(readelf --version-info "$home"/stint-*/{bin,lib/stint}/* | grep -o 'GLIBC_[0-9A-Z][0-9A-Z_.]*' | sort -uV | tail -n 1)
+    newest=$(readelf --version-info "$home"/stint-*/{bin,libexec/stint}/* | grep -o 'GLIBC_[0-9A-Z][0-9A-Z_.]*' | sort -uV | tail -n 1)
     echo "the newest is $newest"
     [ "$newest" = GLIBC_2.34 ]
 }
@@ -214,7 +216,7 @@ runs_with_old_glibc ()
     mkdir -p "$root/old" && cp -L "$old"/lib64/{ld-linux-x86-64.so.2,lib{c,m}.so.6,lib{dl.so.2,rt.so.1,pthread.so.0}} \
         "$cache/glibc/lib/libgcc_s.so.1" "$root/old" || return
     tar -xf "$dist"/*-x86_64.tar.gz -C "$root/old" --strip-components 1 || return
-    mv "$root"/old/lib*.so.* "$root/old/lib/stint" || return
+    mv "$root"/old/lib*.so.* "$root/old/libexec/stint" || return
     for file in "$root"/old/bin/*; do
         sed -i 's|/lib64/ld-linux|///old/ld-linux|' "$file" || return
     done

@@ -20,7 +20,7 @@ await ()
 #  prefer the libraries to those of $LD_LIBRARY_PATH.
 tree=$(dirname "$(command -v stint)")/..
 mkdir 'other place' links broken
-cp -r "$tree"/{bin,lib} 'other place'
+cp -r "$tree"/{bin,libexec} 'other place'
 ln -s "$PWD/other place/bin/stint" links
 touch broken/lib{zmq.so.5,czmq.so.4,sodium.so.23}
 test "$(echo a | PATH=/usr/bin:/bin LD_LIBRARY_PATH=$PWD/broken links/stint map --local -- cat)" = a

@@ -89,7 +89,7 @@ class PrivateBroker(unittest.TestCase):
             with self.subTest(prefix):
                 tree = self.home / prefix
                 shutil.copytree(os.path.dirname(stint.__file__), tree / packages / "stint")
-                (tree / "lib" / "stint").mkdir(parents=True)
+                (tree / "libexec" / "stint").mkdir(parents=True)
                 (tree / "bin").symlink_to(scene.BIN)
                 os.environ["PYTHONPATH"] = str(tree / packages)
                 self.hold()

@@ -26,7 +26,7 @@ def _find_broker() -> str:
     packages = pathlib.Path(__file__).absolute().parents[1]
     #  pip install --target puts the programs beside the package, and otherwise above lib/python3/*
     for prefix in (packages, packages.parent.parent.parent):
-        if (prefix / "lib" / "stint").is_dir() and (prefix / "bin" / "stint-broker").exists():
+        if (prefix / "libexec" / "stint").is_dir():
             return str(prefix / "bin" / "stint-broker")
     program = shutil.which("stint-broker")
     if program is None:

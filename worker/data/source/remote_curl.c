@@ -47,8 +47,8 @@ remote_curl_open (remote_curl_t *self, const char *purpose)
 const char *
 remote_curl_authorities (void)
 {
-    static const char *const others [] = {"/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem",
-                                          "/etc/ssl/ca-bundle.pem"};
+    static const char *const others [] = {
+        "/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem", "/etc/ssl/ca-bundle.pem"};
     const char *chosen = getenv ("CURL_CA_BUNDLE");
     if (chosen && *chosen)
         return chosen;
