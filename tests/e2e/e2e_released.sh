@@ -95,6 +95,7 @@ def handler(p):
     except ValueError: p.sleep('nap', datetime.datetime.now() + datetime.timedelta(seconds=0.1))
     return p.step('upper', str.upper, *p.children('one', p.group, ['child']))
 stint.serve('python-steps', handler)"
+    await 'the Python worker starts' grep -qs ready "$home/python-steps.log"
     must DONE stint push python-steps parent --wait
     local new
     for new in first attempts; do
