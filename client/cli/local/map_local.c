@@ -169,6 +169,7 @@ s_write_settings (char path [40])
     snprintf (path, 40, "/proc/self/fd/%d", file);
     getrlimit (RLIMIT_AS, &space);
     getrlimit (RLIMIT_NOFILE, &files);
+    dprintf (file, "broker\n    spin = no\n");  //  The programs need the processors
     dprintf (file, "limits\n");
     if (space.rlim_cur / TASK_SPACE < TASKS_MAX)
         dprintf (file, "    tasks = %llu\n",
