@@ -43,8 +43,8 @@ typedef struct {
 //  Loads the library. Returns null, or the error message of data_library_open.
 char *remote_curl_open (remote_curl_t *self, const char *purpose);
 
-//  Returns the file with the certificates of the trusted authorities: $CURL_CA_BUNDLE, or that of a
-//  distribution that lacks Debian's. Returns null for the default of libcurl.
+//  Returns the file with the certificates of the trusted authorities: $CURL_CA_BUNDLE, or
+//  that of a distribution that lacks Debian's. Returns null for the default of libcurl.
 const char *remote_curl_authorities (void);
 
 #endif
