@@ -148,6 +148,9 @@ END
 effects 'hold inner card card card paid'
 ends dead <<< 'stint step a --attempts 2 -- sh -c "stint step b -- true; stint step b -- true"'
 has err 'number the steps of a loop'
+#  The worker ends the program before the outer step, which is stopped, has relayed that error
+ends dead <<< 'stint step a -- sh -c "stint step b -- true; kill -STOP \$PPID; stint step b -- true"'
+has err 'step b: exit 64: stint: .*number the steps of a loop'
 waiting 'pay, ' <<< 'stint step pay --attempts 2 --backoff 1h -- bash -c "did try; false"'
 effects try
 says 'step "pay" has failed 1 time' stint explain "$task" || fail 'the backoff is not explained'

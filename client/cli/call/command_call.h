@@ -31,6 +31,10 @@ int command_timeout (const command_call_t *call);
 int command_fail (int code, const char *hint, const char *format, ...)
     __attribute__ ((format (printf, 3, 4)));
 
+//  Returns the last message of command_fail without its hint, or "". It is valid until the
+//  next one.
+const char *command_last_error (void);
+
 //  Makes command_fail print lines of JSON from now on.
 void command_talk_json (void);
 

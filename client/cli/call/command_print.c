@@ -19,9 +19,10 @@
 
 #define ERROR_SIZE 4096  //  Size of an error message
 
-static bool s_json;             //  True if errors are printed as lines of JSON
-static const char *s_broker;    //  Value of --broker for commands in hints; null: none
-static const char *s_key_file;  //  Value of --key-file, likewise
+static char s_last [ERROR_SIZE];  //  The last error message
+static bool s_json;               //  True if errors are printed as lines of JSON
+static const char *s_broker;      //  Value of --broker for commands in hints; null: none
+static const char *s_key_file;    //  Value of --key-file, likewise
 
 void
 command_talk_json (void)
@@ -125,6 +126,7 @@ command_fail (int code, const char *hint, const char *format, ...)
     va_start (arguments, format);
     s_format (text, format, arguments);
     va_end (arguments);
+    memcpy (s_last, text, strlen (text) + 1);
     if (s_json) {
         stint_json_t json = stint_json_begin (stderr);
         stint_json_text (&json, "error", text);
@@ -139,6 +141,12 @@ command_fail (int code, const char *hint, const char *format, ...)
         putc ('\n', stderr);
     }
     return code;
+}
+
+const char *
+command_last_error (void)
+{
+    return s_last;
 }
 
 void

@@ -13,6 +13,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "client/cli/call/command_call.h"
 #include "client/cli/local/task_jobs.h"
 #include "client/cli/local/task_marks.h"
 #include "common/os/stint_exit.h"
@@ -34,6 +35,7 @@ static struct {
     const char *step;                     //  Name of the step; null: this process is none
     char text [STINT_STEP_TEXT_MAX + 1];  //  Its failure, in one line
     bool always;                          //  It counts even after the program has returned
+    bool inner;                           //  It runs inside another step
 } s_blamed;
 
 bool
@@ -125,6 +127,8 @@ task_program_count (bool counts)
 void
 task_program_blame (const char *step, const char *failure, bool always)
 {
+    if (!s_blamed.step)
+        s_blamed.inner = getenv (OUTER) != NULL;
     s_blamed.step = step;
     s_blamed.always = always;
     snprintf (s_blamed.text, sizeof s_blamed.text, "%s", failure);
@@ -156,6 +160,19 @@ s_has_failed (pid_t step, void *argument)
     return task_marks_get (MARK_ENDS, step) == ENDS_FAILED;
 }
 
+//  Standard error of an inner step passes through the outer step, which the worker may kill
+//  before that. So the inner step reports its error message itself.
+
+static void
+s_blame_error (int code)
+{
+    char failure [STINT_STEP_TEXT_MAX + 1];
+    if (!s_blamed.inner || s_blamed.always || *s_blamed.text || !*command_last_error ())
+        return;
+    snprintf (failure, sizeof failure, "exit %d: stint: %s", code, command_last_error ());
+    task_program_blame (s_blamed.step, failure, false);
+}
+
 //  The worker knows the process group of the program. This process may be in another one,
 //  for example below `set -m`, so it kills its own group only if the worker does not
 //  answer. A program that has returned keeps its own exit code.
@@ -164,6 +181,7 @@ void
 task_program_end (int code, bool at_once)
 {
     signal (SIGPIPE, SIG_IGN);
+    s_blame_error (code);
     bool late = !s_blamed.always && task_jobs_returned ();
     if (!at_once && task_marks_open ()) {
         task_marks_set (MARK_ENDS, late ? ENDS_LATE : ENDS_FAILED);
