@@ -363,8 +363,8 @@ s_find_tabs (rows_t *self, stint_bytes_t bytes, bool last, size_t *size, size_t 
 rows_status_t
 rows_find (rows_t *self, stint_bytes_t bytes, bool last, stint_bytes_t *row, size_t *taken)
 {
-    size_t size;
-    size_t fields;
+    size_t size = 0;
+    size_t fields = 0;
     if (!self->settled) {
         if (!stint_dialect_examine (&self->signs, bytes, last))
             return ROWS_MORE;
