@@ -14,8 +14,15 @@ import stint
 from scene import TIMEOUT
 from stint.testing import private_broker
 
-HOLD = """import stint.testing, sys
+HOLD = """import os, stint.testing, sys
 with stint.testing.private_broker() as endpoint:
+    if "fork" in sys.argv and os.fork() == 0:
+        sys.stdin.read()
+        os._exit(0)
+    if "exit" in sys.argv:
+        if os.fork() == 0:
+            sys.exit()
+        os.wait()
     print(endpoint, flush=True)
     sys.stdin.read()
 """
@@ -39,9 +46,9 @@ class PrivateBroker(unittest.TestCase):
         variables.start()
         self.addCleanup(variables.stop)
 
-    def hold(self):
+    def hold(self, *words):
         """Starts a process that has a private broker, and returns it with the endpoint."""
-        process = subprocess.Popen([sys.executable, "-c", HOLD], cwd=self.home, text=True,
+        process = subprocess.Popen([sys.executable, "-c", HOLD, *words], cwd=self.home, text=True,
                                    stdin=subprocess.PIPE, stdout=subprocess.PIPE)
         self.addCleanup(process.communicate, timeout=TIMEOUT)
         endpoint = process.stdout.readline().strip()
@@ -64,6 +71,16 @@ class PrivateBroker(unittest.TestCase):
         process, endpoint = self.hold()
         process.kill()
         scene.until("nothing is left", lambda: not is_left(endpoint))
+
+    def test_a_forked_child_does_not_keep_the_broker_alive(self):
+        process, endpoint = self.hold("fork")
+        process.kill()
+        scene.until("nothing is left", lambda: not is_left(endpoint))
+
+    def test_the_exit_of_a_forked_child_leaves_the_broker_running(self):
+        _, endpoint = self.hold("exit")
+        with stint.Client(endpoint, timeout=TIMEOUT) as client:
+            self.assertEqual(client.push("idle", "x"), 1)
 
     def test_a_wrong_flag_is_reported(self):
         with self.assertRaisesRegex(RuntimeError, "(?s)exit code [0-9]+: .*--colour"):

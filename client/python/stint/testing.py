@@ -10,7 +10,8 @@ import signal
 import subprocess
 import tempfile
 import time
-from typing import Iterator
+import weakref
+from typing import IO, Iterator
 
 __all__ = ["private_broker"]
 
@@ -19,6 +20,18 @@ __all__ = ["private_broker"]
 _GUARD = """folder=$1; shift; exec 3<&0
 { read -r _ <&3; rm -rf "$folder"; kill -9 -$$; } > /dev/null 2>&1 &
 exec "$@" 3<&-"""
+
+_lifelines: weakref.WeakSet[IO[bytes]] = weakref.WeakSet()  # the pipes to the guards
+
+
+def _drop_lifelines() -> None:
+    """Keeps a forked child, such as a worker of multiprocessing, from keeping a broker alive."""
+    for pipe in _lifelines:
+        pipe.close()
+
+
+if hasattr(os, "register_at_fork"):
+    os.register_at_fork(after_in_child=_drop_lifelines)
 
 
 def _find_broker() -> str:
@@ -57,6 +70,17 @@ def _announce(endpoint: str) -> Iterator[None]:
 
 
 @contextlib.contextmanager
+def _make_folder(owner: int) -> Iterator[str]:
+    """Makes a temporary folder that only the process `owner` removes."""
+    folder = tempfile.mkdtemp(prefix="stint-test-", dir="/tmp")  # $TMPDIR may be too long a path
+    try:
+        yield folder
+    finally:
+        if os.getpid() == owner:
+            shutil.rmtree(folder, ignore_errors=True)
+
+
+@contextlib.contextmanager
 def private_broker(*flags: str) -> Iterator[str]:
     """Runs an ephemeral broker for the length of a with statement, and yields its endpoint.
 
@@ -68,8 +92,8 @@ def private_broker(*flags: str) -> Iterator[str]:
     """
     program = _find_broker()
     variables = {name: value for name, value in os.environ.items() if not name.startswith("STINT_")}
-    #  $TMPDIR may be too long for the path of a socket
-    with tempfile.TemporaryDirectory(prefix="stint-test-", dir="/tmp") as folder:
+    owner = os.getpid()
+    with _make_folder(owner) as folder:
         socket, log = pathlib.Path(folder, "broker.sock"), pathlib.Path(folder, "broker.log")
         endpoint = f"ipc://{socket}"
         settings = pathlib.Path(folder, "broker.conf")
@@ -79,6 +103,8 @@ def private_broker(*flags: str) -> Iterator[str]:
                 ["/bin/sh", "-c", _GUARD, "sh", folder, program, "--ephemeral",
                  "--listen", endpoint, "--config", str(settings), *flags], env=variables,
                 start_new_session=True, stdin=subprocess.PIPE, stdout=output, stderr=output)
+        assert broker.stdin
+        _lifelines.add(broker.stdin)
         with broker:
             try:
                 while not socket.exists():
@@ -89,5 +115,6 @@ def private_broker(*flags: str) -> Iterator[str]:
                 with _announce(endpoint):
                     yield endpoint
             finally:
-                with contextlib.suppress(ProcessLookupError):
-                    os.killpg(broker.pid, signal.SIGKILL)
+                if os.getpid() == owner:  # a forked child leaves the broker to its parent
+                    with contextlib.suppress(ProcessLookupError):
+                        os.killpg(broker.pid, signal.SIGKILL)
