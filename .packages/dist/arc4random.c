@@ -1,4 +1,4 @@
-//  arc4random: random numbers for Debian's expat and libstdc++, which glibc lacks before version 2.36
+//  arc4random: functions for Debian's expat and libstdc++ that glibc lacks before 2.36
 //  SPDX-License-Identifier: MPL-2.0
 
 #include <errno.h>

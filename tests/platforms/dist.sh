@@ -235,9 +235,9 @@ builds_with_old_glibc ()
     local debian=$dist/amd64/root/usr libraries=$home/libraries
     install_glibc || return
     mkdir "$libraries" || return
-    ln -s "$debian"/lib/lib{zmq,czmq}.so "$debian"/lib/x86_64-linux-gnu/lib{gcc_s.so.1,expat.a,z.so,deflate.so} \
+    ln -s "$debian"/lib/lib{zmq,czmq}.so "$debian"/lib/x86_64-linux-gnu/lib{expat.a,z.so,deflate.so} \
         "$debian"/lib/x86_64-linux-gnu/lib{bz2,lzma,zstd,lz4,jansson,nettle,microhttpd}.so \
-        "$debian"/lib/x86_64-linux-gnu/lib{sodium,lmdb,xxhash,raft}.so "$libraries"
+        "$debian"/lib/x86_64-linux-gnu/lib{sodium,lmdb,xxhash,raft}.so "$cache/glibc/lib/libgcc_s.so.1" "$libraries"
     make PACKAGES= MODE=debug B="$home/build" CC="clang --target=x86_64-linux-gnu --sysroot=$old" \
         CFLAGS='-g0 -Werror=implicit-function-declaration' LIB_CFLAGS="-idirafter $debian/include" \
         LDFLAGS="-fuse-ld=lld --gcc-toolchain=$debian -L$libraries" \
