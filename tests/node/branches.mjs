@@ -52,9 +52,10 @@ const PROGRAMS = {
             await task.step(`remind${day}`, () => did("remind"));
         }
     },
-    async rounds(task) {
+    async rounds(task, did) {
         await task.receive("go", "go");
         await Promise.race([task.receive("a", "a"), task.receive("loser", "b")]);
+        did("raced");
         return task.receive("b", "b");
     },
     lingers: (task) => Promise.all([task.receive("boss", "ok").then(String), task.sleep("now", 0)]),

@@ -75,6 +75,8 @@ anywhere("a wait that has lost before it was opened takes no message either", as
     const task = await push("rounds");
     await task.send("a", "a");
     await task.send("go", "go");
+    //  The task is still delayed for a moment after this message
+    await until("the race is over", () => task.effects().includes("raced"));
     await task.left();
     await task.send("b", "b");
     assert.equal(await task.wait(), "b");
