@@ -7,12 +7,13 @@ import functools
 from typing import (TYPE_CHECKING, Any, Callable, Coroutine, Iterable, Optional, Sequence, TypeVar,
                     Union, overload)
 
-from ._calls import Call, Known, plan
+from ._calls import Call, Item, Known, plan
 from ._dispatch import Dispatcher, Work
 from ._errors import Error, Failed, Refused
 from ._options import Options
 from ._terms import OTHER_NAMES, Limit, check_name, check_task, seconds, terms
 from ._values import Result
+from .hooks import pushing
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack
@@ -217,7 +218,9 @@ class Function:
         if any(call._sources for call in calls):
             return [await app._push(blocks, call) for call in calls]
         bodies = [call._body() for call in calls]
-        tasks = await app._way(blocks).push_many(app.group, bodies, self._terms)
+        with pushing(app.group, len(bodies)) as push:
+            tasks = push.note(
+                await app._way(blocks).push_many(app.group, bodies, push.extend(self._terms)))
         app._watch(tasks)
         return [Handle(app, task) for task in tasks]
 
@@ -397,9 +400,12 @@ class App:
 
     async def _push(self, blocks: bool, call: Call) -> Handle:
         items = plan(call)
-        first = await self._way(blocks).push(self.group, items)
-        self._watch(range(first, first + len(items)))
-        return Handle(self, first + len(items) - 1)
+        with pushing(self.group, len(items)) as push:
+            items = [Item(body, push.extend(terms)) for body, terms in items]
+            first = await self._way(blocks).push(self.group, items)
+            tasks = push.note(range(first, first + len(items)))
+        self._watch(tasks)
+        return Handle(self, tasks[-1])
 
     async def _results(self, blocks: bool, batch: str, default: Any,
                        timeout: Optional[Limit]) -> list[Any]:

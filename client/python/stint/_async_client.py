@@ -18,6 +18,7 @@ from ._pieces import Size
 from ._terms import OWN, Limit, Span, check_name, check_task, check_unique, milliseconds, seconds
 from ._trace import traced
 from ._values import Body, Payload, Result, encode_message, several, to_bytes
+from .hooks import pushing
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack
@@ -75,8 +76,9 @@ class AsyncClient(Awaiting):
         >>> shown["meta"]
         {'customer': '42'}
         """
-        return await self._run.push(
-            self._kept, check_name(group), to_bytes(payload), traced(options), timeout)
+        with pushing(check_name(group), 1) as push:
+            return push.note(await self._run.push(
+                self._kept, group, to_bytes(payload), push.extend(traced(options)), timeout))
 
     async def push_many(
             self, group: str, payloads: Iterable[Body], *, timeout: Optional[Limit] = OWN,
@@ -88,9 +90,10 @@ class AsyncClient(Awaiting):
         [b'ONE', b'TWO']
         """
         bodies = [to_bytes(payload) for payload in several(payloads)]
-        return await self._run(
-            _tasks.push, self._kept, check_name(group), bodies, traced(options),
-            timeout=timeout)
+        with pushing(check_name(group), len(bodies)) as push:
+            return push.note(await self._run(
+                _tasks.push, self._kept, group, bodies, push.extend(traced(options)),
+                timeout=timeout))
 
     async def wait(
             self, task: Task, *, keep: bool = False,
@@ -140,8 +143,9 @@ class AsyncClient(Awaiting):
             payloads, terms = _pieces.split(payloads, split, records, terms)
         elif records != "lines":
             warn("records has no effect without split: give the size of a piece, as split='64M'")
-        return _maps.iterate_async(
-            self._run, seconds(timeout), check_name(group), several(payloads), ordered, terms)
+        with pushing(check_name(group), None) as push:
+            return _maps.iterate_async(
+                self._run, seconds(timeout), group, several(payloads), ordered, push.extend(terms))
 
     def lock(
             self, name: str, count: int = 1, wait: Union[bool, Limit] = True,
@@ -202,8 +206,11 @@ class AsyncClient(Awaiting):
         """
         sent = check_name(message, "message"), encode_message(value), check_unique(unique)
         if create is not None:
-            first = make_item(create, str(task).partition("/")[0], traced(options or {}))
-            return await self._run(_workflows.create_and_send, self._kept, task, *first, *sent)
+            group = str(task).partition("/")[0]
+            body, terms = make_item(create, group, traced(options or {}))
+            with pushing(group, 1) as push:
+                return push.note(await self._run(
+                    _workflows.create_and_send, self._kept, task, body, push.extend(terms), *sent))
         if options:
             raise TypeError("options belong to the task that create=PAYLOAD pushes")
         await self._run(_workflows.send, task, *sent)

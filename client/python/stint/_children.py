@@ -5,9 +5,10 @@ The coroutines with a session run in its thread. Each can be repeated by a later
 #  SPDX-License-Identifier: MPL-2.0
 from __future__ import annotations
 
+import functools
 import itertools
 import zlib
-from typing import Any, Iterable, Mapping, Union
+from typing import Any, Awaitable, Callable, Iterable, Mapping, Union
 
 from . import _wire as wire
 from ._calls import Call
@@ -17,6 +18,7 @@ from ._tasks import number_batches, results
 from ._terms import NAMES, check_name, check_options
 from ._trace import traced
 from ._values import Body, Result, several, to_bytes
+from .hooks import pushing
 
 PUSHING = 5  # seconds for one push, after which the parent gives its slot back
 
@@ -58,18 +60,22 @@ class Children:
             total = zlib.crc32(body, zlib.crc32(b"%d " % len(body), total))
         return total
 
-    async def push(self, session: Session, name: str, retried: bool) -> int:
+    async def push(self, run: Callable[..., Awaitable[Any]], name: str, retried: bool) -> int:
         """Completes the batch with this name, and returns the number of its tasks.
 
-        If the parent was retried, so are the children that have failed.
+        If the parent was retried, so are the children that have failed. This coroutine runs in the
+        thread of the handler, as hooks do; run() calls a function with the session.
         """
-        opened, _ = await session.ask(wire.BATCH, g=self.group, n=name)
+        batch = functools.partial(Session.ask, command=wire.BATCH, g=self.group, n=name)
+        opened, _ = await run(batch)
         self._batch, count = opened["b"], int(opened["c"])
         if not opened.get("x"):  # it is not sealed
-            count = await self._push_from(session, count, opened.get("v") or wire.LIST_MAX)
-            await session.ask(wire.BATCH, g=self.group, n=name, o="seal")
+            with pushing(self.group, len(self.bodies) - count) as push:
+                self.options = [push.extend(terms) for terms in self.options]
+                count = await run(self._push_from, count, opened.get("v") or wire.LIST_MAX)
+            await run(functools.partial(batch, o="seal"))
         if retried:
-            await select(session, wire.RETRY, g=self.group, b=self._batch)
+            await run(functools.partial(select, command=wire.RETRY, g=self.group, b=self._batch))
         return count
 
     async def _push_from(self, session: Session, count: int, most: int) -> int:

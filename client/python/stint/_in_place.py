@@ -25,7 +25,9 @@ from ._rehearsal import Rehearsal
 from ._remote import Tell
 from ._slots import Coroutines, Outcome, call, supervise
 from ._terms import Limit, check_name, seconds
+from ._trace import join
 from ._values import Payload, Result, encode_message
+from .hooks import pushing
 
 JUMPS_MAX = 10000  # of the time in one wait, after which a task counts as endless
 PAUSE = 0.001  # seconds between two looks at a task that another thread or coroutine runs
@@ -64,9 +66,11 @@ class _Task:
     def add_children(self, name: str, children: Children) -> int:
         """Adds the children of a step once, and returns their number."""
         if name not in self.children:
-            batch = self.children[name] = _Batch()
-            batch.tasks, batch.sealed = self.place._add(
-                children.group, list(map(Item, children.bodies, children.options))), True
+            batch = _Batch()
+            with pushing(children.group, len(children.bodies)) as push:
+                items = list(map(Item, children.bodies, map(push.extend, children.options)))
+                batch.tasks, batch.sealed = self.place._add(children.group, items), True
+            self.children[name] = batch
         return len(self.children[name].tasks)
 
     def cancel_children(self, name: str) -> None:
@@ -217,8 +221,9 @@ class InPlace:
             self._end(task, "cancelled", f"the tasks that it waits for {how}".encode())
             return None
         task.attempts += 1
+        meta = join(task.item.terms.get("meta", {}), task.item.terms.get("trace", {}))
         task.payload = Payload(task.item.body, task.number, task.attempts, task.attempts, 0,
-                               task.group, task.item.terms.get("meta"), task.steps)
+                               task.group, meta, task.steps)
         task.payload._place = task
         return task.payload
 

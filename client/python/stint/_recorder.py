@@ -97,7 +97,7 @@ class Recorder:
 
     async def push(self, name: str, children: Children, batch: Answer) -> int:
         """Pushes the children that the batch of a step lacks, and returns its size."""
-        return await self._run(children.push, batch.body.decode(), batch.state == "ready")
+        return await children.push(self._run, batch.body.decode(), batch.state == "ready")
 
     async def collect(self, name: str, children: Children) -> list[Result]:
         """Returns the results of the children that have ended."""

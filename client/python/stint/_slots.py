@@ -21,7 +21,7 @@ import threading
 import time
 from typing import Any, Awaitable, Callable, NamedTuple, Optional, Union
 
-from . import _forks
+from . import _forks, hooks
 from ._dispatch import Dispatcher
 from ._errors import Later, Over, Refused, describe
 from ._log import log
@@ -127,6 +127,14 @@ async def supervise(result: Awaitable[Any], payload: Payload) -> Any:
 def call(handler: Handler, payload: Payload, run: Callable[[Any], Any]) -> Outcome:
     """Calls a handler in this thread. run() awaits a result that is awaitable."""
     _begin(payload)
+    try:
+        with hooks.attempting(payload):
+            return _call(handler, payload, run)
+    except BaseException as error:  # SystemExit, too: a handler does not end its worker
+        return failure(error, payload)
+
+
+def _call(handler: Handler, payload: Payload, run: Callable[[Any], Any]) -> Outcome:
     process = os.getpid()
     try:
         result = handler(payload)
@@ -135,10 +143,10 @@ def call(handler: Handler, payload: Payload, run: Callable[[Any], Any]) -> Outco
         _forks.end_stray(process)
         _finish_steps(payload, False)
         return success(result, payload)
-    except BaseException as error:  # SystemExit, too: a handler does not end its worker
+    except BaseException as error:
         _forks.end_stray(process, error)
         _finish_steps(payload, True)
-        return failure(error, payload)
+        raise
 
 
 class Coroutines:
@@ -151,10 +159,11 @@ class Coroutines:
         _begin(payload)
         process = os.getpid()
         try:
-            result: Any = self._handler(payload)
-            result = await supervise(result, payload)
-            _forks.end_stray(process)
-            return success(result, payload)
+            with hooks.attempting(payload):
+                result: Any = self._handler(payload)
+                result = await supervise(result, payload)
+                _forks.end_stray(process)
+                return success(result, payload)
         except BaseException as error:
             if not payload._end and not isinstance(error, (Exception, SystemExit, Over)):
                 raise
@@ -348,7 +357,8 @@ class _Child:
         #  which ends with this process.
         parent = 0 if context.get_start_method() == "forkserver" else os.getpid()
         self._process = context.Process(
-            target=_serve, args=(theirs, handler, parent), name="stint handler")
+            target=_serve, args=(theirs, handler, parent, len(hooks._attempts)),
+            name="stint handler")
         self._process.start()
         self.pid, self.tasks = self._process.pid or 0, 0
         theirs.close()
@@ -414,8 +424,11 @@ def _end_with(parent: int) -> None:
     os.killpg(0, signal.SIGKILL)
 
 
-def _serve(end: socket.socket, handler: Handler, parent: int) -> None:
+def _serve(end: socket.socket, handler: Handler, parent: int, hook_count: int) -> None:
     """Runs one attempt after another in a child process."""
+    if len(hooks._attempts) < hook_count:
+        log.warning("the process of the handler lacks hooks of its worker: add them when a module"
+                    " is imported, not under  if __name__ == '__main__':")
     os.setpgid(0, 0)
     _forks.prepare()
     print_lines()

@@ -26,6 +26,7 @@ from ._recorder import UPGRADE, Answer
 from ._step_terms import Tries
 from ._terms import check_name
 from ._values import Payload, Result, decode, decode_winner, enclosing, encode, handling
+from .hooks import stepping
 
 AGAIN = "the program has used this name before: number the steps of a loop"
 ASYNC = ("the function of a step can be a coroutine function only if the handler is one, too, and"
@@ -237,8 +238,9 @@ class Use:
         token = enclosing.set(self)
         self.deadline = time.monotonic() + limit if limit else math.inf
         try:
-            result = function()
-            return await self._await(result) if inspect.isawaitable(result) else result
+            with stepping(self._payload, self.name):
+                result = function()
+                return await self._await(result) if inspect.isawaitable(result) else result
         except Later:
             if self._once:  # it has done nothing
                 await self._ask("undo")

@@ -33,6 +33,7 @@ from ._pickles import (
     ATTEMPTS, Unprepared, call_each, call_prepared, dump_call, load_outcome)
 from ._terms import SPANS, check_name, terms
 from ._trace import Trace, current, enter, traced
+from .hooks import pushing
 
 PATIENCE = 10  # seconds after which shutdown() says that it waits
 BRIEFLY = 2  # seconds that the end waits for the answer to a cancellation
@@ -56,8 +57,8 @@ class _Future(Future[T]):
 class _Call:
     """A submitted call until its future is done."""
 
-    def __init__(self, future: _Future[Any], body: bytes) -> None:
-        self.future, self.body, self.trace = future, body, current()
+    def __init__(self, future: _Future[Any], body: bytes, meta: Optional[dict[str, str]]) -> None:
+        self.future, self.body, self.trace, self.meta = future, body, current(), meta
         future.size = len(body)
         self.task = 0  # until it is pushed
         self.unwanted = False  # is not to start any more
@@ -89,6 +90,7 @@ class Executor(concurrent.futures.Executor):
                  *, initializer: Optional[Callable[..., Any]] = None,
                  initargs: tuple[Any, ...] = (), **options: Any) -> None:
         self._group, self._options = check_name(group), _options(options)
+        self._meta = terms({"meta": self._options.get("meta")})  # without those of hooks
         self._first: tuple[Any, ...] = ()  # of each call: the initializer and its name
         if initializer:
             self._first = call_prepared, uuid.uuid4().hex, dump_call(initializer, *initargs)
@@ -121,7 +123,9 @@ class Executor(concurrent.futures.Executor):
         future: _Future[T] = _Future()
         error: Optional[Exception] = None
         try:
-            call = _Call(future, dump_call(*self._first, fn, *args, **kwargs))
+            body = dump_call(*self._first, fn, *args, **kwargs)
+            with pushing(self._group, 1) as push:
+                call = _Call(future, body, push.extend(self._meta).get("meta"))
         except Exception as unsendable:  # belongs to this call, and not to a loop around it
             error = unsendable
         with self._guard:
@@ -255,10 +259,10 @@ class Executor(concurrent.futures.Executor):
         while self._submitted:
             with self._guard:
                 calls, self._submitted = self._submitted, []
-            for trace, some in itertools.groupby(calls, lambda call: call.trace):
-                await self._push(list(some), trace)
+            for alike, some in itertools.groupby(calls, lambda call: (call.trace, call.meta)):
+                await self._push(list(some), *alike)
 
-    async def _push(self, calls: list[_Call], trace: Trace) -> None:
+    async def _push(self, calls: list[_Call], trace: Trace, meta: Optional[dict[str, str]]) -> None:
         """Pushes the calls in parts that fit, and collects their results, which makes room."""
         enter(trace)  # it is that of the thread that has submitted the calls
         client, most = self._client, wire.LIST_MAX  # twice what the broker had room for at last
@@ -266,7 +270,7 @@ class Executor(concurrent.futures.Executor):
             try:
                 tasks = await client._run(
                     _tasks.push_some, client._kept, self._group,
-                    [call.body for call in calls[:most]], traced(self._options))
+                    [call.body for call in calls[:most]], traced({**self._options, "meta": meta}))
             except Exception as error:
                 alone = isinstance(error, Refused) and "one push" in str(error)  # is too large
                 for call in self._take(calls, 1 if alone else len(calls)):
