@@ -927,6 +927,41 @@ export interface ServeOptions extends ConnectionOptions {
 export function serve(groups: string | string[], handler: Handler | URL,
     options?: ServeOptions): Promise<void>;
 
+/** A push, as its hooks see it. */
+export interface Push {
+    readonly group: string;
+    /** The number of tasks. */
+    readonly count: number;
+    /** Entries that are set before `next` are added to each task, unless the caller gave them. */
+    readonly meta: Record<string, string>;
+    /** The numbers of the tasks, after `next`. */
+    readonly tasks: readonly Task[];
+}
+
+/** Calls `next` once, which runs the work. It can replace an error, but cannot suppress one. */
+export type Hook<Subject> = (subject: Subject, next: () => Promise<void>) => unknown;
+
+/**
+ * Adds a hook around each push of this process, and returns the function that removes it. An error
+ * before `next` prevents the push. One after a successful push is only printed.
+ *
+ * @example
+ * aroundPush((push, next) => {
+ *     push.meta.release = "2.4";
+ *     return next();
+ * });
+ */
+export function aroundPush(hook: Hook<Push>): () => void;
+
+/**
+ * Adds a hook around each attempt of this process, and returns the function that removes it. An
+ * error of the hook counts as one of the handler, also after the handler has returned.
+ *
+ * @example
+ * aroundAttempt((payload, next) => customers.run(payload.meta.customer, next));
+ */
+export function aroundAttempt(hook: Hook<Payload>): () => void;
+
 /** The broker does not do what was asked. A {@link Handler} throws it to refuse a task for good. */
 export class Refused extends Error {
     constructor(message?: string, options?: { code?: string; task?: Task; cause?: unknown });

@@ -14,6 +14,7 @@ export { App } from "./lib/app.mjs";
 export { Client } from "./lib/client.mjs";
 export { current } from "./lib/dispatch.mjs";
 export { Failed, Later, Refused, TimedOut } from "./lib/errors.mjs";
+export { aroundAttempt, aroundPush } from "./lib/hooks.mjs";
 export { inPlace } from "./lib/in_place.mjs";
 export { Payload } from "./lib/payload.mjs";
 export { serve } from "./lib/serve.mjs";

@@ -71,7 +71,7 @@ export class Children {
     //  Starts the children. The argument is the answer to the operation `spawn`.
     async push({ state, body }) {
         if (this.#recorder.requests) await this.#push(String(body));
-        else this.#batch = this.#recorder.children(this.#name, this.group, this.#items(0));
+        else this.#batch = await this.#recorder.children(this.#name, this.group, this.#items(0));
         if (state === "ready")
             await sweep(this.#recorder.requests, RETRY, { g: this.group, b: this.#batch }, {});
     }

@@ -10,6 +10,7 @@ import { Branches } from "./branches.mjs";
 import { toTerms } from "./calls.mjs";
 import { dispatch, readCall } from "./dispatch.mjs";
 import { Failed, Refused, TimedOut } from "./errors.mjs";
+import { hooks, runPush } from "./hooks.mjs";
 import { checkName, splitBatch } from "./names.mjs";
 import { handle } from "./payload.mjs";
 import { DONE, FAILED, LATER } from "./protocol.mjs";
@@ -19,6 +20,7 @@ import { judge } from "./serve.mjs";
 import { sleep } from "./signals.mjs";
 import { readLimit } from "./terms.mjs";
 import { show } from "./text.mjs";
+import { findTrace, joinTrace } from "./trace.mjs";
 import { toMessage } from "./values.mjs";
 
 const JUMPS_MOST = 10_000; //  Of the time in one wait, after which a task counts as endless
@@ -109,9 +111,10 @@ class Ledger extends Rehearsal {
         });
     }
 
-    children(name, group, items) {
+    async children(name, group, items) {
         const { children } = this.#task;
-        if (!children.has(name)) children.set(name, new Batch(this.#place.add(group, items), true));
+        if (!children.has(name))
+            children.set(name, new Batch(await this.#place.add(group, items), true));
         return children.get(name);
     }
 
@@ -172,7 +175,19 @@ class Place {
     }
 
     //  Adds a task for each body with its terms, all or none.
-    add(group, items, name) {
+    async add(group, items, name) {
+        const { tasks } = await runPush(group, items.length, (extend) => {
+            const trace = hooks.push.length && findTrace();
+            const join = (terms) =>
+                (trace ? { ...terms, meta: joinTrace(terms.meta, trace) } : terms);
+            const added =
+                this.#add(group, items.map(([body, terms]) => [body, join(extend(terms))]), name);
+            return { i: added[0]?.number, tasks: added };
+        });
+        return tasks;
+    }
+
+    #add(group, items, name) {
         const batch = name ? this.#batch(group, name, true) : new Batch();
         if (batch.sealed)
             throw new Refused(`the batch ${group}/${name} is sealed`, { code: "sealed" });
@@ -283,14 +298,14 @@ class Place {
 
     async push(group, items) {
         const terms = items.map(({ body, options }) => [body, toTerms(options)]);
-        const [{ number }] = this.add(group, terms, items.at(-1).options.batch);
+        const [{ number }] = await this.add(group, terms, items.at(-1).options.batch);
         await this.#run();
         return number;
     }
 
     async pushAll(group, bodies, options) {
         const terms = toTerms(options);
-        const tasks = this.add(group, bodies.map((body) => [body, terms]), options.batch);
+        const tasks = await this.add(group, bodies.map((body) => [body, terms]), options.batch);
         await this.#run();
         return tasks.map(({ number }) => number);
     }

@@ -2,6 +2,7 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 import { toBytes } from "./bodies.mjs";
+import { hooks, runHooks } from "./hooks.mjs";
 import { Rehearsal } from "./rehearsal.mjs";
 import { Steps } from "./steps.mjs";
 import { runTraced } from "./trace.mjs";
@@ -63,9 +64,13 @@ Object.setPrototypeOf(Payload.prototype, Buffer.prototype);
 Payload.prototype.constructor = Buffer; //  Of slices
 
 //  Calls a handler for a task, and returns its result. `stop` has the signal of the handler.
-export function handle(handler, body, known, { recorder, stop, progress }) {
+//  A handler that `forwards` the task to another process leaves the hooks to that process.
+export function handle(handler, body, known, { recorder, stop, progress, forwards }) {
     const steps = new Steps(recorder, known);
     const payload = new Payload(body, known, { steps, signal: stop.signal, progress });
     const work = () => handler(payload, stop.signal, progress);
-    return steps.run(() => runTraced(known.meta, work), stop);
+    if (forwards || !hooks.attempt.length)
+        return steps.run(() => runTraced(known.meta, work), stop);
+    const attempt = async () => toBytes(await steps.run(work, stop) ?? null, "the result");
+    return runTraced(known.meta, () => runHooks(hooks.attempt, payload, attempt));
 }

@@ -10,6 +10,7 @@ import { fileURLToPath } from "node:url";
 
 import { Later, unpackError } from "./errors.mjs";
 import { findFile } from "./files.mjs";
+import { hooks } from "./hooks.mjs";
 import { showThrown } from "./text.mjs";
 
 const GRACE = 1000; //  Milliseconds for the end of a function after its signal
@@ -105,7 +106,8 @@ export class Pool {
             throw new Error("serve cannot run a module from a bundle: leave the package stint " +
                 "out of it, as with esbuild --external:stint");
         this.#program = fileURLToPath(program);
-        this.#args = [module.href, JSON.stringify([endpoint, keyFile, renewal.size > 0])];
+        const settings = [endpoint, keyFile, renewal.size > 0, hooks.attempt.length > 0];
+        this.#args = [module.href, JSON.stringify(settings)];
         [this.#slots, this.#renewal, this.#log, this.#resize] = [slots, renewal, log, resize];
     }
 

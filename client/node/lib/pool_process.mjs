@@ -5,6 +5,7 @@ import { Worker } from "node:worker_threads";
 
 import { toBytes } from "./bodies.mjs";
 import { packError } from "./errors.mjs";
+import { hooks } from "./hooks.mjs";
 import { handle } from "./payload.mjs";
 import { Recorder } from "./recorder.mjs";
 
@@ -19,18 +20,22 @@ new Worker(WATCH, { eval: true }).unref();
 for (const name of ["SIGINT", "SIGTERM"]) process.on(name, () => {});
 process.on("disconnect", () => process.exit());
 
+const [endpoint, keyFile, measures, hasHooks] = JSON.parse(process.argv[3]);
+
 //  Loads the function. After an error, the worker ends this process.
 async function load() {
     const { default: handler } = await import(process.argv[2]);
     if (typeof handler !== "function")
         throw new TypeError(`the default export of ${process.argv[2]} is not a function`);
+    if (hasHooks && !hooks.attempt.length)
+        console.error(`stint: the hooks of the worker do not run for ${process.argv[2]}, which ` +
+            "has a process of its own: add them in that module");
     return handler;
 }
 
 const loading = load();
 loading.then(() => process.send({ ready: true }), fail);
 
-const [endpoint, keyFile, measures] = JSON.parse(process.argv[3]);
 const recorder = new Recorder(endpoint, keyFile);
 let stop; //  Ends the current task
 

@@ -8,6 +8,7 @@ import { randomBytes } from "node:crypto";
 
 import { packBodies } from "./bodies.mjs";
 import { Refused } from "./errors.mjs";
+import { runPush } from "./hooks.mjs";
 import { PUSH } from "./protocol.mjs";
 import { findTrace, joinTrace } from "./trace.mjs";
 
@@ -32,7 +33,20 @@ export class Producers {
     }
 
     //  Pushes bodies that fit into one message. Returns the fields of the answer.
-    async push(group, bodies, { delay, ...terms }, batch, limit) {
+    push(group, bodies, terms, batch, limit) {
+        return runPush(group, bodies.length,
+            (extend) => this.#pushAlike(group, bodies, extend(terms), batch, limit));
+    }
+
+    //  The same for tasks with terms of their own. Each is a body and its terms.
+    pushEach(group, tasks, batch, limit) {
+        return runPush(group, tasks.length, (extend) => {
+            const extended = tasks.map(([body, terms]) => [body, extend(terms)]);
+            return this.#pushEach(group, extended, batch, limit);
+        });
+    }
+
+    async #pushAlike(group, bodies, { delay, ...terms }, batch, limit) {
         const [list, frames] = packBodies(bodies);
         const t = delay ? list.map((body) => [body, delay]) : list;
         const trace = findTrace();
@@ -41,8 +55,7 @@ export class Producers {
         return this.#produce({ g: group, t, q: terms, ...batch }, frames, limit);
     }
 
-    //  The same for tasks with terms of their own. Each is a body and its terms.
-    async pushEach(group, tasks, batch, limit) {
+    async #pushEach(group, tasks, batch, limit) {
         const [list, frames] = packBodies(tasks.map(([body]) => body));
         const trace = findTrace();
         const traces = trace && await this.#requests.takesMeta(limit);

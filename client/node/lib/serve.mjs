@@ -134,7 +134,7 @@ class Server {
         const progress = (done, text = "") => this.#report(fence, done, text);
         let end;
         try {
-            const context = { recorder: this.#recorder, stop, progress };
+            const context = { recorder: this.#recorder, stop, progress, forwards: !this.#renewal };
             const result = await handle(this.#handler, body, known, context);
             end = [DONE, toBytes(result ?? null, "the result"), 0];
         } catch (error) {

@@ -10,6 +10,7 @@ import { Attempt, around } from "./attempt.mjs";
 import { Children } from "./children.mjs";
 import { Later, Refused, TimedOut, usedTwice } from "./errors.mjs";
 import { fromFailure, toFailure } from "./failures.mjs";
+import { hooks, runHooks } from "./hooks.mjs";
 import { onAbort } from "./signals.mjs";
 import { findBackoff, readFirst, readReceive, readSleep, readStep } from "./step_terms.mjs";
 import { head } from "./text.mjs";
@@ -169,9 +170,10 @@ export class Steps {
     async #try(step, work, number) {
         const [attempt, { n, timeLimit }] = [this.#attempt, step];
         const call = (...signal) => attempt.call(step, () => work(...signal));
+        const run = () => (timeLimit ? withLimit(call, timeLimit, attempt.signal) : call());
         let [ran, body] = [false];
         try {
-            const value = await (timeLimit ? withLimit(call, timeLimit, attempt.signal) : call());
+            const value = await (hooks.step.length ? runHooks(hooks.step, n, run) : run());
             ran = true;
             body = toRecord(value, `the result of the step "${n}"`);
         } catch (error) {

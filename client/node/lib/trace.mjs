@@ -22,11 +22,14 @@ export function runTraced(meta, work) {
     return needed === undefined ? work() : ofTask.run(meta ?? {}, work);
 }
 
+//  Returns whether metadata has a valid trace.
+export const isTrace = (meta) => PARENT.test(meta?.traceparent);
+
 //  Returns the trace of tasks that are pushed now, or undefined if there is no valid one.
 export function findTrace() {
     const { TRACEPARENT: traceparent, TRACESTATE: tracestate } = process.env;
     const found = ofTask.getStore() ?? { traceparent, tracestate };
-    return PARENT.test(found.traceparent) ? found : undefined;
+    return isTrace(found) ? found : undefined;
 }
 
 //  Returns metadata with a trace, if it names none and has room.
