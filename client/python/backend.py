@@ -21,13 +21,13 @@ PACKAGE = "stint"
 OLDEST = (1980, 1, 1, 0, 0, 0)  # in an archive; the same source gives the same bytes
 
 
-def _project() -> dict[str, Any]:
-    """Returns the table [project], which has only texts and lists of texts on one line each.
+def _project(title: str = "project") -> dict[str, Any]:
+    """Returns a table of pyproject.toml, which has only texts and lists of texts on one line each.
 
     They are written the same way in Python. Its own parser for TOML is newer than Python 3.9.
     """
     text = (ROOT / "pyproject.toml").read_text(encoding="utf-8")
-    table = text.partition("\n[project]\n")[2].partition("\n[")[0]
+    table = text.partition(f"\n[{title}]\n")[2].partition("\n[")[0]
     return {name: ast.literal_eval(value)
             for name, value in re.findall(r'(?m)^([\w-]+) = (["\[].*)$', table)}
 
@@ -41,6 +41,9 @@ def _metadata() -> str:
              f"Requires-Python: {project['requires-python']}",
              *(f"Requires-Dist: {name}" for name in project["dependencies"]),
              "Description-Content-Type: text/markdown"]
+    for extra, names in _project("project.optional-dependencies").items():
+        lines += [f"Provides-Extra: {extra}",
+                  *(f'Requires-Dist: {name}; extra == "{extra}"' for name in names)]
     return "\n".join(lines) + "\n\n" + (ROOT / "README.md").read_text(encoding="utf-8")
 
 

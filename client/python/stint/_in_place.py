@@ -223,7 +223,7 @@ class InPlace:
         task.attempts += 1
         meta = join(task.item.terms.get("meta", {}), task.item.terms.get("trace", {}))
         task.payload = Payload(task.item.body, task.number, task.attempts, task.attempts, 0,
-                               task.group, meta, task.steps)
+                               task.group, dict(meta), task.steps)
         task.payload._place = task
         return task.payload
 
