@@ -17,7 +17,7 @@ from ._pieces import Size
 from ._terms import OWN, Limit, Span, check_name, check_task, check_unique, milliseconds, seconds
 from ._trace import traced
 from ._values import Body, Payload, Result, encode_message, several, to_bytes
-from .hooks import pushing
+from .hooks import _pushes, pushing
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack
@@ -75,9 +75,12 @@ class Client(Blocking):
         >>> shown["meta"]
         {'customer': '42'}
         """
-        with pushing(check_name(group), 1) as push:
+        group, body = check_name(group), to_bytes(payload)
+        if not _pushes:  # even an empty block would slow concurrent pushes down
+            return self._run.push(self._kept, group, body, traced(options), timeout)
+        with pushing(group, 1) as push:
             return push.note(self._run.push(
-                self._kept, group, to_bytes(payload), push.extend(traced(options)), timeout))
+                self._kept, group, body, push.extend(traced(options)), timeout))
 
     def push_many(
             self, group: str, payloads: Iterable[Body], *, timeout: Optional[Limit] = OWN,
