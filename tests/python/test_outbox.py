@@ -1,0 +1,202 @@
+"""The outbox with SQLite. tests/platforms/django.sh runs the same tests with PostgreSQL."""
+#  SPDX-License-Identifier: MPL-2.0
+import contextlib
+import os
+import pathlib
+import signal
+import sqlite3
+import unittest
+from unittest import mock
+
+import scene
+import stint
+from scene import TIMEOUT, until
+from stint import outbox
+
+#  The relay kills itself at the point with the number crash_at: before or after one of its pushes.
+RELAY = """import os, stint, {driver}
+from stint import outbox
+points = 0
+def point():
+    global points
+    points += 1
+    if points == {crash_at}:
+        os.kill(os.getpid(), 9)
+class Client(stint.Client):
+    def push(self, *arguments, **options):
+        point()
+        super().push(*arguments, **options)
+        point()
+outbox.RETRY_SECONDS = 0.2
+outbox.relay({driver}.connect({place!r}, **{settings!r}), Client(timeout={timeout}))
+"""
+
+
+class Outbox(scene.Scene):
+
+    driver, settings = sqlite3, {"timeout": TIMEOUT}
+
+    def place(self):
+        return str(self.home / "shop.db")
+
+    def connect(self):
+        connection = self.driver.connect(self.place(), **self.settings)
+        self.addCleanup(connection.close)
+        return connection
+
+    def setUp(self):
+        self.group, self.db = self._testMethodName[:64], self.connect()
+        self.sql("DROP TABLE IF EXISTS stint_outbox")
+        outbox.create_table(self.db)
+        self.db.commit()
+
+    def sql(self, statement):
+        with contextlib.closing(self.db.cursor()) as cursor:
+            cursor.execute(statement)
+            rows = cursor.fetchall() if cursor.description else []
+        self.db.commit()
+        return rows
+
+    def relay(self, crash_at=0, timeout=TIMEOUT):
+        return self.run_python(RELAY.format(driver=self.driver.__name__, place=self.place(),
+                                            settings=self.settings, crash_at=crash_at,
+                                            timeout=timeout))
+
+    def commit(self, *payloads, group=None, **options):
+        names = [outbox.push(self.db, group or self.group, each, **options) for each in payloads]
+        self.db.commit()
+        return names
+
+    def wait_for_rows(self, count):
+        until(f"{count} rows wait", lambda: count == len(
+            self.sql("SELECT 1 FROM stint_outbox WHERE error IS NULL")))
+
+    def payloads(self, group=None):
+        tasks = self.client.ls(group or self.group, limit=1000)
+        return [self.client.payload(task["task"]) for task in tasks]
+
+    def test_only_committed_rows_become_tasks(self):
+        outbox.push(self.db, self.group, "rolled back")
+        self.db.rollback()
+        name, _ = self.commit(b"\0\xff%s?", None)
+        self.assertEqual(outbox.find(self.db, name), (b"\0\xff%s?", None))
+        self.relay()
+        self.wait_for_rows(0)
+        self.assertEqual(self.payloads(), [b"\0\xff%s?", b""])
+        self.assertIsNone(outbox.find(self.db, name))
+        self.assertEqual(self.client.payload(name), b"\0\xff%s?")
+
+    def test_a_crash_before_or_after_any_push_makes_no_duplicate(self):
+        self.serve(self.group, "return payload")
+        for point in range(1, 7):
+            names = self.commit("a", "b", "c")
+            self.assertEqual(self.relay(crash_at=point).wait(TIMEOUT), -signal.SIGKILL)
+            for name in names[:point // 2]:  # the key must outlast its task
+                self.client.wait(name, timeout=TIMEOUT)
+            relay = self.relay()
+            self.wait_for_rows(0)
+            self.end(relay, signal.SIGKILL)
+            self.assertEqual(len(self.client.ls(self.group)), 3 * point)
+
+    def test_several_relays_push_each_row_once_and_in_order(self):
+        payloads = [b"%d" % number for number in range(2 * outbox.ROWS_MAX + 50)]
+        self.relay(), self.relay()
+        self.commit(*payloads)
+        self.wait_for_rows(0)
+        self.assertEqual(self.payloads(), payloads)
+
+    def test_the_relay_outlasts_the_broker(self):
+        self.end(self.broker)
+        self.commit("one")
+        self.relay(timeout=0.5)
+        until("the relay warns", lambda: f"of {self.group} stay" in self.log())
+        self.start_broker()
+        self.wait_for_rows(0)
+        self.assertEqual(self.payloads(), [b"one"])
+
+    def log(self):
+        return pathlib.Path(self.home, "log").read_text()
+
+    def test_a_full_or_draining_group_does_not_stop_the_others(self):
+        self.client.group.set("full", max_tasks=1)
+        self.client.group.set("draining", max_tasks=10)
+        self.client.group.drain("draining")
+        self.commit("1", "2", "3", group="full")
+        self.commit("1", "2", group="draining")
+        self.relay(timeout=0.5)
+        until("the relay warns", lambda: all(
+            f"of {group} stay" in self.log() for group in ("full", "draining")))
+        self.commit("other")
+        self.wait_for_rows(4)
+        self.assertEqual(self.payloads(), [b"other"])
+        self.client.group.set("full", max_tasks=10)
+        self.client.group.resume("draining")
+        self.wait_for_rows(0)
+        self.assertEqual(self.payloads("full"), [b"1", b"2", b"3"])
+        self.assertEqual(self.payloads("draining"), [b"1", b"2"])
+
+    def test_a_refused_row_stays_with_its_reason_and_can_be_tried_again(self):
+        self.client.group.set(self.group, max_bytes=1000)
+        name, _ = self.commit("x" * 2000, "small")
+        self.relay()
+        self.wait_for_rows(0)
+        self.assertEqual(self.payloads(), [b"small"])
+        self.assertIn(f"{name} is refused", self.log())
+        self.assertIn(outbox.find(self.db, name).error, self.log())
+        self.client.group.set(self.group, max_bytes=0)
+        self.sql("UPDATE stint_outbox SET error = NULL")
+        self.wait_for_rows(0)
+        self.assertEqual(self.payloads(), [b"small", b"x" * 2000])
+
+    def test_a_call_keeps_its_options_and_its_trace(self):
+        trace = f"00-{'1' * 32}-{'2' * 16}-01"
+        call = stint.App(self.group).named("add").options(attempts=7, backoff="30ms").prepare(1, 2)
+        with mock.patch.dict(os.environ, TRACEPARENT=trace):
+            name, = self.commit(call, priority=8, meta={"a": "b"})
+        self.relay()
+        self.wait_for_rows(0)
+        self.assertEqual(self.payloads(), [b'{"function":"add","args":[1,2]}'])
+        shown = self.client.show(name)
+        self.assertEqual([shown[field] for field in ("max_attempts", "backoff", "priority", "meta")],
+                         [7, 30, 8, {"a": "b", "traceparent": trace}])
+        self.assertNotIn("milliseconds", self.log())
+
+    def test_the_delay_counts_from_the_insertion(self):
+        names = self.commit("due", delay="1d") + self.commit("later", delay="3d")
+        self.sql("UPDATE stint_outbox SET created_ms = created_ms - 2 * 86400000")
+        self.relay()
+        self.wait_for_rows(0)
+        due, later = map(self.client.show, names)
+        self.assertEqual((due["state"], later["state"]), ("ready", "delayed"))
+        self.assertLessEqual(later["until"], 86400000)
+
+    def test_a_given_key_is_pushed_once_for_each_group(self):
+        self.assertEqual(self.commit("1", "2", unique="k"), [f"{self.group}/k"] * 2)
+        self.commit("3", group="keyed", unique="k")
+        self.relay()
+        self.wait_for_rows(0)
+        self.commit("4", unique="k")
+        self.wait_for_rows(0)
+        self.assertEqual(self.payloads() + self.payloads("keyed"), [b"1", b"3"])
+
+    def test_wrong_arguments_insert_nothing(self):
+        class Async:
+            cursor = None
+
+            async def commit(self):
+                pass
+
+        for error, text, arguments, options in (
+                (ValueError, "unique_then", (self.db, "g"), {"unique_then": "replace"}),
+                (ValueError, "not a valid group", (self.db, "a b"), {}),
+                (TypeError, "text or bytes", (self.db, "g", {}), {}),
+                (TypeError, "attempts", (self.db, "g"), {"retries": 1}),
+                (TypeError, "blocking connection", (self.db.cursor(), "g"), {}),
+                (TypeError, "blocking connection", (Async(), "g"), {})):
+            with self.subTest(text), self.assertRaisesRegex(error, text):
+                outbox.push(*arguments, **options)
+        self.assertEqual(self.sql("SELECT 1 FROM stint_outbox"), [])
+
+
+if __name__ == "__main__":
+    unittest.main()
