@@ -57,8 +57,8 @@ def _license() -> bytes:
 
 def _sources() -> dict[str, bytes]:
     """Returns the files of the package by name."""
-    files = sorted((ROOT / PACKAGE).glob("*.py")) + [ROOT / PACKAGE / "py.typed"]
-    return {f"{PACKAGE}/{file.name}": file.read_bytes() for file in files}
+    files = sorted((ROOT / PACKAGE).rglob("*.py")) + [ROOT / PACKAGE / "py.typed"]
+    return {file.relative_to(ROOT).as_posix(): file.read_bytes() for file in files}
 
 
 def _stem() -> str:

@@ -1,0 +1,2 @@
+"""The commands of manage.py."""
+#  SPDX-License-Identifier: MPL-2.0

@@ -1,0 +1,2 @@
+"""A small Django application."""
+#  SPDX-License-Identifier: MPL-2.0
