@@ -157,7 +157,7 @@ class Outbox(scene.Scene):
         self.wait_for_rows(0)
         self.assertEqual(self.payloads(), [b'{"function":"add","args":[1,2]}'])
         shown = self.client.show(name)
-        self.assertEqual([shown[field] for field in ("max_attempts", "backoff", "priority", "meta")],
+        self.assertEqual([shown[each] for each in ("max_attempts", "backoff", "priority", "meta")],
                          [7, 30, 8, {"a": "b", "traceparent": trace}])
         self.assertNotIn("milliseconds", self.log())
 

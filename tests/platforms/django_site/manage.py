@@ -6,5 +6,5 @@ import os
 from django.core.management import execute_from_command_line
 
 if __name__ == "__main__":
-    multiprocessing.set_start_method(os.environ.get("START_METHOD"))
+    multiprocessing.set_start_method(os.environ.get("START_METHOD") or None)
     execute_from_command_line()

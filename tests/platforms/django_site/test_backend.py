@@ -11,7 +11,7 @@ import stint
 from django.core.exceptions import ImproperlyConfigured
 from django.core.management import CommandError, call_command
 from django.db import connections, transaction
-from django.tasks import signals, task_backends
+from django.tasks import signals
 from django.tasks.exceptions import InvalidTask, TaskResultDoesNotExist
 from django.test import override_settings
 from django.utils import timezone
@@ -73,8 +73,8 @@ class Tasks(shop_scene.Scene):
         for aware in (True, False):
             with self.subTest(aware), override_settings(USE_TZ=aware):
                 day = datetime.timedelta(days=1)
-                past, future = (self.own(tasks.echo, run_after=timezone.now() + days * day).enqueue()
-                                for days in (-1, 1))
+                past, future = (self.own(tasks.echo, run_after=timezone.now() + span).enqueue()
+                                for span in (-day, day))
                 self.assertEqual(self.client.show(name_of(past))["state"], "ready")
                 self.assertAlmostEqual(self.client.show(name_of(future))["until"] / 86400000, 1, 0)
                 self.assertEqual(tasks.echo.get_result(future.id), future)
@@ -119,10 +119,9 @@ class Tasks(shop_scene.Scene):
                 self.client.wait(self.client.push(self.queue, payload), timeout=TIMEOUT)
 
     def test_each_task_gets_a_working_connection(self):
-        for method, options in (("fork", ()), ("fork", ["--processes"]), ("spawn", ["--processes"])):
-            with self.subTest(method, options=options), mock.patch.dict(os.environ,
-                                                                        START_METHOD=method):
-                worker = self.work(*options)
+        for method in ("", "fork", "spawn"):
+            with self.subTest(method), mock.patch.dict(os.environ, START_METHOD=method):
+                worker = self.work("--processes") if method else self.work()
                 lost = self.finished(self.own(tasks.lose_connection).enqueue())
                 self.assertIn("OperationalError", lost.errors[0].exception_class_path)
                 order = Order.objects.create().pk
@@ -187,7 +186,7 @@ class Tasks(shop_scene.Scene):
 
     def test_mistakes_get_clear_errors(self):
         for result_id in ("", 7, "default.", f"default.{'0' * 24}", f"a/b.{'0' * 24}"):
-            self.assertRaises(TaskResultDoesNotExist, task_backends["default"].get_result, result_id)
+            self.assertRaises(TaskResultDoesNotExist, tasks.echo.get_result, result_id)
         for queue in ("a b", "x" * 39):
             self.assertRaisesRegex(InvalidTask, "1 to 38", tasks.echo.using, queue_name=queue)
         for options, text in (({"broker": ""}, "unknown option 'broker'"),

@@ -33,7 +33,9 @@ class Kills(shop_scene.Scene):
             return self.broker
         if name == "application":
             return self.launch("place_orders.py")
-        return self.manage(*{"relay": ["stint_relay"], "worker": ["stint_worker", "--slots=3"]}[name])
+        if name == "relay":
+            return self.manage("stint_relay")
+        return self.manage("stint_worker", "--slots=3")
 
     def kill_at_random(self, kills):
         chance = random.Random(int(os.environ["SEED"]))
