@@ -124,9 +124,9 @@ attempt ()
 [ "$(attempt 3 never --attempts 3)" = '1 2 3 ends with 3' ] || fail "three attempts: $(< "$home/talk")"
 [ "$(attempt 3 2 --attempts 3)" = '1 2 ends with 0' ] || fail "a second attempt: $(< "$home/talk")"
 [[ $(attempt 3 2 --attempts 3 --json) == *'"exit":0,"output":"1\n2\n"'* ]] || fail 'attempts in JSON'
-[ "$(attempt 65 2 --attempts 3)" = '1 ends with 65' ] && grep -q 'rules out' "$home/talk" ||
+[[ $(attempt 65 2 --attempts 3) = '1 ends with 65' && $(< "$home/talk") = *'rules out'* ]] ||
     fail "a final exit code: $(< "$home/talk")"
-[ "$(attempt 3 2)" = '1 ends with 3' ] && grep -q 'no effect without --attempts' "$home/talk" ||
+[[ $(attempt 3 2) = '1 ends with 3' && $(< "$home/talk") = *'no effect without --attempts'* ]] ||
     fail "one attempt: $(< "$home/talk")"
 
 #  Where the output is not streamed, the message names the reason.

@@ -83,8 +83,9 @@ same 'records that end in a character' "$(cksum < "$data/semicolons")" \
     "$(stint map cat --separator ';' --split 400k "$data/semicolons" | cksum)"
 for size in 400k 32M; do
     for packer in gzip bzip2; do
-        stint map --local --split $size -- $packer ::: "$data"/many/[ab] > "$home/out" &&
-            $packer -d < "$home/out" | cmp - "$data/lines" || fail "pieces of $size through $packer"
+        stint map --local --split $size -- $packer ::: "$data"/many/[ab] > "$home/out" ||
+            fail "a map with $packer"
+        $packer -d < "$home/out" | cmp - "$data/lines" || fail "pieces of $size through $packer"
     done
 done
 same 'empty results' 1 "$(stint map --local --split 400k -- sed -n '/^777 /p' ::: "$data/lines" | wc -l)"
