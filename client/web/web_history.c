@@ -90,7 +90,7 @@ s_advance (track_t *track, int64_t from, int64_t to)
     if (to - from > WEB_STEPS)
         from = to - WEB_STEPS;
     while (from < to)
-        memset (s_step (track, ++from), 0, sizeof (step_t));
+        memset (s_step (track, ++from), 0, KEPT * sizeof (uint32_t));
 }
 
 //  Adds what was counted between two points in time to the steps between them, in

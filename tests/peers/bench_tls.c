@@ -54,8 +54,9 @@ bench_tls_new (int file, const char *pem)
     bench_tls_t *self = calloc (1, sizeof *self);
     SSL_CTX *context = SSL_CTX_new (TLS_client_method ());
     BIO_METHOD *method = BIO_meth_new (BIO_TYPE_SOURCE_SINK, "bench");
-    if (self == NULL || context == NULL || method == NULL
-        || SSL_CTX_use_certificate_file (context, pem, SSL_FILETYPE_PEM) != 1
+    if (self == NULL || context == NULL || method == NULL)
+        abort ();
+    if (SSL_CTX_use_certificate_file (context, pem, SSL_FILETYPE_PEM) != 1
         || SSL_CTX_use_PrivateKey_file (context, pem, SSL_FILETYPE_PEM) != 1
         || SSL_CTX_load_verify_locations (context, pem, NULL) != 1)
         bench_fail ("%s has no key and certificate", pem);

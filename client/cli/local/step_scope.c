@@ -55,6 +55,7 @@ step_scope_join (stint_step_t *step)
         known |= strncmp (line, own, strlen (step->name) + 1) == 0;
         twice |= strcmp (line, own) == 0;
     }
+    fseek (file, 0, SEEK_END);
     fputs (own, file);
     fclose (file);
     step->use = twice ? 0 : use;
