@@ -9,7 +9,7 @@
 //  ZeroMQ RFC 6). With a list of brokers, the next socket connects to another broker.
 //
 //  If `plainly` is set, the first connection to a local broker is a plain one, without
-//  libzmq (stint_zmtp.h). When it ends or cannot be had, a socket takes over.
+//  libzmq (stint_zmtp.h). If that connection fails or ends, the client uses libzmq.
 //
 //  Two counters show the caller when to repeat unanswered requests. `session` increases
 //  with each new connection, when the broker does not know this client any more, and when a

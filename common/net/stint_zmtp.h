@@ -5,8 +5,8 @@
 //  socket the broker uses the mechanism NULL of ZMTP 3.0 (ZeroMQ RFC 23), whose handshake
 //  is one message in each direction, so a short command does it by itself.
 //
-//  Only success is handled here. After any failure the caller connects through libzmq,
-//  which retries, and whose monitor finds the cause.
+//  This module does not retry. After any failure the client connects through libzmq, which
+//  retries, and whose monitor finds the cause.
 
 #ifndef STINT_ZMTP_H
 #define STINT_ZMTP_H

@@ -20,7 +20,7 @@ typedef struct {
     max_align_t room [];       //  The bytes, or the message of libzmq that has them
 } s_content_t;
 
-//  What the program keeps in a zmq_msg_t.
+//  The state of a message, which this file stores in the opaque bytes of a zmq_msg_t.
 
 typedef struct {
     s_content_t *content;  //  Null: the message is empty

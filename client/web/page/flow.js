@@ -43,7 +43,7 @@ export const flowBadge = (row) => badge(...flow(row));
 export const figure = (name, value = 0, tone = "") => h("span",
     { "data-figure": name, class: value > 0 ? tone : "zero" }, number(value));
 
-//  What a total counts, where its name does not say it all
+//  Tooltips for the totals whose names need an explanation
 const HINTS = {
     Succeeded: "Since the group was created. FINISHED in stint status.",
     "Failed attempts": "Since the group was created. RETRIED plus FAILED in stint status.",
