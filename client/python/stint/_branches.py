@@ -11,8 +11,10 @@ import asyncio
 import concurrent.futures
 import contextlib
 import contextvars
+import gc
 import itertools
 import opcode
+import os
 import sys
 import threading
 import traceback
@@ -26,6 +28,10 @@ T = TypeVar("T")
 
 TURNS_MAX = 64  # of a busy event loop, in which a result passes through about 30 nested tasks
 BLOCKING = ("threading", "concurrent.futures._base")  # modules in which threads wait for others
+
+_reading = threading.RLock()  # held while a thread reads the frames of others
+os.register_at_fork(before=_reading.acquire, after_in_parent=_reading.release,
+                    after_in_child=_reading.release)
 
 
 def current_task() -> Optional[asyncio.Task[Any]]:
@@ -47,6 +53,23 @@ async def settle() -> None:
         await asyncio.sleep(0)
 
 
+@contextlib.contextmanager
+def _without_collector() -> Iterator[None]:
+    """Holds the garbage collector back, so that the frames of other threads can be read.
+
+    Before Python 3.12, it can start while the interpreter describes a frame. A finalizer then lets
+    the other thread return from that frame, and the interpreter reads freed memory.
+    """
+    with _reading:
+        was_enabled = gc.isenabled()
+        gc.disable()
+        try:
+            yield
+        finally:
+            if was_enabled:
+                gc.enable()
+
+
 def _job(frame: Optional[FrameType]) -> Any:
     """Returns the future of the pool's job to which a frame belongs, or None."""
     while frame and frame.f_code is not pools._WorkItem.run.__code__:
@@ -58,6 +81,7 @@ def _thread_branch() -> Any:
     return _job(sys._getframe()) or threading.current_thread()
 
 
+@_without_collector()
 def _thread_branches() -> dict[threading.Thread, Any]:
     tops = sys._current_frames()
     return {one: _job(tops.get(one.ident or 0)) or one for one in threading.enumerate()}
@@ -119,6 +143,7 @@ def has_active_threads(before: list[threading.Thread]) -> bool:
     return False
 
 
+@_without_collector()
 def is_joining(thread: threading.Thread, others: set[threading.Thread]) -> bool:
     """Returns whether a thread is blocked until one of the others, or its job, has ended."""
     top, jobs = sys._current_frames().get(thread.ident or 0), _thread_branches()
