@@ -682,6 +682,22 @@ def case_a_move_task_fails_or_is_cancelled(scene, door):
     same(scene.stint("--json", "lock", "list"), b"")
 
 
+def case_a_stopped_door_does_not_complete_a_move_task(scene, door):
+    """The stop withdraws a take of the move task, whose empty answer is no empty queue."""
+    work, dead = redriven(door, 1)
+    for _ in range(12):
+        for _ in range(30):
+            dead.SendMessageBatch(Entries=entries(*[{"MessageBody": "x"}] * 10))
+        stopping = scene.door()
+        stopping.StartMessageMoveTask(SourceArn=dead.arn, DestinationArn=work.arn)
+        scene.broker.send_signal(signal.SIGSTOP)
+        stopping.process.terminate()
+        until("the door stops", stopping.has_closed)
+        scene.broker.send_signal(signal.SIGCONT)
+        if ended_move(door, dead)[0] != "FAILED":
+            same(dead.counts()[0], 0)
+
+
 #  Kills
 
 def case_calls_outlast_a_killed_broker(scene, door):

@@ -184,6 +184,10 @@ class Client:
     def using(self, key):
         return Client(self.port, self.process, key)
 
+    def has_closed(self):
+        with socket.socket() as probe:
+            return probe.connect_ex(("127.0.0.1", self.port)) != 0
+
     def sign(self, body, headers, path="/", service="sqs"):
         request = botocore.awsrequest.AWSRequest("POST", self.url + path, headers, body)
         credentials = botocore.credentials.Credentials(*self.key)

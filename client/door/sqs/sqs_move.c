@@ -20,6 +20,8 @@
 #define RATE_MAX 500    //  Largest MaxNumberOfMessagesPerSecond
 #define EMPTY_MS 100    //  A queue without a message for so long is empty
 
+#define STOPPED "The door that ran the move task has stopped. Start another one."
+
 #define HANDLE "TaskHandle"
 #define MOVED "ApproximateNumberOfMessagesMoved"
 #define TO_MOVE "ApproximateNumberOfMessagesToMove"
@@ -70,8 +72,7 @@ s_conclude_lost (const json_t *reports, size_t from)
 {
     for (size_t at = from; at < json_array_size (reports); at++)
         if (s_is (json_array_get (reports, at), "Status", "RUNNING"))
-            s_conclude (json_array_get (reports, at), "FAILED",
-                        "The door that ran the move task has stopped. Start another one.");
+            s_conclude (json_array_get (reports, at), "FAILED", STOPPED);
 }
 
 static json_t *
@@ -250,6 +251,11 @@ s_count (sqs_call_t *call)
         call->fault = taken->fault;
     }
     json_object_set_new (self->report, MOVED, json_integer (self->moved));
+    //  A door that stops withdraws its takes, so an empty one says nothing of the queue
+    if (self->moved < self->most && proxy_is_draining (sqs_call_proxy (call))) {
+        sqs_fail (&call->fault, SQS_UNAVAILABLE, STOPPED);
+        return;
+    }
     int64_t early_ms =
         self->rate > 0 ? self->began + self->moved * 1000 / self->rate - stint_clock_ms ()
                        : 0;

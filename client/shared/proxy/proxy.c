@@ -224,6 +224,12 @@ proxy_drain (proxy_t *self)
     s_withdraw_overdue (self, INT64_MAX - 1);
 }
 
+bool
+proxy_is_draining (const proxy_t *self)
+{
+    return self->draining;
+}
+
 int64_t
 proxy_turn (proxy_t *self)
 {

@@ -91,6 +91,7 @@ bool proxy_is_idle (const proxy_t *self);
 //  Lets all takes end without further waiting, also those that begin later. Each is
 //  answered by the broker, so no task is leased to a take that nobody reads.
 void proxy_drain (proxy_t *self);
+bool proxy_is_draining (const proxy_t *self);
 
 //  Sends and receives, and runs the functions of ended calls. Call it after any call was
 //  started, and before each wait. Returns the latest time of the next turn.
