@@ -31,7 +31,8 @@ typedef struct {
     //  unique key. The key stays reserved for the time `unique_for` after the task has
     //  ended. If another task has the key, `unique_then` selects the effect of a push:
     //  "first" or null returns the number of the existing task, "replace" replaces the
-    //  existing task if it has not started, and "refuse" fails with STINT_ERR_TAKEN. Tasks
+    //  existing task if it has not started, and "refuse" fails with STINT_ERR_TAKEN.
+    //  "follow" is like "replace", but runs after an existing task that has started. Tasks
     //  of batches cannot have a unique key.
     const char *unique;
     int64_t unique_for;

@@ -54,7 +54,7 @@ export interface ProtocolOptions {
     //  begin table task_protocol_types: make tables
     prefers_for?: Span;
     unique_for?: Span;
-    unique_then?: "first" | "replace" | "refuse";
+    unique_then?: "first" | "replace" | "refuse" | "follow";
     max_attempts?: number;
     backoff_max?: Span;
     time_limit?: Span;
@@ -84,10 +84,10 @@ export interface TaskOptions extends ProtocolOptions {
     /** How long the unique key stays reserved after the task has ended. */
     uniqueFor?: Span;
     /**
-     * If the unique key is taken: first (return the existing task's id; the default), replace or
-     * refuse.
+     * If the unique key is taken: first (return the existing task's id; the default), replace,
+     * refuse or follow.
      */
-    uniqueThen?: "first" | "replace" | "refuse";
+    uniqueThen?: "first" | "replace" | "refuse" | "follow";
     /** Maximum attempts; overrides the group's max_attempts. */
     attempts?: number;
     /** Delay before the first retry; doubles with each retry. */

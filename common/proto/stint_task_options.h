@@ -65,27 +65,35 @@
 
 //  Unique keys. Only single tasks can have them.
 
+#define STINT_UNIQUE_THENS "first|replace|refuse|follow"
+
 #define STINT_OPTIONS_UNIQUE(NUMBER, TEXT, CHOICE)                                         \
     TEXT (unique, 9, BYTES, "unique", "NAME", 1, 64, 64, "unique", "",                     \
           "deduplication key: push nothing while the group has an unfinished task with "   \
           "this key",                                                                      \
-          "a group has at most one unfinished task with this key. A push with this term "  \
-          "has a list of one element")                                                     \
+          "a group has at most one unfinished task with this key, and one that follows "   \
+          "it. A push with this term has a list of one element")                           \
     NUMBER (unique_for, 10, DURATION, "unique-for", "TIME", 1, STINT_SPAN_MAX,             \
             STINT_SPAN_MAX, "kept", " after its end, its unique key",                      \
             "how long the unique key stays reserved after the task has ended",             \
             "milliseconds for which the key stays reserved after the task has ended, "     \
             "with success or not. It holds across restarts, and when the task itself has " \
             "been deleted")                                                                \
-    CHOICE (unique_then, 11, "first|replace|refuse", "unique-then", "WHAT", 1, 16, 2,      \
-            "if taken", "",                                                                \
-            "if the unique key is taken: first (return the existing task's id; the "       \
-            "default), replace or refuse",                                                 \
-            "what happens when the key is taken. `first` (default): ACCEPTED `i` `c` 1 "   \
-            "`x` 1 with the task that holds the key or held it last. `replace`: the new "  \
-            "task takes the place of a task that has not started; the old one is "         \
-            "cancelled with the text \"replaced by task N\", and its `unique_for` is "     \
-            "ignored; if the old one has started, as `first`. `refuse`: ERROR `taken`")
+    CHOICE (                                                                               \
+        unique_then, 11, STINT_UNIQUE_THENS, "unique-then", "WHAT", 1, 16, 3, "if taken",  \
+        "",                                                                                \
+        "if the unique key is taken: first (return the existing task's id; the "           \
+        "default), replace, refuse or follow",                                             \
+        "what happens when the key is taken. `first` (default): ACCEPTED `i` `c` 1 "       \
+        "`x` 1 with the task that holds the key or held it last. `replace`: the new "      \
+        "task takes the place of a task that has not started; the old one is "             \
+        "cancelled with the text \"replaced by task N\", and its `unique_for` is "         \
+        "ignored; if the old one has started, as `first`. `refuse`: ERROR `taken`. "       \
+        "`follow`: as `replace`, but if the old one has started, the new task has the "    \
+        "key too, and depends on it with `when` `any`; the next such push replaces the "   \
+        "new task. ERROR `invalid` with `unique_for` or another `when`, or while a "       \
+        "broker of the cluster is too old. ERROR `taken` if the key is reserved or "       \
+        "will be, or belongs to a task that the sender may not see")
 
 //  Attempts and times.
 

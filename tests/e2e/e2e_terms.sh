@@ -254,7 +254,7 @@ refused 'its delay is as long as its expires' row --delay 5m --expires 1m x
 refused 'the deadline of a task is before its expires' row --deadline 1m --expires 2m x
 refused 'longer than its backoff_max' row --backoff 5m --backoff-max 1m x
 refused 'at most 64 bytes of text' row --key "$(printf '%065d' 0)" x
-refused 'unique_then of a task is first, replace or refuse' row --unique a --unique-then b x
+refused 'unique_then of a task is first, replace, refuse or follow' row --unique a --unique-then b x
 refused 'have no effect without unique' row --unique-for 5s x
 refused 'without control characters' row --order $'a\tb' x
 

@@ -185,8 +185,8 @@ s_audit_keys (const core_t *core)
     return NULL;
 }
 
-//  Checks that each entry in the table of unique keys belongs to one unfinished task, is
-//  reserved for a time after its last task, or both.
+//  Checks that each entry in the table of unique keys belongs to one unfinished task, which
+//  a blocked task may follow, is reserved for a time after its last task, or both.
 
 static const char *
 s_audit_uniques (const core_t *core)
@@ -201,8 +201,10 @@ s_audit_uniques (const core_t *core)
         if (!task->id || task_ended (task->state) || terms->unique.size == 0)
             continue;
         uint32_t key = uniques_find (uniques, task->group, terms->unique);
-        AUDIT (key && uniques->keys.pool [key].uses == 1);
-        AUDIT (uniques->keys.pool [key].task == task->id);
+        const unique_t *row = &uniques->keys.pool [key];
+        AUDIT (key && row->uses == (row->ahead ? 2 : 1));
+        AUDIT (row->task == task->id || row->ahead == task->id);
+        AUDIT (!row->ahead || row->task != task->id || task->state == STINT_BLOCKED);
         uses++;
     }
     for (uint32_t slot = 1; slot <= uniques->keys.used; slot++) {

@@ -119,6 +119,7 @@ s_push (sim_t *self, uint32_t peer, uint64_t *chance)
     push.before = sim_keep_draw (self, chance, push.batch);
     push.terms.after = sim_depend_draw (self, chance, push.batch);
     push.terms.own |= push.terms.after.chain;
+    sim_unique_draw (self, chance, &push.terms);
     if (push.terms.unique)
         push.count = 1;
     sim_client_push (self, peer, &push);

@@ -115,7 +115,7 @@ typedef struct {
 bool
 sim_depend_waits (const sim_truth_t *truth)
 {
-    return sim_depend_count (&truth->after, truth->previous > 0) > 0;
+    return sim_depend_count (&truth->after, truth->previous > 0) > 0 || truth->follows;
 }
 
 static void
@@ -169,6 +169,8 @@ s_look (sim_t *self, const sim_truth_t *truth)
     }
     if (truth->previous)
         s_look_at_task (self, truth->previous, &ends);
+    if (truth->follows)
+        s_look_at_task (self, truth->follows, &ends);
     if (truth->after.batch)
         s_look_at_batch (self, truth->after.batch, &ends);
     return ends;

@@ -36,6 +36,7 @@ typedef struct {
     bool begun;             //  An attempt was sent to a worker, under this number
     bool aside;             //  Other tasks overtook the task in a paused batch
     bool replaced;          //  Another task has taken the place and unique key
+    uint64_t follows;       //  Task with its unique key that it waits for; 0: none
     bool found_told;        //  The push was answered with another task
     uint64_t found;         //  Number of that other task
     int64_t last_at;        //  Earliest possible end, by the broker's clock

@@ -104,6 +104,8 @@
     X (RARE_UNIQUE_FOUND, "push was answered with the task that has its key")              \
     X (RARE_UNIQUE_KEPT, "push was answered with a task that has ended")                   \
     X (RARE_UNIQUE_REPLACED, "push took the place of a task that had not begun")           \
+    X (RARE_UNIQUE_FOLLOWS, "push follows the task that has its key")                      \
+    X (RARE_UNIQUE_FOLLOWS_ANEW, "push took the place of a task that followed another")    \
     X (RARE_UNIQUE_REFUSED, "push was refused because its key is taken")                   \
     X (RARE_UNIQUE_LEFT_OUT, "task was not retried because its key is taken")              \
     X (RARE_SEALED, "batch was sealed")                                                    \

@@ -93,7 +93,7 @@ stint_bytes_t
 sim_terms_write (const sim_terms_t *terms, uint32_t index)
 {
     static stint_writer_t out;
-    static const char *const thens [] = {"first", "replace", "refuse"};
+    static const char *const thens [] = {"first", "replace", "refuse", "follow"};
     const struct {
         const char *name;
         uint64_t value;

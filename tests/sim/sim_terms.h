@@ -102,6 +102,9 @@ void sim_unique_found (sim_t *self, const sim_message_t *message, const reply_t 
 void sim_unique_refused (sim_t *self, const sim_message_t *message, const reply_t *reply);
 void sim_unique_recovered (sim_t *self);
 
+//  In some worlds, changes the terms of most pushes so that they follow one unique key.
+void sim_unique_draw (const sim_t *self, uint64_t *chance, sim_terms_t *terms);
+
 //  sim_unique_retried is called when a task with a unique key was retried, and
 //  sim_unique_left_out when a task was not retried because another task has its unique
 //  key.

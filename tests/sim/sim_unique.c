@@ -1,15 +1,29 @@
-//  sim_unique: checks that each unique key belongs to one task at a time
+//  sim_unique: checks that each unique key belongs to one task, and one that follows it
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "tests/sim/sim_terms.h"
 #include "tests/sim/sim_truth.h"
 
-//  The unfinished task that had the same unique key before the current push.
+//  The unfinished tasks that had the same unique key before the current push.
 
 static struct {
-    sim_truth_t *holder;  //  Record of the task; null: the key was free
-    bool begun;           //  The task had started
+    sim_truth_t *holder;  //  Record of the newest task; null: the key was free
+    sim_truth_t *ahead;   //  Record of the task that `holder` followed, or null
+    bool begun;           //  `holder` had started
 } s_before;
+
+void
+sim_unique_draw (const sim_t *self, uint64_t *chance, sim_terms_t *terms)
+{
+    if (self->plan.seed % 8 != 2 || self->plan.terms == 0 || sim_random (chance, 4) == 0)
+        return;
+    if (sim_random (chance, 3) > 0)
+        *terms = (sim_terms_t){.own = sim_random (chance, 2)};
+    terms->unique = 1;
+    terms->unique_then = TERMS_FOLLOW;
+    terms->unique_for = 0;
+    terms->after.when = AFTER_ANY;
+}
 
 static bool
 s_same (const sim_truth_t *one, const sim_truth_t *other)
@@ -24,18 +38,35 @@ s_open (const sim_t *self, const sim_truth_t *truth)
     return task && !task_ended (task->state);
 }
 
-//  Returns the simulator's record of another unfinished task with the same unique key, or
-//  null if there is no such task.
+//  Returns the simulator's record of the newest other unfinished task with the same unique
+//  key, or null if there is no such task.
 
 static sim_truth_t *
 s_holder (sim_t *self, const sim_truth_t *truth)
 {
+    sim_truth_t *newest = NULL;
     for (uint32_t index = 0; index < self->truth_count; index++) {
         sim_truth_t *other = &self->truths [index];
-        if (other != truth && s_same (other, truth) && s_open (self, other))
-            return other;
+        if (other != truth && s_same (other, truth) && s_open (self, other)
+            && (!newest || other->id > newest->id))
+            newest = other;
     }
-    return NULL;
+    return newest;
+}
+
+//  Checks that an unfinished task shares its unique key only with a task that it follows,
+//  or that follows it.
+
+static void
+s_judge_shared (sim_t *self, const sim_truth_t *truth)
+{
+    for (uint32_t index = 0; index < self->truth_count; index++) {
+        const sim_truth_t *other = &self->truths [index];
+        if (other == truth || !s_same (other, truth) || !s_open (self, other))
+            continue;
+        sim_check (self, truth->follows == other->id || other->follows == truth->id, "S20",
+                   "tasks %lu and %lu have one key", truth->id, other->id);
+    }
 }
 
 void
@@ -46,6 +77,7 @@ sim_unique_before (sim_t *self, const sim_message_t *message)
         return;
     s_before.holder = s_holder (self, &self->truths [message->items [0].body.of]);
     const task_t *task = s_before.holder ? sim_task (self, s_before.holder->id) : NULL;
+    s_before.ahead = s_before.holder ? s_holder (self, s_before.holder) : NULL;
     s_before.begun = task && (task->attempts > 0 || task->state == STINT_RUNNING);
 }
 
@@ -69,6 +101,19 @@ s_judge_kept (sim_t *self, const sim_truth_t *truth)
     }
 }
 
+//  Returns the record of the task that the task of the current push must follow, or null.
+
+static const sim_truth_t *
+s_to_follow (const sim_truth_t *truth)
+{
+    const sim_truth_t *holder = s_before.holder;
+    const uint64_t *after = truth->after.tasks;
+    if (!holder || truth->terms.unique_then != TERMS_FOLLOW)
+        return NULL;
+    bool stays = s_before.begun || after [0] == holder->id || after [1] == holder->id;
+    return s_before.ahead ? s_before.ahead : stays ? holder : NULL;
+}
+
 void
 sim_unique_taken (sim_t *self, sim_truth_t *truth)
 {
@@ -78,14 +123,23 @@ sim_unique_taken (sim_t *self, sim_truth_t *truth)
     sim_check (self, !truth->found_told, "S3",
                "a push was answered with task %lu and is task %lu now", truth->found,
                truth->id);
-    sim_check (self, !s_holder (self, truth), "S20", "tasks %lu and %lu have one key",
-               truth->id, s_holder (self, truth)->id);
+    const sim_truth_t *ahead = s_to_follow (truth);
+    truth->follows = ahead ? ahead->id : 0;
+    s_judge_shared (self, truth);
     if (!holder) {
         s_judge_kept (self, truth);
         return;
     }
-    sim_check (self, truth->terms.unique_then == TERMS_REPLACE && !s_before.begun, "S20",
-               "task %lu takes the place of task %lu", truth->id, holder->id);
+    if (ahead) {
+        sim_check (self, s_open (self, ahead), "S20", "task %lu has ended task %lu",
+                   truth->id, ahead->id);
+        sim_seen (self, ahead == holder ? RARE_UNIQUE_FOLLOWS : RARE_UNIQUE_FOLLOWS_ANEW);
+    }
+    if (ahead == holder)
+        return;
+    uint8_t then = truth->terms.unique_then;
+    sim_check (self, (then == TERMS_REPLACE || then == TERMS_FOLLOW) && !s_before.begun,
+               "S20", "task %lu takes the place of task %lu", truth->id, holder->id);
     holder->replaced = true;
     sim_seen (self, RARE_UNIQUE_REPLACED);
 }
@@ -96,6 +150,8 @@ sim_unique_found (sim_t *self, const sim_message_t *message, const reply_t *repl
     sim_truth_t *truth = &self->truths [message->items [0].body.of];
     sim_check (self, reply->count == 1 && truth->terms.unique, "S20",
                "a push without a key is answered with task %lu", reply->id);
+    sim_check (self, truth->terms.unique_then != TERMS_FOLLOW, "S20",
+               "a push that follows is dropped in favour of task %lu", reply->id);
     sim_check (self, !truth->found_told || truth->found == reply->id, "S3",
                "a push was answered with task %lu, then %lu", truth->found, reply->id);
     sim_check (self, !truth->accepted, "S3", "task %lu was accepted and is task %lu",
@@ -120,7 +176,10 @@ sim_unique_refused (sim_t *self, const sim_message_t *message, const reply_t *re
 {
     const sim_truth_t *holder = s_before.holder;
     const sim_truth_t *other = sim_truth_of (self, reply->id);
-    sim_check (self, message->terms.unique_then == TERMS_REFUSE && other, "S20",
+    const sim_truth_t *first = s_before.ahead ? s_before.ahead : other;
+    bool barred = message->terms.unique_then == TERMS_FOLLOW && first
+                  && (first->terms.unique_for || self->plan.seed % 3 == 0);  //  Or rights
+    sim_check (self, (message->terms.unique_then == TERMS_REFUSE || barred) && other, "S20",
                "a push is refused because of task %lu", reply->id);
     sim_check (self, !holder || holder == other, "S20",
                "a push is refused because of task %lu, and task %lu has the key", reply->id,
@@ -157,7 +216,7 @@ sim_unique_left_out (sim_t *self, uint64_t task)
     sim_seen (self, RARE_UNIQUE_LEFT_OUT);
 }
 
-//  Called after a recovery: no unique key may have two unfinished tasks. The broker's
+//  Called after a recovery: checks the tasks of each unique key. The broker's
 //  clock may have gone back in the recovery.
 
 void
@@ -170,8 +229,6 @@ sim_unique_recovered (sim_t *self)
         if (!truth->terms.unique || !s_open (self, truth))
             continue;
         truth->replaced = false;
-        const sim_truth_t *other = s_holder (self, truth);
-        sim_check (self, !other, "S20", "tasks %lu and %lu have one key after a restart",
-                   truth->id, other->id);
+        s_judge_shared (self, truth);
     }
 }

@@ -67,6 +67,16 @@ s_runs (sim_t *self)
     sim_upgrade_tell (self, self->broker.core);
 }
 
+static void
+s_judge_follow (sim_t *self, const sim_message_t *message)
+{
+    if (!s_old || message->command != STP_PUSH || message->broken
+        || message->terms.unique_then != TERMS_FOLLOW)
+        return;
+    uint64_t id = self->truths [message->items [0].body.of].id;
+    sim_check (self, !id, "C4", "task %lu has a term that a broker cannot read", id);
+}
+
 //  A program must not fail because of the older broker. A person is told why a request is
 //  refused.
 
@@ -75,6 +85,7 @@ s_after (sim_t *self, const sim_message_t *message, uint32_t session)
 {
     const reply_t *reply = message->command == STP_STEP ? sim_answer (self, message) : NULL;
     (void) session;
+    s_judge_follow (self, message);
     if (!reply || (reply->command == STP_ERROR && strcmp (reply->code, "denied") == 0))
         return;
     bool refused = reply->command == STP_ERROR || reply->command == STP_FULL;

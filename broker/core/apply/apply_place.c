@@ -199,7 +199,7 @@ s_count_pending (core_t *core, const task_t *task, uint8_t before)
     if (unique.size > 0 && is)
         uniques_take (&core->uniques, task->group, unique, task->id);
     else if (unique.size > 0)
-        uniques_leave (&core->uniques, task->group, unique);
+        uniques_leave (&core->uniques, task->group, unique, task->id);
 }
 
 //  Moves a task to another state. Returns false when the transition is illegal, which means

@@ -263,16 +263,6 @@ s_read_tasks (s_push_t *push)
     return valid && !push->record.fault;
 }
 
-//  Returns the terms of the task when a push has only one task, or null when it has
-//  several.
-
-static const terms_t *
-s_only_terms (const record_t *record)
-{
-    bool own = record->item_count == 1 && record->tasks && record->tasks->own;
-    return record->item_count != 1 ? NULL : own ? &record->tasks->terms : &record->terms;
-}
-
 //  Returns an error message when a push has dependencies that are not allowed; otherwise
 //  null.
 
@@ -299,7 +289,7 @@ s_write (s_push_t *push, effects_t *out)
     bool whole = push->bytes > journal_whole (core->journal);
     if (whole || record->terms.meta)
         apply_push_bodies (core, record, whole);
-    if (push->unique.slot) {
+    if (push->unique.task) {
         uint64_t size = record->apart ? push->list_bytes : push->bytes;
         unique_key_replace (core, &push->unique, push->now,
                             size + push->message->terms.size + push->steps.journal_bytes,
@@ -340,8 +330,11 @@ s_prepare (s_push_t *push)
     record->number = push->batch ? batch->pushed + 1 : 0;
     if (push->batch && batch->flags & BATCH_KEEPS)
         record->number |= UINT64_C (1) << RECORD_SUM_AT;
-    push->depend = (dependency_t){
-        .core = core, .asker = push->asker, .first = record->id, .batch = record->batch};
+    push->depend = (dependency_t){.core = core,
+                                  .asker = push->asker,
+                                  .first = record->id,
+                                  .batch = record->batch,
+                                  .follows = push->unique.ahead};
 }
 
 //  Adds the tasks of a push to its group, which exists.
@@ -443,6 +436,11 @@ s_answer_unique (s_push_t *push, effects_t *out)
                         "a push with a token or an original has no unique key");
         return true;
     }
+    const char *old = push->unique.then == TERMS_FOLLOW ? core_refuse_follow (core) : NULL;
+    if (old) {
+        effects_refuse (out, "invalid", old)->brief = true;
+        return true;
+    }
     if (!unique_key_taken (&push->unique))
         return false;
     unique_key_answer (core, &push->unique, push->now, push->message, s_disk_full_of (push),
@@ -476,8 +474,8 @@ core_on_push (core_t *core, int64_t now, stint_message_t *message, effects_t *ou
         return;
     }
     bool valid = s_read_tasks (&push);
-    push.unique = unique_key_look (core, out->asker, now, push.group,
-                                   valid ? s_only_terms (&push.record) : NULL);
+    push.unique =
+        unique_key_look (core, out->asker, now, push.group, valid ? &push.record : NULL);
     if (s_answer_unique (&push, out))
         return;
     if (key_limits_refuse (core, push.group, message, &push.record, push.unique.task,

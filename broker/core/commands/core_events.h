@@ -83,7 +83,8 @@ bool core_sweep (core_t *core, int64_t now);
 //  Returns an error message when a broker of the cluster could not read the metadata of
 //  tasks, otherwise null. Valid until the next call.
 const char *core_refuse_meta (core_t *core);
-const char *core_refuse_token (core_t *core);  //  The same for the token of a push
+const char *core_refuse_token (core_t *core);   //  The same for the token of a push
+const char *core_refuse_follow (core_t *core);  //  The same for TERMS_FOLLOW
 
 //  Refuses a command that may write records which not all brokers can read. Returns false
 //  for any other command.

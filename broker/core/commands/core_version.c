@@ -59,6 +59,13 @@ core_refuse_token (core_t *core)
                                                : s_too_old (core, "tokens of pushes");
 }
 
+const char *
+core_refuse_follow (core_t *core)
+{
+    return core_may_write (core, RECORD_FOLLOW) ? NULL
+                                                : s_too_old (core, "unique_then follow");
+}
+
 bool
 core_refuse_newer (core_t *core, const stint_message_t *message, effects_t *out)
 {

@@ -16,6 +16,16 @@ after_is_name (stint_bytes_t name)
            || word_is (name, "when");
 }
 
+bool
+after_names (const after_ask_t *self, uint64_t task)
+{
+    stint_reader_t reader = stint_reader_of (self->tasks);
+    uint32_t left = self->tasks.size > 0 ? stint_read_array (&reader) : 0;
+    while (left > 0 && stint_read_signed (&reader) != (int64_t) task)
+        left--;
+    return left > 0;
+}
+
 const char *
 after_when (uint64_t when)
 {

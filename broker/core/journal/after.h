@@ -59,6 +59,9 @@ after_any (const after_ask_t *self)
     return self->tasks.size > 0 || self->batches.size > 0;
 }
 
+//  Returns true when a push message names the task with this number as a dependency.
+bool after_names (const after_ask_t *self, uint64_t task);
+
 //  Returns the name of an after_when_t, as used in messages.
 const char *after_when (uint64_t when);
 

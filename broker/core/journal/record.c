@@ -67,6 +67,7 @@ static const struct {
     [RECORD_DESCRIPTION] = {"DESCRIPTION", "gfPN", 'g'},
     [RECORD_TOKEN] = {"TOKEN", "giuNcbne", 'i'},
     [RECORD_LEASE] = {"LEASE", "iftudsNp", 'i'},
+    [RECORD_FOLLOW] = {"FOLLOW", "t", 0},
 };
 
 #define KINDS (sizeof s_kinds / sizeof s_kinds [0])

@@ -38,7 +38,7 @@ record_copy_tasks (record_t *self, const stint_message_t *message)
     while (reader.at < reader.end && s_pass_alike (&reader, keys))
         count++;
     if (count != message->list_count || reader.at != reader.end || after_any (&self->ask)
-        || self->meta.size > 0)
+        || self->meta.size > 0 || self->terms.unique_then == TERMS_FOLLOW)
         return false;
     self->list =
         (stint_bytes_t){message->list.at, (size_t) (message->list.end - message->list.at)};
@@ -79,7 +79,9 @@ s_parse (const record_t *self, const stint_item_t *item, uint32_t all, record_ta
         if (fault)
             return fault;
     }
-    if (task->own || after_any (&self->ask))
+    //  In the journal, dependencies follow the terms of a task, so it needs its own
+    bool waits = after_any (&self->ask) || self->terms.unique_then == TERMS_FOLLOW;
+    if (task->own || waits)
         task->terms = self->terms;
     if (task->own) {
         const char *fault = terms_read (&task->terms, item->terms);
@@ -96,7 +98,13 @@ s_parse (const record_t *self, const stint_item_t *item, uint32_t all, record_ta
         if (fault)
             return fault;
     }
-    task->own |= after_any (&task->ask);
+    task->own |= waits;
+    if (!task->own || task->terms.unique_then != TERMS_FOLLOW)
+        return NULL;
+    if (after_any (&task->ask) && task->ask.when != AFTER_ANY)
+        return "a task with unique_then follow runs after its dependencies however they "
+               "end: set when to any, or leave them out";
+    task->ask.when = AFTER_ANY;
     return NULL;
 }
 

@@ -183,8 +183,11 @@ s_check_ranges (const terms_t *self)
 static const char *
 s_check_unique (const terms_t *self)
 {
-    if (self->unique_then > TERMS_REFUSE)
-        return "unique_then of a task is first, replace or refuse";
+    if (self->unique_then > TERMS_FOLLOW)
+        return "unique_then of a task is first, replace, refuse or follow";
+    if (self->unique_then == TERMS_FOLLOW && self->unique_for)
+        return "unique_then follow contradicts unique_for, which would keep the last push "
+               "from running: to collect pushes for a time, use a delay";
     if (self->unique.size == 0 && (self->unique_for || self->unique_then))
         return "unique_for and unique_then of a task have no effect without unique";
     return NULL;

@@ -27,7 +27,8 @@
 typedef enum {
     TERMS_FIRST = 0,    //  The push gets the number of the task that has the key
     TERMS_REPLACE = 1,  //  The push replaces that task, unless the task has begun
-    TERMS_REFUSE = 2    //  The push is refused
+    TERMS_REFUSE = 2,   //  The push is refused
+    TERMS_FOLLOW = 3    //  As TERMS_REPLACE, but waits for the end of a task that has begun
 } terms_then_t;
 
 //  The options of stint_task_options.h, and the API key that pushed the task, which is in

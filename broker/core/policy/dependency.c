@@ -135,9 +135,11 @@ s_collect (dependency_t *self, s_list_t *list, uint64_t id, const after_ask_t *a
     stint_reader_t batches = stint_reader_of (ask->batches);
     uint32_t task_count = ask->tasks.size > 0 ? stint_read_array (&tasks) : 0;
     uint32_t batch_count = ask->batches.size > 0 ? stint_read_array (&batches) : 0;
-    if ((uint64_t) task_count + batch_count > AFTER_MAX)
+    bool follows = self->follows && !after_names (ask, self->follows);
+    if ((uint64_t) task_count + batch_count + follows > AFTER_MAX)
         return "a task waits for at most 256 tasks and batches: make the tasks a batch";
-    const char *fault = NULL;
+    const char *fault =
+        follows ? s_on_task (self, list, id, (int64_t) self->follows) : NULL;
     for (uint32_t index = 0; index < task_count && !fault; index++)
         fault = s_on_task (self, list, id, stint_read_signed (&tasks));
     for (uint32_t index = 0; index < batch_count && !fault; index++)
@@ -170,7 +172,7 @@ dependency_resolve (dependency_t *self, record_t *record, stint_writer_t *out)
     out->size = 0;
     for (uint32_t index = 0; record->tasks && index < record->item_count; index++) {
         record_task_t *task = &record->tasks [index];
-        if (!after_any (&task->ask))
+        if (!after_any (&task->ask) && !self->follows)
             continue;
         size_t before = out->size;
         s_begin (&list, task->ask.when);

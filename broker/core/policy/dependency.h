@@ -14,6 +14,7 @@ typedef struct {
     const right_t *asker;  //  Rights of the client; null: all rights
     uint64_t first;        //  Number of the push's first task
     uint64_t batch;        //  Number of the push's batch; 0: none
+    uint64_t follows;      //  Task that the only task of the push follows; 0: none
     uint32_t waits;        //  Dependencies of the push so far
     bool full;             //  The push is refused because the table of dependencies is full
     uint64_t named;        //  Task or batch because of which the push is refused; 0: none

@@ -26,24 +26,63 @@ s_free (core_t *core, uint32_t slot)
 //  ---------------------------------------------------------------------------------
 //  Pushes
 
-//  Returns the slot of the task that has a unique key, if the task has not begun and the
-//  sender may see the task; otherwise 0.
+//  Returns the terms of the task when a push has only one task, or null when it has
+//  several.
+
+static const terms_t *
+s_only_terms (const record_t *record)
+{
+    bool own = record->item_count == 1 && record->tasks && record->tasks->own;
+    return record->item_count != 1 ? NULL : own ? &record->tasks->terms : &record->terms;
+}
+
+//  Returns the slot of an unfinished task that the sender may see; otherwise 0.
 
 static uint32_t
-s_waiting (const core_t *core, const right_t *asker, const unique_t *key)
+s_visible (const core_t *core, const right_t *asker, uint64_t id)
 {
-    uint32_t slot = tasks_find (&core->tasks, key->task);
-    const task_t *task = row_task (core, slot);
-    bool waits = task->state == STINT_READY || task->state == STINT_DELAYED
-                 || task->state == STINT_BLOCKED;
+    uint32_t slot = tasks_find (&core->tasks, id);
     bool may = slot && scope_task (core, asker, slot);
-    return key->uses == 1 && may && waits && task->attempts == 0 ? slot : 0;
+    return may && !task_ended (row_task (core, slot)->state) ? slot : 0;
+}
+
+//  Returns the slot of a task that the sender may replace, because the task has not begun;
+//  otherwise 0.
+
+static uint32_t
+s_waiting (const core_t *core, const right_t *asker, uint64_t id)
+{
+    uint32_t slot = s_visible (core, asker, id);
+    const task_t *task = row_task (core, slot);
+    return task->state != STINT_RUNNING && task->attempts == 0 ? slot : 0;
+}
+
+//  Finds the task that a push with TERMS_FOLLOW replaces, and the one that it follows.
+//  Finds neither if the sender may not see one of them, or if the end of the task ahead
+//  reserves the key. A task on which the push depends anyway, as in an import, is followed
+//  even if it has not begun.
+
+static void
+s_follow (const core_t *core, const right_t *asker, const after_ask_t *ask,
+          unique_key_t *self)
+{
+    const unique_t *key = &core->uniques.keys.pool [self->slot];
+    bool named = key->uses == 1 && after_names (ask, key->task);
+    uint32_t waiting = named ? 0 : s_waiting (core, asker, key->task);
+    uint64_t ahead = waiting ? key->ahead : key->task;
+    const task_t *task = row_task (core, s_visible (core, asker, ahead));
+    bool may = task->id && !kinds_terms (&core->groups.kinds, task->kind)->unique_for;
+    if (key->uses != (waiting > 0) + (ahead > 0 ? 1u : 0u) || (ahead && !may))
+        return;
+    self->task = waiting;
+    self->ahead = ahead;
 }
 
 unique_key_t
 unique_key_look (const core_t *core, const right_t *asker, int64_t now, uint32_t group,
-                 const terms_t *terms)
+                 const record_t *push)
 {
+    const terms_t *terms = push ? s_only_terms (push) : NULL;
     unique_key_t self = {.asks = terms && terms->unique.size > 0};
     if (!self.asks)
         return self;
@@ -54,15 +93,17 @@ unique_key_look (const core_t *core, const right_t *asker, int64_t now, uint32_t
     //  records its end, because a push that is refused must not change anything
     if (self.slot && key->uses == 0 && key->until <= now)
         self.slot = 0;
-    if (self.slot && self.then == TERMS_REPLACE)
-        self.task = s_waiting (core, asker, key);
+    if (self.slot && self.then == TERMS_REPLACE && key->uses == 1)
+        self.task = s_waiting (core, asker, key->task);
+    if (self.slot && self.then == TERMS_FOLLOW)
+        s_follow (core, asker, &push->tasks->ask, &self);
     return self;
 }
 
 bool
 unique_key_taken (const unique_key_t *self)
 {
-    return self->slot && !self->task;
+    return self->slot && !self->task && !self->ahead;
 }
 
 void
@@ -70,7 +111,7 @@ unique_key_answer (core_t *core, const unique_key_t *self, int64_t now,
                    const stint_message_t *message, const char *full, effects_t *out)
 {
     uint64_t task = core->uniques.keys.pool [self->slot].task;
-    if (self->then == TERMS_REFUSE) {
+    if (self->then == TERMS_REFUSE || self->then == TERMS_FOLLOW) {
         effects_refuse (out, "taken", "another task of the group has this unique key")->id =
             task;
         return;

@@ -12,24 +12,24 @@
 //  The state of the unique key that a push asks for.
 
 typedef struct {
-    bool asks;      //  The push has a unique key
-    uint32_t slot;  //  Slot of the unique key, if it is taken
-    uint64_t then;  //  What happens to the push when the key is taken, a terms_then_t
-    uint32_t task;  //  Slot of the task that the push replaces, or 0
+    bool asks;       //  The push has a unique key
+    uint32_t slot;   //  Slot of the unique key, if it is taken
+    uint64_t then;   //  What happens to the push when the key is taken, a terms_then_t
+    uint32_t task;   //  Slot of the task that the push replaces, or 0
+    uint64_t ahead;  //  Number of the task that the push follows, or 0
 } unique_key_t;
 
 //  Looks up the unique key of a push with one task. A reservation of the key that has
-//  expired does not count. `terms` is null for a push of several tasks, which has no unique
-//  key. Changes nothing.
+//  expired does not count. `push` is null if its tasks are invalid. Changes nothing.
 unique_key_t unique_key_look (const core_t *core, const right_t *asker, int64_t now,
-                              uint32_t group, const terms_t *terms);
+                              uint32_t group, const record_t *push);
 
 //  Returns true when a push must not create a task, because its unique key is taken.
 bool unique_key_taken (const unique_key_t *self);
 
 //  Answers a push whose unique key is taken: with ERROR, or with the number of the task
 //  that has the key, which is recorded as the answer. If `full` is not null, answers FULL
-//  with that text instead.
+//  with that text instead. TERMS_FOLLOW gets ERROR, so that its payload is never dropped.
 void unique_key_answer (core_t *core, const unique_key_t *self, int64_t now,
                         const stint_message_t *message, const char *full, effects_t *out);
 

@@ -65,16 +65,22 @@ void
 uniques_take (uniques_t *self, uint32_t group, stint_bytes_t text, uint64_t task)
 {
     unique_t *key = &self->keys.pool [s_ensure (self, group, text)];
-    if (key->uses++ == 0)
-        key->task = task;
+    //  In a recovery, the record of the earlier task may come second
+    uint64_t other = key->uses++ > 0 ? key->task : 0;
+    key->task = other > task ? other : task;
+    key->ahead = other > task ? task : other;
 }
 
 void
-uniques_leave (uniques_t *self, uint32_t group, stint_bytes_t text)
+uniques_leave (uniques_t *self, uint32_t group, stint_bytes_t text, uint64_t task)
 {
     uint32_t slot = uniques_find (self, group, text);
-    assert (slot && self->keys.pool [slot].uses > 0);
-    self->keys.pool [slot].uses--;
+    unique_t *key = &self->keys.pool [slot];
+    assert (slot && key->uses > 0);
+    if (key->ahead && key->task == task)
+        key->task = key->ahead;
+    key->ahead = 0;
+    key->uses--;
     s_drop (self, slot);
 }
 

@@ -5,6 +5,8 @@
 //  table of these keys is restored from the tasks. After the end of a task, its unique key
 //  may stay reserved for the time that the task asked for. This reservation has records of
 //  its own, so it remains when the ended task is deleted.
+//
+//  With TERMS_FOLLOW, a second task has the key while it waits for the end of the first.
 
 #ifndef BROKER_UNIQUE_H
 #define BROKER_UNIQUE_H
@@ -22,11 +24,12 @@ typedef struct {
     uint64_t hash;                   //  Hash of group and text; 0 when the slot is free
     char text [TERMS_TEXT_MAX + 1];  //  Text of the key, null-terminated
     uint32_t group;                  //  Slot of the key's group
-    uint32_t uses;         //  Unfinished tasks with the key; a push never adds a second one
-    uint64_t task;         //  Task that has the key, or had it last
-    int64_t until;         //  End of the reservation; 0: not reserved
-    uint32_t until_place;  //  Index in the heap of reserved keys
-    journal_place_t kept;  //  Location of the reservation's record
+    uint32_t uses;                   //  Unfinished tasks with the key, at most 2
+    uint64_t task;                   //  Newest task that has the key, or had it last
+    uint64_t ahead;          //  Unfinished task with the key that `task` follows; 0: none
+    int64_t until;           //  End of the reservation; 0: not reserved
+    uint32_t until_place;    //  Index in the heap of reserved keys
+    journal_place_t kept;    //  Location of the reservation's record
     stint_node_t kept_node;  //  Link in the list of reserved keys, by `kept`
     uint32_t link;           //  Next free slot
     uint32_t count;          //  Of a token: tasks of its push, from `task` on; else 0
@@ -64,7 +67,7 @@ bool uniques_room (const uniques_t *self, uint32_t group, stint_bytes_t text);
 void uniques_take (uniques_t *self, uint32_t group, stint_bytes_t text, uint64_t task);
 
 //  Releases the unique key of a task that has ended.
-void uniques_leave (uniques_t *self, uint32_t group, stint_bytes_t text);
+void uniques_leave (uniques_t *self, uint32_t group, stint_bytes_t text, uint64_t task);
 
 //  Reserves the unique key or token in a record; the table must have room. Copies. Returns
 //  its slot.

@@ -13,6 +13,7 @@
 #include "client/shared/print/answer.h"
 #include "client/shared/print/pages.h"
 #include "common/net/stint_probe.h"
+#include "common/proto/stint_task_options.h"
 
 #define ROWS_MAX 64        //  Most options of a command
 #define TIMEOUT_MS 500     //  Default time-out for names from the broker
@@ -156,7 +157,7 @@ s_offer_value (const s_line_t *self, const char *value, size_t size)
                                             {"ROLE", "client|worker|operator|viewer"},
                                             {"SCOPE", "own|all"},
                                             {"WAY", "skip|once|all"},
-                                            {"WHAT", "first|replace|refuse"}};
+                                            {"WHAT", STINT_UNIQUE_THENS}};
     char name [32];
     snprintf (name, sizeof name, "%.*s", (int) size, value);
     for (size_t at = 0; at < sizeof words / sizeof words [0]; at++) {

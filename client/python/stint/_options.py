@@ -23,7 +23,7 @@ class Options(TypedDict, total=False):
     unique: deduplication key: push nothing while the group has an unfinished task with this key
     unique_for: how long the unique key stays reserved after the task has ended
     unique_then: if the unique key is taken: first (return the existing task's id; the default),
-        replace or refuse
+        replace, refuse or follow
     attempts: maximum attempts; overrides the group's max_attempts
     backoff: delay before the first retry; doubles with each retry
     backoff_max: maximum delay between attempts

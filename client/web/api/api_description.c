@@ -81,7 +81,7 @@ s_choices (const api_parameter_t *parameter)
 {
     static const char *const choices [][2] = {
         {"missed", "[\"skip\",\"once\",\"all\"]"},
-        {"unique_then", "[\"first\",\"replace\",\"refuse\"]"},
+        {"unique_then", "[\"first\",\"replace\",\"refuse\",\"follow\"]"},
         {"when", "[\"success\",\"failure\",\"any\"]"}};
     for (size_t at = 0; at < sizeof choices / sizeof choices [0]; at++)
         if (strcmp (parameter->name, choices [at][0]) == 0)

@@ -1,6 +1,7 @@
 //  test_core_scope: a key with the scope "own" can neither see nor change other tasks
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "broker/core/journal/word.h"
 #include "tests/sim/core_audit.h"
 #include "tests/support/core_fixture.h"
 
@@ -99,8 +100,7 @@ s_push (uint32_t session, uint64_t batch, const char *term, const char *text,
         }
         if (text && number) {
             stint_write_text (&s_rig->header, "unique_then");
-            stint_write_text (&s_rig->header,
-                              number == TERMS_REPLACE ? "replace" : "refuse");
+            stint_write_string (&s_rig->header, word_at (STINT_UNIQUE_THENS, number));
         }
     }
     rig_list (s_rig);
@@ -371,6 +371,15 @@ Test (core_scope, a_unique_key_is_one_for_all_and_replaces_no_task_of_others)
     cr_expect_eq (s_state (others), STINT_READY);
     cr_expect_neq (s_push (s_other, 0, "unique", "monday", TERMS_REPLACE), others);
     cr_expect_eq (s_state (others), STINT_CANCELLED);
+}
+
+Test (core_scope, a_task_follows_no_task_of_others)
+{
+    uint64_t others = s_push (s_other, 0, "unique", "monday", TERMS_FOLLOW);
+    cr_assert (others);
+    cr_expect (!s_push (s_client, 0, "unique", "monday", TERMS_FOLLOW));
+    cr_expect_str_eq (s_refusal, "taken");
+    cr_expect_eq (s_state (others), STINT_READY);
 }
 
 Test (core_scope, a_schedule_belongs_to_the_key_that_has_set_it)

@@ -278,6 +278,77 @@ Test (core_unique, a_task_is_not_replaced_when_the_bytes_of_its_group_would_not_
     cr_assert_neq (s_push ("mail", 0, "replace"), first);
 }
 
+//  Starts a task with the key "mail" at a new worker. Returns the task's number.
+
+static uint64_t
+s_start (uint64_t keep, uint32_t *worker, uint64_t *fence)
+{
+    uint64_t id = s_push ("mail", keep, "first");
+    *worker = rig_worker (s_rig, 5, 4);
+    *fence = rig_given (s_rig, *worker, id);
+    return id;
+}
+
+Test (core_unique, the_last_push_during_a_run_follows_it)
+{
+    uint32_t worker;
+    uint64_t fence, first = s_start (0, &worker, &fence);
+    uint64_t second = s_push ("mail", 0, "follow");
+    uint64_t third = s_push ("mail", 0, "follow");
+    cr_assert_not (s_existed);
+    cr_assert_eq (s_state (first), STINT_RUNNING);
+    cr_assert_eq (s_state (second), STINT_CANCELLED);
+    cr_assert_eq (s_state (third), STINT_BLOCKED);
+    cr_assert_eq (s_push ("mail", 0, "first"), third);
+    cr_assert_eq (s_push ("mail", 0, "replace"), third);
+    cr_assert_eq (s_refused ("taken", "mail", 0, "refuse", 1), third);
+    rig_result (s_rig, worker, first, fence, 3, "", 0);
+    cr_assert_eq (s_state (first), STINT_DEAD);
+    rig_pass (s_rig, 1);
+    cr_assert_eq (s_state (third), STINT_RUNNING);
+    cr_assert_eq (s_state (s_push ("mail", 0, "follow")), STINT_BLOCKED);
+}
+
+Test (core_unique, a_task_follows_one_that_waits_for_its_retry)
+{
+    uint32_t worker;
+    uint64_t fence, first = s_start (0, &worker, &fence);
+    rig_result (s_rig, worker, first, fence, 1, "", 0);
+    cr_assert_eq (s_state (s_push ("mail", 0, "follow")), STINT_BLOCKED);
+    cr_assert_eq (s_state (first), STINT_DELAYED);
+}
+
+Test (core_unique, a_follower_outlives_crashes_and_copies)
+{
+    uint32_t worker;
+    uint64_t fence, first = s_start (0, &worker, &fence);
+    uint64_t second = s_push ("mail", 0, "follow");
+    s_move_on ();
+    rig_crash (s_rig, s_rig->sealed);
+    core_audit (s_rig->core);
+    s_client = rig_open (s_rig);
+    cr_assert_eq (s_state (second), STINT_BLOCKED);
+    uint64_t third = s_push ("mail", 0, "follow");
+    cr_assert_eq (s_state (second), STINT_CANCELLED);
+    cr_assert_eq (s_state (third), STINT_BLOCKED);
+    rig_ask (s_rig, s_client, STP_CANCEL, "i", third, 0, 0);
+    cr_assert_eq (s_push ("mail", 0, "first"), first);
+}
+
+Test (core_unique, a_push_that_cannot_follow_is_refused)
+{
+    uint32_t worker;
+    uint64_t fence, first = s_start (60000, &worker, &fence);
+    s_refused ("invalid", "post", 1000, "follow", 1);
+    cr_assert_eq (s_refused ("taken", "mail", 0, "follow", 1), first);
+    rig_result (s_rig, worker, first, fence, 0, "", 0);
+    cr_assert_eq (s_refused ("taken", "mail", 0, "follow", 1), first);
+    core_tell_records (s_rig->core, RECORD_FOLLOW - 1, "tcp://old:5571");
+    s_refused ("invalid", "post", 0, "follow", 1);
+    core_tell_records (s_rig->core, RECORD_NEWEST, "tcp://old:5571");
+    cr_assert_eq (s_state (s_push ("post", 0, "follow")), STINT_RUNNING);
+}
+
 Test (core_unique, who_refuses_is_told_which_task_has_the_key)
 {
     uint64_t first = s_push ("mail", 0, "first");
