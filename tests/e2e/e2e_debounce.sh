@@ -6,6 +6,8 @@
 #
 #  Tier: system
 
+#  The worker expands the variables in its programs.
+#  shellcheck disable=SC2016
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_debounce
