@@ -11,24 +11,32 @@ from unittest import mock
 import scene
 import stint
 from scene import TIMEOUT, until
-from stint import outbox
+from stint import _chain, hooks, outbox
 
-#  The relay kills itself at the point with the number crash_at: before or after one of its pushes.
-RELAY = """import os, stint, {driver}
+#  The relay pushes two rows at a time, and kills itself at the point with the number crash_at:
+#  before or after one of these pushes.
+RELAY = """import os, stint.hooks, {driver}
 from stint import outbox
-points = 0
+points, push = 0, outbox.Chain.push
 def point():
     global points
     points += 1
     if points == {crash_at}:
         os.kill(os.getpid(), 9)
-class Client(stint.Client):
-    def push(self, *arguments, **options):
-        point()
-        super().push(*arguments, **options)
-        point()
+def push_and_crash(chain, group, tasks):
+    point()
+    count = push(chain, group, tasks[:2])
+    point()
+    return count
+if {crash_at}:
+    outbox.Chain.push = push_and_crash
+@stint.hooks.around_push
+def mark(push):
+    push.meta["relay"] = "has run a hook"
+    yield
+os.environ["TRACEPARENT"] = "00-" + "e" * 32 + "-" + "e" * 16 + "-01"
 outbox.RETRY_SECONDS = 0.2
-outbox.relay({driver}.connect({place!r}, **{settings!r}), Client(timeout={timeout}))
+outbox.relay({driver}.connect({place!r}, **{settings!r}), stint.Client(timeout={timeout}))
 """
 
 
@@ -89,14 +97,14 @@ class Outbox(scene.Scene):
     def test_a_crash_before_or_after_any_push_makes_no_duplicate(self):
         self.serve(self.group, "return payload")
         for point in range(1, 7):
-            names = self.commit("a", "b", "c")
+            names = self.commit(*"abcdef")
             self.assertEqual(self.relay(crash_at=point).wait(TIMEOUT), -signal.SIGKILL)
-            for name in names[:point // 2]:  # the key must outlast its task
+            for name in names[:point // 2 * 2]:  # the key must outlast its task
                 self.client.wait(name, timeout=TIMEOUT)
             relay = self.relay()
             self.wait_for_rows(0)
             self.end(relay, signal.SIGKILL)
-            self.assertEqual(len(self.client.ls(self.group)), 3 * point)
+            self.assertEqual(len(self.client.ls(self.group)), 6 * point)
 
     def test_several_relays_push_each_row_once_and_in_order(self):
         payloads = [b"%d" % number for number in range(2 * outbox.ROWS_MAX + 50)]
@@ -104,6 +112,62 @@ class Outbox(scene.Scene):
         self.commit(*payloads)
         self.wait_for_rows(0)
         self.assertEqual(self.payloads(), payloads)
+
+    def test_a_small_row_does_not_overtake_one_that_waits_for_room(self):
+        self.client.group.set(self.group, max_bytes=1000)
+        payloads = [b"a" * 600, b"b" * 600, b"c", b"d"]
+        first, *rest = self.commit(*payloads)
+        self.relay(timeout=0.5)
+        until("the relay warns", lambda: f"of {self.group} stay" in self.log())
+        self.wait_for_rows(3)
+        self.assertEqual(self.payloads(), payloads[:1])
+        self.client.cancel(first)
+        self.wait_for_rows(0)
+        tasks = [self.client.show(name)["task"] for name in rest]
+        self.assertEqual(tasks, sorted(tasks))
+
+    def test_a_round_trip_takes_several_rows_also_after_a_producer_is_forgotten(self):
+        chain = _chain.Chain(self.client)
+        tasks = [(b"%d" % number, {"unique": str(number)}) for number in range(20)]
+        self.assertEqual(chain.push(self.group, tasks), 8)
+        self.assertEqual(chain.push(self.group, tasks[4:]), 8)
+        chain._idle = [(12345, 17)]
+        self.assertEqual([chain.push(self.group, tasks[12:]) for _ in range(2)], [0, 8])
+        self.assertEqual(self.payloads(), [body for body, _ in tasks])
+
+    def test_bad_rows_and_dependencies_at_any_place_leave_the_others_in_order(self):
+        self.client.group.set(self.group, max_bytes=1000)
+        kinds = [("x" * 2000, {}), ("damaged", {"key": "damage"}), ("lost", {"after": "no/such"})]
+        good, bad = [], []
+        for count in range(_chain.WINDOW + 2):
+            for payload, options in kinds:
+                good += self.commit(*["good"] * count)
+                bad += self.commit(payload, **options)
+        good += self.commit("good", batch="b") + self.commit("good")
+        good += self.commit("good", after=good[-1])
+        self.sql("UPDATE stint_outbox SET options = '{' WHERE options LIKE '%damage%'")
+        self.relay()
+        self.wait_for_rows(0)
+        self.assertEqual([self.client.show(name)["task"] for name in good],
+                         [task["task"] for task in self.client.ls(self.group, limit=1000)])
+        self.assertTrue(all(outbox.find(self.db, name).error for name in bad))
+
+    def test_hooks_run_at_the_insertion_and_not_in_the_relay(self):
+        def tenant(push):
+            if push.group == "forbidden":
+                raise PermissionError
+            push.meta.update(tenant="ann", given="by the hook")
+            yield
+
+        plain, = self.commit("plain")
+        self.addCleanup(hooks.remove, hooks.around_push(tenant))
+        hooked, = self.commit("hooked", meta={"given": "by the caller"})
+        self.assertRaises(PermissionError, self.commit, "x", group="forbidden")
+        self.wait_for_rows(2)
+        self.relay()
+        self.wait_for_rows(0)
+        self.assertEqual([self.client.show(name).get("meta") for name in (plain, hooked)],
+                         [None, {"tenant": "ann", "given": "by the caller"}])
 
     def test_the_relay_outlasts_the_broker(self):
         self.end(self.broker)

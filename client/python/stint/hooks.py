@@ -39,7 +39,8 @@ class Push:
 
     count is the number of tasks, or None for a map. Entries that a hook puts into meta before its
     yield are added to the metadata of each task, unless the caller has given them. After the
-    yield, tasks has the numbers of the tasks; it stays empty for maps, children and executors.
+    yield, tasks has the numbers of the tasks; it stays empty for maps, children, executors and
+    the outbox.
     """
 
     def __init__(self, group: str, count: Optional[int]) -> None:

@@ -1,4 +1,4 @@
-"""Runs the examples of the manual for Django and Flask."""
+"""Runs the examples of the manual for Django, Flask, FastAPI and SQLAlchemy."""
 #  SPDX-License-Identifier: MPL-2.0
 import os
 import pathlib
@@ -19,10 +19,35 @@ with transaction.atomic():
 scene.until("it ends", lambda: result.refresh() or result.is_finished)
 print(result.return_value)
 """
-FLASK = """import scene, web
-browser = web.web.test_client()
-task = browser.post("/users/42/welcome").json["task"]
+FLASK = """import scene, stint, web
+browser, client = web.web.test_client(), stint.Client()
+client.group.set("mail", max_tasks=100)
+client.group.pause("mail")
+task, later = (browser.post(f"/users/42/{path}").json["task"] for path in ("welcome", "reminder"))
+print(client.show(task)["priority"], browser.get(f"/tasks/{later}").json["state"])
+client.group.resume("mail")
 print(scene.until("it ends", lambda: browser.get(f"/tasks/{task}").json["result"]))
+"""
+FASTAPI = """import api, fastapi.testclient, jobs
+task = fastapi.testclient.TestClient(api.api).post("/users/42/welcome").json()["task"]
+print(jobs.app.handle(task).wait())
+"""
+SQLALCHEMY = """import asyncio, orders
+from sqlalchemy.ext.asyncio import AsyncSession, create_async_engine
+from stint import outbox
+async def main(url):
+    engine = create_async_engine(url)
+    async with AsyncSession(engine) as session:
+        await session.run_sync(outbox.create_table)
+        await session.commit()
+        undone = await orders.greet(session, 1)
+        await session.rollback()
+        kept = await orders.greet(session, 2)
+        await session.commit()
+        print(*[await session.run_sync(outbox.find, name) is None for name in (undone, kept)])
+    await engine.dispose()
+for url in "postgresql+asyncpg:///template1", "sqlite+aiosqlite:///orders.db":
+    asyncio.run(main(url))
 """
 
 
@@ -55,10 +80,12 @@ class Pages(scene.Scene):
         self.assertEqual(self.printed("manage.py", "shell", "--no-imports", "-c", DJANGO),
                          "welcomed user 42\n")
 
-    def test_flask(self):
+    def test_flask_fastapi_and_sqlalchemy(self):
         self.write("web-applications.md")
         self.addCleanup(self.end, self.start(sys.executable, "jobs.py"))
-        self.assertEqual(self.printed("-c", FLASK), "welcomed user 42\n")
+        self.assertEqual(self.printed("-c", FLASK), "8 delayed\nwelcomed user 42\n")
+        self.assertEqual(self.printed("-Wignore", "-c", FASTAPI), "welcomed user 42\n")
+        self.assertEqual(self.printed("-c", SQLALCHEMY), "True False\n" * 2)
 
 
 if __name__ == "__main__":

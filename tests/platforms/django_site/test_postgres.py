@@ -1,10 +1,13 @@
 """The tests of the outbox with PostgreSQL, through both of its usual drivers."""
 #  SPDX-License-Identifier: MPL-2.0
 import asyncio
+import contextlib
 import unittest
 
 import psycopg
 import psycopg2
+import sqlalchemy.ext.asyncio
+import sqlalchemy.orm
 import test_outbox
 from stint import outbox
 
@@ -42,6 +45,24 @@ class Psycopg(Psycopg2):
                 outbox.push(connection, self.group, "would never be awaited")
 
         self.assertRaisesRegex(TypeError, "blocking connection", asyncio.run, push())
+        self.assertRaisesRegex(TypeError, "through run_sync", outbox.push,
+                               sqlalchemy.ext.asyncio.AsyncSession(), self.group)
+
+    def test_sessions_and_connections_of_sqlalchemy_commit_and_roll_back(self):
+        for url in "postgresql+psycopg2:///template1", f"sqlite:///{self.home}/alchemy.db":
+            engine = sqlalchemy.create_engine(url)
+            self.addCleanup(engine.dispose)
+            sessions = sqlalchemy.orm.sessionmaker(engine)
+            scoped = sqlalchemy.orm.scoped_session(sessions)  # as in Flask-SQLAlchemy
+            for db in sessions(), scoped, engine.connect(), engine.raw_connection():
+                with self.subTest(url=url, kind=type(db)), contextlib.closing(db):
+                    outbox.create_table(db)
+                    kept = outbox.push(db, self.group, b"\0:v0%s")
+                    db.commit()
+                    undone = outbox.push(db, self.group)
+                    db.rollback()
+                    self.assertEqual([outbox.find(db, name) for name in (kept, undone)],
+                                     [(b"\0:v0%s", None), None])
 
 
 if __name__ == "__main__":

@@ -1,0 +1,74 @@
+"""Pushes tasks that have unique keys in a strict order, several for each round trip to the broker.
+
+Such a task needs a PUSH of its own. These messages share a producer, so the broker accepts one only
+after it has accepted all earlier ones (PROTOCOL.md, "Repeating a push").
+"""
+#  SPDX-License-Identifier: MPL-2.0
+from __future__ import annotations
+
+import asyncio
+import itertools
+from typing import Sequence
+
+from . import _tasks
+from . import _wire as wire
+from ._address import identity
+from ._client import Client
+from ._errors import Refused
+from ._pushes import ALONE
+from ._session import Request, Session, make_push
+
+WINDOW = 8  # unanswered pushes that the protocol allows a producer
+LOOKUPS = ALONE - {"unique"}  # options whose names the broker must resolve before the push
+
+Task = tuple[bytes, wire.Fields]  # the payload, and the terms with a unique key
+
+
+class Chain:
+    """The producer of one thread. It runs no hooks, and adds no trace."""
+
+    def __init__(self, client: Client) -> None:
+        self._client = client
+        self._idle: list[tuple[int, int]] = []  # the producer and its next sequence number
+
+    def push(self, group: str, tasks: Sequence[Task]) -> int:
+        """Pushes the first tasks, and returns how many are durable. Call it again for the rest.
+
+        Refused concerns the first task. After an exception any of the tasks may exist.
+        """
+        return self._client._run(self._push, group, tasks[:WINDOW])
+
+    async def _push(self, session: Session, group: str, tasks: Sequence[Task]) -> int:
+        plain = list(itertools.takewhile(lambda task: not task[1].keys() & LOOKUPS, tasks))
+        if not plain:
+            body, terms = tasks[0]
+            return len(await _tasks.push(session, _tasks.Kept(), group, [body], terms))
+        producer, first = self._idle.pop() if self._idle else (identity(), 1)
+        requests = [make_push(group, [body], terms, p=producer, s=sequence)
+                    for sequence, (body, terms) in enumerate(plain, first)]
+        try:
+            count = await _send(session, requests)
+        except Refused as error:
+            if first > 1 and error.code in ("unknown", "sequence"):  # the producer is forgotten
+                return 0
+            raise
+        #  If a refused push was sent twice, its other copy may still take the sequence number
+        if all(request.sent <= 1 for request in requests[count:]):
+            self._idle.append((producer, first + count))
+        return count
+
+
+async def _send(session: Session, requests: list[Request]) -> int:
+    """Returns how many pushes were accepted. Only the first one waits for room, or raises."""
+    head, *rest = requests
+    for request in rest:
+        request.divisible = True  # FULL ends it
+    #  These start when the first push has been sent
+    others = asyncio.gather(*map(session._ask, rest), return_exceptions=True)
+    try:
+        await session._ask(head)
+        answers = await others
+    finally:
+        others.cancel()
+        await asyncio.gather(others, return_exceptions=True)
+    return 1 + len(list(itertools.takewhile(lambda one: isinstance(one, tuple), answers)))
