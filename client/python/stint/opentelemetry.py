@@ -7,19 +7,21 @@ extra stint-queue[opentelemetry], and uses the global tracer provider.
 from __future__ import annotations
 
 import contextlib
+import functools
+import multiprocessing.util
+import os
 import re
 from typing import Any, Iterator
 
 from opentelemetry import context, trace  # type: ignore[import]
 from opentelemetry.trace.propagation import tracecontext  # type: ignore[import]
 
-from . import __version__, _trace, hooks
-from ._errors import Later, Over
-from ._values import Payload
+from . import Later, Over, Payload, __version__, _trace, hooks
 
 __all__ = ["instrument", "uninstrument"]
 
-_FUNCTION = re.compile(rb'\{"function": ?"([\w.-]{1,64})"')  # the beginning of a call
+#  The beginning of a call, or of a task of Django
+_FUNCTION = re.compile(rb'\{(?:"function"|"key": "[0-9a-f]{24}", "task"): ?"([\w.-]{1,255})"')
 
 _tracer = trace.get_tracer("stint", __version__)
 _format = tracecontext.TraceContextTextMapPropagator()
@@ -85,7 +87,19 @@ def _push(push: hooks.Push) -> Iterator[None]:
             span.set_attribute("messaging.message.id", str(push.tasks[0]))
 
 
+def _flush() -> None:
+    getattr(trace.get_tracer_provider(), "force_flush", lambda: None)()
+
+
+@functools.lru_cache(maxsize=None)
+def _flush_at_exit(pid: int) -> None:
+    """Has a handler's process export its last spans. It does not run the SDK's atexit function."""
+    if multiprocessing.parent_process():
+        multiprocessing.util.Finalize(None, _flush, exitpriority=0)
+
+
 def _attempt(payload: Payload) -> Iterator[None]:
+    _flush_at_exit(os.getpid())
     attributes = {**_messaging("process", payload.group), "stint.attempt": payload.attempt,
                   "messaging.message.id": str(payload.task)}
     if call := _FUNCTION.match(payload):

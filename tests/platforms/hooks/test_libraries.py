@@ -2,6 +2,7 @@
 #  SPDX-License-Identifier: MPL-2.0
 import gzip
 import http.server
+import itertools
 import json
 import pathlib
 import re
@@ -142,6 +143,9 @@ class Traces(Site):
     def test_a_request_in_python_reaches_a_process_in_python(self):
         self.check_order("python", "processes")
 
+    def test_a_renewed_process_in_python_exports_its_batch_of_spans(self):
+        self.check_order("python", "renewed")
+
     def test_a_trace_in_place_is_the_same(self):
         for language in PROGRAMS:
             self.setUp()
@@ -193,9 +197,9 @@ class Recipes(Site):
         threading.Thread(target=server.serve_forever, daemon=True).start()
         self.addCleanup(server.server_close)
         self.addCleanup(server.shutdown)
-        for language in PROGRAMS:
-            group, server.events = f"errors-{language}", []
-            worker = self.launch(language, "errors", group,
+        for language, way in itertools.product(PROGRAMS, ("plain", "renewed")):
+            group, server.events = f"errors-{language}-{way}", []
+            worker = self.launch(language, "errors", group, way,
                                  SENTRY_DSN=f"http://key@127.0.0.1:{server.server_port}/1")
             handles = [self.call(group, "flaky", attempts=2) for _ in range(2)]
             for handle in handles:

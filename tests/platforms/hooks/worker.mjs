@@ -62,4 +62,5 @@ if (WAY === "in_place") {
     inSpan("request", () => order.options({ attempts: 2 }).push());
 } else if (!process.send) //  No attempt may belong to the span around the worker
     inSpan("worker", () =>
-        serve(GROUP, WAY === "processes" ? new URL(import.meta.url) : app.handler));
+        serve(GROUP, WAY === "plain" ? app.handler : new URL(import.meta.url),
+            WAY === "renewed" ? { renewTasks: 1 } : {}));

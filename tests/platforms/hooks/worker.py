@@ -32,7 +32,9 @@ class Exporter(export.SpanExporter):
 recipe = importlib.import_module(RECIPE)  # before the provider, as a library would
 if RECIPE == "tracing":
     trace.set_tracer_provider(TracerProvider())
-    trace.get_tracer_provider().add_span_processor(export.SimpleSpanProcessor(Exporter()))
+    trace.get_tracer_provider().add_span_processor(
+        export.BatchSpanProcessor(Exporter(), schedule_delay_millis=86400000) if WAY == "renewed"
+        else export.SimpleSpanProcessor(Exporter()))
 in_span = trace.get_tracer("shop").start_as_current_span
 app = stint.App(GROUP)
 child = app.function(lambda: None, name="child")
@@ -95,4 +97,5 @@ elif WAY == "request":
         app.named(os.environ["CALL"]).options(attempts=2, backoff="1ms").push()
 else:
     with in_span("worker"):  # no attempt may belong to it
-        app.serve(processes=WAY == "processes")
+        app.serve(processes=WAY in ("processes", "renewed"),
+                  renew_tasks=int(WAY == "renewed"))
