@@ -7,14 +7,17 @@ import unittest
 from unittest import mock
 
 import shop_scene
-import stint
+import stint.opentelemetry
 from django.core.exceptions import ImproperlyConfigured
 from django.core.management import CommandError, call_command
 from django.db import connections, transaction
-from django.tasks import signals
+from django.tasks import signals, task_backends
 from django.tasks.exceptions import InvalidTask, TaskResultDoesNotExist
 from django.test import override_settings
 from django.utils import timezone
+from opentelemetry import trace
+from opentelemetry.sdk.trace import TracerProvider, export
+from opentelemetry.sdk.trace.export.in_memory_span_exporter import InMemorySpanExporter
 from scene import TIMEOUT, until
 from shop import tasks
 from shop.models import Order
@@ -87,6 +90,54 @@ class Tasks(shop_scene.Scene):
         self.assertRegex(result.errors[0].traceback, r"(?s)^Traceback.*no chairs\nat all\n$")
         self.client.retry(name_of(result))
         self.assertEqual(self.finished(result).status, "SUCCESSFUL")
+
+    def test_a_very_long_message_keeps_its_class(self):
+        self.work()
+        for size in 5000, 200000:
+            result = self.finished(self.own(tasks.shout).enqueue(size))
+            self.assertIs(result.errors[0].exception_class, tasks.OutOfStock)
+
+    def test_a_result_outlasts_its_function_and_its_queue(self):
+        done, waiting = self.own(tasks.echo).enqueue(), tasks.echo.enqueue()
+        self.work()
+        self.finished(done)
+        backend = task_backends["default"]
+        for result in done, waiting:
+            for change in (mock.patch.object(tasks, "echo", print), mock.patch.dict(vars(tasks))):
+                with change:
+                    if tasks.echo is not print:
+                        del tasks.echo
+                    found = backend.get_result(result.id)
+                    self.assertEqual((found.status, found.task.module_path),
+                                     (result.status, "shop.tasks.echo"))
+                    self.assertRaisesRegex(ImportError, "does not exist", found.task.call)
+            with mock.patch.object(backend, "queues", {"another"}):
+                self.assertEqual(backend.get_result(result.id), result)
+        self.client.cancel(name_of(waiting))
+
+    def test_a_worker_fails_a_task_that_it_lacks(self):
+        with mock.patch.object(type(tasks.echo), "module_path", "shop.tasks.newer"):
+            result = self.own(tasks.echo).enqueue()
+        self.work()
+        self.assertIs(self.finished(result).errors[0].exception_class, ImportError)
+
+    def test_a_span_travels_through_the_outbox(self):
+        spans, provider = InMemorySpanExporter(), TracerProvider()
+        provider.add_span_processor(export.SimpleSpanProcessor(spans))
+        trace.set_tracer_provider(provider)
+        stint.opentelemetry.instrument()
+        self.addCleanup(stint.opentelemetry.uninstrument)
+        with provider.get_tracer("shop").start_as_current_span("request"), transaction.atomic():
+            name = name_of(self.own(tasks.echo).enqueue())
+        self.manage("stint_relay")
+        until("it is relayed", lambda: not stint.outbox.find(connections["default"], name))
+        payload = stint.Payload(self.client.payload(name), meta=self.client.show(name)["meta"])
+        with stint.hooks.attempting(payload):
+            pass
+        send, request, process = spans.get_finished_spans()
+        self.assertEqual([send.parent.span_id, process.parent.span_id],
+                         [request.context.span_id, send.context.span_id])
+        self.assertEqual(process.attributes["stint.function"], "shop.tasks.echo")
 
     def test_task_options_allow_further_attempts(self):
         self.work("--backend", "retrying")

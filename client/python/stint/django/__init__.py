@@ -11,6 +11,7 @@ broker deletes it when the task is done, so the result repeats the call.
 from __future__ import annotations
 
 import contextlib
+import dataclasses
 import datetime
 import functools
 import json
@@ -20,7 +21,7 @@ import re
 import secrets
 import socket
 import traceback
-from typing import Any, Optional
+from typing import Any, NoReturn, Optional
 
 from django import setup  # type: ignore[import]
 from django.apps import apps as registry  # type: ignore[import]
@@ -45,8 +46,10 @@ QUEUE = r"[A-Za-z0-9_][A-Za-z0-9._-]{0,37}"  # Django requires ids of less than 
 STATUSES = {"running": Status.RUNNING, "dead": Status.FAILED, "cancelled": Status.FAILED}
 FIELDS = {"key", "task", "args", "kwargs", "priority", "run_after", "enqueued_at"}  # of a call
 TIMES = ("enqueued_at", "started_at", "finished_at")
-#  The reason that a worker gives for an exception: a line with its class, and the traceback
-RAISED = re.compile(r"([\w.<>]+)(?::[^\n]*)?\n(?!caused by )(.*Traceback \(most recent.*)", re.S)
+#  The reason that a worker gives for an exception: a line with its class, and the traceback. After
+#  a very long first line, the traceback has lost its beginning.
+RAISED = re.compile(
+    r"([\w.<>]+)(?::[^\n]*)?\n(?!caused by )((?:.*Traceback \(most recent|  \[\.{3}]\n).*)", re.S)
 
 #  Django creates a backend for each thread, and these share a connection to the broker.
 _connect = functools.lru_cache(maxsize=None)(Client)
@@ -179,13 +182,35 @@ def _read_time(text: Optional[str]) -> Optional[datetime.datetime]:
     return datetime.datetime.fromisoformat(text) if text else None
 
 
+def _import_task(path: str) -> Task:
+    if not isinstance(task := import_string(path), Task):
+        raise Refused(f"{path} is not a task: decorate it with django.tasks.task")
+    return task
+
+
+def _restore_task(alias: str, queue: str, call: dict[str, Any]) -> Task:
+    """Returns a task as it was enqueued, even if this release lacks its function or queue."""
+    def missing(*arguments: Any, **keywords: Any) -> NoReturn:
+        raise ImportError(f"the task {call['task']} does not exist in this release")
+
+    try:
+        found = _import_task(call["task"])
+        task = object.__new__(type(found))  # the constructor would validate it
+        fields = {field.name: getattr(found, field.name) for field in dataclasses.fields(found)}
+    except (ImportError, Refused):
+        missing.__module__, _, missing.__name__ = call["task"].rpartition(".")
+        missing.__qualname__ = missing.__name__
+        task, fields = object.__new__(Task), {"func": missing, "takes_context": False}
+    fields.update(priority=call["priority"], queue_name=queue, backend=alias,
+                  run_after=_read_time(call["run_after"]))
+    for name, value in fields.items():
+        object.__setattr__(task, name, value)
+    return task
+
+
 def _make_result(alias: str, queue: str, call: dict[str, Any], status: Status,
                  reason: Optional[str] = None, task: Optional[Task] = None) -> TaskResult:
-    if task is None:
-        if not isinstance(task := import_string(call["task"]), Task):
-            raise Refused(f"{call['task']} is not a task: decorate it with django.tasks.task")
-        task = task.using(priority=call["priority"], queue_name=queue, backend=alias,
-                          run_after=_read_time(call["run_after"]))
+    task = task or _restore_task(alias, queue, call)
     times = {name: _read_time(call.get(name)) for name in TIMES}
     result = TaskResult(
         task=task, id=f"{queue}.{call['key']}", status=status, backend=alias, args=call["args"],
@@ -217,6 +242,7 @@ def _read_call(payload: Payload) -> dict[str, Any]:
 
 def _run(alias: str, payload: Payload) -> str:
     sender, call = type(task_backends[alias]), _read_call(payload)
+    _import_task(call["task"])  # fails the attempt with the reason
     call["started_at"] = timezone.now().isoformat()
     call["worker_ids"] = [""] * (payload.attempt - 1) + [f"{socket.gethostname()}/{os.getpid()}"]
     describe = functools.partial(_make_result, alias, payload.group, call)

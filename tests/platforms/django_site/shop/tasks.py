@@ -41,6 +41,11 @@ def fail(context, attempts):
 
 
 @task
+def shout(size):
+    raise OutOfStock("x" * size)
+
+
+@task
 def refuse():
     raise stint.Refused("never") from ValueError("cause")
 
