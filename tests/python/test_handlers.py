@@ -166,6 +166,10 @@ class Handlers(scene.Scene):
         self.assertTrue(text.endswith(" the end\n"), (len(text), text[-99:]))
         self.assertIn("\xe4\n  [...]\n\xe4", text)
 
+    def test_a_long_message_leaves_room_for_the_frames(self):
+        self.serve("wide", "raise ValueError('x' * 99999)")
+        self.assertRegex(self.ends("wide"), b'^ValueError: x+\nTraceback .*\n  File "')
+
     @unittest.skipIf(sys.version_info < (3, 11), "there are no groups of exceptions")
     def test_a_group_of_exceptions_is_told_by_one_of_them(self):
         self.serve("group", "async def fail(): raise ValueError('bad row')\n"

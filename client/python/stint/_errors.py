@@ -7,10 +7,12 @@ from types import TracebackType
 from typing import TYPE_CHECKING, Any, Iterable, Mapping, Optional, Sequence
 
 from ._terms import Limit, count_seconds
-from ._text import shown
+from ._text import cut, shown
 
 if TYPE_CHECKING:
     from ._values import Result
+
+LINE_MAX = 1000  # bytes of the line above a traceback, so that the frames fit into a reason
 
 
 class Error(Exception):
@@ -135,4 +137,4 @@ def describe(error: BaseException, trace: Optional[TracebackType]) -> str:
     lines = "".join(traceback.format_exception_only(type(last), last)).splitlines()
     #  A SyntaxError begins with the place, which is indented
     line = next((line for line in lines if not line.startswith(" ")), type(last).__name__)
-    return "".join([line, "\n", *traceback.format_exception(type(error), error, trace)])
+    return "".join([cut(line, LINE_MAX), "\n", *traceback.format_exception(type(error), error, trace)])

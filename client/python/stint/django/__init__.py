@@ -46,10 +46,8 @@ QUEUE = r"[A-Za-z0-9_][A-Za-z0-9._-]{0,37}"  # Django requires ids of less than 
 STATUSES = {"running": Status.RUNNING, "dead": Status.FAILED, "cancelled": Status.FAILED}
 FIELDS = {"key", "task", "args", "kwargs", "priority", "run_after", "enqueued_at"}  # of a call
 TIMES = ("enqueued_at", "started_at", "finished_at")
-#  The reason that a worker gives for an exception: a line with its class, and the traceback. After
-#  a very long first line, the traceback has lost its beginning.
-RAISED = re.compile(
-    r"([\w.<>]+)(?::[^\n]*)?\n(?!caused by )((?:.*Traceback \(most recent|  \[\.{3}]\n).*)", re.S)
+#  The reason that a worker gives for an exception: a line with its class, and the traceback
+RAISED = re.compile(r"([\w.<>]+)(?::[^\n]*)?\n(?!caused by )(.*Traceback \(most recent.*)", re.S)
 
 #  Django creates a backend for each thread, and these share a connection to the broker.
 _connect = functools.lru_cache(maxsize=None)(Client)
