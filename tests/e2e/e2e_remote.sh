@@ -118,7 +118,7 @@ for location in s3://b/deep/ "$hdfs/b/deep" "$root/b/deep"; do
         fail "list $location: $(cat "$home/got")"
 done
 stint-data list --split 1M "$hdfs/b/numbers" | cut -f 2 | uniq -c | tr -s ' \n' ' ' > "$home/got"
-[ "$(cat "$home/got")" = ' 1 node1 1 node2 1 node1 ' ] || fail "hosts: $(cat "$home/got")"
+[ "$(cat "$home/got")" = ' 1 node1 node3 1 node2 node3 1 node1 node3 ' ] || fail "hosts: $(cat "$home/got")"
 refused 66 'there are no files' stint-data list s3://b/none/
 refused 66 'do not list' stint-data list "$web/b/"
 

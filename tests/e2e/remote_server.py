@@ -7,10 +7,10 @@ usage: remote_server.py ROOT [--port N] [--key NAME:SECRET] [--session TOKEN]
                              [--login NAME:PASSWORD] [--user NAME] [--delegation TOKEN]
                              [--page N] [--block BYTES] [--tls FILE] [--gateway]
 
-It listens on five ports of 127.0.0.1 (from --port on, else free ones), and prints one line when
+It listens on six ports of 127.0.0.1 (from --port on, else free ones), and prints one line when
 it is ready:
 
-    web=http://127.0.0.1:N s3=http://127.0.0.1:N hdfs=webhdfs://127.0.0.1:N data=N,N
+    web=http://127.0.0.1:N s3=http://127.0.0.1:N hdfs=webhdfs://127.0.0.1:N data=N,N name2=N
 
 All three see the same files: http://.../a/b, s3://a/b and webhdfs://.../a/b are ROOT/a/b. Every
 further line is a request: its service, method, path, status, range and kind of credentials. Files
@@ -19,12 +19,14 @@ of any size are sent and received without being kept in memory.
 Credentials are checked only if they are given: --key signs S3 requests, --login is for paths of
 the web server that begin with /private/, and --user or --delegation for WebHDFS. With --tls, a
 file with a certificate and its key, all services use https. With --gateway, a file in HDFS cannot
-be renamed to one that exists. Without --tls, the web server is also a proxy to servers of this
+be renamed to one that exists, and there are neither pages nor GET_BLOCK_LOCATIONS. --page also
+limits the pages of a directory. Without --tls, the web server is also a proxy to servers of this
 machine. A stored file keeps its content type.
 
 GET /-/fail?on=SERVICE&kind=KIND&times=N&after=BYTES on the web port lets the next N requests for
-files fail; with match=TEXT, those whose URL contains the text. SERVICE is web, s3, name or data
-(data nodes). KINDs:
+files fail; with match=TEXT, those whose URL contains the text. SERVICE is web, s3, name, name2
+or data (data nodes; with port=N, only one). Of the requests to a name node, only transfers fail
+unless there is a match. KINDs:
 
     400..599   answer with this status          drop     close the connection without an answer
     cut        close it after some bytes        stall    send some bytes, then nothing
@@ -32,15 +34,24 @@ files fail; with match=TEXT, those whose URL contains the text. SERVICE is web, 
     loop       redirect to the same URL         to=URL   redirect to this URL
     few        at most so many bytes of a range  chunked  the whole file, without its length
     early      other answers before this one, and headers behind the file
+    hang       no answer, until the client leaves  lost   do the work, but send no answer
+    kerberos   demand a ticket                   none     no failure
+    NAMEException  an exception of Hadoop; a data node leaves an incomplete file
 
 With then=change, all files have another version after the failure.
+
+GET /-/hadoop?active=SERVICE makes name, name2 or none the active name node. With open=PATH&size=N,
+a file is open for writing, and the name nodes know only so many of its bytes. heal=KIND
+withdraws the faults of a kind. tests/platforms/hdfs.sh compares this WebHDFS with Hadoop's.
 """
 
 import argparse
 import base64
+import contextlib
 import email.utils
 import hashlib
 import hmac
+import itertools
 import json
 import os
 import re
@@ -48,6 +59,7 @@ import select
 import shutil
 import socket
 import ssl
+import string
 import sys
 import threading
 import time
@@ -61,6 +73,8 @@ faults = []
 types = {}
 lock = threading.Lock()
 epoch = {'version': 0}
+hadoop = {'active': 'name', 'open': '', 'size': '0'}
+shuffles = itertools.count()
 
 
 class Refused(Exception):
@@ -133,6 +147,8 @@ class Service(BaseHTTPRequestHandler):
 
     def say(self, status, text='', kind='text/plain', **headers):
         body = text.encode()
+        if self.fault.get('kind') == 'lost':
+            raise ConnectionError
         self.send_response(status)
         self.send_header('Content-Type', kind)
         self.send_header('Content-Length', str(len(body)))
@@ -150,11 +166,13 @@ class Service(BaseHTTPRequestHandler):
         parts = [part for part in unquote(path).split('/') if part not in ('', '.', '..')]
         return os.path.join(self.server.options.root, *parts)
 
-    def fail(self):
+    def fail(self, usual=True):
         """Applies the next fault for this service. Returns False if the request is done."""
+        port = str(self.server.server_port)
         with lock:
             for fault in faults:
-                if fault['on'] == self.service and fault['match'] in self.path:
+                if (fault['on'] == self.service and fault['match'] in self.path
+                        and (usual or fault['match']) and fault.get('port', port) == port):
                     self.fault = fault
                     fault['times'] -= 1
                     if fault['times'] == 0:
@@ -163,7 +181,12 @@ class Service(BaseHTTPRequestHandler):
         kind = self.fault.get('kind', '')
         if kind.isdigit():
             raise Refused(int(kind), 'Injected', 'failed on demand')
-        if kind == 'drop':
+        if kind == 'kerberos':
+            self.say(401, '<html></html>', 'text/html', WWW_Authenticate='Negotiate')
+            return False
+        if kind == 'hang':
+            self.connection.recv(1)
+        if kind in ('drop', 'hang'):
             self.close_connection = True
             self.connection.shutdown(2)
             return False
@@ -221,11 +244,11 @@ class Service(BaseHTTPRequestHandler):
             self.end_headers()
             if self.command == 'HEAD' or size == 0:
                 return
+            if self.fault.get('then') == 'change':
+                epoch['version'] += 1
             sent = min(after, size) if kind in ('cut', 'stall') else size
             if sent > 0:
                 self.connection.sendfile(file, first, sent)
-            if self.fault.get('then') == 'change':
-                epoch['version'] += 1
             if kind == 'stall':
                 self.connection.recv(1)
             if kind in ('cut', 'stall'):
@@ -265,6 +288,13 @@ class Web(Service):
                 fault['kind'] = 'to'
             with lock:
                 faults.append(fault)
+            self.say(200)
+            return
+        if self.url.path == '/-/hadoop':
+            with lock:
+                hadoop.update(self.query)
+                if 'heal' in self.query:
+                    faults[:] = [each for each in faults if each['kind'] != self.query['heal']]
             self.say(200)
             return
         login = 'Basic ' + base64.b64encode(options.login.encode()).decode()
@@ -441,17 +471,31 @@ class S3(Service):
 
 
 class Hadoop(Service):
-    """What the name node and the data nodes share."""
+    """What the name nodes and the data nodes share."""
 
     def refuse(self, why):
-        codes = {401: 'AuthenticationException', 403: 'AccessControlException',
-                 404: 'FileNotFoundException'}
-        about = {'exception': why.code or codes.get(why.status, 'RuntimeException'),
-                 'message': why.text}
+        packages = {'FileNotFoundException': 'java.io', 'IOException': 'java.io',
+                    'IllegalArgumentException': 'java.lang', 'SecurityException': 'java.lang'}
+        name = 'FileNotFoundException' if why.status == 404 else why.code
+        about = {'exception': name, 'message': why.text,
+                 'javaClassName': packages.get(name, 'org.apache.hadoop.ipc') + '.' + name}
         self.say(why.status, json.dumps({'RemoteException': about}), 'application/json')
 
     def tell(self, value):
         self.say(200, json.dumps(value), 'application/json')
+
+    def throw(self):
+        """Raises the exception of a fault. That of a data node has the name node's stack trace."""
+        name = self.fault.get('kind', '')
+        if name.endswith('Exception'):
+            trace = '\n\tat org.apache.hadoop.Any.call(Any.java:1)' * (self.service == 'data')
+            raise Refused(404 if name == 'FileNotFoundException' else 403, name,
+                          'failed on demand' + trace)
+
+    def check_active(self, service):
+        if hadoop['active'] != service:
+            raise Refused(403, 'StandbyException',
+                          'Operation category READ is not supported in state standby')
 
     def serve(self):
         options = self.server.options
@@ -459,72 +503,140 @@ class Hadoop(Service):
         if any(who.values()) and not any(self.query.get(name) == value
                                          for name, value in who.items() if value):
             token = self.query.get('delegation', '')
-            raise Refused(401, '', f'Authentication required, not {token}')
+            raise Refused(401, 'SecurityException', f'Authentication required, not {token}')
         if not self.url.path.startswith('/webhdfs/v1/'):
             raise Refused(404, '', 'not WebHDFS')
-        self.file = self.local(self.url.path[len('/webhdfs/v1'):])
+        #  Hadoop's client sends characters outside ASCII as they are
+        self.name = unquote(self.url.path[len('/webhdfs/v1'):].encode('latin-1'))
+        self.file = self.local(quote(self.name))
         self.operate(self.query.get('op', '').upper())
 
 
 class Name(Hadoop):
-    """The name node of WebHDFS."""
+    """A name node of WebHDFS."""
 
     service = 'name'
 
     def operate(self, operation):
-        if operation in ('OPEN', 'CREATE') and not self.fail():
+        if not self.fail(usual=operation in ('OPEN', 'CREATE')):
             return
-        if operation not in ('CREATE', 'DELETE') and not os.path.exists(self.file):
-            raise Refused(404, '', 'File does not exist: ' + self.url.path)
-        if operation in ('OPEN', 'CREATE'):
-            #  As in Hadoop, an address stands for any node there, and a port would be the one for
-            #  transfers between nodes, which no URL names
-            avoided = self.query.get('excludedatanodes', '').split(',').count('127.0.0.1')
-            left = [f'127.0.0.1:{port}' for port in self.server.nodes][avoided:]
-            if not left:
-                raise Refused(403, 'IOException', 'No active nodes contain this block')
-            http = 'https' if self.server.options.tls else 'http'
-            self.say(307, Location=f'{http}://{left[0]}{self.path}&namenoderpcaddress=x:8020')
-        elif operation == 'GETFILESTATUS':
-            self.tell({'FileStatus': self.about(self.file, '')})
-        elif operation == 'LISTSTATUS':
-            names = sorted(os.listdir(self.file)) if os.path.isdir(self.file) else ['']
-            self.tell({'FileStatuses': {'FileStatus': [
-                self.about(os.path.join(self.file, name) if name else self.file, name)
-                for name in names]}})
-        elif operation == 'GETFILEBLOCKLOCATIONS':
-            self.tell({'BlockLocations': {'BlockLocation': self.blocks()}})
-        elif operation == 'DELETE':
-            if os.path.isdir(self.file):
-                os.rmdir(self.file)
-            elif os.path.exists(self.file):
-                os.unlink(self.file)
-            self.tell({'boolean': True})
-        elif operation == 'RENAME':
-            target = self.local(quote(self.query['destination']))
-            if 'renameoptions' in self.query and not self.server.options.gateway:
-                os.replace(self.file, target)
-                self.say(200)
-                return
-            done = not os.path.exists(target)
-            if done:
-                os.rename(self.file, target)
-            self.tell({'boolean': done})
-        else:
-            raise Refused(400, '', 'Invalid value for webhdfs parameter "op"')
+        self.throw()
+        if operation != 'CREATE':  # a standby redirects an upload, too
+            self.check_active(self.service)
+        serve = getattr(self, 'on_' + operation.lower(), None)
+        gateway = self.server.options.gateway
+        if not serve or gateway and operation in ('LISTSTATUS_BATCH', 'GET_BLOCK_LOCATIONS'):
+            raise Refused(400, 'IllegalArgumentException',
+                          'Invalid value for webhdfs parameter "op"')
+        if os.path.isfile(os.path.dirname(self.file)):
+            raise Refused(403, 'AccessControlException',
+                          os.path.dirname(self.name) + ' (is not a directory)')
+        optional = operation in ('CREATE', 'DELETE') or gateway and operation == 'RENAME'
+        if not optional and not os.path.exists(self.file):
+            raise Refused(404, '', 'File does not exist: ' + self.name)
+        serve()
 
-    def about(self, path, name):
+    def on_open(self):
+        #  As in Hadoop, an address stands for any node there, and a port would be the one for
+        #  transfers between nodes, which no URL names
+        avoided = self.query.get('excludedatanodes', '').split(',').count('127.0.0.1')
+        left = [f'127.0.0.1:{port}' for port in self.server.nodes][avoided:]
+        if not left:
+            raise Refused(403, 'IOException', 'No active nodes contain this block')
+        http = 'https' if self.server.options.tls else 'http'
+        path = quote(self.path.encode('latin-1'), safe=string.punctuation)
+        self.say(307, Location=f'{http}://{left[0]}{path}&namenoderpcaddress={self.service}')
+
+    on_create = on_open
+
+    def on_getfilestatus(self):
+        self.tell({'FileStatus': self.about('')})
+
+    def on_liststatus(self):
+        self.tell(self.statuses(self.names()))
+
+    def on_liststatus_batch(self):
+        after = self.query.get('startafter')
+        names = [name for name in self.names() if after is None or name > after]
+        page = names[:self.server.options.page]
+        self.tell({'DirectoryListing': {'partialListing': self.statuses(page),
+                                        'remainingEntries': len(names) - len(page)}})
+
+    def on_getfileblocklocations(self):
+        self.tell({'BlockLocations': {'BlockLocation': [
+            {'offset': at, 'length': size, 'hosts': hosts, 'corrupt': False, 'cachedHosts': [],
+             'names': [host + ':9866' for host in hosts], 'storageTypes': ['DISK'] * len(hosts),
+             'topologyPaths': [f'/default-rack/{host}:9866' for host in hosts]}
+            for at, size, hosts in self.blocks()]}})
+
+    def on_get_block_locations(self):
+        blocks = [{'startOffset': at, 'isCorrupt': False, 'cachedLocations': [],
+                   'block': {'blockPoolId': 'BP-1', 'blockId': at, 'numBytes': size,
+                             'generationStamp': 1},
+                   'blockToken': {'urlString': 'AAAAAA'},
+                   'locations': [{'hostName': host, 'ipAddr': '127.0.0.1', 'xferPort': 9866,
+                                  'infoPort': 9864, 'ipcPort': 9867} for host in hosts]}
+                  for at, size, hosts in self.blocks()]
+        is_open = self.name == hadoop['open']
+        self.tell({'LocatedBlocks': {
+            'fileLength': self.about('')['length'], 'locatedBlocks': blocks,
+            'lastLocatedBlock': blocks[-1] if blocks else None, 'isUnderConstruction': is_open,
+            'isLastBlockComplete': not is_open}})
+
+    def on_delete(self):
+        exists = os.path.exists(self.file)
+        if os.path.isdir(self.file):
+            (shutil.rmtree if self.query.get('recursive') == 'true' else os.rmdir)(self.file)
+        elif exists:
+            os.unlink(self.file)
+        self.tell({'boolean': exists})
+
+    def on_rename(self):
+        target = self.local(quote(self.query['destination']))
+        if 'renameoptions' in self.query and not self.server.options.gateway:
+            os.replace(self.file, target)
+            self.say(200)
+            return
+        done = os.path.exists(self.file) and not os.path.exists(target)
+        if done:
+            os.rename(self.file, target)
+        self.tell({'boolean': done})
+
+    def names(self):
+        return sorted(os.listdir(self.file)) if os.path.isdir(self.file) else ['']
+
+    def statuses(self, names):
+        found = []
+        for name in names:
+            with contextlib.suppress(FileNotFoundError):  # renamed meanwhile
+                found.append(self.about(name))
+        return {'FileStatuses': {'FileStatus': found}}
+
+    def about(self, name):
+        path = os.path.join(self.file, name) if name else self.file
         about = os.stat(path)
         folder = os.path.isdir(path)
+        size = int(hadoop['size']) if path == self.local(quote(hadoop['open'])) else about.st_size
+        modified = about.st_mtime_ns // 1000000 + epoch['version']
         return {'pathSuffix': name, 'type': 'DIRECTORY' if folder else 'FILE',
-                'length': 0 if folder else about.st_size,
-                'fileId': about.st_ino,
-                'modificationTime': about.st_mtime_ns // 1000000 + epoch['version']}
+                'length': 0 if folder else size, 'fileId': about.st_ino,
+                'modificationTime': modified, 'accessTime': 0 if folder else modified,
+                'blockSize': 0 if folder else self.server.options.block,
+                'replication': 0 if folder else 2, 'childrenNum': 0, 'storagePolicy': 0,
+                'owner': 'ann', 'group': 'supergroup', 'permission': '755' if folder else '644'}
 
     def blocks(self):
-        size, step = os.path.getsize(self.file), self.server.options.block
-        return [{'offset': at, 'length': min(step, size - at),
-                 'hosts': [f'node{at // step % 2 + 1}']} for at in range(0, size, step)]
+        """Returns the offset, size and hosts of each block. Their order changes, as in Hadoop."""
+        size, step = self.about('')['length'], self.server.options.block
+        order = 1 if next(shuffles) % 3 else -1
+        return [(at, min(step, size - at), [f'node{at // step % 2 + 1}', 'node3'][::order])
+                for at in range(0, size, step)]
+
+
+class OtherName(Name):
+    """The second name node."""
+
+    service = 'name2'
 
 
 class Data(Hadoop):
@@ -532,21 +644,37 @@ class Data(Hadoop):
 
     service = 'data'
 
+    def receive_chunks(self, file):
+        """Writes a body of unknown length to a file, as Hadoop's client sends it."""
+        while size := int(self.rfile.readline(), 16):
+            file.write(self.rfile.read(size))
+            self.rfile.readline()
+        self.rfile.readline()
+
     def operate(self, operation):
         if not self.fail():
             return
+        self.check_active(self.query.get('namenoderpcaddress'))
         if operation == 'OPEN':
+            self.throw()
             size = os.path.getsize(self.file)
             first = int(self.query.get('offset', 0))
+            if first > size:
+                raise Refused(403, 'IOException', f'Offset={first} out of the range [0, {size})')
             end = min(size, first + int(self.query.get('length', size)))
-            self.send_file(self.file, (first, max(first, end), 200))
+            self.send_file(self.file, (first, end, 200))
         elif operation == 'CREATE' and self.command == 'PUT':
+            if '//' in self.name or ':' in self.name:
+                raise Refused(400, 'InvalidPathException', 'Invalid path name ' + self.name)
             os.makedirs(os.path.dirname(self.file), exist_ok=True)
             with open(self.file, 'wb') as file:
+                self.throw()
                 self.receive(file)
+                if self.headers.get('Transfer-Encoding') == 'chunked':
+                    self.receive_chunks(file)
             self.say(201)
         else:
-            raise Refused(400, '', 'Invalid value for webhdfs parameter "op"')
+            raise Refused(400, 'IllegalArgumentException', 'Invalid operation')
 
 
 def main():
@@ -562,7 +690,7 @@ def main():
     uploads = os.path.join(options.root, '.uploads')
     os.makedirs(uploads, exist_ok=True)
     servers = []
-    for number, service in enumerate((Web, S3, Name, Data, Data)):
+    for number, service in enumerate((Web, S3, Name, Data, Data, OtherName)):
         server = Server(('127.0.0.1', options.port and options.port + number), service)
         server.options, server.uploads = options, uploads
         servers.append(server)
@@ -573,12 +701,13 @@ def main():
             server.socket = tls.wrap_socket(server.socket, server_side=True,
                                             do_handshake_on_connect=False)
     http, hdfs = ('https', 'swebhdfs') if options.tls else ('http', 'webhdfs')
-    web, store, name, *nodes = [server.server_port for server in servers]
-    servers[2].nodes = nodes
+    web, store, name, *nodes, other = [server.server_port for server in servers]
+    servers[2].nodes = servers[5].nodes = nodes
     for server in servers:
         threading.Thread(target=server.serve_forever, daemon=True).start()
     print(f'web={http}://127.0.0.1:{web} s3={http}://127.0.0.1:{store} '
-          f'hdfs={hdfs}://127.0.0.1:{name} data={nodes[0]},{nodes[1]}', flush=True)
+          f'hdfs={hdfs}://127.0.0.1:{name} data={nodes[0]},{nodes[1]} name2={other}',
+          flush=True)
     threading.Event().wait()
 
 

@@ -525,6 +525,8 @@ s_check_again (s_reader_t *self)
     stint_piece_version_t now = data_source_version (self->input->source);
     if (!stint_piece_is_same (&self->version, &now))
         data_input_fail (self->input, DATA_LATER, "the file has changed while it was read");
+    else if (self->input->code == DATA_OK && !data_source_check (self->input->source))
+        self->input->code = data_fault_exit (self->input->fault);
 }
 
 static void

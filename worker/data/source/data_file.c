@@ -289,5 +289,5 @@ s_store (const char *location, const char *path, char *fault)
     return done || data_fault_errno (fault, target, why);
 }
 
-const data_source_kind_t data_file = {s_open,    s_begin, s_read, s_close,
-                                      s_version, s_list,  s_store};
+const data_source_kind_t data_file = {s_open,    s_begin, s_read,  s_close,
+                                      s_version, s_list,  s_store, NULL};

@@ -49,6 +49,10 @@ typedef struct {
     //  Lists and stores files: see data_source_list and data_store.
     bool (*list) (const char *location, data_found_fn *found, void *argument, char *fault);
     bool (*store) (const char *location, const char *path, char *fault);
+
+    //  Returns false if the file was replaced since it was opened. Null if `read` or
+    //  `version` shows that.
+    bool (*check) (void *self, char *fault);
 } data_source_kind_t;
 
 //  Returns the descriptor of a file that data_file has opened.
@@ -64,6 +68,9 @@ extern const data_source_kind_t remote_hdfs;
 //  Delete the files below a location that does not end in "/". Return false after an error.
 bool remote_s3_delete_folder (const char *folder, char *fault);
 bool remote_hdfs_delete_folder (const char *folder, char *fault);
+
+//  Returns false, with a message that says what to write instead, for an hdfs:// address.
+bool data_check_scheme (const char *location, char *fault);
 
 //  Opens the file at a location. Returns null after an error. The source writes later
 //  errors to the same `fault`, which must exist as long as the source.
@@ -85,6 +92,7 @@ int data_source_descriptor (const data_source_t *self);
 //  The same functions as in the table above, for any source.
 bool data_source_begin (data_source_t *self, uint64_t from, uint64_t until);
 ssize_t data_source_read (data_source_t *self, uint8_t *bytes, size_t room);
+bool data_source_check (data_source_t *self);
 
 //  Calls `found` for the file at a location, or for each file below a directory or a prefix
 //  that ends in "/", in the order of their names. Files and directories that begin with "."

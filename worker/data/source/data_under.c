@@ -29,12 +29,16 @@ static data_under_t s_limits;  //  The roots of this process
 typedef struct {
     const char *scheme;  //  "https"
     size_t scheme_size;
-    const char *host;  //  "example.org" or "[::1]"
-    size_t host_size;
-    long port;         //  Port, also if it is the usual one of the scheme; 0: unknown
-    const char *path;  //  Path: "" or "/data/a", with the query of a web server
-    bool web;          //  This is an address of a web server
+    const char *hosts;  //  "example.org", "[::1]:80", or for HDFS "one:9870,two"
+    const char *path;   //  Path: "" or "/data/a", with the query of a web server
+    bool web;           //  This is an address of a web server
 } s_url_t;
+
+typedef struct {
+    const char *name;  //  "example.org" or "[::1]"
+    size_t size;       //  Size of the name
+    long port;         //  Port, also if it is the usual one of the scheme; 0: unknown
+} s_host_t;
 
 static long
 s_usual_port (const char *scheme, size_t size)
@@ -51,6 +55,28 @@ s_usual_port (const char *scheme, size_t size)
     return 0;
 }
 
+//  Reads the host of a URL that begins at `name`. Returns null if it is invalid, and
+//  otherwise the position of the next host; after the last one, this is beyond `url->path`.
+
+static const char *
+s_read_host (const s_url_t *url, const char *name, s_host_t *host)
+{
+    bool several = memmem (url->scheme, url->scheme_size, "webhdfs", 7);
+    size_t size = strcspn (name, several ? ",/?" : "/?");
+    const char *end = name + size;
+    const char *inside = *name == '[' ? memchr (name, ']', size) : name;
+    const char *colon = inside ? memchr (inside, ':', (size_t) (end - inside)) : NULL;
+    *host = (s_host_t){name, colon ? (size_t) (colon - name) : size,
+                       s_usual_port (url->scheme, url->scheme_size)};
+    if (colon) {
+        size_t digits = strspn (colon + 1, "0123456789");
+        if (digits == 0 || digits > 5 || colon + 1 + digits != end)
+            return NULL;
+        host->port = strtol (colon + 1, NULL, 10);
+    }
+    return inside && host->size > 0 ? end + 1 : NULL;
+}
+
 //  Splits a URL. Returns false if it has a user name, or anything that two programs might
 //  read in two ways. Only web servers get the path as it is written; in other paths, every
 //  character is a part of a name.
@@ -63,25 +89,18 @@ s_read_url (const char *text, s_url_t *url)
         return false;
     url->scheme = text;
     url->scheme_size = (size_t) (mark - text);
-    url->host = mark + 3;
-    size_t size = strcspn (url->host, "/?");
-    url->path = url->host + size;
+    url->hosts = mark + 3;
+    size_t size = strcspn (url->hosts, "/?");
+    url->path = url->hosts + size;
     url->web = strncasecmp (text, "http", 4) == 0;
     const char *odd = strpbrk (text, "\\# \t\r\n");
-    if (memchr (url->host, '@', size) || (odd && (url->web || odd < url->path)))
+    if (memchr (url->hosts, '@', size) || (odd && (url->web || odd < url->path)))
         return false;
-    const char *end = url->host + size;
-    const char *inside = *url->host == '[' ? memchr (url->host, ']', size) : url->host;
-    const char *colon = inside ? memchr (inside, ':', (size_t) (end - inside)) : NULL;
-    url->host_size = colon ? (size_t) (colon - url->host) : size;
-    url->port = s_usual_port (url->scheme, url->scheme_size);
-    if (!colon)
-        return inside && size > 0;
-    size_t digits = strspn (colon + 1, "0123456789");
-    if (digits == 0 || digits > 5 || colon + 1 + digits != end)
-        return false;
-    url->port = strtol (colon + 1, NULL, 10);
-    return url->host_size > 0;
+    s_host_t host;
+    const char *next = url->hosts;
+    while (next && next <= url->path)
+        next = s_read_host (url, next, &host);
+    return next != NULL;
 }
 
 //  Replaces %2e by "." and so on. Returns true if anything was replaced.
@@ -135,14 +154,39 @@ s_begins (const char *path, const char *root, bool web)
 }
 
 static bool
+s_has_host (const s_url_t *url, const s_host_t *wanted)
+{
+    s_host_t host;
+    for (const char *next = url->hosts; next && next <= url->path;) {
+        next = s_read_host (url, next, &host);
+        if (host.size == wanted->size && host.port == wanted->port
+            && strncasecmp (host.name, wanted->name, host.size) == 0)
+            return true;
+    }
+    return false;
+}
+
+//  Returns true if a root has each host of a URL.
+
+static bool
+s_has_hosts (const s_url_t *root, const s_url_t *url)
+{
+    s_host_t host;
+    for (const char *next = url->hosts; next && next <= url->path;) {
+        next = s_read_host (url, next, &host);
+        if (!s_has_host (root, &host))
+            return false;
+    }
+    return true;
+}
+
+static bool
 s_has_root (const s_url_t *url, const char *root)
 {
     s_url_t other;
     return s_read_url (root, &other) && url->scheme_size == other.scheme_size
            && strncasecmp (url->scheme, other.scheme, url->scheme_size) == 0
-           && url->host_size == other.host_size
-           && strncasecmp (url->host, other.host, url->host_size) == 0
-           && url->port == other.port && s_begins (url->path, other.path, url->web);
+           && s_has_hosts (&other, url) && s_begins (url->path, other.path, url->web);
 }
 
 static bool
@@ -246,6 +290,8 @@ data_under_check (const data_under_t *self, const char *location, int *file, cha
             close (*file);
         return code;
     }
+    if (!data_check_scheme (location, fault))
+        return DATA_MISSING;
     if (!s_read_url (location, &url) || s_has_dots (url.path, url.web))
         return s_refuse (location,
                          "not a plain address; user names and passwords belong to the "

@@ -11,6 +11,7 @@
 //    it by a link before it is read.
 //  - URLs are compared by scheme, host, port and the names of their path. A URL with a user
 //    name, or with a name that servers may read as "..", is refused.
+//  - Each name node of a location in HDFS must be one of the name nodes of the root.
 //  - Web servers can redirect only to URLs under a root. Those of Hadoop choose a data
 //    node, and S3 servers are not followed.
 

@@ -17,6 +17,7 @@
 #define WAIT_MS 100                    //  First wait between two attempts
 #define WAIT_MAX_MS 10000              //  Longest wait between two attempts
 #define LOCATION_MAX 500               //  Most bytes of a location in messages
+#define REASONS_MAX 400                //  Most bytes of the reasons of all name nodes
 #define REDIRECTS_MAX 10               //  Most redirects of one request
 #define ERROR_MAX ((size_t) 64 << 10)  //  Most bytes that are read of an error answer
 #define TEXT_MAX ((size_t) 64 << 20)   //  Most bytes of an answer that is kept in memory
@@ -95,13 +96,11 @@ s_is_refused (int status, const char *code)
            || strcmp (code, "InvalidAccessKeyId") == 0;
 }
 
-//  Describes an error answer, and decides whether a retry may help.
+//  Reads an error answer into `reason` and `code`.
 
-static remote_outcome_t
-s_judge (remote_call_t *self, char *fault)
+static void
+s_read_reason (remote_call_t *self)
 {
-    int status = remote_call_status (self);
-    const remote_answer_t *answer = remote_link_answer (self->link);
     remote_text_t text = {0};
     remote_reason_t said;
     s_read_text (self, &text, ERROR_MAX);
@@ -111,9 +110,51 @@ s_judge (remote_call_t *self, char *fault)
         remote_reason_hide (text.data, self->secrets [at]);
     remote_reason_read (&said, remote_text (&text), text.size);
     remote_text_clear (&text);
-    snprintf (self->reason, sizeof self->reason, "HTTP status %d%s%s%s%s", status,
-              said.code [0] ? " " : "", said.code, said.text [0] ? ": " : "", said.text);
-    if (s_is_temporary (status, said.code))
+    snprintf (self->reason, sizeof self->reason, "HTTP status %d%s%s%s%s",
+              remote_call_status (self), said.code [0] ? " " : "", said.code,
+              said.text [0] ? ": " : "", said.text);
+    snprintf (self->code, sizeof self->code, "%s", said.code);
+}
+
+//  Writes the message for an error answer that has its own meaning in Hadoop. Returns false
+//  for other answers.
+
+static bool
+s_explain_hadoop (remote_call_t *self, char *fault)
+{
+    int status = remote_call_status (self);
+    const remote_exception_t *known = remote_hadoop_explain (self->code, self->reason);
+    if (status == 401 && remote_link_answer (self->link)->kerberos)
+        data_fault (fault, DATA_MISSING,
+                    "%s: the server demands Kerberos, which stint does not support: set "
+                    "HADOOP_TOKEN to a delegation token where the worker runs (man "
+                    "stint-data)",
+                    self->location);
+    else if (known)
+        data_fault (fault, known->code, "%s: %s (%s): %s", self->location, known->what,
+                    self->reason, known->advice ? known->advice : self->hint);
+    else if (status == 404 && !self->code [0] && self->hadoop->count == 1)
+        data_fault (fault, DATA_MISSING, "%s: " REMOTE_NOT_HADOOP " (%s)", self->location,
+                    self->reason);
+    else
+        return false;
+    return true;
+}
+
+//  Describes an error answer, and decides whether a retry may help.
+
+static remote_outcome_t
+s_judge (remote_call_t *self, char *fault)
+{
+    int status = remote_call_status (self);
+    const remote_answer_t *answer = remote_link_answer (self->link);
+    s_read_reason (self);
+    if (self->hadoop && s_explain_hadoop (self, fault))
+        return REMOTE_FINAL;
+    if (s_is_temporary (status, self->code))
+        return REMOTE_AGAIN;
+    //  An unknown exception may pass, and another name node may have the right port
+    if (self->hadoop && status == (self->code [0] ? 403 : 404))
         return REMOTE_AGAIN;
     if (status == 412)
         data_fault (fault, DATA_LATER, "%s: the file has changed while it was read",
@@ -122,7 +163,7 @@ s_judge (remote_call_t *self, char *fault)
         data_fault (fault, DATA_MISSING,
                     "%s: the bucket is in another region: set AWS_REGION=%s",
                     self->location, answer->region);
-    else if (s_is_refused (status, said.code))
+    else if (s_is_refused (status, self->code))
         data_fault (fault, DATA_MISSING, "%s: the server refuses access (%s): %s",
                     self->location, self->reason, self->hint);
     else if (status == 407)
@@ -162,9 +203,19 @@ s_pause (const remote_call_t *self)
 bool
 remote_call_again (remote_call_t *self, char *fault)
 {
+    char node [300] = "";
+    if (self->hadoop && self->target) {
+        const char *host = strstr (self->target, "://") + 3;
+        snprintf (node, sizeof node, "data node %.*s: ", (int) strcspn (host, "/?#"), host);
+        remote_hadoop_avoid (self->hadoop, self->target);
+    }
+    bool standby = self->hadoop && self->hadoop->count == 1
+                   && strcmp (self->code, "StandbyException") == 0;
     if (++self->failures >= self->tries)
-        return data_fault (fault, DATA_LATER, "%s: %s; gave up after %d attempts",
-                           self->location, self->reason, self->failures);
+        return data_fault (
+            fault, DATA_LATER, "%s: %s%s; gave up after %d attempts%s", self->location,
+            node, self->reason, self->failures,
+            standby ? "; name all name nodes, as in webhdfs://ONE:9870,TWO:9870/PATH" : "");
     s_pause (self);
     return true;
 }
@@ -231,12 +282,16 @@ s_note_reason (remote_call_t *self, char *fault)
     return REMOTE_FINAL;
 }
 
-remote_outcome_t
-remote_call_try (remote_call_t *self, const remote_request_t *request, char *fault)
+//  The functions that send a request once.
+typedef remote_outcome_t (s_send_fn) (remote_call_t *self, const remote_request_t *request,
+                                      char *fault);
+
+//  Sends a request, and follows its redirects.
+
+static remote_outcome_t
+s_follow (remote_call_t *self, const remote_request_t *request, char *fault)
 {
     remote_request_t next = *request;
-    free (self->target);
-    self->target = NULL;
     for (int hops = 0; hops <= REDIRECTS_MAX; hops++) {
         if (!remote_link_send (self->link, &next))
             return s_note_reason (self, fault);
@@ -251,27 +306,111 @@ remote_call_try (remote_call_t *self, const remote_request_t *request, char *fau
             return REMOTE_FINAL;
         }
         next.url = self->target;
+        next.brief = false;
     }
     data_fault (fault, DATA_MISSING, "%s: the server redirects more than %d times",
                 self->location, REDIRECTS_MAX);
     return REMOTE_FINAL;
 }
 
-remote_outcome_t
-remote_call_target (remote_call_t *self, const char *url, char *fault)
+//  Asks a name node for a data node, and sends the body there.
+
+static remote_outcome_t
+s_upload (remote_call_t *self, const remote_request_t *request, char *fault)
 {
-    remote_request_t request = {.method = "PUT", .url = url, .netrc = true};
-    if (!remote_link_send (self->link, &request))
+    remote_request_t next = {.method = "PUT", .url = request->url, .netrc = request->netrc};
+    if (!remote_link_send (self->link, &next))
         return s_note_reason (self, fault);
     int status = remote_call_status (self);
     if (status >= 300 && !s_is_redirect (status))
         return s_judge (self, fault);
     const char *wrong = status < 300 ? "the server does not redirect to a data node"
-                                     : s_find_target (self, url);
-    if (!wrong)
-        return REMOTE_DONE;
-    data_fault (fault, DATA_MISSING, "%s: %s", self->location, wrong);
-    return REMOTE_FINAL;
+                                     : s_find_target (self, request->url);
+    if (wrong) {
+        data_fault (fault, DATA_MISSING, "%s: %s", self->location, wrong);
+        return REMOTE_FINAL;
+    }
+    next = *request;
+    next.url = self->target;
+    next.brief = false;
+    remote_outcome_t outcome = s_follow (self, &next, fault);
+    //  The data node has lost its lease on the new file
+    return strcmp (self->code, "FileNotFoundException") == 0 ? REMOTE_AGAIN : outcome;
+}
+
+//  ---------------------------------------------------------------------------------
+//  Attempts
+
+static remote_outcome_t
+s_send (remote_call_t *self, s_send_fn *send, const remote_request_t *request, char *fault)
+{
+    free (self->target);
+    self->target = NULL;
+    self->code [0] = '\0';
+    return send (self, request, fault);
+}
+
+//  Sends a request to the current name node. If it has no data node left, the excluded ones
+//  are tried again.
+
+static remote_outcome_t
+s_send_to_name (remote_call_t *self, s_send_fn *send, const remote_request_t *request,
+                char *fault)
+{
+    remote_hadoop_t *hadoop = self->hadoop;
+    remote_text_t url = {0};
+    remote_request_t next = *request;
+    remote_hadoop_add_url (hadoop, request->url, &url);
+    next.url = url.data;
+    //  Each task starts a process, and none shall wait long for a name node without power
+    next.brief =
+        hadoop->count > 1 && !hadoop->found && self->failures == 0 && self->tries > 1;
+    remote_outcome_t outcome = s_send (self, send, &next, fault);
+    remote_text_clear (&url);
+    if (self->target || hadoop->avoided.size == 0
+        || strcmp (self->code, "IOException") != 0)
+        return outcome;
+    remote_text_reset (&hadoop->avoided);
+    return s_send_to_name (self, send, request, fault);
+}
+
+//  Sends a request to one name node after the other. If all fail, `reason` has the reason
+//  of each.
+
+static remote_outcome_t
+s_send_to_names (remote_call_t *self, s_send_fn *send, const remote_request_t *request,
+                 char *fault)
+{
+    remote_hadoop_t *hadoop = self->hadoop;
+    remote_text_t reasons = {0};
+    for (size_t at = 0; at < hadoop->count; at++) {
+        remote_outcome_t outcome = s_send_to_name (self, send, request, fault);
+        if (outcome != REMOTE_AGAIN || self->target || hadoop->count == 1) {
+            hadoop->found |= outcome != REMOTE_AGAIN;
+            remote_text_clear (&reasons);
+            return outcome;
+        }
+        remote_text_print (&reasons, "%s%s: %.*s", at > 0 ? "; " : "",
+                           strstr (hadoop->names [hadoop->current], "://") + 3,
+                           (int) (REASONS_MAX / hadoop->count), self->reason);
+        hadoop->current = (hadoop->current + 1) % hadoop->count;
+    }
+    snprintf (self->reason, sizeof self->reason, "%s", remote_text (&reasons));
+    remote_text_clear (&reasons);
+    return REMOTE_AGAIN;
+}
+
+remote_outcome_t
+remote_call_try (remote_call_t *self, const remote_request_t *request, char *fault)
+{
+    return self->hadoop ? s_send_to_names (self, s_follow, request, fault)
+                        : s_send (self, s_follow, request, fault);
+}
+
+remote_outcome_t
+remote_call_upload (remote_call_t *self, const remote_request_t *request, char *fault)
+{
+    return s_send_to_names (self, s_upload, request, fault);
 }
 
 //  ---------------------------------------------------------------------------------

@@ -10,6 +10,9 @@
 //  the host for which they are meant: a signed request is not redirected, and ~/.netrc is
 //  read again for each host.
 //
+//  A request to Hadoop has only a path and a query as its URL. One attempt tries each name
+//  node, until one accepts or finally refuses the request.
+//
 //      STINT_REMOTE_TRIES   most attempts without progress       (8)
 //      STINT_REMOTE_STALL   longest time without a KiB a second  (30s)
 
@@ -17,8 +20,12 @@
 #define WORKER_REMOTE_CALL_H
 
 #include "worker/data/source/data_source.h"
+#include "worker/data/source/remote_hadoop.h"
 #include "worker/data/source/remote_link.h"
 #include "worker/data/source/remote_text.h"
+
+#define REMOTE_NOT_HADOOP                                                                  \
+    "the answer is not from WebHDFS: is this the port of the name node's web server?"
 
 typedef enum {
     REMOTE_DONE,   //  The server has accepted the request
@@ -31,8 +38,10 @@ typedef struct {
     char *location;           //  Location for messages, without a query
     const char *hint;         //  Advice if the server refuses the credentials
     const char *secrets [2];  //  Texts that messages must not contain, or null
+    remote_hadoop_t *hadoop;  //  The nodes, if the server is Hadoop; borrowed
     char *target;             //  Address to which the last request was redirected, or null
     char reason [512];        //  Why the last attempt has failed
+    char code [64];           //  Code or exception that its answer names, or empty
     int tries;                //  Most attempts without progress
     int failures;             //  Failed attempts since the last progress
     bool limited;             //  Redirects lead only to the roots of data_under.h
@@ -55,16 +64,17 @@ bool remote_call_send (remote_call_t *self, const remote_request_t *request, cha
 bool remote_call_text (remote_call_t *self, const remote_request_t *request,
                        remote_text_t *text, char *fault);
 
-//  Sends a PUT request without a body, and returns REMOTE_DONE if the server redirects it.
-//  `target` is then the URL for the body.
-remote_outcome_t remote_call_target (remote_call_t *self, const char *url, char *fault);
+//  Sends a PUT request once, without its body, to a name node of Hadoop, and then with it
+//  to the data node to which it is redirected.
+remote_outcome_t remote_call_upload (remote_call_t *self, const remote_request_t *request,
+                                     char *fault);
 
 //  Notes why there was no answer, or no complete one. Returns true if a retry does not
 //  help.
 bool remote_call_note (remote_call_t *self);
 
-//  Counts a failure, and waits before the next attempt. Returns false with an error message
-//  after too many failures.
+//  Counts a failure, and waits before the next attempt, which avoids a data node that has
+//  failed. Returns false with an error message after too many failures.
 bool remote_call_again (remote_call_t *self, char *fault);
 
 //  Returns the HTTP status of the last answer, or 0.
@@ -81,7 +91,8 @@ typedef struct {
 } remote_reason_t;
 
 //  Reads the body of an error answer: XML of S3, JSON of WebHDFS, or text. A page in HTML
-//  has no reason. Queries of URLs in it are removed, because they may contain signatures.
+//  has no reason. A stack trace is removed, and so are the queries of URLs, because they
+//  may contain signatures.
 void remote_reason_read (remote_reason_t *self, const char *text, size_t size);
 
 //  Replaces each occurrence of a secret in a text by asterisks.

@@ -6,7 +6,6 @@
 #include "common/proto/stint_pack.h"
 
 #include <inttypes.h>
-#include <netdb.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -34,7 +33,6 @@ struct remote_file {
     uint64_t ahead;                 //  Size of the next request behind the announced end
     uint64_t asked;                 //  Offset where the current answer begins
     uint64_t progress;              //  Bytes that arrived since the last failure
-    remote_text_t avoided;          //  Data nodes that have failed: ADDRESS,ADDRESS
 };
 
 uint64_t
@@ -61,7 +59,6 @@ remote_file_close (void *state)
 {
     remote_file_t *self = state;
     remote_call_clear (&self->call);
-    remote_text_clear (&self->avoided);
     free (self->url);
     stint_writer_clear (&self->head);
     explicit_bzero (&self->key, sizeof self->key);
@@ -80,60 +77,22 @@ s_request (remote_file_t *self, uint64_t from, uint64_t end, char *fault)
     char match [300];
     remote_text_t url = {0};
     remote_text_print (&url, "%s", self->url);
-    if (self->options.by_query)
-        remote_text_print (&url, "&offset=%" PRIu64 "&length=%" PRIu64 "%s%s", from,
-                           end - from, self->avoided.size > 0 ? "&excludedatanodes=" : "",
-                           remote_text (&self->avoided));
+    if (self->options.hadoop)
+        remote_text_print (&url, "&offset=%" PRIu64, from);
+    //  The last part has no length: see s_grow
+    if (self->options.hadoop && end < self->size)
+        remote_text_print (&url, "&length=%" PRIu64, end - from);
     snprintf (range, sizeof range, "Range: bytes=%" PRIu64 "-%" PRIu64, from, end - 1);
     snprintf (match, sizeof match, "If-Match: %s", self->version);
     remote_request_t request = {
         .method = "GET",
         .url = url.data,
-        .headers = {self->options.by_query ? NULL : range, self->strong ? match : NULL},
+        .headers = {self->options.hadoop ? NULL : range, self->strong ? match : NULL},
         .key = self->options.key,
         .netrc = self->options.netrc};
     remote_outcome_t outcome = remote_call_try (&self->call, &request, fault);
     remote_text_clear (&url);
     return outcome;
-}
-
-//  Adds the address of a data node to the list for the name node, which knows its nodes by
-//  their IPv4 addresses. A port would be that of the protocol between them, and not the one
-//  in the URL.
-
-static void
-s_add_node (remote_text_t *list, const char *url)
-{
-    const struct addrinfo wanted = {.ai_family = AF_INET, .ai_socktype = SOCK_STREAM};
-    struct addrinfo *found = NULL;
-    char address [NI_MAXHOST];
-    const char *host = strstr (url, "://") + 3;
-    char *name = stint_copy_part (host, strcspn (host, ":/?#"));
-    if (getaddrinfo (name, NULL, &wanted, &found) == 0
-        && getnameinfo (found->ai_addr, found->ai_addrlen, address, sizeof address, NULL, 0,
-                        NI_NUMERICHOST)
-               == 0)
-        remote_text_print (list, "%s%s", list->size > 0 ? "," : "", address);
-    if (found)
-        freeaddrinfo (found);
-    free (name);
-}
-
-//  Notes which data node has failed, so that the name node chooses another one until there
-//  is progress again. If the name node itself refuses, no other node may be left: then all
-//  are tried again.
-
-static void
-s_avoid (remote_file_t *self)
-{
-    const char *target = self->call.target;
-    if (!self->options.by_query)
-        return;
-    if (!target) {
-        remote_text_reset (&self->avoided);
-        return;
-    }
-    s_add_node (&self->avoided, target);
 }
 
 //  Reads at most `limit` of the first bytes. If the connection breaks, fewer bytes are
@@ -212,7 +171,8 @@ remote_file_new (const remote_file_options_t *options, char *fault)
     self->url = stint_copy (options->url);
     self->options = *options;
     remote_call_init (&self->call, options->location, options->hint);
-    self->call.limited = !options->by_query;
+    self->call.hadoop = options->hadoop;
+    self->call.limited = !options->hadoop;
     self->call.secrets [0] = options->secret;
     if (options->key) {
         self->key = *options->key;
@@ -267,7 +227,7 @@ static const char *
 s_compare (const remote_file_t *self)
 {
     const remote_answer_t *answer = remote_link_answer (self->call.link);
-    bool whole = answer->status == 200 && !self->options.by_query;
+    bool whole = answer->status == 200 && !self->options.hadoop;
     int64_t total = whole ? answer->size : answer->total;
     if ((self->version [0] && answer->version [0]
          && strcmp (self->version, answer->version) != 0)
@@ -276,6 +236,18 @@ s_compare (const remote_file_t *self)
     if (answer->status == 206 && answer->first >= 0 && (uint64_t) answer->first != self->at)
         return "the server sends another part of the file than it was asked for";
     return NULL;
+}
+
+//  Takes the size of a file in HDFS from the answer for its last part. While a file is open
+//  for writing, only its data nodes know its size, and that of the name node may end within
+//  a record.
+
+static void
+s_grow (remote_file_t *self)
+{
+    int64_t size = remote_link_answer (self->call.link)->size;
+    if (self->end == self->size && size > 0 && (uint64_t) size > self->size - self->at)
+        self->end = self->size = self->at + (uint64_t) size;
 }
 
 //  Starts a request at the next byte.
@@ -288,13 +260,10 @@ s_open (remote_file_t *self, char *fault)
             self->size - self->at < self->ahead ? self->size : self->at + self->ahead;
         self->ahead = self->ahead < AHEAD_MAX ? 2 * self->ahead : AHEAD_MAX;
     }
-    if (self->options.check && self->at > self->began
+    if (self->options.check && (self->at > self->began || self->call.failures > 0)
         && !self->options.check (self->options.argument, fault))
         return REMOTE_FINAL;
     remote_outcome_t outcome = s_request (self, self->at, self->end, fault);
-    //  A name node that knows no other data node refuses the request.
-    if (outcome == REMOTE_FINAL && self->avoided.size > 0 && !self->call.target)
-        return REMOTE_AGAIN;
     if (outcome != REMOTE_DONE)
         return outcome;
     const char *wrong = s_compare (self);
@@ -304,7 +273,9 @@ s_open (remote_file_t *self, char *fault)
     }
     self->is_open = true;
     self->asked = self->at;
-    if (self->options.by_query || remote_call_status (&self->call) != 200 || self->at == 0)
+    if (self->options.hadoop)
+        s_grow (self);
+    if (self->options.hadoop || remote_call_status (&self->call) != 200 || self->at == 0)
         return REMOTE_DONE;
     if (self->at == self->began && self->at > SKIP_MAX) {
         data_fault (
@@ -334,8 +305,8 @@ s_read_part (remote_file_t *self, uint8_t *bytes, size_t room)
     self->is_open = self->at < self->end;
     self->progress += (uint64_t) size;
     self->call.failures = 0;
-    if (self->progress >= TRUSTED_SIZE)
-        remote_text_reset (&self->avoided);
+    if (self->options.hadoop && self->progress >= TRUSTED_SIZE)
+        remote_text_reset (&self->options.hadoop->avoided);
     return size;
 }
 
@@ -371,7 +342,6 @@ remote_file_read (void *state, uint8_t *bytes, size_t room, char *fault)
         if (size < 0)
             continue;
         self->progress = 0;
-        s_avoid (self);
         if (!remote_call_again (&self->call, fault))
             return -1;
     }

@@ -12,6 +12,7 @@
 typedef struct remote_file remote_file_t;
 
 //  Returns false, with an error message, if the file is no longer the one that was opened.
+//  It is called before each request that continues or repeats another one.
 typedef bool (remote_check_fn) (void *argument, char *fault);
 
 typedef struct {
@@ -21,12 +22,10 @@ typedef struct {
     const char *url;          //  URL of the file
     const remote_key_t *key;  //  Key that signs the requests, or null; copied
     bool netrc;               //  ~/.netrc may have a password
-    bool by_query;  //  The URL gets offset=N and length=N (WebHDFS), and the request
-                    //  no header for a range
-    int64_t size;   //  Size of the file, or -1 to ask the server
-    remote_check_fn *check;  //  Called before each request that continues another one, for
-                             //  servers whose answers name no version; or null
-    void *argument;          //  Its first argument
+    remote_hadoop_t *hadoop;  //  The nodes, for a file in HDFS, or null; borrowed
+    int64_t size;             //  Size of the file, or -1 to ask the server
+    remote_check_fn *check;   //  For servers whose answers name no version, or null
+    void *argument;           //  Its first argument
 } remote_file_options_t;
 
 //  Opens a file. Returns null after an error.

@@ -3,12 +3,14 @@
 //
 //  A location is webhdfs://HOST:PORT/PATH, or swebhdfs:// for https, with the port of the
 //  name node's web server (9870 and 9871 if there is none). The path is written as it is,
-//  without percent-encoding. Gateways (HttpFS) work, too.
+//  without percent-encoding. Several name nodes are separated by commas. Gateways (HttpFS)
+//  work, too.
 //
 //      HADOOP_USER_NAME   name of the user; the name of the process's user if it is not set
 //      HADOOP_TOKEN       delegation token of GETDELEGATIONTOKEN; replaces the name
 
 #include "common/containers/stint_memory.h"
+#include "common/os/stint_say.h"
 #include "common/os/stint_write.h"
 #include "common/proto/stint_piece.h"
 #include "worker/data/source/data_source.h"
@@ -26,12 +28,12 @@
 #include <unistd.h>
 
 typedef struct {
-    char *location;      //  The location
-    const char *path;    //  Path of the file, in the location
-    remote_text_t base;  //  URL of the file system's root
-    remote_text_t who;   //  Parameter that identifies the user
-    const char *token;   //  Delegation token, or null
-    remote_call_t call;  //  Connection to the name node
+    char *location;          //  The location
+    const char *path;        //  Path of the file, in the location
+    remote_hadoop_t hadoop;  //  The nodes
+    remote_text_t who;       //  Parameter that identifies the user
+    const char *token;       //  Delegation token, or null
+    remote_call_t call;      //  Connection to the name node
 } s_server_t;
 
 static const char s_hint [] =
@@ -76,29 +78,21 @@ s_add_user (s_server_t *self)
 static bool
 s_server_init (s_server_t *self, const char *location, char *fault)
 {
-    bool safe = *location == 's';
-    const char *host = strstr (location, "://") + 3;
-    size_t size = strcspn (host, "/");
     *self = (s_server_t){0};
-    if (size == 0 || !host [size] || memchr (host, '@', size) || memchr (host, '?', size)
-        || memchr (host, '#', size) || memchr (host, ' ', size)) {
-        data_fault (fault, DATA_MISSING, "%s: the form is webhdfs://HOST:PORT/PATH",
+    const char *path = remote_hadoop_init (&self->hadoop, location);
+    if (!path) {
+        data_fault (fault, DATA_MISSING,
+                    "%s: the form is webhdfs://HOST:PORT/PATH, or with two name nodes "
+                    "webhdfs://HOST:PORT,HOST:PORT/PATH",
                     location);
         return false;
     }
     self->location = stint_copy (location);
-    self->path = self->location + (host + size - location);
-    const char *bracket = memchr (host, ']', size);
-    bool has_port = memchr (bracket ? bracket : host, ':',
-                            size - (size_t) (bracket ? bracket - host : 0));
-    remote_text_print (&self->base, "%s://%.*s%s/webhdfs/v1", safe ? "https" : "http",
-                       (int) size, host,
-                       has_port ? ""
-                       : safe   ? ":9871"
-                                : ":9870");
+    self->path = self->location + (path - location);
     s_add_user (self);
     remote_call_init (&self->call, location, s_hint);
     self->call.secrets [0] = self->token;
+    self->call.hadoop = &self->hadoop;
     return true;
 }
 
@@ -106,20 +100,31 @@ static void
 s_server_clear (s_server_t *self)
 {
     remote_call_clear (&self->call);
-    remote_text_clear (&self->base);
+    remote_hadoop_clear (&self->hadoop);
     remote_text_clear (&self->who);
     free (self->location);
     self->location = NULL;
 }
 
-//  Adds the URL of an operation on a path to a text.
+//  Adds a path to a URL, without double slashes, which a data node refuses.
+
+static void
+s_add_path (remote_text_t *url, const char *path)
+{
+    for (; *path; path++) {
+        if (path [0] != '/' || path [1] != '/')
+            remote_text_encode (url, (char []){*path, '\0'}, "/");
+    }
+}
+
+//  Adds the URL of an operation on a path to a text, without the name node.
 
 static void
 s_add_url (const s_server_t *self, const char *path, const char *operation,
            remote_text_t *url)
 {
-    remote_text_print (url, "%s", remote_text (&self->base));
-    remote_text_encode (url, path, "/");
+    remote_text_print (url, "/webhdfs/v1");
+    s_add_path (url, path);
     remote_text_print (url, "?op=%s%s", operation, remote_text (&self->who));
 }
 
@@ -139,10 +144,7 @@ s_request (s_server_t *self, const char *method, const char *path, const char *o
         answer = text.size == 0 ? json_object ()
                                 : json_loadb (remote_text (&text), text.size, 0, NULL);
         if (!json_is_object (answer)) {
-            data_fault (fault, DATA_MISSING,
-                        "%s: the answer is not from WebHDFS: is this the port of the name "
-                        "node's web server?",
-                        self->location);
+            data_fault (fault, DATA_MISSING, "%s: " REMOTE_NOT_HADOOP, self->location);
             json_decref (answer);
             answer = NULL;
         }
@@ -150,6 +152,14 @@ s_request (s_server_t *self, const char *method, const char *path, const char *o
     remote_text_clear (&url);
     remote_text_clear (&text);
     return answer;
+}
+
+//  Returns true if the last request has failed because its file does not exist.
+
+static bool
+s_is_missing (const s_server_t *self)
+{
+    return remote_call_status (&self->call) == 404 && self->call.code [0];
 }
 
 //  ---------------------------------------------------------------------------------
@@ -183,6 +193,9 @@ s_read_status (s_file_t *self, s_file_t *now, char *fault)
     return done;
 }
 
+//  A file that has only grown has still the bytes that were read. A data node finds further
+//  blocks by the path, so even one answer can have bytes of two files.
+
 static bool
 s_check_unchanged (void *argument, char *fault)
 {
@@ -190,9 +203,21 @@ s_check_unchanged (void *argument, char *fault)
     s_file_t now;
     if (!s_read_status (self, &now, fault))
         return false;
-    return (now.size == self->size && now.modified == self->modified)
+    bool kept = now.size > self->size
+                    ? now.number != 0
+                    : now.size == self->size && now.modified == self->modified;
+    return (kept && now.number == self->number)
            || data_fault (fault, DATA_LATER, "%s: the file has changed while it was read",
                           self->server.location);
+}
+
+//  A file that was read may be deleted, like a local one.
+
+static bool
+s_check (void *state, char *fault)
+{
+    s_file_t *self = state;
+    return s_check_unchanged (self, fault) || s_is_missing (&self->server);
 }
 
 static void
@@ -224,7 +249,7 @@ s_open (const char *location, uint64_t *size, char *fault)
                                      .secret = self->server.token,
                                      .url = url.data,
                                      .netrc = true,
-                                     .by_query = true,
+                                     .hadoop = &self->server.hadoop,
                                      .size = self->size,
                                      .check = s_check_unchanged,
                                      .argument = self};
@@ -282,6 +307,33 @@ s_add_block (s_last_block_t *last, uint64_t from, const remote_text_t *hosts,
     remote_text_print (&last->hosts, "%s", remote_text (hosts));
 }
 
+static int
+s_compare_hosts (const void *left, const void *right)
+{
+    return strcmp (*(const char *const *) left, *(const char *const *) right);
+}
+
+//  Adds the hosts of a block, with a blank before each. The name node shuffles them for
+//  each answer; they are sorted, because a repeated mapreduce must make the same plan.
+
+static void
+s_add_hosts (const json_t *hosts, remote_text_t *words)
+{
+    const char **names = stint_make (json_array_size (hosts) + 1, sizeof *names);
+    size_t count = 0;
+    for (size_t at = 0; at < json_array_size (hosts); at++) {
+        const json_t *about = json_array_get (hosts, at);
+        const char *name = json_is_string (about) ? json_string_value (about)
+                                                  : s_member_text (about, "hostName");
+        if (*name && !strpbrk (name, " \t\r\n"))
+            names [count++] = name;
+    }
+    qsort (names, count, sizeof *names, s_compare_hosts);
+    for (size_t at = 0; at < count; at++)
+        remote_text_print (words, " %s", names [at]);
+    free (names);
+}
+
 //  Reads the answer to GETFILEBLOCKLOCATIONS, or to the older GET_BLOCK_LOCATIONS.
 
 static void
@@ -294,15 +346,8 @@ s_read_blocks (const json_t *answer, remote_text_t *text)
     s_last_block_t last = {0};
     for (size_t at = 0; at < json_array_size (blocks); at++) {
         const json_t *block = json_array_get (blocks, at);
-        const json_t *hosts = json_object_get (block, old ? "locations" : "hosts");
         remote_text_t words = {0};
-        for (size_t host = 0; host < json_array_size (hosts); host++) {
-            const json_t *about = json_array_get (hosts, host);
-            const char *name =
-                old ? s_member_text (about, "hostName") : json_string_value (about);
-            if (name && *name && !strpbrk (name, " \t\r\n"))
-                remote_text_print (&words, " %s", name);
-        }
+        s_add_hosts (json_object_get (block, old ? "locations" : "hosts"), &words);
         json_int_t from =
             json_integer_value (json_object_get (block, old ? "startOffset" : "offset"));
         s_add_block (&last, (uint64_t) from, &words, text);
@@ -311,88 +356,178 @@ s_read_blocks (const json_t *answer, remote_text_t *text)
     remote_text_clear (&last.hosts);
 }
 
-//  Writes the hosts of the blocks of a file, for data_source_hosts. Returns false if the
-//  server does not tell.
+//  The operations that tell the blocks of a file. Only the first one says whether the file
+//  is open for writing, but not every gateway has it.
+
+static const char *const s_locators [] = {"GET_BLOCK_LOCATIONS", "GETFILEBLOCKLOCATIONS",
+                                          NULL};
+
+typedef struct {
+    s_server_t server;           //  The name node
+    const char *const *locator;  //  First of s_locators that the server has not refused
+    bool unpaged;                //  The server has refused to list in pages
+    data_found_fn *found;        //  Receives the files
+    void *argument;              //  Its first argument
+    char *fault;                 //  Receives error messages
+} s_list_t;
+
+//  Asks for the blocks of a file, and sets *answer to null if the server does not tell
+//  them. Returns false if the server has failed.
 
 static bool
-s_find_hosts (s_server_t *self, const char *path, uint64_t size, remote_text_t *hosts)
+s_find_blocks (s_list_t *self, const char *path, uint64_t size, json_t **answer)
 {
-    static const char *const operations [] = {"GETFILEBLOCKLOCATIONS",
-                                              "GET_BLOCK_LOCATIONS"};
-    char fault [DATA_FAULT_SIZE];
-    json_t *answer = NULL;
-    for (size_t at = 0; !answer && at < sizeof operations / sizeof *operations; at++) {
+    for (*answer = NULL; *self->locator; self->locator++) {
         remote_text_t operation = {0};
-        remote_text_print (&operation, "%s&offset=0&length=%" PRIu64, operations [at],
-                           size);
-        answer = s_request (self, "GET", path, operation.data, fault);
+        remote_text_print (&operation, "%s&offset=0&length=%" PRIu64, *self->locator, size);
+        *answer = s_request (&self->server, "GET", path, operation.data, self->fault);
         remote_text_clear (&operation);
+        int status = remote_call_status (&self->server.call);
+        if (*answer)
+            return true;
+        if (data_fault_exit (self->fault) == DATA_LATER && status != 500)
+            return false;
+        self->server.call.failures = 0;
+        //  Only this file may not be read, or is gone; its reader will say so
+        if (status == 403 || status == 404)
+            return true;
     }
-    if (!answer)
-        return false;
-    s_read_blocks (answer, hosts);
-    json_decref (answer);
     return true;
+}
+
+//  Reports a file with the hosts of its blocks. Returns false after an error.
+
+static bool
+s_report_file (s_list_t *self, const char *location, const char *path, uint64_t size)
+{
+    remote_text_t hosts = {0};
+    json_t *answer = NULL;
+    if (size > 0 && !s_find_blocks (self, path, size, &answer))
+        return false;
+    s_read_blocks (answer, &hosts);
+    if (json_is_true (json_object_get (json_object_get (answer, "LocatedBlocks"),
+                                       "isUnderConstruction")))
+        stint_say (
+            "stint-data: warning: %s is open for writing: records behind byte %" PRIu64
+            " are left out",
+            location, size);
+    json_decref (answer);
+    self->found (self->argument, location, size, remote_text (&hosts));
+    remote_text_clear (&hosts);
+    return true;
+}
+
+typedef struct {
+    char *name;      //  Name in the directory; empty for a file that was listed itself
+    uint64_t size;   //  Size of a file
+    bool is_folder;  //  This is a directory
+} s_entry_t;
+
+typedef struct {
+    s_entry_t *entries;  //  The files and directories that are not hidden
+    size_t count;        //  Number of entries
+    char *last;          //  Last name that the server has told, or null
+} s_folder_t;
+
+//  Adds the entries in an answer to LISTSTATUS. Returns false if it ends with the same name
+//  as the one before.
+
+static bool
+s_add_entries (s_folder_t *folder, const json_t *answer)
+{
+    const json_t *list =
+        json_object_get (json_object_get (answer, "FileStatuses"), "FileStatus");
+    size_t count = json_array_size (list);
+    const char *name = NULL;
+    folder->entries = stint_resize (folder->entries,
+                                    (folder->count + count + 1) * sizeof *folder->entries);
+    for (size_t at = 0; at < count; at++) {
+        const json_t *file = json_array_get (list, at);
+        const char *type = s_member_text (file, "type");
+        json_int_t size = json_integer_value (json_object_get (file, "length"));
+        name = s_member_text (file, "pathSuffix");
+        bool is_folder = *name && strcmp (type, "DIRECTORY") == 0;
+        if (*name != '.' && *name != '_' && (is_folder || strcmp (type, "FILE") == 0))
+            folder->entries [folder->count++] =
+                (s_entry_t){stint_copy (name), size > 0 ? (uint64_t) size : 0, is_folder};
+    }
+    if (!name || (folder->last && strcmp (name, folder->last) == 0))
+        return false;
+    free (folder->last);
+    folder->last = stint_copy (name);
+    return true;
+}
+
+//  Reads a directory in pages: as a whole, one with 250,000 files would exceed the limit of
+//  an answer. Returns false after an error.
+
+static bool
+s_read_pages (s_list_t *self, const char *path, s_folder_t *folder)
+{
+    for (;;) {
+        remote_text_t operation = {0};
+        remote_text_print (&operation, "LISTSTATUS_BATCH%s",
+                           folder->last ? "&startafter=" : "");
+        remote_text_encode (&operation, folder->last ? folder->last : "", "");
+        json_t *answer =
+            s_request (&self->server, "GET", path, operation.data, self->fault);
+        remote_text_clear (&operation);
+        if (!answer)
+            return false;
+        const json_t *page = json_object_get (answer, "DirectoryListing");
+        bool moved = s_add_entries (folder, json_object_get (page, "partialListing"));
+        bool more = json_integer_value (json_object_get (page, "remainingEntries")) > 0;
+        json_decref (answer);
+        if (!more)
+            return true;
+        if (!moved)
+            return data_fault (self->fault, DATA_MISSING,
+                               "%s: the server repeats a page of the directory %s",
+                               self->server.location, path);
+    }
+}
+
+//  Reads a directory. Hadoop before 2.8 has no pages. Returns false after an error.
+
+static bool
+s_read_folder (s_list_t *self, const char *path, s_folder_t *folder)
+{
+    if (!self->unpaged && s_read_pages (self, path, folder))
+        return true;
+    if (!self->unpaged && (folder->last || remote_call_status (&self->server.call) != 400))
+        return false;
+    self->unpaged = true;
+    json_t *answer = s_request (&self->server, "GET", path, "LISTSTATUS", self->fault);
+    s_add_entries (folder, answer);
+    json_decref (answer);
+    return answer != NULL;
+}
+
+static bool s_list_path (s_list_t *self, const char *path);
+
+//  Reports a file, or the files of a directory.
+
+static bool
+s_list_entry (s_list_t *self, const char *folder, const s_entry_t *entry)
+{
+    size_t host = (size_t) (self->server.path - self->server.location);
+    size_t size = strlen (folder);
+    char *location =
+        stint_format ("%.*s%s%s%s", (int) host, self->server.location, folder,
+                      !*entry->name || folder [size - 1] == '/' ? "" : "/", entry->name);
+    const char *wrong = stint_piece_check_location (stint_bytes_of (location));
+    bool done = wrong ? data_fault (self->fault, DATA_MISSING, "%s: %s", location, wrong)
+                : entry->is_folder
+                    ? s_list_path (self, location + host)
+                    : s_report_file (self, location, location + host, entry->size);
+    free (location);
+    return done;
 }
 
 static int
 s_compare_names (const void *left, const void *right)
 {
-    return strcmp (s_member_text (*(json_t *const *) left, "pathSuffix"),
-                   s_member_text (*(json_t *const *) right, "pathSuffix"));
-}
-
-typedef struct {
-    s_server_t server;     //  The name node
-    bool has_hosts;        //  It tells the hosts of blocks
-    data_found_fn *found;  //  Receives the files
-    void *argument;        //  Its first argument
-    char *fault;           //  Receives error messages
-} s_list_t;
-
-//  Reports a file with the hosts of its blocks. If the server does not tell the hosts of
-//  one file, it is not asked again.
-
-static void
-s_report_file (s_list_t *self, const char *location, const char *path, const json_t *file)
-{
-    json_int_t size = json_integer_value (json_object_get (file, "length"));
-    remote_text_t hosts = {0};
-    if (self->has_hosts && size > 0)
-        self->has_hosts = s_find_hosts (&self->server, path, (uint64_t) size, &hosts);
-    self->found (self->argument, location, size > 0 ? (uint64_t) size : 0,
-                 remote_text (&hosts));
-    remote_text_clear (&hosts);
-}
-
-static bool s_list_path (s_list_t *self, const char *path);
-
-//  Reports a file, or the files of a directory. The name of a file that was listed itself
-//  is empty.
-
-static bool
-s_list_entry (s_list_t *self, const char *folder, const json_t *file)
-{
-    const char *name = s_member_text (file, "pathSuffix");
-    const char *type = s_member_text (file, "type");
-    size_t host = (size_t) (self->server.path - self->server.location);
-    size_t size = strlen (folder);
-    remote_text_t location = {0};
-    if (*name == '.' || *name == '_')
-        return true;
-    remote_text_print (&location, "%.*s%s%s%s", (int) host, self->server.location, folder,
-                       !*name || folder [size - 1] == '/' ? "" : "/", name);
-    const char *path = location.data + host;
-    const char *wrong = stint_piece_check_location (stint_bytes_of (location.data));
-    bool done = true;
-    if (wrong)
-        done = data_fault (self->fault, DATA_MISSING, "%s: %s", location.data, wrong);
-    else if (strcmp (type, "FILE") == 0)
-        s_report_file (self, location.data, path, file);
-    else if (strcmp (type, "DIRECTORY") == 0 && *name)
-        done = s_list_path (self, path);
-    remote_text_clear (&location);
-    return done;
+    return strcmp (((const s_entry_t *) left)->name, ((const s_entry_t *) right)->name);
 }
 
 //  Reports the files below a path, in the order of their names.
@@ -400,19 +535,16 @@ s_list_entry (s_list_t *self, const char *folder, const json_t *file)
 static bool
 s_list_path (s_list_t *self, const char *path)
 {
-    json_t *answer = s_request (&self->server, "GET", path, "LISTSTATUS", self->fault);
-    const json_t *list =
-        json_object_get (json_object_get (answer, "FileStatuses"), "FileStatus");
-    size_t count = json_array_size (list);
-    json_t **files = stint_make (count + 1, sizeof *files);
-    for (size_t at = 0; at < count; at++)
-        files [at] = json_array_get (list, at);
-    qsort (files, count, sizeof *files, s_compare_names);
-    bool done = answer != NULL;
-    for (size_t at = 0; done && at < count; at++)
-        done = s_list_entry (self, path, files [at]);
-    free (files);
-    json_decref (answer);
+    s_folder_t folder = {0};
+    bool done = s_read_folder (self, path, &folder);
+    if (folder.count > 0)
+        qsort (folder.entries, folder.count, sizeof *folder.entries, s_compare_names);
+    for (size_t at = 0; at < folder.count; at++) {
+        done = done && s_list_entry (self, path, &folder.entries [at]);
+        free (folder.entries [at].name);
+    }
+    free (folder.entries);
+    free (folder.last);
     return done;
 }
 
@@ -420,7 +552,7 @@ static bool
 s_list (const char *location, data_found_fn *found, void *argument, char *fault)
 {
     s_list_t self = {
-        .has_hosts = true, .found = found, .argument = argument, .fault = fault};
+        .locator = s_locators, .found = found, .argument = argument, .fault = fault};
     if (!s_server_init (&self.server, location, fault))
         return false;
     bool done = s_list_path (&self, self.server.path);
@@ -434,49 +566,19 @@ s_list (const char *location, data_found_fn *found, void *argument, char *fault)
 //  The name node redirects the upload to a data node. The file gets a hidden name there,
 //  and its final name when it is complete.
 
-//  Uploads the file to a data node. Each attempt asks the name node for one again.
+//  Sets *size to the size of the file at a path, or to -1 if there is none. Returns false
+//  after an error, and for a directory: the new file would be moved into it.
 
 static bool
-s_upload (s_server_t *self, const char *hidden, int file, uint64_t size, char *fault)
+s_find_size (s_server_t *self, const char *path, int64_t *size, char *fault)
 {
-    remote_text_t url = {0};
-    s_add_url (self, hidden, "CREATE&overwrite=true", &url);
-    remote_outcome_t outcome = REMOTE_AGAIN;
-    while (outcome == REMOTE_AGAIN) {
-        outcome = remote_call_target (&self->call, url.data, fault);
-        if (outcome == REMOTE_DONE) {
-            char *target = stint_copy (self->call.target);
-            remote_request_t request = {
-                .method = "PUT",
-                .url = target,
-                .headers = {"Content-Type: application/octet-stream"},
-                .netrc = true,
-                .file = file,
-                .size = size};
-            outcome = remote_call_try (&self->call, &request, fault);
-            free (target);
-        }
-        if (outcome == REMOTE_AGAIN && !remote_call_again (&self->call, fault))
-            outcome = REMOTE_FINAL;
-    }
-    remote_text_clear (&url);
-    return outcome == REMOTE_DONE;
-}
-
-//  Finds out whether there is a file at the path. Returns false after an error, and for a
-//  directory: the new file would be moved into it.
-
-static bool
-s_check_path (s_server_t *self, bool *exists, char *fault)
-{
-    json_t *answer = s_request (self, "GET", self->path, "GETFILESTATUS", fault);
+    json_t *answer = s_request (self, "GET", path, "GETFILESTATUS", fault);
     const json_t *about = json_object_get (answer, "FileStatus");
-    const char *type = s_member_text (about, "type");
-    bool is_file = strcmp (type, "FILE") == 0;
-    *exists = answer != NULL;
+    bool is_file = strcmp (s_member_text (about, "type"), "FILE") == 0;
+    *size = answer ? json_integer_value (json_object_get (about, "length")) : -1;
+    if (!answer)
+        return s_is_missing (self);
     json_decref (answer);
-    if (!*exists)
-        return remote_call_status (&self->call) == 404;
     return is_file
            || data_fault (fault, DATA_MISSING, "%s: this is a directory", self->location);
 }
@@ -489,56 +591,104 @@ s_delete (s_server_t *self, const char *path, char *fault)
     return answer != NULL;
 }
 
-//  Gives the complete file its name, in place of an older file. Returns false after an
-//  error. If the answer says that nothing was renamed, sets *refused.
+//  Uploads the file to a data node, under a hidden name.
 
-static bool
-s_rename (s_server_t *self, const char *hidden, bool *refused, char *fault)
+static remote_outcome_t
+s_upload (s_server_t *self, const char *hidden, int file, uint64_t size, char *fault)
+{
+    remote_text_t url = {0};
+    s_add_url (self, hidden, "CREATE&overwrite=true", &url);
+    const remote_request_t request = {.method = "PUT",
+                                      .url = url.data,
+                                      .headers = {"Content-Type: application/octet-stream"},
+                                      .netrc = true,
+                                      .file = file,
+                                      .size = size};
+    remote_outcome_t outcome = remote_call_upload (&self->call, &request, fault);
+    remote_text_clear (&url);
+    return outcome;
+}
+
+//  Renames the complete file, in place of an older file. Returns REMOTE_AGAIN if the server
+//  refuses that, or does not find the file.
+
+static remote_outcome_t
+s_rename (s_server_t *self, const char *hidden, char *fault)
 {
     remote_text_t operation = {0};
     remote_text_print (&operation, "RENAME&renameoptions=OVERWRITE&destination=");
-    remote_text_encode (&operation, self->path, "/");
+    s_add_path (&operation, self->path);
     json_t *answer = s_request (self, "PUT", hidden, operation.data, fault);
     remote_text_clear (&operation);
-    *refused = json_is_false (json_object_get (answer, "boolean"));
+    bool refused =
+        answer ? json_is_false (json_object_get (answer, "boolean")) : s_is_missing (self);
+    remote_outcome_t outcome = refused ? REMOTE_AGAIN : answer ? REMOTE_DONE : REMOTE_FINAL;
     json_decref (answer);
-    //  An earlier attempt may have succeeded although its answer was lost.
-    if ((!answer && remote_call_status (&self->call) == 404) || *refused)
-        return data_fault (fault, DATA_LATER,
-                           "%s: the server could not rename the complete file",
-                           self->location);
-    return answer != NULL;
+    return outcome;
 }
 
-//  Replaces an older file. Gateways (HttpFS) ignore the option to overwrite it, so there it
-//  is deleted first.
+//  Gives the complete file its name. If the hidden file is gone, an earlier request has
+//  renamed it, and its answer was lost. Gateways (HttpFS) ignore the option to overwrite an
+//  older file, so there it is deleted first.
 
 static bool
-s_replace (s_server_t *self, const char *hidden, bool exists, char *fault)
+s_replace (s_server_t *self, const char *hidden, uint64_t size, char *fault)
 {
-    bool refused;
-    if (s_rename (self, hidden, &refused, fault))
-        return true;
-    return refused && exists && s_delete (self, self->path, fault)
-           && s_rename (self, hidden, &refused, fault);
+    int64_t source;
+    int64_t target;
+    remote_outcome_t outcome = s_rename (self, hidden, fault);
+    for (bool deleted = false; outcome == REMOTE_AGAIN; deleted = true) {
+        if (!s_find_size (self, hidden, &source, fault)
+            || !s_find_size (self, self->path, &target, fault))
+            return false;
+        if (source < 0 && target == (int64_t) size)
+            return true;
+        if (source < 0 || target < 0 || deleted)
+            return data_fault (fault, DATA_LATER,
+                               "%s: the server could not rename the complete file",
+                               self->location);
+        outcome = s_delete (self, self->path, fault) ? s_rename (self, hidden, fault)
+                                                     : REMOTE_FINAL;
+    }
+    return outcome == REMOTE_DONE;
 }
 
-//  Uploads the open file under a hidden name, and then renames it.
+//  Deletes the file of a failed upload. The request also finds the active name node, which
+//  an upload does not: a standby redirects it, too. It does not count as progress.
+
+static void
+s_discard (s_server_t *self, const char *hidden)
+{
+    char ignored [DATA_FAULT_SIZE];
+    int failures = self->call.failures;
+    s_delete (self, hidden, ignored);
+    if (self->call.failures < failures)
+        self->call.failures = failures;
+}
+
+//  Uploads the open file under a hidden name, and then renames it. Each attempt has its own
+//  name, because the data node of an earlier one may still create or write its file.
 
 static bool
 s_store_file (s_server_t *self, int file, uint64_t size, char *fault)
 {
-    char ignored [DATA_FAULT_SIZE];
-    bool exists = false;
-    if (!s_check_path (self, &exists, fault))
+    int64_t old;
+    if (strchr (self->path, ':'))
+        return data_fault (fault, DATA_MISSING, "%s: HDFS allows no \":\" in a name",
+                           self->location);
+    if (!s_find_size (self, self->path, &old, fault))
         return false;
-    char *hidden = data_hidden (self->path);
-    bool done = s_upload (self, hidden, file, size, fault)
-                && s_replace (self, hidden, exists, fault);
-    if (!done)
-        s_delete (self, hidden, ignored);
-    free (hidden);
-    return done;
+    for (;;) {
+        char *hidden = data_hidden (self->path);
+        remote_outcome_t outcome = s_upload (self, hidden, file, size, fault);
+        bool done = outcome == REMOTE_DONE && s_replace (self, hidden, size, fault);
+        bool again = outcome == REMOTE_AGAIN && remote_call_again (&self->call, fault);
+        if (!done)
+            s_discard (self, hidden);
+        free (hidden);
+        if (!again)
+            return done;
+    }
 }
 
 static bool
@@ -578,5 +728,5 @@ remote_hdfs_delete_folder (const char *folder, char *fault)
     return answer != NULL;
 }
 
-const data_source_kind_t remote_hdfs = {s_open,    s_begin, s_read, s_close,
-                                        s_version, s_list,  s_store};
+const data_source_kind_t remote_hdfs = {s_open,    s_begin, s_read,  s_close,
+                                        s_version, s_list,  s_store, s_check};

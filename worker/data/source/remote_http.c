@@ -81,4 +81,5 @@ const data_source_kind_t remote_http = {s_open,
                                         remote_file_close,
                                         remote_file_version,
                                         s_list,
-                                        s_store};
+                                        s_store,
+                                        NULL};

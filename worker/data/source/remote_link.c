@@ -23,6 +23,7 @@
 
 #define BUFFER_SIZE (256L << 10)  //  Most bytes that libcurl reads from a socket at once
 #define SILENCE_LEAST_MS 1000     //  Shortest limit for a machine that is silent
+#define BRIEF_MS 2000             //  Limit for a stall of a brief request
 
 struct remote_link {
     remote_curl_t curl;            //  libcurl
@@ -95,6 +96,8 @@ s_read_header (remote_answer_t *answer, const char *line)
         snprintf (answer->version, sizeof answer->version, "%s", value);
     else if ((value = stint_text_header (line, "x-amz-bucket-region")))
         snprintf (answer->region, sizeof answer->region, "%s", value);
+    else if ((value = stint_text_header (line, "WWW-Authenticate")))
+        answer->kerberos |= strncasecmp (value, "Negotiate", 9) == 0;
     else if ((value = stint_text_header (line, "Content-Range"))) {
         const char *total = strchr (value, '/');
         if (strncasecmp (value, "bytes ", 6) == 0 && isdigit ((unsigned char) value [6]))
@@ -436,6 +439,8 @@ remote_link_send (remote_link_t *self, const remote_request_t *request)
     self->begun = self->paused = false;
     self->room = self->got = self->rest_size = 0;
     self->stall_ms = self->usual_ms * (request->slow ? 10 : 1);
+    if (request->brief && self->stall_ms > BRIEF_MS)
+        self->stall_ms = BRIEF_MS;
     self->waited_ms = 0;
     self->moved = 0;
     self->error [0] = '\0';

@@ -29,6 +29,7 @@ typedef struct {
     const remote_key_t *key;               //  Key that signs the request for S3, or null
     bool netrc;                            //  ~/.netrc may have a password for the host
     bool slow;                             //  The server may need ten times the usual time
+    bool brief;                            //  The server has only two seconds to answer
     const char *text;                      //  Body, or null
     int file;                              //  File with the body, if `size` is not 0
     uint64_t from;                         //  First byte of the body in the file
@@ -43,6 +44,7 @@ typedef struct {
     int64_t first;       //  First byte of the file in the answer to a range, or -1
     int64_t total;       //  Size of the whole file in the answer to a range, or -1
     char region [32];    //  Region of the bucket, if an S3 server names it
+    bool kerberos;       //  The server asks for a Kerberos ticket
     int64_t retry_ms;    //  Wait that the server asks for, or 0
 } remote_answer_t;
 

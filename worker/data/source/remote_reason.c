@@ -27,6 +27,9 @@ s_read_json (remote_reason_t *self, const char *text, size_t size)
     const char *message = json_string_value (json_object_get (about, "message"));
     snprintf (self->code, sizeof self->code, "%s", code ? code : "");
     snprintf (self->text, sizeof self->text, "%s", message ? message : "");
+    char *trace = strstr (self->text, "\n\tat ");
+    if (trace)
+        *trace = '\0';
     json_decref (root);
 }
 

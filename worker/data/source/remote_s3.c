@@ -635,4 +635,5 @@ const data_source_kind_t remote_s3 = {s_open,
                                       remote_file_close,
                                       remote_file_version,
                                       s_list,
-                                      s_store};
+                                      s_store,
+                                      NULL};

@@ -171,6 +171,22 @@ Test (data_under, a_URL_must_have_the_same_server_and_the_names_of_the_root)
     s_refuses ("https://ann@example.org", "https://ann@example.org/x");
 }
 
+Test (data_under, each_name_node_of_a_location_must_be_one_of_the_root)
+{
+    static const char root [] = "webhdfs://one,two:9880/logs";
+    s_allows (root, "webhdfs://one,two:9880/logs/1");
+    s_allows (root, "webhdfs://two:9880,one:9870/logs/a,b");
+    s_allows (root, "webhdfs://two:9880/logs/1");
+    s_allows ("swebhdfs://[::1],[::2]", "swebhdfs://[::2]:9871/x");
+    s_refuses (root, "webhdfs://one,two/logs/1");
+    s_refuses (root, "webhdfs://one,three/logs/1");
+    s_refuses (root, "webhdfs://three,one/logs/1");
+    s_refuses (root, "webhdfs://one,/logs/1");
+    s_refuses (root, "webhdfs://,one/logs/1");
+    s_refuses ("webhdfs://one/logs", "webhdfs://one,two/logs/1");
+    s_refuses ("https://one,two", "https://one/x");
+}
+
 Test (data_under, a_web_server_redirects_only_to_a_root)
 {
     char *words [] = {(char *) "--under", (char *) "http://a/x", (char *) "--under",
