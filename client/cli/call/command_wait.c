@@ -13,6 +13,7 @@
 #include "client/shared/print/answer.h"
 #include "client/shared/print/text.h"
 #include "common/os/stint_clock.h"
+#include "common/proto/stint_need.h"
 #include "common/proto/stint_stp.h"
 
 #define PATIENCE_MS 60000  //  Shortest time that a command waits for a lost broker
@@ -91,15 +92,21 @@ s_look_at_wait (command_call_t *call, uint64_t id)
     if (stint_client_query (call->client, &query, &task) != STINT_OK)
         return stint_clock_ms () + BUSY_MS;
     char state [16];
+    char needs [STINT_NEED_TEXT_MAX + 1];
+    bool lists =
+        strstr (answer_text (task, FIELD_NEEDS, needs, sizeof needs), STINT_NEED_PIECES);
     answer_text (task, FIELD_STATE, state, sizeof state);
     answer_text (task, FIELD_GROUP, name, sizeof name);
     bool message = answer_is (task, FIELD_WAITS, "message");
     bool tried = answer_count (task, FIELD_PAST) > 0;
+    //  A task that lists files is deferred for as long as their server fails
+    if (lists && tried && map_group_say_unread (call, task))
+        return 0;
     if ((tried || strcmp (state, "blocked") == 0)
         && map_group_say_function (call, name, tried ? id : 0))
         return 0;
     if (strcmp (state, "running") == 0)
-        return 0;
+        return lists ? again : 0;
     if (message)
         return s_say_message (call, id) ? 0 : again;
     if (strcmp (state, "ready") != 0

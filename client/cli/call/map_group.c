@@ -3,10 +3,14 @@
 
 #include "client/cli/call/map_group.h"
 
+#include <inttypes.h>
+#include <string.h>
+
 #include "client/cli/call/command_call.h"
 #include "client/shared/print/answer.h"
 #include "client/shared/print/text.h"
 #include "common/proto/stint_cause.h"
+#include "common/text/stint_text.h"
 
 stint_status_t
 map_group_ask (stint_client_t *client, const char *name, map_group_t *group)
@@ -89,6 +93,25 @@ map_group_say_function (const command_call_t *call, const char *name, uint64_t t
         return false;
     text_first_line (stint_bytes_of (text), sizeof line - 1, line, sizeof line);
     command_notice (call, "%s", line);
+    return true;
+}
+
+bool
+map_group_say_unread (const command_call_t *call, stint_bytes_t task)
+{
+    static const char mark [] = "exit 75: stint-data: ";
+    const size_t size = sizeof mark - 1;
+    char line [1024];
+    stint_result_t last;
+    uint64_t id = answer_number (task, FIELD_TASK);
+    if (answer_number (task, FIELD_RESULT) <= size || answer_is (task, FIELD_STATE, "done")
+        || stint_client_read (call->client, id, false, &last) != STINT_OK
+        || last.result.size <= size || memcmp (last.result.data, mark, size) != 0)
+        return false;
+    text_first_line (stint_text_skip (last.result, size), sizeof line - 1, line,
+                     sizeof line);
+    command_notice (call, "task %" PRIu64 " is repeated until it can read its input: %s",
+                    id, line);
     return true;
 }
 

@@ -30,6 +30,11 @@ bool map_group_say_idle (const command_call_t *call, const char *name,
 //  that has its function. Returns false if none does.
 bool map_group_say_function (const command_call_t *call, const char *name, uint64_t task);
 
+//  Prints to standard error that stint-data has deferred a task, and why. `task` is the
+//  broker's description of it, which the call invalidates. Returns false if it was not
+//  deferred so.
+bool map_group_say_unread (const command_call_t *call, stint_bytes_t task);
+
 //  Returns how many tasks a map may have in progress: `wanted`, but not more than half of
 //  the group's max_tasks. A push with more tasks than the group can hold would never be
 //  accepted.

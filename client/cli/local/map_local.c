@@ -346,7 +346,8 @@ s_find_roots (map_local_t *self, const command_call_t *call)
                && (strlen (self->roots [old]) != size
                    || strncmp (self->roots [old], call->words [at], size) != 0))
             old++;
-        if (!host || old < count)
+        //  An address without a server is no root; stint-data says what is wrong with it
+        if (!host || host [3] == '/' || old < count)
             continue;
         if (count == ROOTS_MAX)
             return command_fail (COMMAND_USAGE, "a permanent broker: stint-broker &",

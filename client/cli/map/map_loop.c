@@ -188,6 +188,23 @@ s_say_note (const map_t *self)
     return self->note [0] != 0;
 }
 
+//  Tells why the first running piece could not be read before. Returns false if it could.
+
+static bool
+s_say_unread (map_t *self)
+{
+    stint_query_t query = {.what = "tasks",
+                           .batch = stint_batch_number (self->batch),
+                           .state = STINT_RUNNING,
+                           .limit = 1};
+    stint_bytes_t map;
+    if (stint_client_query (self->call->client, &query, &map) != STINT_OK
+        || answer_count (map, FIELD_TASKS) == 0)
+        return false;
+    map_report_hide (self->report);
+    return map_group_say_unread (self->call, answer_first (map, FIELD_TASKS));
+}
+
 //  Reports why no task has ended for a while. Usually the group has no worker, or is full.
 
 static void
@@ -195,6 +212,8 @@ s_look_at_stall (map_t *self, int64_t now)
 {
     stint_client_t *client = self->call->client;
     s_look_for_others (self);
+    if (self->split && !self->unread_said)
+        self->unread_said = s_say_unread (self);
     if (self->accepted > self->ended && !self->deserted_said) {
         map_report_hide (self->report);
         self->deserted_said =

@@ -50,6 +50,7 @@ typedef struct {
     int64_t away;            //  Since when the broker is away: see command_patient
     int call_ms;             //  Longest call of the library, so that the loop continues
     bool full_said;          //  The user was told that the group is full
+    bool unread_said;        //  The user was told that a piece cannot be read
     bool deserted_said;      //  The user was told why no task runs
     char note [90];          //  What the unfinished tasks wait for; "": one is running
     bool lost;               //  The batch is gone, or was begun with another input

@@ -16,7 +16,8 @@
 
 //  The arguments are $1 the place, $2 the name of the run, and $3 "again" if an earlier
 //  command has begun the run. Its name ends in a checksum, which reduce_resume compares.
-//  Prints the numbers of the stored partitions. Those without a byte are not listed.
+//  Prints the numbers of the stored partitions. Those without a byte are not listed. In
+//  HDFS, a tab and hosts follow each name.
 
 static const char s_script [] =
     "old=$(stint-data read \"0+* bytes $1/.stint-run\" 2> /dev/null)\n"
@@ -24,7 +25,7 @@ static const char s_script [] =
     "    [ $? = 66 ] || { echo \"$list\" >&2; exit 75; }\n"
     "    list=\n"
     "}\n"
-    "parts=$(echo \"$list\" | while read -r piece kind place; do\n"
+    "parts=$(printf '%s\\n' \"$list\" | cut -f 1 | while read -r piece kind place; do\n"
     "    case $place in \"${1#file://}\"/part-*) echo \"${place##*/part-}\" ;; esac\n"
     "done)\n"
     "case $parts:$3:$old in\n"

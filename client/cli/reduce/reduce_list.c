@@ -128,6 +128,21 @@ s_list_here (char **words, stint_bytes_t *list)
     return code;
 }
 
+//  Passes on the first warning of a worker's list about a file in HDFS that is open.
+
+static void
+s_warn_open (reduce_t *self, stint_bytes_t error)
+{
+    char *text = stint_copy_part ((const char *) error.data, error.size);
+    const char *found = strstr (text, " is open for writing");
+    if (found) {
+        const char *end = memrchr (text, '\n', (size_t) (found - text));
+        const char *line = end ? end + 1 : text;
+        command_notice (self->call, "%.*s", (int) strcspn (line, "\n"), line);
+    }
+    free (text);
+}
+
 //  Runs a command at a worker. Sets *list to its output, which the caller frees.
 
 static int
@@ -143,6 +158,7 @@ s_list_there (reduce_t *self, const char *const *words, size_t count, stint_byte
                              "the input cannot be listed at a worker: %s",
                              text_error_line (answer->error, 300, line, sizeof line));
     }
+    s_warn_open (self, answer->error);
     stint_writer_t copy = {NULL, 0, 0};
     stint_write_raw (&copy, answer->output);
     *list = stint_writer_bytes (&copy);
