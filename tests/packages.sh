@@ -86,6 +86,8 @@ unit      tzdata           file     /usr/share/zoneinfo/Europe/Berlin
 -         prometheus       program  promtool
 -         chromium         program  chromium
 -         chromium-driver  program  chromedriver
+-         default-jdk-headless program javac
+-         maven            program  mvn
 -         golang-go        language go
 -         ruby             language ruby
 -         php-cli          language php
