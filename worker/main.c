@@ -290,6 +290,19 @@ s_open_folder (const worker_options_t *options, folder_t **folder)
     return false;
 }
 
+//  Starts the guard of a worker that runs programs. The worker can do without it.
+
+static guard_t *
+s_start_guard (const worker_options_t *options)
+{
+    guard_t *guard = options->post.url ? NULL : guard_new (options->run.slots);
+    if (!guard && !options->post.url)
+        stint_say ("stint-worker: cannot start its guard: %s\n"
+                   "       if this worker is killed, its programs keep running",
+                   strerrordesc_np (errno));
+    return guard;
+}
+
 //  Replaces the program `stint execute`, which runs the tasks of stint run, by the same
 //  command of stint-data: it starts without a shell, in a quarter of the time.
 
@@ -317,6 +330,7 @@ s_run_worker (const worker_options_t *options)
     int signals = s_open_signals ();
     exec_settings_t settings = options->run;
     settings.folder = folder;
+    settings.guard = s_start_guard (options);
     s_shorten (&settings, words);
     s_tell_programs (options);
     stint_worker_t *worker = s_new_worker (options);
@@ -333,6 +347,7 @@ s_run_worker (const worker_options_t *options)
         s_serve (serve, worker, runner.fd, signals, options->member ? MEMBER_LIFE_FD : -1);
     runner.destroy (runner.self);
     free (words [0]);
+    guard_destroy (&settings.guard);
     folder_destroy (&folder);
     serve_destroy (&serve);
     code = s_part (worker, options, code);

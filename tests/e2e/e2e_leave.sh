@@ -59,13 +59,19 @@ are_there ()
     [ "$found" -ge 5 ]
 }
 
+#  Sets $program to the first child of the worker that is not its guard, which is the oldest.
+has_program ()
+{
+    program=
+    { read -r _ program _ < "/proc/$worker/task/$worker/children"; } 2> /dev/null
+    [ -n "$program" ]
+}
+
 #  Succeeds when no process of a program exists any more, not even a zombie.
 are_gone ()
 {
-    local children=
     count_left
-    { read -r children < "/proc/$worker/task/$worker/children"; } 2> /dev/null
-    [ "$found" -eq 0 ] && [ -z "$children" ]
+    [ "$found" -eq 0 ] && ! has_program
 }
 
 #  Starts a worker whose programs list_left finds: start_marked GROUP OPTION...
@@ -131,17 +137,46 @@ kill -TERM "$worker"
 end "$worker"
 are_gone || fail "$found processes are left of a pool that has ended"
 echo 'ok: its worker is killed: nothing is left'
+
+#  Without a pool the guard ends them, also after a search for orphans, and also processes without
+#  the worker's variables. It spares the programs of another worker with the same name, and a
+#  process that has its variable from elsewhere.
+cat > "$home/hide" <<'END'
+#!/bin/sh
+[ "$1" != leave ] || exec "${0%/*}/stay" leave
+(env -i sleep 1000 & echo $! >> "$0.pids")
+setsid env -i sleep 1000 & echo $! >> "$0.pids"
+echo "$STINT_GUARD" > "$0.guard"
+exec "${0%/*}/stay" worker
+END
+chmod +x "$home/hide"
+start_marked other --exec 'exec sleep 1000'
+other=$worker
+stint push other x > /dev/null || fail 'push'
+await 'the other worker has a program' has_program
+spared=$program
+begin_watched worker setsid stint-worker alone --name "$home" --grace 300ms -- "$home/hide" '{}'
+worker=$last
+stint push alone leave --wait > /dev/null || fail 'it did not end well'
+await 'the orphans are gone' eval 'count_left; [ "$found" -eq 1 ]'
+stint push alone x > /dev/null || fail 'push'
+await 'all of the program is there' eval 'count_left; [ "$found" -ge 6 ]'
+mapfile -t left < <(list_left | grep -v "/$spared/"; cat "$home/hide.pids"; pgrep -P "$worker")
+begin job env "STINT_GUARD=$(< "$home/hide.guard")" sh -c ': > "$0"; exec sleep 1000' "$home/job"
+await 'the job has begun' test -e "$home/job"
+kill -9 -- "-$worker"
+end "$worker"
+await 'nothing is left of a killed worker without a pool' have_gone "${left[@]}"
+! has_ended "$spared" || fail 'the guard has killed the program of another worker'
+! has_ended "$last" || fail 'the guard has killed a process that is no descendant'
+murder "$other"
+await 'nothing is left of the other worker' have_gone "$spared"
+echo 'ok: its worker is killed, and has no pool: nothing is left'
+
 #  Systemd and containers send SIGTERM to all processes at once, in any order.
 is_free ()
 {
     says '"state":"ready"' stint --json show "$task" && [ "$(number failures < "$home/said")" = 0 ]
-}
-
-has_program ()
-{
-    program=
-    read -r program _ < "/proc/$worker/task/$worker/children"
-    [ -n "$program" ]
 }
 
 task=$(stint push together x) || fail 'push'
@@ -160,4 +195,4 @@ for first in program worker; do
     await "the task is free, and no attempt was used up: the $first was told first" is_free
 done
 echo 'ok: SIGTERM to the worker and its programs costs no attempt'
-echo "6 ends of a program that starts $most processes: none is left"
+echo "7 ends of a program that starts $most processes: none is left"

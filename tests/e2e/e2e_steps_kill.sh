@@ -34,7 +34,7 @@ else
     STINT_BROKER=ipc://$home/broker.0
 fi
 
-#  Two workers run scripts, two Python, and one the children. Scripts outlive their killed worker,
+#  Two workers run scripts, two Python, and one the children. Scripts can outlive their worker,
 #  so they hold a lock on the file "programs", and have a time limit in case this test fails.
 launch_worker ()
 {
@@ -50,12 +50,16 @@ launch_worker ()
     esac
 }
 
-#  Kills a worker, and half of the time its programs, too, as the loss of its machine would.
+#  Kills a worker and its programs, as the loss of its machine would. Half of the time it kills the
+#  worker's guard instead of the programs, which then run beside the next attempt.
 kill_worker ()
 {
     local programs=() program name=worker.$((RANDOM % 5))
-    [ $((RANDOM % 2)) -eq 0 ] ||
+    if [ $((RANDOM % 2)) -eq 0 ]; then
+        pkill -9 -P "${pids[$name]}" -x stint-guard
+    else
         read -ra programs < "/proc/${pids[$name]}/task/${pids[$name]}/children"
+    fi
     crash $name
     for program in "${programs[@]}"; do kill -9 -- "-$program" 2> /dev/null; done
     spawn $name

@@ -48,7 +48,7 @@ struct exec {
 static void
 s_look_for_orphans (exec_t *self, int64_t now)
 {
-    bool found = orphans_end (self->slots, self->settings.slots, self->settings.worker) > 0;
+    bool found = orphans_end (self->slots, &self->settings) > 0;
     bool again = found || self->orphans_ms < ORPHANS_LAST_MS;
     self->orphans_ms *= 2;
     if (self->orphans_ms > ORPHANS_LAST_MS)

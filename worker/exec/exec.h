@@ -24,13 +24,15 @@
 //
 //  Use an exec only in the thread that created it. An exec does not read a clock; `now`
 //  is a monotonic time in milliseconds. The exec waits for all children of this process,
-//  including orphans of its programs, so no other part of the process may start children.
+//  including orphans of its programs, so no other part of the process may start children,
+//  except for the guard in the settings.
 
 #ifndef WORKER_EXEC_H
 #define WORKER_EXEC_H
 
 #include "common/proto/stint_stp.h"
 #include "worker/exec/folder.h"
+#include "worker/exec/guard.h"
 #include "worker/exec/program.h"
 #include "worker/exec/verdict.h"
 
@@ -57,6 +59,7 @@ typedef struct {
     const char *worker;       //  Value of $STINT_WORKER
     const char *directory;    //  Working directory; null: that of the worker
     folder_t *folder;         //  Creates a working directory for each program; or null
+    guard_t *guard;           //  Is told which programs run; or null
     uint32_t slots;           //  Limit of programs at once, 1 to EXEC_SLOTS_MAX
     const char *offers;       //  Offers of the worker, whose units are distributed; or null
     uint32_t place;           //  Number of the worker in its pool, from 0

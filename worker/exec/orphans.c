@@ -122,6 +122,7 @@ typedef struct {
     const slot_t *slots;  //  The slots, with their programs
     uint32_t count;       //  Number of slots
     const char *worker;   //  Name of the worker
+    pid_t guard;          //  The guard of the worker; 0: none
 } home_t;
 
 //  Ends an orphan whose program has ended. Returns false for a process that must continue
@@ -131,7 +132,7 @@ static bool
 s_end (pid_t pid, const void *argument)
 {
     const home_t *home = argument;
-    if (s_is_program (home->slots, home->count, pid))
+    if (pid == home->guard || s_is_program (home->slots, home->count, pid))
         return false;
     return waitpid (pid, NULL, WNOHANG) == pid
            || s_has_home (home->slots, home->count, home->worker, pid)
@@ -139,9 +140,11 @@ s_end (pid_t pid, const void *argument)
 }
 
 size_t
-orphans_end (const slot_t *slots, uint32_t count, const char *worker)
+orphans_end (const slot_t *slots, const exec_settings_t *settings)
 {
-    return orphans_each (getpid (), s_end, &(home_t){slots, count, worker});
+    const home_t home = {slots, settings->slots, settings->worker,
+                         guard_pid (settings->guard)};
+    return orphans_each (getpid (), s_end, &home);
 }
 
 void

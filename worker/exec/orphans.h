@@ -29,8 +29,8 @@ bool orphans_work (const slot_t *slot, const char *worker, char name [ORPHANS_NA
 //  Kills orphans whose program has ended, and reaps orphans that have ended by
 //  themselves. Returns their number. Repeat the call until it returns 0, because further
 //  orphans may appear. Does nothing if the kernel does not list the children of a
-//  process. No other part of this process may start children.
-size_t orphans_end (const slot_t *slots, uint32_t count, const char *worker);
+//  process. Any child but the programs and the guard counts as an orphan.
+size_t orphans_end (const slot_t *slots, const exec_settings_t *settings);
 
 //  Reaps orphans that have ended by themselves, up to the first ended program, whose end
 //  leads to a call of orphans_end.

@@ -71,6 +71,7 @@ static void
 s_bury (slot_t *self)
 {
     kill (-self->pid, SIGKILL);
+    guard_note (self->home->settings->guard, self->number, 0);
     while (waitpid (self->pid, &self->status, 0) < 0 && errno == EINTR)
         continue;
     self->left = true;
@@ -579,6 +580,7 @@ s_spawn (slot_t *self)
         return error;
     }
     self->pid = process.pid;
+    guard_note (self->home->settings->guard, self->number, self->pid);
     self->channel [SLOT_INPUT] = process.input;
     self->channel [SLOT_OUTPUT] = process.output;
     self->channel [SLOT_ERROR] = process.error;
