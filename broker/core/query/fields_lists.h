@@ -86,6 +86,10 @@
     TEXT (name, batch->name, "its name")                                                   \
     TEXT (group, row_group (core, batch->group)->name, "its group")                        \
     NUMBER (pushed, batch->pushed, "tasks that were pushed")                               \
+    NUMBER (first_task, batch->held ? batch->first : 0,                                    \
+            "lower bound of the ids of its tasks; 0: it has none")                         \
+    NUMBER (last_task, batch->held ? batch->last : 0,                                      \
+            "upper bound of the ids of its tasks; 0: it has none")                         \
     NUMBER (running, batch->running, "tasks assigned to workers")                          \
     NUMBER (done, batch->done, "tasks that are done")                                      \
     NUMBER (dead, batch->dead, "tasks that are dead")                                      \

@@ -300,6 +300,37 @@ Test (core_query, batches_are_found_by_name_and_by_number)
     cr_assert_eq (s_ask_batches (NULL, NULL, 4), 0);
 }
 
+static void
+s_push_to_monday (uint64_t sequence)
+{
+    rig_begin (s_rig, STP_PUSH);
+    rig_number (s_rig, 'r', 1);
+    rig_text (s_rig, 'g', "bread");
+    rig_number (s_rig, 'p', 8);
+    rig_number (s_rig, 's', sequence);
+    rig_number (s_rig, 'b', 1);
+    rig_list (s_rig);
+    rig_item (s_rig, STP_PUSH, &(stint_item_t){.body = stint_bytes_of ("rye")});
+    rig_send (s_rig, s_client);
+    rig_turn (s_rig);
+    rig_deaf (s_rig);
+}
+
+Test (core_query, a_batch_tells_the_bounds_of_its_task_numbers)
+{
+    s_open_batch ("bread", "monday");
+    s_ask_batches (NULL, NULL, 1);
+    cr_assert_eq (s_number ("first_task") + s_number ("last_task"), 0);
+    s_push_to_monday (1);
+    rig_push (s_rig, s_client, "cheese", 5, 2, "milk");
+    s_push_to_monday (2);
+    rig_push (s_rig, s_client, "cheese", 7, 1, "milk");
+    rig_deaf (s_rig);
+    s_ask_batches (NULL, NULL, 1);
+    cr_assert_eq (s_number ("first_task"), 5);
+    cr_assert_eq (s_number ("last_task"), 8);
+}
+
 Test (core_query, a_batch_tells_how_many_run_and_when_it_was_opened_also_after_a_restart)
 {
     s_open_batch ("bread", "monday");
