@@ -25,9 +25,9 @@ NAMES = [
     (r"A block has to look at lost by itself\.\n", "The block is cancelled when it is lost.\n"),
 ]
 EXAMPLES = [
-    (r"\bclient\.(?!map|lock)((?:\w+\.)?\w+\()", r"await client.\1"),
+    (r"\bclient\.(?!map|lock|batch\.scan)((?:\w+\.)?\w+\()", r"await client.\1"),
     (r"\bwith (stint|client)\.", r"async with \1."),
-    (r"\bfor (\w+) in client\.map", r"async for \1 in client.map"),
+    (r"\bfor (\w+) in client\.(map|batch\.scan)", r"async for \1 in client.\2"),
 ]
 
 

@@ -3,9 +3,9 @@
 #  SPDX-License-Identifier: MPL-2.0
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Optional
+from typing import TYPE_CHECKING, Any, AsyncIterator, Optional
 
-from . import _requests, _tasks
+from . import _requests, _scans, _tasks
 from ._calls import Content
 from ._front import AwaitingPart
 from ._options import Options
@@ -108,15 +108,19 @@ class AsyncBatches(AwaitingPart):
         return await self._run(_requests.show_batch, name)
 
     async def set(
-            self, name: str, *, max_failures: Optional[int] = None, labels: Optional[str] =
-            None) -> None:
+            self, name: str, *, max_failures: Optional[int] = None, labels: Optional[str] = None,
+            keep: bool = False, anew: bool = False) -> None:
         """Creates the batch GROUP/NAME if necessary, and changes its settings.
+
+        With keep, no result expires until the batch has been complete for the group's
+        keep_results. With anew, a new batch replaces one whose tasks were all deleted, unless
+        other tasks wait for it.
 
         >>> await client.batch.set("upper/tuesday", max_failures=3)
         """
-        given = {"max_failures": max_failures, "labels": labels}
+        given = {"max_failures": max_failures, "labels": labels, "keep": 1 if keep else None}
         values = {key: value for key, value in given.items() if value is not None}
-        await self._run(_requests.change_batch, name, "", values)
+        await self._run(_requests.change_batch, name, "anew" if anew else "", values)
 
     async def seal(self, name: str) -> None:
         """Accepts no more tasks: the batch is complete when all of its tasks have ended.
@@ -164,6 +168,22 @@ class AsyncBatches(AwaitingPart):
         [b'ONE']
         """
         return await self._run(_requests.batch_results, name)
+
+    def scan(self, name: str, first: int = 1, last: Optional[int] = None) -> AsyncIterator[Result]:
+        """Yields what results() returns, in bounded memory, and each result with its meta.
+
+        first and last select the tasks by their numbers, and both are included. show() has the
+        bounds of the batch as "first_task" and "last_task", so that readers can divide it. The
+        time-out of the client is for each page of results.
+
+        >>> task = await client.push("upper", "one", batch="rows", meta={"row": "7"})
+        >>> await client.wait(task, keep=True)
+        b'ONE'
+        >>> async for result in client.batch.scan("upper/rows", first=task):
+        ...     print(result.meta["row"], result)
+        7 b'ONE'
+        """
+        return _scans.iterate_async(self._run, _scans.Scan(name, first, last))
 
 
 class AsyncSchedules(AwaitingPart):

@@ -84,18 +84,26 @@ class AsyncClient(Awaiting):
                 self._kept, group, body, push.extend(traced(options)), timeout))
 
     async def push_many(
-            self, group: str, payloads: Iterable[Body], *, timeout: Optional[Limit] = OWN,
+            self, group: str, payloads: Iterable[Body], *,
+            each: Optional[Iterable[Options]] = None, timeout: Optional[Limit] = OWN,
             **options: Unpack[Options]) -> list[int]:  # type: ignore[misc]
         """Pushes a task for each payload with the same options, and returns their numbers.
+
+        each has further options for each payload, such as its unique key. They replace the common
+        ones, except that both meta are joined. After an exception some tasks may exist.
 
         >>> tasks = await client.push_many("upper", ["one", "two"])
         >>> [await client.wait(task) for task in tasks]
         [b'ONE', b'TWO']
+        >>> keys = [{"unique": "order-1"}, {"unique": "order-2"}, {"unique": "order-1"}]
+        >>> len(set(await client.push_many("nobody", ["a", "b", "a"], each=keys)))
+        2
         """
         bodies = [to_bytes(payload) for payload in several(payloads)]
+        own = None if each is None else _tasks.check_each(each, len(bodies))
         with pushing(check_name(group), len(bodies)) as push:
             return push.note(await self._run(
-                _tasks.push, self._kept, group, bodies, push.extend(traced(options)),
+                _tasks.push, self._kept, group, bodies, push.extend(traced(options)), own,
                 timeout=timeout))
 
     async def wait(

@@ -217,7 +217,7 @@ class Session(Peer):
 
     async def _ask(self, request: Request) -> tuple[wire.Fields, wire.Frames]:
         self._start()
-        request.task = asyncio.current_task()
+        request.task = request.task or asyncio.current_task()
         while True:
             number = next(self.numbers)
             request.answer = asyncio.get_running_loop().create_future()
@@ -335,6 +335,36 @@ class Session(Peer):
         elements = [[item, own.pop("delay", 0), own] for item, own in zip(items, terms)]
         return await self._produce(Request(wire.PUSH, frames, {"g": group, "t": elements, **batch}))
 
+    async def push_apart(self, group: str, tasks: Sequence[tuple[bytes, wire.Fields]],
+                         **batch: int) -> list[int]:
+        """Pushes each task with a message of its own, as a unique key needs; returns the numbers.
+
+        Many messages are on their way at once, and can overtake each other after FULL. Tasks with
+        the same ordering key or unique key therefore go one after the other.
+        """
+        numbers, caller = [0] * len(tasks), asyncio.current_task()
+        lines: dict[Any, list[int]] = {}
+        is_ordered = any(options.get("order") for _, options in tasks)
+        for at, (_, options) in enumerate(tasks):
+            lines.setdefault(is_ordered or options.get("unique") or at, []).append(at)
+        waiting = iter(lines.values())
+
+        async def send() -> None:
+            for line in waiting:
+                for at in line:
+                    body, options = tasks[at]
+                    request = make_push(group, [body], await self._terms(options), **batch)
+                    request.task = caller  # whose time-out then names the reason
+                    numbers[at] = (await self._produce(request))["i"]
+
+        senders = [asyncio.create_task(send()) for _ in range(min(PUSHES, len(lines)))]
+        try:
+            await asyncio.gather(*senders)
+        finally:
+            for sender in senders:
+                sender.cancel()
+        return numbers
+
     async def push_together(self, group: str, pushes: list[Push]) -> None:
         """Pushes a task for each push with one message, and notes their numbers.
 
@@ -415,8 +445,8 @@ class Session(Peer):
         """Returns the text of a Timeout: what is missing, and whether it may still happen."""
         late = f"not within {seconds:g} s: "
         mine = [request for request in self._asked.values() if request.task is task]
-        if any(request.full for request in mine):
-            return late + mine[0].full
+        if full := next((request.full for request in mine if request.full), ""):
+            return late + full
         if not self.ready and not any(request.sent for request in mine):
             return late + shown(self.absence()) + "; nothing was sent"
         if not mine:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import collections
-from typing import Any, Iterable, Optional, Union
+from typing import Any, Iterable, Mapping, Optional, Union
 
 from . import _wire as wire
 from ._address import identity
@@ -12,7 +12,7 @@ from ._errors import Failed, Refused
 from ._keys import Task, find_task, number_tasks
 from ._maps import make_result, select
 from ._session import Session
-from ._terms import check_name
+from ._terms import check_name, terms
 from ._values import STATES, Result
 
 NUMBERS = {name: number for number, name in STATES.items()}
@@ -79,11 +79,44 @@ async def open_batch(session: Session, group: str, name: Optional[str]) -> dict[
     return {"b": opened["b"]}
 
 
+def check_each(each: Iterable[Mapping[str, Any]], count: int) -> list[dict[str, Any]]:
+    """Returns the terms that each of so many tasks has of its own."""
+    checked = []
+    for options in each:
+        if not isinstance(options, Mapping):
+            raise TypeError("each is a list with a dictionary of options for each payload, as"
+                            f" [{{'unique': 'a'}}], and has a {type(options).__name__}")
+        if "batch" in options:
+            raise TypeError("all tasks of a push are in one batch: give batch= outside of each")
+        checked.append(terms(options))
+    if len(checked) != count:
+        raise ValueError(f"each has options for {len(checked)} payloads, and there are {count}")
+    return checked
+
+
+async def _push_each(session: Session, kept: Kept, group: str, bodies: list[bytes],
+                     options: dict[str, Any], each: list[dict[str, Any]],
+                     batch: dict[str, int]) -> list[int]:
+    """Pushes tasks that have terms of their own besides the common ones."""
+    joined = []
+    for own in each:
+        both = {**options, **await number_batches(session, own)}
+        if "meta" in own:
+            both["meta"] = {**options.get("meta", {}), **own["meta"]}
+        joined.append(both)
+    tasks = await session.push_apart(group, list(zip(bodies, joined)), **batch)
+    kept.add(source for both in joined for source in both.get("after", ()))
+    kept.add(task for task, both in zip(tasks, joined) if "unique" in both)
+    return tasks
+
+
 async def push(session: Session, kept: Kept, group: str, bodies: list[bytes],
-               options: dict[str, Any]) -> list[int]:
+               options: dict[str, Any], each: Optional[list[dict[str, Any]]] = None) -> list[int]:
     """Pushes tasks, and returns their numbers when all of them are durable."""
     options = await number_batches(session, options)
     fields = await open_batch(session, group, options.pop("batch", None))
+    if each is not None:
+        return await _push_each(session, kept, group, bodies, options, each, fields)
     tasks: list[int] = []
     for some in wire.split(bodies, 1 if "unique" in options else wire.LIST_MAX):
         answer = await session.push(group, some, options, **fields)

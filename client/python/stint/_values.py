@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import functools
 import json
+import types
 from contextvars import ContextVar
-from typing import TYPE_CHECKING, Any, Callable, Iterable, Optional, Sequence, TypeVar, Union
+from typing import (TYPE_CHECKING, Any, Callable, Iterable, Mapping, Optional, Sequence, TypeVar,
+                    Union)
 
 from ._terms import Limit, check_name
 
@@ -134,7 +136,8 @@ class Result(bytes):
     """The result of a task as bytes, or the reason for its failure.
 
     task is the number of the task, place its position in a map (from 1), state how it ended
-    (done, dead or cancelled), and attempts how often it was tried.
+    (done, dead or cancelled), and attempts how often it was tried. Only client.batch.scan() sets
+    meta, the metadata of the task.
 
     >>> result = client.wait(client.push("upper", "one"))
     >>> result, result.state, result.attempts
@@ -145,6 +148,7 @@ class Result(bytes):
     place: int
     state: str
     attempts: int
+    meta: Mapping[str, str] = types.MappingProxyType({})
 
     def __new__(cls, body: bytes = b"", task: int = 0, place: int = 0, state: str = "done",
                 attempts: int = 0) -> Result:
