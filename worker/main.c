@@ -295,7 +295,8 @@ s_open_folder (const worker_options_t *options, folder_t **folder)
 static guard_t *
 s_start_guard (const worker_options_t *options)
 {
-    guard_t *guard = options->post.url ? NULL : guard_new (options->run.slots);
+    guard_t *guard =
+        options->post.url ? NULL : guard_new (options->run.slots, options->run.grace_ms);
     if (!guard && !options->post.url)
         stint_say ("stint-worker: cannot start its guard: %s\n"
                    "       if this worker is killed, its programs keep running",

@@ -52,11 +52,17 @@ count_left ()
     [ "$found" -le "$most" ] || most=$found
 }
 
+#  Compares the number of the programs' processes: are_left -eq|-ge NUMBER
+are_left ()
+{
+    count_left
+    test "$found" "$@"
+}
+
 #  Succeeds when the program and all its child processes exist.
 are_there ()
 {
-    count_left
-    [ "$found" -ge 5 ]
+    are_left -ge 5
 }
 
 #  Sets $program to the first child of the worker that is not its guard, which is the oldest.
@@ -70,8 +76,7 @@ has_program ()
 #  Succeeds when no process of a program exists any more, not even a zombie.
 are_gone ()
 {
-    count_left
-    [ "$found" -eq 0 ] && ! has_program
+    are_left -eq 0 && ! has_program
 }
 
 #  Starts a worker whose programs list_left finds: start_marked GROUP OPTION...
@@ -139,18 +144,19 @@ are_gone || fail "$found processes are left of a pool that has ended"
 echo 'ok: its worker is killed: nothing is left'
 
 #  Without a pool the guard ends them, also after a search for orphans, and also processes without
-#  the worker's variables. It spares the programs of another worker with the same name, and a
-#  process that has its variable from elsewhere.
+#  the worker's variables. SIGTERM comes first. It spares the programs of another worker with the
+#  same name, and a process that has its variable from elsewhere.
 cat > "$home/hide" <<'END'
 #!/bin/sh
 [ "$1" != leave ] || exec "${0%/*}/stay" leave
+trap '' TERM
 (env -i sleep 1000 & echo $! >> "$0.pids")
 setsid env -i sleep 1000 & echo $! >> "$0.pids"
 echo "$STINT_GUARD" > "$0.guard"
 exec "${0%/*}/stay" worker
 END
 chmod +x "$home/hide"
-start_marked other --exec 'exec sleep 1000'
+start_worker other --name "$home" --grace 1h --exec 'exec sleep 1000'
 other=$worker
 stint push other x > /dev/null || fail 'push'
 await 'the other worker has a program' has_program
@@ -158,11 +164,11 @@ spared=$program
 begin_watched worker setsid stint-worker alone --name "$home" --grace 300ms -- "$home/hide" '{}'
 worker=$last
 stint push alone leave --wait > /dev/null || fail 'it did not end well'
-await 'the orphans are gone' eval 'count_left; [ "$found" -eq 1 ]'
+await 'the orphans are gone' are_left -eq 1
 stint push alone x > /dev/null || fail 'push'
-await 'all of the program is there' eval 'count_left; [ "$found" -ge 6 ]'
+await 'all of the program is there' are_left -ge 6
 mapfile -t left < <(list_left | grep -v "/$spared/"; cat "$home/hide.pids"; pgrep -P "$worker")
-begin job env "STINT_GUARD=$(< "$home/hide.guard")" sh -c ': > "$0"; exec sleep 1000' "$home/job"
+begin job env "STINT_GUARD=$(< "$home/hide.guard")" sh -c ": > '$home/job'; exec sleep 1000"
 await 'the job has begun' test -e "$home/job"
 kill -9 -- "-$worker"
 end "$worker"

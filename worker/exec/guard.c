@@ -1,13 +1,13 @@
-//  guard: a process that kills the programs of a worker that was killed
+//  guard: a process that ends the programs of a worker that was killed
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "worker/exec/guard.h"
 #include "common/containers/stint_memory.h"
+#include "common/os/stint_clock.h"
 #include "common/os/stint_pidfd.h"
 #include "common/os/stint_process.h"
 #include "common/os/stint_procfs.h"
 #include "common/os/stint_require.h"
-#include "worker/exec/orphans.h"
 #include <dirent.h>
 #include <errno.h>
 #include <inttypes.h>
@@ -19,14 +19,21 @@
 #include <unistd.h>
 
 #define VARIABLE "STINT_GUARD"
-#define PAUSE_MS 20       //  Between two searches for processes
-#define SEARCHES_MAX 100  //  A process that waits for a disk may outlast SIGKILL
+#define PAUSE_MS 50    //  Between two searches for processes
+#define KILLS_MAX 100  //  A process that waits for a disk may outlast SIGKILL
+
+typedef struct {
+    pid_t pid;             //  A process
+    uint64_t start_ticks;  //  Tells it from a later one with this pid
+} s_process_t;
 
 struct guard {
-    pid_t pid;        //  Process of the guard
-    pid_t *programs;  //  Program of each slot, or 0; shared with the guard's process
-    uint32_t slots;   //  Number of slots
-    char mark [64];   //  NAME=VALUE of the variable
+    pid_t pid;           //  Process of the guard
+    pid_t *programs;     //  Program of each slot, or 0; shared with the guard's process
+    uint32_t slots;      //  Number of slots
+    char mark [64];      //  NAME=VALUE of the variable
+    s_process_t *known;  //  In the guard's process: the processes found so far
+    size_t known_count;  //  Their number
 };
 
 //  ---------------------------------------------------------------------------------
@@ -48,59 +55,88 @@ s_has_mark (const guard_t *self, pid_t pid)
 }
 
 static bool
-s_is_left (const guard_t *self, pid_t pid, pid_t parent)
+s_is_known (const guard_t *self, pid_t pid, uint64_t start_ticks)
+{
+    for (size_t at = 0; at < self->known_count; at++) {
+        if (self->known [at].pid == pid && self->known [at].start_ticks == start_ticks)
+            return true;
+    }
+    return false;
+}
+
+static bool
+s_is_left (const guard_t *self, pid_t pid)
 {
     pid_t session = getsid (pid);
     for (uint32_t slot = 0; session > 0 && slot < self->slots; slot++) {
         if (self->programs [slot] == session)
             return true;
     }
-    return parent == getppid () && s_has_mark (self, pid);
+    stint_procfs_stat_t stat = stint_procfs_stat (pid);
+    return s_is_known (self, pid, stat.start_ticks)
+           || (stat.parent == getppid () && s_has_mark (self, pid));
 }
 
-//  Kills a process and its descendants. It is stopped first, so that it neither starts nor
-//  loses a child meanwhile. Returns false if the process belongs to another user.
+//  Sends a signal to the descendants of a process and then to itself, and remembers them,
+//  because a process may lose its parent. No process gets SIGTERM twice. Returns true if
+//  one of them is alive and belongs to this user.
 
 static bool
-s_kill_tree (pid_t pid, const void *argument)
+s_signal_tree (guard_t *self, pid_t pid, int signal)
 {
-    kill (pid, SIGSTOP);
-    orphans_each (pid, s_kill_tree, argument);
-    return kill (pid, SIGKILL) == 0;
+    stint_procfs_stat_t stat = stint_procfs_stat (pid);
+    if (!s_is_known (self, pid, stat.start_ticks)) {
+        self->known = stint_grow (self->known, self->known_count, sizeof *self->known);
+        self->known [self->known_count++] = (s_process_t){pid, stat.start_ticks};
+    }
+    else if (signal == SIGTERM)
+        return true;
+    bool alive = false;
+    pid_t *children = stint_procfs_children (pid);
+    for (const pid_t *child = children; *child; child++)
+        alive |= s_signal_tree (self, *child, signal);
+    free (children);
+    return (kill (pid, signal) == 0 && stat.state != 'Z') || alive;
 }
 
-//  Kills the processes that the worker has left. Returns true if any was still alive.
+//  Sends a signal, or none if it is 0, to the processes that the worker has left. Returns
+//  true if any is alive. Forgets ended programs, whose pids may be used again.
 
 static bool
-s_kill_left (const guard_t *self)
+s_signal_left (guard_t *self, int signal)
 {
-    bool found = false;
+    bool alive = false;
     DIR *processes = opendir ("/proc");
     if (!processes)
         return false;
     for (const struct dirent *entry; (entry = readdir (processes));) {
         pid_t pid = (pid_t) strtol (entry->d_name, NULL, 10);
-        if (pid <= 0)
-            continue;
-        stint_procfs_stat_t stat = stint_procfs_stat (pid);
-        if (s_is_left (self, pid, stat.parent) && s_kill_tree (pid, NULL))
-            found |= stat.state != 'Z';
+        if (pid > 0 && s_is_left (self, pid))
+            alive |= s_signal_tree (self, pid, signal);
     }
     closedir (processes);
-    return found;
+    for (uint32_t slot = 0; slot < self->slots; slot++) {
+        if (self->programs [slot] && kill (-self->programs [slot], 0) != 0)
+            self->programs [slot] = 0;
+    }
+    return alive;
 }
 
 //  Standard input is a pidfd of the worker. Unlike a pipe, it becomes readable only when
 //  the worker's children have their new parent.
 
 static _Noreturn void
-s_watch (const guard_t *self)
+s_watch (guard_t *self, int64_t grace_ms)
 {
     prctl (PR_SET_NAME, "stint-guard");
     struct pollfd worker = {.fd = STDIN_FILENO, .events = POLLIN};
     while (poll (&worker, 1, -1) < 1)
         continue;
-    for (int search = 0; search < SEARCHES_MAX && s_kill_left (self); search++)
+    int64_t began = stint_clock_ms ();
+    s_signal_left (self, SIGTERM);
+    while (stint_clock_ms () - began < grace_ms && s_signal_left (self, 0))
+        poll (NULL, 0, PAUSE_MS);
+    for (int kills = 0; kills < KILLS_MAX && s_signal_left (self, SIGKILL); kills++)
         poll (NULL, 0, PAUSE_MS);
     _exit (0);
 }
@@ -109,7 +145,7 @@ s_watch (const guard_t *self)
 //  Functions of the worker
 
 guard_t *
-guard_new (uint32_t slots)
+guard_new (uint32_t slots, int64_t grace_ms)
 {
     pid_t own = getpid ();
     int worker = pidfd_open (own, 0);
@@ -132,7 +168,7 @@ guard_new (uint32_t slots)
                                              .mask = &all};
     self->pid = stint_process_fork (&options);
     if (self->pid == 0)
-        s_watch (self);
+        s_watch (self, grace_ms);
     int error = errno;
     close (worker);
     if (self->pid < 0)
@@ -159,7 +195,7 @@ guard_pid (const guard_t *self)
 }
 
 void
-guard_note (guard_t *self, uint32_t slot, pid_t program)
+guard_note (guard_t *self, uint64_t slot, pid_t program)
 {
     if (self)
         self->programs [slot] = program;
