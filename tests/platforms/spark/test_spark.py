@@ -323,7 +323,7 @@ class Manual(scene.Scene):
     def test_the_first_example_and_the_retry_of_its_failed_row(self):
         self.type_block("Write rows and read results")
         self.check_counts("monday")
-        retry = re.search("`(stint retry .*?)`", PAGE)[1]
+        retry = re.search("`(stint batch retry .*?)`", PAGE)[1]
         self.run_line(retry.replace("GROUP/NAME", "words/monday"))
         self.assertEqual(self.client.batch.show("words/monday")["retried"], 1)
 
@@ -332,23 +332,31 @@ class Manual(scene.Scene):
         self.type_block("Spark jobs as tasks")
         self.check_counts("tuesday")
 
-    def test_the_driver_ends_with_its_killed_worker_and_the_next_attempt_completes_the_job(self):
+    def test_the_driver_ends_with_its_killed_worker_and_later_attempts_complete_the_job(self):
+        """The first attempt is killed in its write, and the second while it waits for results."""
+        def kill_worker_when(what, condition):
+            worker = self.start_line(line)
+            scene.until(what, lambda: condition(self.client.batch.show(path)))
+            self.assertEqual(len(cluster.find("^[^ ]*(java|python).*job.py friday")), 2)
+            self.end(worker, signal.SIGKILL)
+            scene.until("the driver, its helpers and its executors have ended", lambda: not (
+                cluster.find(r"job\.py friday|pyspark\.daemon") or cluster.executors()))
+
+        line, path = "stint-worker killed -- spark-submit job.py {}", "words/friday"
         self.client.drop(group="words", state=None)
         self.client.group.set("words", max_tasks=10)
-        self.client.batch.set("words/friday")
-        line = "stint-worker killed -- spark-submit job.py {}"
-        worker, task = self.start_line(line), self.client.push("killed", "friday")
-        scene.until("the job writes", lambda: self.client.batch.show("words/friday")["pushed"])
-        self.assertEqual(len(cluster.find("^[^ ]*(java|python).*job.py friday")), 2)
-        self.end(worker, signal.SIGKILL)
-        scene.until("the driver, its helpers and its executors have ended", lambda: not (
-            cluster.find(r"job\.py friday|pyspark\.daemon") or cluster.executors()))
+        self.client.batch.set(path)
+        task = self.client.push("killed", "friday")
+        kill_worker_when("the job writes", lambda batch: batch["pushed"])
         self.client.group.set("words", max_tasks=0)
+        kill_worker_when("the job commits", lambda batch: batch["sealed"] and not batch["paused"])
+        written = self.client.batch.show(path)
         self.start_line("python3 words.py")
         self.start_line(line)
         self.client.wait(task, timeout=5 * TIMEOUT)
         self.check_counts("friday")
-        self.assertEqual(self.client.batch.show("words/friday")["pushed"], 100)
+        batch = self.client.batch.show(path)
+        self.assertEqual((batch["batch"], batch["pushed"]), (written["batch"], 100))
 
     def test_row_groups_are_tasks_and_the_refusal_of_parquet_names_the_example(self):
         self.assertEqual(self.type_block("Parquet without Spark"), "75 en\n25 de\n")
