@@ -134,6 +134,7 @@ s_watch (guard_t *self, int64_t grace_ms)
         continue;
     int64_t began = stint_clock_ms ();
     s_signal_left (self, SIGTERM);
+    poll (NULL, 0, PAUSE_MS);  //  A program that is being started has no mark before exec
     while (stint_clock_ms () - began < grace_ms && s_signal_left (self, 0))
         poll (NULL, 0, PAUSE_MS);
     for (int kills = 0; kills < KILLS_MAX && s_signal_left (self, SIGKILL); kills++)
