@@ -6,7 +6,7 @@
 #    make test-long      run the other tiers: test-system, test-clients, test-sanitize,
 #                        test-mutants, test-source and test-packages
 #    make test-all       run both
-#    make test-platforms run pools on real Kubernetes, Slurm and OpenSSH, and try make dist, as root
+#    make test-platforms try real Kubernetes, Slurm, Spark, HDFS, Django and make dist, as root
 #    make test-fresh     run make demo and make test on minimal Debian systems, as root
 #    make lint           run linters and type checkers on new files in any language
 #    make check          check format, warnings (gcc, clang), clang-tidy, cppcheck, source rules
