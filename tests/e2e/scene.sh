@@ -26,6 +26,8 @@ export STINT_BROKER=ipc://$home/broker.sock
 export LC_ALL=C
 declare -A alive=()                   # running processes started by begin, by pid
 declare -A watched=()                 # logs of the processes that must not fail, by pid
+declare -A exit_codes=()              # of the processes in alive that have ended, by pid
+noted_at=                             # second in which exit_codes was last updated
 last=                                 # pid of the last process
 brokers=()                            # pids of the brokers, by their numbers
 broker_options=()                     # options for each broker
@@ -35,12 +37,20 @@ seed=${SEED:-1}
 RANDOM=$seed
 exec {silent}<> <(:)                   # a pipe without a writer
 
+#  The pid of a process that has ended may soon belong to a process of another script.
+is_child ()
+{
+    local stat
+    { read -r stat < "/proc/$1/stat"; } 2> /dev/null && [[ ${stat##*) } == ?" $$ "* ]]
+}
+
 clean_up ()
 {
     set +e
     trap - EXIT
     exec 2> /dev/null  # hides messages of the shell about killed processes
     for pid in "${!alive[@]}"; do
+        is_child "$pid" || continue
         kill -CONT "$pid" 2> /dev/null
         kill -9 "$pid" 2> /dev/null
     done
@@ -106,8 +116,31 @@ await_from ()
         nap 10
         [ "$SECONDS" -lt "$await_until" ] || await_error="not within $TEST_TIMEOUT s"
         [ -z "$await_pid" ] || ! has_ended "$await_pid" || await_error="process $await_pid ended before"
+        [ "$noted_at" = "$SECONDS" ] || note_exit_codes
         check_watched
     done
+}
+
+#  Bash forgets an exit code when it uses the pid again, which can happen within a minute.
+note_exit_codes ()
+{
+    local pid
+    noted_at=$SECONDS
+    [ "$BASHPID" = $$ ] || return 0
+    for pid in "${!alive[@]}"; do
+        [ -e "/proc/$pid" ] || reap "$pid" || true
+    done
+}
+
+#  Waits for a process, and returns its exit code, also when it is called again.
+reap ()
+{
+    local status=0
+    if [ -z "${exit_codes[$1]:-}" ]; then
+        wait "$1" 2> /dev/null || status=$?
+        exit_codes[$1]=$status
+    fi
+    return "${exit_codes[$1]}"
 }
 
 #  Sets $await_error if a watched process has failed. A subshell cannot read exit codes.
@@ -117,7 +150,7 @@ check_watched ()
     [ "$BASHPID" = $$ ] || return 0
     for pid in "${!watched[@]}"; do
         if [ -n "${alive[$pid]:-}" ] && has_ended "$pid"; then
-            wait "$pid" 2> /dev/null || await_error="${watched[$pid]} exited with $? before"
+            reap "$pid" || await_error="${watched[$pid]} exited with $? before"
         fi
     done
 }
@@ -130,6 +163,7 @@ begin ()
     "$@" < /dev/null >> "$log" 2>&1 &
     last=$!
     alive[$last]=1
+    unset "exit_codes[$last]"
 }
 
 #  Like begin, for a server or a worker. Until `end`, `murder` or `unwatch` is called for the
@@ -207,7 +241,7 @@ take_ports ()
 #  Kills a process with SIGKILL.
 murder ()
 {
-    kill -9 "$1" || fail "process $1 has ended by itself"
+    { [ -z "${exit_codes[$1]:-}" ] && kill -9 "$1"; } || fail "process $1 has ended by itself"
     wait "$1" 2> /dev/null
     unset "alive[$1]" "watched[$1]"
 }
@@ -217,16 +251,17 @@ end ()
 {
     unwatch "$1"
     await "process $1 ends" has_ended "$1"
-    wait "$1" 2> /dev/null
+    reap "$1"
     # Read by the scripts that source this file.
     # shellcheck disable=SC2034
     code=$?
-    unset "alive[$1]"
+    unset "alive[$1]" "exit_codes[$1]"
 }
 
 has_ended ()
 {
     local state
+    [ -z "${exit_codes[${1:-0}]:-}" ] || [ -z "${alive[$1]:-}" ] || return 0
     { read -r state < "/proc/$1/stat"; } 2> /dev/null || return 0
     state=${state##*) }
     [ "${state%% *}" = Z ]
