@@ -5,12 +5,13 @@
 #    STINT_BIN    directory of the programs                   (.build/release)
 #
 #  Tier: system
+#  Needs: curl
 
 #  The worker expands the variables in its programs.
 #  shellcheck disable=SC2016
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
-. tests/e2e/scene.sh e2e_debounce
+. tests/e2e/scene.sh e2e_debounce stint-web
 . tests/e2e/patience.sh
 documents=(a b c) versions=60
 
@@ -55,6 +56,33 @@ says "task $first" ask explain "$second" || fail "explain does not name task $fi
 ask export slow > moved || fail 'export'
 ask cancel "$first" > /dev/null 2>&1
 ask wait "$second" || fail 'the second task began while the first program ran'
+
+#  A wait for a key goes on with the task that replaces its own, and a wait for an id does not
+take_ports
+begin_watched web stint-web --listen "127.0.0.1:$port"
+await 'stint-web listens' curl -sf --noproxy '*' -o /dev/null "http://127.0.0.1:$port/livez"
+replaced=$(change late d 1)
+begin http curl -sS --noproxy '*' -H 'X-Stint: 1' "http://127.0.0.1:$port/api/result/late/d?wait=1h"
+by_http=$last
+begin wait stint --json wait late/d
+by_command=$last
+await_from "$last" 'the command waits' grep -q 'no worker' wait.log
+change late d 2 > /dev/null
+change late d 3 > /dev/null
+start_worker late --exec cat
+end "$by_command"
+{ [ "$code" = 0 ] && grep -q '"d 3"' wait.log; } || fail 'stint wait has ended with a replaced task'
+end "$by_http"
+[ "$(cat http.log)" = 'd 3' ] || fail 'the request has ended with a replaced task'
+says 'replaced by task' ask wait "$replaced" || fail "a wait for an id: $(cat said)"
+
+#  The key names a replaced task if the later one was deleted
+change gone d 1 > /dev/null
+dropped=$(change gone d 2)
+{ ask cancel "$dropped" && ask drop "$dropped"; } 2> /dev/null || fail 'drop'
+says "replaced by task $dropped" ask wait gone/d || fail "$(cat said)"
+says "replaced by task $dropped" curl -sS --noproxy '*' -H 'X-Stint: 1' \
+    "http://127.0.0.1:$port/api/result/gone/d?wait=1h" || fail "$(cat said)"
 
 #  Options that would keep the last change from running
 says 'contradicts unique_for' change slow e 1 --unique-for 1h || fail "$(cat said)"

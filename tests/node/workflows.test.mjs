@@ -29,6 +29,28 @@ scenario("a key stands for the number", async () => {
     await stop(worker);
 });
 
+const FOLLOW = { unique: "d", uniqueThen: "follow" };
+
+scenario("a wait for a key goes on with the task that replaces its own", async () => {
+    const first = await client.push("late", "1", FOLLOW);
+    const waiting = client.wait("late/d").then(String, String);
+    await client.show("late/d"); //  The broker answers in order
+    for (const version of "23") await client.push("late", version, FOLLOW);
+    const worker = startNode(`await serve("late", (payload) => payload);`);
+    assert.equal(await waiting, "3");
+    await stop(worker);
+    await client.push("gone", "1", FOLLOW);
+    const dropped = await client.push("gone", "2", FOLLOW);
+    assert.deepEqual([await client.cancel(dropped), await client.drop(dropped)], [1, 1]);
+    for (const task of [first, "gone/d"]) await assert.rejects(client.wait(task), /replaced by/);
+});
+
+scenario("several payloads with one unique key are refused with advice", async () => {
+    await assert.rejects(client.pushAll("several", ["1", "2"], FOLLOW),
+        { code: "invalid", message: /call push for each/, tasks: [] });
+    assert.equal((await client.pushAll("several", ["1"], FOLLOW)).length, 1);
+});
+
 scenario("steps are repaired, and read after the success", async () => {
     const [name, warnings] = ["orders/17", []];
     process.on("warning", ({ message }) => warnings.push(message));

@@ -28,6 +28,28 @@ class Workflows(scene.Scene):
             self.assertEqual((other.wait(name, timeout=TIMEOUT), other.result(name)), (b"x", b"x"))
         self.assertEqual(client.drop(name), 1)
 
+    def test_a_wait_for_a_key_goes_on_with_the_task_that_replaces_its_own(self):
+        def change(group, version):
+            return self.client.push(group, version, unique="d", unique_then="follow")
+
+        async def wait_and_replace():
+            async with stint.AsyncClient() as client:
+                waiting = asyncio.ensure_future(client.wait("late/d", timeout=TIMEOUT))
+                await client.show("late/d")  # the broker answers in order
+                change("late", "2")
+                change("late", "3")
+                self.serve("late", "return payload")
+                return await waiting
+
+        first = change("late", "1")
+        self.assertEqual(asyncio.run(wait_and_replace()), b"3")
+        change("gone", "1")
+        dropped = change("gone", "2")
+        self.assertEqual((self.client.cancel(dropped), self.client.drop(dropped)), (1, 1))
+        for task in first, "gone/d":
+            with self.assertRaisesRegex(stint.Failed, "replaced by task"):
+                self.client.wait(task, timeout=TIMEOUT)
+
     def test_steps_are_repaired_and_read_after_the_success(self):
         client, name = self.client, "orders/17"
         self.serve("orders", "for name in 'ab': payload.step(name, lambda: payload.attempt)\n"

@@ -16,6 +16,7 @@
 #include "client/cli/call/task_options.h"
 #include "client/cli/command/command_table.h"
 #include "client/cli/input/given.h"
+#include "client/cli/input/typed.h"
 #include "client/library/stint_client_key.h"
 #include "client/library/stint_client_sets.h"
 #include "client/shared/print/task_view.h"
@@ -226,15 +227,32 @@ s_is_open (command_call_t *call, uint64_t id)
 //  the deadline, only checks whether the task has ended.
 
 static int
-s_wait_for_one (command_call_t *call, uint64_t id, int64_t until)
+s_await (command_call_t *call, uint64_t id, int64_t until, stint_result_t *result)
 {
-    bool late = stint_clock_ms () >= until;
-    if (late && s_is_open (call, id))
+    if (stint_clock_ms () < until)
+        return command_wait_for (call, id, until, result);
+    if (s_is_open (call, id))
         return COMMAND_OPEN;
+    return command_wait_for (call, id, command_deadline (call, false), result);
+}
 
+//  Waits for the task *id, which the user has named by a word. If that is GROUP/KEY and a
+//  push replaces the task, *id becomes the task that has the key now.
+
+static int
+s_wait_for_one (command_call_t *call, const char *word, uint64_t *id, int64_t until)
+{
     stint_result_t result;
-    int code =
-        command_wait_for (call, id, late ? command_deadline (call, false) : until, &result);
+    int code = s_await (call, *id, until, &result);
+    for (uint64_t replaced = 0; code == COMMAND_OK && result.state == STINT_CANCELLED
+                                && task_view_replaced (result.result) && strchr (word, '/')
+                                && *id != replaced;) {
+        replaced = *id;
+        stint_client_set_timeout (call->client, command_timeout (call));
+        code = command_task_number (call, word, id);
+        if (code == COMMAND_OK)
+            code = s_await (call, *id, until, &result);
+    }
     if (code == COMMAND_OK && call->json)
         return command_print_result (call, &result);
     if (code == COMMAND_OK && result.state != STINT_DONE) {
@@ -251,12 +269,14 @@ s_on_wait (command_call_t *call)
     int open = 0;
     int64_t until = command_deadline (call, true);
     uint64_t *ids;
+    int count = call->count;
     int code = command_task_numbers (call, &ids);
     if (code != COMMAND_OK)
         return code;
+    char **words = typed_tasks (call->words, &count);
     command_hold_interrupt ();
     for (int at = 0; at < call->count && s_goes_on (code); at++) {
-        code = s_wait_for_one (call, ids [at], until);
+        code = s_wait_for_one (call, words [at], &ids [at], until);
         if (code == COMMAND_OPEN)
             ids [open++] = ids [at];
         worst = code > worst ? code : worst;
@@ -265,6 +285,7 @@ s_on_wait (command_call_t *call)
         code = s_fail_open (ids, open);
         worst = code > worst ? code : worst;
     }
+    free (words);
     free (ids);
     return command_finish (worst);
 }

@@ -7,7 +7,7 @@ import { Batch } from "./batch.mjs";
 import { countFitting, toBytes, unpackBody } from "./bodies.mjs";
 import { Call } from "./calls.mjs";
 import { Failed, Refused } from "./errors.mjs";
-import { findTask, hasKeys, numberTasks } from "./keys.mjs";
+import { findTask, hasKeys, isReplaced, numberTasks } from "./keys.mjs";
 import { Locks } from "./lock.mjs";
 import { Group, Schedule } from "./manage.mjs";
 import { map, sweep, unpackResult } from "./map.mjs";
@@ -166,9 +166,13 @@ export class Client {
     async wait(task, { keep = false, ...options } = {}) {
         const limit = { ...readLimit(options), pending: `task ${task} has not ended` };
         const keyed = typeof task === "string";
-        const i = keyed ? await findTask(this.#requests, task, limit) : checkTask(task);
-        const [{ t }, frames] = await this.#requests.ask(COLLECT, { i }, limit);
-        const result = unpackResult(frames, t[0]);
+        let i = keyed ? await findTask(this.#requests, task, limit) : checkTask(task);
+        let result;
+        do {
+            const [{ t }, frames] = await this.#requests.ask(COLLECT, { i }, limit);
+            result = unpackResult(frames, t[0]);
+            if (keyed && isReplaced(result)) i = await findTask(this.#requests, task, limit);
+        } while (keyed && i !== result.task);
         if (result.state !== "done") throw new Failed([result]);
         if (!keep && !keyed && !this.#shared.has(task)) await this.#letGo(i);
         return result;

@@ -28,6 +28,10 @@ export async function findTask(requests, task, { until, signal }) {
     }
 }
 
+//  Tells whether a later push with the same key has taken the place of a result's task.
+export const isReplaced = (result) =>
+    result.state === "cancelled" && String(result).startsWith("replaced by task ");
+
 export const hasKeys = ({ after }) => after?.some((task) => typeof task === "string");
 
 //  Replaces the keys of the tasks that a task waits for by their numbers.

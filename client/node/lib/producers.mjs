@@ -47,6 +47,10 @@ export class Producers {
     }
 
     async #pushAlike(group, bodies, { delay, ...terms }, batch, limit) {
+        if (terms.unique && bodies.length > 1) {
+            throw new Refused(`${bodies.length} payloads cannot share one unique key: call push`
+                + " for each, with its own key", { code: "invalid" });
+        }
         const [list, frames] = packBodies(bodies);
         const t = delay ? list.map((body) => [body, delay]) : list;
         const trace = findTrace();

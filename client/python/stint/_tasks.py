@@ -150,8 +150,17 @@ def take_result(answer: wire.Fields, frames: wire.Frames) -> Result:
 
 
 async def wait(session: Session, task: Task) -> Result:
-    """Returns the result of a task."""
-    return take_result(*await session.ask(wire.COLLECT, i=await find_task(session, task)))
+    """Returns the result of a task. A key goes on to name the task that replaces its own."""
+    number = await find_task(session, task)
+    while True:
+        try:
+            return take_result(*await session.ask(wire.COLLECT, i=number))
+        except Failed as error:
+            result = error.results[0]
+            if result.state == "cancelled" and result.startswith(b"replaced by task "):
+                number = await find_task(session, task)
+            if number == result.task:
+                raise
 
 
 async def change(session: Session, command: int, tasks: tuple[Task, ...],

@@ -5,6 +5,7 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <string.h>
 
 #include "client/shared/json/json.h"
 #include "client/shared/print/answer.h"
@@ -25,6 +26,14 @@ task_view_ended (stint_bytes_t task)
 {
     return answer_is (task, FIELD_STATE, "done") || answer_is (task, FIELD_STATE, "dead")
            || answer_is (task, FIELD_STATE, "cancelled");
+}
+
+bool
+task_view_replaced (stint_bytes_t reason)
+{
+    static const char start [] = "replaced by task ";
+    return reason.size >= sizeof start
+           && memcmp (reason.data, start, sizeof start - 1) == 0;
 }
 
 char *

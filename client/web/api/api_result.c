@@ -73,6 +73,13 @@ s_on_outcome (api_visit_t *self, stint_message_t *answer)
         s_reply_open (self, &outcome);
         return;
     }
+    //  GROUP/KEY names the later task now, unless that was deleted
+    if (self->wish.keyed && outcome.verdict == STINT_CANCELLED && !self->abandoned
+        && task_view_replaced (outcome.body) && outcome.id != self->replaced) {
+        self->replaced = outcome.id;
+        api_run_route (self);
+        return;
+    }
     bool done = outcome.verdict == STINT_DONE;
     struct MHD_Response *response =
         done ? api_response_bytes (outcome.body) : s_failure (&outcome);
