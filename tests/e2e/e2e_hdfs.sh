@@ -145,6 +145,8 @@ refused 66 'demands Kerberos, which stint does not support: set HADOOP_TOKEN' st
 refused 66 'a directory of this path is a file' stint-data list "$one/numbers/x"
 refused 66 'allows no ":"' stint-data put "$home/numbers" "$one/out/12:00"
 refused 66 'is this the port' stint-data list "webhdfs://${web#*//}/numbers"
+refused 66 'write the path without /webhdfs/v1' stint-data list "$one/webhdfs/v1/numbers"
+refused 66 'Knox, are not supported' stint-data put "$home/numbers" "webhdfs://${web#*//}/gateway/a/webhdfs/v1/b"
 stores "$one/" 'a double slash'
 refused 66 'write webhdfs://127.0.0.1:9870/a b,' stint-data list 'hdfs://127.0.0.1:8020/a b'
 refused 66 'write webhdfs://NAMENODE:9870/a,' stint-data list --under "$one" hdfs:///a
@@ -190,6 +192,12 @@ lists ()
 }
 lists 'in pages'
 [ "$(count_log server 'op=LISTSTATUS&')" = 0 ] || fail 'a directory was listed as a whole'
+
+#  Hadoop's shell gives a file its name when the upload is complete
+mkdir "$root/arriving"
+echo 1 | tee "$root/arriving/a" > "$root/arriving/b._COPYING_"
+[ "$(stint-data list "$one/arriving" | cut -f 1)" = "0+2 lines $one/arriving/a" ] || fail 'an upload is listed'
+says COPYING stint-data list "$one/arriving/b._COPYING_" || fail 'an upload is not listed by its name'
 
 #  A worker's root has both name nodes, and a task may name one of them
 start_broker

@@ -133,6 +133,11 @@ s_explain_hadoop (remote_call_t *self, char *fault)
     else if (known)
         data_fault (fault, known->code, "%s: %s (%s): %s", self->location, known->what,
                     self->reason, known->advice ? known->advice : self->hint);
+    else if (status == 404 && strstr (self->location, "/webhdfs/v1/"))
+        data_fault (fault, DATA_MISSING,
+                    "%s: there is no such file (%s): write the path without /webhdfs/v1; "
+                    "gateways with a path of their own, such as Knox, are not supported",
+                    self->location, self->reason);
     else if (status == 404 && !self->code [0] && self->hadoop->count == 1)
         data_fault (fault, DATA_MISSING, "%s: " REMOTE_NOT_HADOOP " (%s)", self->location,
                     self->reason);

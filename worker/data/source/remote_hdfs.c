@@ -429,6 +429,16 @@ typedef struct {
     char *last;          //  Last name that the server has told, or null
 } s_folder_t;
 
+//  Returns true for the names that Hadoop gives to marks and to incomplete files. An upload
+//  of "hdfs dfs -put" ends in ._COPYING_ until it is complete.
+
+static bool
+s_is_hidden (const char *name)
+{
+    const char *ending = strrchr (name, '.');
+    return *name == '.' || *name == '_' || (ending && strcmp (ending, "._COPYING_") == 0);
+}
+
 //  Adds the entries in an answer to LISTSTATUS. Returns false if it ends with the same name
 //  as the one before.
 
@@ -447,7 +457,7 @@ s_add_entries (s_folder_t *folder, const json_t *answer)
         json_int_t size = json_integer_value (json_object_get (file, "length"));
         name = s_member_text (file, "pathSuffix");
         bool is_folder = *name && strcmp (type, "DIRECTORY") == 0;
-        if (*name != '.' && *name != '_' && (is_folder || strcmp (type, "FILE") == 0))
+        if (!s_is_hidden (name) && (is_folder || strcmp (type, "FILE") == 0))
             folder->entries [folder->count++] =
                 (s_entry_t){stint_copy (name), size > 0 ? (uint64_t) size : 0, is_folder};
     }
