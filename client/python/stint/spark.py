@@ -16,7 +16,7 @@ import contextlib
 import dataclasses
 import hashlib
 import os
-from typing import Any, Iterable, Iterator, Mapping, Optional
+from typing import Any, Iterable, Iterator, Mapping, NoReturn, Optional
 
 import pyarrow  # type: ignore[import]
 from pyspark.sql import datasource  # type: ignore[import]
@@ -57,6 +57,10 @@ class Stint(datasource.DataSource):  # type: ignore[misc]
             raise ValueError(f"the results have the columns {SCHEMA}: leave schema() out, and use"
                              " select() and cast()")
         return _Reader(self.options)
+
+    def streamWriter(self, schema: Any, overwrite: bool) -> NoReturn:
+        raise ValueError("a stream cannot be written to one batch: use foreachBatch(), and save"
+                         " each micro-batch under a name of its own")
 
 
 def _count(name: str, text: str) -> int:
@@ -158,6 +162,9 @@ class _Writer(datasource.DataSourceArrowWriter):  # type: ignore[misc]
             self._repeats = not overwrite and batch["labels"].startswith(COMMITTED)
             if not self._repeats:
                 batch = self._begin(client, batch, overwrite)
+            elif batch["pushed"] and not client.ls(batch=self._path, limit=1):
+                raise Error(f"the batch {self._path} was written before, and its tasks were"
+                            ' deleted: to run rows again, use another name or mode("overwrite")')
         self._batch = batch["batch"]
 
     def _begin(self, client: Client, batch: Details, overwrite: bool) -> Details:
@@ -273,8 +280,9 @@ class _Writer(datasource.DataSourceArrowWriter):  # type: ignore[misc]
 
 @dataclasses.dataclass
 class _Range(datasource.InputPartition):  # type: ignore[misc]
-    """The numbers of the first and the last task of a partition, and how many results it has."""
+    """A partition: the numbers of its batch, first and last task, and how many results it has."""
 
+    batch: int
     first: int
     last: int
     rows: int
@@ -326,7 +334,7 @@ class _Reader(datasource.DataSourceReader):  # type: ignore[misc]
                     break
                 starts.setdefault(result.place, result.task)
         bounds = [*starts.items(), (pushed + 1, end)]
-        return [_Range(task, next_task - 1, next_place - place)
+        return [_Range(batch["batch"], task, next_task - 1, next_place - place)
                 for (place, task), (next_place, next_task) in zip(bounds, bounds[1:])]
 
     def read(self, partition: _Range) -> Iterator[Any]:
@@ -342,6 +350,10 @@ class _Reader(datasource.DataSourceReader):  # type: ignore[misc]
                 if len(rows) == CHUNK_ROWS or size >= CHUNK_BYTES:
                     yield _make_record_batch(rows)
                     rows, size = [], 0
+            if missing and client.batch.show(self._path)["batch"] != partition.batch:
+                raise Error(f"the batch {self._path} was overwritten after this DataFrame was"
+                            " planned: call load() again, and do not overwrite a batch with rows"
+                            " that are read from it")
         if missing and not self._partial:
             raise Error(f"at least {missing} results of {self._path} are missing: they have"
                         " expired, or their tasks were deleted or are being retried;"

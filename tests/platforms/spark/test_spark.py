@@ -107,6 +107,27 @@ class Writes(cluster.Session):
             self.write(rows, "other/foreign")
         self.assertEqual(self.counts("other/foreign"), (1, 0, 0))
 
+    def test_a_batch_whose_tasks_were_deleted_needs_overwrite_and_another_load(self):
+        rows = numbers(self.spark, 2)
+        self.write(rows, "dropped/b")
+        self.client.cancel(batch="dropped/b")
+        loaded = [self.load("dropped/b", partial=partial) for partial in (False, True)]
+        self.assertEqual([len(results.collect()) for results in loaded], [2, 2])
+        self.client.drop(batch="dropped/b", state=None)
+        with self.assertRaisesRegex(Exception, "its tasks were deleted"):
+            self.write(rows, "dropped/b")
+        self.write(rows, "dropped/b", "overwrite")
+        self.assertEqual(len(self.payloads("dropped/b")), 2)
+        for results in loaded:
+            with self.assertRaisesRegex(Exception, "dropped/b was overwritten"):
+                results.collect()
+
+    def test_a_stream_is_refused_with_advice(self):
+        with self.assertRaisesRegex(Exception, "foreachBatch"):
+            self.spark.readStream.format("rate").load().writeStream.format("stint").options(
+                key="value", checkpointLocation=str(self.home / "checkpoint")
+            ).start("stream/b").awaitTermination(TIMEOUT)
+
     def test_bad_keys_and_payloads_fail_the_write(self):
         for at, (pattern, key, value) in enumerate((
                 ("several rows have the key id = 2,", "if(id = 3, 2, id)", "'x'"),
@@ -257,7 +278,8 @@ class Keys(cluster.Session):
         far = {"broker": "tcp://127.0.0.1:5570", "key_file": f"{self.home}/job.key"}
         self.serve("mine", "return payload")
         rows = numbers(self.spark, 10)
-        self.write(rows, "mine/b", **far)
+        for _ in range(2):  # the second write repeats the first
+            self.write(rows, "mine/b", **far)
         with self.assertRaisesRegex(Exception, "cannot be replaced, so use another name: .*key"):
             self.write(rows, "mine/b", "overwrite", **far)
         self.assertEqual(self.load("mine/b", **far).where("state = 'done'").count(), 10)
