@@ -84,6 +84,9 @@ says "replaced by task $dropped" ask wait gone/d || fail "$(cat said)"
 says "replaced by task $dropped" curl -sS --noproxy '*' -H 'X-Stint: 1' \
     "http://127.0.0.1:$port/api/result/gone/d?wait=1h" || fail "$(cat said)"
 
+#  A retry of the first change would undo the second
+says "task $second has its unique key" ask retry "$first" || fail "$(cat said)"
+
 #  Options that would keep the last change from running
 says 'contradicts unique_for' change slow e 1 --unique-for 1h || fail "$(cat said)"
 says 'set when to any' change slow e 1 --after "$first" || fail "$(cat said)"

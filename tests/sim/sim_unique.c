@@ -187,6 +187,22 @@ sim_unique_refused (sim_t *self, const sim_message_t *message, const reply_t *re
     sim_seen (self, RARE_UNIQUE_REFUSED);
 }
 
+//  Returns true if a task follows its key, and a later task with the key has run to its
+//  end.
+
+static bool
+s_is_outdated (const sim_t *self, const sim_truth_t *truth)
+{
+    for (uint32_t index = 0; truth && index < self->truth_count; index++) {
+        const sim_truth_t *other = &self->truths [index];
+        const task_t *task = other->id > truth->id ? sim_task (self, other->id) : NULL;
+        if (task && s_same (other, truth)
+            && (task->state == STINT_DONE || task->state == STINT_DEAD))
+            return truth->terms.unique_then == TERMS_FOLLOW;
+    }
+    return false;
+}
+
 void
 sim_unique_retried (sim_t *self, sim_truth_t *truth)
 {
@@ -195,6 +211,8 @@ sim_unique_retried (sim_t *self, sim_truth_t *truth)
     const sim_truth_t *holder = s_holder (self, truth);
     sim_check (self, !holder, "S20", "task %lu was retried, and task %lu has its key",
                truth->id, holder->id);
+    sim_check (self, !s_is_outdated (self, truth), "S20",
+               "task %lu was retried after a later change", truth->id);
     s_judge_kept (self, truth);
     truth->replaced = false;
     truth->reopened = true;
@@ -210,9 +228,10 @@ sim_unique_left_out (sim_t *self, uint64_t task)
     const task_t *left = sim_task (self, task);
     const terms_t *terms = kinds_terms (&core->groups.kinds, left->kind);
     uint32_t slot = uniques_find (&core->uniques, left->group, terms->unique);
-    sim_check (
-        self, terms->unique.size > 0 && slot && core->uniques.keys.pool [slot].task != task,
-        "S20", "task %lu was to be retried and is not, and its key is free", task);
+    bool taken =
+        terms->unique.size > 0 && slot && core->uniques.keys.pool [slot].task != task;
+    sim_check (self, taken || s_is_outdated (self, sim_truth_of (self, task)), "S20",
+               "task %lu was to be retried and is not, and its key is free", task);
     sim_seen (self, RARE_UNIQUE_LEFT_OUT);
 }
 

@@ -178,7 +178,7 @@ s_read_terms (s_push_t *push)
     if (!fault && terms->after)
         fault = after_read (&push->record.ask, message->terms);
     if (!fault && message->list_count > 1 && terms->unique.size > 0)
-        return "a push with a unique task has only that one";
+        return TERMS_UNIQUE_ALONE;
     if (!fault && terms->steps)
         return "steps belong to the terms of one task, and not to q";
     if (!fault && terms->meta)

@@ -88,7 +88,7 @@ s_parse (const record_t *self, const stint_item_t *item, uint32_t all, record_ta
         if (!fault)
             fault = terms_check (&task->terms, item->delay);
         if (!fault && all > 1 && task->terms.unique.size > 0)
-            fault = "a push with a unique task has only that one";
+            fault = TERMS_UNIQUE_ALONE;
         if (!fault && task->terms.after)
             fault = after_read (&task->ask, item->terms);
         if (!fault && task->terms.meta)

@@ -18,6 +18,9 @@
 
 //  The end of the error message for a span above RECORD_SPAN_MAX.
 #define TERMS_TOO_LONG " too long: at most 26687997791d"
+
+#define TERMS_UNIQUE_ALONE "a task with a unique key needs a push of its own"
+
 #define TERMS_PRIORITIES 9     //  Priorities from 1, the lowest, to 9
 #define TERMS_PRIORITY 5       //  Default priority
 #define TERMS_PREFERS_MS 3000  //  Default of prefers_for

@@ -10,6 +10,7 @@
 #include "common/text/stint_words.h"
 
 #define SWEEP_MAX 256    //  Most keys released at a time
+#define LOOKS_MAX 256    //  Most ended tasks of a key that are searched for a later change
 #define GROUP_MAX 16384  //  Most keys released for one request that removes their group
 
 //  Records that a unique key is no longer reserved.
@@ -153,8 +154,8 @@ unique_key_task (const core_t *core, const right_t *asker, uint32_t group,
     if (slot && scope_task (core, asker, slot))
         return row_task (core, slot)->id;
     uint64_t newest = 0;
-    for (slot = ended_keys_first (&core->ended_keys, group, text); slot;
-         slot = core->ended_keys.tasks [slot].node.next) {
+    for (slot = ended_keys_last (&core->ended_keys, group, text); slot;
+         slot = ended_tasks_before (core->ended_keys.tasks, slot)) {
         if (row_task (core, slot)->id > newest && scope_task (core, asker, slot))
             newest = row_task (core, slot)->id;
     }
@@ -164,19 +165,39 @@ unique_key_task (const core_t *core, const right_t *asker, uint32_t group,
 //  ---------------------------------------------------------------------------------
 //  Retries of ended tasks
 
+//  Returns the number of a later task with the same unique key that has run to its end, or
+//  0.
+
+static uint64_t
+s_later (const core_t *core, const task_t *task, stint_bytes_t text)
+{
+    uint32_t slot = ended_keys_last (&core->ended_keys, task->group, text);
+    for (int looks = 0; slot && looks < LOOKS_MAX; looks++) {
+        const task_t *other = row_task (core, slot);
+        if (other->id > task->id && other->state != STINT_CANCELLED)
+            return other->id;
+        slot = ended_tasks_before (core->ended_keys.tasks, slot);
+    }
+    return 0;
+}
+
 //  Returns the number of another task that has the unique key of an ended task, or for
-//  which the key is still reserved; 0 when the key is free.
+//  which the key is still reserved; 0 when the key is free. With TERMS_FOLLOW, a later task
+//  counts also after its end, so that an old change does not undo a newer one.
 
 static uint64_t
 s_other (const core_t *core, int64_t now, const task_t *task)
 {
-    stint_bytes_t text = kinds_terms (&core->groups.kinds, task->kind)->unique;
+    const terms_t *terms = kinds_terms (&core->groups.kinds, task->kind);
+    stint_bytes_t text = terms->unique;
     if (text.size == 0)
         return 0;
     uint32_t slot = uniques_find (&core->uniques, task->group, text);
     const unique_t *key = &core->uniques.keys.pool [slot];
     bool taken = slot && (key->uses > 0 || (key->task != task->id && key->until > now));
-    return taken ? key->task : 0;
+    if (taken)
+        return key->task;
+    return terms->unique_then == TERMS_FOLLOW ? s_later (core, task, text) : 0;
 }
 
 bool

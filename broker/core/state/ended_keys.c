@@ -46,8 +46,8 @@ ended_keys_take (ended_keys_t *self, uint32_t task)
 }
 
 uint32_t
-ended_keys_first (const ended_keys_t *self, uint32_t group, stint_bytes_t text)
+ended_keys_last (const ended_keys_t *self, uint32_t group, stint_bytes_t text)
 {
     uint32_t key = ended_key_pool_find (&self->keys, word_key (self->salt, group, text));
-    return self->keys.pool [key].tasks.head;
+    return self->keys.pool [key].tasks.tail;
 }

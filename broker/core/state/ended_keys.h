@@ -40,7 +40,7 @@ void ended_keys_clear (ended_keys_t *self);
 void ended_keys_put (ended_keys_t *self, uint32_t group, stint_bytes_t text, uint32_t task);
 void ended_keys_take (ended_keys_t *self, uint32_t task);
 
-//  Returns the slot of the first task on the list of a key, or 0.
-uint32_t ended_keys_first (const ended_keys_t *self, uint32_t group, stint_bytes_t text);
+//  Returns the slot of the last task on the list of a key, or 0.
+uint32_t ended_keys_last (const ended_keys_t *self, uint32_t group, stint_bytes_t text);
 
 #endif

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "client/cli/call/command_call.h"
+#include "client/library/stint_client_tasks.h"
 #include "client/shared/print/answer.h"
 #include "client/shared/print/text.h"
 #include "common/proto/stint_cause.h"
