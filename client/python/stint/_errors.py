@@ -137,4 +137,5 @@ def describe(error: BaseException, trace: Optional[TracebackType]) -> str:
     lines = "".join(traceback.format_exception_only(type(last), last)).splitlines()
     #  A SyntaxError begins with the place, which is indented
     line = next((line for line in lines if not line.startswith(" ")), type(last).__name__)
-    return "".join([cut(line, LINE_MAX), "\n", *traceback.format_exception(type(error), error, trace)])
+    details = "".join(traceback.format_exception(type(error), error, trace))
+    return f"{cut(line, LINE_MAX)}\n{details}"
