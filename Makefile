@@ -256,8 +256,8 @@ $(B)/libstint.so: $(LIBSTINT)
 
 #  What LD_PRELOAD names: one makes the disk fail, one writes down what the disk is told,
 #  one teaches valgrind a call, one counts allocations.
-SHIMS := $(addprefix $(B)/,io_fault.so chaos_disk.so pidfd.so count_alloc.so)
-$(B)/io_fault.so $(B)/chaos_disk.so: $(B)/%.so: $(T)/chaos/%.o
+SHIMS := $(addprefix $(B)/,io_fault.so chaos_disk.so delays.so pidfd.so count_alloc.so)
+$(B)/io_fault.so $(B)/chaos_disk.so $(B)/delays.so: $(B)/%.so: $(T)/chaos/%.o
 $(B)/pidfd.so: $(T)/sanitize/pidfd.o
 $(B)/count_alloc.so: $(T)/bench/count_alloc.o
 $(SHIMS):
@@ -341,7 +341,7 @@ BUILD_platforms := all
 
 $(TEST_GOALS): run-tiers ; @:
 
-run-tiers: $(foreach tier,$(TIERS),$(BUILD_$(tier)))
+run-tiers: $(foreach tier,$(TIERS),$(BUILD_$(tier))) $(if $(DELAYS),$(B)/delays.so)
 	@$(RUN_TESTS) $(if $(JOBS),--jobs $(JOBS)) $(TIERS)
 
 sanitized: | packages

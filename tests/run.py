@@ -50,7 +50,7 @@ ABILITIES = {
 
 #  Scripts inherit only these variables, so that the user's settings cannot change a result.
 INHERITED = re.compile("PATH|USER|LOGNAME|CC|CI|PYTHON|PKG_CONFIG_PATH|LD_LIBRARY_PATH|"
-                       "TEST_TIMEOUT|SEED|ONLY|FULL|KEEP")
+                       "TEST_TIMEOUT|SEED|ONLY|FULL|KEEP|DELAYS")
 INHERITED_FOR_REGISTRY = re.compile("npm_config_.*|https_proxy|NODE_EXTRA_CA_CERTS", re.I)
 
 #  A script's own waits fail first, with a better message. The runner ends a script that has
@@ -164,6 +164,8 @@ class Run:
                 values[name] = value
         if self.test.tier == "sanitize":
             values["SANITIZE_FLAGS"] = "-fsanitize=address,undefined"
+        elif values.get("DELAYS"):  # ASan must be the first library that a program loads
+            values["LD_PRELOAD"] = str((build / "delays.so").resolve(strict=True))
         return values
 
     def poll(self, silent_s: float) -> float | None:
