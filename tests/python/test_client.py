@@ -184,16 +184,34 @@ class Client(scene.Scene):
                    "with client.lock('above'): print('free')\n"
                    "try: client.lock('outer', timeout=LIMIT).__enter__()\n"
                    "except stint.Error as error: print(error)")
+
+        def take(token, limit):
+            said = subprocess.run(
+                [sys.executable, "-c", program.replace("LIMIT", str(limit))], timeout=2 * TIMEOUT,
+                env={**os.environ, "STINT_LOCKS": "above outer", "STINT_TOKENS": f"3 {token}"},
+                stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True).stdout
+            self.assertRegex(said, r"\Afree\n.*\n\Z")
+            return said
+
+        def take_as_daemon(seconds):
+            raise stint.Timeout(take(7, seconds))
+
         with self.client.lock("outer") as lock:
-            for token, limit, told in ((lock.token, None, "runs under the lock \"outer\" already"),
-                                       (7, 0.2, "others hold the lock outer")):  # it is a daemon
-                said = subprocess.run(
-                    [sys.executable, "-c", program.replace("LIMIT", str(limit))], timeout=TIMEOUT,
-                    env={**os.environ, "STINT_LOCKS": "above outer", "STINT_TOKENS": f"3 {token}"},
-                    stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True).stdout
-                self.assertIn("free\n", said)
-                self.assertIn(told, said)
-                self.assertEqual(said.count("\n"), 2, said)
+            self.assertIn('runs under the lock "outer" already', take(lock.token, None))
+            self.times_out("others hold the lock outer", take_as_daemon)
+
+    def test_a_late_broker_is_not_taken_for_another_holder_of_a_lock(self):
+        with self.client.lock("late") as lock, stint.Client(timeout=0.2) as client:
+            client.push("idle", "x", timeout=TIMEOUT)  # it is connected now
+            self.broker.send_signal(signal.SIGSTOP)
+            try:
+                os.waitpid(self.broker.pid, os.WUNTRACED)
+                for call in (lambda: client.put("late", lock.token, "x"),
+                             lambda: client.lock("free", wait=False, timeout=0.2).__enter__()):
+                    with self.assertRaisesRegex(stint.Timeout, "the broker has not answered"):
+                        call()
+            finally:
+                self.broker.send_signal(signal.SIGCONT)
 
     def test_a_lock_that_is_cancelled_is_free(self):
         async def run():
@@ -323,8 +341,8 @@ class Client(scene.Scene):
             with self.assertRaises(stint.Refused) as caught:
                 self.client.lock("taken", wait=False).__enter__()
             self.assertEqual(caught.exception.code, "held")
-            with self.assertRaisesRegex(stint.Timeout, "others hold the lock taken"):
-                self.client.lock("taken", wait=0.2).__enter__()
+            self.times_out("others hold the lock taken",
+                           lambda seconds: self.client.lock("taken", wait=seconds).__enter__())
         with self.client.lock("taken", wait=TIMEOUT):
             pass
 

@@ -453,7 +453,7 @@ class Session(Peer):
             return late + "results are missing"
         if mine[0].command == wire.COLLECT:
             return late + f"task {mine[0].fields['i']} has not ended"
-        if mine[0].command == wire.LOCK:
+        if mine[0].command == wire.LOCK and mine[0].fields.get("x") == 0:  # it waits in the queue
             return late + f"others hold the lock {mine[0].fields['n']}"
         return late + "the broker has not answered, and may still do what it was asked"
 
