@@ -15,6 +15,7 @@
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_node
+. tests/e2e/programs.sh
 node=${NODE:-node} package=$PWD/client/node limit=${TEST_TIMEOUT}s
 export STINT_KEYS=$home/keys TMPDIR=$home NODE_NO_WARNINGS=1
 unset STINT_KEY_FILE NODE_PATH
@@ -191,6 +192,17 @@ check_types ()
         --types node --typeRoots "$folder" tests/node/*.mts > "$home/types.log"
 }
 
+#  Counts the tests of a program that has ended with $code: report NAME
+report ()
+{
+    local log=$home/$1.log count
+    [ "$code" = 0 ] || fail "$1: $(grep -A 20 '^not ok' "$log" || tail "$log")"
+    ! grep -E '^ok .* # (SKIP|TODO)' "$log" || fail "$1 omits a test"
+    count=$(grep -c '^ok' "$log") || fail "$1 reports no test"
+    echo "$1: $count tests, $(tail -n 1 "$log")"
+    passed=$((passed + count))
+}
+
 install_package || fail 'the package cannot be installed'
 check_types || fail 'the types do not fit'
 take_ports
@@ -214,20 +226,7 @@ run_examples "$home/folder"
     refused 'is not a stint key file: it has no broker-key' "$address" "$home/half.key"
 ) || exit
 
-declare -A tests=()
-for file in tests/node/*.test.mjs; do
-    begin "$(basename "$file")" "$node" "$file"
-    tests[$file]=$last
-done
 passed=0
-for file in "${!tests[@]}"; do
-    wait "${tests[$file]}"  # each of its tests has a limit
-    end "${tests[$file]}"
-    log=$home/$(basename "$file").log
-    [ "$code" = 0 ] || fail "$file: $(grep -A 20 '^not ok' "$log" || tail "$log")"
-    ! grep -E '^ok .* # (SKIP|TODO)' "$log" || fail "$file omits a test"
-    count=$(grep -c '^ok' "$log") || fail "$file reports no test"
-    echo "$file: $count tests, $(tail -n 1 "$log")"
-    passed=$((passed + count))
-done
+for file in tests/node/*.test.mjs; do begin_program "$(basename "$file")" "$node" "$file"; done
+await_programs 0
 echo "Node $("$node" --version): examples, keys, types and bundles; $passed passed, 0 failed, 0 skipped"

@@ -12,6 +12,7 @@
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_python
+. tests/e2e/programs.sh
 root=$PWD
 unset PYTHONPATH STINT_KEY_FILE
 export PYTHONDONTWRITEBYTECODE=1 PIP_DISABLE_PIP_VERSION_CHECK=1 PIP_NO_CACHE_DIR=1 STINT_BIN=$bin
@@ -52,40 +53,28 @@ backend.build_sdist(sys.argv[1])
 END
 install "$(echo "$home"/stint_queue-*.tar.gz)"
 
-#  Succeeds if a test program has ended, or has reported a further test: has_advanced NAME BYTES
-has_advanced ()
+#  Counts the tests of a program that has ended with $code: report NAME
+report ()
 {
-    has_ended "${tests[$1]}" || [ "$(stat -c %s "$home/$1.log")" != "$2" ] || { nap 500; false; }
-}
-
-#  The test programs start brokers and workers of their own, and mostly wait for them.
-declare -A tests=()
-for file in tests/python/test_*.py; do
-    name=$(basename "$file" .py)
-    begin "$name" "$run" "$file" -v ${ONLY:+-k "$ONLY"}
-    tests[$name]=$last
-done
-passed=0 failed=0
-for name in "${!tests[@]}"; do
-    #  A wait inside a test fails earlier, with a better message
-    until has_ended "${tests[$name]}"; do
-        TEST_TIMEOUT=$((3 * TEST_TIMEOUT)) await "$(tail -n 1 "$home/$name.log")" \
-            has_advanced "$name" "$(stat -c %s "$home/$name.log")"
-    done
-    end "${tests[$name]}"
-    log=$home/$name.log
+    local log=$home/$1.log ran skips failures
     ran=$(sed -n 's/^Ran \([0-9]*\) test.*/\1/p' "$log")
-    [[ $ran != 0 || -z ${ONLY:-} ]] || continue
-    echo "$name: $(grep '^Ran ' "$log")"
+    [[ $ran != 0 || -z ${ONLY:-} ]] || return 0
+    echo "$1: $(grep '^Ran ' "$log")"
     sed -n 's/ (.* \.\.\. skipped /: /; T; s/^/SKIP: /p' "$log"
     skips=$(grep -c ' \.\.\. skipped ' "$log")
     failures=$(grep -oE '^(FAIL|ERROR): [^)]*' "$log" | sort -u | wc -l)
     passed=$((passed + ran - skips - failures)) skipped=$((skipped + skips))
     if [ "$code" -ne 0 ] || [ "${ran:-0}" -eq 0 ]; then
-        echo "e2e_python: FAILED: $name, exit code $code"
+        echo "e2e_python: FAILED: $1, exit code $code"
         grep -v ' \.\.\. ok$' "$log"
         failed=$((failed + (failures ? failures : 1)))
     fi
+}
+
+passed=0 failed=0
+for file in tests/python/test_*.py; do
+    begin_program "$(basename "$file" .py)" "$run" "$file" -v ${ONLY:+-k "$ONLY"}
 done
+await_programs 0
 echo "installed from $sources; $passed passed, $failed failed, $skipped skipped"
 [ "$failed" -eq 0 ] && [ "$passed" -gt 0 ]
