@@ -1,11 +1,12 @@
 //  delays: makes each process of a test late at random, as a busy machine does
 //  SPDX-License-Identifier: MPL-2.0
 //
-//  With DELAYS=MILLISECONDS, tests/run.py loads this library into a script and all its processes.
-//  They then pause for up to that time when they start, wake up or have synced a file. This finds
-//  tests that depend on speed, and costs no processor time.
+//  With DELAYS=MILLISECONDS, tests/run.py loads this library into a script and all its
+//  processes. They then pause for up to that time when they start, wake up or have synced a
+//  file. This finds tests that depend on speed, and costs no processor time.
 //
-//  The pauses of a thread add up to a third of its time at most, so that busy loops still end.
+//  The pauses of a thread add up to a third of its time at most, so that busy loops still
+//  end.
 
 #include <dlfcn.h>
 #include <errno.h>
@@ -19,7 +20,7 @@
 #include <unistd.h>
 
 #define VISIBLE __attribute__ ((visibility ("default")))
-#define NEXT(name) (__extension__ (__typeof__ (name) *) dlsym (RTLD_NEXT, #name))
+#define NEXT(name) (__extension__(__typeof__ (name) *) dlsym (RTLD_NEXT, #name))
 
 //  A pause follows one of so many starts, and one of so many other events.
 #define STARTS_PER_PAUSE 16
@@ -38,8 +39,7 @@ s_pause (unsigned one_of)
     syscall (SYS_clock_gettime, CLOCK_MONOTONIC, &time);
     int64_t now = time.tv_sec * 1000000000 + time.tv_nsec;
     uint64_t chance = ((uint64_t) now * 0x9e3779b97f4a7c15) >> 24;
-    if (s_longest_ns > 0 && chance % one_of == 0
-        && now + 6 * s_longest_ns > s_used_until) {
+    if (s_longest_ns > 0 && chance % one_of == 0 && now + 6 * s_longest_ns > s_used_until) {
         //  Short pauses are more frequent than long ones
         int64_t pause_ns = s_longest_ns >> (chance / one_of % 5);
         s_used_until = (s_used_until > now ? s_used_until : now) + 3 * pause_ns;
@@ -56,8 +56,7 @@ s_late (int result)
     return result;
 }
 
-static void __attribute__ ((constructor))
-s_start (void)
+static void __attribute__ ((constructor)) s_start (void)
 {
     const char *delays = getenv ("DELAYS");
     s_longest_ns = delays ? strtol (delays, NULL, 10) * 1000000 : 0;
