@@ -5,6 +5,7 @@
 #include "common/containers/stint_memory.h"
 #include "common/text/stint_text.h"
 #include "worker/data/source/data_source.h"
+#include "worker/data/source/remote_hadoop.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -45,12 +46,15 @@ s_usual_port (const char *scheme, size_t size)
 {
     static const struct {
         const char *scheme;
-        long port;
-    } usual [] = {{"http", 80}, {"https", 443}, {"webhdfs", 9870}, {"swebhdfs", 9871}};
+        const char *port;
+    } usual [] = {{"http", "80"},
+                  {"https", "443"},
+                  {"webhdfs", REMOTE_HADOOP_PORT},
+                  {"swebhdfs", REMOTE_HADOOP_TLS_PORT}};
     for (size_t at = 0; at < sizeof usual / sizeof *usual; at++) {
         if (strlen (usual [at].scheme) == size
             && strncasecmp (scheme, usual [at].scheme, size) == 0)
-            return usual [at].port;
+            return strtol (usual [at].port, NULL, 10);
     }
     return 0;
 }

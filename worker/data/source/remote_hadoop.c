@@ -15,7 +15,7 @@ s_add_name (remote_hadoop_t *self, bool safe, const char *host, size_t size)
 {
     const char *bracket = memchr (host, ']', size);
     const char *rest = bracket ? bracket : host;
-    const char *port = safe ? ":9871" : ":9870";
+    const char *port = safe ? ":" REMOTE_HADOOP_TLS_PORT : ":" REMOTE_HADOOP_PORT;
     if (memchr (rest, ':', size - (size_t) (rest - host)))
         port = "";
     self->names = stint_resize (self->names, (self->count + 1) * sizeof *self->names);

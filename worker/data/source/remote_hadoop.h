@@ -13,6 +13,10 @@
 
 #include <stdbool.h>
 
+//  The usual ports of a name node's web server.
+#define REMOTE_HADOOP_PORT "9870"
+#define REMOTE_HADOOP_TLS_PORT "9871"
+
 typedef struct {
     char **names;           //  URLs of the name nodes, as in http://HOST:PORT
     size_t count;           //  Number of name nodes
