@@ -67,6 +67,9 @@
 
 #define STINT_UNIQUE_THENS "first|replace|refuse|follow"
 
+//  The result of a replaced task is this text and the number of the new task.
+#define STINT_REPLACED_BY "replaced by task "
+
 #define STINT_OPTIONS_UNIQUE(NUMBER, TEXT, CHOICE)                                         \
     TEXT (unique, 9, BYTES, "unique", "NAME", 1, 64, 64, "unique", "",                     \
           "deduplication key: push nothing while the group has an unfinished task with "   \
@@ -124,6 +127,9 @@
             "cancel the task if it has not ended within this time",                        \
             "milliseconds after the push: a task that has not ended by then is "           \
             "cancelled, and a worker that runs it gets REVOKE")
+
+//  The outcomes that a task can require of its dependencies.
+#define STINT_WHENS "success|failure|any"
 
 //  The help of options that are not terms of the task.
 #define STINT_HELP_DELAY "delay the start by this time, such as 5m"

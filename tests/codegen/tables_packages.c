@@ -2,6 +2,7 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "common/net/stint_peer.h"
+#include "common/proto/stint_task_options.h"
 #include "common/proto/stint_wire.h"
 #include "tests/codegen/tables.h"
 
@@ -75,6 +76,8 @@ table_wire_python (FILE *out)
     fprintf (out, "LIST_MAX = %d  # elements of a list\n", STINT_LIST_MAX);
     fprintf (out, "AFTER_MAX = %d  # tasks and batches that a task can wait for\n",
              STINT_AFTER_MAX);
+    fputs ("REPLACED_BY = b\"" STINT_REPLACED_BY "\"  # begins a replaced task's result\n",
+           out);
     s_put_timers (out, "", "  # ");
 }
 
@@ -108,6 +111,9 @@ table_wire_node (FILE *out)
         out,
         "export const AFTER_MOST = %d; //  Tasks and batches that a task can wait for\n",
         STINT_AFTER_MAX);
+    fputs ("export const REPLACED_BY = \"" STINT_REPLACED_BY
+           "\"; //  Begins a replaced task's result\n",
+           out);
     s_put_timers (out, "export const ", "; //  ");
 }
 

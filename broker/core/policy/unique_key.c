@@ -7,6 +7,7 @@
 #include "broker/core/policy/lease.h"
 #include "broker/core/policy/scope.h"
 #include "broker/core/policy/token.h"
+#include "common/proto/stint_task_options.h"
 #include "common/text/stint_words.h"
 
 #define SWEEP_MAX 256    //  Most keys released at a time
@@ -138,7 +139,7 @@ unique_key_replace (core_t *core, const unique_key_t *self, int64_t now, uint64_
     stint_words_t words = {.size = 0};
     if (core->uniques.keys.pool [self->slot].until > 0)
         s_free (core, self->slot);
-    stint_words_add (&words, "replaced by task ");
+    stint_words_add (&words, STINT_REPLACED_BY);
     stint_words_number (&words, core->next_id);
     assert (words.size <= UNIQUE_KEY_REPLACED_MAX);
     journal_begin (core->journal, bytes * 2 + AFTER_SIZE_MAX + RECORD_FIELDS_MAX * 3);

@@ -147,17 +147,13 @@ s_offer_columns (const s_line_t *self)
 static void
 s_offer_value (const s_line_t *self, const char *value, size_t size)
 {
-    static const char *const words [][2] = {{"FILE", ":files"},
-                                            {"PATH", ":files"},
-                                            {"ARGUMENT", ":files"},
-                                            {"DIR", ":folders"},
-                                            {"tmp|PATH", ":folders"},
-                                            {"PROGRAM", ":programs"},
-                                            {"HOW", "success|failure|any"},
-                                            {"ROLE", "client|worker|operator|viewer"},
-                                            {"SCOPE", "own|all"},
-                                            {"WAY", "skip|once|all"},
-                                            {"WHAT", STINT_UNIQUE_THENS}};
+    static const char *const words [][2] = {
+        {"FILE", ":files"},          {"PATH", ":files"},
+        {"ARGUMENT", ":files"},      {"DIR", ":folders"},
+        {"tmp|PATH", ":folders"},    {"PROGRAM", ":programs"},
+        {"HOW", STINT_WHENS},        {"ROLE", "client|worker|operator|viewer"},
+        {"SCOPE", "own|all"},        {"WAY", "skip|once|all"},
+        {"WHAT", STINT_UNIQUE_THENS}};
     char name [32];
     snprintf (name, sizeof name, "%.*s", (int) size, value);
     for (size_t at = 0; at < sizeof words / sizeof words [0]; at++) {

@@ -3,7 +3,7 @@
 
 import { Refused } from "./errors.mjs";
 import { checkName, checkTask } from "./names.mjs";
-import { QUERY } from "./protocol.mjs";
+import { QUERY, REPLACED_BY } from "./protocol.mjs";
 
 //  Returns the group and the key, which may contain further slashes.
 export function splitKey(task) {
@@ -30,7 +30,7 @@ export async function findTask(requests, task, { until, signal }) {
 
 //  Tells whether a later push with the same key has taken the place of a result's task.
 export const isReplaced = (result) =>
-    result.state === "cancelled" && String(result).startsWith("replaced by task ");
+    result.state === "cancelled" && String(result).startsWith(REPLACED_BY);
 
 export const hasKeys = ({ after }) => after?.some((task) => typeof task === "string");
 

@@ -157,7 +157,7 @@ async def wait(session: Session, task: Task) -> Result:
             return take_result(*await session.ask(wire.COLLECT, i=number))
         except Failed as error:
             result = error.results[0]
-            if result.state == "cancelled" and result.startswith(b"replaced by task "):
+            if result.state == "cancelled" and result.startswith(wire.REPLACED_BY):
                 number = await find_task(session, task)
             if number == result.task:
                 raise

@@ -18,6 +18,7 @@ OUTCOME, STATE, REVOKE, STALE = 0x63, 0x64, 0x65, 0x66
 FULL, ERROR, DRAIN, PEEK = 0x67, 0x68, 0x69, 0x6a
 LIST_MAX = 4096  # elements of a list
 AFTER_MAX = 256  # tasks and batches that a task can wait for
+REPLACED_BY = b"replaced by task "  # begins a replaced task's result
 
 HEARTBEAT_MS = 1000  # Between heartbeats, until the broker announces its own
 LIVENESS = 3  # Heartbeats that may be missed, likewise

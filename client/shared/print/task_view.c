@@ -31,7 +31,7 @@ task_view_ended (stint_bytes_t task)
 bool
 task_view_replaced (stint_bytes_t reason)
 {
-    static const char start [] = "replaced by task ";
+    static const char start [] = STINT_REPLACED_BY;
     return reason.size >= sizeof start
            && memcmp (reason.data, start, sizeof start - 1) == 0;
 }

@@ -6,6 +6,7 @@
 
 #include "client/web/api/api_reply.h"
 #include "client/web/api/api_schema.h"
+#include "common/proto/stint_task_options.h"
 #include "common/text/stint_json.h"
 #include "common/text/stint_text.h"
 #include "common/text/stint_units.h"
@@ -74,19 +75,30 @@ s_break_line (stint_json_t *json)
 //  ---------------------------------------------------------------------------------
 //  Requests
 
-//  Returns the words that a parameter can have, as a JSON array; null if it is no choice.
+//  Returns the words that a parameter can have, separated by "|"; null if it is no choice.
 
 static const char *
 s_choices (const api_parameter_t *parameter)
 {
-    static const char *const choices [][2] = {
-        {"missed", "[\"skip\",\"once\",\"all\"]"},
-        {"unique_then", "[\"first\",\"replace\",\"refuse\",\"follow\"]"},
-        {"when", "[\"success\",\"failure\",\"any\"]"}};
+    static const char *const choices [][2] = {{"missed", "skip|once|all"},
+                                              {"unique_then", STINT_UNIQUE_THENS},
+                                              {"when", STINT_WHENS}};
     for (size_t at = 0; at < sizeof choices / sizeof choices [0]; at++)
         if (strcmp (parameter->name, choices [at][0]) == 0)
             return choices [at][1];
     return NULL;
+}
+
+static void
+s_print_choices (stint_json_t *json, const char *words)
+{
+    stint_json_array (json, "enum");
+    while (*words) {
+        size_t size = strcspn (words, "|");
+        stint_json_bytes (json, NULL, (stint_bytes_t){(const uint8_t *) words, size});
+        words += size + (words [size] == '|');
+    }
+    stint_json_array_end (json);
 }
 
 //  Returns the pattern of a parameter's values, or null.
@@ -135,7 +147,7 @@ s_print_schema (stint_json_t *json, const api_parameter_t *parameter)
         stint_json_signed (json, "maximum", parameter->most);
     }
     if (s_choices (parameter))
-        stint_json_raw (json, "enum", s_choices (parameter));
+        s_print_choices (json, s_choices (parameter));
     else if (parameter->kind == API_TEXT) {
         stint_json_signed (json, "minLength", parameter->least);
         if (parameter->most > 0)
