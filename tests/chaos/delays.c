@@ -26,7 +26,8 @@
 #define STARTS_PER_PAUSE 16
 #define EVENTS_PER_PAUSE 3
 
-static int64_t s_longest_ns;
+//  The longest pause; idle_clock.c sets it to 0.
+VISIBLE int64_t delays_longest_ns;
 
 //  Time up to which the earlier pauses have used the thread's share.
 static _Thread_local int64_t s_used_until;
@@ -39,9 +40,10 @@ s_pause (unsigned one_of)
     syscall (SYS_clock_gettime, CLOCK_MONOTONIC, &time);
     int64_t now = time.tv_sec * 1000000000 + time.tv_nsec;
     uint64_t chance = ((uint64_t) now * 0x9e3779b97f4a7c15) >> 24;
-    if (s_longest_ns > 0 && chance % one_of == 0 && now + 6 * s_longest_ns > s_used_until) {
+    if (delays_longest_ns > 0 && chance % one_of == 0
+        && now + 6 * delays_longest_ns > s_used_until) {
         //  Short pauses are more frequent than long ones
-        int64_t pause_ns = s_longest_ns >> (chance / one_of % 5);
+        int64_t pause_ns = delays_longest_ns >> (chance / one_of % 5);
         s_used_until = (s_used_until > now ? s_used_until : now) + 3 * pause_ns;
         time = (struct timespec){pause_ns / 1000000000, pause_ns % 1000000000};
         syscall (SYS_nanosleep, &time, NULL);
@@ -59,7 +61,7 @@ s_late (int result)
 static void __attribute__ ((constructor)) s_start (void)
 {
     const char *delays = getenv ("DELAYS");
-    s_longest_ns = delays ? strtol (delays, NULL, 10) * 1000000 : 0;
+    delays_longest_ns = delays ? strtol (delays, NULL, 10) * 1000000 : 0;
     s_pause (STARTS_PER_PAUSE);
 }
 
