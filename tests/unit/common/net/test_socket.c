@@ -9,7 +9,8 @@
 #include <string.h>
 #include <sys/time.h>
 
-#define ROUNDS 400  //  Number of sockets
+#define CONTEXTS 8  //  Number of contexts
+#define ROUNDS 50  //  Pairs of sockets in each; closed ones count until a thread frees them
 #define FRAMES 200  //  Frames of each message
 
 static volatile sig_atomic_t s_signals;
@@ -58,10 +59,10 @@ s_pass (void *from, void *to)
     return faults;
 }
 
-//  While the timer runs, signals interrupt some of these calls. Unless the calls are
-//  repeated after EINTR, some of them fail in every run.
+//  Uses the sockets of a context, and ends it, while signals arrive.
 
-Test (socket, no_call_minds_a_signal)
+static void
+s_use_context (void)
 {
     void *context = zmq_ctx_new ();
     for (int round = 0; round < ROUNDS; round++) {
@@ -88,5 +89,14 @@ Test (socket, no_call_minds_a_signal)
     s_disturb (30);
     stint_socket_end_context (context);
     s_disturb (0);
-    cr_assert (s_signals > ROUNDS);
+}
+
+//  While the timer runs, signals interrupt some of the calls. Unless the calls are repeated
+//  after EINTR, some of them fail in every run.
+
+Test (socket, no_call_minds_a_signal)
+{
+    for (int count = 0; count < CONTEXTS; count++)
+        s_use_context ();
+    cr_assert (s_signals > CONTEXTS * ROUNDS);
 }
