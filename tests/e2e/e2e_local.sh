@@ -87,6 +87,11 @@ run 1 -- sh -c 'echo "$1" >> "$0"; exit "$1"' "$home/runs" {} ::: 0 3 0
 grep -q '^stint: 1 of 3 tasks failed:$' "$home/talk" || fail "$(cat "$home/talk")"
 [ "$(sort "$home/runs" | tr '\n' ' ')" = '0 0 3 ' ] || fail "it ran $(cat "$home/runs")"
 
+#  Nor is a task whose worker stalls for ten heartbeats, as on a machine that swaps
+STINT_BROKER_HEARTBEAT=200ms run 0 -- \
+    sh -c 'echo >> "$0"; kill -STOP $PPID; sleep 2; kill -CONT $PPID' "$home/stalls" ::: 1
+[ "$(wc -l < "$home/stalls")" = 1 ] || fail 'the task of a stalled worker ran again'
+
 #  The job log has a line for each ended task, in the order of the results
 run 1 --joblog "$home/log" -- sh -c 'echo "$0"; exit "$0"' {} ::: 0 3 0
 [ "$(cut -f 1,5-9 "$home/log" | tr '\t\n' ' /')" = \

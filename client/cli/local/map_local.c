@@ -122,6 +122,7 @@ s_parts_new (const char *place, char path [PATH_MAX])
 #define OWN_WORDS 10        //  Words in the worker's command line before the program
 #define TASKS_MAX 4000000   //  Default of the broker's limits/tasks
 #define SESSIONS_MAX 16384  //  Default of its limits/sessions
+#define LIVENESS_MAX 100    //  Highest value of its broker/liveness
 #define TASK_SPACE 8192  //  Where address space is limited: how much there is for each task
 
 struct map_local {
@@ -170,6 +171,8 @@ s_write_settings (char path [40])
     getrlimit (RLIMIT_AS, &space);
     getrlimit (RLIMIT_NOFILE, &files);
     dprintf (file, "broker\n    spin = no\n");  //  The programs need the processors
+    //  The keeper notices the end of the worker, so a silent one is only slow
+    dprintf (file, "    liveness = %d\n", LIVENESS_MAX);
     dprintf (file, "limits\n");
     if (space.rlim_cur / TASK_SPACE < TASKS_MAX)
         dprintf (file, "    tasks = %llu\n",
