@@ -234,10 +234,20 @@ feed_map ()
     seq -f 'line %.0f' $((map_lines + 1)) $((map_lines += 2000)) > "$home/lines"
 }
 
-#  Ends the input, and expects each result once and in order.
+has_map_results ()
+{
+    [ "$(wc -l < "$home/output")" -ge "$1" ]
+}
+
+#  Ends the input, and expects each result once and in order. On a slow machine, the remaining
+#  tasks together take longer than one wait.
 end_map ()
 {
+    local count
     murder "$map_input"
+    for ((count = 2000; count < map_lines; count += 2000)); do
+        await_from "$map" "the map has $count results" has_map_results $count
+    done
     end "$map"
     [ "$code" -eq 0 ] || fail "the map ends with $code"
     seq -f 'LINE %.0f' "$map_lines" | cmp - "$home/output" || fail 'a result is missing or wrong'

@@ -260,13 +260,13 @@ share_locks ()
     start_broker --liveness 100  # a slow holder must not lose its lock
     for group in sync async node; do
         await_from "${clients[$group]}" "$group has a value" is_here "$group"
-        stint -q lock break "$group" || fail "$group holds no lock"
+        ask -q lock break "$group" || fail "$group holds no lock"
         end "${clients[$group]}"
         grep -Eqx '(the lock was broken by another client|the lock is not held under .*) here' "$home/$group.locker.log" ||
             fail "the lock of $group does not end as it should"
     done
     for group in sync node; do
-        [ "$(stint push --wait "$group" lock)" -gt 0 ] || fail "no lock for an attempt of $group"
+        [ "$(ask push --wait "$group" lock)" -gt 0 ] || fail "no lock for an attempt of $group"
     done
     [ "$(cat "$home/sum")" = 300 ] || fail "300 were added, and the sum is $(cat "$home/sum")"
     sort -C -n -u "$home/tokens" || fail 'tokens do not grow'
@@ -302,7 +302,7 @@ misread node --input-type=module -e "import { Client } from './examples/stint.mj
     console.log(String(await new Client().wait(5)));"
 start_broker
 for group in "${groups[@]}"; do
-    stint -q group set "$group" rate=500/s burst=5 || fail "no rate for $group"
+    ask -q group set "$group" rate=500/s burst=5 || fail "no rate for $group"
 done
 murder "$broker"
 
@@ -326,7 +326,7 @@ done
 #  At the end no map may have left tasks in the broker, and workers must exit after
 #  SIGTERM.
 for group in sync node shell; do
-    [ "$(stint --json ls "$group" | wc -l)" = 2 ] || fail "$group has left tasks at the broker"
+    [ "$(ask --json ls "$group" | wc -l)" = 2 ] || fail "$group has left tasks at the broker"
 done
 share_locks
 unwatch "${workers[@]}"

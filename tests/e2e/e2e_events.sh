@@ -47,7 +47,6 @@ rate ()
 
 stint -q key init || fail 'key init'
 #  The night has a simulated clock, so that only the killed worker is lost
-simulated clock in the past, so that only the killed worker is lost
 simulate_clock
 move_clock $((-(clock_ms % 600000) - 600000))  # within one period of the rates
 start_broker "${mortal[@]}"

@@ -12,8 +12,9 @@ set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 version=$(sed -n 's/^#define STINT_VERSION "\(.*\)"/\1/p' common/stint.h)
 . tests/e2e/scene.sh e2e_examples
+. tests/e2e/patience.sh
 read -ra sanitize <<< "${SANITIZE_FLAGS:-}"
-start_broker --ephemeral --liveness 100
+start_broker --ephemeral
 
 # Installs stint into a temporary folder as into /usr/local, but without updating the
 # system's cache of libraries.

@@ -185,19 +185,29 @@ is_free ()
     says '"state":"ready"' stint --json show "$task" && [ "$(number failures < "$home/said")" = 0 ]
 }
 
-task=$(stint push together x) || fail 'push'
-for first in program worker; do
+#  Returns false if this script was too slow: the worker waits only a second for its own signal.
+stop_together ()
+{
+    local began_us took_us
+    stint -q cancel "$task" 2> /dev/null
+    task=$(stint push together x) || fail 'push'
     start_marked together --exec 'exec sleep 1000'
     await 'the program is there' has_program
-    if [ $first = program ]; then
+    began_us=${EPOCHREALTIME/./}
+    if [ "$first" = program ]; then
         kill -TERM "$program"
-        #  Starts no process: the worker waits only a second for its own signal
         await 'the worker has reaped the program' test ! -e "/proc/$program"
         kill -TERM "$worker"
     else
         kill -TERM "$worker" "$program"
     fi
+    took_us=$((${EPOCHREALTIME/./} - began_us))
     end "$worker"
+    [ "$took_us" -lt 900000 ]
+}
+
+for first in program worker; do
+    await 'both signals are sent within a second' stop_together
     await "the task is free, and no attempt was used up: the $first was told first" is_free
 done
 echo 'ok: SIGTERM to the worker and its programs costs no attempt'

@@ -73,7 +73,7 @@ grep -q '^stint: standard input: line 5 has 1 field, and the first row 2$' "$hom
 #  An empty list has no tasks, and the other input sources of GNU parallel are refused
 for command in map 'map --csv --header' 'map --split 1M' array; do
     #  shellcheck disable=SC2086
-    stint $command --local -- echo ran ::: < "$home/in" > "$home/out" 2>&1 && [ ! -s "$home/out" ] ||
+    { stint $command --local -- echo ran ::: < "$home/in" > "$home/out" 2>&1 && [ ! -s "$home/out" ]; } ||
         fail "$command of an empty list: $(head -n 3 "$home/out")"
 done
 for source in :::: ::::+ :::+ :::; do

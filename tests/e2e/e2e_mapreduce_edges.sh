@@ -63,21 +63,24 @@ exec {lock}<&-
 start_broker
 start_worker commands --slots 2 --exec 'stint execute'
 
-#  Starts a run of which 6 pieces end, and all others wait until they are killed. Returns when
-#  there are as many files: start_run FILES ARGUMENT...
-start_run ()
+#  Starts a run of which 6 pieces end, and all others wait until they are killed.
+launch_run ()
 {
-    local files=$1
-    shift
     : > "$STUCK"
     begin run stint mapreduce --shuffle "$place" --split 50k --partitions 3 \
         --map 'read -r first; [ "$first" -lt 50000 ] || { echo >> "$STUCK"; exec sleep 1000; }; cat' \
         "$@" "$home/in"
     run=$last
-    await_from "$run" 'there are temporary files' has_files "$files"
+}
+
+#  Returns when the run has so many files: await_run FILES
+await_run ()
+{
+    await_from "$run" 'there are temporary files' has_files "$1"
     await_from "$run" 'no slot writes files any more' are_stuck
     guard=$(pgrep -P "$run") || fail 'there is no guard'
 }
+start_run () { launch_run "${@:2}"; await_run "$1"; }
 are_stuck () { [ "$(wc -l < "$STUCK")" -ge 2 ]; }
 has_no_runs () { [ -z "$(find "$1" -name 'stint-*')" ]; }
 has_files () { [ "$(find "$place" -type f | wc -l)" -ge "$1" ]; }
@@ -89,7 +92,15 @@ murder "$run"
 await 'the files of a killed run are deleted, and its tasks cancelled' is_clean
 
 #  So does one whose broker is away: it waits for the broker, and keeps no file of its caller open
-start_run 6 --timeout 3s
+runs_or_ends () { has_files 1 || has_ended "$run"; }
+for ((limit = 3; ; limit *= 2)); do  # a slow broker makes the command give up at its start
+    launch_run --timeout ${limit}s
+    await 'a step runs' runs_or_ends
+    has_ended "$run" || break
+    end "$run"
+    [[ $code = @(69|124) && $limit -lt $TEST_TIMEOUT ]] || fail "no step runs: exit code $code"
+done
+await_run 6
 has_closed ()
 {
     local files=("/proc/$guard/fd"/*)
@@ -98,7 +109,7 @@ has_closed ()
 await 'the guard has only its own files' has_closed
 murder "$broker"
 murder "$run"
-stint --timeout 7s -q ping 2> /dev/null && fail 'the broker is not away'
+stint --timeout $((2 * limit + 1))s -q ping 2> /dev/null && fail 'the broker is not away'
 start_broker
 await 'the guard cleans up when the broker is back' is_clean
 

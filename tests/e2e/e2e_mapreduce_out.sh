@@ -250,9 +250,16 @@ stint group resume commands > /dev/null || fail 'the group cannot be resumed'
 await 'the files are deleted' has_no_run
 
 #  After Ctrl-C without a broker, nothing is cancelled yet; the advice does it when the broker is back
-begin left stint mapreduce --timeout 3s --map "touch '$home/left'; exec sleep 1000" "$home/many"
-left=$last
-await_from "$left" 'a step runs' test -e "$home/left"
+runs_or_ends () { [ -e "$home/left" ] || has_ended "$left"; }
+for ((limit = 3; ; limit *= 2)); do  # a slow broker makes the command give up at its start
+    : > "$home/left.log"
+    begin left stint mapreduce --timeout ${limit}s --map "touch '$home/left'; exec sleep 1000" "$home/many"
+    left=$last
+    await 'a step runs' runs_or_ends
+    [ ! -e "$home/left" ] || break
+    end "$left"
+    [[ $code = @(69|124) && $limit -lt $TEST_TIMEOUT ]] || fail "no step runs: exit code $code"
+done
 murder "$broker"
 kill -INT "$left"
 end "$left"
