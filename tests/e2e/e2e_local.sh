@@ -35,13 +35,19 @@ run ()
     is_clean || fail "map --local $* leaves something: $(ls "$TMPDIR")"
 }
 
+#  Succeeds if a file has only notices about a late broker or worker: is_silent FILE
+is_silent ()
+{
+    drop_delay_notices "$1"
+    ! grep -qv ' warning broker.unreachable ' "$1"
+}
+
 #  The output must be that of xargs, in the same order
 for ((at = 0; at < 500; at++)); do echo "file $at.txt"; done > "$home/in"
 tr '\n' '\0' < "$home/in" | xargs -0 -n 1 echo got > "$home/wanted"
 run 0 -j 4 -- echo got {} < "$home/in"
 cmp "$home/wanted" "$home/out" || fail 'the output is not that of xargs'
-drop_delay_notices "$home/talk"
-[ ! -s "$home/talk" ] || fail "it talks: $(cat "$home/talk")"
+is_silent "$home/talk" || fail "it talks: $(cat "$home/talk")"
 run 0 -- tr a-z A-Z < "$home/in"
 cmp <(tr a-z A-Z < "$home/in") "$home/out" || fail 'a task is not standard input without {}'
 run 0 -- printf '%s' {} ::: one '' two
@@ -73,7 +79,7 @@ grep -q '^stint: standard input: line 5 has 1 field, and the first row 2$' "$hom
 #  An empty list has no tasks, and the other input sources of GNU parallel are refused
 for command in map 'map --csv --header' 'map --split 1M' array; do
     #  shellcheck disable=SC2086
-    { stint $command --local -- echo ran ::: < "$home/in" > "$home/out" 2>&1 && [ ! -s "$home/out" ]; } ||
+    { stint $command --local -- echo ran ::: < "$home/in" > "$home/out" 2>&1 && is_silent "$home/out"; } ||
         fail "$command of an empty list: $(head -n 3 "$home/out")"
 done
 for source in :::: ::::+ :::+ :::; do

@@ -144,4 +144,10 @@ await 'the delay is told' grep -q 'no task of this map runs now: next start in [
 await 'the missing gpu is told' grep -q 'runs now: no connected worker offers gpu=1' "$home/unable.log"
 await 'the progress display tells it' grep -q '0 running  no connected worker' "$home/bar"
 
+#  It asks for that once a second, and a late answer is no error.
+kill -STOP "$broker"
+nap 3500  # longer than the interval and the time-outs of two queries
+kill -CONT "$broker"
+! grep 'wait longer' "$home/delayed.log" || fail 'a map that goes on has printed an error'
+
 echo "a map: files at once, no mixed results, and no work for nobody; $SECONDS s"

@@ -95,6 +95,17 @@ known_batch_number (command_call_t *call, uint64_t number, stint_bytes_t *batch)
     return batch->size > 0 ? COMMAND_OK : COMMAND_INPUT;
 }
 
+bool
+known_batch_ask (stint_client_t *client, uint64_t number, stint_bytes_t *batch)
+{
+    stint_bytes_t map;
+    stint_query_t query = {.what = "batches", .batch = number};
+    if (stint_client_query (client, &query, &map) != STINT_OK)
+        return false;
+    *batch = answer_first (map, FIELD_BATCHES);
+    return batch->size > 0;
+}
+
 char *
 known_batch_word (stint_bytes_t batch, char word [BATCH_WORD_SIZE])
 {

@@ -37,6 +37,10 @@ int known_batch_id (command_call_t *call, const char *group, const char *name,
 //  COMMAND_INPUT, without a message, if the batch does not exist.
 int known_batch_number (command_call_t *call, uint64_t number, stint_bytes_t *batch);
 
+//  Like known_batch_number, for a query that may fail without harm: prints no error, and
+//  returns false.
+bool known_batch_ask (stint_client_t *client, uint64_t number, stint_bytes_t *batch);
+
 //  Writes GROUP/NAME of a batch, and returns `word`.
 char *known_batch_word (stint_bytes_t batch, char word [BATCH_WORD_SIZE]);
 

@@ -151,8 +151,7 @@ s_find_wait (map_t *self)
 {
     stint_bytes_t batch;
     if (self->pushed == self->ended
-        || known_batch_number (self->call, stint_batch_number (self->batch), &batch)
-               != COMMAND_OK
+        || !known_batch_ask (self->call->client, stint_batch_number (self->batch), &batch)
         || answer_number (batch, FIELD_RUNNING) > 0)
         return;
     if (!s_find_delayed (self))
@@ -167,7 +166,7 @@ s_look_for_others (map_t *self)
 {
     stint_bytes_t batch;
     if (!self->resume
-        || known_batch_number (self->call, stint_batch_number (self->batch), &batch))
+        || !known_batch_ask (self->call->client, stint_batch_number (self->batch), &batch))
         return;
     uint64_t known = known_batch_ended (batch);
     if (known > self->ended && known != self->known)

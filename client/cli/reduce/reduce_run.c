@@ -53,8 +53,7 @@ s_is_taken (reduce_t *self)
 {
     stint_bytes_t batch;
     return self->options->batch
-           && known_batch_number (self->call, stint_batch_number (self->batch), &batch)
-                  == COMMAND_OK
+           && known_batch_ask (self->call->client, stint_batch_number (self->batch), &batch)
            && answer_number (batch, FIELD_PUSHED) > self->before + self->pushed_count;
 }
 
@@ -513,8 +512,7 @@ s_look_at_batch (reduce_t *self)
         map_report_hide (self->report);
         self->code = s_fail_taken (self);
     }
-    else if (self->options->batch
-             && known_batch_number (self->call, number, &batch) == COMMAND_OK
+    else if (self->options->batch && known_batch_ask (self->call->client, number, &batch)
              && known_batch_ended (batch) > self->before + self->pushed_count - self->open)
         s_read_missed (self);
 }
