@@ -26,14 +26,7 @@ is ()
     says "\"state\":\"$2\"" stint --json show "$1"
 }
 
-#  Succeeds if the worker's only child is its guard.
-is_idle ()
-{
-    [ "$(pgrep -cP "$worker")" -le 1 ]
-}
-
-#  The worker keeps running while the broker restarts. Its programs end first, because a broker
-#  that has lost the start of a task may revoke it, and a killed program leaves its folder behind.
+#  The worker keeps running while the broker restarts
 start_broker
 cd "$home" || exit
 start_worker index --slots 4 --exec 'read -r name version
@@ -43,7 +36,7 @@ for ((version = 1; version <= versions; version++)); do
     for name in "${documents[@]}"; do
         change index "$name" "$version" > /dev/null || fail "change $version of $name"
     done
-    ((version % 25 > 0)) || { murder "$broker"; await 'the programs end' is_idle; start_broker; }
+    ((version % 25 > 0)) || { murder "$broker"; start_broker; }
 done
 for name in "${documents[@]}"; do
     ask wait "index/$name" || fail "the last task of $name has not succeeded"

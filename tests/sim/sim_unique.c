@@ -10,6 +10,7 @@ static struct {
     sim_truth_t *holder;  //  Record of the newest task; null: the key was free
     sim_truth_t *ahead;   //  Record of the task that `holder` followed, or null
     bool begun;           //  `holder` had started
+    bool uncertain;       //  Its start may have been lost in a crash
 } s_before;
 
 void
@@ -69,6 +70,20 @@ s_judge_shared (sim_t *self, const sim_truth_t *truth)
     }
 }
 
+//  Returns true if a task could have started before the last crash, and not all workers
+//  have said since what they hold.
+
+static bool
+s_is_uncertain (const sim_t *self, const task_t *task)
+{
+    const core_t *core = self->broker.core;
+    if (core->roster.awaited == 0 || task->id >= core->known_id)
+        return false;
+    if (task->state == STINT_BLOCKED)  //  The new broker may not have released it yet
+        return depends_met (&core->depends, depends_find (&core->depends, task->id));
+    return task->state != STINT_DELAYED || task->until <= self->broker.now;
+}
+
 void
 sim_unique_before (sim_t *self, const sim_message_t *message)
 {
@@ -79,6 +94,7 @@ sim_unique_before (sim_t *self, const sim_message_t *message)
     const task_t *task = s_before.holder ? sim_task (self, s_before.holder->id) : NULL;
     s_before.ahead = s_before.holder ? s_holder (self, s_before.holder) : NULL;
     s_before.begun = task && (task->attempts > 0 || task->state == STINT_RUNNING);
+    s_before.uncertain = task && s_is_uncertain (self, task);
 }
 
 //  A unique key can stay reserved for a time after the end of its task. Checks that a new
@@ -110,7 +126,8 @@ s_to_follow (const sim_truth_t *truth)
     const uint64_t *after = truth->after.tasks;
     if (!holder || truth->terms.unique_then != TERMS_FOLLOW)
         return NULL;
-    bool stays = s_before.begun || after [0] == holder->id || after [1] == holder->id;
+    bool stays = s_before.begun || s_before.uncertain || after [0] == holder->id
+                 || after [1] == holder->id;
     return s_before.ahead ? s_before.ahead : stays ? holder : NULL;
 }
 

@@ -495,6 +495,14 @@ lease_unrecorded (const core_t *core, uint32_t slot, uint64_t fence)
 }
 
 bool
+lease_may_have_begun (const core_t *core, int64_t now, uint32_t slot)
+{
+    const task_t *task = row_task (core, slot);
+    return core->roster.awaited > 0 && task->id < core->known_id && !s_blocked (core, task)
+           && (task->state != STINT_DELAYED || task->until <= now);
+}
+
+bool
 lease_adopt (core_t *core, int64_t now, uint32_t session, uint64_t id, uint64_t fence)
 {
     uint32_t slot = tasks_find (&core->tasks, id);

@@ -87,6 +87,9 @@ bool lease_adopt (core_t *core, int64_t now, uint32_t session, uint64_t id, uint
 //  continues when its worker reconnects.
 bool lease_unrecorded (const core_t *core, uint32_t task, uint64_t fence);
 
+//  Returns true while a worker may still reconnect with such an attempt of a task.
+bool lease_may_have_begun (const core_t *core, int64_t now, uint32_t task);
+
 //  Returns true when the attempt with this fence was the last one of its task and has
 //  ended: its result, sent a second time, is then not stale.
 bool lease_ended (const core_t *core, uint64_t id, uint64_t fence);

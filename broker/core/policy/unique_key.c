@@ -62,15 +62,17 @@ s_waiting (const core_t *core, const right_t *asker, uint64_t id)
 //  Finds the task that a push with TERMS_FOLLOW replaces, and the one that it follows.
 //  Finds neither if the sender may not see one of them, or if the end of the task ahead
 //  reserves the key. A task on which the push depends anyway, as in an import, is followed
-//  even if it has not begun.
+//  even if it has not begun. So is a task whose start may have been lost in a crash.
 
 static void
-s_follow (const core_t *core, const right_t *asker, const after_ask_t *ask,
+s_follow (const core_t *core, const right_t *asker, int64_t now, const after_ask_t *ask,
           unique_key_t *self)
 {
     const unique_t *key = &core->uniques.keys.pool [self->slot];
     bool named = key->uses == 1 && after_names (ask, key->task);
     uint32_t waiting = named ? 0 : s_waiting (core, asker, key->task);
+    if (waiting && lease_may_have_begun (core, now, waiting))
+        waiting = 0;
     uint64_t ahead = waiting ? key->ahead : key->task;
     const task_t *task = row_task (core, s_visible (core, asker, ahead));
     bool may = task->id && !kinds_terms (&core->groups.kinds, task->kind)->unique_for;
@@ -98,7 +100,7 @@ unique_key_look (const core_t *core, const right_t *asker, int64_t now, uint32_t
     if (self.slot && self.then == TERMS_REPLACE && key->uses == 1)
         self.task = s_waiting (core, asker, key->task);
     if (self.slot && self.then == TERMS_FOLLOW)
-        s_follow (core, asker, &push->tasks->ask, &self);
+        s_follow (core, asker, now, &push->tasks->ask, &self);
     return self;
 }
 

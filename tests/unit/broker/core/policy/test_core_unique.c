@@ -335,6 +335,50 @@ Test (core_unique, a_follower_outlives_crashes_and_copies)
     cr_assert_eq (s_push ("mail", 0, "first"), first);
 }
 
+//  Starts a task with the key "mail", and loses the record of this start in a crash.
+
+static uint64_t
+s_lose_start (uint64_t *fence)
+{
+    uint64_t id = s_push ("mail", 0, "first");
+    rig_worker (s_rig, 5, 0);
+    s_rig->keeps_up = false;
+    *fence = rig_given (s_rig, rig_worker (s_rig, 5, 4), id);
+    rig_crash (s_rig, s_rig->durable);
+    s_rig->keeps_up = true;
+    s_client = rig_open (s_rig);
+    cr_assert_eq (s_state (id), STINT_READY);
+    return id;
+}
+
+Test (core_unique, a_task_follows_one_whose_start_was_lost_in_a_crash)
+{
+    uint64_t fence, first = s_lose_start (&fence);
+    uint64_t second = s_push ("mail", 0, "follow");
+    uint64_t third = s_push ("mail", 0, "follow");
+    cr_assert_eq (s_state (second), STINT_CANCELLED);
+    uint32_t worker = rig_open (s_rig);
+    rig_begin_ready (s_rig, 5, "bread", 4);
+    rig_list (s_rig);
+    rig_item (s_rig, STP_READY, &(stint_item_t){.id = first, .fence = fence});
+    rig_send (s_rig, worker);
+    rig_pass (s_rig, 1);
+    cr_assert_eq (s_state (first), STINT_RUNNING);
+    cr_assert_eq (s_state (third), STINT_BLOCKED);
+    rig_result (s_rig, worker, first, fence, 0, "", 0);
+    rig_pass (s_rig, 1);
+    cr_assert_eq (s_state (third), STINT_RUNNING);
+}
+
+Test (core_unique, a_task_from_after_a_crash_is_replaced_before_the_workers_are_back)
+{
+    uint64_t fence;
+    s_lose_start (&fence);
+    uint64_t first = s_push ("post", 0, "follow");
+    cr_assert_eq (s_state (s_push ("post", 0, "follow")), STINT_READY);
+    cr_assert_eq (s_state (first), STINT_CANCELLED);
+}
+
 Test (core_unique, a_push_that_cannot_follow_is_refused)
 {
     uint32_t worker;
