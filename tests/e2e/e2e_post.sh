@@ -49,6 +49,13 @@ attempts ()
     sed -n "s/^POST.* task=$task attempt=\([0-9]*\) .*/\1/p" "$home/app.log" | paste -sd ' '
 }
 
+#  Replaces the action for all tasks atomically, because a probe may read it: begin_outage ACTION
+begin_outage ()
+{
+    echo "$1" > "$home/outage"
+    mv "$home/outage" "$secret.down"
+}
+
 arrived ()
 {
     grep -q "^POST.* task=$1 " "$home/app.log"
@@ -151,8 +158,14 @@ stint -q cancel "$task" || fail 'cancel'
 await 'the cancelled request ends' grep -q "closed task=$task$" "$home/app.log"
 
 # The application may still work on the late request, so a conflict with it is not final.
-ends 0 ended jobs '[{"hang":1},{"status":409,"headers":{"Retry-After":"0"}},{"status":409},{"body":"ended"}]' \
-    --time-limit 1s --attempts 3
+# The limit doubles if another attempt than the first one has reached it.
+conflicts='[{"hang":1},{"status":409,"headers":{"Retry-After":"0"}},{"status":409},{"body":"ended"}]'
+for ((limit = 1; ; limit *= 2)); do
+    task=$(stint push jobs "$conflicts" --time-limit "${limit}s" --attempts 3 --backoff 10ms)
+    says '^ended$' stint -q result "$task" && [ "$code" = 0 ] && break
+    late=$(stint --json show "$task" | grep -o '"ran_ms":[0-9]*' | awk -F: "\$2 >= ${limit}000" | wc -l)
+    ((late > 1 && limit < TEST_TIMEOUT)) || fail "a conflict with a late request: $(cat "$home/said")"
+done
 ends 1 'HTTP 409' jobs '[{"status":409}]'
 [ "$(attempts)" = 1 ] || fail "the first 409 is not final: $(attempts)"
 
@@ -196,7 +209,7 @@ seq 50 | stint -q map down --attempts 1 --batch down | cmp - <(seq 50) ||
 # the outage: survives GROUP ACTION PATTERN
 survives ()
 {
-    echo "$2" > "$secret.down"
+    begin_outage "$2"
     seq 50 | stint -q map "$1" --attempts 1 --backoff 10ms --detach --batch "$1" > /dev/null
     begin_watched "$1-other" stint-worker "$1" --post "$url/$1"
     work "$1" --slots 4 --post "$url/$1"
@@ -223,7 +236,7 @@ for outage in 404,new 502,new 404,old 503,old; do
         ends 0 hello "$group" hello
         await "$group: the worker probes" grep -qx "OPTIONS /jobs/$group" "$home/app.log"
     fi
-    echo "{\"status\":${outage%,*},\"probes\":1}" > "$secret.down"
+    begin_outage "{\"status\":${outage%,*},\"probes\":1}"
     task=$(stint push "$group" hello --attempts 1)
     await "$group: the worker pauses" grep -q "worker.paused.*down: HTTP ${outage%,*}" "$home/$group.log"
     rm "$secret.down"
@@ -232,7 +245,7 @@ done
 
 # A worker that gets no further task notices the end of the outage, too.
 work idle --post "$url/idle"
-echo '{"status":502,"probes":1}' > "$secret.down"
+begin_outage '{"status":502,"probes":1}'
 task=$(stint push idle hello)
 await 'the worker pauses' grep -q worker.paused "$home/idle.log"
 await 'the task is explained' says 'deferred repeatedly.*its application does not answer' \
@@ -242,13 +255,13 @@ rm "$secret.down"
 await 'the idle worker resumes' grep -q worker.resumed "$home/idle.log"
 
 # A frozen application costs an attempt for each slot, and gets no further task.
-echo '{"hang":1,"probes":1}' > "$secret.down"
+begin_outage '{"hang":1,"probes":1}'
 work frozen --slots 2 --time-limit 2s --post "$url/frozen"
 seq 20 | stint -q map frozen --attempts 2 --backoff 10ms --detach --batch frozen > /dev/null
 await 'the worker notices the frozen application' grep -q 'worker.paused' "$home/frozen.log"
 [ "$(count_log frozen 'task.failed')" -le 2 ] || fail "attempts: $(cat "$home/frozen.log")"
-says 'serves the group and its application does not answer' stint explain frozen ||
-    fail "explain: $(cat "$home/said")"
+await 'the broker knows of the frozen application' \
+    says 'serves the group and its application does not answer' stint explain frozen
 ! grep -q -- '--exec\|program' "$home/said" || fail "explain: $(cat "$home/said")"
 rm "$secret.down"
 seq 20 | stint -q map frozen --attempts 2 --backoff 10ms --batch frozen | cmp - <(seq 20) ||
@@ -263,7 +276,7 @@ for status in 404 502; do
 done
 
 # An overloaded application does not get the rest of the backlog.
-echo '{"status":429,"headers":{"Retry-After":"3600"}}' > "$secret.down"
+begin_outage '{"status":429,"headers":{"Retry-After":"3600"}}'
 seq 50 | stint -q map busy --detach --batch busy > /dev/null
 work busy --slots 2 --post "$url/busy"
 await 'the worker slows down' grep -q 'worker.paused retry_in=1m.*overloaded: HTTP 429' "$home/busy.log"

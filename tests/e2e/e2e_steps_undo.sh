@@ -85,7 +85,7 @@ stint -q group set pay keep_results=1s
 other=$(stint push pay free)
 await 'a later task has expired' eval "! stint show $other > /dev/null 2>&1"
 stint -q group set pay max_tasks=2
-tells 'undecided at-most-once step' push pay free --timeout 1s
+overflows 'undecided at-most-once step' pay free
 for id in "$task" $((task + 1)); do
     tells 'until you retry or drop it' explain "$id"
 done

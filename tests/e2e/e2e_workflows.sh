@@ -129,7 +129,7 @@ STINT_BROKER=$new start_shell move
 await 'the wait goes on' says 'boss, waits.* 4 h 5.* left' stint -b "$new" show move/4712
 gives 0 'already' -b "$new" send move/4712 note again --unique n1
 gives 0 '' -b "$new" send move/4712 approval yes
-gives 0 '^200000.one.?yes.?two$' -b "$new" result move/4712
+gives 0 '^200000.one.?yes.?two$' -q -b "$new" result move/4712
 [ "$(< "$home/bank")" = paid ] || fail 'a step has run again'
 
 #  Nothing is lost in silence
