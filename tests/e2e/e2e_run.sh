@@ -94,7 +94,7 @@ for count in 3 $lines; do
         '[ -e "$0" ] && exec seq "$1"; touch "$0"; echo 0; exec sleep 9999' "$home/once" "$count"
     await_from "$runner" 'the first output' test -s "$home/out"
     kill "$worker"
-    await 'the worker drains' says '"draining"' stint --json worker list
+    await 'the worker drains' says ' draining$' stint worker list
     kill "$worker"
     end "$worker"
     start_worker commands --exec 'stint execute'
