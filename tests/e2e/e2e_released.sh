@@ -18,6 +18,7 @@ set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_released stint-door stint-web
 releases='3cea581 793f34e4 1cd8bac2'
+patient=(stint --timeout "${TEST_TIMEOUT}s")
 unset STINT_KEY_FILE
 
 #  Compiles with the present library: compile ARGUMENT...
@@ -44,12 +45,19 @@ must ()
     [ "$got" = "$wanted" ] || fail "$*: \"$got\" instead of \"$wanted\""
 }
 
+#  Waits until a group has a worker, so that no client prints a notice: await_worker GROUP
+await_worker ()
+{
+    await "$1 has a worker" says "\"groups\":\[\"$1\"" ask --json worker list
+}
+
 #  Has the workers of one directory serve the clients of another at $STINT_BROKER:
 #  exchange GROUP WORKERS CLIENTS
 exchange ()
 {
     local group=$1 client=("$3/stint" --timeout "${TEST_TIMEOUT}s") lines large
     begin_watched "$group" "$2/stint-worker" "$group" --exec 'tr a-z A-Z'
+    await_worker "$group"
     must HELLO "${client[@]}" push "$group" hello --wait
     #  After some messages, local programs use a direct connection, and shared memory for
     #  large payloads
@@ -96,11 +104,11 @@ def handler(p):
     return p.step('upper', str.upper, *p.children('one', p.group, ['child']))
 stint.serve('python-steps', handler)"
     await 'the Python worker starts' grep -qs ready "$home/python-steps.log"
-    must DONE stint push python-steps parent --wait
+    must DONE "${patient[@]}" push python-steps parent --wait
     local new
     for new in first attempts; do
         await "a task with $new is deferred" says 'upgrade the broker' \
-            stint show "$(stint push python-steps $new)"
+            ask show "$(ask push python-steps $new)"
     done
     murder "$last"
 }
@@ -109,7 +117,8 @@ stint.serve('python-steps', handler)"
 try_steps ()
 {
     begin_watched "$1" "$2/stint-worker" "$1" --exec 'sh -s'
-    must one stint push "$1" --wait \
+    await_worker "$1"
+    must one "${patient[@]}" push "$1" --wait \
         "stint step nap --delay 200ms; stint step list -- echo echo one | stint step all --map $1"
     kill "$last" && end "$last"
 }
@@ -187,9 +196,9 @@ try_programs ()
     fi
     [ "$release" = 1cd8bac2 ] || try_http "$release"
     [ "$release" != 1cd8bac2 ] || try_python_steps
-    says '^stopped .* is paused' stint alerts || fail "alerts at $release: $(cat "$home/said")"
-    if ! stint -q seen 2> /dev/null; then
-        says 'too old to keep marks: upgrade it' stint note mail x || fail "a note at $release: $(cat "$home/said")"
+    says '^stopped .* is paused' ask alerts || fail "alerts at $release: $(cat "$home/said")"
+    if ! ask -q seen 2> /dev/null; then
+        says 'too old to keep marks: upgrade it' ask note mail x || fail "a note at $release: $(cat "$home/said")"
         begin_watched notify stint notify
         await 'notify says what it cannot do' grep -q 'alerts cannot be acknowledged' "$home/notify.log"
         murder "$last"
