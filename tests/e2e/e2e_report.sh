@@ -32,6 +32,7 @@ has_ended "$push" && fail 'it does not wait any more'
 
 #  A worker is there, but its program is not
 begin_watched broken stint-worker broken --name 'broken one' --exec "$home/missing"
+await 'the worker connects' is_connected 'broken one'
 begin unable stint map broken tests/e2e/scene.sh
 await 'map tells that the program is missing' \
     grep -q 'group "broken" waits: worker broken one .* cannot run its program: .*missing' "$home/unable.log"
