@@ -245,7 +245,7 @@ def alone_running(cell, _):
 
 
 def is_healthy(endpoint, members):
-    view = stint(endpoint, "--json", "cluster", timeout=1).stdout
+    view = stint(endpoint, "--json", "cluster").stdout
     return (all("cluster.leader" in member.log() for member in members)
             and all(view.count(text) == 3 for text in
                     ('"votes":', '"votes":1', '"trouble":""', '"behind":0'))
