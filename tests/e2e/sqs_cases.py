@@ -238,6 +238,21 @@ def case_a_poll_waits_as_long_as_its_queue_says(scene, door):
     assert time.monotonic() - began >= 0.99
 
 
+def case_a_poll_finds_its_message_when_the_broker_is_late(scene, door):
+    queues = [door.create(f"q{wait}") for wait in range(2)]
+    for queue in queues:
+        queue.send("there")
+    for wait, queue in enumerate(queues):
+        queue.attributes()  # the door need not ask for them again
+        scene.broker.send_signal(signal.SIGSTOP)
+        os.waitid(os.P_PID, scene.broker.pid, os.WSTOPPED)
+        poll = door.begin("ReceiveMessage", QueueUrl=queue.url, WaitTimeSeconds=wait)
+        overdue = time.monotonic() + wait + 0.5
+        until("the poll is overdue", lambda: time.monotonic() > overdue)
+        scene.broker.send_signal(signal.SIGCONT)
+        same([message["Body"] for message in finish(poll).get("Messages", [])], ["there"])
+
+
 def case_a_poll_whose_client_has_gone_takes_nothing(scene, door):
     queue = door.create("q", VisibilityTimeout=600)
     poll = door.begin("ReceiveMessage", QueueUrl=queue.url, WaitTimeSeconds=20)

@@ -14,7 +14,8 @@
 #define ANSWER_MS 10000  //  Longest wait for the broker after the end of a take's wait
 
 //  A take that was repeated on a new connection has begun its wait anew. It is withdrawn
-//  when it is overdue by this time.
+//  when it is overdue by this time, and the broker has then answered a ping. A late broker
+//  would otherwise read the take and its withdrawal together, and give it no task.
 #define OVERDUE_MS 250
 
 struct proxy_wait {
@@ -25,6 +26,7 @@ struct proxy_wait {
     uint64_t take;                     //  Request number of a take; 0: another request
     uint32_t changes;                  //  Leases that another request changes
     int64_t overdue_at;                //  When to withdraw a take; INT64_MAX: never
+    uint64_t ping;                     //  Request number of its ping; 0: not overdue
     char group [STINT_GROUP_MAX + 1];  //  Group of a take
 };
 
@@ -204,24 +206,59 @@ proxy_forget (proxy_wait_t **self_p)
     *self_p = NULL;
 }
 
+//  A ping that has failed lets all overdue takes be withdrawn.
+
 static void
-s_withdraw_overdue (proxy_t *self, int64_t now)
+s_on_ping (const stint_answer_t *answer, void *argument)
+{
+    proxy_t *self = argument;
+    proxy_wait_t *wait;
+    uint64_t last = answer->status == STINT_OK ? answer->message->request : UINT64_MAX;
+    LIST_FOREACH (wait, &self->waits, link)
+    {
+        if (wait->overdue_at != INT64_MAX && wait->ping > 0 && wait->ping <= last)
+            s_withdraw (wait);
+    }
+}
+
+static uint64_t
+s_ping (proxy_t *self, int64_t now)
+{
+    stint_client_write_query (self->client, &(stint_query_t){.what = "ping"}, 0, NULL);
+    uint64_t request = self->client->requests;
+    stint_calls_ask (self->client, now + ANSWER_MS, s_on_ping, self);
+    return request;
+}
+
+//  Sends one ping for all takes that have become overdue.
+
+static void
+s_note_overdue (proxy_t *self, int64_t now)
 {
     proxy_wait_t *wait;
+    uint64_t ping = 0;
     self->overdue_at = INT64_MAX;
     LIST_FOREACH (wait, &self->waits, link)
     {
-        if (now >= wait->overdue_at)
-            s_withdraw (wait);
-        self->overdue_at = stint_clock_earlier (self->overdue_at, wait->overdue_at);
+        if (wait->ping > 0)
+            continue;
+        if (now < wait->overdue_at)
+            self->overdue_at = stint_clock_earlier (self->overdue_at, wait->overdue_at);
+        else
+            wait->ping = ping = ping > 0 ? ping : s_ping (self, now);
     }
 }
 
 void
 proxy_drain (proxy_t *self)
 {
+    proxy_wait_t *wait;
     self->draining = true;
-    s_withdraw_overdue (self, INT64_MAX - 1);
+    LIST_FOREACH (wait, &self->waits, link)
+    {
+        if (wait->overdue_at != INT64_MAX)
+            s_withdraw (wait);
+    }
 }
 
 bool
@@ -235,7 +272,7 @@ proxy_turn (proxy_t *self)
 {
     int64_t now = stint_clock_ms ();
     if (now >= self->overdue_at)
-        s_withdraw_overdue (self, now);
+        s_note_overdue (self, now);
     int span = stint_client_process (self->client);
     return stint_clock_earlier (span < 0 ? INT64_MAX : now + span, self->overdue_at);
 }
