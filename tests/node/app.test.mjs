@@ -240,10 +240,16 @@ scenario("the functions of an app run in processes", async () => {
     worker = startNode(`await serve("shop", new URL("${SHOP}"));`);
     const flow = echo.push(add.prepare(1, 2), shop.order.prepare());
     assert.deepEqual(await value(flow), [3, [1, "visa"]]);
-    const handle = await shop.hang.push();
-    await until("it runs", async () => (await client.show(handle.task)).note === "hanging");
-    await handle.cancel();
-    await until("it is stopped", () => worker.text.includes(`task ${handle.task} is stopped`));
+    const cancelled = [];
+    //  A process that needs over a second to react is killed before it can print
+    await until("a task is stopped", async () => {
+        const handle = await shop.hang.push();
+        await until("it runs", async () => (await client.show(handle.task)).note === "hanging");
+        await handle.cancel();
+        cancelled.push(handle.task);
+        await value(add.push(1, 2)); //  It needs the only process
+        return cancelled.some((task) => worker.text.includes(`task ${task} is stopped`));
+    });
     await stop(worker);
 });
 

@@ -58,7 +58,14 @@ const PROGRAMS = {
         did("raced");
         return task.receive("b", "b");
     },
-    lingers: (task) => Promise.all([task.receive("boss", "ok").then(String), task.sleep("now", 0)]),
+    async lingers(task) {
+        task.receive("boss", "ok");
+        await task.sleep("now", 0);
+        for (let count = 0; ; count++) { //  Each step renews the grace
+            await nap(100);
+            await task.step(`step${count}`, String);
+        }
+    },
     async staleLoser(task) {
         await Promise.race([task.sleep("short", "1ms"), task.sleep("long", "30d")]);
         await nap(800);

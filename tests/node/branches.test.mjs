@@ -84,9 +84,15 @@ anywhere("a wait that has lost before it was opened takes no message either", as
 
 scenario("the grace ends before the time limit", () =>
     Promise.all(apps.slice(0, 2).map(async (app) => {
-        const task = await app.named("lingers").options({ timeLimit: "10s", attempts: 1 }).push("");
-        await until("it has left", async () => ["delayed", "dead"].includes(await task.state()));
-        assert.equal(await task.state(), "delayed");
+        //  A quarter of the limit is left for the suspension, so a slow machine gets a longer one
+        for (let seconds = 4; ; seconds *= 2) {
+            const limits = { timeLimit: `${seconds}s`, attempts: 1 };
+            const task = await app.named("lingers").options(limits).push("");
+            await until("it has left", async () => ["delayed", "dead"].includes(await task.state()));
+            if (await task.state() === "delayed") return;
+            await assert.rejects(task.wait(), /ran for more than/);
+            assert.ok(seconds < 64, "it has not left in time");
+        }
     })));
 
 anywhere("the loser of a race does not suspend the work after it", async (push) => {

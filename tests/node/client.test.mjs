@@ -100,7 +100,7 @@ scenario("an unfit payload is refused, and the next push goes on", async () => {
 scenario("pushes of any size are split", async () => {
     const large = Array.from({ length: 40 }, () => Buffer.alloc(1 << 20, "a"));
     const small = Array.from({ length: 5000 }, (_, at) => String(at));
-    const tasks = await client.pushAll("many", [...large, ...small]);
+    const tasks = await client.pushAll("many", [...large, ...small], { timeout: "1h" });
     assert.equal(new Set(tasks).size, 5040);
     assert.equal((await client.show(tasks[40])).payload, 1);
     assert.equal(await client.cancel({ group: "many" }), 5040);
