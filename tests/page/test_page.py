@@ -38,6 +38,8 @@ FREEZE = """((kept) => {
     draw = frame = () => {};
     return () => { [draw, frame] = kept; };
 })([draw, frame])"""
+#  stint-web waits only a second for the output of a task, and the page then asks again
+LATE = re.compile(r"/api/task/\d+/(output|errors)\?.* status of 50[34] ")
 VIEWS = ["", "groups", "workers", "batches", "schedules", "locks", "cluster", "nothing/like/this",
          "lock/deploy", "search?find=e", "events", "events?group=mail", "tasks"]
 ALERTS = "?all=1"  # the overview with all alerts, since other tests leave some
@@ -511,8 +513,8 @@ class Page(unittest.TestCase):
         command("group", "set", "hooks", "backoff=1h", "backoff_max=1h")
         self.addCleanup(command, "group", "purge", "hooks")
         self.start("stint-worker", "hooks", "--slots", "3", "--exec", "echo no answer >&2; exit 1")
-        for _ in range(7):
-            command("push", "hooks", '{"function": "welcome", "args": [2]}')
+        tasks = [command("push", "hooks", '{"function": "welcome", "args": [2]}')[0]["task"]
+                 for _ in range(7)]
         command("push", "hooks", "x", "--attempts", 1)
         command("push", "hooks", "x", "--delay", "1h")
         figures = {"succeeded": 0, "failed-attempts": 8, "retrying": 7, "dead": 1, "workers": 1}
@@ -531,13 +533,24 @@ class Page(unittest.TestCase):
         self.click(".totals .name", "Retrying")
         self.sees("h1", "Retrying tasks")
         self.sees("select", "hooks")
+        began = time.monotonic()
         self.browser.run("""const choice = document.querySelector("select");
             choice.value = "hooks"; choice.dispatchEvent(new Event("change"))""")
         self.sees("h1", "Retrying tasks of hooks")
         self.shows(".tabs", {"retrying": 7, "dead": 1})
-        self.assertEqual(self.browser.run("""return [...document.querySelectorAll("tbody tr")]
-            .map(({ cells }) => `${cells[1].innerText}\\n${cells[2].innerText}`)"""),
-                         ["retrying\nwelcome(2)\nexit 1: no answer"] * 7)
+        #  A list reads payloads for 200 ms, and has only the sizes of the others
+        while tasks:
+            rows = self.browser.wait("the first payload is shown", """
+                const rows = [...document.querySelectorAll("tbody tr")]
+                    .map(({ cells }) => `${cells[1].innerText}\\n${cells[2].innerText}`);
+                return rows[0].includes("welcome") && rows""")
+            read = rows.count("retrying\nwelcome(2)\nexit 1: no answer")
+            last, tasks = tasks[read - 1], tasks[read:]
+            self.assertEqual(rows[read:], ["retrying\n36 B\nexit 1: no answer"] * len(tasks))
+            if tasks:
+                self.assertGreater(time.monotonic() - began, 0.19, "payloads are missing")
+                began = time.monotonic()
+                self.go(f"tasks?group=hooks&state=retrying&after={last}")
         self.check_view("retrying")
 
     def test_all_retrying_tasks_are_cancelled_without_the_delayed_ones(self):
@@ -549,6 +562,7 @@ class Page(unittest.TestCase):
         command("push", "down", "x", "--delay", "1h")
         until("all have failed", lambda: group("down")["retrying"] == 120)
         self.visit("tasks?group=down&state=retrying")
+        self.shows(".tabs", {"retrying": 120})  # the dialog has the count of the last snapshot
         self.click("button", "Cancel all tasks")
         self.sees("dialog", "Cancel 120 retrying tasks of group down?")
         self.click("dialog button", "Cancel all tasks")
@@ -1079,7 +1093,7 @@ class Page(unittest.TestCase):
                 self.browser.run("return document.documentElement.scrollWidth"), width)
             self.assertEqual(self.browser.resolve(
                 f"((thaw) => {FAULTS}.finally(thaw))({FREEZE})"), [])
-            self.assertEqual(self.browser.log(), [])
+            self.assertEqual([line for line in self.browser.log() if not LATE.search(line)], [])
             if PICTURES:
                 self.browser.picture(f"{PICTURES}/{name}-{width}-{scheme}.png")
 
