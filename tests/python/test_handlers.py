@@ -5,6 +5,7 @@ import contextlib
 import multiprocessing
 import os
 import pathlib
+import re
 import signal
 import subprocess
 import sys
@@ -38,6 +39,13 @@ class Handlers(scene.Scene):
             return self.client.wait(self.client.push(group, payload, attempts=1), timeout=TIMEOUT)
         except stint.Failed as error:
             return error.results[0]
+
+    def count_blames(self, group, tasks):
+        """Waits for the tasks, and returns how often their worker has reported a blocked loop."""
+        for task in tasks:
+            self.client.wait(task, timeout=TIMEOUT)
+        return len(re.findall(f"of {group} has begun .* another handler has blocked the event loop",
+                              (self.home / "log").read_text()))
 
     def test_a_handler_ends_its_own_processes_and_not_the_worker(self):
         for kind, options in ("thread", ""), ("isolated", "processes=True"), ("loop", ""):
@@ -194,7 +202,8 @@ class Handlers(scene.Scene):
                     self.addCleanup(self.end, worker)
                 scene.until("it serves", lambda: self.workers("one"))
                 self.assertEqual(self.ends("one"), b"x")
-                scene.until(f"it says {told}", lambda: file.read_text().startswith(told))
+                scene.until(f"it says {told}", lambda: re.sub(
+                    ".*no broker answers.*\n", "", file.read_text()).startswith(told))
                 self.assertEqual(self.end(worker), 0)
 
     def test_what_a_handler_prints_is_in_the_log_before_its_worker_ends(self):
@@ -209,10 +218,18 @@ class Handlers(scene.Scene):
                 self.client.cancel(task)
 
     def test_a_handler_that_blocks_the_event_loop_of_others_is_told(self):
+        tasks = self.client.push_many("blocks", ["x"] * 3)  # the worker gets them together
         self.serve("blocks", "time.sleep(1.2)\nawait asyncio.sleep(0)", slots=3)
-        list(self.client.map("blocks", ["x"] * 3, timeout=TIMEOUT))
-        log = (self.home / "log").read_text()
-        self.assertEqual(log.count("another handler has blocked the event loop"), 1)
+        self.assertEqual(self.count_blames("blocks", tasks), 1)
+
+    def test_a_late_task_is_not_blamed_on_a_handler_that_cannot_have_run(self):
+        for group, slots, count in ("first", 2, 1), ("alone", 1, 2):
+            with self.subTest(group):
+                self.run_python("import stint, stint._worker\nstint._worker.LATE = 0\n"
+                                "async def handler(payload): pass\n"
+                                f"stint.serve({group!r}, handler, {slots})")
+                tasks = self.client.push_many(group, ["x"] * count)
+                self.assertEqual(self.count_blames(group, tasks), 0)
 
     def test_a_running_event_loop_needs_the_other_function(self):
         async def cell():

@@ -41,6 +41,7 @@ class Worker:
         self._running: dict[tuple[int, int], tuple[Payload, asyncio.Task[Outcome]]] = {}
         self._renewal, self._finished = renewal or Renewal(), 0
         self._open = self._leaving = self._blocked = False
+        self._first_at = 0.0  # when the first handler began; none has delayed a task before
         self._end: Optional[Error] = None
         self._orphans: Optional[Orphans] = None
         self._pipe: Pipe
@@ -118,8 +119,11 @@ class Worker:
 
     def _check_loop(self, payload: Payload, sent: float) -> None:
         """Warns once if handlers that should only await have kept a task from its beginning."""
-        late = time.monotonic() - sent
-        if late > LATE and not self._blocked and isinstance(self._slots, Coroutines):
+        now = time.monotonic()
+        self._first_at = self._first_at or now
+        late = now - max(sent, self._first_at)
+        if (late > LATE and not self._blocked and self._most > 1
+                and isinstance(self._slots, Coroutines)):
             self._blocked = True
             log.warning("task %d of %s has begun %.1f s late, because another handler has blocked"
                         " the event loop: call blocking functions with asyncio.to_thread, or serve"
