@@ -253,8 +253,15 @@ def asks_in_threads(p, how):
         with ThreadPoolExecutor() as pool:
             return pool.submit(p.receive, "boss", "ok").result()
 
+    def ask():
+        p.step("document", lambda: begun.set() or time.sleep(0.8))
+        begun.set()  # a replay does not call the function
+        do(p, "ask")
+
+    begun = threading.Event()
     with ThreadPoolExecutor() as pool:
-        pool.submit(lambda: p.step("document", time.sleep, 0.8) or do(p, "ask"))
+        pool.submit(ask)
+        begun.wait()  # a thread that starts later than the grace would be cut off
         answer = p.step("outer", inside) if how == "inside" else p.receive("boss", "ok")
     return do(p, "release") and answer
 

@@ -2,10 +2,12 @@
 #  SPDX-License-Identifier: MPL-2.0
 import datetime
 import doctest
+import functools
 import os
 import socket
 import time
 import unittest
+import unittest.mock
 
 import kombu
 
@@ -128,8 +130,8 @@ class Transport(scene.Scene):
         for connection, _ in listeners:
             self.silent(connection, 0.01)  # starts the consumer
         scene.until("both listen", lambda: len(
-            [group for worker in self.client.worker.list() for group in worker["groups"]
-             if group.startswith("news-")]) == 2)
+            {group for worker in self.client.worker.list() for group in worker["groups"]
+             if group.startswith("news-")}) == 2)
         self.put("", "extra", exchange=exchange, declare=[exchange])
         for connection, messages in listeners:
             self.receive(connection, messages)
@@ -212,8 +214,9 @@ class Transport(scene.Scene):
             self.assertRaises(connection.connection_errors, connection.connect)
 
     def test_the_examples_work(self):
-        failed, tried = doctest.testmod(
-            stint.celery, extraglobs={"os": os, "stint": stint})
+        patient = functools.partial(kombu.Connection, connect_timeout=TIMEOUT)
+        with unittest.mock.patch.object(kombu, "Connection", patient):
+            failed, tried = doctest.testmod(stint.celery, extraglobs={"os": os, "stint": stint})
         self.assertEqual(failed, 0)
         self.assertGreater(tried, 3)
 

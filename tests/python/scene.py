@@ -17,6 +17,7 @@ import stint
 os.environ["PYTHONPATH"] = str(pathlib.Path(stint.__file__).resolve().parent.parent)
 BIN = pathlib.Path(os.environ.get("STINT_BIN", ".build/release")).resolve()
 TIMEOUT = int(os.environ.get("TEST_TIMEOUT", 180))  # seconds after which a wait has hung
+STINT = BIN / "stint", "--timeout", f"{TIMEOUT}s"
 
 
 def until(what, condition):
@@ -36,11 +37,14 @@ class Scene(unittest.TestCase):
     heartbeat, liveness = "300ms", 100
     options = []
 
-    @staticmethod
-    def free_port():
-        with socket.socket() as any_port:
-            any_port.bind(("127.0.0.1", 0))
-            return any_port.getsockname()[1]
+    @classmethod
+    def free_port(cls):
+        """Reserves a port: the system gives it to nobody else, but a broker can listen on it."""
+        holder = socket.socket()
+        cls.addClassCleanup(holder.close)
+        holder.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+        holder.bind(("127.0.0.1", 0))
+        return holder.getsockname()[1]
 
     @classmethod
     def setUpClass(cls):

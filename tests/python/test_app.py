@@ -176,11 +176,12 @@ class InPython(Anywhere, Served):
             for handle in call, flow:
                 self.times_out(reason, lambda seconds: handle.wait(timeout=12 * seconds))
         self.assertEqual([reason in line for line in logs.output], [True])
-        program = scene.BIN / "stint"
-        self.assertIn(reason, self.output(program, "explain", call.task))
+        #  The reason is not given while a slow worker has the task
+        scene.until("explain names it",
+                    lambda: reason in self.output(*scene.STINT, "explain", call.task))
         scene.until("show names it", lambda: "no function constructor; it has: add, approve, "
-                    in self.output(program, "show", call.task))
-        self.addCleanup(self.end, self.start(program, "wait", call.task))
+                    in self.output(*scene.STINT, "show", call.task))
+        self.addCleanup(self.end, self.start(*scene.STINT, "wait", call.task))
         scene.until("wait names it", lambda: reason in (self.home / "log").read_text())
         new = self.run_python("import stint; app = stint.App('shop')\n"
                               "app.function(abs, name='constructor'); app.serve()")
@@ -192,7 +193,7 @@ class InPython(Anywhere, Served):
                                              "cancelled"))
 
     def test_a_shell_pushes_a_call(self):
-        push = [scene.BIN / "stint", "push", "shop"]
+        push = [*scene.STINT, "push", "shop"]
         call = '{"function": "add", "args": [1, 2]}'
         self.assertEqual(self.output(*push, call, "--wait").strip(), "3")
         first = self.output(*push, '{"function": "total", "args": [[1, 2]]}').strip()
@@ -351,7 +352,7 @@ class Crashes(Served):
                         "app.function(lambda: 2, name='add')\n"
                         "asyncio.run(app.serve_async(offers='v2'))")
         self.assertEqual(waiting.wait(**LIMIT), 2)
-        self.output(scene.BIN / "stint", "retry", dead.task)
+        self.output(*scene.STINT, "retry", dead.task)
         self.assertEqual(flow.wait(**LIMIT), 4)
         self.addClassCleanup(self.end, self.start(*self.command), signal.SIGKILL)
 

@@ -31,7 +31,7 @@ class Children(scene.Scene):
             return error.results[0]
 
     def command(self, *words):
-        subprocess.run([scene.BIN / "stint", "-q", *map(str, words)], check=True)
+        subprocess.run([*scene.STINT, "-q", *map(str, words)], check=True)
 
     def waits(self, task):
         scene.until("it waits", lambda: self.client.show(task)["state"] == "delayed")

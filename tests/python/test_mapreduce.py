@@ -26,7 +26,7 @@ class Reducing(unittest.TestCase):
                                 timeout=TIMEOUT)
         self.assertEqual(list(words), [b"be\t2", b"not\t1", b"or\t1", b"to\t2"])
         pairs = stint.mapreduce(str(self.file), join=[str(self.file)], separator=" ", local=True,
-                                reduce="join {1} {2}")
+                                reduce="join {1} {2}", timeout=TIMEOUT)
         self.assertEqual(list(pairs), [b"not to be to be", b"to be or be or"])
 
     def test_the_example_is_right(self):
@@ -38,10 +38,10 @@ class Reducing(unittest.TestCase):
     def test_errors(self):
         with self.assertRaisesRegex(stint.Error, "exit code 3, attempt 2.*: oops"):
             list(stint.mapreduce(str(self.file), map="echo oops >&2; exit 3", attempts=2,
-                                 local=True))
+                                 local=True, timeout=TIMEOUT))
 
     def test_a_loop_that_is_left(self):
-        lines = stint.mapreduce(str(self.file), local=True)
+        lines = stint.mapreduce(str(self.file), local=True, timeout=TIMEOUT)
         self.assertEqual(next(lines), b"not to be")
         lines.close()
 

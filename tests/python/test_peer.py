@@ -63,7 +63,9 @@ class Peer(scene.Scene):
                 await asyncio.wait({life})
 
         began = time.monotonic()
-        asyncio.run(connect(5))
+        #  libzmq would connect again by itself, without the pause, if the peer is late
+        with unittest.mock.patch.multiple(_peer, RETRY_MS=3_600_000, RETRY_MAX_MS=3_600_000):
+            asyncio.run(connect(5))
         shortest = sum(_peer.backoff(failed, 0) for failed in range(4)) / 1000
         self.assertGreaterEqual(time.monotonic() - began, shortest)
 

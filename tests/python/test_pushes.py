@@ -13,6 +13,8 @@ from scene import TIMEOUT
 from stint import _peer, _session
 from stint import _wire as wire
 
+wire.LIVENESS = TIMEOUT  # after a late greeting, a client would send its messages a second time
+
 
 class Pushes(scene.Scene):
 

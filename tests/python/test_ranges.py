@@ -111,7 +111,8 @@ class Scans(scene.Scene):
         return tasks
 
     def test_ranges_have_each_result_once_with_its_metadata_also_after_a_restart(self):
-        self.serve("rows", "if payload == b'13':\n    raise stint.Refused('no')\nreturn payload")
+        self.serve("rows", "if payload == b'13':\n    raise stint.Refused('no')\nreturn payload",
+                   slots=16)
         tasks = self.fill("rows", list(map(str, range(2500))))
         expected = [(task, at + 1, {"row": str(at)}, at != 13 and str(at).encode())
                     for at, task in enumerate(tasks)]

@@ -45,7 +45,7 @@ class SlowLine(scene.Scene):
     def test_large_messages_arrive_in_both_directions(self):
         self.serve("photos", "return payload[::-1]", f"{self.far!r}")
         photo = os.urandom(800_000)  # 8 s
-        with stint.Client(self.far) as client:
+        with stint.Client(self.far, timeout=TIMEOUT) as client:
             result = client.wait(client.push("photos", photo, attempts=1), timeout=TIMEOUT)
         self.assertEqual((result, result.attempts), (photo[::-1], 1))
 
