@@ -39,12 +39,8 @@ map_group_ask (stint_client_t *client, const char *name, map_group_t *group)
 //  false if no worker is connected, or if the broker does not tell.
 
 static bool
-s_find_reason (const command_call_t *call, const char *name, char *reason, size_t size)
+s_find_reason (stint_bytes_t map, char *reason, size_t size)
 {
-    stint_query_t query = {.what = "explain", .group = name};
-    stint_bytes_t map;
-    if (stint_client_query (call->client, &query, &map) != STINT_OK)
-        return false;
     char text [1040];
     stint_bytes_t gate = answer_find (map, FIELD_GATES, FIELD_GATE, "no_worker");
     if (gate.size > 0 && answer_number (gate, FIELD_CONNECTED) == 0)
@@ -57,27 +53,41 @@ s_find_reason (const command_call_t *call, const char *name, char *reason, size_
     return true;
 }
 
+//  Prints why a group has no worker that takes tasks. Returns false if it has one by now:
+//  a worker that pauses takes a task from time to time, as a test.
+
+static bool
+s_say_unserved (const command_call_t *call, const char *name, const char *program)
+{
+    char reason [400];
+    stint_query_t query = {.what = "explain", .group = name};
+    stint_bytes_t map;
+    bool answered = stint_client_query (call->client, &query, &map) == STINT_OK;
+    if (answered && answer_find (map, FIELD_GATES, FIELD_GATE, "full").size > 0)
+        return false;
+    if (answered && s_find_reason (map, reason, sizeof reason))
+        command_notice (call,
+                        "group \"%s\" waits: %s\n"
+                        "       workers: stint worker list",
+                        name, reason);
+    else
+        command_notice (call,
+                        "group \"%s\" waits: %s\n"
+                        "       start one: stint-worker %s --exec %s",
+                        name, stint_cause_words (STINT_CAUSE_NO_WORKER), name, program);
+    return true;
+}
+
 bool
 map_group_say_idle (const command_call_t *call, const char *name, const map_group_t *group,
                     const char *program)
 {
-    char reason [400];
     if (group->paused)
         command_notice (call,
                         "group \"%s\" %s\n"
                         "       details: stint status      resume: stint group resume %s",
                         name, stint_cause_words (STINT_CAUSE_PAUSED), name);
-    else if (group->workers == 0 && s_find_reason (call, name, reason, sizeof reason))
-        command_notice (call,
-                        "group \"%s\" waits: %s\n"
-                        "       workers: stint worker list",
-                        name, reason);
-    else if (group->workers == 0)
-        command_notice (call,
-                        "group \"%s\" waits: %s\n"
-                        "       start one: stint-worker %s --exec %s",
-                        name, stint_cause_words (STINT_CAUSE_NO_WORKER), name, program);
-    return group->paused || group->workers == 0;
+    return group->paused || (group->workers == 0 && s_say_unserved (call, name, program));
 }
 
 bool
