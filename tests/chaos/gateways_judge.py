@@ -13,6 +13,9 @@ named fifo/GROUP/NUMBER belongs to a message group. The queues must be empty at 
 
 A call takes effect at an unknown time between SENT and ANSWERED. So a time-out counts from SENT,
 and another delivery from ANSWERED: a delay can hide a fault, but cannot cause a report.
+
+In a standard queue, a receipt still works after its time-out: an extension then changes the
+time-out of the later delivery.
 """
 #  SPDX-License-Identifier: MPL-2.0
 import collections
@@ -24,6 +27,7 @@ from dataclasses import dataclass
 
 #  The broker reads its clock once in a turn, and makes up only for turns that take longer than this
 TURN_MS = 500
+STANDARD = ("boto3/", "node/")  # messages of the standard queue
 
 
 @dataclass
@@ -62,8 +66,23 @@ class History:
 
     def hidden_until(self, receipt, known_at=math.inf):
         """Returns the end of a receipt's time-out, by the answers that had arrived at a time."""
-        return max(call.until() for call in self.by_receipt[receipt]
-                   if call.verb != "delete" and call.outcome == "ok" and call.answered <= known_at)
+        own = max(self.confirmed("receive", self.by_receipt[receipt]), key=Call.until)
+        others = [call for call in self.by_message[own.message]
+                  if call.receipt != receipt and own.message.startswith(STANDARD)]
+        #  The extension of another receipt may have shortened the time-out
+        latest = min((call.until() for call in others if call.verb == "extend"
+                      and call.outcome != "refused" and call.answered >= own.sent),
+                     default=math.inf)
+        end = min(own.until(), latest)
+        for call in sorted(self.confirmed("extend", self.by_receipt[receipt]),
+                           key=lambda call: call.answered):
+            is_overtaken = call.answered >= end and any(
+                other.answered >= end and other.sent <= call.answered
+                for other in self.confirmed("receive", others))
+            if is_overtaken or call.answered > known_at:
+                break
+            end = min(max(end, call.until()), latest)
+        return end
 
     def first_delete(self, message, other_than=None):
         """Returns the time from which a delete, except with one receipt, may have taken effect."""

@@ -5,6 +5,7 @@ from gateways_judge import RULES, History, faults
 RECEIVED = """
     a     0    10 send    ok m -  -
     b  1000  1010 receive ok m r1 10"""
+STANDARD_RECEIVED = RECEIVED.replace(" m ", " node/1 ")
 GROUP_SENT = """
     a     0    10 send    ok fifo/g/0 - -
     a     0    10 send    ok fifo/g/1 - -"""
@@ -36,6 +37,27 @@ HISTORIES = (
         b  1000 12000 receive ok m r1 10
         c 11000 11010 receive ok m r2 10
         d 13000 13010 delete  ok - r2 -"""),
+
+    #  A standard queue accepts a late extension, which may shorten the next time-out
+    (None, STANDARD_RECEIVED + """
+        c  9000 13000 extend  ok - r1 10
+        d 11000 11010 receive ok node/1 r2 60
+        e 23000 23010 receive ok node/1 r3 10
+        f 24000 24010 delete  ok - r3 -"""),
+    ("delivered_within_its_time_out", STANDARD_RECEIVED + """
+        c  8000  8010 extend  ok - r1 10
+        d 12000 12010 receive ok node/1 r2 10
+        e 13000 13010 extend  ok - r1 10
+        f 30000 30010 delete  ok - r2 -"""),
+    ("delivered_within_its_time_out", STANDARD_RECEIVED + """
+        c 12000 12010 extend  ok - r1 10
+        d 13000 13010 receive ok node/1 r2 10
+        e 30000 30010 delete  ok - r2 -"""),
+    #  Other queues do not
+    ("delivered_within_its_time_out", RECEIVED + """
+        c  9000 13000 extend  ok - r1 10
+        d 11000 11010 receive ok m r2 10
+        e 30000 30010 delete  ok - r2 -"""),
 
     ("delivered_after_its_delete", RECEIVED + """
         c  2000  2010 delete  ok - r1 -
