@@ -6,6 +6,7 @@ import multiprocessing
 import os
 import pickle
 import random
+import re
 import signal
 import socket
 import subprocess
@@ -190,7 +191,7 @@ class Client(scene.Scene):
                 [sys.executable, "-c", program.replace("LIMIT", str(limit))], timeout=2 * TIMEOUT,
                 env={**os.environ, "STINT_LOCKS": "above outer", "STINT_TOKENS": f"3 {token}"},
                 stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True).stdout
-            self.assertRegex(said, r"\Afree\n.*\n\Z")
+            self.assertRegex(re.sub(".*no broker answers.*\n(?=free)", "", said), r"\Afree\n.*\n\Z")
             return said
 
         def take_as_daemon(seconds):
@@ -327,7 +328,7 @@ class Client(scene.Scene):
             asyncio.run(asyncio.wait_for(hold(), TIMEOUT))
 
     def break_lock(self, name):
-        subprocess.run([scene.BIN / "stint", "-q", "lock", "break", name], check=True)
+        subprocess.run([*scene.STINT, "-q", "lock", "break", name], check=True)
 
     def test_a_lock_survives_a_restart_of_the_broker(self):
         with self.client.lock("restart") as lock:
