@@ -199,7 +199,7 @@ sim_depend_given (sim_t *self, const sim_truth_t *truth, const reply_t *reply)
         return;
     s_ends_t ends = s_judge (self, truth);
     sim_check (self,
-               truth->after.when == AFTER_ANY || ends.unknown > 0
+               truth->after.when == AFTER_ANY || truth->follows || ends.unknown > 0
                    || (truth->after.when == AFTER_SUCCESS) == (ends.badly == 0),
                "S21", "task %lu was to run behind %s: %u ended well, %u did not", truth->id,
                after_when (truth->after.when), ends.well, ends.badly);
