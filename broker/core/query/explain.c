@@ -471,14 +471,17 @@ s_delayed (explain_t *self)
 }
 
 //  Reports a program of the task, or of a child, that runs after the end of its attempt. It
-//  does not keep a ready task from starting.
+//  does not keep a task from starting that is ready, or will be in the next run.
 
 static void
 s_old_program (explain_t *self)
 {
     const core_t *core = self->core;
     const revoked_attempt_t *attempt = revoke_find (core, self->task->id);
-    if (!attempt || self->task->state == STINT_READY
+    const depends_t *depends = &core->depends;
+    bool is_released = self->task->state == STINT_BLOCKED
+                       && depends_met (depends, depends_find (depends, self->task->id));
+    if (!attempt || self->task->state == STINT_READY || is_released
         || (task_ended (self->task->state) && !core->depends.held.head))
         return;
     uint32_t slot = tasks_find (&core->tasks, revoke_task (attempt));
