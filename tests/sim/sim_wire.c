@@ -61,7 +61,8 @@ s_write_body (const sim_t *self, const sim_body_t *body, uint8_t *bytes)
     return (stint_bytes_t){bytes, size};
 }
 
-//  The core keeps only the first STINT_ERROR_MAX bytes of an error text.
+//  The core keeps only the first STINT_ERROR_MAX bytes of an error text, without the start
+//  of a character at their end.
 
 bool
 sim_body_read (const sim_t *self, stint_bytes_t bytes, bool failure, sim_body_t *body)
@@ -72,7 +73,10 @@ sim_body_read (const sim_t *self, stint_bytes_t bytes, bool failure, sim_body_t 
         return bytes.size == 0;
     memcpy (words, bytes.data, BODY_HEAD);
     size_t size = s_size (self, words [2]);
-    bool cut = failure && size > STINT_ERROR_MAX && bytes.size == STINT_ERROR_MAX;
+    bool in_character =
+        (uint8_t) (words [2] >> 40) >= 0xc0 && bytes.size == STINT_ERROR_MAX - 1;
+    bool cut = failure && size > STINT_ERROR_MAX
+               && (bytes.size == STINT_ERROR_MAX || in_character);
     if (words [2] != s_proof (self, words) || (bytes.size != size && !cut))
         return false;
     for (size_t at = BODY_HEAD; at < bytes.size; at++) {
