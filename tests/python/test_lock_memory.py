@@ -22,7 +22,7 @@ class LockMemory(scene.Scene):
         for _ in range(50):
             with self.client.lock("outer"), self.client.lock("inner"):
                 pass
-        self.assertLess(count_locks() - before, 25)
+            self.assertLess(count_locks() - before, 25)
 
     def test_client_for_asyncio(self):
         async def main():

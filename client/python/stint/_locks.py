@@ -172,6 +172,7 @@ async def _is_held(session: Session, name: str, tokens: list[str]) -> bool:
 async def _take(session: Session, taken: list[Hold], inside: _Inside, name: str,
                 count: int, wait: bool, delay: int, attempt: Optional[Payload]) -> None:
     """Takes a lock; inside says what _find_self() has found."""
+    _around.set(())  # asyncio keeps cancelled timers for a while, and each has a copy of this
     for patient in (False, wait) if inside.why else (wait,):
         hold = Hold(session, check_name(name, "lock"), delay)
         try:
@@ -193,6 +194,7 @@ async def _take(session: Session, taken: list[Hold], inside: _Inside, name: str,
 
 
 async def _release(session: Session, taken: list[Hold]) -> None:
+    _around.set(())  # as in _take()
     for hold in taken:
         if hold.session is session:  # otherwise the parent process holds the lock
             await hold.release()
