@@ -9,7 +9,7 @@
 //  but not after --within seconds. When the broker breaks a guarantee, the program prints
 //  the shortest run that shows it, and exits with 1. It also exits with 1 if a rare event
 //  never occurred in a long enough run. --seed without other options prints all events of
-//  that simulation. --go-on counts all failing simulations instead of stopping at the
+//  that simulation. --go-on lists all failing simulations instead of stopping at the
 //  first. --mutant prints the result in one line.
 
 #include "common/os/stint_log.h"
@@ -197,6 +197,9 @@ s_run (const s_options_t *options, uint32_t part, s_report_t *report)
             s_report (report, world, seed);
         if (!well && !options->going_on)
             break;
+        if (!well)
+            fprintf (stderr, "sim: seed %lu breaks %s: %s\n", seed, world->promise,
+                     world->fault);
     }
     report->counts = world->counts;
 }

@@ -25,10 +25,27 @@ sim_scale_ready (sim_t *self, const sim_message_t *message, uint32_t session)
     s_known [session].worker = message->id;
 }
 
+//  Returns true if this run of the core has dismissed a worker that had no task for its
+//  idle time. Such a worker leaves although its slots may look needed.
+
+static bool
+s_has_dismissed_unused (const sim_t *self)
+{
+    const effects_t *effects = &self->broker.effects;
+    for (size_t index = 0; index < effects->count; index++) {
+        const reply_t *reply = &effects->replies [index];
+        const session_t *session =
+            &self->broker.core->sessions.sessions.pool [reply->session];
+        if (reply->command == STP_DRAIN
+            && self->broker.now - session->busy_at >= sim_scale_idle (session->worker))
+            return true;
+    }
+    return false;
+}
+
 //  Checks a worker that the core has dismissed because too many workers are idle. The
 //  worker must have no tasks and must have been connected for its idle time, and unless
-//  it had no task in all that time, the other workers must have slots for all running
-//  tasks.
+//  an unused worker leaves, the others must have slots for all running tasks.
 
 void
 sim_scale_spared (sim_t *self, const reply_t *reply)
@@ -42,7 +59,7 @@ sim_scale_spared (sim_t *self, const reply_t *reply)
     sim_check (self, idle > 0 && self->broker.now - s_known [reply->session].since >= idle,
                "S12", "a worker is told to leave after %ld ms",
                self->broker.now - s_known [reply->session].since);
-    bool unused = self->broker.now - session->busy_at >= idle;
+    bool unused = s_has_dismissed_unused (self);
     for (uint32_t index = 0; !unused && index < session->groups; index++) {
         const group_t *group = &core->groups.groups.pool [own [index].group];
         sim_check (self, group->counts [STINT_RUNNING] <= group->slots, "S12",
