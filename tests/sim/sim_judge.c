@@ -225,7 +225,8 @@ s_judge_retried (sim_t *self)
     uint64_t retries = 0;
     for (uint32_t index = 0; index < before->message->item_count; index++) {
         const task_t *task = sim_task (self, before->message->items [index].id);
-        retries += task && !s_comes_again (before->message, index)
+        retries += task && before->tasks [index].matches
+                   && !s_comes_again (before->message, index)
                    && task->state == STINT_DELAYED
                    && task->failures > before->tasks [index].failures;
     }
