@@ -248,8 +248,10 @@ s_may_adopt (const launches_t *self, const s_place_t *place)
            && place->seen.claim != STINT_PLACE_TAKEN;
 }
 
+//  `is_new` is true if a worker has registered since the last survey.
+
 static void
-s_see_present (launches_t *self, s_place_t *place)
+s_see_present (launches_t *self, s_place_t *place, bool is_new)
 {
     s_launch_t *launch = &place->launch;
     bool draining = place->seen.presence <= SURVEY_CLOSED;
@@ -259,7 +261,8 @@ s_see_present (launches_t *self, s_place_t *place)
         *launch = (s_launch_t){.stays = place->seen.stays};
     }
     //  A local pool shares the names of its workers with the pool that it replaces
-    if (draining && !self->settings.remote && launch->state == STINT_LAUNCH_REQUESTED)
+    if (draining && !is_new && !self->settings.remote
+        && launch->state == STINT_LAUNCH_REQUESTED)
         return;
     if (!draining && launch->state != STINT_LAUNCH_CONNECTED)
         self->failures = 0;
@@ -316,7 +319,7 @@ s_see_place (launches_t *self, s_place_t *place, survey_place_t seen, int64_t no
         return;
     place->seen = seen;
     if (seen.presence)
-        s_see_present (self, place);
+        s_see_present (self, place, visited);
     else
         s_see_absent (self, place, visited, now);
 }

@@ -88,6 +88,16 @@ Test (launches, a_pool_starts_its_minimum_at_once_and_then_doubles_up_to_its_max
     cr_assert_str_eq (s_turn (500, 99), "start 5 start 6 start 7");
 }
 
+Test (launches, a_local_pool_tells_its_draining_worker_from_that_of_an_earlier_pool)
+{
+    s_pool = launches_new (&(launches_settings_t){.max = 2, .slots = 1});
+    s_survey.places [0] = (survey_place_t){.presence = SURVEY_DRAINING, .arrived = 7};
+    cr_assert_str_eq (s_turn (0, 1), "start 1");
+    cr_assert_str_eq (s_turn (1000, 1), "");
+    s_survey.places [0].arrived = 8;
+    cr_assert_str_eq (s_turn (2000, 1), "start 2");
+}
+
 Test (launches, a_launch_is_connected_then_draining_then_gone)
 {
     static const survey_presence_t seen [] = {SURVEY_SERVING, SURVEY_DRAINING,
