@@ -244,8 +244,11 @@ s_note_overdue (proxy_t *self, int64_t now)
             continue;
         if (now < wait->overdue_at)
             self->overdue_at = stint_clock_earlier (self->overdue_at, wait->overdue_at);
-        else
-            wait->ping = ping = ping > 0 ? ping : s_ping (self, now);
+        else {
+            if (ping == 0)
+                ping = s_ping (self, now);
+            wait->ping = ping;
+        }
     }
 }
 
