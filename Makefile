@@ -255,7 +255,7 @@ $(B)/libstint.so: $(LIBSTINT)
 	$(Q)$(CC) $(LINK) -shared -Wl,-soname,libstint.so.0 -o $@ $^ $(LIB_LIBS) $(LDLIBS)
 
 #  What LD_PRELOAD names: one makes the disk fail, one writes down what the disk is told,
-#  one teaches valgrind a call, one counts allocations.
+#  one makes processes late, one teaches valgrind a call, one counts allocations.
 SHIMS := $(addprefix $(B)/,io_fault.so chaos_disk.so delays.so pidfd.so count_alloc.so)
 $(B)/io_fault.so $(B)/chaos_disk.so $(B)/delays.so: $(B)/%.so: $(T)/chaos/%.o
 $(B)/pidfd.so: $(T)/sanitize/pidfd.o

@@ -6,7 +6,7 @@
 //  file. This finds tests that depend on speed, and costs no processor time.
 //
 //  The pauses of a thread add up to a third of its time at most, so that busy loops still
-//  end.
+//  end. The clock decides when they occur, so SEED does not repeat a run.
 
 #include <dlfcn.h>
 #include <errno.h>
