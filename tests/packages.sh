@@ -97,6 +97,7 @@ check     clang            program  clang
 check     clang-format     program  clang-format
 check     clang-tidy       program  clang-tidy
 check     cppcheck         program  cppcheck
+lint-c      clang          program  clang
 lint-c      clang-tidy     program  clang-tidy
 lint-shell  shellcheck     program  shellcheck
 lint-python flake8         python   flake8

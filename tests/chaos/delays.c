@@ -8,6 +8,8 @@
 //  The pauses of a thread add up to a third of its time at most, so that busy loops still
 //  end. The clock decides when they occur, so SEED does not repeat a run.
 
+#undef _FORTIFY_SOURCE  //  It defines poll inline
+
 #include <dlfcn.h>
 #include <errno.h>
 #include <poll.h>

@@ -4,12 +4,12 @@
 #
 #  usage: tests/lint/lint.sh [FILE...]       without a FILE: all new files
 #
-#    COMPILE      compiler options, for clang-tidy
+#    COMPILE      compiler options, for clang and clang-tidy
 #
 #  A file is new if it was added after BASE; older files are not checked. Moving a file does
 #  not make it new.
 #
-#    C            clang-tidy, configured by .clang-tidy
+#    C            clang, with each warning an error; clang-tidy, configured by .clang-tidy
 #    shell        shellcheck
 #    Python       flake8; mypy --strict, but not for tests
 #    JavaScript   eslint; TypeScript: tsc --strict, but not for tests
@@ -72,6 +72,13 @@ look ()
     sh tests/packages.sh "$set" && "${command[@]}" "$@" || failed+=" ${command[0]}"
 }
 
+#  The build uses gcc, which accepts some code that clang rejects in make check.
+compile_with_clang ()
+{
+    #  shellcheck disable=SC2086
+    printf '%s\n' "$@" | xargs -P "$(nproc)" -n 16 clang $COMPILE -Werror -fsyntax-only
+}
+
 #  Runs clang-tidy on one file at a time, because version 14 reports false errors for
 #  several files. The compiler options follow the file name.
 tidy ()
@@ -87,6 +94,7 @@ mapfile -t python < <(these '\.py$' "$@")
 mapfile -t script < <(these '\.(m?js|ts)$' "$@")
 mapfile -t typed_python < <(these '\.py$' "$@" | grep -v '^tests/.*/')
 mapfile -t typed_script < <(these '\.ts$' "$@" | grep -v '^tests/')
+look lint-c compile_with_clang -- "${c[@]}"
 look lint-c tidy -- "${c[@]}"
 look lint-shell shellcheck -x -- "${shell[@]}"
 look lint-python flake8 --max-line-length 100 -- "${python[@]}"
