@@ -1,23 +1,25 @@
 #!/bin/bash
-#  Upgrades a cluster of the last release, one broker at a time, while a map runs.
+#  Upgrades a cluster of a release, one broker at a time, while a map runs.
 #  SPDX-License-Identifier: MPL-2.0
 #
+#  usage: tests/e2e/e2e_cluster_upgrade.sh [RELEASE]        (1cd8bac2, and then the last one)
+#
 #  Tier: clients
-#  Needs: cluster git
+#  Needs: cluster history git
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_cluster_upgrade
 . tests/e2e/cluster_scene.sh
+. tests/released/releases.sh
+if [ $# -eq 0 ]; then
+    bash tests/e2e/e2e_cluster_upgrade.sh 1cd8bac2 || exit
+    set -- "$last_release"
+fi
 STINT_BROKER=$(places broker 1 2 3)
-release=1cd8bac2
-old=$PWD/.build/released/$release-cluster
-
-git cat-file -e "$release^{commit}" 2> /dev/null || skip "the broker of $release needs the git history"
-mkdir -p "$old"
-[ -e "$old/Makefile" ] || git archive "$release" | tar -x -C "$old"
-env -u MAKELEVEL -u MAKEFLAGS make -C "$old" PACKAGES= MODE=debug CFLAGS=-g0 \
-    .build/debug/stint-broker > "$home/make.log" 2>&1 || fail "$release cannot be built"
+release=$1
+old=$PWD/.build/released/$release
+build "$release" .build/debug/stint-broker
 
 #  Restarts a broker with the program in a directory: replace stop|kill NUMBER DIRECTORY
 replace ()
@@ -36,9 +38,10 @@ start_cluster
 start_map
 replace stop 2 "$bin"
 replace kill 3 "$bin"
-#  The old brokers hold only 256 different needs in all
 seq -f '{"group":"align","payload":"x","needs":"mem=%g"}' 256 | ask -q import || fail 'the import failed'
-await 'the refusal of another need' says 'an older broker' stint --timeout 1s push train --needs gpu=1 x
+#  The brokers of 1cd8bac2 hold only 256 different needs in all
+[ "$release" != 1cd8bac2 ] ||
+    await 'the refusal of another need' says 'an older broker' stint --timeout 1s push train --needs gpu=1 x
 replace stop 2 "$old/.build/debug"
 replace stop 1 "$bin"
 replace stop 2 "$bin"

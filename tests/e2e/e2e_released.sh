@@ -3,8 +3,8 @@
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs               (.build/release)
-#    FULL         yes: try the programs of each release with the present ones, and not only
-#                 those of the last two
+#    FULL         yes: try the programs of each release with the present ones, also
+#                 those of the first
 #
 #  The interface of the library is checked without the sources of the releases. The rest needs
 #  the history of the repository. The programs of a release are built once, without
@@ -17,7 +17,7 @@
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_released stint-door stint-web
-releases='3cea581 793f34e4 1cd8bac2'
+. tests/released/releases.sh
 patient=(stint --timeout "${TEST_TIMEOUT}s")
 unset STINT_KEY_FILE
 
@@ -123,22 +123,13 @@ try_steps ()
     kill "$last" && end "$last"
 }
 
-#  Builds programs of a release: build RELEASE TARGET...
-build ()
-{
-    local old=.build/released/$1
-    mkdir -p "$old"
-    [ -e "$old/Makefile" ] || git archive "$1" | tar -x -C "$old"
-    env -u MAKELEVEL -u MAKEFLAGS make -C "$old" PACKAGES= MODE=debug CFLAGS=-g0 "${@:2}" \
-        > "$home/make.log" 2>&1 || fail "$1 cannot be built"
-}
-
-#  Upgrades the gateways and brokers of a release while they have messages and tasks.
+#  Upgrades the gateways and brokers of a release while they have messages and tasks:
+#  try_gateways RELEASE CLASS...
 try_gateways ()
 {
     local part pid pids=()
     build "$1" .build/debug/stint{,-broker,-door,-web}
-    for part in Receipts Brokers Queues; do
+    for part in "${@:2}"; do
         begin "upgrade-$part" env RELEASED="$PWD/.build/released/$1/.build/debug" SCENE_HOME="$home" \
             PORT=$((port + 3)) PYTHONPATH=tests/e2e "$PYTHON" -m unittest "upgrade_cases.$part"
         pids+=("$last")
@@ -190,11 +181,12 @@ try_programs ()
     done
     [ "$release" != 1cd8bac2 ] || timeout "$TEST_TIMEOUT" node tests/node/old_broker.mjs ||
         fail "steps in Node at $release"
-    if [ "$release" = 1cd8bac2 ]; then
-        try_steps steps-old-broker "$bin"
-        STINT_BROKER=$before try_steps steps-old-worker "$old"
+    if is_before "$release" 1cd8bac2; then
+        try_http "$release"
+    else
+        try_steps "steps-old-broker-$release" "$bin"
+        STINT_BROKER=$before try_steps "steps-old-worker-$release" "$old"
     fi
-    [ "$release" = 1cd8bac2 ] || try_http "$release"
     [ "$release" != 1cd8bac2 ] || try_python_steps
     says '^stopped .* is paused' ask alerts || fail "alerts at $release: $(cat "$home/said")"
     if ! ask -q seen 2> /dev/null; then
@@ -266,9 +258,10 @@ process.exit();"
         try_store "$release" $signal always
         try_store "$release" $signal interval
     done
-    case ${FULL:-$release} in
-    yes | 793f34e4 | 1cd8bac2) try_programs "$release" ;;
+    [[ $release = 3cea581 && ${FULL:-} != yes ]] || try_programs "$release"
+    case $release in
+    1cd8bac2) try_gateways "$release" Receipts Brokers Queues ;;
+    "$last_release") try_gateways "$release" Receipts ;;
     esac
-    [ "$release" != 1cd8bac2 ] || try_gateways "$release"
 done
 echo "$scene: ok: the interface of the library${tried:+, and programs and stores of$tried}"

@@ -4,6 +4,9 @@
 #
 #    STINT_BIN    directory of the programs         (.build/release)
 #    PAGES        only these files                  (README.md, that of examples, all manual pages)
+#    TREE         has the pages and the packages    (this tree)
+#    TRANSCRIPT   a file that gets the exit status and standard output of each command, as lines
+#                 of JSON; the output is then not compared with the page
 #
 #  A console session is a sequence of example commands and their output: the console
 #  blocks under one heading of a Markdown file. Each command
@@ -40,6 +43,7 @@ if [ "$(id -u)" -eq 0 ]; then  # the pages describe a user's own broker
     exec "${apart[@]}" bash "$0"
 fi
 . tests/e2e/scene.sh e2e_sessions
+cd "${TREE:-.}" || exit
 pages=${PAGES:-README.md examples/README.md $(echo common/docs/*.md)}
 root=$PWD commands=0 sessions=0 wrong=0
 
@@ -110,6 +114,16 @@ has_said ()
     [ "$(same < "$home/said")" = "$wanted" ]
 }
 
+#  Appends the command to the transcript. A command in the background has no exit status yet, and
+#  gets time to print something if the page shows any output.
+transcribe ()
+{
+    [ "${typed: -1}${right:+shown}" != '&shown' ] ||
+        await "$place: $typed prints" grep -q . "$home/said" "$home/errors"
+    same < "$home/said" | jq -Rsc --arg place "$place" --arg command "$typed" \
+        --argjson status "$exit_status" '{$place, $command, $status, output: .}' >> "$TRANSCRIPT"
+}
+
 #  Runs a command in the foreground, with a time limit.
 #  shellcheck disable=SC2016
 bounded='stint () { timeout "$limit" stint "${patience[@]}" "$@"; }
@@ -134,7 +148,8 @@ have_workers ()
     [ "$(command stint --json worker list 2> /dev/null | grep -c '"groups"')" -ge "$workers" ]
 }
 
-#  Runs a line of a page, and waits for a server or worker that it starts: enter LINE OUTPUT
+#  Runs a line of a page, sets $exit_status, and waits for a server or worker that it starts:
+#  enter LINE OUTPUT [ERRORS]
 enter ()
 {
     local before=${!:-} line=${1//127.0.0.1:7119/$STINT_WEB_LISTEN}
@@ -143,7 +158,8 @@ enter ()
     if [[ $right =~ tried\ for|for\ up\ to ]]; then patience=(); else patience=(--timeout "$limit"); fi
     [ "${line: -1}" = '&' ] || eval "$bounded"  # otherwise $! must be the pid of a program
     eval "{ ${line//sleep 60/sleep 3600}
-        } >> '$2' 2>&1 < /dev/null"
+        } >> '$2' 2>> '${3:-$2}' < /dev/null"
+    exit_status=$?
     unset -f stint stint-broker stint-worker
     [ "${!:-}" != "$before" ] || return 0
     alive[$!]=1
@@ -167,10 +183,11 @@ type_it ()
         echo "${right//sleep 60/sleep 3600}" > "$file"
         chmod +x "$file"
     fi
-    rm -f "$home/said"  # an earlier command in the background still writes to it
-    : > "$home/said"
+    rm -f "$home"/{said,errors}  # an earlier command in the background still writes to them
+    touch "$home"/{said,errors}
     [ "${typed: -1}${right:+shown}" != '&' ] || to=/dev/null
-    enter "$typed" "$to"
+    enter "$typed" "$to" ${TRANSCRIPT:+"$home/errors"}
+    [ -z "${TRANSCRIPT:-}" ] || { transcribe; return; }
     until has_said; do
         [ "${typed: -1}" = '&' ] && [ "$SECONDS" -lt "$until" ] && ! has_ended $! || return 1
         nap 20

@@ -1,5 +1,6 @@
-"""Tests of HTTP and SQS across an upgrade from the programs in $RELEASED, whose gateways held
-the leases themselves. e2e_released.sh runs them."""
+"""Tests of HTTP and SQS across an upgrade from the programs in $RELEASED.
+Only Receipts applies to every release. The other classes need one whose gateways held the leases
+themselves. e2e_released.sh runs them."""
 #  SPDX-License-Identifier: MPL-2.0
 import contextlib
 import json

@@ -1,0 +1,18 @@
+#!/bin/bash
+#  Runs the last release's tests of the Python package on the present one.
+#  SPDX-License-Identifier: MPL-2.0
+#
+#    STINT_BIN    directory of the programs             (.build/release)
+#    ONLY         only tests with this in their names   (optional)
+#
+#  Tier: clients
+#  Needs: history git python3-zmq python3-msgpack python3-pip python3-pytest python3-joblib
+#  Needs: python3-cloudpickle python3-celery python3-redis redis-server nodejs tzdata
+#  Start: first
+
+set -uo pipefail
+cd "$(dirname "$0")/../.." || exit
+. tests/e2e/scene.sh released_python
+. tests/released/releases.sh
+
+run_old_scripts e2e_python e2e_celery
