@@ -167,7 +167,7 @@ s_local_zone (char zone [STINT_ZONE_MAX + 1])
 }
 
 //  Tells the user when a line runs at other times than its author may have meant, and
-//  refuses it if it cannot be meant.
+//  refuses the invalid lines for which there is advice.
 
 static int
 s_advise (const command_call_t *call, const char *line)

@@ -21,14 +21,15 @@ enum {
 //  The fields that count something, and begin anew with each unit of the next larger one.
 
 static const struct {
-    long count;        //  Values of the field
-    const char *name;  //  As in "every 45 minutes"
-    const char *unit;  //  Unit after which the steps begin anew
-    char letter;       //  Unit after @every; 0: none
-} s_units [] = {{60, "minutes", "hour", 'm'},
-                {24, "hours", "day", 'h'},
-                {31, "days", "month", 'd'},
-                {12, "months", "year", 0}};
+    long count;         //  Values of the field
+    const char *name;   //  As in "every 45 minutes"
+    const char *unit;   //  Unit after which the steps begin anew
+    char letter;        //  Unit after @every; 0: none
+    const char *first;  //  The value at which the steps begin
+} s_units [] = {{60, "minutes", "hour", 'm', "minute 0"},
+                {24, "hours", "day", 'h', "hour 0"},
+                {31, "days", "month", 'd', "day 1"},
+                {12, "months", "year", 0, "January"}};
 
 typedef struct {
     char list [FIELDS + 1][FIELD_SIZE];  //  The fields, and one that is too many
@@ -102,11 +103,15 @@ s_step (cron_advice_t *self, const s_fields_t *fields, int index)
     bool whole = slash && strncmp (fields->list [index], "*/", 2) == 0;
     if (!slash || *end || step < 1 || (step <= count && (!whole || count % step == 0)))
         return false;
-    self->refused = step > count;
-    snprintf (self->what, sizeof self->what,
-              self->refused ? "\"%s\" has a step of %ld %s, and each %s restarts the count"
-                            : "\"%s\" is not every %ld %s: each %s restarts the count",
-              fields->list [index], step, s_units [index].name, s_units [index].unit);
+    if (step > count && whole)
+        snprintf (self->what, sizeof self->what,
+                  "\"%s\" is not every %ld %s: it matches only %s of each %s",
+                  fields->list [index], step, s_units [index].name, s_units [index].first,
+                  s_units [index].unit);
+    else
+        snprintf (self->what, sizeof self->what,
+                  "\"%s\" is not every %ld %s: each %s restarts the count",
+                  fields->list [index], step, s_units [index].name, s_units [index].unit);
     if (s_units [index].letter && s_is_open (fields, index + 1))
         snprintf (self->instead, sizeof self->instead, "@every %ld%c", step,
                   s_units [index].letter);

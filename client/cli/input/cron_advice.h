@@ -2,8 +2,7 @@
 //  SPDX-License-Identifier: MPL-2.0
 //
 //  The broker accepts each line that some day runs, as cron does, because scripts and
-//  stores have such lines. A line whose steps are longer than its field can have no
-//  meaning.
+//  stores have such lines.
 
 #ifndef CLIENT_CRON_ADVICE_H
 #define CLIENT_CRON_ADVICE_H
@@ -16,7 +15,7 @@
 typedef struct {
     char what [CRON_ADVICE_SIZE];     //  When the line runs; "": as expected
     char instead [CRON_ADVICE_SIZE];  //  Line that was probably meant; "": there is none
-    bool refused;                     //  The line is not valid, or cannot be meant
+    bool refused;                     //  The line is not valid
 } cron_advice_t;
 
 //  Reads the line of a schedule, and describes the first of its fields that may surprise.
