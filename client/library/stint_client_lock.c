@@ -65,9 +65,9 @@ s_wait (stint_client_t *self, const stint_lock_t *lock, int64_t deadline)
 //  ---------------------------------------------------------------------------------
 //  Locks that this program holds already
 //
-//  A program that waits for its own lock waits for ever. A list of locks is a text with
-//  their names between blanks: client->locks, and $STINT_LOCKS, which `stint lock` sets for
-//  its command.
+//  A program that waits for a lock of which it has all places waits for ever. A list of
+//  locks is a text with their names between blanks: client->locks, and $STINT_LOCKS, which
+//  `stint lock` sets for its command.
 
 //  Returns the place of a name in a list, or null.
 
@@ -124,43 +124,45 @@ s_is_usual (const stint_client_t *self)
     return is;
 }
 
-//  Returns true if a token in $STINT_TOKENS holds the lock. A daemon that was started under
-//  a lock keeps this variable, but not the lock.
+//  Returns the number of holders of a lock whose tokens are in $STINT_TOKENS. A daemon that
+//  was started under a lock keeps this variable, but not the lock.
 
-static bool
-s_is_held (stint_client_t *self, const char *name)
+static uint32_t
+s_count_inherited (stint_client_t *self, const char *name)
 {
     stint_bytes_t map;
     stint_query_t query = {.what = "locks", .name = name};
     if (stint_client_query (self, &query, &map) != STINT_OK)
-        return false;
-    bool is = false;
+        return 0;
+    uint32_t count = 0;
     stint_reader_t locks = stint_reader_of (map);
     if (!stint_read_find (&locks, FIELD_LOCKS) || stint_read_array (&locks) == 0
         || !stint_read_find (&locks, FIELD_HOLDERS))
-        return false;
+        return 0;
     for (uint32_t left = stint_read_array (&locks); left > 0; left--) {
         char token [24] = "";
         stint_reader_t holder = locks;
         if (stint_read_find (&holder, FIELD_TOKEN))
             snprintf (token, sizeof token, "%" PRIu64, stint_read_number (&holder));
-        is |= *token && s_find (getenv ("STINT_TOKENS"), token);
+        count += *token && s_find (getenv ("STINT_TOKENS"), token);
         stint_read_skip (&locks);
     }
-    return is;
+    return count;
 }
 
-//  Returns how this program has a lock already, or null.
+//  Returns how this program has all places of a lock already, or null if it has not.
 
 static const char *
-s_has (stint_client_t *self, const char *name)
+s_has (stint_client_t *self, const stint_lock_t *lock)
 {
-    if (s_find (self->locks, name))
-        return "holds";
-    return s_find (getenv ("STINT_LOCKS"), name) && s_is_usual (self)
-                   && s_is_held (self, name)
-               ? "runs under"
-               : NULL;
+    const char *name = lock->name;
+    uint32_t count = 0;
+    for (const char *at = self->locks; (at = s_find (at, name)); at += strlen (name))
+        count++;
+    const char *how = count > 0 ? "holds" : "runs under";
+    if (s_find (getenv ("STINT_LOCKS"), name) && s_is_usual (self))
+        count += s_count_inherited (self, name);
+    return count > 0 && count >= lock->most ? how : NULL;
 }
 
 //  ---------------------------------------------------------------------------------
@@ -187,7 +189,7 @@ stint_client_lock (stint_client_t *self, stint_lock_t *lock, bool waits)
         return stint_client_bad_name (self, lock->name);
     if (lock->owner == 0)
         lock->owner = stint_dealer_random ();
-    const char *has = waits && lock->token == 0 ? s_has (self, lock->name) : NULL;
+    const char *has = waits && lock->token == 0 ? s_has (self, lock) : NULL;
     int64_t deadline = s_begin (self, lock->name, "take");
     s_write_take (self, lock, waits && !has);
     self->greeting = 0;

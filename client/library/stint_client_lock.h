@@ -43,7 +43,7 @@ typedef struct {
 //  the lock, and `waits` is false. STINT_ERR_FULL: the broker has too many locks.
 //  STINT_ERR_STALE: the task attempt that the lock belongs to (`task`, `fence`) has ended.
 //  STINT_ERR_INVALID: the name is invalid; or other clients use this lock with a different
-//  value of `most`; or the lock is not free, and this program has it already: by this
+//  value of `most`; or this program has all places of the lock already: by this
 //  client, or because it runs under `stint lock`. It would wait for itself for ever.
 STINT_EXPORT stint_status_t stint_client_lock (stint_client_t *self, stint_lock_t *lock,
                                                bool waits);

@@ -60,6 +60,19 @@ grep -q 'runs under the lock "sum" already, and would wait for itself' "$home/ta
 gives 0 lock seats -c 2 -- stint lock seats -c 2 -- true
 gives 65 lock seats -c 2 -- stint lock seats -c 2 -- stint lock seats -c 2 -- true
 
+#  It waits if the wait has a limit, or if another client has one of the places
+gives 75 lock sum -- stint lock sum --wait 100ms -- true
+gives 65 lock sum -- stint lock crane --wait 1h -- stint lock sum -- true
+begin guest stint lock seats -c 2 -- sh -c "until [ -e '$home/leave' ]; do sleep 0.05; done"
+guest=$last
+await 'the guest has a seat' there_are 1 held seats
+begin nested stint lock seats -c 2 -- stint lock seats -c 2 -- true
+await_from "$last" 'the inner command waits' there_are 1 waiting seats
+touch "$home/leave"
+end "$last"
+[ "$code" = 0 ] || fail "the inner command ends with $code: $(cat "$home/nested.log")"
+end "$guest"
+
 #  Other clients wait for the lock, or give up at once; a lock survives a kill of the broker
 STINT_USER=ann begin holder stint lock crane --delay 1h -- sh -c 'sleep 3600 & wait'
 holder=$last

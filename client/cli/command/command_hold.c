@@ -211,6 +211,23 @@ s_take (s_hold_t *self)
     }
 }
 
+//  Like s_take. A wait with a limit cannot hang, and the command around this one may end
+//  meanwhile. So the library, which would refuse such a wait, does not get $STINT_LOCKS.
+
+static int
+s_take_inside (s_hold_t *self)
+{
+    const char *outer = getenv ("STINT_LOCKS");
+    if (!outer || self->options->patience_ms == 0)
+        return s_take (self);
+    char *locks = stint_copy (outer);
+    unsetenv ("STINT_LOCKS");
+    int code = s_take (self);
+    setenv ("STINT_LOCKS", locks, 1);
+    free (locks);
+    return code;
+}
+
 //  Ends the command, and tells the user why.
 
 static void
@@ -322,7 +339,7 @@ command_hold (command_call_t *call, const hold_options_t *options)
     s_name_holder (&self);
     s_tie (&self);
     s_watch (&self);
-    int code = s_take (&self);
+    int code = s_take_inside (&self);
     if (code != COMMAND_OK)
         return code;
     s_start (&self);

@@ -137,6 +137,14 @@ Test (client_lock, one_client_may_have_several_places)
     cr_assert_eq (stint_client_lock (s_ann, &locks [0], true), STINT_OK);
     cr_assert_eq (stint_client_lock (s_ann, &locks [1], true), STINT_OK);
     cr_assert_eq (stint_client_lock (s_ann, &third, true), STINT_ERR_INVALID);
+
+    //  A place that another client has may become free
+    cr_assert_eq (stint_client_unlock (s_ann, &locks [1]), STINT_OK);
+    cr_assert_eq (
+        stint_client_lock (s_bob, &(stint_lock_t){.name = "seats", .most = 2}, true),
+        STINT_OK);
+    stint_client_set_timeout (s_ann, 50);
+    cr_assert_eq (stint_client_lock (s_ann, &third, true), STINT_ERR_PENDING);
 }
 
 Test (client_lock, it_does_not_wait_for_a_lock_that_it_runs_under)
