@@ -296,9 +296,14 @@ s_take_attempts (task_line_t *self, const json_member_t *member, bool has_state)
     bool named = self->named & 1u << index;
     if (has_state)
         return true;
-    if (member->kind != JSON_NUMBER || (member->number != 0 && !named))
+    if (member->kind != JSON_NUMBER || member->number < 0
+        || member->number > s_terms [index].most)
+        snprintf (self->note, sizeof self->note,
+                  "\"" ATTEMPTS "\" is no number from 1 to %" PRId64 " and has no effect",
+                  s_terms [index].most);
+    else if (member->number != 0 && !named)
         return s_take_term (self, member, index);
-    if (!named || member->number != self->terms.max_attempts)
+    else if (!named || member->number != self->terms.max_attempts)
         snprintf (self->note, sizeof self->note,
                   "\"" ATTEMPTS "\":%" PRId64 " has no effect%s", member->number,
                   named ? " beside \"max_attempts\"" : "; the least is 1");
@@ -471,12 +476,12 @@ task_line_amend (task_line_t *self, char *line)
                   "it has \"settings\" besides the \"payload\" of a task");
     else if (self->terms.when != when && strcmp (self->terms.when, "success") != 0
              && self->after_count + self->batch_count == 0)
-        snprintf (self->fault, sizeof self->fault,
-                  "\"when\" needs \"after\" or \"after_batches\"");
+        snprintf (self->note, sizeof self->note,
+                  "\"when\" has no effect without \"after\" or \"after_batches\"");
     else if (!self->payload.data && !self->is_result
              && (self->named
                  || self->meta_count + self->after_count + self->batch_count > 0))
-        snprintf (self->fault, sizeof self->fault,
-                  "it has options of a task, but no \"payload\"");
+        snprintf (self->note, sizeof self->note,
+                  "options of a task have no effect without a \"payload\"");
     return !self->fault [0] && !self->missing;
 }

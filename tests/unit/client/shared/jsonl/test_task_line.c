@@ -52,10 +52,7 @@ Test (task_line, an_option_that_would_have_no_effect_is_refused)
     static const char *const members [][2] = {
         {"\"payload\":\"\",\"delay\":5", "a task has no \"delay\"; is \"delay_ms\" meant?"},
         {"\"payload\":\"\",\"atempts\":1",
-         "a task has no \"atempts\"; is \"attempts\" meant?"},
-        {"\"payload\":\"\",\"when\":\"failure\"",
-         "\"when\" needs \"after\" or \"after_batches\""},
-        {"\"settings\":{},\"priority\":7", "it has options of a task, but no \"payload\""}};
+         "a task has no \"atempts\"; is \"attempts\" meant?"}};
     for (size_t at = 0; at < sizeof members / sizeof *members; at++) {
         char line [200];
         snprintf (line, sizeof line, "{\"group\":\"a\",%s}", members [at][0]);
@@ -77,6 +74,10 @@ Test (task_line, lines_that_releases_have_read_are_read_alike)
         {"\"attempts\":2,\"max_attempts\":7", 7, "\"attempts\":2 has no effect"},
         {"\"attempts\":2,\"state\":\"dead\"", 0, ""},
         {"\"max_attempts\":2,\"max_attempts\":3", 3, "\"max_attempts\" is given twice"},
+        {"\"when\":\"failure\"", 0, "\"when\" has no effect without \"after\""},
+        {"\"attempts\":\"3\"", 0, "\"attempts\" is no number from 1 to"},
+        {"\"attempts\":-1", 0, "\"attempts\" is no number from 1 to"},
+        {"\"attempts\":99999999999", 0, "\"attempts\" is no number from 1 to"},
         {"\"batch\":7", 0, "\"batch\" is no string"}};
     for (size_t at = 0; at < sizeof lines / sizeof *lines; at++) {
         char line [200];
@@ -88,6 +89,9 @@ Test (task_line, lines_that_releases_have_read_are_read_alike)
         cr_expect_eq (strncmp (s_task.note, note, *note ? strlen (note) : 1), 0, "%s",
                       line);
     }
+    cr_expect (s_read ("{\"group\":\"a\",\"settings\":{},\"priority\":7}"));
+    cr_expect_str_eq (s_task.note,
+                      "options of a task have no effect without a \"payload\"");
 }
 
 Test (task_line, escapes_and_base64_give_any_bytes)
