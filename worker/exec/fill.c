@@ -241,6 +241,16 @@ s_loses_part (char before, char after)
     return (before == '/' && !after) || (after == '/' && begins);
 }
 
+//  Returns true for an argument such as s/old/{}/, which is no path but a command of sed.
+
+static bool
+s_is_substitution (const char *argument)
+{
+    const char *second =
+        strncmp (argument, "s/", 2) == 0 ? strchr (argument + 2, '/') : NULL;
+    return second && strchr (second + 1, '/');
+}
+
 char *
 fill_argument (const char *argument, const program_task_t *task, const fill_row_t *row,
                int *error)
@@ -248,6 +258,7 @@ fill_argument (const char *argument, const program_task_t *task, const fill_row_
     char *text = NULL;
     size_t size = 0;
     FILE *stream = stint_open_text (&text, &size);
+    bool path = !s_is_substitution (argument);
     *error = 0;
     while (*argument && !*error) {
         char number [24];
@@ -259,7 +270,7 @@ fill_argument (const char *argument, const program_task_t *task, const fill_row_
         fflush (stream);  //  Updates `text` and `size`
         if (at && !s_bring (&place, task, row, number, &own, &value))
             *error = ENODATA;
-        else if (at && value.size == 0
+        else if (at && value.size == 0 && path
                  && s_loses_part (size > 0 ? text [size - 1] : '\0', at [place.size]))
             *error = ENOMSG;
         else if ((size_t) ftell (stream) + value.size >= PROGRAM_ARGUMENT_MAX)

@@ -166,6 +166,8 @@ Test (fill, an_empty_value_does_not_shorten_a_path)
                  {"out/{1}.png", ",b", "out/.png"},
                  {"--note={1}", ",b", "--note="},
                  {"{1}", ",b", ""},
+                 {"s/{2}/{1}/g", ",b", "s/b//g"},
+                 {"s/{1}/x", ",b", NULL},
                  {"out/{2/.}", "a,.x", NULL}};
     for (size_t at = 0; at < sizeof rows / sizeof rows [0]; at++) {
         int error = 0;
