@@ -14,46 +14,91 @@
 //  The bytes by which a format is recognized.
 
 typedef struct {
-    size_t from;              //  Offset of the bytes
-    size_t size;              //  Their number
-    const char *head;         //  The bytes
-    stint_content_t content;  //  The format
+    size_t from;                            //  Offset of the bytes
+    size_t size;                            //  Their number
+    const char *head;                       //  The bytes
+    stint_content_t content;                //  The format
+    bool (*confirms) (stint_bytes_t head);  //  For bytes that text may have, too; or null
 } s_other_t;
 
 //  The bytes are a literal, which may contain zeros.
-#define OTHER(from, head, name, help)                                                      \
+#define LIKELY(from, head, name, help, confirms)                                           \
     {                                                                                      \
-        from, sizeof (head) - 1, head,                                                     \
-        {                                                                                  \
-            name, help, NULL                                                               \
-        }                                                                                  \
+        from, sizeof (head) - 1, head, {name, help, NULL}, confirms                        \
     }
 
-#define PACKED(from, head, program)                                                        \
+#define OTHER(from, head, name, help) LIKELY (from, head, name, help, NULL)
+
+#define PACKED(from, head, program, confirms)                                              \
     {                                                                                      \
         from, sizeof (head) - 1, head,                                                     \
-        {                                                                                  \
-            "compressed with " program, "decompress it first: " program " -dc FILE",       \
-                program                                                                    \
-        }                                                                                  \
+            {"compressed with " program, "decompress it first: " program " -dc FILE",      \
+             program},                                                                     \
+            confirms                                                                       \
     }
+
+static bool
+s_is_bzip2 (stint_bytes_t head)
+{
+    return memcmp (head.data, "BZh", 3) == 0;
+}
+
+//  The header of a member has its checksum in octal digits.
+
+static bool
+s_is_tar (stint_bytes_t head)
+{
+    for (size_t at = 148; at < 156; at++) {
+        if (!memchr ("01234567 ", head.data [at], 10))
+            return false;
+    }
+    return true;
+}
+
+//  The header of the first member ends in these bytes.
+
+static bool
+s_is_ar (stint_bytes_t head)
+{
+    return head.size >= 68 && memcmp (head.data + 66, "`\n", 2) == 0;
+}
+
+//  The first object, "1 0 obj", follows the version and some comments.
+
+static bool
+s_is_pdf (stint_bytes_t head)
+{
+    return memmem (head.data, head.size, " obj", 4) != NULL;
+}
+
+//  The first stripe is binary: it has control characters other than the ends of records.
+
+static bool
+s_is_orc (stint_bytes_t head)
+{
+    bool controls = false;
+    size_t size = head.size < STINT_CONTENT_HEAD ? head.size : STINT_CONTENT_HEAD;
+    for (size_t at = 0; at < size; at++)
+        controls |= head.data [at] > 0 && head.data [at] < '\t';
+    return controls && memchr (head.data, 0, size);
+}
 
 static const s_other_t s_others [] = {
-    PACKED (0, "\x1f\x8b\x08", "gzip"),
-    PACKED (4, "1AY&SY", "bzip2"),
-    PACKED (0, "\3757zXZ\0", "xz"),
-    PACKED (0, "\x28\xb5\x2f\xfd", "zstd"),
-    PACKED (0, "P*M\x18", "zstd"),
+    PACKED (0, "\x1f\x8b\x08", "gzip", NULL),
+    PACKED (4, "1AY&SY", "bzip2", s_is_bzip2),
+    PACKED (0, "\3757zXZ\0", "xz", NULL),
+    PACKED (0, "\x28\xb5\x2f\xfd", "zstd", NULL),
+    PACKED (0, "P*M\x18", "zstd", NULL),
     OTHER (0, "\xff\xfe\0\0", "encoded in UTF-32", CONVERT),
     OTHER (0, "\0\0\xfe\xff", "encoded in UTF-32", CONVERT),
-    OTHER (257, "ustar\0", "a tar archive", UNPACK),
-    OTHER (257, "ustar  \0", "a tar archive", UNPACK),
+    LIKELY (257, "ustar\0", "a tar archive", UNPACK, s_is_tar),
+    LIKELY (257, "ustar  \0", "a tar archive", UNPACK, s_is_tar),
     OTHER (0, "PK\3\4", "a ZIP archive or a spreadsheet (.xlsx, .ods)",
            "unpack it and name its files, or save the sheet as CSV"),
     OTHER (0, "PK\5\6", "an empty ZIP archive", "there is nothing to read"),
     OTHER (0, "7z\xbc\xaf\x27\x1c", "a 7z archive", UNPACK),
     OTHER (0, "Rar!\x1a\7", "a RAR archive", UNPACK),
-    OTHER (0, "!<arch>\n", "an ar archive or a Debian package", UNPACK),
+    LIKELY (0, "!<arch>\n", "an ar archive or a Debian package", UNPACK, s_is_ar),
     OTHER (0, "\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1", "an old Office document (.xls)", EXPORT),
     OTHER (0, "PAR1\x15", "a Parquet file",
            "read it as examples/parquet/row_groups.py does: see stint-spark(7)"),
@@ -63,7 +108,9 @@ static const s_other_t s_others [] = {
     OTHER (0, "\x89HDF\r\n\x1a\n", "an HDF5 file", EXPORT),
     OTHER (0, "\x93NUMPY", "a file of NumPy", EXPORT),
     OTHER (0, "SEQ\6", "a sequence file of Hadoop", "write it as text: hadoop fs -text"),
-    OTHER (0, "%PDF-", "a PDF document", "convert it to text first, as with pdftotext"),
+    LIKELY (0, "%PDF-", "a PDF document", "convert it to text first, as with pdftotext",
+            s_is_pdf),
+    LIKELY (0, "ORC", "an ORC file", EXPORT, s_is_orc),
     OTHER (0, "\x04\x22\x4d\x18", "compressed with lz4", "decompress it, or use zstd"),
     OTHER (0, "\xff\6\0\0sNaPpY", "compressed with snappy", "decompress it, or use zstd"),
     OTHER (0, "LZIP\1", "compressed with lzip", "decompress it, or use xz"),
@@ -82,16 +129,14 @@ s_has (stint_bytes_t head, size_t most, uint8_t wanted)
 const stint_content_t *
 stint_content_find (stint_bytes_t head)
 {
-    static const stint_content_t orc = {"an ORC file", EXPORT, NULL};
     for (size_t at = 0; at < sizeof s_others / sizeof *s_others; at++) {
         const s_other_t *other = &s_others [at];
         if (head.size >= other->from + other->size
-            && memcmp (head.data + other->from, other->head, other->size) == 0)
+            && memcmp (head.data + other->from, other->head, other->size) == 0
+            && (!other->confirms || other->confirms (head)))
             return &other->content;
     }
-    //  ORC files begin with letters that text may have, too. Text has no zeros.
-    bool letters = head.size > 3 && memcmp (head.data, "ORC", 3) == 0;
-    return letters && s_has (head, STINT_CONTENT_HEAD, 0) ? &orc : NULL;
+    return NULL;
 }
 
 bool

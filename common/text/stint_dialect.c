@@ -306,6 +306,13 @@ stint_dialect_head (stint_bytes_t bytes, bool header, char preferred)
             break;
         }
         head.titled = stint_dialect_is_title (first, shape);
+        //  A first row without any separator does not contradict the expected one
+        if (!header && head.fields == 1 && shape.fields > 1 && asked
+            && asked == preferred) {
+            head.dialect.separator = preferred;
+            head.fields = shape.fields;
+            break;
+        }
         if (!head.titled && shape.filled > 1)
             break;
         named = shape.fields;

@@ -104,7 +104,8 @@ typedef struct {
 } stint_dialect_head_t;
 
 //  Examines the first bytes of a table, without a byte order mark. `preferred` is the
-//  separator if the first row contains it; 0: none is preferred.
+//  separator if the first row contains it, or if that row is no header and has a single
+//  field, and a row below it does; 0: none is preferred.
 stint_dialect_head_t stint_dialect_head (stint_bytes_t bytes, bool header, char preferred);
 
 #endif

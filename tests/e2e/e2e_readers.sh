@@ -105,6 +105,12 @@ for form in bare bare_big; do
     done
 done
 
+form='records that end in CR LF'
+printf 'a\t1\r\nb\t2\r\na\t3\r\n' > saved
+gives $'a\t4\nb\t2' reduced --records end=0d0a --sum --split 7
+printf 'a\nb\r\n' > saved
+tells 1 'a record contains a line break' reduced --records end=0d0a --count
+
 form='blank lines'
 save plain <<< $'a\n\nb\n \na\n'
 gives $'a\t2\nb\t1' reduced --count
@@ -218,6 +224,9 @@ tells 0 'the column "(town|city)" of .* is taken as' reduced --records rows,head
 for _ in first again; do
     tells 65 'the headers differ: .* has the column' reduced --records rows,header --sum --batch turned turned
 done
+tells 0 'the column "(n|year)" of .* is taken as' reduced --records rows,header --separator , \
+    --reduce 'cut -d , -f 1' turned
+[ "$(< out)" = $'Rome\nRome' ] || fail "columns that the reducer ignores: $(< out)"
 tells 65 'other field names than the first file' named rows --csv --header turned
 save joined <<< $'city,year,n\nRome,2020,1\ncity,year,n\nRome,2021,2'
 tells 0 'line 3 of saved repeats the header' named rows --csv --header
@@ -259,6 +268,21 @@ await 'the worker names the title' grep -q 'if that is a title, remove it' worke
 tells 1 'if that is a title, remove it' reduced --records rows,header --count
 tells 1 'if that is a title, remove it' reduced --records rows --count
 
+gives "$(LC_ALL=C sort saved)" locally --split 1M --csv --header -- cat ::: "$home/saved"
+
+form='rows of different lengths'
+save plain <<< $'a\nb\tx\nb\ty'
+tells 0 'line 2 follows a row with a single value' reduced --records rows --count
+[ "$(sort out)" = $'a\t1\nb\t2' ] || fail "a short first row: $(< out)"
+save plain <<< $'a\nb;x\nb;y'
+gives $'a;1\nb;2' reduced --records rows --separator ';' --count
+save plain <<< $'city,year,n\nRome,2020\nRome,2021,5'
+tells 0 'line 2 has another number of fields than the header' reduced --records rows,header --count
+[ "$(< out)" = $'Rome\t2' ] || fail "a short row: $(< out)"
+tells 1 'has another number of fields' reduced --records rows,header --sum
+save plain <<< $'a|b\nc'
+tells 65 'if commas separate the fields: --separator ,' named rows --csv --header
+
 form='commas that are text'
 save plain <<< $'a:b\n1:x, y\n2:z'
 gives $'1:x, y\n2:z\na:b' in_pieces --csv --header --separator :
@@ -279,6 +303,29 @@ gives $'a\nb' locally -0 -- echo {}
 form='a missing program'
 mkdir empty
 tells 65 'saved is compressed with gzip, which is not installed' env PATH="$home/empty" "$bin/stint" import saved
+
+form='text that begins like another format'
+for text in '%PDF-1.4' '!<arch>' 'abcd1AY&SY'; do
+    save plain <<< "$text"
+    gives "$text" named lines
+    gives "$text" piped lines
+    gives "$text" in_pieces
+done
+for text in ORCHID "$(printf %256s mmm | tr ' ' x)mustar"; do
+    printf '%s\0' "$text" > saved
+    gives "$text" locally -0 --split 1M -- xargs -0 ::: saved
+done
+
+form='other formats'
+printf '%%PDF-1.4\n1 0 obj\n' > saved
+tells 65 'a PDF document' named lines
+printf 'ORC\n\6\n\0' > saved
+tells 65 'an ORC file' piped lines
+printf '!<arch>\n%-58s`\n' plain/ > saved
+tells 65 'an ar archive' named lines
+tar -cf saved plain
+tells 65 'mapreduce --records bytes' reduced --map 'tar -t'
+gives plain reduced --records bytes --map 'tar -t'
 
 form='a compressed archive'
 tar -czf saved plain

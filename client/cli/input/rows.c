@@ -313,8 +313,12 @@ s_take_row (rows_t *self, stint_bytes_t *row, size_t fields)
     if (status == ROWS_TASK && self->fields > 0 && fields != self->fields) {
         snprintf (self->fault, sizeof self->fault, "has %zu field%s, and the first row %zu",
                   fields, fields == 1 ? "" : "s", self->fields);
-        self->advice =
-            self->fields == 1 ? "if the first row is a title, remove it" : QUOTES;
+        bool guessed =
+            !self->separator && !self->told && self->row.dialect.separator != ',';
+        self->advice = self->fields == 1 ? "if the first row is a title, remove it"
+                       : guessed
+                           ? "if commas separate the fields: --separator ,\n       " QUOTES
+                           : QUOTES;
         return ROWS_FAULT;
     }
     if (status != ROWS_TASK)

@@ -75,7 +75,18 @@ s_may_warn (reduce_t *self)
     return self->warnings++ < WARNINGS_MAX;
 }
 
-//  A name in another place is an error. A new name may stand for the same column.
+//  Returns true if stint itself compares or adds the column at this index of s_used. A
+//  reduce program may ignore the others.
+
+static bool
+s_is_read (const reduce_options_t *options, size_t index)
+{
+    return options->count || options->sum
+           || (int64_t) index < (options->key < 0 ? 1 : options->key);
+}
+
+//  A name in another place is an error if stint reads the column. A new name may stand for
+//  the same column.
 
 static bool
 s_compare (reduce_t *self, const s_header_t *one, const s_header_t *other)
@@ -88,7 +99,8 @@ s_compare (reduce_t *self, const s_header_t *one, const s_header_t *other)
          at++) {
         if (strcasecmp (first, second) == 0)
             continue;
-        if (s_has_name (one, second) || s_has_name (other, first)) {
+        if (s_is_read (self->options, at)
+            && (s_has_name (one, second) || s_has_name (other, first))) {
             map_report_hide (self->report);
             self->code = command_fail (
                 COMMAND_INPUT,

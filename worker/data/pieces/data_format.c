@@ -14,8 +14,10 @@ data_format_check (data_input_t *input, const uint8_t *head, size_t size)
 {
     const stint_content_t *found = stint_content_find ((stint_bytes_t){head, size});
     return !found
-           || data_input_fail (input, DATA_INPUT, "this is %s; %s", found->name,
-                               found->help);
+           || data_input_fail (input, DATA_INPUT,
+                               "this is %s; %s; or pass it on whole: map --files, or "
+                               "mapreduce --records bytes",
+                               found->name, found->help);
 }
 
 bool

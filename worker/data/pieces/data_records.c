@@ -357,7 +357,8 @@ s_find_dialect (s_reader_t *self)
         self->header_end = mark + head.end;
     if (self->to->head)
         *self->to->head = head;
-    if (head.titled && self->piece->header)
+    //  A program gets the first piece as it is stored, so that a title does no harm there
+    if (head.titled && self->piece->header && (self->piece->from > 0 || self->to->head))
         data_input_fail (self->input, DATA_INPUT, STINT_DIALECT_TITLED);
     return mark + head.begin;
 }

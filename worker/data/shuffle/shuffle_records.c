@@ -22,11 +22,14 @@ enum {
     PLACE_CLOSED   //  Behind a quote, either the closing one or the first of two
 };
 
+//  Returns true if records end in LF or in CR LF.
+
 static bool
 s_is_lines (const stint_piece_t *piece)
 {
-    return piece->records == STINT_PIECE_LINES && piece->end_size == 1
-           && piece->end [0] == '\n';
+    return piece->records == STINT_PIECE_LINES
+           && ((piece->end_size == 1 && piece->end [0] == '\n')
+               || (piece->end_size == 2 && memcmp (piece->end, "\r\n", 2) == 0));
 }
 
 //  Returns why the records cannot be lines, or null. `bytes` are the first ones.
@@ -34,7 +37,7 @@ s_is_lines (const stint_piece_t *piece)
 static const char *
 s_check (const stint_piece_t *piece, const uint8_t *bytes, size_t size)
 {
-    if (piece->records == STINT_PIECE_LINES && piece->end_size > 1)
+    if (piece->records == STINT_PIECE_LINES && piece->end_size > 1 && !s_is_lines (piece))
         return "records that end in several bytes need a program that writes lines: --map "
                "SHELL";
     if (s_is_lines (piece) && size > 1 && bytes [size - 1] != '\n'
@@ -137,6 +140,10 @@ s_copy_lines (shuffle_records_t *self, const uint8_t *bytes, size_t size, uint8_
 {
     size_t written = 0;
     for (size_t at = 0; at < size; at++) {
+        if (!self->returned && bytes [at] == '\n' && self->piece->end_size > 1) {
+            self->fault = BREAK;
+            break;
+        }
         if (self->returned && bytes [at] != '\n')
             to [written++] = '\r';
         self->returned = bytes [at] == '\r';
@@ -176,7 +183,8 @@ shuffle_records_take (void *argument, const uint8_t *bytes, size_t size)
         return s_take_tabs (self, (stint_bytes_t){bytes, size}, false);
     bool lines = s_is_lines (self->piece);
     if (self->piece->records == STINT_PIECE_BYTES
-        || (lines && !self->returned && !memchr (bytes, '\r', size)))
+        || (lines && self->piece->end_size == 1 && !self->returned
+            && !memchr (bytes, '\r', size)))
         return shuffle_feed_copy (self->feed, bytes, size);
     while (size > 0) {
         size_t taken = size < PART ? size : PART;

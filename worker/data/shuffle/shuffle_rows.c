@@ -152,9 +152,12 @@ s_write_fields (shuffle_rows_t *self, stint_bytes_t row)
         return s_fail (self, row,
                        "has a line break within quotes, and another number of fields ",
                        "than the first row");
-    return !self->piece->header
-           || s_fail (self, row, "has another number of fields than the first row; ",
-                      STINT_DIALECT_TITLE);
+    if (self->piece->header && self->plan->sum == SHUFFLE_SUM)
+        return s_fail (self, row, "has another number of fields than the first row; ",
+                       STINT_DIALECT_TITLE);
+    if (self->piece->header)
+        s_warn (self, "has another number of fields than the header");
+    return true;
 }
 
 //  Returns true if the fields of the rows are rewritten.
@@ -180,12 +183,14 @@ s_check_dialect (const shuffle_rows_t *self, stint_bytes_t row)
 {
     const stint_dialect_head_t *head = &self->head;
     if (head->titled && head->fields == 1)
-        return data_fault (self->fault, DATA_INPUT, STINT_DIALECT_TITLED);
+        return data_fault (self->fault, DATA_INPUT,
+                           STINT_DIALECT_TITLED
+                           "; if it is data, add --separator or --key 0");
     return !head->rival
            || data_fault (
                self->fault, DATA_INPUT,
                "the row \"%.*s\" may be separated by %s or by %s; add --separator "
-               "%s or --separator %s",
+               "%s or --separator %s, or --key 0 for whole rows",
                (int) (row.size < SHOWN ? row.size : SHOWN), (const char *) row.data,
                stint_dialect_name (head->dialect.separator),
                stint_dialect_name (head->rival),
@@ -275,7 +280,7 @@ s_add_row (shuffle_rows_t *self, stint_bytes_t row)
     if (self->rows == 2 && self->piece->from == 0)
         s_warn (self, stint_dialect_doubt (self->first,
                                            stint_dialect_shape (row, s_separator (self)),
-                                           header, self->apart));
+                                           header, self->apart || self->head.titled));
     if (!s_rewrites (self))
         stint_write_raw (&self->lines, row);
     else if (!s_write_fields (self, row))
