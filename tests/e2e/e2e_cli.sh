@@ -486,7 +486,7 @@ ends_with 0 "$mapper" 'map of a pipe that was slow'
 says out 1
 [ "$(cat "$home/code")" -eq 74 ] || fail "exit code $(cat "$home/code") for a closed pipe"
 [ "$(wc -l < "$home/err")" -eq 1 ] || fail 'more than a last word'
-has err '^stint: stopped because the output was closed; cancelled tasks: [0-9]+$'
+has err '^stint: stopped because the output was closed; cancelled tasks: [0-9]+ \(with --batch NAME, they go on\)$'
 
 # After Ctrl-C, a map reports which tasks continue to run.
 env --default-signal=INT stint map nobody --files a b c \
@@ -842,8 +842,12 @@ has out '^half runs next at [0-9-]+ [0-9]+:30:00 UTC, in '
 has out '^ +then at [0-9-]+ [0-9]+:30:00, [0-9-]+ [0-9]+:30:00, [0-9-]+ [0-9]+:30:00$'
 has err 'not every 5 hours: each day restarts the count \(or .@every 5h.\)$'
 has err 'times are in UTC; for local time: --zone Europe/Berlin$'
-run 64 schedule set never small '*/90 * * * *'
-has err "^ +as in: '@every 90m'$"
+run 0 schedule set hourly small '*/90 * * * *'
+has out '^ +then at [0-9-]+ [0-9]+:00:00, [0-9-]+ [0-9]+:00:00, [0-9-]+ [0-9]+:00:00$'
+has err "not every 90 minutes: it matches only minute 0 of each hour \(or '@every 90m'\)$"
+run 0 schedule remove hourly
+run 64 schedule set never small '0 24 * * *'
+has err "^ +as in: '0 0 \* \* \*'$"
 
 # The hint of a client without a broker starts one that this client finds.
 murder "$broker"

@@ -55,6 +55,9 @@ run 0 -- printf '%s' {} ::: one '' two
 run 0 -- echo {} ::: 'one two' three
 [ "$(cat "$home/out")" = $'one two\nthree' ] || fail "not the words: $(cat "$home/out")"
 
+run 0 -0 -- echo x{} < <(tr '\n' '\0' <<< $'a\n\nb')
+[ "$(cat "$home/out")" = $'xa\nx\nxb' ] || fail "empty tasks with -0: $(cat "$home/out")"
+
 #  A blank line never shortens a command
 run 0 -- echo rm -r out/{} <<< $'a\n\n \nb'
 [ "$(cat "$home/out")" = $'rm -r out/a\nrm -r out/b' ] || fail "blank lines: $(cat "$home/out")"
@@ -76,17 +79,23 @@ grep -q '^stint: standard input: line 5 has 1 field, and the first row 2$' "$hom
 [ "$(stint array --local -- echo n{} ::: 08-10 20-30:10)" = $'n08\nn09\nn10\nn20\nn30' ] ||
     fail 'not the numbers'
 
-#  An empty list has no tasks, and the other input sources of GNU parallel are refused
+#  An empty list has no tasks, and the other input sources of GNU parallel are plain words
 for command in map 'map --csv --header' 'map --split 1M' array; do
     #  shellcheck disable=SC2086
-    { stint $command --local -- echo ran ::: < "$home/in" > "$home/out" 2>&1 && is_silent "$home/out"; } ||
+    { stint $command --local -- echo ran ::: < /dev/null > "$home/out" 2>&1 && is_silent "$home/out"; } ||
         fail "$command of an empty list: $(head -n 3 "$home/out")"
 done
+run 0 -- echo ran ::: < "$home/in"
+[ ! -s "$home/out" ] || fail "an empty list reads standard input: $(head -n 3 "$home/out")"
+grep -q 'to read them from standard input, leave it out' "$home/talk" || fail "$(cat "$home/talk")"
 for source in :::: ::::+ :::+ :::; do
-    run 64 -- echo {} ::: a "$source" "$home/in"
-    grep -qF "map: \"$source\" " "$home/talk" || fail "of $source: $(cat "$home/talk")"
+    run 0 -- echo {} ::: a "$source" b
+    [ "$(xargs < "$home/out")" = "a $source b" ] || fail "tasks with $source: $(cat "$home/out")"
+    grep -qF "\"$source\" is a task" "$home/talk" || fail "of $source: $(cat "$home/talk")"
 done
-run 64 -- echo {} :::: "$home/in" < /dev/null
+run 0 -- echo {} :::: list < <(echo a)
+[ "$(cat "$home/out")" = 'a :::: list' ] || fail "arguments with ::::: $(cat "$home/out")"
+grep -qF '"::::" is an argument of the program' "$home/talk" || fail "$(cat "$home/talk")"
 
 #  A failed task is not retried
 run 1 -- sh -c 'echo "$1" >> "$0"; exit "$1"' "$home/runs" {} ::: 0 3 0

@@ -26,6 +26,11 @@ talks ()
     grep -qE -- "$1" "$home/talk" || fail "\"$1\" is missing in: $(cat "$home/talk")"
 }
 
+keeps_quiet ()
+{
+    ! grep -qE -- "$1" "$home/talk" || fail "\"$1\" is in: $(cat "$home/talk")"
+}
+
 #  Succeeds if a folder has this many results.
 has_results ()
 {
@@ -51,54 +56,63 @@ end "$map"
 [ "$code" -eq 0 ] || fail "map --out ended with $code: $(cat "$home/talk")"
 cat "$home/early"/{1..31} | cmp - "$home/list" || fail 'the files are not the results'
 
-#  A second run never mixes its results with those of the first one.
+#  A second run overwrites the results of the first one, and warns of those that remain.
 printf 'a1\nb1\nc1\n' > "$home/first"
 printf 'a2\nbad2\n' > "$home/second"
 run 0 stint map text --out "$home/results" "$home/first"
 [ "$(find "$home/results" -type f | wc -l)" -eq "$(wc -l < "$home/first")" ] || fail 'a file of --out is no result'
-run 64 stint map text --out "$home/results" "$home/second"
-talks 'results already has results, such as [1-3]$'
-run 64 stint map text --batch second --out "$home/results" "$home/second"
-[ "$(cat "$home/results"/*)" = $'a1\nb1\nc1' ] || fail 'a refused map has changed the results'
+run 0 stint map text --out "$home/results" "$home/first"
+talks 'results has results of another run, which this one overwrites$'
+keeps_quiet 'also has'
+touch -d '1 hour ago' "$home/results"/*
+run 1 stint map text --out "$home/results" "$home/second"
+talks 'results also has results of another run, such as [23]$'
+[ "$(cat "$home/results"/*)" = $'a2\nb1\nc1' ] || fail 'the results are not overwritten'
 rm "$home/results"/*
 run 1 stint map text --batch second --out "$home/results" "$home/second"
+keeps_quiet 'another run'
 [ "$(ls "$home/results")" = 1 ] || fail 'not the results of the second run'
 
-#  The same batch may write its results again, and another one may not.
+#  The same batch writes its results again without a warning, and another one with it.
 run 1 stint map text --batch second --out "$home/results" "$home/second"
+keeps_quiet 'another run'
 run 1 stint result --batch text/second --out "$home/results"
+keeps_quiet 'another run'
 run 0 stint map text --batch third --detach "$home/first"
 run 0 stint batch wait text/third
-run 64 stint result --batch text/third --out "$home/results"
-run 0 stint batch drop text/second
-run 64 stint map text --batch second --out "$home/results" "$home/first"
-[ "$(cat "$home/results"/*)" = a2 ] || fail 'the results of two runs are mixed'
+run 0 stint result --batch text/third --out "$home/results"
+talks 'results has results of another run, which this one overwrites$'
+cat "$home/results"/* | cmp - "$home/first" || fail 'not the results of the third run'
 mkdir -p "$home/mine/2026"
 echo mine > "$home/mine/notes"
 run 0 stint map text --out "$home/mine" "$home/first"
 
-#  A refused map keeps the log of the earlier one.
+#  While a command writes into a folder, only the same batch may do so, too. A refused map keeps
+#  the log of the earlier one.
+run 0 flock "$home/results" stint map text --batch third --out "$home/results" "$home/first"
 run 0 stint map text --joblog "$home/log" "$home/first"
-run 64 stint map text --joblog "$home/log" --out "$home/results" "$home/first"
+run 75 flock "$home/results" stint map text --joblog "$home/log" --out "$home/results" "$home/first"
 [ "$(wc -l < "$home/log")" -eq 4 ] || fail "the log of the first run is lost: $(cat "$home/log")"
 
-#  Programs of one task after another can read their inputs into the same folder, and never
-#  get those of another task.
-begin_watched sums stint-worker sums --exec "stint inputs --out $home/parts && cat $home/parts/*"
+#  Programs of one task after another can read their inputs into the same folder, and are
+#  warned if those of another task remain.
+begin_watched sums stint-worker sums --exec "stint inputs --out $home/parts 2> $home/warned && cat $home/parts/*"
 for words in 'one two' 'three four'; do
     tasks=$(for word in $words; do stint push text "$word"; done | paste -sd ,)
     run 0 stint push sums all --after "$tasks" --wait
     [ "$(tr '\n' ' ' < "$home/out")" = "$words " ] || fail "the inputs are $(cat "$home/out")"
 done
-run 1 stint push sums all --after "$(stint push text five)" --wait
-talks 'parts also has results of another run, such as 2'
+lacks 'another run' cat "$home/warned" || fail "a needless warning: $(< "$home/warned")"
+touch -d '1 hour ago' "$home/parts"/*
+run 0 stint push sums all --after "$(stint push text five)" --wait
+grep -q 'parts also has results of another run, such as 2' "$home/warned" || fail 'no warning'
 
 #  A reader that has enough ends the tasks of a map, but not those of a batch with a name.
 rm "$home/go"
 { stint map text 2> "$home/talk" <<< $'one\ntwo\nlate\nlate\nlate\nlate'; echo $? > "$home/code"; } |
     head -n 1 > "$home/out"
 [ "$(cat "$home/out" "$home/code")" = $'one\n74' ] || fail "map | head: $(cat "$home/code")"
-talks '^stint: stopped because the output was closed; cancelled tasks: [4-5]$'
+talks '^stint: stopped because the output was closed; cancelled tasks: [4-5] \(with --batch NAME, they go on\)$'
 await 'no task is left' status_is ready 0
 stint map text --batch kept 2> "$home/talk" <<< $'one\ntwo\nlate\nlate\nlate\nlate' | head -n 1 > "$home/out"
 talks 'cancel: stint batch cancel text/kept$'
@@ -110,11 +124,16 @@ await 'the tasks of a batch with a name go on' \
 begin_watched pair stint-worker pair --slots 3 --exec "echo >> $home/began; sleep 0.1; wc -l < $home/began; sleep 0.1"
 run 0 stint map pair -j1 <<< $'1\n2\n3'
 [ "$(tr -d ' \n' < "$home/out")" = 123 ] || fail "-j1 ran several at once: $(cat "$home/out")"
-run 64 stint map pair -j1 --detach "$home/first"
+
+#  Options without an effect are accepted with a warning.
+run 0 stint map pair -j1 --window 2 --out "$home/results" --joblog "$home/log" --detach "$home/first"
+for option in jobs window out joblog; do talks "^stint: --$option has no effect with --detach$"; done
 talks 'max_running'
-run 64 stint map pair --out "$home/none" --detach "$home/first"
-run 64 stint map --local --then 'pair x' -- cat ::: 1
-run 64 stint map --local --needs gpu=1 -- cat ::: 1
+keeps_quiet 'another run'
+run 0 stint map --local --then 'pair x' --needs gpu=1 --backoff 1s -- cat ::: 1
+[ "$(cat "$home/out")" = 1 ] || fail "the result is $(cat "$home/out")"
+for option in then needs backoff; do talks "^stint: --$option.* has no effect with --local$"; done
+keeps_quiet 'runs if'
 
 #  A failed task is listed with its own number, and a finished map leaves no open batch.
 start_worker ends --exec 'grep -v bad || exit 65'

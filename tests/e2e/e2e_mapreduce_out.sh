@@ -64,6 +64,11 @@ for place in "$home/result" s3://data/result "$hdfs/data/hdfs"; do
     run 64 "$place already has results" --local --map "$map" --partitions 2 --out "$place" "$home/few"
     none "results in $place were refused"
     stint -q mapreduce --local --key 0 "$place/" | sort -n | cmp - "$home/many" || fail "wrong: $place"
+    [[ $place = *://* ]] || continue
+    run 0 "$place has results of another run, which this one overwrites" --local --partitions 5 --key 0 \
+        --map 'sed s/^/1/' --out "$place" "$home/many"
+    stint -q mapreduce --local --key 0 "$place/" | sort -n | cmp - <(sed s/^/1/ "$home/many") ||
+        fail "not overwritten: $place"
 done
 for place in /proc/none s3://none/result "${web#web=}/x"; do
     run 74 "--out $place: this machine cannot write there" --local --map "$map" --out "$place" "$home/few"
@@ -85,10 +90,12 @@ run 0 'is in the input' --local --out "$home/folder/result" "$home/folder"
 run 0 'is in the input' --local --out "$home/folder/result2" "$home/folder"
 [ "$(cat "$home/folder/result2"/part-*)" = "$(printf 'one\none')" ] || fail 'the next run has not read it'
 
-#  Options that would do nothing, or fail after --map, are refused first
-run 64 '--map2 is for the input after ":::"' --local --map "$map" --map2 cat "$home/few"
+#  Options without an effect are accepted, and those that would fail after --map are refused first
+run 0 '--map2 is for the input after ":::"' --local --map2 rev "$home/few"
+cmp "$home/out" "$home/few" || fail '--map2 has an effect'
+run 0 '--needs has no effect with --local' --local --needs a=b "$home/few"
+cmp "$home/out" "$home/few" || fail '--needs has an effect'
 run 64 'two inputs need --reduce with {1} and {2}' --local --map "$map" --count "$home/few" ::: "$home/few"
-run 64 '--needs does not work with --local' --local --map "$map" --needs a=b "$home/few"
 run 65 'does not read standard input' --local --map "$map" -
 none 'the options were checked'
 
@@ -109,6 +116,16 @@ run 1 "$home/part has 1 of 2 parts: delete it before you repeat the command" --l
 run 64 "$home/part already has results" --local --key 0 --out "$home/part" "$home/many"
 rm -r "$home/part"
 run 0 '' --local --key 0 --out "$home/part" "$home/many"
+
+#  A batch overwrites the parts of another run, also after a failure, unless some would remain
+nightly=(--key 0 --out "$home/nightly" --map "[ ! -e '$home/broken' ] && cat")
+run 0 '' --batch monday --partitions 3 "${nightly[@]}" "$home/many"
+run 64 'in more parts than this run would overwrite' --batch tuesday --partitions 2 "${nightly[@]}" "$home/few"
+touch "$home/broken"
+run 1 'which this one overwrites' --batch wednesday --partitions 3 "${nightly[@]}" "$home/few"
+rm "$home/broken"
+run 0 'which this one overwrites' --batch wednesday --partitions 3 "${nightly[@]}" "$home/few"
+cat "$home/nightly"/part-* | cmp - "$home/few" || fail 'parts of the earlier run remain'
 
 #  A worker with another folder under the same name, and a second run that writes to the same place
 mine=$home/mine

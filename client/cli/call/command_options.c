@@ -42,3 +42,14 @@ command_check (const command_call_t *call, const command_mistake_t *mistakes, si
     }
     return COMMAND_OK;
 }
+
+void
+command_warn (const command_call_t *call, const command_mistake_t *mistakes, size_t count)
+{
+    for (size_t at = 0; at < count; at++) {
+        const char *hint = mistakes [at].hint;
+        if (mistakes [at].made)
+            command_notice (call, "%s%s%s", mistakes [at].what, hint ? "\n       " : "",
+                            hint ? hint : "");
+    }
+}

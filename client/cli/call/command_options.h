@@ -88,6 +88,10 @@ typedef struct {
 int command_check (const command_call_t *call, const command_mistake_t *mistakes,
                    size_t count);
 
+//  Prints a warning about each mistake that was made, for those that do no harm.
+void command_warn (const command_call_t *call, const command_mistake_t *mistakes,
+                   size_t count);
+
 extern const command_option_t options_common [];  //  Options of all commands
 
 #endif

@@ -205,7 +205,8 @@ command_push_patiently (command_call_t *call, const char *group, stint_bytes_t p
            && s_may_wait (call, status) && stint_clock_ms () + pause < until
            && !command_interrupted ()) {
         if (pause == PAUSE_FIRST_MS && !call->json)
-            command_notice (call, "waiting for room in group \"%s\" for up to %s: %s",
+            command_notice (call,
+                            "waiting for room in group \"%s\" for up to %s (--timeout): %s",
                             group, text_span (until - stint_clock_ms (), span),
                             stint_client_error (client));
         poll (NULL, 0, pause);

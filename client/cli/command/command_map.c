@@ -34,12 +34,13 @@ s_claim (map_t *self, bool begun)
 {
     stint_bytes_t batch;
     char run [MAP_CLAIM_SIZE];
-    if (!self->options->out)
+    if (!self->options->out || self->options->detach)
         return COMMAND_OK;
     int code = known_batch_number (self->call, stint_batch_number (self->batch), &batch);
-    return code == COMMAND_OK ? map_claim (self->options->out, map_claim_name (batch, run),
-                                           begun, &self->output.claim)
-                              : code;
+    return code == COMMAND_OK
+               ? map_claim (self->call, self->options->out, map_claim_name (batch, run),
+                            begun, &self->output.claim)
+               : code;
 }
 
 //  Opens the batch, and pushes its follow-up tasks, unless follow_late delays them.
@@ -130,8 +131,6 @@ s_begin (map_t *self, size_t *window)
             "map: --after together with --then, --else or --finally needs --detach");
     if (code == COMMAND_OK)
         code = map_output_open (&self->output);
-    if (code == COMMAND_OK && options->out && !options->batch)
-        code = map_claim_check (options->out);
     if (code == COMMAND_OK && self->local)
         code = s_start_local (self);
     if (code == COMMAND_OK)
@@ -278,6 +277,8 @@ s_on_map (command_call_t *call)
         if (self.local)
             map_report_use_places (self.report);
         code = map_loop_run (&self);
+        if (options->out && (code == COMMAND_OK || code == COMMAND_FAILED))
+            map_claim_warn_rest (call, options->out);
     }
     code = map_output_close (&self.output, code);
     stint_batch_close (&self.batch);
@@ -329,8 +330,8 @@ static const char s_map_text [] =
     "    find photos -name '*.jpg' -print0 | stint map -0 --out small resize\n\n"
     "Failed tasks are listed at the end, with commands to inspect and retry them,\n"
     "and the exit code is 1. With --json, failures appear among the results.\n\n"
-    "--out writes each result to a file as soon as its task ends, and refuses a\n"
-    "directory with results from another run. --files pushes file names, from the\n"
+    "--out writes each result to a file as soon as its task ends, and warns if the\n"
+    "directory has results from another run. --files pushes file names, from the\n"
     "arguments or standard input, for workers that share the file system.\n\n"
     "If the output pipe closes, as in stint map ... | head, the remaining tasks are\n"
     "cancelled unless the map has a --batch. If the broker is unreachable, map\n"

@@ -86,13 +86,15 @@ s_start_local (reduce_t *self)
 {
     command_call_t *call = self->call;
     command_call_t inner = *call;
+    reduce_options_t *options = call->options;
+    options->terms.needs = NULL;  //  The one worker takes all steps
     char path [PATH_MAX];
     const stint_bytes_t nothing = {NULL, 0};
     char *words [] = {(char *) (uintptr_t) stint_beside_find ("stint-data", path),
                       "execute", NULL};
     inner.words = words;
     inner.count = 2;
-    const map_local_options_t local = {.jobs = self->options->jobs};
+    const map_local_options_t local = {.jobs = options->jobs};
     int code = map_local_new (&inner, &local, &self->local);
     if (code != COMMAND_OK)
         return code;
@@ -135,6 +137,20 @@ s_lasting_number (const reduce_t *self)
     return known ? answer_number (batch, FIELD_BATCH) : number;
 }
 
+//  Returns the number of partitions, which holds unless an earlier command has chosen one.
+
+static uint32_t
+s_partitions (const reduce_t *self)
+{
+    uint64_t slots = self->state.slots;
+    if (self->local)
+        slots = self->options->jobs > 0 ? (uint64_t) self->options->jobs
+                                        : (uint64_t) sysconf (_SC_NPROCESSORS_ONLN);
+    return self->options->partitions > 0
+               ? (uint32_t) self->options->partitions
+               : reduce_plan_partitions (self->plan.size_bytes, slots);
+}
+
 //  Opens the batch of the tasks, and takes over what an earlier command has achieved.
 
 static int
@@ -171,23 +187,6 @@ s_open (reduce_t *self)
     return code;
 }
 
-//  Determines the number of partitions, unless an earlier command has determined it.
-
-static int
-s_prepare (reduce_t *self)
-{
-    if (self->work)
-        return COMMAND_OK;
-    uint64_t slots = self->state.slots;
-    if (self->local)
-        slots = self->options->jobs > 0 ? (uint64_t) self->options->jobs
-                                        : (uint64_t) sysconf (_SC_NPROCESSORS_ONLN);
-    reduce_prepare (self, self->options->partitions > 0
-                              ? (uint32_t) self->options->partitions
-                              : reduce_plan_partitions (self->plan.size_bytes, slots));
-    return COMMAND_OK;
-}
-
 static int
 s_begin (reduce_t *self)
 {
@@ -210,8 +209,11 @@ s_begin (reduce_t *self)
     if (status != STINT_OK && status != STINT_ERR_NOT_FOUND)
         return command_code (call, status);
     self->window = map_group_window (&self->state, WINDOW);
+    self->terms.partitions = s_partitions (self);
     code = s_open (self);
-    return code == COMMAND_OK ? s_prepare (self) : code;
+    if (code == COMMAND_OK && !self->work)
+        reduce_prepare (self, self->terms.partitions);
+    return code;
 }
 
 //  Cancels the tasks of a run that cannot be continued. After Ctrl-C, tells the user what

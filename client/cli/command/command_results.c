@@ -62,7 +62,7 @@ s_print_all (command_call_t *call, stint_reading_t *reading, const char *run,
     map_output_t output = {.json = call->json, .out = out};
     int worst = map_output_open (&output);
     if (worst == COMMAND_OK && out)
-        worst = map_claim (out, run ? run : "inputs", true, &output.claim);
+        worst = map_claim (call, out, run, true, &output.claim);
     int64_t away = 0;
     uint64_t place = 0;
     while (worst == COMMAND_OK || worst == COMMAND_FAILED) {
@@ -73,8 +73,9 @@ s_print_all (command_call_t *call, stint_reading_t *reading, const char *run,
                                  "task %" PRIu64 " waits for nothing, or has ended",
                                  reading->task);
         if (status == STINT_OK && result.id == 0) {
-            int rest = run || !out ? worst : map_claim_check_rest (out, output.claim);
-            return rest > worst ? rest : worst;
+            if (out)
+                map_claim_warn_rest (call, out);
+            return worst;
         }
         if (status == STINT_OK) {
             place = reading->batch ? result.number : place + 1;

@@ -724,7 +724,7 @@ s_take_line (input_t *self, size_t size, size_t separator, stint_bytes_t *task)
         self->source.data [task->data - self->source.data + (ptrdiff_t) task->size] = 0;
     else if (blank)
         s_note (self, NOTE_BLANK,
-                self->skips ? "is blank and is skipped; an empty task is as in: ::: ''"
+                self->skips ? "is blank and is skipped; empty tasks need -0, or ::: ''"
                             : "is blank: a task without payload");
     else if (self->ends != 0 && memchr (task->data, 0, task->size))
         s_note (self, NOTE_NULL,

@@ -361,26 +361,38 @@ s_find_roots (map_local_t *self, const command_call_t *call)
     return COMMAND_OK;
 }
 
-//  Refuses the other input sources of GNU parallel, which would be taken as plain words.
+//  Warns of the other input sources of GNU parallel, which are plain words here.
 
-static int
-s_check_sources (const command_call_t *call)
+static void
+s_warn_sources (const command_call_t *call)
 {
     int lists = 0;
     for (int at = 0; at < call->count; at++) {
         const char *word = call->words [at];
+        bool file = strcmp (word, "::::") == 0 || strcmp (word, "::::+") == 0;
         lists += strcmp (word, ":::") == 0;
-        if (strcmp (word, "::::") == 0 || strcmp (word, "::::+") == 0)
-            return command_fail (
-                COMMAND_USAGE, "read the tasks from standard input: ... -- gzip {} < FILE",
-                "%s: \"%s\" of GNU parallel is not supported", call->command->name, word);
-        if (lists > 1 || strcmp (word, ":::+") == 0)
-            return command_fail (
-                COMMAND_USAGE, "give rows with --csv, and use their fields as {1} and {2}",
-                "%s: \"%s\" begins a second list, but lists cannot be combined",
-                call->command->name, word);
+        if (!file && lists < 2 && strcmp (word, ":::+") != 0)
+            continue;
+        command_notice (
+            call, "\"%s\" is %s, not an input source as in GNU parallel\n       %s", word,
+            lists > 0 ? "a task" : "an argument of the program",
+            file ? "to read the tasks from a file: ... -- gzip {} < FILE"
+                 : "to combine lists, give rows with --csv, and use {1} and {2}");
+        return;
     }
-    return COMMAND_OK;
+}
+
+//  Warns if an empty list after ":::" keeps the map from reading a pipe or a file.
+
+static void
+s_warn_empty (const command_call_t *call)
+{
+    struct stat about;
+    if (fstat (STDIN_FILENO, &about) == 0
+        && (S_ISFIFO (about.st_mode) || S_ISREG (about.st_mode)))
+        command_notice (call,
+                        "there are no tasks after \":::\"; to read them from standard "
+                        "input, leave it out");
 }
 
 static int
@@ -400,7 +412,8 @@ s_check (const command_call_t *call, const map_local_options_t *options)
             options->split ? "as in: stint map --local --split 64M -- wc -l ::: FILE..."
                            : NULL,
             "there is no program \"%s\"", call->words [0]);
-    return s_check_sources (call);
+    s_warn_sources (call);
+    return COMMAND_OK;
 }
 
 //  Returns how many programs can run at once with the open files that are allowed.
@@ -432,7 +445,10 @@ map_local_new (command_call_t *call, const map_local_options_t *options,
     *self_p = self;
     self->pipe = -1;
     self->csv = options->csv && !options->split;
+    int words = call->count;
     s_part (self, call);
+    if (self->count == words - 1 && !options->split)
+        s_warn_empty (call);
     long slots = options->jobs > 0 ? (long) options->jobs : sysconf (_SC_NPROCESSORS_ONLN);
     snprintf (self->slots, sizeof self->slots, "%ld", s_allowed_slots (call, slots));
     return options->split ? s_find_roots (self, call) : COMMAND_OK;

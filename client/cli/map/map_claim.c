@@ -1,4 +1,4 @@
-//  map_claim: keeps the results of two runs apart in the folder of --out
+//  map_claim: tells the results of two runs apart in the folder of --out
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "client/cli/map/map_claim.h"
@@ -59,16 +59,6 @@ s_find_result (const char *folder, const struct timespec *before, char name [NAM
     return found;
 }
 
-int
-map_claim_check (const char *folder)
-{
-    char name [NAME_MAX + 1];
-    if (!s_find_result (folder, NULL, name))
-        return COMMAND_OK;
-    return command_fail (COMMAND_USAGE, "delete them, or choose another location",
-                         "%s already has results, such as %s", folder, name);
-}
-
 char *
 map_claim_name (stint_bytes_t batch, char run [MAP_CLAIM_SIZE])
 {
@@ -86,44 +76,57 @@ s_fail (const char *folder)
 }
 
 //  The name of the run is the target of a symbolic link, so that programs that read all
-//  files of the folder do not take it for a result. Some file systems have no links.
+//  files of the folder do not take it for a result. Some file systems have no links. A new
+//  link replaces the old one at once, so that the results have a name also after a crash.
+
+static int
+s_mark (const char *folder, int lock, const char *run)
+{
+    unlinkat (lock, MARK ".part", 0);
+    if (symlinkat (run, lock, MARK ".part") != 0)
+        return errno == EPERM || errno == EOPNOTSUPP ? COMMAND_OK : s_fail (folder);
+    return renameat (lock, MARK ".part", lock, MARK) == 0 ? COMMAND_OK : s_fail (folder);
+}
 
 int
-map_claim (const char *folder, const char *run, bool begun, int *lock)
+map_claim (const command_call_t *call, const char *folder, const char *run, bool begun,
+           int *lock)
 {
-    char path [PATH_MAX];
-    char part [PATH_MAX];
+    char name [NAME_MAX + 1];
     char old [MAP_CLAIM_SIZE + 1] = "";
-    snprintf (path, sizeof path, "%s/" MARK, folder);
-    snprintf (part, sizeof part, "%s/" MARK ".part", folder);
+    const char *mark = run ? run : "inputs";
     *lock = open (folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     if (*lock < 0)
         return s_fail (folder);
     //  A file system without locks returns another error
-    if (flock (*lock, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK)
-        return command_fail (COMMAND_FULL, "choose another location",
-                             "another command writes its results into %s", folder);
-    bool unnamed = readlink (path, old, sizeof old - 1) < 0 && errno == ENOENT;
-    bool own = begun && (unnamed || strcmp (old, run) == 0);
-    int code = own ? COMMAND_OK : map_claim_check (folder);
-    if (code != COMMAND_OK)
-        return code;
-    //  A new link has the time of this run. It replaces the old one at once, so that the
-    //  results have a name also after a crash.
-    unlink (part);
-    if (symlink (run, part) != 0)
-        return errno == EPERM || errno == EOPNOTSUPP ? COMMAND_OK : s_fail (folder);
-    return rename (part, path) == 0 ? COMMAND_OK : s_fail (folder);
+    bool busy = flock (*lock, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK;
+    bool unnamed = readlinkat (*lock, MARK, old, sizeof old - 1) < 0 && errno == ENOENT;
+    bool same = strcmp (old, mark) == 0;
+    if (busy) {
+        close (*lock);
+        *lock = -1;
+        return same && run
+                   ? COMMAND_OK
+                   : command_fail (COMMAND_FULL, "choose another location",
+                                   "another command writes its results into %s", folder);
+    }
+    bool own = begun && (unnamed || same);
+    if (!own && s_find_result (folder, NULL, name))
+        command_notice (call, "%s has results of another run, which this one overwrites",
+                        folder);
+    return own && same && run ? COMMAND_OK : s_mark (folder, *lock, mark);
 }
 
-int
-map_claim_check_rest (const char *folder, int lock)
+void
+map_claim_warn_rest (const command_call_t *call, const char *folder)
 {
+    char path [PATH_MAX];
     char name [NAME_MAX + 1];
     struct stat about;
-    if (fstatat (lock, MARK, &about, AT_SYMLINK_NOFOLLOW) != 0
-        || !s_find_result (folder, &about.st_mtim, name))
-        return COMMAND_OK;
-    return command_fail (COMMAND_INPUT, "delete them first, or choose another location",
-                         "%s also has results of another run, such as %s", folder, name);
+    snprintf (path, sizeof path, "%s/" MARK, folder);
+    if (lstat (path, &about) == 0 && s_find_result (folder, &about.st_mtim, name))
+        command_notice (call,
+                        "%s also has results of another run, such as %s\n"
+                        "       to keep runs apart, empty the directory before each one",
+                        folder, name);
 }

@@ -713,7 +713,8 @@ s_leave (map_t *self)
     s_cancel_rest (self);
     if (self->code == code)
         command_notice (call,
-                        "stopped because the output was closed; cancelled tasks: %" PRIu64,
+                        "stopped because the output was closed; cancelled tasks: %" PRIu64
+                        " (with --batch NAME, they go on)",
                         self->pushed - self->ended);
     self->code = code;
 }

@@ -5,12 +5,14 @@
 
 #include <string.h>
 
+#include "client/cli/call/command_call.h"
 #include "client/cli/call/command_options.h"
 #include "client/cli/call/follow.h"
 
 #define BROKER "a permanent broker: stint-broker &"
 #define RUNNING "stint group set GROUP max_running=N"
 #define CLASH(option, other) option " does not work with " other
+#define IDLE(option, other) option " has no effect with " other
 
 #define OPTIONS_TYPE map_options_t
 
@@ -55,32 +57,48 @@ const command_option_t map_options_input [] = {
     OPTIONS_END,
 };
 
-int
-map_options_check (const command_call_t *call)
+static void
+s_warn (const command_call_t *call)
 {
     const map_options_t *options = call->options;
     const stint_terms_t *terms = &options->task.terms;
-    bool after = options->task.after_tasks || options->task.after_batches;
     bool once = options->local && terms->max_attempts == 0;
     const command_mistake_t mistakes [] = {
         //  A detached map does not wait for results
-        {options->detach && options->out, CLASH ("--out", "--detach"),
+        {options->detach && options->out, IDLE ("--out", "--detach"),
          "the results: stint batch wait NAME; stint result --batch NAME --out DIR"},
-        {options->detach && options->joblog, CLASH ("--joblog", "--detach"),
+        {options->detach && options->joblog, IDLE ("--joblog", "--detach"),
          "the tasks: stint ls --batch NAME"},
-        {options->detach && options->halt && strcmp (options->halt, "never") != 0,
-         CLASH ("--halt", "--detach"), "use --max-failures N, which the broker enforces"},
-        {options->detach && options->window > 0, CLASH ("--window", "--detach"), RUNNING},
-        {options->detach && options->jobs > 0, CLASH ("--jobs", "--detach"), RUNNING},
-        //  A temporary broker has no other tasks, groups or workers, and ends with the map
-        {options->local && after, CLASH ("--after", "--local"), BROKER},
+        {options->detach && options->window > 0, IDLE ("--window", "--detach"), RUNNING},
+        {options->detach && options->jobs > 0, IDLE ("--jobs", "--detach"), RUNNING},
+        //  A temporary broker has no other groups or workers, and ends with the map
         {options->local && follow_wanted (&options->task),
-         CLASH ("--then, --else or --finally", "--local"),
+         IDLE ("--then, --else or --finally", "--local"),
          "as in: stint map --local ... && NEXT"},
-        {options->local && terms->needs, CLASH ("--needs", "--local"), BROKER},
+        {options->local && terms->needs, IDLE ("--needs", "--local"), BROKER},
         {once && (terms->backoff > 0 || terms->backoff_max > 0),
-         CLASH ("--backoff", "--local"),
+         IDLE ("--backoff", "--local"),
          "tasks are tried once; more often with --attempts N"},
     };
-    return command_check (call, mistakes, sizeof mistakes / sizeof *mistakes);
+    command_warn (call, mistakes, sizeof mistakes / sizeof *mistakes);
+}
+
+int
+map_options_check (const command_call_t *call)
+{
+    map_options_t *options = call->options;
+    task_options_t *task = &options->task;
+    const command_mistake_t mistakes [] = {
+        {options->detach && options->halt && strcmp (options->halt, "never") != 0,
+         CLASH ("--halt", "--detach"), "use --max-failures N, which the broker enforces"},
+        {options->local && (task->after_tasks || task->after_batches),
+         CLASH ("--after", "--local"), BROKER},
+    };
+    int code = command_check (call, mistakes, sizeof mistakes / sizeof *mistakes);
+    if (code == COMMAND_OK)
+        s_warn (call);
+    if (options->local)
+        task->terms.needs = task->follow_success = task->follow_failure = task->follow_any =
+            NULL;
+    return code;
 }

@@ -31,8 +31,9 @@ typedef struct {
 extern const command_option_t map_options_shared [];  //  Options of map and array
 extern const command_option_t map_options_input [];   //  Options that only map has
 
-//  Refuses options that contradict each other or do nothing. Returns COMMAND_OK, or another
-//  exit code after an error message.
+//  Refuses options that contradict each other, warns of those that do nothing, and clears
+//  those that --local cannot serve. Returns COMMAND_OK, or another exit code after an error
+//  message.
 int map_options_check (const command_call_t *call);
 
 #endif

@@ -77,7 +77,11 @@ map_output_store (const map_output_t *self, uint64_t number, stint_bytes_t resul
 {
     char path [PATH_MAX];
     char part [PATH_MAX];
-    int size = snprintf (part, sizeof part, "%s/.%" PRIu64 ".part", self->out, number);
+    char writer [16] = "";
+    if (self->claim < 0)  //  Another process writes the same results
+        snprintf (writer, sizeof writer, ".%d", (int) getpid ());
+    int size =
+        snprintf (part, sizeof part, "%s/.%" PRIu64 "%s.part", self->out, number, writer);
     if (size < 0 || (size_t) size >= sizeof part)
         return command_fail (COMMAND_DISK, NULL, "the name of the directory is too long");
     snprintf (path, sizeof path, "%s/%" PRIu64, self->out, number);

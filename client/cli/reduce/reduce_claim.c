@@ -14,8 +14,9 @@
 
 #define TAKEN 73  //  Exit code of the script: the place has results of another run
 
-//  The arguments are $1 the place, $2 the name of the run, and $3 "again" if an earlier
-//  command has begun the run. Its name ends in a checksum, which reduce_resume compares.
+//  The arguments are $1 the place, $2 the name of the run, $3 "again" if an earlier
+//  command has begun the run, and $4 the number of parts of another run that it may
+//  replace. The name of the run ends in a checksum, which reduce_resume compares.
 //  Prints the numbers of the stored partitions. Those without a byte are not listed. In
 //  HDFS, a tab and hosts follow each name.
 
@@ -30,7 +31,8 @@ static const char s_script [] =
     "done)\n"
     "case $parts:$3:$old in\n"
     "    :* | *:again: | *:again:\"${2%-*}\"-*) ;;\n"
-    "    *) exit 73 ;;\n"
+    "    *:again:*) exit 73 ;;\n"
+    "    *) [ \"$(echo \"$parts\" | sort | tail -n 1)\" -lt \"$4\" ] || exit 73 ;;\n"
     "esac\n"
     "file=$(mktemp -p \"${STINT_SHARE_DIR:-${TMPDIR:-/tmp}}\") || exit 75\n"
     "echo \"$2\" > \"$file\" && stint-data put \"$file\" \"$1/.stint-run\"\n"
@@ -39,11 +41,35 @@ static const char s_script [] =
     "echo \"$parts\"\n"
     "exit $code\n";
 
-static int
-s_fail_taken (const reduce_t *self)
+//  Returns how many parts of another run this one may replace. A part beyond its own ones
+//  would remain, and its keys would then be in the result twice.
+
+static uint32_t
+s_replaces (const reduce_t *self)
 {
-    return command_fail (COMMAND_USAGE, "delete it, or choose another location",
-                         "%s already has results", self->terms.out);
+    return self->options->batch || strstr (self->terms.out, "://") ? self->terms.partitions
+                                                                   : 0;
+}
+
+static int
+s_fail_taken (const reduce_t *self, bool too_many)
+{
+    return command_fail (COMMAND_USAGE,
+                         too_many ? "delete it, or give both runs the same --partitions N"
+                                  : "delete it, or choose another location",
+                         "%s already has results%s", self->terms.out,
+                         too_many ? ", in more parts than this run would overwrite" : "");
+}
+
+//  Warns if the place has parts, all of which this run is going to write.
+
+static void
+s_warn_stored (const reduce_t *self)
+{
+    if (strlen (self->stored) > 2)
+        command_notice (self->call,
+                        "%s has results of another run, which this one overwrites",
+                        self->terms.out);
 }
 
 int
@@ -51,19 +77,22 @@ reduce_claim (reduce_t *self)
 {
     if (!self->terms.named)
         return COMMAND_OK;
+    char most [16];
+    snprintf (most, sizeof most, "%" PRIu32, s_replaces (self));
     const char *const words [] = {"sh",
                                   "-c",
                                   s_script,
                                   "mapreduce",
                                   self->terms.out,
                                   self->terms.run,
-                                  self->before > 0 ? "again" : ""};
+                                  self->before > 0 ? "again" : "",
+                                  most};
     int code = reduce_ask (self, words, sizeof words / sizeof *words);
     const reduce_answer_t *answer = &self->answer;
     if (code != COMMAND_OK)
         return code;
     if (answer->code == TAKEN)
-        return s_fail_taken (self);
+        return s_fail_taken (self, self->before == 0 && s_replaces (self) > 0);
     if (answer->code != 0) {
         char line [400];
         return command_fail (COMMAND_DISK, NULL, "--out %s: %s cannot write there: %s",
@@ -72,6 +101,8 @@ reduce_claim (reduce_t *self)
     }
     self->stored = stint_format ("\n%.*s", (int) answer->output.size,
                                  (const char *) answer->output.data);
+    if (self->before == 0)
+        s_warn_stored (self);
     return COMMAND_OK;
 }
 
@@ -89,5 +120,12 @@ reduce_claim_has (const reduce_t *self)
 int
 reduce_claim_anew (const reduce_t *self)
 {
-    return self->stored && strlen (self->stored) > 2 ? s_fail_taken (self) : COMMAND_OK;
+    if (!self->stored)
+        return COMMAND_OK;
+    for (const char *at = self->stored; at; at = strchr (at + 1, '\n')) {
+        if (strtoul (at, NULL, 10) >= s_replaces (self))
+            return s_fail_taken (self, true);
+    }
+    s_warn_stored (self);
+    return COMMAND_OK;
 }

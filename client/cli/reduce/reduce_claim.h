@@ -14,16 +14,18 @@
 
 struct reduce;
 
-//  Reserves the place of --out for this run. Returns an exit code, after an error message
-//  if it has results of another run, or if a worker cannot write there.
+//  Reserves the place of --out for this run, whose terms have the number of partitions.
+//  Returns an exit code, after an error message if it has results of another run that this
+//  one may not replace, or if a worker cannot write there.
 int reduce_claim (struct reduce *self);
 
 //  Returns true if the place of --out still has the partition in self->answer, which an
 //  earlier command has stored there; without --out, always.
 bool reduce_claim_has (const struct reduce *self);
 
-//  Returns an exit code, after an error message if the place of --out has results of this
-//  batch that the broker has forgotten: the next ones may have other partitions.
+//  For a batch of which the broker has no results, so that all steps run. Returns an exit
+//  code, after an error message if the place of --out has parts that they would not
+//  replace.
 int reduce_claim_anew (const struct reduce *self);
 
 #endif

@@ -88,14 +88,10 @@ reduce_options_check (const command_call_t *call)
         {options->combine && sums, "--count and --sum need no --combine", NULL},
         {options->local && (options->batch || call->broker),
          "--local uses a temporary broker, so --batch and --broker cannot be used", BROKER},
-        {options->local && options->terms.needs, "--needs does not work with --local",
-         BROKER},
         {options->local && options->shuffle && strstr (options->shuffle, "://"),
          "with --local, temporary files stay on this machine, so --shuffle cannot be a URL",
          "leave out --shuffle, or name a directory"},
         {open, "\":::\" must separate two inputs", "as in: orders.tsv ::: customers.tsv"},
-        {options->map2 && !two, "--map2 is for the input after \":::\", and there is none",
-         "as in: orders.tsv ::: customers.tsv"},
         {two && !s_joins (options),
          "two inputs need --reduce with {1} and {2}, the lines of each",
          "as in: --reduce 'join {1} {2}'"},
@@ -115,6 +111,14 @@ reduce_options_warn (const command_call_t *call)
     const reduce_options_t *options = call->options;
     static const char *const places [] = {"{/}", "{.}", "{//}", "{/.}"};
     const char *map = options->map ? options->map : "";
+    const command_mistake_t mistakes [] = {
+        {options->local && options->terms.needs, "--needs has no effect with --local",
+         BROKER},
+        {options->map2 && !s_has_two (call),
+         "--map2 is for the input after \":::\", and there is none",
+         "as in: orders.tsv ::: customers.tsv"},
+    };
+    command_warn (call, mistakes, sizeof mistakes / sizeof *mistakes);
     if (reduce_options_has_rows (options) && options->reduce && !options->map
         && !options->separator && options->key != 0)
         command_notice (
