@@ -5,9 +5,12 @@
 
 import assert from "node:assert/strict";
 import { once } from "node:events";
+import { writeFileSync } from "node:fs";
 import { after } from "node:test";
 
-import { killBroker, scenario, startBroker, startNode, stop, timesOut, until } from "./scene.mjs";
+import {
+    PACKAGE, folder, killBroker, scenario, startBroker, startNode, stop, timesOut, until,
+} from "./scene.mjs";
 import * as shop from "./shop.mjs";
 import { App, Client, Later, Payload, current, inPlace } from "../../client/node/stint.mjs";
 
@@ -151,6 +154,48 @@ scenario("a caller hears that the workers lack its function", async () => {
     assert.equal(warnings.filter((text) => named.test(text)).length, 1);
     assert.ok(await call.cancel());
     await other.close();
+});
+
+//  Starts a worker of a new app, with this choice for the functions that it lacks.
+const startPicky = (group, choice, serving = "await app.serve();") => startNode(`
+    process.env.STINT_UNKNOWN_FUNCTION = "${choice}";
+    const app = new (await import("${PACKAGE}")).App("${group}");
+    app.function("old", () => 1);
+    ${serving}`);
+
+scenario("a task that waits for its function names the setting", async () => {
+    const [other, picky] = [new App("picky"), startPicky("picky", "wait")];
+    const { task } = await other.named("new").push();
+    const named = /^the worker has no function new; .*STINT_UNKNOWN_FUNCTION=fail.* has: old$/;
+    await until("it is deferred", async () => named.test(await client.result(task)));
+    assert.equal(await client.cancel(task), 1);
+    await Promise.all([other.close(), stop(picky)]);
+});
+
+scenario("with a setting, an unknown function is dead until it is retried", async () => {
+    const module = `${folder}/strict.mjs`;
+    writeFileSync(module, `import { App } from "${PACKAGE}";
+        export default new App("strict").handler;`);
+    const other = new App("strict");
+    for (const serving of [undefined, `await serve("strict", new URL("file://${module}"));`]) {
+        const old = startPicky("strict", "fail", serving);
+        const call = await other.named("new").push();
+        assert.match(await reason(call),
+            new RegExp(`no function new; after its upgrade, retry: stint retry ${call.task}\n`));
+        assert.equal((await client.show(call.task)).attempts, 1);
+        await stop(old);
+        const next = startPicky("strict", "", 'app.function("new", () => 2); await app.serve();');
+        assert.equal(await client.retry(call.task), 1);
+        assert.equal(await call.wait(), 2);
+        await stop(next);
+    }
+    await other.close();
+});
+
+scenario("a worker does not start with a wrong choice for unknown functions", async () => {
+    const wrong = startPicky("wrong", "die");
+    assert.equal(await wrong.ended, 1);
+    assert.match(wrong.text, /\$STINT_UNKNOWN_FUNCTION must be wait or fail, not "die"/);
 });
 
 anywhere("missing arguments are final", async () => {

@@ -6,6 +6,7 @@ import logging
 import os
 import pathlib
 import queue
+import re
 import signal
 import subprocess
 import sys
@@ -179,8 +180,9 @@ class InPython(Anywhere, Served):
         #  The reason is not given while a slow worker has the task
         scene.until("explain names it",
                     lambda: reason in self.output(*scene.STINT, "explain", call.task))
-        scene.until("show names it", lambda: "no function constructor; it has: add, approve, "
-                    in self.output(*scene.STINT, "show", call.task))
+        scene.until("show names it", lambda: re.search(
+            "no function constructor; .* has: add, approve, ",
+            self.output(*scene.STINT, "show", call.task)))
         self.addCleanup(self.end, self.start(*scene.STINT, "wait", call.task))
         scene.until("wait names it", lambda: reason in (self.home / "log").read_text())
         new = self.run_python("import stint; app = stint.App('shop')\n"
@@ -275,6 +277,58 @@ class InPython(Anywhere, Served):
 class InNode(InPython):
 
     command = [NODE, HERE.parent / "node" / "shop.mjs", "serve"]
+
+
+class UnknownFunctions(scene.Scene):
+
+    reason = Anywhere.reason
+
+    def start_picky(self, group, choice, options=""):
+        """Starts a worker that has 100 functions, and this choice for all others."""
+        return self.run_python(
+            f"import logging, os, stint; os.environ['STINT_UNKNOWN_FUNCTION'] = {choice!r}\n"
+            f"logging.basicConfig(level='INFO'); app = stint.App({group!r})\n"
+            "for at in range(100): app.function(abs, name=f'abs{at}')\n"
+            f"app.serve({options})")
+
+    def test_each_message_about_an_unknown_function_names_the_setting(self):
+        setting, name = "STINT_UNKNOWN_FUNCTION=fail", "n" * 64
+        other = stint.App("picky")
+        self.addCleanup(other.close)
+        self.client.group.set("picky", put_off_max="1s")
+        self.addCleanup(self.end, self.start_picky("picky", "wait"))
+        call = other.named(name).push()
+        self.addCleanup(call.cancel)
+        with self.assertLogs("stint") as logs:
+            self.times_out(setting, lambda seconds: call.wait(timeout=12 * seconds))
+        self.assertIn(setting, logs.output[0])
+        self.addCleanup(self.end, self.start(*scene.STINT, "wait", call.task))
+        for line in "runs later: the worker has no function", "^stint: .* has the function":
+            scene.until(line, lambda: re.search(f"{line} {name};.*{setting}",
+                                                (self.home / "log").read_text(), re.M))
+        for command in ["show", str(call.task)], ["explain", str(call.task)], ["alerts"]:
+            scene.until(command, lambda: re.search(f"{name};.*{setting}", subprocess.run(
+                [*scene.STINT, *command], capture_output=True, text=True).stdout))
+
+    def test_with_a_setting_an_unknown_function_is_dead_until_it_is_retried(self):
+        for group, options in ("strict", ""), ("strict-apart", "processes=True"):
+            with self.subTest(group):
+                other = stint.App(group)
+                self.addCleanup(other.close)
+                old = self.start_picky(group, "fail", options)
+                call = other.named("new").push(-2)
+                self.assertIn("no function new; after its upgrade, retry: stint retry"
+                              f" {call.task}\n", self.reason(call))
+                self.assertEqual((self.client.show(call.task)["attempts"], self.end(old)), (1, 0))
+                new = self.run_python(f"import stint; app = stint.App({group!r})\n"
+                                      "app.function(abs, name='new'); app.serve()")
+                subprocess.run([*scene.STINT, "retry", str(call.task)], check=True)
+                self.assertEqual((call.wait(**LIMIT), self.end(new)), (2, 0))
+
+    def test_a_worker_does_not_start_with_a_wrong_choice_for_unknown_functions(self):
+        self.assertEqual(self.start_picky("wrong", "die").wait(TIMEOUT), 1)
+        self.assertIn("$STINT_UNKNOWN_FUNCTION must be wait or fail, not 'die'",
+                      (self.home / "log").read_text())
 
 
 class InProcesses(Served):

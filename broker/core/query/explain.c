@@ -326,6 +326,7 @@ s_function_gate (explain_t *self, const task_past_row_t *past)
     explain_add (self, " waits for a worker that has the function ");
     explain_add (self, past->function);
     explain_add (self, "; start one, or cancel the task if the name is wrong");
+    explain_add (self, " (STINT_UNKNOWN_FUNCTION=fail at the workers makes it dead)");
     explain_gate (self, "function");
     explain_text (self, FIELD_FUNCTION, past->function);
     explain_number (self, FIELD_TASK, past->id);

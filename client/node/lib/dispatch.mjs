@@ -81,12 +81,26 @@ export function findMisfit(name, { length }, args) {
         "a parameter is optional if it has a default value";
 }
 
+//  Returns whether a call of a function that this worker lacks is dead, instead of waiting.
+export function failsUnknownFunctions() {
+    const choice = process.env.STINT_UNKNOWN_FUNCTION || "wait";
+    if (choice === "wait" || choice === "fail") return choice === "fail";
+    throw new TypeError(
+        `$STINT_UNKNOWN_FUNCTION must be wait or fail, not ${JSON.stringify(choice)}`);
+}
+
 //  A newer worker may have a missing function. The broker reads its name (common/PROTOCOL.md).
-function findWork(works, { function: name }, final) {
+//  The list of functions comes last, because alerts cut the text.
+function findWork(works, { function: name }, task, final) {
     if (works.has(name)) return works.get(name);
     const shown = NAME.test(name) ? name : JSON.stringify(head(name, 64));
-    throw new (final || shown !== name ? Refused : Later)(
-        `the worker has no function ${shown}; it has: ${[...works.keys()].sort().join(", ")}`);
+    const lack = `the worker has no function ${shown};`;
+    const names = [...works.keys()].sort().join(", ");
+    if (failsUnknownFunctions())
+        throw new Refused(`${lack} after its upgrade, retry: stint retry ${task}\nit has: ${names}`);
+    if (final || shown !== name) throw new Refused(`${lack} it has: ${names}`);
+    throw new Later(`${lack} the task waits (STINT_UNKNOWN_FUNCTION=fail makes it dead); ` +
+        `the worker has: ${names}`);
 }
 
 //  Another attempt would repeat the work and fail in the same way, so an error is final.
@@ -103,7 +117,7 @@ function toResult(name, value) {
 //  With `final` there is no other worker.
 export async function dispatch(works, payload, { final = false } = {}) {
     const call = readCall(payload);
-    const work = findWork(works, call, final);
+    const work = findWork(works, call, payload.task, final);
     //  Keyword arguments of Python become one object behind the others
     const list = () => (Object.keys(call.kwargs).length ? [...call.args, call.kwargs] : call.args);
     const misfit = findMisfit(call.function, work, list());

@@ -7,6 +7,7 @@ import os from "node:os";
 
 import { findBroker, splitBrokers } from "./address.mjs";
 import { join, split, toBytes } from "./bodies.mjs";
+import { failsUnknownFunctions } from "./dispatch.mjs";
 import { Later, Refused, findBlamed, tell, unpackError } from "./errors.mjs";
 import { readKey } from "./key.mjs";
 import { checkName, checkWorker } from "./names.mjs";
@@ -172,6 +173,7 @@ class Server {
 function readSettings(groups, options) {
     const { slots = 1, endpoint, keyFile, name, offers, idle, ...others } = options;
     warnMisnamed(others, SERVE);
+    failsUnknownFunctions(); //  A wrong value is reported here, and not by a task
     if (!Number.isInteger(slots) || slots < 1 || slots > LIST_MOST)
         throw new RangeError(`slots is ${slots}; it must be a number from 1 to ${LIST_MOST}`);
     const key = keyFile ?? process.env.STINT_KEY_FILE;

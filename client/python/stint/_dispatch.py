@@ -12,7 +12,7 @@ from typing import Any, Callable, Mapping, Optional, Sequence
 
 from ._calls import json_bytes, to_json
 from ._errors import Error, Later, Refused
-from ._terms import NAME
+from ._terms import NAME, fails_unknown_functions
 from ._values import Payload, Result, encode
 
 FORM = 'a function call such as {"function": "NAME", "args": [...]}'
@@ -152,15 +152,27 @@ class Dispatcher:
     def _find(self, call: dict[str, Any], payload: Payload) -> Work:
         name = call["function"]
         if name not in self.works:
-            #  A newer worker may have it. The broker reads the name from this text (PROTOCOL.md)
-            shown = name if NAME.fullmatch(name) else json.dumps(name[:64])
-            raise (Later if shown == name and not payload._place else Refused)(
-                f"the worker has no function {shown}; it has: {', '.join(sorted(self.works))}")
+            raise self._report_unknown(name, payload)
         try:
             self.works[name].check(call["args"], call["kwargs"])
         except TypeError as error:
             raise Refused(str(error)) from None
         return self.works[name]
+
+    def _report_unknown(self, name: str, payload: Payload) -> Error:
+        """A newer worker may have the function. The broker reads its name (PROTOCOL.md).
+
+        The list of functions comes last, because alerts cut the text.
+        """
+        shown = name if NAME.fullmatch(name) else json.dumps(name[:64])
+        lack, names = f"the worker has no function {shown};", ", ".join(sorted(self.works))
+        if fails_unknown_functions():
+            return Refused(f"{lack} after its upgrade, retry: stint retry {payload.task}\n"
+                           f"it has: {names}")
+        if shown != name or payload._place:
+            return Refused(f"{lack} it has: {names}")
+        return Later(f"{lack} the task waits (STINT_UNKNOWN_FUNCTION=fail makes it dead);"
+                     f" the worker has: {names}")
 
     @staticmethod
     async def _await(work: Work, call: dict[str, Any], payload: Payload,

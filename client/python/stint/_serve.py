@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Any, Iterable, Optional, Union
 
 from ._address import Address, own_name
 from ._pooled import Renewal, take_settings
-from ._terms import Span, check_name, check_worker, milliseconds
+from ._terms import Span, check_name, check_worker, fails_unknown_functions, milliseconds
 
 if TYPE_CHECKING:
     from ._pieces import Path
@@ -83,6 +83,7 @@ def _read_pieces(handler: Handler, offers: str, data: Optional[Data]) -> tuple[H
 def _prepare(groups: Union[str, Iterable[str]], handler: Handler, address: Address, processes: bool,
              data: Optional[Data], **given: Any) -> tuple[list[Any], Handler, Renewal]:
     """Returns what a Worker needs. The settings of a pool replace the given ones."""
+    fails_unknown_functions()  # a wrong value is reported here, and not by a task
     given["idle"] = milliseconds(given["idle"] or 0, "idle")
     given.update(take_settings())
     renewal = Renewal(given["renew_tasks"], given["renew_memory"])
