@@ -122,10 +122,26 @@ class Arguments(scene.Scene):
 
         for body in bytearray(b"\1"), memoryview(b"\1"), array.array("B", [1]), Point(1):
             self.assertEqual(_values.to_bytes(body), b"\1")
-        #  A number of numpy, and an array of objects, are such memory
-        for body in ctypes.c_double(2.5), (ctypes.py_object * 1)(self), 2.5, [b"x"]:
+        #  A pointer, and an array of objects, have only addresses in this process
+        for body in (ctypes.c_char_p(b"x"), ctypes.c_wchar_p("x"), ctypes.c_void_p(8),
+                     ctypes.pointer(Point()), (ctypes.py_object * 1)(self), 2.5, [b"x"]):
             with self.subTest(body), self.assertRaisesRegex(TypeError, "is text or bytes, not "):
                 _values.to_bytes(body)
+
+    def test_a_scalar_is_sent_as_its_memory_with_a_warning(self):
+        number = ctypes.c_double(2.5)  # has the same buffer as a scalar of NumPy
+        with self.assertWarnsRegex(UserWarning, "payload is a c_double.* raw memory") as caught:
+            task = self.client.push("scalar", number)
+        self.assertEqual((self.client.payload(task), caught.filename), (bytes(number), __file__))
+        self.serve("scalar", "import ctypes; return ctypes.c_double.from_buffer_copy(payload)")
+        self.assertEqual(self.client.wait(task, timeout=scene.TIMEOUT), bytes(number))
+        self.assertIn("the result is a c_double", (self.home / "log").read_text())
+
+    def test_the_fields_of_a_struct_may_have_any_name(self):
+        class Price(ctypes.Structure):
+            _fields_ = [("Open", ctypes.c_uint8)]
+
+        self.assertEqual(_values.to_bytes(Price(1)), b"\1")
 
     def test_a_part_of_a_client_can_be_replaced_in_a_test(self):
         with unittest.mock.patch.object(self.client, "group") as group:

@@ -9,6 +9,7 @@ from contextvars import ContextVar
 from typing import (TYPE_CHECKING, Any, Callable, Iterable, Mapping, Optional, Sequence, TypeVar,
                     Union)
 
+from ._caller import warn
 from ._terms import Limit, check_name
 
 if TYPE_CHECKING:
@@ -43,16 +44,21 @@ enclosing: ContextVar[Any] = ContextVar("stint_step", default=None)  # the step 
 
 
 def _view(body: Any) -> Optional[memoryview]:
-    """Returns the bytes of an array or a struct.
+    """Returns the bytes of an array, a struct or a scalar.
 
-    A number or objects of numpy have only bytes of this process, which nobody else can read.
+    A pointer and objects of numpy have only addresses in this process, which nobody else can read.
     """
     try:
         view = memoryview(body)
     except (BufferError, TypeError, ValueError):
         return None
-    is_struct = view.format.startswith("T{")
-    return view if (view.ndim or is_struct) and "O" not in view.format else None
+    codes = "".join(view.format.split(":")[::2])  # without the names of fields (PEP 3118)
+    is_pointer = _is_scalar(view) and (codes.endswith(("P", "z", "Z")) or codes[:1] in "&X")
+    return None if is_pointer or "O" in codes else view
+
+
+def _is_scalar(view: memoryview) -> bool:
+    return not view.ndim and not view.format.startswith("T{")
 
 
 def to_bytes(body: Any, what: str = "payload") -> bytes:
@@ -66,6 +72,9 @@ def to_bytes(body: Any, what: str = "payload") -> bytes:
         if view is None:
             raise TypeError(f"a {what} is text or bytes, not {type(body).__name__}: convert it,"
                             " for example with json.dumps")
+        if _is_scalar(view):
+            warn(f"the {what} is a {type(body).__name__}, and is sent as its raw memory: convert it"
+                 " with str() for text, or with bytes(memoryview()) for that memory")
         body = view.tobytes()
     if len(body) > BODY_MAX:
         raise ValueError(f"a {what} has at most {BODY_MAX} bytes, and this one has {len(body)}:"
