@@ -3,9 +3,10 @@
 
 import assert from "node:assert/strict";
 import { getEventListeners } from "node:events";
+import { writeFileSync } from "node:fs";
 import { after, test } from "node:test";
 
-import { scenario, startBroker, startNode, stop, until } from "./scene.mjs";
+import { folder, scenario, startBroker, startNode, stint, stop, until } from "./scene.mjs";
 import { toFailure } from "../../client/node/lib/failures.mjs";
 import { App, Client, serve } from "../../client/node/stint.mjs";
 
@@ -67,6 +68,37 @@ scenario("a selection that is not understood changes no task", async () => {
     await assert.rejects(client.cancel({ group: "kept", key: "ann" }), /has no option "key"/);
     await assert.rejects(client.cancel({ group: "kept", batch: "monday" }), /client\.batch/);
     assert.equal((await client.show(task)).state, "ready");
+});
+
+scenario("a key file with a faulty line is used, with a warning", async () => {
+    process.env.STINT_KEYS = `${folder}/keys`;
+    await stint("-q", "key", "init", "--address", "tcp://127.0.0.1:1");
+    const good = await stint("-q", "key", "new", "ann");
+    const [, secret] = /secret-key = "(.*)"/.exec(good);
+    const [keyFile, endpoint] = [`${folder}/ann.key`, process.env.STINT_BROKER];
+    const open = (text, where) => {
+        writeFileSync(keyFile, text);
+        delete process.env.STINT_BROKER;
+        try {
+            return new Client(where, { keyFile, log: null });
+        } finally {
+            process.env.STINT_BROKER = endpoint;
+        }
+    };
+    for (const text of [good.replaceAll("    ", "  "), `${good}    owner = "ann"\n`,
+        `\`\`\`\n${good}\`\`\`\n`, good + good, good.replace(secret, "withheld")]) {
+        const told = await warningsOf(async () => {
+            const ann = open(text, endpoint);
+            await assert.rejects(ann.group("shop").set({ weight: 2 }), { code: "denied" });
+            await ann.close();
+        });
+        assert.ok(told.includes("refuse the key file") && !told.includes(secret), told);
+    }
+    const far = open(`hello\n${good}`);
+    assert.equal(far.endpoint, "tcp://127.0.0.1:1");
+    await far.close();
+    for (const text of [good.replace("broker =", "brokr ="), good.replace(secret, "withheld")])
+        assert.throws(() => open(text), /is not a stint key file/);
 });
 
 scenario("each limit is named", async () => {

@@ -13,7 +13,7 @@ import warnings
 
 import scene
 import stint
-from stint import _address, _options, _settings, _terms, _values
+from stint import _address, _key, _options, _settings, _terms, _values
 
 SECOND = datetime.timedelta(seconds=1)
 
@@ -142,6 +142,27 @@ class Arguments(scene.Scene):
             _fields_ = [("Open", ctypes.c_uint8)]
 
         self.assertEqual(_values.to_bytes(Price(1)), b"\1")
+
+    def test_a_key_file_with_a_faulty_line_is_used_with_a_warning(self):
+        key, secret = self.home / "faulty.key", "s" * 40
+        good = (f'key\n    broker = "tcp://127.0.0.1:1"\ncurve\n    public-key = "{"p" * 40}"\n'
+                f'    secret-key = "{secret}"\n    broker-key = "{"b" * 40}"\n')
+        withheld = good.replace(secret, "withheld")
+        with unittest.mock.patch.dict(os.environ, STINT_BROKER=""):
+            for text, endpoint in [
+                    (good.replace("    ", "  "), None), (good + '    owner = "ann"\n', None),
+                    (f"```\n{good}```\n", None), (good + good, None), (withheld, "ipc://here"),
+                    (good.partition("curve\n")[2], "tcp://127.0.0.1:2")]:
+                key.write_text(text)
+                with self.assertWarnsRegex(UserWarning, "refuse the key file") as caught:
+                    address = _address.Address(endpoint, key)
+                self.assertNotIn(secret, str(caught.warning))
+                self.assertEqual(str(address), endpoint or "tcp://127.0.0.1:1")
+                self.assertEqual(_key.read_key(key, str(address))["public-key"], "p" * 40)
+            for text in good.replace("broker =", "brokr ="), withheld:
+                key.write_text(text)
+                with self.assertRaisesRegex(ValueError, "is not a stint key file"):
+                    _address.Address(None, key)
 
     def test_a_part_of_a_client_can_be_replaced_in_a_test(self):
         with unittest.mock.patch.object(self.client, "group") as group:

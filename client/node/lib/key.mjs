@@ -5,10 +5,12 @@ import { existsSync, readFileSync } from "node:fs";
 import { homedir } from "node:os";
 
 import { Refused } from "./errors.mjs";
+import { warn } from "./options.mjs";
 
 const BLANK = /^[ \t]*(?:#.*)?$/s;
 const SECTION = /^(key|curve) *(?:#.*)?$/s;
 const SETTING = /^ {4}([\w-]+) *= *(?:(?:"([^"]*)"|'([^']*)'|([^"'#\s][^#\t]*?)) *(?:#.*)?)?$/s;
+const LOOSE = /^ +(\S+) = "(.*)"$/gm; //  A setting in a file that has faults
 const NAMES = {
     key: ["name", "role", "broker", "listen", "push", "serve", "manage", "see", "scope",
         "max_tasks", "max_bytes", "max_connections"],
@@ -42,32 +44,44 @@ function readText(file) {
     return new TextDecoder(encoding).decode(bytes);
 }
 
-//  Returns the values in a file by their names. Errors quote nothing, which may be secret.
-function parse(file) {
+//  Returns the values in a text by their names, and its first fault. That quotes nothing, which may
+//  be secret.
+function parse(text) {
     const key = {};
     let names = [];
-    for (const [index, line] of readText(file).split(/\r\n?|\n/).entries()) {
-        const refuse = (fault) =>
-            new Refused(`${file} is not a stint key file: line ${index + 1} ${fault}`);
+    for (const [index, line] of text.split(/\r\n?|\n/).entries()) {
+        const refuse = (fault) => [key, `line ${index + 1} ${fault}`];
         const [, section] = SECTION.exec(line) ?? [];
         const [, name, ...values] = SETTING.exec(line) ?? [];
         if (section) names = NAMES[section];
         if (section || BLANK.test(line)) continue;
-        if (!name) throw refuse("is not a section, nor NAME = VALUE after four spaces");
-        if (!names.includes(name) || name in key) throw refuse("has an unknown or repeated setting");
+        if (!name) return refuse("is not a section, nor NAME = VALUE after four spaces");
+        if (!names.includes(name) || name in key)
+            return refuse("has an unknown or repeated setting");
         key[name] = values.join("");
     }
-    return key;
+    return [key];
+}
+
+//  Returns the first fault of a file that must have some settings, and may have some CURVE keys.
+function checkKeys(key, present, valid) {
+    const missing = present.find((name) => !(name in key));
+    const bad = valid.find((name) => name in key && !decodeKey(key[name]));
+    return missing ? `it has no ${missing}` : bad && `its ${bad} is not a CURVE key`;
 }
 
 //  Returns the texts of a key file by their names. A tcp endpoint needs all three CURVE keys. Over
-//  ipc the public key is enough.
+//  ipc the public key is enough. A file with faults is used after a warning if it has all three in
+//  double quotes. Without an endpoint it must also have the broker, because a faulty line may have
+//  named it.
 export function readKey(file, endpoint = "") {
-    const key = parse(file);
+    const text = readText(file);
     const needed = endpoint.startsWith("tcp:") ? CURVE_KEYS : ["public-key"];
-    const missing = needed.find((name) => !(name in key));
-    if (missing) throw new Refused(`${file} is not a stint key file: it has no ${missing}`);
-    const bad = CURVE_KEYS.find((name) => name in key && !decodeKey(key[name]));
-    if (bad) throw new Refused(`${file} is not a stint key file: its ${bad} is not a CURVE key`);
-    return key;
+    const [key, fault = checkKeys(key, needed, CURVE_KEYS)] = parse(text);
+    if (!fault) return key;
+    const loose = Object.fromEntries(Array.from(text.matchAll(LOOSE), (found) => found.slice(1)));
+    if (checkKeys(loose, endpoint ? CURVE_KEYS : [...CURVE_KEYS, "broker"], needed))
+        throw new Refused(`${file} is not a stint key file: ${fault}`);
+    warn(`the programs of stint refuse the key file ${file}, because ${fault}: correct it`);
+    return loose;
 }

@@ -7,6 +7,7 @@ import re
 import socket
 from typing import Optional
 
+from ._caller import warn
 from ._key import read_key
 
 BROKERS_MAX = 7
@@ -63,7 +64,7 @@ class Address:
             endpoint or os.environ.get("STINT_BROKER")
             or read_key(self.key_file).get("broker") or _local())
         for broker in self.brokers:  # a wrong file is reported here, and not by the first call
-            read_key(self.key_file, broker)
+            read_key(self.key_file, broker, warn)
 
     def __str__(self) -> str:
         return ",".join(self.brokers)

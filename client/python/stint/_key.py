@@ -5,11 +5,12 @@ from __future__ import annotations
 import codecs
 import os
 import re
-from typing import Optional
+from typing import Callable, Optional
 
 BLANK = r"[ \t]*(?:#.*)?"
 SECTION = r"(key|curve) *(?:#.*)?"
 SETTING = r""" {4}([\w-]+) *= *(?:(?:"([^"]*)"|'([^']*)'|([^"'#\s][^#\t]*?)) *(?:#.*)?)?"""
+LOOSE = r'(?m)^ +(\S+) = "(.*)"$'  # a setting in a file that has faults
 NAMES = {"key": ("name", "role", "broker", "listen", "push", "serve", "manage", "see", "scope",
                  "max_tasks", "max_bytes", "max_connections"),
          "curve": ("public-key", "secret-key", "former-key", "broker-key")}
@@ -55,19 +56,32 @@ def _parse(text: str) -> tuple[dict[str, str], list[str]]:
     return key, faults
 
 
-def read_key(file: Optional[str], endpoint: str = "") -> dict[str, str]:
+def _check_keys(key: dict[str, str], present: tuple[str, ...], valid: tuple[str, ...]) -> list[str]:
+    """Returns the faults of a file that must have some settings, and may have some CURVE keys."""
+    return ([f"it has no {name}" for name in present if name not in key]
+            + [f"its {name} is not a CURVE key" for name in valid
+               if name in key and not _is_curve_key(key[name])])
+
+
+def read_key(file: Optional[str], endpoint: str = "",
+             warn: Callable[[str], None] = lambda text: None) -> dict[str, str]:
     """Returns the values of a key file by name; nothing without a file.
 
-    A tcp endpoint needs all three CURVE keys. Over ipc the public key is enough.
+    A tcp endpoint needs all three CURVE keys. Over ipc the public key is enough. A file with faults
+    is used after a warning if it has all three in double quotes. Without an endpoint it must also
+    have the broker, because a faulty line may have named it.
     """
     if not file:
         return {}
-    key, faults = _parse(_read_text(file))
+    text = _read_text(file)
+    key, faults = _parse(text)
     needed = CURVE_KEYS if endpoint.startswith("tcp:") else ("public-key",)
-    faults += [f"it has no {name}" for name in needed if name not in key]
-    faults += [f"its {name} is not a CURVE key" for name in CURVE_KEYS
-               if name in key and not _is_curve_key(key[name])]
-    if faults:
+    faults += _check_keys(key, needed, CURVE_KEYS)
+    if not faults:
+        return key
+    key = dict(re.findall(LOOSE, re.sub(r"\r\n?", "\n", text)))
+    if _check_keys(key, CURVE_KEYS if endpoint else (*CURVE_KEYS, "broker"), needed):
         raise ValueError(f"{file} is not a stint key file, because {faults[0]};"
                          " make one on the broker's machine: stint key new NAME")
+    warn(f"the programs of stint refuse the key file {file}, because {faults[0]}: correct it")
     return key
