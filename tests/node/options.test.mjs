@@ -70,6 +70,28 @@ scenario("a selection that is not understood changes no task", async () => {
     assert.equal((await client.show(task)).state, "ready");
 });
 
+scenario("a selection may have what cannot make it change too many tasks", async () => {
+    const group = "loose";
+    for (const [others, text] of [
+        [{ timeout: "1h" }, /selection ignores the option "timeout"/],
+        [{ signal: new AbortController().signal }, /selection ignores the option "signal"/],
+        [{ key: null }, /selection ignores the option "key"/],
+        [{ order: undefined, batch: false }, /^$/]]) {
+        await client.push(group, "x");
+        const cancel = async () => assert.equal(await client.cancel({ group, ...others }), 1);
+        assert.match(await warningsOf(cancel), text);
+    }
+    const list = async () =>
+        assert.equal((await client.ls({ group, batch: "monday" }).next()).value.group, group);
+    assert.match(await warningsOf(list), /ls ignores the batch.*client\.batch/);
+});
+
+scenario("a lock with an impossible name has no value, and its wait may be null", async () => {
+    const get = async () => assert.equal((await client.get("a b")).length, 0);
+    assert.match(await warningsOf(get), /no lock can have the name "a b"/);
+    assert.equal(await client.lock("free", () => 7, { wait: null, timeout: "1h" }), 7);
+});
+
 scenario("a key file with a faulty line is used, with a warning", async () => {
     process.env.STINT_KEYS = `${folder}/keys`;
     await stint("-q", "key", "init", "--address", "tcp://127.0.0.1:1");

@@ -11,9 +11,9 @@ import { findTask, hasKeys, isReplaced, numberTasks } from "./keys.mjs";
 import { Locks } from "./lock.mjs";
 import { Group, Schedule } from "./manage.mjs";
 import { map, sweep, unpackResult } from "./map.mjs";
-import { checkName, checkTask, splitBatch } from "./names.mjs";
+import { NAME, checkName, checkTask, splitBatch } from "./names.mjs";
 import {
-    CLIENT, HOLD, RETRY as RETRY_OPTIONS, SELECTION, SEND, misnamed, warnMisnamed,
+    CLIENT, HOLD, RETRY as RETRY_OPTIONS, SELECTION, SEND, misnamed, warn, warnMisnamed,
 } from "./options.mjs";
 import { Producers, random } from "./producers.mjs";
 import { CANCEL, COLLECT, DROP, LIST_MOST, LOCK, QUERY, RETRY, STATES } from "./protocol.mjs";
@@ -26,15 +26,26 @@ const TIMEOUT = 60_000; //  Milliseconds for the answer to a request
 const LETTING_GO = 5000; //  Milliseconds for the deletion of a task whose result has arrived
 const SHARED_MOST = 65536; //  Tasks of which a client remembers that others may need them
 const LOCK_DELAY = 10_000; //  Milliseconds for which the place of a lost holder stays taken
+const NO_BATCH = "the batch of a selection is what client.batch (group, name) returns";
 
 //  Methods for apps, which users do not see
 export const [PUSH_EACH, FIND_BATCH] = [Symbol("pushEach"), Symbol("findBatch")];
 
+const isBatch = (value) => [undefined, null, false].includes(value) || value.number !== undefined;
+
+//  Throws if a selection has a filter that select would ignore: it would change too many tasks.
+function checkFilters(selection) {
+    const harmless = [...SELECTION.slice(1), "timeout", "signal"];
+    for (const [name, value] of Object.entries(selection))
+        if (value !== undefined && value !== null && !harmless.includes(name))
+            throw misnamed(name, SELECTION);
+    if (!isBatch(selection.batch)) throw new TypeError(NO_BATCH);
+}
+
 //  Returns the fields that select tasks.
 function select({ group, state, batch, ...others }) {
     warnMisnamed(others, SELECTION);
-    if (batch !== undefined && batch !== null && batch.number === undefined)
-        throw new TypeError("the batch of a selection is what client.batch (group, name) returns");
+    if (!isBatch(batch)) warn(`ls ignores the batch: ${NO_BATCH}`);
     const x = state === undefined ? undefined : STATES.indexOf(state);
     if (x < 1)
         throw new TypeError(`${state} is not a state; there are ${STATES.slice(1).join(", ")}`);
@@ -261,8 +272,7 @@ export class Client {
         if (typeof tasks !== "object" || tasks === null)
             return (await this.#askAbout(tasks, command, fields, options))[0].c;
         checkName(tasks.group, "group");
-        for (const [name, value] of Object.entries(tasks)) //  It might select too many tasks
-            if (value !== undefined && !SELECTION.includes(name, 1)) throw misnamed(name, SELECTION);
+        checkFilters(tasks);
         const limit = readLimit(options, this.#timeout);
         return sweep(this.#requests, command, { ...select(tasks), ...fields }, limit);
     }
@@ -375,7 +385,8 @@ export class Client {
             count,
             wait: wait !== false,
             delay: toSpan(delay, "delay"),
-            timeout: typeof wait === "boolean" ? longest : Math.min(longest, read(wait, "wait")),
+            timeout: typeof wait === "boolean" || wait === null
+                ? longest : Math.min(longest, read(wait, "wait")),
             attempt: attempt && { task: attempt.task, fence: attempt.fence },
         };
         return this.#locks.take(checkName(name, "lock"), settings, signal);
@@ -392,6 +403,10 @@ export class Client {
 
     //  Returns the value of a lock, which is empty if there is none.
     async get(name, options) {
+        if (typeof name === "string" && name.length <= 64 && !NAME.test(name)) {
+            warn(`no lock can have the name ${JSON.stringify(name)}, so its value is empty`);
+            return Buffer.alloc(0);
+        }
         const fields = { n: checkName(name, "lock") };
         const { locks: [lock] } = await this.#query("locks", fields, options);
         return unpackBody([], lock?.value);
