@@ -8,7 +8,7 @@ import { after, test } from "node:test";
 
 import { folder, scenario, startBroker, startNode, stint, stop, until } from "./scene.mjs";
 import { toFailure } from "../../client/node/lib/failures.mjs";
-import { App, Client, serve } from "../../client/node/stint.mjs";
+import { App, Client, inPlace, serve } from "../../client/node/stint.mjs";
 
 startBroker();
 const client = new Client();
@@ -90,6 +90,23 @@ scenario("a lock with an impossible name has no value, and its wait may be null"
     const get = async () => assert.equal((await client.get("a b")).length, 0);
     assert.match(await warningsOf(get), /no lock can have the name "a b"/);
     assert.equal(await client.lock("free", () => 7, { wait: null, timeout: "1h" }), 7);
+});
+
+scenario("a function may get and return what JSON cannot see, with a warning", async () => {
+    const [app, place] = [new App("hidden"), inPlace()];
+    const wrap = app.function("wrap", (given) => [given, new global.Response("unread")]);
+    const lose = app.function("lose", () => new Map());
+    try {
+        const told = await warningsOf(async () => {
+            const call = await wrap.push({ id: 7, at: new Date(NaN) });
+            assert.deepEqual(await call.wait(), [{ id: 7, at: null }, {}]);
+        });
+        assert.match(told, /an invalid Date loses its content in the arguments of wrap/);
+        assert.match(told, /a Response loses its content in the result of wrap/);
+        await assert.rejects((await lose.push()).wait(), /a Map cannot pass through JSON/);
+    } finally {
+        place.close();
+    }
 });
 
 scenario("a key file with a faulty line is used, with a warning", async () => {

@@ -13,6 +13,7 @@ import { readTerms, toTermName } from "./terms.mjs";
 import { head } from "./text.mjs";
 
 const MARK = `stint-input-${random()}-`; //  Stands for a result while the places are looked for
+const LOST = [Map, Set, Error, RegExp]; //  JSON makes {} of them
 
 let serials = 0;
 
@@ -37,7 +38,7 @@ function findLoss(value, converted) {
     if (value instanceof Date && converted === null) return "an invalid Date";
     if (typeof converted !== "object" || converted === null || Array.isArray(converted))
         return undefined;
-    const kinds = [Map, Set, Error, RegExp, Call];
+    const kinds = [...LOST, Call];
     //  Iterators, a Response and others keep their content where JSON cannot see it
     const tag = converted[Symbol.toStringTag];
     const hides = (tag || converted[Symbol.iterator]) && Object.keys(converted).length === 0;
@@ -46,13 +47,24 @@ function findLoss(value, converted) {
     return `${/^[AEIO]/.test(name) ? "an" : "a"} ${name}`;
 }
 
-//  Returns a value as JSON, or throws a TypeError. `mark` replaces calls and handles.
-export function toJson(whole, mark) {
+//  Tells whether a loss is that of an invalid Date, or of an object that hides its content. Such
+//  values often travel unread, as the Response of a function that only calls fetch.
+const mayBeUnread = (value, converted) =>
+    typeof value === "object" && typeof converted === "object" && !ArrayBuffer.isView(value) &&
+    ![...LOST, ArrayBuffer, Promise, Call].some((kind) => converted instanceof kind);
+
+//  Returns a value as JSON, or throws a TypeError. `mark` replaces calls and handles. `part` names
+//  the arguments or the result of a function, where a value that may be unread gets only a warning.
+export function toJson(whole, mark, part) {
     return JSON.stringify(whole, function check(key, converted) {
         const value = this[key];
         if (mark && (value instanceof Call || value instanceof Known)) return mark(value);
         const loss = findLoss(value, converted);
         if (loss === undefined) return converted;
+        if (part && mayBeUnread(value, converted)) {
+            warn(`${loss} loses its content in ${part}, because it cannot pass through JSON`);
+            return converted;
+        }
         throw new TypeError(`${loss} cannot pass through JSON` +
             (key ? ` (at ${JSON.stringify(head(key, 64))})` : ""));
     });
@@ -81,7 +93,8 @@ export class Call {
         [this.#group, this.#name, this.#options] = [group, name, options];
         const found = [];
         try {
-            this.#text = toJson({ function: name, args }, (one) => MARK + (found.push(one) - 1));
+            this.#text = toJson({ function: name, args }, (one) => MARK + (found.push(one) - 1),
+                `the arguments of ${name}`);
         } catch ({ message }) {
             throw new TypeError(`the arguments of ${name} are not JSON: ${message}`);
         }

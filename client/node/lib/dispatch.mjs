@@ -107,7 +107,7 @@ function findWork(works, { function: name }, task, final) {
 function toResult(name, value) {
     try {
         if (ArrayBuffer.isView(value)) return toRecord(value, "it");
-        return toBytes(toJson(value) ?? null, "it");
+        return toBytes(toJson(value, undefined, `the result of ${name}`) ?? null, "it");
     } catch ({ message }) {
         throw new Refused(`${name} has run, but its result cannot be recorded: ${message}`);
     }
