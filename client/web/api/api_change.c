@@ -19,7 +19,6 @@ s_on_changed (api_visit_t *self, stint_message_t *answer)
     api_text_t text;
     change->changed += answer->count;
     change->above = answer->id;
-    self->partial = change->changed > 0;
     if (!self->wish.task && answer->state == 1) {
         s_send (self, answer);
         return;

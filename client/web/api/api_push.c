@@ -4,7 +4,8 @@
 //  The tasks of a request go to the broker in parts, one push after the other. With the
 //  header Idempotency-Key, each push has a token (PROTOCOL.md), with a checksum of the
 //  whole body. A repeated request takes the tasks of the parts that the broker has, and
-//  pushes the remaining ones. A request with another body pushes nothing.
+//  pushes the remaining ones. A request with another body pushes nothing. As each
+//  token records the size of its part, a part that does not fit can be halved.
 
 #include <czmq.h>
 #include <inttypes.h>
@@ -16,6 +17,8 @@
 #include "common/text/stint_text.h"
 
 #define REPEAT_MS (24 * (int64_t) API_HOUR_MS)  //  How long after its task a key is known
+#define SAFE_MS 60000  //  Least time that a key outlasts its task, to invite a repetition
+#define TOO_LARGE "one push"  //  Words in the refusal of a push that fits in smaller parts
 #define LIKE "a line is like {\"payload\":\"hello\",\"priority\":7,\"delay_ms\":500}"
 #define PARTIAL "the first lines were pushed, as the list \"tasks\" shows; "
 #define TASK_BYTES 32  //  Most bytes of a task in a push, besides its payload and terms
@@ -43,6 +46,9 @@ typedef struct {
     uint64_t sum;          //  Checksum of the body, if there is a key
     bool differs;          //  The first request with the key had another body
     bool looked;           //  The broker was asked for the token of the next part
+    bool found;            //  An earlier request has pushed the last accepted part
+    uint32_t part_max;     //  Most tasks in the next push
+    uint32_t reserved;     //  Tasks whose unique keys make a repetition harmless
 } s_push_t;
 
 bool
@@ -93,28 +99,50 @@ s_reply (api_visit_t *self)
     api_reply (self, MHD_HTTP_ACCEPTED, response);
 }
 
+//  Returns true if a repetition of the request would leave its accepted tasks as they are,
+//  even after they have ended.
+
+static bool
+s_may_repeat (const s_push_t *push)
+{
+    return push->key ? push->key_ms == 0 || push->key_ms >= SAFE_MS
+                     : push->reserved == push->count;
+}
+
+static const char *
+s_advice_of (const api_visit_t *self, const stint_answer_t *answer)
+{
+    const s_push_t *push = self->state;
+    if (push->accepted == push->existed || !api_is_transient (api_status_of (answer)))
+        return api_advice_of (self, answer);
+    if (s_may_repeat (push))
+        return PARTIAL "send the same request again later";
+    return push->key ? PARTIAL "send the same request again before its unique_for ends; "
+                               "with 1m or more, it is safe to repeat"
+                     : PARTIAL
+               "send only the remaining lines later; a request is safe to repeat "
+               "with the header " API_REPEAT
+               ", or with unique and a unique_for of 1m or more";
+}
+
 //  Answers a refusal. The error of a request with lines names the tasks before it.
 
 static void
 s_on_refusal (api_visit_t *self, const stint_answer_t *answer)
 {
     const s_push_t *push = self->state;
-    unsigned status = api_status_of (answer);
-    self->partial = push->accepted > push->existed;
+    self->partial = push->accepted > push->existed && !s_may_repeat (push);
     api_text_t text;
     stint_json_t json = stint_json_begin (api_text_open (&text));
     stint_json_text (&json, "error", answer->error);
-    stint_json_text (&json, "advice",
-                     !api_is_partial (self, status) ? api_advice_of (self, answer)
-                     : push->key                    ? PARTIAL "send the request again later"
-                                 : PARTIAL "send only the remaining lines later");
+    stint_json_text (&json, "advice", s_advice_of (self, answer));
     if (push->many)
         s_print_tasks (self, &json);
     stint_json_end_line (&json);
     struct MHD_Response *response = api_response (&text, API_JSON);
     if (answer->status == STINT_ERR_TAKEN)
         api_add_number (response, "Stint-Task", answer->message->id);
-    api_reply (self, status, response);
+    api_reply (self, api_status_of (answer), response);
 }
 
 static void
@@ -141,7 +169,7 @@ s_fitting (const s_push_t *push)
     const s_task_t *tasks = push->tasks + push->accepted;
     size_t bytes = 0;
     uint32_t count = 0, frames = 0;
-    for (; count < push->count - push->accepted && count < STINT_LIST_MAX; count++) {
+    for (; count < push->count - push->accepted && count < push->part_max; count++) {
         size_t size = tasks [count].payload.size;
         frames += size >= STINT_INLINE_MAX / 16;
         bytes +=
@@ -163,6 +191,7 @@ s_accept (s_push_t *push, uint64_t id, uint64_t count, bool existed)
         push->existed += existed;
     }
     push->looked = false;
+    push->found = existed;
 }
 
 //  Writes the name of the token of the next part, and returns it. The names of later parts
@@ -222,12 +251,26 @@ s_on_accepted (api_visit_t *self, stint_message_t *answer)
     s_go_on (self);
 }
 
+//  Returns true if the broker has refused a push for lack of room, now or at any time.
+
+static bool
+s_lacks_room (const stint_answer_t *answer)
+{
+    return answer->status == STINT_ERR_FULL
+           || (answer->status == STINT_ERR_INVALID && strstr (answer->error, TOO_LARGE));
+}
+
 static void
 s_on_not_accepted (api_visit_t *self, const stint_answer_t *answer)
 {
-    const s_push_t *push = self->state;
+    s_push_t *push = self->state;
+    uint32_t half = s_fitting (push) / 2;
     if (push->key && answer->status == STINT_ERR_TAKEN)
         s_look (self);
+    else if (push->key && half > 0 && s_lacks_room (answer)) {
+        push->part_max = half;
+        s_go_on (self);
+    }
     else
         s_on_refusal (self, answer);
 }
@@ -277,14 +320,17 @@ s_open_batch (api_visit_t *self)
 }
 
 //  Takes the next step of a request. A push finds its token by itself, so the token is
-//  looked up first only if no push would follow, or a repetition could create a batch.
+//  looked up first only if no push would follow, if a repetition could create a batch, or
+//  if the part before was a repetition, so that this one probably is too.
 
 static void
 s_go_on (api_visit_t *self)
 {
     const s_push_t *push = self->state;
     bool opens = self->wish.texts [API_BATCH] && !self->batch && push->accepted == 0;
-    if (push->key && !push->looked && (opens || push->differs || push->count == 0))
+    bool repeats = push->found && push->accepted < push->count;
+    if (push->key && !push->looked
+        && (opens || repeats || push->differs || push->count == 0))
         s_look (self);
     else if (opens)
         s_open_batch (self);
@@ -348,8 +394,18 @@ s_begin (api_visit_t *self, bool many)
     self->clear = s_clear;
     s_take_trace (self);
     push->many = many;
+    push->part_max = STINT_LIST_MAX;
     push->key = api_header (self, API_REPEAT);
     push->sum = push->key ? s_sum (&self->body, many) : 0;
+}
+
+//  Returns true if a second push of a task only finds the first one, even after its end.
+
+static bool
+s_is_reserved (const stint_terms_t *terms)
+{
+    return terms->unique && *terms->unique && terms->unique_for >= SAFE_MS
+           && (!terms->unique_then || strcmp (terms->unique_then, "first") == 0);
 }
 
 //  Adds a task to the request. Returns null, or why the task is invalid.
@@ -375,6 +431,7 @@ s_add (api_visit_t *self, task_line_t *line)
     push->tasks = stint_grow (push->tasks, push->count, sizeof *push->tasks);
     push->tasks [push->count++] = (s_task_t){item.body, push->terms.size, item.terms.size,
                                              item.delay, line->terms.unique != NULL};
+    push->reserved += s_is_reserved (&line->terms);
     if (item.terms.size > 0)
         stint_write_raw (&push->terms, item.terms);
     return NULL;

@@ -92,11 +92,9 @@ s_log (const api_visit_t *self, unsigned status)
 }
 
 bool
-api_is_partial (const api_visit_t *self, unsigned status)
+api_is_transient (unsigned status)
 {
-    return self->partial
-           && (status == MHD_HTTP_TOO_MANY_REQUESTS
-               || status == MHD_HTTP_SERVICE_UNAVAILABLE);
+    return status == MHD_HTTP_TOO_MANY_REQUESTS || status == MHD_HTTP_SERVICE_UNAVAILABLE;
 }
 
 static void
@@ -104,7 +102,7 @@ s_send (api_visit_t *self, unsigned status, struct MHD_Response *response)
 {
     assert (!self->answered);
     const api_route_t *route = self->wish.route;
-    if (api_is_partial (self, status))
+    if (self->partial && api_is_transient (status))
         status = MHD_HTTP_CONFLICT;
     if (self->differs)
         api_add_number (response, "Stint-Body-Differs", 1);
@@ -113,7 +111,7 @@ s_send (api_visit_t *self, unsigned status, struct MHD_Response *response)
         MHD_add_response_header (response, "WWW-Authenticate", "Bearer");
     if (status == MHD_HTTP_METHOD_NOT_ALLOWED)
         MHD_add_response_header (response, "Allow", self->wish.allow);
-    if (status == MHD_HTTP_TOO_MANY_REQUESTS || status == MHD_HTTP_SERVICE_UNAVAILABLE)
+    if (api_is_transient (status))
         MHD_add_response_header (response, "Retry-After", "1");
     if (self->admitted && self->caller && route && route->logged)
         s_log (self, status);

@@ -33,9 +33,9 @@ void api_add_number (struct MHD_Response *response, const char *name, uint64_t n
 void api_reply (api_visit_t *self, unsigned status, struct MHD_Response *response);
 void api_reply_denial (api_visit_t *self);
 
-//  Returns true if a status becomes 409, because it would promise that a request had no
-//  effect although a part of it has had one.
-bool api_is_partial (const api_visit_t *self, unsigned status);
+//  Returns true for a status that invites a repetition. api_reply replaces it by 409 if the
+//  request is `partial`.
+bool api_is_transient (unsigned status);
 
 //  Lets a suspended connection go on.
 void api_visit_resume (api_visit_t *self);

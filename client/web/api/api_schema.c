@@ -208,18 +208,20 @@ const api_error_t api_errors [] = {
     {409, "Conflict", false, "Stint-Task?",
      "The state forbids the request: for example, the attempt has ended, the batch is "
      "sealed, the unique key or lock is taken, or a dependency does not exist. Also "
-     "replaces 429 and 503 when a part of the request has taken effect."},
+     "replaces 429 and 503 if the request has taken effect in part and is not safe to "
+     "repeat."},
     {410, "Cancelled", true, ENDED DIFFERS, "The task was cancelled."},
     {413, "TooLarge", false, "", "The body is too large."},
     {415, "Compressed", false, "", "Compressed bodies are not supported."},
     {422, "Dead", true, ENDED DIFFERS,
      "The task is dead, and `error` holds its last failure."},
     {429, "Full", false, "Retry-After",
-     "The group or key is full, or the group is draining. The request had no effect."},
+     "The group or key is full, or the group is draining. The request had no effect, or "
+     "is safe to repeat."},
     {502, "Incompatible", false, "", "The broker's version is incompatible."},
     {503, "Unavailable", false, "Retry-After",
      "The broker is unreachable, or stint-web is overloaded or stopping. The request had "
-     "no effect."},
+     "no effect, or is safe to repeat."},
     {504, "Unconfirmed", false, "",
      "The broker did not reply within 10 seconds, or before stint-web stopped. The request "
      "may have taken effect, or part of it."},

@@ -34,7 +34,7 @@ struct api_visit {
     struct MHD_Response *denial;  //  Answer 403 that waits for a test of the key, or null
     bool admitted;                //  The caller may send the request
     bool preflight;               //  A browser asks whether it may send a request
-    bool partial;                 //  A part of the request has taken effect
+    bool partial;                 //  It took effect in part, and is not safe to repeat
     bool differs;                 //  The answer is that of a push with another body
     bool suspended;               //  The connection is suspended
     bool answered;                //  The answer has begun
