@@ -22,8 +22,8 @@ import boto3
 import botocore.config
 import zmq
 
-from sqs_scene import (PATIENCE, PORT, Refused, Scene, Skipped, finish, kill, refused, said, same,
-                       until)
+from sqs_scene import (PATIENCE, PORT, Client, Refused, Scene, Skipped, finish, kill, refused,
+                       said, same, until)
 
 MEBIBYTE = 1 << 20
 BAD = "InvalidParameterValue"
@@ -314,6 +314,37 @@ def case_a_message_group_keeps_its_order(scene, door):
     refused(BAD, "has expired", queue.delete, first)
     queue.delete(again)
     same([again.Body] + queue.drain(2), ["a", "b", "c"])
+
+
+def case_a_late_fifo_handle_deletes_a_message_that_was_not_received_again(
+        scene: Scene, door: Client) -> None:
+    queue = door.create("q.fifo", FifoQueue=True, ContentBasedDeduplication=True)
+    for body in "abc":
+        queue.send(body, MessageGroupId="g")
+    for body, left in ("a", 2), ("b", 1):
+        late = queue.one(VisibilityTimeout=1)
+        same(late.Body, body)
+        until("the message is visible again", lambda: queue.counts() == (left + 1, 0, 0))
+        refused("MessageNotInflight", "not in flight", queue.hide, late, 5)
+        if body == "b":
+            answer = queue.DeleteMessageBatch(
+                Entries=entries({"ReceiptHandle": late.ReceiptHandle}))
+            same(answer["Successful"], [{"Id": "e0"}])
+        queue.delete(late)
+        same(queue.counts(), (left, 0, 0))
+    same(queue.drain(1), ["c"])
+
+
+def case_a_standard_queue_ignores_that_it_is_no_fifo_queue(scene: Scene, door: Client) -> None:
+    queue = door.create("q", FifoQueue=False)
+    door.create("q")
+    door.create("q", FifoQueue="false")
+    queue.SetQueueAttributes(Attributes={"FifoQueue": "false", "DelaySeconds": "7"})
+    attributes = queue.attributes()
+    same((attributes["DelaySeconds"], attributes.get("FifoQueue")), ("7", None))
+    fifo = door.create("q.fifo", FifoQueue=True)
+    refused("InvalidAttributeValue", "is true", fifo.SetQueueAttributes,
+            Attributes={"FifoQueue": "false"})
 
 
 def case_a_duplicate_is_dropped(scene, door):
@@ -913,7 +944,7 @@ def case_each_bad_parameter_has_its_error(scene, door):
         (door.ListQueues, {"MaxResults": 0}, BAD, "1 to 1000"),
         (queue.GetQueueAttributes, {"AttributeNames": ["Colour"]}, name, "Colour"),
         (queue.SetQueueAttributes, {"Attributes": {"QueueArn": "x"}}, name, "QueueArn"),
-        (queue.SetQueueAttributes, {"Attributes": {"FifoQueue": "false"}}, name, "Only FIFO"),
+        (queue.SetQueueAttributes, {"Attributes": {"FifoQueue": "true"}}, name, "Only FIFO"),
         (queue.SetQueueAttributes, {"Attributes": {"DelaySeconds": "-1"}}, setting, "0 to 900"),
         (queue.SetQueueAttributes, {"Attributes": {"Policy": "{"}}, setting, "JSON"),
         (queue.SetQueueAttributes, policy(queue.arn + "x", 1), BAD, "does not exist"),

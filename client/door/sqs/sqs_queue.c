@@ -216,6 +216,15 @@ s_check (const setting_t *setting, const json_t *given, const char *queue,
     return NULL;
 }
 
+//  Returns true for FifoQueue=false, which some tools send for every standard queue.
+
+static bool
+s_denies_fifo (const char *name, const json_t *given)
+{
+    return strcmp (name, "FifoQueue") == 0 && json_is_string (given)
+           && strcasecmp (json_string_value (given), "false") == 0;
+}
+
 static bool
 s_set_one (json_t *attributes, const char *queue, const char *name, const json_t *given,
            sqs_fault_t *fault)
@@ -225,8 +234,9 @@ s_set_one (json_t *attributes, const char *queue, const char *name, const json_t
         return sqs_fail (fault, SQS_BAD_ATTRIBUTE,
                          "A queue has no attribute \"%.80s\" that can be set.", name);
     if (setting->fifo && !sqs_queue_is_fifo (queue))
-        return sqs_fail (fault, SQS_BAD_ATTRIBUTE,
-                         "Only FIFO queues have the attribute %s.", name);
+        return s_denies_fifo (name, given)
+               || sqs_fail (fault, SQS_BAD_ATTRIBUTE,
+                            "Only FIFO queues have the attribute %s.", name);
     if (setting->kind > CHOICE && json_is_string (given)
         && json_string_length (given) == 0) {
         json_object_del (attributes, name);
@@ -329,9 +339,6 @@ sqs_queue_parse (const char *name, stint_bytes_t value)
         if (number >= 0)
             json_object_set_new (record, numbers [at], json_integer (number));
     }
-    //  Earlier releases stored FifoQueue=false
-    if (!sqs_queue_is_fifo (name))
-        json_object_del (json_object_get (found, "attributes"), "FifoQueue");
     bool valid =
         json_integer_value (json_object_get (found, "sqs")) == 1
         && sqs_queue_set (record, name, json_object_get (found, "attributes"), &fault)

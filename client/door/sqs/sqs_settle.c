@@ -1,10 +1,10 @@
 //  sqs_settle: DeleteMessage and ChangeMessageVisibility, and their batches
 //  SPDX-License-Identifier: MPL-2.0
 //
-//  As at Amazon, the receipt handle of a FIFO queue expires with the visibility time-out.
 //  In a standard queue, every handle of a message keeps working: a late one deletes the
 //  message by cancelling its task, hides it again, or changes the time-out of a later
-//  receive.
+//  receive. In a FIFO queue, a late handle can only delete its message, and only until the
+//  next receive.
 
 #include "client/door/sqs/sqs_action.h"
 #include "client/door/sqs/sqs_batch.h"
@@ -83,12 +83,15 @@ s_delete_one (sqs_call_t *call, size_t index)
     sqs_call_delete (call, &attempt, 1, s_on_delete, index);
 }
 
-//  The answer to a query is not durable, so a message that has ended is deleted again.
+//  Deletes a message of a FIFO queue after its time-out, unless it was received again. The
+//  answer to a query is not durable, so a message that has ended is deleted again.
 
 static void
 s_on_late_end (sqs_call_t *call, const sqs_heard_t *heard)
 {
-    if (s_is_left (call, heard))
+    if (s_is_left (call, heard)
+        && answer_number (heard->fields, FIELD_FENCE)
+               != s_attempt (call, heard->index).fence)
         s_fail_expired (call, heard->index);
     else if (!s_fault (call, heard->index)->error)
         s_delete_one (call, heard->index);
