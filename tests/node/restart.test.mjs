@@ -133,6 +133,17 @@ scenario("a lock inside itself is refused, unless its end is possible", async ()
     await client.lock("seats", () => client.lock("seats", async () => {}, seats), seats);
 });
 
+scenario("a semaphore inside itself waits while another client has a place", async () => {
+    const seats = { count: 2 };
+    const guest = await other.lock("seats", seats);
+    const third = () => assert.rejects(client.lock("seats", () => {}, seats), { code: "held" });
+    await Promise.all([
+        client.lock("seats", () => client.lock("seats", third, seats), seats),
+        until("it waits", async () => (await stint("lock", "show", "seats")).includes("waits"))
+            .then(() => guest.release()),
+    ]);
+});
+
 scenario("a program is told that it waits for a lock of its own", async () => {
     const program = startNode(`const client = new Client();
         const lock = await client.lock("door");

@@ -179,6 +179,20 @@ class Client(scene.Scene):
         thread.join(TIMEOUT)
         self.assertFalse(thread.is_alive())
 
+    def test_a_semaphore_inside_itself_waits_while_another_client_has_a_place(self):
+        def visit():
+            with stint.Client(timeout=TIMEOUT) as other, other.lock("seats", count=2):
+                seated.set()
+                scene.until("it waits", lambda: "waits" in subprocess.check_output(
+                    [*scene.STINT, "lock", "show", "seats"], text=True))
+
+        seated = threading.Event()
+        threading.Thread(target=visit, daemon=True).start()
+        self.assertTrue(seated.wait(TIMEOUT))
+        with self.client.lock("seats", count=2), self.client.lock("seats", count=2):
+            with self.assertRaisesRegex(stint.Refused, "would wait for itself"):
+                self.client.lock("seats", count=2).__enter__()
+
     def test_a_program_under_stint_lock_does_not_wait_for_that_lock(self):
         program = ("import stint\n"
                    "client = stint.Client()\n"

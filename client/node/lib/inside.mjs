@@ -15,24 +15,26 @@ export function runInside(endpoint, name, work) {
     return run();
 }
 
-//  Returns whether the command `stint lock` that has started this program holds a lock. A daemon
-//  keeps its variables, but not the lock.
-async function isUnder(endpoint, name, show) {
+//  Returns how many places of a lock the commands `stint lock` around this program hold. A daemon
+//  keeps their variables, but not the lock.
+async function countInherited(endpoint, name, show) {
     const { STINT_LOCKS = "", STINT_TOKENS = "", STINT_BROKER } = process.env;
-    if (STINT_BROKER !== endpoint || !STINT_LOCKS.split(" ").includes(name)) return false;
+    if (STINT_BROKER !== endpoint || !STINT_LOCKS.split(" ").includes(name)) return 0;
     const { locks: [lock] } = await show(name);
     const tokens = STINT_TOKENS.split(" ");
-    return Boolean(lock?.holders.some(({ token }) => tokens.includes(String(token))));
+    return lock?.holders.filter(({ token }) => tokens.includes(String(token))).length ?? 0;
 }
 
-//  Returns how the caller has a lock already, or undefined. The function `show` asks the broker
-//  for a lock.
-export async function findInside(endpoint, name, show) {
-    if (await isUnder(endpoint, name, show)) return "runs under";
+//  Returns how the caller has all `count` places of a lock already, or undefined. The function
+//  `show` asks the broker for a lock.
+export async function findInside(endpoint, name, count, show) {
+    const inherited = await countInherited(endpoint, name, show);
     //  After the await above, the stack has no functions but those that wait
     const { stackTraceLimit } = Error;
     Error.stackTraceLimit = Infinity;
     const { stack } = new Error();
     Error.stackTraceLimit = stackTraceLimit;
-    return stack.includes(mark(endpoint, name)) ? "holds" : undefined;
+    const own = stack.split(mark(endpoint, name)).length - 1;
+    if (inherited + own < count) return undefined;
+    return inherited ? "runs under" : "holds";
 }

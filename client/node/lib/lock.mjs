@@ -95,7 +95,8 @@ export class Locks {
     //  Takes a lock. Refuses to wait without a limit for a lock that the caller has already.
     async take(name, options, signal) {
         const endless = options.wait && options.timeout === Infinity;
-        const has = endless && await findInside(this.#settings.endpoint, name, this.#show);
+        const has = endless &&
+            await findInside(this.#settings.endpoint, name, options.count || 1, this.#show);
         return this.#take(name, has ? { ...options, wait: false } : options, signal)
             .catch((error) => {
                 if (!has || error.code !== "held") throw error;

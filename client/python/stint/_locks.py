@@ -146,26 +146,30 @@ class _Inside(NamedTuple):
 
     why: str  # for people; empty if it does not
     for_ever: bool = False
-    tokens: Optional[list[str]] = None  # of `stint lock`; a holder must have one of them
+    tokens: Optional[list[str]] = None  # of `stint lock`
+    needed: int = 0  # places that these tokens must hold
 
 
-def _find_self(run: Run, name: str, limit: Optional[float]) -> _Inside:
-    """Returns why a lock may wait for its caller."""
+def _find_self(run: Run, name: str, count: int, limit: Optional[float]) -> _Inside:
+    """Returns why a lock may wait for its caller, which then has all of its places."""
     lock = name, str(run.engine.address)
+    blocks = [block for block in _around.get() if block.holds(lock)]
+    needed = count - sum(block.is_running() for block in blocks)
     if name in os.environ.get("STINT_LOCKS", "").split() and str(Address()) == lock[1]:
         return _Inside(f'this program runs under the lock "{name}" already', limit is None,
-                       os.environ.get("STINT_TOKENS", "").split())
-    blocks = [block for block in _around.get() if block.holds(lock)]
-    if any(block.is_running() for block in blocks):
+                       os.environ.get("STINT_TOKENS", "").split(), needed)
+    if len(blocks) < count:
+        return _Inside("")
+    if needed <= 0:
         return _Inside(f'this program holds the lock "{name}" already', limit is None)
     #  A task or a process that was started in the block may go on after it
-    return _Inside(f'the block that has started this code holds the lock "{name}"' * bool(blocks))
+    return _Inside(f'the block that has started this code holds the lock "{name}"')
 
 
-async def _is_held(session: Session, name: str, tokens: list[str]) -> bool:
-    """Returns whether a lock is held under one of these tokens."""
+async def _count_held(session: Session, name: str, tokens: list[str]) -> int:
+    """Returns how many places of a lock are held under these tokens."""
     answer, _ = await session.ask(wire.QUERY, o="locks", n=name)
-    return any(str(holder.get("token")) in tokens for lock in answer["f"]["locks"]
+    return sum(str(holder.get("token")) in tokens for lock in answer["f"]["locks"]
                for holder in lock.get("holders", ()))
 
 
@@ -181,7 +185,8 @@ async def _take(session: Session, taken: list[Hold], inside: _Inside, name: str,
             if error.code != "held" or not inside.why:
                 raise
             #  A program can outlive the `stint lock` that has started it
-            if inside.tokens is not None and not await _is_held(session, name, inside.tokens):
+            if (inside.tokens is not None
+                    and await _count_held(session, name, inside.tokens) < inside.needed):
                 if not wait:
                     raise
             elif inside.for_ever or not wait:
@@ -205,7 +210,7 @@ def _begin(run: Run, taken: list[Hold], name: str, count: int, wait: Union[bool,
     """Begins to take a lock, and returns the future of that call."""
     limits = timeout, None if isinstance(wait, bool) else seconds(wait)
     limit = min((one for one in limits if one is not None), default=None)
-    return run.engine.call(_take, taken, _find_self(run, name, limit), name, count,
+    return run.engine.call(_take, taken, _find_self(run, name, count or 1, limit), name, count,
                            wait is not False, delay, attempt, timeout=limit)
 
 
