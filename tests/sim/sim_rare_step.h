@@ -23,6 +23,7 @@
     X (RARE_CLEAN_UP_BARS, "task with steps was not retried after its clean-up")           \
     X (RARE_FLOW_RACE, "later attempt got the same winner of a race")                      \
     X (RARE_FLOW_CATCH, "later attempt caught the same failure")                           \
+    X (RARE_FLOW_DEFER, "deferral discarded the failure of a step")                        \
     X (RARE_FLOW_LEADER, "standby took over a program with branches")                      \
     X (RARE_WAITED, "attempt ended because a step waits")                                  \
     X (RARE_WAIT_OVER, "task began again when its steps had waited")                       \

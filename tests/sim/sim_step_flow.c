@@ -245,6 +245,33 @@ s_find (flow_t *self, s_state_t state, uint32_t *index)
     return false;
 }
 
+//  Defers the task because of a failure, so that its step runs again. The reason also names
+//  another step, which must keep its result or its wait.
+
+static void
+s_defer (flow_t *self, flow_step_t *step)
+{
+    char reason [3 * FLOW_TEXT];
+    const flow_step_t *other =
+        &self->steps [sim_random (&self->chance, (uint64_t) FLOW_STEPS)];
+    snprintf (reason, sizeof reason, "repeat step %s %s: busy",
+              other->failed ? "none" : other->name, step->name);
+    step->failed = false;
+    step->ended = 0;
+    step->failures = 0;
+    step->until = CORE_NEVER;
+    sim_story (self->sim, "worker", 0, "defers the task: %s", reason);
+    sim_seen (self->sim, RARE_FLOW_DEFER);
+    flow_request (STP_RESULT);
+    flow_call (self, STP_RESULT,
+               &(stint_item_t){.id = self->task.id,
+                               .fence = self->task.fence,
+                               .verdict = 2,
+                               .delay = 1 + sim_random (&self->chance, DELAY_MS),
+                               .body = stint_bytes_of (reason)});
+    self->task.fence = 0;
+}
+
 //  Delivers the outcome with the lowest number. `index` is any step that has ended.
 
 static void
@@ -261,7 +288,12 @@ s_deliver (flow_t *self, uint32_t index)
         s_run.delivered = s_run.numbers [index];
     if (s_run.stages [branch] != index / 2 % FLOW_STAGES)
         return;
-    flow_judge_winner (self, &self->steps [index], rival);
+    flow_step_t *step = &self->steps [index];
+    if (step->kind == FLOW_WORK && step->failed && !step->won && s_one_in (self, 3)) {
+        s_defer (self, step);
+        return;
+    }
+    flow_judge_winner (self, step, rival);
     if (rival->cancels && !rival->failed)
         s_cancel (self, index ^ 1);
     s_run.stages [branch]++;
@@ -313,6 +345,8 @@ s_run_program (flow_t *self)
             s_enter (self, branch, "");
     }
     while (s_act (self)) {
+        if (!self->task.fence)
+            return;
         if (!s_one_in (self, self->kills))
             continue;
         flow_result (self, &self->task, 1, 1 + sim_random (&self->chance, DELAY_MS));

@@ -319,8 +319,11 @@ core_end_attempt (core_t *core, int64_t now, uint32_t slot, const stint_item_t *
                     recap_make (core, now, task, item->body.size));
     else if (task->steps && fails && leave_note_failure (core, now, task, item->body))
         lease_fail (core, now, slot, LEASE_REFUSED, 0, item->body);
-    else
+    else {
+        if (task->steps && item->verdict == LEASE_LATER)
+            leave_discard_failures (core, task, item->body);
         lease_fail (core, now, slot, (lease_end_t) item->verdict, item->delay, item->body);
+    }
 }
 
 //  With `runs`, the program of the attempt goes on, and the worker will report its end.

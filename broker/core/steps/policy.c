@@ -388,6 +388,21 @@ leave_note_failure (core_t *core, int64_t now, const task_t *task, stint_bytes_t
            && s_mark_end (core, now, task, &(record_t){.position = step->number});
 }
 
+void
+leave_discard_failures (core_t *core, const task_t *task, stint_bytes_t text)
+{
+    if (!word_is (step_split (&text, ' '), "repeat")
+        || !word_is (step_split (&text, ' '), "step"))
+        return;
+    for (stint_bytes_t names = step_split (&text, ':'); names.size > 0;) {
+        record_t gone = {
+            .kind = RECORD_STEPS_GONE, .id = task->id, .name = step_split (&names, ' ')};
+        uint32_t slot = steps_find (&core->steps, task->id, gone.name);
+        if (steps_row (&core->steps, slot)->kind == STEP_FAILED)
+            apply_now (core, &gone);
+    }
+}
+
 const step_t *
 leave_failure (const core_t *core, const task_t *task)
 {

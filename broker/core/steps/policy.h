@@ -97,6 +97,9 @@ void leave_note_progress (core_t *core, const task_t *task);
 //  recorded failure. Further attempts would only get the same failure.
 bool leave_note_failure (core_t *core, int64_t now, const task_t *task, stint_bytes_t text);
 
+//  Deletes the recorded failures of the steps that the reason of a deferral asks to repeat.
+void leave_discard_failures (core_t *core, const task_t *task, stint_bytes_t text);
+
 //  Returns the step of whose recorded failure a task has died, or null.
 const step_t *leave_failure (const core_t *core, const task_t *task);
 

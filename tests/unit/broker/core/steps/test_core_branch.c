@@ -160,6 +160,32 @@ Test (core_branch, a_retry_keeps_a_failure_that_was_caught)
     s_ask ("open", "card", NULL, STINT_DEAD);
 }
 
+static void
+s_end_and_resume (uint32_t verdict, const char *text)
+{
+    rig_result (s_it.rig, s_it.worker, 1, s_it.fence, verdict, text, 1);
+    step_scene_crash (&s_it);
+    step_scene_pass (&s_it, 1000);
+    s_resume ();
+}
+
+Test (core_branch, a_deferral_discards_only_the_failures_that_it_names)
+{
+    s_ask ("fail", "card", "busy", STINT_DEAD);
+    s_ask ("fail", "cash", "busy", STINT_DEAD);
+    s_ask ("fail", "coupon", "void", STINT_DEAD);
+    s_ask ("close", "mail", "sent", STINT_DONE);
+    s_end_and_resume (1, "repeat step card: a failure is no deferral");
+    s_ask ("open", "card", NULL, STINT_DEAD);
+    s_end_and_resume (2, "step card: this worker cannot read it");
+    s_ask ("open", "card", NULL, STINT_DEAD);
+    s_end_and_resume (2, "repeat step cash  mail unknown card: coupon");
+    cr_assert_eq (s_ask ("open", "card", NULL, STINT_RUNNING).attempts, 0);
+    s_ask ("open", "cash", NULL, STINT_RUNNING);
+    s_ask ("open", "coupon", NULL, STINT_DEAD);
+    s_ask ("open", "mail", NULL, STINT_DONE);
+}
+
 Test (core_branch, a_retry_needs_a_step_if_the_program_went_on_after_the_failure)
 {
     s_ask ("fail", "flight", "full", STINT_DEAD);
