@@ -7,7 +7,7 @@ import { once } from "node:events";
 import { appendFileSync, existsSync, readFileSync } from "node:fs";
 import { setTimeout as nap } from "node:timers/promises";
 
-import { App, Refused, current } from "../../client/node/stint.mjs";
+import { App, Later, Refused, current } from "../../client/node/stint.mjs";
 
 export const effects = (file) =>
     (existsSync(file) ? String(readFileSync(file)).trim().split("\n") : []);
@@ -79,6 +79,19 @@ const PROGRAMS = {
         await task.step("invoice", () => did("invoice"));
         await crash(task, did);
         return [reason.name, reason.message, { ...reason }];
+    },
+    async defers(task, did, how) {
+        const once = { attempts: 1 };
+        const card = () => task.step("card", () => (did("card") < 3 ? decline() : "paid"), once);
+        await task.step("coupon", () => decline(did("coupon")), once).catch(() => {});
+        try {
+            return await { plain: card, any: () => Promise.any([card()]),
+                nested: () => task.step("outer", card, once) }[how]();
+        } catch (cause) {
+            await task.step("mail", () => did("mail"));
+            await crash(task, did);
+            throw new Later("busy", { delay: "1ms", cause });
+        }
     },
     retriesOuter: (task, did) => task.step("outer", () => Promise.all([
         task.step("a", () => nap(50).then(() => did("a"))),

@@ -56,6 +56,14 @@ anywhere("the first wait wins a race in all attempts", async (push) => {
     }
 });
 
+anywhere("Later discards the failure that is its cause, and no other", async (push) => {
+    for (const how of ["plain", "any", "nested"]) {
+        const task = await push("defers", how);
+        assert.equal(await task.wait(), "paid");
+        assert.equal(task.effects(), "coupon card mail crash crash card card");
+    }
+});
+
 anywhere("the first step wins a race in all attempts", async (push) => {
     const task = await push("order");
     await task.wait();

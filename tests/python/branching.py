@@ -343,3 +343,80 @@ def has_children(p):
     return p.children("sums", app.group, [
         add.prepare(1, 2), add.options(meta={"for": "ann"}).prepare(3, b=4), add.prepare(1, "x"),
         add.prepare(5, 6).payload], default=None, attempts=1)
+
+
+def defer(p, between):
+    """Is what a handler does about a failure before it raises Later."""
+    if between == "wait":
+        return p.sleep("pause", "700ms")
+    return p.checkpoint("busy", True) if between == "checkpoint" else do(p, "mail")
+
+
+@program
+def defers(p, how, between):
+    calls = {"plain": lambda: do(p, "card", 2),
+             "attempts": lambda: do(p, "card", 2, attempts=1),
+             "nested": lambda: p.step("outer", lambda: do(p, "card", 2, attempts=1))}
+    try:
+        try:
+            return calls[how]()
+        except Declined:
+            if between != "finally":
+                defer(p, between)
+            raise
+        finally:
+            if between == "finally":
+                defer(p, between)
+    except Declined:
+        raise stint.Later(seconds=0.001) from None
+
+
+@program
+async def defers_async(p, how):
+    async def slow():
+        note(p, "slow")
+        if effects(p.task).count("slow") == 1:
+            await asyncio.Event().wait()
+
+    async def grouped():
+        async with asyncio.TaskGroup() as group:
+            group.create_task(p.step("slow", slow))
+            group.create_task(p.step("card", after, p, "slow", "card", 1))
+
+    async def timed():
+        task = asyncio.create_task(p.step("slow", slow))
+        await after(p, "slow")
+        await asyncio.wait_for(task, 0.001 if p.attempt == 1 else 600)
+
+    def late():
+        note(p, "late")
+        if effects(p.task).count("late") == 1:
+            raise TimeoutError("no answer")
+
+    try:
+        await {"group": grouped, "wait_for": timed,
+               "to_thread": lambda: asyncio.to_thread(p.step, "late", late)}[how]()
+    except Exception:
+        await do(p, "mail")
+        raise stint.Later(seconds=0.001)
+
+
+@program
+def defers_after_a_fallback(p):
+    if caught(lambda: do(p, "card", 1)):
+        do(p, "invoice")
+    try:
+        return do(p, "post", 1)
+    except Declined:
+        p.checkpoint("busy", True)
+        raise stint.Later(seconds=0.001)
+
+
+@program
+def cleans_up_once(p, wraps):
+    try:
+        return do(p, "upload", 1)
+    except Declined as error:
+        raise ValueError("no upload") if wraps else error
+    finally:
+        do(p, "cleanup")

@@ -62,6 +62,33 @@ class Rules:
     def test_a_recorded_failure_ends_the_task_at_once(self):
         self.dies(programs.cleans_up.push(), "^step upload: .*Declined: declined", "upload cleanup")
 
+    def test_the_error_of_a_final_failure_names_the_setting(self):
+        for wraps in False, True:
+            handle = programs.cleans_up_once.push(wraps)
+            with self.assertRaises(stint.Failed) as caught:
+                handle.wait(timeout=TIMEOUT)
+            self.assertRegex(caught.exception.results[0].decode(),
+                             "\nstep upload is not retried, .* STINT_STEP_FAILURES=retry$")
+            self.assertEqual(effects(handle.task), ["upload", "cleanup"])
+
+    def test_later_discards_the_failure_that_it_handles(self):
+        for how in "plain", "attempts", "nested":
+            for between in "checkpoint", "step", "wait", "finally":
+                with self.subTest(how=how, between=between):
+                    mail = "mail" if between in ("step", "finally") else ""
+                    self.ends(programs.defers.push(how, between), "card", f"card {mail} card card")
+
+    def test_later_discards_the_failures_and_cancellations_of_a_coroutine(self):
+        for how, noted in [("group", "slow card mail slow card"), ("wait_for", "slow mail slow"),
+                           ("to_thread", "late mail late")]:
+            with self.subTest(how):
+                handle = programs.defers_async.push(how)
+                handle.wait(timeout=TIMEOUT)
+                self.assertCountEqual(effects(handle.task), noted.split())
+
+    def test_later_keeps_a_failure_that_was_handled_before(self):
+        self.ends(programs.defers_after_a_fallback.push(), "post", "card invoice post post")
+
     def test_a_cancelled_step_or_wait_never_completes(self):
         for what in "step", "wait":
             self.waits(handle := programs.times_out.push(what), "|")
@@ -165,7 +192,48 @@ class InProcesses(InWorker):
     processes = True
 
 
+class Retried(scene.Scene):
+    """Workers with STINT_STEP_FAILURES."""
+
+    def start_with(self, value, processes=False):
+        os.environ["LEDGERS"] = str(self.home)
+        self.addCleanup(programs.app.close)
+        return self.run_python(
+            f"import os, sys; os.environ['STINT_STEP_FAILURES'] = {value!r}\n"
+            f"sys.path.append({str(HERE)!r}); import branching\n"
+            f"branching.app.serve(processes={processes})")
+
+    def test_only_steps_with_attempts_record_their_failure(self):
+        for processes in False, True:
+            worker = self.start_with("retry", processes)
+            handle = programs.cleans_up_once.push(False)
+            self.assertEqual((handle.wait(timeout=TIMEOUT), effects(handle.task)),
+                             ("upload", ["upload", "cleanup", "upload"]))
+            with self.assertRaises(stint.Failed) as caught:
+                programs.retries.push(3).wait(timeout=TIMEOUT)
+            self.assertEqual(caught.exception.results[0].attempts, 1)
+            self.assertNotIn(b"STINT_STEP_FAILURES", caught.exception.results[0])
+            self.end(worker)
+
+    def test_a_wrong_value_stops_the_worker(self):
+        self.assertEqual(self.start_with("again").wait(TIMEOUT), 1)
+        self.assertIn("$STINT_STEP_FAILURES must be record or retry, not 'again'",
+                      (self.home / "log").read_text())
+
+
 class Disturbed(scene.Scene):
+
+    def test_a_crash_before_later_is_harmless(self):
+        self.serve("defers", """def card():
+    os.write(os.open('cards', os.O_CREAT | os.O_APPEND | os.O_WRONLY), b'x')
+    return str(1 / (os.path.getsize('cards') - 1))
+try:
+    return payload.step('card', card)
+except ZeroDivisionError:
+    payload.checkpoint('busy', True)
+    raise os._exit(1) if payload.attempt == 1 else stint.Later(seconds=0.001)""", "processes=True")
+        self.client.wait(self.client.push("defers", "x", backoff="1ms"), timeout=TIMEOUT)
+        self.assertEqual((self.home / "cards").read_text(), "xx")
 
     def test_a_slow_broker_does_not_turn_a_result_into_a_timeout(self):
         self.serve("slow", f"""if payload.attempt == 2 and not os.path.exists('stopped'):
@@ -241,6 +309,23 @@ class Values(unittest.TestCase):
     def test_a_value_that_would_lose_a_key_is_refused(self):
         with self.assertRaisesRegex(stint.Over, "two keys of a dictionary become '1'"):
             stint.Payload().step("one", lambda: [{1: "a", "1": "b"}])
+
+    def test_later_discards_a_failure_of_a_handler_that_is_called_by_hand(self):
+        def handle(payload, card):
+            try:
+                payload.step("coupon", int, "void")
+            except ValueError:
+                payload.step("note", int)
+            try:
+                return payload.step("card", int, card)
+            except ValueError:
+                payload.checkpoint("busy", True)
+                raise stint.Later
+
+        steps = {}
+        self.assertRaises(stint.Later, handle, stint.Payload(steps=steps), "busy")
+        self.assertEqual(list(steps), ["coupon", "note", "busy"])
+        self.assertEqual(handle(stint.Payload(steps=steps), "7"), 7)
 
     def test_keywords_go_to_the_function(self):
         self.assertEqual(stint.Payload().step("one", dict, name="ann", attempts=2), {"name": "ann"})

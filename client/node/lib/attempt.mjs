@@ -13,6 +13,7 @@ import { Turns } from "./turns.mjs";
 
 const GRACE = 500; //  Milliseconds in which another branch can begin a step
 const GRACE_AFTER_RACE = 10_000; //  The same if the open waits may have lost a race
+const REPEATS_MOST = 200; //  Names in the reason of a deferral; the next one has the others
 
 let uses = random(); //  `w` of the last step. It stays odd, and therefore never becomes 0
 
@@ -36,6 +37,7 @@ export class Attempt {
     #begun = new Set(); //  Steps that can still end
     #spare = new Map(); //  By name: `w` of the inner steps of failed tries
     #blamed = new Map(); //  By error: the name of the step that has thrown it
+    #recorded = new Map(); //  By error: the steps whose recorded failures it stands for
     #drains = new Map(); //  By scope: called when none of its steps runs
     #failure; //  The first error that the handler cannot catch
     #doubt; //  The same of an at-most-once step
@@ -75,6 +77,8 @@ export class Attempt {
         this.#scope.branches = undefined;
         end = this.#doubt ?? end;
         if (!("error" in end)) return end.result;
+        if (end.error instanceof Later)
+            throw blame(end.error, this.findCauses(end.error).slice(0, REPEATS_MOST).join(" "));
         throw blame(end.error, this.#blamed.get((this.#doubt ?? failure ?? end).error));
     }
 
@@ -124,6 +128,22 @@ export class Attempt {
     //  Has the attempt name a step if it ends with this error. The innermost step counts.
     blame({ n }, error) {
         if (!this.#blamed.has(error) && typeof n === "string") this.#blamed.set(error, n);
+    }
+
+    //  Notes the error of a recorded failure, and the other steps that its record names.
+    noteRecorded(step, error, others) {
+        step.isRecorded = true;
+        this.#recorded.set(error, [...others, step.n]);
+    }
+
+    //  Returns the steps whose recorded failures are an error, its causes or their members.
+    findCauses(error) {
+        const chain = new Set(this.#recorded.size ? [error] : []);
+        for (const one of chain) {
+            chain.add(one?.cause);
+            if (one instanceof AggregateError) for (const member of one.errors) chain.add(member);
+        }
+        return [...new Set([...chain].flatMap((one) => this.#recorded.get(one) ?? []))];
     }
 
     //  Lets the task die, whatever the handler does. No step around this one gets the error.

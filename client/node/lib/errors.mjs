@@ -72,9 +72,10 @@ export const usedTwice = () =>
 
 const blamed = new WeakMap(); //  By error: the step that has failed an attempt with it
 
-//  Returns what a step has thrown, for which findBlamed then returns the name of the step.
+//  Returns what a step has thrown, for which findBlamed then returns the name of the step. For a
+//  Later, `step` has the names of the steps to repeat.
 export function blame(thrown, step) {
-    if (step === undefined || thrown instanceof Later) return thrown;
+    if (!step) return thrown;
     const error = thrown instanceof Error ? thrown : new Error(tell(thrown));
     blamed.set(error, step);
     return error;

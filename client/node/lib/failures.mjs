@@ -17,8 +17,8 @@ const cut = (value) => (typeof value === "string" ? head(value, TEXT_MOST) : val
 const isKept = ([key, value]) => !["name", "message", "stack"].includes(key) &&
     (["string", "boolean"].includes(typeof value) || value === null || Number.isFinite(value));
 
-//  Returns the record of anything that was thrown.
-export function toFailure(thrown) {
+//  Returns the record of anything that was thrown. `steps` have failed with it.
+export function toFailure(thrown, steps = []) {
     const error = Object(thrown) === thrown ? thrown : { message: String(thrown) };
     const name = error.name === "Error" ? error.constructor?.name : error.name;
     const kept = Object.entries(error).filter(isKept).map(([key, value]) => [key, cut(value)]);
@@ -27,13 +27,14 @@ export function toFailure(thrown) {
         class: String(name || "Error"),
         attributes: Object.fromEntries(kept),
         trace: cut(tell(thrown)),
+        steps: steps.length ? steps : undefined,
     }));
 }
 
-//  Returns the error of a record in any language, and the record's `after` and `cancelled`.
+//  Returns the error of a record in any language, and the record's `after`, `cancelled` and `steps`.
 export function fromFailure(body) {
     const { message = String(body), class: name = "Error", attributes, trace, exit, after,
-        cancelled } = fromRecord(body) ?? {};
+        cancelled, steps = [] } = fromRecord(body) ?? {};
     const error = new (CLASSES.find((one) => one.name === name) ?? Error)(message);
     const define = (key, value, enumerable) =>
         Object.defineProperty(error, key, { value, enumerable, writable: true, configurable: true });
@@ -43,5 +44,5 @@ export function fromFailure(body) {
     define("name", name, false);
     const [title, rest] = [`${name}: ${message}`, String(trace ?? "")];
     error.stack = rest.startsWith(title) ? rest : `${title}\n${rest}`.trimEnd();
-    return { error, after, cancelled };
+    return { error, after, cancelled, steps };
 }

@@ -251,6 +251,7 @@ class Place {
         if (task.end) return; //  It was cancelled meanwhile
         const retries = verdict === FAILED && !task.ledger.hasFailed(/^step (\S+): /.exec(body)?.[1]);
         if (verdict === LATER) {
+            task.ledger.defer(body);
             if (!task.until.length) task.until.push(this.timer(delay || 1));
             task.state = "delayed";
         } else if (retries && ++task.failures < (task.terms.max_attempts ?? 1))

@@ -55,6 +55,12 @@ export class Rehearsal {
         return Boolean(this.#steps.get(name)?.failure);
     }
 
+    //  Discards the failures that the reason of a deferral asks to repeat.
+    defer(reason) {
+        for (const name of /^repeat step ([^:]*):/.exec(reason)?.[1].split(" ") ?? [])
+            if (this.hasFailed(name)) this.#steps.delete(name);
+    }
+
     //  Records the end of a wait. Only `first` has a winner.
     endWait(name, winner, body) {
         const value = fromRecord(body);

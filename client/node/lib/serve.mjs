@@ -36,7 +36,8 @@ export function judge(error) {
     const verdict = error instanceof Refused ? REFUSED : error instanceof Later ? LATER : FAILED;
     const delay = verdict === LATER ? Math.min(error.delay, DELAY_MOST) : 0;
     const step = findBlamed(error);
-    return [verdict, cut(step ? `step ${step}: ${text}` : text, REASON_MOST), delay];
+    const prefix = step ? `${verdict === LATER ? "repeat " : ""}step ${step}: ` : "";
+    return [verdict, cut(prefix + text, REASON_MOST), delay];
 }
 
 class Server {

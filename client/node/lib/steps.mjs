@@ -190,7 +190,8 @@ export class Steps {
         for (const wait of await this.#attempt.endTry(step)) await this.#ask(wait, "abandon");
         const isLast = number >= step.attempts || error instanceof Refused;
         const delay = isLast ? undefined : findBackoff(step, number);
-        return this.#ask(step, "fail", { try: number, delay }, toFailure(error));
+        const failure = toFailure(error, this.#attempt.findCauses(error));
+        return this.#ask(step, "fail", { try: number, delay }, failure);
     }
 
     async #close(step, body) {
@@ -247,12 +248,12 @@ export class Steps {
 
     //  Returns a recorded result when it has its turn, or throws a recorded failure.
     async #deliver(step, { state, body, number }) {
-        const { error, after, cancelled } = state === "dead" ? fromFailure(body) : {};
+        const { error, after, cancelled, steps } = state === "dead" ? fromFailure(body) : {};
         if (cancelled) return this.#attempt.discard(step);
         await this.#turns.take(number, after);
         if (step.isWait) this.#attempt.noteWait(true);
         if (!error) return body;
-        step.isRecorded = true;
+        this.#attempt.noteRecorded(step, error, steps);
         throw error;
     }
 

@@ -10,13 +10,16 @@ import heapq
 import itertools
 import threading
 import time
+import weakref
 from typing import TYPE_CHECKING, Any, NamedTuple, Optional, Union
 
 from ._branches import (Receivers, active_contexts, has_active_threads, is_joining, settle,
                         start_aside, with_awaiters)
-from ._errors import Later
+from ._errors import Later, later_watchers
+from ._handled import Failures
 from ._recorder import Recorder
 from ._rehearsal import Rehearsal
+from ._serve import records_failures
 from ._values import Payload, enclosing, handling
 
 if TYPE_CHECKING:
@@ -77,6 +80,25 @@ def _interrupt(payload: Payload) -> None:
         payload._root.cancel()
 
 
+_by_hand: weakref.WeakSet[Attempt] = weakref.WeakSet()  # of payloads that a test has made
+_by_hand_guard = threading.RLock()
+
+
+def _discard_by_hand(handled: BaseException) -> None:
+    """Discards failures when a Later is made, because no worker sees these attempts end."""
+    with _by_hand_guard:
+        attempts = list(_by_hand)
+    for attempt in attempts:
+        if names := attempt.failures.handled_by(handled):
+            assert isinstance(attempt.recorder, Rehearsal)
+            attempt.recorder.discard(names)
+            attempt.unrecorded = {use: failure for use, failure in attempt.unrecorded.items()
+                                  if use.name not in names}
+
+
+later_watchers.append(_discard_by_hand)
+
+
 class Attempt:
     """The steps of one attempt. It has no reference to its payload, which may be large."""
 
@@ -95,7 +117,11 @@ class Attempt:
         self.delivered = 0  # the highest number of an outcome that the program has got
         self.unrecorded: dict[Use, Unrecorded] = {}  # in the order of their delivery
         self.raised: dict[int, tuple[BaseException, str]] = {}  # by id, with the name of the step
+        self.failures, self.records_failures = Failures(), records_failures()
         self.active_at, self.grace = time.monotonic(), GRACE
+        if not payload._home and not payload._place:
+            with _by_hand_guard:
+                _by_hand.add(self)
 
     def note_settled(self, settled: int) -> None:
         """Has all waits ask again if the broker has ended one."""

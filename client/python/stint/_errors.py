@@ -2,9 +2,10 @@
 #  SPDX-License-Identifier: MPL-2.0
 from __future__ import annotations
 
+import sys
 import traceback
 from types import TracebackType
-from typing import TYPE_CHECKING, Any, Iterable, Mapping, Optional, Sequence
+from typing import TYPE_CHECKING, Any, Callable, Iterable, Mapping, Optional, Sequence
 
 from ._terms import Limit, count_seconds
 from ._text import cut, shown
@@ -13,6 +14,9 @@ if TYPE_CHECKING:
     from ._values import Result
 
 LINE_MAX = 1000  # bytes of the line above a traceback, so that the frames fit into a reason
+
+#  Called for each new Later, with the exception that is being handled
+later_watchers: list[Callable[[BaseException], None]] = []
 
 
 class Error(Exception):
@@ -49,7 +53,8 @@ class Refused(Error):
 class Later(Error):
     """A handler raises it when its task cannot run now. The attempt does not count.
 
-    seconds is a number, text as "5m", or a timedelta.
+    seconds is a number, text as "5m", or a timedelta. If it is raised while the exception of a step
+    is being handled, that step runs again in the later attempt.
 
     >>> def fetch(url):
     ...     raise stint.Later("the server is busy", seconds=30)
@@ -61,6 +66,9 @@ class Later(Error):
         if not 0 <= seconds < 1 << 40:  # a TypeError for text, too
             seconds = 0 if seconds < 0 else 1 << 40
         self.seconds = seconds
+        if (handled := sys.exc_info()[1]) is not None:
+            for watch in later_watchers:
+                watch(handled)
 
     def __reduce__(self) -> tuple[Any, ...]:
         return type(self), (str(self), self.seconds)

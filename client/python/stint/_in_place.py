@@ -232,6 +232,7 @@ class InPlace:
         if task.end is not None:  # it was cancelled meanwhile
             return
         if outcome.verdict == wire.LATER:
+            task.rehearsal.defer(outcome.body)
             task.until, task.state = task.until or [self._timer(outcome.delay or 1)], "delayed"
         elif outcome.verdict == wire.FAILED and task.failures < task.item.terms.get(
                 "max_attempts", 1) and not task.rehearsal.is_final(outcome.body):

@@ -9,6 +9,7 @@ from __future__ import annotations
 import asyncio
 import collections
 import contextlib
+import itertools
 import math
 import threading
 import time
@@ -41,6 +42,7 @@ class Rehearsal:
                  task: Optional[_Task] = None) -> None:
         self._steps, self._inputs, self._task = steps, inputs, task
         self._numbers = {name: number for number, name in enumerate(steps, 1)}
+        self._serials = itertools.count(len(steps) + 1)
         self._failed: dict[str, bytes] = {}
         self._failures: collections.Counter[str] = collections.Counter()
         self._waits: dict[str, _Wait] = {}
@@ -85,7 +87,7 @@ class Rehearsal:
 
     def _record(self, name: str, value: Any) -> None:
         self._steps[name] = value
-        self._numbers.setdefault(name, len(self._numbers) + 1)
+        self._numbers.setdefault(name, next(self._serials))
         self._open.discard(name)
 
     def _fail(self, name: str, body: bytes, options: Mapping[str, Any]) -> None:
@@ -140,7 +142,7 @@ class Rehearsal:
             if not task or waits[name].due <= task.place._now:
                 self._end(name, waits[name].default)
             elif name in task.children and task.children[name].is_complete():
-                self._numbers.setdefault(name, len(self._numbers) + 1)
+                self._numbers.setdefault(name, next(self._serials))
                 self._end(name, None)
 
     def _end(self, name: str, body: Optional[bytes]) -> None:
@@ -159,6 +161,21 @@ class Rehearsal:
         with self._guard:
             self._settle()
             self._messages.append((message, body))
+
+    def defer(self, reason: bytes) -> None:
+        """Discards the failures that the reason of a deferral asks to repeat."""
+        words = reason.partition(b":")[0].decode().split()
+        if words[:2] == ["repeat", "step"]:
+            self.discard(words[2:])
+
+    def discard(self, names: Sequence[str]) -> None:
+        """Deletes those of these steps that have a recorded failure."""
+        with self._guard:
+            for name in names:
+                if isinstance(self._steps.get(name), BaseException):
+                    for table in (self._steps, self._numbers, self._failed, self._failures,
+                                  self._waits, self._task.children if self._task else {}):
+                        table.pop(name, None)
 
     def is_final(self, reason: bytes) -> bool:
         """Returns whether a recorded failure has ended an attempt with this reason."""

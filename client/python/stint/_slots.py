@@ -77,13 +77,16 @@ def failure(error: BaseException, payload: Payload) -> Outcome:
         return Outcome(REFUSED, _reason(f"{step}{error}" + f"\ncaused by {cause}" * bool(cause)))
     if isinstance(error, Later):
         log.info("%s runs later: %s", about, error)
-        return Outcome(LATER, _reason(str(error)), count_milliseconds(float(error.seconds)))
+        repeat = payload._attempt.failures.ask_to_repeat(error) if payload._attempt else ""
+        return Outcome(LATER, _reason(("" if payload._end else repeat) + str(error)),
+                       count_milliseconds(float(error.seconds)))
     if isinstance(error, Over):
         log.info("%s: attempt %d is over: %s", about, payload.attempt, error)
         return Outcome(FAILED, _reason(str(error)))
     log.error("%s: attempt %d has failed", about, payload.attempt,
               exc_info=(type(error), error, trace))
-    return Outcome(FAILED, _reason(step + describe(error, trace)))
+    advice = payload._attempt.failures.advise(error) if payload._attempt else ""
+    return Outcome(FAILED, _reason(step + describe(error, trace) + advice))
 
 
 def success(result: Any, payload: Payload) -> Outcome:

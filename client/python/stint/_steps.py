@@ -63,7 +63,8 @@ class Use:
         self.thread = threading.current_thread()
         self._order: Optional[Order] = None  # in an event loop
         self._answer = Answer()  # the last one
-        self._once = self._is_repeated = self._has_waited = False
+        self._once = self._is_repeated = self._has_waited = self._has_attempts = False
+        self._began = self._attempt.failures.tick()
         self._inner: list[str] = []  # names that the current try has used
         self.outer: tuple[Use, ...] = ()  # the steps whose functions have called this one
         self.deadline = math.inf  # of the current try
@@ -73,7 +74,7 @@ class Use:
         """Returns the recorded result, or that of the function when it is recorded."""
         if inspect.iscoroutinefunction(function) and not asyncio._get_running_loop():
             raise TypeError(ASYNC)
-        self._once = tries.once
+        self._once, self._has_attempts = tries.once, bool(tries.attempts)
         return decode(await self._perform(self._step, function, tries))
 
     async def wait(self, default: Any, options: Mapping[str, Any]) -> Any:
@@ -114,6 +115,7 @@ class Use:
             await self._record_received()
             return await work(*arguments)
         except asyncio.CancelledError as error:
+            self._attempt.failures.add(self.name, error, self._began)
             await self._note_cancelled(error)
             raise
         except Over:
@@ -191,6 +193,8 @@ class Use:
             return answer.body
         error = self._rebuild(record) if error is None else error
         attempt.raised[id(error)] = error, self.name
+        attempt.failures.add(self.name, error, self._began, record.get("steps", ()),
+                             self._has_attempts)
         raise error
 
     #  Functions
@@ -297,17 +301,26 @@ class Use:
         if not tries.attempts:
             await self._turn((math.inf, 0, 0))
             attempt.raised.setdefault(id(error), (error, self.name))
+            attempt.failures.add(self.name, error, self._began)
             self._note_failure(error)
             raise error
         options = {"try": number}
         if number < tries.attempts and not isinstance(error, Refused):
             options["delay"] = tries.delay_ms(number)
-        answer = await self._ask("fail", encode(to_record(error)), options)
+        answer = await self._ask("fail", self._encode_failure(error, to_record(error)), options)
         if answer.state == "dead":
             await self._deliver(answer, error)
         self._check()
 
+    def _encode_failure(self, error: BaseException, record: dict[str, Any]) -> bytes:
+        """Names the steps that failed with this one, because a replay does not reach them."""
+        names = [] if "cancelled" in record else self._attempt.failures.handled_by(error)
+        others = [name for name in names if name != self.name]
+        return encode({**record, "steps": others} if others else record)
+
     def _note_failure(self, error: BaseException) -> None:
+        if not self._attempt.records_failures:
+            return
         record = {**to_record(error), "after": self._attempt.delivered}
         self._attempt.unrecorded[self] = Unrecorded(error, record, Receivers(error))
 
@@ -326,7 +339,8 @@ class Use:
             await settle()  # a step that was just cancelled has yet to notice
         for use in attempt.received(self._caller) if attempt.unrecorded else ():
             if failure := attempt.unrecorded.get(use):
-                await use._ask("fail", encode(failure.record), {"try": use._answer.failures + 1})
+                await use._ask("fail", use._encode_failure(failure.error, failure.record),
+                               {"try": use._answer.failures + 1})
                 attempt.unrecorded.pop(use, None)
                 attempt.raised[id(failure.error)] = failure.error, use.name
 
@@ -490,6 +504,8 @@ class Use:
             self._leave(self._reason("spawn" if joins else what, error), None)
         if payload._heard or self._answer.complete:
             payload._heard = sent
+        if self._answer.state == "dead":
+            self._attempt.failures.recorded.add(self.name)
         self._attempt.note_settled(self._answer.settled)
         return self._answer
 
