@@ -93,6 +93,12 @@ const PROGRAMS = {
             throw new Later("busy", { delay: "1ms", cause });
         }
     },
+    async fetches(task, did, use) {
+        const hook = () => ({ count: did("hook") + 2, mean: NaN, response: new Response("ok") });
+        const result = await task.step("outer", () => task.step("hook", hook));
+        await crash(task, did);
+        return [use === "count" ? result.count : result.response.status, result];
+    },
     retriesOuter: (task, did) => task.step("outer", () => Promise.all([
         task.step("a", () => nap(50).then(() => did("a"))),
         task.step("b", () => (did("b") < 3 ? decline() : "b")),

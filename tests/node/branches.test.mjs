@@ -6,6 +6,7 @@ import { once } from "node:events";
 import { readFile } from "node:fs/promises";
 import { after } from "node:test";
 import { setTimeout as nap } from "node:timers/promises";
+import { format } from "node:util";
 
 import { folder, scenario, startBroker, startNode, stint, stop, until } from "./scene.mjs";
 import { createApp, effects } from "./branches.mjs";
@@ -256,16 +257,53 @@ scenario("a handler with another branch gets the grace", async () => {
     ]) assert.ok(!await isAlone(handler), String(handler));
 });
 
-scenario("a value that would lose content is refused", async () => {
-    const step = (value) => new Payload().step("a", () => value);
-    for (const value of [new Map([[1, 2]]), new Set([1]), Buffer.from("a"), NaN, new Error("a"), /a/,
-        new Date(NaN), [1].values(), new URLSearchParams("a=1"), Promise.resolve(), String]) {
-        const refused = { name: "Refused", message: /cannot pass through JSON \(at "in"\); use/ };
-        await assert.rejects(step({ in: value }), refused);
-        await assert.rejects(new Payload().checkpoint("a", { in: value }), refused);
-        await assert.rejects(new Payload().receive("a", "a", { default: { in: value } }), refused);
-        await assert.rejects(client.send(1, "a", { in: value }), refused);
+anywhere("a step may return what cannot be recorded, and its use names the step", async (push) => {
+    const unused = await push("fetches", "count");
+    assert.deepEqual(await unused.wait(), [3, { count: 3, mean: null, response: {} }]);
+    assert.equal(unused.effects(), "hook crash crash");
+    const used = await push("fetches", "status");
+    await assert.rejects(used.wait(),
+        /uses "status", but the result of the step "hook" lacks it, because a Response cannot be/);
+    assert.equal(used.effects(), "hook crash crash");
+});
+
+scenario("the use of an object that was not recorded is refused", async () => {
+    const error = Object.assign(new Error("a"), { code: 7 });
+    for (const [value, name] of [[new Map([[1, 2]]), "size"], [new Set([1]), "has"], [/a/, "test"],
+        [error, "message"], [[1].values(), "next"], [new URLSearchParams("a=1"), "get"],
+        [Promise.resolve(), "catch"], [new ArrayBuffer(1), "byteLength"]]) {
+        const task = new Payload();
+        await task.checkpoint("b", { in: value });
+        const plain = JSON.parse(JSON.stringify(value));
+        for (const [what, { in: got }] of [['step "a"', await task.step("a", () => ({ in: value }))],
+            ['checkpoint "b"', await task.checkpoint("b")],
+            ['message "c"', await task.receive("c", "c", { default: { in: value } })]]) {
+            const refused = { name: "Refused", message: RegExp(`${what} lacks it.*: record what`) };
+            assert.throws(() => got[name], refused);
+            assert.throws(() => [...got], refused);
+            assert.equal(got.other, undefined);
+            assert.equal(await got, got);
+            for (const copy of [got, { ...got }, structuredClone(got), JSON.parse(JSON.stringify(got))])
+                assert.deepEqual(copy, plain);
+            assert.match(format("%s %o %j", `${got}`, got, got), /^\[not recorded: /);
+        }
     }
+    error.self = error;
+    await assert.rejects(new Payload().step("a", () => error), { message: /circular/ });
+});
+
+scenario("a value that JSON changes is recorded with a warning", async () => {
+    const step = (value) => new Payload().step("a", () => value);
+    const task = await client.push("nobody", "");
+    for (const value of [Buffer.from("a"), NaN, new Date(NaN), String]) {
+        const warned = once(process, "warning");
+        assert.deepEqual(await step({ in: value }), JSON.parse(JSON.stringify({ in: value })));
+        assert.match((await warned)[0].message, /^the result of the step "a" loses content: /);
+    }
+    const warned = once(process, "warning");
+    await client.send(task, "a", { in: new Map(), count: 3 });
+    assert.match((await warned)[0].message, /^the message "a" loses content: a Map/);
+    assert.match(await stint("show", String(task)), /\{"in":\{\},"count":3\}/);
     assert.deepEqual(await step([new Date(0), undefined, { a: undefined }, new URL("a:b")]),
         ["1970-01-01T00:00:00.000Z", null, {}, "a:b"]);
     assert.deepEqual(await step(new Uint8Array([7]).buffer), Buffer.from([7]));

@@ -29,7 +29,7 @@ export class Known {
 }
 
 //  Returns the name of a value that JSON would change into another one without a word.
-function findLoss(value, converted) {
+export function findLoss(value, converted) {
     if (typeof converted === "number") return Number.isFinite(converted) ? undefined : converted;
     if (["function", "symbol", "bigint"].includes(typeof converted)) return `a ${typeof converted}`;
     if (typeof value !== "object" || value === null) return undefined;

@@ -46,13 +46,17 @@ export class Children {
     constructor(recorder, name, group, payloads, { default: other, ...terms }) {
         [this.#recorder, this.#name, this.#default] = [recorder, name, other];
         this.group = checkName(group, "group");
-        toRecord([other], "the default value"); //  Throws now, and not when a child has failed
+        toRecord([other], this.#what); //  Throws now, and not when a child has failed
         const all = Array.from(payloads);
         this.#terms = readTerms(terms);
         this.#calls = all.map((one) =>
             (one instanceof Call ? { ...Call.toChild(one, group), ...this.#terms } : undefined));
         this.#bodies = all.map((one, at) =>
             toBytes(this.#calls[at] ? Call.toText(one) : one, `payload ${at + 1}`));
+    }
+
+    get #what() {
+        return `the result of the step "${this.#name}"`;
     }
 
     //  A checksum of the payloads and their order.
@@ -84,7 +88,7 @@ export class Children {
         if (bad.length && this.#default === undefined)
             throw new Refused(`${bad.length} of ${results.length} children failed; ` +
                 `task ${bad[0].task}: ${bad[0]}\nstint retry of this task retries them`);
-        return toRecord(results.map((result, at) => this.#toValue(result, at)), "its result");
+        return toRecord(results.map((result, at) => this.#toValue(result, at)), this.#what);
     }
 
     //  Returns the results in a record. A person may have given any value instead.

@@ -69,7 +69,7 @@ export function readReceive(message, options) {
     checkOptions(options, RECEIVE);
     const end = options.within === undefined ? {} : readEnd(options.within, "within");
     return [{ message: checkName(message, "message"), ...end },
-        toRecord(options.default, "the default value")];
+        toRecord(options.default, `the default value of the message "${message}"`)];
 }
 
 export function readFirst(cases) {

@@ -2,8 +2,8 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 import { toBytes } from "./bodies.mjs";
-import { toJson } from "./calls.mjs";
 import { Refused } from "./errors.mjs";
+import { parse, stringify } from "./unrecorded.mjs";
 
 const MARK = Buffer.from([0xff, 0x62]); //  Neither JSON nor text begins with it
 const ADVICE = "; use plain objects, arrays and strings, or bytes as the whole value";
@@ -11,11 +11,12 @@ const UTF8 = new TextDecoder("utf-8", { fatal: true });
 const SURROGATE = /\xed([\xa0-\xbf])([\x80-\xbf])/g; //  As three bytes, which UTF-8 forbids
 
 //  Returns a value as it is recorded. Throws Refused if that is impossible: another attempt would
-//  repeat the effect, and fail in the same way.
-export function toRecord(value, what) {
+//  repeat the effect, and fail in the same way. With `isPlain`, the record has no stand-ins.
+export function toRecord(value, what, isPlain = false) {
     try {
         const isBytes = ArrayBuffer.isView(value) || value instanceof ArrayBuffer;
-        const body = isBytes ? Buffer.concat([MARK, toBytes(value)]) : toJson(value);
+        const body =
+            isBytes ? Buffer.concat([MARK, toBytes(value)]) : stringify(value, what, isPlain);
         return toBytes(body ?? null, what);
     } catch (error) {
         throw new Refused(`${what} cannot be recorded: ${error.message}` +
@@ -30,7 +31,7 @@ export function fromRecord(body) {
     let text;
     try {
         text = UTF8.decode(body);
-        return JSON.parse(text);
+        return parse(text);
     } catch {
         return text ?? fromPython(body);
     }
@@ -67,5 +68,5 @@ export function unescapeBytes(value) {
 //  Returns a message. Text gets no quotes if it needs none, so that a script can compare it.
 export function toMessage(value, what) {
     const plain = typeof value === "string" && toBytes(value, what);
-    return plain && fromRecord(plain) === value ? plain : toRecord(value, what);
+    return plain && fromRecord(plain) === value ? plain : toRecord(value, what, true);
 }
