@@ -190,8 +190,15 @@ stint step start -- bash -c '{ after started; echo log >&2 && did logged; } > /d
 did started; after logged
 END
 
-ends dead <<< 'printf "%s\n" "echo 1" "seq 2" | stint step all --map shell'
-has err 'step all: .* for input line 2: it has several lines'
+#  Children may print several lines or none. Only the first shift of lines is reported.
+ends well << 'END'
+printf '%s\n' 'echo a' true 'seq 2' 'seq 3 4' | stint step all --map shell 2>> "$home/shifted"
+printf '%s\n' 'exit 65' 'echo b' | stint step other --map shell --default $'5\n6' 2>> "$home/shifted"
+printf '%s\n' true 'echo c' | stint step even --map shell --default $'7\n8' 2>> "$home/shifted"
+END
+[ "$(paste -sd, "$home/out")" = a,,1,2,3,4,5,6,b,,c ] || fail "the lines of children: $(cat "$home/out")"
+[ "$(sed -n 's/^stint: step \(.*\): .* line \([0-9]\) has several lines.*/\1 \2/p' "$home/shifted" |
+    paste -sd,)" = 'all 3,other 1' ] || fail "the warnings: $(cat "$home/shifted")"
 ends dead <<< 'stint step pay --at-most-once -- stint step nap --delay 1h'
 has err 'cannot wait inside a step with --at-most-once'
 
@@ -203,5 +210,4 @@ gives 64 step one --backoff 1s -- true
 gives 64 step one --attempts 2 --at-most-once -- true
 gives 64 step one --attempts 2 --delay 1s
 gives 64 step one --message a --message timeout
-gives 64 step one --map a --default $'1\n2'
 echo "$scene: ok"

@@ -493,7 +493,6 @@ s_check (const command_call_t *call)
     int messages = options->messages.count;
     bool runs = call->count > 1, ambiguous = false;
     int ways = runs + (options->delay_ms > 0) + (options->at || messages) + !!options->map;
-    const char *line_end = options->other ? strchr (options->other, '\n') : NULL;
     for (int at = 0; at < messages; at++)
         ambiguous |= strcmp (options->messages.list [at], STINT_CASE_TIMEOUT) == 0;
     const command_mistake_t mistakes [] = {
@@ -508,8 +507,6 @@ s_check (const command_call_t *call)
         {messages > 1 && (options->other || ambiguous),
          "a wait for several messages prints \"" STINT_CASE_TIMEOUT "\" if none comes",
          "use neither --default nor a message with this name"},
-        {options->map && line_end && line_end [1], "--default of --map must be one line",
-         NULL},
         {options->zone && !options->at, "--zone requires --at", NULL},
         {!runs && (options->input || options->once),
          "--stdin and --at-most-once require a command", NULL},

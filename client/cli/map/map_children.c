@@ -48,20 +48,24 @@ s_give_up (const stint_step_t *step, uint64_t failed, uint64_t count, const char
                          failed, count, step->name, reason);
 }
 
-//  Refuses a result that would shift the lines of all later children.
+//  Returns true if a result shifts the lines of all later children.
 
-static int
-s_refuse_lines (const stint_step_t *step, uint64_t child, uint64_t line)
+static bool
+s_has_lines (stint_bytes_t value)
 {
-    char hint [256];
-    snprintf (hint, sizeof hint,
-              "let each child print one line, as jq -c or base64 -w0 do; then: stint retry "
-              "%" PRIu64 " --from %s",
-              step->task, step->name);
-    return command_fail (COMMAND_INPUT, hint,
-                         "--map cannot take the result of task %" PRIu64
-                         " for input line %" PRIu64 ": it has several lines",
-                         child, line);
+    return value.size > 1 && memchr (value.data, '\n', value.size - 1);
+}
+
+static void
+s_warn_lines (const command_call_t *call, const stint_step_t *step, uint64_t child,
+              uint64_t line)
+{
+    command_notice (call,
+                    "step %s: the result of task %" PRIu64 " for input line %" PRIu64
+                    " has several lines, so the lines of input and output no longer "
+                    "correspond\n"
+                    "       let each child print one line, as jq -c or base64 -w0 do",
+                    step->name, child, line);
 }
 
 static int
@@ -69,6 +73,7 @@ s_collect (command_call_t *call, const stint_step_t *step, const stint_children_
            const char *fallback, stint_writer_t *results)
 {
     uint64_t count = 0, failed = 0;
+    bool shifted = false;
     char reason [STINT_REASON_MAX + 1] = "";
     stint_reading_t reading = {.batch = children->batch};
     for (; count < children->pushed; count++) {
@@ -81,9 +86,11 @@ s_collect (command_call_t *call, const stint_step_t *step, const stint_children_
             return command_fail (STINT_EXIT_LATER, NULL,
                                  "children of the step \"%s\" were retried or deleted",
                                  step->name);
-        if (child.state == STINT_DONE && child.result.size > 1
-            && memchr (child.result.data, '\n', child.result.size - 1))
-            return s_refuse_lines (step, child.id, count + 1);
+        stint_bytes_t other = stint_bytes_of (fallback ? fallback : "");
+        if (!shifted && s_has_lines (child.state == STINT_DONE ? child.result : other)) {
+            s_warn_lines (call, step, child.id, count + 1);
+            shifted = true;
+        }
         if (!s_add (&child, fallback, results) && failed++ == 0)
             stint_reason_line (child.result, reason);
     }
