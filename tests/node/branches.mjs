@@ -99,6 +99,12 @@ const PROGRAMS = {
         await crash(task, did);
         return [use === "count" ? result.count : result.response.status, result];
     },
+    async waitsInOnce(task, did, message) {
+        await task.receive("go", "go");
+        return task.step("pay", async () => [await task.sleep("now", 0),
+            await task.children("none", task.group, []), await task.receive("boss", message)],
+        { atMostOnce: true });
+    },
     retriesOuter: (task, did) => task.step("outer", () => Promise.all([
         task.step("a", () => nap(50).then(() => did("a"))),
         task.step("b", () => (did("b") < 3 ? decline() : "b")),

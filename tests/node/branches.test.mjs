@@ -65,6 +65,13 @@ anywhere("Later discards the failure that is its cause, and no other", async (pu
     }
 });
 
+anywhere("an at-most-once step may have waits that are over at once", async (push) => {
+    const tasks = [await push("waitsInOnce", "ok"), await push("waitsInOnce", "missing")];
+    for (const task of tasks) for (const message of ["ok", "go"]) await task.send(message, "yes");
+    assert.deepEqual(await tasks[0].wait(), [null, [], "yes"]);
+    await assert.rejects(tasks[1].wait(), /cannot wait: move "boss"/);
+});
+
 anywhere("the first step wins a race in all attempts", async (push) => {
     const task = await push("order");
     await task.wait();

@@ -420,3 +420,12 @@ def cleans_up_once(p, wraps):
         raise ValueError("no upload") if wraps else error
     finally:
         do(p, "cleanup")
+
+
+@program
+def waits_in_once(p, message):
+    def pay():
+        return p.sleep("now", 0), p.children("none", p.group, []), p.receive("boss", message)
+
+    p.receive("go", "go")
+    return p.step("pay", pay, at_most_once=True)

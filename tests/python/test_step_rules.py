@@ -13,6 +13,7 @@ import tempfile
 import time
 import types
 import unittest
+import unittest.mock
 import urllib.error
 import zoneinfo
 
@@ -94,6 +95,16 @@ class Rules:
             self.waits(handle := programs.times_out.push(what), "|")
             handle.send("ok", "for the next")
             self.ends(handle, "for the next", "invoice |")
+
+    def test_an_at_most_once_step_may_have_waits_that_are_over_at_once(self):
+        present, missing = handles = [*map(programs.waits_in_once.push, ("ok", "missing"))]
+        for handle in handles:
+            handle.send("ok", "yes")
+            handle.send("go")
+        self.ends(present, [None, [], "yes"], "")
+        with self.assertRaises(stint.Failed) as caught:
+            missing.wait(timeout=TIMEOUT)
+        self.assertRegex(caught.exception.results[0].decode(), "step boss can wait, .*move it out")
 
     def test_a_race_keeps_its_winner(self):
         for failures in 0, 1:
@@ -326,6 +337,11 @@ class Values(unittest.TestCase):
         self.assertRaises(stint.Later, handle, stint.Payload(steps=steps), "busy")
         self.assertEqual(list(steps), ["coupon", "note", "busy"])
         self.assertEqual(handle(stint.Payload(steps=steps), "7"), 7)
+
+    def test_bytes_as_the_default_of_children_are_accepted_with_a_warning(self):
+        with unittest.mock.patch("stint._steps.log") as log:
+            self.assertEqual(stint.Payload().children("all", "a", ["x"], default=b""), ["x"])
+        self.assertIn("its default is bytes", log.warning.call_args.args[0])
 
     def test_keywords_go_to_the_function(self):
         self.assertEqual(stint.Payload().step("one", dict, name="ann", attempts=2), {"name": "ann"})

@@ -55,6 +55,10 @@ export class Children {
             toBytes(this.#calls[at] ? Call.toText(one) : one, `payload ${at + 1}`));
     }
 
+    get isEmpty() {
+        return this.#bodies.length === 0;
+    }
+
     get #what() {
         return `the result of the step "${this.#name}"`;
     }

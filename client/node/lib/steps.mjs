@@ -65,6 +65,13 @@ async function withLimit(call, timeLimit, outer) {
     }
 }
 
+const isInOnce = (step) => around(step).some((scope) => scope.step.once && !scope.returned);
+
+function forbidInOnce(step) {
+    if (isInOnce(step))
+        throw new TypeError(`an at-most-once step cannot wait: move "${step.n}" out of it`);
+}
+
 //  Returns the winner of `first`. A person may have given only its name.
 function readWinner(step, body, cases) {
     const end = body.includes("\n") ? body.indexOf("\n") : body.length;
@@ -142,6 +149,7 @@ export class Steps {
     children(name, group, payloads, options = {}) {
         return this.#beginWait(name, async (step) => {
             const children = new Children(this.#recorder, name, group, payloads, options);
+            if (!children.isEmpty) forbidInOnce(step);
             step.g = children.group;
             const answer = await this.#gather(step, children).catch((error) =>
                 this.#refuse(step, error));
@@ -201,8 +209,6 @@ export class Steps {
 
     #beginWait(name, work) {
         return this.#attempt.begin(name, (step) => {
-            if (around(step).some((scope) => scope.step.once && !scope.returned))
-                throw new TypeError(`an at-most-once step cannot wait: move "${name}" out of it`);
             step.isWait = true;
             return work(step);
         });
@@ -211,6 +217,8 @@ export class Steps {
     #wait(name, describe, decode) {
         return this.#beginWait(name, async (step) => {
             const [options, body] = describe();
+            //  Also in a test, where every time is over at once
+            if (!options.message && (options.delay || options.line)) forbidInOnce(step);
             const after = this.#turns.delivered; //  A message goes to the newest wait
             const answer = await this.#poll(step, "watch", { ...options, after }, body);
             return decode(await this.#deliver(step, answer));
@@ -239,6 +247,10 @@ export class Steps {
             if (answer.state !== "delayed") {
                 if (polls) this.#attempt.noteWait(true);
                 return answer;
+            }
+            if (step.isWait && isInOnce(step)) {
+                await this.#ask(step, "abandon");
+                forbidInOnce(step);
             }
             if (answer.isOld) return this.#attempt.leave(step, new Later(`it waits: ${step.n}`));
             if (polls === 0) this.#attempt.noteWait(false);

@@ -22,6 +22,7 @@ from ._branches import Receivers, current_task, settle, start_aside
 from ._children import Children
 from ._errors import Error, Failed, Later, Over, Refused, Timeout
 from ._failures import from_record, read_record, to_record
+from ._log import log
 from ._recorder import UPGRADE, Answer
 from ._step_terms import Tries
 from ._terms import check_name
@@ -88,7 +89,10 @@ class Use:
     async def children(self, children: Children, default: Any) -> Any:
         """Returns the results of the children."""
         if default is not ...:
-            encode([default])  # fails now, and not when a child has failed
+            encode(default)  # fails now, and not when a child has failed
+        if isinstance(default, (bytes, bytearray, memoryview)):
+            log.warning("step %s: its default is bytes, which cannot be recorded in a list, so the"
+                        " task is dead if a child fails: give text or another JSON value", self.name)
         return decode(await self._perform(self._children, children, default))
 
     async def checkpoint(self, value: Any) -> Any:
@@ -373,7 +377,8 @@ class Use:
                                 f" at-most-once step {step.name}: move it out")
 
     async def _wait(self, default: Optional[bytes], options: Mapping[str, Any]) -> bytes:
-        self._forbid_in_once()
+        if "message" not in options and (options.get("delay") or "line" in options):
+            self._forbid_in_once()  # also in a test, where every time is over at once
         self._has_waited, options = True, {**options, "after": self._attempt.delivered}
         return await self._deliver(await self._poll("watch", default, options))
 
@@ -386,6 +391,9 @@ class Use:
                 answer = await self._ask(what, body, options)
                 if answer.state != "delayed":
                     return answer
+                if any(step._once for step in self.outer):
+                    await self._ask("abandon")
+                    self._forbid_in_once()
                 if attempt.recorder.is_old:
                     self._leave(Later(f"step {self.name} waits"), None)
                 with attempt.guard:
@@ -436,7 +444,8 @@ class Use:
             timer.cancel()
 
     async def _children(self, children: Children, default: Any) -> bytes:
-        self._forbid_in_once()
+        if children.bodies:
+            self._forbid_in_once()
         self._has_waited, recorder = True, self._attempt.recorder
         answer = await self._ask("spawn", None, {"sum": children.sum()}, g=children.group)
         if answer.state in ("done", "dead"):
