@@ -393,9 +393,10 @@ async def defers_async(p, how):
         if effects(p.task).count("late") == 1:
             raise TimeoutError("no answer")
 
+    ways = {"group": grouped, "wait_for": timed,
+            "to_thread": lambda: asyncio.to_thread(p.step, "late", late)}
     try:
-        await {"group": grouped, "wait_for": timed,
-               "to_thread": lambda: asyncio.to_thread(p.step, "late", late)}[how]()
+        await ways[how]()
     except Exception:
         await do(p, "mail")
         raise stint.Later(seconds=0.001)

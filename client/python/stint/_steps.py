@@ -92,7 +92,7 @@ class Use:
             encode(default)  # fails now, and not when a child has failed
         if isinstance(default, (bytes, bytearray, memoryview)):
             log.warning("step %s: its default is bytes, which cannot be recorded in a list, so the"
-                        " task is dead if a child fails: give text or another JSON value", self.name)
+                        " task is dead if a child fails: give a JSON value", self.name)
         return decode(await self._perform(self._children, children, default))
 
     async def checkpoint(self, value: Any) -> Any:
