@@ -317,9 +317,11 @@ class Values(unittest.TestCase):
                 _failures.from_record({"module": module, "class": name})
         self.assertNotIn("this", sys.modules)
 
-    def test_a_value_that_would_lose_a_key_is_refused(self):
-        with self.assertRaisesRegex(stint.Over, "two keys of a dictionary become '1'"):
-            stint.Payload().step("one", lambda: [{1: "a", "1": "b"}])
+    def test_a_value_that_loses_a_key_is_recorded_with_a_warning(self):
+        with unittest.mock.patch("stint._log.log") as log:
+            self.assertEqual(stint.Payload().step("one", lambda: [{1: "a", "1": "b"}]),
+                             [{"1": "b"}])
+        self.assertIn("two keys of a dictionary", log.warning.call_args.args[0])
 
     def test_later_discards_a_failure_of_a_handler_that_is_called_by_hand(self):
         def handle(payload, card):

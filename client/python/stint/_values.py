@@ -86,7 +86,10 @@ def _check_keys(pairs: list[tuple[str, Any]]) -> None:
     seen = set()
     for key, _ in pairs:
         if key in seen:
-            raise ValueError(f"two keys of a dictionary become {key!r} in JSON: rename one")
+            from ._log import log  # most clients do not load logging
+            log.warning("two keys of a dictionary become %r in JSON, so only the value of the last"
+                        " one is kept: rename one", key)
+            return
         seen.add(key)
 
 
@@ -96,7 +99,7 @@ _check_json = json.JSONDecoder(object_pairs_hook=_check_keys).decode
 def encode(value: Any) -> bytes:
     """Returns the value of a step as JSON, or bytes behind their mark.
 
-    A value that is neither, or that would lose content, raises a TypeError or a ValueError.
+    A value that is neither raises a TypeError or a ValueError.
     """
     if isinstance(value, (bytes, bytearray, memoryview)):
         return to_bytes(BYTES + bytes(value), "value")
