@@ -15,11 +15,11 @@ from typing import TYPE_CHECKING, Any, NamedTuple, Optional, Union
 
 from ._branches import (Receivers, active_contexts, has_active_threads, is_joining, settle,
                         start_aside, with_awaiters)
+from ._choices import records_failures
 from ._errors import Later, later_watchers
 from ._handled import Failures
 from ._recorder import Recorder
 from ._rehearsal import Rehearsal
-from ._serve import records_failures
 from ._values import Payload, enclosing, handling
 
 if TYPE_CHECKING:

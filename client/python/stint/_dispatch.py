@@ -11,8 +11,9 @@ from contextvars import ContextVar
 from typing import Any, Callable, Mapping, Optional, Sequence
 
 from ._calls import json_bytes, to_json
+from ._choices import fails_unknown_functions
 from ._errors import Error, Later, Refused
-from ._terms import NAME, fails_unknown_functions
+from ._terms import NAME
 from ._values import Payload, Result, encode
 
 FORM = 'a function call such as {"function": "NAME", "args": [...]}'

@@ -14,8 +14,9 @@ import sys
 from typing import TYPE_CHECKING, Any, Iterable, Optional, Union
 
 from ._address import Address, own_name
+from ._choices import fails_unknown_functions, records_failures
 from ._pooled import Renewal, take_settings
-from ._terms import Span, check_name, check_worker, fails_unknown_functions, milliseconds
+from ._terms import Span, check_name, check_worker, milliseconds
 
 if TYPE_CHECKING:
     from ._pieces import Path
@@ -80,19 +81,11 @@ def _read_pieces(handler: Handler, offers: str, data: Optional[Data]) -> tuple[H
     return Reader(handler, data), offers if NEED in offers.split() else f"{offers} {NEED}".strip()
 
 
-def records_failures() -> bool:
-    """Returns whether the failure of a step without attempts is recorded (rule 4 of steps)."""
-    value = os.environ.get("STINT_STEP_FAILURES") or "record"
-    if value not in ("record", "retry"):
-        raise ValueError(f"$STINT_STEP_FAILURES must be record or retry, not {value!r}")
-    return value == "record"
-
-
 def _prepare(groups: Union[str, Iterable[str]], handler: Handler, address: Address, processes: bool,
              data: Optional[Data], **given: Any) -> tuple[list[Any], Handler, Renewal]:
     """Returns what a Worker needs. The settings of a pool replace the given ones."""
     fails_unknown_functions()  # a wrong value is reported here, and not by a task
-    records_failures()  # a wrong value fails now, and not at the first step
+    records_failures()
     given["idle"] = milliseconds(given["idle"] or 0, "idle")
     given.update(take_settings())
     renewal = Renewal(given["renew_tasks"], given["renew_memory"])

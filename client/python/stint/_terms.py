@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import datetime
 import math
-import os
 import re
 from typing import Any, Iterable, Mapping, Optional, Union
 
@@ -193,11 +192,3 @@ def check_task(task: object) -> int:
     if isinstance(task, bool) or not isinstance(task, int) or task < 1:
         raise TypeError(f"the number of a task is what push() returns, not {task!r}")
     return task
-
-
-def fails_unknown_functions() -> bool:
-    """Returns whether a call of a function that this worker lacks is dead, instead of waiting."""
-    choice = os.environ.get("STINT_UNKNOWN_FUNCTION") or "wait"
-    if choice not in ("wait", "fail"):
-        raise ValueError(f"$STINT_UNKNOWN_FUNCTION must be wait or fail, not {choice!r}")
-    return choice == "fail"
