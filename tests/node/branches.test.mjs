@@ -282,8 +282,7 @@ scenario("the use of an object that was not recorded is refused", async () => {
         const task = new Payload();
         await task.checkpoint("b", { in: value });
         const plain = JSON.parse(JSON.stringify(value));
-        for (const [what, { in: got }] of [['step "a"', await task.step("a", () => ({ in: value }))],
-            ['checkpoint "b"', await task.checkpoint("b")],
+        for (const [what, { in: got }] of [['checkpoint "b"', await task.checkpoint("b")],
             ['message "c"', await task.receive("c", "c", { default: { in: value } })]]) {
             const refused = { name: "Refused", message: RegExp(`${what} lacks it.*: record what`) };
             assert.throws(() => got[name], refused);
@@ -297,6 +296,16 @@ scenario("the use of an object that was not recorded is refused", async () => {
     }
     error.self = error;
     await assert.rejects(new Payload().step("a", () => error), { message: /circular/ });
+});
+
+scenario("the attempt that has run a step can use what was not recorded, with a warning", async () => {
+    const task = new Payload();
+    const settle = () => Promise.allSettled([new Map([[1, 2]]), Promise.reject(new Error("no"))]);
+    const warned = once(process, "warning");
+    const [{ value }, { reason }] = await task.step("outer", () => task.step("inner", settle));
+    assert.deepEqual([reason.message, value.get(1), [...value]], ["no", 2, [[1, 2]]]);
+    assert.match((await warned)[0].message, /"message", which .* "inner" lacks in later attempts/);
+    assert.equal(await (await task.step("hook", () => new Response("ok"))).text(), "ok");
 });
 
 scenario("a value that JSON changes is recorded with a warning", async () => {

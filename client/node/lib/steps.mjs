@@ -112,7 +112,8 @@ export class Steps {
                 if (attempts && answer.isOld && !hasEnded(answer))
                     return this.#refuse(step, { code: "command" });
                 if (!hasEnded(answer)) answer = await this.#try(step, work, answer.failures + 1);
-                if (hasEnded(answer)) return fromRecord(await this.#deliver(step, answer));
+                if (hasEnded(answer))
+                    return fromRecord(await this.#deliver(step, answer), step.originals);
             }
         });
     }
@@ -183,7 +184,8 @@ export class Steps {
         try {
             const value = await (hooks.step.length ? runHooks(hooks.step, n, run) : run());
             ran = true;
-            body = toRecord(value, `the result of the step "${n}"`);
+            step.originals = [];
+            body = toRecord(value, `the result of the step "${n}"`, { originals: step.originals });
         } catch (error) {
             const defers = error instanceof Later; //  The function says that it has done nothing
             if (step.once && !defers) return attempt.doubt(step, doubt(this.#known, step, error));

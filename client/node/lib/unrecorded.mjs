@@ -3,7 +3,8 @@
 //
 //  The record of such an object has its JSON fields and the member KEY, which says what is missing.
 //  Every attempt gets a plain object with these fields. The missing properties throw when they are
-//  read, and are not enumerable, so the object can be logged, copied and passed on.
+//  read, and are not enumerable, so the object can be logged, copied and passed on. In the attempt
+//  that has run the step, they are those of the original, with a warning.
 
 import { inspect, types } from "node:util";
 
@@ -37,8 +38,8 @@ function findMissing(object) {
 
 //  Returns a value as JSON, or throws a TypeError for a BigInt or a cycle. `what` names the value.
 //  A loss that is not noted in the JSON, such as that of NaN, causes a warning. With `isPlain`,
-//  none is noted.
-export function stringify(whole, what, isPlain) {
+//  none is noted. The objects with a note are added to `originals`.
+export function stringify(whole, what, { isPlain = false, originals = [] } = {}) {
     const copies = new Map(); //  By original, so that JSON.stringify still finds cycles
     return JSON.stringify(whole, function note(key, converted) {
         if (key === KEY) return converted;
@@ -49,18 +50,22 @@ export function stringify(whole, what, isPlain) {
             warnOnce(`${what} loses content: ${kind} cannot pass through JSON`);
             return converted;
         }
-        if (!copies.has(value))
-            copies.set(value, { ...converted,
-                [KEY]: notes.get(value) ?? { kind, in: what, missing: findMissing(converted) } });
+        if (!copies.has(value)) {
+            const lack = notes.get(value) ?? { kind, in: what, missing: findMissing(converted) };
+            copies.set(value, { ...converted, [KEY]: { ...lack, at: originals.push(value) - 1 } });
+        }
         return copies.get(value);
     });
 }
 
-function toStandIn({ [KEY]: note, ...fields }) {
-    const refuse = (use) => () => {
-        throw new Refused(`the program uses ${use}, but ${note.in} lacks it, because ` +
-            `${note.kind} cannot be recorded: record what the program needs as plain objects, ` +
-            "arrays and strings");
+function toStandIn({ [KEY]: note, ...fields }, original) {
+    const read = (key, use) => {
+        const why = `because ${note.kind} cannot be recorded: record what the program needs as ` +
+            "plain objects, arrays and strings";
+        if (!original) throw new Refused(`the program uses ${use}, but ${note.in} lacks it, ${why}`);
+        const value = original[key];
+        warnOnce(`the program uses ${use}, which ${note.in} lacks in later attempts, ${why}`);
+        return typeof value === "function" ? value.bind(original) : value;
     };
     const define = (key, how) => Object.hasOwn(fields, key) ||
         Object.defineProperty(fields, key, { configurable: true, ...how });
@@ -68,11 +73,11 @@ function toStandIn({ [KEY]: note, ...fields }) {
     for (const name of note.missing) {
         const set = (value) => Object.defineProperty(fields, name,
             { value, writable: true, enumerable: true });
-        define(name, { get: refuse(JSON.stringify(head(String(name), 64))), set });
+        define(name, { get: () => read(name, JSON.stringify(head(String(name), 64))), set });
     }
     const text = `[not recorded: ${note.kind}]`;
-    method(Symbol.iterator, refuse("the content of an object"));
-    method(Symbol.asyncIterator, refuse("the content of an object"));
+    for (const key of [Symbol.iterator, Symbol.asyncIterator])
+        if (!original || key in original) method(key, () => read(key, "the content of an object")());
     method("toJSON", () => ({ ...fields }));
     method("toString", () => text);
     method(inspect.custom, () => (Object.keys(fields).length ? { ...fields } : text));
@@ -80,7 +85,9 @@ function toStandIn({ [KEY]: note, ...fields }) {
     return fields;
 }
 
-const revive = (_, value) => (Array.isArray(value?.[KEY]?.missing) ? toStandIn(value) : value);
-
-//  Returns the value of a JSON text, with stand-ins.
-export const parse = (text) => JSON.parse(text, text.includes(KEY) ? revive : undefined);
+//  Returns the value of a JSON text, with stand-ins. `originals` are those of stringify, if known.
+export function parse(text, originals = []) {
+    const revive = (_, value) =>
+        (Array.isArray(value?.[KEY]?.missing) ? toStandIn(value, originals[value[KEY].at]) : value);
+    return JSON.parse(text, text.includes(KEY) ? revive : undefined);
+}

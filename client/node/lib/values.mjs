@@ -11,12 +11,12 @@ const UTF8 = new TextDecoder("utf-8", { fatal: true });
 const SURROGATE = /\xed([\xa0-\xbf])([\x80-\xbf])/g; //  As three bytes, which UTF-8 forbids
 
 //  Returns a value as it is recorded. Throws Refused if that is impossible: another attempt would
-//  repeat the effect, and fail in the same way. With `isPlain`, the record has no stand-ins.
-export function toRecord(value, what, isPlain = false) {
+//  repeat the effect, and fail in the same way. `options` are those of stringify.
+export function toRecord(value, what, options) {
     try {
         const isBytes = ArrayBuffer.isView(value) || value instanceof ArrayBuffer;
         const body =
-            isBytes ? Buffer.concat([MARK, toBytes(value)]) : stringify(value, what, isPlain);
+            isBytes ? Buffer.concat([MARK, toBytes(value)]) : stringify(value, what, options);
         return toBytes(body ?? null, what);
     } catch (error) {
         throw new Refused(`${what} cannot be recorded: ${error.message}` +
@@ -25,13 +25,13 @@ export function toRecord(value, what, isPlain = false) {
 }
 
 //  Returns a recorded value, or undefined if it is empty. People and shell programs record text.
-export function fromRecord(body) {
+export function fromRecord(body, originals) {
     if (body.length === 0) return undefined;
     if (body[0] === MARK[0] && body[1] === MARK[1]) return body.subarray(MARK.length);
     let text;
     try {
         text = UTF8.decode(body);
-        return parse(text);
+        return parse(text, originals);
     } catch {
         return text ?? fromPython(body);
     }
@@ -68,5 +68,5 @@ export function unescapeBytes(value) {
 //  Returns a message. Text gets no quotes if it needs none, so that a script can compare it.
 export function toMessage(value, what) {
     const plain = typeof value === "string" && toBytes(value, what);
-    return plain && fromRecord(plain) === value ? plain : toRecord(value, what, true);
+    return plain && fromRecord(plain) === value ? plain : toRecord(value, what, { isPlain: true });
 }
