@@ -414,6 +414,13 @@ def defers_after_a_fallback(p):
 
 
 @program
+def defers_outside(p):
+    if caught(lambda: do(p, "card", 1)):
+        p.checkpoint("busy", True)
+        raise stint.Later("busy", seconds=3600)
+
+
+@program
 def cleans_up_once(p, wraps):
     try:
         return do(p, "upload", 1)

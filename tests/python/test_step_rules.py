@@ -226,6 +226,13 @@ class Retried(scene.Scene):
             self.assertNotIn(b"STINT_STEP_FAILURES", caught.exception.results[0])
             self.end(worker)
 
+    def test_the_reason_of_a_deferral_that_keeps_a_failure_names_the_setting(self):
+        self.start_with("record")
+        handle = programs.defers_outside.push()
+        scene.until("it is deferred", lambda: handle.state() == "delayed")
+        shown = subprocess.check_output([*scene.STINT, "show", str(handle.task)], text=True)
+        self.assertRegex(shown, "step card has failed, .* STINT_STEP_FAILURES=retry")
+
     def test_a_wrong_value_stops_the_worker(self):
         self.assertEqual(self.start_with("again").wait(TIMEOUT), 1)
         self.assertIn("$STINT_STEP_FAILURES must be record or retry, not 'again'",

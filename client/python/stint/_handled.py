@@ -91,3 +91,13 @@ class Failures:
                         " its failure: give it attempts, or start the worker with"
                         " STINT_STEP_FAILURES=retry")
         return ""
+
+    def advise_later(self, later: BaseException) -> str:
+        """Returns a line for the reason of a deferral that leaves a failure of rule 4 in place."""
+        kept = self.recorded.difference(self.handled_by(later))
+        for failure in itertools.chain(*self._all.values()):
+            if failure.name in kept and not failure.has_attempts:
+                return (f"\nstep {failure.name} has failed, and does not run again: to repeat it,"
+                        " raise Later in its except block, or start the worker with"
+                        " STINT_STEP_FAILURES=retry")
+        return ""

@@ -76,10 +76,12 @@ def failure(error: BaseException, payload: Payload) -> Outcome:
         cause = error.__cause__ and describe(error.__cause__, error.__cause__.__traceback__)
         return Outcome(REFUSED, _reason(f"{step}{error}" + f"\ncaused by {cause}" * bool(cause)))
     if isinstance(error, Later):
-        log.info("%s runs later: %s", about, error)
-        repeat = payload._attempt.failures.ask_to_repeat(error) if payload._attempt else ""
-        return Outcome(LATER, _reason(("" if payload._end else repeat) + str(error)),
-                       count_milliseconds(float(error.seconds)))
+        text = str(error)
+        if payload._attempt and not payload._end:
+            failures = payload._attempt.failures
+            text = failures.ask_to_repeat(error) + text + failures.advise_later(error)
+        log.info("%s runs later: %s", about, text)
+        return Outcome(LATER, _reason(text), count_milliseconds(float(error.seconds)))
     if isinstance(error, Over):
         log.info("%s: attempt %d is over: %s", about, payload.attempt, error)
         return Outcome(FAILED, _reason(str(error)))
