@@ -327,11 +327,11 @@ class Fifo(Leases):
         for message in first:
             self.other.delete(message)
 
-    def test_a_receipt_expires_with_its_time_out(self):
+    def test_a_receipt_expires_with_the_next_receive(self):
         message, = self.expect(self.queue, ["a0"], 1, VisibilityTimeout=0)
-        refused("InvalidParameterValue", "expired", self.other.delete, message)
         refused("MessageNotInflight", "", self.other.hide, message, LONG)
         self.expect(self.queue, ["a0"], 1)
+        refused("InvalidParameterValue", "expired", self.other.delete, message)
 
     def test_a_group_is_still_held_after_a_crash_of_all_programs(self):
         messages = self.expect(self.queue, self.BODIES[:10])
