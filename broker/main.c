@@ -106,6 +106,10 @@ s_load (int argc, char **argv)
             config, "broker/cluster",
             "this broker was built without libraft, so it cannot join a "
             "cluster; install libraft and run make again");
+    else if (stint_config_text (config, "broker/cluster") && !replica_knows_library ())
+        stint_config_add_fault (config, "broker/cluster",
+                                "the installed libraft is a development build with which "
+                                "the broker would leak memory; install the release 0.22.1");
     if (stint_config_text (config, "broker/cluster")
         && stint_config_boolean (config, "ephemeral"))
         stint_config_add_fault (

@@ -12,6 +12,7 @@
 #include "broker/cluster/raft/replica.h"
 
 #include "broker/cluster/raft/replica_log.h"
+#include "broker/cluster/raft/replica_memory.h"
 #include "broker/cluster/raft/replica_progress.h"
 #include "broker/cluster/raft/replica_raft.h"
 #include "broker/core/journal/journal_size.h"
@@ -26,6 +27,7 @@
 
 struct replica {
     struct raft raft;                //  Decides
+    replica_memory_t memory;         //  What libraft leaves to be freed
     char address [MEMBERS_ADDRESS];  //  At which other members reach this one
     const replica_io_t *io;          //  Disk and connections,
     void *argument;                  //  and their first argument
@@ -512,6 +514,7 @@ s_append (replica_t *self, const struct raft_update *update, const s_blocks_t *b
     }
     if (update->entries.batch [0].batch != self)
         raft_free (update->entries.batch [0].batch);
+    replica_memory_free_entries (self->memory, update);
 }
 
 //  Deletes all blocks of this replica, because the leader has trimmed the next blocks that
@@ -574,6 +577,7 @@ s_step (replica_t *self, struct raft_event *event, const s_blocks_t *blocks)
         raft_set_election_timeout (&self->raft,
                                    (unsigned) (REPLICA_ELECTION_MS + grace_ms));
     int rc = raft_step (&self->raft, event, &update);
+    replica_memory_free_event (self->memory, event);
     if (grace_ms)
         raft_set_election_timeout (&self->raft, REPLICA_ELECTION_MS);
     if (rc == RAFT_NOMEM)
@@ -628,6 +632,7 @@ replica_new (const hard_state_t *hard_state, const char *address, uint64_t seed,
     replica_t *self = stint_make (1, sizeof *self);
     if (raft_init (&self->raft, NULL, NULL, hard_state->id, address) != 0)
         abort ();
+    self->memory = replica_memory_probe ();
     assert (strlen (address) < MEMBERS_ADDRESS);
     memcpy (self->address, address, strlen (address));
     self->io = io;

@@ -68,6 +68,9 @@ typedef struct {
 //  False in a build without libraft, in which each function of this header aborts.
 extern const bool replica_available;
 
+//  Returns false if the loaded libraft is a build that the broker cannot use.
+bool replica_knows_library (void);
+
 typedef enum {
     REPLICA_FOLLOWER,  //  Has a leader, or looks for one
     REPLICA_ELECTED,   //  Leader, but no block of its own term is committed yet

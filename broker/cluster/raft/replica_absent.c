@@ -17,6 +17,7 @@ const bool replica_available = false;
         abort ();                                                                          \
     }
 
+ABSENT (replica_knows_library)
 ABSENT (replica_bootstrap)
 ABSENT (replica_new)
 ABSENT (replica_destroy)

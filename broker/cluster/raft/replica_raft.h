@@ -14,8 +14,8 @@
 #include <raft.h>
 
 //  libraft has no functions to cast a vote or to forget a leader, so replica.c writes
-//  fields of struct raft. Check these fields, and which side frees entries, before another
-//  version is allowed here.
+//  fields of struct raft. Check these fields, and replica_memory.h, before another version
+//  is allowed here.
 #if RAFT_VERSION_NUMBER < 2200 || RAFT_VERSION_NUMBER > 2201
 #error "clusters need libraft 0.22.0 or 0.22.1; make RAFT=no builds a single broker"
 #endif
@@ -23,7 +23,7 @@
 #define INDEX(number) ((number) + 2)  //  In Raft's log, of a block
 #define NUMBER(place) ((place) -2)    //  Of the block at a place
 
-//  Converts members to the format of libraft, which frees them.
+//  Converts members to the format of libraft. replica_memory.h says which side frees them.
 struct raft_configuration replica_raft_members (const members_t *members);
 
 //  Returns the entry of libraft's log for a block. `change` is null for a block that does
