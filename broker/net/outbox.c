@@ -56,7 +56,7 @@ typedef enum {
 } s_haste_t;
 
 typedef struct {
-    s_parcel_t now;       //  Elements that need not wait
+    s_parcel_t now;       //  Elements that need not wait, or only for their pushes
     s_parcel_t later;     //  Elements that wait for a durable block
     uint64_t gate;        //  Block that the last delayed OUTCOME has waited for
     zmq_msg_t rider;      //  ACCEPTED that waits for the next message
@@ -83,6 +83,10 @@ struct outbox {
     uint64_t letters_first;     //  Number of the first letter
     uint64_t letters_next;      //  Number after the last letter
     uint64_t letters_room;      //  Capacity of the ring, a power of two
+    s_letter_t *tasks;          //  Closed messages that wait only for pushes, in order
+    size_t task_count;          //  Number of messages in `tasks`
+    size_t task_room;           //  Capacity of `tasks`
+    uint64_t durable;           //  Last durable block at the last release
     uint64_t waiting;           //  Bytes of all letters
     uint64_t awaited;           //  Last block that a client urgently waits for
     stint_writer_t single;      //  Buffer for a message with a single reply
@@ -163,6 +167,9 @@ outbox_destroy (outbox_t **self_p)
     }
     for (; self->letters_first < self->letters_next; self->letters_first++)
         s_close_letter (s_letter (self, self->letters_first));
+    for (size_t index = 0; index < self->task_count; index++)
+        s_close_letter (&self->tasks [index]);
+    free (self->tasks);
     stint_writer_clear (&self->single);
     stint_writer_clear (&self->places);
     stint_buffers_destroy (&self->buffers);
@@ -298,6 +305,21 @@ s_hold (outbox_t *self, s_letter_t letter)
     return letter.gate;
 }
 
+//  Delays a message until the pushes of its tasks are durable, whatever else waits.
+
+static void
+s_hold_tasks (outbox_t *self, s_letter_t letter)
+{
+    if (self->task_count == self->task_room) {
+        self->task_room = self->task_room * 2 + 16;
+        self->tasks = reallocarray (self->tasks, self->task_room, sizeof *self->tasks);
+        if (!self->tasks)
+            abort ();
+    }
+    self->waiting += letter.bytes;
+    self->tasks [self->task_count++] = letter;
+}
+
 //  Ends the list in a message, and adds the cursor after the list. s_open has already
 //  counted the field of the cursor.
 
@@ -330,11 +352,15 @@ s_close (outbox_t *self, int64_t now, uint32_t session, s_parcel_t *parcel,
     }
     else {
         size_t bytes = parcel->header.size + parcel->bytes;
-        uint64_t gate = s_hold (self, (s_letter_t){parcel->gate, parcel->peer, session,
-                                                   parcel->frame_count, parcel->frames,
-                                                   header, bytes, false});
-        if (parcel->command == STP_OUTCOME)
-            self->boxes [session].gate = gate;
+        s_letter_t letter = {parcel->gate,   parcel->peer, session, parcel->frame_count,
+                             parcel->frames, header,       bytes,   false};
+        s_box_t *box = &self->boxes [session];
+        if (parcel == &box->now)
+            s_hold_tasks (self, letter);
+        else if (parcel->command == STP_OUTCOME)
+            box->gate = s_hold (self, letter);
+        else
+            s_hold (self, letter);
         parcel->frames = NULL;
         parcel->frame_room = 0;
     }
@@ -632,12 +658,12 @@ s_add (outbox_t *self, int64_t now, const reply_t *reply, uint64_t peer, uint64_
     s_box_t *box = &self->boxes [reply->session];
     bool waits = effects_waits (reply, self->journal, box->gate);
     s_parcel_t *parcel = waits ? &box->later : &box->now;
-    if (waits)
+    if (!waits)
+        gate = effects_push_gate (reply, self->journal);
+    if (gate > self->awaited)
         self->awaited = gate;
-    else
-        gate = 0;
     if (!s_fits (parcel, reply, peer, gate)) {
-        s_close (self, now, reply->session, parcel, waits ? 0 : UINT64_MAX);
+        s_close (self, now, reply->session, parcel, waits ? 0 : self->durable);
         s_open (self, parcel, reply, peer);
         parcel->gate = gate;
     }
@@ -692,7 +718,7 @@ s_put (outbox_t *self, int64_t now, const reply_t *reply, uint64_t gate)
         return;
     }
     //  Sending the open parcel may show that the peer is gone
-    s_close (self, now, reply->session, &box->now, UINT64_MAX);
+    s_close (self, now, reply->session, &box->now, self->durable);
     if (s_peer (self, reply->session) == peer)
         s_send (self, now, reply->session, &header, NULL, 0,
                 reply->command == STP_BYE ? S_LAST : S_NOW);
@@ -785,13 +811,38 @@ s_release_letters (outbox_t *self, int64_t now, uint64_t durable)
     }
 }
 
+//  Sends the messages whose pushes have become durable.
+
+static void
+s_release_tasks (outbox_t *self, int64_t now)
+{
+    size_t kept = 0;
+    for (size_t index = 0; index < self->task_count; index++) {
+        s_letter_t *letter = &self->tasks [index];
+        if (letter->gate > self->durable) {
+            self->tasks [kept++] = *letter;
+            continue;
+        }
+        self->waiting -= letter->bytes;
+        if (s_peer (self, letter->session) == letter->peer)
+            s_send (self, now, letter->session, &letter->header, letter->frames,
+                    letter->frame_count, S_NOW);
+        s_close_letter (letter);
+    }
+    self->task_count = kept;
+}
+
 void
 outbox_release (outbox_t *self, int64_t now, uint64_t durable)
 {
+    if (durable != self->durable) {
+        self->durable = durable;
+        s_release_tasks (self, now);
+    }
     for (uint32_t index = 0; index < self->now_count; index++) {
         uint32_t session = self->now [index];
         self->boxes [session].listed_now = false;
-        s_close (self, now, session, &self->boxes [session].now, UINT64_MAX);
+        s_close (self, now, session, &self->boxes [session].now, durable);
     }
     self->now_count = 0;
 

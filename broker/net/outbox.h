@@ -6,7 +6,8 @@
 //  another kind follows, when it is large enough, or at the end of a turn. A message that
 //  must wait for the disk is complete when its block is sealed. So a message contains many
 //  replies under load, and without load no reply is delayed. Messages that wait for the
-//  disk are sent in their original order.
+//  disk are sent in their original order, except that a task which waits only for its push
+//  leaves as soon as the push is durable, so that later tasks do not overtake it.
 //
 //  An ACCEPTED that its peer does not wait for becomes a rider, if the peer allows it: the
 //  first frame of the next message to that peer. Over tcp, a lone task then takes four

@@ -4,11 +4,10 @@
 //  usage: crash_check STARTS ENDS TASKS
 //
 //  Prints one line of NAME=NUMBER. `executions`: started attempts; `ended`: results;
-//  `again`: attempts after the first one of a task; `never`: tasks that ran but were
-//  never accepted (their push was lost with a broker, and repeated under another number);
-//  `twice`: attempts that ran more than once; `unrun`: results of tasks that never ran;
-//  `lost`: tasks without a result; `doubled`: further results of a task. `twice`,
-//  `unrun`, `lost` and `doubled` must be 0.
+//  `again`: attempts after the first one of a task; `never`: task numbers that ran but
+//  have no result; `twice`: attempts that ran more than once; `unrun`: results of tasks
+//  that never ran; `lost`: tasks without a result; `doubled`: further results of a task.
+//  All from `never` on must be 0.
 
 #include "tests/chaos/crash.h"
 

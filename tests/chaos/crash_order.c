@@ -105,9 +105,8 @@ s_read_history (s_judge_t *self, const char *directory)
         if (line->index >= self->tasks + PLAN_FOLLOWERS)
             crash_fail ("a task ran that nobody had pushed");
         s_task_t *task = &self->list [line->index];
-        //  A push that was lost with its broker may have run under another number
         if (line->id != task->id)
-            continue;
+            crash_fail ("a task ran under another number than its push has returned");
         if (line->kind == HISTORY_ENDED && line->fence == task->fence)
             task->ended = line->stamp;
         if (line->kind != HISTORY_BEGAN)

@@ -2,10 +2,8 @@
 //  SPDX-License-Identifier: MPL-2.0
 //
 //  A history line about several tasks is split into one line for each task. All lines are
-//  then sorted by task, so that each task can be checked separately. A task may run under
-//  two numbers: it is sent to a worker before its push is durable, and a broker that is
-//  killed in between loses the push, which is then repeated. Only one of the two numbers
-//  of such a task may have a result.
+//  then sorted by task, so that each task can be checked separately. A task must run under
+//  one number, also if a broker is killed and the client repeats the push.
 
 #include "tests/chaos/judge.h"
 
@@ -24,7 +22,7 @@ typedef struct {
     bool wrong;      //  Wrong data was received
     bool unrun;      //  The result is from an attempt that never started
     uint64_t began;  //  Number of attempts
-    uint64_t id;     //  Task number assigned by the broker, of the ended task
+    uint64_t id;     //  Task number assigned by the broker
     uint64_t fence;  //  Fence of the result; 0: unknown
 } s_task_t;
 
@@ -83,7 +81,8 @@ s_began (const history_line_t *first, const history_line_t *line)
 static void
 s_on_result (s_task_t *task, const history_line_t *first, const history_line_t *line)
 {
-    task->doubled |= task->ended && (task->fence != line->fence || task->id != line->id);
+    task->doubled |= task->ended && task->fence != line->fence;
+    task->doubled |= (task->ended || task->began > 0) && task->id != line->id;
     task->unrun |= line->kind == HISTORY_RESULT && !s_began (first, line);
     task->id = line->id;
     task->fence = line->fence;
@@ -105,7 +104,8 @@ s_take (s_task_t *task, const history_line_t *first, const history_line_t *line)
             task->refused = true;
             break;
         case HISTORY_BEGAN:
-            task->began++;
+            task->doubled |= task->began++ > 0 && task->id != line->id;
+            task->id = line->id;
             break;
         case HISTORY_RESULT:
         case HISTORY_DEAD:

@@ -60,16 +60,7 @@ class Task:
             except stint.Failed as error:
                 await self.repair(str(error))
         await people
-        if use == "pages":
-            await self.look_for_children()
         self.note("end", "result", result.decode().rstrip("\n").replace("\n", " "))
-
-    async def look_for_children(self):
-        for child in {event.task for event in read(self.log) if event.what == "run"}:
-            try:
-                await self.client.show(child)
-            except stint.Refused:
-                self.note("void", "child", task=child)
 
     async def approve(self):
         """Answers early, late or never. The answer "late" has the program wait for another one."""

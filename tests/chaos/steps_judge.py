@@ -17,7 +17,6 @@ VALUE. Children write to the log of their parent, and people have the fence 0. W
   sends, sent       a person begins to send a message, and the broker has accepted it
   gives, forgets    a person gives a step its result, or has it run again
   retries           a person retries the dead task
-  void              the broker does not know this child, which began before its push was durable
 
 Then it plants faults in these logs, and checks that it finds each of them.
 """
@@ -141,9 +140,8 @@ class Log:
     def pages(self):
         results, children = self.end.value.split(), collections.defaultdict(set)
         made = {(effect.name, effect.value) for effect in self.all("effect")}
-        void = {event.task for event in self.all("void")}
         for run in self.all("run"):
-            children[run.name] |= {run.task} - void
+            children[run.name] |= {run.task}
         if any(len(children[url]) != 1 for url in self.urls()):
             yield "a line had no child, or several"
         text = "".join(f"{result}\n" for result in results)

@@ -76,6 +76,7 @@ report ()
     [ "$lost" -eq 0 ] || fail "part $part: $lost tasks are lost"
     [ "$doubled" -eq 0 ] || fail "part $part: $doubled results came twice"
     [ "$twice" -eq 0 ] || fail "part $part: $twice attempts ran twice"
+    [ "$never" -eq 0 ] || fail "part $part: $never tasks ran under a number that no client got"
     [ "$unrun" -eq 0 ] || fail "part $part: $unrun results of tasks that nobody ran"
 }
 

@@ -45,9 +45,8 @@ launch_map ()
     begin_watched map exec_map out --batch album
 }
 
-#  Succeeds if no task was started again after the attempt with its result. A task may start
-#  before its push is durable. If the broker is then killed, the task exists again under a
-#  new number, so attempts of task numbers that the broker does not know are ignored.
+#  Succeeds if no task was started again after the attempt with its result. Each attempt
+#  must have the number of a task that the broker knows, also after a kill of the broker.
 check_runs ()
 {
     local after=0 before=-1
@@ -61,7 +60,8 @@ check_runs ()
     [ "$(wc -l < "$home/recorded")" -eq "$lines" ] ||
         fail "$(wc -l < "$home/recorded") of $lines tasks are known"
     awk 'FNR == NR { fence [$1] = $2; next }
-        $1 in fence && $2 > fence [$1] { print "task " $1 " began again"; bad = 1 }
+        !($1 in fence) { print "task " $1 " is unknown"; bad = 1; next }
+        $2 > fence [$1] { print "task " $1 " began again"; bad = 1 }
         END { exit bad }' "$home/recorded" "$RUNS"
 }
 

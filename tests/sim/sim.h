@@ -68,14 +68,15 @@ typedef struct {
 //  become durable.
 
 typedef struct {
-    reply_t reply;    //  Reply of the core, with invalid pointers
-    sim_body_t body;  //  Body of TASK and OUTCOME
-    uint64_t gate;    //  Block that must be durable before the reply leaves
-    uint64_t number;  //  Number of the connection
-    uint32_t link;    //  Index of the receiver's link
-    uint32_t turn;    //  OUTCOME: number of collectors that the batch has had
-    char code;        //  ERROR: first letter of the code, or 'p' for an unknown producer
-    int64_t at;       //  Time of arrival
+    reply_t reply;       //  Reply of the core, with invalid pointers
+    sim_body_t body;     //  Body of TASK and OUTCOME
+    uint64_t gate;       //  Block that must be durable before the reply leaves
+    uint64_t number;     //  Number of the connection
+    uint32_t link;       //  Index of the receiver's link
+    uint32_t turn;       //  OUTCOME: number of collectors that the batch has had
+    char code;           //  ERROR: first letter of the code, or 'p' for an unknown producer
+    int64_t at;          //  Time of arrival
+    uint64_t push_gate;  //  Block with the push that the reply waits for; 0: none
 } sim_said_t;
 
 //  State of a client's or worker's session in the simulated part of the broker.

@@ -139,6 +139,7 @@ s_take (sim_t *self, bool running)
                                  : &broker->ready [broker->ready_count];
         said->reply = *reply;
         said->gate = waits ? gate : reply->place.block;
+        said->push_gate = waits ? 0 : effects_push_gate (reply, broker->journal);
         said->link = known->link;
         said->number = known->number;
         sim_truth_said (self, said, running);
@@ -165,9 +166,14 @@ static bool
 s_release (sim_t *self, uint64_t durable)
 {
     sim_broker_t *broker = &self->broker;
-    for (uint32_t index = 0; index < broker->ready_count; index++)
-        s_send (self, &broker->ready [index]);
-    broker->ready_count = 0;
+    uint32_t kept = 0;
+    for (uint32_t index = 0; index < broker->ready_count; index++) {
+        if (broker->ready [index].push_gate > durable)
+            broker->ready [kept++] = broker->ready [index];
+        else
+            s_send (self, &broker->ready [index]);
+    }
+    broker->ready_count = kept;
     while (broker->waits_first < broker->waits_next) {
         const sim_said_t *said = &broker->waits [broker->waits_first & (WAITS_MAX - 1)];
         if (said->gate > durable)

@@ -53,6 +53,9 @@ sim_truth_name (sim_t *self, uint32_t which, uint64_t id)
     if (truth->id) {
         sim_check (self, !truth->accepted, "S3", "task %lu was accepted and is task %lu",
                    truth->id, id);
+        sim_check (self, truth->begun_id != truth->id || truth->id <= self->past.task, "S3",
+                   "a worker has received task %lu, and its push gets the number %lu",
+                   truth->id, id);
         sim_step_undone (self, truth->id);
         sim_seen (self, RARE_PUSH_UNDONE);
     }
@@ -363,5 +366,7 @@ sim_truth_left (sim_t *self)
         if (left)
             return left;
     }
-    return self->broker.waits_first < self->broker.waits_next ? "an answer waits" : NULL;
+    const sim_broker_t *broker = &self->broker;
+    bool waits = broker->waits_first < broker->waits_next || broker->ready_count > 0;
+    return waits ? "an answer waits" : NULL;
 }

@@ -148,7 +148,7 @@ typedef struct {
     sim_said_t *waits;  //  Replies that wait for the disk, a ring
     uint64_t waits_first;
     uint64_t waits_next;
-    sim_said_t *ready;  //  Other replies, until the end of the turn
+    sim_said_t *ready;  //  Other replies, until the end of the turn or of their push
     uint32_t ready_count;
 } sim_broker_t;
 

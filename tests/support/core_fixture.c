@@ -293,7 +293,8 @@ s_take (rig_t *self)
             effects_waits (reply, core_journal (self->core), self->gates [reply->session]);
         if (waits && reply->command == STP_OUTCOME)
             self->gates [reply->session] = gate;
-        if (waits && gate > self->durable)
+        said.gate = waits ? gate : effects_push_gate (reply, core_journal (self->core));
+        if (said.gate > self->durable)
             s_add (&self->waits, &self->waits_count, &said);
         else
             s_add (&self->said, &self->said_count, &said);

@@ -44,6 +44,7 @@ struct core_post {
     uint32_t free;         //  First free entry
     size_t waiting;        //  Number of expected replies
     uint64_t gate;         //  Last block that one of them may wait for
+    uint64_t durable;      //  Last durable block
 };
 
 static uint64_t
@@ -114,7 +115,7 @@ s_look_through (core_post_t *self, uint32_t session, uint64_t durable)
         uint32_t next = awaited->next;
         awaited->lost |= awaited->peer != peer && awaited->gate <= durable;
         //  The reply may be queued after replies that wait for a later block
-        if (awaited->gate == 0 || self->gate <= durable) {
+        if ((awaited->reply.durable ? self->gate : awaited->gate) <= durable) {
             if (!awaited->lost)
                 self->with.wrong (self->with.argument, "an answer stays in the outbox");
             s_forget (self, queue, before);
@@ -144,7 +145,8 @@ s_expect (core_post_t *self, const reply_t *reply, uint64_t gate, const void *no
     if (!peer)
         return;
     s_awaited_t awaited = {.reply = *reply, .peer = peer};
-    awaited.gate = reply->durable ? gate : 0;
+    const journal_t *journal = core_journal (self->with.core);
+    awaited.gate = reply->durable ? gate : effects_push_gate (reply, journal);
     stint_bytes_t bytes = {NULL, 0};
     if (reply->command == STP_TASK)
         awaited.name =
@@ -256,26 +258,27 @@ s_is_single (const s_awaited_t *awaited, const stint_message_t *message)
 
 //  Finds the expected reply that matches a message, or matches `item` of its list.
 //  Replies with the same command must arrive in order, but a reply that waits for the
-//  disk may arrive after a later reply that does not wait. Returns false if no expected
-//  reply matches.
+//  disk may arrive after a later reply that does not wait, or waits only for an earlier
+//  push. Returns false if no expected reply matches.
 
 static bool
 s_find (const core_post_t *self, uint32_t session, bool lost,
         const stint_message_t *message, const stint_item_t *item, uint32_t *before)
 {
     uint64_t peer = self->with.peer (self->with.argument, session);
-    bool passed [2] = {false, false};
+    uint64_t passed [2] = {UINT64_MAX, UINT64_MAX};  //  Lowest gate of a passed reply
     *before = 0;
     for (uint32_t slot = self->queues [session].first; slot;
          slot = self->awaited [slot].next) {
         const s_awaited_t *awaited = &self->awaited [slot];
         bool durable = awaited->reply.durable;
+        uint64_t gate = durable ? 0 : awaited->gate;
         if (awaited->peer == peer && awaited->lost == lost
-            && awaited->reply.command == message->command && !passed [durable]) {
+            && awaited->reply.command == message->command && gate < passed [durable]) {
             if (item ? s_is_listed (awaited, message, item)
                      : s_is_single (awaited, message))
                 return true;
-            passed [durable] = !lost;
+            passed [durable] = lost ? UINT64_MAX : gate;
         }
         *before = slot;
     }
@@ -297,6 +300,8 @@ s_arrives (core_post_t *self, uint32_t session, const stint_message_t *message,
         return true;
     }
     uint32_t slot = before ? self->awaited [before].next : queue->first;
+    if (!self->awaited [slot].reply.durable && self->awaited [slot].gate > self->durable)
+        self->with.wrong (self->with.argument, "a task leaves before its push is durable");
     const void *note = self->notes + slot * self->with.note_size;
     bool there = !self->with.arrives || self->with.arrives (self->with.argument, note);
     s_forget (self, queue, before);
@@ -406,6 +411,7 @@ core_post_take (core_post_t *self, int64_t now, effects_t *effects, const void *
 void
 core_post_release (core_post_t *self, int64_t now, uint64_t durable)
 {
+    self->durable = durable;
     outbox_release (self->outbox, now, durable);
     for (uint32_t session = 1; session <= self->with.sessions; session++)
         s_look_through (self, session, durable);

@@ -29,6 +29,7 @@ typedef struct {
     journal_memory_t *memory;  //  Null when the block is only on disk
     size_t size;               //  Bytes of the block, header included
     int64_t live;              //  Bytes that are still needed
+    uint64_t next_id;          //  Tasks below this number are in it or in earlier blocks
 } s_block_t;
 
 typedef struct {
@@ -43,6 +44,7 @@ struct journal {
     uint64_t next;               //  Number of the open block; not in the ring yet
     uint64_t taken;              //  Last block that was handed to the engine
     uint64_t durable;            //  Last block that is durable
+    uint64_t durable_id;         //  The pushes of tasks below this number are durable
     uint64_t epoch;              //  Epoch of this writer
     int64_t now;                 //  Time for the header
     uint64_t next_id;            //  Next task number, for the header
@@ -203,7 +205,7 @@ journal_adopt (journal_t *self, uint64_t number, size_t size)
     if (self->next == self->first)
         self->first = self->next = number;
     assert (number == self->next);
-    s_add (self, (s_block_t){NULL, size, 0});
+    s_add (self, (s_block_t){NULL, size, 0, 0});
     self->taken = self->durable = number;
 }
 
@@ -226,6 +228,8 @@ journal_mark (journal_t *self, int64_t now, uint64_t next_id, uint64_t next_batc
     self->now = now;
     self->next_id = next_id;
     self->next_batch = next_batch;
+    if (journal_gate (self) <= self->durable)
+        self->durable_id = next_id;
 }
 
 static void
@@ -276,7 +280,7 @@ s_seal (journal_t *self)
 {
     size_t size = self->writer.size;
     s_close_header (self, self->open->data, size);
-    s_block_t block = {s_fit (self, size), size, self->open_live};
+    s_block_t block = {s_fit (self, size), size, self->open_live, self->next_id};
     self->open = NULL;
     self->writer = (stint_writer_t){NULL, 0, 0};
     self->open_live = 0;
@@ -389,6 +393,8 @@ journal_durable (journal_t *self, uint64_t number)
         s_block_t *block = s_block (self, ++self->durable);
         self->waiting -= block->size;
         self->memory += block->size;
+        if (block->next_id > self->durable_id)
+            self->durable_id = block->next_id;
         if (block->live == 0)
             s_forget (self, block);
     }
@@ -399,6 +405,17 @@ bool
 journal_is_durable (const journal_t *self, uint64_t number)
 {
     return number <= self->durable;
+}
+
+uint64_t
+journal_push_gate (const journal_t *self, uint64_t id)
+{
+    if (id < self->durable_id)
+        return 0;
+    uint64_t last = journal_gate (self), number = self->durable + 1;
+    while (number < last && id >= s_block (self, number)->next_id)
+        number++;
+    return number <= last ? number : 0;
 }
 
 const char *

@@ -75,7 +75,8 @@ uint64_t journal_gate (const journal_t *self);
 //  Seals the open block unless the block is empty. journal_begin also seals a full block.
 void journal_seal (journal_t *self);
 
-//  Sets the time and the next numbers for the header of the next block that is sealed.
+//  Sets the time and the next numbers for the header of the next block that is sealed. The
+//  pushes of all tasks below next_id have been written.
 void journal_mark (journal_t *self, int64_t now, uint64_t next_id, uint64_t next_batch);
 
 //  Returns the next sealed block that was not passed to the engine yet. The bytes of the
@@ -87,6 +88,10 @@ bool journal_take (journal_t *self, uint64_t *number, stint_bytes_t *block);
 //  true when the block `number` is durable.
 void journal_durable (journal_t *self, uint64_t number);
 bool journal_is_durable (const journal_t *self, uint64_t number);
+
+//  Returns the block that must be durable before the push of a task is, or 0 if the push is
+//  durable.
+uint64_t journal_push_gate (const journal_t *self, uint64_t id);
 
 //  Count the bytes at a place in the journal as live, or as garbage.
 void journal_hold (journal_t *self, journal_place_t place);

@@ -63,3 +63,10 @@ effects_waits (const reply_t *reply, const journal_t *journal, uint64_t gate)
     uint64_t block = reply->place.block ? reply->place.block : journal_gate (journal);
     return !journal_is_durable (journal, block) || !journal_is_durable (journal, gate);
 }
+
+uint64_t
+effects_push_gate (const reply_t *reply, const journal_t *journal)
+{
+    bool for_worker = reply->command == STP_TASK || reply->command == STP_REVOKE;
+    return for_worker ? journal_push_gate (journal, reply->id) : 0;
+}

@@ -7,10 +7,11 @@
 //  up for the loss:
 //
 //  - ACCEPTED, OUTCOME, the token of a lock and a TASK with a timed lease always wait.
-//  - TASK does not wait for the record of its push, because the client repeats a push that
-//    was not accepted, nor for the record of its first start, which the worker reports.
-//  - TASK waits if nobody would repeat what led to it: the push by a schedule, the end of
-//    the tasks before it, or an earlier attempt, whose result would be valid again.
+//  - TASK waits for the record of its push. The client would repeat a lost push, but the
+//    task would get another number, and applications detect repeated work by the number.
+//  - TASK does not wait for the record of its first start, which the worker reports.
+//  - TASK waits for everything if nobody would repeat what led to it: the end of the tasks
+//    before it, or an earlier attempt, whose result would be valid again.
 //  - Answers to queries show the present state, and do not wait.
 
 #ifndef BROKER_EFFECTS_H
@@ -157,5 +158,9 @@ reply_t *effects_accept (effects_t *self);
 //  So a client that collects old results does not have to wait for new records of other
 //  clients.
 bool effects_waits (const reply_t *reply, const journal_t *journal, uint64_t gate);
+
+//  For a reply that effects_waits does not delay, returns the block with the push that it
+//  waits for, or 0. A REVOKE waits like its TASK, so that it does not arrive first.
+uint64_t effects_push_gate (const reply_t *reply, const journal_t *journal);
 
 #endif

@@ -2,11 +2,11 @@
 //  SPDX-License-Identifier: MPL-2.0
 //
 //  Each commit syncs the disk, and records that are written during a commit have to wait
-//  for the next commit. A client that pushes one task and waits for its result would wait
-//  for two commits: the commit of the push, which the client does not need, and then the
-//  commit of the result. When results usually come sooner than a commit takes, the block
-//  with the push is not committed until the result is in the same block. The journal of
-//  ext4 delays commits in the same way for processes that call fsync (jbd2,
+//  for the next commit. A client that waits for the result of a queued task would wait for
+//  two commits: the commit of the task's start, which the client does not need, and then
+//  the commit of the result. When results usually come sooner than a commit takes, the
+//  block with the start is not committed until the result is in the same block. The journal
+//  of ext4 delays commits in the same way for processes that call fsync (jbd2,
 //  max_batch_time), and anticipatory scheduling (Iyer and Druschel, SOSP 2001) delays disk
 //  requests for processes that read.
 //

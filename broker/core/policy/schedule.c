@@ -253,16 +253,6 @@ s_list_preferring (core_t *core, int64_t now, s_source_t from, uint32_t worker,
         groups->lanes.lanes.pool [from.lane].turn = ++groups->lanes.turns;
 }
 
-//  Returns true while the record of a task that a schedule has pushed is not durable.
-
-static bool
-s_is_unsaved (const core_t *core, uint64_t id)
-{
-    const timetable_pushed_t *pushed = &core->timetable.pushed;
-    return id <= pushed->last && id >= pushed->first
-           && !journal_is_durable (core->journal, pushed->gate);
-}
-
 //  Sends a leased task to its worker. A task that had to wait for other tasks, because of
 //  its order or its dependencies, is sent only when the end of the last one is durable: a
 //  crash must not revert that end. With `durable`, the task is sent only when the record of
@@ -276,8 +266,7 @@ s_tell (const core_t *core, uint32_t slot, uint32_t session, bool durable, effec
     reply_t *reply = lease_tell (core, slot, session, out);
     uint32_t waiter = task->waits ? depends_find (&core->depends, task->id) : 0;
     uint64_t gate = core->depends.waiters.pool [waiter].gate;
-    reply->durable = durable || s_is_unsaved (core, task->id)
-                     || (order && !journal_is_durable (core->journal, order->gate))
+    reply->durable = durable || (order && !journal_is_durable (core->journal, order->gate))
                      || (waiter && !journal_is_durable (core->journal, gate));
 }
 

@@ -368,19 +368,6 @@ s_reach (const core_t *core, const timetable_row_t *row, int64_t now, int64_t sh
     state->shown = row->cron.every_ms > 0 ? 0 : (uint64_t) shown;
 }
 
-//  Notes that the task with the next number is one that no client would push again: no
-//  worker may have it before its record is durable (effects.h).
-
-static void
-s_guard (core_t *core, uint64_t id)
-{
-    timetable_pushed_t *pushed = &core->timetable.pushed;
-    if (journal_is_durable (core->journal, pushed->gate))
-        pushed->first = id;
-    pushed->last = id;
-    pushed->gate = journal_gate (core->journal);
-}
-
 //  Pushes the task for one run of a schedule. `state` is the progress of the schedule after
 //  this run.
 
@@ -398,7 +385,6 @@ s_push (core_t *core, int64_t now, uint32_t slot, const record_schedule_t *state
     if (record.meta.size > 0)
         apply_task_body (core, &record);
     apply_now (core, &record);
-    s_guard (core, record.id);
     core->timetable.rows.pool [slot].missed_at = 0;
     row_group (core, record.group)->full.at = 0;
     room_make (core, now, (uint32_t) record.group);

@@ -60,25 +60,15 @@ STINT_LIST_DEFINE (timetable_kept, timetable_row_t, kept_node);
 STINT_TABLE_DEFINE (timetable_pool, timetable_row_t, key, stint_index_mix, link);
 STINT_HEAP_DEFINE (timetable_wakes, timetable_row_t, wake, place);
 
-//  The tasks that schedules have pushed since a record of such a push was durable. Other
-//  tasks may have numbers between them.
-
 typedef struct {
-    uint64_t first;  //  Number of the first one; 0: none yet
-    uint64_t last;   //  Number of the last one
-    uint64_t gate;   //  Block with the record of the last one
-} timetable_pushed_t;
-
-typedef struct {
-    timetable_pool_t rows;      //  All schedules, by slot
-    timetable_wakes_t wakes;    //  Schedules that are not paused, by `wake`
-    timetable_kept_t kept;      //  Schedules by location of their record, oldest first
-    uint64_t salt;              //  Salt of the hashes of names
-    int64_t offset;             //  How far the wall clock is ahead of the core's time
-    int64_t ahead;              //  The offset with which the next runs were computed
-    int64_t first;              //  The offset at the start of the broker
-    bool told;                  //  The offset is known
-    timetable_pushed_t pushed;  //  Not durable
+    timetable_pool_t rows;    //  All schedules, by slot
+    timetable_wakes_t wakes;  //  Schedules that are not paused, by `wake`
+    timetable_kept_t kept;    //  Schedules by location of their record, oldest first
+    uint64_t salt;            //  Salt of the hashes of names
+    int64_t offset;           //  How far the wall clock is ahead of the core's time
+    int64_t ahead;            //  The offset with which the next runs were computed
+    int64_t first;            //  The offset at the start of the broker
+    bool told;                //  The offset is known
 } timetable_t;
 
 void timetable_init (timetable_t *self, uint32_t capacity, uint64_t salt);

@@ -85,6 +85,12 @@ Test (judge, results_under_two_numbers_are_a_duplicate)
     cr_assert_eq (found.duplicated, 1);
 }
 
+Test (judge, attempts_under_two_numbers_are_a_duplicate)
+{
+    history_line_t lines [] = {GOOD, {9, 11, 3, 7, HISTORY_BEGAN, 1}};
+    cr_assert_eq (judge_lines (lines, LENGTH (lines)).duplicated, 1);
+}
+
 Test (judge, a_result_and_a_death_are_a_duplicate)
 {
     history_line_t lines [] = {GOOD, {9, 11, 2, 0, HISTORY_DEAD, 1}};

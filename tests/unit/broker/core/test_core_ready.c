@@ -175,6 +175,7 @@ Test (core_ready, nothing_is_given_to_a_new_worker_before_it_is_durable_that_it_
     rig_seal (s_rig);
     rig_commit (s_rig, s_rig->sealed);
     rig_given (s_rig, session, 1);
+    s_rig->keeps_up = true;
     rig_push (s_rig, s_client, "bread", 2, 1, "flour");
-    rig_given (s_rig, session, 2);
+    cr_assert_not (rig_hear (s_rig, session, STP_TASK)->reply.durable);
 }

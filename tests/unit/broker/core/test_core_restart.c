@@ -282,14 +282,16 @@ Test (core_restart, claims_whose_first_message_was_lost_are_asked_for_again)
     cr_assert_eq (core_totals (s_rig->core).adopted, 1);
 }
 
-Test (core_restart, a_push_that_was_lost_is_pushed_again_under_other_numbers)
+Test (core_restart, a_push_that_was_lost_has_reached_no_worker_under_its_first_number)
 {
     s_rig->keeps_up = false;
     rig_push (s_rig, s_client, "bread", 3, 1, "rye");
     rig_result (s_rig, s_worker, 1, s_fence, 0, "loaf", 0);
     uint64_t two = rig_hear (s_rig, s_worker, STP_TASK)->reply.fence;
     rig_result (s_rig, s_worker, 2, two, 0, "loaf", 0);
-    uint64_t three = rig_hear (s_rig, s_worker, STP_TASK)->reply.fence;
+    cr_assert_eq (rig_task (s_rig, 3)->state, STINT_RUNNING);
+    rig_given_nothing (s_rig, s_worker);
+    uint64_t three = rig_task (s_rig, 3)->fence;
     rig_crash (s_rig, s_rig->durable);
     s_rig->keeps_up = true;
     s_client = rig_open (s_rig);
@@ -297,7 +299,7 @@ Test (core_restart, a_push_that_was_lost_is_pushed_again_under_other_numbers)
     uint64_t id = rig_hear (s_rig, s_client, STP_ACCEPTED)->reply.id;
     cr_assert_eq (id, 3 + CORE_ID_AHEAD);
 
-    //  The attempt of an unaccepted push belongs to no worker
+    //  An older broker may have sent the task; that attempt belongs to no worker
     uint32_t session = rig_open (s_rig);
     rig_claim (s_rig, session, 1, "bread", 1, 3, three);
     cr_assert_eq (rig_hear (s_rig, session, STP_STALE)->reply.id, 3);
@@ -495,10 +497,11 @@ Test (core_restart, an_attempt_behind_another_waits_for_its_start)
     cr_assert_null (s_given (other, 1));
     cr_assert_null (s_given (s_worker, 1));
     rig_push (s_rig, s_client, "bread", 3, 1, "milk");
-    cr_assert (s_given (other, 3) || s_given (s_worker, 3), "a first attempt waits");
     rig_seal (s_rig);
     rig_commit (s_rig, s_rig->sealed);
-    cr_assert (s_given (other, 1) || s_given (s_worker, 1));
+    cr_assert (s_given (rig_task (s_rig, 1)->holder, 1));
+    const rig_said_t *first = s_given (rig_task (s_rig, 3)->holder, 3);
+    cr_assert (first && !first->reply.durable, "a first attempt waits for its start");
 }
 
 //  Stops the broker properly, and restarts it.
@@ -549,8 +552,9 @@ Test (core_restart, an_attempt_behind_a_crash_waits_for_its_start)
     rig_crash (s_rig, s_rig->sealed);
     uint32_t other = s_give_second (false);
     rig_push (s_rig, rig_open (s_rig), "bread", 3, 1, "milk");
-    cr_assert (s_given (other, s_rig->core->known_id), "a task of this life waits");
     rig_seal (s_rig);
     rig_commit (s_rig, s_rig->sealed);
     cr_assert (s_given (other, 2));
+    const rig_said_t *fresh = s_given (other, s_rig->core->known_id);
+    cr_assert (fresh && !fresh->reply.durable, "a task of this life waits for its start");
 }

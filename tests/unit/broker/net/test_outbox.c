@@ -155,7 +155,7 @@ s_hears (uint32_t session, stp_command_t command, uint64_t id)
     stint_bytes_t frame = {bytes, (size_t) size};
     cr_assert_eq (stint_wire_decode (&message, &frame, 1), STINT_WIRE_OK);
     cr_assert_eq (message.command, command, "%s", stint_wire_name (message.command));
-    if (command == STP_OUTCOME) {
+    if (command == STP_OUTCOME || command == STP_REVOKE) {
         cr_assert_eq (message.list_count, 1);
         cr_assert (stint_wire_next (&message, &item));
     }
@@ -179,6 +179,46 @@ Test (outbox, an_outcome_whose_block_is_durable_leaves_though_others_wait)
     s_release (2);
     s_hears (1, STP_ACCEPTED, 0);
     s_hears (2, STP_ACCEPTED, 0);
+}
+
+//  Writes the push of a task into a block of its own.
+
+static void
+s_push (uint64_t id)
+{
+    s_write ();
+    journal_mark (s_journal, 1, id + 1, 1);
+    journal_seal (s_journal);
+}
+
+//  A REVOKE waits as a TASK does, and needs no group.
+
+static void
+s_say_revoke (uint32_t session, uint64_t id)
+{
+    effects_add (s_effects, STP_REVOKE, session)->id = id;
+    outbox_take (s_outbox, 0, s_effects);
+}
+
+Test (outbox, a_message_about_a_task_waits_for_its_push_and_for_nothing_later)
+{
+    s_push (1);
+    s_push (2);
+    s_say_accepted (1);
+    s_say_revoke (1, 2);
+    s_say_revoke (1, 1);
+    s_release (0);
+    cr_assert_eq (outbox_awaited (s_outbox), 2);
+    cr_assert_gt (outbox_waiting (s_outbox), 0);
+    effects_add (s_effects, STP_HEARTBEAT, 1);
+    outbox_take (s_outbox, 0, s_effects);
+    s_hears (1, STP_HEARTBEAT, 0);
+    s_release (1);
+    s_hears (1, STP_REVOKE, 1);
+    s_release (2);
+    s_hears (1, STP_REVOKE, 2);
+    s_hears (1, STP_ACCEPTED, 0);
+    cr_assert_eq (outbox_waiting (s_outbox), 0);
 }
 
 Test (outbox, an_answer_that_may_wait_for_outcomes_makes_no_hurry)

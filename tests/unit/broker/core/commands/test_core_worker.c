@@ -92,12 +92,14 @@ Test (core_worker, nobody_is_given_a_task_while_the_disk_is_far_behind)
     static char body [1990];
     memset (body, 'x', sizeof body - 1);
     rig_push (s_rig, s_client, "bread", 1, 1, body);
-    rig_given (s_rig, worker, 1);
+    cr_assert_eq (rig_task (s_rig, 1)->state, STINT_RUNNING);
     rig_seal (s_rig);
     rig_push (s_rig, s_client, "bread", 2, 1, "flour");
-    rig_given_nothing (s_rig, worker);
+    cr_assert_eq (rig_task (s_rig, 2)->state, STINT_READY);
     cr_assert_gt (core_deadline (s_rig->core), s_rig->now);
     rig_commit (s_rig, s_rig->sealed);
+    rig_given (s_rig, worker, 1);
+    s_rig->keeps_up = true;
     rig_turn (s_rig);
     rig_given (s_rig, worker, 2);
 }

@@ -174,10 +174,5 @@ Test (core_missed, a_worker_gets_the_task_of_a_schedule_when_the_disk_has_it)
     rig_seal (s_rig);
     rig_commit (s_rig, s_rig->sealed);
     rig_given (s_rig, worker, s_rig->core->timetable.rows.pool [1].state.task);
-
-    //  A task that a client has pushed need not wait, as the client repeats the push
-    rig_push (s_rig, rig_open (s_rig), "bread", 1, 1, "a roll");
-    rig_given (s_rig, worker, s_rig->core->next_id - 1);
-    rig_commit (s_rig, s_rig->sealed);
     s_rig->keeps_up = true;
 }

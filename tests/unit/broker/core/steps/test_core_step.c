@@ -62,7 +62,8 @@ Test (core_step, no_step_begins_before_the_push_of_its_task_is_durable)
     uint32_t worker = rig_worker (s_it.rig, 8, 1);
     s_it.rig->keeps_up = false;
     rig_push (s_it.rig, s_it.client, "bread", 2, 1, "rye");
-    uint64_t fence = rig_given (s_it.rig, worker, 2);
+    rig_given_nothing (s_it.rig, worker);
+    uint64_t fence = rig_task (s_it.rig, 2)->fence;
     step_scene_say (
         &s_it,
         (step_scene_ask_t){
