@@ -772,6 +772,7 @@ s_note_time (replica_t *self, int64_t now)
     struct raft_message in =
         replica_raft_in (&(replica_message_t){.command = REPLICA_APPEND_ENTRIES_RESULT,
                                               .from = self->hard_state.id,
+                                              .address = self->address,
                                               .term = replica_term (self) + 1});
     struct raft_event event = {.type = RAFT_RECEIVE, .receive.message = &in};
     s_step (self, &event, &s_none);
