@@ -20,6 +20,7 @@ cd "$(dirname "$0")/../.." || exit
 #  Starts the sessions of the tree $home/NAME: begin_sessions NAME PROGRAMS
 begin_sessions ()
 {
+    : > "$home/$1.jsonl"
     begin "$1" env TREE="$home/$1" TRANSCRIPT="$home/$1.jsonl" STINT_BIN="$2" \
         bash tests/e2e/e2e_sessions.sh
     runs[$1]=$last
@@ -34,7 +35,7 @@ begin_sessions released "$PWD/.build/released/$last_release/.build/debug"
 for run in present released; do
     #  TEST_TIMEOUT limits each command, and not their sum
     until has_ended "${runs[$run]}"; do
-        commands=$(wc -l < "$home/$run.jsonl" 2> /dev/null)
+        commands=$(wc -l < "$home/$run.jsonl")
         [ "$commands" = "${shown:-}" ] || echo "$run: $((shown = commands)) commands"
         nap 2000
     done
