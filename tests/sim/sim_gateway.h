@@ -24,6 +24,9 @@ void sim_gateway_live (sim_t *self);
 void gateway_start (sim_t *self);
 void gateway_pass (sim_t *self, int64_t span_ms);
 
+//  Crashes the broker, with some of its new blocks on the disk, and starts it again.
+void gateway_crash (sim_t *self);
+
 //  Begins a request; `group` may be null. The caller adds further fields.
 stint_writer_t *gateway_request (sim_t *self, stp_command_t command, const char *group);
 

@@ -153,18 +153,24 @@ gateway_request (sim_t *self, stp_command_t command, const char *group)
     return &s_out;
 }
 
-//  Returns true if the broker has crashed, with some of its new blocks on the disk.
+void
+gateway_crash (sim_t *self)
+{
+    const char *fault = core_audit_fault (self->broker.core);
+    sim_check (self, !fault, "S14", "this does not hold: %s", fault);
+    sim_story (self, "broker", 0, "crashes");
+    s_commit (self, sim_random (&self->chance, 4));
+    s_recover (self, self->broker.core->epoch + 1);
+}
+
+//  Returns true if the broker has crashed.
 
 static bool
 s_crash_perhaps (sim_t *self)
 {
     if (sim_random (&self->chance, CRASHES) != 0)
         return false;
-    const char *fault = core_audit_fault (self->broker.core);
-    sim_check (self, !fault, "S14", "this does not hold: %s", fault);
-    sim_story (self, "broker", 0, "crashes");
-    s_commit (self, sim_random (&self->chance, 4));
-    s_recover (self, self->broker.core->epoch + 1);
+    gateway_crash (self);
     return true;
 }
 

@@ -113,7 +113,9 @@ s_take (sim_t *self, world_t *world, uint64_t lease_ms)
         return;
     size_t repeated = 0;
     gateway_pass (self, STEP_MS / 2);
-    while (repeated == 0)
+    if (sim_random (&self->chance, 2) == 0)  //  A compaction may have copied the leases
+        gateway_crash (self);
+    for (int tries = 0; repeated == 0 && tries < 100; tries++)
         repeated = s_send_take (self, ticket, most, lease_ms, again);
     for (size_t at = 0; at < count; at++) {
         sim_check (self, repeated == count && again [at].fence == tasks [at].fence, "S43",
