@@ -6,10 +6,14 @@
 #
 #  For each bug, a changed copy of its source file is compiled, and linked with the
 #  unchanged objects into a simulator in .build/mutants/NAME. This simulator tries up to
-#  SEEDS seeds (5000), beginning with 1. The environment must contain OBJECTS (of the
-#  simulator), and the compiler options CC, COMPILE, LINK and LIBS. The script fails if a bug
-#  is not detected, or if the table quotes a line that does not occur exactly once in its
-#  source file. Each processor tries one bug at a time.
+#  SEEDS seeds (5000). The environment must contain OBJECTS (of the simulator), and the
+#  compiler options CC, COMPILE, LINK and LIBS. The script fails if a bug is not detected, or
+#  if the table quotes a line that does not occur exactly once in its source file. Each
+#  processor tries one bug at a time.
+#
+#  The search begins with the seed in mutants.seeds, which has shown the bug before, or else
+#  with 1. A change of the broker or the simulator can outdate these seeds, which only costs
+#  time. To renew them after make test-mutants, copy .build/mutants/seeds over that file.
 #
 #  A bug that the simulator finds only once in hundreds or thousands of seeds is marked
 #  "(rare: SEED)" in the table. Its search begins with this seed, which has shown the bug, and has
@@ -29,6 +33,8 @@ build=$1 objects=$OBJECTS only=${2:-}
 table=tests/sim/mutants.table
 place=.build/mutants
 started=$SECONDS
+declare -A known=()  # seeds that have shown the bugs, by their names
+while read -r name seed; do known[$name]=$seed; done < tests/sim/mutants.seeds
 
 #  Writes a copy of a file with the bug: plant NAME FILE COPY
 plant ()
@@ -60,7 +66,7 @@ plant ()
 try ()
 {
     local name=$1 file=$2 promise=$3 dir=$place/$1 seeds=${SEEDS:-5000} said status
-    local limit='' first=1
+    local limit='' first=${known[$1]:-1}
     if [[ $promise =~ ^\(rare:\ ([0-9]+)\) ]]; then
         first=${BASH_REMATCH[1]} seeds=$((seeds * 10)) limit=${RARE_SECONDS:-}
     fi
@@ -84,6 +90,8 @@ try ()
         set -- $said
         printf 'caught  %-28s %5s seeds  %-9s  %-6s  %s\n' "$name" "$1" "$2" "$3" "$promise" \
             > "$dir/result"
+        [[ $1 != [0-9]* ]] || first=$((first + $1 - 1))  # a killed simulator gives no count
+        echo "$first" > "$dir/seed"
         rm -f "$dir/sim" "$dir/mutant.o"
     elif [ "$status" -eq 124 ]; then
         echo "unseen  $name: not reached within $limit s" > "$dir/result"
@@ -132,10 +140,14 @@ for name in "${names[@]}"; do
     if read -r word _ _ _ kind _ 2> /dev/null < "$place/$name/result" && [ "$word" = caught ]; then
         caught=$((caught + 1))
         kinds[$kind]=$((kinds[$kind] + 1))
+        known[$name]=$(< "$place/$name/seed")
     elif grep -qs '^unseen' "$place/$name/result"; then
         unseen=$((unseen + 1))
     fi
 done
+for name in "${!known[@]}"; do
+    [ "${known[$name]}" -eq 1 ] || ! grep -qP "^$name \S+ (?!\(rare)" "$table" || echo "$name ${known[$name]}"
+done | LC_ALL=C sort > "$place/seeds"
 text="$caught of ${#names[@]} caught"
 [ "$unseen" -eq 0 ] || text+=", $unseen rare ones not reached within $RARE_SECONDS s each"
 text+=": lost ${kinds[lost]}, doubled ${kinds[doubled]}, "
