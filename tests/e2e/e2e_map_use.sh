@@ -132,7 +132,7 @@ talks 'max_running'
 keeps_quiet 'another run'
 run 0 stint map --local --then 'pair x' --needs gpu=1 --backoff 1s -- cat ::: 1
 [ "$(cat "$home/out")" = 1 ] || fail "the result is $(cat "$home/out")"
-for option in then needs backoff; do talks "^stint: --$option.* has no effect with --local$"; done
+for option in 'then' needs backoff; do talks "^stint: --$option.* has no effect with --local$"; done
 keeps_quiet 'runs if'
 
 #  A failed task is listed with its own number, and a finished map leaves no open batch.

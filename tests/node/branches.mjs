@@ -3,6 +3,7 @@
 //
 //  They note their effects in a file of the current directory, whose name is their first argument.
 
+/* global Response */
 import { once } from "node:events";
 import { appendFileSync, existsSync, readFileSync } from "node:fs";
 import { setTimeout as nap } from "node:timers/promises";

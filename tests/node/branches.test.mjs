@@ -1,6 +1,7 @@
 //  Tests the rules of steps: with a function, with a module in processes, and in place
 //  SPDX-License-Identifier: MPL-2.0
 
+/* global Response */
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { readFile } from "node:fs/promises";

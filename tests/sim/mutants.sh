@@ -90,7 +90,7 @@ try ()
         set -- $said
         printf 'caught  %-28s %5s seeds  %-9s  %-6s  %s\n' "$name" "$1" "$2" "$3" "$promise" \
             > "$dir/result"
-        [[ $1 != [0-9]* ]] || first=$((first + $1 - 1))  # a killed simulator gives no count
+        [[ $1 != [1-9]* ]] || first=$((first + $1 - 1))  # a crash gives no count, or 0
         echo "$first" > "$dir/seed"
         rm -f "$dir/sim" "$dir/mutant.o"
     elif [ "$status" -eq 124 ]; then

@@ -5,6 +5,7 @@
 //  never settles, and the attempt ends without the handler. It waits for steps that run beside this
 //  one: the next attempt then has their results, and does not run them again.
 
+/* global AggregateError */
 import { Branches, NONE, SOME, scopes } from "./branches.mjs";
 import { Later, blame } from "./errors.mjs";
 import { checkName } from "./names.mjs";
