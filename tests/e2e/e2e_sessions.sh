@@ -115,11 +115,11 @@ has_said ()
 }
 
 #  Appends the command to the transcript. A command in the background has no exit status yet, and
-#  gets time to print something if the page shows any output.
+#  gets time to write to standard output if the page shows any output; a broker writes only a log.
 transcribe ()
 {
-    [ "${typed: -1}${right:+shown}" != '&shown' ] ||
-        await "$place: $typed prints" grep -q . "$home/said" "$home/errors"
+    [[ $typed != *'&' || -z $right || $typed = stint-broker* ]] ||
+        await "$place: $typed prints" grep -q . "$home/said"
     same < "$home/said" | jq -Rsc --arg place "$place" --arg command "$typed" \
         --argjson status "$exit_status" '{$place, $command, $status, output: .}' >> "$TRANSCRIPT"
 }
