@@ -175,6 +175,8 @@ s_start (broker_t *self, char *error, size_t error_size)
         options->limits.sessions, options->limits.liveness});
     self->source = (store_source_t){self->engine, self->store, self->journal};
     core_set_fetch (self->core, store_fetch_from, &self->source);
+    if (!self->engine->keeps)
+        core_set_peek (self->core, store_peek_from);
     core_set_keys (self->core, auth_owner, self->entrants.keys);
     cluster_tell_records (options->store.cluster, self->core);
     if (options->store.cluster)

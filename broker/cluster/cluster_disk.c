@@ -312,6 +312,16 @@ cluster_disk_block (cluster_disk_t *self, uint64_t number)
     return (stint_bytes_t){NULL, 0};
 }
 
+stint_bytes_t
+cluster_disk_peek (cluster_disk_t *self, uint64_t number, size_t offset, size_t size)
+{
+    const cluster_disk_block_t *block = s_find (self, number);
+    if (!block)
+        return self->engine->read (self->store, number, offset, size);
+    assert (offset + size <= block->data.size);
+    return (stint_bytes_t){block->data.data + offset, size};
+}
+
 journal_header_t
 cluster_disk_newest (cluster_disk_t *self)
 {

@@ -73,6 +73,10 @@ void cluster_disk_append (cluster_disk_t *self, uint64_t number, stint_bytes_t b
 void cluster_disk_cut (cluster_disk_t *self, uint64_t number);
 stint_bytes_t cluster_disk_block (cluster_disk_t *self, uint64_t number);
 
+//  Returns some bytes of a block without checking it, valid as long; null data on an error.
+stint_bytes_t cluster_disk_peek (cluster_disk_t *self, uint64_t number, size_t offset,
+                                 size_t size);
+
 //  Returns the header of the last block; zeros if there is none, or the block is damaged.
 journal_header_t cluster_disk_newest (cluster_disk_t *self);
 

@@ -152,6 +152,12 @@ s_read (store_t *self, uint64_t number, size_t offset, size_t size)
     return has ? (stint_bytes_t){block.data + offset, size} : (stint_bytes_t){NULL, 0};
 }
 
+static stint_bytes_t
+s_peek (store_t *self, uint64_t number, size_t offset, size_t size)
+{
+    return cluster_disk_peek (self->cluster->disk, number, offset, size);
+}
+
 static void
 s_trim (store_t *self, uint64_t number)
 {
@@ -208,6 +214,7 @@ const store_engine_t cluster_engine = {
     .notify_fd = s_notify_fd,
     .acknowledge = s_acknowledge,
     .read = s_read,
+    .peek = s_peek,
     .trim = s_trim,
     .size = s_size,
     .room = s_room,

@@ -56,22 +56,22 @@ core_new (const state_limits_t *limits, uint64_t seed)
     //  A push may exceed the limits until old entries are deleted for it
     uint32_t tasks = limits->tasks + (limits->above ? limits->above : STINT_LIST_MAX);
     tasks_init (&self->tasks, tasks);
-    groups_init (&self->groups, limits->groups, tasks, limits->sessions, &limits->defaults,
-                 salt);
+    groups_init (&self->groups, limits->groups, &self->tasks.tasks, limits->sessions,
+                 &limits->defaults, salt);
     batches_init (&self->batches, limits->batches, salt);
     producers_init (&self->producers, limits->producers + 1, limits->sessions, salt);
     roster_pool_init (&self->roster.workers, limits->sessions, salt);
     timetable_init (&self->timetable, limits->schedules, salt);
     locks_init (&self->locks, limits->locks, limits->sessions, salt);
     leases_init (&self->leases, tasks, limits->sessions, salt);
-    uniques_init (&self->uniques, limits->tasks, limits->groups, salt);
+    self->limits.keys = limits->keys ? limits->keys : limits->tasks;
+    reserved_init (&self->reserved, self->limits.keys + tasks, limits->groups, salt);
     depends_init (&self->depends, limits->tasks, salt);
     steps_init (&self->steps, tasks, salt);
     recaps_init (&self->recaps, tasks);
-    ended_keys_init (&self->ended_keys, tasks, salt);
-    reasons_init (&self->reasons, tasks, limits->groups, salt);
-    reasons_init (&self->retrying, tasks, limits->groups, salt);
-    tallies_init (&self->tallies, tasks, limits->groups);
+    reasons_init (&self->reasons, &self->tasks.tasks.slots, limits->groups, salt);
+    reasons_init (&self->retrying, &self->tasks.tasks.slots, limits->groups, salt);
+    tallies_init (&self->tallies, &self->tasks.tasks.slots, limits->groups);
     sessions_init (&self->sessions, limits->sessions);
     self->rights = stint_make ((size_t) limits->sessions + 1, sizeof (right_t *));
     self->crowded.refused = "the key has as many connections as its max_connections allows";
@@ -103,11 +103,10 @@ core_destroy (core_t **self_p)
     history_clear (self);
     locks_clear (&self->locks);
     leases_clear (&self->leases);
-    uniques_clear (&self->uniques);
+    reserved_clear (&self->reserved);
     depends_clear (&self->depends);
     steps_clear (&self->steps);
     recaps_clear (&self->recaps);
-    ended_keys_clear (&self->ended_keys);
     reasons_clear (&self->reasons);
     reasons_clear (&self->retrying);
     tallies_clear (&self->tallies);
@@ -249,11 +248,14 @@ core_replay (core_t *self, uint64_t number, stint_bytes_t block)
 }
 
 stint_bytes_t
-core_next_tasks (const core_t *self)
+core_next_tasks (core_t *self, size_t size)
 {
-    const task_pool_t *tasks = &self->tasks.tasks;
+    task_pool_t *tasks = &self->tasks.tasks;
+    size_t count = size / sizeof (task_t), left = tasks->capacity - tasks->used;
+    count = count < left ? count : left;
+    stint_slots_reach (&tasks->slots, tasks->used + (uint32_t) count);
     return (stint_bytes_t){(const uint8_t *) &tasks->pool [tasks->used + 1],
-                           (size_t) (tasks->capacity - tasks->used) * sizeof (task_t)};
+                           count * sizeof (task_t)};
 }
 
 //  Returns an error message when a group or batch has a number but no name: then the record
@@ -688,9 +690,7 @@ core_deadline (const core_t *self)
     deadline = stint_clock_earlier (deadline, deferred_at (self));
     deadline = stint_clock_earlier (deadline, core_expire_leases_at (self));
     deadline = stint_clock_earlier (deadline, take_expire_at (self));
-    if (uniques_first (&self->uniques))
-        deadline = stint_clock_earlier (
-            deadline, self->uniques.keys.pool [uniques_first (&self->uniques)].until);
+    deadline = stint_clock_earlier (deadline, unique_key_sweep_at (self));
     if (self->orphans.head || self->awaiting)
         deadline =
             stint_clock_earlier (deadline, core_patience (self, self->orphans_until));
@@ -872,14 +872,15 @@ core_size (const state_limits_t *limits)
                   + sizeof (edge_t) + sizeof (source_t) + sizeof (waiter_t)
                   + sizeof (reason_task_t) + sizeof (prefer_task_t) + sizeof (step_t)
                   + sizeof (step_task_t) + PREFER_LINKS * sizeof (prefer_link_t) + 2 * INDEX
-                  + sizeof (recap_t) + sizeof (ended_key_t) + sizeof (ended_task_t)
-                  + sizeof (timed_t) + 14 * GROWING;
+                  + sizeof (recap_t) + sizeof (unique_task_t) + sizeof (lane_extra_t)
+                  + sizeof (timed_t) + 3 * TERMS_TEXT_MAX + 10 * GROWING;
     size_t session = sizeof (session_t) + sizeof (watch_t) + sizeof (offers_t)
                      + LEASES_TAKES * (sizeof (take_t) + GROWING)
                      + PREFER_OFFERS * sizeof (prefer_offer_t)
                      + STINT_GROUPS_MAX * (sizeof (subscription_t) + sizeof (breaker_t));
     return (limits->tasks + (size_t) STINT_LIST_MAX) * task + limits->sessions * session
            + needs_size (limits->tasks + STINT_LIST_MAX, limits->sessions)
+           + (limits->keys + 2 * (size_t) limits->tasks) * RESERVED_KEY_BYTES
            + limits->locks * (sizeof (lock_t) + sizeof (locker_t) + 2 * INDEX)
            + limits->groups
                  * (sizeof (group_t) + sizeof (reason_t) + sizeof (stint_list_t)

@@ -36,9 +36,13 @@ void core_set_defaults (core_t *self, const record_settings_t *defaults);
 //  there are too many groups.
 void core_set_group (core_t *self, const char *name, const record_settings_t *settings);
 
-//  Sets the function that reads the metadata of tasks when their block is not in memory.
-//  Without a call, the core omits this metadata.
+//  Sets the function that reads metadata and reserved keys when their block is not in
+//  memory. Without a call, the core omits this metadata, and these keys stay reserved.
 void core_set_fetch (core_t *self, core_fetch_fn *fetch, void *argument);
+
+//  Sets a function like `fetch`, with the same argument, that reads only the bytes asked
+//  for and need not check them. The core then keeps no block in memory for reserved keys.
+void core_set_peek (core_t *self, core_fetch_fn *peek);
 
 //  Sets the function that finds the quotas of a task's owner. Without a call, the core
 //  knows only those of the sender of a request.
@@ -53,8 +57,8 @@ journal_t *core_journal (const core_t *self);
 //  Applies the records of one block. Returns null, or an error message.
 const char *core_replay (core_t *self, uint64_t number, stint_bytes_t block);
 
-//  Returns the memory, never used before, in which the next tasks are created.
-stint_bytes_t core_next_tasks (const core_t *self);
+//  Returns up to `size` bytes of unused memory, in which the next tasks are created.
+stint_bytes_t core_next_tasks (core_t *self, size_t size);
 
 //  Ends the recovery and begins an epoch. The core then waits for the known workers and
 //  their running attempts, as long as for a silent worker. Returns null, or an error

@@ -112,6 +112,13 @@ core_set_fetch (core_t *self, core_fetch_fn *fetch, void *argument)
 }
 
 void
+core_set_peek (core_t *self, core_fetch_fn *peek)
+{
+    self->peek = peek;
+    journal_evict_cold (self->journal);
+}
+
+void
 core_set_copy (core_t *self, life_copy_fn *copy, void *argument)
 {
     self->life.copy = copy;

@@ -34,11 +34,10 @@ typedef struct {
     int file;           //  Descriptor of the connection
     uint32_t line;      //  Index of the connection's queue
     stint_node_t node;  //  Link in that queue
-    uint32_t link;      //  Next free slot
 } s_peer_t;
 
 STINT_LIST_DEFINE (s_line, s_peer_t, node);
-STINT_POOL_DEFINE (s_peers, s_peer_t, link);
+STINT_POOL_DEFINE (s_peers, s_peer_t);
 
 struct handshakes {
     int file;                //  Readable when a socket or the timer is

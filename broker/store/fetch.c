@@ -33,6 +33,15 @@ store_fetch_from (journal_place_t place, void *source)
     return store_fetch (self->engine, self->store, self->journal, place);
 }
 
+stint_bytes_t
+store_peek_from (journal_place_t place, void *source)
+{
+    const store_source_t *self = source;
+    const store_engine_t *engine = self->engine;
+    return (engine->peek ? engine->peek : engine->read) (self->store, place.block,
+                                                         place.offset, place.size);
+}
+
 void
 store_make_room (const store_engine_t *engine, store_t *store, core_t *core, int64_t now)
 {

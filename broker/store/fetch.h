@@ -26,6 +26,10 @@ typedef struct {
 //  store_source_t.
 stint_bytes_t store_fetch_from (journal_place_t place, void *source);
 
+//  Reads bytes of a block that is not in memory, without loading or checking the block.
+//  Returns null data if that fails. `source` points to a store_source_t.
+stint_bytes_t store_peek_from (journal_place_t place, void *source);
+
 //  Deletes old blocks without live records. When the journal has grown to more than twice
 //  its live bytes, first copies the live records of the oldest block to the end of the
 //  journal.

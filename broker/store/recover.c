@@ -13,8 +13,9 @@
 #include <sys/mman.h>
 
 #define S_MANY 100000                //  Tasks from which on memory is provided ahead
-#define S_AHEAD ((size_t) 64 << 20)  //  Bytes that are provided ahead
-#define S_PIECE ((size_t) 2 << 20)   //  Bytes that are provided at once: a large page
+#define S_AHEAD ((size_t) 64 << 20)  //  Most bytes that are provided ahead
+#define S_AHEAD_EACH 16             //  Bytes that are provided ahead for each existing task
+#define S_PIECE ((size_t) 2 << 20)  //  Bytes that are provided at once: a large page
 #define S_PIECES(address) (((address) + S_PIECE - 1) & ~(S_PIECE - 1))
 #define LIVES_MAX (UINT64_C (1) << 23)  //  Most openings of a store since its last block
 
@@ -35,14 +36,16 @@ typedef struct {
 static void
 s_provide (s_recovery_t *self)
 {
-    stint_bytes_t next = core_next_tasks (self->core);
-    if (core_totals (self->core).tasks < S_MANY || next.size < S_AHEAD)
+    uint64_t tasks = core_totals (self->core).tasks;
+    if (tasks < S_MANY)
         return;
+    size_t ahead = tasks * S_AHEAD_EACH < S_AHEAD ? tasks * S_AHEAD_EACH : S_AHEAD;
+    stint_bytes_t next = core_next_tasks (self->core, ahead);
     if (!self->touch)
         self->touch = touch_new ();
     if (self->provided < (uintptr_t) next.data)
         self->provided = S_PIECES ((uintptr_t) next.data);
-    for (; self->provided < (uintptr_t) next.data + S_AHEAD - S_PIECE;
+    for (; self->provided + S_PIECE <= (uintptr_t) next.data + next.size;
          self->provided += S_PIECE)
         touch_write (self->touch,
                      (stint_bytes_t){(const uint8_t *) self->provided, S_PIECE});
@@ -54,7 +57,7 @@ static void
 s_return_rest (s_recovery_t *self)
 {
     touch_destroy (&self->touch);
-    uintptr_t rest = S_PIECES ((uintptr_t) core_next_tasks (self->core).data);
+    uintptr_t rest = S_PIECES ((uintptr_t) core_next_tasks (self->core, 0).data);
     if (self->provided > rest)
         madvise ((void *) rest, self->provided - rest, MADV_DONTNEED);
 }

@@ -100,6 +100,10 @@ typedef struct store_engine {
     //  be read from the disk.
     stint_bytes_t (*read) (store_t *self, uint64_t number, size_t offset, size_t size);
 
+    //  Like read, for an engine whose `read` checks the whole block; this one does not.
+    //  Null for other engines.
+    stint_bytes_t (*peek) (store_t *self, uint64_t number, size_t offset, size_t size);
+
     //  Notes that durable blocks up to `number` are no longer needed. The next commit
     //  records that for all of them at once; the engine may free their space later. After a
     //  crash before that commit, the trimmed blocks are back.

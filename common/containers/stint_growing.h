@@ -6,8 +6,8 @@
 //  quarter full, an index of twice the size replaces it. Each insertion moves a few
 //  elements to the larger index, so no insertion takes long (like the dictionaries of
 //  Redis). The index of the largest size is at most half full. When an index has become
-//  empty, it starts small again. Each size of the index has its own part of the memory,
-//  which is allocated once at the start.
+//  empty, it starts small again, and name_shrink replaces one that is nearly empty. Each
+//  size of the index has its own part of the address space.
 //
 //  STINT_GROWING_DEFINE takes the arguments of STINT_INDEX_DEFINE, and defines functions
 //  with the same names.
@@ -16,32 +16,40 @@
 #define STINT_GROWING_H
 
 #include "common/containers/stint_index.h"
+#include "common/containers/stint_region.h"
 
 #include <stdbool.h>
 
 #define STINT_GROWING_LEAST 1024  //  Entries of the smallest index: one page of memory
 #define STINT_GROWING_STEPS 6     //  Old entries examined for each insertion; 5 is enough
+#define STINT_GROWING_SPARSE 64   //  An index shrinks when it is less full than 1 in this
+#define STINT_GROWING_WORTH (1 << 18)  //  Fewest entries that are worth returning early
+#define STINT_GROWING_BYTES 32         //  Most bytes for each element, once all have moved
 
 typedef struct {
-    stint_index_t now;  //  Index that takes new elements
-    stint_index_t old;  //  Previous index, until all its elements have moved
-    uint64_t hand;      //  Entries at the start of the previous index that have moved
-    uint32_t *memory;   //  All entries; an index of n entries starts at entry n
-    uint64_t size;      //  Number of entries in memory
+    stint_index_t now;      //  Index that takes new elements
+    stint_index_t old;      //  Previous index, until all its elements have moved
+    uint64_t hand;          //  Entries at the start of the previous index that have moved
+    stint_region_t region;  //  All entries; an index of n entries starts at entry n
+    uint64_t size;          //  Number of entries in the region
 } stint_growing_t;
 
 static inline void
 stint_growing_resize (stint_growing_t *self, uint64_t size)
 {
-    self->now = (stint_index_t){self->memory + size, size - 1, 0, self->now.salt};
+    uint32_t *entries = self->region.memory;
+    stint_region_reach (&self->region, 2 * size * sizeof *entries);
+    self->now = (stint_index_t){entries + size, size - 1, 0, self->now.salt};
 }
 
 //  Marks an index as empty, and returns its memory to the system.
 
 static inline void
-stint_growing_leave (stint_index_t *index)
+stint_growing_leave (const stint_growing_t *self, stint_index_t *index)
 {
-    stint_reserve_again (index->entries, (index->mask + 1) * sizeof (uint32_t));
+    size_t bytes = (index->mask + 1) * sizeof (uint32_t);
+    if (index->mask + 1 >= STINT_GROWING_WORTH)
+        stint_region_release (&self->region, bytes, 2 * bytes);
     *index = (stint_index_t){.salt = index->salt};
 }
 
@@ -55,15 +63,14 @@ stint_growing_init (stint_growing_t *self, uint32_t elements, uint64_t salt)
     while (size / 2 < elements)
         size *= 2;
     *self = (stint_growing_t){.now = {.salt = salt}, .size = 2 * size};
-    self->memory = stint_reserve_dense (self->size, sizeof (uint32_t));
+    stint_region_init (&self->region, self->size * sizeof (uint32_t), true);
     stint_growing_resize (self, STINT_GROWING_LEAST);
 }
 
 static inline void
 stint_growing_clear (stint_growing_t *self)
 {
-    stint_release (self->memory, self->size, sizeof (uint32_t));
-    self->memory = NULL;
+    stint_region_clear (&self->region);
 }
 
 //  Returns true if the index is so full that a larger one must replace it, and a larger
@@ -79,6 +86,16 @@ static inline uint32_t
 stint_growing_count (const stint_growing_t *self)
 {
     return self->now.count + self->old.count;
+}
+
+//  Returns the most bytes that the index needs for a number of elements.
+
+static inline uint64_t
+stint_growing_bytes (const stint_growing_t *self, uint64_t elements)
+{
+    uint64_t largest = self->size / 2 * sizeof (uint32_t);
+    return elements * STINT_GROWING_BYTES < largest ? elements * STINT_GROWING_BYTES
+                                                    : largest;
 }
 
 #define STINT_GROWING_DEFINE(name, type, key, hash)                                        \
@@ -117,7 +134,7 @@ stint_growing_count (const stint_growing_t *self)
             if (slot)                                                                      \
                 name##_part_put (&self->now, pool, slot);                                  \
         }                                                                                  \
-        stint_growing_leave (&self->old);                                                  \
+        stint_growing_leave (self, &self->old);                                            \
     }                                                                                      \
     static inline void name##_put (stint_growing_t *self, const type *pool, uint32_t slot) \
     {                                                                                      \
@@ -131,7 +148,7 @@ stint_growing_count (const stint_growing_t *self)
         for (int step = 0; step < STINT_GROWING_STEPS && self->old.count > 0; step++)      \
             name##_step (self, pool);                                                      \
         if (self->old.count == 0 && self->old.entries)                                     \
-            stint_growing_leave (&self->old);                                              \
+            stint_growing_leave (self, &self->old);                                        \
     }                                                                                      \
     static inline void name##_drop (stint_growing_t *self, const type *pool,               \
                                     uint32_t slot)                                         \
@@ -139,9 +156,25 @@ stint_growing_count (const stint_growing_t *self)
         bool old = name##_part_find (&self->old, pool, pool [slot].key) == slot;           \
         name##_part_drop (old ? &self->old : &self->now, pool, slot);                      \
         if (self->now.count == 0 && self->old.count == 0) {                                \
-            stint_growing_leave (&self->now);                                              \
+            stint_growing_leave (self, &self->now);                                        \
             stint_growing_resize (self, STINT_GROWING_LEAST);                              \
         }                                                                                  \
+    }                                                                                      \
+    /*  Replaces an index that is nearly empty, and returns the memory of larger ones.  */ \
+    __attribute__ ((unused)) static inline void name##_shrink (stint_growing_t *self,      \
+                                                               const type *pool)           \
+    {                                                                                      \
+        uint64_t size = STINT_GROWING_LEAST;                                               \
+        while (size / 8 < stint_growing_count (self))                                      \
+            size *= 2;                                                                     \
+        if (size * (STINT_GROWING_SPARSE / 8) <= self->now.mask + 1) {                     \
+            name##_settle (self, pool);                                                    \
+            self->old = self->now;                                                         \
+            self->hand = 0;                                                                \
+            stint_growing_resize (self, size);                                             \
+            name##_settle (self, pool);                                                    \
+        }                                                                                  \
+        stint_region_cut (&self->region, 2 * (self->now.mask + 1) * sizeof (uint32_t));    \
     }                                                                                      \
     typedef stint_growing_t name##_t
 

@@ -4,7 +4,8 @@
 //  STINT_HEAP_DEFINE (name, type, key, position) defines functions for heaps of `type`
 //  ordered by one or more members `key`. The uint32_t member `position` holds the element's
 //  place in the heap, so that an element can be removed from the middle. Adding elements in
-//  ascending order takes one comparison for each; the array of a heap grows by doubling.
+//  ascending order takes one comparison for each; the array of a heap grows by doubling,
+//  and a large one is halved when it is a quarter full.
 
 #ifndef STINT_HEAP_H
 #define STINT_HEAP_H
@@ -13,6 +14,8 @@
 
 #include <assert.h>
 #include <stdint.h>
+
+#define STINT_HEAP_KEPT 1024  //  Largest capacity that is never reduced
 
 typedef struct {
     uint32_t *slots;    //  Slots of the elements; the first is the least
@@ -27,7 +30,16 @@ stint_heap_grow (stint_heap_t *self)
 {
     if (self->count < self->capacity)
         return;
-    self->capacity = self->capacity ? self->capacity * 2 : 64;
+    self->capacity = self->capacity ? self->capacity * 2 : 4;
+    self->slots = stint_resize (self->slots, self->capacity * sizeof *self->slots);
+}
+
+static inline void
+stint_heap_shrink (stint_heap_t *self)
+{
+    if (self->capacity <= STINT_HEAP_KEPT || self->count > self->capacity / 4)
+        return;
+    self->capacity /= 2;
     self->slots = stint_resize (self->slots, self->capacity * sizeof *self->slots);
 }
 
@@ -72,6 +84,7 @@ stint_heap_grow (stint_heap_t *self)
         uint32_t at = pool [slot].position;                                                \
         assert (at < heap->count && heap->slots [at] == slot);                             \
         uint32_t last = heap->slots [--heap->count];                                       \
+        stint_heap_shrink (heap);                                                          \
         if (last == slot)                                                                  \
             return;                                                                        \
         name##_place (heap, pool, at, last);                                               \

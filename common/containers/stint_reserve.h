@@ -5,11 +5,6 @@
 //  refuses an allocation larger than its memory, unless the flag MAP_NORESERVE says that
 //  most of the allocation will not be used (mmap(2)). Large tables therefore set
 //  MAP_NORESERVE.
-//
-//  The system provides memory in pages of 4 KiB, and each new page costs up to 10 us on a
-//  virtual machine. Large parts of a table that fills from its start to its end therefore
-//  use pages of 2 MiB: 10 million tasks are restored in half the time. A table with
-//  scattered entries would waste most of each large page.
 
 #ifndef STINT_RESERVE_H
 #define STINT_RESERVE_H
@@ -19,8 +14,6 @@
 #include <sys/mman.h>
 
 #define STINT_RESERVE_MAPPED ((size_t) 16 << 20)  //  Smallest table from mmap, in bytes
-#define STINT_RESERVE_SMALL ((size_t) 16 << 20)  //  First part of a table, with small pages
-#define STINT_RESERVE_WORTH ((size_t) 1 << 20)   //  Smallest part worth returning early
 
 //  Returns zeroed memory for a number of elements. Aborts if the memory cannot be reserved.
 static inline void *
@@ -37,20 +30,6 @@ stint_reserve (size_t count, size_t size)
     return memory;
 }
 
-//  The same for a table that fills from its start to its end.
-static inline void *
-stint_reserve_dense (size_t count, size_t size)
-{
-    char *memory = stint_reserve (count, size);
-#ifdef MADV_HUGEPAGE
-    //  Fails harmlessly if the system has no large pages
-    if (count > (STINT_RESERVE_MAPPED + STINT_RESERVE_SMALL) / size)
-        madvise (memory + STINT_RESERVE_SMALL, count * size - STINT_RESERVE_SMALL,
-                 MADV_HUGEPAGE);
-#endif
-    return memory;
-}
-
 //  Returns zeroed memory that has large pages from its start on. munmap returns it. Aborts
 //  if the memory cannot be reserved.
 static inline void *
@@ -62,16 +41,6 @@ stint_reserve_large (size_t size)
         abort ();
     madvise (memory, size, MADV_HUGEPAGE);
     return memory;
-}
-
-//  Returns the memory of a zeroed part of a table to the system, if the part is at least
-//  STINT_RESERVE_WORTH bytes. The part can still be read, and reads as zeros.
-static inline void
-stint_reserve_again (void *zeros, size_t size)
-{
-    if (size >= STINT_RESERVE_WORTH)
-        madvise (zeros, size, MADV_DONTNEED);  //  Fails harmlessly for small tables, which
-                                               //  malloc provides
 }
 
 //  Frees memory of stint_reserve; `count` and `size` must be the same as in that call. Null

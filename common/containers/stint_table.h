@@ -1,7 +1,7 @@
 //  stint_table: a pool whose elements are found by a key
 //  SPDX-License-Identifier: MPL-2.0
 //
-//  STINT_TABLE_DEFINE (name, type, key, hash, link) defines a pool of `type`, as
+//  STINT_TABLE_DEFINE (name, type, key, hash) defines a pool of `type`, as
 //  STINT_POOL_DEFINE does, with an index over its uint64_t member `key`, as
 //  STINT_INDEX_DEFINE does. With STINT_GROWING_TABLE_DEFINE the index grows with the number
 //  of elements.
@@ -15,8 +15,8 @@
 #define STINT_TABLE_DEFINE(...) STINT_TABLE_WITH (INDEX, index, __VA_ARGS__)
 #define STINT_GROWING_TABLE_DEFINE(...) STINT_TABLE_WITH (GROWING, growing, __VA_ARGS__)
 
-#define STINT_TABLE_WITH(INDEX, index, name, type, key, hash, link)                        \
-    STINT_POOL_DEFINE (name##_rows, type, link);                                           \
+#define STINT_TABLE_WITH(INDEX, index, name, type, key, hash)                              \
+    STINT_POOL_DEFINE (name##_rows, type);                                                 \
     STINT_##INDEX##_DEFINE (name##_keys, type, key, hash);                                 \
     typedef struct {                                                                       \
         union {                                                                            \

@@ -15,7 +15,7 @@ output=$1
 shift
 [ $# -gt 0 ] || { echo 'purity: no pure files'; exit 1; }
 
-allowed='__assert_fail|malloc|calloc|realloc|reallocarray|free|abort|mmap|munmap|madvise'
+allowed='__assert_fail|malloc|calloc|realloc|reallocarray|free|abort|mmap|munmap|madvise|mprotect'
 allowed="$allowed|mem[a-z]+|bcmp|strlen|strnlen|strcmp|strncmp"
 allowed="$allowed|__mem[a-z]+_chk|__stack_chk_fail|_GLOBAL_OFFSET_TABLE_"
 allowed="$allowed|raft_[a-z_]+"

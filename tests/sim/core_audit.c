@@ -59,8 +59,8 @@ s_audit_afterlife (const core_t *core, uint32_t slot)
 {
     const task_t *task = row_task (core, slot);
     const recap_t *recap = recaps_of (&core->recaps, task);
-    bool keyed = kinds_terms (&core->groups.kinds, task->kind)->unique.size > 0;
-    AUDIT ((core->ended_keys.tasks [slot].key != 0) == (keyed && task_ended (task->state)));
+    const kinds_t *kinds = &core->groups.kinds;
+    AUDIT ((kinds->uniques.tasks [slot].key != 0) == kinds->kinds.pool [task->kind].unique);
     AUDIT (!task->recap
            || (task->state == STINT_DONE && recap->place.block == task->result.block));
     return NULL;
@@ -87,7 +87,13 @@ s_stand_in (const core_t *core, uint32_t slot)
             return UINT32_MAX;
         before = sorted ? tasks [task].id : before;
     }
-    return lane->ready.count + lane->again.count;
+    lane_again_t again = lanes_again (&core->groups.lanes, lane);
+    for (uint32_t at = 0; at < again.count; at++) {
+        if (tasks [again.slots [at]].id < tasks [lane->again].id || !lane->again)
+            return UINT32_MAX;
+    }
+    return lane->extended && !lane_first (lane) ? UINT32_MAX
+                                                : lane->ready.count + again.count;
 }
 
 static const char *
@@ -163,20 +169,20 @@ s_audit_kinds (const core_t *core)
 static const char *
 s_audit_keys (const core_t *core)
 {
-    const kind_t *kinds = core->groups.kinds.kinds.pool;
     uint64_t running = 0, pending = 0, bytes = 0;
     for (uint32_t slot = 1; slot <= core->groups.lanes.keys.used; slot++) {
         const lane_key_t *key = &core->groups.lanes.keys.pool [slot];
         running += key->running * stint_index_mix (slot);
         pending += key->pending * stint_index_mix (slot);
         bytes += key->bytes * stint_index_mix (slot);
-        AUDIT (key->asked == 0 && key->asked_bytes == 0);
+        AUDIT ((key->head.size > 0) == (key->lane || key->head.flag));
     }
     for (uint32_t slot = 1; slot <= core->tasks.tasks.used; slot++) {
         const task_t *task = &core->tasks.tasks.pool [slot];
-        if (!task->id || task_ended (task->state) || !kinds [task->kind].key)
+        uint32_t key = groups_task_key (&core->groups, task);
+        if (!key || task_ended (task->state))
             continue;
-        uint64_t own = stint_index_mix (kinds [task->kind].key);
+        uint64_t own = stint_index_mix (key);
         running -= task->state == STINT_RUNNING ? own : 0;
         pending -= own;
         bytes -= (task->payload.size - task->meta) * own;
@@ -185,44 +191,58 @@ s_audit_keys (const core_t *core)
     return NULL;
 }
 
-//  Checks that each entry in the table of unique keys belongs to one unfinished task, which
-//  a blocked task may follow, is reserved for a time after its last task, or both.
+//  Checks that each unique key has tasks, and at most two unfinished ones, of which the
+//  later one is blocked.
 
 static const char *
 s_audit_uniques (const core_t *core)
 {
-    const uniques_t *uniques = &core->uniques;
-    uint32_t uses = 0;
-    uint32_t count = 0;
-    uint32_t kept = 0;
+    const kinds_t *kinds = &core->groups.kinds;
+    const uniques_t *uniques = &kinds->uniques;
+    uint32_t holders = 0, others = 0, held = 0, reserving = 0;
     for (uint32_t slot = 1; slot <= core->tasks.tasks.used; slot++) {
-        const task_t *task = &core->tasks.tasks.pool [slot];
-        const terms_t *terms = kinds_terms (&core->groups.kinds, task->kind);
-        if (!task->id || task_ended (task->state) || terms->unique.size == 0)
+        const task_t *task = row_task (core, slot);
+        stint_bytes_t text = kinds_unique (kinds, task);
+        const unique_t *key = uniques_find (uniques, task->group, text);
+        AUDIT (key == &uniques->keys.pool [uniques->tasks [slot].key]);
+        others += text.size > 0 && task_ended (task->state);
+        if (text.size == 0 || task_ended (task->state))
             continue;
-        uint32_t key = uniques_find (uniques, task->group, terms->unique);
-        const unique_t *row = &uniques->keys.pool [key];
-        AUDIT (key && row->uses == (row->ahead ? 2 : 1));
-        AUDIT (row->task == task->id || row->ahead == task->id);
-        AUDIT (!row->ahead || row->task != task->id || task->state == STINT_BLOCKED);
-        uses++;
+        AUDIT (key->holders.head == slot
+               || (key->holders.tail == slot && task->state == STINT_BLOCKED
+                   && row_task (core, key->holders.head)->id < task->id));
+        reserving += kinds_terms (kinds, task->kind)->unique_for > 0;
+        holders++;
     }
     for (uint32_t slot = 1; slot <= uniques->keys.used; slot++) {
         const unique_t *key = &uniques->keys.pool [slot];
-        if (!key->hash)
-            continue;
-        AUDIT (key->uses > 0 || key->until > 0);
-        AUDIT ((key->until > 0) == (key->kept.block > 0));
-        uses -= key->uses;
-        kept += key->until > 0;
-        count++;
+        AUDIT ((key->head.size > 0) == (key->holders.count + key->others.count > 0));
+        holders -= key->holders.count;
+        others -= key->others.count;
+        held += key->holders.count > 0;
     }
-    AUDIT (uses == 0 && count == uniques->keys.count
-           && count == stint_growing_count (&uniques->keys.keys));
-    AUDIT (kept == uniques->untils.count && kept == uniques->kept.count);
+    AUDIT (holders == 0 && others == 0);
+    AUDIT (held == uniques->held && reserving == kinds->reserving);
+    return NULL;
+}
+
+//  Checks that the index, the heap, the groups and the accounts have all reserved keys.
+
+static const char *
+s_audit_reserved (const core_t *core)
+{
+    const reserved_t *reserved = &core->reserved;
+    const account_pool_t *accounts = &core->groups.kinds.accounts.rows;
+    uint32_t count = reserved->keys.count;
+    uint64_t owners = 0;
+    AUDIT (count == reserved->untils.count && count == reserved->index.count);
     for (uint32_t slot = 1; slot <= core->limits.groups; slot++)
-        kept -= uniques->groups [slot];
-    AUDIT (kept == 0);
+        count -= reserved->groups [slot];
+    for (uint32_t slot = 1; slot <= reserved->keys.used; slot++)
+        owners += stint_index_mix (reserved->keys.pool [slot].account);
+    for (uint32_t slot = 1; slot <= accounts->used; slot++)
+        owners -= accounts->pool [slot].reserved * stint_index_mix (slot);
+    AUDIT (count == 0 && owners == 0);
     return NULL;
 }
 
@@ -287,7 +307,7 @@ s_audit_depends (const core_t *core)
         count++;
     }
     AUDIT (waits == count && count == depends->waiters.count);
-    AUDIT (count == depends->waiters.keys.count);
+    AUDIT (count == stint_growing_count (&depends->waiters.keys));
     AUDIT (edges == depends->edges.count);
     AUDIT (listed == depends->doomed.count + depends->freed.count + depends->held.count);
     for (uint32_t slot = 1; slot <= depends->sources.used; slot++) {
@@ -295,7 +315,7 @@ s_audit_depends (const core_t *core)
         sources += depends->sources.pool [slot].key > 0;
     }
     AUDIT (edges == 0 && sources == depends->sources.count);
-    AUDIT (sources == depends->sources.keys.count);
+    AUDIT (sources == stint_growing_count (&depends->sources.keys));
     return NULL;
 }
 
@@ -338,14 +358,12 @@ s_audit_needs (const core_t *core)
     for (uint32_t slot = 1; slot <= needs->rows.used; slot++) {
         const need_row_t *row = &needs->rows.pool [slot];
         uint32_t uses = 0, ready = 0, levels = 0;
-        for (uint32_t wish = 1; wish <= kinds->wishes.used && row->hash; wish++)
-            uses +=
-                kinds->wishes.pool [wish].hash && kinds->wishes.pool [wish].need == slot;
+        for (uint32_t kind = 1; kind <= kinds->kinds.used && row->hash; kind++)
+            uses += kinds->kinds.pool [kind].need == slot;
         for (uint32_t lane = 1; lane <= lanes->lanes.used && row->hash; lane++) {
             if (lanes->lanes.pool [lane].uses == 0 || lanes->lanes.pool [lane].need != slot)
                 continue;
-            ready += lanes->lanes.pool [lane].ready.count;
-            ready += lanes->lanes.pool [lane].again.count;
+            ready += lanes_length (lanes, &lanes->lanes.pool [lane]);
             if (lane_turns_linked (lanes->lanes.pool, lane))
                 levels |= 1u << lanes->lanes.pool [lane].priority;
         }
@@ -372,21 +390,21 @@ s_audit_need_limits (const core_t *core)
     const kinds_t *kinds = &core->groups.kinds;
     for (uint32_t slot = 1; slot <= core->tasks.tasks.used; slot++) {
         const task_t *task = row_task (core, slot);
-        const wish_t *wish = &kinds->wishes.pool [kinds->kinds.pool [task->kind].wish];
-        if (!task->id || wish->terms.needs.size == 0)
+        const kind_t *kind = &kinds->kinds.pool [task->kind];
+        if (!task->id || kind->terms.needs.size == 0)
             continue;
-        uint64_t hash = needs_hash (needs, task->group, wish->terms.needs);
+        uint64_t hash = needs_hash (needs, task->group, kind->terms.needs);
         bool ended = task_ended (task->state);
-        AUDIT (row_need (core, wish->need)->hash == (ended ? 0 : hash));
-        AUDIT (needs->dormant.pool [wish->dormant].hash == (ended ? hash : 0));
+        AUDIT (row_need (core, kind->need)->hash == (ended ? 0 : hash));
+        AUDIT (needs->dormant.pool [kind->dormant].hash == (ended ? hash : 0));
         AUDIT (needs_count_group (needs, task->group)
                <= (core->limits.needs ? core->limits.needs : NEEDS_GROUP_MAX));
     }
     uint32_t uses = 0;
     for (uint32_t slot = 1; slot <= needs->dormant.used; slot++)
         uses += needs->dormant.pool [slot].uses;
-    for (uint32_t slot = 1; slot <= kinds->wishes.used; slot++)
-        uses -= kinds->wishes.pool [slot].hash && kinds->wishes.pool [slot].dormant;
+    for (uint32_t slot = 1; slot <= kinds->kinds.used; slot++)
+        uses -= kinds->kinds.pool [slot].hash && kinds->kinds.pool [slot].dormant;
     AUDIT (uses == 0);
     return NULL;
 }
@@ -578,14 +596,16 @@ s_audit_buckets (const core_t *core)
         dry += bucket->dry;
         AUDIT (!bucket->dry || (next == bucket->wake && next > bucket->at));
     }
-    for (uint32_t slot = 1; slot <= groups->lanes.keys.used; slot++) {
-        const lane_key_t *key = &groups->lanes.keys.pool [slot];
-        dry_keys += key->bucket.dry;
-        kept += key->bucket.level > 0;
-        AUDIT ((key->bucket.level > 0) == (key->kept.block > 0));
+    for (uint32_t slot = 1; slot <= groups->lanes.buckets.used; slot++) {
+        const lane_bucket_t *row = &groups->lanes.buckets.pool [slot];
+        dry_keys += row->bucket.dry;
+        kept += row->bucket.level > 0;
+        AUDIT ((row->bucket.level > 0) == (row->kept.block > 0));
+        AUDIT (!row->key
+               || lanes_find_bucket (&groups->lanes, (uint32_t) row->key) == slot);
     }
     AUDIT (dry == groups->dry.count && dry_keys == groups->dry_keys.count);
-    AUDIT (kept == groups->lanes.kept.count);
+    AUDIT (kept == groups->lanes.kept.count && kept == groups->lanes.buckets.count);
     return NULL;
 }
 
@@ -603,12 +623,11 @@ s_records (const core_t *core)
         records += core->producers.producers.pool [slot].kept.block > 0;
     for (uint32_t slot = 1; slot <= core->roster.workers.used; slot++)
         records += core->roster.workers.pool [slot].kept.block > 0;
-    for (uint32_t slot = 1; slot <= core->groups.lanes.keys.used; slot++)
-        records += core->groups.lanes.keys.pool [slot].kept.block > 0;
+    for (uint32_t slot = 1; slot <= core->groups.lanes.buckets.used; slot++)
+        records += core->groups.lanes.buckets.pool [slot].kept.block > 0;
     for (uint32_t slot = 1; slot <= core->timetable.rows.used; slot++)
         records += core->timetable.rows.pool [slot].kept.block > 0;
-    for (uint32_t slot = 1; slot <= core->uniques.keys.used; slot++)
-        records += core->uniques.keys.pool [slot].kept.block > 0;
+    records += core->reserved.keys.count;
     records += core->clock.kept.block > 0;
     records += core->access.rows.count;
     return records + core->locks.kept.count + core->locks.values.count;
@@ -661,6 +680,7 @@ core_audit_fault (const core_t *core)
     PASS (s_audit_needs (core));
     PASS (s_audit_buckets (core));
     PASS (s_audit_uniques (core));
+    PASS (s_audit_reserved (core));
     PASS (s_audit_depends (core));
     PASS (s_audit_sessions (core));
     PASS (s_audit_notes (core));

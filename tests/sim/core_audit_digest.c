@@ -128,12 +128,14 @@ s_groups (const groups_t *self)
 static uint64_t
 s_rates (const groups_t *self)
 {
-    const lane_key_t *pool = self->lanes.keys.pool;
+    const lane_bucket_t *pool = self->lanes.buckets.pool;
+    const lane_keys_t *keys = &self->lanes.keys;
     uint64_t digest = 0;
     for (uint32_t slot = self->lanes.kept.head; slot; slot = pool [slot].kept_node.next) {
-        const uint8_t *text = (const uint8_t *) pool [slot].text;
+        uint32_t key = (uint32_t) pool [slot].key;
+        stint_bytes_t text = key_table_text (&keys->table, key);
         uint64_t part =
-            stint_index_text (text, strlen (pool [slot].text), pool [slot].group);
+            stint_index_text (text.data, text.size, keys->pool [key].head.group);
         digest += s_rate (&pool [slot].bucket, part);
     }
     return digest;
@@ -272,17 +274,18 @@ s_schedules (const timetable_t *self)
     return digest;
 }
 
+//  The checksum of its record stands for the text of a key and the terms of a token.
+
 static uint64_t
-s_uniques (const uniques_t *self)
+s_reserved (const reserved_t *self, const accounts_t *accounts)
 {
     uint64_t digest = 0;
     for (uint32_t at = 0; at < self->untils.count; at++) {
-        const unique_t *key = &self->keys.pool [self->untils.slots [at]];
-        uint64_t part =
-            stint_index_text ((const uint8_t *) key->text, strlen (key->text), key->group);
-        part = stint_index_mix (part ^ key->task);
-        part = stint_index_mix (part ^ key->batch) + key->count;
-        part = stint_index_mix (part ^ key->sum) + key->keep_ms;
+        const reserved_key_t *key = &self->keys.pool [self->untils.slots [at]];
+        stint_bytes_t owner = stint_bytes_of (accounts->rows.pool [key->account].name);
+        uint64_t part = stint_index_text (owner.data, owner.size, key->group);
+        part = stint_index_mix (part ^ key->task) + key->lasts;
+        part = stint_index_mix (part ^ key->sum);
         digest += stint_index_mix (part ^ (uint64_t) key->until);
     }
     return digest;
@@ -334,5 +337,6 @@ core_digest (const core_t *self)
     digest += s_clock (&self->clock) + stint_index_mix (self->life.fence);
     digest +=
         core_digest_steps (self) + core_digest_history (self) + s_recaps (&self->recaps);
-    return digest + s_uniques (&self->uniques) + s_depends (&self->depends);
+    return digest + s_reserved (&self->reserved, &self->groups.kinds.accounts)
+           + s_depends (&self->depends);
 }

@@ -20,7 +20,7 @@ s_audit_accounts (const core_t *core)
     }
     for (uint32_t slot = 1; slot <= core->tasks.tasks.used; slot++) {
         const task_t *task = &core->tasks.tasks.pool [slot];
-        uint32_t account = kinds->wishes.pool [kinds->kinds.pool [task->kind].wish].account;
+        uint32_t account = kinds->kinds.pool [task->kind].account;
         if (!task->id || task_ended (task->state) || !account)
             continue;
         tasks -= stint_index_mix (account);

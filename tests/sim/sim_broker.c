@@ -89,6 +89,24 @@ sim_broker_fetch (journal_place_t place, void *argument)
     return journal_bytes (journal, place);
 }
 
+//  Reads bytes without their block. A damaged block reads as nothing, or with a wrong byte
+//  at the end.
+
+stint_bytes_t
+sim_broker_peek (journal_place_t place, void *argument)
+{
+    static uint8_t bytes [RESERVED_RECORD_MAX];
+    sim_t *self = argument;
+    sim_disk_t *disk = &self->disk;
+    sim_check (self, place.block > disk->trimmed && place.block <= disk->confirmed, "S5",
+               "block %lu has a reserved key and is not on the disk", place.block);
+    if (disk->unreadable)
+        return (stint_bytes_t){NULL, 0};
+    memcpy (bytes, sim_disk_read (disk, place.block).data + place.offset, place.size);
+    bytes [place.size - 1] ^= disk->flipped == place.block ? 0xff : 0;
+    return (stint_bytes_t){bytes, place.size};
+}
+
 static void
 s_forget_peer (sim_t *self, uint32_t session)
 {

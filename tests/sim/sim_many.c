@@ -179,7 +179,7 @@ s_judge_left_behind (sim_t *self, const task_t *task)
     uint64_t broken = waiter ? core->depends.waiters.pool [waiter].broken : 0;
     const task_t *source = broken && !(broken & 1) ? sim_task (self, broken >> 1) : NULL;
     bool follows = waiter && waiter_list_linked (core->depends.waiters.pool, waiter);
-    bool unique = kinds_terms (&core->groups.kinds, task->kind)->unique.size > 0;
+    bool unique = kinds_unique (&core->groups.kinds, task).size > 0;
     bool limited =
         core->limits.needs && kinds_terms (&core->groups.kinds, task->kind)->needs.size > 0;
     bool over =

@@ -144,5 +144,6 @@ void sim_broker_start (sim_t *self);
 void sim_broker_die (sim_t *self, bool in_order);
 int64_t sim_broker_now (const sim_t *self);
 stint_bytes_t sim_broker_fetch (journal_place_t place, void *self);
+stint_bytes_t sim_broker_peek (journal_place_t place, void *argument);
 
 #endif

@@ -151,6 +151,7 @@ sim_broker_start (sim_t *self)
     sim_right_start (self);
     journal_set_slack (broker->journal, self->plan.slack);
     core_set_fetch (broker->core, sim_broker_fetch, self);
+    core_set_peek (broker->core, sim_broker_peek);
     if (!s_replay_all (self))
         return;
     sim_standby_begin_term (self);

@@ -243,10 +243,11 @@ sim_unique_left_out (sim_t *self, uint64_t task)
 {
     const core_t *core = self->broker.core;
     const task_t *left = sim_task (self, task);
-    const terms_t *terms = kinds_terms (&core->groups.kinds, left->kind);
-    uint32_t slot = uniques_find (&core->uniques, left->group, terms->unique);
-    bool taken =
-        terms->unique.size > 0 && slot && core->uniques.keys.pool [slot].task != task;
+    const kinds_t *kinds = &core->groups.kinds;
+    stint_bytes_t text = kinds_unique (kinds, left);
+    uint32_t slot = reserved_find (&core->reserved, left->group, text);
+    bool taken = uniques_find (&kinds->uniques, left->group, text)->holders.count > 0
+                 || (slot && core->reserved.keys.pool [slot].task != task);
     sim_check (self, taken || s_is_outdated (self, sim_truth_of (self, task)), "S20",
                "task %lu was to be retried and is not, and its key is free", task);
     sim_seen (self, RARE_UNIQUE_LEFT_OUT);

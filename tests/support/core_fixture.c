@@ -52,12 +52,20 @@ s_fetch (journal_place_t place, void *argument)
     return journal_bytes (core_journal (self->core), place);
 }
 
+static stint_bytes_t
+s_peek (journal_place_t place, void *argument)
+{
+    return (stint_bytes_t){s_on_disk (argument, place.block).data + place.offset,
+                           place.size};
+}
+
 static void
 s_new_core (rig_t *self)
 {
     self->core = core_new (&self->limits, self->chance);
     journal_set_slack (core_journal (self->core), self->slack);
     core_set_fetch (self->core, s_fetch, self);
+    core_set_peek (self->core, s_peek);
 }
 
 rig_t *

@@ -79,6 +79,7 @@ s_apply_reason (core_t *core, uint32_t slot, stint_bytes_t failure)
 //  ---------------------------------------------------------------------------------
 //  Records of tasks
 
+static const char s_many_keys [] = "it has more unique keys than limits/tasks allows";
 static const char s_many_needs [] = "its tasks have too many different needs";
 
 //  Sets the group of a new task, whose slot takes 20 bits.
@@ -125,19 +126,6 @@ s_end (core_t *core, uint32_t slot, const record_t *record, uint64_t state)
     return true;
 }
 
-//  Lets a task be found by its unique key, if it has one and has ended.
-
-static inline void
-s_index_key (core_t *core, uint32_t slot)
-{
-    const task_t *task = row_task (core, slot);
-    if (!task->kind || !task_ended (task->state))
-        return;
-    stint_bytes_t key = kinds_terms (&core->groups.kinds, task->kind)->unique;
-    if (key.size > 0)
-        ended_keys_put (&core->ended_keys, task->group, key, slot);
-}
-
 static void
 s_forget (core_t *core, uint32_t slot)
 {
@@ -153,7 +141,7 @@ s_forget (core_t *core, uint32_t slot)
         apply_no_steps (core, task->id);
     if (task->recap)
         apply_no_recap (core, task);
-    groups_close_kind (&core->groups, task);
+    groups_drop_terms (&core->groups, task);
     apply_no_more (core, slot);
     tasks_remove (&core->tasks, slot);
 }
@@ -170,25 +158,37 @@ s_has_need_room (const core_t *core, const record_t *record, const terms_t *term
     return needs_room (&core->groups.needs, (uint32_t) record->group, terms->needs);
 }
 
+//  Returns an error message if the unique key or the need in some terms does not fit.
+
+static const char *
+s_check_room (const core_t *core, const record_t *record, const terms_t *terms)
+{
+    if (!core_key_fits (core, (uint32_t) record->group, terms->unique))
+        return s_many_keys;
+    return terms->needs.size == 0 || s_has_need_room (core, record, terms) ? NULL
+                                                                           : s_many_needs;
+}
+
+//  The tasks of a push that have no terms of their own.
+
+typedef struct {
+    bool any;            //  The push has terms
+    const task_t *like;  //  A task that has these terms; null: none yet
+} s_shared_t;
+
 //  Creates the next task of a push. A task without terms of its own gets the terms of the
 //  whole push. Returns false when the push has no more tasks.
 
 static bool
-s_add (core_t *core, record_t *record, uint64_t index, uint32_t batch, uint32_t kind)
+s_add (core_t *core, record_t *record, uint64_t index, uint32_t batch, s_shared_t *shared)
 {
     record_item_t item;
     if (!record_next (record, &item))
         return false;
     const terms_t *terms = item.own ? &item.terms : &record->terms;
-    if (terms->unique.size > 0
-        && !uniques_room (&core->uniques, (uint32_t) record->group, terms->unique)) {
-        record->fault = "it has more unique keys than limits/tasks allows";
+    bool opens = item.own ? terms_any (terms) : shared->any && !shared->like;
+    if (opens && (record->fault = s_check_room (core, record, terms)) != NULL)
         return false;
-    }
-    if (item.own && terms->needs.size > 0 && !s_has_need_room (core, record, terms)) {
-        record->fault = s_many_needs;
-        return false;
-    }
     uint32_t slot = tasks_add (&core->tasks, record->id + index);
     task_t *task = row_task (core, slot);
     s_join (task, record->group);
@@ -196,12 +196,12 @@ s_add (core_t *core, record_t *record, uint64_t index, uint32_t batch, uint32_t 
     task->number = batch ? (uint32_t) (record->number + index) : 0;
     task_push (task, record->at);
     task->until = item.delay > 0 ? record->at + item.delay : 0;
-    if (item.own && terms_any (&item.terms))
-        task->kind = groups_open_kind (&core->groups, task->group, &item.terms, false);
-    else if (!item.own && kind) {
-        task->kind = kind;
-        core->groups.kinds.kinds.pool [kind].tasks++;
-    }
+    if (opens)
+        groups_set_terms (&core->groups, task, terms, false);
+    else if (!item.own && shared->any)
+        kinds_copy (&core->groups.kinds, &core->groups.lanes, task, shared->like);
+    if (opens && !item.own && terms->unique.size == 0)
+        shared->like = task;
     if (!item.apart)
         body_keep (core, task->group, &task->payload, record_place (record, item.payload));
     uint32_t sum = item.apart ? body_take (core, task) : 0;
@@ -233,13 +233,9 @@ s_on_pushed (core_t *core, record_t *record)
     groups_ensure (&core->groups, (uint32_t) record->group);
     uint32_t batch = record->batch ? batches_ensure (&core->batches, record->batch) : 0;
     uint64_t index = 0;
-    task_t any = {.id = 0};
-    s_join (&any, record->group);
-    if (terms_any (&record->terms))
-        any.kind = groups_open_kind (&core->groups, any.group, &record->terms, false);
-    while (s_add (core, record, index, batch, any.kind))
+    s_shared_t shared = {terms_any (&record->terms), NULL};
+    while (s_add (core, record, index, batch, &shared))
         index++;
-    groups_close_kind (&core->groups, &any);
     if (batch) {
         row_batch (core, batch)->pushed += count;
         batches_hold (&core->batches, batch, record->id, count);
@@ -376,7 +372,6 @@ s_on_failed (core_t *core, const record_t *record)
     if (retries)
         retrying_add (core, slot, record->result, 1);
     s_apply_reason (core, slot, record->result);
-    s_index_key (core, slot);
     return legal ? NULL : "it fails a task that was not running";
 }
 
@@ -446,8 +441,8 @@ s_on_retried (core_t *core, const record_t *record)
     if (task->state != record->state)
         return "it retries a task whose state differs from the record";
     const terms_t *terms = kinds_terms (&core->groups.kinds, task->kind);
-    if (!uniques_room (&core->uniques, task->group, terms->unique))
-        return "it has more unique keys than limits/tasks allows";
+    if (!core_key_fits (core, task->group, kinds_unique (&core->groups.kinds, task)))
+        return s_many_keys;
     if (!needs_room (&core->groups.needs, task->group, terms->needs))
         return s_many_needs;
     const char *fault = apply_after (core, record->block, slot, record->after);
@@ -472,15 +467,6 @@ s_on_retried (core_t *core, const record_t *record)
     return NULL;
 }
 
-//  Returns true when the table of unique keys has the key of the task in a record, or has
-//  room for it.
-
-static bool
-s_has_key_room (const core_t *core, const record_t *record)
-{
-    return uniques_room (&core->uniques, (uint32_t) record->group, record->terms.unique);
-}
-
 //  Creates a task from its full record, when the recovered part of the journal begins after
 //  the record of its push. An ended task is added to the counts of its batch by the record
 //  of its end.
@@ -498,10 +484,9 @@ s_restore (core_t *core, const record_t *record)
         && core->batches.batches.count == core->batches.batches.capacity)
         return "it has more batches than limits/batches allows";
     bool ended = task_ended ((uint8_t) record->state);
-    if (!ended && !s_has_key_room (core, record))
-        return "it has more unique keys than limits/tasks allows";
-    if (!ended && !s_has_need_room (core, record, &record->terms))
-        return s_many_needs;
+    const char *fault = ended ? NULL : s_check_room (core, record, &record->terms);
+    if (fault)
+        return fault;
     groups_ensure (&core->groups, (uint32_t) record->group);
     uint32_t slot = tasks_add (&core->tasks, record->id);
     task_t *task = row_task (core, slot);
@@ -517,8 +502,8 @@ s_restore (core_t *core, const record_t *record)
     task->lost = (uint16_t) record->lost;
     task->blame = record->blame & 15;
     if (terms_any (&record->terms))
-        task->kind = groups_open_kind (&core->groups, task->group, &record->terms, ended);
-    const char *fault = apply_after (core, record->block, slot, record->after);
+        groups_set_terms (&core->groups, task, &record->terms, ended);
+    fault = apply_after (core, record->block, slot, record->after);
     if (ended)
         apply_rest (core, slot);
     else if (task->waits && record->state != STINT_BLOCKED)
@@ -588,7 +573,6 @@ s_on_ended (core_t *core, record_t *record, uint64_t state)
     }
     body_keep (core, task->group, &task->result, record_place (record, record->result));
     apply_blame (core, slot, record->result);
-    s_index_key (core, slot);
     return record->recap.size > 0 ? apply_recap (core, task, record) : NULL;
 }
 
@@ -604,7 +588,7 @@ s_make_kind (core_t *core, uint32_t slot, const terms_t *terms)
         return;
     if (!task_ended (state))
         place_unlink (core, slot);
-    task->kind = groups_open_kind (&core->groups, task->group, terms, task_ended (state));
+    groups_set_terms (&core->groups, task, terms, task_ended (state));
     if (task_ended (state))
         return;
     task->state = 0;
@@ -623,11 +607,10 @@ s_on_kept_task (core_t *core, const record_t *record)
     }
     uint32_t slot = tasks_find (&core->tasks, record->id);
     task_t *task = row_task (core, slot);
-    if (!task->kind && !task_ended (task->state) && !s_has_key_room (core, record))
-        return "it has more unique keys than limits/tasks allows";
-    if (!task->kind && !task_ended (task->state)
-        && !s_has_need_room (core, record, &record->terms))
-        return s_many_needs;
+    bool opens = !task->kind && !task_ended (task->state);
+    const char *full = opens ? s_check_room (core, record, &record->terms) : NULL;
+    if (full)
+        return full;
     s_recall_sum (task, record);
     s_make_kind (core, slot, &record->terms);
     if (task_ended (task->state) && !task->waits) {
@@ -656,7 +639,6 @@ s_on_kept_task (core_t *core, const record_t *record)
         retrying_add (core, slot, record->result, task->failures);
     s_apply_reason (core, slot, record->result);
     apply_blame (core, slot, record->result);
-    s_index_key (core, slot);
     return apply_recap (core, task, record);
 }
 

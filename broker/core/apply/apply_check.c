@@ -129,13 +129,15 @@ s_check_unique (const record_t *record)
     bool kept = record->kind != RECORD_UNIQUE_GONE;
     stint_bytes_t text = record->name;
     bool token =
-        text.size > 0 && text.size <= TERMS_TEXT_MAX && text.data [0] == UNIQUE_TOKEN;
+        text.size > 0 && text.size <= TERMS_TEXT_MAX && text.data [0] == RESERVED_TOKEN;
     if (text.size == 0
         || !terms_is_text ((stint_bytes_t){text.data + token, text.size - token})
         || (kept && token != (record->kind == RECORD_TOKEN)))
         return "it has a unique key that is not valid text";
     if (record->further >= STINT_LIST_MAX || record->keep > RECORD_SPAN_MAX)
         return "it has a token with invalid terms";
+    if (!terms_is_text (record->owner) || record->whole.size > RESERVED_RECORD_MAX)
+        return "it has an invalid record of a unique key";
     if (record->group == 0 || (kept && record->until == 0))
         return "it has a unique key without a task";
     return NULL;

@@ -65,8 +65,6 @@ s_unlink_ended (core_t *core, uint32_t slot)
     bool dead = task->state == STINT_DEAD;
     if (dead)
         reasons_take (&core->reasons, slot);
-    if (task->kind)
-        ended_keys_take (&core->ended_keys, slot);
     if (task->batch)
         task_list_remove (&group->results, pool, slot);
     else {
@@ -184,22 +182,21 @@ s_update_due (core_t *core, uint32_t slot)
         task_dues_push (&core->tasks.dues, pool, slot);
 }
 
-//  Counts a task as unfinished for its key from its creation to its end, and reserves its
+//  Counts a task as unfinished for its key from its creation to its end, and holds its
 //  unique key for that time. The state `before` is 0 for a new task.
 
 static void
-s_count_pending (core_t *core, const task_t *task, uint8_t before)
+s_count_pending (core_t *core, uint32_t slot, uint8_t before)
 {
-    stint_bytes_t unique = kinds_terms (&core->groups.kinds, task->kind)->unique;
+    const task_t *task = row_task (core, slot);
+    kinds_t *kinds = &core->groups.kinds;
     bool was = before && !task_ended (before);
     bool is = !task_ended (task->state);
     if (was == is)
         return;
     groups_count_pending (&core->groups, task, is);
-    if (unique.size > 0 && is)
-        uniques_take (&core->uniques, task->group, unique, task->id);
-    else if (unique.size > 0)
-        uniques_leave (&core->uniques, task->group, unique, task->id);
+    if (kinds->kinds.pool [task->kind].unique)
+        uniques_hold (&kinds->uniques, kinds->tasks, slot, is);
 }
 
 //  Moves a task to another state. Returns false when the transition is illegal, which means
@@ -222,11 +219,10 @@ s_move (core_t *core, uint32_t slot, uint64_t state, uint32_t session)
     if (task->failures > 0)
         retrying_update (core, slot);
     groups_update (&core->groups, task->group);
-    const kind_t *kind = &core->groups.kinds.kinds.pool [task->kind];
-    if (kind->key || kind->wish)
-        s_count_pending (core, task, before);
-    if (kind->wish)
+    if (task->kind) {
+        s_count_pending (core, slot, before);
         s_update_due (core, slot);
+    }
     return true;
 }
 

@@ -83,7 +83,7 @@ s_on_group_gone (core_t *core, const record_t *record)
         return NULL;
     if (group_held (group) > 0 || timetable_of_group (&core->timetable, slot))
         return "it removes a group that holds tasks or that a schedule pushes to";
-    if (core->uniques.groups [slot] > 0)
+    if (core->reserved.groups [slot] > 0)
         return "it removes a group that keeps unique keys";
     if (group->batches.count > 0)
         return "it removes a group that has batches";
@@ -209,34 +209,37 @@ s_on_worker_gone (core_t *core, const record_t *record)
 //  Deletes the token bucket of a key. Full token buckets are not stored.
 
 static void
-s_forget_bucket (core_t *core, uint32_t slot)
+s_forget_bucket (core_t *core, uint32_t key)
 {
-    lane_key_t *pool = core->groups.lanes.keys.pool;
-    if (!slot || pool [slot].bucket.level == 0)
+    lanes_t *lanes = &core->groups.lanes;
+    uint32_t slot = lanes_find_bucket (lanes, key);
+    if (!slot)
         return;
-    apply_drop_record (core, &pool [slot].kept);
-    lane_key_kept_remove (&core->groups.lanes.kept, pool, slot);
-    pool [slot].bucket.level = 0;
-    groups_renew_key (&core->groups, slot);
-    lanes_close_key (&core->groups.lanes, slot);
+    apply_drop_record (core, &lanes->buckets.pool [slot].kept);
+    lanes->buckets.pool [slot].bucket.level = 0;
+    groups_renew_key (&core->groups, key);
+    lanes_remove_bucket (lanes, slot);
 }
 
 static const char *
 s_set_bucket (core_t *core, const record_t *record)
 {
     lanes_t *lanes = &core->groups.lanes;
-    lane_key_t *pool = lanes->keys.pool;
-    uint32_t slot = lanes_find_key (lanes, (uint32_t) record->group, record->by);
-    if (!slot || pool [slot].bucket.level == 0) {
-        if (lanes->kept.count >= lanes->paced_max)
+    lane_bucket_t *pool = lanes->buckets.pool;
+    uint32_t key =
+        key_table_find (&lanes->keys.table, (uint32_t) record->group, record->by);
+    uint32_t slot = lanes_find_bucket (lanes, key);
+    if (!slot) {
+        if (lanes->buckets.count == lanes->buckets.capacity)
             return "it has more per-key token buckets than limits/tasks allows";
-        slot = lanes_open_key (lanes, (uint32_t) record->group, record->by);
+        key = key_table_open (&lanes->keys.table, (uint32_t) record->group, record->by);
+        slot = lanes_add_bucket (lanes, key);
     }
     pool [slot].bucket.at = record->at;
     pool [slot].bucket.level = record->key_level;
     apply_keep_record (core, record, &pool [slot].kept);
-    lane_key_kept_renew (&lanes->kept, pool, slot);
-    groups_renew_key (&core->groups, slot);
+    lane_bucket_kept_renew (&lanes->kept, pool, slot);
+    groups_renew_key (&core->groups, key);
     return NULL;
 }
 
@@ -257,34 +260,38 @@ s_on_rate (core_t *core, const record_t *record)
     }
     if (record->key_level > 0)
         return s_set_bucket (core, record);
-    s_forget_bucket (core, lanes_find_key (&core->groups.lanes, slot, record->by));
-    return NULL;
-}
-
-static const char *
-s_on_unique (core_t *core, const record_t *record)
-{
-    if (record->group == 0 || record->group > core->limits.groups)
-        return "it has more groups than limits/groups allows";
-    uint32_t group = (uint32_t) record->group;
-    if (!uniques_room (&core->uniques, group, record->name))
-        return "it has more unique keys than limits/tasks allows";
-    groups_ensure (&core->groups, group);
-    uint32_t slot = uniques_keep (&core->uniques, record);
-    unique_t *pool = core->uniques.keys.pool;
-    apply_keep_record (core, record, &pool [slot].kept);
-    unique_kept_renew (&core->uniques.kept, pool, slot);
+    s_forget_bucket (core,
+                     key_table_find (&core->groups.lanes.keys.table, slot, record->by));
     return NULL;
 }
 
 static const char *
 s_on_unique_gone (core_t *core, const record_t *record)
 {
-    uint32_t slot = uniques_find (&core->uniques, (uint32_t) record->group, record->name);
-    if (!slot || core->uniques.keys.pool [slot].until == 0)
+    uint32_t slot = reserved_find (&core->reserved, (uint32_t) record->group, record->name);
+    const reserved_key_t *key = &core->reserved.keys.pool [slot];
+    if (!slot)
         return NULL;
-    apply_drop_record (core, &core->uniques.keys.pool [slot].kept);
-    uniques_free (&core->uniques, slot);
+    journal_drop_cold (core->journal, key->block);
+    accounts_release (&core->groups.kinds.accounts, key->account);
+    reserved_remove (&core->reserved, slot);
+    return NULL;
+}
+
+//  Reserves a unique key or a token, in place of its earlier reservation.
+
+static const char *
+s_on_unique (core_t *core, const record_t *record)
+{
+    if (record->group == 0 || record->group > core->limits.groups)
+        return "it has more groups than limits/groups allows";
+    if (!core_key_fits (core, (uint32_t) record->group, record->name))
+        return "it has more unique keys than limits/tasks allows";
+    groups_ensure (&core->groups, (uint32_t) record->group);
+    uint32_t account = accounts_reserve (&core->groups.kinds.accounts, record->owner);
+    s_on_unique_gone (core, record);
+    core->reserved.keys.pool [reserved_add (&core->reserved, record)].account = account;
+    journal_hold_cold (core->journal, record->block);
     return NULL;
 }
 

@@ -6,9 +6,9 @@
 #include "broker/core/apply/apply.h"
 #include "broker/core/state/group_rates.h"
 
-#define LOOKS 2           //  Keys checked for each start: more than a start can add
-#define LOOKS_SWEEP 1024  //  Keys checked in each sweep
-#define LOOKS_FULL 64     //  Keys checked when the table is full
+#define LOOKS 2           //  Buckets checked for each start: more than a start can add
+#define LOOKS_SWEEP 1024  //  Buckets checked in each sweep
+#define LOOKS_FULL 64     //  Buckets checked when the table is full
 
 //  Deletes the token buckets of some keys, continuing where the last call stopped: full
 //  buckets, or any bucket.
@@ -18,9 +18,10 @@ s_forget (core_t *core, int64_t now, int looks, bool any)
 {
     for (; looks > 0 && core->groups.lanes.kept.count > 0; looks--) {
         uint32_t found = groups_look (&core->groups, now, any);
-        const lane_key_t *key = &core->groups.lanes.keys.pool [found];
-        record_t record = {.kind = RECORD_RATE, .group = key->group, .at = now};
-        record.by = stint_bytes_of (key->text);
+        const lane_keys_t *keys = &core->groups.lanes.keys;
+        record_t record = {.kind = RECORD_RATE, .at = now};
+        record.group = keys->pool [found].head.group;
+        record.by = key_table_text (&keys->table, found);
         if (found)
             apply_now (core, &record);
         if (found && any)
@@ -35,11 +36,11 @@ static bool
 s_room (core_t *core, int64_t now, uint32_t key)
 {
     const lanes_t *lanes = &core->groups.lanes;
-    if (lanes->keys.pool [key].bucket.level > 0)
+    if (lanes_find_bucket (lanes, key))
         return true;
-    if (lanes->kept.count >= lanes->paced_max)
+    if (lanes->kept.count >= lanes->buckets.capacity)
         s_forget (core, now, LOOKS_FULL, true);
-    return lanes->kept.count < lanes->paced_max;
+    return lanes->kept.count < lanes->buckets.capacity;
 }
 
 void
@@ -51,15 +52,15 @@ charge_start (core_t *core, int64_t now, const task_t *task, uint32_t count)
         return;
     s_forget (core, now, LOOKS, false);
     record_t record = {.kind = RECORD_RATE, .group = task->group, .at = now};
-    uint32_t key = groups->kinds.kinds.pool [task->kind].key;
+    uint32_t key = groups_task_key (groups, task);
     rate_limit_t limit = groups_rate (groups, task->group);
     rate_limit_t key_limit = groups_key_rate (groups, task->group);
     if (limit.hourly > 0)
         record.level = rate_level (&group->bucket, limit, now) + count * RATE_TOKEN;
     if (key && key_limit.hourly > 0 && s_room (core, now, key)) {
-        const lane_key_t *row = &groups->lanes.keys.pool [key];
-        record.by = stint_bytes_of (row->text);
-        record.key_level = rate_level (&row->bucket, key_limit, now) + count * RATE_TOKEN;
+        const rate_t *bucket = lanes_bucket (&groups->lanes, key);
+        record.by = key_table_text (&groups->lanes.keys.table, key);
+        record.key_level = rate_level (bucket, key_limit, now) + count * RATE_TOKEN;
     }
     if (record.level > 0 || record.key_level > 0)
         apply_now (core, &record);

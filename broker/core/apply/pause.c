@@ -77,11 +77,10 @@ static bool
 s_let_in (core_t *core, uint32_t slot, uint32_t *steps)
 {
     task_t *tasks = core->tasks.tasks.pool;
-    lane_t *lane =
-        &core->groups.lanes.lanes.pool [groups_lane (&core->groups, &tasks [slot])];
+    uint32_t lane = groups_lane (&core->groups, &tasks [slot]);
     bool early = tasks [slot].holder;
     if (!early && !tasks [slot].blame
-        && !lane_approach (lane, tasks, tasks [slot].id, steps))
+        && !lanes_approach (&core->groups.lanes, lane, tasks, tasks [slot].id, steps))
         return false;
     place_call (core, tasks [slot].group);
     pause_take_away (core, slot);

@@ -109,8 +109,8 @@ s_full_of (const s_push_t *push)
     const stint_message_t *message = push->message;
     const unique_key_t *unique = &push->unique;
     uint64_t bytes = push->bytes + (unique->task ? UNIQUE_KEY_REPLACED_MAX : 0);
-    if (((unique->asks && !unique->slot) || *push->token.text)
-        && core->uniques.keys.count == core->uniques.keys.capacity)
+    if (((unique->asks && !unique->holder) || *push->token.text)
+        && !unique_key_has_room (core, 1))
         return "the broker keeps as many unique keys as its limits/tasks allows";
     const char *full = NULL;
     if (!message->after
@@ -412,12 +412,12 @@ s_refuse_token (s_push_t *push, effects_t *out)
 {
     const char *fault = token_read (&push->token, push->asker, push->message->terms);
     const char *old = *push->token.text ? core_refuse_token (push->core) : NULL;
-    const unique_t *first = token_find (push->core, push->now, push->group, &push->token);
+    uint64_t first = token_find (push->core, push->now, push->group, &push->token);
     if (fault)
         effects_refuse (out, "invalid", fault);
     else if (first) {
         reply_t *reply = effects_refuse (out, "taken", "an earlier push has this token");
-        reply->id = first->task;
+        reply->id = first;
         reply->durable = true;
     }
     else if (old)

@@ -209,7 +209,7 @@ static void
 s_remove_empty (core_t *core, uint32_t slot, uint64_t after, effects_t *out)
 {
     after = unique_key_free_group (core, slot, after);
-    if (core->uniques.groups [slot] > 0) {
+    if (core->reserved.groups [slot] > 0) {
         reply_t *reply = effects_accept (out);
         reply->id = after;
         reply->state = EFFECTS_MORE;
@@ -238,7 +238,7 @@ s_remove_group (core_t *core, const stint_message_t *message, effects_t *out)
     else if (timetable_of_group (&core->timetable, slot))
         effects_refuse (out, "occupied",
                         "a schedule pushes to the group: remove that first");
-    else if (core->uniques.groups [slot] > 0 && !message->state)
+    else if (core->reserved.groups [slot] > 0 && !message->state)
         effects_refuse (out, "occupied",
                         "the group keeps unique keys until their unique_for is over");
     else

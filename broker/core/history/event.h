@@ -34,7 +34,6 @@ typedef struct {
     uint64_t task;           //  Number of the task; 0: none
     journal_place_t kept;    //  Location of the record
     stint_node_t kept_node;  //  Link in the list of all events, by `kept`
-    uint32_t link;           //  Next free slot
     char groups [EVENT_GROUPS_MAX + 1];  //  Names with blanks between them; "*": further
                                          //  groups; empty: the whole broker
     char name [STINT_GROUP_MAX + 1];     //  Name of the worker; may be empty
@@ -43,7 +42,7 @@ typedef struct {
 } event_t;
 
 STINT_LIST_DEFINE (event_kept, event_t, kept_node);
-STINT_POOL_DEFINE (event_pool, event_t, link);
+STINT_POOL_DEFINE (event_pool, event_t);
 
 typedef struct {
     event_pool_t rows;  //  All events

@@ -29,7 +29,6 @@ typedef struct {
     int64_t until;                     //  Its end, by the wall clock; 0: the slot is free
     journal_place_t kept;              //  Location of the record
     stint_node_t kept_node;            //  Link in the list of all marks, by `kept`
-    uint32_t link;                     //  Next free slot
     char alert [MARK_ALERT_MAX + 1];   //  Key of the alert; may be empty
     char group [STINT_GROUP_MAX + 1];  //  Name of the group; empty: the whole broker
     char by [STINT_GROUP_MAX + 1];     //  User or key that has set it; may be empty
@@ -37,7 +36,7 @@ typedef struct {
 } mark_t;
 
 STINT_LIST_DEFINE (mark_kept, mark_t, kept_node);
-STINT_POOL_DEFINE (mark_pool, mark_t, link);
+STINT_POOL_DEFINE (mark_pool, mark_t);
 
 typedef struct {
     mark_pool_t rows;              //  All marks

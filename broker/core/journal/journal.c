@@ -29,6 +29,7 @@ typedef struct {
     journal_memory_t *memory;  //  Null when the block is only on disk
     size_t size;               //  Bytes of the block, header included
     int64_t live;              //  Bytes that are still needed
+    int64_t cold;              //  Those of them from journal_hold_cold
     uint64_t next_id;          //  Tasks below this number are in it or in earlier blocks
 } s_block_t;
 
@@ -62,6 +63,8 @@ struct journal {
     journal_memory_t *open;      //  Memory of the open block
     stint_writer_t writer;       //  Writes into the open block
     int64_t open_live;           //  Live bytes of the open block
+    int64_t open_cold;           //  Those of them from journal_hold_cold
+    bool evicts_cold;            //  Cold records do not keep a block in memory
     bool newer;                  //  Version 0.1.0 cannot read the open block
     s_move_t moves [MOVES_MAX];  //  Pending trims, in order
     size_t move_count;           //  Number of pending trims
@@ -205,7 +208,7 @@ journal_adopt (journal_t *self, uint64_t number, size_t size)
     if (self->next == self->first)
         self->first = self->next = number;
     assert (number == self->next);
-    s_add (self, (s_block_t){NULL, size, 0, 0});
+    s_add (self, (s_block_t){.size = size});
     self->taken = self->durable = number;
 }
 
@@ -243,7 +246,7 @@ s_open (journal_t *self, size_t size)
     else
         self->open = s_memory_new (capacity);
     self->writer = (stint_writer_t){self->open->data, JOURNAL_HEADER, capacity};
-    self->open_live = 0;
+    self->open_live = self->open_cold = 0;
     self->newer = false;
 }
 
@@ -280,10 +283,11 @@ s_seal (journal_t *self)
 {
     size_t size = self->writer.size;
     s_close_header (self, self->open->data, size);
-    s_block_t block = {s_fit (self, size), size, self->open_live, self->next_id};
+    s_block_t block = {s_fit (self, size), size, self->open_live, self->open_cold,
+                       self->next_id};
     self->open = NULL;
     self->writer = (stint_writer_t){NULL, 0, 0};
-    self->open_live = 0;
+    self->open_live = self->open_cold = 0;
     self->waiting += size;
     self->untaken += size;
     s_add_workspace (&self->workspace, size, block.live);
@@ -387,6 +391,25 @@ s_evict (journal_t *self, uint64_t stays)
 }
 
 void
+journal_set_memory (journal_t *self, uint64_t memory_max)
+{
+    self->memory_max = memory_max;
+    s_evict (self, 0);
+}
+
+void
+journal_evict_cold (journal_t *self)
+{
+    self->evicts_cold = true;
+}
+
+static bool
+s_is_worth_memory (const journal_t *self, const s_block_t *block)
+{
+    return block->live > (self->evicts_cold ? block->cold : 0);
+}
+
+void
 journal_durable (journal_t *self, uint64_t number)
 {
     while (self->durable < number) {
@@ -395,7 +418,7 @@ journal_durable (journal_t *self, uint64_t number)
         self->memory += block->size;
         if (block->next_id > self->durable_id)
             self->durable_id = block->next_id;
-        if (block->live == 0)
+        if (!s_is_worth_memory (self, block))
             s_forget (self, block);
     }
     s_evict (self, 0);
@@ -491,8 +514,28 @@ journal_drop (journal_t *self, journal_place_t place)
     s_block_t *block = s_block (self, place.block);
     block->live -= size;
     assert (block->live >= 0);
-    if (block->live == 0 && place.block <= self->durable)
+    if (!s_is_worth_memory (self, block) && place.block <= self->durable)
         s_forget (self, block);
+}
+
+static int64_t *
+s_cold (journal_t *self, uint64_t number)
+{
+    return number == self->next ? &self->open_cold : &s_block (self, number)->cold;
+}
+
+void
+journal_hold_cold (journal_t *self, uint64_t number)
+{
+    *s_cold (self, number) += JOURNAL_OVERHEAD;
+    journal_hold (self, (journal_place_t){number, 0, 0});
+}
+
+void
+journal_drop_cold (journal_t *self, uint64_t number)
+{
+    *s_cold (self, number) -= JOURNAL_OVERHEAD;
+    journal_drop (self, (journal_place_t){number, 0, 0});
 }
 
 bool

@@ -42,6 +42,9 @@ typedef struct journal_memory journal_memory_t;
 journal_t *journal_new (uint64_t memory_max);
 void journal_set_slack (journal_t *self, uint64_t slack);
 
+//  Replaces memory_max, and removes blocks from memory at once to comply.
+void journal_set_memory (journal_t *self, uint64_t memory_max);
+
 void journal_set_block (journal_t *self, size_t size);  //  Replaces JOURNAL_BLOCK
 size_t journal_whole (const journal_t *self);           //  JOURNAL_WHOLE, in bytes
 void journal_destroy (journal_t **self_p);
@@ -96,6 +99,12 @@ uint64_t journal_push_gate (const journal_t *self, uint64_t id);
 //  Count the bytes at a place in the journal as live, or as garbage.
 void journal_hold (journal_t *self, journal_place_t place);
 void journal_drop (journal_t *self, journal_place_t place);
+
+//  Count a record in a block as live, or as garbage, that is rarely read. After
+//  journal_evict_cold, such records alone do not keep a durable block in memory.
+void journal_hold_cold (journal_t *self, uint64_t number);
+void journal_drop_cold (journal_t *self, uint64_t number);
+void journal_evict_cold (journal_t *self);
 
 //  Returns the bytes at a place in the journal, or null data when the block is not in
 //  memory. The bytes are valid until the next journal_durable, or while the caller holds

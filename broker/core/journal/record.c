@@ -43,7 +43,7 @@ static const struct {
     [RECORD_TIMETABLE] = {"TIMETABLE", "NgtRPOWYyT", 0},
     [RECORD_TIMETABLE_GONE] = {"TIMETABLE_GONE", "N", 'N'},
     [RECORD_TIMETABLE_RUN] = {"TIMETABLE_RUN", "NigtIOT", 'i'},
-    [RECORD_UNIQUE] = {"UNIQUE", "giuN", 'i'},
+    [RECORD_UNIQUE] = {"UNIQUE", "giuNw", 'i'},
     [RECORD_UNIQUE_GONE] = {"UNIQUE_GONE", "gN", 0},
     [RECORD_BATCH_ENDED] = {"BATCH_ENDED", "bs", 'b'},
     [RECORD_LOCK] = {"LOCK", "NiftumdWkKsw", 'i'},
@@ -65,9 +65,10 @@ static const struct {
     [RECORD_MANY_NEEDS] = {"MANY_NEEDS", "t", 0},
     [RECORD_RECAPS_GONE] = {"RECAPS_GONE", "t", 0},
     [RECORD_DESCRIPTION] = {"DESCRIPTION", "gfPN", 'g'},
-    [RECORD_TOKEN] = {"TOKEN", "giuNcbne", 'i'},
+    [RECORD_TOKEN] = {"TOKEN", "giuNcbnew", 'i'},
     [RECORD_LEASE] = {"LEASE", "iftudsNp", 'i'},
     [RECORD_FOLLOW] = {"FOLLOW", "t", 0},
+    [RECORD_MANY_KEYS] = {"MANY_KEYS", "t", 0},
 };
 
 #define KINDS (sizeof s_kinds / sizeof s_kinds [0])
@@ -307,6 +308,7 @@ record_write (record_t *self, journal_t *journal)
     stint_writer_t *out = journal_begin (journal, s_bound (self));
     uint32_t count = s_count (self, layout);
     bool wrapped = s_is_wrapped (self->kind);
+    size_t start = out->size;
     stint_write_array (out, count + (wrapped ? 3 : 1));
     if (wrapped) {
         stint_write_number (out, RECORD_DROPPED);
@@ -319,6 +321,7 @@ record_write (record_t *self, journal_t *journal)
     else
         for (uint32_t index = 0; index < count; index++)
             s_write_value (out, self, layout [index]);
+    self->whole = (stint_bytes_t){out->data + start, out->size - start};
     if (self->kind > FIRST_NEWEST && !wrapped)
         journal_set_newer (journal);
     journal_end (journal);
@@ -442,6 +445,7 @@ record_read (record_t *self, stint_reader_t *reader)
     if (reader->at == reader->end)
         return 0;
     memset (self, 0, sizeof *self);
+    self->whole.data = reader->at;
     uint32_t values = stint_read_array (reader);
     if (reader->bad || values == 0)
         return -1;
@@ -458,5 +462,6 @@ record_read (record_t *self, stint_reader_t *reader)
         else
             stint_read_skip (reader);
     }
+    self->whole.size = (size_t) (reader->at - self->whole.data);
     return reader->bad ? -1 : 1;
 }

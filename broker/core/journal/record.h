@@ -146,7 +146,8 @@ typedef struct {
     stint_bytes_t result;   //  Result or last failure; reason for a group's pause; labels
                             //  of a batch; line of a schedule
     stint_bytes_t after;    //  Dependencies of a task: see after.h
-    stint_bytes_t owner;    //  Key that opened a batch or pushed a task; empty: none
+    stint_bytes_t owner;    //  Key that opened a batch, pushed a task or reserved a key;
+                            //  empty: none
     stint_bytes_t unique;   //  RECORD_DONE: unique key of the task; empty: none
     stint_bytes_t recap;    //  What a done task has done: see steps/recap.h; empty: none
     stint_reader_t items;   //  RECORD_PUSHED: payloads, or [payload, delay, terms, after]
@@ -168,6 +169,7 @@ typedef struct {
     record_task_t *tasks;  //  Tasks of a push to be written, item_count of them; or null
     stint_bytes_t list;    //  Tasks of a push as bytes, if the journal has the same bytes
     const char *fault;     //  Error message when a task of the push is invalid
+    stint_bytes_t whole;   //  All bytes of a record that was written or read
     uint64_t block;        //  Number of the block in which a record that is applied lies
     const uint8_t *block_start;  //  First byte of that block
 } record_t;

@@ -28,7 +28,7 @@ typedef struct {
     int64_t until;      //  When the attempt fails
     uint64_t ticket;    //  Ticket of its take, plus its index in the answer; 0: none
     uint64_t lease_ms;  //  Duration that was last asked for
-    uint32_t place;     //  Index in the heap of leases; next free slot
+    uint32_t place;     //  Index in the heap of leases
     uint8_t flags;      //  A set of LEASE_DURABLE
     char name [STINT_GROUP_MAX + 1];  //  Name of the client that took the task, for people
 } timed_t;
@@ -42,17 +42,17 @@ typedef struct {
     uint32_t session;         //  Session of the client
     uint32_t group;           //  Slot of the group; 0: it is removed, or the take is over
     uint32_t count;           //  Most tasks
-    uint32_t place;           //  Index in the heap of takes; next free slot
+    uint32_t place;           //  Index in the heap of takes
     stint_node_t group_node;  //  Link in the takes of the group, oldest first
     stint_node_t session_node;        //  Link in the takes of the session
     uint8_t flags;                    //  The options
     char name [STINT_GROUP_MAX + 1];  //  Name of the client, for people
 } take_t;
 
-STINT_GROWING_TABLE_DEFINE (timed_pool, timed_t, id, stint_index_next, place);
+STINT_GROWING_TABLE_DEFINE (timed_pool, timed_t, id, stint_index_next);
 STINT_GROWING_DEFINE (timed_tickets, timed_t, ticket, stint_index_mix);
 STINT_HEAP_DEFINE (timed_untils, timed_t, until, place);
-STINT_GROWING_TABLE_DEFINE (take_pool, take_t, key, stint_index_mix, place);
+STINT_GROWING_TABLE_DEFINE (take_pool, take_t, key, stint_index_mix);
 STINT_HEAP_DEFINE (take_untils, take_t, until, place);
 STINT_LIST_DEFINE (take_line, take_t, group_node);
 STINT_LIST_DEFINE (take_list, take_t, session_node);

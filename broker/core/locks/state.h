@@ -48,7 +48,6 @@ typedef struct {
     journal_place_t kept;                 //  Location of the holder's last record
     stint_node_t doubt_node;              //  Link in the list of holders in doubt
     uint32_t place;                       //  Index in the heap of lost holders or leases
-    uint32_t link;                        //  Next free slot
 } locker_t;
 
 STINT_LIST_DEFINE (locker_list, locker_t, node);
@@ -57,7 +56,7 @@ STINT_LIST_DEFINE (locker_kept, locker_t, kept_node);
 STINT_LIST_DEFINE (locker_doubts, locker_t, doubt_node);
 STINT_INDEX_DEFINE (locker_tasks, locker_t, task, stint_index_next);
 STINT_INDEX_DEFINE (locker_index, locker_t, key, stint_index_mix);
-STINT_POOL_DEFINE (locker_pool, locker_t, link);
+STINT_POOL_DEFINE (locker_pool, locker_t);
 STINT_HEAP_DEFINE (locker_lost, locker_t, until, place);
 STINT_HEAP_DEFINE (locker_leases, locker_t, expires, place);
 
@@ -74,12 +73,11 @@ typedef struct {
     journal_place_t kept;    //  Location of the value's record
     uint32_t value_size;     //  Bytes of the value
     uint8_t value [STINT_LOCK_VALUE_MAX];  //  The value
-    uint32_t link;                         //  Next free slot
 } lock_t;
 
 STINT_LIST_DEFINE (lock_free, lock_t, free_node);
 STINT_LIST_DEFINE (lock_kept, lock_t, kept_node);
-STINT_TABLE_DEFINE (lock_pool, lock_t, key, stint_index_mix, link);
+STINT_TABLE_DEFINE (lock_pool, lock_t, key, stint_index_mix);
 
 typedef struct {
     lock_pool_t locks;      //  All locks, by slot

@@ -42,7 +42,7 @@ s_take_lane (backlog_t *self, uint32_t slot)
         self->key_count++;
     }
     uint32_t count =
-        (uint32_t) s_min (lane->ready.count + lane->again.count, self->keys [at].room);
+        (uint32_t) s_min (lanes_length (&groups->lanes, lane), self->keys [at].room);
     self->keys [at].room -= count;
     return count;
 }

@@ -189,6 +189,18 @@ s_keep_description (const s_keeper_t *self, record_t record)
         apply_now (self->core, &record);
 }
 
+//  Writes the record of a reserved key again, if the key still has this record.
+
+static void
+s_keep_reserved (const s_keeper_t *self, record_t record)
+{
+    const reserved_t *reserved = &self->core->reserved;
+    uint32_t slot = reserved_find (reserved, (uint32_t) record.group, record.name);
+    journal_place_t place = reserved_place (&reserved->keys.pool [slot]);
+    if (place.block == self->number && self->block.data + place.offset == record.whole.data)
+        apply_now (self->core, &record);
+}
+
 void
 keep_tasks (core_t *core, uint64_t number, stint_bytes_t block, core_fetch_fn *fetch,
             void *argument)
@@ -202,6 +214,8 @@ keep_tasks (core_t *core, uint64_t number, stint_bytes_t block, core_fetch_fn *f
             s_keep_step (&self, &record);
         if (record.kind == RECORD_DESCRIPTION)
             s_keep_description (&self, record);
+        if (record.kind == RECORD_UNIQUE || record.kind == RECORD_TOKEN)
+            s_keep_reserved (&self, record);
         for (uint64_t index = 0; index < s_tasks_of (&record); index++)
             s_keep_task (&self, record.id + index);
     }

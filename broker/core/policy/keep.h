@@ -17,11 +17,10 @@ void keep_describe (const core_t *core, uint32_t task, record_t *record);
     ROW (RECORD_KEPT_BATCH, batches, kept, batches, batches_describe)                      \
     ROW (RECORD_KEPT_PRODUCER, producers, kept, producers, producers_describe)             \
     ROW (RECORD_WORKER, roster, kept, workers, roster_describe)                            \
-    ROW (RECORD_RATE, groups.lanes, kept, keys, lanes_describe_bucket)                     \
+    ROW (RECORD_RATE, groups.lanes, kept, buckets, lanes_describe_bucket)                  \
     ROW (RECORD_TIMETABLE, timetable, kept, rows, timetable_describe)                      \
     ROW (RECORD_LOCK, locks, kept, lockers, locks_describe)                                \
     ROW (RECORD_LOCK_VALUE, locks, values, locks, locks_describe_value)                    \
-    ROW (RECORD_UNIQUE, uniques, kept, keys, uniques_describe)                             \
     ROW (RECORD_ACCESS, access, kept, rows, access_describe)                               \
     ROW (RECORD_EVENT, history.events, kept, rows, events_describe)                        \
     ROW (RECORD_MARK, history.marks, kept, rows, marks_describe)                           \
@@ -32,7 +31,7 @@ void keep_describe (const core_t *core, uint32_t task, record_t *record);
 void keep_records (core_t *core, uint64_t number);
 
 //  Writes the full records of tasks again if their payload or result lies in this block,
-//  and likewise steps and the descriptions of groups.
+//  and likewise steps, reserved keys and the descriptions of groups.
 //  `fetch` loads bytes of other blocks that are not in memory.
 void keep_tasks (core_t *core, uint64_t number, stint_bytes_t block, core_fetch_fn *fetch,
                  void *argument);

@@ -30,7 +30,7 @@ bool key_limits_room (const core_t *core, uint32_t group, stint_bytes_t key,
                       uint64_t bytes);
 
 //  Writes how many unfinished tasks, or bytes of their payloads, a key has and may have.
-void key_limits_say (stint_words_t *words, const lane_key_t *key, bool tasks,
-                     uint64_t most);
+void key_limits_say (stint_words_t *words, const char *name, const lane_key_t *key,
+                     bool tasks, uint64_t most);
 
 #endif

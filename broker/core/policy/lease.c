@@ -199,7 +199,8 @@ s_reserve_unique_key (core_t *core, int64_t now, const task_t *task, uint64_t by
     if (terms->unique_for == 0)
         return;
     record_t record = {.kind = RECORD_UNIQUE, .id = task->id, .group = task->group};
-    record.name = terms->unique;
+    record.name = kinds_unique (&core->groups.kinds, task);
+    record.owner = terms->by;
     record.until = now + (int64_t) terms->unique_for;
     //  Room for this record, the end of the task, and perhaps the end of its batch
     journal_begin (core->journal, bytes + RECORD_FIELDS_MAX * 3);
@@ -220,7 +221,7 @@ lease_done (core_t *core, int64_t now, uint32_t slot, stint_bytes_t result,
     keep_describe (core, slot, &record);
     record.result = result;
     record.owner = kinds_terms (&core->groups.kinds, task->kind)->by;
-    record.unique = kinds_terms (&core->groups.kinds, task->kind)->unique;
+    record.unique = kinds_unique (&core->groups.kinds, task);
     record.recap = recap;
     s_ending (core, now, task, &record);
     if (task->holder)

@@ -451,7 +451,7 @@ s_is_used (const core_t *core, int64_t now, uint32_t slot)
     uint32_t ended = group->ended.count + group->dead.count + group->results.count;
     return group->subscribers > 0 || group->takes.count > 0 || group_held (group) > ended
            || !record_settings_equal (&group->settings, &none) || group->version
-           || core->uniques.groups [slot] > 0
+           || core->reserved.groups [slot] > 0
            || rate_level (&group->bucket, groups_rate (&core->groups, slot), now) > 0;
 }
 

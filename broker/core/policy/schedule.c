@@ -181,7 +181,7 @@ s_add_lane (const core_t *core, int64_t now, uint32_t slot, uint32_t most, uint3
         run->again [run->count] = s_is_again (core, &tasks [task]);
         run->tasks [run->count++] = task;
         run->bytes += tasks [task].payload.size;
-        task = lane->again.count > 0 ? 0 : tasks [task].node.next;
+        task = lane->again ? 0 : tasks [task].node.next;
     } while (task && --most > 0 && run->bytes < bytes_max && !pause_holds (core, task)
              && !preferred_holds (core, now, task, worker));
 }
@@ -250,7 +250,7 @@ s_list_preferring (core_t *core, int64_t now, s_source_t from, uint32_t worker,
     if (lane_turns_linked (groups->lanes.lanes.pool, from.lane))
         groups_turn_lane (groups, from.lane);
     else
-        groups->lanes.lanes.pool [from.lane].turn = ++groups->lanes.turns;
+        lanes_count_turn (&groups->lanes, from.lane);
 }
 
 //  Sends a leased task to its worker. A task that had to wait for other tasks, because of

@@ -4,8 +4,10 @@
 #include "broker/core/policy/token.h"
 
 #include "broker/core/apply/apply.h"
+#include "broker/core/policy/disk_reserve.h"
 #include "broker/core/policy/permission.h"
 #include "broker/core/policy/room.h"
+#include "broker/core/state/reserved_record.h"
 #include "common/proto/stint_fields.h"
 
 #define OWNER_DIGITS 16  //  Hexadecimal digits of the hash of a key's name
@@ -30,7 +32,7 @@ s_write_hash (char digits [OWNER_DIGITS], stint_bytes_t text)
 static void
 s_write_owner (token_t *self, const right_t *asker)
 {
-    self->text [0] = UNIQUE_TOKEN;
+    self->text [0] = RESERVED_TOKEN;
     s_write_hash (self->text + 1, permission_who (asker, stint_bytes_of ("")));
 }
 
@@ -76,30 +78,43 @@ token_read (token_t *self, const right_t *asker, stint_bytes_t terms)
 //  deleted task is not known, so that task counts as ending now.
 
 static int64_t
-s_over_at (const core_t *core, int64_t now, const unique_t *key)
+s_over_at (const core_t *core, int64_t now, const record_t *token)
 {
-    if (key->keep_ms == 0)
-        return key->until;
+    if (token->keep == 0)
+        return token->until;
     int64_t last = 0;
-    for (uint32_t index = 0; index < key->count; index++) {
-        uint32_t slot = tasks_find (&core->tasks, key->task + index);
+    for (uint32_t index = 0; index <= token->further; index++) {
+        uint32_t slot = tasks_find (&core->tasks, token->id + index);
         const task_t *task = row_task (core, slot);
         if (slot && !task_ended (task->state))
             return CORE_NEVER;
         int64_t at = slot ? room_ended_at (core, task) : now;
         last = at > last ? at : last;
     }
-    return last + (int64_t) key->keep_ms;
+    return last + (int64_t) token->keep;
 }
 
-const unique_t *
-token_find (const core_t *core, int64_t now, uint32_t group, const token_t *self)
+//  Returns the slot of a token in a group, or 0 if there is none or it is over. A token
+//  whose record cannot be read is not over.
+
+static uint32_t
+s_find (const core_t *core, int64_t now, uint32_t group, const token_t *self)
 {
     if (!*self->text || !group)
-        return NULL;
-    uint32_t slot = uniques_find (&core->uniques, group, stint_bytes_of (self->text));
-    const unique_t *key = &core->uniques.keys.pool [slot];
-    return slot && s_over_at (core, now, key) > now ? key : NULL;
+        return 0;
+    uint32_t slot = reserved_find (&core->reserved, group, stint_bytes_of (self->text));
+    const reserved_key_t *key = &core->reserved.keys.pool [slot];
+    reserved_record_t read;
+    if (!key->lasts)
+        return key->until > now ? slot : 0;
+    bool known = !disk_is_stalled (core) && reserved_record_read (&read, core, slot);
+    return known && s_over_at (core, now, &read.record) <= now ? 0 : slot;
+}
+
+uint64_t
+token_find (const core_t *core, int64_t now, uint32_t group, const token_t *self)
+{
+    return core->reserved.keys.pool [s_find (core, now, group, self)].task;
 }
 
 void
@@ -108,6 +123,7 @@ token_keep (core_t *core, const token_t *self, const record_t *push, uint32_t co
     apply_now (core, &(record_t){.kind = RECORD_TOKEN,
                                  .group = push->group,
                                  .name = stint_bytes_of (self->text),
+                                 .owner = push->terms.by,
                                  .id = push->id,
                                  .further = count - 1,
                                  .batch = push->batch,
@@ -117,20 +133,18 @@ token_keep (core_t *core, const token_t *self, const record_t *push, uint32_t co
 }
 
 bool
-token_renew (core_t *core, int64_t now, uint32_t slot)
+token_renew (core_t *core, int64_t now, record_t *record)
 {
-    int64_t over_at = s_over_at (core, now, &core->uniques.keys.pool [slot]);
+    int64_t over_at = s_over_at (core, now, record);
     if (over_at <= now)
         return false;
-    record_t record = {.kind = RECORD_TOKEN};
-    uniques_describe (&core->uniques, slot, &record);
     if (over_at == CORE_NEVER)
-        record.until = now + (int64_t) (record.keep > RENEW_MS ? record.keep : RENEW_MS);
+        record->until = now + (int64_t) (record->keep > RENEW_MS ? record->keep : RENEW_MS);
     else {
-        record.until = over_at;
-        record.keep = 0;
+        record->until = over_at;
+        record->keep = 0;
     }
-    apply_now (core, &record);
+    apply_now (core, record);
     return true;
 }
 
@@ -139,14 +153,19 @@ token_query (core_t *core, int64_t now, const stint_message_t *message, effects_
 {
     token_t token = {.span_ms = 0};
     s_name (&token, out->asker, message->name);
-    const unique_t *key =
-        token_find (core, now, groups_find (&core->groups, message->group), &token);
-    if (!key) {
+    uint32_t slot = s_find (core, now, groups_find (&core->groups, message->group), &token);
+    reserved_record_t read;
+    if (!slot) {
         effects_refuse (out, "unknown", "no push to this group has the token");
         return;
     }
+    if (disk_is_stalled (core) || !reserved_record_read (&read, core, slot)) {
+        effects_full (out, "the broker cannot read the token from its store now");
+        return;
+    }
+    const record_t *found = &read.record;
     const char *const names [] = {FIELD_TASK, FIELD_COUNT, FIELD_BATCH, FIELD_SUM};
-    const uint64_t values [] = {key->task, key->count, key->batch, key->sum};
+    const uint64_t values [] = {found->id, found->further + 1, found->batch, found->number};
     core->state.size = 0;
     stint_write_map (&core->state, 4);
     for (size_t at = 0; at < 4; at++) {

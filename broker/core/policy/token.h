@@ -3,8 +3,9 @@
 //
 //  A token is a name that a client gives to a whole push. The broker remembers which tasks
 //  the push has created, also when they are deleted. A token is a reservation in the table
-//  of unique keys (unique.h), whose text begins with UNIQUE_TOKEN and a hash of the access
-//  key's name. So no unique key and no token of another access key can take its place.
+//  of reserved keys (reserved_key.h), whose text begins with RESERVED_TOKEN and a hash of
+//  the access key's name. So no unique key and no token of another access key can take its
+//  place.
 
 #ifndef BROKER_TOKEN_H
 #define BROKER_TOKEN_H
@@ -25,17 +26,17 @@ typedef struct {
 //  message.
 const char *token_read (token_t *self, const right_t *asker, stint_bytes_t terms);
 
-//  Returns the reservation of a token in a group, or null if there is none or it is over.
-const unique_t *token_find (const core_t *core, int64_t now, uint32_t group,
-                            const token_t *self);
+//  Returns the first task of the push that has a token in a group; 0 if there is none, or
+//  the token is over.
+uint64_t token_find (const core_t *core, int64_t now, uint32_t group, const token_t *self);
 
 //  Records the token for the `count` tasks of a push that was just applied. The table of
 //  unique keys must have room.
 void token_keep (core_t *core, const token_t *self, const record_t *push, uint32_t count);
 
-//  Extends a reservation that is due, if it is a token that lasts longer because of its
-//  tasks. Returns false if the reservation is over.
-bool token_renew (core_t *core, int64_t now, uint32_t slot);
+//  Extends a reservation that is due, given its record, if it is a token that lasts longer
+//  because of its tasks. Returns false if the reservation is over.
+bool token_renew (core_t *core, int64_t now, record_t *record);
 
 //  Returns the form in which the unique key of a message is stored, which differs for each
 //  access key. The bytes lie in `self`.

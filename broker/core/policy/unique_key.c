@@ -4,9 +4,11 @@
 #include "broker/core/policy/unique_key.h"
 
 #include "broker/core/apply/apply.h"
+#include "broker/core/policy/disk_reserve.h"
 #include "broker/core/policy/lease.h"
 #include "broker/core/policy/scope.h"
 #include "broker/core/policy/token.h"
+#include "broker/core/state/reserved_record.h"
 #include "common/proto/stint_task_options.h"
 #include "common/text/stint_words.h"
 
@@ -17,12 +19,44 @@
 //  Records that a unique key is no longer reserved.
 
 static void
-s_free (core_t *core, uint32_t slot)
+s_free (core_t *core, uint64_t group, stint_bytes_t text)
 {
-    const unique_t *key = &core->uniques.keys.pool [slot];
-    apply_now (core, &(record_t){.kind = RECORD_UNIQUE_GONE,
-                                 .group = key->group,
-                                 .name = stint_bytes_of (key->text)});
+    apply_now (core, &(record_t){.kind = RECORD_UNIQUE_GONE, .group = group, .name = text});
+}
+
+static const unique_t *
+s_key (const core_t *core, uint32_t group, stint_bytes_t text)
+{
+    return uniques_find (&core->groups.kinds.uniques, group, text);
+}
+
+//  Returns the number of the newest task that holds a unique key, or else of the task for
+//  which the key is reserved; 0 when the key is free. An expired reservation does not
+//  count. The next sweep records its end, because a refused push must not change anything.
+
+static uint64_t
+s_holder (const core_t *core, int64_t now, uint32_t group, stint_bytes_t text)
+{
+    uint32_t holder = s_key (core, group, text)->holders.tail;
+    if (holder)
+        return row_task (core, holder)->id;
+    const reserved_t *all = &core->reserved;
+    const reserved_key_t *reserved = &all->keys.pool [reserved_find (all, group, text)];
+    return reserved->until > now ? reserved->task : 0;
+}
+
+//  An older broker of the cluster has room for limits/tasks keys.
+
+uint64_t
+unique_key_most (const core_t *core)
+{
+    return core_may_write (core, RECORD_MANY_KEYS) ? core->limits.keys : core->limits.tasks;
+}
+
+bool
+unique_key_has_room (const core_t *core, uint64_t count)
+{
+    return count == 0 || core_keys_taken (core) + count <= unique_key_most (core);
 }
 
 //  ---------------------------------------------------------------------------------
@@ -66,17 +100,17 @@ s_waiting (const core_t *core, const right_t *asker, uint64_t id)
 
 static void
 s_follow (const core_t *core, const right_t *asker, int64_t now, const after_ask_t *ask,
-          unique_key_t *self)
+          const unique_tasks_t *holders, unique_key_t *self)
 {
-    const unique_t *key = &core->uniques.keys.pool [self->slot];
-    bool named = key->uses == 1 && after_names (ask, key->task);
-    uint32_t waiting = named ? 0 : s_waiting (core, asker, key->task);
+    bool named = holders->count == 1 && after_names (ask, self->holder);
+    uint32_t waiting = named ? 0 : s_waiting (core, asker, self->holder);
     if (waiting && lease_may_have_begun (core, now, waiting))
         waiting = 0;
-    uint64_t ahead = waiting ? key->ahead : key->task;
+    uint64_t first = holders->count > 1 ? row_task (core, holders->head)->id : 0;
+    uint64_t ahead = waiting ? first : self->holder;
     const task_t *task = row_task (core, s_visible (core, asker, ahead));
     bool may = task->id && !kinds_terms (&core->groups.kinds, task->kind)->unique_for;
-    if (key->uses != (waiting > 0) + (ahead > 0 ? 1u : 0u) || (ahead && !may))
+    if (holders->count != (waiting > 0) + (ahead > 0 ? 1u : 0u) || (ahead && !may))
         return;
     self->task = waiting;
     self->ahead = ahead;
@@ -91,30 +125,29 @@ unique_key_look (const core_t *core, const right_t *asker, int64_t now, uint32_t
     if (!self.asks)
         return self;
     self.then = terms->unique_then;
-    self.slot = group ? uniques_find (&core->uniques, group, terms->unique) : 0;
-    const unique_t *key = &core->uniques.keys.pool [self.slot];
-    //  An expired reservation of a unique key does not count. The next sweep
-    //  records its end, because a push that is refused must not change anything
-    if (self.slot && key->uses == 0 && key->until <= now)
-        self.slot = 0;
-    if (self.slot && self.then == TERMS_REPLACE && key->uses == 1)
-        self.task = s_waiting (core, asker, key->task);
-    if (self.slot && self.then == TERMS_FOLLOW)
-        s_follow (core, asker, now, &push->tasks->ask, &self);
+    self.text = terms->unique;
+    self.holder = group ? s_holder (core, now, group, self.text) : 0;
+    if (!self.holder)
+        return self;
+    const unique_tasks_t *holders = &s_key (core, group, self.text)->holders;
+    if (self.then == TERMS_REPLACE && holders->count == 1)
+        self.task = s_waiting (core, asker, self.holder);
+    if (self.then == TERMS_FOLLOW)
+        s_follow (core, asker, now, &push->tasks->ask, holders, &self);
     return self;
 }
 
 bool
 unique_key_taken (const unique_key_t *self)
 {
-    return self->slot && !self->task && !self->ahead;
+    return self->holder && !self->task && !self->ahead;
 }
 
 void
 unique_key_answer (core_t *core, const unique_key_t *self, int64_t now,
                    const stint_message_t *message, const char *full, effects_t *out)
 {
-    uint64_t task = core->uniques.keys.pool [self->slot].task;
+    uint64_t task = self->holder;
     if (self->then == TERMS_REFUSE || self->then == TERMS_FOLLOW) {
         effects_refuse (out, "taken", "another task of the group has this unique key")->id =
             task;
@@ -139,8 +172,9 @@ unique_key_replace (core_t *core, const unique_key_t *self, int64_t now, uint64_
                     effects_t *out)
 {
     stint_words_t words = {.size = 0};
-    if (core->uniques.keys.pool [self->slot].until > 0)
-        s_free (core, self->slot);
+    uint32_t group = row_task (core, self->task)->group;
+    if (reserved_find (&core->reserved, group, self->text))
+        s_free (core, group, self->text);
     stint_words_add (&words, STINT_REPLACED_BY);
     stint_words_number (&words, core->next_id);
     assert (words.size <= UNIQUE_KEY_REPLACED_MAX);
@@ -152,13 +186,12 @@ uint64_t
 unique_key_task (const core_t *core, const right_t *asker, uint32_t group,
                  stint_bytes_t text)
 {
-    uint32_t key = group ? uniques_find (&core->uniques, group, text) : 0;
-    uint32_t slot = tasks_find (&core->tasks, core->uniques.keys.pool [key].task);
+    uint32_t slot = tasks_find (&core->tasks, s_holder (core, 0, group, text));
     if (slot && scope_task (core, asker, slot))
         return row_task (core, slot)->id;
     uint64_t newest = 0;
-    for (slot = ended_keys_last (&core->ended_keys, group, text); slot;
-         slot = ended_tasks_before (core->ended_keys.tasks, slot)) {
+    for (slot = s_key (core, group, text)->others.tail; slot;
+         slot = unique_tasks_before (core->groups.kinds.uniques.tasks, slot)) {
         if (row_task (core, slot)->id > newest && scope_task (core, asker, slot))
             newest = row_task (core, slot)->id;
     }
@@ -174,12 +207,12 @@ unique_key_task (const core_t *core, const right_t *asker, uint32_t group,
 static uint64_t
 s_later (const core_t *core, const task_t *task, stint_bytes_t text)
 {
-    uint32_t slot = ended_keys_last (&core->ended_keys, task->group, text);
+    uint32_t slot = s_key (core, task->group, text)->others.tail;
     for (int looks = 0; slot && looks < LOOKS_MAX; looks++) {
         const task_t *other = row_task (core, slot);
         if (other->id > task->id && other->state != STINT_CANCELLED)
             return other->id;
-        slot = ended_tasks_before (core->ended_keys.tasks, slot);
+        slot = unique_tasks_before (core->groups.kinds.uniques.tasks, slot);
     }
     return 0;
 }
@@ -192,23 +225,22 @@ static uint64_t
 s_other (const core_t *core, int64_t now, const task_t *task)
 {
     const terms_t *terms = kinds_terms (&core->groups.kinds, task->kind);
-    stint_bytes_t text = terms->unique;
+    stint_bytes_t text = kinds_unique (&core->groups.kinds, task);
     if (text.size == 0)
         return 0;
-    uint32_t slot = uniques_find (&core->uniques, task->group, text);
-    const unique_t *key = &core->uniques.keys.pool [slot];
-    bool taken = slot && (key->uses > 0 || (key->task != task->id && key->until > now));
-    if (taken)
-        return key->task;
+    uint64_t holder = s_holder (core, now, task->group, text);
+    if (holder && holder != task->id)
+        return holder;
     return terms->unique_then == TERMS_FOLLOW ? s_later (core, task, text) : 0;
 }
 
 bool
 unique_key_may_retry (const core_t *core, int64_t now, const task_t *task)
 {
+    stint_bytes_t text = kinds_unique (&core->groups.kinds, task);
     return s_other (core, now, task) == 0
-           && uniques_room (&core->uniques, task->group,
-                            kinds_terms (&core->groups.kinds, task->kind)->unique);
+           && (text.size == 0 || unique_key_has_room (core, 1)
+               || core_has_key (core, task->group, text));
 }
 
 void
@@ -229,16 +261,26 @@ unique_key_refuse_retry (const core_t *core, int64_t now, const task_t *task,
 //  ---------------------------------------------------------------------------------
 //  Reservation of keys after the end of their task
 
+//  A sweep reads records, so it waits while the disk does not respond.
+
+int64_t
+unique_key_sweep_at (const core_t *core)
+{
+    uint32_t slot = reserved_first (&core->reserved);
+    bool waits = !slot || !core->fetch || disk_is_stalled (core);
+    return waits ? CORE_NEVER : core->reserved.keys.pool [slot].until;
+}
+
 bool
 unique_key_sweep (core_t *core, int64_t now)
 {
-    const unique_t *pool = core->uniques.keys.pool;
+    reserved_record_t read;
     for (int count = 0; count < SWEEP_MAX; count++) {
-        uint32_t slot = uniques_first (&core->uniques);
-        if (!slot || pool [slot].until > now)
+        if (unique_key_sweep_at (core) > now
+            || !reserved_record_read (&read, core, reserved_first (&core->reserved)))
             return false;
-        if (!token_renew (core, now, slot))
-            s_free (core, slot);
+        if (!token_renew (core, now, &read.record))
+            s_free (core, read.record.group, read.record.name);
     }
     return true;
 }
@@ -246,12 +288,15 @@ unique_key_sweep (core_t *core, int64_t now)
 uint64_t
 unique_key_free_group (core_t *core, uint32_t group, uint64_t after)
 {
-    const unique_pool_t *keys = &core->uniques.keys;
-    for (uint32_t count = 0; core->uniques.groups [group] > 0 && count < GROUP_MAX;) {
+    const reserved_pool_t *keys = &core->reserved.keys;
+    reserved_record_t read;
+    for (uint32_t count = 0; core->reserved.groups [group] > 0 && count < GROUP_MAX;) {
         after = after < keys->used ? after + 1 : 1;
-        if (keys->pool [after].group != group || keys->pool [after].until == 0)
+        if (keys->pool [after].group != group)
             continue;
-        s_free (core, (uint32_t) after);
+        if (!reserved_record_read (&read, core, (uint32_t) after))
+            break;
+        s_free (core, group, read.record.name);
         count++;
     }
     return after;

@@ -12,8 +12,10 @@
 //  The state of the unique key that a push asks for.
 
 typedef struct {
-    bool asks;       //  The push has a unique key
-    uint32_t slot;   //  Slot of the unique key, if it is taken
+    bool asks;           //  The push has a unique key
+    stint_bytes_t text;  //  The key; borrowed from the push
+    uint64_t holder;     //  Newest task that holds the key, or for which it is reserved; 0:
+                      //  the key is free
     uint64_t then;   //  What happens to the push when the key is taken, a terms_then_t
     uint32_t task;   //  Slot of the task that the push replaces, or 0
     uint64_t ahead;  //  Number of the task that the push follows, or 0
@@ -23,6 +25,11 @@ typedef struct {
 //  expired does not count. `push` is null if its tasks are invalid. Changes nothing.
 unique_key_t unique_key_look (const core_t *core, const right_t *asker, int64_t now,
                               uint32_t group, const record_t *push);
+
+//  Returns the most unique keys that tasks may hold or that may be reserved, and true if
+//  there is room for `count` more.
+uint64_t unique_key_most (const core_t *core);
+bool unique_key_has_room (const core_t *core, uint64_t count);
 
 //  Returns true when a push must not create a task, because its unique key is taken.
 bool unique_key_taken (const unique_key_t *self);
@@ -48,8 +55,10 @@ void unique_key_refuse_retry (const core_t *core, int64_t now, const task_t *tas
                               effects_t *out);
 
 //  Releases unique keys whose reservation has expired, some at a time. Returns true when
-//  more expired reservations remain.
+//  more expired reservations remain. unique_key_sweep_at returns when the next one is due,
+//  or CORE_NEVER.
 bool unique_key_sweep (core_t *core, int64_t now);
+int64_t unique_key_sweep_at (const core_t *core);
 
 //  Releases the reserved keys of a group, some at a time. The search begins behind the slot
 //  `after`. Returns the slot behind which the next call continues.

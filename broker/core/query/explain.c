@@ -127,7 +127,7 @@ s_explain_after (explain_t *self)
 //  keys.
 
 static uint32_t
-s_count (const explain_t *self, const record_settings_t *settings, const lane_key_t **first)
+s_count (const explain_t *self, const record_settings_t *settings, uint32_t *first)
 {
     const lanes_t *lanes = &self->core->groups.lanes;
     uint32_t lane = self->group->lanes.all.head;
@@ -138,7 +138,7 @@ s_count (const explain_t *self, const record_settings_t *settings, const lane_ke
         bool full = (settings->key_tasks && key->pending >= settings->key_tasks)
                     || (settings->key_bytes && key->bytes >= settings->key_bytes);
         if (row->key && full && key->lane == lane) {  //  Count each key once
-            *first = count > 0 ? *first : key;
+            *first = count > 0 ? *first : row->key;
             count++;
         }
         lane = row->group_node.next;
@@ -168,16 +168,19 @@ static void
 s_explain_keys (explain_t *self)
 {
     record_settings_t settings = groups_settings (&self->core->groups, self->slot);
-    const lane_key_t *key = NULL;
+    const lane_keys_t *keys = &self->core->groups.lanes.keys;
+    uint32_t first = 0;
     s_explain_disk_full (self);
     if (self->task || (!settings.key_tasks && !settings.key_bytes)
         || !scope_group (self->core, self->asker, self->slot))
         return;
-    uint32_t count = s_count (self, &settings, &key);
+    uint32_t count = s_count (self, &settings, &first);
     if (count == 0)
         return;
+    const lane_key_t *key = &keys->pool [first];
+    const key_string_t name = key_table_string (&keys->table, first);
     bool tasks = settings.key_tasks && key->pending >= settings.key_tasks;
-    key_limits_say (&self->words, key, tasks,
+    key_limits_say (&self->words, name.text, key, tasks,
                     tasks ? settings.key_tasks : settings.key_bytes);
     explain_add (self, ": it can push no more for now");
     if (count > 1) {
@@ -186,7 +189,7 @@ s_explain_keys (explain_t *self)
         stint_words_count (&self->words, count - 1, "other key");
     }
     explain_gate (self, tasks ? "key_tasks" : "key_bytes");
-    explain_text (self, FIELD_KEY, key->text);
+    explain_text (self, FIELD_KEY, name.text);
     explain_number (self, FIELD_TASKS, key->pending);
     explain_number (self, FIELD_BYTES, key->bytes);
     explain_number (self, FIELD_KEYS, count);
@@ -543,16 +546,17 @@ s_order (explain_t *self)
         return;
     uint32_t slot = order->current ? order->current : order->running.head;
     const task_t *before = &pool [slot];
+    const key_string_t name = groups_order_text (&self->core->groups, order);
     bool named = scope_task (self->core, self->asker, slot);
     explain_add (self, named ? "task " : "another task");
     if (named)
         stint_words_number (&self->words, before->id);
     explain_add (self, " of its order \"");
-    explain_add (self, order->text);
+    explain_add (self, name.text);
     explain_add (self, "\" has not ended: it is ");
     explain_add (self, stint_state_name ((stint_state_t) before->state));
     explain_gate (self, "order");
-    explain_text (self, FIELD_ORDER, order->text);
+    explain_text (self, FIELD_ORDER, name.text);
     explain_number (self, FIELD_TASK, named ? before->id : 0);
 }
 
@@ -560,18 +564,19 @@ static void
 s_key (explain_t *self)
 {
     const groups_t *groups = &self->core->groups;
-    uint32_t slot = groups->kinds.kinds.pool [self->task->kind].key;
+    uint32_t slot = groups_task_key (groups, self->task);
     const lane_key_t *key = &groups->lanes.keys.pool [slot];
     uint64_t most = groups_settings (groups, self->slot).key_running;
     if (self->task->state != STINT_READY || !slot || most == 0 || key->running < most)
         return;
+    const key_string_t name = key_table_string (&groups->lanes.keys.table, slot);
     explain_add (self, "key_running is reached: ");
     stint_words_count (&self->words, key->running, "task");
     explain_add (self, " of key \"");
-    explain_add (self, key->text);
+    explain_add (self, name.text);
     explain_add (self, key->running == 1 ? "\" runs" : "\" run");
     explain_gate (self, "key_running");
-    explain_text (self, FIELD_KEY, key->text);
+    explain_text (self, FIELD_KEY, name.text);
     explain_number (self, FIELD_RUNNING, key->running);
 }
 
@@ -590,15 +595,15 @@ static void
 s_key_rate (explain_t *self)
 {
     const groups_t *groups = &self->core->groups;
-    uint32_t slot = groups->kinds.kinds.pool [self->task->kind].key;
-    const lane_key_t *key = &groups->lanes.keys.pool [slot];
-    if (self->task->state != STINT_READY || !key->bucket.dry
-        || key->bucket.wake <= self->now)
+    uint32_t slot = groups_task_key (groups, self->task);
+    const rate_t *bucket = lanes_bucket (&groups->lanes, slot);
+    if (self->task->state != STINT_READY || !bucket->dry || bucket->wake <= self->now)
         return;
+    const key_string_t name = key_table_string (&groups->lanes.keys.table, slot);
     explain_add (self, "key_rate of key \"");
-    explain_add (self, key->text);
+    explain_add (self, name.text);
     explain_add (self, "\"");
-    s_next_token (self, FIELD_KEY_RATE, key->bucket.wake);
+    s_next_token (self, FIELD_KEY_RATE, bucket->wake);
 }
 
 //  ---------------------------------------------------------------------------------
@@ -664,7 +669,7 @@ s_first_token (const explain_t *self)
     uint32_t lane = self->group->lanes.all.head;
     for (int looks = 0; lane && looks < EXPLAIN_LOOKS_MAX; looks++) {
         const lane_t *row = &lanes->lanes.pool [lane];
-        const rate_t *bucket = &lanes->keys.pool [row->key].bucket;
+        const rate_t *bucket = lanes_bucket (lanes, row->key);
         int64_t next = bucket->dry ? bucket->wake : 0;
         if (lane_first (row) && next < first)
             first = next;
@@ -827,12 +832,12 @@ s_ahead_in_lane (const explain_t *self, const lane_t *lane)
 {
     const task_t *pool = self->core->tasks.tasks.pool;
     uint32_t slot = (uint32_t) (self->task - pool);
+    lane_again_t again = lanes_again (&self->core->groups.lanes, lane);
     bool first_time = task_list_linked (pool, slot);
-    uint32_t ahead = first_time ? lane->again.count : 0;
-    for (uint32_t at = 0; !first_time && at < lane->again.count && at < EXPLAIN_LOOKS_MAX;
-         at++)
-        ahead += pool [lane->again.slots [at]].id < self->task->id;
-    if (!first_time && lane->again.count > EXPLAIN_LOOKS_MAX)
+    uint32_t ahead = first_time ? again.count : 0;
+    for (uint32_t at = 0; !first_time && at < again.count && at < EXPLAIN_LOOKS_MAX; at++)
+        ahead += pool [again.slots [at]].id < self->task->id;
+    if (!first_time && again.count > EXPLAIN_LOOKS_MAX)
         return EXPLAIN_LOOKS_MAX;
     while (first_time && ahead < EXPLAIN_LOOKS_MAX
            && (slot = task_list_before (pool, slot)) != 0)
@@ -852,7 +857,7 @@ s_ahead (const explain_t *self)
     uint32_t lane = self->group->lanes.all.head;
     for (int looks = 0; lane && looks < EXPLAIN_LOOKS_MAX; looks++) {
         if (pool [lane].priority > own->priority)
-            ahead += pool [lane].ready.count + pool [lane].again.count;
+            ahead += lanes_length (&self->core->groups.lanes, &pool [lane]);
         lane = pool [lane].group_node.next;
     }
     return lane || ahead > EXPLAIN_LOOKS_MAX ? EXPLAIN_LOOKS_MAX : (uint32_t) ahead;

@@ -307,8 +307,9 @@ s_earlier (const core_t *core, uint32_t slot, int64_t at)
 static int64_t
 s_earliest (const core_t *core, const lane_t *lane, int64_t at, uint32_t *looks)
 {
-    for (uint32_t row = 0; row<lane->again.count && * looks> 0; row++, (*looks)--)
-        at = s_earlier (core, lane->again.slots [row], at);
+    lane_again_t again = lanes_again (&core->groups.lanes, lane);
+    for (uint32_t row = 0; *looks > 0 && row < again.count; row++, (*looks)--)
+        at = s_earlier (core, again.slots [row], at);
     return s_earlier (core, lane->ready.head, at);
 }
 

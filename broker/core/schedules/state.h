@@ -47,7 +47,6 @@ typedef struct {
     uint32_t place;     //  Index in the heap of schedules that are not paused
     journal_place_t kept;                 //  Location of the schedule's last full record
     stint_node_t kept_node;               //  Link in the list of all schedules, by `kept`
-    uint32_t link;                        //  Next free slot
     uint32_t body_size;                   //  Bytes of the payload
     uint32_t terms_size;                  //  Bytes of the terms
     uint32_t meta_size;                   //  Bytes of the metadata
@@ -57,7 +56,7 @@ typedef struct {
 } timetable_row_t;
 
 STINT_LIST_DEFINE (timetable_kept, timetable_row_t, kept_node);
-STINT_TABLE_DEFINE (timetable_pool, timetable_row_t, key, stint_index_mix, link);
+STINT_TABLE_DEFINE (timetable_pool, timetable_row_t, key, stint_index_mix);
 STINT_HEAP_DEFINE (timetable_wakes, timetable_row_t, wake, place);
 
 typedef struct {

@@ -38,13 +38,12 @@ typedef struct {
     uint64_t revision;       //  Number of the change
     uint8_t *text;           //  File of a valid key
     uint32_t size;           //  Bytes of the file
-    uint32_t link;           //  Next free slot
     journal_place_t kept;    //  Location of the row's record
     stint_node_t kept_node;  //  Link in the list of all rows, by `kept`
 } access_row_t;
 
 STINT_LIST_DEFINE (access_kept, access_row_t, kept_node);
-STINT_POOL_DEFINE (access_pool, access_row_t, link);
+STINT_POOL_DEFINE (access_pool, access_row_t);
 
 typedef struct {
     access_pool_t rows;  //  Keys and revoked halves, by slot

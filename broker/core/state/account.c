@@ -8,9 +8,9 @@
 #include <string.h>
 
 void
-accounts_init (accounts_t *self, uint32_t capacity, uint64_t salt)
+accounts_init (accounts_t *self, uint32_t kinds, uint64_t salt)
 {
-    account_pool_init (&self->rows, capacity, salt);
+    account_pool_init (&self->rows, 2 * kinds, salt);
     self->salt = salt;
 }
 
@@ -41,4 +41,23 @@ accounts_close (accounts_t *self, uint32_t slot)
         return;
     assert (self->rows.pool [slot].tasks == 0);
     account_pool_remove (&self->rows, slot);
+}
+
+uint32_t
+accounts_reserve (accounts_t *self, stint_bytes_t name)
+{
+    if (name.size == 0
+        || (self->rows.count >= self->rows.capacity / 2 && !accounts_find (self, name)))
+        return 0;
+    uint32_t slot = accounts_open (self, name);
+    self->rows.pool [slot].reserved++;
+    return slot;
+}
+
+void
+accounts_release (accounts_t *self, uint32_t slot)
+{
+    if (slot)
+        self->rows.pool [slot].reserved--;
+    accounts_close (self, slot);
 }

@@ -1,9 +1,9 @@
 //  account: unfinished tasks and bytes that each API key has pushed
 //  SPDX-License-Identifier: MPL-2.0
 //
-//  An account counts the unfinished tasks of one API key. It exists while the broker holds
-//  tasks that were pushed with this key. A task refers to the account of its API key
-//  through its terms: see kind.h.
+//  An account counts the unfinished tasks and the reserved keys of one API key. It exists
+//  while the broker holds tasks or reserved keys of this API key. A task refers to the
+//  account of its API key through its terms: see kind.h.
 
 #ifndef BROKER_ACCOUNT_H
 #define BROKER_ACCOUNT_H
@@ -14,22 +14,22 @@
 typedef struct {
     uint64_t hash;                   //  Hash of the name; 0 when the slot is free
     char name [TERMS_TEXT_MAX + 1];  //  Name of the key
-    uint32_t uses;                   //  Wishes that refer to the account
+    uint32_t uses;                   //  Kinds and reserved keys that refer to the account
+    uint32_t reserved;               //  Reserved keys and tokens
     uint64_t tasks;                  //  Unfinished tasks
     uint64_t bytes;                  //  Bytes of their payloads, metadata and steps
-    uint32_t link;                   //  Next free slot
 } account_t;
 
-STINT_GROWING_TABLE_DEFINE (account_pool, account_t, hash, stint_index_mix, link);
+STINT_GROWING_TABLE_DEFINE (account_pool, account_t, hash, stint_index_mix);
 
 typedef struct {
     account_pool_t rows;  //  All accounts
     uint64_t salt;        //  Salt of the hashes
 } accounts_t;
 
-//  Reserves address space for up to `capacity` accounts. Memory is used only as accounts
-//  are created.
-void accounts_init (accounts_t *self, uint32_t capacity, uint64_t salt);
+//  Reserves address space for the accounts of `kinds` kinds, and as many that only have
+//  reserved keys. Memory is used only as accounts are created.
+void accounts_init (accounts_t *self, uint32_t kinds, uint64_t salt);
 
 //  Returns the slot of the account with a name, or 0.
 uint32_t accounts_find (const accounts_t *self, stint_bytes_t name);
@@ -39,5 +39,10 @@ uint32_t accounts_find (const accounts_t *self, stint_bytes_t name);
 //  accounts_open.
 uint32_t accounts_open (accounts_t *self, stint_bytes_t name);
 void accounts_close (accounts_t *self, uint32_t slot);
+
+//  Open and close an account likewise, for a reserved key. accounts_reserve returns 0 if
+//  the table has no room for the account.
+uint32_t accounts_reserve (accounts_t *self, stint_bytes_t name);
+void accounts_release (accounts_t *self, uint32_t slot);
 
 #endif

@@ -97,7 +97,6 @@ typedef struct {
     uint64_t parent;          //  Task whose step has created the batch: see steps/policy.h
     stint_node_t abort_node;  //  Link in the list of batches to be aborted
     stint_node_t news_node;   //  Link in the list of batches with new outcomes
-    uint32_t link;            //  Next free slot
 } batch_t;
 
 STINT_LIST_DEFINE (batch_kept, batch_t, kept_node);
@@ -107,7 +106,7 @@ STINT_LIST_DEFINE (batch_ages, batch_t, age.node);
 STINT_LIST_DEFINE (batch_siblings, batch_t, age.sibling);
 STINT_LIST_DEFINE (batch_resumes, batch_t, pause.node);
 STINT_INDEX_DEFINE (batch_names, batch_t, key, stint_index_mix);
-STINT_TABLE_DEFINE (batch_pool, batch_t, id, stint_index_next, link);
+STINT_TABLE_DEFINE (batch_pool, batch_t, id, stint_index_next);
 
 typedef struct {
     batch_pool_t batches;      //  All batches, by slot

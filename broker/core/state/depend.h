@@ -26,7 +26,7 @@
 typedef struct {
     uint32_t waiter;    //  Slot of the waiter; 0 when the slot is free
     uint32_t source;    //  Slot of the source
-    uint32_t next;      //  The waiter's next edge; the next free slot
+    uint32_t next;      //  The waiter's next edge
     bool met;           //  The source has ended
     stint_node_t node;  //  Link in a list of the source: `waiting` or `cancelled`
 } edge_t;
@@ -36,7 +36,6 @@ typedef struct {
     stint_list_t waiting;    //  Edges whose source has not ended
     stint_list_t cancelled;  //  Edges of tasks that were cancelled because of the source
     uint32_t edges;          //  Number of edges
-    uint32_t link;           //  Next free slot
 } source_t;
 
 typedef struct {
@@ -51,16 +50,15 @@ typedef struct {
     uint32_t waiting;   //  Edges whose source has not ended
     uint32_t when;      //  Condition, an after_when_t
     stint_node_t node;  //  Link in the list of doomed, freed, held or revived waiters
-    uint32_t link;      //  Next free slot
     bool rests;         //  The task has ended without success
     bool held;          //  It is in the list of held waiters
 } waiter_t;
 
 STINT_LIST_DEFINE (edge_list, edge_t, node);
 STINT_LIST_DEFINE (waiter_list, waiter_t, node);
-STINT_POOL_DEFINE (edge_pool, edge_t, next);
-STINT_TABLE_DEFINE (source_pool, source_t, key, stint_index_mix, link);
-STINT_TABLE_DEFINE (waiter_pool, waiter_t, id, stint_index_next, link);
+STINT_POOL_DEFINE (edge_pool, edge_t);
+STINT_GROWING_TABLE_DEFINE (source_pool, source_t, key, stint_index_mix);
+STINT_GROWING_TABLE_DEFINE (waiter_pool, waiter_t, id, stint_index_next);
 
 typedef struct {
     edge_pool_t edges;

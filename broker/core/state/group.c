@@ -6,15 +6,15 @@
 #include "broker/core/journal/word.h"
 
 void
-groups_init (groups_t *self, uint32_t capacity, uint32_t tasks, uint32_t sessions,
+groups_init (groups_t *self, uint32_t capacity, task_pool_t *pool, uint32_t sessions,
              const record_settings_t *defaults, uint64_t salt)
 {
     *self = (groups_t){.defaults = *defaults, .salt = salt};
     group_pool_init (&self->groups, capacity);
     stint_index_init (&self->index, capacity, salt);
-    uint32_t kinds = tasks + 1;  //  A task has two kinds during groups_renew_kind
+    kinds_init (&self->kinds, pool, salt);
+    uint32_t tasks = pool->capacity, kinds = self->kinds.kinds.capacity;
     lanes_init (&self->lanes, capacity + kinds, tasks, salt);
-    kinds_init (&self->kinds, kinds, salt);
     needs_init (&self->needs, capacity, kinds, sessions, salt);
     prefers_init (&self->prefers, tasks, sessions, salt);
 }
@@ -51,11 +51,8 @@ groups_next (const groups_t *self)
 {
     if (self->groups.count == self->groups.capacity)
         return 0;
-    return self->groups.free ? self->groups.free : self->groups.used + 1;
+    return stint_slots_next (&self->groups.slots);
 }
-
-//  A recovery may create groups in any order of their slots, so slots that are skipped go
-//  on the list of free slots.
 
 void
 groups_ensure (groups_t *self, uint32_t slot)
@@ -66,15 +63,7 @@ groups_ensure (groups_t *self, uint32_t slot)
         group_ages_rotate (&self->ages, pool, slot);
         return;
     }
-    while (self->groups.used < slot) {
-        pool [++self->groups.used].link = self->groups.free;
-        self->groups.free = self->groups.used;
-    }
-    uint32_t *link = &self->groups.free;
-    while (*link != slot)
-        link = &pool [*link].link;
-    *link = pool [slot].link;
-    self->groups.count++;
+    stint_slots_take (&self->groups.slots, slot);
     pool [slot] = (group_t){.used = true};
     pool [slot].rated = self->defaults.rate > 0 || self->defaults.key_rate > 0;
     group_ages_append (&self->ages, pool, slot);

@@ -80,7 +80,6 @@ typedef struct {
     int64_t budget_at;          //  When the last retry was paid from the budget
     uint32_t budget;            //  Retry budget: see budget.h
     uint32_t reserved;          //  Session last reserved for suspects
-    uint32_t link;              //  Next free slot
     bool used;                  //  The slot is in use
 } group_t;
 
@@ -91,7 +90,7 @@ STINT_LIST_DEFINE (group_retries, group_t, retry_node);
 STINT_LIST_DEFINE (group_holds, group_t, holds_node);
 STINT_LIST_DEFINE (group_ages, group_t, age_node);
 STINT_INDEX_DEFINE (group_index, group_t, key, stint_index_mix);
-STINT_POOL_DEFINE (group_pool, group_t, link);
+STINT_POOL_DEFINE (group_pool, group_t);
 STINT_HEAP_DEFINE (group_dry, group_t, bucket.wake, bucket.place);
 
 typedef struct {
@@ -108,14 +107,15 @@ typedef struct {
     needs_t needs;               //  Needs of tasks of all groups
     prefers_t prefers;           //  Preferred workers of tasks of all groups
     group_dry_t dry;             //  Groups without a token, by the time of the next one
-    lane_key_dry_t dry_keys;  //  Keys of all groups without a token, by the next one's time
-    uint32_t hand;            //  Key at which the next search for full buckets begins
+    lane_bucket_dry_t dry_keys;  //  Empty buckets of keys, by the time of the next token
+    uint32_t hand;               //  Bucket at which the next search for full ones begins
     record_settings_t defaults;  //  Default settings
     uint64_t salt;               //  Salt of the hashes of names
 } groups_t;
 
-//  Reserves address space for `capacity` groups, `tasks` tasks and `sessions` workers.
-void groups_init (groups_t *self, uint32_t capacity, uint32_t tasks, uint32_t sessions,
+//  Reserves address space for `capacity` groups, the tasks of a pool and `sessions`
+//  workers. Adds columns to that pool.
+void groups_init (groups_t *self, uint32_t capacity, task_pool_t *tasks, uint32_t sessions,
                   const record_settings_t *defaults, uint64_t salt);
 void groups_clear (groups_t *self);
 

@@ -4,30 +4,32 @@
 #include "broker/core/state/group_prefers.h"
 #include "broker/core/state/group_rates.h"
 
-#include <string.h>
-
-uint32_t
-groups_open_kind (groups_t *self, uint32_t group, const terms_t *terms, bool ended)
+static kind_tables_t
+s_tables (groups_t *self, const task_t *task)
 {
-    uint32_t kind = kinds_open (&self->kinds, &self->lanes, &self->needs,
-                                &self->groups.pool [group].lanes, group, terms, ended);
-    uint32_t key = self->kinds.kinds.pool [kind].key;
-    //  Settings do not update keys without tasks, so do it now
-    if (self->lanes.keys.pool [key].bucket.dry)
-        groups_renew_key (self, key);
-    return kind;
+    return (kind_tables_t){&self->lanes, &self->needs,
+                           &self->groups.pool [task->group].lanes};
 }
 
 void
-groups_close_kind (groups_t *self, task_t *task)
+groups_set_terms (groups_t *self, task_t *task, const terms_t *terms, bool ended)
 {
-    if (task->kind)
-        kinds_close (&self->kinds, &self->lanes, &self->needs,
-                     &self->groups.pool [task->group].lanes, task->kind);
-    task->kind = 0;
+    const kind_tables_t tables = s_tables (self, task);
+    kinds_set (&self->kinds, &tables, task, terms, ended);
+    uint32_t key = groups_task_key (self, task);
+    //  Settings do not update keys without tasks, so do it now
+    if (lanes_bucket (&self->lanes, key)->dry)
+        groups_renew_key (self, key);
 }
 
-//  The old kind owns the texts of the terms, so it is closed last.
+void
+groups_drop_terms (groups_t *self, task_t *task)
+{
+    if (!task->kind)
+        return;
+    const kind_tables_t tables = s_tables (self, task);
+    kinds_drop (&self->kinds, &tables, task);
+}
 
 void
 groups_renew_kind (groups_t *self, task_t *task, bool ended)
@@ -35,53 +37,45 @@ groups_renew_kind (groups_t *self, task_t *task, bool ended)
     if (kinds_terms (&self->kinds, task->kind)->needs.size == 0)
         return;
     terms_t terms = groups_terms (self, task);
-    uint32_t kind = groups_open_kind (self, task->group, &terms, ended);
-    groups_close_kind (self, task);
-    task->kind = kind;
+    groups_set_terms (self, task, &terms, ended);
 }
-
-//  Copies the text of the terms before closing their kind, which may own the text.
 
 void
 groups_keep_owner (groups_t *self, task_t *task, stint_bytes_t owner, stint_bytes_t unique)
 {
     if (!task->kind && owner.size == 0 && unique.size == 0)
         return;
-    terms_t terms = *kinds_terms (&self->kinds, task->kind);
-    char text [TERMS_TEXT_MAX + 1];
-    bool known = terms.by.size > 0;
-    if (owner.size == 0)
-        owner = terms.by;
+    const kind_t *kind = &self->kinds.kinds.pool [task->kind];
+    terms_t terms = kind->terms;
     terms.by.size = 0;
-    if (known && unique.size == 0 && !terms_any (&terms)
-        && !self->kinds.kinds.pool [task->kind].key)
+    if (kind->terms.by.size > 0 && unique.size == 0 && !terms_any (&terms) && !kind->keyed
+        && !kind->ordered && !kind->unique)
         return;
-    if (owner.size > 0)
-        memcpy (text, owner.data, owner.size);
-    owner.data = (const uint8_t *) text;
-    groups_close_kind (self, task);
-    terms = (terms_t){.by = owner, .unique = unique};
+    terms = (terms_t){.by = owner.size > 0 ? owner : kind->terms.by, .unique = unique};
     if (terms_any (&terms))
-        task->kind = groups_open_kind (self, task->group, &terms, true);
+        groups_set_terms (self, task, &terms, true);
+    else
+        groups_drop_terms (self, task);
 }
 
 void
 groups_expect_end (const groups_t *self, const task_t *next, const task_t *later)
 {
-    const kind_t *kind = &self->kinds.kinds.pool [next->kind];
-    __builtin_prefetch (&self->kinds.kinds.pool [later->kind], 1);
-    __builtin_prefetch (&self->lanes.keys.pool [kind->key], 1);
-    __builtin_prefetch (&self->lanes.keys.pool [kind->key].link, 1);
-    __builtin_prefetch (&self->lanes.lanes.pool [kind->lane], 1);
-    __builtin_prefetch (&self->lanes.lanes.pool [kind->lane].link, 1);
+    if (self->kinds.kinds.pool [later->kind].keyed)
+        __builtin_prefetch (&self->lanes.lanes.pool [groups_lane (self, later)], 1);
+    __builtin_prefetch (&self->lanes.keys.pool [groups_task_key (self, next)], 1);
 }
 
 terms_t
 groups_terms (const groups_t *self, const task_t *task)
 {
-    terms_t terms = *kinds_terms (&self->kinds, task->kind);
-    uint32_t key = self->kinds.kinds.pool [task->kind].key;
-    terms.key = stint_bytes_of (self->lanes.keys.pool [key].text);
+    const kinds_t *kinds = &self->kinds;
+    terms_t terms = *kinds_terms (kinds, task->kind);
+    terms.key = key_table_text (&self->lanes.keys.table, groups_task_key (self, task));
+    terms.unique = kinds_unique (kinds, task);
+    if (kinds->kinds.pool [task->kind].ordered)
+        terms.order =
+            key_table_text (&kinds->orders.table, kinds->order_of [task - kinds->tasks]);
     return terms;
 }
 
@@ -91,9 +85,9 @@ s_enter_lane (groups_t *self, task_t *tasks, uint32_t task, bool early)
     uint32_t lane = groups_lane (self, &tasks [task]);
     const order_t *order = groups_order (self, &tasks [task]);
     if (order && order->rotates)
-        lane_rotate (&self->lanes.lanes.pool [lane], tasks, task);
+        lanes_rotate (&self->lanes, lane, tasks, task);
     else
-        lane_enqueue (&self->lanes.lanes.pool [lane], tasks, task, early);
+        lanes_enqueue (&self->lanes, lane, tasks, task, early);
     if (self->lanes.lanes.pool [lane].need)
         self->needs.rows.pool [self->lanes.lanes.pool [lane].need].ready++;
     if (!lane_turns_linked (self->lanes.lanes.pool, lane))
@@ -144,7 +138,7 @@ groups_dequeue (groups_t *self, task_t *tasks, uint32_t task)
     uint32_t lane = groups_lane (self, &tasks [task]);
     bool aside = tasks [task].holder && groups_prefer_no_more (self, tasks, task);
     if (!aside)
-        lane_dequeue (&self->lanes.lanes.pool [lane], tasks, task);
+        lanes_dequeue (&self->lanes, lane, tasks, task);
     if (self->lanes.lanes.pool [lane].need)
         self->needs.rows.pool [self->lanes.lanes.pool [lane].need].ready--;
     if (!aside && lane_first (&self->lanes.lanes.pool [lane]) == 0)
@@ -174,7 +168,7 @@ groups_leave_retries (groups_t *self, task_t *tasks, uint32_t slot)
 void
 groups_count_running (groups_t *self, const task_t *task, bool running)
 {
-    uint32_t slot = self->kinds.kinds.pool [task->kind].key;
+    uint32_t slot = groups_task_key (self, task);
     uint32_t need = self->kinds.kinds.pool [task->kind].need;
     if (need)
         self->needs.rows.pool [need].running += running ? 1u : UINT32_MAX;
@@ -194,11 +188,14 @@ groups_count_pending (groups_t *self, const task_t *task, bool pending)
     const kind_t *kind = &self->kinds.kinds.pool [task->kind];
     uint64_t size = task->payload.size - task->meta;
     uint64_t bytes = pending ? size : -size;
-    if (kind->key) {
-        self->lanes.keys.pool [kind->key].pending += pending ? 1u : UINT32_MAX;
-        self->lanes.keys.pool [kind->key].bytes += bytes;
+    uint32_t key = groups_task_key (self, task);
+    if (key) {
+        self->lanes.keys.pool [key].pending += pending ? 1u : UINT32_MAX;
+        self->lanes.keys.pool [key].bytes += bytes;
     }
-    uint32_t slot = kind->wish ? self->kinds.wishes.pool [kind->wish].account : 0;
+    if (kind->terms.unique_for)
+        self->kinds.reserving += pending ? 1u : UINT32_MAX;
+    uint32_t slot = kind->account;
     if (slot) {
         uint64_t both = task->payload.size;  //  With the metadata
         self->kinds.accounts.rows.pool [slot].tasks += pending ? 1u : UINT64_MAX;
@@ -290,7 +287,7 @@ groups_lane_room (const groups_t *self, uint32_t lane)
     uint32_t key = self->lanes.lanes.pool [lane].key;
     uint64_t most = GROUPS_SETTING (self, self->lanes.lanes.pool [lane].group, key_running);
     uint32_t running = self->lanes.keys.pool [key].running;
-    if (self->lanes.keys.pool [key].bucket.dry)
+    if (lanes_bucket (&self->lanes, key)->dry)
         return 0;
     if (most == 0 || !key)
         return UINT64_MAX;
@@ -309,7 +306,7 @@ groups_update_lane (groups_t *self, uint32_t lane)
     uint32_t need = pool [lane].need;
     lane_turns_t *turns = &groups_turns (self, &pool [lane]) [priority];
     uint32_t *levels = need ? &self->needs.rows.pool [need].levels : &group->levels;
-    pool [lane].turn = ++self->lanes.turns;
+    lanes_count_turn (&self->lanes, lane);
     if (may)
         lane_turns_append (turns, pool, lane);
     else

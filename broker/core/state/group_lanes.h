@@ -6,11 +6,10 @@
 
 #include "broker/core/state/group.h"
 
-//  groups_open_kind returns the kind, a number that stands for the terms of a task, and
-//  adds one task to it. groups_close_kind removes a task from its kind.
-uint32_t groups_open_kind (groups_t *self, uint32_t group, const terms_t *terms,
-                           bool ended);
-void groups_close_kind (groups_t *self, task_t *task);
+//  groups_set_terms gives terms to a task, as kinds_set does. groups_drop_terms deletes
+//  them, if the task has any.
+void groups_set_terms (groups_t *self, task_t *task, const terms_t *terms, bool ended);
+void groups_drop_terms (groups_t *self, task_t *task);
 
 //  Makes the need of a task dormant when the task has `ended`, or active before its retry,
 //  for which the table of needs must have room. The task must not be in a lane.
@@ -37,8 +36,18 @@ terms_t groups_terms (const groups_t *self, const task_t *task);
 static inline uint32_t
 groups_lane (const groups_t *self, const task_t *task)
 {
-    return task->kind ? self->kinds.kinds.pool [task->kind].lane
-                      : self->groups.pool [task->group].lanes.own [TERMS_PRIORITY - 1];
+    if (!task->kind)
+        return self->groups.pool [task->group].lanes.own [TERMS_PRIORITY - 1];
+    const kind_t *kind = &self->kinds.kinds.pool [task->kind];
+    return kind->keyed ? self->kinds.lane_of [task - self->kinds.tasks] : kind->lane;
+}
+
+//  Returns the slot of the key (--key) of a task; 0: none.
+static inline uint32_t
+groups_task_key (const groups_t *self, const task_t *task)
+{
+    bool keyed = self->kinds.kinds.pool [task->kind].keyed;
+    return keyed ? self->lanes.lanes.pool [groups_lane (self, task)].key : 0;
 }
 
 //  Returns the slot of what a task needs from its worker (--needs); 0: nothing.
@@ -52,8 +61,18 @@ groups_need (const groups_t *self, const task_t *task)
 static inline order_t *
 groups_order (const groups_t *self, const task_t *task)
 {
-    uint32_t order = self->kinds.kinds.pool [task->kind].order;
-    return order ? &self->kinds.orders.pool [order] : NULL;
+    const kinds_t *kinds = &self->kinds;
+    if (!kinds->kinds.pool [task->kind].ordered)
+        return NULL;
+    return &kinds->orders.pool [kinds->order_of [task - kinds->tasks]];
+}
+
+//  Returns the text of an order.
+static inline key_string_t
+groups_order_text (const groups_t *self, const order_t *order)
+{
+    const order_pool_t *orders = &self->kinds.orders;
+    return key_table_string (&orders->table, (uint32_t) (order - orders->pool));
 }
 
 //  groups_enqueue puts a ready task into its lane (lane.h), or, if the task may have
@@ -70,7 +89,8 @@ void groups_leave_retries (groups_t *self, task_t *tasks, uint32_t task);
 //  Adds a task to the running tasks of its key, its need and its order, or removes it.
 void groups_count_running (groups_t *self, const task_t *task, bool running);
 
-//  Adds a task and its payload to the unfinished tasks of its key, or removes them.
+//  Adds a task and its payload to the unfinished tasks of its key and its account, or
+//  removes them.
 void groups_count_pending (groups_t *self, const task_t *task, bool pending);
 
 //  Returns which priorities of a group have tasks that may start, one bit each, whatever
@@ -100,7 +120,7 @@ static inline void
 groups_turn_lane (groups_t *self, uint32_t lane)
 {
     lane_t *pool = self->lanes.lanes.pool;
-    pool [lane].turn = ++self->lanes.turns;
+    lanes_count_turn (&self->lanes, lane);
     lane_turns_rotate (&groups_turns (self, &pool [lane]) [pool [lane].priority], pool,
                        lane);
 }

@@ -166,7 +166,7 @@ groups_step_aside (groups_t *self, task_t *tasks, uint32_t task)
     prefers_t *prefers = &self->prefers;
     uint32_t slot = tasks [task].holder;
     uint32_t lane = groups_lane (self, &tasks [task]);
-    lane_dequeue (&self->lanes.lanes.pool [lane], tasks, task);
+    lanes_dequeue (&self->lanes, lane, tasks, task);
     prefers->tasks.pool [slot].aside = true;
     prefer_waits_push (&prefers->waits, prefers->tasks.pool, slot);
     self->groups.pool [tasks [task].group].prefers.aside++;
@@ -185,7 +185,7 @@ s_return (groups_t *self, task_t *tasks, uint32_t slot)
     prefer_waits_remove (&prefers->waits, prefers->tasks.pool, slot);
     prefers->tasks.pool [slot].aside = false;
     self->groups.pool [tasks [task].group].prefers.aside--;
-    lane_enqueue (&self->lanes.lanes.pool [lane], tasks, task, true);
+    lanes_enqueue (&self->lanes, lane, tasks, task, true);
     if (!lane_turns_linked (self->lanes.lanes.pool, lane))
         groups_update_lane (self, lane);
 }

@@ -28,8 +28,8 @@ groups_tokens (const groups_t *self, uint32_t lane, int64_t now)
     uint64_t tokens = rate_tokens (&group->bucket, groups_rate (self, slot), now);
     if (!key)
         return tokens;
-    uint64_t of_key = rate_tokens (&self->lanes.keys.pool [key].bucket,
-                                   groups_key_rate (self, slot), now);
+    uint64_t of_key =
+        rate_tokens (lanes_bucket (&self->lanes, key), groups_key_rate (self, slot), now);
     return of_key < tokens ? of_key : tokens;
 }
 
@@ -50,14 +50,17 @@ groups_renew_group (groups_t *self, uint32_t slot)
 void
 groups_renew_key (groups_t *self, uint32_t key)
 {
-    lane_key_t *pool = self->lanes.keys.pool;
-    rate_t *bucket = &pool [key].bucket;
+    lane_bucket_t *pool = self->lanes.buckets.pool;
+    uint32_t slot = lanes_find_bucket (&self->lanes, key);
+    uint32_t group = self->lanes.keys.pool [key].head.group;
+    rate_t *bucket = &pool [slot].bucket;
+    assert (slot);
     if (bucket->dry)
-        lane_key_dry_remove (&self->dry_keys, pool, key);
-    bucket->wake = rate_next (bucket, groups_key_rate (self, pool [key].group));
+        lane_bucket_dry_remove (&self->dry_keys, pool, slot);
+    bucket->wake = rate_next (bucket, groups_key_rate (self, group));
     bucket->dry = bucket->wake > bucket->at;
     if (bucket->dry)
-        lane_key_dry_push (&self->dry_keys, pool, key);
+        lane_bucket_dry_push (&self->dry_keys, pool, slot);
     groups_update_key (self, key);
 }
 
@@ -77,7 +80,7 @@ groups_renew_rates (groups_t *self, uint32_t slot)
     groups_renew_rated (self, slot);
     for (uint32_t lane = group->lanes.all.head; lane; lane = pool [lane].group_node.next) {
         uint32_t key = pool [lane].key;
-        if (self->lanes.keys.pool [key].bucket.level > 0)
+        if (lanes_find_bucket (&self->lanes, key))
             groups_renew_key (self, key);
     }
 }
@@ -98,13 +101,13 @@ s_wake_group (groups_t *self, int64_t now)
 static bool
 s_wake_key (groups_t *self, int64_t now)
 {
-    lane_key_t *pool = self->lanes.keys.pool;
+    lane_bucket_t *pool = self->lanes.buckets.pool;
     uint32_t slot = self->dry_keys.count > 0 ? self->dry_keys.slots [0] : 0;
     if (!slot || pool [slot].bucket.wake > now)
         return false;
-    lane_key_dry_remove (&self->dry_keys, pool, slot);
+    lane_bucket_dry_remove (&self->dry_keys, pool, slot);
     pool [slot].bucket.dry = false;
-    groups_update_key (self, slot);
+    groups_update_key (self, (uint32_t) pool [slot].key);
     return true;
 }
 
@@ -127,7 +130,7 @@ groups_wake_at (const groups_t *self)
     if (self->dry.count > 0)
         at = self->groups.pool [self->dry.slots [0]].bucket.wake;
     if (self->dry_keys.count > 0) {
-        int64_t key = self->lanes.keys.pool [self->dry_keys.slots [0]].bucket.wake;
+        int64_t key = self->lanes.buckets.pool [self->dry_keys.slots [0]].bucket.wake;
         at = key < at ? key : at;
     }
     return at;
@@ -139,10 +142,8 @@ groups_look (groups_t *self, int64_t now, bool any)
     const lanes_t *lanes = &self->lanes;
     if (lanes->kept.count == 0)
         return 0;
-    self->hand = self->hand % lanes->keys.used + 1;
-    const lane_key_t *key = &lanes->keys.pool [self->hand];
-    if (key->bucket.level == 0)
-        return 0;
-    rate_limit_t limit = groups_key_rate (self, key->group);
-    return any || rate_level (&key->bucket, limit, now) == 0 ? self->hand : 0;
+    self->hand = self->hand % lanes->buckets.used + 1;
+    const lane_bucket_t *row = &lanes->buckets.pool [self->hand];
+    rate_limit_t limit = groups_key_rate (self, lanes->keys.pool [row->key].head.group);
+    return any || rate_level (&row->bucket, limit, now) == 0 ? (uint32_t) row->key : 0;
 }

@@ -25,8 +25,8 @@ uint64_t groups_tokens (const groups_t *self, uint32_t lane, int64_t now);
 //  Compute when a token bucket gets its next token. groups_renew_rates updates a group and
 //  its keys with tasks, after their settings have changed; groups_renew_rated updates a
 //  group after its own settings have changed; groups_renew_group and groups_renew_key
-//  update one bucket. An empty bucket counts as empty until groups_wake finds that the time
-//  of its next token has come.
+//  update one bucket, which the key must have. An empty bucket counts as empty until
+//  groups_wake finds that the time of its next token has come.
 void groups_renew_rates (groups_t *self, uint32_t slot);
 void groups_renew_rated (groups_t *self, uint32_t slot);
 void groups_renew_group (groups_t *self, uint32_t slot);

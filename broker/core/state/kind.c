@@ -3,195 +3,215 @@
 
 #include "broker/core/state/kind.h"
 
-#include "broker/core/journal/word.h"
 #include "common/containers/stint_memory.h"
 
 #include <string.h>
 
+#define MALLOC_BYTES 24  //  Most bytes that malloc adds to a small request
+
 void
-kinds_init (kinds_t *self, uint32_t capacity, uint64_t salt)
+kinds_init (kinds_t *self, task_pool_t *tasks, uint64_t salt)
 {
-    *self = (kinds_t){.salt = salt};
-    kind_pool_init (&self->kinds, capacity);
-    stint_growing_init (&self->index, capacity, salt);
-    wish_pool_init (&self->wishes, capacity, salt);
-    order_pool_init (&self->orders, capacity, salt);
+    uint32_t capacity = tasks->capacity + 1;  //  A task has two kinds during kinds_set
+    memset (self, 0, sizeof *self);
+    self->salt = salt;
+    self->tasks = tasks->pool;
+    self->lane_of = stint_slots_add_column (&tasks->slots, sizeof *self->lane_of);
+    self->order_of = stint_slots_add_column (&tasks->slots, sizeof *self->order_of);
+    kind_pool_init (&self->kinds, capacity, salt);
+    key_table_init (&self->orders.table, capacity, sizeof (order_t), salt);
+    uniques_init (&self->uniques, tasks, salt);
     accounts_init (&self->accounts, capacity, salt);
 }
 
 void
 kinds_clear (kinds_t *self)
 {
-    for (uint32_t slot = 1; slot <= self->wishes.used; slot++)
-        free (self->wishes.pool [slot].texts);
+    for (uint32_t slot = 1; slot <= self->kinds.used; slot++)
+        free (self->kinds.pool [slot].texts);
     kind_pool_clear (&self->kinds);
-    stint_growing_clear (&self->index);
-    wish_pool_clear (&self->wishes);
-    order_pool_clear (&self->orders);
+    key_table_clear (&self->orders.table);
+    uniques_clear (&self->uniques);
     account_pool_clear (&self->accounts.rows);
 }
 
-static uint32_t
-s_open_order (kinds_t *self, uint32_t group, stint_bytes_t text)
-{
-    if (text.size == 0)
-        return 0;
-    uint64_t hash = word_key (self->salt, group, text);
-    uint32_t slot = order_pool_find (&self->orders, hash);
-    if (!slot) {
-        slot = order_pool_add (&self->orders, hash);
-        memcpy (self->orders.pool [slot].text, text.data, text.size);
-    }
-    self->orders.pool [slot].uses++;
-    return slot;
-}
-
-static void
-s_close_order (kinds_t *self, uint32_t order)
-{
-    if (!order || --self->orders.pool [order].uses > 0)
-        return;
-    assert (self->orders.pool [order].current == 0);
-    order_pool_remove (&self->orders, order);
-}
+//  ---------------------------------------------------------------------------------
+//  Kinds
 
 #define NO_ROW(...)
-#define SIZE(name, ...) +(wish->terms.name.data == terms->name.data ? terms->name.size : 0)
+#define SIZE(name, ...) +(kind->terms.name.data == terms->name.data ? terms->name.size : 0)
 #define COPY(name, ...)                                                                    \
-    if (terms->name.size > 0 && wish->terms.name.data == terms->name.data) {               \
+    if (terms->name.size > 0 && kind->terms.name.data == terms->name.data) {               \
         memcpy (to, terms->name.data, terms->name.size);                                   \
-        wish->terms.name.data = to;                                                        \
+        kind->terms.name.data = to;                                                        \
         to += terms->name.size;                                                            \
     }
 
-//  Copies the texts that a wish still borrows, because no table has them. Their memory is
-//  allocated for each wish: few wishes have such texts, and there may be as many wishes as
+//  Copies the texts that a kind still borrows, because no table has them. Their memory is
+//  allocated for each kind: few kinds have such texts, and there may be as many kinds as
 //  tasks.
 
 static void
-s_keep_texts (wish_t *wish, const terms_t *terms)
+s_keep_texts (kinds_t *self, kind_t *kind, const terms_t *terms)
 {
     size_t size = 0 STINT_TASK_OPTIONS (NO_ROW, SIZE, NO_ROW);
     if (size == 0)
         return;
-    uint8_t *to = wish->texts = stint_make (size, 1);
+    uint8_t *to = kind->texts = stint_make (size, 1);
+    kind->text_bytes = size + MALLOC_BYTES;
+    self->text_bytes += kind->text_bytes;
     STINT_TASK_OPTIONS (NO_ROW, COPY, NO_ROW)
 }
 
-//  Returns the wish (terms without a key) with these terms, and creates it if necessary.
-//  There may be as many wishes (terms without a key) as tasks.
-
 static uint32_t
-s_open_wish (kinds_t *self, needs_t *needs, uint32_t group, const terms_t *terms,
-             bool ended)
+s_priority (const terms_t *terms)
 {
-    if (!terms_more (terms))
-        return 0;
-    bool dormant = ended && terms->needs.size > 0;
-    uint64_t salt = stint_index_mix (self->salt ^ group ^ (uint64_t) dormant << 32);
-    uint64_t hash = terms_hash (terms, salt) | 1;
-    uint32_t slot = wish_pool_find (&self->wishes, hash);
-    wish_t *wish = &self->wishes.pool [slot];
-    if (!slot) {
-        slot = wish_pool_add (&self->wishes, hash);
-        wish = &self->wishes.pool [slot];
-        wish->terms = *terms;
-        wish->order = s_open_order (self, group, terms->order);
-        if (dormant)
-            wish->dormant = needs_open_dormant (needs, group, terms->needs);
-        else {
-            wish->need = needs_open (needs, group, terms->needs);
-            wish->terms.needs = stint_bytes_of (needs->rows.pool [wish->need].text);
-        }
-        wish->account = accounts_open (&self->accounts, terms->by);
-        wish->terms.key = (stint_bytes_t){NULL, 0};
-        wish->terms.order = stint_bytes_of (self->orders.pool [wish->order].text);
-        wish->terms.by = stint_bytes_of (self->accounts.rows.pool [wish->account].name);
-        if (terms->unique.size > 0)
-            memcpy (wish->unique, terms->unique.data, terms->unique.size);
-        wish->terms.unique = stint_bytes_of (wish->unique);
-        s_keep_texts (wish, terms);
-    }
-    wish->uses++;
-    return slot;
+    return (uint32_t) (terms->priority ? terms->priority : TERMS_PRIORITY) - 1;
 }
+
+//  Fills in a new kind, which has its flags. `terms` are those without keys.
 
 static void
-s_close_wish (kinds_t *self, needs_t *needs, uint32_t slot)
+s_make (kinds_t *self, const kind_tables_t *tables, uint32_t group, kind_t *kind,
+        const terms_t *terms, bool dormant)
 {
-    wish_t *wish = &self->wishes.pool [slot];
-    if (!slot || --wish->uses > 0)
-        return;
-    s_close_order (self, wish->order);
-    if (wish->dormant)
-        needs_close_dormant (needs, wish->dormant);
-    else
-        needs_close (needs, wish->need);
-    accounts_close (&self->accounts, wish->account);
-    free (wish->texts);
-    wish_pool_remove (&self->wishes, slot);
+    kind->terms = *terms;
+    if (dormant)
+        kind->dormant = needs_open_dormant (tables->needs, group, terms->needs);
+    else {
+        kind->need = needs_open (tables->needs, group, terms->needs);
+        kind->terms.needs = stint_bytes_of (tables->needs->rows.pool [kind->need].text);
+    }
+    kind->account = accounts_open (&self->accounts, terms->by);
+    kind->terms.by = stint_bytes_of (self->accounts.rows.pool [kind->account].name);
+    s_keep_texts (self, kind, terms);
+    if (!kind->keyed)
+        kind->lane = lanes_open (tables->lanes, tables->set, group, s_priority (terms), 0,
+                                 kind->need);
 }
 
-//  Looks up a kind. Tasks with the same key mostly have the same terms, so each key
-//  remembers one kind (the number for key and terms). The remembered kind avoids a look
-//  into the index, which is rarely in the processor's cache.
+//  Returns the kind for some terms, and creates it if necessary. Counts one more task.
 
 static uint32_t
-s_find (const kinds_t *self, uint32_t noted, uint64_t who)
+s_open (kinds_t *self, const kind_tables_t *tables, uint32_t group, const terms_t *all,
+        bool ended)
 {
-    if (noted && self->kinds.pool [noted].who == who)
-        return noted;
-    return kind_index_find (&self->index, self->kinds.pool, who);
-}
-
-uint32_t
-kinds_open (kinds_t *self, lanes_t *lanes, needs_t *needs, lane_set_t *set, uint32_t group,
-            const terms_t *terms, bool ended)
-{
-    uint32_t key = lanes_open_key (lanes, group, terms->key);
-    uint32_t wish = s_open_wish (self, needs, group, terms, ended);
-    uint32_t *noted = &lanes->keys.pool [key].kind;
-    uint64_t who = (uint64_t) key << 32 | wish;
-    uint32_t slot = s_find (self, *noted, who);
-    if (slot) {
-        lanes_close_key (lanes, key);  //  The kind already holds both
-        s_close_wish (self, needs, wish);
-    }
-    else {
-        slot = kind_pool_add (&self->kinds);
+    bool keyed = all->key.size > 0, ordered = all->order.size > 0;
+    bool unique = all->unique.size > 0, dormant = ended && all->needs.size > 0;
+    uint64_t flags = (uint64_t) (keyed | ordered << 1 | unique << 2 | dormant << 3);
+    terms_t terms = *all;
+    terms.key = terms.order = terms.unique = (stint_bytes_t){NULL, 0};
+    uint64_t hash = stint_index_mix (self->salt ^ group ^ flags << 32);
+    hash = (terms_more (&terms) ? terms_hash (&terms, hash) : hash) | 1;
+    uint32_t slot = kind_pool_find (&self->kinds, hash);
+    if (!slot) {
+        slot = kind_pool_add (&self->kinds, hash);
         kind_t *kind = &self->kinds.pool [slot];
-        kind->who = who;
-        kind->key = key;
-        kind->wish = wish;
-        kind->order = self->wishes.pool [wish].order;
-        kind->need = self->wishes.pool [wish].need;
-        uint64_t priority = terms->priority ? terms->priority : TERMS_PRIORITY;
-        kind->lane =
-            lanes_open (lanes, set, group, (uint32_t) priority - 1, key, kind->need);
-        if (key && !*noted)
-            *noted = slot;
-        else
-            kind_index_put (&self->index, self->kinds.pool, slot);
+        kind->keyed = keyed;
+        kind->ordered = ordered;
+        kind->unique = unique;
+        s_make (self, tables, group, kind, &terms, dormant);
     }
     self->kinds.pool [slot].tasks++;
     return slot;
 }
 
-void
-kinds_close (kinds_t *self, lanes_t *lanes, needs_t *needs, lane_set_t *set, uint32_t kind)
+static void
+s_close (kinds_t *self, const kind_tables_t *tables, uint32_t slot)
 {
-    kind_t *row = &self->kinds.pool [kind];
-    if (--row->tasks > 0)
+    kind_t *kind = &self->kinds.pool [slot];
+    if (--kind->tasks > 0)
         return;
-    if (lanes->keys.pool [row->key].kind == kind)
-        lanes->keys.pool [row->key].kind = 0;
+    if (kind->lane)
+        lanes_close (tables->lanes, tables->set, kind->lane);
+    if (kind->dormant)
+        needs_close_dormant (tables->needs, kind->dormant);
     else
-        kind_index_drop (&self->index, self->kinds.pool, kind);
-    lanes_close (lanes, set, row->lane);
-    lanes_close_key (lanes, row->key);
-    s_close_wish (self, needs, row->wish);
-    kind_pool_remove (&self->kinds, kind);
+        needs_close (tables->needs, kind->need);
+    accounts_close (&self->accounts, kind->account);
+    self->text_bytes -= kind->text_bytes;
+    free (kind->texts);
+    kind_pool_remove (&self->kinds, slot);
 }
+
+//  ---------------------------------------------------------------------------------
+//  The terms of one task
+
+//  Deletes the terms of a task, except for its unique key.
+
+static void
+s_leave (kinds_t *self, const kind_tables_t *tables, const task_t *task)
+{
+    const kind_t *kind = &self->kinds.pool [task->kind];
+    if (kind->keyed)
+        lanes_close (tables->lanes, tables->set, self->lane_of [task - self->tasks]);
+    uint32_t order = kind->ordered ? self->order_of [task - self->tasks] : 0;
+    if (order && --self->orders.pool [order].uses == 0) {
+        assert (self->orders.pool [order].current == 0);
+        key_table_remove (&self->orders.table, order);
+    }
+    s_close (self, tables, task->kind);
+}
+
+//  The present terms may own the texts of the new ones, so they are deleted last.
+
+void
+kinds_set (kinds_t *self, const kind_tables_t *tables, task_t *task, const terms_t *terms,
+           bool ended)
+{
+    uint32_t slot = (uint32_t) (task - self->tasks);
+    uint32_t kind = s_open (self, tables, task->group, terms, ended);
+    uint32_t key = key_table_open (&tables->lanes->keys.table, task->group, terms->key);
+    uint32_t lane = key ? lanes_open (tables->lanes, tables->set, task->group,
+                                      s_priority (terms), key, self->kinds.pool [kind].need)
+                        : 0;
+    uint32_t order = key_table_open (&self->orders.table, task->group, terms->order);
+    if (order)
+        self->orders.pool [order].uses++;
+    bool had = self->kinds.pool [task->kind].unique;
+    if (had && terms->unique.size == 0)
+        uniques_remove (&self->uniques, slot);
+    if (!had && terms->unique.size > 0)
+        uniques_add (&self->uniques, task->group, terms->unique, slot);
+    if (task->kind)
+        s_leave (self, tables, task);
+    task->kind = kind;
+    if (lane)
+        self->lane_of [slot] = lane;
+    if (order)
+        self->order_of [slot] = order;
+}
+
+void
+kinds_copy (kinds_t *self, lanes_t *lanes, task_t *task, const task_t *like)
+{
+    kind_t *kind = &self->kinds.pool [like->kind];
+    assert (like->kind && !kind->unique);
+    task->kind = like->kind;
+    kind->tasks++;
+    if (kind->keyed) {
+        uint32_t lane = self->lane_of [like - self->tasks];
+        self->lane_of [task - self->tasks] = lane;
+        lanes->lanes.pool [lane].uses++;
+    }
+    if (kind->ordered) {
+        uint32_t order = self->order_of [like - self->tasks];
+        self->order_of [task - self->tasks] = order;
+        self->orders.pool [order].uses++;
+    }
+}
+
+void
+kinds_drop (kinds_t *self, const kind_tables_t *tables, task_t *task)
+{
+    if (self->kinds.pool [task->kind].unique)
+        uniques_remove (&self->uniques, (uint32_t) (task - self->tasks));
+    s_leave (self, tables, task);
+    task->kind = 0;
+}
+
+//  ---------------------------------------------------------------------------------
+//  Orders
 
 //  Adds a task to the blocked tasks of an order, which are sorted by number. Only a
 //  recovery can add an earlier task after a later one.

@@ -1,17 +1,18 @@
 //  kind: tasks of a group with the same terms, and orders, whose tasks run one at a time
 //  SPDX-License-Identifier: MPL-2.0
 //
-//  A kind is a number that stands for the terms of a task. Tasks without terms have kind 0.
-//  All other terms are stored once for all tasks that share them, so that each task needs
-//  only four bytes for its terms. Many keys with a few tasks each are common. Therefore a
-//  kind is small: it refers to a key and to a wish, which has all terms except the key and
-//  is stored once for all keys.
+//  A kind is a number that stands for the terms of a task, except for its key, its order
+//  and its unique key. Tasks without terms have kind 0. The terms are stored once for all
+//  tasks that share them. The three keys often differ for each task, so they have small
+//  rows of their own, to which columns of the pool of tasks refer; the kind only says
+//  which of them its tasks have.
 
 #ifndef BROKER_KIND_H
 #define BROKER_KIND_H
 
 #include "broker/core/state/account.h"
 #include "broker/core/state/need_table.h"
+#include "broker/core/state/unique.h"
 #include "common/containers/stint_table.h"
 
 //  The tasks of one group with the same --order, which run one after the other. While one
@@ -20,78 +21,88 @@
 //  first one ends early, that task waits again while the later ones still run.
 
 typedef struct {
-    uint64_t hash;                   //  Hash of group and text; 0 when the slot is free
-    char text [TERMS_TEXT_MAX + 1];  //  Text of the order
-    uint32_t uses;                   //  Wishes with this order
-    uint32_t current;                //  Task that is ready or delayed; 0: none
-    bool rotates;  //  The last task was taken with `orders`: the next one goes to the end
-                   //  of its lane, so that no order starves the others
+    key_head_t head;         //  Group and text of the order
+    uint32_t uses;           //  Tasks with this order
+    uint32_t current;        //  Task that is ready or delayed; 0: none
     task_members_t running;  //  The running tasks, by number
     task_list_t blocked;     //  The other tasks, by number
-    uint64_t gate;           //  Block with the end of the previous task
-    uint32_t link;           //  Next free slot
+    bool rotates;   //  The last task was taken with `orders`: the next one goes to the end
+                    //  of its lane, so that no order starves the others
+    uint64_t gate;  //  Block with the end of the previous task
 } order_t;
 
-//  The terms of tasks of one group, without their key.
-
 typedef struct {
-    uint64_t hash;     //  Hash of group and terms; 0 when the slot is free
-    terms_t terms;     //  Terms without the key; texts borrowed from the members below
-    uint32_t uses;     //  Kinds with this wish
-    uint32_t order;    //  Slot of the order; 0: none
-    uint32_t need;     //  Slot of the need; 0: none, or it is dormant
-    uint32_t account;  //  Slot of the account that pushed the tasks; 0: none
-    char unique [TERMS_TEXT_MAX + 1];  //  Text of terms.unique
-    uint8_t *texts;                    //  Other texts of the terms; null: none
-    uint32_t dormant;                  //  Slot of the dormant need of ended tasks; 0: none
-    uint32_t link;                     //  Next free slot
-} wish_t;
-
-typedef struct {
-    uint64_t who;    //  Key and wish as one number; 0 when the slot is free
-    uint32_t tasks;  //  Tasks of this kind
-    uint32_t wish;   //  Slot of the wish; 0: none
-    uint32_t key;    //  Slot of the key; 0: none
-    uint32_t lane;   //  Slot of the lane for tasks of this kind
-    uint32_t order;  //  Order of the wish
-    uint32_t need;   //  Need of the wish
+    uint64_t hash;      //  Hash of group and terms; 0 when the slot is free
+    uint32_t tasks;     //  Tasks of this kind
+    uint32_t lane;      //  Slot of the lane of these tasks; 0: each has a key, and its lane
+    uint32_t need;      //  Slot of the need; 0: none, or it is dormant
+    uint32_t dormant;   //  Slot of the dormant need of ended tasks; 0: none
+    uint32_t account;   //  Slot of the account that pushed the tasks; 0: none
+    bool keyed;         //  The tasks have a key
+    bool ordered;       //  The tasks have an order
+    bool unique;        //  The tasks have a unique key
+    terms_t terms;      //  Terms without these three; texts borrowed from tables or `texts`
+    uint8_t *texts;     //  Texts of the terms that no table has; null: none
+    size_t text_bytes;  //  Memory that `texts` takes
 } kind_t;
 
-_Static_assert(sizeof (kind_t) == 32, "no kind is in two lines of memory");
-
-STINT_GROWING_TABLE_DEFINE (order_pool, order_t, hash, stint_index_mix, link);
-STINT_GROWING_TABLE_DEFINE (wish_pool, wish_t, hash, stint_index_mix, link);
-STINT_GROWING_DEFINE (kind_index, kind_t, who, stint_index_mix);
-STINT_POOL_DEFINE (kind_pool, kind_t, lane);
+KEY_TABLE_DEFINE (order_pool, order_t);
+STINT_GROWING_TABLE_DEFINE (kind_pool, kind_t, hash, stint_index_mix);
 
 typedef struct {
     kind_pool_t kinds;    //  All kinds
-    kind_index_t index;   //  Kinds by key and wish, without those that a key remembers
-    wish_pool_t wishes;   //  All wishes
+    uint32_t *lane_of;    //  Lanes of the tasks that have a key, by the slot of the task
+    uint32_t *order_of;   //  Orders of the tasks that have one, likewise
+    task_t *tasks;        //  The pool of tasks
+    uint64_t text_bytes;  //  Memory of the texts of all kinds
+    uint32_t reserving;   //  Unfinished tasks whose end will reserve their unique key
     order_pool_t orders;  //  All orders
+    uniques_t uniques;    //  All unique keys
     accounts_t accounts;  //  Accounts of API keys
     uint64_t salt;        //  Salt of the hashes
 } kinds_t;
 
-//  Reserves address space for up to `capacity` kinds. Memory is used only as kinds are
-//  created.
-void kinds_init (kinds_t *self, uint32_t capacity, uint64_t salt);
+//  Reserves address space for the terms of all tasks of a pool, and adds columns to it.
+//  Memory is used only as kinds and keys are created.
+void kinds_init (kinds_t *self, task_pool_t *tasks, uint64_t salt);
 void kinds_clear (kinds_t *self);
 
-//  Returns the kind (a number) for the terms of a task, and adds the task to this kind.
-//  `set` has the queues (lanes) of the group. The need of an `ended` task is dormant.
-uint32_t kinds_open (kinds_t *self, lanes_t *lanes, needs_t *needs, lane_set_t *set,
-                     uint32_t group, const terms_t *terms, bool ended);
+//  The tables that the terms of a task refer to.
 
-//  Removes a task from its kind. A kind is deleted with its last task.
-void kinds_close (kinds_t *self, lanes_t *lanes, needs_t *needs, lane_set_t *set,
-                  uint32_t kind);
+typedef struct {
+    lanes_t *lanes;   //  Lanes and keys of all groups
+    needs_t *needs;   //  Needs of all groups
+    lane_set_t *set;  //  Lanes of the task's group
+} kind_tables_t;
 
-//  Returns the terms that a kind stands for, without the key.
+//  Gives terms to a task that is in no lane and no order. They replace its present terms,
+//  from which they may borrow texts; a unique key can only be kept or dropped. The need of
+//  an `ended` task is dormant. Copies.
+void kinds_set (kinds_t *self, const kind_tables_t *tables, task_t *task,
+                const terms_t *terms, bool ended);
+
+//  Gives a new task the terms of another one of its group, which has no unique key.
+void kinds_copy (kinds_t *self, lanes_t *lanes, task_t *task, const task_t *like);
+
+//  Deletes the terms of a task that is in no lane and no order.
+void kinds_drop (kinds_t *self, const kind_tables_t *tables, task_t *task);
+
+//  Returns the terms that a kind stands for, without key, order and unique key.
 static inline const terms_t *
 kinds_terms (const kinds_t *self, uint32_t kind)
 {
-    return &self->wishes.pool [self->kinds.pool [kind].wish].terms;
+    return &self->kinds.pool [kind].terms;
+}
+
+//  Returns the unique key of a task, which is empty if it has none. Borrows the text from
+//  the task.
+static inline stint_bytes_t
+kinds_unique (const kinds_t *self, const task_t *task)
+{
+    if (!self->kinds.pool [task->kind].unique)
+        return (stint_bytes_t){NULL, 0};
+    uint32_t key = self->uniques.tasks [task - self->tasks].key;
+    return key_table_text (&self->uniques.keys.table, key);
 }
 
 //  Adds a task to the blocked tasks of an order.

@@ -3,71 +3,65 @@
 
 #include "broker/core/state/lane.h"
 
-#include "broker/core/journal/word.h"
-
-#include <string.h>
-
 void
 lanes_init (lanes_t *self, uint32_t lanes, uint32_t keys, uint64_t salt)
 {
-    *self = (lanes_t){.salt = salt};
-    self->paced_max = keys < LANE_PACED_MAX ? keys : LANE_PACED_MAX;
-    uint32_t all = keys + self->paced_max;
+    uint32_t buckets = keys < LANE_PACED_MAX ? keys : LANE_PACED_MAX;
+    *self = (lanes_t){.turns = 0};
     lane_pool_init (&self->lanes, lanes);
-    lane_key_pool_init (&self->keys, all, salt);
+    lane_extras_init (&self->extras, lanes, salt);
+    key_table_init (&self->keys.table, keys + buckets, sizeof (lane_key_t), salt);
+    lane_buckets_init (&self->buckets, buckets, salt);
 }
 
 void
 lanes_clear (lanes_t *self)
 {
-    for (uint32_t slot = 1; slot <= self->lanes.used; slot++)
-        free (self->lanes.pool [slot].again.slots);
+    for (uint32_t slot = 1; slot <= self->extras.used; slot++)
+        free (self->extras.pool [slot].again.slots);
     lane_pool_clear (&self->lanes);
-    lane_key_pool_clear (&self->keys);
+    lane_extras_clear (&self->extras);
+    key_table_clear (&self->keys.table);
+    lane_buckets_clear (&self->buckets);
 }
 
-uint32_t
-lanes_find_key (const lanes_t *self, uint32_t group, stint_bytes_t text)
-{
-    if (text.size == 0)
-        return 0;
-    return lane_key_pool_find (&self->keys, word_key (self->salt, group, text));
-}
+//  ---------------------------------------------------------------------------------
+//  Keys and their lanes
 
-uint32_t
-lanes_open_key (lanes_t *self, uint32_t group, stint_bytes_t text)
-{
-    if (text.size == 0)
-        return 0;
-    uint64_t hash = word_key (self->salt, group, text);
-    uint32_t slot = lane_key_pool_find (&self->keys, hash);
-    if (!slot) {
-        slot = lane_key_pool_add (&self->keys, hash);
-        lane_key_t *key = &self->keys.pool [slot];
-        key->group = group;
-        memcpy (key->text, text.data, text.size);
-    }
-    self->keys.pool [slot].uses++;
-    return slot;
-}
-
-void
-lanes_close_key (lanes_t *self, uint32_t key)
-{
-    lane_key_t *row = &self->keys.pool [key];
-    if (!key || --row->uses > 0)
-        return;
-    assert (row->running == 0 && row->kind == 0);
-    lane_key_pool_remove (&self->keys, key);
-}
-
-void
-lanes_describe_bucket (const lanes_t *self, uint32_t key, record_t *record)
+static void
+s_release_key (lanes_t *self, uint32_t key)
 {
     const lane_key_t *row = &self->keys.pool [key];
-    record->group = row->group;
+    if (!key || row->lane || row->head.flag)
+        return;
+    assert (row->running == 0);
+    key_table_remove (&self->keys.table, key);
+}
+
+uint32_t
+lanes_add_bucket (lanes_t *self, uint32_t key)
+{
+    self->keys.pool [key].head.flag = true;
+    return lane_buckets_add (&self->buckets, key);
+}
+
+void
+lanes_remove_bucket (lanes_t *self, uint32_t bucket)
+{
+    uint32_t key = (uint32_t) self->buckets.pool [bucket].key;
+    lane_bucket_kept_remove (&self->kept, self->buckets.pool, bucket);
+    lane_buckets_remove (&self->buckets, bucket);
+    self->keys.pool [key].head.flag = false;
+    s_release_key (self, key);
+}
+
+void
+lanes_describe_bucket (const lanes_t *self, uint32_t bucket, record_t *record)
+{
+    const lane_bucket_t *row = &self->buckets.pool [bucket];
+    record->group = self->keys.pool [row->key].head.group;
     record->at = row->bucket.at;
-    record->by = stint_bytes_of (row->text);
+    record->by = key_table_text (&self->keys.table, (uint32_t) row->key);
     record->key_level = row->bucket.level;
 }
 
@@ -92,10 +86,10 @@ lanes_open (lanes_t *self, lane_set_t *set, uint32_t group, uint32_t priority, u
     uint32_t *noted = s_noted (self, set, priority, key, need);
     if (!*noted) {
         uint32_t slot = *noted = lane_pool_add (&self->lanes);
-        pool [slot].group = group;
-        pool [slot].priority = priority;
+        pool [slot].group = group & 0xfffff;
+        pool [slot].priority = priority & 15;
         pool [slot].key = key;
-        pool [slot].need = need;
+        pool [slot].need = need & UINT16_MAX;
         lane_list_append (&set->all, pool, slot);
     }
     pool [*noted].uses++;
@@ -106,13 +100,51 @@ void
 lanes_close (lanes_t *self, lane_set_t *set, uint32_t lane)
 {
     lane_t *row = &self->lanes.pool [lane];
+    uint32_t key = row->key;
     if (--row->uses > 0)
         return;
     assert (lane_first (row) == 0 && !lane_turns_linked (self->lanes.pool, lane));
     *s_noted (self, set, row->priority, row->key, row->need) = row->next_of_key;
     lane_list_remove (&set->all, self->lanes.pool, lane);
-    free (row->again.slots);
     lane_pool_remove (&self->lanes, lane);
+    s_release_key (self, key);
+}
+
+//  ---------------------------------------------------------------------------------
+//  The tasks of a lane
+
+//  Returns the extension of a lane; without one, the unused element, which is all zeros.
+
+static lane_extra_t *
+s_extra (const lanes_t *self, uint32_t lane)
+{
+    bool extended = self->lanes.pool [lane].extended;
+    return &self->extras.pool [extended ? lane_extras_find (&self->extras, lane) : 0];
+}
+
+//  Returns the extension of a lane that has tasks, and creates it if necessary.
+
+static lane_extra_t *
+s_extend (lanes_t *self, uint32_t lane, task_t *tasks)
+{
+    lane_t *row = &self->lanes.pool [lane];
+    if (row->extended)
+        return s_extra (self, lane);
+    lane_extra_t *extra = &self->extras.pool [lane_extras_add (&self->extras, lane)];
+    row->extended = true;
+    if (row->again)
+        task_again_push (&extra->again, tasks, row->again);
+    return extra;
+}
+
+lane_again_t
+lanes_again (const lanes_t *self, const lane_t *lane)
+{
+    if (!lane->extended)
+        return (lane_again_t){&lane->again, lane->again != 0};
+    const task_again_t *again =
+        &s_extra (self, (uint32_t) (lane - self->lanes.pool))->again;
+    return (lane_again_t){again->slots, again->count};
 }
 
 //  Returns the task before which a task without earlier attempts belongs in its lane, or 0
@@ -122,64 +154,101 @@ lanes_close (lanes_t *self, lane_set_t *set, uint32_t lane)
 //  themselves, so the search begins behind the last one.
 
 static uint32_t
-s_place (const lane_t *self, const task_t *tasks, uint64_t id)
+s_place (const lane_t *self, const lane_extra_t *extra, const task_t *tasks, uint64_t id)
 {
     uint32_t tail = self->ready.tail;
-    if (!tail || (tasks [tail].id < id && self->passed < id))
+    if (!tail || (tasks [tail].id < id && extra->passed < id))
         return 0;
     uint32_t at = self->ready.head;
-    if (self->latest && tasks [self->latest].id < id)
-        at = tasks [self->latest].node.next;
+    if (extra->latest && tasks [extra->latest].id < id)
+        at = tasks [extra->latest].node.next;
     while (at && tasks [at].id < id)
         at = tasks [at].node.next;
     return at;
 }
 
-void
-lane_enqueue (lane_t *self, task_t *tasks, uint32_t task, bool early)
+static void
+s_enqueue_again (lanes_t *self, uint32_t lane, task_t *tasks, uint32_t task)
 {
+    lane_t *row = &self->lanes.pool [lane];
+    if (!row->again && !row->extended) {
+        row->again = task;
+        return;
+    }
+    task_again_t *again = &s_extend (self, lane, tasks)->again;
+    task_again_push (again, tasks, task);
+    row->again = again->slots [0];
+}
+
+void
+lanes_enqueue (lanes_t *self, uint32_t lane, task_t *tasks, uint32_t task, bool early)
+{
+    lane_t *row = &self->lanes.pool [lane];
     if (early || tasks [task].attempts > 0 || tasks [task].until > 0)
-        task_again_push (&self->again, tasks, task);
+        s_enqueue_again (self, lane, tasks, task);
     else {
-        uint32_t before = s_place (self, tasks, tasks [task].id);
-        task_list_insert (&self->ready, tasks, task, before);
+        uint32_t before = s_place (row, s_extra (self, lane), tasks, tasks [task].id);
+        task_list_insert (&row->ready, tasks, task, before);
         if (before)
-            self->latest = task;
+            s_extend (self, lane, tasks)->latest = task;
     }
 }
 
 void
-lane_rotate (lane_t *self, task_t *tasks, uint32_t task)
+lanes_rotate (lanes_t *self, uint32_t lane, task_t *tasks, uint32_t task)
 {
-    if (tasks [self->ready.tail].id > self->passed)
-        self->passed = tasks [self->ready.tail].id;
-    task_list_append (&self->ready, tasks, task);
+    task_list_t *ready = &self->lanes.pool [lane].ready;
+    if (tasks [ready->tail].id > s_extra (self, lane)->passed)
+        s_extend (self, lane, tasks)->passed = tasks [ready->tail].id;
+    task_list_append (ready, tasks, task);
 }
 
 bool
-lane_approach (lane_t *self, const task_t *tasks, uint64_t id, uint32_t *steps)
+lanes_approach (lanes_t *self, uint32_t lane, task_t *tasks, uint64_t id, uint32_t *steps)
 {
-    uint32_t tail = self->ready.tail;
-    if (!tail || tasks [tail].id < id)
+    const task_list_t *ready = &self->lanes.pool [lane].ready;
+    if (!ready->tail || tasks [ready->tail].id < id)
         return true;
-    if (self->latest && tasks [self->latest].id > id)
-        self->latest = 0;
+    lane_extra_t *extra = s_extend (self, lane, tasks);
+    if (extra->latest && tasks [extra->latest].id > id)
+        extra->latest = 0;
     for (; *steps > 0; --*steps) {
-        uint32_t next = self->latest ? tasks [self->latest].node.next : self->ready.head;
+        uint32_t next = extra->latest ? tasks [extra->latest].node.next : ready->head;
         if (tasks [next].id > id)
             return true;
-        self->latest = next;
+        extra->latest = next;
     }
     return false;
 }
 
-void
-lane_dequeue (lane_t *self, task_t *tasks, uint32_t task)
+static void
+s_dequeue_extended (lanes_t *self, uint32_t lane, task_t *tasks, uint32_t task)
 {
-    if (task == self->latest)
-        self->latest = task_list_before (tasks, task);
+    lane_t *row = &self->lanes.pool [lane];
+    lane_extra_t *extra = s_extra (self, lane);
+    if (task == extra->latest)
+        extra->latest = task_list_before (tasks, task);
     if (task_list_linked (tasks, task))
-        task_list_remove (&self->ready, tasks, task);
+        task_list_remove (&row->ready, tasks, task);
+    else {
+        task_again_remove (&extra->again, tasks, task);
+        row->again = extra->again.count > 0 ? extra->again.slots [0] : 0;
+    }
+    if (lane_first (row))
+        return;
+    free (extra->again.slots);
+    lane_extras_remove (&self->extras, (uint32_t) (extra - self->extras.pool));
+    row->extended = false;
+}
+
+void
+lanes_dequeue (lanes_t *self, uint32_t lane, task_t *tasks, uint32_t task)
+{
+    lane_t *row = &self->lanes.pool [lane];
+    if (row->extended)
+        s_dequeue_extended (self, lane, tasks, task);
+    else if (task == row->again)
+        row->again = 0;
     else
-        task_again_remove (&self->again, tasks, task);
+        task_list_remove (&row->ready, tasks, task);
 }

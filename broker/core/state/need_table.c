@@ -9,6 +9,8 @@
 
 #include <string.h>
 
+_Static_assert(NEEDS_MAX <= UINT16_MAX, "a lane has 16 bits for its need");
+
 static uint32_t
 s_capacity (uint32_t tasks)
 {
@@ -24,7 +26,8 @@ needs_init (needs_t *self, uint32_t groups, uint32_t tasks, uint32_t sessions,
     need_pool_init (&self->rows, capacity, salt);
     dormant_pool_init (&self->dormant, tasks, salt);
     self->lists = stint_make ((size_t) groups + 1, sizeof (need_list_t));
-    self->bits = stint_reserve ((capacity + 1) * self->width, sizeof (uint64_t));
+    self->bits =
+        stint_slots_add_column (&self->rows.slots, self->width * sizeof (uint64_t));
     self->reservations = stint_reserve (capacity, sizeof (reservation_t));
 }
 
@@ -40,7 +43,6 @@ void
 needs_clear (needs_t *self)
 {
     uint32_t capacity = self->rows.capacity;
-    stint_release (self->bits, (capacity + 1) * self->width, sizeof (uint64_t));
     stint_release (self->reservations, capacity, sizeof (reservation_t));
     need_pool_clear (&self->rows);
     dormant_pool_clear (&self->dormant);

@@ -38,7 +38,6 @@ typedef struct {
     stint_node_t met_node;        //  Link in the list of a group's needs that can be served
     stint_node_t idle_node;       //  Link in the list of needs without tasks
     stint_node_t overtaken_node;  //  Link in the list of overtaken needs
-    uint32_t link;                //  Next free slot
     usual_t usual;  //  How long the last attempts with this need ran, with any outcome
     overtaken_t overtaken;  //  Wait of its tasks while smaller ones go first
 } need_row_t;
@@ -47,17 +46,16 @@ STINT_LIST_DEFINE (need_list, need_row_t, group_node);
 STINT_LIST_DEFINE (need_met, need_row_t, met_node);
 STINT_LIST_DEFINE (need_idle, need_row_t, idle_node);
 STINT_LIST_DEFINE (need_overtaken, need_row_t, overtaken_node);
-STINT_GROWING_TABLE_DEFINE (need_pool, need_row_t, hash, stint_index_mix, link);
+STINT_GROWING_TABLE_DEFINE (need_pool, need_row_t, hash, stint_index_mix);
 
 //  A dormant need. Older brokers of a cluster hold an entry for it, so it must be counted.
 
 typedef struct {
     uint64_t hash;  //  Hash of group and text; 0 when the slot is free
     uint32_t uses;  //  Wishes of ended tasks with this need
-    uint32_t link;  //  Next free slot
 } need_dormant_t;
 
-STINT_GROWING_TABLE_DEFINE (dormant_pool, need_dormant_t, hash, stint_index_mix, link);
+STINT_GROWING_TABLE_DEFINE (dormant_pool, need_dormant_t, hash, stint_index_mix);
 
 typedef struct {
     need_pool_t rows;        //  Needs of unfinished tasks, and idle ones

@@ -36,7 +36,6 @@ typedef struct {
     uint32_t left_level;     //  Priority whose tasks are being told about that
     uint32_t left;           //  Number of these tasks that are not yet told
     bool rests;              //  The free workers could not run the tasks: look again later
-    uint32_t link;           //  Next free slot
 } prefer_word_t;
 
 //  The link between a task and a word that it prefers.
@@ -45,7 +44,7 @@ typedef struct {
     uint32_t task;      //  Slot of the task
     uint32_t word;      //  Slot of the word
     stint_node_t node;  //  Link in the list of the word
-    uint32_t next;      //  Next link of the same task, or next free slot
+    uint32_t next;      //  Next link of the same task
 } prefer_link_t;
 
 //  A ready task that prefers some words. Its slot is in the task's `holder`.
@@ -56,7 +55,6 @@ typedef struct {
     uint32_t first;  //  First link to a word
     uint32_t place;  //  Index in the heap of tasks that have left their queue
     bool aside;      //  The task has left its queue
-    uint32_t link;   //  Next free slot
 } prefer_task_t;
 
 //  A word that a worker offers to one of its groups.
@@ -65,7 +63,7 @@ typedef struct {
     uint32_t subscription;  //  Subscription of the worker to the group
     uint32_t word;          //  Slot of the word
     stint_node_t node;      //  Link in the list of free workers of the word
-    uint32_t next;          //  Next offer of the same worker, or next free slot
+    uint32_t next;          //  Next offer of the same worker
 } prefer_offer_t;
 
 STINT_LIST_DEFINE (prefer_links, prefer_link_t, node);
@@ -73,10 +71,10 @@ STINT_LIST_DEFINE (prefer_free, prefer_offer_t, node);
 STINT_LIST_DEFINE (prefer_matches, prefer_word_t, node);
 STINT_LIST_DEFINE (prefer_left, prefer_word_t, left_node);
 STINT_HEAP_DEFINE (prefer_waits, prefer_task_t, until, place);
-STINT_GROWING_TABLE_DEFINE (prefer_word_pool, prefer_word_t, hash, stint_index_mix, link);
-STINT_POOL_DEFINE (prefer_link_pool, prefer_link_t, next);
-STINT_POOL_DEFINE (prefer_task_pool, prefer_task_t, link);
-STINT_POOL_DEFINE (prefer_offer_pool, prefer_offer_t, next);
+STINT_GROWING_TABLE_DEFINE (prefer_word_pool, prefer_word_t, hash, stint_index_mix);
+STINT_POOL_DEFINE (prefer_link_pool, prefer_link_t);
+STINT_POOL_DEFINE (prefer_task_pool, prefer_task_t);
+STINT_POOL_DEFINE (prefer_offer_pool, prefer_offer_t);
 
 //  The preferred words of one group.
 

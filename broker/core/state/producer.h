@@ -24,12 +24,11 @@ typedef struct {
     stint_node_t idle_node;  //  Link in the list of all producers, by `at`
     journal_place_t kept;    //  Location of the producer's last full record
     stint_node_t kept_node;  //  Link in the list of all producers, by `kept`
-    uint32_t link;           //  Next free slot
 } producer_t;
 
 STINT_LIST_DEFINE (producer_kept, producer_t, kept_node);
 STINT_LIST_DEFINE (producer_idle, producer_t, idle_node);
-STINT_TABLE_DEFINE (producer_pool, producer_t, id, stint_index_mix, link);
+STINT_TABLE_DEFINE (producer_pool, producer_t, id, stint_index_mix);
 
 typedef struct {
     producer_pool_t producers;  //  All producers, by slot

@@ -9,12 +9,12 @@
 #include <string.h>
 
 void
-reasons_init (reasons_t *self, uint32_t tasks, uint32_t groups, uint64_t salt)
+reasons_init (reasons_t *self, stint_slots_t *tasks, uint32_t groups, uint64_t salt)
 {
-    *self = (reasons_t){.task_count = tasks + 1, .group_count = groups + 1, .salt = salt};
+    *self = (reasons_t){.group_count = groups + 1, .salt = salt};
     //  REASON_OTHER needs room in each group
     reason_pool_init (&self->reasons, REASONS_MAX + groups, salt);
-    self->tasks = stint_reserve (self->task_count, sizeof *self->tasks);
+    self->tasks = stint_slots_add_column (tasks, sizeof *self->tasks);
     self->groups = stint_reserve (self->group_count, sizeof *self->groups);
 }
 
@@ -22,7 +22,6 @@ void
 reasons_clear (reasons_t *self)
 {
     reason_pool_clear (&self->reasons);
-    stint_release (self->tasks, self->task_count, sizeof *self->tasks);
     stint_release (self->groups, self->group_count, sizeof *self->groups);
 }
 

@@ -47,12 +47,11 @@ typedef struct {
     uint32_t waiting;      //  Number of these tasks that wait for their next attempt
     stint_node_t node;     //  Link in the list of the group's reasons
     stint_node_t single;   //  Link in the list of reasons with one task
-    uint32_t link;         //  Next free slot
 } reason_t;
 
 STINT_LIST_DEFINE (reason_list, reason_t, node);
 STINT_LIST_DEFINE (reason_singles, reason_t, single);
-STINT_TABLE_DEFINE (reason_pool, reason_t, key, stint_index_mix, link);
+STINT_TABLE_DEFINE (reason_pool, reason_t, key, stint_index_mix);
 
 typedef struct {
     uint32_t count;            //  Reasons of the group, without REASON_OTHER
@@ -65,7 +64,6 @@ typedef struct {
     reason_pool_t reasons;   //  All reasons
     reason_task_t *tasks;    //  Reasons of dead tasks, by the slot of the task
     reason_group_t *groups;  //  Reasons of each group, by its slot
-    uint32_t task_count;     //  Capacity of `tasks`
     uint32_t group_count;    //  Capacity of `groups`
     uint32_t others;         //  Number of reasons that are REASON_OTHER
     uint64_t salt;           //  Salt of the hashes
@@ -90,8 +88,8 @@ reason_state (uint64_t state)
     return state == STINT_DEAD_FOR ? STINT_DEAD : state;
 }
 
-//  Reserves address space for the dead tasks among up to `tasks` tasks.
-void reasons_init (reasons_t *self, uint32_t tasks, uint32_t groups, uint64_t salt);
+//  Reserves address space for `groups` groups, and adds a column to the slots of the tasks.
+void reasons_init (reasons_t *self, stint_slots_t *tasks, uint32_t groups, uint64_t salt);
 void reasons_clear (reasons_t *self);
 
 //  Writes the reason that a line of a failure stands for. `reason` must have REASON_MAX + 1

@@ -18,18 +18,15 @@ typedef struct {
     int64_t since;                 //  When this broker learned of it
     int64_t until;                 //  When it counts as ended, if `session` is 0
     uint32_t session;              //  Worker that will report its end; 0: none will
-    uint32_t link;                 //  Next free slot
 } revoked_attempt_t;
 
 typedef struct {
     uint64_t key;    //  A task or batch; 0 when the slot is free
     uint32_t count;  //  Revoked attempts that work for it
-    uint32_t link;   //  Next free slot
 } revoked_key_t;
 
-STINT_GROWING_TABLE_DEFINE (revoked_attempts, revoked_attempt_t, fence, stint_index_mix,
-                            link);
-STINT_GROWING_TABLE_DEFINE (revoked_keys, revoked_key_t, key, stint_index_mix, link);
+STINT_GROWING_TABLE_DEFINE (revoked_attempts, revoked_attempt_t, fence, stint_index_mix);
+STINT_GROWING_TABLE_DEFINE (revoked_keys, revoked_key_t, key, stint_index_mix);
 
 typedef struct {
     revoked_attempts_t attempts;  //  The attempts, by fence

@@ -24,11 +24,10 @@ typedef struct {
     uint32_t sessions;  //  Number of sessions, including lost ones with unreturned tasks
     bool awaited;       //  The worker has not reconnected since the restart
     bool draining;      //  The worker was told to drain since the restart
-    uint32_t link;      //  Next free slot
 } roster_entry_t;
 
 STINT_LIST_DEFINE (roster_kept, roster_entry_t, kept_node);
-STINT_TABLE_DEFINE (roster_pool, roster_entry_t, id, stint_index_mix, link);
+STINT_TABLE_DEFINE (roster_pool, roster_entry_t, id, stint_index_mix);
 
 typedef struct {
     roster_pool_t workers;  //  All workers, by slot

@@ -55,7 +55,6 @@ typedef struct {
     bool draining;    //  The worker was told to drain: it gets no more tasks
     bool attached;    //  The peer waits for tasks or outcomes, or has done so
     bool used;        //  The slot is in use
-    uint32_t link;    //  Next free slot
     unable_t unable;  //  Why the worker can run no task
 } session_t;
 
@@ -64,7 +63,7 @@ STINT_LIST_DEFINE (session_sent, session_t, sent_node);
 STINT_LIST_DEFINE (session_gone, session_t, gone_node);
 STINT_LIST_DEFINE (session_reserved, session_t, reserved_node);
 STINT_LIST_DEFINE (session_starters, session_t, starter_node);
-STINT_POOL_DEFINE (session_pool, session_t, link);
+STINT_POOL_DEFINE (session_pool, session_t);
 
 typedef struct {
     session_pool_t sessions;        //  All sessions, by slot

@@ -14,12 +14,12 @@
 #include "broker/core/state/access.h"
 #include "broker/core/state/batch.h"
 #include "broker/core/state/depend.h"
-#include "broker/core/state/ended_keys.h"
 #include "broker/core/state/group_lanes.h"
 #include "broker/core/state/histogram.h"
 #include "broker/core/state/news.h"
 #include "broker/core/state/producer.h"
 #include "broker/core/state/reason.h"
+#include "broker/core/state/reserved_key.h"
 #include "broker/core/state/revoked.h"
 #include "broker/core/state/right.h"
 #include "broker/core/state/roster.h"
@@ -29,7 +29,6 @@
 #include "broker/core/state/task_past.h"
 #include "broker/core/state/task_use.h"
 #include "broker/core/state/totals.h"
-#include "broker/core/state/unique.h"
 #include "broker/core/steps/recap.h"
 #include "broker/core/steps/state.h"
 #include "common/os/stint_clock.h"
@@ -48,11 +47,10 @@ typedef struct {
     uint64_t request;   //  Number of the request
     uint32_t session;   //  Session of the client
     stint_node_t node;  //  Link in the list of all watches, or of those to be answered
-    uint32_t link;      //  Next free slot
 } watch_t;
 
 STINT_LIST_DEFINE (watch_list, watch_t, node);
-STINT_POOL_DEFINE (watch_pool, watch_t, link);
+STINT_POOL_DEFINE (watch_pool, watch_t);
 
 //  Readings of the machine's clocks in the last record of the journal that has any.
 
@@ -120,7 +118,7 @@ struct core {
     timetable_t timetable;
     locks_t locks;    //  Locks and their holders; waiting clients are not durable
     leases_t leases;  //  Timed leases; waiting takes are not durable
-    uniques_t uniques;
+    reserved_t reserved;
     depends_t depends;
     steps_t steps;  //  Their `use` and `fence`, and steps without a record, are not durable
     recaps_t recaps;
@@ -133,7 +131,6 @@ struct core {
     bool closed;       //  The journal ends with RECORD_CLOSED
 
     //  Not durable
-    ended_keys_t ended_keys;  //  Ended tasks by their unique key
     reasons_t reasons;        //  Dead tasks by the reason of their failure
     reasons_t retrying;       //  Tasks whose last attempt has failed: see retrying.h
     tallies_t tallies;        //  Tasks whose steps wait, by the names of these steps
@@ -142,7 +139,8 @@ struct core {
     lock_times_t lock_times;  //  How long locks are usually held
     journal_t *journal;       //  Receives the records
     core_fetch_fn *fetch;     //  Reads blocks that are not in memory; or null
-    void *fetch_argument;     //  Last argument of `fetch`
+    core_fetch_fn *peek;      //  The same, for bytes that have their own checksum
+    void *fetch_argument;     //  Last argument of `fetch` and `peek`
     disk_space_t disk;        //  Free space of the engine
     state_limits_t limits;    //  Configured limits
     sessions_t sessions;      //  Connected peers
@@ -210,6 +208,34 @@ static inline bool
 core_may_write (const core_t *core, record_kind_t kind)
 {
     return core->records == 0 || (uint64_t) kind <= core->records;
+}
+
+//  Returns the number of unique keys that tasks hold, and of reserved keys. A key that is
+//  both counts twice.
+
+static inline uint64_t
+core_keys_taken (const core_t *core)
+{
+    return (uint64_t) core->groups.kinds.uniques.held + core->reserved.keys.count;
+}
+
+//  Returns true if a task holds a unique key, or the key is reserved.
+
+static inline bool
+core_has_key (const core_t *core, uint32_t group, stint_bytes_t text)
+{
+    return uniques_find (&core->groups.kinds.uniques, group, text)->holders.count > 0
+           || reserved_find (&core->reserved, group, text);
+}
+
+//  Returns true if a record may give a unique key to a task, or reserve it. The key may be
+//  empty. Requests have a lower limit: see unique_key_has_room.
+
+static inline bool
+core_key_fits (const core_t *core, uint32_t group, stint_bytes_t text)
+{
+    return text.size == 0 || core_keys_taken (core) < core->reserved.keys.capacity
+           || core_has_key (core, group, text);
 }
 
 //  Returns when a silent peer whose time-out ends at `until` counts as lost: later than

@@ -12,11 +12,12 @@
 typedef struct core core_t;  //  The state of the core: see state.h
 
 typedef struct {
-    uint32_t tasks;              //  Most tasks held at once, ended ones included
-    uint32_t above;              //  Further tasks while a push makes room; 0:
-                                 //  STINT_LIST_MAX, the most tasks of a push
-    uint32_t groups;             //  Most groups
-    uint32_t batches;            //  Most batches
+    uint32_t tasks;    //  Most tasks held at once, ended ones included
+    uint32_t above;    //  Further tasks while a push makes room; 0:
+                       //  STINT_LIST_MAX, the most tasks of a push
+    uint32_t keys;     //  Most unique keys that tasks hold or that are reserved; 0: `tasks`
+    uint32_t groups;   //  Most groups
+    uint32_t batches;  //  Most batches
     uint32_t producers;          //  Most producers
     uint32_t schedules;          //  Most schedules
     uint32_t locks;              //  Most holders of locks and clients that wait for one

@@ -95,7 +95,7 @@ STINT_HEAP_DEFINE (task_dues, task_t, due, due_place);
 STINT_HEAP_DEFINE (task_again, task_t, id, node.next);
 STINT_GROWING_DEFINE (task_index, task_t, id, stint_index_next);
 
-STINT_POOL_DEFINE (task_pool, task_t, node.next);
+STINT_POOL_DEFINE (task_pool, task_t);
 
 #define TASK_RANGE_BITS 42  //  After a restore, tasks get numbers of another range
 #define TASK_NUMBER_END ((uint64_t) 1 << 53)  //  Behind the last range

@@ -24,7 +24,7 @@ typedef struct {
 } task_note_t;
 
 STINT_LIST_DEFINE (task_note_list, task_note_t, node);
-STINT_TABLE_DEFINE (task_note_pool, task_note_t, id, stint_index_next, node.next);
+STINT_TABLE_DEFINE (task_note_pool, task_note_t, id, stint_index_next);
 
 typedef struct {
     task_note_pool_t notes;    //  All reports

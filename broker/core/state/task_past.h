@@ -61,7 +61,7 @@ typedef struct {
 STINT_LIST_DEFINE (task_past_list, task_past_row_t, node);
 STINT_LIST_DEFINE (task_past_put_off, task_past_row_t, put_off_node);
 STINT_LIST_DEFINE (task_past_lacking, task_past_row_t, lacking_node);
-STINT_TABLE_DEFINE (task_past_pool, task_past_row_t, id, stint_index_next, node.next);
+STINT_TABLE_DEFINE (task_past_pool, task_past_row_t, id, stint_index_next);
 
 typedef struct {
     task_past_pool_t rows;         //  All entries

@@ -13,10 +13,9 @@ typedef struct {
     uint64_t id;            //  The task; 0 when the slot is free
     uint64_t processor;     //  Processor time lately, in percent of one core
     uint64_t memory_bytes;  //  Resident memory
-    uint32_t link;          //  Next free slot
 } task_use_t;
 
-STINT_TABLE_DEFINE (task_uses, task_use_t, id, stint_index_next, link);
+STINT_TABLE_DEFINE (task_uses, task_use_t, id, stint_index_next);
 
 //  Returns the slot of the report about a task, or 0.
 static inline uint32_t

@@ -38,7 +38,7 @@ apply_steps_join (core_t *core, uint32_t slot)
     task_t *task = row_task (core, slot);
     step_task_t *entry = steps_of (&core->steps, task->id);
     const kinds_t *kinds = &core->groups.kinds;
-    uint32_t account = kinds->wishes.pool [kinds->kinds.pool [task->kind].wish].account;
+    uint32_t account = kinds->kinds.pool [task->kind].account;
     if (!entry->id)
         return;
     s_count (core, entry, -entry->bytes);

@@ -91,7 +91,8 @@ children_wait_for_parent (const core_t *core, uint32_t batch, uint32_t group,
     for (uint32_t slot = children_parent (core, batch); slot; slot = s_above (core, slot)) {
         const task_t *task = row_task (core, slot);
         const order_t *order = groups_order (&core->groups, task);
-        if (task->group == group && order && s_has_order (push, order->text))
+        if (task->group == group && order
+            && s_has_order (push, groups_order_text (&core->groups, order).text))
             return true;
     }
     return false;

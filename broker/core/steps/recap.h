@@ -31,11 +31,11 @@ typedef struct {
     journal_place_t place;    //  Location of the whole recap
     journal_place_t payload;  //  Location of the payload in it
     uint32_t last;            //  Number of the last step
-    uint32_t position;        //  Index in the heap; next free slot
+    uint32_t position;        //  Index in the heap
 } recap_t;
 
 STINT_HEAP_DEFINE (recap_ages, recap_t, at, position);
-STINT_GROWING_TABLE_DEFINE (recap_pool, recap_t, id, stint_index_next, position);
+STINT_GROWING_TABLE_DEFINE (recap_pool, recap_t, id, stint_index_next);
 
 typedef struct {
     recap_pool_t rows;     //  All recaps

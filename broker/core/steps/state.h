@@ -102,7 +102,6 @@ typedef struct {
         uint32_t behind;    //  Of another STEP_WATCHED: last outcome before it was opened
         uint32_t start;     //  Of a checkpoint: hash of its value at the start of `changer`
         uint32_t fatal;     //  Of STEP_LEFT: number of the failure; 0: the program waits
-        uint32_t link;      //  Next free slot
     };
     uint32_t title;     //  Of a wait: hash of its name and of that of its message, which
                         //  is the same for all tasks
@@ -147,7 +146,7 @@ step_failures (const step_t *self)
 }
 
 STINT_LIST_DEFINE (step_list, step_t, node);
-STINT_GROWING_TABLE_DEFINE (step_pool, step_t, key, stint_index_mix, link);
+STINT_GROWING_TABLE_DEFINE (step_pool, step_t, key, stint_index_mix);
 
 //  The entry of a task that has steps or messages.
 
@@ -167,12 +166,11 @@ typedef struct {
     uint32_t left;      //  Recorded steps that the last attempt has not asked for
     uint32_t group;     //  Group that counts the bytes; 0: the task does not exist yet
     uint32_t account;   //  Account that counts them until the task ends; 0: none
-    uint32_t link;      //  Next free slot
     bool recorded;      //  The last attempt has recorded a new step
 } step_task_t;
 
 STINT_LIST_DEFINE (step_task_list, step_task_t, node);
-STINT_GROWING_TABLE_DEFINE (step_task_pool, step_task_t, id, stint_index_next, link);
+STINT_GROWING_TABLE_DEFINE (step_task_pool, step_task_t, id, stint_index_next);
 
 typedef struct {
     step_pool_t steps;       //  All steps and messages

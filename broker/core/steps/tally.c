@@ -3,12 +3,14 @@
 
 #include "broker/core/steps/tally.h"
 
+#include "common/containers/stint_reserve.h"
+
 void
-tallies_init (tallies_t *self, uint32_t tasks, uint32_t groups)
+tallies_init (tallies_t *self, stint_slots_t *tasks, uint32_t groups)
 {
     *self = (tallies_t){.group_count = groups + 1};
-    tally_pool_init (&self->tallies, tasks);
-    self->tasks = stint_reserve ((size_t) tasks + 1, sizeof *self->tasks);
+    tally_pool_init (&self->tallies, tasks->capacity);
+    self->tasks = stint_slots_add_column (tasks, sizeof *self->tasks);
     self->groups = stint_reserve (self->group_count, sizeof *self->groups);
 }
 
@@ -17,7 +19,6 @@ tallies_clear (tallies_t *self)
 {
     for (uint32_t slot = 1; slot <= self->tallies.used; slot++)
         free (self->tallies.pool [slot].tasks.slots);
-    stint_release (self->tasks, (size_t) self->tallies.capacity + 1, sizeof *self->tasks);
     stint_release (self->groups, self->group_count, sizeof *self->groups);
     tally_pool_clear (&self->tallies);
 }

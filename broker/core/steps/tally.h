@@ -38,11 +38,10 @@ typedef struct {
     uint32_t title;      //  As in step_t; 0: steps that have found no tally of their own
     tally_kind_t kind;   //  What the tasks wait for
     stint_node_t node;   //  Link in the list of the group
-    uint32_t link;       //  Next free slot
 } tally_t;
 
 STINT_LIST_DEFINE (tally_list, tally_t, node);
-STINT_POOL_DEFINE (tally_pool, tally_t, link);
+STINT_POOL_DEFINE (tally_pool, tally_t);
 
 typedef struct {
     tally_pool_t tallies;  //  All tallies
@@ -51,8 +50,8 @@ typedef struct {
     uint32_t group_count;  //  Capacity of `groups`
 } tallies_t;
 
-//  Reserves address space for up to `tasks` tasks in `groups` groups.
-void tallies_init (tallies_t *self, uint32_t tasks, uint32_t groups);
+//  Reserves address space for `groups` groups, and adds a column to the slots of the tasks.
+void tallies_init (tallies_t *self, stint_slots_t *tasks, uint32_t groups);
 void tallies_clear (tallies_t *self);
 
 //  Counts a task that is on no tally.

@@ -25,7 +25,6 @@
 
 typedef struct {
     uint64_t key;              //  Hash of socket and routing id
-    uint32_t link;             //  For the pool
     stint_node_t node;         //  In the list of idle workers of its group
     uint32_t group;            //  Number of its group; 0: it was told to connect again
     stint_attempt_t *attempt;  //  Its task, or null
@@ -42,7 +41,7 @@ typedef struct {
     char token [TOKEN_SIZE];   //  Address of the client, as the worker sees it
 } peer_t;
 
-STINT_POOL_DEFINE (peers, peer_t, link);
+STINT_POOL_DEFINE (peers, peer_t);
 STINT_LIST_DEFINE (idle, peer_t, node);
 STINT_INDEX_DEFINE (ids, peer_t, key, stint_index_mix);
 

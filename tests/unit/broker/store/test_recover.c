@@ -132,14 +132,14 @@ Test (recover, a_limit_that_is_too_low_is_named_with_what_to_do)
 //  the last task is in.
 
 static size_t
-s_count_spare_pages (const core_t *core)
+s_count_spare_pages (core_t *core)
 {
     enum {
         PIECE = 2 << 20,
         PAGE = 4096
     };
     uint8_t there [64 * (PIECE / PAGE)];
-    uintptr_t next = (uintptr_t) core_next_tasks (core).data;
+    uintptr_t next = (uintptr_t) core_next_tasks (core, 0).data;
     next = (next + PIECE - 1) / PIECE * PIECE;
     cr_assert_eq (mincore ((void *) next, sizeof there * PAGE, there), 0);
     size_t count = 0;

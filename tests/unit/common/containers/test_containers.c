@@ -20,7 +20,6 @@ typedef struct {
     int64_t when;       //  Key in the heap
     uint32_t place;     //  Position in the heap
     uint64_t name;      //  Key in the index
-    uint32_t link;      //  Next free slot
     bool there;         //  The model contains it
 } element_t;
 
@@ -29,7 +28,7 @@ STINT_HEAP_DEFINE (alarms, element_t, when, place);
 STINT_INDEX_DEFINE (known, element_t, name, stint_index_next);
 STINT_INDEX_DEFINE (mixed, element_t, name, stint_index_mix);
 STINT_GROWING_DEFINE (crowd, element_t, name, stint_index_mix);
-STINT_POOL_DEFINE (elements, element_t, link);
+STINT_POOL_DEFINE (elements, element_t);
 
 static element_t s_pool [ELEMENTS + 1];
 static uint64_t s_seed;
@@ -303,7 +302,7 @@ Test (containers, a_pool_gives_every_slot_once_and_empty)
         else if (pool.count < pool.capacity) {
             slot = elements_add (&pool);
             s_check (slot >= 1 && slot <= ELEMENTS && !taken [slot], "given twice");
-            s_check (pool.pool [slot].name == 0 && pool.pool [slot].link == 0, "not empty");
+            s_check (pool.pool [slot].name == 0, "not empty");
             pool.pool [slot].name = slot;
             taken [slot] = true;
         }

@@ -154,7 +154,7 @@ Test (core_description, a_removal_can_release_the_unique_keys_of_its_group_only)
     cr_assert_eq (s_rig->last.reply.state, 0);
     s_restart ();
     cr_assert_eq (s_rig->core->groups.groups.count, 1);
-    cr_assert_eq (s_rig->core->uniques.keys.count, 1);
+    cr_assert_eq (core_keys_taken (s_rig->core), 1);
 }
 
 Test (core_description, many_unique_keys_are_released_by_several_requests)

@@ -244,7 +244,9 @@ Test (core_rate, other_groups_go_on_while_one_waits_for_a_token)
 Test (core_rate, very_many_keys_take_the_place_of_each_others_buckets)
 {
     rig_set (s_rig, s_client, "bread", "key_rate", 1);
-    s_rig->core->groups.lanes.paced_max = 4;
+    lanes_t *lanes = &s_rig->core->groups.lanes;
+    lane_buckets_clear (&lanes->buckets);
+    lane_buckets_init (&lanes->buckets, 4, 0);
     uint32_t worker = rig_worker (s_rig, 5, 20);
     for (int at = 0; at < 20; at++) {
         char key [16];

@@ -1,6 +1,7 @@
 //  test_core_token: tokens, by which the broker recognizes a push from another producer
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "broker/core/state/reserved_record.h"
 #include "client/shared/print/answer.h"
 #include "tests/support/rig_request.h"
 
@@ -82,7 +83,7 @@ Test (core_token, it_lasts_from_each_accepted_push_whatever_becomes_of_the_tasks
         cr_assert_eq (s_push ("a", false, "taken"), id);
         s_pass (1);
     }
-    cr_assert_eq (s_rig->core->uniques.keys.count, 0);
+    cr_assert_eq (core_keys_taken (s_rig->core), 0);
 }
 
 Test (core_token, it_can_last_from_the_end_of_its_last_task)
@@ -136,9 +137,10 @@ Test (core_token, each_access_key_has_its_own)
 Test (core_token, no_unique_key_can_have_the_text_of_one)
 {
     s_push ("a", false, "ACCEPTED");
-    const uniques_t *uniques = &s_rig->core->uniques;
-    const char *text = uniques->keys.pool [uniques_first (uniques)].text;
-    cr_assert (terms_check (&(terms_t){.unique = stint_bytes_of (text)}, 0));
+    reserved_record_t read;
+    cr_assert (
+        reserved_record_read (&read, s_rig->core, reserved_first (&s_rig->core->reserved)));
+    cr_assert (terms_check (&(terms_t){.unique = read.record.name}, 0));
 }
 
 Test (core_token, an_invalid_one_and_an_older_member_let_no_task_in)

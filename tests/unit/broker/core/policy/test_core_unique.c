@@ -210,7 +210,7 @@ Test (core_unique, a_kept_key_outlives_its_forgotten_task_crashes_and_copies)
     cr_assert_eq (s_push ("mail", 0, "first"), first);
     cr_assert_eq (s_refused ("taken", "mail", 0, "refuse", 1), first);
     rig_pass (s_rig, until - s_rig->now);
-    cr_assert_eq (s_rig->core->uniques.keys.count, 0);
+    cr_assert_eq (core_keys_taken (s_rig->core), 0);
     s_client = rig_open (s_rig);
     s_push ("mail", 0, "first");
     cr_assert_not (s_existed);

@@ -14,8 +14,8 @@ s_begin (void)
 {
     const record_settings_t defaults = {
         {1, 2, 3, 4, 5, 6, 7, 8, 0, 0, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21}};
-    groups_init (&s_groups, 5, 100, 5, &defaults, 99);
     tasks_init (&s_tasks, 100);
+    groups_init (&s_groups, 5, &s_tasks.tasks, 5, &defaults, 99);
 }
 
 static void

@@ -190,13 +190,16 @@ Test (reason, any_text_has_a_reason_that_a_terminal_can_show)
 //  ---------------------------------------------------------------------------------
 //  The table
 
+static stint_slots_t s_slots;
 static reasons_t s_reasons;
 static uint32_t s_task;  //  Last dead task
 
 static void
 s_begin (void)
 {
-    reasons_init (&s_reasons, TASKS, GROUPS, 99);
+    stint_slots_init (&s_slots, TASKS, 1);
+    stint_slots_reach (&s_slots, TASKS);
+    reasons_init (&s_reasons, &s_slots, GROUPS, 99);
 }
 
 static void
@@ -208,6 +211,7 @@ s_end (void)
     cr_assert_eq (s_reasons.others, 0);
     cr_assert_eq (s_reasons.reasons.keys.count, 0);
     reasons_clear (&s_reasons);
+    stint_slots_clear (&s_slots);
 }
 
 TestSuite (reasons, .init = s_begin, .fini = s_end);

@@ -7,6 +7,7 @@
 
 static sessions_t s_sessions;
 static groups_t s_groups;
+static task_pool_t s_tasks;
 
 static void
 s_begin (void)
@@ -14,7 +15,8 @@ s_begin (void)
     const record_settings_t defaults = {0};
     sessions_init (&s_sessions, 4);
     pace_init (&s_sessions.pace, 1000, 3, 0);
-    groups_init (&s_groups, 20, 100, 20, &defaults, 0);
+    task_pool_init (&s_tasks, 100);
+    groups_init (&s_groups, 20, &s_tasks, 20, &defaults, 0);
     for (uint32_t slot = 1; slot <= 20; slot++)
         groups_ensure (&s_groups, slot);
 }
@@ -24,6 +26,7 @@ s_end (void)
 {
     sessions_clear (&s_sessions);
     groups_clear (&s_groups);
+    task_pool_clear (&s_tasks);
 }
 
 TestSuite (session, .init = s_begin, .fini = s_end);

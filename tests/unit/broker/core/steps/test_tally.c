@@ -5,18 +5,22 @@
 
 #include <criterion/criterion.h>
 
+static stint_slots_t s_slots;
 static tallies_t s_it;
 
 static void
 s_begin (void)
 {
-    tallies_init (&s_it, 1000, 2);
+    stint_slots_init (&s_slots, 1000, 1);
+    stint_slots_reach (&s_slots, 1000);
+    tallies_init (&s_it, &s_slots, 2);
 }
 
 static void
 s_end (void)
 {
     tallies_clear (&s_it);
+    stint_slots_clear (&s_slots);
 }
 
 TestSuite (tally, .init = s_begin, .fini = s_end);
