@@ -11,7 +11,10 @@
 #include "client/cli/call/command_options.h"
 #include "client/cli/command/command_table.h"
 #include "client/library/stint_client_admin.h"
+#include "client/library/stint_client_request.h"
+#include "client/library/stint_client_self.h"
 #include "client/shared/print/answer.h"
+#include "client/shared/print/pages.h"
 #include "client/shared/print/stopped.h"
 #include "client/shared/print/table.h"
 #include "client/shared/print/text.h"
@@ -28,6 +31,7 @@
 typedef struct {
     const char *why;  //  --reason
     bool running;     //  --running
+    bool force;       //  --force
 } s_options_t;
 
 #define OPTIONS_TYPE s_options_t
@@ -35,6 +39,7 @@ typedef struct {
 static const command_option_t s_options [] = {
     OPTION_TEXT ("reason", 0, why, "TEXT", "pause, drain: the reason, at most 256 bytes"),
     OPTION_SWITCH ("running", 0, running, "purge: cancel running tasks too"),
+    OPTION_SWITCH ("force", 0, force, "remove: delete its tasks and reserved keys too"),
     OPTIONS_END,
 };
 
@@ -189,10 +194,59 @@ s_resume (command_call_t *call)
     return s_change_by (call, settings, 2);
 }
 
+//  Fails if a worker or a schedule uses a group. The broker would not remove such a group,
+//  so its tasks must not be deleted either.
+
+static int
+s_check_unused (command_call_t *call, const char *group)
+{
+    stint_bytes_t row;
+    pages_t groups = {.client = call->client, .query = {.what = "groups", .group = group}};
+    if (!pages_row (&groups, &row))
+        return command_queried (call, &groups.query, groups.status);
+    if (answer_number (row, FIELD_WORKERS) > 0)
+        return command_fail (COMMAND_INPUT, "list them: stint worker",
+                             "workers serve the group \"%s\": stop them first", group);
+    pages_t schedules = {.client = call->client,
+                         .query = {.what = "schedules", .group = group}};
+    if (pages_row (&schedules, &row))
+        return command_fail (COMMAND_INPUT, "list them: stint schedule",
+                             "a schedule pushes to the group \"%s\": remove it first",
+                             group);
+    return command_code (call, schedules.status);
+}
+
+//  Removes a group without tasks. The broker releases a part of the group's reserved keys
+//  for each request.
+
+static stint_status_t
+s_remove_with_keys (stint_client_t *client, const char *group)
+{
+    for (uint64_t after = 0;; after = client->answer->message.id) {
+        int64_t deadline = stint_client_request (client, STP_GROUP);
+        stint_client_name (client, 'g', group);
+        stint_client_text (client, 'o', "remove");
+        stint_client_value (client, 'x', 1);
+        stint_client_value (client, 'a', after);
+        stint_status_t status = stint_client_ask (client, STP_ACCEPTED, deadline);
+        if (status != STINT_OK || !client->answer->message.state)
+            return status;
+    }
+}
+
 static int
 s_remove (command_call_t *call)
 {
-    return command_code (call, stint_client_group_remove (call->client, call->words [1]));
+    const s_options_t *options = call->options;
+    const char *group = call->words [1];
+    if (!options->force)
+        return command_code (call, stint_client_group_remove (call->client, group));
+    int code = s_check_unused (call, group);
+    if (code == COMMAND_OK)
+        code = command_purge (call, true);
+    return code == COMMAND_OK
+               ? command_code (call, s_remove_with_keys (call->client, group))
+               : code;
 }
 
 static void
@@ -276,6 +330,9 @@ static const char s_group_text [] =
     "user ($STINT_USER or the login name).\n\n"
     "purge cancels waiting tasks and deletes ended ones. With --running it also\n"
     "cancels running tasks.\n\n"
+    "remove deletes a group that has no tasks, reserved keys, workers or schedules.\n"
+    "With --force it purges the group first, and releases its reserved keys: a\n"
+    "repeated push with such a key then creates a second task.\n\n"
     "set changes the following settings; 0 restores the broker's default.\n\n";
 
 static void
