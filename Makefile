@@ -181,8 +181,8 @@ ORDER := $(COMMON_ORDER) $(PURE_FOLDERS) $(addprefix broker/,store backup auth n
          client/library worker/pool, worker/library client/shared/proxy client/web/api, \
          worker/library $(DOOR_ORDER)
 PURE := $(call below,broker/core broker/cluster/raft) \
-        $(call object,$(patsubst %,common/*/stint_%.c,cause error launch meta need peer pack reason sum \
-                                                      text wire words zone))
+        $(call object,$(patsubst %,common/*/stint_%.c,cause error full launch meta need peer pack reason \
+                                                      sum text wire words zone))
 
 #  The simulator: the broker's own pure objects, and a world around them.
 SIM := $(call object,tests/sim/*.c broker/backup/backups.c broker/store/store_verify.c \

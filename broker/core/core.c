@@ -18,6 +18,7 @@
 #include "broker/core/policy/deferred.h"
 #include "broker/core/policy/dependency_cascade.h"
 #include "broker/core/policy/disk_reserve.h"
+#include "broker/core/policy/full_tables.h"
 #include "broker/core/policy/heartbeat.h"
 #include "broker/core/policy/lease.h"
 #include "broker/core/policy/permission.h"
@@ -412,6 +413,8 @@ s_dispatch (core_t *core, int64_t now, stint_message_t *message, bool outdated,
         core_on_collect (core, now, message, outdated, out);
     else if (command != STP_HEARTBEAT)
         core_refuse (core, now, out->session, STINT_WIRE_UNKNOWN, message, out);
+    if (out->count > before)
+        full_tables_note_reply (core, now, &out->replies [out->count - 1]);
     if (message->operation.size > 0 && s_is_accepted (out, before))
         history_order (core, out->asker, now, message);
 }
@@ -638,6 +641,7 @@ core_run (core_t *self, int64_t now, effects_t *out)
     if (now >= self->swept_at + CORE_SWEEP_MS) {
         charge_sweep (self, now);
         revoke_sweep (self, now);
+        full_tables_sweep (self, now);
         if (core_sweep (self, now))
             more = true;
         else
@@ -701,7 +705,7 @@ core_deadline (const core_t *self)
         deadline = stint_clock_earlier (deadline, backfill_at (self));
     deadline = stint_clock_earlier (deadline, breaker_at (&self->sessions, &self->groups));
     if (self->tasks.tasks.count > 0 || self->producers.producers.count > 0
-        || self->groups.lanes.kept.count > 0)
+        || self->groups.lanes.kept.count > 0 || self->full.reported > 0)
         deadline = stint_clock_earlier (deadline, self->swept_at + CORE_SWEEP_MS);
     return deadline;
 }
@@ -777,6 +781,8 @@ core_open (core_t *self, int64_t now, right_t *right)
     uint32_t session = sessions_add (&self->sessions, now);
     if (session)
         permission_open (self, session, right);
+    else
+        full_tables_note (self, now, STINT_FULL_SESSIONS);
     self->totals.connections += session > 0;
     return session;
 }

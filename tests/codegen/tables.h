@@ -20,6 +20,7 @@
 #define TABLES(TABLE)                                                                      \
     TABLE (answer_batches)                                                                 \
     TABLE (answer_failures)                                                                \
+    TABLE (answer_full_tables)                                                             \
     TABLE (answer_groups)                                                                  \
     TABLE (answer_lockers)                                                                 \
     TABLE (answer_locks)                                                                   \
@@ -43,6 +44,9 @@
     TABLE (exits_stint)                                                                    \
     TABLE (field_constants)                                                                \
     TABLE (fields_protocol)                                                                \
+    TABLE (full_manual)                                                                    \
+    TABLE (full_node)                                                                      \
+    TABLE (full_python)                                                                    \
     TABLE (group_names_node)                                                               \
     TABLE (group_names_page)                                                               \
     TABLE (group_names_python)                                                             \

@@ -51,6 +51,13 @@ table_answer_store (FILE *out)
 }
 
 void
+table_answer_full_tables (FILE *out)
+{
+    fputs (HEAD, out);
+    PRINT (FIELDS_OF_TABLE, ALWAYS);
+}
+
+void
 table_answer_groups (FILE *out)
 {
     fputs (HEAD, out);
@@ -144,6 +151,7 @@ table_field_constants (FILE *out)
     const char *names [] = {
         NAMES (FIELDS_OF_BROKER)
         NAMES (FIELDS_OF_STORE)
+        NAMES (FIELDS_OF_TABLE)
         NAMES (FIELDS_OF_GROUP)
         NAMES (FIELDS_OF_RETRIES)
         NAMES (FIELDS_OF_LONGEST)

@@ -60,6 +60,7 @@ table_json_manual (FILE *out)
     FIELDS ("stint status: the broker",
             FIELDS_OF_BROKER (FIELD, FIELD, FIELD) METRICS_OF_BROKER (BROKER_COUNTER));
     FIELDS ("stint status: store", FIELDS_OF_STORE (FIELD, FIELD, FIELD));
+    FIELDS ("stint status: full_tables", FIELDS_OF_TABLE (FIELD, FIELD, FIELD));
     FIELDS ("stint status: groups",
             FIELDS_OF_GROUP (FIELD, FIELD, FIELD) METRICS_OF_GROUP (GROUP_COUNTER)
                 FIELDS_OF_RETRIES (IF_RETRIES, IF_RETRIES, IF_RETRIES)

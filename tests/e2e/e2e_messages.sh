@@ -43,7 +43,7 @@ tells '--name: has 300 bytes; use a text of at most 64' stint-worker g --name "$
 
 #  A full broker; each command tries until its time-out
 ask push h x > /dev/null || fail 'no second group'
-await 'the groups are full' prints 'stint group remove GROUP      or raise limits/groups in' \
+await 'the groups are full' prints 'stint group remove --force GROUP      or raise limits/groups in' \
     stint --timeout 1s push third --batch b x
 ask push g --batch b x > /dev/null || fail 'no second batch'
 for words in 'push g --batch c x' 'batch set g/c'; do

@@ -47,13 +47,30 @@ s_refusal (const sim_t *self, const sim_refused_t *before, const sim_message_t *
     return refusal;
 }
 
+//  Checks that a refusal which names a limit of the broker is reported, under this limit.
+
+static void
+s_check_report (sim_t *self, const reply_t *refusal)
+{
+    if (!strstr (refusal->text, "limits/"))
+        return;
+    bool reported = false;
+    for (stint_full_t table = 0; table < STINT_FULL_NONE; table++) {
+        const full_refusal_t *noted = &self->broker.core->full.tables [table];
+        reported |= noted->first && noted->last == self->broker.now
+                    && strstr (refusal->text, stint_full_row (table)->setting);
+    }
+    sim_check (self, reported, "S12", "the refusal \"%s\" raises no alert", refusal->text);
+}
+
 void
 sim_refused_look (sim_t *self, const sim_refused_t *before, const sim_message_t *message,
                   uint32_t session)
 {
-    const reply_t *refusal =
-        before->digest ? s_refusal (self, before, message, session) : NULL;
-    if (!refusal)
+    const reply_t *refusal = s_refusal (self, before, message, session);
+    if (refusal)
+        s_check_report (self, refusal);
+    if (!refusal || !before->digest)
         return;
     //  Releasing a lost lock ends the delay that keeps its place, although it is answered
     //  with "stale"

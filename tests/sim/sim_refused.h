@@ -18,7 +18,8 @@ typedef struct {
 sim_refused_t sim_refused_before (const sim_t *self);
 
 //  Checks that a message which was answered with ERROR or FULL has not changed the
-//  durable state. Messages of disconnected senders are not checked.
+//  durable state, and that a full table is reported. Messages of disconnected senders are
+//  not checked.
 void sim_refused_look (sim_t *self, const sim_refused_t *before,
                        const sim_message_t *message, uint32_t session);
 

@@ -220,9 +220,8 @@ core_on_batch (core_t *core, int64_t now, stint_message_t *message, effects_t *o
     if (!slot) {
         bool groups = !groups_find (&core->groups, message->group)
                       && core->groups.groups.count >= core->limits.groups;
-        effects_full (
-            out, groups ? "the broker has as many groups as its limits/groups allows"
-                        : "the broker has as many batches as its limits/batches allows");
+        effects_full (out, groups ? stint_full_text (STINT_FULL_GROUPS)
+                                  : stint_full_text (STINT_FULL_BATCHES));
         return;
     }
     s_fulfil (core, now, slot, &wishes);
@@ -429,9 +428,7 @@ s_collect_task (core_t *core, uint32_t session, const stint_message_t *message,
         return;
     }
     if (core->watches.count == core->watches.capacity) {
-        effects_full (
-            out,
-            "as many clients wait for single tasks as the broker's limits/sessions allows");
+        effects_full (out, stint_full_text (STINT_FULL_WATCHES));
         return;
     }
     uint32_t watch = watch_pool_add (&core->watches);

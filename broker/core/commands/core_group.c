@@ -101,7 +101,7 @@ s_set_group (core_t *core, int64_t now, const stint_message_t *message, effects_
     else if (!group_note_valid (message->text) || !group_note_valid (message->name))
         effects_refuse (out, "invalid", GROUP_NOTE_LIMITS);
     else if (!record.group)
-        effects_full (out, "the broker has as many groups as its limits/groups allows");
+        effects_full (out, stint_full_text (STINT_FULL_GROUPS));
     else {
         if (stops)
             s_note (core, out->asker, now, message, found, &record);

@@ -84,9 +84,8 @@ s_check_groups (const core_t *core, uint32_t slot, stint_message_t message)
         return "a worker serves at least one group";
     if (served > STINT_GROUPS_MAX)
         return "a worker serves at most 16 groups";
-    return made <= groups->capacity - groups->count
-               ? NULL
-               : "the broker has as many groups as its limits/groups allows";
+    return made <= groups->capacity - groups->count ? NULL
+                                                    : stint_full_text (STINT_FULL_GROUPS);
 }
 
 //  Reads what a worker offers, and its idle time, from a READY message. Returns null, or an
@@ -125,7 +124,7 @@ s_fault_of (const core_t *core, uint32_t slot, const stint_message_t *message,
         return "w is the worker's own number, not 0 and always the same";
     if (core->roster.workers.count == core->roster.workers.capacity
         && !roster_find (&core->roster, message->worker))
-        return "the broker knows as many workers as its limits/sessions allows";
+        return stint_full_text (STINT_FULL_WORKERS);
     const char *fault = s_check_groups (core, slot, *message);
     return fault ? fault : s_read_words (core, message, words);
 }
@@ -209,7 +208,7 @@ core_on_ready (core_t *core, int64_t now, stint_message_t *message, effects_t *o
 {
     uint32_t slot = out->session;
     session_t *session = row_session (core, slot);
-    s_words_t words;
+    s_words_t words = {.idle = 0};
     const char *fault = s_fault_of (core, slot, message, &words);
     if (fault) {
         effects_refuse (out, "invalid", fault);

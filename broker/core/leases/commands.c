@@ -73,7 +73,7 @@ s_take (core_t *core, int64_t now, const stint_message_t *message, effects_t *ou
         return;
     if (leases->of_session [take.session].count >= core->limits.sessions
         || leases->takes.count == leases->takes.capacity) {
-        effects_full (out, "as many takes wait as the broker's limits/sessions allows");
+        effects_full (out, stint_full_text (STINT_FULL_TAKES));
         return;
     }
     take.count = (uint32_t) message->count;
@@ -81,7 +81,7 @@ s_take (core_t *core, int64_t now, const stint_message_t *message, effects_t *ou
     take.group = creates ? core_group (core, message->group)
                          : groups_find (&core->groups, message->group);
     if (!take.group && creates)
-        effects_full (out, "the broker has as many groups as its limits/groups allows");
+        effects_full (out, stint_full_text (STINT_FULL_GROUPS));
     else if (!take.group)
         effects_refuse (out, "unknown", "no such group");
     else if (!take_repeat (core, now, &take, out)) {

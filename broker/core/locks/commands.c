@@ -136,9 +136,7 @@ s_take (core_t *core, int64_t now, const stint_message_t *message, effects_t *ou
     }
     else if ((!slot && locks->lockers.count == locks->lockers.capacity)
              || (!lock && locks->locks.count == locks->locks.capacity))
-        effects_full (
-            out,
-            "the number of locks, or of clients that use them, has reached limits/locks");
+        effects_full (out, stint_full_text (STINT_FULL_LOCKS));
     else
         s_seat (core, slot ? slot : locks_ask (locks, &record), out);
 }

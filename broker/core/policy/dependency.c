@@ -125,7 +125,7 @@ s_full_of (dependency_t *self, const s_list_t *list)
     if (self->waits > AFTER_PUSH_MAX)
         return "the tasks of one push wait for more than 65536 in all: push fewer at once";
     self->full = depends->edges.capacity - depends->edges.count < self->waits;
-    return self->full ? "tasks wait for as much as the broker's limits/tasks allows" : NULL;
+    return self->full ? stint_full_text (STINT_FULL_DEPENDENCIES) : NULL;
 }
 
 static const char *

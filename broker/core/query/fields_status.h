@@ -23,7 +23,24 @@
     NUMBER (heartbeat, core->sessions.pace.told_ms, "heartbeat interval")                  \
     NUMBER (hides, s_hides (core, asker),                                                  \
             "1: the access key cannot see all tasks of at least one group")                \
-    PART (store, s_store (core), "store statistics, as a map")
+    PART (store, s_store (core), "store statistics, as a map")                             \
+    PART (full_tables, s_full_tables (core, asker, now),                                   \
+          "tables that refuse requests for lack of room, as a list of maps")
+
+//  A table that is reported as full: see full_tables.h.
+
+#define FIELDS_OF_TABLE(NUMBER, TEXT, PART)                                                \
+    TEXT (table, row->name, "name of the table")                                           \
+    TEXT (setting, row->setting, "the broker's setting that limits the table")             \
+    TEXT (refusal, row->text, "a sentence that says what is full")                         \
+    NUMBER (full_for, query_span (refusal->first, now),                                    \
+            "milliseconds since the first refusal")                                        \
+    NUMBER (refused_at, query_span (refusal->last, now),                                   \
+            "milliseconds since the latest refusal")                                       \
+    TEXT (top_group, top ? row_group (core, top)->name : "",                               \
+          "of the table `keys`: the group with the most reserved keys; empty unless the "  \
+          "access key can see all tasks of that group")                                    \
+    NUMBER (top_keys, reserved, "reserved keys of that group")
 
 //  Its store.
 

@@ -8,6 +8,7 @@
 #include "broker/core/history/query.h"
 #include "broker/core/journal/word.h"
 #include "broker/core/policy/disk_reserve.h"
+#include "broker/core/policy/full_tables.h"
 #include "broker/core/policy/permission.h"
 #include "broker/core/policy/room.h"
 #include "broker/core/policy/scale.h"
@@ -662,6 +663,25 @@ s_store (core_t *core)
     size_t map = stint_write_map_open (out);
     QUERY_WRITE (FIELDS_OF_STORE)
     stint_write_map_close (out, map);
+}
+
+static void
+s_full_tables (core_t *core, const right_t *asker, int64_t now)
+{
+    stint_writer_t *out = &core->state;
+    stint_write_array (out, core->full.reported);
+    for (stint_full_t table = 0; table < STINT_FULL_NONE; table++) {
+        const stint_full_row_t *row = stint_full_row (table);
+        const full_refusal_t *refusal = &core->full.tables [table];
+        if (!refusal->first)
+            continue;
+        uint64_t reserved = 0;
+        uint32_t top =
+            table == STINT_FULL_KEYS ? full_tables_top_group (core, asker, &reserved) : 0;
+        size_t map = stint_write_map_open (out);
+        QUERY_WRITE (FIELDS_OF_TABLE)
+        stint_write_map_close (out, map);
+    }
 }
 
 static void

@@ -227,13 +227,12 @@ s_set (core_t *core, int64_t now, stint_message_t *message, effects_t *out)
         return;
     }
     if (!slot && timetable->rows.count == timetable->rows.capacity) {
-        effects_full (out,
-                      "the broker has as many schedules as its limits/schedules allows");
+        effects_full (out, stint_full_text (STINT_FULL_SCHEDULES));
         return;
     }
     record.group = core_group (core, message->group);
     if (!record.group) {
-        effects_full (out, "the broker has as many groups as its limits/groups allows");
+        effects_full (out, stint_full_text (STINT_FULL_GROUPS));
         return;
     }
     if (slot)

@@ -14,6 +14,7 @@
 #include "broker/core/state/access.h"
 #include "broker/core/state/batch.h"
 #include "broker/core/state/depend.h"
+#include "broker/core/state/full_refusals.h"
 #include "broker/core/state/group_lanes.h"
 #include "broker/core/state/histogram.h"
 #include "broker/core/state/news.h"
@@ -185,6 +186,7 @@ struct core {
     stint_writer_t stamped;  //  Scratch buffer for their metadata: see origin.h
     stint_words_t words;     //  Text of an answer that is being written
     totals_t totals;         //  Counters since the start
+    full_refusals_t full;    //  Refusals of full tables: see full_tables.h
     life_t life;             //  Life of the store: its fence is durable
     newsroom_t news;         //  Events for the broker's log
 

@@ -235,7 +235,7 @@ ask_add (core_t *core, step_ask_t *ask, effects_t *out)
     }
     ask->step = steps_ensure (&core->steps, ask->id, ask->name);
     if (!ask->step)
-        effects_full (out, "the number of steps has reached limits/tasks");
+        effects_full (out, stint_full_text (STINT_FULL_STEPS));
     else {
         apply_steps_join (core, ask->task);
         steps_of (&core->steps, ask->id)->fence = ask->fence;
@@ -259,8 +259,7 @@ ask_enter (core_t *core, step_ask_t *ask, effects_t *out)
 {
     if (!ask->step && !s_has_room (core, ask)) {
         //  A program that waited here would keep its worker from tasks that can end
-        effects_refuse (out, "later",
-                        "the broker holds nearly as many steps as its limits/tasks allows");
+        effects_refuse (out, "later", stint_full_row (STINT_FULL_STEPS)->early);
         return false;
     }
     if (!ask->step && !ask_add (core, ask, out))

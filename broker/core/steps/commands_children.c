@@ -101,9 +101,7 @@ s_begin_children (core_t *core, int64_t now, step_ask_t *ask, effects_t *out)
     uint32_t batch =
         children_may_begin (core, depth) ? s_create (core, out->asker, now, ask) : 0;
     if (!batch) {
-        effects_refuse (out, "later",
-                        "the broker has no room for the batch of the children: see its "
-                        "limits/batches and limits/groups");
+        effects_refuse (out, "later", stint_full_text (STINT_FULL_CHILDREN));
         return;
     }
     s_record_batch (core, now, ask, STEP_CHILDREN, batch);

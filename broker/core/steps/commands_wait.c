@@ -273,7 +273,7 @@ ask_suspend (core_t *core, int64_t now, step_ask_t *ask, effects_t *out)
              || leave_suspend (core, now, task, open ? STEPS_NEVER : now))
         ask_tell (core, ask, STINT_DELAYED, out);
     else
-        effects_full (out, "the number of steps has reached limits/tasks");
+        effects_full (out, stint_full_text (STINT_FULL_STEPS));
 }
 
 //  ---------------------------------------------------------------------------------
@@ -363,7 +363,7 @@ ask_send (core_t *core, int64_t now, step_ask_t *ask, effects_t *out)
     else if (s_exceeds_quota (core, now, ask, &record, out))
         return;
     else if (!steps_ensure_record (&core->steps, &record))
-        effects_full (out, "the number of steps has reached limits/tasks");
+        effects_full (out, stint_full_text (STINT_FULL_STEPS));
     else {
         apply_now (core, &record);
         if (wait_holds (core, ask->task))

@@ -103,7 +103,7 @@ step_import_full (const core_t *core, const step_import_t *steps)
     const step_pool_t *table = &core->steps.steps;
     uint32_t room = table->capacity - table->count;
     return steps->count > 0 && room < steps->count + table->capacity / KEPT_SHARE
-               ? "the broker holds nearly as many steps as its limits/tasks allows"
+               ? stint_full_row (STINT_FULL_STEPS)->early
                : NULL;
 }
 

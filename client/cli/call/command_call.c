@@ -25,6 +25,7 @@
 #include "common/net/stint_monitor.h"
 #include "common/net/stint_peer.h"
 #include "common/os/stint_say.h"
+#include "common/proto/stint_full.h"
 #include "common/proto/stint_pack.h"
 #include "common/proto/stint_stp.h"
 #include "common/proto/stint_wire.h"
@@ -32,10 +33,7 @@
 
 #define READ_SIZE ((size_t) 64 << 10)
 
-#define FULL_HINT_SIZE 256
-
-//  Hints for a broker or a group that is full
-#define DELETE_TASKS "delete tasks: stint drop, stint group purge"
+//  Hint for a group that is full
 #define MORE_TASKS(setting)                                                                \
     "limits: stint group list      more: stint group set GROUP " setting "=N"
 
@@ -132,31 +130,22 @@ command_check_local (const command_call_t *call)
                          "the broker or the worker of --local has ended");
 }
 
-//  Writes what helps if the broker's reason names a limit of its configuration. Returns
-//  false if it names none.
+//  Returns what helps if the broker's reason is a full table or a full store, or null. The
+//  text lies in `words`.
 
-static bool
-s_advise_limit (const char *reason, char hint [FULL_HINT_SIZE])
+static const char *
+s_advise_limit (const char *reason, stint_words_t *words)
 {
-    static const struct {
-        const char *limit;  //  Setting, or its section
-        const char *room;   //  What makes room below it
-    } limits [] = {{"limits/batches", "delete the tasks of a batch: stint batch drop NAME"},
-                   {"limits/groups", "remove a group: stint group remove GROUP"},
-                   {"limits/schedules", "remove a schedule: stint schedule remove NAME"},
-                   {"limits/tasks", DELETE_TASKS},
-                   {"store/", DELETE_TASKS},
-                   {"limits/", "try again later"}};
-    for (size_t at = 0; at < sizeof limits / sizeof *limits; at++) {
-        const char *limit = strstr (reason, limits [at].limit);
-        if (!limit)
-            continue;
-        snprintf (hint, FULL_HINT_SIZE,
-                  "%s      or raise %.*s in the broker's configuration", limits [at].room,
-                  (int) strcspn (limit, " ,:;"), limit);
-        return true;
+    stint_full_t table = stint_full_find (reason);
+    if (table != STINT_FULL_NONE)
+        stint_full_advise (words, table, "      ");
+    else if (strstr (reason, "store/size_max")) {
+        stint_words_add (words, "delete tasks: stint drop, stint group purge      or ");
+        stint_full_advise_raise (words, "store/size_max");
     }
-    return false;
+    if (table == STINT_FULL_KEYS)
+        stint_words_add (words, "      the group with the most keys: stint alerts");
+    return words->size > 0 ? words->text : NULL;
 }
 
 int
@@ -173,14 +162,14 @@ command_code (const command_call_t *call, stint_status_t status)
     if (!*hint && status == STINT_ERR_TIMEOUT)
         snprintf (hint, sizeof hint, "wait longer for it: --timeout 5m      broker: %s",
                   call->endpoint.source);
-    else if (!*hint && status == STINT_ERR_FULL)
-        s_advise_limit (text, hint);
     else if (status == STINT_ERR_UNREACHABLE)
         snprintf (hint, sizeof hint,
                   "%s      endpoint from: %s      another one: stint -b ENDPOINT ...",
                   *remedy ? remedy : "start its broker, on its machine, or read its log",
                   call->endpoint.source);
-    return command_fail (s_code (status), *hint ? hint : NULL, "%s",
+    stint_words_t limit = {.size = 0};
+    const char *full = status == STINT_ERR_FULL ? s_advise_limit (text, &limit) : NULL;
+    return command_fail (s_code (status), *hint ? hint : full, "%s",
                          *text ? text : stint_strerror (status));
 }
 
@@ -210,9 +199,8 @@ command_pushed (const command_call_t *call, const char *group, stint_status_t st
     size_t at = 0;
     while (!strstr (text, hints [at].part))
         at++;
-    char limit [FULL_HINT_SIZE];
-    const char *hint =
-        !hints [at].hint && s_advise_limit (text, limit) ? limit : hints [at].hint;
+    stint_words_t limit = {.size = 0};
+    const char *hint = hints [at].hint ? hints [at].hint : s_advise_limit (text, &limit);
     return command_fail (COMMAND_FULL, hint, "no %s group \"%s\": %s",
                          at < 3 ? "task for" : "room for a task of", group,
                          *text ? text : stint_strerror (status));

@@ -33,6 +33,8 @@ const json_name_t command_names [] = {
     {FIELD_PUT_OFF_OVER, "put_off_over_ms"},
     {FIELD_UNANSWERED_FOR, "unanswered_for_ms"},
     {FIELD_UNANSWERED_OVER, "unanswered_over_ms"},
+    {FIELD_FULL_FOR, "full_for_ms"},
+    {FIELD_REFUSED_AT, "refused_at_ms"},
     {FIELD_HEARD, "heard_ms"},
     {FIELD_STALLED, "stalled_ms"},
     {FIELD_PAUSED_AT, "paused_at_ms"},

@@ -2,6 +2,7 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 import { Refused, TimedOut } from "./errors.mjs";
+import { advised } from "./full.mjs";
 import { Peer, encode } from "./peer.mjs";
 import { COLLECT, ERROR, FULL, LOCK, OUTCOME, QUERY, STEP } from "./protocol.mjs";
 import { onAbort, sleep } from "./signals.mjs";
@@ -120,7 +121,7 @@ export class Requests extends Peer {
             if (said === ERROR) throw Object.assign(refusal(answer), { sent });
             if (said !== FULL) return [answer, bodies];
             if (performance.now() + answer.d > until)
-                throw new TimedOut(answer.m ?? "the broker has no room now");
+                throw new TimedOut(advised(answer.m ?? "the broker has no room now"));
             await this.hold(sleep(answer.d, signal));
         }
     }

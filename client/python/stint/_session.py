@@ -13,6 +13,7 @@ from typing import Any, Awaitable, Callable, Coroutine, Optional, Protocol, Sequ
 from . import _wire as wire
 from ._address import Address, identity
 from ._errors import Error, Refused, Timeout
+from ._full import advised
 from ._peer import Peer
 from ._pushes import Apart, Push
 from ._text import shown
@@ -446,7 +447,7 @@ class Session(Peer):
         late = f"not within {seconds:g} s: "
         mine = [request for request in self._asked.values() if request.task is task]
         if full := next((request.full for request in mine if request.full), ""):
-            return late + full
+            return late + advised(full)
         if not self.ready and not any(request.sent for request in mine):
             return late + shown(self.absence()) + "; nothing was sent"
         if not mine:

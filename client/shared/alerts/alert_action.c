@@ -121,17 +121,29 @@ s_offer_advice (alert_t *alert)
     s_offer (alert, known [at].name, known [at].label, "%s", alert->advice);
 }
 
-//  Adds the options to a command, so that it reaches this broker.
+//  Adds the options behind the program that begins at a place of a command.
 
 static void
-s_add_options (char **command, const char *options)
+s_insert_options (char **command, size_t place, const char *options)
 {
-    int program = (int) strcspn (*command, " ");
-    if (program == 0 || !options)
-        return;
-    char *text = stint_format ("%.*s%s%s", program, *command, options, *command + program);
+    int end = (int) (place + strcspn (*command + place, " "));
+    char *text = stint_format ("%.*s%s%s", end, *command, options, *command + end);
     free (*command);
     *command = text;
+}
+
+//  Adds the options to a command, so that it reaches this broker. Only the advice for a
+//  table can be two commands; in other advice, "&&" is text of a user.
+
+static void
+s_add_options (const alert_t *alert, char **command, const char *options)
+{
+    if (!**command || !options)
+        return;
+    const char *second = s_is (alert, "table_full") ? strstr (*command, "&& ") : NULL;
+    if (second)
+        s_insert_options (command, (size_t) (second - *command) + strlen ("&& "), options);
+    s_insert_options (command, 0, options);
 }
 
 static void
@@ -155,9 +167,9 @@ s_offer_all (alert_t *alert, const char *options)
         s_offer (alert, "open", "open", "stint alerts %s", alert_quote (alert->id, word));
     if (!*alert->advice && alert->action_count > 0)
         alert_set (&alert->advice, alert->actions [0].command);
-    s_add_options (&alert->advice, options);
+    s_add_options (alert, &alert->advice, options);
     for (size_t at = 0; at < alert->action_count; at++)
-        s_add_options (&alert->actions [at].command, options);
+        s_add_options (alert, &alert->actions [at].command, options);
 }
 
 void

@@ -44,6 +44,7 @@ static const s_kind_t s_kinds [] = {
     {.name = "broker_gone", .durable = true},
     {.name = "standby", .lasts = true},
     {.name = "full", .grouped = true},
+    {.name = "table_full"},
     {.name = "no_worker", .grouped = true},
     {.name = "worker_gone"},
     {.name = "needs", .grouped = true},

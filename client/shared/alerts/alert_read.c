@@ -14,6 +14,7 @@
 #include "client/shared/alerts/alert_marks.h"
 #include "client/shared/alerts/alert_order.h"
 #include "client/shared/alerts/alert_row.h"
+#include "client/shared/alerts/alert_table.h"
 #include "client/shared/print/answer.h"
 #include "client/shared/print/pages.h"
 #include "client/shared/print/text.h"
@@ -146,6 +147,9 @@ alerts_take_status (alerts_t *self, stint_bytes_t page)
         return;
     s_take_cluster (self, answer_value (page, FIELD_CLUSTER));
     alert_store (self, answer_value (page, FIELD_STORE));
+    stint_bytes_t tables = answer_elements (page, FIELD_FULL_TABLES);
+    for (stint_bytes_t table; answer_next (&tables, &table);)
+        alert_table (self, table);
 }
 
 //  ---------------------------------------------------------------------------------

@@ -1,0 +1,117 @@
+//  full_tables: decides which tables the query `status` reports as full
+//  SPDX-License-Identifier: MPL-2.0
+
+#include "broker/core/policy/full_tables.h"
+
+#include "broker/core/policy/permission.h"
+#include "broker/core/policy/room.h"
+#include "broker/core/policy/scope.h"
+#include "broker/core/policy/unique_key.h"
+#include "broker/core/steps/policy.h"
+#include "broker/core/steps/policy_import.h"
+
+#define HAS_ROOM(table) ((table).count < (table).capacity)
+
+void
+full_tables_note (core_t *core, int64_t now, stint_full_t table)
+{
+    full_refusal_t *refusal = &core->full.tables [table];
+    if (!refusal->first) {
+        refusal->first = now;
+        core->full.reported++;
+    }
+    refusal->last = now;
+}
+
+void
+full_tables_note_reply (core_t *core, int64_t now, const reply_t *reply)
+{
+    if (reply->command != STP_FULL && reply->command != STP_ERROR)
+        return;
+    stint_full_t table = stint_full_find (reply->text);
+    if (table != STINT_FULL_NONE)
+        full_tables_note (core, now, table);
+}
+
+//  Returns true when every session may send another take.
+
+static bool
+s_has_take (const core_t *core)
+{
+    for (uint32_t slot = 1; slot <= core->sessions.sessions.used; slot++) {
+        if (core->leases.of_session [slot].count >= core->limits.sessions)
+            return false;
+    }
+    return HAS_ROOM (core->leases.takes);
+}
+
+//  Returns true when a table has room for one more entry.
+
+static bool
+s_has_room (core_t *core, int64_t now, stint_full_t table)
+{
+    switch (table) {
+        case STINT_FULL_TASKS:
+            return room_for_tasks (core, now, 0, &(stint_message_t){.list_count = 1}, 0);
+        case STINT_FULL_KEYS:
+            return unique_key_has_room (core, 1);
+        case STINT_FULL_DEPENDENCIES:
+            return HAS_ROOM (core->depends.edges);
+        case STINT_FULL_STEPS:
+            return !step_import_full (core, &(step_import_t){.count = 1});
+        case STINT_FULL_CHILDREN:
+            return children_may_begin (core, 1) && room_has_batch (core, now)
+                   && HAS_ROOM (core->groups.groups);
+        case STINT_FULL_GROUPS:
+            return HAS_ROOM (core->groups.groups);
+        case STINT_FULL_BATCHES:
+            return room_has_batch (core, now);
+        case STINT_FULL_PRODUCERS:
+            return room_for_producer (core, now, 0);
+        case STINT_FULL_SCHEDULES:
+            return HAS_ROOM (core->timetable.rows);
+        case STINT_FULL_LOCKS:
+            return HAS_ROOM (core->locks.locks) && HAS_ROOM (core->locks.lockers);
+        case STINT_FULL_SESSIONS:
+            return HAS_ROOM (core->sessions.sessions);
+        case STINT_FULL_WORKERS:
+            return HAS_ROOM (core->roster.workers);
+        case STINT_FULL_WATCHES:
+            return HAS_ROOM (core->watches);
+        case STINT_FULL_TAKES:
+            return s_has_take (core);
+        case STINT_FULL_NONE:
+            break;
+    }
+    return true;
+}
+
+void
+full_tables_sweep (core_t *core, int64_t now)
+{
+    for (stint_full_t table = 0; table < STINT_FULL_NONE; table++) {
+        full_refusal_t *refusal = &core->full.tables [table];
+        if (!refusal->first || now < refusal->last + FULL_TABLES_HOLD_MS
+            || !s_has_room (core, now, table))
+            continue;
+        refusal->first = 0;
+        core->full.reported--;
+    }
+}
+
+uint32_t
+full_tables_top_group (const core_t *core, const right_t *asker, uint64_t *count)
+{
+    uint32_t top = 0;
+    uint64_t most = 0;
+    for (uint32_t slot = 1; slot <= core->groups.groups.used; slot++) {
+        uint64_t reserved = core->reserved.groups [slot];
+        if (reserved > most) {
+            most = reserved;
+            top = slot;
+        }
+    }
+    bool seen = top && permission_sees (core, asker, top) && scope_group (core, asker, top);
+    *count = seen ? most : 0;
+    return seen ? top : 0;
+}

@@ -1,0 +1,121 @@
+//  stint_full: the broker's refusals for a full table, and what makes room in each table
+//  SPDX-License-Identifier: MPL-2.0
+
+#include "common/proto/stint_full.h"
+
+#include <assert.h>
+#include <stdbool.h>
+#include <string.h>
+
+#define PURGE "stint group purge GROUP"
+#define REMOVE "stint group remove --force GROUP"
+
+static const stint_full_row_t s_rows [STINT_FULL_NONE] = {
+    [STINT_FULL_TASKS] = {"tasks", "limits/tasks",
+                          "the broker holds as many tasks as its limits/tasks allows", NULL,
+                          "start workers, or delete the tasks of a group", PURGE},
+    [STINT_FULL_KEYS] =
+        {"keys", "limits/tasks",
+         "the broker keeps as many unique keys as its limits/tasks allows", NULL,
+         "wait until the unique_for of keys is over, or stop the workers of a group and "
+         "delete the whole group with its tasks and keys",
+         REMOVE},
+    [STINT_FULL_DEPENDENCIES] =
+        {"dependencies", "limits/tasks",
+         "tasks wait for as much as the broker's limits/tasks allows", NULL,
+         "delete the tasks of a group that has blocked tasks", PURGE},
+    [STINT_FULL_STEPS] =
+        {"steps", "limits/tasks", "the number of steps has reached limits/tasks",
+         "the broker holds nearly as many steps as its limits/tasks allows",
+         "delete the tasks of a group whose tasks have steps", PURGE " --running"},
+    [STINT_FULL_CHILDREN] =
+        {"children", "limits/batches and limits/groups",
+         "the broker has no room for the batch of the children: see its limits/batches and "
+         "limits/groups",
+         NULL, "let other tasks and their children finish", ""},
+    [STINT_FULL_GROUPS] = {"groups", "limits/groups",
+                           "the broker has as many groups as its limits/groups allows",
+                           NULL, "delete a group that has no workers, with its tasks",
+                           REMOVE},
+    [STINT_FULL_BATCHES] = {"batches", "limits/batches",
+                            "the broker has as many batches as its limits/batches allows",
+                            NULL, "delete the tasks of a batch that no client waits for",
+                            "stint batch cancel NAME && stint batch drop NAME"},
+    [STINT_FULL_PRODUCERS] =
+        {"producers", "limits/producers",
+         "the broker remembers as many producers as its limits/producers allows", NULL,
+         "close clients that have pushed, or let them be silent for a minute", ""},
+    [STINT_FULL_SCHEDULES] =
+        {"schedules", "limits/schedules",
+         "the broker has as many schedules as its limits/schedules allows", NULL,
+         "remove a schedule", "stint schedule remove NAME"},
+    [STINT_FULL_LOCKS] =
+        {"locks", "limits/locks",
+         "the number of locks, or of clients that use them, has reached limits/locks", NULL,
+         "stop clients that use locks, or delete the value of a lock that nobody holds",
+         "stint lock NAME -- stint lock put NAME ''"},
+    [STINT_FULL_SESSIONS] =
+        {"sessions", "limits/sessions",
+         "the broker has as many connections as its limits/sessions allows", NULL,
+         "stop clients or workers", ""},
+    [STINT_FULL_WORKERS] =
+        {"workers", "limits/sessions",
+         "the broker knows as many workers as its limits/sessions allows", NULL,
+         "stop workers, or wait until the broker has given up the lost ones", ""},
+    [STINT_FULL_WATCHES] =
+        {"watches", "limits/sessions",
+         "as many clients wait for single tasks as the broker's limits/sessions allows",
+         NULL, "stop clients that wait for single tasks", ""},
+    [STINT_FULL_TAKES] = {"takes", "limits/sessions",
+                          "as many takes wait as the broker's limits/sessions allows", NULL,
+                          "stop consumers that wait for tasks over HTTP or SQS", ""},
+};
+
+const stint_full_row_t *
+stint_full_row (stint_full_t table)
+{
+    assert (table < STINT_FULL_NONE);
+    return &s_rows [table];
+}
+
+const char *
+stint_full_text (stint_full_t table)
+{
+    return stint_full_row (table)->text;
+}
+
+static bool
+s_begins (const char *text, const char *beginning)
+{
+    return beginning && strncmp (text, beginning, strlen (beginning)) == 0;
+}
+
+stint_full_t
+stint_full_find (const char *text)
+{
+    stint_full_t table = 0;
+    while (table < STINT_FULL_NONE && !s_begins (text, s_rows [table].text)
+           && !s_begins (text, s_rows [table].early))
+        table++;
+    return table;
+}
+
+void
+stint_full_advise (stint_words_t *out, stint_full_t table, const char *between)
+{
+    const stint_full_row_t *row = stint_full_row (table);
+    stint_words_add (out, row->remedy);
+    stint_words_add (out, *row->command ? ": " : "");
+    stint_words_add (out, row->command);
+    stint_words_add (out, between);
+    stint_words_add (out, "or ");
+    stint_full_advise_raise (out, row->setting);
+}
+
+void
+stint_full_advise_raise (stint_words_t *out, const char *setting)
+{
+    stint_words_add (out, "raise ");
+    stint_words_add (out, setting);
+    stint_words_add (out, " in the broker's configuration, and restart it");
+}

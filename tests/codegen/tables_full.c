@@ -1,0 +1,85 @@
+//  tables_full: the advice for full tables, in the manual and for Python and Node
+//  SPDX-License-Identifier: MPL-2.0
+
+#include "common/proto/stint_full.h"
+#include "tests/codegen/tables.h"
+#include "tests/codegen/tables_markdown.h"
+
+#include <string.h>
+
+#define PART_MAX 88  //  Most characters of a string in one line of a package
+
+void
+table_full_manual (FILE *out)
+{
+    markdown_table (out, "Table | Setting | Remedy");
+    for (stint_full_t table = 0; table < STINT_FULL_NONE; table++) {
+        const stint_full_row_t *row = stint_full_row (table);
+        fprintf (out, "| `%s` | ", row->name);
+        const char *second = strstr (row->setting, " and ");
+        fprintf (out, "`%.*s`", (int) strcspn (row->setting, " "), row->setting);
+        if (second)
+            fprintf (out, " and `%s`", second + strlen (" and "));
+        fputs (" | ", out);
+        markdown_cell (out, row->remedy);
+        if (*row->command)
+            fprintf (out, ": `%s`", row->command);
+        fputs (" |\n", out);
+    }
+}
+
+//  Prints a text as string literals, one in each line. `plus` joins two of them.
+
+static void
+s_put_string (FILE *out, const char *text, const char *plus)
+{
+    while (strlen (text) > PART_MAX) {
+        int size = PART_MAX;
+        while (text [size - 1] != ' ')
+            size--;
+        fprintf (out, "\"%.*s\"%s\n     ", size, text, plus);
+        text += size;
+    }
+    fprintf (out, "\"%s\"", text);
+}
+
+static void
+s_put_pair (FILE *out, const char *refusal, stint_full_t table, const char *plus)
+{
+    stint_words_t advice = {.size = 0};
+    if (!refusal)
+        return;
+    stint_full_advise (&advice, table, "; ");
+    fputs ("    [", out);
+    s_put_string (out, refusal, plus);
+    fputs (",\n     ", out);
+    s_put_string (out, advice.text, plus);
+    fputs ("],\n", out);
+}
+
+//  Prints the elements of a list: each refusal with its advice.
+
+static void
+s_put_pairs (FILE *out, const char *plus)
+{
+    for (stint_full_t table = 0; table < STINT_FULL_NONE; table++) {
+        s_put_pair (out, stint_full_row (table)->text, table, plus);
+        s_put_pair (out, stint_full_row (table)->early, table, plus);
+    }
+}
+
+void
+table_full_python (FILE *out)
+{
+    fputs ("ADVICE = [\n", out);
+    s_put_pairs (out, "");
+    fputs ("]\n", out);
+}
+
+void
+table_full_node (FILE *out)
+{
+    fputs ("const ADVICE = [\n", out);
+    s_put_pairs (out, " +");
+    fputs ("];\n", out);
+}
