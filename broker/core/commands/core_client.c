@@ -95,7 +95,7 @@ s_disk_full_of (const s_push_t *push)
     if (core->limits.store_max && journal.bytes + push->bytes > core->limits.store_max)
         return "the store is nearly as large as its store/size_max allows";
     if (!room_for_producer (core, push->now, push->message->producer))
-        return "the broker remembers as many producers as its limits/producers allows";
+        return stint_full_text (STINT_FULL_PRODUCERS);
     return NULL;
 }
 
@@ -111,7 +111,7 @@ s_full_of (const s_push_t *push)
     uint64_t bytes = push->bytes + (unique->task ? UNIQUE_KEY_REPLACED_MAX : 0);
     if (((unique->asks && !unique->holder) || *push->token.text)
         && !unique_key_has_room (core, 1))
-        return "the broker keeps as many unique keys as its limits/tasks allows";
+        return stint_full_text (STINT_FULL_KEYS);
     const char *full = NULL;
     if (!message->after
         || !quota_is_move (core, push->asker, message->after, &push->record))
@@ -131,7 +131,7 @@ s_full_of (const s_push_t *push)
         return "the group holds as many tasks as its max_tasks allows";
     if (strcmp (limit, "max_bytes") == 0)
         return "the group holds as many bytes as its max_bytes allows";
-    return "the broker holds as many tasks as its limits/tasks allows";
+    return stint_full_text (STINT_FULL_TASKS);
 }
 
 //  Answers a push whose sequence number is not the next one. Returns false, without an
@@ -374,7 +374,7 @@ s_make_group (s_push_t *push, effects_t *out)
     if (room_for_group (core, push->now, batch->group))
         push->group = core_group (core, push->message->group);
     if (!push->group)
-        effects_full (out, "the broker has as many groups as its limits/groups allows");
+        effects_full (out, stint_full_text (STINT_FULL_GROUPS));
     return push->group != 0;
 }
 

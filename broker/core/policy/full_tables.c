@@ -61,9 +61,9 @@ s_has_room (core_t *core, int64_t now, stint_full_t table)
             return !step_import_full (core, &(step_import_t){.count = 1});
         case STINT_FULL_CHILDREN:
             return children_may_begin (core, 1) && room_has_batch (core, now)
-                   && HAS_ROOM (core->groups.groups);
+                   && room_has_group (core, now);
         case STINT_FULL_GROUPS:
-            return HAS_ROOM (core->groups.groups);
+            return room_has_group (core, now);
         case STINT_FULL_BATCHES:
             return room_has_batch (core, now);
         case STINT_FULL_PRODUCERS:

@@ -499,14 +499,14 @@ s_evict_group (core_t *core, uint32_t slot)
     core->totals.evicted_groups++;
 }
 
-bool
-room_for_group (core_t *core, int64_t now, uint32_t spared)
+//  Returns a group that can be deleted, preferably one without tasks, or 0.
+
+static uint32_t
+s_find_group (core_t *core, int64_t now, uint32_t spared)
 {
     groups_t *groups = &core->groups;
     uint32_t ended = 0;  //  First group that only has ended tasks
     uint32_t next = groups->ages.head;
-    if (groups_next (groups))
-        return true;
     for (int looks = 0; next && looks < GROUP_LOOKS; looks++) {
         uint32_t slot = next;
         const group_t *group = &groups->groups.pool [slot];
@@ -521,6 +521,21 @@ room_for_group (core_t *core, int64_t now, uint32_t spared)
         if (group_held (group) == 0)
             break;
     }
+    return ended;
+}
+
+bool
+room_has_group (core_t *core, int64_t now)
+{
+    return groups_next (&core->groups) || s_find_group (core, now, 0);
+}
+
+bool
+room_for_group (core_t *core, int64_t now, uint32_t spared)
+{
+    if (groups_next (&core->groups))
+        return true;
+    uint32_t ended = s_find_group (core, now, spared);
     if (ended)
         s_evict_group (core, ended);
     return ended != 0;

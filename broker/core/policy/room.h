@@ -61,6 +61,8 @@ bool room_has_batch (core_t *core, int64_t now);
 //  room_for_group does not delete the group `spared`, nor a group that the current push
 //  refers to.
 bool room_for_group (core_t *core, int64_t now, uint32_t spared);
+//  Returns true when room_for_group would return true, but deletes nothing.
+bool room_has_group (core_t *core, int64_t now);
 
 //  Return when a task has ended, and when the task will be deleted according to the present
 //  keep_results of its group.

@@ -249,8 +249,7 @@ unique_key_refuse_retry (const core_t *core, int64_t now, const task_t *task,
 {
     uint64_t other = s_other (core, now, task);
     if (!other) {
-        effects_full (out,
-                      "the broker keeps as many unique keys as its limits/tasks allows");
+        effects_full (out, stint_full_text (STINT_FULL_KEYS));
         return;
     }
     effects_refuse (out, "taken",

@@ -113,6 +113,17 @@ Test (alert_table, a_refused_group_is_a_part_of_the_alert_for_the_table_of_tasks
     cr_expect (alert_includes (&s_alerts.list [0], "full:bread"));
 }
 
+Test (alert_table, an_idle_group_is_room_and_is_not_evicted_to_find_that_out)
+{
+    rig_push (s_rig, s_client, "bread", 1, 1, "x");
+    rig_push (s_rig, s_client, "rolls", 2, 1, "x");
+    rig_push (s_rig, s_client, "buns", 3, 1, "x");
+    cr_expect_str_eq (s_full_after (20000), "groups");
+    rig_ask (s_rig, s_client, STP_CANCEL, "i", 1, 0, 0);
+    cr_expect_str_eq (s_full_after (1000), "");
+    cr_expect (rig_task (s_rig, 1));
+}
+
 Test (alert_table, a_closed_client_makes_room_for_a_producer)
 {
     uint32_t other = rig_open (s_rig);
