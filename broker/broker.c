@@ -14,6 +14,7 @@
 #include "broker/net/admit.h"
 #include "broker/net/audit.h"
 #include "broker/net/host.h"
+#include "broker/net/host_memory.h"
 #include "broker/net/libc.h"
 #include "broker/net/listen_all.h"
 #include "broker/net/outbox.h"
@@ -50,6 +51,8 @@
 #define LATE_MS 500       //  After such a delay the store is asked first whether it changed
 #define OUTBOX_MAX ((uint64_t) 256 << 20)  //  Unsent bytes at which reading pauses
 #define SHARED_MAX ((uint64_t) 1 << 30)    //  Most memory that is shared with all peers
+#define OUTBOX_SHARE 8   //  Part of the memory budget for unsent bytes: 1/8
+#define SHARED_SHARE 16  //  Part of the memory budget that is shared with peers: 1/16
 
 //  The descriptors that the main loop waits for.
 enum {
@@ -81,6 +84,9 @@ struct broker {
     int timer_fd;                  //  Ends the delay of a commit; -1: no disk
     int64_t timer_at;              //  Time at which the timer expires; 0: not set
     host_t host;                   //  Checks of open files and memory
+    host_memory_t memory;          //  Measures the process for the memory budget
+    uint64_t outbox_max;           //  Unsent bytes at which reading pauses
+    bool trims;                    //  Unused memory is being returned
     headroom_t headroom;           //  Checks of the disk's free space
     missing_t missing;             //  Checks that the journal still has its path
     commits_t commits;             //  Measures commits of the store
@@ -138,6 +144,15 @@ s_veto (void *cluster, const stint_message_t *message)
     return cluster_refusal (cluster, message->operation, message->name);
 }
 
+//  Returns a limit, or a part of the memory budget if that is less.
+
+static uint64_t
+s_within_budget (const broker_t *self, uint64_t limit, uint64_t share)
+{
+    uint64_t budget = self->options.limits.budget;
+    return budget > 0 && budget / share < limit ? budget / share : limit;
+}
+
 static int
 s_start (broker_t *self, char *error, size_t error_size)
 {
@@ -162,7 +177,7 @@ s_start (broker_t *self, char *error, size_t error_size)
         core_set_copy (self->core, backups_answer, self->backups);
     }
     self->peers = peers_new (options->limits.sessions);
-    uint64_t most = options->limits.memory_max;
+    uint64_t most = s_within_budget (self, options->limits.memory_max, SHARED_SHARE);
     self->local = (peers_local_t){self->peers,
                                   &self->door,
                                   {0, most < SHARED_MAX ? most : SHARED_MAX},
@@ -199,6 +214,8 @@ broker_new (const broker_options_t *options, char *error, size_t error_size, int
     self->engine = options->store.cluster ? &cluster_engine : options->store.engine;
     self->stop_at = self->wake_at = CORE_NEVER;
     self->timer_fd = -1;
+    self->outbox_max = s_within_budget (self, OUTBOX_MAX, OUTBOX_SHARE);
+    host_memory_start (&self->memory);
     self->core = options->core ? options->core : core_new (&options->limits, options->seed);
     self->journal = core_journal (self->core);
     if (self->engine->keeps)
@@ -219,6 +236,7 @@ broker_destroy (broker_t **self_p)
     if (self->store)
         self->engine->close (&self->store);
     missing_stop (&self->missing);
+    host_memory_stop (&self->memory);
     outbox_destroy (&self->outbox);
     if (self->timer_fd >= 0)
         close (self->timer_fd);
@@ -500,7 +518,9 @@ s_turn (broker_t *self)
     s_read_clock (self);
     s_ask_cluster (self);
     s_check_disk (self, 0);
-    if (outbox_waiting (self->outbox) < OUTBOX_MAX)
+    self->trims = host_memory_look (&self->memory, self->core, self->options.limits.budget,
+                                    self->now);
+    if (outbox_waiting (self->outbox) < self->outbox_max)
         s_receive (self);
     else
         core_listened (self->core, self->now, false);
@@ -534,10 +554,12 @@ s_wait (broker_t *self, struct pollfd *items)
     if (self->headroom.told && self->headroom.try_at < deadline)
         deadline = self->headroom.try_at;
     int64_t now = stint_clock_now (&self->clock);
-    bool reads = outbox_waiting (self->outbox) < OUTBOX_MAX;
+    bool reads = outbox_waiting (self->outbox) < self->outbox_max;
     bool more = (reads && peers_have_more (self->peers, self->door.router))
                 || (items [AUTH].revents && listen_all_is_asked (&self->door));
-    int64_t wait = deadline <= now || more ? 0 : self->rides ? 1 : deadline - now;
+    int64_t wait = deadline <= now || more      ? 0
+                   : self->rides || self->trims ? 1
+                                                : deadline - now;
     self->waits_at = now;
     self->wake_at = now + wait;
     items [ROUTER].events = items [DIRECT].events = reads ? POLLIN : 0;

@@ -356,11 +356,14 @@ s_warn (const stint_config_t *config, const broker_options_t *options, uint64_t 
                    stint_field_text ("do", "choose a directory on a local disk"));
 }
 
-//  Returns true when there is enough address space for the tables.
+//  Returns true when there is enough address space for the tables. Under a limit of address
+//  space, the table of keys may be no larger than that of tasks.
 
 static bool
-s_has_space (const state_limits_t *limits)
+s_has_space (state_limits_t *limits)
 {
+    if (limits->keys > limits->tasks && !host_has_space (2 * core_size (limits)))
+        limits->keys = limits->tasks;
     size_t bytes = core_size (limits);
     if (host_has_space (bytes))
         return true;

@@ -7,6 +7,7 @@
 #include "broker/cluster/discovery.h"
 #include "broker/core/history/event.h"
 #include "broker/core/state/group_note.h"
+#include "broker/net/host_memory.h"
 #include "broker/net/listen.h"
 #include "broker/store/store_directory.h"
 #include "common/net/stint_endpoint.h"
@@ -24,9 +25,8 @@
 #define SIZE STINT_OPTION_SIZE
 #define SPAN STINT_OPTION_DURATION
 #define TEXT STINT_OPTION_TEXT
-#define NOTES 65536  //  Most running attempts with stored progress: up to 12 MB
-#define PASTS                                                                              \
-    65536  //  Most tasks whose failed attempts are stored: 50 MB when the table is full
+#define NOTES 65536       //  Most running attempts with stored progress: up to 12 MB
+#define WAITING_SHARE 16  //  Most of the memory budget for limits/waiting by default: 1/16
 
 //  The settings of a group: group_defaults/NAME, and groups/GROUP/NAME without a default.
 
@@ -125,7 +125,7 @@ static const stint_option_t s_table [] = {
      "SIZE", "maximum size of the store on disk; pushes are refused at half of this size"},
 
     {"limits/tasks", COUNT, "4000000", 1, 1000000000, NULL, NULL, 0, NULL, false, "COUNT",
-     "maximum number of tasks, including ended ones"},
+     "maximum number of tasks, including ended ones; if set, also of reserved keys"},
     {"limits/groups", COUNT, "10000", 1, 1000000, NULL, NULL, 0, NULL, false, "COUNT",
      "maximum number of groups"},
     {"limits/batches", COUNT, "65536", 1, 10000000, NULL, NULL, 0, NULL, false, "COUNT",
@@ -138,6 +138,9 @@ static const stint_option_t s_table [] = {
      "maximum number of locks, and of clients that hold or wait for one"},
     {"limits/sessions", COUNT, "16384", 1, 1000000, NULL, NULL, 0, NULL, false, "COUNT",
      "maximum number of connected clients and workers"},
+    {"limits/memory_budget", SIZE, NULL, MEMORY_LEAST, 64 * STINT_TERA, NULL, NULL, 0, NULL,
+     false, "SIZE",
+     "memory limit for the whole broker; default: that of its cgroup, or of the machine"},
     {"limits/memory", SIZE, "256M", 1 << 20, 64 * STINT_TERA, NULL, "memory", 0, NULL,
      false, "SIZE", "memory limit for payloads and results"},
     {"limits/waiting", SIZE, "64M", 1 << 20, STINT_TERA, NULL, NULL, 0, NULL, false, "SIZE",
@@ -287,7 +290,7 @@ s_group (const stint_config_t *config, const char *name)
 static state_limits_t
 s_limits (const stint_config_t *config, bool ephemeral)
 {
-    return (state_limits_t){
+    state_limits_t limits = {
         .tasks = (uint32_t) s_number (config, "limits/tasks"),
         .groups = (uint32_t) s_number (config, "limits/groups"),
         .batches = (uint32_t) s_number (config, "limits/batches"),
@@ -296,7 +299,7 @@ s_limits (const stint_config_t *config, bool ephemeral)
         .locks = (uint32_t) s_number (config, "limits/locks"),
         .sessions = (uint32_t) s_number (config, "limits/sessions"),
         .notes = NOTES,
-        .pasts = PASTS,
+        .pasts = STATE_PASTS,
         .events = EVENTS_MAX,
         .heartbeat_ms = (uint32_t) s_number (config, "broker/heartbeat"),
         .liveness = (uint32_t) s_number (config, "broker/liveness"),
@@ -307,6 +310,15 @@ s_limits (const stint_config_t *config, bool ephemeral)
         .memory_max = ephemeral ? UINT64_MAX : s_number (config, "limits/memory"),
         .defaults = settings_defaults (config),
     };
+    uint64_t budget = s_number (config, "limits/memory_budget");
+    budget = budget ? budget : host_memory_limit ("");
+    if (stint_config_given (config, "limits/tasks"))
+        limits.keys = limits.tasks;
+    if (!stint_config_given (config, "limits/waiting")
+        && limits.waiting_max > budget / WAITING_SHARE)
+        limits.waiting_max = budget / WAITING_SHARE;
+    memory_budget_set (&limits, budget);
+    return limits;
 }
 
 broker_options_t

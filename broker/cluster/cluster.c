@@ -6,6 +6,8 @@
 #include "broker/cluster/cluster_search.h"
 #include "broker/cluster/cluster_view.h"
 #include "broker/cluster/cluster_watch.h"
+#include "broker/core/policy/memory_budget.h"
+#include "broker/core/policy/memory_forecast.h"
 #include "common/containers/stint_index.h"
 #include "common/containers/stint_memory.h"
 #include "common/os/stint_log.h"
@@ -302,6 +304,19 @@ cluster_trim (cluster_t *self, uint64_t number)
 //  ---------------------------------------------------------------------------------
 //  Applying the blocks of the leader, until this broker leads
 
+//  Ends a broker whose memory budget is too small for the blocks from `number` on.
+
+static void
+s_stop_too_large (cluster_t *self, uint64_t number, uint64_t committed)
+{
+    stint_words_t words = {.size = 0};
+    memory_forecast_t forecast = memory_forecast_begin (self->core);
+    for (; number <= committed; number++)
+        memory_forecast_add (&forecast, cluster_block (self, number));
+    memory_forecast_advise (&forecast, &words);
+    stint_log_fatal (78, "store.too_large", stint_field_text ("why", words.text));
+}
+
 //  Applies committed blocks until a time, at least one, but not the last one: a broker that
 //  takes the core over compares that one with its epoch. Returns false when there are more.
 
@@ -318,6 +333,8 @@ s_apply (cluster_t *self, int64_t until)
     while (self->core && self->applied + 1 < committed) {
         uint64_t number = self->applied + 1;
         const char *fault = core_replay (self->core, number, cluster_block (self, number));
+        if (fault && strcmp (fault, MEMORY_FAULT) == 0)
+            s_stop_too_large (self, number, committed);
         if (fault)
             stint_log_fatal (78, "store.block_broken", stint_field_number ("block", number),
                              stint_field_text ("fault", fault));
@@ -382,6 +399,8 @@ cluster_follow_step (cluster_t *self, int64_t until)
                              behind || self->room.full || self->room.stalled_ms);
     cluster_measure_lag (self);
     s_trim_applied (self);
+    if (self->core)
+        memory_budget_tell (self->core, stint_clock_ms (), 0);
     cluster_share_keys (self, self->core, 0);
     s_change_alone (self);
     return done;

@@ -21,6 +21,7 @@
 #include "broker/core/policy/full_tables.h"
 #include "broker/core/policy/heartbeat.h"
 #include "broker/core/policy/lease.h"
+#include "broker/core/policy/memory_budget.h"
 #include "broker/core/policy/permission.h"
 #include "broker/core/policy/quarantine.h"
 #include "broker/core/policy/revoke.h"
@@ -47,6 +48,7 @@ core_new (const state_limits_t *limits, uint64_t seed)
     core_t *self = stint_make (1, sizeof *self);
     uint64_t salt = stint_index_mix (seed);
     self->limits = *limits;
+    self->memory.cache = limits->memory_max;
     self->next_id = 1;
     self->chance = seed;
     self->unread_since = CORE_NEVER;
@@ -237,9 +239,13 @@ core_replay (core_t *self, uint64_t number, stint_bytes_t block)
         fault = apply_check (self, &record);
         if (!fault)
             fault = apply_record (self, &record);
+        if (!fault && record.kind == RECORD_PUSHED && memory_budget_is_exceeded (self))
+            fault = MEMORY_FAULT;
         if (fault)
             return fault;
     }
+    if (memory_budget_is_exceeded (self))
+        return MEMORY_FAULT;
     tasks_settle (&self->tasks);
     if (header.next_id > self->next_id)
         self->next_id = header.next_id;
@@ -635,6 +641,7 @@ core_run (core_t *self, int64_t now, effects_t *out)
     if (self->tasks.tasks.count > self->limits.tasks
         || self->producers.producers.count > self->limits.producers)
         room_make (self, now, 0);
+    more |= room_make_memory (self, now);
     more |= grant_run (self, now, out);
     more |= unique_key_sweep (self, now);
     more |= recap_evict (self, now);

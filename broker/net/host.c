@@ -30,8 +30,8 @@ host_raise_files (void)
 bool
 host_has_space (size_t bytes)
 {
-    void *space = mmap (NULL, bytes, PROT_READ | PROT_WRITE,
-                        MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
+    void *space =
+        mmap (NULL, bytes, PROT_READ, MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
     return space != MAP_FAILED && munmap (space, bytes) == 0;
 }
 

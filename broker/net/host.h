@@ -14,8 +14,8 @@
 
 #include "common/stint.h"
 
-#define HOST_LOOK_MS 2000                   //  Time between two checks
-#define HOST_SPARE_MAX ((size_t) 64 << 20)  //  Most free memory to keep, in bytes
+#define HOST_LOOK_MS 2000                  //  Time between two checks
+#define HOST_SPARE_MAX ((size_t) 4 << 20)  //  Most free memory to keep, in bytes
 
 //  Results of the last check of open files and memory. Initialize with zeros.
 

@@ -4,6 +4,8 @@
 #include "broker/store/recover.h"
 
 #include "broker/core/journal/record_members.h"
+#include "broker/core/policy/memory_budget.h"
+#include "broker/core/policy/memory_forecast.h"
 #include "broker/core/policy/own_clock.h"
 #include "broker/store/store_touch.h"
 #include "common/os/stint_log.h"
@@ -20,14 +22,15 @@
 #define LIVES_MAX (UINT64_C (1) << 23)  //  Most openings of a store since its last block
 
 typedef struct {
-    core_t *core;        //  The core to be restored
-    const char *fault;   //  Error in a block
-    uint64_t block;      //  Number of that block, or of the last one read
-    uint64_t last;       //  Number of the engine's last block
-    uint64_t epoch;      //  Epoch of the last block read
-    bool torn;           //  The damaged block is the last one and may be incomplete
-    touch_t *touch;      //  Provides memory for the next tasks; null: there are few
-    uintptr_t provided;  //  End of this memory
+    core_t *core;                //  The core to be restored
+    const char *fault;           //  Error in a block
+    uint64_t block;              //  Number of that block, or of the last one read
+    uint64_t last;               //  Number of the engine's last block
+    uint64_t epoch;              //  Epoch of the last block read
+    bool torn;                   //  The damaged block is the last one and may be incomplete
+    touch_t *touch;              //  Provides memory for the next tasks; null: there are few
+    uintptr_t provided;          //  End of this memory
+    memory_forecast_t forecast;  //  Memory of a store that is too large; else all zeros
 } s_recovery_t;
 
 //  Has memory provided for the next tasks, if there are many: clearing it takes as long as
@@ -66,6 +69,10 @@ static bool
 s_on_block (uint64_t number, stint_bytes_t block, void *argument)
 {
     s_recovery_t *self = argument;
+    if (self->forecast.bytes > 0) {
+        memory_forecast_add (&self->forecast, block);
+        return true;
+    }
     if (self->fault) {
         self->torn = false;
         return false;
@@ -73,6 +80,10 @@ s_on_block (uint64_t number, stint_bytes_t block, void *argument)
     s_provide (self);
     self->fault = core_replay (self->core, number, block);
     self->block = number;
+    if (self->fault && strcmp (self->fault, MEMORY_FAULT) == 0) {
+        self->forecast = memory_forecast_begin (self->core);
+        memory_forecast_add (&self->forecast, block);
+    }
     journal_header_t header;
     self->torn = self->fault && journal_check (block, &header);
     if (!self->fault && number == self->last && !journal_check (block, &header))
@@ -89,6 +100,18 @@ s_broken (const char *directory, uint64_t block, const char *fault, char *error,
                              : "data.mdb is damaged, so restore a backup: see stint backup";
     snprintf (error, error_size, "store %s, block %llu: %s; nothing was changed; %s",
               directory, (unsigned long long) block, fault, advice);
+    return STINT_PROGRAM_CONFIG;
+}
+
+static int
+s_too_large (const s_recovery_t *self, const char *directory, char *error,
+             size_t error_size)
+{
+    stint_words_t words = {.size = 0};
+    memory_forecast_advise (&self->forecast, &words);
+    snprintf (error, error_size,
+              "store %s does not fit into memory; nothing was changed; %s", directory,
+              words.text);
     return STINT_PROGRAM_CONFIG;
 }
 
@@ -115,6 +138,8 @@ recover_core (core_t *core, const store_engine_t *engine, store_t *store,
     s_return_rest (&recovery);
     if (rc < 0)
         return STINT_PROGRAM_FILE;
+    if (recovery.forecast.bytes > 0)
+        return s_too_large (&recovery, directory, error, error_size);
     if (recovery.fault && (!recovery.torn || engine->whole))
         return s_broken (directory, recovery.block, recovery.fault, error, error_size);
     if (recovery.fault) {

@@ -16,7 +16,9 @@ static const stint_full_row_t s_rows [STINT_FULL_NONE] = {
                           "start workers, or delete the tasks of a group", PURGE},
     [STINT_FULL_KEYS] =
         {"keys", "limits/tasks",
-         "the broker keeps as many unique keys as its limits/tasks allows", NULL,
+         "the broker keeps as many unique keys as its limits/tasks allows",
+         "the key has reserved more keys than its max_tasks or max_bytes allows, and the "
+         "broker's table of keys is nearly full",
          "wait until the unique_for of keys is over, or stop the workers of a group and "
          "delete the whole group with its tasks and keys",
          REMOVE},
@@ -69,6 +71,10 @@ static const stint_full_row_t s_rows [STINT_FULL_NONE] = {
     [STINT_FULL_TAKES] = {"takes", "limits/sessions",
                           "as many takes wait as the broker's limits/sessions allows", NULL,
                           "stop consumers that wait for tasks over HTTP or SQS", ""},
+    [STINT_FULL_MEMORY] =
+        {"memory", "limits/memory_budget",
+         "the broker uses as much memory as its limits/memory_budget allows", NULL,
+         "start workers, or delete a group with its tasks and reserved keys", REMOVE},
 };
 
 const stint_full_row_t *

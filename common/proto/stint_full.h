@@ -25,6 +25,7 @@ typedef enum {
     STINT_FULL_WORKERS,
     STINT_FULL_WATCHES,
     STINT_FULL_TAKES,
+    STINT_FULL_MEMORY,
     STINT_FULL_NONE  //  No table; also the number of tables
 } stint_full_t;
 

@@ -11,6 +11,7 @@
 #include "tests/sim/sim_fence.h"
 #include "tests/sim/sim_full.h"
 #include "tests/sim/sim_lock.h"
+#include "tests/sim/sim_memory.h"
 #include "tests/sim/sim_part.h"
 #include "tests/sim/sim_refused.h"
 #include "tests/sim/sim_restore.h"
@@ -598,6 +599,7 @@ sim_broker_turn (sim_t *self)
     s_change_rights (self);
     sim_full_tell (self);
     sim_stall_tell (self);
+    sim_memory_tell (self);
     if (s_receive (self))
         return;
     s_run_core (self);

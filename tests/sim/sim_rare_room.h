@@ -8,6 +8,7 @@
     X (RARE_GROUP_GONE, "group was removed")                                               \
     X (RARE_BATCH_GONE, "batch was forgotten")                                             \
     X (RARE_TASK_EVICTED, "ended task was forgotten early to make room")                   \
+    X (RARE_MEMORY_FULL, "the memory budget had no room for a push")                       \
     X (RARE_GROUP_EVICTED, "group was forgotten early to make room")                       \
     X (RARE_BATCH_EVICTED, "batch was forgotten early to make room")                       \
     X (RARE_PRODUCER_EVICTED, "silent producer was forgotten early to make room")

@@ -9,6 +9,7 @@
 #include "tests/sim/sim_room.h"
 
 #include "tests/sim/sim_children.h"
+#include "tests/sim/sim_memory.h"
 #include "tests/sim/sim_terms.h"
 #include "tests/sim/sim_truth.h"
 
@@ -48,7 +49,8 @@ s_is_full (const core_t *core, uint32_t made, uint32_t tasks, uint64_t bytes)
     if (core->tasks.tasks.count + tasks > core->limits.tasks
         || groups->groups.count + made > groups->groups.capacity
         || core->batches.batches.count == core->batches.batches.capacity
-        || producers->producers.count >= core->limits.producers)
+        || producers->producers.count >= core->limits.producers
+        || sim_memory_is_short (core, tasks))
         return true;
     for (uint32_t slot = 1; slot <= groups->groups.used; slot++) {
         const group_t *group = &groups->groups.pool [slot];
@@ -179,6 +181,7 @@ sim_room_before (const sim_t *self, const sim_message_t *message)
     uint32_t tasks = message ? message->item_count : SCHEDULED;
     uint64_t bytes = (uint64_t) tasks * (self->plan.body_max + 1000);
     uint32_t made = message && message->command == STP_READY ? SIM_GROUPS : 1;
+    sim_memory_before (self, message);
     s_before.runs = !message;
     s_before.waits = message
                      && (sim_after_any (&message->terms.after)
@@ -216,6 +219,7 @@ sim_room_after (sim_t *self)
         sim_seen (self, RARE_BATCH_EVICTED);
     if (totals->evicted_producers > s_before.totals.evicted_producers)
         sim_seen (self, RARE_PRODUCER_EVICTED);
+    sim_memory_after (self);
     const char *fault = s_judge (&s_before, core);
     sim_check (self, !fault, "S29", "forgotten to make room: %s", fault);
     if (totals->evicted == s_before.totals.evicted)

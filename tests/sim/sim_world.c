@@ -10,6 +10,7 @@
 #include "tests/sim/sim_handover.h"
 #include "tests/sim/sim_idle.h"
 #include "tests/sim/sim_lease.h"
+#include "tests/sim/sim_memory.h"
 #include "tests/sim/sim_part.h"
 #include "tests/sim/sim_peer.h"
 #include "tests/sim/sim_pool.h"
@@ -448,6 +449,8 @@ sim_live (sim_t *self, const sim_plan_t *plan)
         bool pools = plan->seed % SIM_POOL_SEEDS == SIM_POOL_REST;
         bool flows = plan->seed % FLOW_SEEDS == FLOW_REST;
         bool usual = !plan->cluster && !flows && !floods && !fills && !idles && !pools;
+        if (usual)
+            sim_memory_plan (&self->plan);
         if (pools)
             sim_pool_live (self);
         else if (flows)

@@ -99,6 +99,22 @@ s_disk_full_of (const s_push_t *push)
     return NULL;
 }
 
+//  Returns how many reserved keys a push leaves behind.
+
+static uint64_t
+s_count_reserving (const s_push_t *push)
+{
+    const record_t *record = &push->record;
+    if (*push->token.text || !record->tasks)
+        return *push->token.text || record->terms.unique_for;
+    uint64_t count = 0;
+    for (uint32_t index = 0; index < record->item_count; index++) {
+        const record_task_t *task = &record->tasks [index];
+        count += (task->own ? &task->terms : &record->terms)->unique_for > 0;
+    }
+    return count;
+}
+
 //  Returns null when the group and the broker have room for a push; otherwise the name of
 //  the limit that the push would exceed.
 
@@ -117,6 +133,8 @@ s_full_of (const s_push_t *push)
         || !quota_is_move (core, push->asker, message->after, &push->record))
         full = permission_full (core, push->asker, message->list_count, bytes);
     if (!full)
+        full = quota_full_keys (core, push->asker, s_count_reserving (push));
+    if (!full)
         full = s_disk_full_of (push);
     if (!full)
         full = step_import_full (core, &push->steps);
@@ -124,6 +142,8 @@ s_full_of (const s_push_t *push)
         return full;
     const char *limit =
         room_note_full (core, push->now, push->group, message->list_count, bytes);
+    if (strcmp (limit, stint_full_row (STINT_FULL_MEMORY)->setting) == 0)
+        return stint_full_text (STINT_FULL_MEMORY);
     if (strcmp (limit, "limits/tasks") != 0 && undecided_next (core, push->group, 0))
         return "the group is at its max_tasks or max_bytes, and keeps tasks with an "
                "undecided at-most-once step: retry or drop them";

@@ -6,6 +6,7 @@
 #include "broker/core/leases/policy.h"
 #include "broker/core/policy/disk_reserve.h"
 #include "broker/core/policy/lease.h"
+#include "broker/core/policy/memory_budget.h"
 #include "broker/core/policy/permission.h"
 #include "broker/core/policy/quarantine.h"
 
@@ -74,6 +75,10 @@ s_take (core_t *core, int64_t now, const stint_message_t *message, effects_t *ou
     if (leases->of_session [take.session].count >= core->limits.sessions
         || leases->takes.count == leases->takes.capacity) {
         effects_full (out, stint_full_text (STINT_FULL_TAKES));
+        return;
+    }
+    if (!memory_budget_has (core, MEMORY_FOR_REST)) {
+        effects_full (out, stint_full_text (STINT_FULL_MEMORY));
         return;
     }
     take.count = (uint32_t) message->count;

@@ -7,6 +7,7 @@
 #include "broker/core/commands/core_events.h"
 #include "broker/core/journal/word.h"
 #include "broker/core/locks/policy.h"
+#include "broker/core/policy/memory_budget.h"
 #include "broker/core/policy/permission.h"
 
 static const char s_stale [] = "the lock is not held under this token any more";
@@ -137,6 +138,8 @@ s_take (core_t *core, int64_t now, const stint_message_t *message, effects_t *ou
     else if ((!slot && locks->lockers.count == locks->lockers.capacity)
              || (!lock && locks->locks.count == locks->locks.capacity))
         effects_full (out, stint_full_text (STINT_FULL_LOCKS));
+    else if (!slot && !memory_budget_has (core, MEMORY_FOR_REST))
+        effects_full (out, stint_full_text (STINT_FULL_MEMORY));
     else
         s_seat (core, slot ? slot : locks_ask (locks, &record), out);
 }

@@ -3,6 +3,7 @@
 
 #include "broker/core/policy/full_tables.h"
 
+#include "broker/core/policy/memory_budget.h"
 #include "broker/core/policy/permission.h"
 #include "broker/core/policy/room.h"
 #include "broker/core/policy/scope.h"
@@ -80,6 +81,8 @@ s_has_room (core_t *core, int64_t now, stint_full_t table)
             return HAS_ROOM (core->watches);
         case STINT_FULL_TAKES:
             return s_has_take (core);
+        case STINT_FULL_MEMORY:
+            return memory_budget_has_tasks (core, MEMORY_FOR_PUSH, 1, 0);
         case STINT_FULL_NONE:
             break;
     }

@@ -5,14 +5,16 @@
 
 #include "broker/core/apply/apply.h"
 #include "broker/core/policy/dependency.h"
+#include "broker/core/policy/memory_budget.h"
 #include "broker/core/policy/session_end.h"
 #include "broker/core/policy/undecided.h"
 #include "broker/core/state/group_rates.h"
 #include "broker/core/steps/policy.h"
 
-#define GROUP_TASKS 256   //  Most ended tasks of a group that is deleted
-#define GROUP_BATCHES 64  //  Most batches of a group that is deleted
-#define GROUP_LOOKS 1024  //  Most groups checked for one that can be deleted
+#define GROUP_TASKS 256      //  Most ended tasks of a group that is deleted
+#define GROUP_BATCHES 64     //  Most batches of a group that is deleted
+#define GROUP_LOOKS 1024     //  Most groups checked for one that can be deleted
+#define MEMORY_RETRY_MS 100  //  Time after a search that found no task to evict
 
 int64_t
 room_ended_at (const core_t *core, const task_t *task)
@@ -271,6 +273,10 @@ room_for_tasks (core_t *core, int64_t now, uint32_t slot, const stint_message_t 
     uint64_t held = core->tasks.tasks.count;
     s_search_t search = {.core = core, .now = now, .group = slot};
     search.batch = push->batch ? batches_find (&core->batches, push->batch) : 0;
+    memory_for_t purpose =
+        row_batch (core, search.batch)->parent ? MEMORY_FOR_NEXT_STEP : MEMORY_FOR_PUSH;
+    if (!memory_budget_has_tasks (core, purpose, count, bytes))
+        return false;
     search.tasks = s_above (group_held (group) + count, settings.max_tasks);
     search.bytes = s_above (group->bytes + bytes, settings.max_bytes);
     if ((search.tasks > 0 || search.bytes > 0) && (!slot || !s_may_give (search))
@@ -287,9 +293,13 @@ room_note_full (core_t *core, int64_t now, uint32_t slot, uint64_t count, uint64
 {
     group_t *group = row_group (core, slot);
     const record_settings_t settings = groups_settings (&core->groups, slot);
-    const char *limit = group_held (group) + count > settings.max_tasks ? "max_tasks"
-                        : group->bytes + bytes > settings.max_bytes     ? "max_bytes"
-                                                                        : "limits/tasks";
+    const char *limit = "limits/tasks";
+    if (!memory_budget_has_tasks (core, MEMORY_FOR_PUSH, count, bytes))
+        limit = stint_full_row (STINT_FULL_MEMORY)->setting;
+    else if (group_held (group) + count > settings.max_tasks)
+        limit = "max_tasks";
+    else if (group->bytes + bytes > settings.max_bytes)
+        limit = "max_bytes";
     if (slot)
         group->full = (group_full_t){now, limit};
     return limit;
@@ -316,6 +326,22 @@ s_has_spare_producer (const core_t *core, int64_t now)
                                  &producers->producers.pool [producers->idle.head]);
 }
 
+bool
+room_make_memory (core_t *core, int64_t now)
+{
+    if (now < core->memory.evict_at)
+        return false;
+    for (int evicted = 0; evicted < ROOM_TASKS; evicted++) {
+        if (!memory_budget_evicts (core))
+            return false;
+        if (!s_evict_oldest (core, now, 0)) {
+            core->memory.evict_at = now + MEMORY_RETRY_MS;
+            return false;
+        }
+    }
+    return true;
+}
+
 void
 room_make (core_t *core, int64_t now, uint32_t slot)
 {
@@ -329,9 +355,12 @@ room_make (core_t *core, int64_t now, uint32_t slot)
             || !s_evict_oldest (core, now, own ? slot : 0))
             break;
     }
-    if (core->producers.producers.count > core->limits.producers
+    uint32_t producers = core->producers.producers.count;
+    if ((producers > core->limits.producers
+         || memory_budget_is_crowded (core, producers * sizeof (producer_t)))
         && s_has_spare_producer (core, now))
         s_evict_producer (core);
+    room_make_memory (core, now);
 }
 
 //  ---------------------------------------------------------------------------------
@@ -427,11 +456,13 @@ room_has_batch (core_t *core, int64_t now)
 bool
 room_for_batch (core_t *core, int64_t now)
 {
-    if (core->batches.batches.count < core->batches.batches.capacity)
+    const batch_pool_t *batches = &core->batches.batches;
+    bool room = batches->count < batches->capacity;
+    if (room && !memory_budget_is_crowded (core, batches->count * sizeof (batch_t)))
         return true;
     uint32_t slot = s_find_batch (core, now);
     if (!slot)
-        return false;
+        return room;
     s_evict_batch (core, slot);
     core->totals.evicted_batches++;
     return true;

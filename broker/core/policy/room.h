@@ -2,7 +2,8 @@
 //  SPDX-License-Identifier: MPL-2.0
 //
 //  Ended tasks, empty groups, ended batches and silent producers are kept until their
-//  retention is over, or until their table is full. Then they are deleted in this order:
+//  retention is over, or until their table or the memory budget is full. Then they are
+//  deleted in this order:
 //
 //      tasks      done and cancelled tasks without a batch, by their end; results of
 //      batches
@@ -34,7 +35,7 @@
 //  producers has room for the sender of the push. Entries that can be deleted count as
 //  room. They are deleted only by room_make, after the push was accepted, because a refused
 //  push must not delete anything. Between the push and room_make, the tables may exceed
-//  their limits.
+//  their limits. The memory budget evicts ahead of need instead.
 bool room_for_tasks (core_t *core, int64_t now, uint32_t group, const stint_message_t *push,
                      uint64_t bytes);
 bool room_for_producer (core_t *core, int64_t now, uint64_t producer);
@@ -47,6 +48,10 @@ const char *room_note_full (core_t *core, int64_t now, uint32_t group, uint64_t 
 //  Deletes old entries after a push, until the tasks of the group, all tasks and all
 //  producers are within their limits.
 void room_make (core_t *core, int64_t now, uint32_t group);
+
+//  Deletes some old tasks if the memory budget requires it. Returns true when more should
+//  be deleted.
+bool room_make_memory (core_t *core, int64_t now);
 
 //  Notes that a client said goodbye, so that it does not return for results. The record of
 //  the client's last push can then be deleted, if the push was durable and so may have been

@@ -59,7 +59,14 @@
         "journal size at which pushes are refused: half of `store/size_max`; 0: no limit") \
     NUMBER (size, core->disk.taken, "bytes of the store on the disk")                      \
     NUMBER (free, core->disk.left, "free bytes on the store's file system")                \
-    NUMBER (needed, disk_reserve (core), "free bytes reserved for accepted tasks")
+    NUMBER (needed, disk_reserve (core), "free bytes reserved for accepted tasks")         \
+    NUMBER (budget, core->limits.budget, "memory budget of the broker in bytes")           \
+    NUMBER (budget_used, memory_budget_used (core),                                        \
+            "bytes that count towards `budget_max`")                                       \
+    NUMBER (budget_max, core->limits.tables_max,                                           \
+            "part of the budget at which pushes are refused")                              \
+    NUMBER (budget_level, memory_budget_level (core),                                      \
+            "1: `budget_used` is near that limit; 2: ended tasks are evicted")
 
 //  A group. Its states, counters and settings follow from their own tables.
 
@@ -112,11 +119,11 @@
 
 #define FIELDS_OF_FULL(NUMBER, TEXT, PART)                                                 \
     NUMBER (full, query_span (group->full.at, now), "milliseconds since the refusal")      \
-    TEXT (                                                                                 \
-        full_of, group->full.limit,                                                        \
-        "the limit that was reached: `max_tasks`, `max_bytes`, the broker's "              \
-        "`limits/tasks`, `disk`, or for different needs `group_needs`, `broker_needs` or " \
-        "`cluster_needs`")
+    TEXT (full_of, group->full.limit,                                                      \
+          "the limit that was reached: `max_tasks`, `max_bytes`, the broker's "            \
+          "`limits/tasks` or `limits/memory_budget`, `disk`, or for different needs "      \
+          "`group_needs`, `broker_needs` or "                                              \
+          "`cluster_needs`")
 
 //  A group with tasks whose program has asked for a later time at least twice since they
 //  failed last.

@@ -4,6 +4,7 @@
 #include "broker/core/query/query.h"
 #include "broker/core/apply/hold.h"
 #include "broker/core/apply/retrying.h"
+#include "broker/core/policy/memory_budget.h"
 
 #include "broker/core/history/query.h"
 #include "broker/core/journal/word.h"

@@ -6,6 +6,7 @@
 #include "broker/core/journal/word.h"
 #include "broker/core/policy/disk_reserve.h"
 #include "broker/core/policy/key_limits.h"
+#include "broker/core/policy/memory_budget.h"
 #include "broker/core/policy/need_limits.h"
 #include "broker/core/policy/origin.h"
 #include "broker/core/policy/permission.h"
@@ -228,6 +229,10 @@ s_set (core_t *core, int64_t now, stint_message_t *message, effects_t *out)
     }
     if (!slot && timetable->rows.count == timetable->rows.capacity) {
         effects_full (out, stint_full_text (STINT_FULL_SCHEDULES));
+        return;
+    }
+    if (!slot && !memory_budget_has (core, MEMORY_FOR_REST)) {
+        effects_full (out, stint_full_text (STINT_FULL_MEMORY));
         return;
     }
     record.group = core_group (core, message->group);

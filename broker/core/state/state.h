@@ -80,6 +80,18 @@ typedef struct {
     histogram_t commits;  //  How long commits of the engine took
 } disk_space_t;
 
+//  State of the memory budget: see memory_budget.h.
+
+typedef struct {
+    uint64_t measured;    //  Use that follows from the size of the process
+    uint64_t surplus;     //  Bytes by which evictions begin earlier because of that size
+    uint64_t cache;       //  Present limit of the journal's blocks in memory
+    int64_t reviewed_at;  //  Last search for unused memory
+    int64_t evict_at;     //  Earliest time to look again for tasks to evict
+    uint32_t excesses;    //  Successive reviews that found the process too large
+    bool trimming;        //  Unused memory is being returned
+} memory_use_t;
+
 //  Separates a restored store from the one that its backup was taken from. After a
 //  backup was taken, the broker gives out further numbers: of tasks and batches, of
 //  attempts (fences) and of locks (tokens). A store that is restored from that backup does
@@ -143,6 +155,7 @@ struct core {
     core_fetch_fn *peek;      //  The same, for bytes that have their own checksum
     void *fetch_argument;     //  Last argument of `fetch` and `peek`
     disk_space_t disk;        //  Free space of the engine
+    memory_use_t memory;      //  Use of the memory budget
     state_limits_t limits;    //  Configured limits
     sessions_t sessions;      //  Connected peers
     pools_t pools;            //  Peers that start workers

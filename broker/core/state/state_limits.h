@@ -8,6 +8,7 @@
 #include "common/proto/stint_wire.h"
 
 #define CORE_NEVER INT64_MAX  //  A time that is never reached
+#define STATE_PASTS 65536     //  Most tasks whose failed attempts are stored: 60 MB
 
 typedef struct core core_t;  //  The state of the core: see state.h
 
@@ -18,23 +19,25 @@ typedef struct {
     uint32_t keys;     //  Most unique keys that tasks hold or that are reserved; 0: `tasks`
     uint32_t groups;   //  Most groups
     uint32_t batches;  //  Most batches
-    uint32_t producers;          //  Most producers
-    uint32_t schedules;          //  Most schedules
-    uint32_t locks;              //  Most holders of locks and clients that wait for one
-    uint32_t sessions;           //  Most connected peers
-    uint32_t needs;              //  Most different needs of a group; 0: NEEDS_GROUP_MAX
-    uint32_t notes;              //  Most running attempts whose progress is stored
-    uint32_t pasts;              //  Most tasks whose failed attempts are stored
-    uint32_t events;             //  Most events; 0: the core has no history and no marks
-    uint32_t heartbeat_ms;       //  Time between two heartbeats
-    uint32_t liveness;           //  Heartbeats that a peer may miss
-    uint32_t heartbeats_max;     //  Most heartbeats a second in each direction; 0: no limit
-    uint64_t waiting_max;        //  Bytes not yet durable at which a push is answered FULL;
-                                 //  at a quarter of them no task is leased
-    uint64_t store_max;          //  Bytes of the journal at which a push is answered FULL;
-                                 //  0: no limit
-    uint64_t memory_max;         //  Most bytes of blocks in memory
-    uint32_t block;              //  Bytes after which a block is sealed; 0: JOURNAL_BLOCK
+    uint32_t producers;       //  Most producers
+    uint32_t schedules;       //  Most schedules
+    uint32_t locks;           //  Most holders of locks and clients that wait for one
+    uint32_t sessions;        //  Most connected peers
+    uint32_t needs;           //  Most different needs of a group; 0: NEEDS_GROUP_MAX
+    uint32_t notes;           //  Most running attempts whose progress is stored
+    uint32_t pasts;           //  Most tasks whose failed attempts are stored
+    uint32_t events;          //  Most events; 0: the core has no history and no marks
+    uint32_t heartbeat_ms;    //  Time between two heartbeats
+    uint32_t liveness;        //  Heartbeats that a peer may miss
+    uint32_t heartbeats_max;  //  Most heartbeats a second in each direction; 0: no limit
+    uint64_t waiting_max;     //  Bytes not yet durable at which a push is answered FULL;
+                              //  at a quarter of them no task is leased
+    uint64_t store_max;       //  Bytes of the journal at which a push is answered FULL;
+                              //  0: no limit
+    uint64_t memory_max;      //  Most bytes of blocks in memory
+    uint64_t budget;      //  Most bytes of the process: see memory_budget.h; 0: no limit
+    uint64_t tables_max;  //  The part of it at which pushes are refused; 0: no limit
+    uint32_t block;       //  Bytes after which a block is sealed; 0: JOURNAL_BLOCK
     record_settings_t defaults;  //  Default settings of groups
 } state_limits_t;
 

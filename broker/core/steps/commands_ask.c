@@ -5,6 +5,7 @@
 
 #include "broker/core/apply/apply.h"
 #include "broker/core/journal/word.h"
+#include "broker/core/policy/memory_budget.h"
 #include "broker/core/policy/unique_key.h"
 #include "broker/core/steps/apply.h"
 #include "broker/core/steps/policy.h"
@@ -233,6 +234,10 @@ ask_add (core_t *core, step_ask_t *ask, effects_t *out)
             "a task has at most 100000 steps: write a checkpoint in a long loop");
         return false;
     }
+    if (!ask->step && !memory_budget_has (core, MEMORY_FOR_REST)) {
+        effects_full (out, stint_full_text (STINT_FULL_MEMORY));
+        return false;
+    }
     ask->step = steps_ensure (&core->steps, ask->id, ask->name);
     if (!ask->step)
         effects_full (out, stint_full_text (STINT_FULL_STEPS));
@@ -243,23 +248,29 @@ ask_add (core_t *core, step_ask_t *ask, effects_t *out)
     return ask->step != 0;
 }
 
-//  Returns true when the table has room for a step to begin. The last rows are for tasks
-//  that have steps already, because only their end makes room, and then for results.
+//  Returns null when there is room for a step to begin, or else the refusal. The last rows
+//  are for tasks that have steps already, because only their end makes room, and then for
+//  results.
 
-static bool
-s_has_room (const core_t *core, const step_ask_t *ask)
+static const char *
+s_full_of (const core_t *core, const step_ask_t *ask)
 {
     const step_pool_t *steps = &core->steps.steps;
-    uint32_t kept = steps->capacity / (steps_of (&core->steps, ask->id)->id ? 64 : 16);
-    return steps->capacity - steps->count > kept;
+    bool begun = steps_of (&core->steps, ask->id)->id;
+    if (steps->capacity - steps->count <= steps->capacity / (begun ? 64 : 16))
+        return stint_full_row (STINT_FULL_STEPS)->early;
+    return memory_budget_has (core, begun ? MEMORY_FOR_NEXT_STEP : MEMORY_FOR_FIRST_STEP)
+               ? NULL
+               : stint_full_text (STINT_FULL_MEMORY);
 }
 
 bool
 ask_enter (core_t *core, step_ask_t *ask, effects_t *out)
 {
-    if (!ask->step && !s_has_room (core, ask)) {
+    const char *full = ask->step ? NULL : s_full_of (core, ask);
+    if (full) {
         //  A program that waited here would keep its worker from tasks that can end
-        effects_refuse (out, "later", stint_full_row (STINT_FULL_STEPS)->early);
+        effects_refuse (out, "later", full);
         return false;
     }
     if (!ask->step && !ask_add (core, ask, out))

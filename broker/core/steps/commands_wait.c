@@ -9,6 +9,7 @@
 #include "broker/core/steps/commands_ask.h"
 
 #include "broker/core/apply/apply.h"
+#include "broker/core/policy/memory_budget.h"
 #include "broker/core/policy/quota.h"
 #include "broker/core/policy/token.h"
 #include "broker/core/schedules/state.h"
@@ -362,6 +363,8 @@ ask_send (core_t *core, int64_t now, step_ask_t *ask, effects_t *out)
         effects_accept (out)->state = EFFECTS_FOUND;
     else if (s_exceeds_quota (core, now, ask, &record, out))
         return;
+    else if (!memory_budget_has (core, MEMORY_FOR_FIRST_STEP))
+        effects_full (out, stint_full_text (STINT_FULL_MEMORY));
     else if (!steps_ensure_record (&core->steps, &record))
         effects_full (out, stint_full_text (STINT_FULL_STEPS));
     else {

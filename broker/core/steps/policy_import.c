@@ -5,6 +5,7 @@
 
 #include "broker/core/apply/apply.h"
 #include "broker/core/journal/record_items.h"
+#include "broker/core/policy/memory_budget.h"
 #include "broker/core/steps/apply.h"
 
 #define ROW_GROWTH 64    //  Most bytes by which the record of a row exceeds the row
@@ -102,6 +103,9 @@ step_import_full (const core_t *core, const step_import_t *steps)
 {
     const step_pool_t *table = &core->steps.steps;
     uint32_t room = table->capacity - table->count;
+    if (steps->count > 0
+        && !memory_budget_has_tasks (core, MEMORY_FOR_PUSH, steps->count, 0))
+        return stint_full_text (STINT_FULL_MEMORY);
     return steps->count > 0 && room < steps->count + table->capacity / KEPT_SHARE
                ? stint_full_row (STINT_FULL_STEPS)->early
                : NULL;

@@ -18,6 +18,7 @@
 #include "common/proto/stint_cause.h"
 #include "common/text/stint_units.h"
 
+#define LIMIT_SIZE 32     //  Size of the name of a limit, with its final null
 #define NAME_SIZE 80      //  Size of the name of a group, with its final null
 #define REFUSED_MS 60000  //  A group is full for so long after it has refused a task
 #define REASON_MAX 159    //  Most characters of what a program says about its task
@@ -87,20 +88,20 @@ s_failing (alerts_t *self, stint_bytes_t group, const char *name)
 //  the broker deletes them early.
 
 static void
-s_find_limit (stint_bytes_t group, char limit [16])
+s_find_limit (stint_bytes_t group, char limit [LIMIT_SIZE])
 {
     uint64_t most = answer_number (group, FIELD_MAX_TASKS);
     uint64_t held =
         answer_number (group, FIELD_DELAYED) + answer_number (group, FIELD_READY)
         + answer_number (group, FIELD_BLOCKED) + answer_number (group, FIELD_RUNNING);
     bool old = !answer_has_number (group, FIELD_REFUSED);
-    answer_text (group, FIELD_FULL_OF, limit, 16);
+    answer_text (group, FIELD_FULL_OF, limit, LIMIT_SIZE);
     if (most == 0 || held < most) {
         if (answer_number (group, FIELD_FULL) >= REFUSED_MS)
             limit [0] = 0;
     }
     else if (old)
-        snprintf (limit, 16, "max_tasks");
+        snprintf (limit, LIMIT_SIZE, "max_tasks");
 }
 
 //  Completes an alert and returns true, if its limit is one of different needs.
@@ -125,7 +126,7 @@ s_say_needs_limit (alert_t *alert, const char *name, const char *limit)
 static void
 s_full (alerts_t *self, stint_bytes_t group, const char *name)
 {
-    char limit [16];
+    char limit [LIMIT_SIZE];
     char most [STINT_UNITS_SIZE];
     char more [STINT_UNITS_SIZE];
     s_find_limit (group, limit);

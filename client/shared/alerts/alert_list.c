@@ -41,6 +41,7 @@ static const s_kind_t s_kinds [] = {
     {.name = "batch_paused", .durable = true, .grouped = true},
     {.name = "disk_full"},
     {.name = "disk_stalled"},
+    {.name = "memory"},
     {.name = "broker_gone", .durable = true},
     {.name = "standby", .lasts = true},
     {.name = "full", .grouped = true},

@@ -121,6 +121,24 @@ s_take_space (alerts_t *self, stint_bytes_t store)
                    shown, least);
 }
 
+static void
+s_take_memory (alerts_t *self, stint_bytes_t store)
+{
+    char budget [TEXT_NUMBER_SIZE];
+    uint64_t level = answer_number (store, FIELD_BUDGET_LEVEL);
+    uint64_t most = answer_number (store, FIELD_BUDGET_MAX);
+    if (level == 0 || most == 0)
+        return;
+    text_size (answer_number (store, FIELD_BUDGET), budget);
+    alert_say (alert_add (self, "memory", ALERT_WAITS, ""),
+               "the broker uses %" PRIu64
+               " %% of what its memory budget of %s leaves for tasks and keys: "
+               "it %s ended tasks, and refuses pushes at 100 %% (start workers, delete "
+               "tasks, or give the broker more memory)",
+               answer_number (store, FIELD_BUDGET_USED) * 100 / most, budget,
+               level > 1 ? "evicts" : "will soon evict");
+}
+
 void
 alert_store (alerts_t *self, stint_bytes_t store)
 {
@@ -131,6 +149,7 @@ alert_store (alerts_t *self, stint_bytes_t store)
         alert_say (alert, "%s", stint_cause_words (STINT_CAUSE_DISK_STALLED));
     }
     s_take_space (self, store);
+    s_take_memory (self, store);
 }
 
 void

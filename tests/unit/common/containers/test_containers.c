@@ -1,6 +1,7 @@
 //  test_containers: lists, heaps, indexes and pools, compared with simple models
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "common/containers/stint_chains.h"
 #include "common/containers/stint_growing.h"
 #include "common/containers/stint_heap.h"
 #include "common/containers/stint_list.h"
@@ -250,7 +251,9 @@ Test (containers, a_growing_index_finds_what_is_there_and_nothing_else)
     stint_growing_init (&crowd, MANY, 77);
     uint32_t there = 0;
     for (int round = 0; round < 40; round++) {
-        uint32_t wanted = (uint32_t) s_random (round % 4 == 3 ? 1 : MANY);
+        uint32_t wanted = (uint32_t) s_random (round % 4 == 3   ? 1
+                                               : round % 4 == 1 ? 300
+                                                                : MANY);
         while (there != wanted) {
             uint32_t slot = 1 + (uint32_t) s_random (MANY);
             if (pool [slot].there == (there < wanted))
@@ -262,6 +265,10 @@ Test (containers, a_growing_index_finds_what_is_there_and_nothing_else)
             if (s_random (MANY) == 0)
                 crowd_settle (&crowd, pool);
         }
+        if (round % 4 == 1)
+            crowd_shrink (&crowd, pool);
+        s_check (round % 4 != 1 || crowd.now.mask < 128 * there + 8 * STINT_GROWING_LEAST,
+                 "not shrunk");
         s_check (stint_growing_count (&crowd) == there, "another count");
         s_check (there > 0 || crowd.now.mask < STINT_GROWING_LEAST, "empty and large");
         for (uint32_t slot = 1; slot <= MANY; slot++) {
@@ -313,4 +320,97 @@ Test (containers, a_pool_gives_every_slot_once_and_empty)
     }
     elements_clear (&pool);
     cr_assert_null (pool.pool);
+}
+
+#define BURST 600000  //  Elements of a pool that is mapped, and has large pages
+
+//  Returns the bytes of a pool that are in memory.
+
+static size_t
+s_resident (const elements_t *pool)
+{
+    size_t pages = BURST * sizeof (element_t) / STINT_REGION_PAGE, count = 0;
+    for (size_t page = 0; page < pages; page++) {
+        unsigned char there [STINT_REGION_PAGE / 4096];
+        s_check (mincore ((char *) pool->pool + page * STINT_REGION_PAGE, 1, there) == 0,
+                 "mincore");
+        count += there [0] & 1;
+    }
+    return count * STINT_REGION_PAGE;
+}
+
+static void
+s_review (elements_t *pool)
+{
+    stint_slots_review (&pool->slots, false);
+    while (stint_slots_trim (&pool->slots))
+        continue;
+}
+
+Test (containers, a_pool_returns_the_memory_of_a_burst_and_keeps_what_remains)
+{
+    elements_t pool;
+    elements_init (&pool, 2 * BURST);
+    for (uint32_t slot = 1; slot <= BURST; slot++)
+        pool.pool [elements_add (&pool)].name = slot;
+    for (uint32_t slot = 1; slot <= BURST; slot++) {
+        if (slot % 70001 != 0)
+            elements_remove (&pool, slot);
+    }
+    s_review (&pool);
+    cr_assert_gt (s_resident (&pool), BURST * sizeof (element_t) / 2,
+                  "the burst may return");
+    s_review (&pool);
+    cr_assert_lt (s_resident (&pool), BURST * sizeof (element_t) / 20);
+    cr_assert_eq (pool.used, BURST / 70001 * 70001);
+    for (uint32_t slot = 1; slot <= BURST; slot++) {
+        s_check (pool.pool [slot].name == (slot % 70001 ? 0 : slot),
+                 "an element has changed");
+        s_check (slot % 70001 == 0 || elements_add (&pool) == slot, "not the lowest slot");
+        pool.pool [slot].name = slot;
+    }
+    elements_clear (&pool);
+}
+
+//  ---------------------------------------------------------------------------------
+//  Chains
+
+static uint64_t
+s_hash_of (const void *table, uint32_t slot)
+{
+    (void) table;
+    return stint_index_mix (slot);
+}
+
+Test (containers, chains_find_what_is_there_and_follow_the_number_of_elements)
+{
+    enum {
+        MANY = 3000
+    };
+    static uint32_t links [MANY + 1];
+    static bool there [MANY + 1];
+    stint_chains_t chains;
+    stint_chains_init (&chains, MANY, links, sizeof *links);
+    for (int round = 0; round < 30; round++) {
+        for (uint64_t wanted = s_random (round % 3 == 2 ? 2 : MANY);
+             chains.count != wanted;) {
+            uint32_t slot = 1 + (uint32_t) s_random (MANY);
+            if (there [slot] == (chains.count < wanted))
+                continue;
+            if (there [slot])
+                stint_chains_drop (&chains, slot, s_hash_of (NULL, slot));
+            else
+                stint_chains_put (&chains, slot, s_hash_of (NULL, slot), s_hash_of, NULL);
+            there [slot] = !there [slot];
+        }
+        s_check (chains.size >= chains.count && chains.size <= 2 * chains.count + 1,
+                 "size");
+        for (uint32_t slot = 1; slot <= MANY; slot++) {
+            uint32_t at = *stint_chains_head (&chains, s_hash_of (NULL, slot));
+            while (at && at != slot)
+                at = links [at];
+            s_check ((at == slot) == there [slot], "found wrong");
+        }
+    }
+    stint_chains_clear (&chains);
 }

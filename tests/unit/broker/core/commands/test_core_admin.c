@@ -106,6 +106,7 @@ Test (core_admin, a_worker_that_comes_back_before_it_has_left_is_told_again)
     uint32_t worker = s_worker (5, "beta/1", 4);
     uint64_t fence = rig_given (s_rig, worker, 1);
     cr_assert_eq (s_drain ("beta/1", 0), 1);
+    cr_assert (rig_hear (s_rig, worker, STP_DRAIN));
     uint32_t again = rig_open (s_rig);
     rig_claim (s_rig, again, 5, "bread", 4, 1, fence);
     cr_assert (rig_hear (s_rig, again, STP_DRAIN));

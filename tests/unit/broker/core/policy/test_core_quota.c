@@ -5,6 +5,7 @@
 #include "tests/support/step_scene.h"
 
 #include <criterion/criterion.h>
+#include <stdio.h>
 #include <string.h>
 
 #define LIMIT 4000  //  max_bytes of the key
@@ -333,4 +334,50 @@ Test (core_quota, a_message_from_before_an_upgrade_is_not_taken_twice)
     cr_assert (!s_is_new (&s_other), "an older leader would not find a scoped key");
     core_tell_records (s_scene.rig->core, RECORD_NEWEST, "tcp://old:5571");
     cr_assert (!s_is_new (&s_right));
+}
+
+//  Pushes a task with a token, and cancels it.
+
+static const char *
+s_leave_token (uint32_t session, int number)
+{
+    rig_t *rig = s_scene.rig;
+    char name [16];
+    snprintf (name, sizeof name, "token-%d", number);
+    rig_request_push (rig, "cheese");
+    stint_wire_field (&rig->header, 'q');
+    stint_write_map (&rig->header, 1);
+    stint_write_text (&rig->header, "token");
+    stint_write_array (&rig->header, 4);
+    stint_write_text (&rig->header, name);
+    for (uint64_t at = 0; at < 3; at++)
+        stint_write_number (&rig->header, at == 0 ? 3600000 : 0);
+    rig_list (rig);
+    rig_item (rig, STP_PUSH, &(stint_item_t){.body = stint_bytes_of ("x")});
+    const char *answer = rig_answer (rig, session);
+    if (strcmp (answer, "ACCEPTED") == 0)
+        rig_ask (rig, session, STP_CANCEL, "i", rig->last.reply.id, 0, 0);
+    return answer;
+}
+
+Test (core_quota, reserved_keys_count_while_their_table_is_nearly_full_also_after_a_restart)
+{
+    rig_t *rig = s_scene.rig;
+    right_t other = s_right;
+    snprintf (other.name, sizeof other.name, "bob");
+    s_right.max_tasks = other.max_tasks = 2;
+    rig->limits.keys = rig->core->limits.keys = 8;
+    for (int number = 0; number < 6; number++)
+        cr_assert_str_eq (s_leave_token (s_scene.client, number), "ACCEPTED");
+    rig_crash (rig, rig->sealed);
+    s_connect ();
+    cr_assert_str_eq (s_leave_token (s_scene.client, 6), "FULL");
+    cr_assert (rig->core->full.tables [STINT_FULL_KEYS].first);
+    cr_assert_str_eq (s_push ("cheese", 1), "ACCEPTED");
+    uint32_t session = core_open (rig->core, rig->now, &other);
+    rig->peers [session]++;
+    cr_assert_str_eq (s_leave_token (session, 6), "ACCEPTED");
+    rig_pass (rig, 3600000);
+    s_connect ();
+    cr_assert_str_eq (s_leave_token (s_scene.client, 6), "ACCEPTED");
 }
