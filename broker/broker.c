@@ -10,6 +10,7 @@
 #include "broker/core/core_access.h"
 #include "broker/core/history/policy_messages.h"
 #include "broker/core/policy/gather.h"
+#include "broker/core/policy/jump.h"
 #include "broker/core/policy/own_clock.h"
 #include "broker/net/admit.h"
 #include "broker/net/audit.h"
@@ -153,6 +154,20 @@ s_within_budget (const broker_t *self, uint64_t limit, uint64_t share)
     return budget > 0 && budget / share < limit ? budget / share : limit;
 }
 
+static void s_settle (broker_t *self);
+
+//  Lets the numbers of a store that leaves its cluster jump. The jump must be durable
+//  before the store forgets its cluster, because no later start repeats it.
+
+static void
+s_jump (broker_t *self)
+{
+    int64_t wall;
+    self->now = recover_await_jump (self->core, &self->clock, &wall);
+    jump_numbers (self->core, self->now, wall);
+    s_settle (self);
+}
+
 static int
 s_start (broker_t *self, char *error, size_t error_size)
 {
@@ -201,6 +216,8 @@ s_start (broker_t *self, char *error, size_t error_size)
                                             : NULL);
     auth_watch (self->entrants.keys, s_note_key, self);
     s_make_groups (self);
+    if (options->jumps)
+        s_jump (self);
     self->now = stint_clock_now (&self->clock);  //  A long start is no stall
     return 0;
 }
@@ -609,16 +626,12 @@ s_obey (broker_t *self, broker_command_t command)
     }
 }
 
-//  Records the shutdown, and waits until all records are durable or the disk is full.
+//  Waits until all records are durable or the disk is full.
 
 static void
-s_close (broker_t *self)
+s_settle (broker_t *self)
 {
     const store_engine_t *engine = self->engine;
-    self->now = stint_clock_now (&self->clock);
-    history_stopped (self->core, self->now);
-    core_stop (self->core, self->now, &self->effects);
-    outbox_take (self->outbox, self->now, &self->effects);
     core_seal (self->core, self->now);
     uint64_t last = journal_gate (self->journal);
     s_commit (self);
@@ -629,6 +642,18 @@ s_close (broker_t *self)
         engine->acknowledge (self->store);
         s_commit (self);
     }
+}
+
+//  Records the shutdown.
+
+static void
+s_close (broker_t *self)
+{
+    self->now = stint_clock_now (&self->clock);
+    history_stopped (self->core, self->now);
+    core_stop (self->core, self->now, &self->effects);
+    outbox_take (self->outbox, self->now, &self->effects);
+    s_settle (self);
 }
 
 int

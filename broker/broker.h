@@ -39,6 +39,7 @@ typedef struct {
     core_t *core;                  //  Core that has applied blocks; the broker owns it
     const char *cluster;           //  Addresses of all brokers of the cluster; null: none
     bool leaves_cluster;           //  A store of a cluster may be used without the others
+    bool jumps;                    //  Other brokers may have given out higher numbers
 } broker_options_t;
 
 //  The result of a control function.

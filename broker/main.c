@@ -421,12 +421,27 @@ s_serve_clients (s_main_t *self, const broker_options_t *options, uint64_t files
     return code;
 }
 
+//  Returns true when a store belongs to a cluster. A store that has left its cluster, or
+//  waits for its first one, has a state without one.
+
+static bool
+s_has_joined (const char *directory, hard_state_t *hard_state)
+{
+    char error [1024];
+    bool restart;
+    return hard_state_read (directory, hard_state, NULL, &restart, error, sizeof error) < 0
+           || hard_state->cluster;
+}
+
 //  Serves without other brokers.
 
 static int
 s_serve_alone (s_main_t *self, broker_options_t *options, uint64_t files)
 {
     char error [1024];
+    hard_state_t hard_state;
+    options->jumps = options->leaves_cluster && options->store.directory
+                     && s_has_joined (options->store.directory, &hard_state);
     if (options->store.directory
         && !hard_state_leave (&options->store, options->leaves_cluster, error,
                               sizeof error)) {
@@ -587,18 +602,13 @@ s_restore (const stint_config_t *config, const broker_options_t *options)
 {
     char error [1024];
     const char *directory = options->store.directory;
-    bool restart;
     hard_state_t hard_state;
     restore_t restore = {.file = stint_config_text (config, "restore"),
                          .replace = stint_config_boolean (config, "replace"),
                          .store = options->store,
                          .limits = &options->limits,
                          .seed = options->seed};
-    //  A store that has left its cluster, or waits for its first one, has a state without
-    //  one
-    restore.joined =
-        hard_state_read (directory, &hard_state, NULL, &restart, error, sizeof error) < 0
-        || hard_state.cluster;
+    restore.joined = s_has_joined (directory, &hard_state);
     if (!restore.file && options->leaves_cluster) {
         restore.joined = false;
         restore.store.epoch = hard_state.current_term;

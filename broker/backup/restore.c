@@ -401,14 +401,7 @@ static int
 s_revive (s_restore_t *self)
 {
     const restore_t *restore = self->restore;
-
-    //  The present store may have been restored since, and given out the numbers of that
-    //  life
-    store_position_t present;
-    if (witness_read (restore->store.directory, &present) == 0
-        && present.epoch > self->epoch)
-        self->epoch = present.epoch;
-    if (!s_open (self, 0, core_life_epoch (self->epoch)))
+    if (!s_open (self, 0, self->epoch))
         return STINT_PROGRAM_FILE;
     stint_clock_t clock;
     core_t *core = core_new (restore->limits, restore->seed);
@@ -416,10 +409,11 @@ s_revive (s_restore_t *self)
                              &clock, self->error, self->error_size);
     effects_t *out = stint_make (1, sizeof *out);
     if (!code) {
-        int64_t now = stint_clock_now (&clock);
+        int64_t wall;
+        int64_t now = recover_await_jump (core, &clock, &wall);
         self->restore->tasks = core_totals (core).tasks;
         self->restore->written_at = own_clock_replayed (core);
-        core_begin_life (core, now,
+        core_begin_life (core, now, wall,
                          restore->file ? CORE_RESTORED
                                        : "the store was opened with --accept-loss");
         core_stop (core, now, out);

@@ -20,6 +20,7 @@
 #include "broker/core/policy/disk_reserve.h"
 #include "broker/core/policy/full_tables.h"
 #include "broker/core/policy/heartbeat.h"
+#include "broker/core/policy/jump.h"
 #include "broker/core/policy/lease.h"
 #include "broker/core/policy/memory_budget.h"
 #include "broker/core/policy/permission.h"
@@ -299,6 +300,7 @@ core_recovered (core_t *self, int64_t now, uint64_t epoch)
     apply_lost_steps (self);
     self->bodies.count = 0;
     self->epoch = epoch;
+    self->fence_base = jump_fence_base (self);
     self->attempts = 0;
     self->known_id = self->next_id;
     if (lives > 0)

@@ -20,8 +20,6 @@
 #include "broker/core/state/subscription.h"
 #include "broker/core/state/totals.h"
 
-#define CORE_ID_AHEAD ((uint64_t) 1 << 20)  //  Task numbers skipped after a crash
-
 //  Creates the core and reserves all its address space. The seed is for the jitter of
 //  back-offs and for hashes.
 core_t *core_new (const state_limits_t *limits, uint64_t seed);
@@ -66,14 +64,12 @@ stint_bytes_t core_next_tasks (core_t *self, size_t size);
 const char *core_recovered (core_t *self, int64_t now, uint64_t epoch);
 
 //  Begins a new life after core_recovered and own_clock_tell, if the blocks are from a
-//  backup: ends all attempts, takes back all locks, and skips the numbers that may have
-//  been given out since the backup was taken. The epoch passed to core_recovered must be
-//  above the one that core_life_epoch returns for the last epoch in the backup.
-//  `cause` is the text of the event and of the lost attempts.
-void core_begin_life (core_t *self, int64_t now, const char *cause);
+//  backup: ends all attempts, takes back all locks, and lets all numbers jump to those of
+//  the time `wall` (policy/jump.h). `cause` is the text of the event and of the lost
+//  attempts.
+void core_begin_life (core_t *self, int64_t now, int64_t wall, const char *cause);
 
 #define CORE_RESTORED "the broker was restored from a backup"
-uint64_t core_life_epoch (uint64_t epoch);
 
 //  ---------------------------------------------------------------------------------
 //  Running

@@ -4,12 +4,14 @@
 #include "broker/store/recover.h"
 
 #include "broker/core/journal/record_members.h"
+#include "broker/core/policy/jump.h"
 #include "broker/core/policy/memory_budget.h"
 #include "broker/core/policy/memory_forecast.h"
 #include "broker/core/policy/own_clock.h"
 #include "broker/store/store_touch.h"
 #include "common/os/stint_log.h"
 
+#include <poll.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/mman.h>
@@ -20,6 +22,7 @@
 #define S_PIECE ((size_t) 2 << 20)  //  Bytes that are provided at once: a large page
 #define S_PIECES(address) (((address) + S_PIECE - 1) & ~(S_PIECE - 1))
 #define LIVES_MAX (UINT64_C (1) << 23)  //  Most openings of a store since its last block
+#define JUMP_WAIT_MS 10000              //  Longest wait for the wall clock
 
 typedef struct {
     core_t *core;                //  The core to be restored
@@ -160,4 +163,17 @@ recover_core (core_t *core, const store_engine_t *engine, store_t *store,
         return s_broken (directory, recovery.block, fault, error, error_size);
     own_clock_tell (core, now, &clocks);
     return 0;
+}
+
+int64_t
+recover_await_jump (const core_t *core, const stint_clock_t *clock, int64_t *wall)
+{
+    stint_clocks_t clocks;
+    stint_clock_read (clock, &clocks);
+    int64_t left = jump_earliest (core) - clocks.wall;
+    if (left > 0 && left <= JUMP_WAIT_MS)
+        poll (NULL, 0, (int) left);
+    int64_t now = stint_clock_read (clock, &clocks);
+    *wall = clocks.wall;
+    return now;
 }

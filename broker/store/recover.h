@@ -18,4 +18,8 @@ int recover_core (core_t *core, const store_engine_t *engine, store_t *store,
                   const char *directory, stint_clock_t *clock, char *error,
                   size_t error_size);
 
+//  Reads the clocks for a jump of the numbers (policy/jump.h), and returns the core's time.
+//  If the numbers are up to ten seconds ahead of the wall clock, first waits for the clock.
+int64_t recover_await_jump (const core_t *core, const stint_clock_t *clock, int64_t *wall);
+
 #endif

@@ -629,6 +629,7 @@ s_records (const core_t *core)
         records += core->timetable.rows.pool [slot].kept.block > 0;
     records += core->reserved.keys.count;
     records += core->clock.kept.block > 0;
+    records += core->jump.kept.block > 0;
     records += core->access.rows.count;
     return records + core->locks.kept.count + core->locks.values.count;
 }

@@ -335,6 +335,8 @@ core_digest (const core_t *self)
     digest += s_producers (&self->producers) + s_roster (&self->roster);
     digest += s_schedules (&self->timetable) + s_locks (&self->locks);
     digest += s_clock (&self->clock) + stint_index_mix (self->life.fence);
+    digest += stint_index_mix (self->jump.fence + self->jump.epoch * 3
+                               + (uint64_t) self->jump.at * 5 + self->life.first_id * 7);
     digest +=
         core_digest_steps (self) + core_digest_history (self) + s_recaps (&self->recaps);
     return digest + s_reserved (&self->reserved, &self->groups.kinds.accounts)

@@ -98,12 +98,7 @@ typedef struct sim sim_t;
 
 //  Returns the index of a batch in tables of SIM_ACKED batches. After a restore, the
 //  numbers of batches continue in another range.
-
-static inline uint64_t
-sim_place (uint64_t batch)
-{
-    return (batch + (batch >> TASK_RANGE_BITS) * 50) % SIM_ACKED;
-}
+uint64_t sim_place (uint64_t batch);
 
 //  Returns the next random number, which is less than `limit` unless `limit` is 0.
 

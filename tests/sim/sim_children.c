@@ -2,6 +2,7 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "tests/sim/sim_children.h"
+#include "tests/sim/sim_restore.h"
 
 #include "tests/sim/sim_peer.h"
 #include "tests/sim/sim_truth.h"
@@ -69,7 +70,7 @@ sim_children_draw (sim_t *self, sim_message_t *message)
     bool top = !truth || !truth->set || !core || !sim_children_owner (self, truth->set);
     if (self->plan.programs == SIM_DEEP && top && (number >> 16) % 8 > 0)
         return false;
-    return core && core->batches.next_id % ((uint64_t) 1 << TASK_RANGE_BITS) < BATCHES_MAX;
+    return core && sim_restore_batches (core->batches.next_id) < BATCHES_MAX;
 }
 
 //  Pushes the children that the batch lacks. Seldom they have the order of their parent.

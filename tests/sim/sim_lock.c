@@ -255,7 +255,7 @@ s_note_renewal (sim_t *self, sim_grant_t *grant, const sim_message_t *message,
     grant->renewal = message->request;
     grant->renewer = session;
     grant->promised = self->broker.now + s_locks [grant->name].delay_ms;
-    if (grant->token >> 40 < self->broker.core->epoch)
+    if (grant->token < self->broker.core->fence_base)
         sim_seen (self, RARE_LOCK_RENEWED);
 }
 

@@ -63,6 +63,9 @@ void sim_cluster_parts_healed (sim_cluster_t *self);
 //  Tells a core, before it writes anything, which records all brokers can read.
 void sim_upgrade_tell (const sim_t *self, core_t *core);
 
+//  Upgrades the older broker at once: it could not read a restored store.
+void sim_upgrade_end (void);
+
 //  Encodes a message of a part. Returns false if no part has its command.
 bool sim_parts_write (const sim_message_t *message, stint_writer_t *out);
 

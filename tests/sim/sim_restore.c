@@ -16,7 +16,10 @@
 
 #include <string.h>
 
-#define RESTORES_MAX 2  //  Most restores in a world: see sim_place
+#define RESTORES_MAX 2                   //  Most restores in a world
+#define LIFE_PLACES 50                   //  Places for the batches of a life: see sim_place
+#define DAY_MS 86400000                  //  Time between restores by the wall clock
+#define WALL_AT INT64_C (1800000000000)  //  Wall clock of the first restore
 
 //  The state of the simulator when the last backup began.
 
@@ -32,6 +35,7 @@ static struct {
 
 static uint32_t s_restores;  //  Number of restores in this world
 static bool s_fresh;         //  The restored store was not opened by a broker yet
+static uint64_t s_batches [RESTORES_MAX + 1];  //  First batch number of each life
 
 void
 sim_restore_forget (void)
@@ -40,6 +44,27 @@ sim_restore_forget (void)
     sim_backup_forget ();
     s_restores = 0;
     s_fresh = false;
+}
+
+static uint32_t
+s_life_of (uint64_t batch)
+{
+    uint32_t life = s_restores;
+    while (batch < s_batches [life])
+        life--;
+    return life;
+}
+
+uint64_t
+sim_restore_batches (uint64_t batch)
+{
+    return batch - s_batches [s_life_of (batch)];
+}
+
+uint64_t
+sim_place (uint64_t batch)
+{
+    return (sim_restore_batches (batch) + s_life_of (batch) * LIFE_PLACES) % SIM_ACKED;
 }
 
 //  ---------------------------------------------------------------------------------
@@ -118,7 +143,16 @@ s_copy (sim_t *self, stint_bytes_t file)
         at += block.size;
     }
     disk->durable = disk->confirmed = disk->appended;
-    disk->epoch = core_life_epoch (header.epoch) + 1;
+    disk->epoch = header.epoch + 1;
+}
+
+//  Returns true in the worlds whose restores find a wall clock that was never set. No
+//  backup is restored twice there.
+
+static bool
+s_lacks_clock (const sim_t *self)
+{
+    return stint_index_mix (self->plan.seed) % 4 == 0;
 }
 
 //  Begins the new life, like restore.c.
@@ -142,8 +176,10 @@ s_revive (sim_t *self)
     const char *fault = core_recovered (core, broker->now, disk->epoch);
     sim_check (self, !fault, "S14", "a backup is refused: %s", fault);
     sim_clock_tell (self);
-    sim_upgrade_tell (self, core);
-    core_begin_life (core, broker->now, CORE_RESTORED);
+    sim_upgrade_end ();
+    int64_t wall = s_lacks_clock (self) ? 0 : WALL_AT + (int64_t) s_restores * DAY_MS;
+    core_begin_life (core, broker->now, wall, CORE_RESTORED);
+    s_batches [++s_restores] = core->batches.next_id;
     core_stop (core, broker->now, &broker->effects);
     core_seal (core, broker->now);
     uint64_t number;
@@ -268,8 +304,8 @@ s_restore (sim_t *self, uint64_t *chance)
     }
     s_revive (self);
     sim_standby_found (self);
-    sim_backup_forget ();
-    s_restores++;
+    if (s_lacks_clock (self) || sim_random (chance, 2))
+        sim_backup_forget ();
     s_fresh = true;
 }
 

@@ -54,7 +54,7 @@ struct sim {
     } ids [SIM_TRUTHS * 4];  //  Truth of each task number, by hash
     uint32_t id_count;       //  Number of entries in ids
     uint64_t fence;          //  Last fence that any broker has assigned
-    uint64_t life;           //  Epoch of the last broker
+    uint64_t life;           //  Base of the fences of the last broker
     struct {
         uint64_t id;
         uint64_t cursor;

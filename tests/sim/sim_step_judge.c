@@ -37,7 +37,7 @@ s_step (const sim_t *self, const sim_message_t *message)
 static uint64_t
 s_life (const sim_t *self)
 {
-    return 1 + (self->broker.core->next_id >> TASK_RANGE_BITS);
+    return 1 + self->broker.core->life.first_id;
 }
 
 //  Returns true if a task may have run steps after the backup that it was restored from,

@@ -256,8 +256,7 @@ s_goes_on (sim_t *self, uint32_t peer, const sim_attempt_t *held)
         }
     }
     bool awaited = roster_find (&core->roster, self->peers [peer].worker.id) != 0;
-    sim_check (self,
-               awaited || held->fence == task->fence || held->fence >> 40 != self->life,
+    sim_check (self, awaited || held->fence == task->fence || held->fence < self->life,
                "L2", "worker %u has task %lu and is not awaited", peer, held->id);
     return awaited || held->fence == task->fence;
 }
@@ -314,7 +313,7 @@ sim_truth_recovered (sim_t *self)
                 truth->adopter = peer + 1;
         }
     }
-    self->life = self->broker.core->epoch;
+    self->life = self->broker.core->fence_base;
     sim_terms_recovered (self);
     sim_parts_recovered (self);
     sim_lock_recovered (self);

@@ -30,6 +30,12 @@ sim_upgrade_tell (const sim_t *self, core_t *core)
         core_tell_records (core, s_old ? OLD_NEWEST : RECORD_NEWEST, "tcp://old:5571");
 }
 
+void
+sim_upgrade_end (void)
+{
+    s_old = false;
+}
+
 static void
 s_recovered (sim_t *self)
 {

@@ -14,10 +14,11 @@
 #include <stdio.h>
 #include <string.h>
 
-#define BODY_HEAD 24    //  Bytes of the head, which identifies a body
-#define BODY_MAX 32768  //  Most bytes of any body
-#define FRAMED 4096     //  Size from which a body has its own frame
-#define NONCE_BITS 19   //  Task numbers are below 2^45, also after two restores
+#define BODY_HEAD 24                //  Bytes of the head, which identifies a body
+#define BODY_MAX 32768              //  Most bytes of any body
+#define FRAMED 4096                 //  Size from which a body has its own frame
+#define NONCE_BITS 19               //  Bits of the nonce in the first word of a body
+#define LOW_BITS (64 - NONCE_BITS)  //  Bits of `of` there; higher ones change the checksum
 
 const char *const sim_groups [SIM_GROUPS] = {"apples", "bread", "cheese", "dates"};
 
@@ -46,14 +47,14 @@ size_t
 sim_body_size (const sim_t *self, const sim_body_t *body)
 {
     uint64_t words [2] = {body->of << NONCE_BITS | body->nonce, body->fence};
-    return s_size (self, s_proof (self, words));
+    return s_size (self, s_proof (self, words) ^ body->of >> LOW_BITS);
 }
 
 static stint_bytes_t
 s_write_body (const sim_t *self, const sim_body_t *body, uint8_t *bytes)
 {
     uint64_t words [3] = {body->of << NONCE_BITS | body->nonce, body->fence, 0};
-    words [2] = s_proof (self, words);
+    words [2] = s_proof (self, words) ^ body->of >> LOW_BITS;
     size_t size = s_size (self, words [2]);
     memcpy (bytes, words, BODY_HEAD);
     if (size > BODY_HEAD)
@@ -77,13 +78,14 @@ sim_body_read (const sim_t *self, stint_bytes_t bytes, bool failure, sim_body_t 
         (uint8_t) (words [2] >> 40) >= 0xc0 && bytes.size == STINT_ERROR_MAX - 1;
     bool cut = failure && size > STINT_ERROR_MAX
                && (bytes.size == STINT_ERROR_MAX || in_character);
-    if (words [2] != s_proof (self, words) || (bytes.size != size && !cut))
+    uint64_t high = words [2] ^ s_proof (self, words);
+    if (high >= TASK_NUMBER_END >> LOW_BITS || (bytes.size != size && !cut))
         return false;
     for (size_t at = BODY_HEAD; at < bytes.size; at++) {
         if (bytes.data [at] != (uint8_t) (words [2] >> 40))
             return false;
     }
-    *body = (sim_body_t){words [0] >> NONCE_BITS, words [1],
+    *body = (sim_body_t){high << LOW_BITS | words [0] >> NONCE_BITS, words [1],
                          (uint32_t) words [0] & ((1u << NONCE_BITS) - 1),
                          (uint32_t) bytes.size};
     return true;

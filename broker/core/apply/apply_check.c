@@ -39,7 +39,7 @@ s_check_description (const core_t *core, const record_t *record)
     if (record->payload.size > STINT_DESCRIPTION_MAX)
         return "it has a group with a description that is too long";
     if (record->payload.size > 0
-        && (record->fence == 0 || record->fence >> 40 > core->epoch))
+        && (record->fence == 0 || core_is_future (core, record->fence)))
         return "it has a description with a version that was never given out";
     return NULL;
 }
@@ -225,7 +225,7 @@ apply_check (const core_t *core, const record_t *record)
         return "it has an invalid time";
     if (record->kind == RECORD_CLOCK && record->delay > TIME_MAX)
         return "it has a clock that has run for too long";
-    if (record->kind == RECORD_CLOCK && record->fence >> 40 > core->epoch)
+    if (record->kind == RECORD_CLOCK && core_is_future (core, record->fence))
         return "it has a clock record from a future epoch";
     if (record->kind == RECORD_TIMETABLE_RUN && record->id < core->next_id)
         return "it reuses a task id that was given out before";

@@ -308,6 +308,19 @@ s_on_clock (core_t *core, const record_t *record)
 }
 
 static const char *
+s_on_jump (core_t *core, const record_t *record)
+{
+    if (record->fence < CORE_JUMP_MIN || record->number > core->epoch)
+        return "it has a jump of the numbers that cannot have happened";
+    core->jump.fence = record->fence;
+    core->jump.epoch = record->number;
+    core->jump.at = record->at;
+    core->life.first_id = record->id;
+    apply_keep_record (core, record, &core->jump.kept);
+    return NULL;
+}
+
+static const char *
 s_on_access (core_t *core, const record_t *record)
 {
     access_t *access = &core->access;
@@ -399,6 +412,7 @@ static apply_fn *const s_kinds [RECORD_NEWEST + 1] = {
     [RECORD_RECAPS_GONE] = apply_recaps_gone,
     [RECORD_DESCRIPTION] = s_on_description,
     [RECORD_TOKEN] = s_on_unique,
+    [RECORD_JUMP] = s_on_jump,
 };
 
 const char *

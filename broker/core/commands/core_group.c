@@ -171,7 +171,7 @@ s_on_describe (core_t *core, int64_t now, stint_message_t message, effects_t *ou
     record.group = s_set_group (core, now, &message, out);
     if (!record.group)
         return;
-    record.fence = record.payload.size > 0 ? core_fence (core->epoch, ++core->attempts) : 0;
+    record.fence = record.payload.size > 0 ? core_fence (core, ++core->attempts) : 0;
     apply_now (core, &record);
     effects_accept (out)->id = record.fence;
 }

@@ -441,6 +441,12 @@ journal_push_gate (const journal_t *self, uint64_t id)
     return number <= last ? number : 0;
 }
 
+uint64_t
+journal_durable_id (const journal_t *self)
+{
+    return self->sums ? self->durable_id : self->next_id;
+}
+
 const char *
 journal_load (journal_t *self, uint64_t number, stint_bytes_t block)
 {

@@ -96,6 +96,10 @@ bool journal_is_durable (const journal_t *self, uint64_t number);
 //  durable.
 uint64_t journal_push_gate (const journal_t *self, uint64_t id);
 
+//  Returns the number below which the pushes of all tasks are durable. After
+//  journal_forgo_sums there is no disk, and all pushes up to the last mark count.
+uint64_t journal_durable_id (const journal_t *self);
+
 //  Count the bytes at a place in the journal as live, or as garbage.
 void journal_hold (journal_t *self, journal_place_t place);
 void journal_drop (journal_t *self, journal_place_t place);

@@ -68,7 +68,7 @@ static const struct {
     [RECORD_TOKEN] = {"TOKEN", "giuNcbnew", 'i'},
     [RECORD_LEASE] = {"LEASE", "iftudsNp", 'i'},
     [RECORD_FOLLOW] = {"FOLLOW", "t", 0},
-    [RECORD_MANY_KEYS] = {"MANY_KEYS", "t", 0},
+    [RECORD_JUMP] = {"JUMP", "fnti", 'f'},
 };
 
 #define KINDS (sizeof s_kinds / sizeof s_kinds [0])

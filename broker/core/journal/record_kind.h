@@ -57,10 +57,9 @@ typedef enum {
     RECORD_TOKEN,        //  The token of a push is reserved: see token.h
     RECORD_LEASE,        //  A timed lease began, or was renewed or copied forward
     RECORD_FOLLOW,       //  Never written; marks the versions that read TERMS_FOLLOW
-    RECORD_MANY_KEYS     //  Never written; marks the versions that reserve more keys than
-                         //  limits/tasks
+    RECORD_JUMP          //  All numbers jumped ahead: see policy/jump.h
 } record_kind_t;
-#define RECORD_NEWEST RECORD_MANY_KEYS  //  Last kind that this version can read
+#define RECORD_NEWEST RECORD_JUMP  //  Last kind that this version can read
 
 //  Returns the name of a kind of records, or "?" when it is unknown.
 const char *record_name (record_kind_t kind);

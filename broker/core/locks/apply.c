@@ -9,7 +9,7 @@ apply_lock_check (const core_t *core, const record_t *record)
 {
     if (!stint_wire_name_valid (record->name))
         return "it has a lock with an invalid name";
-    if (record->fence == 0 || record->fence >> 40 > core->epoch)
+    if (record->fence == 0 || core_is_future (core, record->fence))
         return "it has a lock with a token that was never given out";
     if (record->payload.size > STINT_LOCK_VALUE_MAX)
         return "it has a lock with a value that is too long";

@@ -204,7 +204,7 @@ static bool
 s_again (const core_t *core, int64_t now, uint64_t token)
 {
     return locks_was_released (&core->locks, token)
-           || (token > 0 && token >> 40 < core->epoch
+           || (token > 0 && token < core->fence_base
                && now < core_patience (core, core->orphans_until));
 }
 

@@ -209,7 +209,7 @@ s_give (core_t *core, int64_t now, uint32_t lock, effects_t *out)
     record_t record = {.kind = RECORD_LOCK};
     locks_describe (&core->locks, slot, &record);
     record.at = now;
-    record.fence = core_fence (core->epoch, ++core->attempts);
+    record.fence = core_fence (core, ++core->attempts);
     apply_now (core, &record);
     grant_tell (core, slot, session, request, out);
 }

@@ -5,6 +5,7 @@
 
 #include "broker/core/apply/apply.h"
 #include "broker/core/apply/retrying.h"
+#include "broker/core/policy/jump.h"
 #include "broker/core/policy/own_clock.h"
 
 #define KEEP(kind_of_record, table, list, rows, describe)                                  \
@@ -19,6 +20,7 @@ void
 keep_records (core_t *core, uint64_t number)
 {
     own_clock_keep (core, number);
+    jump_keep (core, number);
     KEEP_TABLES (KEEP)
 }
 

@@ -81,7 +81,7 @@ s_prepare (core_t *core, int64_t now, const uint32_t *tasks, uint32_t count,
 {
     charge_start (core, now, row_task (core, tasks [0]), count);
     record->at = now;
-    record->fence = core_fence (core->epoch, core->attempts + 1);
+    record->fence = core_fence (core, core->attempts + 1);
     core->attempts += count;
     group_t *group = row_group (core, row_task (core, tasks [0])->group);
     if (group->counts [STINT_RUNNING] == 0)
@@ -489,7 +489,7 @@ bool
 lease_unrecorded (const core_t *core, uint32_t slot, uint64_t fence)
 {
     const task_t *task = row_task (core, slot);
-    return fence > task->fence && fence >= core->life.fence && fence >> 40 < core->epoch
+    return fence > task->fence && fence >= core->life.fence && fence < core->fence_base
            && task->id < core->known_id && !task_ended (task->state)
            && (task->state != STINT_RUNNING || (task->holder == 0 && !task->timed))
            && !s_blocked (core, task);

@@ -3,9 +3,9 @@
 //
 //  A lease, the right of a worker to run a task, lasts as long as the worker sends
 //  heartbeats; only timed leases (leases/state.h) have a timer. The fence of an attempt
-//  consists of the epoch and a counter, so that each fence is greater than all earlier
-//  ones, also over restarts. Only the attempt with the task's current fence may record
-//  anything (Kleppmann's fencing tokens).
+//  is counted from a base that rises with the epoch (jump.h), so that each fence is greater
+//  than all earlier ones, also over restarts. Only the attempt with the task's current
+//  fence may record anything (Kleppmann's fencing tokens).
 
 #ifndef BROKER_LEASE_H
 #define BROKER_LEASE_H

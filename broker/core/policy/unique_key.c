@@ -45,12 +45,12 @@ s_holder (const core_t *core, int64_t now, uint32_t group, stint_bytes_t text)
     return reserved->until > now ? reserved->task : 0;
 }
 
-//  An older broker of the cluster has room for limits/tasks keys.
+//  A broker of the cluster that is too old for RECORD_JUMP has room for limits/tasks keys.
 
 uint64_t
 unique_key_most (const core_t *core)
 {
-    return core_may_write (core, RECORD_MANY_KEYS) ? core->limits.keys : core->limits.tasks;
+    return core_may_write (core, RECORD_JUMP) ? core->limits.keys : core->limits.tasks;
 }
 
 bool

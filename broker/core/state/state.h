@@ -101,9 +101,20 @@ typedef struct {
 
 typedef struct {
     uint64_t fence;      //  Lower fences belong to an earlier life; 0: there was none
+    uint64_t first_id;   //  Lower task numbers belong to an earlier life; 0: see
+                         //  life_first_id
     life_copy_fn *copy;  //  Answers BACKUP; null: there is no store
     void *argument;      //  First argument of `copy`
 } life_t;
+
+//  The last jump of the numbers: see policy/jump.h.
+
+typedef struct {
+    uint64_t fence;        //  Fences went on above this one; 0: there was no jump
+    uint64_t epoch;        //  Epoch of the jump
+    int64_t at;            //  The core's time of the jump
+    journal_place_t kept;  //  Location of its record
+} jump_t;
 
 //  The payload of a task whose record follows: see apply_body.h.
 
@@ -137,6 +148,7 @@ struct core {
     recaps_t recaps;
     task_past_t past;
     clocks_known_t clock;
+    jump_t jump;
     access_t access;  //  Keys of clients that all brokers of a cluster accept
     bodies_t bodies;
     history_tables_t history;
@@ -173,6 +185,7 @@ struct core {
     int64_t started_at;    //  When the broker started
     bool draining;         //  No push is accepted, and no task leased
     uint64_t epoch;        //  Number of the broker's start
+    uint64_t fence_base;   //  Fences up to this one are older than the start
     uint64_t attempts;     //  Attempts since the start; part of the fences
     uint64_t known_id;     //  Tasks below this number are older than the start
     uint64_t doubted_id;   //  A crash may have lost the first start of tasks below this
@@ -200,7 +213,7 @@ struct core {
     stint_words_t words;     //  Text of an answer that is being written
     totals_t totals;         //  Counters since the start
     full_refusals_t full;    //  Refusals of full tables: see full_tables.h
-    life_t life;             //  Life of the store: its fence is durable
+    life_t life;             //  Life of the store: its numbers are durable
     newsroom_t news;         //  Events for the broker's log
 
     //  Recovery
@@ -208,12 +221,44 @@ struct core {
     bool replaying;          //  A recovery is in progress
 };
 
-//  Returns the fence of an attempt: the epoch, and a count within it.
+#define CORE_ID_AHEAD ((uint64_t) 1 << 20)  //  Task numbers skipped after a crash
+#define CORE_EPOCH_SHIFT 40                 //  Until a jump, an epoch has 2^40 fences
+#define CORE_JUMP_MIN ((uint64_t) 1 << 56)  //  No jump ends at a lower fence
+
+//  Returns the fence with a count since the start.
 
 static inline uint64_t
-core_fence (uint64_t epoch, uint64_t count)
+core_fence (const core_t *core, uint64_t count)
 {
-    return epoch << 40 | count;
+    return core->fence_base + count;
+}
+
+//  Returns true for a fence that no broker has given out up to this epoch. The record of a
+//  jump may have been copied behind those with its fences, so these are all plausible.
+
+static inline bool
+core_is_future (const core_t *core, uint64_t fence)
+{
+    return fence >> CORE_EPOCH_SHIFT > core->epoch && fence < CORE_JUMP_MIN;
+}
+
+//  Returns true when `count` more tasks can get numbers that a crash would skip.
+
+static inline bool
+core_has_ids (const core_t *core, uint64_t count)
+{
+    return core->next_id + count <= journal_durable_id (core->journal) + CORE_ID_AHEAD;
+}
+
+//  Returns the lowest task number of the store's present life. A life that an earlier
+//  version began has no record of it, but has a range of numbers of its own.
+
+static inline uint64_t
+life_first_id (const core_t *core)
+{
+    if (core->life.first_id || !core->life.fence)
+        return core->life.first_id;
+    return core->next_id >> TASK_RANGE_BITS << TASK_RANGE_BITS;
 }
 
 //  Returns true when all brokers of the cluster can read a kind of record. Ask before

@@ -5,9 +5,11 @@
 
 #include "common/containers/stint_memory.h"
 
-#define SPAN_BITS 16  //  Bits of a task number within one span
-#define SPANS 4096    //  Number of span counters
-#define RANGES (TASK_NUMBER_END >> TASK_RANGE_BITS)
+#include <string.h>
+
+#define SPAN_BITS 16     //  Bits of a task number within one span
+#define SPANS 4096       //  Number of span counters
+#define SECTION_BITS 28  //  Bits of a task number within one section: SPANS spans
 
 //  Legal changes of a task's state: a row for each present state, a bit for each next
 //  state. A successful task never changes again; a dead or cancelled one changes when it is
@@ -48,7 +50,6 @@ tasks_init (tasks_t *self, uint32_t capacity)
     task_pool_init (&self->tasks, capacity);
     stint_growing_init (&self->index, capacity, 0);
     self->spans = stint_make (SPANS, sizeof *self->spans);
-    self->newest = stint_make (RANGES, sizeof *self->newest);
 }
 
 void
@@ -59,15 +60,39 @@ tasks_clear (tasks_t *self)
     free (self->dues.slots);
     stint_growing_clear (&self->index);
     free (self->spans);
-    free (self->newest);
+    free (self->sections);
 }
 
-//  Returns the range of a task number. All numbers behind the last range belong to it.
+//  Returns the index of the section of a number, or else of the next higher section.
 
-static uint64_t
-s_range (uint64_t id)
+static size_t
+s_find_section (const tasks_t *self, uint64_t id)
 {
-    return id < TASK_NUMBER_END ? id >> TASK_RANGE_BITS : RANGES - 1;
+    size_t low = 0, high = self->section_count;
+    while (low < high) {
+        size_t middle = (low + high) / 2;
+        if (self->sections [middle].lowest >> SECTION_BITS < id >> SECTION_BITS)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    return low;
+}
+
+static void
+s_note_section (tasks_t *self, uint64_t id)
+{
+    size_t index = s_find_section (self, id), count = self->section_count;
+    if (index == count || (self->sections [index].lowest ^ id) >> SECTION_BITS) {
+        size_t size = sizeof *self->sections;
+        self->sections = stint_resize (self->sections, ++self->section_count * size);
+        memmove (&self->sections [index + 1], &self->sections [index],
+                 (count - index) * size);
+        self->sections [index] = (task_section_t){id, id};
+    }
+    task_section_t *section = &self->sections [index];
+    section->lowest = id < section->lowest ? id : section->lowest;
+    section->highest = id > section->highest ? id : section->highest;
 }
 
 static uint32_t *
@@ -85,8 +110,7 @@ tasks_add (tasks_t *self, uint64_t id)
     task_index_put (&self->index, pool, slot);
     task_index_expect (&self->index, id + 16);
     ++*s_span (self, id);
-    uint64_t *newest = &self->newest [s_range (id)];
-    *newest = id > *newest ? id : *newest;
+    s_note_section (self, id);
     return slot;
 }
 
@@ -123,22 +147,23 @@ tasks_find_far (const tasks_t *self, uint64_t id)
     return task_index_find (&self->index, self->tasks.pool, id);
 }
 
-//  Skips the numbers behind the last task of each range, which are too many to look at.
+//  Skips the numbers that a jump has left out, which are too many to look at.
 
 static uint64_t
-s_skip_ranges (const tasks_t *self, uint64_t id, uint64_t end)
+s_skip_sections (const tasks_t *self, uint64_t id, uint64_t end)
 {
-    while (id < end && id > self->newest [s_range (id)]) {
-        uint64_t next = s_range (id) + 1;
-        id = next < RANGES ? next << TASK_RANGE_BITS : end;
-    }
-    return id;
+    size_t index = s_find_section (self, id);
+    if (index < self->section_count && id > self->sections [index].highest)
+        index++;
+    if (index == self->section_count)
+        return end;
+    return id > self->sections [index].lowest ? id : self->sections [index].lowest;
 }
 
 uint64_t
 tasks_skip (const tasks_t *self, uint64_t id, uint64_t end)
 {
-    id = s_skip_ranges (self, id, end);
+    id = s_skip_sections (self, id, end);
     for (int count = 0; id < end && *s_span (self, id) == 0; count++) {
         if (count == SPANS)
             return end;

@@ -97,8 +97,15 @@ STINT_GROWING_DEFINE (task_index, task_t, id, stint_index_next);
 
 STINT_POOL_DEFINE (task_pool, task_t);
 
-#define TASK_RANGE_BITS 42  //  After a restore, tasks get numbers of another range
-#define TASK_NUMBER_END ((uint64_t) 1 << 53)  //  Behind the last range
+#define TASK_RANGE_BITS 42  //  Earlier versions began each life in another such range
+#define TASK_NUMBER_END ((uint64_t) 1 << 53)  //  Numbers below are exact in JavaScript
+
+//  The numbers that tasks have had in one section of 2^28 numbers.
+
+typedef struct {
+    uint64_t lowest;   //  Lowest number
+    uint64_t highest;  //  Highest number
+} task_section_t;
 
 typedef struct {
     task_pool_t tasks;     //  All tasks
@@ -110,7 +117,8 @@ typedef struct {
     uint32_t guess;     //  Slot of the task that is probably looked up next
     uint32_t *spans;    //  Number of tasks in each span of numbers; distant spans share a
                         //  counter
-    uint64_t *newest;   //  Highest number that a task had, for each range
+    task_section_t *sections;  //  Sections that had tasks, in ascending order
+    size_t section_count;      //  Number of these sections
 } tasks_t;
 
 //  Reserves address space for up to `capacity` tasks. Memory is used only as tasks are

@@ -459,15 +459,6 @@ rewind_has_step (const core_t *core, const task_t *task, stint_bytes_t name)
     return steps_row (&core->steps, step)->place.block > 0;
 }
 
-//  Each life of a store has a range of its own for the numbers of tasks.
-
-static bool
-s_is_restored (const core_t *core, const task_t *task)
-{
-    return core->life.fence
-           && task->id >> TASK_RANGE_BITS < core->next_id >> TASK_RANGE_BITS;
-}
-
 //  Returns the record that a person has decided about the steps of a task in this life.
 
 static record_t
@@ -497,7 +488,8 @@ rewind_is_repeated (const core_t *core, const task_t *task, uint64_t use)
 bool
 rewind_doubts (const core_t *core, const task_t *task)
 {
-    return s_is_restored (core, task) && s_decided (core, task)->fence != core->life.fence;
+    return task->id < life_first_id (core)
+           && s_decided (core, task)->fence != core->life.fence;
 }
 
 static void
@@ -520,7 +512,7 @@ rewind_to (core_t *core, int64_t now, const task_t *task, stint_bytes_t name, ui
         record_t decision = s_decision (core, task);
         decision.at = now;
         decision.sequence = use;
-        bool matters = use || s_is_restored (core, task);
+        bool matters = use || task->id < life_first_id (core);
         if (matters && steps_ensure_record (&core->steps, &decision))
             apply_now (core, &decision);
     }

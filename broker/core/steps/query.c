@@ -195,7 +195,7 @@ query_renamed (const core_t *core, const step_t *step, int64_t now)
     const task_t *task = row_task (core, slot);
     bool backs_off = task->state == STINT_DELAYED && task->until > now
                      && !tallies_of (&core->tallies, slot);
-    bool known = entry->fence == task->fence && task->fence >= core_fence (core->epoch, 0);
+    bool known = entry->fence == task->fence && task->fence >= core_fence (core, 0);
     return known && (backs_off || task->state == STINT_DEAD) ? slot : 0;
 }
 

@@ -1,10 +1,12 @@
 //  test_core_life: a store that was restored from a backup, and peers from before
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "broker/core/policy/jump.h"
 #include "broker/core/policy/own_clock.h"
 #include "tests/support/step_scene.h"
 
 #include <criterion/criterion.h>
+#include <stdio.h>
 #include <string.h>
 
 static rig_t *s_rig;
@@ -13,6 +15,9 @@ static uint32_t s_worker;
 static uint64_t s_fence;  //  Of task 1, which ran when the backup was taken
 static uint64_t s_last;   //  Last block of the backup
 static uint64_t s_epoch;  //  Its epoch
+static int64_t s_wall;    //  Wall clock of the next restore; 0: it was never set
+
+#define TODAY INT64_C (1800000000000)
 
 //  Creates two tasks, of which a worker runs the first, and takes a backup.
 
@@ -28,6 +33,7 @@ s_begin (void)
     rig_deaf (s_rig);
     s_last = s_rig->sealed;
     s_epoch = s_rig->epoch;
+    s_wall = TODAY;
 }
 
 static void
@@ -46,10 +52,11 @@ s_restore (void)
 {
     const stint_clocks_t clocks = {.boot = 3, .up = 5000, .wall = s_rig->now + 70000};
     s_rig->durable = s_last;
-    s_rig->epoch = core_life_epoch (s_epoch);
+    s_rig->epoch = s_epoch;
     rig_crash (s_rig, s_last);
     own_clock_tell (s_rig->core, s_rig->now, &clocks);
-    core_begin_life (s_rig->core, s_rig->now, CORE_RESTORED);
+    core_begin_life (s_rig->core, s_rig->now, s_wall, CORE_RESTORED);
+    s_wall += s_wall ? 2000 : 0;
     core_stop (s_rig->core, s_rig->now, s_rig->effects);
     s_rig->effects->count = 0;
     rig_seal (s_rig);
@@ -97,7 +104,8 @@ s_take (uint32_t worker)
     return said->reply.fence;
 }
 
-Test (core_life, all_numbers_are_above_those_given_out_since_the_backup)
+static void
+s_expect_higher_numbers (void)
 {
     uint64_t batch = s_open_batch ("old", s_client);
     for (uint64_t producer = 100; producer < 110; producer++)
@@ -114,20 +122,54 @@ Test (core_life, all_numbers_are_above_those_given_out_since_the_backup)
     cr_assert_gt (s_take (rig_worker (s_rig, 9, 1)), fence);
 }
 
-//  JavaScript has exact numbers below 2^53, and a fence has 24 bits for the epoch.
+Test (core_life, all_numbers_are_above_those_given_out_since_the_backup)
+{
+    s_expect_higher_numbers ();
+}
 
-Test (core_life, numbers_stay_small_over_many_restores)
+Test (core_life, all_numbers_are_higher_also_when_the_clock_was_never_set)
+{
+    s_wall = 0;
+    s_expect_higher_numbers ();
+}
+
+Test (core_life, all_numbers_are_higher_also_when_the_clock_has_gone_back)
+{
+    s_restore ();
+    s_client = rig_open (s_rig);
+    s_wall = TODAY - 86400000;
+    s_expect_higher_numbers ();
+}
+
+//  JavaScript has exact numbers below 2^53, and the shell and SQL below 2^63.
+
+static void
+s_expect_small_numbers (void)
 {
     for (int restores = 0; restores < 200; restores++) {
         uint64_t id = s_rig->core->next_id, batch = s_rig->core->batches.next_id;
+        uint64_t fence = core_fence (s_rig->core, 0);
         s_restore ();
         cr_assert_gt (s_rig->core->next_id, id);
         cr_assert_gt (s_rig->core->batches.next_id, batch);
         cr_assert_lt (s_rig->core->next_id, UINT64_C (1) << 53);
         cr_assert_lt (s_rig->core->batches.next_id, UINT64_C (1) << 53);
-        cr_assert_lt (s_rig->epoch, UINT64_C (1) << 24);
+        cr_assert_gt (core_fence (s_rig->core, 0), fence);
+        cr_assert_lt (core_fence (s_rig->core, 0), UINT64_C (1) << 63);
     }
     cr_assert_neq (rig_task (s_rig, 2), NULL);
+}
+
+Test (core_life, numbers_stay_small_over_many_restores)
+{
+    s_wall = INT64_C (4355000000000);  //  The year 2108
+    s_expect_small_numbers ();
+}
+
+Test (core_life, numbers_stay_small_over_many_restores_with_a_wrong_clock)
+{
+    s_wall = INT64_C (9000000000000);
+    s_expect_small_numbers ();
 }
 
 //  Returns true when the core refuses the attempt that a returning worker claims.
@@ -190,8 +232,10 @@ Test (core_life, late_attempts_are_refused_when_the_old_blocks_are_gone)
         rig_ask (s_rig, client, STP_DROP, "i", s_rig->core->next_id - 1, 0, 0);
         rig_deaf (s_rig);
     }
+    uint64_t base = core_fence (s_rig->core, 0);
     rig_crash (s_rig, s_rig->sealed);
     cr_assert (s_is_stale (2, 2, fence));
+    cr_assert_gt (core_fence (s_rig->core, 0), base);
 }
 
 Test (core_life, a_result_from_before_is_not_recorded)
@@ -229,6 +273,83 @@ Test (core_life, a_lock_from_before_is_lost)
     cr_assert_str_eq (rig_hear (s_rig, session, STP_ERROR)->body, "stale");
     s_lock (session, "take", 60, 0);
     cr_assert_gt (rig_hear (s_rig, session, STP_ACCEPTED)->reply.id, token);
+}
+
+typedef struct {
+    uint64_t task;   //  Number of a new task
+    uint64_t batch;  //  Number of a new batch
+    uint64_t token;  //  Token of a lock
+} s_numbers_t;
+
+//  Has the broker give out numbers, and expects them above the last ones.
+
+static void
+s_expect_above (s_numbers_t *last)
+{
+    static uint64_t count;
+    char name [32];
+    uint32_t session = rig_open (s_rig);
+    snprintf (name, sizeof name, "batch-%lu", ++count);
+    s_numbers_t next = {s_push (1000 + count), s_open_batch (name, session), 0};
+    s_lock (session, "take", 60, 0);
+    next.token = rig_hear (s_rig, session, STP_ACCEPTED)->reply.id;
+    s_lock (session, "release", 60, next.token);
+    cr_assert_gt (next.task, last->task);
+    cr_assert_gt (next.batch, last->batch);
+    cr_assert_gt (next.token, last->token);
+    *last = next;
+}
+
+//  Between two restores of the first backup, a store crashes and is itself restored.
+
+Test (core_life, numbers_rise_when_one_backup_is_restored_again)
+{
+    uint64_t last = s_last, epoch = s_epoch;
+    s_numbers_t numbers = {0};
+    for (int round = 0; round < 3; round++) {
+        s_last = last;
+        s_epoch = epoch;
+        s_restore ();
+        s_expect_above (&numbers);
+        for (int crashes = 0; crashes < round * 20; crashes++)
+            rig_crash (s_rig, s_rig->sealed);
+        s_wall += round * 10000;
+        s_expect_above (&numbers);
+        if (round == 1) {
+            s_restore ();
+            s_expect_above (&numbers);
+        }
+    }
+}
+
+Test (core_life, fences_rise_over_a_restart_after_many_attempts)
+{
+    s_numbers_t numbers = {0};
+    s_restore ();
+    rig_pass (s_rig, 1000000);
+    s_rig->core->attempts += 10000000000;  //  Ten million a second
+    s_expect_above (&numbers);
+    rig_crash (s_rig, s_rig->sealed);
+    s_expect_above (&numbers);
+}
+
+//  The last leader of a cluster may have given out numbers that a lagging member lacks.
+
+Test (core_life, a_store_that_leaves_its_cluster_has_higher_numbers_and_keeps_its_attempts)
+{
+    s_numbers_t numbers = {0};
+    for (int terms = 0; terms < 5; terms++)
+        rig_crash (s_rig, s_rig->sealed);
+    s_expect_above (&numbers);
+    s_rig->durable = s_last;
+    s_rig->epoch = s_epoch;
+    rig_crash (s_rig, s_last);
+    jump_numbers (s_rig->core, s_rig->now, TODAY);
+    cr_assert_not (s_is_stale (1, 1, s_fence));
+    s_expect_above (&numbers);
+    rig_crash (s_rig, s_rig->sealed);
+    s_expect_above (&numbers);
+    cr_assert_eq (life_first_id (s_rig->core), 0);
 }
 
 //  A client that collected results before may have more of them than the backup, and would
@@ -362,9 +483,14 @@ Test (core_life, lists_skip_the_numbers_between_two_lives)
     const tasks_t *tasks = &s_rig->core->tasks;
     uint64_t end = s_rig->core->next_id;
     cr_assert_eq (tasks_skip (tasks, 2, end), 2);
-    cr_assert_leq (tasks_skip (tasks, 3, end), id);
-    cr_assert_gt (tasks_skip (tasks, 3, end), UINT64_C (1) << 42);
+    cr_assert_eq (tasks_skip (tasks, 3, end), id);
     cr_assert_eq (tasks_skip (tasks, id + 1, end), end);
+    s_last = s_rig->sealed;
+    s_epoch = s_rig->epoch;
+    s_wall += 3600000;
+    s_restore ();
+    uint64_t next = s_push (601);
+    cr_assert_eq (tasks_skip (&s_rig->core->tasks, id + 1, next + 1), next);
 }
 
 //  Lets a new worker take task 1 and begin a step that may run only once.
@@ -407,6 +533,7 @@ Test (core_life, a_step_that_runs_at_most_once_may_have_run_after_each_backup)
     s_restore ();
     s_decide_transfer ();
     s_last = s_rig->sealed;
+    s_epoch = s_rig->epoch;
     s_restore ();
     s_decide_transfer ();
     rig_crash (s_rig, s_rig->durable);

@@ -355,7 +355,7 @@ Test (core_depend, nobody_can_claim_a_task_that_waits)
     uint64_t last = s_push ((int64_t) one, 0, NULL);
     rig_crash (s_me.rig, s_me.rig->sealed);
     s_worker = rig_open (s_me.rig);
-    rig_claim (s_me.rig, s_worker, 5, "bread", 4, last, core_fence (1, 1000));
+    rig_claim (s_me.rig, s_worker, 5, "bread", 4, last, ((uint64_t) 1 << 40) + 1000);
     cr_assert (rig_hear (s_me.rig, s_worker, STP_STALE));
     cr_assert_eq (s_state (last), STINT_BLOCKED);
     s_me.client = rig_open (s_me.rig);

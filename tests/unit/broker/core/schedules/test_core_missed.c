@@ -127,7 +127,7 @@ Test (core_missed, the_time_since_a_backup_counts_as_missed_after_its_restore)
         uint64_t tasks = s_tasks ();
         s_rig->now += 2 * HOUR + 5 * MINUTE;
         rig_crash (s_rig, s_rig->sealed);
-        core_begin_life (s_rig->core, s_rig->now, CORE_RESTORED);
+        core_begin_life (s_rig->core, s_rig->now, s_rig->now, CORE_RESTORED);
         core_stop (s_rig->core, s_rig->now, s_rig->effects);
         s_rig->effects->count = 0;
         rig_seal (s_rig);
