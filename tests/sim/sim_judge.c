@@ -613,4 +613,7 @@ sim_truth_leaves (sim_t *self, const sim_said_t *said)
         sim_terms_leaves (self, reply);
     if (reply->command == STP_ACCEPTED)
         sim_depend_leaves (self, reply);
+    bool taken = reply->command == STP_ERROR && strcmp (reply->code, "taken") == 0;
+    sim_check (self, !taken || !journal_push_gate (self->broker.journal, reply->id), "S3",
+               "a refusal names task %lu, whose push is not durable", reply->id);
 }

@@ -90,7 +90,8 @@ s_disk_full_of (const s_push_t *push)
 {
     core_t *core = push->core;
     journal_totals_t journal = journal_totals (core->journal);
-    if (journal.waiting > core->limits.waiting_max)
+    if (journal.waiting > core->limits.waiting_max
+        || !core_has_ids (core, push->message->list_count))
         return stint_cause_words (STINT_CAUSE_SLOW_DISK);
     if (core->limits.store_max && journal.bytes + push->bytes > core->limits.store_max)
         return "the store is nearly as large as its store/size_max allows";
@@ -548,6 +549,19 @@ s_query_description (core_t *core, const stint_message_t *message, effects_t *ou
     effects_answer (out, STP_STATE)->fields = stint_writer_bytes (&core->state);
 }
 
+//  Returns true when a query is about a task whose push is not durable yet. A crash would
+//  give that push another number.
+
+static bool
+s_is_early (const core_t *core, const right_t *asker, const stint_message_t *message)
+{
+    uint32_t group = groups_find (&core->groups, message->group);
+    uint64_t id = word_is (message->operation, "key")
+                      ? unique_key_task (core, asker, group, message->text)
+                      : message->id;
+    return id >= journal_durable_id (core->journal) && tasks_find (&core->tasks, id);
+}
+
 void
 core_on_query (core_t *core, int64_t now, stint_message_t *message, effects_t *out)
 {
@@ -568,5 +582,7 @@ core_on_query (core_t *core, int64_t now, stint_message_t *message, effects_t *o
                                         : "there is no query of that name");
         return;
     }
-    effects_answer (out, STP_STATE)->fields = stint_writer_bytes (&core->state);
+    reply_t *reply = effects_answer (out, STP_STATE);
+    reply->fields = stint_writer_bytes (&core->state);
+    reply->durable = s_is_early (core, out->asker, message);
 }

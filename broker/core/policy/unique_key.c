@@ -143,14 +143,23 @@ unique_key_taken (const unique_key_t *self)
     return self->holder && !self->task && !self->ahead;
 }
 
+//  Names the task that has a key, as soon as a crash cannot change its number.
+
+static void
+s_refuse (const core_t *core, uint64_t task, const char *text, effects_t *out)
+{
+    reply_t *reply = effects_refuse (out, "taken", text);
+    reply->id = task;
+    reply->durable = task >= journal_durable_id (core->journal);
+}
+
 void
 unique_key_answer (core_t *core, const unique_key_t *self, int64_t now,
                    const stint_message_t *message, const char *full, effects_t *out)
 {
     uint64_t task = self->holder;
     if (self->then == TERMS_REFUSE || self->then == TERMS_FOLLOW) {
-        effects_refuse (out, "taken", "another task of the group has this unique key")->id =
-            task;
+        s_refuse (core, task, "another task of the group has this unique key", out);
         return;
     }
     if (full) {
@@ -252,9 +261,7 @@ unique_key_refuse_retry (const core_t *core, int64_t now, const task_t *task,
         effects_full (out, stint_full_text (STINT_FULL_KEYS));
         return;
     }
-    effects_refuse (out, "taken",
-                    "another task of the group has the unique key of this one")
-        ->id = other;
+    s_refuse (core, other, "another task of the group has the unique key of this one", out);
 }
 
 //  ---------------------------------------------------------------------------------

@@ -293,13 +293,14 @@ s_reads (const core_t *core, uint32_t slot)
 //  QUERY_LOOKUPS_MAX numbers, when the answer is long, or when metadata and errors are
 //  in many blocks that are not in memory. Writes how far it has come, so that the client
 //  can ask for the rest. The tasks of a worker are found without looking up others.
+//  A task is listed once its push is durable, because a crash changes its number before.
 
 void
 query_tasks (core_t *core, const right_t *asker, uint32_t group,
              const stint_message_t *message, int64_t now)
 {
     uint64_t limit = query_limit (message->count, ROWS_DEFAULT);
-    uint64_t end = core->next_id;
+    uint64_t end = journal_durable_id (core->journal);
     uint64_t after = message->after < end ? message->after : end - 1;
     bool held = stint_wire_has (message, 'w');
     reason_pick_t reason = reasons_pick (&core->reasons, message->text);

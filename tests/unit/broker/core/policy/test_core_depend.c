@@ -315,6 +315,7 @@ Test (core_depend, explain_names_the_first_and_counts_the_others)
     rig_list (rig);
     rig_item (rig, STP_PUSH, &(stint_item_t){.body = stint_bytes_of ("x")});
     rig_send (rig, s_me.client);
+    rig_turn (rig);
     s_explained (first + 12, "it waits for task 8, which is ready");
     s_explained (first + 12, "it waits for 4 others");
 }
