@@ -25,6 +25,7 @@
 #include "broker/core/policy/memory_budget.h"
 #include "broker/core/policy/permission.h"
 #include "broker/core/policy/quarantine.h"
+#include "broker/core/policy/quota_left.h"
 #include "broker/core/policy/revoke.h"
 #include "broker/core/policy/room.h"
 #include "broker/core/policy/schedule.h"
@@ -653,8 +654,10 @@ core_run (core_t *self, int64_t now, effects_t *out)
         full_tables_sweep (self, now);
         if (core_sweep (self, now))
             more = true;
-        else
+        else {
+            quota_left_count (self, now);
             self->swept_at = now;
+        }
     }
     more |= sessions_see_needs (&self->sessions, &self->groups);
     breaker_sweep (&self->sessions, &self->groups, now);

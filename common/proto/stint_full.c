@@ -16,9 +16,7 @@ static const stint_full_row_t s_rows [STINT_FULL_NONE] = {
                           "start workers, or delete the tasks of a group", PURGE},
     [STINT_FULL_KEYS] =
         {"keys", "limits/tasks",
-         "the broker keeps as many unique keys as its limits/tasks allows",
-         "the key has reserved more keys than its max_tasks or max_bytes allows, and the "
-         "broker's table of keys is nearly full",
+         "the broker keeps as many unique keys as its limits/tasks allows", NULL,
          "wait until the unique_for of keys is over, or stop the workers of a group and "
          "delete the whole group with its tasks and keys",
          REMOVE},

@@ -8,6 +8,7 @@
 #include "broker/core/policy/lease.h"
 #include "broker/core/policy/memory_budget.h"
 #include "broker/core/policy/permission.h"
+#include "broker/core/policy/quota_left.h"
 #include "broker/core/policy/room.h"
 #include "broker/core/policy/scope.h"
 #include "broker/core/policy/undecided.h"
@@ -212,8 +213,11 @@ core_on_batch (core_t *core, int64_t now, stint_message_t *message, effects_t *o
     wishes.by = permission_who (out->asker, wishes.by);
     uint32_t group = groups_find (&core->groups, message->group);
     uint32_t slot = group ? batches_find_name (&core->batches, group, message->name) : 0;
-    if (!slot && !memory_budget_has (core, MEMORY_FOR_REST)) {
-        effects_full (out, stint_full_text (STINT_FULL_MEMORY));
+    const char *full = slot ? NULL : quota_left_full_batch (core, out->asker);
+    if (!slot && !memory_budget_has (core, MEMORY_FOR_REST))
+        full = stint_full_text (STINT_FULL_MEMORY);
+    if (full) {
+        effects_full (out, full);
         return;
     }
     if (slot && wishes.anew && s_is_spent (core, row_batch (core, slot))) {

@@ -13,6 +13,7 @@
 #include "broker/core/policy/origin.h"
 #include "broker/core/policy/permission.h"
 #include "broker/core/policy/quota.h"
+#include "broker/core/policy/quota_left.h"
 #include "broker/core/policy/room.h"
 #include "broker/core/policy/token.h"
 #include "broker/core/policy/undecided.h"
@@ -100,13 +101,13 @@ s_disk_full_of (const s_push_t *push)
     return NULL;
 }
 
-//  Returns how many reserved keys a push leaves behind.
+//  Returns how many reserved keys a push leaves behind, if its sender has a key.
 
 static uint64_t
 s_count_reserving (const s_push_t *push)
 {
     const record_t *record = &push->record;
-    if (*push->token.text || !record->tasks)
+    if (!push->asker || *push->token.text || !record->tasks)
         return *push->token.text || record->terms.unique_for;
     uint64_t count = 0;
     for (uint32_t index = 0; index < record->item_count; index++) {
@@ -134,7 +135,8 @@ s_full_of (const s_push_t *push)
         || !quota_is_move (core, push->asker, message->after, &push->record))
         full = permission_full (core, push->asker, message->list_count, bytes);
     if (!full)
-        full = quota_full_keys (core, push->asker, s_count_reserving (push));
+        full = quota_left_full_push (core, push->asker, push->batch, message->list_count,
+                                     s_count_reserving (push));
     if (!full)
         full = s_disk_full_of (push);
     if (!full)

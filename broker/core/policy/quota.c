@@ -4,7 +4,6 @@
 #include "broker/core/policy/quota.h"
 
 #include "broker/core/policy/permission.h"
-#include "broker/core/policy/unique_key.h"
 
 #define FOLLOW_TIMES 2  //  Multiple of a quota up to which dependents follow a retry
 
@@ -81,21 +80,6 @@ bool
 quota_lets_follow (const core_t *core, const task_t *task)
 {
     return !s_full_again (core, NULL, task, FOLLOW_TIMES);
-}
-
-const char *
-quota_full_keys (const core_t *core, const right_t *asker, uint64_t count)
-{
-    if (!asker || count == 0 || core_keys_taken (core) < unique_key_most (core) / 4 * 3)
-        return NULL;
-    const accounts_t *accounts = &core->groups.kinds.accounts;
-    uint32_t account = accounts_find (accounts, stint_bytes_of (asker->name));
-    uint64_t reserved = accounts->rows.pool [account].reserved;
-    return reserved > 0
-                   && permission_full (core, asker, reserved + count,
-                                       reserved * RESERVED_KEY_BYTES)
-               ? stint_full_row (STINT_FULL_KEYS)->early
-               : NULL;
 }
 
 bool

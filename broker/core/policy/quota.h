@@ -27,11 +27,6 @@ const char *quota_full_retry (const core_t *core, const right_t *asker, const ta
 //  reach twice its quotas for that, so that a workflow that once fitted comes back whole.
 bool quota_lets_follow (const core_t *core, const task_t *task);
 
-//  Returns null if the sender may push `count` tasks that leave a reserved key or a token
-//  behind, or else the refusal. Reserved keys count as tasks of their owner, but only while
-//  the table of keys is three quarters full: until then they are in nobody's way.
-const char *quota_full_keys (const core_t *core, const right_t *asker, uint64_t count);
-
 //  Returns true if an owner has room for one more task with `bytes` bytes.
 bool quota_has_room (const core_t *core, stint_bytes_t owner, uint64_t bytes);
 

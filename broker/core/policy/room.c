@@ -69,10 +69,8 @@ s_is_bound (const core_t *core, const batch_t *batch)
            || children_parent (core, (uint32_t) (batch - core->batches.batches.pool));
 }
 
-//  Returns true while a client may collect results of a batch, or a task needs them.
-
-static bool
-s_is_wanted (const core_t *core, int64_t now, const batch_t *batch)
+bool
+room_is_wanted (const core_t *core, int64_t now, const batch_t *batch)
 {
     if (batch->collector || batch_ended (batch) < batch->pushed || s_is_bound (core, batch))
         return true;
@@ -129,7 +127,7 @@ static uint32_t
 s_result_of (const core_t *core, int64_t now, uint32_t slot)
 {
     const batch_t *batch = row_batch (core, slot);
-    if (batch->held == 0 || s_is_wanted (core, now, batch))
+    if (batch->held == 0 || room_is_wanted (core, now, batch))
         return 0;
     uint32_t task = batch->passed.head ? batch->passed.head : batch->outcomes.head;
     return s_is_free (core, row_task (core, task)) ? task : 0;
@@ -402,7 +400,7 @@ s_may_leave (const core_t *core, int64_t now, uint32_t slot)
     const batch_t *batch = row_batch (core, slot);
     const task_t *tasks = core->tasks.tasks.pool;
     if (batch->collector || batch->held > ROOM_TASKS || s_is_bound (core, batch)
-        || (batch->held > 0 && s_is_wanted (core, now, batch)))
+        || (batch->held > 0 && room_is_wanted (core, now, batch)))
         return false;
     const uint32_t heads [] = {batch->passed.head, batch->outcomes.head};
     uint32_t held = 0;
@@ -506,7 +504,7 @@ s_may_clear (const core_t *core, int64_t now, const group_t *group)
         for (uint32_t slot = heads [list]; slot; slot = tasks [slot].node.next) {
             const batch_t *batch = &batches [tasks [slot].batch];
             if (!s_is_free (core, &tasks [slot])
-                || (tasks [slot].batch && s_is_wanted (core, now, batch))
+                || (tasks [slot].batch && room_is_wanted (core, now, batch))
                 || now < room_ended_at (core, &tasks [slot]) + ROOM_FRESH_MS)
                 return false;
         }

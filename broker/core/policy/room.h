@@ -53,6 +53,9 @@ void room_make (core_t *core, int64_t now, uint32_t group);
 //  be deleted.
 bool room_make_memory (core_t *core, int64_t now);
 
+//  Returns true while a client may collect results of a batch, or a task needs them.
+bool room_is_wanted (const core_t *core, int64_t now, const batch_t *batch);
+
 //  Notes that a client said goodbye, so that it does not return for results. The record of
 //  the client's last push can then be deleted, if the push was durable and so may have been
 //  answered.

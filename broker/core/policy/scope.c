@@ -45,13 +45,9 @@ bool
 scope_schedule (const core_t *core, const right_t *right, uint32_t schedule)
 {
     const timetable_row_t *row = &core->timetable.rows.pool [schedule];
-    stint_reader_t reader = stint_reader_of ((stint_bytes_t){row->terms, row->terms_size});
-    terms_t terms = {.by = {NULL, 0}};
     if (!right)
         return true;
-    if (row->terms_size > 0)
-        terms_unpack (&terms, &reader);
-    return s_covers (core, right, row->group, terms.by);
+    return s_covers (core, right, row->group, timetable_owner (row));
 }
 
 //  Returns true when a message of this session may name a task. A deleted task may still

@@ -15,10 +15,10 @@ typedef struct {
     bool asks;           //  The push has a unique key
     stint_bytes_t text;  //  The key; borrowed from the push
     uint64_t holder;     //  Newest task that holds the key, or for which it is reserved; 0:
-                      //  the key is free
-    uint64_t then;   //  What happens to the push when the key is taken, a terms_then_t
-    uint32_t task;   //  Slot of the task that the push replaces, or 0
-    uint64_t ahead;  //  Number of the task that the push follows, or 0
+                         //  the key is free
+    uint64_t then;       //  What happens to the push when the key is taken, a terms_then_t
+    uint32_t task;       //  Slot of the task that the push replaces, or 0
+    uint64_t ahead;      //  Number of the task that the push follows, or 0
 } unique_key_t;
 
 //  Looks up the unique key of a push with one task. A reservation of the key that has

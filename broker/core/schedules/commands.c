@@ -11,6 +11,7 @@
 #include "broker/core/policy/origin.h"
 #include "broker/core/policy/permission.h"
 #include "broker/core/policy/quota.h"
+#include "broker/core/policy/quota_left.h"
 #include "broker/core/policy/room.h"
 
 #define LATE_MS 60000  //  Most that a run may be late after a restart and is not missed
@@ -231,8 +232,11 @@ s_set (core_t *core, int64_t now, stint_message_t *message, effects_t *out)
         effects_full (out, stint_full_text (STINT_FULL_SCHEDULES));
         return;
     }
-    if (!slot && !memory_budget_has (core, MEMORY_FOR_REST)) {
-        effects_full (out, stint_full_text (STINT_FULL_MEMORY));
+    const char *full = slot ? NULL : quota_left_full_schedule (core, out->asker);
+    if (!slot && !memory_budget_has (core, MEMORY_FOR_REST))
+        full = stint_full_text (STINT_FULL_MEMORY);
+    if (full) {
+        effects_full (out, full);
         return;
     }
     record.group = core_group (core, message->group);

@@ -281,3 +281,13 @@ timetable_of_group (const timetable_t *self, uint32_t group)
     }
     return 0;
 }
+
+stint_bytes_t
+timetable_owner (const timetable_row_t *row)
+{
+    stint_reader_t reader = stint_reader_of ((stint_bytes_t){row->terms, row->terms_size});
+    terms_t terms = {.by = {NULL, 0}};
+    if (row->terms_size > 0)
+        terms_unpack (&terms, &reader);
+    return terms.by;
+}

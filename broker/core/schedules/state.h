@@ -114,4 +114,7 @@ void timetable_describe (const timetable_t *self, uint32_t slot, record_t *recor
 //  Returns the slot of a schedule that pushes to a group, or 0.
 uint32_t timetable_of_group (const timetable_t *self, uint32_t group);
 
+//  Returns the access key that has set a schedule, borrowed from the row; empty: none.
+stint_bytes_t timetable_owner (const timetable_row_t *row);
+
 #endif

@@ -11,6 +11,13 @@
 #include "broker/core/journal/terms.h"
 #include "common/containers/stint_table.h"
 
+//  Entries that cannot be evicted, as last counted: see quota_left.h.
+
+typedef struct {
+    uint32_t batches;  //  Batches
+    uint32_t results;  //  Their ended tasks
+} account_pinned_t;
+
 typedef struct {
     uint64_t hash;                   //  Hash of the name; 0 when the slot is free
     char name [TERMS_TEXT_MAX + 1];  //  Name of the key
@@ -18,13 +25,15 @@ typedef struct {
     uint32_t reserved;               //  Reserved keys and tokens
     uint64_t tasks;                  //  Unfinished tasks
     uint64_t bytes;                  //  Bytes of their payloads, metadata and steps
+    account_pinned_t pinned;         //  Entries of the key's batches
 } account_t;
 
 STINT_GROWING_TABLE_DEFINE (account_pool, account_t, hash, stint_index_mix);
 
 typedef struct {
-    account_pool_t rows;  //  All accounts
-    uint64_t salt;        //  Salt of the hashes
+    account_pool_t rows;      //  All accounts
+    uint64_t salt;            //  Salt of the hashes
+    account_pinned_t pinned;  //  Entries of all batches, with an owner or not
 } accounts_t;
 
 //  Reserves address space for the accounts of `kinds` kinds, and as many that only have

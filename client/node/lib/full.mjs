@@ -10,11 +10,6 @@ const ADVICE = [
      "wait until the unique_for of keys is over, or stop the workers of a group and delete " +
      "the whole group with its tasks and keys: stint group remove --force GROUP; or raise " +
      "limits/tasks in the broker's configuration, and restart it"],
-    ["the key has reserved more keys than its max_tasks or max_bytes allows, and the broker's " +
-     "table of keys is nearly full",
-     "wait until the unique_for of keys is over, or stop the workers of a group and delete " +
-     "the whole group with its tasks and keys: stint group remove --force GROUP; or raise " +
-     "limits/tasks in the broker's configuration, and restart it"],
     ["tasks wait for as much as the broker's limits/tasks allows",
      "delete the tasks of a group that has blocked tasks: stint group purge GROUP; or raise " +
      "limits/tasks in the broker's configuration, and restart it"],

@@ -263,11 +263,11 @@ Test (core_quota, dependents_follow_a_retry_up_to_twice_the_quota)
 }
 
 static const char *
-s_schedule (size_t size)
+s_schedule_as (const char *name, size_t size)
 {
     rig_t *rig = s_scene.rig;
     rig_request (rig, STP_SCHEDULE, "set", "cheese");
-    rig_text (rig, 'n', "tick");
+    rig_text (rig, 'n', name);
     stint_wire_field (&rig->header, 'f');
     stint_write_map (&rig->header, 1);
     stint_write_text (&rig->header, "line");
@@ -275,6 +275,12 @@ s_schedule (size_t size)
     rig_list (rig);
     rig_item (rig, STP_SCHEDULE, &(stint_item_t){.body = stint_bytes_of (s_text (size))});
     return rig_answer (rig, s_scene.client);
+}
+
+static const char *
+s_schedule (size_t size)
+{
+    return s_schedule_as ("tick", size);
 }
 
 Test (core_quota, a_schedule_waits_for_room_of_its_key)
@@ -372,7 +378,6 @@ Test (core_quota, reserved_keys_count_while_their_table_is_nearly_full_also_afte
     rig_crash (rig, rig->sealed);
     s_connect ();
     cr_assert_str_eq (s_leave_token (s_scene.client, 6), "FULL");
-    cr_assert (rig->core->full.tables [STINT_FULL_KEYS].first);
     cr_assert_str_eq (s_push ("cheese", 1), "ACCEPTED");
     uint32_t session = core_open (rig->core, rig->now, &other);
     rig->peers [session]++;
@@ -380,4 +385,69 @@ Test (core_quota, reserved_keys_count_while_their_table_is_nearly_full_also_afte
     rig_pass (rig, 3600000);
     s_connect ();
     cr_assert_str_eq (s_leave_token (s_scene.client, 6), "ACCEPTED");
+}
+
+//  Opens a batch, and leaves `count` cancelled tasks in it. Returns the last answer.
+
+static const char *
+s_leave_results (int number, int count)
+{
+    rig_t *rig = s_scene.rig;
+    char name [16];
+    snprintf (name, sizeof name, "batch-%d", number);
+    rig_request (rig, STP_BATCH, NULL, "cheese");
+    rig_text (rig, 'n', name);
+    const char *answer = rig_answer (rig, s_scene.client);
+    uint64_t batch = rig->last.reply.batch;
+    for (; count > 0 && strcmp (answer, "ACCEPTED") == 0; count--) {
+        rig_begin (rig, STP_PUSH);
+        rig_number (rig, 'r', 1);
+        rig_text (rig, 'g', "cheese");
+        rig_number (rig, 'p', 99);
+        rig_number (rig, 's', s_sequence);
+        rig_number (rig, 'b', batch);
+        rig_list (rig);
+        rig_item (rig, STP_PUSH, &(stint_item_t){.body = stint_bytes_of ("x")});
+        answer = rig_answer (rig, s_scene.client);
+        s_sequence += strcmp (answer, "ACCEPTED") == 0;
+        rig_ask (rig, s_scene.client, STP_CANCEL, "i", rig->core->next_id - 1, 0, 0);
+    }
+    rig_pass (rig, CORE_SWEEP_MS);
+    return answer;
+}
+
+Test (core_quota, results_of_an_open_batch_count_while_they_nearly_fill_the_broker)
+{
+    s_right.max_tasks = 2;
+    s_scene.rig->core->limits.tasks = 20;
+    EXPECT (s_leave_results (1, 14), "ACCEPTED");
+    EXPECT (s_leave_results (1, 1), "ACCEPTED");
+    EXPECT (s_leave_results (1, 1), "FULL");
+    rig_ask (s_scene.rig, s_scene.client, STP_DROP, "i", 2, 0, 0);
+    rig_pass (s_scene.rig, CORE_SWEEP_MS);
+    EXPECT (s_leave_results (1, 1), "ACCEPTED");
+}
+
+Test (core_quota, open_batches_count_while_they_nearly_fill_their_table)
+{
+    int number = 0;
+    s_right.max_tasks = 2;
+    for (; number < (int) s_scene.rig->limits.batches / 4 * 3; number++)
+        EXPECT (s_leave_results (number, 1), "ACCEPTED");
+    EXPECT (s_leave_results (number, 0), "FULL");
+    EXPECT (s_leave_results (0, 1), "ACCEPTED");
+}
+
+Test (core_quota, schedules_count_while_they_nearly_fill_their_table)
+{
+    rig_t *rig = s_scene.rig;
+    s_right.max_tasks = 2;
+    s_right.max_bytes = 0;
+    for (uint32_t number = 0; number <= rig->limits.schedules / 4 * 3; number++) {
+        char name [16];
+        snprintf (name, sizeof name, "tick-%u", number);
+        EXPECT (s_schedule_as (name, 1),
+                number < rig->limits.schedules / 4 * 3 ? "ACCEPTED" : "FULL");
+    }
+    EXPECT (s_schedule_as ("tick-0", 2), "ACCEPTED");
 }

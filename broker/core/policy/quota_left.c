@@ -1,0 +1,110 @@
+//  quota_left: applies the quotas of an access key to what outlasts its tasks
+//  SPDX-License-Identifier: MPL-2.0
+
+#include "broker/core/policy/quota_left.h"
+
+#include "broker/core/policy/permission.h"
+#include "broker/core/policy/room.h"
+#include "broker/core/policy/unique_key.h"
+#include "broker/core/state/footprint.h"
+
+static bool
+s_is_scarce (uint64_t taken, uint64_t room)
+{
+    return taken * 4 >= room * 3;
+}
+
+//  Returns the most tasks that the broker can hold.
+
+static uint64_t
+s_task_room (const core_t *core)
+{
+    uint64_t fit = core->limits.tables_max / FOOTPRINT_TASK;
+    return fit > 0 && fit < core->limits.tasks ? fit : core->limits.tasks;
+}
+
+static const account_t *
+s_account (const core_t *core, const right_t *asker)
+{
+    const accounts_t *accounts = &core->groups.kinds.accounts;
+    return &accounts->rows.pool [accounts_find (accounts, stint_bytes_of (asker->name))];
+}
+
+//  Checks a request for `more` entries by an owner that has `left` entries of `bytes`
+//  bytes.
+
+static const char *
+s_full (const core_t *core, const right_t *asker, uint64_t left, uint64_t more,
+        uint64_t bytes)
+{
+    return left > 0 && permission_full (core, asker, left + more, left * bytes)
+               ? "the key has as many reserved keys, results, batches or schedules as its "
+                 "quota allows while the broker is short of room for them"
+               : NULL;
+}
+
+//  The scan is needed only when the tables are nearly full of entries of any kind.
+
+void
+quota_left_count (core_t *core, int64_t now)
+{
+    accounts_t *accounts = &core->groups.kinds.accounts;
+    const batches_t *batches = &core->batches;
+    bool scarce = s_is_scarce (core->tasks.tasks.count, s_task_room (core))
+                  || s_is_scarce (batches->full.count, batches->batches.capacity);
+    accounts->pinned = (account_pinned_t){0, 0};
+    if (!scarce || accounts->rows.count == 0)
+        return;
+    for (uint32_t slot = 1; slot <= accounts->rows.used; slot++)
+        accounts->rows.pool [slot].pinned = accounts->pinned;
+    for (uint32_t slot = batches->full.head; slot;
+         slot = row_batch (core, slot)->age.node.next) {
+        const batch_t *batch = row_batch (core, slot);
+        if (!room_is_wanted (core, now, batch))
+            continue;
+        uint32_t owner = accounts_find (accounts, stint_bytes_of (batch->owner));
+        uint32_t results = batch->outcomes.count + batch->passed.count;
+        accounts->pinned.batches++;
+        accounts->pinned.results += results;
+        accounts->rows.pool [owner].pinned.batches += owner != 0;
+        accounts->rows.pool [owner].pinned.results += owner ? results : 0;
+    }
+}
+
+const char *
+quota_left_full_push (const core_t *core, const right_t *asker, uint32_t batch,
+                      uint64_t count, uint64_t keys)
+{
+    const char *full = NULL;
+    if (!asker || row_batch (core, batch)->parent)
+        return NULL;
+    if (keys > 0 && s_is_scarce (core_keys_taken (core), unique_key_most (core)))
+        full = s_full (core, asker, s_account (core, asker)->reserved, keys,
+                       RESERVED_KEY_BYTES);
+    if (!full && batch
+        && s_is_scarce (core->groups.kinds.accounts.pinned.results, s_task_room (core)))
+        full = s_full (core, asker, s_account (core, asker)->pinned.results, count,
+                       FOOTPRINT_TASK);
+    return full;
+}
+
+const char *
+quota_left_full_batch (const core_t *core, const right_t *asker)
+{
+    uint32_t taken = core->groups.kinds.accounts.pinned.batches;
+    return asker && s_is_scarce (taken, core->batches.batches.capacity) ? s_full (
+               core, asker, s_account (core, asker)->pinned.batches, 1, sizeof (batch_t))
+                                                                        : NULL;
+}
+
+const char *
+quota_left_full_schedule (const core_t *core, const right_t *asker)
+{
+    const timetable_pool_t *rows = &core->timetable.rows;
+    uint64_t own = 0;
+    if (!asker || !s_is_scarce (rows->count, rows->capacity))
+        return NULL;
+    for (uint32_t slot = 1; slot <= rows->used; slot++)
+        own += right_owns (asker, timetable_owner (&rows->pool [slot]));
+    return s_full (core, asker, own, 1, sizeof (timetable_row_t));
+}
