@@ -75,7 +75,7 @@
           "deduplication key: push nothing while the group has an unfinished task with "   \
           "this key",                                                                      \
           "a group has at most one unfinished task with this key, and one that follows "   \
-          "it. A push with this term has a list of one element")                           \
+          "it. A list can have this term only with `o` = `unique`")                        \
     NUMBER (unique_for, 10, DURATION, "unique-for", "TIME", 1, STINT_SPAN_MAX,             \
             STINT_SPAN_MAX, "kept", " after its end, its unique key",                      \
             "how long the unique key stays reserved after the task has ended",             \

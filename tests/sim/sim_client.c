@@ -100,8 +100,11 @@ sim_client_push (sim_t *self, uint32_t peer, const sim_push_t *wish)
     *push = *wish;
     push->sequence = client->next;
     push->truth = self->truth_count;
-    for (uint32_t index = 0; index < push->count; index++)
-        self->truths [sim_truth_push (self, push)].pusher = (uint8_t) (peer + 1);
+    for (uint32_t index = 0; index < push->count; index++) {
+        sim_truth_t *truth = &self->truths [sim_truth_push (self, push)];
+        truth->pusher = (uint8_t) (peer + 1);
+        truth->terms = sim_unique_at (&push->terms, index);
+    }
     client->pushed++;
     client->next += push->count;
     s_send_push (self, peer, push);
@@ -120,8 +123,7 @@ s_push (sim_t *self, uint32_t peer, uint64_t *chance)
     push.terms.after = sim_depend_draw (self, chance, push.batch);
     push.terms.own |= push.terms.after.chain;
     sim_unique_draw (self, chance, &push.terms);
-    if (push.terms.unique)
-        push.count = 1;
+    push.count = sim_unique_count (self, chance, &push.terms, push.count);
     sim_client_push (self, peer, &push);
 }
 
@@ -207,6 +209,16 @@ sim_client_forget (sim_t *self, uint32_t peer)
             return;
         }
     }
+}
+
+//  Gives up a list with taken keys. A copy of it may still be accepted.
+
+static void
+s_hear_holders (sim_t *self, uint32_t peer, const reply_t *reply)
+{
+    const sim_push_t *push = s_push_of (s_client (self, peer), reply->request);
+    if (push && !push->answered)
+        s_begin_again (self, peer);
 }
 
 static void
@@ -550,6 +562,8 @@ sim_client_hear (sim_t *self, uint32_t peer, const sim_said_t *said)
         s_hear_accepted (self, peer, reply);
     else if (kind == FOR_PUSH && refused)
         s_hear_refused_push (self, peer, said);
+    else if (kind == FOR_PUSH && reply->command == STP_STATE)
+        s_hear_holders (self, peer, reply);
     else if (kind == FOR_CANCEL && accepted)
         sim_truth_told (self, WHAT (reply->request), STINT_CANCELLED, 0, 0);
     else if (kind == FOR_WATCH && reply->command == STP_OUTCOME) {

@@ -284,6 +284,7 @@ s_judge_push (sim_t *self, const reply_t *reply)
         sim_depend_taken (self, message, reply->id);
         sim_keep_taken (self, message, reply->id);
         sim_unique_taken (self, first);
+        sim_unique_list_taken (self, message);
         sim_keys_taken (self, first);
     }
 }
@@ -329,6 +330,8 @@ sim_truth_after (sim_t *self, const sim_message_t *message, uint32_t session)
             const reply_t *reply = &effects->replies [index];
             if (reply->command == STP_ACCEPTED && reply->id)
                 s_judge_push (self, reply);
+            if (reply->command == STP_STATE)
+                sim_unique_list_held (self, message, reply);
             if (reply->command == STP_FULL) {
                 sim_keys_full (self, message, reply);
                 sim_needs_full (self, message, reply);

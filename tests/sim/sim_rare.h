@@ -107,6 +107,8 @@
     X (RARE_UNIQUE_FOLLOWS, "push follows the task that has its key")                      \
     X (RARE_UNIQUE_FOLLOWS_ANEW, "push took the place of a task that followed another")    \
     X (RARE_UNIQUE_REFUSED, "push was refused because its key is taken")                   \
+    X (RARE_UNIQUE_LIST, "list with unique keys was accepted")                             \
+    X (RARE_UNIQUE_LIST_HELD, "list was answered with a task that has one of its keys")    \
     X (RARE_UNIQUE_LEFT_OUT, "task was not retried because its key is taken")              \
     X (RARE_SEALED, "batch was sealed")                                                    \
     X (RARE_SEALED_REFUSED, "push into a batch that takes none was refused")               \

@@ -103,12 +103,14 @@ sim_terms_write (const sim_terms_t *terms, uint32_t index)
         {"deadline", terms->deadline},       {"backoff", terms->backoff},
         {"backoff_max", terms->backoff_max}, {"unique_for", terms->unique_for},
         {"prefers_for", terms->prefers_for}};
-    const char *const texts [][2] = {{"key", s_names [terms->key]},
-                                     {"order", s_names [terms->order]},
-                                     {"unique", s_names [terms->unique]},
-                                     {"unique_then", thens [terms->unique_then]},
-                                     {"needs", sim_needs_text (terms->needs)},
-                                     {"prefers", sim_prefers_text (terms->prefers)}};
+    const char letter [] = {(char) ('@' + terms->unique), 0};
+    const char *const texts [][2] = {
+        {"key", s_names [terms->key]},
+        {"order", s_names [terms->order]},
+        {"unique", terms->unique < SIM_NAMES ? s_names [terms->unique] : letter},
+        {"unique_then", thens [terms->unique_then]},
+        {"needs", sim_needs_text (terms->needs)},
+        {"prefers", sim_prefers_text (terms->prefers)}};
     const uint32_t number_count = sizeof numbers / sizeof numbers [0];
     const uint32_t text_count = sizeof texts / sizeof texts [0];
     out.size = 0;

@@ -105,6 +105,16 @@ void sim_unique_recovered (sim_t *self);
 //  In some worlds, changes the terms of most pushes so that they follow one unique key.
 void sim_unique_draw (const sim_t *self, uint64_t *chance, sim_terms_t *terms);
 
+//  In some worlds, turns a push of `count` tasks into a list with unique keys. Returns the
+//  number of its tasks. sim_unique_at returns the terms of one of them.
+uint32_t sim_unique_count (const sim_t *self, uint64_t *chance, sim_terms_t *terms,
+                           uint32_t count);
+sim_terms_t sim_unique_at (const sim_terms_t *terms, uint32_t index);
+
+//  Check a list with unique keys that was accepted, or answered with the holders of keys.
+void sim_unique_list_taken (sim_t *self, const sim_message_t *message);
+void sim_unique_list_held (sim_t *self, const sim_message_t *message, const reply_t *reply);
+
 //  sim_unique_retried is called when a task with a unique key was retried, and
 //  sim_unique_left_out when a task was not retried because another task has its unique
 //  key.

@@ -4,6 +4,8 @@
 #include "tests/sim/sim_terms.h"
 #include "tests/sim/sim_truth.h"
 
+#define LIST_NAMES 32  //  Number of unique keys in lists, including none
+
 //  The unfinished tasks that had the same unique key before the current push.
 
 static struct {
@@ -24,6 +26,29 @@ sim_unique_draw (const sim_t *self, uint64_t *chance, sim_terms_t *terms)
     terms->unique_then = TERMS_FOLLOW;
     terms->unique_for = 0;
     terms->after.when = AFTER_ANY;
+}
+
+uint32_t
+sim_unique_count (const sim_t *self, uint64_t *chance, sim_terms_t *terms, uint32_t count)
+{
+    bool lists = self->plan.seed % 8 == 4 || self->plan.seed % 8 == 6;
+    if (!lists || self->plan.terms == 0 || sim_random (chance, 3) > 0)
+        return terms->unique ? 1 : count;
+    terms->own = true;
+    terms->unique = (uint8_t) (1 + sim_random (chance, LIST_NAMES - 1));
+    terms->unique_step = (uint8_t) (LIST_NAMES >> sim_random (chance, 6));
+    terms->unique_then = (uint8_t) (sim_random (chance, 2) ? 0 : sim_random (chance, 3));
+    return 2 + (uint32_t) sim_random (chance, 2);
+}
+
+sim_terms_t
+sim_unique_at (const sim_terms_t *terms, uint32_t index)
+{
+    sim_terms_t own = *terms;
+    own.unique = (uint8_t) ((terms->unique + index * terms->unique_step) % LIST_NAMES);
+    if (!own.unique)
+        own.unique_for = own.unique_then = 0;
+    return own;
 }
 
 static bool
@@ -202,6 +227,54 @@ sim_unique_refused (sim_t *self, const sim_message_t *message, const reply_t *re
                "a push is refused because of task %lu, and task %lu has the key", reply->id,
                holder->id);
     sim_seen (self, RARE_UNIQUE_REFUSED);
+}
+
+void
+sim_unique_list_taken (sim_t *self, const sim_message_t *message)
+{
+    if (!message->terms.unique_step)
+        return;
+    sim_check (self, !s_before.holder, "S20", "a list has taken the key of task %lu",
+               s_before.holder->id);
+    for (uint32_t index = 1; index < message->item_count; index++) {
+        const sim_truth_t *truth = &self->truths [message->items [index].body.of];
+        if (!truth->terms.unique)
+            continue;
+        s_judge_shared (self, truth);
+        s_judge_kept (self, truth);
+    }
+    sim_seen (self, RARE_UNIQUE_LIST);
+}
+
+void
+sim_unique_list_held (sim_t *self, const sim_message_t *message, const reply_t *reply)
+{
+    stint_reader_t reader = stint_reader_of (reply->fields);
+    bool whole = stint_read_find (&reader, "holders")
+                 && stint_read_array (&reader) == message->item_count;
+    sim_check (self, whole, "S20", "the answer to a list lacks elements");
+    for (uint32_t index = 0; whole && index < message->item_count; index++) {
+        const sim_truth_t *truth = &self->truths [message->items [index].body.of];
+        if (stint_read_type (&reader) == STINT_TYPE_NIL) {
+            stint_read_skip (&reader);
+            continue;
+        }
+        uint64_t id = stint_read_number (&reader);
+        const sim_truth_t *holder = truth->terms.unique ? s_holder (self, truth) : NULL;
+        sim_check (self, !holder || holder->id == id, "S20",
+                   "a list is answered with task %lu, and task %lu has the key", id,
+                   holder->id);
+        if (!id)
+            continue;
+        const sim_truth_t *other = sim_truth_of (self, id);
+        sim_check (self,
+                   other && s_same (other, truth) && (holder || other->terms.unique_for)
+                       && truth->terms.unique_then == TERMS_FIRST,
+                   "S20", "an element of a list is dropped in favour of task %lu", id);
+        sim_check (self, reply->durable, "S3", "task %lu is named before it is durable",
+                   id);
+        sim_seen (self, RARE_UNIQUE_LIST_HELD);
+    }
 }
 
 //  Returns true if a task follows its key, and a later task with the key has run to its

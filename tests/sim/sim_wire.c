@@ -113,8 +113,10 @@ s_write_list (const sim_t *self, const sim_message_t *message, size_t *frames)
         const sim_item_t *from = &message->items [index];
         stint_item_t item = {.id = from->id, .fence = from->fence, .delay = from->delay};
         item.verdict = from->verdict;
-        if (message->command == STP_PUSH && message->terms.own)
-            item.terms = sim_terms_write (&message->terms, index);
+        if (message->command == STP_PUSH && message->terms.own) {
+            sim_terms_t terms = sim_unique_at (&message->terms, index);
+            item.terms = sim_terms_write (&terms, index);
+        }
         item.number = from->verdict;
         if (message->command == STP_PROGRESS)
             item.body = s_write_note (from, s_bodies [index]);
@@ -143,6 +145,8 @@ s_write_push (const sim_message_t *message)
         stint_wire_number (&s_header, 'b', message->batch);
     if (placed)
         stint_wire_number (&s_header, 'k', message->before - 1);
+    if (message->terms.unique_step)
+        stint_wire_text (&s_header, 'o', "unique");
     if (!terms)
         return;
     stint_wire_field (&s_header, 'q');

@@ -42,6 +42,7 @@ typedef struct {
     uint8_t unique;        //  Index of the unique key's name, from 1
     uint8_t unique_then;   //  Action if the unique key exists, a terms_then_t
     uint32_t unique_for;   //  Time that the unique key is reserved, milliseconds
+    uint8_t unique_step;   //  In a list: distance between the indexes of these names
     uint8_t needs;         //  Index of the needs in sim_needs.c
     uint8_t prefers;       //  Index of the preferred workers in sim_prefers.c
     uint16_t prefers_for;  //  Time to wait for them, milliseconds

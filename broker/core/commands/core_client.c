@@ -18,6 +18,7 @@
 #include "broker/core/policy/token.h"
 #include "broker/core/policy/undecided.h"
 #include "broker/core/policy/unique_key.h"
+#include "broker/core/policy/unique_list.h"
 #include "broker/core/query/query.h"
 #include "broker/core/query/query_write.h"
 #include "broker/core/state/task_meta.h"
@@ -47,7 +48,8 @@ typedef struct {
     uint32_t group;       //  Slot of the group; 0: a new group
     uint32_t batch;       //  Slot of the batch; 0: none
     record_t record;      //  Tasks of the push, and the terms that they share
-    unique_key_t unique;
+    unique_key_t unique;  //  Unique key of its only task
+    unique_list_t list;   //  Unique keys of its several tasks
     token_t token;
     dependency_t depend;
     step_import_t steps;  //  Steps that the tasks bring from another broker
@@ -127,8 +129,9 @@ s_full_of (const s_push_t *push)
     const stint_message_t *message = push->message;
     const unique_key_t *unique = &push->unique;
     uint64_t bytes = push->bytes + (unique->task ? UNIQUE_KEY_REPLACED_MAX : 0);
-    if (((unique->asks && !unique->holder) || *push->token.text)
-        && !unique_key_has_room (core, 1))
+    uint32_t keys =
+        push->list.keys + ((unique->asks && !unique->holder) || *push->token.text);
+    if (!unique_key_has_room (core, keys))
         return stint_full_text (STINT_FULL_KEYS);
     const char *full = NULL;
     if (!message->after
@@ -454,7 +457,8 @@ static bool
 s_answer_unique (s_push_t *push, effects_t *out)
 {
     core_t *core = push->core;
-    if (push->unique.asks && (*push->token.text || push->message->after)) {
+    bool asks = push->unique.asks || push->list.keys > 0;
+    if (asks && (*push->token.text || push->message->after)) {
         effects_refuse (out, "invalid",
                         "a push with a token or an original has no unique key");
         return true;
@@ -462,6 +466,10 @@ s_answer_unique (s_push_t *push, effects_t *out)
     const char *old = push->unique.then == TERMS_FOLLOW ? core_refuse_follow (core) : NULL;
     if (old) {
         effects_refuse (out, "invalid", old)->brief = true;
+        return true;
+    }
+    if (unique_list_taken (&push->list)) {
+        unique_list_answer (core, &push->list, s_disk_full_of (push), out);
         return true;
     }
     if (!unique_key_taken (&push->unique))
@@ -499,6 +507,8 @@ core_on_push (core_t *core, int64_t now, stint_message_t *message, effects_t *ou
     bool valid = s_read_tasks (&push);
     push.unique =
         unique_key_look (core, out->asker, now, push.group, valid ? &push.record : NULL);
+    if (valid)
+        push.list = unique_list_look (core, now, push.group, &push.record);
     if (s_answer_unique (&push, out))
         return;
     if (key_limits_refuse (core, push.group, message, &push.record, push.unique.task,

@@ -7,8 +7,7 @@
 #include <string.h>
 
 #define FIRST_NEWEST RECORD_MEMBERS  //  Last kind that version 0.1.0 can read
-#define RECORD_MAX 768     //  Bytes of a record without its names, payloads and items
-#define NO_TASK INT64_MAX  //  Number of the task in a record that wraps another one
+#define RECORD_MAX 768  //  Bytes of a record without its names, payloads and items
 
 //  The members that each kind of record stores, in the order of the journal. Each letter
 //  stands for a member of record_t.
@@ -312,7 +311,7 @@ record_write (record_t *self, journal_t *journal)
     stint_write_array (out, count + (wrapped ? 3 : 1));
     if (wrapped) {
         stint_write_number (out, RECORD_DROPPED);
-        stint_write_number (out, NO_TASK);
+        stint_write_number (out, RECORD_NO_TASK);
     }
     stint_write_number (out, self->kind);
     if (self->kind == RECORD_DONE && self->at >= 0 && self->until >= 0
@@ -431,7 +430,8 @@ static uint64_t
 s_unwrap (stint_reader_t *reader, uint32_t *values)
 {
     stint_reader_t inner = *reader;
-    uint64_t kind = stint_read_number (&inner) == NO_TASK ? stint_read_number (&inner) : 0;
+    uint64_t kind =
+        stint_read_number (&inner) == RECORD_NO_TASK ? stint_read_number (&inner) : 0;
     if (inner.bad || !s_is_wrapped (kind))
         return RECORD_DROPPED;
     *reader = inner;

@@ -97,7 +97,8 @@ typedef union {
 
 #define RECORD_SUM_AT 32  //  First bit of the checksum in the number of a place in a batch
 #define RECORD_APART 64   //  Least bytes of a payload that is worth a RECORD_BODY
-#define RECORD_STARTS 16  //  Most attempts that one record begins
+#define RECORD_NO_TASK INT64_MAX  //  A number that no task ever has
+#define RECORD_STARTS 16          //  Most attempts that one record begins
 
 //  One record. The table of layouts in record.c shows which members each kind uses.
 typedef struct {

@@ -3,6 +3,8 @@
 
 #include "broker/core/journal/record_items.h"
 
+#include "broker/core/journal/word.h"
+
 #define TASK_BYTES 32  //  Bytes of a task without its payload, terms and dependencies
 
 //  Skips a task of a push that has the same bytes in a message and in the journal: a short
@@ -62,11 +64,11 @@ s_split_steps (record_task_t *task, stint_bytes_t terms)
     return NULL;
 }
 
-//  Parses one task of a push that has `all` tasks in total. Returns null, or an error
-//  message.
+//  Parses one task of a push, which may have a unique key if `keyed`. Returns null, or an
+//  error message.
 
 static const char *
-s_parse (const record_t *self, const stint_item_t *item, uint32_t all, record_task_t *task)
+s_parse (const record_t *self, const stint_item_t *item, bool keyed, record_task_t *task)
 {
     task->body = item->body;
     task->delay = item->delay;
@@ -87,7 +89,7 @@ s_parse (const record_t *self, const stint_item_t *item, uint32_t all, record_ta
         const char *fault = terms_read (&task->terms, item->terms);
         if (!fault)
             fault = terms_check (&task->terms, item->delay);
-        if (!fault && all > 1 && task->terms.unique.size > 0)
+        if (!fault && !keyed && task->terms.unique.size > 0)
             fault = TERMS_UNIQUE_ALONE;
         if (!fault && task->terms.after)
             fault = after_read (&task->ask, item->terms);
@@ -113,6 +115,7 @@ record_parse_tasks (record_t *self, const stint_message_t *message, record_task_
 {
     stint_message_t copy = *message;
     stint_item_t item;
+    bool keyed = message->list_count == 1 || word_is (message->operation, "unique");
     self->tasks = tasks;
     self->item_count = 0;
     while (stint_wire_next (&copy, &item)) {
@@ -120,7 +123,7 @@ record_parse_tasks (record_t *self, const stint_message_t *message, record_task_
             self->fault = "the delay of a task is" TERMS_TOO_LONG;
             return false;
         }
-        self->fault = s_parse (self, &item, message->list_count, &tasks [self->item_count]);
+        self->fault = s_parse (self, &item, keyed, &tasks [self->item_count]);
         if (self->fault)
             return false;
         self->terms.meta |= tasks [self->item_count].meta.size > 0;

@@ -30,12 +30,11 @@ s_key (const core_t *core, uint32_t group, stint_bytes_t text)
     return uniques_find (&core->groups.kinds.uniques, group, text);
 }
 
-//  Returns the number of the newest task that holds a unique key, or else of the task for
-//  which the key is reserved; 0 when the key is free. An expired reservation does not
-//  count. The next sweep records its end, because a refused push must not change anything.
+//  An expired reservation does not count. The next sweep records its end, because a refused
+//  push must not change anything.
 
-static uint64_t
-s_holder (const core_t *core, int64_t now, uint32_t group, stint_bytes_t text)
+uint64_t
+unique_key_holder (const core_t *core, int64_t now, uint32_t group, stint_bytes_t text)
 {
     uint32_t holder = s_key (core, group, text)->holders.tail;
     if (holder)
@@ -126,7 +125,7 @@ unique_key_look (const core_t *core, const right_t *asker, int64_t now, uint32_t
         return self;
     self.then = terms->unique_then;
     self.text = terms->unique;
-    self.holder = group ? s_holder (core, now, group, self.text) : 0;
+    self.holder = group ? unique_key_holder (core, now, group, self.text) : 0;
     if (!self.holder)
         return self;
     const unique_tasks_t *holders = &s_key (core, group, self.text)->holders;
@@ -195,7 +194,7 @@ uint64_t
 unique_key_task (const core_t *core, const right_t *asker, uint32_t group,
                  stint_bytes_t text)
 {
-    uint32_t slot = tasks_find (&core->tasks, s_holder (core, 0, group, text));
+    uint32_t slot = tasks_find (&core->tasks, unique_key_holder (core, 0, group, text));
     if (slot && scope_task (core, asker, slot))
         return row_task (core, slot)->id;
     uint64_t newest = 0;
@@ -237,7 +236,7 @@ s_other (const core_t *core, int64_t now, const task_t *task)
     stint_bytes_t text = kinds_unique (&core->groups.kinds, task);
     if (text.size == 0)
         return 0;
-    uint64_t holder = s_holder (core, now, task->group, text);
+    uint64_t holder = unique_key_holder (core, now, task->group, text);
     if (holder && holder != task->id)
         return holder;
     return terms->unique_then == TERMS_FOLLOW ? s_later (core, task, text) : 0;

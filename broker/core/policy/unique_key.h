@@ -69,4 +69,9 @@ uint64_t unique_key_free_group (core_t *core, uint32_t group, uint64_t after);
 uint64_t unique_key_task (const core_t *core, const right_t *asker, uint32_t group,
                           stint_bytes_t text);
 
+//  Returns the number of the newest task that holds a unique key, or for which the key is
+//  reserved; 0 when the key is free. `group` is 0 for a new group.
+uint64_t unique_key_holder (const core_t *core, int64_t now, uint32_t group,
+                            stint_bytes_t text);
+
 #endif
