@@ -3,11 +3,13 @@
 
 #include "client/library/stint_client_batch.h"
 #include "client/library/stint_client_key.h"
+#include "client/library/stint_client_list.h"
 #include "client/library/stint_client_pending.h"
 #include "client/library/stint_client_tasks.h"
 #include "common/containers/stint_memory.h"
 #include "common/net/stint_key.h"
 #include "common/os/stint_clock.h"
+#include "common/proto/stint_fields.h"
 #include "common/text/stint_text.h"
 
 #include <assert.h>
@@ -120,7 +122,10 @@ s_on_answer (stint_client_t *self, stint_packet_t *packet)
             && error && self->batch)
             stint_batch_refused (self->batch, message);
     }
-    else if (message->command == STP_STATE && self->batch)
+    else if (message->command == STP_STATE
+             && !stint_pushes_answer (&self->pushes, &self->dealer, message,
+                                      stint_clock_ms ())
+             && self->batch)
         stint_batch_looked (self->batch, message);
     return false;
 }
@@ -413,16 +418,21 @@ stint_client_settle (stint_client_t *self, int64_t deadline)
 }
 
 static void
-s_add_single (stint_client_t *self, stint_bytes_t group, stint_item_t *item)
+s_add_single (stint_client_t *self, stint_bytes_t group, const stint_item_t *tasks,
+              uint32_t count)
 {
     stint_bytes_t nothing = {NULL, 0};
     stint_packet_t *packet = stint_dealer_packet (&self->dealer);
     stint_packet_add (packet, nothing, nothing);
-    item->frame = stint_dealer_add (&self->dealer, packet, item->body);
     self->out.size = 0;
-    stint_wire_put (&self->out, STP_PUSH, item);
+    for (uint32_t index = 0; index < count; index++) {
+        stint_item_t item = tasks [index];
+        bool apart = stint_dealer_add (&self->dealer, packet, item.body);
+        item.frame = apart ? packet->count - 1 : 0;
+        stint_wire_put (&self->out, STP_PUSH, &item);
+    }
     stint_pushes_add (&self->pushes, packet, stint_client_number (self), group, 0,
-                      stint_writer_bytes (&self->out), 1, self->begun_at);
+                      stint_writer_bytes (&self->out), count, self->begun_at);
 }
 
 static bool
@@ -458,24 +468,32 @@ stint_client_found (const stint_client_t *self)
     return self->pushes.single_status == STINT_OK && self->pushes.single_found;
 }
 
-stint_status_t
-stint_client_push (stint_client_t *self, const char *group, stint_bytes_t payload,
-                   uint64_t *id)
+stint_reader_t
+stint_client_holders (const stint_client_t *self)
 {
-    assert (group);
+    stint_reader_t reader = stint_reader_of (stint_writer_bytes (&self->pushes.state));
+    stint_read_find (&reader, FIELD_HOLDERS);
+    stint_read_array (&reader);
+    return reader;
+}
+
+stint_status_t
+stint_client_push_list (stint_client_t *self, const char *group, const stint_item_t *tasks,
+                        uint32_t count, uint64_t *id)
+{
+    assert (group && count > 0);
     stint_pushes_t *pushes = &self->pushes;
     stint_bytes_t name = stint_bytes_of (group);
     int64_t deadline = stint_client_begin (self, self->timeout_ms);
     if (!stint_wire_name_valid (name))
         return stint_client_bad_name (self, group);
-    if (payload.size > STINT_PAYLOAD_MAX)
-        return stint_client_too_large (self, payload.size);
-    stint_item_t item = stint_client_item (self, payload);
-    if (!stint_pushes_is_single (pushes, name, &item)) {
+    if (tasks->body.size > STINT_PAYLOAD_MAX)
+        return stint_client_too_large (self, tasks->body.size);
+    if (!stint_pushes_is_single (pushes, name, tasks, count)) {
         stint_status_t status = stint_client_settle (self, deadline);
         if (status != STINT_OK)
             return status;
-        s_add_single (self, name, &item);
+        s_add_single (self, name, tasks, count);
     }
     stint_status_t status = stint_client_until (self, s_single_ended, self, deadline);
     if (status == STINT_OK)
@@ -487,4 +505,12 @@ stint_client_push (stint_client_t *self, const char *group, stint_bytes_t payloa
     if (!pushes->single_sent)
         stint_pushes_told (pushes, &self->dealer);
     return status;
+}
+
+stint_status_t
+stint_client_push (stint_client_t *self, const char *group, stint_bytes_t payload,
+                   uint64_t *id)
+{
+    stint_item_t item = stint_client_item (self, payload);
+    return stint_client_push_list (self, group, &item, 1, id);
 }

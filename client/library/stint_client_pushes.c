@@ -82,6 +82,7 @@ stint_pushes_stop (stint_pushes_t *self, stint_dealer_t *dealer)
     s_drop_all (self, dealer);
     stint_dealer_release (dealer, &self->single);
     stint_pushes_forget_ids (self);
+    stint_writer_clear (&self->state);
 }
 
 void
@@ -151,8 +152,8 @@ stint_pushes_room (const stint_pushes_t *self)
     return stint_pushes_unanswered (self) < STINT_PUSHES_MAX && !s_holds_single (self);
 }
 
-//  Writes the header of a PUSH: r g p s [b k] t, with the list of tasks last. `before` is
-//  null, or the value of k.
+//  Writes the header of a PUSH: r g p s [b k] [o] t, with the list of tasks last. `before`
+//  is null, or the value of k.
 
 static void
 s_write_header (const stint_pushes_t *self, const stint_push_t *push, stint_bytes_t group,
@@ -168,6 +169,8 @@ s_write_header (const stint_pushes_t *self, const stint_push_t *push, stint_byte
         stint_wire_number (&out, 'b', push->batch);
     if (before)
         stint_wire_number (&out, 'k', *before);
+    if (push->batch == 0 && push->count > 1)
+        stint_wire_text (&out, 'o', "unique");
     stint_wire_field (&out, 't');
     stint_write_array (&out, push->count);
     stint_packet_head (push->packet, stint_writer_bytes (&out), elements);
@@ -402,6 +405,17 @@ s_on_error (stint_pushes_t *self, stint_dealer_t *dealer, stint_push_t *push,
     s_refuse (self, dealer, push, status);
 }
 
+//  Handles the answer to a list whose unique keys are not all free.
+
+static void
+s_on_state (stint_pushes_t *self, stint_dealer_t *dealer, const stint_push_t *push,
+            const stint_message_t *message)
+{
+    self->state.size = 0;
+    stint_write_raw (&self->state, message->fields);
+    s_refuse (self, dealer, push, STINT_ERR_TAKEN);
+}
+
 //  Handles the error `sequence`: the broker lacks a push before this one, so all unanswered
 //  pushes are repeated. If the broker lacks a push that it has already accepted, it has
 //  lost tasks.
@@ -463,6 +477,8 @@ stint_pushes_answer (stint_pushes_t *self, stint_dealer_t *dealer,
         s_on_accepted (self, dealer, push, message);
     else if (push->accepted || (stale && (sequence || full || large)))
         return true;  //  An answer to an earlier transmission of this push
+    else if (message->command == STP_STATE)
+        s_on_state (self, dealer, push, message);
     else if (full)
         s_on_full (self, dealer, push, place, message, now);
     else if (sequence)
@@ -484,7 +500,7 @@ s_same (stint_bytes_t one, stint_bytes_t other)
 
 bool
 stint_pushes_is_single (const stint_pushes_t *self, stint_bytes_t group,
-                        const stint_item_t *task)
+                        const stint_item_t *tasks, uint32_t count)
 {
     stint_packet_t *packet = self->single;
     if (s_holds_single (self))
@@ -495,9 +511,11 @@ stint_pushes_is_single (const stint_pushes_t *self, stint_bytes_t group,
         return false;
     stint_item_t item;
     stint_message_t *message = &packet->message;
-    return stint_wire_next (message, &item) && s_same (message->group, group)
-           && s_same (item.body, task->body) && s_same (item.terms, task->terms)
-           && item.delay == task->delay;
+    bool same = message->list_count == count && s_same (message->group, group);
+    for (const stint_item_t *task = tasks; same && task < tasks + count; task++)
+        same = stint_wire_next (message, &item) && s_same (item.body, task->body)
+               && s_same (item.terms, task->terms) && item.delay == task->delay;
+    return same;
 }
 
 void

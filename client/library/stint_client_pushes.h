@@ -15,8 +15,8 @@
 //  refusal and doubles with each acceptance. A part changes only when the broker has
 //  refused all its transmissions, because one that is still on its way may be accepted.
 //
-//  A push belongs to a batch or is single (from stint_client_push). While a single push is
-//  unanswered, the client sends no other push.
+//  A push belongs to a batch or is single (from stint_client_push_list). While a single
+//  push is unanswered, the client sends no other push.
 
 #ifndef STINT_CLIENT_PUSHES_H
 #define STINT_CLIENT_PUSHES_H
@@ -76,6 +76,7 @@ typedef struct {
     uint64_t single_id;  //  Task of the push; if refused, the task that has its unique key
     bool single_found;   //  The task already existed
     bool single_sent;    //  The single push was sent at least once
+    stint_writer_t state;  //  Fields of the last STATE that has answered a list
 
     uint64_t batch;     //  The batch whose pushes are tracked
     bool alone;         //  Refuse the pushes if another client pushes to the batch
@@ -130,16 +131,16 @@ void stint_pushes_add (stint_pushes_t *self, stint_packet_t *packet, uint64_t re
 //  Sends the pushes that are due. Returns when the next push is due, or INT64_MAX.
 int64_t stint_pushes_send (stint_pushes_t *self, stint_dealer_t *dealer, int64_t now);
 
-//  Processes an answer ACCEPTED, FULL or ERROR. Returns false if the message does not
-//  answer a push.
+//  Processes an answer ACCEPTED, STATE, FULL or ERROR. Returns false if the message does
+//  not answer a push.
 bool stint_pushes_answer (stint_pushes_t *self, stint_dealer_t *dealer,
                           const stint_message_t *message, int64_t now);
 
-//  Returns true if the caller is repeating the last single push: the group and the task are
-//  the same, the broker has not refused the push, and the caller does not know its result
-//  yet.
+//  Returns true if the caller is repeating the last single push: the group and the tasks
+//  are the same, the broker has not refused the push, and the caller does not know its
+//  result yet.
 bool stint_pushes_is_single (const stint_pushes_t *self, stint_bytes_t group,
-                             const stint_item_t *task);
+                             const stint_item_t *tasks, uint32_t count);
 
 //  Frees the single push after the caller got its result. If the push was never sent, its
 //  sequence number is reused.

@@ -155,6 +155,41 @@ new group set tight max_tasks=2 || fail 'the limit stays'
 end "$last"
 [ "$code" = 0 ] || fail "a group that was full: exit $code"
 
+#  Lines with unique keys travel in lists, with the effect of single pushes
+keyed () { seq -f '{"group":"keyed","payload":"x","unique":"%g"}' "$@"; }
+keyed 2 2 3000 > "$home/even"
+has '"imported":1500,"known":0' new --json import "$home/even"
+{
+    keyed 3000
+    echo '{"group":"keyed","payload":"new","unique":"2","unique_then":"replace"}'
+    keyed 3001 3002
+    keyed 3001 3002
+    echo '{"group":"keyed","payload":"x","unique":"named","task":7}'
+    echo '{"group":"keyed","payload":"x","unique":"waits","after":[7]}'
+} > "$home/keyed"
+has '"imported":1505,"known":1502' new --json import "$home/keyed"
+found=$(new export keyed | grep -o '"unique":"[^"]*' | cut -d'"' -f4 | xargs)
+[ "$found" = "$({ seq 4 2 3000; seq 1 2 3000; } | xargs) 2 3001 3002 named waits" ] ||
+    fail 'tasks with unique keys are missing, or out of order'
+has "\"after\":[$(new --json show keyed/named | grep -o '"task":[0-9]*' | cut -d: -f2)]" \
+    new --json show keyed/waits
+{
+    keyed 4001 4005
+    echo '{"group":"keyed","payload":"x","unique":"bad","delay_ms":9,"expires_ms":5}'
+    keyed 4006 4009
+} > "$home/keyed"
+has 'imported 5 tasks; the same command continues at line 6' stint -b "$new" import "$home/keyed"
+has '"imported":4,"known":5' new --json import <(keyed 4001 4009)
+#  A line does not wait for further input
+mkfifo "$home/slow"
+begin import stint -b "$new" import "$home/slow"
+exec {slow}> "$home/slow"
+keyed 5001 5002 >&"$slow"
+is_there () { new show keyed/5002 > /dev/null 2>&1; }
+await_from "$last" 'the lines are pushed' is_there
+exec {slow}>&-
+end "$last"
+
 #  A schedule goes on at the new broker: each of its times is served once, by one of both. A
 #  schedule that can still run at the old one is paused at the new one
 old --json schedule set pulse beat '@every 1s' 'tick "1"' --missed all --priority 7 --meta from=old \

@@ -19,7 +19,7 @@
 #include "client/cli/call/command_input.h"
 #include "client/cli/call/command_options.h"
 #include "client/cli/export/export_waiting.h"
-#include "client/cli/export/import_sets.h"
+#include "client/cli/export/import_unique.h"
 #include "client/library/stint_client_payloads.h"
 #include "client/library/stint_client_tasks.h"
 #include "client/shared/print/answer.h"
@@ -278,6 +278,10 @@ s_remember (import_t *self, uint32_t group, uint64_t place, int code)
 static int
 s_take_unique (import_t *self)
 {
+    if (import_unique_may_wait (self)) {
+        int code = s_set_terms (self);
+        return code == COMMAND_OK ? import_unique_add (self) : code;
+    }
     bool steps = self->task.steps.size > 0;
     if (steps)  //  Neither replace the holder of the key, nor miss that there is one
         self->task.terms.unique_then = NULL;
@@ -402,6 +406,9 @@ s_take_line (import_t *self, stint_bytes_t line)
         return s_fail_line (self, self->task.fault);
     if (strlen (self->task.group) > STINT_GROUP_MAX)
         return s_fail_line (self, "the name of the group is too long");
+    int code = import_unique_may_wait (self) ? COMMAND_OK : import_unique_flush (self);
+    if (code != COMMAND_OK)
+        return code;
     if (self->task.schedule)
         return s_take_schedule (self);
     if (self->task.settings.object)
@@ -414,7 +421,7 @@ s_take_line (import_t *self, stint_bytes_t line)
         s_name (self);
     if (self->task.terms.unique)
         return s_take_unique (self);
-    int code = import_enter (self);
+    code = import_enter (self);
     if (code != COMMAND_OK)
         return code;
     import_set_t *set = &self->sets [self->present];
@@ -444,14 +451,17 @@ s_take_all (import_t *self, input_t *input)
             break;
         if (status == INPUT_FAULT)
             return command_input_fail (input);
-        if (status == INPUT_LATER)
+        if (status == INPUT_LATER) {
+            code = import_unique_flush (self);
             poll (&item, 1, INPUT_MS);
+        }
         else {
             self->line = input_line (input);
             command_input_warn (self->call, input);
             code = s_take_line (self, line);
             s_warn (self, noted);
-            self->refused = code == COMMAND_INPUT ? self->line : 0;
+            if (code == COMMAND_INPUT && self->refused == 0)
+                self->refused = self->line;
         }
         if (code == COMMAND_OK && command_interrupted ())
             code = COMMAND_INTERRUPTED;
@@ -527,6 +537,8 @@ s_import (import_t *self, input_t *input)
     command_hold_interrupt ();
     int code = s_take_all (self, input);
     //  Tasks before a bad line stay, so make sure that they are there
+    int earlier = import_unique_flush (self);
+    code = earlier == COMMAND_OK ? code : earlier;
     int rc = code == COMMAND_OK ? import_do (self, import_flush)
                                 : import_try (self, import_flush, &status);
     if (rc != COMMAND_OK && rc != COMMAND_INTERRUPTED)
@@ -556,6 +568,7 @@ s_on_import (command_call_t *call)
                         "reads tasks such as {\"group\":\"mail\",\"payload\":\"...\"}, "
                         "one a line, until Ctrl-D");
     int code = input_check (input) ? s_import (&self, input) : command_input_fail (input);
+    import_unique_clear (&self);
     import_clear (&self);
     input_destroy (&input);
     return command_finish (code);

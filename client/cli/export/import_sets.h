@@ -30,6 +30,8 @@ typedef struct {
     map_resume_t *resume;  //  Tasks that the batch had when the import began
 } import_set_t;
 
+typedef struct import_unique import_unique_t;
+
 typedef struct {
     command_call_t *call;
     const char *batch_name;    //  --batch; null if not given
@@ -47,6 +49,7 @@ typedef struct {
     stint_batch_t *batch;             //  The open batch; null: none
     uint64_t sure;                    //  Up to this place, its tasks are durable
     uint64_t single;                  //  Task that was pushed last without a batch
+    import_unique_t *unique;          //  Tasks with unique keys that wait; or null
     import_places_t places;           //  Where the tasks of earlier lines are
     uint64_t pushed;                  //  Tasks that were pushed
     uint64_t known;                   //  Tasks that were there before
