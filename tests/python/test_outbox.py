@@ -126,8 +126,16 @@ class Outbox(scene.Scene):
         tasks = [self.client.show(name)["task"] for name in rest]
         self.assertEqual(tasks, sorted(tasks))
 
+    def test_one_push_takes_all_rows_also_if_some_were_pushed_before(self):
+        chain = _chain.Chain(self.client)
+        tasks = [(b"%d" % number, {"unique": str(number)}) for number in range(100)]
+        counts = [chain.push(self.group, some) for some in (tasks[:30], tasks, tasks)]
+        self.assertEqual(counts, [30, 100, 100])
+        self.assertEqual(self.payloads(), [body for body, _ in tasks])
+
     def test_a_round_trip_takes_several_rows_also_after_a_producer_is_forgotten(self):
         chain = _chain.Chain(self.client)
+        chain._apart = 100  # as after the refusal of a list
         tasks = [(b"%d" % number, {"unique": str(number)}) for number in range(20)]
         self.assertEqual(chain.push(self.group, tasks), 8)
         self.assertEqual(chain.push(self.group, tasks[4:]), 8)

@@ -100,7 +100,7 @@ class AsyncClient(Awaiting):
         2
         """
         bodies = [to_bytes(payload) for payload in several(payloads)]
-        own = None if each is None else _tasks.check_each(each, len(bodies))
+        own = None if each is None else _tasks.check_each(each, len(bodies), blocks=False)
         with pushing(check_name(group), len(bodies)) as push:
             return push.note(await self._run(
                 _tasks.push, self._kept, group, bodies, push.extend(traced(options)), own,

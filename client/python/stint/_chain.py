@@ -1,20 +1,23 @@
 """Pushes tasks that have unique keys in a strict order, several for each round trip to the broker.
 
-Such a task needs a PUSH of its own. These messages share a producer, so the broker accepts one only
-after it has accepted all earlier ones (PROTOCOL.md, "Repeating a push").
+They travel as a list. If the broker refuses it or has no room, each gets a PUSH of its own. These
+messages share a producer, so the broker accepts one only after it has accepted all earlier ones
+(PROTOCOL.md, "Repeating a push").
 """
 #  SPDX-License-Identifier: MPL-2.0
 from __future__ import annotations
 
 import asyncio
+import contextlib
 import itertools
-from typing import Sequence
+from typing import Optional, Sequence
 
 from . import _tasks
 from . import _wire as wire
 from ._address import identity
 from ._client import Client
 from ._errors import Refused
+from ._lists import FREE, Lists
 from ._pushes import ALONE
 from ._session import Request, Session, make_push
 
@@ -30,19 +33,33 @@ class Chain:
     def __init__(self, client: Client) -> None:
         self._client = client
         self._idle: list[tuple[int, int]] = []  # the producer and its next sequence number
+        self._apart = 0  # tasks of a refused list that are still to be pushed one by one
+
+    def most(self) -> Optional[int]:
+        """Returns how many tasks the next push can take at most; None for any number."""
+        return WINDOW if self._apart > 0 else None
 
     def push(self, group: str, tasks: Sequence[Task]) -> int:
         """Pushes the first tasks, and returns how many are durable. Call it again for the rest.
 
         Refused concerns the first task. After an exception any of the tasks may exist.
         """
-        return self._client._run(self._push, group, tasks[:WINDOW])
+        return self._client._run(self._push, group, tasks[:self.most()])
 
     async def _push(self, session: Session, group: str, tasks: Sequence[Task]) -> int:
         plain = list(itertools.takewhile(lambda task: not task[1].keys() & LOOKUPS, tasks))
         if not plain:
             body, terms = tasks[0]
             return len(await _tasks.push(session, _tasks.Kept(), group, [body], terms))
+        if self._apart <= 0 and len(plain) > 1:
+            with contextlib.suppress(Refused):  # it need not concern the first task
+                if count := await _push_list(session, group, plain):
+                    return count
+            self._apart = len(plain)
+        self._apart -= WINDOW
+        return await self._push_apart(session, group, plain[:WINDOW])
+
+    async def _push_apart(self, session: Session, group: str, plain: Sequence[Task]) -> int:
         producer, first = self._idle.pop() if self._idle else (identity(), 1)
         requests = [make_push(group, [body], terms, p=producer, s=sequence)
                     for sequence, (body, terms) in enumerate(plain, first)]
@@ -56,6 +73,18 @@ class Chain:
         if all(request.sent <= 1 for request in requests[count:]):
             self._idle.append((producer, first + count))
         return count
+
+
+async def _push_list(session: Session, group: str, tasks: Sequence[Task]) -> int:
+    """Returns how many of the first tasks are durable after at most two lists."""
+    bodies, each = zip(*tasks)
+    lists = Lists(session, group, bodies, each, {}, {})
+    numbers = list(itertools.takewhile(lambda number: number is not None,
+                                       await lists.offer(range(len(tasks)))))
+    if free := [at for at, number in enumerate(numbers) if number == FREE]:
+        for at, number in zip(free, await lists.offer(free)):
+            numbers[at] = number
+    return len(list(itertools.takewhile(bool, numbers)))
 
 
 async def _send(session: Session, requests: list[Request]) -> int:

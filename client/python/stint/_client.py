@@ -99,7 +99,7 @@ class Client(Blocking):
         2
         """
         bodies = [to_bytes(payload) for payload in several(payloads)]
-        own = None if each is None else _tasks.check_each(each, len(bodies))
+        own = None if each is None else _tasks.check_each(each, len(bodies), blocks=True)
         with pushing(check_name(group), len(bodies)) as push:
             return push.note(self._run(
                 _tasks.push, self._kept, group, bodies, push.extend(traced(options)), own,

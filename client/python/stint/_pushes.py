@@ -15,7 +15,7 @@ from typing import Any, Awaitable, Callable, Coroutine, Optional, Protocol
 from . import _wire as wire
 from ._bridge import Bridge
 
-#  Options with which a task is pushed alone. The broker accepts a unique task only so; a batch is
+#  Options with which a task is pushed alone. A unique task needs an answer of its own; a batch is
 #  looked up first; and wait() must not delete a task that is named in `after`.
 ALONE = {"unique", "batch", "after", "after_batch", "after_batches"}
 

@@ -149,6 +149,7 @@ class Session(Peer):
         self.numbers = itertools.count(1)
         self.maps: dict[int, Collector] = {}  # by the number of the batch
         self.begun = 0  # how often a connection was made
+        self.too_old_for_lists = -1  # the connection on which the broker has said so
         self._takes_meta = (-1, False)  # what the broker has said, on which connection
         self._asked: dict[int, Request] = {}
         self._ended: list[Answer] = []  # whose threads are to wake at the end of this turn
@@ -338,7 +339,7 @@ class Session(Peer):
 
     async def push_apart(self, group: str, tasks: Sequence[tuple[bytes, wire.Fields]],
                          **batch: int) -> list[int]:
-        """Pushes each task with a message of its own, as a unique key needs; returns the numbers.
+        """Pushes each task with a message of its own, and returns the numbers.
 
         Many messages are on their way at once, and can overtake each other after FULL. Tasks with
         the same ordering key or unique key therefore go one after the other.
@@ -405,7 +406,8 @@ class Session(Peer):
                     raise
                 request.produce(identity(), 1)
                 answer, _ = await self._ask(request)
-            self._give_back(request, answer)
+            if "i" in answer:  # not the holders of the keys of a list
+                self._give_back(request, answer)
         return answer
 
     def later(self, work: Coroutine[Any, Any, Any]) -> asyncio.Task[Any]:

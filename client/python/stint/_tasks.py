@@ -4,19 +4,22 @@ from __future__ import annotations
 
 import asyncio
 import collections
+import itertools
 from typing import Any, Iterable, Mapping, Optional, Union
 
 from . import _wire as wire
 from ._address import identity
 from ._errors import Failed, Refused
 from ._keys import Task, find_task, number_tasks
+from ._lists import Lists
 from ._maps import make_result, select
 from ._session import Session
-from ._terms import check_name, terms
+from ._terms import are_terms, check_name, terms
 from ._values import STATES, Result
 
 NUMBERS = {name: number for number, name in STATES.items()}
 KEPT_MAX = 65536
+SOURCES = "after", "after_batch", "after_batches"  # options that may need look-ups
 
 
 class _Usual(str):
@@ -79,8 +82,15 @@ async def open_batch(session: Session, group: str, name: Optional[str]) -> dict[
     return {"b": opened["b"]}
 
 
-def check_each(each: Iterable[Mapping[str, Any]], count: int) -> list[dict[str, Any]]:
-    """Returns the terms that each of so many tasks has of its own."""
+def check_each(each: Iterable[Mapping[str, Any]], count: int,
+               blocks: bool) -> list[dict[str, Any]]:
+    """Returns the terms that each of so many tasks has of its own.
+
+    A caller that blocks cannot change its dictionaries during the push, so they need no copies.
+    """
+    if isinstance(each, (list, tuple)) and len(each) == count and are_terms(each):
+        return list(each) if blocks else [
+            {**own, "meta": own["meta"].copy()} if "meta" in own else own.copy() for own in each]
     checked = []
     for options in each:
         if not isinstance(options, Mapping):
@@ -98,15 +108,17 @@ async def _push_each(session: Session, kept: Kept, group: str, bodies: list[byte
                      options: dict[str, Any], each: list[dict[str, Any]],
                      batch: dict[str, int]) -> list[int]:
     """Pushes tasks that have terms of their own besides the common ones."""
-    joined = []
-    for own in each:
-        both = {**options, **await number_batches(session, own)}
-        if "meta" in own:
-            both["meta"] = {**options.get("meta", {}), **own["meta"]}
-        joined.append(both)
-    tasks = await session.push_apart(group, list(zip(bodies, joined)), **batch)
-    kept.add(source for both in joined for source in both.get("after", ()))
-    kept.add(task for task, both in zip(tasks, joined) if "unique" in both)
+    names = set(itertools.chain(options, itertools.chain.from_iterable(each)))
+    if not names.isdisjoint(SOURCES):
+        each = [await number_batches(session, own) for own in each]
+    if "trace" in options and not await session._can_trace():
+        del options["trace"]
+    tasks = await Lists(session, group, bodies, each, options, batch).push()
+    if "after" in names:
+        kept.add(source for own in each for source in own.get("after", options.get("after", ())))
+    if "unique" in names:
+        kept.add([task for task, own in zip(tasks, each)
+                  if "unique" in own or "unique" in options][-KEPT_MAX:])
     return tasks
 
 

@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import datetime
+import itertools
 import math
 import re
-from typing import Any, Iterable, Mapping, Optional, Union
+from typing import Any, Iterable, Mapping, Optional, Sequence, Union
 
 from ._caller import misnamed, warn
 from ._host import encode_hosts
@@ -30,6 +31,7 @@ OTHER_NAMES = dict(attempts="max_attempts")
 LISTS = {"after"}
 MAPS = {"meta"}
 OPTIONS = SPANS | TEXTS | NUMBERS | LISTS | MAPS
+PLAIN = TEXTS - {"needs", "prefers"}  # texts that the broker reads as they are
 NAMES = OPTIONS | set(OTHER_NAMES) | {"batch", "after_batch", "after_batches"}
 OTHER_TOOLS = {"countdown": "delay", "depends_on": "after", "max_retries": "attempts",
                "retries": "attempts", "ttl": "expires"}  # names that other task queues have
@@ -160,6 +162,29 @@ def terms(options: Mapping[str, Any]) -> dict[str, Any]:
         else:
             checked[name] = _value(name, value)
     return checked
+
+
+def _are_all(kind: type, values: Iterable[Any]) -> bool:
+    return set(map(type, values)) <= {kind}
+
+
+def are_terms(each: Sequence[Any]) -> bool:
+    """Returns whether these are dictionaries of keys and metadata that terms() would only copy.
+
+    One pass for each option is several times as fast as terms() for each dictionary.
+    """
+    if not _are_all(dict, each):
+        return False
+    for name in set(itertools.chain.from_iterable(each)):
+        values = [options[name] for options in each if name in options]
+        if name in MAPS and _are_all(dict, values):
+            values = [*itertools.chain.from_iterable(values),
+                      *itertools.chain.from_iterable(map(dict.values, values))]
+        elif name not in PLAIN:
+            return False
+        if not _are_all(str, values) or name == "unique" and not all(values):
+            return False
+    return True
 
 
 def count_seconds(span: Limit) -> float:

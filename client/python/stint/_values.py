@@ -63,6 +63,8 @@ def _is_scalar(view: memoryview) -> bool:
 
 def to_bytes(body: Any, what: str = "payload") -> bytes:
     """Returns a body as bytes; text becomes UTF-8, and names of files keep their exact bytes."""
+    if type(body) is bytes and len(body) <= BODY_MAX:
+        return body
     if isinstance(body, str):
         body = body.encode("utf-8", "surrogateescape")
     elif body is None:

@@ -39,8 +39,20 @@ Fields = dict[str, Any]
 Frames = Sequence[bytes]
 
 
+class Encoded(bytes):
+    """The list of a message, encoded in advance."""
+
+
+def encode_list(elements: Sequence[Any]) -> Encoded:
+    """Returns the list with these elements."""
+    return Encoded(msgpack.packb(elements, unicode_errors="surrogateescape"))
+
+
 def encode(command: int, fields: Fields) -> bytes:
     """Returns the first frame of a message."""
+    if isinstance(elements := fields.get("t"), Encoded):
+        others = {name: value for name, value in fields.items() if name != "t"}
+        return encode(command, {**others, "t": None})[:-1] + elements
     packed: bytes = msgpack.packb(fields, unicode_errors="surrogateescape")
     return MAGIC + bytes([command]) + packed
 

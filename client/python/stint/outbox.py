@@ -24,7 +24,7 @@ from typing import TYPE_CHECKING, Any, Iterator, NamedTuple, NoReturn, Optional
 
 from . import Client, Options, Refused, Timeout
 from ._calls import Content, make_item
-from ._chain import WINDOW, Chain
+from ._chain import Chain
 from ._terms import check_name
 from ._trace import join, traced
 from .hooks import pushing
@@ -153,7 +153,7 @@ def _push_rows(chain: Chain, group: str, rows: list[Any]) -> list[Optional[str]]
     try:
         tasks = [_read_row(rows[0])]
         with contextlib.suppress(TypeError, ValueError):  # a damaged row fails when it is the first
-            for row in rows[1:WINDOW]:
+            for row in rows[1:chain.most()]:
                 tasks.append(_read_row(row))
         return [None] * chain.push(group, tasks)
     except (Refused, TypeError, ValueError) as error:
