@@ -119,6 +119,7 @@ cluster_new (const cluster_options_t *options, char *error, size_t error_size, i
 {
     cluster_t *self = stint_make (1, sizeof *self);
     self->options = *options;
+    host_memory_start (&self->memory);
     self->poll_fd = cluster_watch_new ();
     self->timer_fd = timerfd_create (CLOCK_MONOTONIC, TFD_CLOEXEC | TFD_NONBLOCK);
     cluster_require (self->timer_fd >= 0, "timerfd_create");
@@ -158,6 +159,7 @@ cluster_destroy (cluster_t **self_p)
     stint_writer_clear (&self->parcel);
     stint_writer_clear (&self->change);
     stint_writer_clear (&self->view);
+    host_memory_stop (&self->memory);
     close (self->poll_fd);
     close (self->timer_fd);
     free (self);
@@ -400,7 +402,8 @@ cluster_follow_step (cluster_t *self, int64_t until)
     cluster_measure_lag (self);
     s_trim_applied (self);
     if (self->core)
-        memory_budget_tell (self->core, stint_clock_ms (), 0);
+        host_memory_look (&self->memory, self->core, self->options.limits.budget,
+                          stint_clock_ms ());
     cluster_share_keys (self, self->core, 0);
     s_change_alone (self);
     return done;

@@ -13,6 +13,7 @@
 #include "broker/cluster/cluster_keys.h"
 #include "broker/cluster/cluster_link.h"
 #include "broker/cluster/discovery.h"
+#include "broker/net/host_memory.h"
 #include "common/os/stint_clock.h"
 
 //  A change of the members that an operator has asked for.
@@ -71,6 +72,7 @@ struct cluster {
     cluster_keys_t *keys;         //  Folder of the keys of clients; null: there are none
     replica_t *replica;           //  Decides
     core_t *core;               //  State after the applied blocks; null at first, or taken
+    host_memory_t memory;       //  Measures the process while this broker follows
     uint64_t applied;           //  Last block that was applied to it
     int poll_fd;                //  Readable when cluster_turn has something to do
     int timer_fd;               //  Expires at timer_at

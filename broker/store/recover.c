@@ -162,6 +162,9 @@ recover_core (core_t *core, const store_engine_t *engine, store_t *store,
     if (fault)
         return s_broken (directory, recovery.block, fault, error, error_size);
     own_clock_tell (core, now, &clocks);
+    //  Return the memory of tasks that the replay has created and deleted again
+    while (memory_budget_tell (core, now, 0))
+        continue;
     return 0;
 }
 
