@@ -36,6 +36,8 @@
 #include <unistd.h>
 
 #define OWN_FILES 64         //  Open files of the broker besides connections
+#define OWN_DATA (80 << 20)  //  Writable address space at the start, besides connections
+#define SESSION_DATA 3072    //  The same for each of limits/sessions
 #define QUICK_LOOKUP_MS 200  //  Time after which a broker without an address answers probes
 
 #define USAGE_HEAD                                                                         \
@@ -362,11 +364,18 @@ s_warn (const stint_config_t *config, const broker_options_t *options, uint64_t 
 static bool
 s_has_space (state_limits_t *limits)
 {
-    if (limits->keys > limits->tasks && !host_has_space (2 * core_size (limits)))
+    if (limits->keys > limits->tasks && !host_has_space (2 * core_size (limits), false))
         limits->keys = limits->tasks;
     size_t bytes = core_size (limits);
-    if (host_has_space (bytes))
+    size_t data = OWN_DATA + limits->sessions * (size_t) SESSION_DATA;
+    if (host_has_space (bytes, false) && host_has_space (data, true))
         return true;
+    if (host_has_space (bytes, false)) {
+        stint_say ("stint-broker: no room for %zu MB of stacks and small tables; raise "
+                   "LimitDATA (ulimit -d)",
+                   data >> 20);
+        return false;
+    }
     fprintf (stderr,
              "stint-broker: no address space for the tables, %zu MB, of which only what is "
              "used takes memory; lower limits/tasks (%u), or raise ulimit -v\n",

@@ -4,6 +4,7 @@
 #include "broker/net/audit.h"
 
 #include "broker/core/journal/word.h"
+#include "broker/core/policy/memory_budget.h"
 #include "broker/core/state/news.h"
 #include "common/os/stint_log.h"
 
@@ -36,12 +37,14 @@ s_tell_evicted (audit_t *self, const core_t *core, int64_t now)
     uint64_t producers = totals.evicted_producers - self->evicted.evicted_producers;
     if (now < self->evicted_at || tasks + batches + groups + producers == 0)
         return;
-    const char *advice = tasks > 0
-                             ? "raise limits/tasks, or max_tasks and max_bytes of the "
-                               "groups; or shorten their keep_results"
-                         : batches > 0 ? "raise limits/batches"
-                         : groups > 0  ? "raise limits/groups"
-                                       : "raise limits/producers, or let clients say BYE";
+    const char *advice =
+        memory_budget_level (core) == MEMORY_EVICTS
+            ? "give the broker more memory, or shorten keep_results of the groups"
+        : tasks > 0   ? "raise limits/tasks, or max_tasks and max_bytes of the "
+                        "groups; or shorten their keep_results"
+        : batches > 0 ? "raise limits/batches"
+        : groups > 0  ? "raise limits/groups"
+                      : "raise limits/producers, or let clients say BYE";
     stint_log (
         STINT_LOG_WARNING, "room.made", stint_field_number ("ended_tasks_forgotten", tasks),
         stint_field_number ("batches", batches), stint_field_number ("groups", groups),

@@ -28,10 +28,10 @@ host_raise_files (void)
 }
 
 bool
-host_has_space (size_t bytes)
+host_has_space (size_t bytes, bool writable)
 {
-    void *space =
-        mmap (NULL, bytes, PROT_READ, MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
+    void *space = mmap (NULL, bytes, PROT_READ | (writable ? PROT_WRITE : 0),
+                        MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
     return space != MAP_FAILED && munmap (space, bytes) == 0;
 }
 

@@ -29,8 +29,9 @@ typedef struct {
 //  limit.
 uint64_t host_raise_files (void);
 
-//  Returns true when the process can reserve `bytes` bytes of address space.
-bool host_has_space (size_t bytes);
+//  Returns true when the process can reserve `bytes` bytes of address space, read-only or
+//  not.
+bool host_has_space (size_t bytes, bool writable);
 
 //  Returns true when the process cannot open one more file.
 bool host_is_crowded (void);

@@ -137,7 +137,9 @@ flood_cluster ()
 flood_data ()
 {
     local base
-    base=$(sed -n 's/.*budget plus \([0-9]*\) MiB.*/\1/p' .github/SECURITY.md)
+    base=$(sed -n 's/.*budget) plus \([0-9]*\) MiB.*/\1/p' .github/SECURITY.md)
+    says 'raise LimitDATA' bash -c 'ulimit -d 65536 && exec stint-broker --ephemeral' ||
+        fail "a broker without room for its data says: $(cat "$home/said")"
     broker_wrapper=(bash -c "ulimit -d $(((limit + base) << 10)) && exec \"\$@\"" _)
     start_broker --store "$home/data"
     [ "$(status budget)" = $((limit << 20)) ] || fail "the budget is $(status budget)"

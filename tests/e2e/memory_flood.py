@@ -63,7 +63,8 @@ class Peer:
             time.sleep(0.01)
 
     def push(self, group, tasks, **fields):
-        first = self.ask(PUSH, g=group, p=self.name, s=self.sequence, t=tasks, **fields)["i"]
+        first = self.ask(PUSH, g=group, p=self.name, s=self.sequence, t=tasks, o="unique",
+                         **fields)["i"]
         self.sequence += len(tasks)
         return first
 
@@ -72,8 +73,9 @@ class Peer:
             after = answer["i"]
 
 
-def keyed(term, peer):
-    return [[BODY, 0, {term: f"{peer.name % 10**7:07}-{peer.sequence + at:08}"}] for at in range(LIST)]
+def keyed(term, peer, **terms):
+    return [[BODY, 0, {term: f"{peer.name % 10**7:07}-{peer.sequence + at:08}", **terms}]
+            for at in range(LIST)]
 
 
 def tasks_of(make):
@@ -93,7 +95,7 @@ def waiting(peer, group):
 
 def remembered(peer, group):
     while True:
-        first = peer.push(group, keyed("unique", peer), q={"unique_for": DAY_MS})
+        first = peer.push(group, keyed("unique", peer, unique_for=DAY_MS))
         peer.change_all(CANCEL, group, first - 1)
         peer.change_all(DROP, group, first - 1)
         yield LIST

@@ -77,11 +77,11 @@ s_memory (void)
 
 Test (host, tables_for_millions_of_tasks_take_address_space_and_no_memory)
 {
-    cr_assert (!host_has_space ((size_t) 1 << 62));
+    cr_assert (!host_has_space ((size_t) 1 << 62, false));
     state_limits_t limits = rig_limits ();
     limits.tasks = 4000000;
     size_t foretold = core_size (&limits) >> 10;
-    cr_assert (host_has_space (foretold << 10));
+    cr_assert (host_has_space (foretold << 10, false));
     unsigned long before = s_memory_of ("VmSize:");
     unsigned long used = s_memory ();
     core_t *core = core_new (&limits, 1);
