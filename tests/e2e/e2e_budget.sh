@@ -57,7 +57,7 @@ check_size ()
 {
     memory "$1" RssAnon
     [ "$found" -lt $((limit << 10)) ] || fail "$kind: the broker has $found KiB"
-    [[ $refusal == *limits/tasks* ]] || [ $((count * 500)) -gt $((limit << 19)) ] ||
+    [[ $refusal == *[/_]tasks* ]] || [ $((count * 500)) -gt $((limit << 19)) ] ||
         fail "$kind: only $count are accepted: $refusal"
     echo "$kind: $count with $((found >> 10)) MiB; $refusal"
 }

@@ -10,6 +10,7 @@ have 64 bytes, and keys 16. The kinds are in KINDS; the group has the name of th
 #  SPDX-License-Identifier: MPL-2.0
 
 import os
+import re
 import sys
 import time
 
@@ -47,7 +48,7 @@ class Peer:
             if header[4] == HEARTBEAT:
                 continue
             fields = msgpack.unpackb(header[5:]) if header[5:] else {}
-            if header[4] in (FULL, ERROR) and "limits/" in fields.get("m", ""):
+            if header[4] in (FULL, ERROR) and re.search("limits/|max_tasks", fields.get("m", "")):
                 raise Refused(fields["m"])
             if header[4] in (ERROR, BYE):
                 sys.exit(f"memory_flood: the broker says {fields}")
