@@ -1,8 +1,6 @@
 """What handlers do with processes and signals, and how their exceptions are reported."""
 #  SPDX-License-Identifier: MPL-2.0
 import asyncio
-import contextlib
-import multiprocessing
 import os
 import pathlib
 import re
@@ -15,7 +13,6 @@ import unittest.mock
 import scene
 import stint
 from scene import TIMEOUT
-from stint import _slots
 
 #  Ends a process of its own with SIGTERM, and returns how that has ended.
 END = """import multiprocessing
@@ -44,7 +41,7 @@ class Handlers(scene.Scene):
         """Waits for the tasks, and returns how often their worker has reported a blocked loop."""
         for task in tasks:
             self.client.wait(task, timeout=TIMEOUT)
-        return len(re.findall(f"of {group} has begun .* another handler has blocked the event loop",
+        return len(re.findall(f"of {group} has waited .* another handler has blocked the event loop",
                               (self.home / "log").read_text()))
 
     def test_a_handler_ends_its_own_processes_and_not_the_worker(self):
@@ -57,20 +54,23 @@ class Handlers(scene.Scene):
                     self.assertEqual(self.ends(f"{kind}-end", way), b"-15")
                     self.assertEqual(self.ends(f"{kind}-pool", way), b"6")
 
-    def test_a_process_whose_task_is_cancelled_while_it_starts_is_ended(self):
-        async def cancel():
-            slots = _slots.Processes(bytes.upper)
-            attempt = asyncio.create_task(slots(stint.Payload(b"x")))
-            while not (children := multiprocessing.active_children()):
-                await asyncio.sleep(0)
-            attempt.cancel()
-            with contextlib.suppress(asyncio.CancelledError):
-                await attempt
-            self.assertFalse(children[0] in multiprocessing.active_children())
-            self.assertEqual((await slots(stint.Payload(b"y"))).body, b"Y")
-            slots.close()
-
-        asyncio.run(cancel())
+    def test_a_task_that_is_cancelled_while_its_process_starts_does_not_run(self):
+        (self.home / "slow.py").write_text(
+            "import multiprocessing, os, stint, time\n"
+            "def handler(payload): return open('ran', 'ab').write(payload) and payload\n"
+            "if __name__ == '__main__':\n"
+            "    multiprocessing.set_start_method('spawn')\n"
+            "    stint.serve('slow', handler, processes=True)\n"
+            "open('loads', 'w').close()\n"
+            "while not os.path.exists('loaded'): time.sleep(0.01)\n")
+        self.addCleanup(self.end, self.start(sys.executable, "slow.py"))
+        task = self.client.push("slow", "x")
+        scene.until("it loads", (self.home / "loads").exists)
+        self.client.cancel(task)
+        scene.until("the worker knows", lambda: self.workers("slow")[0]["capacity"] == 0)
+        (self.home / "loaded").touch()
+        self.assertEqual(self.ends("slow", "y"), b"y")
+        self.assertEqual((self.home / "ran").read_text(), "y")
 
     def test_a_forked_process_that_leaves_the_handler_ends(self):
         fork = ("if payload == b'next': return payload\n"
@@ -159,7 +159,7 @@ class Handlers(scene.Scene):
                 self.assertIn("No such file or directory: '/no/such/table'", text)
                 self.assertIn("the direct cause of the following exception", text)
                 self.assertIn("see the manual" if sys.version_info >= (3, 11) else "", text)
-                self.assertNotIn("_slots.py", text)
+                self.assertNotIn("attempt.py", text)
 
     def test_a_refusal_has_its_cause_if_it_names_one(self):
         self.serve("refuse", "try:\n    int(payload)\nexcept ValueError as error:\n"
@@ -225,7 +225,8 @@ class Handlers(scene.Scene):
     def test_a_late_task_is_not_blamed_on_a_handler_that_cannot_have_run(self):
         for group, slots, count in ("first", 2, 1), ("alone", 1, 2):
             with self.subTest(group):
-                self.run_python("import stint, stint._worker\nstint._worker.LATE = 0\n"
+                self.run_python("import stint._worker.in_process as runner, stint\n"
+                                "runner.LATE_SECONDS = 0\n"
                                 "async def handler(payload): pass\n"
                                 f"stint.serve({group!r}, handler, {slots})")
                 tasks = self.client.push_many(group, ["x"] * count)

@@ -20,8 +20,9 @@ import msgpack.fallback
 import scene
 import stint
 from scene import TIMEOUT
-from stint import _memory, _pipe, _route, _share
+from stint import _memory, _route, _share
 from stint import _wire as wire
+from stint._worker.pipe import Codec
 
 SIZES = [0, 4096, 4097, 8191, 8192, 65536, 100_000, 1 << 20, (1 << 20) + 1]
 
@@ -102,7 +103,7 @@ class Channel(unittest.TestCase):
             ends = socket.socketpair()
             with self.subTest(unpacker), ends[0], ends[1], (
                     unittest.mock.patch.object(msgpack, "Unpacker", unpacker)):
-                parent, child = _pipe.Codec(ends[0], True), _pipe.Codec(ends[1], False)
+                parent, child = Codec(ends[0], True), Codec(ends[1], False)
                 self.assertEqual(list(parent.unpack(ends[0].recv(1))), [])
                 sent = child.pack(["end", body(20_000, 1), 7])
                 self.assertLess(len(sent), 100)

@@ -11,7 +11,8 @@
     stint.serve("resize", shrink, slots=4)        # a worker: calls shrink(payload)
 
 AsyncClient and serve_async are the same for asyncio. App pushes and serves functions by name, and
-in_place runs them in tests. Executor runs any function on other machines.
+in_place runs them in tests; python -m stint jobs:app is their worker. Executor runs any function on
+other machines.
 """
 #  SPDX-License-Identifier: MPL-2.0
 TYPE_CHECKING = False  # as in typing, which takes longer to load than Python to start
@@ -28,8 +29,8 @@ if TYPE_CHECKING:
     from ._mapreduce import mapreduce
     from ._options import Options
     from ._pieces import Piece
-    from ._serve import serve, serve_async
     from ._values import Payload, Result
+    from ._worker.serve import serve, serve_async
     from .executor import Executor
 
 __all__ = ["App", "AsyncClient", "Call", "Client", "Error", "Executor", "Failed", "Function",
@@ -45,8 +46,8 @@ if not TYPE_CHECKING:
         homes = {"AsyncClient": "_async_client", "Client": "_client", "Executor": "executor",
                  "Lock": "_locks", "Options": "_options", "Payload": "_values", "Piece": "_pieces",
                  "Result": "_values", "executor": "executor", "mapreduce": "_mapreduce",
-                 "serve": "_serve", "serve_async": "_serve", "App": "_app", "Function": "_app",
-                 "Handle": "_app", "Call": "_calls", "current": "_dispatch",
+                 "serve": "_worker.serve", "serve_async": "_worker.serve", "App": "_app",
+                 "Function": "_app", "Handle": "_app", "Call": "_calls", "current": "_dispatch",
                  "InPlace": "_in_place", "in_place": "_in_place"}
         if name not in homes and name not in __all__:
             raise AttributeError(f"module {__name__!r} has no attribute {name!r}")

@@ -24,6 +24,7 @@ if TYPE_CHECKING:
     Way = Union[Local, Remote]
 
 T = TypeVar("T")
+F = TypeVar("F", bound=Callable[[], Any])
 Listener = Callable[["Handle", Any], Any]
 
 EVENTS = ("done", "dead", "cancelled", "unknown")
@@ -40,6 +41,13 @@ def _finish(work: Coroutine[Any, Any, T]) -> T:
         result: T = end.value
         return result
     raise AssertionError("a blocking call has suspended")
+
+
+def _check_callable(function: F, what: str) -> F:
+    if not callable(function):
+        raise TypeError(f"{what}() takes a function, not {type(function).__name__}: write"
+                        f" @app.{what} above it")
+    return function
 
 
 class Handle(Known):
@@ -288,6 +296,31 @@ class App:
 
         return register if work is None else register(work)
 
+    def setup(self, function: F) -> F:
+        """Has each process of a worker call a function or a coroutine function before any task.
+
+        It is the place to load a model, or to open connections.
+
+        >>> app = stint.App("search")
+        >>> @app.setup
+        ... def load():
+        ...     global model
+        ...     model = Model("large")
+        """
+        self.handler.setups.append(_check_callable(function, "setup"))
+        return function
+
+    def teardown(self, function: F) -> F:
+        """The same after the last task of a process. The last one that was added runs first.
+
+        >>> app = stint.App("search")
+        >>> @app.teardown
+        ... async def close():
+        ...     await engine.dispose()
+        """
+        self.handler.teardowns.append(_check_callable(function, "teardown"))
+        return function
+
     def named(self, name: str) -> Function:
         """Returns the function with this name, whose code may be only in the workers.
 
@@ -363,12 +396,12 @@ class App:
 
         >>> app.serve(slots=4)                                               # doctest: +SKIP
         """
-        from ._serve import serve
+        from ._worker.serve import serve
         serve(*self._served(slots), **options)
 
     async def serve_async(self, slots: int = 1, **options: Any) -> None:
         """Does what serve() does, in the running event loop."""
-        from ._serve import serve_async
+        from ._worker.serve import serve_async
         await serve_async(*self._served(slots), **options)
 
     def close(self) -> None:

@@ -1,7 +1,7 @@
 """Consumes queues of Celery: each message is a task that is held until it is acknowledged.
 
 A consumer is a worker of stint that gives its tasks to somebody else. It lives in a thread with
-an event loop; its heartbeats come from a process of their own (see _relay), so they go on while
+an event loop; its heartbeats come from a process of their own (see _worker), so they go on while
 Celery computes. That process needs a moment to start, and a consumer without the event loop of
 Celery wants its first message at once. So it begins with a connection in this process.
 """
@@ -10,22 +10,19 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
+import functools
 import os
 import threading
-from typing import Any, Callable, Iterable, Optional, TypeVar, cast
+from typing import Any, Callable, Iterable, Optional
 
-from ._address import Address
 from ._async_client import AsyncClient
 from ._errors import Error, Later, Refused
 from ._log import log
-from ._pipe import Pipe
-from ._relay import Relay
-from ._serve import describe
-from ._slots import choose
 from ._values import Payload
-from ._worker import Worker
-
-W = TypeVar("W", bound="_Far")
+from ._worker.link import Channel, Link, Message
+from ._worker.relay import Relay
+from ._worker.settings import Settings, Source
+from ._worker.worker import Worker
 
 BEGINNING = 1  # seconds after which a consumer starts the process for its heartbeats
 PATIENCE = 2  # seconds that the end of a consumer waits for a broker that is away
@@ -73,55 +70,24 @@ class Delivery:
         await self._settled
 
 
-class _Line:
-    """One end of a channel between a worker and a relay in the same event loop."""
+class _Near:
+    """The channel to a relay in the same event loop, which is ready at once."""
 
-    def __init__(self, take: Callable[..., None]) -> None:
-        self._take, self._loop = take, asyncio.get_running_loop()
+    def __init__(self) -> None:
+        self._tell: Callable[..., Any]
+        self._relay: Relay
+        self._serving: asyncio.Task[None]
 
-    def send(self, *message: Any) -> None:
-        self._loop.call_soon(self._take, *message)
+    def listen(self, take: Callable[..., None]) -> None:
+        self._tell = functools.partial(asyncio.get_running_loop().call_soon, take)
 
+    def send(self, *messages: Message) -> None:
+        if messages and messages[0][0] == "connect":
+            self._relay = Relay(self._tell, lambda: None, *messages[0][1:])
+            self._serving = asyncio.create_task(self._relay.run())
+        self._relay.take(messages)
 
-class _Far(Worker):
-    """A worker that tells its consumer when it is ready, instead of people."""
-
-    def __init__(self, *arguments: Any) -> None:
-        super().__init__(*arguments)
-        self.on_ready: Callable[[], None] = lambda: None
-
-    def _take(self, what: str, *message: Any) -> None:
-        if what == "ready":
-            self.on_ready()
-        else:
-            super()._take(what, *message)
-
-
-class _Near(_Far):
-    """A worker with its connection in this process: it is ready at once."""
-
-    async def run(self) -> None:
-        """Returns when the worker has left, or raises why the broker refuses it."""
-        self._slots = choose(self._handler)
-        options: Any = self._options
-        relay: Any = Relay(Address(*options[1:3]), *options[3:])
-        relay.pipe, self._open = _Line(self._take), True
-        self._pipe = cast(Pipe, _Line(relay.take))
-        life = asyncio.create_task(relay.live())
-        try:
-            await asyncio.wait({life, relay.left}, return_when=asyncio.FIRST_COMPLETED)
-        finally:
-            life.cancel()
-            attempts = [attempt for _, attempt in self._running.values()]
-            for attempt in attempts:
-                attempt.cancel()
-            await asyncio.wait([life, *attempts])
-        if not life.cancelled():
-            life.result()  # raises the refusal
-
-    def retire(self) -> None:
-        """Takes no more tasks, and leaves when those that it has are settled."""
-        self._pipe.send("leave")
+    send_large = send
 
 
 class Consumer:
@@ -186,15 +152,17 @@ class Consumer:
         self._client = AsyncClient(*self._address)
         near: Optional[asyncio.Task[None]] = None
         try:
-            far = self._add(_Far)
+            leave: Callable[[], None] = lambda: None
             if self._at_once:
-                first = self._add(_Near)
-                far.on_ready = first.retire
-                near = asyncio.create_task(first.run())
+                first = self._add(_Near())
+                near, leave = asyncio.create_task(first.run()), first.drain
                 await asyncio.wait({near}, timeout=BEGINNING)
                 if near.done():
                     near.result()
-            await far.run()
+            with Link(guards=False) as link:  # Celery looks after its own processes
+                far = self._add(link)
+                far.on_ready = lambda text: leave()
+                await far.run()
             log.warning("the broker has drained the consumer of %s: restart it for further"
                         " messages", ", ".join(self.groups))
         finally:
@@ -203,9 +171,12 @@ class Consumer:
                 await asyncio.wait({near})
             await self._client.close()
 
-    def _add(self, kind: type[W]) -> W:
-        options = describe(self.groups, self._take, self._most, Address(*self._address))
-        worker = kind(options, self._take)
+    def _add(self, channel: Channel) -> Worker:
+        settings = Settings(self._most)
+        settings.adopt(Source(self.groups, *self._address))
+        settings.most_waiting = 0  # Celery has a prefetch of its own
+        worker = Worker(settings, self._take, channel)
+        worker.on_ready = lambda text: None
         self._workers.append(worker)
         return worker
 

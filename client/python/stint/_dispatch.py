@@ -6,6 +6,7 @@ import contextlib
 import importlib
 import inspect
 import json
+import re
 import sys
 from contextvars import ContextVar
 from typing import Any, Callable, Mapping, Optional, Sequence
@@ -18,6 +19,10 @@ from ._values import Payload, Result, encode
 
 FORM = 'a function call such as {"function": "NAME", "args": [...]}'
 FIELDS = {"function": str, "args": list, "kwargs": dict, "inputs": list}
+SHAPES_MAX = 64  # of the arguments of a function, whose check is remembered
+#  The beginning of a call, and of a task of Django
+CALLED = re.compile(rb'\{(?:"function"|"key": "[0-9a-f]{24}", "task"): ?"([\w.-]{1,255})"')
+PARSED_MAX = 64 << 10  # bytes of a payload in another form, whose function is looked for
 
 running: ContextVar[Optional[Payload]] = ContextVar("stint_payload", default=None)
 
@@ -54,6 +59,16 @@ def read_call(payload: bytes) -> dict[str, Any]:
     return {"args": [], "kwargs": {}, "inputs": [], **call}
 
 
+def name_function(payload: bytes) -> str:
+    """Returns the name of the function that a payload calls, for people; "" if it calls none."""
+    if called := CALLED.match(payload):
+        return called[1].decode()
+    with contextlib.suppress(Refused):
+        if len(payload) <= PARSED_MAX and NAME.fullmatch(name := read_call(payload)["function"]):
+            return str(name)
+    return ""
+
+
 def _find_place(call: dict[str, Any], entry: Any, task: int) -> tuple[int, Any, Any]:
     """Returns the task that an entry of "inputs" names, and the holder and the key of its place."""
     with contextlib.suppress(LookupError, TypeError, ValueError):
@@ -81,6 +96,8 @@ def _fill(call: dict[str, Any], task: int, inputs: Sequence[Result]) -> None:
 
 def _to_result(name: str, value: Any) -> bytes:
     """Another attempt would repeat the work and fail in the same way, so an error is final."""
+    if value is None:
+        return b"null"
     try:
         is_bytes = isinstance(value, (bytes, bytearray, memoryview))
         return encode(value) if is_bytes else json_bytes(to_json(value), "result")
@@ -95,12 +112,15 @@ class Work:
         self.name, self.function = name, function
         self.awaits = inspect.iscoroutinefunction(function)
         self._signature: Optional[inspect.Signature] = None
+        self._fitting: set[tuple[Any, ...]] = set()  # number of arguments, and the keywords
         with contextlib.suppress(ValueError):  # a function in C may have none
             #  A decorator may add arguments, so those of the function inside do not count
             self._signature = inspect.signature(function, follow_wrapped=False)
 
     def check(self, arguments: Sequence[Any], keywords: Mapping[str, Any]) -> None:
         """Raises a TypeError if the function cannot be called so."""
+        if (shape := (len(arguments), *keywords)) in self._fitting:
+            return
         try:
             if self._signature:
                 self._signature.bind(*arguments, **keywords)
@@ -108,6 +128,8 @@ class Work:
             #  Without the default values, which may be secrets
             names = ", ".join(self._signature.parameters if self._signature else ())
             raise TypeError(f"wrong arguments for {self.name}({names}): {error}") from None
+        if len(self._fitting) < SHAPES_MAX:
+            self._fitting.add(shape)
 
     def __reduce__(self) -> tuple[Any, ...]:
         """For a new process. After the decorator, pickle finds a Function under the name."""
@@ -126,16 +148,19 @@ class Dispatcher:
 
     def __init__(self) -> None:
         self.works: dict[str, Work] = {}
+        self.setups: list[Callable[[], Any]] = []
+        self.teardowns: list[Callable[[], Any]] = []
 
-    def awaits(self, payload: bytes) -> bool:
+    def awaits(self, payload: Payload) -> bool:
         """Returns whether a payload calls a coroutine function."""
         try:
-            return self.works[read_call(payload)["function"]].awaits
+            payload._call = payload._call or read_call(payload)
+            return self.works[payload._call["function"]].awaits
         except (Refused, KeyError):
             return False
 
     def __call__(self, payload: Payload) -> Any:
-        call = read_call(payload)
+        call = vars(payload).pop("_call", None) or read_call(payload)
         work = self._find(call, payload)
         if work.awaits:
             return self._await(work, call, payload)
@@ -146,7 +171,8 @@ class Dispatcher:
             result = work.function(*call["args"], **call["kwargs"])
         finally:
             running.reset(token)
-        if inspect.isawaitable(result):  # of a coroutine function behind a decorator
+        #  A coroutine function may be behind a decorator
+        if result is not None and inspect.isawaitable(result):
             return self._await(work, call, payload, result)
         return _to_result(work.name, result)
 

@@ -23,10 +23,10 @@ from ._dispatch import Dispatcher, read_call
 from ._errors import Failed, Refused, Timeout
 from ._rehearsal import Rehearsal
 from ._remote import Tell
-from ._slots import Coroutines, Outcome, call, supervise
 from ._terms import Limit, check_name, seconds
 from ._trace import join
 from ._values import Payload, Result, encode_message
+from ._worker.attempt import Outcome, call, call_async, supervise
 from .hooks import pushing
 
 JUMPS_MAX = 10000  # of the time in one wait, after which a task counts as endless
@@ -297,7 +297,7 @@ class Local:
             with concurrent.futures.ThreadPoolExecutor(1) as thread:
                 return thread.submit(here).result()
         if handler.awaits(payload):
-            return await context.run(lambda: asyncio.create_task(Coroutines(handler)(payload)))
+            return await context.run(lambda: asyncio.create_task(call_async(handler, payload)))
         return await asyncio.to_thread(here)
 
     async def _run(self) -> None:

@@ -162,6 +162,7 @@ def run_call(payload: Payload) -> bytes:
     except Later:
         raise
     except BaseException as error:  # SystemExit, too: it is raised where the call was submitted
+        payload._exits = isinstance(error, SystemExit)
         again = payload.attempt < int(payload.meta.get(ATTEMPTS, 0))
         if again and not isinstance(error, (Refused, Unprepared)):
             raise

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import functools
 import json
+import math
 import types
 from contextvars import ContextVar
 from typing import (TYPE_CHECKING, Any, Callable, Iterable, Mapping, Optional, Sequence, TypeVar,
@@ -219,6 +220,14 @@ class Payload(bytes):
     _over = False  # the broker or the worker has ended the attempt
     _returned = False  # the handler has ended
     _has_failed = False  # it has ended with an exception
+    _stop: Optional[BaseException] = None  # why the worker has ended the attempt
+    _exits = False  # the handler has given up its process
+    _call: Optional[dict[str, Any]] = None  # the call in it, if that was read in advance
+    #  In the process of the worker
+    _key: tuple[int, int]  # task and fence
+    _gpus = 0  # that it needs
+    _until = math.inf  # latest time at which the handler may start
+    _began = math.inf  # when it has
 
     def __new__(cls, body: bytes = b"", task: int = 0, fence: int = 0, attempt: int = 1,
                 time_limit: float = 0, group: str = "", meta: Optional[dict[str, str]] = None,

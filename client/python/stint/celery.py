@@ -26,7 +26,7 @@ from ._celery_news import send_soon
 from ._celery_routes import Binding, Routes
 from ._client import Client
 from ._errors import Error, Refused, Timeout, throw
-from ._serve import GROUPS_MAX
+from ._worker.settings import GROUPS_MAX
 
 EVENTS = "celeryev"  # the exchange for events of workers
 REPLIES = "reply."  # begins the names of exchanges for replies to remote commands

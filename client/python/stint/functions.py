@@ -17,7 +17,7 @@ from typing import Optional, Sequence
 
 from ._errors import Error
 from ._pickles import run_call
-from ._serve import serve
+from ._worker.serve import serve
 
 
 def main(arguments: Optional[Sequence[str]] = None) -> None:

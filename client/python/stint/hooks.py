@@ -181,15 +181,22 @@ class _Pushing(_Around):
 
 
 class _Attempting(_Around):
-    """If a step has decided how the attempt ends, the hooks get this reason instead of Over."""
+    """If the worker or a step has decided how the attempt ends, the hooks get this reason.
+
+    A cancelled handler that has raised an exception shows that one.
+    """
 
     _subject: Any
 
     def _shown(self, error: Optional[BaseException]) -> Optional[BaseException]:
-        return self._subject._end or error
+        payload = self._subject
+        if isinstance(payload._stop, Exception):
+            return payload._stop
+        shown: Optional[BaseException] = payload._end or error or payload._stop
+        return shown
 
     def _is_settled(self, error: Optional[BaseException]) -> bool:
-        return self._subject._end is not None
+        return self._subject._end is not None or self._subject._stop is not None
 
 
 _UNHOOKED = _Unhooked()

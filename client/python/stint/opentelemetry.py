@@ -10,18 +10,15 @@ import contextlib
 import functools
 import multiprocessing.util
 import os
-import re
 from typing import Any, Iterator
 
 from opentelemetry import context, trace  # type: ignore[import]
 from opentelemetry.trace.propagation import tracecontext  # type: ignore[import]
 
 from . import Later, Over, Payload, __version__, _trace, hooks
+from ._dispatch import CALLED
 
 __all__ = ["instrument", "uninstrument"]
-
-#  The beginning of a call, or of a task of Django
-_FUNCTION = re.compile(rb'\{(?:"function"|"key": "[0-9a-f]{24}", "task"): ?"([\w.-]{1,255})"')
 
 _tracer = trace.get_tracer("stint", __version__)
 _format = tracecontext.TraceContextTextMapPropagator()
@@ -102,7 +99,7 @@ def _attempt(payload: Payload) -> Iterator[None]:
     _flush_at_exit(os.getpid())
     attributes = {**_messaging("process", payload.group), "stint.attempt": payload.attempt,
                   "messaging.message.id": str(payload.task)}
-    if call := _FUNCTION.match(payload):
+    if call := CALLED.match(payload):
         attributes["stint.function"] = call[1].decode()
     parent = _format.extract(payload.meta, context.Context())  # never the span around the worker
     with _span(f"process {payload.group}", trace.SpanKind.CONSUMER, parent, attributes, Later):

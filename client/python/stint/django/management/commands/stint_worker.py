@@ -7,7 +7,9 @@ from typing import Any
 
 from django.db import connections  # type: ignore[import]
 
-from .... import serve
+from ...._worker import command
+from ...._worker.life import Life
+from ...._worker.settings import Source
 from ... import Backend, run_attempt
 from .. import BackendCommand
 
@@ -19,10 +21,7 @@ class Command(BackendCommand):
         super().add_arguments(parser)
         parser.add_argument("queues", nargs="*", metavar="QUEUE",
                             help="the queues to serve (default: all QUEUES of the backend)")
-        parser.add_argument("--slots", type=int, default=1, metavar="N",
-                            help="tasks that run at once (default: 1)")
-        parser.add_argument("--processes", action="store_true",
-                            help="run tasks in processes, which a time limit can kill")
+        command.add_options(parser)
 
     def run(self, backend: Backend, options: dict[str, Any]) -> None:
         queues = options["queues"] or sorted(backend.queues) or ["default"]
@@ -33,6 +32,7 @@ class Command(BackendCommand):
         for connection in connections.all(initialized_only=True):  # forks must not share them
             connection.close()
             getattr(connection, "close_pool", lambda: None)()
-        serve(queues, functools.partial(run_attempt, backend.alias), options["slots"],
-              backend.options.get("BROKER"), backend.options.get("KEY_FILE"),
-              processes=options["processes"])
+        source = Source(queues, backend.options.get("BROKER"), backend.options.get("KEY_FILE"))
+        life = Life(functools.partial(run_attempt, backend.alias), source=source)
+        if settings := command.read_options(options):
+            command.run(settings, life.get, is_fresh=False)  # manage.py has loaded the project

@@ -2,7 +2,8 @@
 
 A forked process has the signal handlers of its parent. Those of asyncio would even report its
 signals to the parent: a SIGTERM for the child, as multiprocessing.Pool sends it, would let the
-worker leave, while the child went on.
+worker leave, while the child went on. It also has the worker's sockets, whose other ends would not
+notice the death of the worker.
 """
 #  SPDX-License-Identifier: MPL-2.0
 from __future__ import annotations
@@ -10,10 +11,12 @@ from __future__ import annotations
 import functools
 import os
 import signal
+import socket
 import sys
 import threading
 import traceback
-from typing import Any, Optional
+import weakref
+from typing import Any, Callable, Optional
 
 
 class _Mask(threading.local):
@@ -22,16 +25,31 @@ class _Mask(threading.local):
     before: Any = ()
 
 
+class Handler:
+    """A signal handler of the worker, which a forked process does not keep."""
+
+    def __init__(self, receive: Callable[[int], object]) -> None:
+        self._receive = receive
+
+    def __call__(self, number: int, frame: object) -> None:
+        self._receive(number)
+
+
 _mask = _Mask()
+_private: weakref.WeakSet[socket.socket] = weakref.WeakSet()
+_IGNORE = Handler(lambda number: None)  # unlike SIG_IGN, programs do not inherit it
 
 
-def ignore(*_: Any) -> None:
-    """Is the handler of signals that concern only the worker, and not a process for its tasks."""
+def keep_private(end: socket.socket) -> None:
+    """Has a socket closed in each process that this one starts."""
+    prepare()
+    end.set_inheritable(False)
+    _private.add(end)
 
 
 def _is_of_worker(handler: Any) -> bool:
     module = getattr(getattr(handler, "func", handler), "__module__", None) or ""
-    return handler is ignore or module.startswith("asyncio.")
+    return isinstance(handler, Handler) or module.startswith("asyncio.")
 
 
 def _hold() -> None:
@@ -45,13 +63,21 @@ def _release() -> None:
 
 def _begin_child() -> None:
     try:
+        for end in list(_private):
+            end.close()
         signal.set_wakeup_fd(-1)
         for number in signal.valid_signals():
             if _is_of_worker(signal.getsignal(number)):
                 #  After Ctrl-C, which all processes at a terminal get, tasks are finished
-                signal.signal(number, ignore if number == signal.SIGINT else signal.SIG_DFL)
+                signal.signal(number, _IGNORE if number == signal.SIGINT else signal.SIG_DFL)
     finally:
         _release()
+
+
+def flush() -> None:
+    """Writes the buffered output of a process that is about to end abruptly."""
+    for file in filter(None, (sys.stdout, sys.stderr)):
+        file.flush()
 
 
 def end_stray(process: int, error: Optional[BaseException] = None) -> None:
@@ -67,8 +93,7 @@ def end_stray(process: int, error: Optional[BaseException] = None) -> None:
         traceback.print_exception(type(error), error, error.__traceback__)
     elif code and not isinstance(code, int):
         print(code, file=sys.stderr)
-    for file in filter(None, (sys.stdout, sys.stderr)):
-        file.flush()
+    flush()
     os._exit(code if isinstance(code, int) else int(code is not None))
 
 

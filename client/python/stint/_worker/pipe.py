@@ -1,4 +1,4 @@
-"""A channel between the processes of a worker, which carries msgpack arrays both ways.
+"""The channels between the processes of a worker, which carry msgpack arrays.
 
 Large bodies go through a memory that both processes share, where the system has one, and the
 array only names their places.
@@ -7,17 +7,33 @@ array only names their places.
 from __future__ import annotations
 
 import asyncio
+import contextlib
+import functools
+import os
+import select
 import socket
 import struct
-from typing import Any, Callable, Iterator, Optional, Sequence, cast
+import threading
+import time
+from typing import Any, BinaryIO, Callable, Iterator, Optional, Sequence, cast
 
 import msgpack  # type: ignore[import]
 
-from ._share import memory
+from .._share import memory
 
 BUFFER_MAX = 1 << 30  # more than the largest message
 LEAST = 16 << 10  # bytes from which on a body is in the memory
 PLACE = 1  # type of the msgpack extension with the place and the size of such a body
+SMALL = select.PIPE_BUF - 128  # bytes of a body with which a message is still written at once
+PIPE_BYTES = 64 << 10  # that are read at once
+
+#  The same in all processes, unlike time.monotonic() of some systems
+clock: Callable[[], float] = functools.partial(time.clock_gettime, time.CLOCK_MONOTONIC)
+
+
+def describe_limit(seconds: float) -> str:
+    """Returns the reason for a failure at a time limit, which either process may notice first."""
+    return f"the attempt took longer than its time limit of {seconds:g} s"
 
 
 class Codec:
@@ -34,8 +50,10 @@ class Codec:
         if memory:
             self._memory = memory.give(end) if begins else memory.get(end)
         if not begins:
-            end.sendall(b"y" if self._memory else b"n")
-        self._unpacker = msgpack.Unpacker(max_buffer_size=BUFFER_MAX)
+            with contextlib.suppress(ConnectionError):  # the next read tells that
+                end.sendall(b"y" if self._memory else b"n")
+        self._unpacker = msgpack.Unpacker(max_buffer_size=BUFFER_MAX,
+                                          unicode_errors="surrogateescape")
 
     def _body(self, place: Any) -> bytes:
         """Returns the body that _place() has put into the memory; it can be read only once."""
@@ -100,7 +118,6 @@ class Pipe(asyncio.Protocol):
             self._take(*message)
 
     def connection_lost(self, _: object) -> None:
-        self._codec.close()
         if not self.lost.done():
             self.lost.set_result(None)
 
@@ -110,5 +127,79 @@ class Pipe(asyncio.Protocol):
             self._transport.write(self._codec.pack(message))
 
     def close(self) -> None:
-        """Closes the channel when everything is sent."""
+        """Closes the channel when everything is sent, and gives the memory back."""
+        self._codec.close()
         self._transport.close()
+
+
+class Reporter:
+    """Writes messages into a pipe, from any thread, and returns when they are in it.
+
+    The system does not mix writes of up to PIPE_BUF bytes, so small messages need no lock, for
+    which the threads would have to wake each other. Such a write is a list of messages. A larger
+    message is written in parts, each of them a bin, by one thread at a time.
+    """
+
+    def __init__(self, file: BinaryIO, codec: Codec) -> None:
+        self._file, self._codec, self._guard = file, codec, threading.Lock()
+
+    def send(self, *messages: Sequence[Any]) -> None:
+        """Sends messages. After the loss of the pipe it does nothing."""
+        if not messages:
+            return
+        data = msgpack.packb(messages, unicode_errors="surrogateescape")
+        if len(data) <= select.PIPE_BUF:
+            self._write(data)
+        else:
+            self.send_large(*messages)
+
+    def send_large(self, *messages: Sequence[Any]) -> None:
+        """The same for messages that may have a large body."""
+        with self._guard:
+            data = b"".join(map(self._codec.pack, messages))
+            for at in range(0, len(data), SMALL):
+                self._write(msgpack.packb(data[at:at + SMALL]))
+
+    def _write(self, data: bytes) -> None:
+        try:
+            self._file.write(data)
+        except (BrokenPipeError, ValueError):  # the reader has ended, or the pipe is closed
+            pass
+
+    def close(self) -> None:
+        """Closes the pipe, and gives the memory back."""
+        self._file.close()
+        with self._guard:
+            self._codec.close()
+
+
+class Reports:
+    """Reads what a Reporter writes. Never waits."""
+
+    def __init__(self, descriptor: int, codec: Codec) -> None:
+        os.set_blocking(descriptor, False)
+        self._descriptor, self._codec = descriptor, codec
+        self._unpacker = msgpack.Unpacker(unicode_errors="surrogateescape")
+        self.size = 0  # bytes of the last read
+        self.has_ended = False
+
+    def read(self) -> list[list[Any]]:
+        """Returns all messages that were written before this call."""
+        messages: list[list[Any]] = []
+        self.size = 0
+        while data := self._read_some():
+            self.size += len(data)
+            self._unpacker.feed(data)
+            for written in self._unpacker:
+                messages += self._codec.unpack(written) if type(written) is bytes else written
+            if len(data) < PIPE_BYTES:
+                break
+        return messages
+
+    def _read_some(self) -> bytes:
+        try:
+            data = os.read(self._descriptor, PIPE_BYTES)
+        except BlockingIOError:
+            return b""
+        self.has_ended = not data
+        return data

@@ -36,21 +36,22 @@ class Orphans:
 
     def __init__(self, running: Collection[object]) -> None:
         """Is told which attempts are running, now and later."""
-        self._running = running
+        self._running, self._loop = running, asyncio.get_running_loop()
         self._own = _children()
         self._ended: dict[int, set[object]] = {}  # with the attempts that ran then, by pid
         self._pause = LATEST
         self._timer: Optional[asyncio.TimerHandle] = None
 
     def look(self) -> None:
-        """Looks soon, because an attempt has ended."""
+        """Looks soon, because an attempt has ended. Any thread may call it."""
         if self._pause != SOONEST:
             self._pause = SOONEST
-            self._wait()
+            with contextlib.suppress(RuntimeError):  # the event loop was closed
+                self._loop.call_soon_threadsafe(self._wait)
 
     def _wait(self) -> None:
         self.close()
-        self._timer = asyncio.get_running_loop().call_later(self._pause, self._look)
+        self._timer = self._loop.call_later(self._pause, self._look)
 
     def _look(self) -> None:
         multiprocessing.active_children()  # notes the exit status of those that have ended

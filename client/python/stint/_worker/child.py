@@ -1,0 +1,139 @@
+"""A process for handlers, from inside: it loads, sets up, takes tasks and tears down.
+
+    from the worker  run HOME PAYLOAD..., report KIND TEXT HOME PAYLOAD..., leave
+    to the worker    ready HOOKS SOURCE, failed TEXT, progress DONE NOTE,
+                     end VERDICT BODY DELAY GIVES_UP, left
+"""
+#  SPDX-License-Identifier: MPL-2.0
+from __future__ import annotations
+
+import contextlib
+import os
+import signal
+import socket
+import threading
+import time
+from typing import Any, Callable, Iterator, NamedTuple
+
+from .. import hooks
+from .._errors import Error, Over, Timeout, describe
+from .._log import log
+from .._values import Payload
+from . import forks, guard, start_method
+from .attempt import about, call
+from .life import Life, Loop, print_lines
+from .pipe import Codec
+
+READ = 256 << 10  # bytes that are read at once
+KINDS = {kind.__name__: kind for kind in (Error, Over, Timeout)}  # of the ends of killed attempts
+
+
+class Start(NamedTuple):
+    """What a new process needs to know."""
+
+    load: Callable[[], Life]
+    variables: dict[str, str]  # for its environment
+    method: str  # by which it was started
+    worker: int  # pid
+    mark: int  # see guard
+    hooks: int  # number of the worker's hooks for attempts
+
+
+class _Child:
+    def __init__(self, end: socket.socket) -> None:
+        self._end, self._codec = end, Codec(end, False)
+        self._guard = threading.Lock()  # any thread may report progress
+        self._loop = Loop()
+
+    def live(self, start: Start) -> None:
+        try:
+            life = start.load()
+            life.set_up(self._loop)
+        except BaseException as error:
+            self._send("failed", _describe_failure(error))
+            return
+        if len(hooks._attempts) < start.hooks:
+            log.warning("the process of the handler lacks hooks of its worker: add them when a"
+                        " module is imported, not under  if __name__ == '__main__':")
+        self._send("ready", bool(hooks._attempts), life.source)
+        for what, *message in self._receive():
+            if what == "leave":
+                life.tear_down(self._loop)
+                self._send("left")
+                self._loop.close()
+                return
+            if what == "run":
+                payload = self._make_payload(*message)
+                outcome = call(life.handler, payload, self._loop.run)
+                self._send("end", *outcome, payload._exits)
+            else:
+                _report(KINDS[message[0]](message[1]), self._make_payload(*message[2:]))
+                self._send("ready", True, None)
+
+    def _send(self, *message: Any) -> None:
+        with self._guard, contextlib.suppress(ConnectionError):
+            self._end.sendall(self._codec.pack(message))
+
+    def _receive(self) -> Iterator[list[Any]]:
+        """Yields the worker's messages. An event loop keeps its connections alive meanwhile."""
+        while True:
+            if loop := self._loop.loop:
+                loop.add_reader(self._end, loop.stop)
+                loop.run_forever()
+                loop.remove_reader(self._end)
+            if not (data := self._end.recv(READ)):
+                return
+            yield from self._codec.unpack(data)
+
+    def _make_payload(self, home: list[Any], *arguments: Any) -> Payload:
+        payload = Payload(*arguments)
+        payload._home = home[0], home[1]
+        payload._report = lambda done, note: self._send("progress", done, note)
+        return payload
+
+
+def _describe_failure(error: BaseException) -> str:
+    """An exception of stint explains itself; one of the user's code needs its traceback."""
+    text = str(error) if type(error) is Error else describe(error, error.__traceback__)
+    return text.encode(errors="backslashreplace").decode()
+
+
+def _report(error: BaseException, payload: Payload) -> None:
+    """Runs the hooks for an attempt whose process was killed before they could finish."""
+    payload._stop = error
+    try:
+        with hooks.attempting(payload):
+            raise error
+    except (Exception, Over) as raised:
+        if raised is not error:
+            log.exception("a hook has failed for the killed attempt of %s", about(payload))
+
+
+def _die(mark: int) -> None:
+    guard.kill_marked(mark)
+    os.killpg(0, signal.SIGKILL)
+
+
+def _watch(parent: int, mark: int) -> None:
+    """Ends this process and its programs after the death of its parent, even without a relay."""
+    while os.getppid() == parent:
+        time.sleep(1)
+    _die(mark)
+
+
+def main(end: socket.socket, start: Start) -> None:
+    """Runs the process."""
+    os.setpgid(0, 0)
+    guard.set_mark(start.mark)
+    os.environ.update(start.variables)
+    forks.keep_private(end)
+    print_lines()
+    #  A fork server is the parent of its processes, and ends with the worker
+    parent = os.getppid() if start.method == "forkserver" else start.worker
+    for number in (signal.SIGINT, signal.SIGTERM):  # a worker that lives lets this process finish
+        signal.signal(number, forks.Handler(lambda _: os.getppid() == parent or _die(start.mark)))
+    if start.method == "fork":
+        start_method.mend_fork()
+    threading.Thread(target=_watch, args=(parent, start.mark), name="stint watch",
+                     daemon=True).start()
+    _Child(end).live(start)

@@ -1,0 +1,272 @@
+"""Runs attempts in processes. Each slot has one process after another.
+
+When an attempt is over before its handler, the process is killed. While a slot replaces its
+process, it takes no task. If there is nothing to load or to set up, a slot starts its first
+process only when it has a task, whose time limit begins when the process is ready.
+"""
+#  SPDX-License-Identifier: MPL-2.0
+from __future__ import annotations
+
+import asyncio
+import functools
+import itertools
+import os
+from typing import Any, Callable, Coroutine, NamedTuple, Optional
+
+from .. import hooks
+from .._errors import Error
+from .._log import log
+from .._values import Payload
+from .._wire import FAILED
+from . import devices, guard
+from .attempt import Outcome, about
+from .child import Start
+from .child_handle import REPORT_SECONDS, ChildHandle
+from .life import Life
+from .pipe import clock
+from .rules import PAUSE_FIRST_MS, PAUSE_LAST_MS
+from .settings import Settings, Source
+from .slots import Slots
+
+
+class Launch(NamedTuple):
+    """How the processes start."""
+
+    load: Callable[[], Life]  # is called in each of them
+    method: str  # of multiprocessing
+    is_eager: bool  # each slot has a process before it takes a task
+    variables: dict[str, str]  # for all of them
+
+
+class _Slot:
+    def __init__(self, units: devices.Units) -> None:
+        self.units = units  # for its next process
+        self.child: Optional[ChildHandle] = None
+        self.payload: Optional[Payload] = None
+        self.is_running = False  # True while the process has the payload
+        #  An attempt whose process was killed, and its end, until the hooks have heard of it
+        self.killed: Optional[tuple[Payload, BaseException]] = None
+
+
+class Processes:
+    """The runner of a worker with processes."""
+
+    def __init__(self, launch: Launch, settings: Settings, slots: Slots,
+                 on_first: Callable[[Optional[Source], str], None]) -> None:
+        """Calls on_first when the worker can connect, or with the reason why it never will."""
+        self._launch, self._renewal, self._slots = launch, settings.renewal, slots
+        self._on_first: Optional[Callable[[Optional[Source], str], None]] = on_first
+        self._gpus = devices.count_gpus(settings.offers)
+        self._all = [_Slot(devices.share_gpus(self._gpus, slots.count, at))
+                     for at in range(slots.count)]
+        self._idle = [] if launch.is_eager else self._all[::-1]  # the last one is used next
+        self._away: dict[_Slot, str] = {}  # slots that replace their process, with its failure
+        self._background: dict[asyncio.Task[None], _Slot] = {}
+        self._serials = itertools.cycle(range(1, guard.MARKS))
+        self._is_closed = False
+
+    def open(self) -> None:
+        """Starts the processes that are needed before the first task."""
+        if not self._launch.is_eager:
+            self._tell_first(None, "")
+            return
+        for slot in self._all:
+            self._replace(slot)
+
+    async def close(self, at_once: bool) -> None:
+        """Lets idle processes tear down, and kills the others."""
+        self._is_closed = True
+        reporting = [task for task, slot in self._background.items() if slot.killed]
+        try:
+            if reporting and not at_once:
+                await asyncio.wait(reporting, timeout=REPORT_SECONDS)
+            for task in self._background:
+                task.cancel()
+            leaving = []
+            for slot in self._all:
+                if slot.child and slot.child.is_ready and not slot.is_running and not at_once:
+                    leaving.append(slot.child.retire(is_last=True))
+                else:
+                    self._kill(slot)
+            await asyncio.gather(*leaving)
+        finally:
+            for slot in self._all:
+                self._kill(slot)
+
+    # ---------------------------------------------------------------------------------------------
+    #  Attempts
+
+    def start(self, payload: Payload, since: float) -> None:
+        """Runs a task in a free slot."""
+        slot = self._choose(payload._gpus)
+        slot.payload = payload
+        if slot.child and slot.child.units == slot.units:
+            self._run(slot, payload)
+        elif self._slots.begin(payload, is_ready=False):
+            self._spawn(slot, self._run_in_new(slot, payload))
+        else:
+            self._free(slot)
+
+    def _choose(self, needed: int) -> _Slot:
+        """Returns an idle slot. A task with needs has its first GPUs to itself."""
+        if not needed or not self._gpus:
+            return self._idle.pop()
+        used = {unit for slot in self._all if slot.payload is not None
+                for unit in slot.units[:slot.payload._gpus]}
+        for slot in reversed(self._idle):
+            if len(slot.units) >= needed and used.isdisjoint(slot.units[:needed]):
+                break
+        else:
+            slot.units = tuple(sorted(range(self._gpus), key=used.__contains__)[:needed])
+        self._idle.remove(slot)
+        return slot
+
+    def _run(self, slot: _Slot, payload: Payload) -> None:
+        assert slot.child
+        if self._slots.begin(payload):
+            slot.is_running = True
+            slot.child.run(payload)
+        else:
+            self._free(slot)
+
+    async def _run_in_new(self, slot: _Slot, payload: Payload) -> None:
+        if trouble := await self._renew(slot):
+            slot.payload = None
+            self._replace(slot, trouble)
+            self._slots.give_back(payload)
+            self._slots.release()
+        else:
+            self._run(slot, payload)
+
+    def _free(self, slot: _Slot) -> None:
+        slot.payload = None
+        self._idle.append(slot)
+        self._slots.release()
+
+    def _end(self, slot: _Slot, outcome: Outcome, gives_up: bool) -> None:
+        """Takes the outcome from a process."""
+        child, renewal = slot.child, self._renewal
+        assert child
+        if gives_up or child.tasks == renewal.tasks or renewal.is_too_large(child.pid, child.tasks):
+            self._replace(slot)
+        else:
+            self._idle.append(slot)
+        self._finish(slot, outcome)
+
+    def _finish(self, slot: _Slot, outcome: Outcome) -> None:
+        payload, slot.payload, slot.is_running = slot.payload, None, False
+        assert payload is not None
+        self._slots.release(self._slots.end(payload, outcome))
+
+    def stop(self, payload: Payload) -> None:
+        """Kills the process of an attempt that is over."""
+        for slot in self._all:
+            if slot.payload is payload and slot.is_running:
+                assert payload._stop
+                self._abort(slot, payload, payload._stop)
+
+    def _abort(self, slot: _Slot, payload: Payload, error: BaseException) -> None:
+        assert slot.child
+        slot.killed = (payload, error) if slot.child.has_hooks else None
+        self._kill(slot)
+        if slot.killed or self._launch.is_eager:
+            self._replace(slot)
+        else:
+            self._idle.insert(0, slot)
+        self._finish(slot, Outcome(FAILED, str(error).encode()))
+
+    # ---------------------------------------------------------------------------------------------
+    #  Processes
+
+    def _lose(self, slot: _Slot, child: ChildHandle, _: object) -> None:
+        """Handles the death of a process that was ready, for example for lack of memory."""
+        if slot.child is not child or self._is_closed:
+            return
+        if slot.is_running:
+            assert slot.payload is not None
+            text = child.describe_end()
+            log.error("%s: attempt %d has failed: %s", about(slot.payload), slot.payload.attempt,
+                      text)
+            self._abort(slot, slot.payload, Error(text))
+        elif slot in self._idle:
+            text = child.describe_end()
+            self._kill(slot)
+            self._idle.remove(slot)
+            if self._launch.is_eager:
+                self._replace(slot, f"{text} while it was idle")
+            else:
+                self._idle.insert(0, slot)
+
+    @staticmethod
+    def _kill(slot: _Slot) -> None:
+        if slot.child:
+            slot.child.kill()
+        slot.child = None
+
+    def _spawn(self, slot: _Slot, work: Coroutine[Any, Any, None]) -> None:
+        task = asyncio.create_task(work)
+        self._background[task] = slot
+        task.add_done_callback(self._background.pop)
+
+    def _withhold(self, slot: _Slot, trouble: Optional[str]) -> None:
+        """Notes that a slot takes no task and why, or with None that it takes tasks again."""
+        self._away.pop(slot, None)
+        if trouble is not None:
+            self._away[slot] = trouble.partition("\n")[0]
+        self._slots.withhold(len(self._away), next(filter(None, self._away.values()), ""))
+
+    def _replace(self, slot: _Slot, trouble: str = "") -> None:
+        self._withhold(slot, trouble)
+        self._spawn(slot, self._keep_trying(slot, trouble))
+
+    async def _keep_trying(self, slot: _Slot, trouble: str) -> None:
+        pause, trouble = PAUSE_FIRST_MS // 1000, trouble or await self._renew(slot)
+        while trouble:
+            if self._is_closed:
+                return
+            self._withhold(slot, trouble)
+            line, _, details = trouble.partition("\n")
+            log.error("%s; the next one starts in %d s", line, pause,
+                      exc_info=Error(details.rstrip()) if details else None)
+            await asyncio.sleep(pause)
+            pause, trouble = min(2 * pause, PAUSE_LAST_MS // 1000), await self._renew(slot)
+        self._idle.append(slot)
+        self._withhold(slot, None)
+        self._slots.fill(clock())
+
+    async def _renew(self, slot: _Slot) -> str:
+        """Gives the slot a new process that is ready, or returns why it has none."""
+        if slot.child:
+            await slot.child.retire()
+        try:
+            child = slot.child = self._create(slot)
+        except Exception as error:
+            slot.child = None
+            return f"the process of the handler cannot start: {error!r}"
+        await child.open()
+        if child.is_ready or child.failure:
+            self._tell_first(child.source, child.failure)
+        if child.is_ready and slot.killed:
+            await child.report(*slot.killed)
+            slot.killed = None
+        if child.is_ready:
+            child.lost.add_done_callback(functools.partial(self._lose, slot, child))
+            return ""
+        trouble = (f"the process of the handler cannot start: {child.failure}" if child.failure
+                   else child.describe_end() if child.lost.done()
+                   else "the hooks of a killed attempt do not return")
+        self._kill(slot)
+        return trouble
+
+    def _create(self, slot: _Slot) -> ChildHandle:
+        launch, mark = self._launch, guard.choose_mark(os.getpid())
+        start = Start(launch.load, {**launch.variables, **devices.name_gpus(slot.units)},
+                      launch.method, os.getpid(), mark and mark + next(self._serials),
+                      len(hooks._attempts))
+        return ChildHandle(start, slot.units, functools.partial(self._end, slot))
+
+    def _tell_first(self, source: Optional[Source], failure: str) -> None:
+        on_first, self._on_first = self._on_first, None
+        if on_first:
+            self._is_closed = bool(failure)
+            on_first(source, failure)

@@ -1,0 +1,369 @@
+"""The connection of a worker, apart from the process of its handlers.
+
+The relay answers heartbeats, keeps results until the broker has them, and watches time limits. No
+handler can therefore delay these, not even one that blocks its event loop or holds the GIL.
+
+    to the worker    tasks GROUP NEEDS UNTIL FIRST ITEMS FRAME..., stop KEYS LIMIT, leave,
+                     ready TEXT, log LEVEL TEXT, end TEXT CODE
+    from the worker  connect OPTION..., begin TASK FENCE TIME, back TASK FENCE,
+                     end TASK FENCE VERDICT BODY DELAY SECONDS, progress TASK FENCE DONE NOTE,
+                     slots COUNT, away COUNT WHY, leave, quit, exit
+
+A task that has not begun goes back to the broker after a second. The relay cannot ask a worker
+whose GIL is held, so the clock decides. A slot first sends "begin", and then starts the handler
+only if UNTIL has not passed. Well after UNTIL, the relay reads all messages, and returns the tasks
+without "begin". So no task is both started and returned. If the worker holds no other task, the
+FIRST one has no deadline, so that a slow worker still makes progress.
+"""
+#  SPDX-License-Identifier: MPL-2.0
+from __future__ import annotations
+
+import asyncio
+import itertools
+import math
+import time
+from typing import Any, Callable, Iterable, Optional, Sequence
+
+from .. import _wire as wire
+from .._address import Address, identity
+from .._errors import Refused
+from .._host import encode_hosts
+from .._log import log
+from .._peer import Peer
+from .pipe import clock, describe_limit
+from .prefetch import Prefetch
+from .rules import STALL_MS
+
+Key = tuple[int, int]  # task and fence
+
+HALF_STALL = STALL_MS / 2000  # seconds until UNTIL, and from then until the task is returned
+PIPE_RATE = 32 << 20  # bytes a second; large payloads get the time to reach the worker
+
+
+class _Attempt:
+    """A task that a slot has."""
+
+    timer: Optional[asyncio.TimerHandle] = None
+    progress: Optional[list[Any]] = None  # as reported last
+    noted = 0.0  # when that was, by the monotonic clock
+    reporting: Optional[asyncio.TimerHandle] = None  # runs for a second after a report
+
+    def __init__(self, limit: float) -> None:
+        self.limit = limit
+
+
+class Relay(Peer):
+    """A worker without handlers."""
+
+    def __init__(self, tell: Callable[..., None], read: Callable[[], None], brokers: str,
+                 key_file: Optional[str], groups: list[str], slots: int, name: str, offers: str,
+                 idle: int, quota: int, most_waiting: int) -> None:
+        """Leaves after idle milliseconds without need, or after quota tasks; 0 is never.
+
+        tell() sends a message to the worker, and read() passes all of its messages to take().
+        """
+        super().__init__(Address(brokers, key_file))
+        self._tell, self._read_worker, self._loop = tell, read, asyncio.get_running_loop()
+        self._left: asyncio.Future[None] = self._loop.create_future()
+        self._groups, self._slots, self._name = groups, slots, name
+        offers = offers and encode_hosts(offers)
+        self._fields = {key: value for key, value in (("offers", offers), ("idle", idle)) if value}
+        self._quota = quota or math.inf  # tasks that may still begin
+        self._prefetch = Prefetch(most_waiting)
+        self._away, self._trouble = 0, ""  # slots without a process, and why one has not started
+        self._leaving = False
+        self._blocked = False  # True from a missed deadline until the worker sends anything
+        self._allowed: wire.Fields = {}  # the last CREDIT
+        self._identity, self._numbers = identity(), itertools.count(1)
+        self._registering = 0  # number of the last READY
+        self._timed = 0, 0.0  # number of the RESULT whose round trip is measured, and its time
+        self._stall: Optional[asyncio.TimerHandle] = None
+        self._waiting: dict[Key, tuple[float, int]] = {}  # deadline, and time limit in ms
+        self._running: dict[Key, _Attempt] = {}
+        self._stuck: set[Key] = set()  # attempts that are over, while their handlers go on
+        self._unsure: dict[int, list[list[Any]]] = {}  # results that may not be durable
+        #  These are collected until _settle()
+        self._limited: list[tuple[Key, float]] = []  # attempts with a time limit, and their start
+        self._returned: list[Key] = []
+        self._ended: list[list[Any]] = []
+
+    async def run(self) -> None:
+        """Serves until the worker has left or is refused, and then sends "end"."""
+        life = asyncio.create_task(self.live())
+        try:
+            await asyncio.wait({life, self._left}, return_when=asyncio.FIRST_COMPLETED)
+        finally:
+            life.cancel()
+            await asyncio.wait({life})
+        error = None if life.cancelled() else life.exception()
+        if error is None or isinstance(error, Refused):
+            self._tell("end", str(error or ""), getattr(error, "code", ""))
+        else:
+            self._tell("end", f"{type(error).__name__}: {error}", "")
+
+    def is_supplied(self) -> bool:
+        """Returns whether the slots have work for a while, so that their results can wait."""
+        return len(self._waiting) > 2 * self._slots
+
+    def holds_tasks(self) -> bool:
+        return bool(self._waiting or self._running or self._stuck or self._unsure)
+
+    def abandon(self) -> None:
+        """Returns the tasks that have not begun, so that they are no suspects of a crash."""
+        self._leaving = True
+        self._returned += self._waiting
+        self._waiting.clear()
+        self._flush()
+
+    # ---------------------------------------------------------------------------------------------
+    #  Messages to the broker
+
+    def _count_usable(self) -> int:
+        """Returns the slots that can run tasks. A stuck handler occupies its slot."""
+        return 0 if self._leaving else max(self._slots - len(self._stuck) - self._away, 0)
+
+    def _credit(self) -> int:
+        """Returns how many tasks this worker can hold."""
+        slots = self._count_usable()
+        return int(min(slots + self._prefetch.count(slots),
+                       len(self._running) + (0 if self._blocked else self._quota)))
+
+    def _allow(self) -> None:
+        allowed: wire.Fields = {"c": self._credit(), "z": self._slots}
+        if self._trouble and not self._count_usable():
+            allowed["m"] = self._trouble
+        if allowed != self._allowed:
+            self._allowed = allowed
+            self.send(wire.CREDIT, **allowed)
+
+    def begin(self) -> None:
+        unsure = [item[:2] for items in self._unsure.values() for item in items]
+        held = [*self._waiting, *self._running, *self._stuck, *unsure]
+        self._registering, self._allowed = next(self._numbers), {"c": self._credit(),
+                                                                 "z": self._slots}
+        self._prefetch.trip_ms, self._timed = 0, (0, 0.0)
+        for at in range(0, len(held) or 1, wire.LIST_MAX):
+            more: dict[str, Any] = {"k": at} if at else {}
+            if at + wire.LIST_MAX < len(held):
+                more["x"] = 1
+            self.send(wire.READY, r=self._registering, w=self._identity, h=self._groups,
+                      n=self._name, t=held[at:at + wire.LIST_MAX], f=self._fields, o="confirm",
+                      **self._allowed, **more)
+        self._allow()
+        for number, items in self._unsure.items():
+            self._transmit(number, items)
+        for key, attempt in self._running.items():
+            if attempt.progress:
+                age = int((time.monotonic() - attempt.noted) * 1000)
+                self.send(wire.PROGRESS, t=[[*key, *attempt.progress, age]])
+
+    def _flush(self) -> None:
+        """Sends the credit first, so that the broker does not replace what it gets back."""
+        self._allow()
+        returned, ended, self._returned, self._ended = self._returned, self._ended, [], []
+        for at in range(0, len(returned), wire.LIST_MAX):
+            self.send(wire.RETURN, t=returned[at:at + wire.LIST_MAX])
+        for bodies in wire.split([item[3] for item in ended]):
+            items, ended = ended[:len(bodies)], ended[len(bodies):]
+            self._submit(items)
+
+    def _submit(self, items: list[list[Any]]) -> None:
+        number = next(self._numbers)
+        self._unsure[number] = items
+        if self._timed[0] not in self._unsure and self.endpoint.startswith("tcp:"):
+            self._timed = number, clock()
+        self._transmit(number, items)
+
+    def _transmit(self, number: int, items: list[list[Any]]) -> None:
+        bodies, frames = wire.pack([item[3] for item in items])
+        stuck = {"o": "running"} if (items[0][0], items[0][1]) in self._stuck else {}
+        if frames:
+            items = [[*item[:3], body, item[4]] for item, body in zip(items, bodies)]
+        self.send(wire.RESULT, *frames, r=number, t=items, **stuck)
+
+    def _settle(self) -> None:
+        """Ends the handling of some messages, or of a timer."""
+        for key, began in self._limited:  # most short attempts have ended, and need no timer
+            if attempt := self._running.get(key):
+                attempt.timer = self._loop.call_later(
+                    began + attempt.limit - clock(), self._expire, key)
+        self._limited.clear()
+        if self._waiting and not self._stall:
+            self._stall = self._loop.call_later(2 * HALF_STALL, self._check_deadlines)
+        self._flush()
+        if self._leaving and not (self._waiting or self._running or self._unsure):
+            self._quit()
+
+    def _quit(self) -> None:
+        if not self._left.done():
+            self._left.set_result(None)
+
+    # ---------------------------------------------------------------------------------------------
+    #  Messages from the broker
+
+    def hear(self, command: int, fields: wire.Fields, frames: wire.Frames) -> None:
+        if command == wire.TASK:
+            self._offer(fields, frames)
+        elif command in (wire.REVOKE, wire.STALE):
+            self._stop([(item[0], item[1]) for item in fields["t"]], 0)
+        elif command == wire.DRAIN:
+            self._leaving = True
+            self._tell("leave")
+        elif command == wire.ACCEPTED and fields["r"] == self._registering:
+            if not self._leaving:
+                self._tell("ready", self._describe())
+        elif command == wire.ACCEPTED:
+            if self._unsure.pop(fields["r"], None) and fields["r"] == self._timed[0]:
+                self._prefetch.note_trip(clock() - self._timed[1])
+        elif command == wire.ERROR:
+            self._refused(fields)
+        self._settle()
+
+    def _describe(self) -> str:
+        """Returns in words what this worker serves."""
+        groups = ", ".join(f'"{group}"' for group in self._groups)
+        return (f"ready: {self._slots} slot{'s' * (self._slots != 1)} for"
+                f" group{'s' * (len(self._groups) != 1)} {groups}, broker {self.endpoint}")
+
+    def _offer(self, fields: wire.Fields, frames: wire.Frames) -> None:
+        """Passes tasks to the worker. Those that were sent before a lower credit go back."""
+        waiting, running, items = self._waiting, self._running, []
+        room: float = self._credit() - len(running)
+        if room + len(running) > self._count_usable():  # a change of the prefetch is no reason
+            room = self._quota
+        is_first = not waiting and not running
+        until = clock() + HALF_STALL + sum(map(len, frames)) / PIPE_RATE
+        for item in fields["t"]:
+            key = item[0], item[1]
+            if key in waiting or key in running or key in self._stuck:
+                continue
+            if len(waiting) >= room:
+                self._returned.append(key)
+                continue
+            waiting[key] = (math.inf if is_first and not items else until,
+                            item[4] if len(item) > 4 else 0)
+            items.append(item)
+        self._prefetch.note_size(max(map(len, frames), default=0))
+        if items:
+            self._tell("tasks", fields["g"], fields.get("q", {}).get("needs", ""), until, is_first,
+                       items, *frames)
+
+    def _stop(self, keys: Iterable[Key], limit: float) -> None:
+        """Tells the worker of attempts that are over; until one ends, it occupies its slot."""
+        keys = [key for key in keys if self._forget(key)]
+        if keys:
+            self._stuck.update(keys)
+            self._tell("stop", keys, limit)
+
+    def _refused(self, fields: wire.Fields) -> None:
+        """Sends refused results again one by one; one that is refused alone is a failure."""
+        text = fields.get("m", "")
+        items = self._unsure.pop(fields.get("r", -1), [])
+        if fields.get("r") == self._registering:
+            raise Refused(text, fields.get("e", ""))
+        for item in items:
+            if len(items) == 1:
+                reason = f"the broker refuses the result: {text}"
+                log.error("task %d: %s", item[0], reason)
+                item = [*item[:2], wire.FAILED, reason.encode(), 0]
+            self._submit([item])
+
+    # ---------------------------------------------------------------------------------------------
+    #  Messages from the worker
+
+    def take(self, messages: Iterable[Sequence[Any]]) -> None:
+        """Takes messages of the worker. After "quit", the end of an attempt does not count."""
+        for what, *message in messages:
+            self._blocked = False
+            if self._left.done():
+                break
+            if what == "end":
+                self._finish(message)
+            elif what == "begin":
+                self._begin((message[0], message[1]), message[2])
+            elif what == "back":
+                self._give_back((message[0], message[1]))
+            elif what == "progress":
+                self._progress((message[0], message[1]), message[2:])
+            elif what == "slots":
+                self._slots = message[0]
+            elif what == "away":
+                self._away, self._trouble = message
+                self._prefetch.stop()
+            elif what == "leave":
+                self._leaving = True
+            elif what == "quit":
+                self._quit()
+        self._settle()
+
+    def _begin(self, key: Key, now: float) -> None:
+        """A slot whose process is still starting sends this twice, at first without a time."""
+        if waited := self._waiting.pop(key, None):
+            self._running[key] = _Attempt(waited[1] / 1000)
+            self._quota -= 1
+            self._leaving |= not self._quota
+        if now and (attempt := self._running.get(key)) and attempt.limit:
+            self._limited.append((key, now))
+
+    def _forget(self, key: Key) -> bool:
+        """Returns whether the worker had this attempt, and it was not over."""
+        if attempt := self._running.pop(key, None):
+            if attempt.timer:
+                attempt.timer.cancel()
+            return True
+        return self._waiting.pop(key, None) is not None
+
+    def _finish(self, result: list[Any]) -> None:
+        key, seconds = (result[0], result[1]), result.pop()
+        if self._forget(key):
+            self._ended.append(result)
+            self._prefetch.note_duration(seconds)
+        else:
+            self._give_back(key)
+
+    def _give_back(self, key: Key) -> None:
+        if self._forget(key) or key in self._stuck:
+            self._stuck.discard(key)
+            self._returned.append(key)
+            self._prefetch.stop()
+
+    def _progress(self, key: Key, progress: list[Any]) -> None:
+        """Reports at once, and then at most once a second."""
+        if attempt := self._running.get(key):
+            attempt.progress, attempt.noted = progress, time.monotonic()
+            if not attempt.reporting:
+                self._report(key, None)
+
+    # ---------------------------------------------------------------------------------------------
+    #  Timers
+
+    def _report(self, key: Key, before: Optional[list[Any]]) -> None:
+        attempt = self._running.get(key)
+        if not attempt or not attempt.progress or attempt.progress is before:
+            if attempt:
+                attempt.reporting = None
+            return
+        self.send(wire.PROGRESS, t=[[*key, *attempt.progress]])
+        attempt.reporting = self._loop.call_later(1, self._report, key, attempt.progress)
+
+    def _expire(self, key: Key) -> None:
+        """Ends an attempt at its time limit, unless its result has just arrived."""
+        self._read_worker()
+        if attempt := self._running.get(key):
+            self._stop([key], attempt.limit)
+            self._allow()
+            #  Alone in its message: see _transmit()
+            self._submit([[*key, wire.FAILED, describe_limit(attempt.limit).encode(), 0]])
+
+    def _check_deadlines(self) -> None:
+        passed = clock() - HALF_STALL
+        self._read_worker()
+        if late := [key for key, (until, _) in self._waiting.items() if until <= passed]:
+            self._blocked = True
+            self._tell("stop", late, 0)  # its answer shows that the worker is not blocked
+            for key in late:
+                self._give_back(key)
+        soonest = min((until for until, _ in self._waiting.values()), default=math.inf)
+        self._stall = None if soonest == math.inf else self._loop.call_later(
+            soonest - passed, self._check_deadlines)
+        self._settle()

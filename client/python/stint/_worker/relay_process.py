@@ -1,0 +1,112 @@
+"""The process of the relay: it reads the worker's messages, and guards the worker.
+
+When the worker dies, this process ends its programs, and then exits without a word to the broker,
+as if it had died, too. The broker then knows that one of the running tasks may be the cause.
+"""
+#  SPDX-License-Identifier: MPL-2.0
+from __future__ import annotations
+
+import asyncio
+import logging
+import os
+import signal
+import socket
+from typing import Any, Optional
+
+from .._log import log
+from . import guard
+from .pipe import Codec, Pipe, Reports
+from .relay import Relay
+
+GATHER_SECONDS = 0.002  # between two reads while the slots have enough tasks
+GATHER_BYTES = 32 << 10  # of one read, from which on the worker might have to wait for the next
+WATCH_SECONDS = 1  # between two checks that the worker is alive
+LAST_SECONDS = 0.05  # for the last messages to the broker, if the worker has died
+QUIT_SECONDS = 2  # for BYE, if the worker has exited without waiting for that
+
+
+class _ToWorker(logging.Handler):
+    """Logs in the process of the worker, where the user has set up logging."""
+
+    def __init__(self, pipe: Pipe) -> None:
+        super().__init__()
+        self._pipe = pipe
+
+    def emit(self, record: logging.LogRecord) -> None:
+        self._pipe.send("log", record.levelno, record.getMessage())
+
+
+class _Process:
+    def __init__(self, descriptor: int, codec: Codec) -> None:
+        self._descriptor, self._reports = descriptor, Reports(descriptor, codec)
+        self._loop = asyncio.get_running_loop()
+        self._pipe: Pipe
+        self._relay: Optional[Relay] = None  # from "connect" on
+        self._serving: Optional[asyncio.Task[None]] = None
+        self._is_orderly = False  # True after "exit"
+
+    async def live(self, pipe: Pipe, worker: int, mark: int) -> None:
+        """Returns after the end of the worker, even if a child of that keeps the pipe open."""
+        self._pipe = pipe
+        self._listen()
+        while os.getppid() == worker and not pipe.lost.done():
+            await asyncio.wait({pipe.lost}, timeout=WATCH_SECONDS)
+        self._loop.remove_reader(self._descriptor)
+        self._read()
+        if self._is_orderly:
+            if self._serving:
+                await asyncio.wait({self._serving}, timeout=QUIT_SECONDS)
+            return
+        if self._relay:
+            self._relay.abandon()
+            await asyncio.sleep(LAST_SECONDS)
+        guard.end_all(mark, worker)
+
+    def _listen(self) -> None:
+        if not self._reports.has_ended:
+            self._loop.add_reader(self._descriptor, self._read_some)
+
+    def _read_some(self) -> None:
+        """Reads, and then lets results gather. The worker's writes then wake nobody."""
+        self._read()
+        if self._reports.has_ended or (
+                self._relay and self._relay.is_supplied() and self._reports.size < GATHER_BYTES):
+            self._loop.remove_reader(self._descriptor)
+            self._loop.call_later(GATHER_SECONDS, self._listen)
+
+    def _read(self) -> None:
+        messages = self._reports.read()
+        self._is_orderly |= ["exit"] in messages
+        if self._relay:
+            self._relay.take(messages)
+        else:
+            self._await_options(messages)
+
+    def _await_options(self, messages: list[list[Any]]) -> None:
+        for at, (what, *options) in enumerate(messages):
+            if what == "connect":
+                try:
+                    self._relay = Relay(self._pipe.send, self._read, *options)
+                except (OSError, ValueError) as error:  # the key file has changed meanwhile
+                    self._pipe.send("end", str(error), "")
+                    return
+                self._relay.take(messages[at + 1:])
+                self._serving = asyncio.create_task(self._relay.run())
+                return
+
+
+async def _live(end: socket.socket, reports: int, worker: int, mark: int) -> None:
+    codec = Codec(end, False)
+    pipe = await Pipe.open(end, lambda *_: None, codec)
+    log.addHandler(_ToWorker(pipe))
+    log.propagate = False
+    await _Process(reports, codec).live(pipe, worker, mark)
+    os._exit(0)  # without BYE
+
+
+def main(end: int, reports: int, worker: int, mark: int) -> None:
+    """Runs the process. It has inherited a socket to the worker, and a pipe from it."""
+    for number in (signal.SIGINT, signal.SIGTERM):  # sent to the whole group of processes
+        signal.signal(number, signal.SIG_IGN)
+    guard.remove_mark()
+    asyncio.run(_live(socket.socket(fileno=end), reports, worker, mark))
