@@ -28,7 +28,7 @@ def enter(meta: Trace) -> None:
 
     A task without a trace has none for them either, whatever the environment of its worker says.
     """
-    _of_task.set({name: meta[name] for name in NAMES if name in meta})
+    _of_task.set({name: meta[name] for name in NAMES if name in meta} if meta else {})
 
 
 def current() -> Trace:

@@ -5,7 +5,6 @@ from __future__ import annotations
 import asyncio
 import inspect
 import logging
-import os
 import threading
 import time
 from typing import Any, Awaitable, Callable, NamedTuple, Union
@@ -130,13 +129,13 @@ def _finish_steps(payload: Payload, has_failed: bool) -> None:
 
 async def supervise(result: Awaitable[Any], payload: Payload) -> Any:
     """Returns the result of a handler that is a coroutine, when its running steps have ended."""
-    payload._root, process, has_failed = asyncio.current_task(), os.getpid(), True
+    payload._root, process, has_failed = asyncio.current_task(), forks.pid, True
     try:
         value, has_failed = await result, False
         return value
     finally:
         _close(payload, has_failed)
-        while payload._steps and os.getpid() == process:
+        while payload._steps and forks.pid == process:
             await asyncio.sleep(PAUSE)
 
 
@@ -152,7 +151,7 @@ def call(handler: Handler, payload: Payload, run: Callable[[Any], Any]) -> Outco
 
 
 def _call(handler: Handler, payload: Payload, run: Callable[[Any], Any]) -> Outcome:
-    process = os.getpid()
+    process = forks.pid
     try:
         result = handler(payload)
         if type(result) is not bytes and inspect.isawaitable(result):
@@ -169,7 +168,7 @@ def _call(handler: Handler, payload: Payload, run: Callable[[Any], Any]) -> Outc
 async def call_async(handler: Handler, payload: Payload) -> Outcome:
     """Calls a coroutine function in this event loop."""
     _begin(payload)
-    process = os.getpid()
+    process = forks.pid
     try:
         with hooks.attempting(payload):
             result: Any = handler(payload)

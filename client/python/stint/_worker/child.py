@@ -109,16 +109,17 @@ def _report(error: BaseException, payload: Payload) -> None:
             log.exception("a hook has failed for the killed attempt of %s", about(payload))
 
 
-def _die(mark: int) -> None:
-    guard.kill_marked(mark)
-    os.killpg(0, signal.SIGKILL)
+def _check_parent(parent: int, mark: int) -> None:
+    """Ends this process and its programs after the death of its parent, even without a relay."""
+    if os.getppid() != parent:
+        guard.kill_marked(mark)
+        os.killpg(0, signal.SIGKILL)
 
 
 def _watch(parent: int, mark: int) -> None:
-    """Ends this process and its programs after the death of its parent, even without a relay."""
-    while os.getppid() == parent:
+    while True:
+        _check_parent(parent, mark)
         time.sleep(1)
-    _die(mark)
 
 
 def main(end: socket.socket, start: Start) -> None:
@@ -131,7 +132,7 @@ def main(end: socket.socket, start: Start) -> None:
     #  A fork server is the parent of its processes, and ends with the worker
     parent = os.getppid() if start.method == "forkserver" else start.worker
     for number in (signal.SIGINT, signal.SIGTERM):  # a worker that lives lets this process finish
-        signal.signal(number, forks.Handler(lambda _: os.getppid() == parent or _die(start.mark)))
+        signal.signal(number, forks.Handler(lambda _: _check_parent(parent, start.mark)))
     if start.method == "fork":
         start_method.mend_fork()
     threading.Thread(target=_watch, args=(parent, start.mark), name="stint watch",

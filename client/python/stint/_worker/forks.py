@@ -35,9 +35,18 @@ class Handler:
         self._receive(number)
 
 
+pid = os.getpid()  # of this process; each attempt needs it twice, and a system call is slow
 _mask = _Mask()
 _private: weakref.WeakSet[socket.socket] = weakref.WeakSet()
 _IGNORE = Handler(lambda number: None)  # unlike SIG_IGN, programs do not inherit it
+
+
+def _note_pid() -> None:
+    global pid
+    pid = os.getpid()
+
+
+os.register_at_fork(after_in_child=_note_pid)
 
 
 def keep_private(end: socket.socket) -> None:
@@ -86,7 +95,7 @@ def end_stray(process: int, error: Optional[BaseException] = None) -> None:
     A process that was forked by the handler and returns from it, or raises an exception, would
     otherwise go on as a second worker on the connection of the first.
     """
-    if os.getpid() == process:
+    if pid == process:
         return
     code = error.code if isinstance(error, SystemExit) else 1 if error else 0
     if error and not isinstance(error, SystemExit):

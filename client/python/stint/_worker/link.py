@@ -15,8 +15,6 @@ from . import forks, guard
 if TYPE_CHECKING:
     import asyncio
 
-    from .pipe import Codec
-
 Message = Sequence[Any]
 
 READ = 256 << 10  # bytes that are read at once
@@ -71,7 +69,7 @@ class Link:
         forks.keep_private(self._socket)
 
         from .pipe import Codec, Reporter  # while the relay starts
-        self._codec: Codec = Codec(self._socket, True)
+        self._codec = Codec(self._socket, True)
         self._reporter = Reporter(self._file, self._codec)
         self.send, self.send_large = self._reporter.send, self._reporter.send_large
         atexit.register(self._quit)

@@ -35,16 +35,18 @@ from .prefetch import Prefetch
 from .rules import STALL_MS
 
 Key = tuple[int, int]  # task and fence
+Result = Sequence[Any]  # an element of RESULT
 
 HALF_STALL = STALL_MS / 2000  # seconds until UNTIL, and from then until the task is returned
 PIPE_RATE = 32 << 20  # bytes a second; large payloads get the time to reach the worker
+SMALL_BYTES = 64 * wire.INLINE  # of results that certainly fit into a message
 
 
 class _Attempt:
     """A task that a slot has."""
 
     timer: Optional[asyncio.TimerHandle] = None
-    progress: Optional[list[Any]] = None  # as reported last
+    progress: Optional[Sequence[Any]] = None  # as reported last
     noted = 0.0  # when that was, by the monotonic clock
     reporting: Optional[asyncio.TimerHandle] = None  # runs for a second after a report
 
@@ -81,11 +83,11 @@ class Relay(Peer):
         self._waiting: dict[Key, tuple[float, int]] = {}  # deadline, and time limit in ms
         self._running: dict[Key, _Attempt] = {}
         self._stuck: set[Key] = set()  # attempts that are over, while their handlers go on
-        self._unsure: dict[int, list[list[Any]]] = {}  # results that may not be durable
+        self._unsure: dict[int, list[Result]] = {}  # results that may not be durable
         #  These are collected until _settle()
         self._limited: list[tuple[Key, float]] = []  # attempts with a time limit, and their start
         self._returned: list[Key] = []
-        self._ended: list[list[Any]] = []
+        self._ended: list[Result] = []
 
     async def run(self) -> None:
         """Serves until the worker has left or is refused, and then sends "end"."""
@@ -163,18 +165,22 @@ class Relay(Peer):
         returned, ended, self._returned, self._ended = self._returned, self._ended, [], []
         for at in range(0, len(returned), wire.LIST_MAX):
             self.send(wire.RETURN, t=returned[at:at + wire.LIST_MAX])
-        for bodies in wire.split([item[3] for item in ended]):
-            items, ended = ended[:len(bodies)], ended[len(bodies):]
+        if len(ended) <= wire.LIST_MAX and sum([len(item[3]) for item in ended]) <= SMALL_BYTES:
+            sizes = [len(ended)] if ended else []
+        else:
+            sizes = [len(bodies) for bodies in wire.split([item[3] for item in ended])]
+        for size in sizes:
+            items, ended = ended[:size], ended[size:]
             self._submit(items)
 
-    def _submit(self, items: list[list[Any]]) -> None:
+    def _submit(self, items: list[Result]) -> None:
         number = next(self._numbers)
         self._unsure[number] = items
         if self._timed[0] not in self._unsure and self.endpoint.startswith("tcp:"):
             self._timed = number, clock()
         self._transmit(number, items)
 
-    def _transmit(self, number: int, items: list[list[Any]]) -> None:
+    def _transmit(self, number: int, items: list[Result]) -> None:
         bodies, frames = wire.pack([item[3] for item in items])
         stuck = {"o": "running"} if (items[0][0], items[0][1]) in self._stuck else {}
         if frames:
@@ -227,7 +233,8 @@ class Relay(Peer):
 
     def _offer(self, fields: wire.Fields, frames: wire.Frames) -> None:
         """Passes tasks to the worker. Those that were sent before a lower credit go back."""
-        waiting, running, items = self._waiting, self._running, []
+        waiting, running = self._waiting, self._running
+        items: list[list[Any]] = []
         room: float = self._credit() - len(running)
         if room + len(running) > self._count_usable():  # a change of the prefetch is no reason
             room = self._quota
@@ -273,27 +280,26 @@ class Relay(Peer):
 
     def take(self, messages: Iterable[Sequence[Any]]) -> None:
         """Takes messages of the worker. After "quit", the end of an attempt does not count."""
-        for what, *message in messages:
-            self._blocked = False
-            if self._left.done():
-                break
+        for message in () if self._left.done() else messages:
+            self._blocked, what = False, message[0]
             if what == "end":
                 self._finish(message)
             elif what == "begin":
-                self._begin((message[0], message[1]), message[2])
+                self._begin((message[1], message[2]), message[3])
             elif what == "back":
-                self._give_back((message[0], message[1]))
+                self._give_back((message[1], message[2]))
             elif what == "progress":
-                self._progress((message[0], message[1]), message[2:])
+                self._progress((message[1], message[2]), message[3:])
             elif what == "slots":
-                self._slots = message[0]
+                self._slots = message[1]
             elif what == "away":
-                self._away, self._trouble = message
+                self._away, self._trouble = message[1:]
                 self._prefetch.stop()
             elif what == "leave":
                 self._leaving = True
             elif what == "quit":
                 self._quit()
+                break
         self._settle()
 
     def _begin(self, key: Key, now: float) -> None:
@@ -313,11 +319,11 @@ class Relay(Peer):
             return True
         return self._waiting.pop(key, None) is not None
 
-    def _finish(self, result: list[Any]) -> None:
-        key, seconds = (result[0], result[1]), result.pop()
+    def _finish(self, message: Sequence[Any]) -> None:
+        key = message[1], message[2]
         if self._forget(key):
-            self._ended.append(result)
-            self._prefetch.note_duration(seconds)
+            self._ended.append(message[1:6])
+            self._prefetch.note_duration(message[6])
         else:
             self._give_back(key)
 
@@ -327,7 +333,7 @@ class Relay(Peer):
             self._returned.append(key)
             self._prefetch.stop()
 
-    def _progress(self, key: Key, progress: list[Any]) -> None:
+    def _progress(self, key: Key, progress: Sequence[Any]) -> None:
         """Reports at once, and then at most once a second."""
         if attempt := self._running.get(key):
             attempt.progress, attempt.noted = progress, time.monotonic()
@@ -337,7 +343,7 @@ class Relay(Peer):
     # ---------------------------------------------------------------------------------------------
     #  Timers
 
-    def _report(self, key: Key, before: Optional[list[Any]]) -> None:
+    def _report(self, key: Key, before: Optional[Sequence[Any]]) -> None:
         attempt = self._running.get(key)
         if not attempt or not attempt.progress or attempt.progress is before:
             if attempt:

@@ -16,7 +16,15 @@ if TYPE_CHECKING:
 _workers: list[Worker] = []  # of the main thread
 _before: dict[int, Any] = {}  # the handlers that were replaced, by signal
 _received: list[int] = []
-os.register_at_fork(after_in_child=lambda: (_workers.clear(), _before.clear(), _received.clear()))
+
+
+def _forget() -> None:
+    _workers.clear()
+    _before.clear()
+    _received.clear()
+
+
+os.register_at_fork(after_in_child=_forget)
 
 
 def _receive(number: int) -> None:
@@ -32,7 +40,7 @@ def _end_process(number: int) -> None:
     signal.raise_signal(number)
 
 
-_HANDLER = forks.Handler(_receive)
+_HANDLER: Any = forks.Handler(_receive)
 
 
 def drain_all() -> bool:
@@ -69,8 +77,7 @@ def _restore(resends: bool) -> None:
         if signal.getsignal(number) is _HANDLER:  # the program may have set its own meanwhile
             signal.signal(number, signal.SIG_DFL if handler is None else handler)
     received = _received[:1]
-    _before.clear()
-    _received.clear()
+    _forget()
     if received and resends:
         forks.flush()
         signal.raise_signal(received[0])
