@@ -9,6 +9,7 @@ import os
 import sys
 from typing import TYPE_CHECKING, Any, Callable, Mapping, NoReturn, Optional, Sequence
 
+from .._address import split_brokers
 from .._errors import Error
 from . import reload
 from .link import Link
@@ -48,6 +49,8 @@ def read_options(options: Mapping[str, Any]) -> Optional[Settings]:
     settings = read_settings(**{name: options[name] for name in (
         "slots", "processes", "name", "offers", "idle", "renew_tasks", "renew_memory")})
     settings.endpoint, settings.key_file = options["broker"], options["key_file"]
+    if settings.endpoint:
+        split_brokers(settings.endpoint)
     if not supervises:
         return settings
     os.environ.update(environment)  # the variables of a pool are for the worker
@@ -62,7 +65,10 @@ def run(settings: Settings, load: Callable[[], Life], is_fresh: bool) -> None:
         if not (is_fresh and settings.processes):
             life = load()
             assert life.source
-            settings.adopt(life.source)
+            try:
+                settings.adopt(life.source)
+            except (OSError, ValueError) as error:  # the endpoint or the key file
+                raise Error(str(error)) from None
             work(settings, life, link)
             return
         from .devices import share_threads

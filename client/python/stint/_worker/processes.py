@@ -108,16 +108,18 @@ class Processes:
             self._free(slot)
 
     def _choose(self, needed: int) -> _Slot:
-        """Returns an idle slot. A task with needs has its first GPUs to itself."""
+        """Returns an idle slot. A task with needs has the GPUs of its process to itself."""
         if not needed or not self._gpus:
             return self._idle.pop()
-        used = {unit for slot in self._all if slot.payload is not None
-                for unit in slot.units[:slot.payload._gpus]}
+        size = max(needed, self._gpus // len(self._all))
+        used = {unit for slot in self._all if slot.payload is not None and slot.payload._gpus
+                for unit in slot.units}
         for slot in reversed(self._idle):
-            if len(slot.units) >= needed and used.isdisjoint(slot.units[:needed]):
+            if len(slot.units) == size and used.isdisjoint(slot.units):
                 break
         else:
-            slot.units = tuple(sorted(range(self._gpus), key=used.__contains__)[:needed])
+            slot = max(self._idle, key=lambda slot: len(slot.units))
+            slot.units = tuple(sorted(range(self._gpus), key=used.__contains__)[:size])
         self._idle.remove(slot)
         return slot
 

@@ -106,7 +106,7 @@ class Worker:
             if source:
                 self._settings.adopt(source)
         except (Error, OSError, ValueError) as error:
-            self._end(error)
+            self._end(Error(str(error)))
         if not self._ended.done():
             self._is_connected = True
             self._slots.connect(self._settings.describe())
