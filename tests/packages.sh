@@ -132,10 +132,10 @@ peers     nats-server      program  nats-server
 peers     rabbitmq-server  program  rabbitmq-server
 peers     beanstalkd       program  beanstalkd
 peers     python3-redis    python   redis
+functions redis-server     program  redis-server
+functions npm              program  npm
+functions python3-venv     python   ensurepip
 scripts   redis-server     program  redis-server
-scripts   npm              program  npm
-scripts   python3-celery   python   celery
-scripts   python3-rq       python   rq
 scripts   python3-distributed python distributed
 scripts   python3-pandas   python   pandas
 scripts   parallel         program  parallel
