@@ -6,6 +6,7 @@
 #
 #    STINT_BIN    directory of the programs       (.build/release)
 #    NODE         the Node to test                (node)
+#    ONLY         only files of tests with this in their names   (all)
 #    TYPES        directory with the types of Node        (/usr/share/nodejs/@types, of Debian)
 #
 #  Tier: clients
@@ -19,6 +20,7 @@ cd "$(dirname "$0")/../.." || exit
 node=${NODE:-node} package=$PWD/client/node limit=${TEST_TIMEOUT}s
 export STINT_KEYS=$home/keys TMPDIR=$home NODE_NO_WARNINGS=1
 unset STINT_KEY_FILE NODE_PATH
+[[ $node != /* ]] || PATH=${node%/*}:$PATH  # for npm, and the commands that it installs
 
 #  Installs the package into two folders, from its own folder and from its archive, without
 #  any download.
@@ -227,6 +229,9 @@ run_examples "$home/folder"
 ) || exit
 
 passed=0
-for file in tests/node/*.test.mjs; do begin_program "$(basename "$file")" "$node" "$file"; done
+for file in tests/node/*.test.mjs; do
+    [[ ${file##*/} = *"${ONLY:-}"* ]] || continue
+    begin_program "${file##*/}" "$node" --test-reporter tap "$file"
+done
 await_programs 0
 echo "Node $("$node" --version): examples, keys, types and bundles; $passed passed, 0 failed, 0 skipped"

@@ -1,0 +1,64 @@
+#!/bin/bash
+#  Runs the tests of the packages for Python and Node on the oldest and the newest versions.
+#  SPDX-License-Identifier: MPL-2.0
+#
+#    VERSIONS     only some interpreters, as in "python=3.9 nodejs=26"    (those of install.md)
+#    ONLY         only tests of Python, and files for Node, with this in their names   (all)
+#
+#  The interpreters are installed into .build/versions, and kept for the next run.
+#
+#  Tier: platforms
+#  Needs: nodejs npm node-typescript node-tweetnacl esbuild git tzdata registry
+
+set -uo pipefail
+cd "$(dirname "$0")/../.." || exit
+. tests/e2e/scene.sh versions
+. tests/e2e/install.sh
+
+#  Prints the oldest and the newest version in the manual's table: documented LANGUAGE
+documented ()
+{
+    sed -n "s/^| $1 | \([0-9.]*\) | \([0-9.]*\) |\$/\1 \2/p" common/docs/install.md
+}
+
+#  Installs an interpreter, and modules if it is Python: with_conda FOLDER INTERPRETER [MODULE...]
+with_conda ()
+{
+    micromamba create --quiet --yes --root-prefix "$1/cache" --prefix "$1/programs" \
+        --override-channels --channel conda-forge "$2" ${3:+pip} && rm -rf "$1/cache" || return
+    [ $# = 2 ] || "$1/programs/bin/python" -m pip install "${@:3}"
+}
+
+#  Runs the script of a package, and counts its tests: run_with python=VERSION | nodejs=VERSION
+run_with ()
+{
+    local folder=$PWD/.build/versions/${1/=/-} counts
+    echo "$1:"
+    if [[ $1 = python=* ]]; then
+        install_once with_conda "$folder" "$1" pyzmq msgpack pytest joblib cloudpickle
+        PYTHON=$folder/programs/bin/python bash tests/e2e/e2e_python.sh
+    else
+        install_once with_conda "$folder" "$1"
+        NODE=$folder/programs/bin/node bash tests/e2e/e2e_node.sh
+    fi > >(tee "$home/said") 2>&1
+    code=$?
+    wait $!
+    read -ra counts < <(tail -n 1 "$home/said" | grep -oE '[0-9]+ passed, [0-9]+ failed, .*')
+    passed=$((passed + ${counts[0]:-0})) skipped=$((skipped + ${counts[4]:-0}))
+    [ "$code" = 0 ] || failed=$((failed + (${counts[2]:-0} ? ${counts[2]:-0} : 1)))
+}
+
+read -r oldest_python newest_python < <(documented Python)
+read -r oldest_node newest_node < <(documented Node)
+grep -qxF "requires-python = \">=$oldest_python\"" client/python/pyproject.toml ||
+    fail 'pyproject.toml and install.md name different versions of Python'
+grep -qF "\"node\": \">=$oldest_node\"" client/node/package.json ||
+    fail 'package.json and install.md name different versions of Node'
+command -v micromamba > /dev/null ||
+    skip 'the interpreters are installed with micromamba; put micromamba into PATH'
+
+passed=0 failed=0 skipped=0
+all="python=$oldest_python python=$newest_python nodejs=$oldest_node nodejs=$newest_node"
+for version in ${VERSIONS:-$all}; do run_with "$version"; done
+echo "versions: $passed passed, $failed failed, $skipped skipped"
+[ "$failed" -eq 0 ]
