@@ -52,6 +52,7 @@ ABILITIES = {
 INHERITED = re.compile("PATH|USER|LOGNAME|CC|CI|PYTHON|PKG_CONFIG_PATH|LD_LIBRARY_PATH|"
                        "TEST_TIMEOUT|SEED|ONLY|FULL|KEEP|DELAYS")
 INHERITED_FOR_REGISTRY = re.compile("npm_config_.*|https_proxy|NODE_EXTRA_CA_CERTS", re.I)
+INHERITED_FOR_PLATFORMS = re.compile("HF_ENDPOINT|HF_HUB_.*|SSL_CERT_FILE|REQUESTS_CA_BUNDLE")
 
 #  A script's own waits fail first, with a better message. The runner ends a script that has
 #  printed nothing for this many times TEST_TIMEOUT.
@@ -161,6 +162,8 @@ class Run:
             values["npm_config_cache"] = str(Path(".build/npm-cache").resolve())
         for name, value in os.environ.items():
             if INHERITED.fullmatch(name) or (online and INHERITED_FOR_REGISTRY.fullmatch(name)):
+                values[name] = value
+            elif self.test.tier == "platforms" and INHERITED_FOR_PLATFORMS.fullmatch(name):
                 values[name] = value
         if self.test.tier == "sanitize":
             values["SANITIZE_FLAGS"] = "-fsanitize=address,undefined"
