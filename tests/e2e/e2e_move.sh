@@ -155,6 +155,21 @@ new group set tight max_tasks=2 || fail 'the limit stays'
 end "$last"
 [ "$code" = 0 ] || fail "a group that was full: exit $code"
 
+#  An interrupted import counts only the tasks that the broker has accepted
+new group set narrow max_tasks=3 || fail 'no limit is set'
+seq -f '{"group":"narrow","payload":"%g"}' 10 > "$home/ten"
+begin narrow env --default-signal=INT stint -b "$new" --timeout 1s import "$home/ten"
+await_from "$last" 'the import waits' grep -q 'waiting for room' "$home/narrow.log"
+kill -INT "$last"
+end "$last"
+has 'imported 3 tasks; the same command continues there' cat "$home/narrow.log"
+
+#  A key that another push holds is not the sign of an earlier import
+new push narrower other --unique k > /dev/null || fail 'no task has the key'
+found=$(stint -b "$new" import 2>&1 <<< '{"group":"narrower","payload":"a","unique":"k"}')
+[ "$found" = 'stint: left out 1 task whose unique key is taken
+stint: imported 0 tasks' ] || fail "a taken key: $found"
+
 #  Lines with unique keys travel in lists, with the effect of single pushes
 keyed () { seq -f '{"group":"keyed","payload":"x","unique":"%g"}' "$@"; }
 keyed 2 2 3000 > "$home/even"

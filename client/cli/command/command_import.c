@@ -289,7 +289,7 @@ s_take_unique (import_t *self)
     bool found = code == COMMAND_OK && stint_client_found (self->call->client);
     if (found && steps)
         code = s_check_holder (self);
-    self->known += found && code == COMMAND_OK;
+    self->taken += found && code == COMMAND_OK;
     self->pushed += code == COMMAND_OK && !found;
     return s_remember (self, IMPORT_SINGLE, self->single, code);
 }
@@ -485,12 +485,16 @@ s_report (const import_t *self, int code)
     if (self->schedules > 0)
         command_notice (self->call, "created %" PRIu64 " schedule%s", self->schedules,
                         self->schedules == 1 ? "" : "s");
-    if (self->known != 1)
-        snprintf (count, sizeof count, "all %" PRIu64 " tasks", self->known);
+    if (self->taken > 0 && !self->call->json)
+        command_notice (self->call, "left out %" PRIu64 " task%s whose unique key is taken",
+                        self->taken, self->taken == 1 ? "" : "s");
+    if (self->known != 1 || self->taken > 0)
+        snprintf (count, sizeof count, "%s%" PRIu64 " task%s",
+                  self->taken > 0 ? "" : "all ", self->known, self->known == 1 ? "" : "s");
     if (self->call->json) {
         stint_json_t json = stint_json_begin (stdout);
         stint_json_number (&json, "imported", self->pushed);
-        stint_json_number (&json, "known", self->known);
+        stint_json_number (&json, "known", self->known + self->taken);
         stint_json_text (&json, "batch", self->name);
         stint_json_number (&json, "schedules", self->schedules);
         stint_json_end_line (&json);
@@ -498,36 +502,46 @@ s_report (const import_t *self, int code)
     else if (self->pushed == 0 && self->known > 0 && code == COMMAND_OK)
         command_notice (self->call,
                         "%s %s imported before, as batch %s\n"
-                        "       to import all lines once more, add --batch NAME",
-                        count, self->known == 1 ? "was" : "were", self->name);
+                        "       to import %s lines once more, add --batch NAME",
+                        count, self->known == 1 ? "was" : "were", self->name,
+                        self->taken > 0 ? "these" : "all");
     else
         command_notice (self->call, "imported %" PRIu64 " task%s%s%s", self->pushed,
                         self->pushed == 1 ? "" : "s", known,
                         code == COMMAND_OK ? "" : rest);
 }
 
-//  Corrects the number of pushed tasks after the broker has refused the last ones, and
-//  finds the line of the first of them. The broker answers late, and may have accepted more
-//  tasks than the client has heard of.
+//  Asks how many tasks the open batch has. The broker answers pushes late, and may have
+//  accepted more tasks than the client has heard of.
 
-static void
-s_count_accepted (import_t *self)
+static bool
+s_ask_accepted (import_t *self, uint64_t *accepted)
 {
     stint_bytes_t map;
-    uint64_t line = self->refused;
-    if (!self->batch)
-        return;
-    self->refused = 0;
     stint_query_t query = {.what = "batches", .batch = stint_batch_number (self->batch)};
     if (stint_client_query (self->call->client, &query, &map) != STINT_OK
         || answer_count (map, FIELD_BATCHES) != 1)
-        return;
-    uint64_t accepted = answer_number (answer_first (map, FIELD_BATCHES), FIELD_PUSHED);
+        return false;
+    *accepted = answer_number (answer_first (map, FIELD_BATCHES), FIELD_PUSHED);
+    return true;
+}
+
+//  Reduces the number of pushed tasks to those that the broker has acknowledged. If it has
+//  refused the others, finds the line of the first of them.
+
+static void
+s_count_accepted (import_t *self, bool interrupted)
+{
+    stint_progress_t progress;
+    stint_batch_progress (self->batch, &progress);
+    uint64_t accepted = progress.pushed;
+    bool exact = !interrupted && s_ask_accepted (self, &accepted);
     uint64_t place = self->sets [self->present].place;
-    uint64_t refused = place > accepted ? place - accepted : 0;
-    self->pushed -= refused < self->pushed ? refused : self->pushed;
-    if (refused < IMPORT_LINES)
-        self->refused = refused > 0 ? self->lines [(accepted + 1) % IMPORT_LINES] : line;
+    uint64_t open = place > accepted ? place - accepted : 0;
+    self->pushed -= open < self->pushed ? open : self->pushed;
+    if (open > 0)
+        self->refused =
+            exact && open < IMPORT_LINES ? self->lines [(accepted + 1) % IMPORT_LINES] : 0;
 }
 
 static int
@@ -541,8 +555,8 @@ s_import (import_t *self, input_t *input)
     code = earlier == COMMAND_OK ? code : earlier;
     int rc = code == COMMAND_OK ? import_do (self, import_flush)
                                 : import_try (self, import_flush, &status);
-    if (rc != COMMAND_OK && rc != COMMAND_INTERRUPTED)
-        s_count_accepted (self);
+    if (rc != COMMAND_OK && self->batch)
+        s_count_accepted (self, rc == COMMAND_INTERRUPTED);
     stint_batch_close (&self->batch);
     if (code == COMMAND_OK)
         code = rc;
@@ -585,7 +599,8 @@ static const char s_text [] =
     "    echo '{\"group\":\"mail\",\"payload\":\"hello\",\"priority\":7}' | stint "
     "import\n\n"
     "Repeat an interrupted import to resume it. A task is pushed twice only if it\n"
-    "has a \"unique\" key and has already ended.\n";
+    "has a \"unique\" key and has already ended. A line whose key is taken is left\n"
+    "out. The import waits at least a minute for room, however short --timeout is.\n";
 
 const command_t command_import = {
     .name = "import",

@@ -53,6 +53,7 @@ typedef struct {
     import_places_t places;           //  Where the tasks of earlier lines are
     uint64_t pushed;                  //  Tasks that were pushed
     uint64_t known;                   //  Tasks that were there before
+    uint64_t taken;                   //  Lines whose unique key was taken
     uint64_t schedules;               //  Schedules that were created
     uint64_t results;                 //  Results that were left out
     bool has_meta;                    //  The client has the metadata of a line

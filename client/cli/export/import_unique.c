@@ -150,7 +150,7 @@ s_push (import_t *self)
 static void
 s_count (import_t *self, const s_line_t *line)
 {
-    self->known += line->found;
+    self->taken += line->found;
     self->pushed += !line->found;
     if (line->origin > 0)
         import_places_add (&self->places, line->origin, IMPORT_SINGLE, line->task);
