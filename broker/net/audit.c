@@ -42,9 +42,10 @@ s_tell_evicted (audit_t *self, const core_t *core, int64_t now)
             ? "give the broker more memory, or shorten keep_results of the groups"
         : tasks > 0   ? "raise limits/tasks, or max_tasks and max_bytes of the "
                         "groups; or shorten their keep_results"
-        : batches > 0 ? "raise limits/batches"
-        : groups > 0  ? "raise limits/groups"
-                      : "raise limits/producers, or let clients say BYE";
+        : batches > 0 ? "raise limits/batches or the memory budget"
+        : groups > 0
+            ? "raise limits/groups"
+            : "raise limits/producers or the memory budget, or let clients say BYE";
     stint_log (
         STINT_LOG_WARNING, "room.made", stint_field_number ("ended_tasks_forgotten", tasks),
         stint_field_number ("batches", batches), stint_field_number ("groups", groups),

@@ -7,27 +7,28 @@
 #include <stdbool.h>
 #include <string.h>
 
+#define MANAGE ", for which an access key needs --manage"
 #define PURGE "stint group purge GROUP"
 #define REMOVE "stint group remove --force GROUP"
 
 static const stint_full_row_t s_rows [STINT_FULL_NONE] = {
     [STINT_FULL_TASKS] = {"tasks", "limits/tasks",
                           "the broker holds as many tasks as its limits/tasks allows", NULL,
-                          "start workers, or delete the tasks of a group", PURGE},
+                          "start workers, or delete the tasks of a group" MANAGE, PURGE},
     [STINT_FULL_KEYS] =
         {"keys", "limits/tasks",
          "the broker keeps as many unique keys as its limits/tasks allows", NULL,
          "wait until the unique_for of keys is over, or stop the workers of a group and "
-         "delete the whole group with its tasks and keys",
+         "delete the whole group with its tasks and keys" MANAGE,
          REMOVE},
     [STINT_FULL_DEPENDENCIES] =
         {"dependencies", "limits/tasks",
          "tasks wait for as much as the broker's limits/tasks allows", NULL,
-         "delete the tasks of a group that has blocked tasks", PURGE},
+         "delete the tasks of a group that has blocked tasks" MANAGE, PURGE},
     [STINT_FULL_STEPS] =
         {"steps", "limits/tasks", "the number of steps has reached limits/tasks",
          "the broker holds nearly as many steps as its limits/tasks allows",
-         "delete the tasks of a group whose tasks have steps", PURGE " --running"},
+         "delete the tasks of a group whose tasks have steps" MANAGE, PURGE " --running"},
     [STINT_FULL_CHILDREN] =
         {"children", "limits/batches and limits/groups",
          "the broker has no room for the batch of the children: see its limits/batches and "
@@ -35,11 +36,13 @@ static const stint_full_row_t s_rows [STINT_FULL_NONE] = {
          NULL, "let other tasks and their children finish", ""},
     [STINT_FULL_GROUPS] = {"groups", "limits/groups",
                            "the broker has as many groups as its limits/groups allows",
-                           NULL, "delete a group that has no workers, with its tasks",
+                           NULL,
+                           "delete a group that has no workers, with its tasks" MANAGE,
                            REMOVE},
     [STINT_FULL_BATCHES] = {"batches", "limits/batches",
                             "the broker has as many batches as its limits/batches allows",
-                            NULL, "delete the tasks of a batch that no client waits for",
+                            NULL,
+                            "delete the tasks of a batch that no client awaits" MANAGE,
                             "stint batch cancel NAME && stint batch drop NAME"},
     [STINT_FULL_PRODUCERS] =
         {"producers", "limits/producers",
@@ -71,8 +74,11 @@ static const stint_full_row_t s_rows [STINT_FULL_NONE] = {
                           "stop consumers that wait for tasks over HTTP or SQS", ""},
     [STINT_FULL_MEMORY] =
         {"memory", "limits/memory_budget",
-         "the broker uses as much memory as its limits/memory_budget allows", NULL,
-         "start workers, or delete a group with its tasks and reserved keys", REMOVE},
+         "a request does not fit into what is left of the broker's limits/memory_budget",
+         NULL,
+         "push fewer tasks at once, start workers, or delete a group with its tasks and "
+         "reserved keys" MANAGE,
+         REMOVE},
 };
 
 const stint_full_row_t *

@@ -102,6 +102,7 @@ await 'Node gives the advice' says 'limits/tasks allows; to make room, .*remove 
         await new Client(undefined, { timeout: '1s' }).push('b', 'x', { unique: 'u' })"
 alerted keys
 grep -q 'group "many" has reserved the most, 17000 keys' "$home/alert" || fail "$(cat "$home/alert")"
+says 'group "many" has reserved the most' ask status || fail "$(cat "$home/said")"
 
 #  A group that cannot be removed keeps its tasks
 must schedule set s many @yearly
@@ -123,12 +124,21 @@ must push w x --after 1,2
 must push w x --after 1,2
 check dependencies w push b x --after 1,2
 
+#  Evictions
+limit TASKS=1
+must push a x
+must cancel 1
+await 'the ended task is evicted' ticking ask -q --timeout 100ms push a x > /dev/null 2>&1
+says 'deleted early.*the memory budget' ask status || fail "$(cat "$home/said")"
+
 limit GROUPS=1
 must push a x
 check groups a push b x
 
 limit BATCHES=1
 must push a --batch one x
+await 'both commands of the advice reach the broker' \
+    says 'needs --manage: stint -b .* && stint -b ' ask -b "$STINT_BROKER" --timeout 1s batch set a/two
 check batches one push a --batch two x
 
 limit SCHEDULES=1

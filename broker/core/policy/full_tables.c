@@ -3,11 +3,14 @@
 
 #include "broker/core/policy/full_tables.h"
 
+#include <string.h>
+
 #include "broker/core/policy/memory_budget.h"
 #include "broker/core/policy/permission.h"
 #include "broker/core/policy/room.h"
 #include "broker/core/policy/scope.h"
 #include "broker/core/policy/unique_key.h"
+#include "broker/core/state/footprint.h"
 #include "broker/core/steps/policy.h"
 #include "broker/core/steps/policy_import.h"
 
@@ -89,6 +92,18 @@ s_has_room (core_t *core, int64_t now, stint_full_t table)
     return true;
 }
 
+//  Ends the reports of the groups whose tasks a table has refused.
+
+static void
+s_clear_groups (core_t *core, stint_full_t table)
+{
+    for (uint32_t slot = 1; slot <= core->groups.groups.used; slot++) {
+        group_full_t *full = &row_group (core, slot)->full;
+        if (full->at && strcmp (full->limit, stint_full_row (table)->setting) == 0)
+            full->at = 0;
+    }
+}
+
 void
 full_tables_sweep (core_t *core, int64_t now)
 {
@@ -99,7 +114,17 @@ full_tables_sweep (core_t *core, int64_t now)
             continue;
         refusal->first = 0;
         core->full.reported--;
+        if (table == STINT_FULL_TASKS || table == STINT_FULL_MEMORY)
+            s_clear_groups (core, table);
     }
+}
+
+bool
+full_tables_is_of_keys (const core_t *core, stint_full_t table)
+{
+    uint64_t bytes = (uint64_t) core->reserved.keys.count * RESERVED_KEY_BYTES;
+    return table == STINT_FULL_KEYS
+           || (table == STINT_FULL_MEMORY && bytes >= core->limits.tables_max / 4);
 }
 
 uint32_t

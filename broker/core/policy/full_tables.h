@@ -23,6 +23,10 @@ void full_tables_note_reply (core_t *core, int64_t now, const reply_t *reply);
 //  Ends the reports that are over.
 void full_tables_sweep (core_t *core, int64_t now);
 
+//  Returns true for the table of keys, and for the memory while reserved keys take a
+//  quarter of it.
+bool full_tables_is_of_keys (const core_t *core, stint_full_t table);
+
 //  Returns the slot of the group with the most reserved keys, and sets *count to their
 //  number. Returns 0 if no key is reserved, or the asker may not see all of that group.
 uint32_t full_tables_top_group (const core_t *core, const right_t *asker, uint64_t *count);

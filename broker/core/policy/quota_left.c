@@ -8,6 +8,18 @@
 #include "broker/core/policy/unique_key.h"
 #include "broker/core/state/footprint.h"
 
+#define REFUSAL(entries, remedy)                                                           \
+    "the key has as many " entries                                                         \
+    " as its quota allows while the broker is short of room for them: " remedy
+
+static const char s_keys [] = REFUSAL (
+    "reserved keys", "wait until their unique_for is over, or have their group removed");
+static const char s_results [] =
+    REFUSAL ("results", "seal their batches, and collect them");
+static const char s_batches [] =
+    REFUSAL ("batches", "seal them, and collect their results");
+static const char s_schedules [] = REFUSAL ("schedules", "remove one");
+
 static bool
 s_is_scarce (uint64_t taken, uint64_t room)
 {
@@ -33,14 +45,11 @@ s_account (const core_t *core, const right_t *asker)
 //  Checks a request for `more` entries by an owner that has `left` entries of `bytes`
 //  bytes.
 
-static const char *
-s_full (const core_t *core, const right_t *asker, uint64_t left, uint64_t more,
-        uint64_t bytes)
+static bool
+s_is_full (const core_t *core, const right_t *asker, uint64_t left, uint64_t more,
+           uint64_t bytes)
 {
-    return left > 0 && permission_full (core, asker, left + more, left * bytes)
-               ? "the key has as many reserved keys, results, batches or schedules as its "
-                 "quota allows while the broker is short of room for them"
-               : NULL;
+    return left > 0 && permission_full (core, asker, left + more, left * bytes);
 }
 
 //  The scan is needed only when the tables are nearly full of entries of any kind.
@@ -75,26 +84,28 @@ const char *
 quota_left_full_push (const core_t *core, const right_t *asker, uint32_t batch,
                       uint64_t count, uint64_t keys)
 {
-    const char *full = NULL;
     if (!asker || row_batch (core, batch)->parent)
         return NULL;
-    if (keys > 0 && s_is_scarce (core_keys_taken (core), unique_key_most (core)))
-        full = s_full (core, asker, s_account (core, asker)->reserved, keys,
-                       RESERVED_KEY_BYTES);
-    if (!full && batch
-        && s_is_scarce (core->groups.kinds.accounts.pinned.results, s_task_room (core)))
-        full = s_full (core, asker, s_account (core, asker)->pinned.results, count,
-                       FOOTPRINT_TASK);
-    return full;
+    if (keys > 0 && s_is_scarce (core_keys_taken (core), unique_key_most (core))
+        && s_is_full (core, asker, s_account (core, asker)->reserved, keys,
+                      RESERVED_KEY_BYTES))
+        return s_keys;
+    if (batch
+        && s_is_scarce (core->groups.kinds.accounts.pinned.results, s_task_room (core))
+        && s_is_full (core, asker, s_account (core, asker)->pinned.results, count,
+                      FOOTPRINT_TASK))
+        return s_results;
+    return NULL;
 }
 
 const char *
 quota_left_full_batch (const core_t *core, const right_t *asker)
 {
     uint32_t taken = core->groups.kinds.accounts.pinned.batches;
-    return asker && s_is_scarce (taken, core->batches.batches.capacity) ? s_full (
-               core, asker, s_account (core, asker)->pinned.batches, 1, sizeof (batch_t))
-                                                                        : NULL;
+    if (!asker || !s_is_scarce (taken, core->batches.batches.capacity))
+        return NULL;
+    uint64_t own = s_account (core, asker)->pinned.batches;
+    return s_is_full (core, asker, own, 1, sizeof (batch_t)) ? s_batches : NULL;
 }
 
 const char *
@@ -106,5 +117,5 @@ quota_left_full_schedule (const core_t *core, const right_t *asker)
         return NULL;
     for (uint32_t slot = 1; slot <= rows->used; slot++)
         own += right_owns (asker, timetable_owner (&rows->pool [slot]));
-    return s_full (core, asker, own, 1, sizeof (timetable_row_t));
+    return s_is_full (core, asker, own, 1, sizeof (timetable_row_t)) ? s_schedules : NULL;
 }

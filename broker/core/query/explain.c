@@ -760,7 +760,7 @@ s_evicted (explain_t *self)
     stint_words_count (&self->words, self->group->evicted, "ended task");
     explain_add (self, " was evicted with its outcome, because there was no room for new "
                        "ones: raise max_tasks or max_bytes of the group or the broker's "
-                       "limits/tasks, or set a shorter keep_results");
+                       "limits/tasks or memory budget, or set a shorter keep_results");
     explain_gate (self, "evicted");
     explain_number (self, FIELD_TASKS, self->group->evicted);
 }

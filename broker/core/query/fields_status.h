@@ -38,8 +38,9 @@
     NUMBER (refused_at, query_span (refusal->last, now),                                   \
             "milliseconds since the latest refusal")                                       \
     TEXT (top_group, top ? row_group (core, top)->name : "",                               \
-          "of the table `keys`: the group with the most reserved keys; empty unless the "  \
-          "access key can see all tasks of that group")                                    \
+          "of the table `keys`, and of `memory` while reserved keys take a quarter of "    \
+          "it: the group with the most reserved keys; empty unless the access key can "    \
+          "see all tasks of that group")                                                   \
     NUMBER (top_keys, reserved, "reserved keys of that group")
 
 //  Its store.

@@ -677,8 +677,9 @@ s_full_tables (core_t *core, const right_t *asker, int64_t now)
         if (!refusal->first)
             continue;
         uint64_t reserved = 0;
-        uint32_t top =
-            table == STINT_FULL_KEYS ? full_tables_top_group (core, asker, &reserved) : 0;
+        uint32_t top = full_tables_is_of_keys (core, table)
+                           ? full_tables_top_group (core, asker, &reserved)
+                           : 0;
         size_t map = stint_write_map_open (out);
         QUERY_WRITE (FIELDS_OF_TABLE)
         stint_write_map_close (out, map);

@@ -36,6 +36,9 @@
 //  Hint for a group that is full
 #define MORE_TASKS(setting)                                                                \
     "limits: stint group list      more: stint group set GROUP " setting "=N"
+#define MORE_QUOTA                                                                         \
+    "its quotas, on the broker's machine: stint key show NAME      more: raise max_tasks " \
+    "or max_bytes in the broker's file for that key"
 
 void
 command_set_broker (const command_call_t *call)
@@ -140,11 +143,16 @@ s_advise_limit (const char *reason, stint_words_t *words)
     if (table != STINT_FULL_NONE)
         stint_full_advise (words, table, "      ");
     else if (strstr (reason, "store/size_max")) {
-        stint_words_add (words, "delete tasks: stint drop, stint group purge      or ");
+        stint_words_add (words,
+                         "delete tasks, for which an access key needs --manage: stint "
+                         "drop; stint group purge      or ");
         stint_full_advise_raise (words, "store/size_max");
     }
     if (table == STINT_FULL_KEYS)
         stint_words_add (words, "      the group with the most keys: stint alerts");
+    if (table == STINT_FULL_MEMORY)
+        stint_words_add (words,
+                         "      the group, if its keys fill the memory: stint alerts");
     return words->size > 0 ? words->text : NULL;
 }
 
@@ -179,20 +187,19 @@ command_pushed (const command_call_t *call, const char *group, stint_status_t st
     static const struct {
         const char *part;  //  Part of the broker's reason
         const char *hint;  //  What helps
-    } hints [] = {
-        {"drains", "details: stint status      resume: stint group resume GROUP"},
-        {"deleted or moved", "save the tasks that it has: stint backup FILE"},
-        {"does not respond", "check the disk on the broker's machine: dmesg"},
-        {"disk is too slow", "wait longer for it: --timeout 5m"},
-        {"the disk", "free space on it, then try again"},
-        {"older broker", "the brokers: stint cluster"},
-        {"different needs", "as in: mem=16 for all tasks that need 9 to 16"},
-        {"key_tasks", MORE_TASKS ("key_tasks")},
-        {"key_bytes", MORE_TASKS ("key_bytes")},
-        {"the key has", "its limits, on the broker's machine: stint key show NAME"},
-        {"its max_bytes allows", MORE_TASKS ("max_bytes")},
-        {"max_tasks", MORE_TASKS ("max_tasks")},
-        {"", NULL}};
+    } hints [] = {{"drains", "details: stint status      resume: stint group resume GROUP"},
+                  {"deleted or moved", "save the tasks that it has: stint backup FILE"},
+                  {"does not respond", "check the disk on the broker's machine: dmesg"},
+                  {"disk is too slow", "wait longer for it: --timeout 5m"},
+                  {"the disk", "free space on it, then try again"},
+                  {"older broker", "the brokers: stint cluster"},
+                  {"different needs", "as in: mem=16 for all tasks that need 9 to 16"},
+                  {"key_tasks", MORE_TASKS ("key_tasks")},
+                  {"key_bytes", MORE_TASKS ("key_bytes")},
+                  {"the key has", MORE_QUOTA},
+                  {"its max_bytes allows", MORE_TASKS ("max_bytes")},
+                  {"max_tasks", MORE_TASKS ("max_tasks")},
+                  {"", NULL}};
     if (status != STINT_ERR_FULL)
         return command_code (call, status);
     const char *text = stint_client_error (call->client);
@@ -200,8 +207,15 @@ command_pushed (const command_call_t *call, const char *group, stint_status_t st
     while (!strstr (text, hints [at].part))
         at++;
     stint_words_t limit = {.size = 0};
-    const char *hint = hints [at].hint ? hints [at].hint : s_advise_limit (text, &limit);
-    return command_fail (COMMAND_FULL, hint, "no %s group \"%s\": %s",
+    if (!hints [at].hint)
+        s_advise_limit (text, &limit);
+    else {
+        stint_words_add (&limit, hints [at].hint);
+        if (call->key_file && strstr (limit.text, " GROUP"))
+            stint_words_add (&limit, "      for this, an access key needs --manage");
+    }
+    return command_fail (COMMAND_FULL, limit.size > 0 ? limit.text : NULL,
+                         "no %s group \"%s\": %s",
                          at < 3 ? "task for" : "room for a task of", group,
                          *text ? text : stint_strerror (status));
 }

@@ -79,9 +79,9 @@ s_put_with_options (FILE *file, const char *hint)
     const char *at = hint;
     for (const char *next = hint; (next = strstr (next, "stint"));) {
         size_t size = strcspn (next, " ");
-        bool begins = next == hint
-                      || (next >= hint + 2 && next [-1] == ' '
-                          && (next [-2] == ':' || next [-2] == ';'));
+        bool begins =
+            next == hint
+            || (next >= hint + 2 && next [-1] == ' ' && strchr (":;&", next [-2]));
         begins &= s_takes_options (next, size);
         next += size;
         if (!begins)

@@ -13,6 +13,7 @@
 #include "client/library/stint_client_key.h"
 #include "client/library/stint_client_member.h"
 #include "client/shared/alerts/alert.h"
+#include "client/shared/alerts/alert_table.h"
 #include "client/shared/print/answer.h"
 #include "client/shared/print/stopped.h"
 #include "client/shared/print/task_view.h"
@@ -49,13 +50,19 @@ static const command_option_t s_ping_options [] = {
     OPTIONS_END,
 };
 
-//  Prints a line if the store is stalled, full or nearly full.
+//  Prints a line if the store is stalled, full or nearly full, and if reserved keys fill a
+//  table, because the columns of the groups do not show them.
 
 static void
-s_print_space (stint_bytes_t store)
+s_print_space (stint_bytes_t map)
 {
     alerts_t alerts = {.late_ms = 0};
-    alert_store (&alerts, store);
+    alert_store (&alerts, answer_value (map, FIELD_STORE));
+    stint_bytes_t tables = answer_elements (map, FIELD_FULL_TABLES);
+    for (stint_bytes_t table; answer_next (&tables, &table);) {
+        if (answer_number (table, FIELD_TOP_KEYS) > 0)
+            alert_table (&alerts, table);
+    }
     for (size_t at = 0; at < alerts.count; at++)
         puts (alerts.list [at].text);
     alerts_clear (&alerts);
@@ -76,7 +83,7 @@ s_print_broker (const command_call_t *call, stint_bytes_t map)
     uint64_t workers = answer_number (map, FIELD_WORKERS);
     printf ("  %s worker%s\n", text_number (workers, call->terminal, number),
             workers == 1 ? "" : "s");
-    s_print_space (store);
+    s_print_space (map);
 }
 
 //  Prints a line about the cluster that the broker leads, if there is one: "all well", or
@@ -185,25 +192,27 @@ s_print_errors (stint_bytes_t groups)
 }
 
 //  Prints what the broker has deleted early to free space, and which setting prevents
-//  this.
+//  this. The counts do not tell which limit was reached, unless the memory is short now.
 
 static void
 s_print_evicted (stint_bytes_t map)
 {
-    static const struct {
+    bool memory = answer_number (answer_value (map, FIELD_STORE), FIELD_BUDGET_LEVEL) > 1;
+    const struct {
         const char *name;
         const char *one;
         const char *many;
         const char *advice;
     } kinds [] = {
         {FIELD_EVICTED_TASKS, "ended task was", "ended tasks were",
-         "raise limits/tasks, or max_tasks and max_bytes of the group; or shorten "
-         "keep_results"},
+         memory ? "give the broker more memory, or shorten keep_results"
+                : "raise the limit that was reached (the memory budget, limits/tasks, or "
+                  "max_tasks or max_bytes of the group), or shorten keep_results"},
         {FIELD_EVICTED_BATCHES, "ended batch was", "ended batches were",
-         "raise limits/batches"},
+         "raise limits/batches or the memory budget"},
         {FIELD_EVICTED_GROUPS, "idle group was", "idle groups were", "raise limits/groups"},
         {FIELD_EVICTED_PRODUCERS, "silent producer was", "silent producers were",
-         "raise limits/producers, or let clients say BYE"}};
+         "raise limits/producers or the memory budget, or let clients say BYE"}};
     for (size_t at = 0; at < sizeof kinds / sizeof kinds [0]; at++) {
         uint64_t count = answer_number (map, kinds [at].name);
         if (count > 0)
@@ -318,7 +327,7 @@ s_check_ready (const command_call_t *call)
                              "%s is a standby whose version does not report readiness",
                              broker);
     if (standby == STINT_STANDBY_UNREADY)
-        return command_fail (COMMAND_FULL, "details: its log, and stint cluster",
+        return command_fail (COMMAND_FULL, "details are in its log, and in: stint cluster",
                              "%s is not ready: %s", broker,
                              stint_client_error (call->client));
     if (status == STINT_OK && answer_number (answer, FIELD_STALLED) > 0)

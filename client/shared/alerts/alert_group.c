@@ -142,7 +142,7 @@ s_full (alerts_t *self, stint_bytes_t group, const char *name)
         return;
     if (strncmp (limit, "max_", 4) != 0) {
         alert_say (alert,
-                   "the broker refuses tasks of \"%s\": it has as many as its %s allows",
+                   "the broker refuses tasks of \"%s\": they do not fit within its %s",
                    name, limit);
         return;
     }

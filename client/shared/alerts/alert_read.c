@@ -133,8 +133,8 @@ s_take_memory (alerts_t *self, stint_bytes_t store)
     alert_say (alert_add (self, "memory", ALERT_WAITS, ""),
                "the broker uses %" PRIu64
                " %% of what its memory budget of %s leaves for tasks and keys: "
-               "it %s ended tasks, and refuses pushes at 100 %% (start workers, delete "
-               "tasks, or give the broker more memory)",
+               "it %s ended tasks, and refuses a push that could exceed 100 %% (start "
+               "workers, delete tasks, or give the broker more memory)",
                answer_number (store, FIELD_BUDGET_USED) * 100 / most, budget,
                level > 1 ? "evicts" : "will soon evict");
 }

@@ -378,6 +378,7 @@ Test (core_quota, reserved_keys_count_while_their_table_is_nearly_full_also_afte
     rig_crash (rig, rig->sealed);
     s_connect ();
     cr_assert_str_eq (s_leave_token (s_scene.client, 6), "FULL");
+    cr_assert (strstr (rig->last.reply.text, "wait until their unique_for is over"));
     cr_assert_str_eq (s_push ("cheese", 1), "ACCEPTED");
     uint32_t session = core_open (rig->core, rig->now, &other);
     rig->peers [session]++;

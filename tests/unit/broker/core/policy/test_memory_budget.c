@@ -4,6 +4,8 @@
 #include "broker/core/policy/memory_budget.h"
 #include "broker/core/policy/memory_forecast.h"
 #include "broker/core/state/footprint.h"
+#include "client/shared/print/answer.h"
+#include "tests/support/rig_query.h"
 #include "tests/support/rig_request.h"
 
 #include <criterion/criterion.h>
@@ -160,6 +162,36 @@ Test (memory_budget, reserved_keys_exceed_limits_tasks_unless_a_member_is_older)
     cr_assert_eq (s_rig->core->reserved.keys.count, 0);
     s_sequence = 1;  //  The broker has forgotten the producer
     cr_assert_str_eq (s_push ("unique", DAY_MS), "ACCEPTED");
+}
+
+//  Returns the number of reserved keys that the report of a full memory names.
+
+static uint64_t
+s_top_keys (void)
+{
+    stint_bytes_t status = rig_query (s_rig, s_client, "status", "", NULL, NULL);
+    return answer_number (answer_first (status, FIELD_FULL_TABLES), FIELD_TOP_KEYS);
+}
+
+Test (memory_budget, a_group_is_named_only_if_reserved_keys_take_much_of_the_memory)
+{
+    cr_assert_str_eq (s_push ("unique", DAY_MS), "ACCEPTED");
+    s_cancel (1, 1 + s_fill (NULL, 0));
+    cr_assert_eq (s_top_keys (), 0);
+    while (s_rig->core->reserved.keys.count * RESERVED_KEY_BYTES < TABLES / 2) {
+        uint64_t first = s_sequence;
+        s_pass (1000);
+        s_cancel (first, s_fill ("unique", DAY_MS));
+    }
+    cr_assert_eq (s_top_keys (), s_rig->core->reserved.keys.count);
+}
+
+Test (memory_budget, the_longest_list_fits_into_the_smallest_budget)
+{
+    state_limits_t least = rig_limits ();
+    memory_budget_set (&least, MEMORY_LEAST);
+    s_rig->core->limits.tables_max = least.tables_max;
+    cr_assert (memory_budget_has_tasks (s_rig->core, MEMORY_FOR_PUSH, STINT_LIST_MAX, 0));
 }
 
 Test (memory_budget, a_process_that_stays_too_large_refuses_at_once_and_evicts_later)

@@ -113,6 +113,16 @@ Test (alert_table, a_refused_group_is_a_part_of_the_alert_for_the_table_of_tasks
     cr_expect (alert_includes (&s_alerts.list [0], "full:bread"));
 }
 
+Test (alert_table, the_alert_for_a_refused_group_ends_with_that_for_the_table)
+{
+    rig_push (s_rig, s_client, "bread", 1, 4, "x");
+    rig_push (s_rig, s_client, "bread", 5, 1, "x");
+    rig_ask (s_rig, s_client, STP_CANCEL, "i", 1, 0, 0);
+    cr_expect_str_eq (s_full_after (11000), "");
+    for (size_t at = 0; at < s_alerts.count; at++)
+        cr_expect_str_neq (s_alerts.list [at].kind, "full");
+}
+
 Test (alert_table, an_idle_group_is_room_and_is_not_evicted_to_find_that_out)
 {
     rig_push (s_rig, s_client, "bread", 1, 1, "x");
