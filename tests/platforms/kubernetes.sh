@@ -124,7 +124,7 @@ for module in os, msgpack, zmq: print(os.path.dirname(module.__file__))')
     add_files python "${paths[@]}"
     block '# jobs.py' python | install -D /dev/stdin $layers/python/app/jobs.py
     cp -r "$top/client/python/stint" $layers/python/app
-    import_image registry.example/mail:1 '{"Env": ["PATH=/usr/bin"]}' python
+    import_image registry.example/mail:1 '{"Env": ["PATH=/usr/bin"], "WorkingDir": "/app"}' python
 
     add_programs node node
     #  Debian's node loads some of its own modules from files.

@@ -108,7 +108,7 @@ class Pages(scene.Scene):
 
     def test_the_app_on_the_page_of_the_package_runs(self):
         self.write("README.md")
-        self.addCleanup(self.end, self.start(sys.executable, "sums.py"))
+        self.addCleanup(self.end, self.start(sys.executable, "-m", "stint", "sums:app"))
         self.assertEqual(self.printed("use.py"), "3\n7\n")
 
     @unittest.skipUnless(importlib.util.find_spec("pytest"), "there is no pytest")

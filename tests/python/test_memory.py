@@ -20,10 +20,12 @@ import msgpack.fallback
 import scene
 import stint
 from scene import TIMEOUT
-from stint import _memory, _route, _share
+from stint import _route, _share
 from stint import _wire as wire
 from stint._worker.pipe import Codec
 
+_memory = _share.memory
+needs_memory = unittest.skipUnless(_memory, "this Python was built without memfd_create")
 SIZES = [0, 4096, 4097, 8191, 8192, 65536, 100_000, 1 << 20, (1 << 20) + 1]
 
 
@@ -40,6 +42,7 @@ def files():
     return len(os.listdir("/proc/self/fd"))
 
 
+@needs_memory
 class Pair(unittest.TestCase):
     """Both sides of a memory in one process."""
 
@@ -96,6 +99,7 @@ class Pair(unittest.TestCase):
                 self.sides[1].take(place, size)
 
 
+@needs_memory
 class Channel(unittest.TestCase):
 
     def test_a_body_is_read_once_if_its_array_arrives_in_parts(self):
@@ -114,6 +118,7 @@ class Channel(unittest.TestCase):
                 child.close()
 
 
+@needs_memory
 class Shared(scene.Scene):
 
     def echo(self, group, options=""):

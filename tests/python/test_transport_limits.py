@@ -127,7 +127,8 @@ class Broker(scene.Scene):
                 for _ in range(12):
                     self.assertEqual(client.payload(client.push("off", body)), body)
                 self.assertEqual(client._run.engine._parts[2].is_direct(), direct == "yes")
-                self.assertEqual("memfd:stint" in self.read_proc("maps"), memory == "yes")
+                self.assertEqual("memfd:stint" in self.read_proc("maps"),
+                                 memory == "yes" and hasattr(os, "memfd_create"))
 
 
 if __name__ == "__main__":

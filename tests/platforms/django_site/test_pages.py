@@ -82,7 +82,7 @@ class Pages(scene.Scene):
 
     def test_flask_fastapi_and_sqlalchemy(self):
         self.write("web-applications.md")
-        self.addCleanup(self.end, self.start(sys.executable, "jobs.py"))
+        self.addCleanup(self.end, self.start(sys.executable, "-m", "stint", "jobs:app"))
         self.assertEqual(self.printed("-c", FLASK), "8 delayed\nwelcomed user 42\n")
         self.assertEqual(self.printed("-Wignore", "-c", FASTAPI), "welcomed user 42\n")
         self.assertEqual(self.printed("-c", SQLALCHEMY), "True False\n" * 2)

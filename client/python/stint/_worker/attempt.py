@@ -18,7 +18,7 @@ from .._trace import enter
 from .._values import Body, Payload, handling, to_bytes
 from .._wire import DONE, FAILED, LATER, REFUSED
 from . import forks
-from .pipe import clock, describe_limit
+from .times import clock, describe_limit
 
 Handler = Callable[[Payload], Union[Body, Awaitable[Body]]]
 

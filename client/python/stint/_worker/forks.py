@@ -41,12 +41,18 @@ _private: weakref.WeakSet[socket.socket] = weakref.WeakSet()
 _IGNORE = Handler(lambda number: None)  # unlike SIG_IGN, programs do not inherit it
 
 
+def call_in_child(function: Callable[[], None]) -> None:
+    """Has each forked process call a function. Clients load this module on any system."""
+    if hasattr(os, "register_at_fork"):
+        os.register_at_fork(after_in_child=function)
+
+
 def _note_pid() -> None:
     global pid
     pid = os.getpid()
 
 
-os.register_at_fork(after_in_child=_note_pid)
+call_in_child(_note_pid)
 
 
 def keep_private(end: socket.socket) -> None:

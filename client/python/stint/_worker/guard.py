@@ -11,10 +11,12 @@ from __future__ import annotations
 import contextlib
 import functools
 import os
-import resource
 import signal
 import sys
 import time
+
+if sys.platform == "linux":
+    import resource
 
 RLIMIT_LOCKS = 10
 MARKS = 1 << 24  # of one worker

@@ -20,9 +20,9 @@ from .._log import log
 from .._values import Payload
 from .._wire import FAILED
 from .attempt import Handler, Outcome, about, call, call_async
-from .pipe import clock
 from .settings import Renewal
 from .slots import Key, Said, Slots
+from .times import clock
 
 HUNG_SECONDS = 5.0  # after which a thread that goes on is reported
 LATE_SECONDS = 1.0  # after which a coroutine that could not start is reported

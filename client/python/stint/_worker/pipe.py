@@ -8,13 +8,11 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
-import functools
 import os
 import select
 import socket
 import struct
 import threading
-import time
 from typing import Any, BinaryIO, Callable, Iterator, Optional, Sequence, cast
 
 import msgpack  # type: ignore[import]
@@ -24,16 +22,9 @@ from .._share import memory
 BUFFER_MAX = 1 << 30  # more than the largest message
 LEAST = 16 << 10  # bytes from which on a body is in the memory
 PLACE = 1  # type of the msgpack extension with the place and the size of such a body
-SMALL = select.PIPE_BUF - 128  # bytes of a body with which a message is still written at once
+ATOMIC = getattr(select, "PIPE_BUF", 512)  # bytes of a write that no other one interrupts
+SMALL = ATOMIC - 128  # bytes of a body with which a message is still written at once
 PIPE_BYTES = 64 << 10  # that are read at once
-
-#  The same in all processes, unlike time.monotonic() of some systems
-clock: Callable[[], float] = functools.partial(time.clock_gettime, time.CLOCK_MONOTONIC)
-
-
-def describe_limit(seconds: float) -> str:
-    """Returns the reason for a failure at a time limit, which either process may notice first."""
-    return f"the attempt took longer than its time limit of {seconds:g} s"
 
 
 class Codec:
@@ -148,7 +139,7 @@ class Reporter:
         if not messages:
             return
         data = msgpack.packb(messages, unicode_errors="surrogateescape")
-        if len(data) <= select.PIPE_BUF:
+        if len(data) <= ATOMIC:
             self._write(data)
         else:
             self.send_large(*messages)

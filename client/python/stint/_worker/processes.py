@@ -23,10 +23,10 @@ from .attempt import Outcome, about
 from .child import Start
 from .child_handle import REPORT_SECONDS, ChildHandle
 from .life import Life
-from .pipe import clock
 from .rules import PAUSE_FIRST_MS, PAUSE_LAST_MS
 from .settings import Settings, Source
 from .slots import Slots
+from .times import clock
 
 
 class Launch(NamedTuple):

@@ -30,14 +30,12 @@ from .._errors import Refused
 from .._host import encode_hosts
 from .._log import log
 from .._peer import Peer
-from .pipe import clock, describe_limit
 from .prefetch import Prefetch
-from .rules import STALL_MS
+from .times import HALF_STALL, clock, describe_limit
 
 Key = tuple[int, int]  # task and fence
 Result = Sequence[Any]  # an element of RESULT
 
-HALF_STALL = STALL_MS / 2000  # seconds until UNTIL, and from then until the task is returned
 PIPE_RATE = 32 << 20  # bytes a second; large payloads get the time to reach the worker
 SMALL_BYTES = 64 * wire.INLINE  # of results that certainly fit into a message
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import contextlib
-import os
 import signal
 import threading
 from typing import TYPE_CHECKING, Any, Iterator
@@ -24,7 +23,7 @@ def _forget() -> None:
     _received.clear()
 
 
-os.register_at_fork(after_in_child=_forget)
+forks.call_in_child(_forget)
 
 
 def _receive(number: int) -> None:

@@ -16,7 +16,8 @@ from .._values import Payload
 from .._wire import FAILED
 from .attempt import Outcome
 from .link import Channel, Message
-from .pipe import SMALL, clock
+from .pipe import SMALL
+from .times import clock
 
 Key = tuple[int, int]  # task and fence
 Said = tuple[Message, ...]  # messages that a slot has yet to send

@@ -18,10 +18,9 @@ from . import attempt, devices, signals
 from .in_process import InProcess
 from .life import Life, Loop, print_lines
 from .link import Channel, Link
-from .pipe import clock, describe_limit
-from .rules import STALL_MS
 from .settings import Settings, Source
 from .slots import Slots
+from .times import HALF_STALL, clock, describe_limit
 
 if TYPE_CHECKING:
     from .orphans import Orphans
@@ -182,7 +181,7 @@ class Worker:
             payloads.append(payload)
         if is_first:
             payloads[0]._until = float("inf")
-        self._slots.add(payloads, until - STALL_MS / 2000)
+        self._slots.add(payloads, until - HALF_STALL)
 
     def _stop(self, task: int, fence: int, limit: float) -> None:
         if (payload := self._slots.find((task, fence))) is not None:
