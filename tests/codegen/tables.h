@@ -69,7 +69,9 @@
     TABLE (task_protocol_types)                                                            \
     TABLE (wire_node)                                                                      \
     TABLE (wire_python)                                                                    \
-    TABLE (worker_options_manual)
+    TABLE (worker_options_manual)                                                          \
+    TABLE (worker_rules_node)                                                              \
+    TABLE (worker_rules_python)
 
 //  Each of them prints the lines of one part.
 

@@ -2,9 +2,11 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "common/net/stint_peer.h"
+#include "common/proto/stint_portion.h"
 #include "common/proto/stint_task_options.h"
 #include "common/proto/stint_wire.h"
 #include "tests/codegen/tables.h"
+#include "worker/exec/worker_rules.h"
 
 #define COLUMNS 4  //  Names in a line
 
@@ -123,4 +125,57 @@ table_states_types (FILE *out)
     fputs ("export type State = ", out);
     s_put_states (out, " | ");
     fputs (";\n", out);
+}
+
+#define RULE(name, value, meaning) {#name, value, meaning},
+
+static const struct {
+    const char *name;     //  Name in the packages
+    double value;         //  Value in C
+    const char *comment;  //  Its meaning
+} s_rules [] = {
+    {"MEAN_SHARE", WORKER_MEAN_SHARE, "Weight of the newest task in the mean duration"},
+    {"UNITS_MAX", STINT_PORTION_UNITS, "The units of a larger amount have no numbers"},
+    WORKER_RULES (RULE)};
+
+//  Prints the numbers of worker_rules.h, with texts as for s_put_timers.
+
+static void
+s_put_rules (FILE *out, const char *before, const char *between)
+{
+    for (size_t at = 0; at < sizeof s_rules / sizeof s_rules [0]; at++)
+        fprintf (out, "%s%s = %.15g%s%s\n", before, s_rules [at].name, s_rules [at].value,
+                 between, s_rules [at].comment);
+}
+
+static const char *const s_devices [] = {WORKER_DEVICES, NULL};
+static const char *const s_threads [] = {WORKER_THREADS, NULL};
+
+//  Prints a list of variables in a line of its own, between two texts.
+
+static void
+s_put_variables (FILE *out, const char *before, const char *const *names,
+                 const char *behind)
+{
+    fprintf (out, "%s\n    ", before);
+    for (; *names; names++)
+        fprintf (out, "\"%s\"%s", *names, names [1] ? ", " : behind);
+}
+
+void
+table_worker_rules_python (FILE *out)
+{
+    s_put_rules (out, "", "  # ");
+    s_put_variables (out, "DEVICES = (  # Variables that list GPUs", s_devices, ")\n");
+    s_put_variables (out, "THREADS = (  # Variables that limit threads", s_threads, ")\n");
+}
+
+void
+table_worker_rules_node (FILE *out)
+{
+    s_put_rules (out, "export const ", "; //  ");
+    s_put_variables (out, "export const DEVICES = [ //  Variables that list GPUs",
+                     s_devices, "];\n");
+    s_put_variables (out, "export const THREADS = [ //  Variables that limit threads",
+                     s_threads, "];\n");
 }

@@ -15,6 +15,7 @@
 #include "worker/exec/exec.h"
 #include "worker/exec/reach.h"
 #include "worker/exec/usage.h"
+#include "worker/exec/worker_rules.h"
 #include "worker/library/stint_worker.h"
 #include "worker/library/stint_worker_meta.h"
 #include "worker/library/stint_worker_peek.h"
@@ -154,17 +155,9 @@ s_spared_deadline (const spared_t *self)
 //  ---------------------------------------------------------------------------------
 //  Serving tasks
 
-#define QUICK_MS 50          //  Programs that run for less time are quick
-#define INSTANT_MS 1         //  Resident programs that answer sooner are instant
-#define INSTANT_WAITING 64   //  Waiting tasks per slot if answers are instant
-#define DISTANT_TRIPS 10     //  Programs shorter than so many round trips need prefetch
-#define MEAN_SHARE 0.125     //  Weight of the newest program in the mean
-#define STALL_MS 1000        //  Return waiting tasks if no slot is free for this time
-#define PAUSE_FIRST_MS 1000  //  First pause if a program cannot be run; doubles each time
-#define PAUSE_LAST_MS 60000  //  Longest pause
-#define TAKE_MS 2            //  Interval for fetching tasks while some are waiting
-#define LOOK_MS 50           //  Interval for checking for cancelled tasks
-#define META_MAX 600         //  Size of the metadata of a task in the log
+#define TAKE_MS 2     //  Interval for fetching tasks while some are waiting
+#define LOOK_MS 50    //  Interval for checking for cancelled tasks
+#define META_MAX 600  //  Size of the metadata of a task in the log
 
 struct serve {
     stint_worker_t *worker;     //  Source of the attempts
@@ -276,14 +269,14 @@ serve_capacity (uint32_t slots, double mean_ms, double trip_ms)
 {
     if (mean_ms < 0)
         return slots;
-    if (mean_ms < INSTANT_MS)
-        return (1 + INSTANT_WAITING) * slots;
-    uint32_t least = mean_ms < QUICK_MS ? slots : 0;
-    if (mean_ms >= DISTANT_TRIPS * trip_ms || mean_ms >= STALL_MS / 2.0)
+    if (mean_ms < WORKER_INSTANT_MS)
+        return (1 + WORKER_INSTANT_WAITING) * slots;
+    uint32_t least = mean_ms < WORKER_QUICK_MS ? slots : 0;
+    if (mean_ms >= WORKER_DISTANT_TRIPS * trip_ms || mean_ms >= WORKER_STALL_MS / 2.0)
         return slots + least;
     double each = 2 * trip_ms / mean_ms;
-    if (each >= INSTANT_WAITING)
-        return (1 + INSTANT_WAITING) * slots;
+    if (each >= WORKER_INSTANT_WAITING)
+        return (1 + WORKER_INSTANT_WAITING) * slots;
     uint32_t waiting = (uint32_t) (each * slots) + 1;
     return slots + (waiting > least ? waiting : least);
 }
@@ -341,7 +334,7 @@ s_pause (serve_t *self, int64_t pause_ms, stint_bytes_t reason, int64_t now)
     if (reason.size == 0)
         return;
     stint_worker_set_unable (self->worker, reason);
-    if (pause_ms == self->logged_ms && now - self->logged_at < PAUSE_LAST_MS)
+    if (pause_ms == self->logged_ms && now - self->logged_at < WORKER_PAUSE_LAST_MS)
         return;
     self->logged_ms = pause_ms;
     self->logged_at = now;
@@ -356,9 +349,9 @@ static void
 s_back_off (serve_t *self, stint_bytes_t reason, int64_t now)
 {
     if (!self->paused)
-        self->pause_ms = self->pause_ms ? 2 * self->pause_ms : PAUSE_FIRST_MS;
-    if (self->pause_ms > PAUSE_LAST_MS)
-        self->pause_ms = PAUSE_LAST_MS;
+        self->pause_ms = self->pause_ms ? 2 * self->pause_ms : WORKER_PAUSE_FIRST_MS;
+    if (self->pause_ms > WORKER_PAUSE_LAST_MS)
+        self->pause_ms = WORKER_PAUSE_LAST_MS;
     s_pause (self, self->pause_ms, reason, now);
 }
 
@@ -507,7 +500,7 @@ s_on_outcome (serve_t *self, const exec_outcome_t *outcome, int64_t now)
         double ran_ms = (double) outcome->ran_ms;
         if (self->mean_ms < 0)
             self->mean_ms = ran_ms;
-        self->mean_ms += MEAN_SHARE * (ran_ms - self->mean_ms);
+        self->mean_ms += WORKER_MEAN_SHARE * (ran_ms - self->mean_ms);
         s_resume (self);
     }
     self->moved = now;
@@ -605,7 +598,7 @@ s_fill_slots (serve_t *self, int64_t now)
     while (self->waiting_count && self->runner.room (self->runner.self)
            && s_start (self, self->waiting [self->waiting_first], now))
         s_pop_waiting (self);
-    if (self->waiting_count && now - self->moved >= STALL_MS) {
+    if (self->waiting_count && now - self->moved >= WORKER_STALL_MS) {
         self->stalled = true;
         s_tell_capacity (self);
         s_return_waiting (self);
@@ -701,7 +694,7 @@ serve_deadline (const serve_t *self)
     if (self->look && self->running_count + self->waiting_count)
         deadline = stint_clock_earlier (deadline, self->looked + LOOK_MS);
     if (self->waiting_count)
-        deadline = stint_clock_earlier (deadline, self->moved + STALL_MS);
+        deadline = stint_clock_earlier (deadline, self->moved + WORKER_STALL_MS);
     return deadline;
 }
 

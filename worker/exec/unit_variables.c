@@ -6,13 +6,12 @@
 #include "common/os/stint_say.h"
 #include "common/text/stint_text.h"
 #include "worker/exec/environment.h"
+#include "worker/exec/worker_rules.h"
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 
-//  Variables from which programs take their GPUs.
-static const char *const s_devices [] = {"CUDA_VISIBLE_DEVICES", "HIP_VISIBLE_DEVICES",
-                                         "GPU_DEVICE_ORDINAL", "ZE_AFFINITY_MASK"};
+static const char *const s_devices [] = {WORKER_DEVICES};
 
 #define DEVICES (sizeof s_devices / sizeof s_devices [0])
 
