@@ -1,6 +1,20 @@
-"""Temporary."""
-QUICK_MS, INSTANT_MS, INSTANT_WAITING, DISTANT_TRIPS, MEAN_SHARE = 50, 1, 64, 10, 0.125
-STALL_MS, PAUSE_FIRST_MS, PAUSE_LAST_MS = 1000, 1000, 60000
-SHARED_WAITING, WAITING_BYTES, UNITS_MAX = 256, 16 << 20, 256
-DEVICES = "CUDA_VISIBLE_DEVICES", "HIP_VISIBLE_DEVICES", "GPU_DEVICE_ORDINAL", "ZE_AFFINITY_MASK"
-THREADS = "OMP_NUM_THREADS", "OPENBLAS_NUM_THREADS", "MKL_NUM_THREADS"
+"""The numbers and variables that all workers share (worker/exec/worker_rules.h)."""
+#  SPDX-License-Identifier: MPL-2.0
+
+#  begin table worker_rules_python: make tables
+MEAN_SHARE = 0.125  # Weight of the newest task in the mean duration
+UNITS_MAX = 256  # The units of a larger amount have no numbers
+QUICK_MS = 50  # Tasks that take less time are quick
+INSTANT_MS = 1  # Tasks that take less time are instant
+INSTANT_WAITING = 64  # Waiting tasks per slot if tasks are instant
+DISTANT_TRIPS = 10  # Tasks shorter than so many round trips need prefetch
+STALL_MS = 1000  # Waiting tasks are returned if no slot is free for this time
+PAUSE_FIRST_MS = 1000  # First pause after a failed start; doubles each time
+PAUSE_LAST_MS = 60000  # Longest pause after a failed start
+SHARED_WAITING = 256  # Most waiting tasks if all slots share one process
+WAITING_BYTES = 16777216  # Most bytes of the payloads of waiting tasks
+DEVICES = (  # Variables that list GPUs
+    "CUDA_VISIBLE_DEVICES", "HIP_VISIBLE_DEVICES", "GPU_DEVICE_ORDINAL", "ZE_AFFINITY_MASK")
+THREADS = (  # Variables that limit threads
+    "OMP_NUM_THREADS", "OPENBLAS_NUM_THREADS", "MKL_NUM_THREADS")
+#  end table
