@@ -99,7 +99,7 @@ static void
 s_print_start (const worker_options_t *options)
 {
     stint_systemd_tell (&s_systemd, "READY=1", "Broker: %s", options->endpoint.address);
-    if (!options->pool.launch)
+    if (!options->pool.launch || options->pool.limits.children)
         unit_variables_warn (options->offers,
                              options->pool.limits.max ? options->pool.limits.max : 1);
     if (stint_log_level (options->log) < STINT_LOG_INFO)
@@ -364,6 +364,7 @@ typedef struct {
     broker_link_t *link;     //  Runs the turns of the pool
     stint_worker_t *worker;  //  Connection to the broker; runs no tasks
     bool launch;             //  The pool has --launch
+    bool children;           //  Its launch command becomes the worker
 } supervisor_t;
 
 static uint32_t
@@ -383,9 +384,12 @@ s_on_pool_signal (supervisor_t *self, int count)
     if (count == 1 && members)
         stint_say ("stint-worker: workers still %s: %u; a second signal %s",
                    self->launch ? "running or starting" : "running", members,
-                   self->launch ? "does not wait for them"
-                                : "ends their tasks and hands them back");
+                   self->launch && !self->children
+                       ? "does not wait for them"
+                       : "ends their tasks and hands them back");
     pool_stop (self->pool);
+    if (count > 1 && self->children)
+        pool_abort (self->pool);
 }
 
 static int
@@ -399,7 +403,7 @@ s_supervise (supervisor_t *self, int signals)
                               {.fd = pool_fd (self->pool), .events = POLLIN},
                               {.fd = signals, .events = POLLIN},
                               {.fd = s_systemd.timer, .events = POLLIN}};
-    while (count < (self->launch ? 2 : 3)) {
+    while (count < (self->launch && !self->children ? 2 : 3)) {
         int64_t now = stint_clock_ms ();
         reach_turn (&reach, self->worker, now);
         broker_link_turn (self->link, now);
@@ -441,8 +445,10 @@ s_run_pool (const worker_options_t *options)
     settings.argv = argv;
     settings.standing = standing;
     settings.name = options->named ? options->name : NULL;
-    supervisor_t self = {
-        .pool = pool_new (&settings), .worker = worker, .launch = settings.launch != NULL};
+    supervisor_t self = {.pool = pool_new (&settings),
+                         .worker = worker,
+                         .launch = settings.launch != NULL,
+                         .children = settings.limits.children};
     self.link =
         broker_link_new (&(broker_link_settings_t){.pool = self.pool,
                                                    .worker = worker,

@@ -24,6 +24,7 @@
 #include "common/text/stint_units.h"
 #include "worker/exec/fill.h"
 #include "worker/exec/pieces.h"
+#include "worker/pool/launch_line.h"
 #include "worker/pool/member.h"
 #include "worker/pool/pool.h"
 #include "worker/reader.h"
@@ -66,7 +67,8 @@ static const stint_option_t s_options [] = {
     ROW ("max", COUNT, NULL, 1, STINT_PLACES_MAX, "N",
          "pool: maximum number of workers, started on demand"),
     ROW ("launch", TEXT, NULL, 1, SHELL_MAX, "SHELL",
-         "pool: command line that starts a worker on another machine, such as ssh alpha "
+         "pool: command line that starts a worker, such as exec python3 -m stint jobs:app, "
+         "or ssh alpha "
          "\"$STINT_LAUNCH\""),
     ROW ("recall", TEXT, NULL, 1, SHELL_MAX, "SHELL",
          "pool: command line that withdraws a launch whose worker has not connected, such "
@@ -604,11 +606,16 @@ s_take_pool (worker_options_t *self)
                    .slots = self->run.slots,
                    .idle_ms = stint_config_number (config, "worker/idle"),
                    .limit_ms = stint_config_number (config, "worker/launch-limit")},
+        .host = self->name,
+        .offers = self->offers,
         .path = "/proc/self/exe",
         .launch = stint_config_text (config, "worker/launch"),
         .recall = stint_config_text (config, "worker/recall"),
         .variables = !self->post.url && !self->run.shell && !*self->run.argv,
         .log = stderr};
+    self->pool.limits.children = self->pool.variables && self->pool.launch
+                                 && !self->pool.recall
+                                 && launch_line_is_worker (self->pool.launch);
     bool any = self->pool.limits.max > 0;
     if (!any && stint_config_given (config, "worker/min"))
         return "--min is for a pool, which also needs --max";

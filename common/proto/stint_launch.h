@@ -8,8 +8,11 @@
 #define STINT_LAUNCH_H
 
 #include "common/proto/stint_pack.h"
+#include "common/proto/stint_stp.h"
+#include "common/text/stint_words.h"
 
 #define STINT_PLACES_MAX 1024  //  Most places of a pool
+#define STINT_DEATHS_MAX 16    //  Most deaths in a report
 
 //  The report has the position of a row, so a new state goes to the end.
 
@@ -38,6 +41,20 @@ typedef enum {
     STINT_PLACE_ABANDONED  //  A lost pool had a launch there whose worker has not connected
 } stint_place_claim_t;
 
+//  How a process has ended.
+
+typedef struct {
+    uint8_t signal;  //  The signal that has ended it; 0: none
+    uint8_t code;    //  Otherwise its exit status
+} stint_launch_exit_t;
+
+//  A worker on the pool's machine that has ended without success.
+
+typedef struct {
+    char name [STINT_GROUP_MAX + 1];  //  Name of the worker; empty: an unused entry
+    stint_launch_exit_t exit;         //  How it has ended
+} stint_launch_death_t;
+
 typedef struct {
     uint64_t serial;    //  Number of the report; it rises with each change
     uint64_t slots;     //  Slots of each worker
@@ -48,6 +65,8 @@ typedef struct {
     uint64_t stopping;  //  1: the pool only waits for its workers to exit
     uint64_t places;    //  Number of `states`; all later places are free
     uint8_t states [STINT_PLACES_MAX];  //  A stint_launch_state_t for each place, from 0
+    uint64_t died;                      //  Deaths since the pool has started
+    stint_launch_death_t deaths [STINT_DEATHS_MAX];  //  The last ones, the newest first
 } stint_launch_report_t;
 
 //  Writes a report as a map.
@@ -58,6 +77,9 @@ bool stint_launch_read (stint_launch_report_t *report, stint_bytes_t map);
 
 //  Returns the name of a state, such as "queued".
 const char *stint_launch_name (stint_launch_state_t state);
+
+//  Adds "signal 9" or "exit 1" to a sentence.
+void stint_launch_add_exit (stint_words_t *words, stint_launch_exit_t exit);
 
 //  Returns the number of a worker's place in a pool, or 0 if the name is that of no place.
 uint32_t stint_launch_place (const char *pool, stint_bytes_t worker);

@@ -18,6 +18,15 @@
 static sim_pool_t
     s_world;  //  Static, so that the next world frees what a failed one has left
 
+//  Returns how the world ends, by its seed: 0: with no children; 1: their pools lose the
+//  broker; 2: a worker is killed.
+
+static uint64_t
+s_variant (const sim_pool_t *self)
+{
+    return self->sim->plan.seed / SIM_POOL_SEEDS % 3;
+}
+
 static void
 s_draw_site (sim_pool_t *self, sim_site_t *site, const char *name)
 {
@@ -32,6 +41,7 @@ s_draw_site (sim_pool_t *self, sim_site_t *site, const char *name)
     settings->limit_ms = 15000;
     settings->remote = sim_pool_draw (self, 5) > 0;
     settings->recalls = settings->remote && sim_pool_draw (self, 3) > 0;
+    settings->children = settings->remote && !settings->recalls && s_variant (self) > 0;
     site->queue_ms = settings->remote && sim_pool_draw (self, 3) ? 12000 : 200;
     if (settings->remote && sim_pool_draw (self, 2)) {  //  The last host is always up
         site->dead = (uint32_t) sim_pool_draw (self, 1 << (settings->max - 1));
@@ -249,6 +259,13 @@ s_is_stopped (const sim_pool_t *self)
     return true;
 }
 
+static bool
+s_knows_signal (const sim_pool_t *self)
+{
+    (void) self;
+    return sim_pool_has_written ("the worker was lost; it ended with signal 9");
+}
+
 static void
 s_await (sim_pool_t *self, bool (*holds) (const sim_pool_t *), int64_t limit_ms,
          const char *what)
@@ -269,10 +286,16 @@ s_end (sim_pool_t *self)
     self->disturbed_at = CORE_NEVER;
     for (uint32_t at = 0; at < 2 * SIM_SITES; at++) {
         sim_site_t *site = &self->sites [at / 2];
-        if (site->supervisors [at % 2].launches)
-            sim_site_stop (site, &site->supervisors [at % 2], false);
+        sim_supervisor_t *pool = &site->supervisors [at % 2];
+        if (pool->launches)
+            sim_site_stop (site, pool, false);
+        if (site->settings.children && s_variant (self) == 1)
+            pool->peer = (sim_pool_peer_t){.connect_at = CORE_NEVER};
     }
+    bool murdered = s_variant (self) == 2 && sim_site_murder (self, self->sites);
     s_await (self, s_is_stopped, SHRINK_MS, "a pool does not stop");
+    if (murdered)
+        s_await (self, s_knows_signal, SHRINK_MS, "no task tells how its worker has died");
     for (uint32_t at = 0; at < SIM_SITES * SIM_SITE_PLACES; at++) {
         const sim_job_t *job =
             &self->sites [at / SIM_SITE_PLACES].jobs [at % SIM_SITE_PLACES];

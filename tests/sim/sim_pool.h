@@ -9,7 +9,8 @@
 //    S31  No recall ends a busy worker, and no pool drains the worker of another one.
 //    S32  Pools launch no more workers than the tasks that could start would fill.
 //    L10  A task that could start gets a worker within a bound.
-//    L11  Without tasks, each pool returns to its minimum. A stopped pool leaves no job.
+//    L11  Without tasks, each pool returns to its minimum. A stopped pool leaves no job,
+//         and one with children stops without a broker. A task tells how its worker died.
 
 #ifndef SIM_POOL_H
 #define SIM_POOL_H
@@ -59,6 +60,7 @@ typedef struct {
     sim_pool_peer_t peer;     //  Its worker
     int64_t submitted_at;     //  When it was launched
     bool started;             //  Its worker has connected once
+    bool signalled;           //  It is a child, and has got SIGTERM
     bool draining;            //  Its worker exits when it has no task
 } sim_job_t;
 
@@ -130,6 +132,9 @@ void sim_pool_finish (sim_pool_t *self, const sim_pool_task_t *task);
 void sim_pool_report (sim_pool_t *self, const sim_supervisor_t *pool);
 void sim_pool_drain (sim_pool_t *self, const char *name);
 
+//  Returns true if the journal contains a text.
+bool sim_pool_has_written (const char *text);
+
 //  Returns a survey, which is valid until the next one.
 const survey_t *sim_pool_survey (sim_pool_t *self, const sim_supervisor_t *pool);
 
@@ -140,6 +145,9 @@ void sim_site_supervise (sim_pool_t *self, sim_site_t *site, sim_supervisor_t *p
 
 //  Sends SIGTERM or SIGKILL to a pool.
 void sim_site_stop (sim_site_t *site, sim_supervisor_t *pool, bool kill);
+
+//  Kills a busy worker that runs on its pool's machine. Returns false if there is none.
+bool sim_site_murder (sim_pool_t *self, sim_site_t *site);
 
 //  Does what is due.
 void sim_site_turn (sim_pool_t *self, sim_site_t *site);

@@ -74,6 +74,12 @@ sim_pool_run (sim_pool_t *self)
     return more;
 }
 
+bool
+sim_pool_has_written (const char *text)
+{
+    return memmem (stint_writer_bytes (&s_disk).data, s_disk.size, text, strlen (text));
+}
+
 static void
 s_request (stp_command_t command)
 {

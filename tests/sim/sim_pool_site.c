@@ -3,7 +3,7 @@
 //
 //  With a recall command, a launch command ends once it has submitted its job, like sbatch.
 //  Without one it runs as long as the job, like ssh. Recalls and signals kill the job at
-//  once.
+//  once, except that a connected child drains at its first SIGTERM.
 
 #include "tests/sim/sim_pool.h"
 
@@ -118,7 +118,7 @@ s_act (sim_pool_t *self, sim_site_t *site, sim_supervisor_t *pool,
         [LAUNCHES_TERMINATE] = "terminated", [LAUNCHES_KILL] = "killed",
         [LAUNCHES_DRAIN] = "drained",        [LAUNCHES_EXPIRED] = "given up"};
     uint32_t place = action->number - 1;
-    const sim_job_t *job = &site->jobs [place];
+    sim_job_t *job = &site->jobs [place];
     sim_story (self->sim, site->name, 0, "place %u is %s by pool %lu", action->number,
                verbs [action->verb], pool->peer.number);
     if (action->verb == LAUNCHES_START)
@@ -130,6 +130,9 @@ s_act (sim_pool_t *self, sim_site_t *site, sim_supervisor_t *pool,
                    "another pool drains %s", job->peer.name);
         sim_pool_drain (self, job->peer.name);
     }
+    else if (action->verb == LAUNCHES_TERMINATE && site->settings.children
+             && job->peer.session && !job->signalled)
+        job->draining = job->signalled = true;
     else if (action->verb == LAUNCHES_TERMINATE || action->verb == LAUNCHES_KILL)
         s_end_job (self, site, place, false);
 }
@@ -206,6 +209,26 @@ sim_site_stop (sim_site_t *site, sim_supervisor_t *pool, bool kill)
         launches_destroy (&pool->launches);
     else
         launches_stop (pool->launches);
+}
+
+bool
+sim_site_murder (sim_pool_t *self, sim_site_t *site)
+{
+    sim_job_t *job = site->jobs;
+    while (job < site->jobs + SIM_SITE_PLACES && s_held (self, job) == 0)
+        job++;
+    if (job == site->jobs + SIM_SITE_PLACES
+        || (site->settings.remote && !site->settings.children))
+        return false;
+    for (uint32_t at = 0; at < self->task_count; at++) {
+        if (self->tasks [at].job == job)
+            self->tasks [at].job = NULL;
+    }
+    launches_died (job->owner->launches, job->peer.name,
+                   (stint_launch_exit_t){.signal = 9});
+    job->peer.session = 0;
+    s_end_job (self, site, (uint32_t) (job - site->jobs), false);
+    return true;
 }
 
 void

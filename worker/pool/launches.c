@@ -5,6 +5,7 @@
 
 #include "common/containers/stint_memory.h"
 #include "common/net/stint_peer.h"
+#include <stdio.h>
 
 #define NEVER INT64_MAX
 #define LIVED_MS 2000   //  A worker that fails earlier has failed to launch
@@ -31,6 +32,9 @@ typedef struct {
     uint32_t recall_failures;    //  Recall commands that have failed
     bool stays;                  //  The worker has no idle time
     bool terminated;             //  The running command has got SIGTERM
+    bool child;                  //  The worker is, or was, the launch command of this pool
+    uint32_t aborts;             //  Signals that the child has got since the abort
+    int64_t abort_at;            //  When the next one is due
     bool failed;                 //  The launch counts as a failure
     bool drain_sent;             //  The broker was asked to drain it since the last survey
 } s_launch_t;
@@ -53,6 +57,7 @@ struct launches {
     bool proven;                   //  A launched worker has connected
     bool standby;                  //  An older pool of this name is running
     bool stopping;                 //  The pool launches nothing more
+    bool aborted;                  //  The pool ends its children
     int64_t reconnect_until;       //  Until then, missing workers and pools may reconnect
     int64_t pace_until;            //  End of the interval in which the pool may double
     uint32_t allowance;            //  Further launches in this interval
@@ -236,6 +241,17 @@ launches_ended (launches_t *self, uint32_t number, bool success, int64_t now)
     if (!self->settings.remote)
         s_retire (place);
     return backoff_ms;
+}
+
+void
+launches_died (launches_t *self, const char *name, stint_launch_exit_t exit)
+{
+    stint_launch_death_t *deaths = self->report.deaths;
+    memmove (deaths + 1, deaths, (STINT_DEATHS_MAX - 1) * sizeof *deaths);
+    *deaths = (stint_launch_death_t){.exit = exit};
+    snprintf (deaths->name, sizeof deaths->name, "%s", name);
+    self->report.died++;
+    self->report.serial++;
 }
 
 //  ---------------------------------------------------------------------------------
@@ -448,6 +464,7 @@ s_grow (launches_t *self, const launches_counts_t *counts, int64_t now)
                                  .command = S_LAUNCH_COMMAND,
                                  .requested_at = now,
                                  .due_at = NEVER,
+                                 .child = self->settings.children,
                                  .stays = counts->standing < self->settings.min};
     return (launches_action_t){.verb = LAUNCHES_START,
                                .number = (uint32_t) (place - self->places) + 1,
@@ -515,6 +532,32 @@ s_end (s_launch_t *launch, int64_t now)
     return verb;
 }
 
+//  A worker ends its tasks at its second SIGTERM. Signals that follow each other at once
+//  would arrive as one.
+
+static launches_verb_t
+s_abort (s_launch_t *launch, int64_t now)
+{
+    if (!launch->child || !launch->command || now < launch->abort_at)
+        return LAUNCHES_NOTHING;
+    uint32_t signals = ++launch->aborts + launch->terminated;
+    launch->abort_at = now + (signals == 1 ? LAUNCHES_PACE_MS : GRACE_MS);
+    return signals > 2 ? LAUNCHES_KILL : LAUNCHES_TERMINATE;
+}
+
+//  Drains a child without the broker. The child may have tasks, also if no survey has shown
+//  it yet, so no SIGKILL follows.
+
+static launches_verb_t
+s_drain_child (s_launch_t *launch, int64_t now)
+{
+    if (!launch->command || launch->terminated)
+        return LAUNCHES_NOTHING;
+    launch->terminated = true;
+    launch->due_at = launch->state == STINT_LAUNCH_RECALLED ? now + GRACE_MS : NEVER;
+    return LAUNCHES_TERMINATE;
+}
+
 //  `excess` is true for a worker that stays although the pool has its minimum without it.
 
 static launches_verb_t
@@ -525,8 +568,12 @@ s_tend (launches_t *self, s_place_t *place, bool excess, int64_t now)
         launch->state = STINT_LAUNCH_GONE;
     if (!self->settings.remote || !stint_launch_occupies (launch->state))
         return LAUNCHES_NOTHING;
+    if (self->aborted)
+        return s_abort (launch, now);
     if (self->stopping && s_can_recall (self, launch))
         s_recall (self, launch);
+    if (self->stopping && self->blind && launch->child)
+        return s_drain_child (launch, now);
     if (stint_launch_is_pending (launch->state) && s_is_sure (self, now)
         && now - launch->requested_at >= self->settings.limit_ms) {
         s_give_up (self, place, now);
@@ -577,7 +624,9 @@ launches_report (launches_t *self)
                                     .failures = self->failures,
                                     .remote = self->settings.remote,
                                     .stopping = self->stopping,
-                                    .places = self->size};
+                                    .places = self->size,
+                                    .died = self->report.died};
+    memcpy (report.deaths, self->report.deaths, sizeof report.deaths);
     for (uint32_t index = 0; index < self->size; index++)
         report.states [index] = (uint8_t) s_reported_state (&self->places [index]);
     report.serial += memcmp (&report, &self->report, sizeof report) != 0;
@@ -612,6 +661,13 @@ launches_stop (launches_t *self)
     self->stopping = true;
 }
 
+void
+launches_abort (launches_t *self)
+{
+    assert (self->stopping && self->settings.children);
+    self->aborted = true;
+}
+
 bool
 launches_finished (const launches_t *self)
 {
@@ -619,7 +675,8 @@ launches_finished (const launches_t *self)
         const s_launch_t *launch = &self->places [index].launch;
         bool hopeless = launch->state == STINT_LAUNCH_RECALLED && !launch->command
                         && launch->recall_failures >= RECALL_TRIES;
-        if (stint_launch_occupies (launch->state) && !hopeless)
+        bool ended = !launch->command && (self->aborted || (launch->child && self->blind));
+        if (stint_launch_occupies (launch->state) && !hopeless && !ended)
             return false;
     }
     return self->stopping;

@@ -14,6 +14,8 @@
 //     worker. The broker then gives that worker no task, so a recall interrupts none.
 //  3. A pool never ends an idle worker. The broker does, because only it knows that no task
 //     is on its way.
+//  4. The broker also drains the children of a stopping pool, because a program may not
+//     handle SIGTERM. Only without the broker does a child get this signal, and only once.
 //
 //  In each turn, the caller reports ended commands, passes a survey, performs the actions
 //  of launches_next, and sends the report. The simulator drives the same functions.
@@ -39,6 +41,7 @@ typedef struct {
     int64_t limit_ms;  //  Time in which a remote worker must connect
     bool remote;       //  A command starts the workers; otherwise they are child processes
     bool recalls;      //  There is a recall command
+    bool children;     //  The launch command becomes the worker; `remote` is set as well
 } launches_settings_t;
 
 typedef enum {
@@ -74,6 +77,9 @@ void launches_destroy (launches_t **self_p);
 //  milliseconds if that is a failure of the launch or the recall, otherwise 0.
 int64_t launches_ended (launches_t *self, uint32_t number, bool success, int64_t now);
 
+//  Adds a worker that has ended without success to the report. Copies the name.
+void launches_died (launches_t *self, const char *name, stint_launch_exit_t exit);
+
 //  Takes the broker's answer; null: there is none. Remote workers are only launched while
 //  the broker answers.
 void launches_see (launches_t *self, const survey_t *survey, int64_t now);
@@ -94,6 +100,9 @@ bool launches_at_rest (const launches_t *self);
 
 //  Ends the growth. Remote launches are recalled or drained.
 void launches_stop (launches_t *self);
+
+//  Makes a stopped pool end its children with their tasks, and wait for nothing else.
+void launches_abort (launches_t *self);
 
 //  Returns true when a stopped pool has nothing left to wait for.
 bool launches_finished (const launches_t *self);

@@ -5,6 +5,8 @@
 #include "common/containers/stint_memory.h"
 #include "common/os/stint_process.h"
 #include "worker/exec/environment.h"
+#include "worker/exec/unit_variables.h"
+#include "worker/pool/child.h"
 #include <inttypes.h>
 #include <stdbool.h>
 #include <stdio.h>
@@ -80,19 +82,54 @@ member_start (const char *path, char *const *argv, uint32_t place, int life, pid
     return error;
 }
 
+//  Returns the environment of a command, which borrows the variables. Sets the first two of
+//  `own`, which the caller frees; further ones may follow before the null.
+
+static char **
+s_environment (char **own, char *const *argv, bool variables, const char *name)
+{
+    own [0] = s_name_words ("STINT_LAUNCH", argv);
+    own [1] = stint_format ("STINT_WORKER=%s", name);
+    char **inherited = variables ? environment_with (argv + 1, environ) : NULL;
+    char **environment = environment_with (own, inherited ? inherited : environ);
+    free (inherited);
+    return environment;
+}
+
+static void
+s_free_environment (char **environment, char **own)
+{
+    free (environment);
+    for (; *own; own++)
+        free (*own);
+}
+
 int
 member_launch (const char *line, char *const *argv, bool variables, const char *name,
                int said, pid_t *pid)
 {
     char *const shell [] = {"/bin/sh", "-c", (char *) line, NULL};
-    char *own [] = {s_name_words ("STINT_LAUNCH", argv),
-                    stint_format ("STINT_WORKER=%s", name), NULL};
-    char **inherited = variables ? environment_with (argv + 1, environ) : NULL;
-    char **environment = environment_with (own, inherited ? inherited : environ);
+    char *own [3] = {NULL};
+    char **environment = s_environment (own, argv, variables, name);
     int error = s_spawn ("/bin/sh", shell, environment, -1, said, pid);
-    free (inherited);
-    free (environment);
-    free (own [0]);
-    free (own [1]);
+    s_free_environment (environment, own);
+    return error;
+}
+
+int
+member_launch_child (const char *line, char *const *argv, const char *name,
+                     const char *offers, uint32_t place, int said, pid_t *pid, int *life)
+{
+    char *const shell [] = {"/bin/sh", "-c", (char *) line, NULL};
+    char *own [2 + UNIT_VARIABLES + 1] = {NULL};
+    stint_portion_t all;
+    stint_portions_t *portions = stint_portions_new (offers, place, NULL);
+    memset (&all, 0xff, sizeof all);
+    if (portions)
+        unit_variables_make (portions, &all, own + 2);
+    stint_portions_destroy (&portions);
+    char **environment = s_environment (own, argv, true, name);
+    int error = child_start (shell, environment, said, pid, life);
+    s_free_environment (environment, own);
     return error;
 }

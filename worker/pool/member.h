@@ -29,4 +29,11 @@ int member_start (const char *path, char *const *argv, uint32_t place, int life,
 int member_launch (const char *line, char *const *argv, bool variables, const char *name,
                    int said, pid_t *pid);
 
+//  Runs a launch command that becomes the worker, below a guard: see child.h, also for *pid
+//  and *life. Its environment is that of member_launch with `variables`, and has all units
+//  of `offers` that belong to `place`, from 0.
+int member_launch_child (const char *line, char *const *argv, const char *name,
+                         const char *offers, uint32_t place, int said, pid_t *pid,
+                         int *life);
+
 #endif

@@ -12,6 +12,7 @@
 #include "common/text/stint_text.h"
 #include "common/text/stint_units.h"
 #include "worker/exec/orphans.h"
+#include "worker/pool/child.h"
 #include "worker/pool/member.h"
 #include <errno.h>
 #include <fcntl.h>
@@ -34,12 +35,13 @@
 //  The process of a place.
 
 typedef struct {
-    pid_t pid;     //  A local worker, or a command; 0: none
+    pid_t pid;     //  A local worker, a command, or the guard of a child; 0: none
     bool recalls;  //  It is the recall command
     int ended;     //  Pidfd of `pid`
-    int life;      //  The pool's end of the pipe to a local worker; -1: none
+    int life;      //  The pool's end of the pipe to a local worker or a guard; -1: none
     int errors;    //  File with the standard error of a command; -1: none
     off_t passed;  //  Bytes of this file that were passed on
+    bool died;     //  It was a worker, and has ended without success
 } process_t;
 
 struct pool {
@@ -47,6 +49,7 @@ struct pool {
     launches_t *launches;      //  Decides what to do
     int epoll;                 //  Watches the pidfds
     bool stopping;             //  The pool was stopped
+    bool aborted;              //  The pool ends its children
     const char *obstacle;      //  What was last logged about other pools; or null
     int64_t orphans_at;        //  When to search for programs of killed workers
     char trouble [STINT_REASON_MAX + 1];     //  The last failure; "": it is over
@@ -90,6 +93,16 @@ s_close (process_t *process)
     process->pid = 0;
 }
 
+static void
+s_signal (const pool_t *self, const process_t *process, int number)
+{
+    assert (process->pid > 0);
+    if (self->settings.limits.children)
+        child_signal (process->life, number);
+    else
+        kill (-process->pid, number);
+}
+
 //  Ends a process when the pool is destroyed. Recall commands continue, and so do the
 //  launch commands of connected workers.
 
@@ -102,9 +115,13 @@ s_drop (pool_t *self, uint32_t number)
         kill (process->pid, SIGKILL);
         stint_children_wait (process->pid);
     }
+    else if (self->aborted) {
+        s_signal (self, process, SIGKILL);
+        stint_children_wait (process->pid);
+    }
     else if (!process->recalls && state != STINT_LAUNCH_CONNECTED
              && state != STINT_LAUNCH_DRAINING)
-        kill (-process->pid, SIGTERM);
+        s_signal (self, process, SIGTERM);
     s_close (process);
 }
 
@@ -118,7 +135,8 @@ pool_destroy (pool_t **self_p)
         stint_launch_state_t state = launches_state (self->launches, number);
         if (self->processes [number - 1].pid)
             s_drop (self, number);
-        else if (state == STINT_LAUNCH_QUEUED || state == STINT_LAUNCH_RECALLED)
+        else if (!self->settings.limits.children
+                 && (state == STINT_LAUNCH_QUEUED || state == STINT_LAUNCH_RECALLED))
             pool_log (self, "%s/%u may still be queued; withdraw it by hand",
                       self->settings.name, number);
     }
@@ -223,17 +241,47 @@ s_on_ended (pool_t *self, uint32_t number, bool success, const char *how, int64_
     s_pass_errors (self, process);
     if (backoff_ms && !(process->recalls && *self->trouble))
         s_note_trouble (self, process, how);
-    if (backoff_ms && self->settings.launch)
+    if (backoff_ms && self->settings.launch && process->died)
+        pool_log (self, "%s/%u ended at once, %s; it is tried again in %s",
+                  self->settings.name, number, how, span);
+    else if (backoff_ms && self->settings.launch)
         pool_log (self, "%s/%u could not be %s, %s; it is tried again in %s",
                   self->settings.name, number, process->recalls ? "recalled" : "launched",
                   how, span);
     else if (backoff_ms)
         pool_log (self, "a worker ended at once, %s; the next one starts in %s", how, span);
+    else if (process->died && self->settings.launch)
+        pool_log (self, "%s/%u ended, %s", self->settings.name, number, how);
     else if (success || recalled)
         s_log_size (self, before, recalled ? "recalled" : "drained");
-    else if (!self->stopping && !self->settings.launch)
+    else if (process->died)
         pool_log (self, "worker %d ended, %s", (int) process->pid, how);
     s_close (process);
+}
+
+//  Tells the broker how a local worker or a child has ended, unless it has succeeded, or
+//  the pool has ended it before it could take tasks.
+
+static void
+s_note_death (pool_t *self, uint32_t number, int status)
+{
+    const pool_settings_t *settings = &self->settings;
+    process_t *process = &self->processes [number - 1];
+    bool recalled = launches_state (self->launches, number) == STINT_LAUNCH_RECALLED;
+    bool stopped = self->stopping && !settings->launch && WTERMSIG (status) == SIGTERM;
+    if (status == 0 || recalled || stopped
+        || (settings->launch && !settings->limits.children))
+        return;
+    char *name = settings->name
+                     ? stint_format ("%s/%u", settings->name, number)
+                     : stint_format ("%.*s/%d", (int) strcspn (settings->host, "/"),
+                                     settings->host, (int) process->pid);
+    stint_launch_exit_t exit = {
+        .signal = (uint8_t) (WIFSIGNALED (status) ? WTERMSIG (status) : 0),
+        .code = (uint8_t) WEXITSTATUS (status)};
+    launches_died (self->launches, name, exit);
+    process->died = true;
+    free (name);
 }
 
 static void
@@ -244,6 +292,9 @@ s_wait (pool_t *self, uint32_t number, int64_t now)
     pid_t pid = self->processes [number - 1].pid;
     if (!pid || waitpid (pid, &status, WNOHANG) != pid)
         return;
+    if (self->settings.limits.children)
+        status = child_status (self->processes [number - 1].life, status);
+    s_note_death (self, number, status);
     const char *name = WIFSIGNALED (status) ? sigdescr_np (WTERMSIG (status)) : NULL;
     if (WIFSIGNALED (status))
         snprintf (how, sizeof how, "signal %d (%s)", WTERMSIG (status),
@@ -316,15 +367,30 @@ s_note_stray (pool_t *self, const survey_t *survey)
     }
 }
 
+//  Counts the places that dead children occupy until the broker has lost them.
+
+static uint32_t
+s_dead (const pool_t *self)
+{
+    uint32_t count = 0;
+    for (uint32_t index = 0; index < STINT_PLACES_MAX; index++)
+        count += self->processes [index].died
+                 && stint_launch_occupies (launches_state (self->launches, index + 1));
+    return count;
+}
+
 void
 pool_see (pool_t *self, const survey_t *survey, int64_t now)
 {
     uint32_t before = s_size (self);
+    uint32_t dead = s_dead (self);
     launches_see (self->launches, survey, now);
     if (!survey)
         return;
     launches_counts_t counts = launches_count (self->launches);
-    s_log_size (self, before, counts.occupied < before ? "left" : "adopted");
+    const char *why = counts.occupied < before ? "left" : "adopted";
+    if (s_dead (self) <= dead)  //  A child that has died before any survey is no adoption
+        s_log_size (self, before, s_dead (self) < dead ? "died" : why);
     s_log_obstacle (self, survey, &counts);
     if (counts.serving > 0 || launches_at_rest (self->launches))
         *self->trouble = 0;
@@ -356,8 +422,13 @@ s_spawn_command (const pool_t *self, char *const *argv, uint32_t number, process
     const pool_settings_t *settings = &self->settings;
     char *name = stint_format ("%s/%u", settings->name, number);
     process->errors = memfd_create ("launch", MFD_CLOEXEC);
-    int error = member_launch (process->recalls ? settings->recall : settings->launch, argv,
-                               settings->variables, name, process->errors, &process->pid);
+    int error =
+        settings->limits.children
+            ? member_launch_child (settings->launch, argv, name, settings->offers,
+                                   number - 1, process->errors, &process->pid,
+                                   &process->life)
+            : member_launch (process->recalls ? settings->recall : settings->launch, argv,
+                             settings->variables, name, process->errors, &process->pid);
     free (name);
     return error;
 }
@@ -438,10 +509,8 @@ pool_act (pool_t *self, int64_t now)
             s_on_expired (self, &action);
         else if (action.verb == LAUNCHES_START || action.verb == LAUNCHES_RECALL)
             s_start (self, &action, now);
-        else {
-            assert (process->pid > 0);
-            kill (-process->pid, action.verb == LAUNCHES_KILL ? SIGKILL : SIGTERM);
-        }
+        else
+            s_signal (self, process, action.verb == LAUNCHES_KILL ? SIGKILL : SIGTERM);
         started += action.verb == LAUNCHES_START && process->pid;
     }
     s_log_size (self, s_size (self) - started, "started");
@@ -469,6 +538,13 @@ pool_stop (pool_t *self)
         if (self->processes [index].pid)
             kill (self->processes [index].pid, SIGTERM);
     }
+}
+
+void
+pool_abort (pool_t *self)
+{
+    self->aborted = true;
+    launches_abort (self->launches);
 }
 
 bool

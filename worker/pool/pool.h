@@ -7,6 +7,10 @@
 //
 //  A launch command may end before or after its worker, which possibly starts after hours
 //  in the queue of a cluster. Only the broker knows which launched workers exist.
+//
+//  A launch command that becomes the worker (launch_line.h) is a child of the pool, with
+//  the devices, signals and guard of a local worker (child.h). Its launch has the same
+//  states as any other, so that pools of one name can still replace each other.
 
 #ifndef WORKER_POOL_H
 #define WORKER_POOL_H
@@ -21,22 +25,24 @@ typedef struct pool pool_t;
 typedef struct {
     launches_settings_t limits;  //  Numbers and times
     const char *name;            //  Name of the pool; null: its workers are HOST/PID
-    const char *path;            //  Path of stint-worker
-    char *const *argv;           //  Arguments of a worker, with a null at the end
-    char *const *standing;       //  Arguments of a worker that stays
-    size_t name_index;           //  Index of the argument that gets "/1", "/2" ...; 0: none
-    bool variables;      //  The arguments are "env" and variables for a library worker
-    const char *launch;  //  Shell command that launches a worker; null: none
-    const char *recall;  //  Shell command that withdraws a launch; null: none
-    FILE *log;           //  Destination of messages
+    const char *host;       //  Without a name: a text that begins with HOST and a slash
+    const char *offers;     //  Offers of each worker
+    const char *path;       //  Path of stint-worker
+    char *const *argv;      //  Arguments of a worker, with a null at the end
+    char *const *standing;  //  Arguments of a worker that stays
+    size_t name_index;      //  Index of the argument that gets "/1", "/2" ...; 0: none
+    bool variables;         //  The arguments are "env" and variables for a library worker
+    const char *launch;     //  Shell command that launches a worker; null: none
+    const char *recall;     //  Shell command that withdraws a launch; null: none
+    FILE *log;              //  Destination of messages
 } pool_settings_t;
 
 //  Creates a pool without workers. Aborts when memory runs out.
 pool_t *pool_new (const pool_settings_t *settings);
 
 //  Kills the remaining local workers, waits for their end, and sets the caller's pointer to
-//  null. Launched workers continue. To let workers finish their tasks, call pool_stop and
-//  wait for pool_finished before.
+//  null. Launched workers continue, and children drain, unless pool_abort was called. To
+//  let workers finish their tasks, call pool_stop and wait for pool_finished before.
 void pool_destroy (pool_t **self_p);
 
 //  A turn consists of these three calls. pool_reap handles ended processes. pool_see takes
@@ -57,6 +63,9 @@ uint32_t pool_place (const void *self, stint_bytes_t name);
 
 //  Makes the pool start no more workers. Each call sends SIGTERM to its local workers.
 void pool_stop (pool_t *self);
+
+//  Makes a stopped pool with children end their tasks, and wait for no other worker.
+void pool_abort (pool_t *self);
 
 //  Returns true if the pool was stopped and nothing is left of it.
 bool pool_finished (const pool_t *self);

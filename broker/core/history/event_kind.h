@@ -34,7 +34,7 @@
     ROW (KEY, key, 20, MANAGERS, "a key was added, changed or revoked")                    \
     ROW (ORDER, order, 10, TASKS,                                                          \
          "an administrative command for workers, the cluster, a schedule, a lock or a "    \
-         "paused batch; or a change in the state of a pool's launch")                      \
+         "paused batch; a change in the state of a pool's launch; or its worker's death")  \
     ROW (MARK, mark, 20, TASKS, "an acknowledgement, note or silence was set or removed")  \
     ROW (BEGAN, alert_began, 3, TASKS, "a client reported that an alert began")            \
     ROW (ENDED, alert_ended, 3, TASKS, "a client reported that an alert ended")

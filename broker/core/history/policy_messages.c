@@ -167,6 +167,26 @@ history_launch (core_t *core, int64_t now, uint32_t session, uint32_t number,
     history_note (core, now, &note, words.text);
 }
 
+void
+history_death (core_t *core, int64_t now, uint32_t session,
+               const stint_launch_death_t *death, uint64_t task)
+{
+    stint_words_t groups = {.size = 0}, cause = {.size = 0}, words = {.size = 0};
+    s_list_groups (core, session, &groups);
+    stint_launch_add_exit (&cause, death->exit);
+    history_note_t note = {EVENT_ORDER, stint_bytes_of (groups.text),
+                           .cause = stint_bytes_of (cause.text),
+                           .name = stint_bytes_of (death->name), .task = task};
+    s_add_worker (&words, &note);
+    stint_words_add (&words, " ended with ");
+    stint_words_add (&words, cause.text);
+    if (task) {
+        stint_words_add (&words, " while it had task ");
+        stint_words_number (&words, task);
+    }
+    history_note (core, now, &note, words.text);
+}
+
 //  The roster has only the number of a worker. Its name and groups are those of its last
 //  event, if the table has one.
 

@@ -29,6 +29,10 @@ void history_worker (core_t *core, int64_t now, event_kind_t kind, uint32_t sess
 void history_launch (core_t *core, int64_t now, uint32_t session, uint32_t number,
                      stint_launch_state_t before, stint_launch_state_t state);
 
+//  A session's pool has reported the death of a worker, which held this task first, or 0.
+void history_death (core_t *core, int64_t now, uint32_t session,
+                    const stint_launch_death_t *death, uint64_t task);
+
 //  After a restart, a worker did not come back, or no worker claimed a running task.
 void history_missing (core_t *core, int64_t now, uint64_t worker);
 void history_orphan (core_t *core, int64_t now, uint32_t slot);

@@ -6,6 +6,7 @@
 #include "broker/core/apply/pause.h"
 #include "broker/core/policy/lease.h"
 #include "broker/core/policy/schedule.h"
+#include "broker/core/pools/policy.h"
 #include "broker/core/state/group_rates.h"
 #include "broker/core/state/session.h"
 #include "common/text/stint_words.h"
@@ -88,6 +89,10 @@ quarantine_lose (core_t *core, int64_t now, uint32_t session, uint32_t slot)
     }
     else if (!back && !blame)
         blame = 1;
+    if (pool_saw_death (lost)) {
+        stint_words_add (&words, "; it ended with ");
+        stint_launch_add_exit (&words, lost->exit);
+    }
     lease_lose (core, now, slot, blame, stint_bytes_of (words.text));
 }
 

@@ -5,6 +5,8 @@
 
 #include "broker/core/history/policy_messages.h"
 
+#define IN_FLIGHT_MS 1000  //  A worker's last message may follow the report of its death
+
 static const char *
 s_first_group (const core_t *core, uint32_t session)
 {
@@ -66,6 +68,39 @@ s_inherit (core_t *core, const pool_row_t *pool)
     }
 }
 
+static void
+s_note_death (core_t *core, int64_t now, uint32_t pool, const stint_launch_death_t *death)
+{
+    uint64_t task = 0;
+    for (uint32_t slot = 1; slot <= core->sessions.sessions.used; slot++) {
+        session_t *worker = row_session (core, slot);
+        if (!worker->held.head || worker->gone || strcmp (worker->name, death->name) != 0
+            || pool_saw_death (worker)
+            || !s_may_serve (core, pool, s_first_group (core, slot)))
+            continue;
+        worker->died_at = now;
+        worker->exit = death->exit;
+        task = row_task (core, worker->held.head)->id;
+    }
+    history_death (core, now, pool, death, task);
+}
+
+static void
+s_note_deaths (core_t *core, int64_t now, const pool_row_t *pool,
+               const stint_launch_report_t *report)
+{
+    for (uint32_t at = STINT_DEATHS_MAX; at-- > 0;) {
+        if (*report->deaths [at].name && report->died > pool->report.died + at)
+            s_note_death (core, now, pool->session, &report->deaths [at]);
+    }
+}
+
+bool
+pool_saw_death (const session_t *worker)
+{
+    return worker->died_at && worker->heard_at <= worker->died_at + IN_FLIGHT_MS;
+}
+
 void
 pool_report (core_t *core, int64_t now, uint32_t session, stint_bytes_t map)
 {
@@ -74,6 +109,8 @@ pool_report (core_t *core, int64_t now, uint32_t session, stint_bytes_t map)
     if (!pool)
         return;
     bool known = pool->report.slots > 0;  //  After a restart, the states are not news
+    if (known)
+        s_note_deaths (core, now, pool, &report);
     pool->pending = 0;
     for (uint32_t place = 0; place < report.places || place < pool->report.places;
          place++) {

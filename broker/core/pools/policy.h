@@ -14,6 +14,10 @@
 //  malformed report.
 void pool_report (core_t *core, int64_t now, uint32_t session, stint_bytes_t map);
 
+//  Returns true if a pool has reported that the worker of a session with tasks has died, as
+//  `exit` of the session tells. A namesake that is still heard was not meant.
+bool pool_saw_death (const session_t *worker);
+
 //  Notes that the worker of a session has registered. Returns false if its pool is
 //  recalling it: the worker must then get no task, because the recall command may kill it.
 bool pool_admit (core_t *core, uint32_t session);

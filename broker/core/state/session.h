@@ -45,10 +45,12 @@ typedef struct {
     pool_row_t *pool;         //  Last report of a peer that starts workers; or null
     uint64_t deferred_task;   //  First task whose result did not fit on the disk; 0: none
     uint64_t deferred_bytes;  //  Bytes that this result needs
-    bool greeted;             //  The first heartbeat was sent to the peer
-    bool waiting;             //  The worker waits for tasks of its groups
-    bool offers;              //  The worker has offers: see sessions_t
-    bool gone;                //  The session is closed; its tasks are being returned
+    int64_t died_at;  //  When a pool reported the death of a worker of this name; 0: never
+    stint_launch_exit_t exit;  //  How that worker has ended
+    bool greeted;              //  The first heartbeat was sent to the peer
+    bool waiting;              //  The worker waits for tasks of its groups
+    bool offers;               //  The worker has offers: see sessions_t
+    bool gone;                 //  The session is closed; its tasks are being returned
     bool confirms;    //  The worker reports the ends of cancelled attempts: see revoke.h
     bool crowded;     //  The worker held several tasks at the end
     bool known;       //  The peer has sent more than heartbeats

@@ -288,3 +288,45 @@ Test (launches, a_new_pool_lets_workers_reconnect_to_a_restarted_broker_first)
     s_turn (2000, 1);
     cr_assert_eq (launches_report (s_pool)->states [0], STINT_LAUNCH_LOST);
 }
+
+//  Stops a pool without a broker, whose two children have not been seen yet.
+
+static void
+s_stop_children (void)
+{
+    s_pool = launches_new (&(launches_settings_t){.min = 2,
+                                                  .max = 2,
+                                                  .slots = 1,
+                                                  .limit_ms = LIMIT_MS,
+                                                  .remote = true,
+                                                  .children = true});
+    cr_assert_str_eq (s_turn (0, 0), "keep 1 keep 2");
+    launches_stop (s_pool);
+    launches_see (s_pool, NULL, 0);
+    cr_assert_str_eq (s_actions (), "term 1 term 2");
+}
+
+Test (launches, without_a_broker_children_get_one_signal_and_any_time_to_finish)
+{
+    s_stop_children ();
+    s_now = 10 * LIMIT_MS;
+    cr_assert_str_eq (s_actions (), "");
+    s_exit (1, 0);
+    cr_assert_not (launches_finished (s_pool));
+    s_exit (2, 0);
+    cr_assert (launches_finished (s_pool));
+}
+
+Test (launches, an_abort_sends_children_their_second_signal_and_then_kills_them)
+{
+    s_stop_children ();
+    launches_abort (s_pool);
+    cr_assert_str_eq (s_actions (), "term 1 term 2");
+    s_exit (1, 0);
+    s_now = 9999;
+    cr_assert_str_eq (s_actions (), "");
+    s_now = 10000;
+    cr_assert_str_eq (s_actions (), "kill 2");
+    s_exit (2, 1);
+    cr_assert (launches_finished (s_pool));
+}

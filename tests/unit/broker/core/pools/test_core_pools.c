@@ -17,7 +17,9 @@ static right_t *s_key;    //  Rights of the next peers
 static void
 s_begin (void)
 {
-    s_rig = rig_new (NULL);
+    state_limits_t limits = rig_limits ();
+    limits.events = 100;
+    s_rig = rig_new (&limits);
     s_client = rig_open (s_rig);
     rig_set (s_rig, s_client, "bread", "goal", 1);
 }
@@ -303,10 +305,64 @@ Test (core_pools, a_report_has_these_bytes)
         "failures\x00\xa6remote\x01\xa8stopping\x00\xa6states\xc4\x02\x02\x05";
     stint_writer_t out = {0};
     stint_launch_write (
-        &(stint_launch_report_t){
-            7, 2, 3, 1, 0, 1, 0, 2, {STINT_LAUNCH_QUEUED, STINT_LAUNCH_RECALLED}},
+        &(stint_launch_report_t){.serial = 7,
+                                 .slots = 2,
+                                 .max = 3,
+                                 .room = 1,
+                                 .remote = 1,
+                                 .places = 2,
+                                 .states = {STINT_LAUNCH_QUEUED, STINT_LAUNCH_RECALLED}},
         &out);
     cr_assert_eq (out.size, sizeof golden - 1);
     cr_assert_arr_eq (stint_writer_bytes (&out).data, golden, out.size);
     stint_writer_clear (&out);
+}
+
+Test (core_pools, a_report_with_a_death_has_these_bytes)
+{
+    static const char golden [] = "\xa4"
+                                  "died\x05\xa6"
+                                  "deaths\x91\x93\xa5"
+                                  "far/1\x09\x00";
+    stint_writer_t out = {0};
+    stint_launch_write (&(stint_launch_report_t){.died = 5, .deaths = {{"far/1", {9, 0}}}},
+                        &out);
+    cr_assert_arr_eq (stint_writer_bytes (&out).data + out.size - (sizeof golden - 1),
+                      golden, sizeof golden - 1);
+    stint_writer_clear (&out);
+}
+
+Test (core_pools, a_death_is_one_event_and_does_not_apply_to_a_namesake_that_lives)
+{
+    uint32_t pool = s_pool ("far", 1, "");
+    uint32_t worker = s_worker ("far/1", 1, "");
+    s_push (1, NULL, NULL);
+    const stint_launch_report_t report = {
+        .slots = 1, .died = 1, .deaths = {{"far/1", {0, 3}}}};
+    const events_t *events = &s_rig->core->history.events;
+    uint32_t count = events->rows.count;
+    s_report (pool, report);
+    cr_assert (pool_saw_death (row_session (s_rig->core, worker)));
+    s_pass (3);
+    s_report (pool, report);
+    cr_assert_not (pool_saw_death (row_session (s_rig->core, worker)));
+    cr_assert_eq (events->rows.count, count + 1);
+    cr_assert_str_eq (events_at (events, count)->text,
+                      "worker far/1 ended with exit 3 while it had task 1");
+}
+
+Test (core_pools, a_pool_cannot_report_the_death_of_a_worker_in_a_foreign_group)
+{
+    static right_t key = {.name = "one", .groups [RIGHT_SERVE] = "cake"};
+    uint32_t worker = s_worker ("far/1", 1, "");
+    s_push (1, NULL, NULL);
+    uint32_t pool = core_open (s_rig->core, s_rig->now, &key);
+    s_rig->peers [pool]++;
+    rig_begin_ready (s_rig, 100 + pool, "cake", 0);
+    s_send (pool);
+    s_report (pool, (stint_launch_report_t){.slots = 1});
+    s_report (pool, (stint_launch_report_t){
+                        .slots = 1, .died = 1, .deaths = {{"far/1", {9, 0}}}});
+    cr_assert_eq (s_row (pool)->report.died, 1);
+    cr_assert_not (pool_saw_death (row_session (s_rig->core, worker)));
 }
