@@ -62,7 +62,7 @@ check_size ()
     echo "$kind: $count with $((found >> 10)) MiB; $refusal"
 }
 
-#  Deletes the flood. A worker of steps is lost at once, because its connection has closed.
+#  Deletes the flood.
 drain ()
 {
     await "the group $kind is removed" ask -q group remove --force "$kind" 2> /dev/null

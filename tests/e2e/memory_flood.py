@@ -9,6 +9,7 @@ have 64 bytes, and keys 16. The kinds are in KINDS; the group has the name of th
 """
 #  SPDX-License-Identifier: MPL-2.0
 
+import atexit
 import os
 import re
 import sys
@@ -17,8 +18,9 @@ import time
 import msgpack
 import zmq
 
-PUSH, CANCEL, DROP, STEP, READY, BYE = 0x01, 0x04, 0x08, 0x0E, 0x21, 0x42
+PUSH, CANCEL, DROP, STEP, READY, RESULT, BYE = 0x01, 0x04, 0x08, 0x0E, 0x21, 0x23, 0x42
 HEARTBEAT, TASK, FULL, ERROR = 0x41, 0x62, 0x67, 0x68
+LATER = 2
 DAY_MS = 86_400_000
 BODY = b"x" * 64
 LIST = 1000  # tasks of a push
@@ -103,21 +105,22 @@ def remembered(peer, group):
 
 
 def steps(peer, group):
-    """One worker holds all tasks, and records steps for them."""
+    """A worker records steps for each task, and defers it."""
     worker, count = Peer(), LIST // STEPS
-    worker.ask(READY, w=worker.name, h=[group], c=1_000_000)
+    worker.ask(READY, w=worker.name, h=[group], c=count)
+    atexit.register(worker.send, BYE)
     while True:
         peer.push(group, [BODY] * count)
         tasks = []
         while len(tasks) < count:
             tasks += worker.receive()[1]["t"]
-        worker.send(HEARTBEAT)
         for task in tasks:
             for step in range(STEPS):
                 peer.send(STEP, r=1, o="end", i=task[0], n=f"step-{step}", w=step + 1,
                           f={"fence": task[1]}, t=[b"done"])
         for _ in range(LIST):
             peer.receive()
+        worker.ask(RESULT, t=[[*task[:2], LATER, b"", DAY_MS] for task in tasks])
         yield LIST
 
 
