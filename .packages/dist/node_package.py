@@ -29,8 +29,8 @@ def main(target: str, tree: str = "", machine: str = "") -> None:
         shutil.copytree(tree, folder / "programs")
         names = sorted(path.name for path in Path(tree, "bin").iterdir())
         manifest.update(files=[*manifest["files"], "programs"], os=["linux"], libc=["glibc"],
-                        cpu=[PROCESSORS[machine]],
-                        bin={name: f"programs/bin/{name}" for name in names})
+                        cpu=[PROCESSORS[machine]])
+        manifest["bin"].update({name: f"programs/bin/{name}" for name in names})
     (folder / "package.json").write_text(json.dumps(manifest, indent=4) + "\n", encoding="utf-8")
 
 

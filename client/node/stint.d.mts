@@ -651,8 +651,11 @@ interface Listen<Self> {
 export class App {
     constructor(group: string, options?: ClientOptions & { endpoint?: string });
     readonly group: string;
-    /** For {@link serve}, and as the default export of a module that runs in processes. */
-    readonly handler: Handler;
+    /**
+     * For {@link serve}, and as the default export of a module that runs in processes. It carries
+     * the app's set-up and tear-down.
+     */
+    readonly handler: Handler & Life;
 
     /**
      * Registers a function. The options are the defaults for its tasks, when this program pushes
@@ -698,7 +701,22 @@ export class App {
     /** Has the listeners hear the ends of these tasks, too, which any process has pushed. */
     watch(...tasks: number[]): void;
 
-    /** Runs the functions for the tasks of the group, as {@link serve} does. */
+    /**
+     * Adds a function that each process of a worker calls before its first task, outside any
+     * attempt and time limit, and returns it. Tests in place do not call it.
+     *
+     * @example
+     * app.setup(async () => { model = await loadModel(); });
+     */
+    setup<Work extends () => unknown>(work: Work): Work;
+
+    /**
+     * Adds a function that each process calls after its last task, unless a set-up has failed or
+     * the process is killed. The last one that was added runs first.
+     */
+    teardown<Work extends () => unknown>(work: Work): Work;
+
+    /** Runs the functions for the tasks of the group, as the command `stint-node` does. */
     serve(options?: ServeOptions): Promise<void>;
 
     /** Disconnects, and ends the events. The next call connects again. */
@@ -888,17 +906,28 @@ export class Payload extends Buffer {
  * The function of a worker. It returns the result, or throws the reason for another attempt.
  * The signal is aborted when the result is not needed any more, or the time limit is over.
  * `progress` reports a part from 0 to 1, which `stint show` and {@link Client.show} print.
+ *
+ * A handler can carry the functions of {@link Life} as properties, also into processes.
  */
 export type Handler = (payload: Payload, signal: AbortSignal,
     progress: (done: number, text?: string) => void) => Body | void | Promise<Body | void>;
 
-export interface ServeOptions extends ConnectionOptions {
+/** What a process that runs a handler calls once, outside any attempt and time limit. */
+export interface Life {
+    /** Before the first task. If it throws in the first process, the worker does not start. */
+    setup?: () => unknown;
+    /** After the last task, unless the set-up has failed or the process is killed. */
+    teardown?: () => unknown;
+}
+
+/** With the URL of a module, `setup` and `teardown` must be properties of its handler instead. */
+export interface ServeOptions extends ConnectionOptions, Life {
     /** Tasks that run at the same time. The default is 1. */
     slots?: number;
     endpoint?: string;
     /** The name in `stint worker list`. The default is the machine and the process. */
     name?: string;
-    /** What tasks can need, as `"gpu=2 zone=eu"`. */
+    /** What tasks can need, as `"gpu=2 zone=eu"`. The processes of a module divide the GPUs. */
     offers?: string | Record<string, string | number>;
     /** Leave after this time without work, if the groups have enough other workers. */
     idle?: Span;
@@ -955,7 +984,8 @@ export function aroundPush(hook: Hook<Push>): () => void;
 
 /**
  * Adds a hook around each attempt of this process, and returns the function that removes it. An
- * error of the hook counts as one of the handler, also after the handler has returned.
+ * error of the hook counts as one of the handler, also after the handler has returned. After a time
+ * limit, `next` throws {@link TimedOut}; after a cancellation or the death of a process, an Error.
  *
  * @example
  * aroundAttempt((payload, next) => customers.run(payload.meta.customer, next));

@@ -17,4 +17,4 @@ export { Failed, Later, Refused, TimedOut } from "./lib/errors.mjs";
 export { aroundAttempt, aroundPush } from "./lib/hooks.mjs";
 export { inPlace } from "./lib/in_place.mjs";
 export { Payload } from "./lib/payload.mjs";
-export { serve } from "./lib/serve.mjs";
+export { serve } from "./lib/worker/serve.mjs";

@@ -62,6 +62,8 @@ run_examples ()
         begin_watched worker "$node" "$file"
         workers+=("$last")
     done
+    begin_watched worker "$node" "$1/node_modules/.bin/stint-node" "$1/jobs.mjs" --slots 4
+    workers+=("$last")
     : > "$home/printed"
     for file in "$1"/client*.mjs; do
         timeout "$TEST_TIMEOUT" "$node" "$file" >> "$home/printed" 2>&1 ||
@@ -78,6 +80,8 @@ run_examples ()
     [ "$(stint push pay x --wait --timeout "$limit")" = 'invoice sent' ] || fail 'no step is caught'
     [ "$(stint push sums '{"function": "add", "args": [1, 2]}' --wait --timeout "$limit")" = 3 ] ||
         fail 'a shell cannot push a call'
+    [ "$(stint push mail '{"function": "welcome", "args": ["ann"]}' --wait --timeout "$limit")" = \
+        '"sent to ann"' ] || fail 'the command serves no app'
     kill -TERM "${workers[@]}"
     for worker in "${workers[@]}"; do
         end "$worker"

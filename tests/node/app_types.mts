@@ -75,3 +75,9 @@ add.options({ attemps: 3 });
 app.on("completed", () => {});
 const sums: (number | null)[] =
     await current().children("sums", "shop", [add.prepare(1, 2)], { default: null });
+
+const connect: () => Promise<number> = app.setup(async () => 7);
+app.teardown(connect);
+await app.serve({ setup: app.handler.setup, teardown: () => {} });
+// @ts-expect-error: a set-up gets no arguments
+app.setup((port: number) => port);

@@ -83,6 +83,10 @@ export function startNode(code, ...args) {
     return start(process.execPath, "--input-type=module", "-e", program, "--", ...args);
 }
 
+//  Starts stint-node. The variables are NAME=VALUE.
+export const startCommand = (args, variables = []) => start("env", ...variables, process.execPath,
+    fileURLToPath(new URL("stint-node.mjs", PACKAGE)), ...args);
+
 //  Sends SIGTERM to a worker, and expects it to leave.
 export async function stop(worker) {
     worker.kill();

@@ -11,8 +11,10 @@ import { WORKS, findPlace } from "./in_place.mjs";
 import { checkName, checkTask } from "./names.mjs";
 import { APP, misnamed } from "./options.mjs";
 import { Remote } from "./remote.mjs";
-import { serve } from "./serve.mjs";
 import { fromRecord } from "./values.mjs";
+import { runAll } from "./worker/life.mjs";
+import { SERVING } from "./worker/load.mjs";
+import { serve } from "./worker/serve.mjs";
 
 const EVENTS = ["done", "dead", "cancelled", "unknown"];
 const OF_NODE = ["error", "newListener", "removeListener"]; //  events.once listens to the first
@@ -81,11 +83,18 @@ function dropUndefined(args) {
     return args.slice(0, length);
 }
 
+function checkWork(work, name) {
+    if (typeof work === "function") return work;
+    throw new TypeError(`${name} needs a function, such as async () => { ... }`);
+}
+
 export class App extends EventEmitter {
     #settings;
     #remote;
     #functions = new Map(); //  By their names
     [WORKS] = new Map(); //  The same, as the user has given them
+    #setups = [];
+    #teardowns = []; //  The last one first
 
     constructor(group, settings = {}) {
         super();
@@ -93,6 +102,7 @@ export class App extends EventEmitter {
             if (!APP.includes(name, 1)) throw misnamed(name, APP);
         this.group = checkName(group, "group");
         this.handler = (payload) => dispatch(this[WORKS], payload);
+        Object.defineProperty(this.handler, SERVING, { value: () => this.#describeWorker() });
         this.#settings = settings;
         this.on("newListener", (event) => {
             if (typeof event === "string" && ![...EVENTS, ...OF_NODE].includes(event))
@@ -197,13 +207,34 @@ export class App extends EventEmitter {
         else this.emit(end.state, handle, new Failed([end]));
     };
 
-    //  Runs the functions for the tasks of the group, with the options of serve.
-    async serve(options) {
+    //  Adds a function that each process of a worker calls before its first task, and returns it.
+    setup(work) {
+        this.#setups.push(checkWork(work, "setup"));
+        this.handler.setup = async () => {
+            for (const one of this.#setups) await one();
+        };
+        return work;
+    }
+
+    //  The same for the end of the process.
+    teardown(work) {
+        this.#teardowns.unshift(checkWork(work, "teardown"));
+        this.handler.teardown = () => runAll(this.#teardowns);
+        return work;
+    }
+
+    #describeWorker() {
         if (this.#functions.size === 0)
             throw new TypeError(`the app of ${this.group} has no function: import the modules ` +
                 "with its functions before serve");
         const { endpoint, keyFile, log } = this.#settings;
-        await serve(this.group, this.handler, { endpoint, keyFile, log, ...options });
+        return { group: this.group, endpoint, keyFile, log };
+    }
+
+    //  Runs the functions for the tasks of the group, with the options of serve.
+    async serve(options) {
+        const { group, ...own } = this.#describeWorker();
+        await serve(group, this.handler, { ...own, ...options });
     }
 
     //  Disconnects, and ends the events. The next call connects again.

@@ -29,7 +29,7 @@ const isOrphan = (step) => around(step).some(({ ended }) => ended);
 
 export class Attempt {
     turns = new Turns(() => this.#rest());
-    signal; //  Of the handler
+    #stop; //  Has the signal of the handler
     #suspend;
     #suspending; //  The promise of its call
     #unsure;
@@ -54,10 +54,14 @@ export class Attempt {
         this.#deadline = timeLimit ? performance.now() + 0.75 * timeLimit : Infinity;
     }
 
+    get signal() {
+        return this.#stop?.signal;
+    }
+
     //  Calls the handler, and returns its result. Aborts `stop` if the handler never ends.
     async run(handler, stop) {
         let left = false;
-        this.signal = stop.signal;
+        this.#stop = stop;
         let end = await new Promise((resolve) => {
             this.#end = (error) => {
                 left = true;

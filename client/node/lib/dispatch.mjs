@@ -40,11 +40,12 @@ export function readCall(payload) {
         throw noCall(`it is not JSON: ${message}`);
     }
     if (!isMap(call) || typeof call.function !== "string") throw noCall("it names no function");
-    for (const [name, value] of Object.entries(call))
-        if (!FIELDS.get(name)?.(value))
+    for (const name of Object.keys(call))
+        if (!FIELDS.get(name)?.(call[name]))
             throw noCall(`${JSON.stringify(head(name, 64))} ` +
                 (FIELDS.has(name) ? "has the wrong type" : "is unknown"));
-    return { args: [], kwargs: {}, inputs: [], ...call };
+    const { args = [], kwargs = {}, inputs = [] } = call;
+    return { args, kwargs, inputs, function: call.function };
 }
 
 //  Returns the task that an entry of "inputs" names, and the holder and the key of its place.

@@ -16,12 +16,12 @@ import { handle } from "./payload.mjs";
 import { DONE, FAILED, LATER } from "./protocol.mjs";
 import { withValue } from "./recorder.mjs";
 import { Rehearsal } from "./rehearsal.mjs";
-import { judge } from "./serve.mjs";
 import { sleep } from "./signals.mjs";
 import { readLimit } from "./terms.mjs";
 import { show } from "./text.mjs";
 import { findTrace, joinTrace } from "./trace.mjs";
 import { toMessage } from "./values.mjs";
+import { judge } from "./worker/ends.mjs";
 
 const JUMPS_MOST = 10_000; //  Of the time in one wait, after which a task counts as endless
 const GRACE = 20; //  Milliseconds for a function that seems to await only steps

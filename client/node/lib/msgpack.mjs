@@ -85,21 +85,26 @@ export function pack(value) {
 //  Returns the value that the bytes contain. Its byte strings are parts of the same memory.
 export function unpack(buffer) {
     let at = 0;
-    const bytes = (size) => {
+    const skip = (size) => {
         if (at + size > buffer.length) throw new Error("a message is shorter than it says");
-        return buffer.subarray(at, (at += size));
+        return (at += size) - size;
     };
+    const bytes = (size) => buffer.subarray(skip(size), at);
     const number = (size) => {
-        if (size < 8) return bytes(size).readUIntBE(0, size);
-        const large = bytes(8).readBigUInt64BE();
+        if (size < 8) return buffer.readUIntBE(skip(size), size);
+        const large = buffer.readBigUInt64BE(skip(8));
         return large > Number.MAX_SAFE_INTEGER ? large : Number(large);
     };
     const signed = (size) => Number(BigInt.asIntN(8 * size, BigInt(number(size))));
-    const list = (size) => Array.from({ length: size }, value);
+    const list = (size, element = value) => {
+        const elements = [];
+        while (elements.length < size) elements.push(element());
+        return elements;
+    };
     const pair = () => [value(), value()];
-    const map = (size) => Object.fromEntries(Array.from({ length: size }, pair));
+    const map = (size) => Object.fromEntries(list(size, pair));
     function value() {
-        const octet = number(1);
+        const octet = buffer[skip(1)];
         if (octet < 0x80) return octet;
         if (octet < 0x90) return map(octet & 15);
         if (octet < 0xa0) return list(octet & 15);

@@ -1,7 +1,7 @@
 //  pooled: the settings that a pool gives to its worker (common/net/stint_pooled.h), and renewal
 //  SPDX-License-Identifier: MPL-2.0
 
-import { parseCount, parseDuration, parseSize } from "./units.mjs";
+import { parseCount, parseDuration, parseSize } from "../units.mjs";
 
 const MIB = 2 ** 20;
 

@@ -4,26 +4,17 @@
 //  The first process of a container gets the processes whose parents have ended, and has to
 //  collect them when they end, too. Node cannot do that. An init process such as tini can.
 
-import { readFileSync } from "node:fs";
+import { readProc } from "./sweep.mjs";
 
 const LOOK = 10_000; //  Milliseconds between two looks
 const MANY = 10;
 
-//  Returns the text of a file in /proc, or nothing: a process may be gone.
-function read(name) {
-    try {
-        return readFileSync(`/proc/${name}`, "latin1");
-    } catch {
-        return "";
-    }
-}
-
-const hasEnded = (pid) => / Z \d+ [^)]*$/.test(read(`${pid}/stat`));
+const hasEnded = (pid) => / Z \d+ [^)]*$/.test(readProc(`${pid}/stat`));
 
 //  Warns once when there are many. Returns a timer.
 export function watchOrphans(log) {
     const clock = setInterval(() => {
-        const { length } = read("self/task/1/children").split(" ").filter(hasEnded);
+        const { length } = readProc("self/task/1/children").split(" ").filter(hasEnded);
         if (length < MANY) return;
         clearInterval(clock);
         log?.warn(`stint: ${length} ended processes remain, because Node runs as process 1: start ` +

@@ -1,0 +1,105 @@
+//  child_main: the life of a process that runs handlers: import, set up, take tasks, tear down
+//  SPDX-License-Identifier: MPL-2.0
+//
+//  Its arguments are the URL of the module, and the settings from processes.mjs.
+
+import { setImmediate as turn } from "node:timers/promises";
+import { Worker } from "node:worker_threads";
+
+import { findBroker } from "../address.mjs";
+import { toBytes } from "../bodies.mjs";
+import { packError, unpackError } from "../errors.mjs";
+import { hooks } from "../hooks.mjs";
+import { handle } from "../payload.mjs";
+import { Recorder } from "../recorder.mjs";
+import { Stop } from "./ends.mjs";
+import { hasLife, setUp } from "./life.mjs";
+import { SERVING, loadApp, loadHandler } from "./load.mjs";
+import { readProgress } from "./progress.mjs";
+
+//  Without a guard, this process would outlive its worker if the function never ends.
+const WATCH = `setInterval(() => {
+    if (process.ppid !== ${process.ppid}) process.kill(process.pid, "SIGKILL");
+}, 1000);`;
+
+const url = process.argv[2];
+const { app, measures, isGuarded, hasHooks, ...given } = JSON.parse(process.argv[3]);
+
+let handler, recorder;
+let life; //  Promise of the function that tears down, from the beginning of the set-up
+let current; //  The attempt: its `stop`, and the `cause` with which the worker has ended it
+
+const send = (message) => process.send(message, () => {});
+const pack = (error) => packError(error instanceof Error ? error : new Error(error));
+
+//  Returns the group and the broker. The worker of an app knows neither before the import.
+function findPlace() {
+    if (!app) return given;
+    const own = handler[SERVING]();
+    const keyFile = given.keyFile ?? own.keyFile ?? process.env.STINT_KEY_FILE;
+    const endpoint = given.endpoint ?? own.endpoint ?? findBroker(keyFile);
+    return { group: own.group, endpoint, keyFile };
+}
+
+//  After an error, the worker ends this process.
+async function start() {
+    handler = await (app ? loadApp(url, app.name) : loadHandler(url));
+    const place = findPlace();
+    recorder = new Recorder(place.endpoint, place.keyFile);
+    if (hasLife(handler)) send({ hasLife: true });
+    await (life = setUp([handler], console));
+    if (hasHooks && !hooks.attempt.length)
+        console.error(`stint: the hooks of the worker do not run for ${url}, which has a process ` +
+            "of its own: add them in that module");
+    return { place, hasHooks: hooks.attempt.length > 0 };
+}
+
+//  The worker's message is still unread if the handler has blocked the event loop. Two turns have a
+//  poll between them.
+async function findCause(attempt) {
+    await turn();
+    await turn();
+    if (attempt.cause) send({ heard: true });
+    return attempt.cause;
+}
+
+//  With a `cause`, the hooks get this error in place of the handler.
+async function run({ body, known, cause }) {
+    const attempt = (current = { stop: new Stop(), cause: cause && unpackError(cause) });
+    const progress = (done, text) => {
+        if (current === attempt && !attempt.cause) send({ progress: readProgress(done, text) });
+    };
+    const context = { recorder, stop: attempt.stop, progress, findCause: () => findCause(attempt) };
+    const end = {};
+    try {
+        const result = await handle(cause ? () => {} : handler, body, known, context);
+        end.result = toBytes(result ?? null, "the result");
+    } catch (error) {
+        end.error = pack(error);
+    }
+    current = undefined;
+    send({ end: { ...end, size: measures ? process.memoryUsage.rss() : 0 } });
+}
+
+function interrupt(cause) {
+    if (!current) return;
+    current.cause = unpackError(cause);
+    current.stop.abort(current.cause);
+}
+
+async function leave() {
+    await life?.then((tearDown) => tearDown(), () => {});
+    process.exit();
+}
+
+if (!isGuarded) new Worker(WATCH, { eval: true }).unref();
+
+//  Ctrl-C and a service manager signal all processes. The worker decides when this one ends.
+for (const name of ["SIGINT", "SIGTERM"]) process.on(name, () => {});
+process.on("disconnect", () => process.exit());
+process.on("message", (message) => {
+    if (message.known) run(message);
+    else if (message.leave) leave();
+    else interrupt(message.stop);
+});
+start().then((ready) => send({ ready }), (error) => send({ ready: { error: pack(error) } }));

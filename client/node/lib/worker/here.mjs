@@ -1,0 +1,91 @@
+//  here: the runner (queue.mjs) whose slots share the main thread of the worker
+//  SPDX-License-Identifier: MPL-2.0
+
+import { toBytes } from "../bodies.mjs";
+import { handle } from "../payload.mjs";
+import { Recorder } from "../recorder.mjs";
+import { GRACE } from "./ends.mjs";
+import { Guard } from "./guard.mjs";
+import { setUp } from "./life.mjs";
+import { readProgress } from "./progress.mjs";
+import { findStrays } from "./sweep.mjs";
+
+export class Here {
+    isShared = true;
+    guarded; //  For guardStrays, if there is a guard
+    count;
+    queue;
+    #handler;
+    #owners; //  Of set-ups and tear-downs
+    #renewal;
+    #log;
+    #recorder;
+    #guard;
+    #tearDown;
+    #occupied = 0; //  Slots. A handler that goes on after the end of its attempt has none
+    #begun = 0; //  Number of attempts
+    #finished = 0;
+    #onIdle;
+
+    //  `life` has the options `setup` and `teardown`.
+    constructor(handler, { slots, endpoint, keyFile }, { life, renewal, log }) {
+        [this.#handler, this.#owners, this.count] = [handler, [handler, life], slots];
+        [this.#renewal, this.#log] = [renewal, log];
+        this.#recorder = new Recorder(endpoint, keyFile);
+    }
+
+    async start() {
+        this.#guard = new Guard();
+        const { mark, isActive } = this.#guard;
+        if (isActive) {
+            this.guarded = { mark, spared: findStrays(process.pid, `${mark}=`) };
+            process.env[mark] = "0";
+        }
+        process.on("exit", this.#onExit);
+        this.#tearDown = await setUp(this.#owners, this.#log);
+    }
+
+    //  An exit is orderly unless it ends an attempt, which another worker then repeats.
+    #onExit = () => this.#occupied || this.#guard.dismiss();
+
+    find() {
+        return this.#occupied < this.count;
+    }
+
+    async run(attempt) {
+        const { body, known, stop } = attempt;
+        const progress = (done, text) => this.queue.report(known.fence, readProgress(done, text));
+        const findCause = () => attempt.check();
+        this.#occupied++;
+        attempt.onInterrupt = () => this.#occupied--;
+        if (++this.#begun === this.#renewal.tasks) this.queue.leave();
+        attempt.begin();
+        try {
+            const context = { recorder: this.#recorder, stop, progress, findCause };
+            return toBytes(await handle(this.#handler, body, known, context) ?? null, "the result");
+        } finally {
+            this.#release(attempt);
+        }
+    }
+
+    #release(attempt) {
+        if (!attempt.cause) this.#occupied--;
+        attempt.onInterrupt = undefined;
+        if (++this.#finished === this.#begun) this.#onIdle?.();
+        const size = this.#renewal.size && process.memoryUsage.rss();
+        if (size && this.#renewal.isTooLarge(size, this.#finished)) this.queue.leave();
+    }
+
+    //  Gives interrupted handlers and their hooks a moment to end, and tears down.
+    async close() {
+        let timer;
+        if (this.#finished < this.#begun)
+            await new Promise((resolve) => (timer = setTimeout((this.#onIdle = resolve), GRACE)));
+        clearTimeout(timer);
+        await this.#tearDown?.();
+        this.#recorder.close();
+        process.off("exit", this.#onExit);
+        delete process.env[this.#guard.mark];
+        await this.#guard.dismiss();
+    }
+}

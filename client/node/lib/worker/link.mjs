@@ -1,0 +1,291 @@
+//  link: the connection of a worker, in a thread of its own (thread.mjs)
+//  SPDX-License-Identifier: MPL-2.0
+//
+//  The functions of the user may keep the main thread (queue.mjs) busy for hours. This thread
+//  answers the heartbeats meanwhile, ends attempts at their time limit, and returns tasks to the
+//  broker that the main thread has no time for. shared.mjs has what both threads can see.
+
+import { writeSync } from "node:fs";
+
+import { countFitting, join, packBodies, unpackBody } from "../bodies.mjs";
+import { Refused, packError } from "../errors.mjs";
+import { encodeHosts } from "../host.mjs";
+import { Peer } from "../peer.mjs";
+import { random } from "../producers.mjs";
+import * as stp from "../protocol.mjs";
+import { describeLimit, introduce } from "./ends.mjs";
+import { guardStrays } from "./guard.mjs";
+import { STALL_MS } from "./limits.mjs";
+import { Prefetch, addToMean } from "./prefetch.mjs";
+import { EXPIRED, GATHER, RETURNED, REVOKED, Results, Ticket, WAITING, clock, createStates }
+    from "./shared.mjs";
+
+const { DONE, FAILED, LIST_MOST, RESULT } = stp;
+const CHUNK = 1000; //  Results in a message
+const BUSY = 1000; //  Milliseconds without an answer until the main thread counts as busy
+const PROGRESS_PAUSE = 1000; //  Milliseconds between two reports on the same attempt
+const KEPT = 1024; //  Bytes of a payload in which the name of its function is looked for
+
+class Link extends Peer {
+    #port; //  To the main thread
+    #results;
+    #prefetch;
+    #timer; //  Fetches results that the main thread could not announce any more
+    #endGuard;
+    #number = random();
+    #held = new Map(); //  Waiting and running attempts, by fence
+    #revoked = new Map(); //  Tasks by fence, of attempts that were taken away and still run
+    #ended = []; //  Results that are sent together
+    #unsure = new Map(); //  Results that may not be durable yet, by the number of their request
+    #numbers = 1;
+    #credit = 0; //  The last one that the broker was told
+    #unable = ""; //  Why this worker can run no task
+    #called = 0; //  When the main thread was called; 0 if it has answered
+    #busy = false; //  Whether it must answer before it gets more tasks
+    #leaving = false;
+    #ready = false; //  Whether the broker has accepted this worker once
+
+    constructor(port, { endpoint, keyFile, memory, isShared, guarded, ...settings }) {
+        super(endpoint, keyFile, { warn: (warning) => port.postMessage({ warning }) });
+        this.#port = port;
+        this.#results = new Results(memory);
+        this.#prefetch = new Prefetch(isShared);
+        this.#timer = setTimeout(() => this.#collect(), 2 * GATHER).unref();
+        if (guarded)
+            this.#endGuard = guardStrays(guarded, () => this.#held.size + this.#revoked.size);
+        Object.assign(this, settings); //  groups, slots, name, offers, idle
+    }
+
+    holdsTasks() {
+        return this.#held.size + this.#ended.length + this.#unsure.size > 0;
+    }
+
+    //  How many tasks the broker may give to this worker.
+    get #room() {
+        if (this.#leaving) return 0;
+        if (this.#busy) return Math.min(this.#held.size, this.slots);
+        return this.slots + this.#prefetch.count(this.slots);
+    }
+
+    #allow(always = false) {
+        if (this.#credit === this.#room && !always) return;
+        this.#credit = this.#room;
+        this.send(stp.CREDIT, { c: this.#credit, z: this.slots, m: this.#unable || undefined });
+    }
+
+    begin() {
+        const results = [...this.#unsure.values()].flatMap(({ t }) => t);
+        const held = [...this.#held].map(([fence, { task }]) => [task, fence]);
+        for (const [fence, task] of this.#revoked) held.push([task, fence]);
+        const t = [...held, ...[...results, ...this.#ended].map((item) => item.slice(0, 2))];
+        this.#prefetch.trip = Infinity;
+        this.#credit = this.#room;
+        const { groups: h, name: n, slots: z, idle } = this;
+        const offers = encodeHosts(this.offers);
+        const fields =
+            { r: 0, w: this.#number, h, c: this.#credit, z, n, o: "confirm", f: { offers, idle } };
+        for (let k = 0; k === 0 || k < t.length; k += LIST_MOST) {
+            const more = k + LIST_MOST < t.length ? 1 : undefined;
+            const some = t.slice(k, k + LIST_MOST);
+            this.send(stp.READY, { ...fields, t: some, x: more, k: k || undefined });
+        }
+        if (this.#unable) this.#allow(true);
+        for (const r of this.#unsure.keys()) this.#transmit(r);
+        for (const attempt of this.#held.values()) //  A new broker knows no progress
+            [attempt.reported, attempt.fresh] = [0, Boolean(attempt.progress)];
+    }
+
+    hear(command, fields, frames) {
+        if (command === stp.TASK) this.#receive(fields, frames);
+        if (command === stp.REVOKE || command === stp.STALE)
+            this.#stop(fields.t.map(([, fence]) => fence).filter((fence) => this.#revoke(fence)));
+        if (command === stp.DRAIN) this.#leave();
+        if (command === stp.ACCEPTED) this.#accept(fields.r);
+        if (command === stp.ERROR && !this.#unsure.delete(fields.r))
+            this.#finish({ failed: packError(new Refused(fields.m, { code: fields.e })) });
+        this.#look();
+    }
+
+    #accept(r) {
+        const sent = this.endpoint.startsWith("tcp:") && this.#unsure.get(r)?.sent;
+        if (sent) this.#prefetch.trip = Math.min(this.#prefetch.trip, clock() - sent);
+        this.#unsure.delete(r);
+        if (!this.#ready) this.#port.postMessage({ ready: this.endpoint });
+        this.#ready = true;
+    }
+
+    #receive({ g: group, q: { needs } = {}, t }, frames) {
+        const [arrived, states, bodies] = [clock(), createStates(t.length), []];
+        const tasks = t.map(([task, fence, attempt, inline, limit, meta], at) => {
+            const body = Buffer.isBuffer(inline) ? inline : unpackBody(frames, inline);
+            bodies.push(body);
+            this.#prefetch.size = addToMean(this.#prefetch.size, body.length);
+            this.#held.set(fence, { task, group, limit, ticket: new Ticket(states, at, arrived),
+                body: limit ? Buffer.from(body.subarray(0, KEPT)) : undefined, reported: 0 });
+            return [task, fence, attempt, body.length, meta, limit];
+        });
+        if (this.#leaving || this.slots === 0) {
+            this.#giveBack();
+            return;
+        }
+        const bytes = join(bodies);
+        this.#port.postMessage({ tasks, group, needs, bytes, states, arrived }, [bytes.buffer]);
+        this.#timer.refresh();
+    }
+
+    //  Takes an attempt away. Returns whether the main thread has to stop it.
+    #revoke(fence) {
+        const attempt = this.#held.get(fence);
+        if (!attempt) return false;
+        this.#held.delete(fence);
+        this.#revoked.set(fence, attempt.task);
+        if (attempt.ticket.claim(RETURNED)) this.#confirm(fence);
+        return attempt.ticket.close(REVOKED);
+    }
+
+    //  Tells the broker that an attempt has ended, if the broker had taken it away.
+    #confirm(fence) {
+        const task = this.#revoked.get(fence);
+        if (this.#revoked.delete(fence)) this.send(stp.RETURN, { t: [[task, fence]] });
+    }
+
+    //  Tells the main thread that the results of these attempts are not needed any more.
+    #stop(fences) {
+        if (fences.length) this.#port.postMessage({ stop: fences });
+    }
+
+    tick() {
+        const current = super.tick();
+        if (!current) return current;
+        const now = clock();
+        if (this.#called && now > this.#called + BUSY) this.#busy = true;
+        let stalls = false;
+        for (const [fence, attempt] of this.#held) {
+            const { ticket, limit } = attempt;
+            if (ticket.state === WAITING) stalls ||= this.#busy || now > ticket.arrived + STALL_MS;
+            else if (limit && now > ticket.began + limit) this.#expire(fence, attempt);
+            else if (attempt.fresh && now > attempt.reported + PROGRESS_PAUSE)
+                this.#report(fence, attempt, now);
+        }
+        if (this.#held.size && !this.#called) {
+            this.#called = now;
+            this.#port.postMessage({ call: true });
+        }
+        this.#collect();
+        if (stalls) {
+            this.#busy = this.#prefetch.stalled = true;
+            this.#giveBack();
+            this.#look();
+        }
+        return current;
+    }
+
+    //  Returns tasks that the main thread has not begun, so that other workers run them. The credit
+    //  comes first, or the broker would send them again.
+    #giveBack() {
+        const t = [];
+        for (const [fence, { task, ticket }] of this.#held)
+            if (ticket.claim(RETURNED)) t.push([task, fence]);
+        for (const [, fence] of t) this.#held.delete(fence);
+        this.#allow();
+        while (t.length) this.send(stp.RETURN, { t: t.splice(0, LIST_MOST) });
+    }
+
+    //  Ends an attempt at its time limit. The function may go on, but its result is ignored.
+    #expire(fence, attempt) {
+        if (!attempt.ticket.close(EXPIRED)) return;
+        this.#held.delete(fence);
+        this.#revoked.set(fence, attempt.task);
+        this.#stop([fence]);
+        this.#ended.push([attempt.task, fence, FAILED, Buffer.from(describeLimit(attempt.limit))]);
+        this.#flush();
+        if (this.#busy) //  The main thread cannot print it
+            writeSync(2, `${introduce(attempt)}: it blocks this worker although its time is over. ` +
+                "Run the handlers in processes, which can be ended.\n");
+    }
+
+    #report(fence, attempt, now) {
+        const [done, text, at] = attempt.progress;
+        const age = Math.floor(now - at);
+        if (!this.send(stp.PROGRESS, { t: [[attempt.task, fence, done, text, age]] })) return;
+        [attempt.reported, attempt.fresh] = [now, false];
+    }
+
+    //  Takes messages of the main thread.
+    take({ duration, ended, progress, leave, resize }) {
+        [this.#called, this.#busy] = [0, false];
+        this.#prefetch.duration = duration;
+        if (resize) {
+            [this.slots, this.#unable] = resize;
+            this.#allow(true);
+            if (this.slots === 0) this.#giveBack();
+        }
+        const attempt = progress && this.#held.get(progress.fence);
+        if (attempt)
+            [attempt.progress, attempt.fresh] = [[progress.done, progress.text, clock()], true];
+        if (ended) this.#end(...ended);
+        if (leave) this.#leave();
+        this.#collect();
+        if (this.#held.size) this.#timer.refresh();
+    }
+
+    #end(fence, body, verdict = DONE, delay = 0) {
+        const task = this.#held.get(fence)?.task;
+        this.#prefetch.stalled = false;
+        if (!this.#held.delete(fence)) this.#confirm(fence);
+        else if (delay) this.#ended.push([task, fence, verdict, body, delay]);
+        else this.#ended.push([task, fence, verdict, body]);
+    }
+
+    //  Sends all results that the main thread has.
+    #collect() {
+        this.#results.read((fence, body) => this.#end(fence, body));
+        this.#allow();
+        this.#flush();
+        this.#look();
+    }
+
+    #flush() {
+        while (this.#ended.length) {
+            const bodies = this.#ended.map((result) => result[3]);
+            const t = this.#ended.splice(0, countFitting(bodies, CHUNK));
+            const [list, frames] = packBodies(bodies.slice(0, t.length));
+            t.forEach((result, at) => (result[3] = list[at]));
+            const r = this.#numbers++;
+            this.#unsure.set(r, { t, frames, sent: 0 });
+            this.#transmit(r);
+        }
+    }
+
+    //  Sends results. The failure of an attempt whose function goes on is alone in its message.
+    #transmit(r) {
+        const request = this.#unsure.get(r);
+        const { t, frames } = request;
+        request.sent = clock();
+        this.send(RESULT, { r, t, o: this.#revoked.has(t[0][1]) ? "running" : undefined }, frames);
+    }
+
+    //  Takes no more tasks, and ends when those that have begun are done.
+    #leave() {
+        this.#leaving = true;
+        this.#giveBack();
+    }
+
+    #look() {
+        if (this.#leaving && !this.holdsTasks()) this.#finish({});
+    }
+
+    #finish(end) {
+        this.close();
+        clearTimeout(this.#timer);
+        this.#endGuard?.();
+        this.#port.postMessage({ end });
+        this.#port.close();
+    }
+}
+
+//  Begins with the connection. The port leads to queue.mjs.
+export function connectWorker(port, settings) {
+    const link = new Link(port, settings);
+    port.on("message", (message) => link.take(message));
+}

@@ -1,0 +1,28 @@
+//  load: imports a module, and finds the handler or the app in it
+//  SPDX-License-Identifier: MPL-2.0
+
+import { fileURLToPath } from "node:url";
+
+import { Refused } from "../errors.mjs";
+
+//  The handler of an app has a method with this key, which returns its group and its settings.
+export const SERVING = Symbol("serving");
+
+//  Returns the default export of a module, which must be a function.
+export async function loadHandler(url) {
+    const { default: handler } = await import(url);
+    if (typeof handler === "function") return handler;
+    throw new TypeError(`the default export of ${url} is not a function`);
+}
+
+//  Returns the handler of the app with this name. Without a name it is the default export, or
+//  else `app`. The exports of CommonJS are members of the default export.
+export async function loadApp(url, name) {
+    const module = await import(url);
+    const named = [module[name ?? "app"], module.default?.[name ?? "app"]];
+    const handler = (name ? named : [module.default, ...named])
+        .map((value) => value?.handler ?? value).find((value) => value?.[SERVING]);
+    if (handler) return handler;
+    throw new Refused(`${fileURLToPath(url)} exports no App as ` +
+        (name ? `"${name}"` : 'its default or as "app"; name another export as FILE:NAME'));
+}

@@ -1,0 +1,220 @@
+//  queue: gives the tasks that the link has received to free slots, and their results to the link
+//  SPDX-License-Identifier: MPL-2.0
+//
+//  The slots are those of a *runner*, which is here.mjs or processes.mjs. It has:
+//
+//    start (signal), close ()    Its life, before and after that of the queue
+//    count                       The number of slots that can run tasks
+//    isShared, guarded           For the link, if the handlers run in this process
+//    find (attempt)              Returns a place for an attempt, or nothing if it has to wait
+//    run (attempt, place)        Returns the result as bytes, or throws
+//    queue                       Set by the queue, for calls of resize, report and leave
+
+import { setImmediate } from "node:timers";
+
+import { split } from "../bodies.mjs";
+import { TimedOut, unpackError } from "../errors.mjs";
+import { DONE, FAILED } from "../protocol.mjs";
+import { show, showThrown } from "../text.mjs";
+import { startThread } from "../thread.mjs";
+import { Stop, describeLimit, introduce, judge } from "./ends.mjs";
+import { addToMean } from "./prefetch.mjs";
+import { toNote } from "./progress.mjs";
+import { ENDED, EXPIRED, GATHER, REVOKED, Results, TAKEN, Ticket, WAITING, clock }
+    from "./shared.mjs";
+
+const STEP = 10; //  Milliseconds in which tasks begin without a turn of the event loop
+
+const SETTLED = Promise.resolve();
+
+//  An attempt, from the arrival of its task to its end.
+class Attempt extends Ticket {
+    stop = new Stop(); //  Has the signal of the handler
+    cause; //  The error with which it has ended, although its handler had not
+    onInterrupt; //  For the runner
+    #log;
+
+    constructor([task, fence, attempt, , meta, timeLimit], body, at, batch, log) {
+        super(batch.states, at, batch.arrived);
+        this.known = { group: batch.group, task, fence, attempt, meta: meta ?? {}, timeLimit };
+        this.needs = batch.needs;
+        this.body = body;
+        this.#log = log;
+    }
+
+    get title() {
+        return introduce({ ...this.known, body: this.body });
+    }
+
+    //  Ends the attempt without its handler. Only the first cause counts.
+    interrupt(cause, level = "warn") {
+        if (this.cause) return;
+        this.cause = cause;
+        this.#log?.[level](`${this.title}: ${cause.message}`);
+        this.stop.abort(cause);
+        this.onInterrupt?.();
+    }
+
+    //  Interrupts the attempt if the link has ended it. Returns the cause, if there is one.
+    check() {
+        const { state } = this;
+        if (state === EXPIRED) this.interrupt(new TimedOut(describeLimit(this.known.timeLimit)));
+        if (state === REVOKED) this.interrupt(new Error("the task was cancelled or taken away"));
+        return this.cause;
+    }
+}
+
+export class Queue {
+    #settings;
+    #runner;
+    #log;
+    #thread;
+    #results = new Results();
+    #waiting = [];
+    #running = new Map(); //  By fence
+    #duration; //  Mean of the handlers, in milliseconds
+    #told = 0; //  When the link has last sent tasks or got a message
+    #untold = false; //  Whether there are results since then
+    #turned; //  When the next turn of the event loop was requested; undefined if none is
+    #planned = false; //  Whether #fill will be called
+    #leaving = false;
+
+    constructor(settings, runner, log) {
+        [this.#settings, this.#runner, this.#log] = [settings, runner, log];
+    }
+
+    //  Connects, and returns when the worker has left.
+    run() {
+        const { count: slots, isShared, guarded } = this.#runner;
+        const { memory } = this.#results;
+        const settings = { ...this.#settings, slots, isShared, guarded, memory };
+        return new Promise((resolve, reject) => {
+            this.#thread = startThread("connectWorker", settings);
+            this.#runner.queue = this;
+            this.#thread.on("message", (message) => {
+                if (message.end?.failed) reject(unpackError(message.end.failed));
+                else if (message.end) resolve();
+                else this.#hear(message);
+            });
+            this.#thread.on("error", reject);
+        }).finally(() => {
+            this.#leaving = true;
+            for (const attempt of this.#running.values())
+                if (!attempt.check()) attempt.interrupt(new Error("its worker has failed"));
+        });
+    }
+
+    //  Begins no more tasks.
+    leave() {
+        if (!this.#leaving) this.#post({ leave: true });
+        this.#leaving = true;
+    }
+
+    //  Has so many slots from now on. Without a slot, the broker shows the trouble.
+    resize(slots, trouble) {
+        const unable = slots ? "" : String(toNote(trouble.replace(/\p{C}+/gu, " ")));
+        this.#post({ resize: [slots, unable] });
+        this.#plan();
+    }
+
+    //  Reports what readProgress has returned for an attempt.
+    report(fence, progress) {
+        this.#post({ progress: { fence, ...progress } });
+    }
+
+    //  With each message the link also fetches the results.
+    #post(message, moved) {
+        [this.#told, this.#untold] = [clock(), false];
+        message.duration = this.#duration;
+        this.#thread.postMessage(message, moved);
+    }
+
+    #hear(message) {
+        const { call, tasks, stop, warning, ready } = message;
+        if (ready) this.#announce(ready);
+        if (call) this.#post({});
+        if (warning) this.#log?.warn(show(warning));
+        for (const fence of stop ?? []) this.#running.get(fence)?.check();
+        if (tasks) {
+            this.#told = Math.max(this.#told, message.arrived);
+            const bodies = split(message.bytes, tasks.map((task) => task[3]));
+            tasks.forEach((task, at) =>
+                this.#waiting.push(new Attempt(task, bodies[at], at, message, this.#log)));
+        }
+        this.#plan();
+    }
+
+    //  Tells that the worker is ready: on standard error, unless the user has a log.
+    #announce(endpoint) {
+        const [{ groups, slots }, log] = [this.#settings, this.#log];
+        const names = groups.map((group) => `"${group}"`).join(", ");
+        const text = `stint: ready: ${slots} slot${slots > 1 ? "s" : ""} for ` +
+            `group${groups.length > 1 ? "s" : ""} ${names}, broker ${endpoint}`;
+        if (log === console) log.error(show(text));
+        else log?.info?.(show(text));
+    }
+
+    //  Calls #fill when all microtasks have run. The result of a handler that has returned is then
+    //  in the shared memory, and the next handler cannot hold it up.
+    #plan() {
+        if (this.#planned || this.#waiting.length === 0) return;
+        this.#planned = true;
+        SETTLED.then(this.#fillNext);
+    }
+
+    #fillNext = () => process.nextTick(this.#fill);
+
+    //  Begins one task.
+    #fill = () => {
+        this.#planned = false;
+        const waiting = this.#waiting;
+        while (waiting.length && waiting[0].state !== WAITING) waiting.shift();
+        const now = clock();
+        if (this.#leaving || waiting.length === 0 || now > this.#turned + STEP) return;
+        const place = this.#runner.find(waiting[0]);
+        if (!place) return;
+        const attempt = waiting.shift();
+        this.#requestTurn(now);
+        if (attempt.claim(TAKEN)) this.#attempt(attempt, place, now);
+        this.#plan();
+    };
+
+    #requestTurn(now) {
+        if (this.#turned !== undefined) return;
+        this.#turned = now;
+        setImmediate(() => {
+            this.#turned = undefined;
+            if (this.#untold) this.#post({});
+            this.#plan();
+        });
+    }
+
+    #attempt(attempt, place, began) {
+        this.#running.set(attempt.known.fence, attempt);
+        this.#runner.run(attempt, place).then(
+            (result) => this.#end(attempt, began, DONE, result, 0),
+            (error) => {
+                const [verdict, reason, delay] = judge(error);
+                if (verdict === FAILED && !attempt.check())
+                    this.#log?.error(`${attempt.title} failed, attempt ${attempt.known.attempt}:`,
+                        showThrown(error));
+                this.#end(attempt, began, verdict, reason, delay);
+            });
+    }
+
+    #end(attempt, began, verdict, body, delay) {
+        const [{ fence }, now] = [attempt.known, clock()];
+        if (!attempt.close(ENDED)) attempt.check();
+        this.#running.delete(fence);
+        this.#duration = addToMean(this.#duration, now - began);
+        if (verdict !== DONE || !this.#results.write(fence, body)) {
+            const copy = new Uint8Array(body);
+            this.#post({ ended: [fence, copy, verdict, delay] }, [copy.buffer]);
+        } else if (now > this.#told + GATHER) this.#post({});
+        else {
+            this.#untold = true;
+            this.#requestTurn(now);
+        }
+        this.#plan();
+    }
+}

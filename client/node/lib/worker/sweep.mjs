@@ -1,0 +1,80 @@
+//  sweep: finds the programs that the handlers of a killed process have started, and kills them
+//  SPDX-License-Identifier: MPL-2.0
+//
+//  Linux forgets who has started a process when its parent ends. So these programs are found, each
+//  with its descendants and its session:
+//
+//  - Those with a *mark* in their environment, if they have lost their parent. This spares a process
+//    that got the variable in another way, such as a job that sbatch has submitted.
+//  - *Strays*: children that were started with an environment of their own, and therefore have to
+//    be noted while their parent lives.
+
+import { readFileSync, readdirSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
+
+export const SWEEPER = "STINT_SWEEPER"; //  A variable of guards, which no sweep kills
+
+const PAUSE = 20; //  Milliseconds between two searches
+const ROUNDS_MOST = 100; //  A process that waits for a disk may outlast SIGKILL
+
+//  Returns the text of a file in /proc, or nothing: a process may be gone.
+export function readProc(name) {
+    try {
+        return readFileSync(`/proc/${name}`, "latin1");
+    } catch {
+        return "";
+    }
+}
+
+//  `id` has the time of the start, which tells a process from a later one with its pid.
+function describe(pid) {
+    const stat = readProc(`${pid}/stat`);
+    const [state, parent, , session, ...rest] = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
+    return { pid, parent, session, id: `${pid}.${rest[15]}`, lives: /^[^ZX]/.test(state) };
+}
+
+export const isAlive = (pid) => describe(pid).lives;
+
+//  A mark is "NAME=" for any value, or "NAME=VALUE\0".
+const hasMark = (pid, mark) => `\0${readProc(`${pid}/environ`)}`.includes(`\0${mark}`);
+
+//  Returns the ids of the children of a process's main thread that lack a mark.
+export function findStrays(pid, mark) {
+    const children = readProc(`${pid}/task/${pid}/children`).split(" ").filter(Boolean);
+    const isStray = (child) => !hasMark(child, mark) && !hasMark(child, `${SWEEPER}=`);
+    return children.filter(isStray).map((child) => describe(child).id);
+}
+
+//  An orphan becomes the child of an ancestor of this process.
+function findLeft(mark, known) {
+    const all = readdirSync("/proc").filter((name) => /^\d+$/.test(name)).map(describe);
+    const above = new Set([String(process.pid)]);
+    for (const pid of above) above.add(all.find((one) => one.pid === pid)?.parent ?? "1");
+    const others = all.filter(({ pid, lives }) => lives && !above.has(pid));
+    const left = new Set(others.filter(({ id, pid, parent }) =>
+        known.has(id) || (above.has(parent) && hasMark(pid, mark))));
+    for (const { pid } of left)
+        for (const one of others) if (one.parent === pid || one.session === pid) left.add(one);
+    return [...left].filter(({ pid }) => !hasMark(pid, `${SWEEPER}=`));
+}
+
+function kill({ pid }) {
+    try {
+        return process.kill(Number(pid), "SIGKILL");
+    } catch {
+        return false; //  It has ended, or belongs to another user
+    }
+}
+
+//  Returns when the processes have ended. The first signals are sent before it yields.
+export async function sweep(mark, strays) {
+    if (!readProc("self/stat")) return;
+    const known = new Set(strays);
+    for (let round = 0; round < ROUNDS_MOST; round++) {
+        const left = findLeft(mark, known);
+        for (const { id } of left) known.add(id);
+        //  A program has no environment for a moment while it starts, so one search is not enough
+        if (left.filter(kill).length === 0 && round > 0) return;
+        await sleep(PAUSE);
+    }
+}
