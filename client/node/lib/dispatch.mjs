@@ -106,6 +106,7 @@ function findWork(works, { function: name }, task, final) {
 
 //  Another attempt would repeat the work and fail in the same way, so an error is final.
 function toResult(name, value) {
+    if (value === undefined) return toBytes(null);
     try {
         if (ArrayBuffer.isView(value)) return toRecord(value, "it");
         return toBytes(toJson(value, undefined, `the result of ${name}`) ?? null, "it");

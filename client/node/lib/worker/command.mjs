@@ -155,7 +155,8 @@ export async function main(args) {
         return 0;
     } catch (error) {
         if (error instanceof SyntaxError) throw error; //  Only Node can print its line
-        console.error("stint-node:", error instanceof Refused ? show(error.message) : showThrown(error));
+        const isPlain = error instanceof Refused;
+        console.error("stint-node:", isPlain ? show(error.message) : showThrown(error));
         return FAILURE;
     }
 }

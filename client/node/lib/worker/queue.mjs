@@ -27,18 +27,21 @@ const STEP = 10; //  Milliseconds in which tasks begin without a turn of the eve
 
 const SETTLED = Promise.resolve();
 
-//  An attempt, from the arrival of its task to its end.
+//  An attempt, from the head of the queue to its end. Objects for all waiting tasks would live long
+//  enough to burden the garbage collector.
 class Attempt extends Ticket {
     stop = new Stop(); //  Has the signal of the handler
     cause; //  The error with which it has ended, although its handler had not
     onInterrupt; //  For the runner
     #log;
 
-    constructor([task, fence, attempt, , meta, timeLimit], body, at, batch, log) {
-        super(batch.states, at, batch.arrived);
+    //  Takes the next task out of a message of the link.
+    constructor(batch, log) {
+        super(batch.states, batch.taken, batch.arrived);
+        const [task, fence, attempt, , meta, timeLimit] = batch.tasks[batch.taken];
         this.known = { group: batch.group, task, fence, attempt, meta: meta ?? {}, timeLimit };
         this.needs = batch.needs;
-        this.body = body;
+        this.body = batch.bodies[batch.taken++];
         this.#log = log;
     }
 
@@ -70,7 +73,8 @@ export class Queue {
     #log;
     #thread;
     #results = new Results();
-    #waiting = [];
+    #batches = []; //  Messages with waiting tasks
+    #next; //  The attempt before these
     #running = new Map(); //  By fence
     #duration; //  Mean of the handlers, in milliseconds
     #told = 0; //  When the link has last sent tasks or got a message
@@ -135,11 +139,10 @@ export class Queue {
         if (call) this.#post({});
         if (warning) this.#log?.warn(show(warning));
         for (const fence of stop ?? []) this.#running.get(fence)?.check();
-        if (tasks) {
+        if (tasks?.length) {
             this.#told = Math.max(this.#told, message.arrived);
             const bodies = split(message.bytes, tasks.map((task) => task[3]));
-            tasks.forEach((task, at) =>
-                this.#waiting.push(new Attempt(task, bodies[at], at, message, this.#log)));
+            this.#batches.push(Object.assign(message, { bodies, taken: 0 }));
         }
         this.#plan();
     }
@@ -157,23 +160,32 @@ export class Queue {
     //  Calls #fill when all microtasks have run. The result of a handler that has returned is then
     //  in the shared memory, and the next handler cannot hold it up.
     #plan() {
-        if (this.#planned || this.#waiting.length === 0) return;
+        if (this.#planned || !(this.#next || this.#batches.length)) return;
         this.#planned = true;
         SETTLED.then(this.#fillNext);
     }
 
     #fillNext = () => process.nextTick(this.#fill);
 
+    //  Returns the first attempt that still waits, or undefined.
+    #peek() {
+        while (this.#next?.state !== WAITING) {
+            const [batch] = this.#batches;
+            this.#next = batch && new Attempt(batch, this.#log);
+            if (!batch) break;
+            if (batch.taken === batch.tasks.length) this.#batches.shift();
+        }
+        return this.#next;
+    }
+
     //  Begins one task.
     #fill = () => {
         this.#planned = false;
-        const waiting = this.#waiting;
-        while (waiting.length && waiting[0].state !== WAITING) waiting.shift();
-        const now = clock();
-        if (this.#leaving || waiting.length === 0 || now > this.#turned + STEP) return;
-        const place = this.#runner.find(waiting[0]);
+        const [attempt, now] = [this.#peek(), clock()];
+        if (this.#leaving || !attempt || now > this.#turned + STEP) return;
+        const place = this.#runner.find(attempt);
         if (!place) return;
-        const attempt = waiting.shift();
+        this.#next = undefined;
         this.#requestTurn(now);
         if (attempt.claim(TAKEN)) this.#attempt(attempt, place, now);
         this.#plan();
