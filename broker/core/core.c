@@ -63,6 +63,7 @@ core_new (const state_limits_t *limits, uint64_t seed)
     tasks_init (&self->tasks, tasks);
     groups_init (&self->groups, limits->groups, &self->tasks.tasks, limits->sessions,
                  &limits->defaults, salt);
+    self->groups.prefers.words_max = memory_budget_words (limits);
     batches_init (&self->batches, limits->batches, salt);
     producers_init (&self->producers, limits->producers + 1, limits->sessions, salt);
     roster_pool_init (&self->roster.workers, limits->sessions, salt);

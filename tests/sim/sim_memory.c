@@ -83,7 +83,7 @@ sim_memory_after (sim_t *self)
     sim_check (
         self, !s_before.pushes || core->next_id == s_before.next_id || s_before.used < most,
         "S12", "a push was taken with %lu of %lu bytes in use", s_before.used, most);
-    sim_check (self, footprint_of (core) <= most + most / 4, "S12",
+    sim_check (self, footprint_durable (core) <= most + most / 4, "S12",
                "the tables have %lu bytes, which a budget of %lu cannot open",
-               footprint_of (core), most);
+               footprint_durable (core), most);
 }

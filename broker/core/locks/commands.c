@@ -138,7 +138,7 @@ s_take (core_t *core, int64_t now, const stint_message_t *message, effects_t *ou
     else if ((!slot && locks->lockers.count == locks->lockers.capacity)
              || (!lock && locks->locks.count == locks->locks.capacity))
         effects_full (out, stint_full_text (STINT_FULL_LOCKS));
-    else if (!slot && !memory_budget_has (core, MEMORY_FOR_REST))
+    else if (!slot && !memory_budget_has_row (core, lock ? 0 : sizeof *locks->locks.pool))
         effects_full (out, stint_full_text (STINT_FULL_MEMORY));
     else
         s_seat (core, slot ? slot : locks_ask (locks, &record), out);

@@ -11,6 +11,7 @@
 #define CACHE_STEPS 256   //  Steps in which the cache shrinks
 #define PASTS_SHARE 12    //  Part of tables_max for failed attempts: 1/12
 #define OLD_SHARE 8       //  Part of tables_max for old batches, and for producers: 1/8
+#define WORDS_SHARE 16    //  Part of tables_max for preferred words: 1/16
 #define PATIENCE 3        //  Reviews after which the size of the process causes evictions
 
 static uint64_t
@@ -111,6 +112,13 @@ memory_budget_evicts (const core_t *core)
     return most > 0 && s_needed (core) > s_above (s_evicts_at (most), core->memory.surplus);
 }
 
+uint32_t
+memory_budget_words (const state_limits_t *limits)
+{
+    uint64_t words = limits->tables_max / WORDS_SHARE / sizeof (prefer_word_t);
+    return (uint32_t) (limits->budget ? s_min (words, PREFER_WORDS_MAX) : PREFER_WORDS_MAX);
+}
+
 bool
 memory_budget_is_crowded (const core_t *core, uint64_t bytes)
 {
@@ -135,10 +143,19 @@ memory_budget_has (const core_t *core, memory_for_t purpose)
 }
 
 bool
+memory_budget_has_row (const core_t *core, size_t size)
+{
+    return memory_budget_has_tasks (core, MEMORY_FOR_REST, size / PUSHED_BYTES, 0);
+}
+
+//  Tasks that become ready fill the table of preferences, and no request can be refused
+//  for that. So it does not count here, and its words have a share of their own.
+
+bool
 memory_budget_is_exceeded (const core_t *core)
 {
     uint64_t most = core->limits.tables_max;
-    return most > 0 && footprint_of (core) > most + most / 4;
+    return most > 0 && footprint_durable (core) > most + most / 4;
 }
 
 //  ---------------------------------------------------------------------------------

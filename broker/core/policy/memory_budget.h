@@ -72,6 +72,12 @@ bool memory_budget_has (const core_t *core, memory_for_t purpose);
 bool memory_budget_has_tasks (const core_t *core, memory_for_t purpose, uint64_t count,
                               uint64_t bytes);
 
+//  Returns true if a request may add a large row, such as a lock or a schedule.
+bool memory_budget_has_row (const core_t *core, size_t size);
+
+//  Returns how many preferred words the broker distinguishes.
+uint32_t memory_budget_words (const state_limits_t *limits);
+
 //  Returns true if the tables are too large to continue a replay.
 bool memory_budget_is_exceeded (const core_t *core);
 

@@ -233,7 +233,7 @@ s_set (core_t *core, int64_t now, stint_message_t *message, effects_t *out)
         return;
     }
     const char *full = slot ? NULL : quota_left_full_schedule (core, out->asker);
-    if (!slot && !memory_budget_has (core, MEMORY_FOR_REST))
+    if (!slot && !memory_budget_has_row (core, sizeof (timetable_row_t)))
         full = stint_full_text (STINT_FULL_MEMORY);
     if (full) {
         effects_full (out, full);

@@ -11,6 +11,11 @@
 //  name of its type. KEYS are a key_table_t, with the bytes of each key in the columns of
 //  its task.
 
+#define PREFERENCES(POOL, TABLE)                                                           \
+    TABLE (groups.prefers.words, prefer_word_pool, 0)                                      \
+    POOL (groups.prefers.links, 0)                                                         \
+    POOL (groups.prefers.tasks, HEAP)
+
 #define TABLES(POOL, TABLE, KEYS)                                                          \
     POOL (tasks.tasks, FOOTPRINT_LATER)                                                    \
     TABLE (groups.kinds.kinds, kind_pool, 0)                                               \
@@ -22,9 +27,7 @@
     TABLE (groups.lanes.buckets, lane_buckets, HEAP)                                       \
     TABLE (groups.needs.rows, need_pool, core->groups.needs.width * sizeof (uint64_t))     \
     TABLE (groups.needs.dormant, dormant_pool, 0)                                          \
-    TABLE (groups.prefers.words, prefer_word_pool, 0)                                      \
-    POOL (groups.prefers.links, 0)                                                         \
-    POOL (groups.prefers.tasks, HEAP)                                                      \
+    PREFERENCES (POOL, TABLE)                                                              \
     POOL (reserved.keys, RESERVED_KEY_BYTES - sizeof (reserved_key_t))                     \
     POOL (depends.edges, 0)                                                                \
     TABLE (depends.sources, source_pool, 0)                                                \
@@ -56,6 +59,12 @@ footprint_of (const core_t *core)
            + kinds->text_bytes + kinds->reserving * (uint64_t) RESERVED_KEY_BYTES
            + core->groups.groups.count
                  * sizeof (group_t) TABLES (ROWS, ROWS_AND_INDEX, ROWS_OF_KEYS);
+}
+
+uint64_t
+footprint_durable (const core_t *core)
+{
+    return footprint_of (core) - (0 PREFERENCES (ROWS, ROWS_AND_INDEX));
 }
 
 #define REVIEW(table, more) stint_slots_review (&core->table.slots, now);

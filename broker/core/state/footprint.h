@@ -20,6 +20,9 @@
 //  Returns the bytes that all tables need.
 uint64_t footprint_of (const core_t *core);
 
+//  The same without the table of preferences, which no record describes.
+uint64_t footprint_durable (const core_t *core);
+
 //  Begins to return the memory of tables that have shrunk: see stint_slots_review.
 void footprint_review (core_t *core, bool now);
 

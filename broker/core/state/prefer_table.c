@@ -8,7 +8,7 @@
 void
 prefers_init (prefers_t *self, uint32_t tasks, uint32_t sessions, uint64_t salt)
 {
-    *self = (prefers_t){.salt = salt};
+    *self = (prefers_t){.salt = salt, .words_max = PREFER_WORDS_MAX};
     prefer_word_pool_init (&self->words, PREFER_WORDS_MAX, salt);
     prefer_link_pool_init (&self->links, tasks * PREFER_LINKS);
     prefer_task_pool_init (&self->tasks, tasks);
@@ -30,7 +30,7 @@ prefers_open (prefers_t *self, uint32_t group, stint_bytes_t text)
 {
     uint64_t hash = word_key (self->salt, group, text);
     uint32_t slot = prefer_word_pool_find (&self->words, hash);
-    if (slot || self->words.count == self->words.capacity)
+    if (slot || self->words.count >= self->words_max)
         return slot;
     slot = prefer_word_pool_add (&self->words, hash);
     self->words.pool [slot].group = group;

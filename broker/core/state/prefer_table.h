@@ -85,6 +85,7 @@ typedef struct {
 
 typedef struct {
     prefer_word_pool_t words;    //  All words
+    uint32_t words_max;          //  Most words; at most PREFER_WORDS_MAX
     prefer_link_pool_t links;    //  All links between tasks and words
     prefer_task_pool_t tasks;    //  Ready tasks that prefer words
     prefer_offer_pool_t offers;  //  All offers

@@ -254,3 +254,20 @@ Test (memory_budget, one_gibibyte_remembers_100_keys_a_second_for_a_day)
     cr_assert_eq (limits.pasts, STATE_PASTS);
     cr_assert_leq (memory_budget_for (8640000 * RESERVED_KEY_BYTES), 1 << 30);
 }
+
+Test (memory_budget, preferred_words_take_at_most_a_sixteenth)
+{
+    state_limits_t limits = rig_limits ();
+    limits.budget = MEMORY_LEAST;
+    limits.tables_max = TABLES;
+    rig_destroy (&s_rig);
+    s_rig = rig_new (&limits);
+    for (unsigned count = 0; count < 100; count++) {
+        prefers_t *prefers = &s_rig->core->groups.prefers;
+        uint32_t word =
+            prefers_open (prefers, 1, (stint_bytes_t){(void *) &count, sizeof count});
+        cr_assert_eq (word != 0, (count + 1u) * sizeof (prefer_word_t) <= TABLES / 16);
+    }
+    rig_destroy (&s_rig);
+    s_begin ();
+}
