@@ -126,15 +126,15 @@ scenario("each process has its own GPU, and is replaced for a task that needs mo
         app.function("threads", () => [env.OMP_NUM_THREADS, env.MKL_NUM_THREADS]);`);
     const worker = startCommand([file, "--processes", "--slots=2", "--offers", "gpu=2"],
         ["STINT_UNITS_GPU=2,3", "CUDA_VISIBLE_DEVICES=6,7", "HIP_VISIBLE_DEVICES=",
-            "OMP_NUM_THREADS=99", "MKL_NUM_THREADS="]);
+            "OMP_NUM_THREADS=", "OPENBLAS_NUM_THREADS=", "MKL_NUM_THREADS="]);
     await until("both slots are there", async () =>
         (await client.status()).groups.some(({ group, slots }) => group === "gpus" && slots === 2));
     const tasks = [1, 2].map(() => push("gpus", "units", [], { needs: "gpu=1" }));
     for (const unit of [2, 3]) await printed(worker, `running on ${unit}`);
     writeFileSync("both", "");
     assert.deepEqual((await Promise.all(tasks.map(value))).sort(), ["2 6 6", "3 7 7"]);
-    const [given, share] = await value(push("gpus", "threads"));
-    assert.deepEqual([given, share >= 1], ["99", true]);
+    const [share, same] = await value(push("gpus", "threads"));
+    assert.deepEqual([share >= 1, same], [true, share]);
     const large = await push("gpus", "units", [], { needs: "gpu=2", attempts: 1 });
     await printed(worker, ": 2,3");
     writeFileSync("loaded", "");

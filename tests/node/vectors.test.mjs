@@ -14,6 +14,7 @@ import { GROUP } from "../../client/node/lib/options.mjs";
 import { backoff } from "../../client/node/lib/peer.mjs";
 import { Steps } from "../../client/node/lib/steps.mjs";
 import { readTerms } from "../../client/node/lib/terms.mjs";
+import { countByTime } from "../../client/node/lib/worker/prefetch.mjs";
 import { readZone } from "../../client/node/lib/zone.mjs";
 
 const GOLDEN = fileURLToPath(new URL("../unit/golden", import.meta.url));
@@ -45,6 +46,7 @@ const KINDS = {
     key: readContents,
     children: (payloads) => new Children(undefined, "step", "group", payloads, {}).sum,
     backoff: (numbers) => backoff(...numbers),
+    capacity: (numbers) => numbers[0] + countByTime(...numbers),
 };
 const REFUSAL = /is not a (duration|size|rate|percentage|whole|stint key)|is invalid|time zone/;
 

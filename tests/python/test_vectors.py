@@ -8,6 +8,7 @@ import unittest
 from typing import Any, Callable
 
 from stint import _children, _key, _peer, _settings, _terms, _zone
+from stint._worker import prefetch
 
 GOLDEN = pathlib.Path(__file__).resolve().parents[1] / "unit" / "golden"
 os.environ["TZDIR"] = str(GOLDEN / "zoneinfo")
@@ -37,6 +38,7 @@ KINDS: dict[str, Callable[[Any], object]] = {
     "key": read_key,
     "children": lambda payloads: _children.Children("group", payloads, {}).sum(),
     "backoff": lambda numbers: _peer.backoff(*numbers),
+    "capacity": lambda numbers: numbers[0] + prefetch.count_waiting(*numbers),
 }
 
 

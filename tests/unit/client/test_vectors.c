@@ -17,6 +17,7 @@
 #include "common/proto/stint_sum.h"
 #include "common/text/stint_units.h"
 #include "tests/support/check.h"
+#include "worker/exec/serve.h"
 
 #define GOLDEN "tests/unit/golden"
 #define PAYLOADS_MAX 8  //  Of the children in one vector
@@ -109,6 +110,15 @@ s_backoff (const json_t *input)
     return stint_format ("%" PRId64, stint_peer_backoff (failed, chance));
 }
 
+static char *
+s_capacity (const json_t *input)
+{
+    uint32_t slots = (uint32_t) json_integer_value (json_array_get (input, 0));
+    return stint_format (
+        "%" PRIu32, serve_capacity (slots, json_number_value (json_array_get (input, 1)),
+                                    json_number_value (json_array_get (input, 2))));
+}
+
 static const struct {
     const char *name;               //  First element of a vector
     char *(*run) (const json_t *);  //  Null for a number
@@ -125,6 +135,7 @@ static const struct {
     {"key", .run = s_key},
     {"children", .run = s_children},
     {"backoff", .run = s_backoff},
+    {"capacity", .run = s_capacity},
 };
 
 #define KINDS (sizeof s_kinds / sizeof s_kinds [0])

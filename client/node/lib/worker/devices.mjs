@@ -6,7 +6,7 @@
 
 import os from "node:os";
 
-import { DEVICE_VARIABLES, THREAD_VARIABLES, UNITS_MOST } from "./limits.mjs";
+import { DEVICES, THREADS, UNITS_MAX } from "./rules.mjs";
 
 const GPUS = /(?:^| )gpu=(\d+)(?: |$)/;
 
@@ -26,7 +26,7 @@ export class Devices {
     #each; //  Units of a process
 
     constructor(offers, slots) {
-        this.#count = countGpus(offers) <= UNITS_MOST ? countGpus(offers) : 0;
+        this.#count = countGpus(offers) <= UNITS_MAX ? countGpus(offers) : 0;
         this.#each = this.#count && Math.max(1, Math.floor(this.#count / slots));
     }
 
@@ -40,11 +40,15 @@ export class Devices {
         return this.#count && Math.min(countGpus(needs), this.#count);
     }
 
-    //  Returns units for a new process, of which the first `needed` are not in `used`, or undefined.
-    choose(needed, used) {
+    //  Returns how many units the process of a task has.
+    size(needed) {
+        return Math.max(needed, this.#each);
+    }
+
+    //  Returns units for a new process, as far as possible none of the used ones.
+    choose(size, used) {
         const free = range(this.#count).filter((unit) => !used.includes(unit));
-        if (free.length < needed) return undefined;
-        return [...free, ...used].slice(0, Math.max(needed, this.#each));
+        return [...new Set([...free, ...used.reverse()])].slice(0, size);
     }
 }
 
@@ -52,8 +56,8 @@ export class Devices {
 export function describeUnits(units) {
     if (units.length === 0) return {};
     const { env } = process;
-    const any = DEVICE_VARIABLES.map((name) => env[name]).find(Boolean);
-    const devices = DEVICE_VARIABLES.map((name) => [name, select(units, env[name] || any)]);
+    const any = DEVICES.map((name) => env[name]).find(Boolean);
+    const devices = DEVICES.map((name) => [name, select(units, env[name] || any)]);
     return { ...Object.fromEntries(devices), STINT_UNITS_GPU: select(units, env.STINT_UNITS_GPU) };
 }
 
@@ -61,5 +65,6 @@ export function describeUnits(units) {
 export function shareCores(slots) {
     const cores = os.availableParallelism?.() ?? os.cpus().length; //  Node 18.14 has the first
     const share = String(Math.max(1, Math.floor(cores / slots)));
-    return Object.fromEntries(THREAD_VARIABLES.map((name) => [name, process.env[name] || share]));
+    const isSet = THREADS.some((name) => process.env[name]);
+    return isSet ? {} : Object.fromEntries(THREADS.map((name) => [name, share]));
 }

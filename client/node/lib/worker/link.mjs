@@ -15,7 +15,7 @@ import { random } from "../producers.mjs";
 import * as stp from "../protocol.mjs";
 import { describeLimit, introduce } from "./ends.mjs";
 import { guardStrays } from "./guard.mjs";
-import { STALL_MS } from "./limits.mjs";
+import { STALL_MS } from "./rules.mjs";
 import { Prefetch, addToMean } from "./prefetch.mjs";
 import { EXPIRED, GATHER, RETURNED, REVOKED, Results, Ticket, WAITING, clock, createStates }
     from "./shared.mjs";

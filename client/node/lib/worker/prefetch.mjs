@@ -4,7 +4,7 @@
 import {
     DISTANT_TRIPS, INSTANT_MS, INSTANT_WAITING, MEAN_SHARE, QUICK_MS, SHARED_WAITING, STALL_MS,
     WAITING_BYTES,
-} from "./limits.mjs";
+} from "./rules.mjs";
 
 //  Returns a moving average with one more value. It is undefined before the first one.
 export const addToMean = (mean, value) =>
@@ -12,7 +12,7 @@ export const addToMean = (mean, value) =>
 
 //  Follows serve_capacity of worker/exec/serve.c: a distant worker holds the tasks that its slots
 //  finish in two round trips.
-function countByTime(slots, duration, trip) {
+export function countByTime(slots, duration, trip) {
     if (duration < INSTANT_MS) return INSTANT_WAITING * slots;
     const least = duration < QUICK_MS ? slots : 0;
     if (duration >= DISTANT_TRIPS * trip || duration >= STALL_MS / 2) return least;

@@ -13,7 +13,7 @@ import { showThrown } from "../text.mjs";
 import { Child } from "./child.mjs";
 import { Devices, describeUnits, shareCores } from "./devices.mjs";
 import { Guard, STRAYS_PAUSE } from "./guard.mjs";
-import { PAUSE_FIRST_MS, PAUSE_LAST_MS } from "./limits.mjs";
+import { PAUSE_FIRST_MS, PAUSE_LAST_MS } from "./rules.mjs";
 
 const TOGETHER = 1000; //  Milliseconds for which the first ready process waits for the others
 
@@ -158,20 +158,23 @@ export class Processes {
         this.#resize();
     }
 
-    //  Returns an idle slot and the units that its process must have.
+    //  Returns an idle slot and the units that its process must have. A task with needs has them to
+    //  itself, because libraries use each device that they see.
     find({ needs }) {
         const idle = this.#slots.filter((slot) => slot.isReady && !slot.attempt && slot.child.isUsable);
         if (idle.length === 0) return undefined;
         const needed = this.#devices.countNeeded(needs);
-        const used = needed ? this.#slots.flatMap((slot) => slot.used) : [];
+        if (!needed) return { slot: idle[0], units: idle[0].units, needed };
+        const [used, size] = [this.#slots.flatMap((slot) => slot.used), this.#devices.size(needed)];
         const slot = idle.find(({ units }) =>
-            units.length >= needed && !units.slice(0, needed).some((unit) => used.includes(unit)));
-        const units = slot?.units ?? this.#devices.choose(needed, used);
-        return units && { slot: slot ?? idle[0], units, needed };
+            units.length === size && !units.some((unit) => used.includes(unit)));
+        const widest = idle.reduce((one, other) =>
+            (other.units.length > one.units.length ? other : one));
+        return { slot: slot ?? widest, units: slot?.units ?? this.#devices.choose(size, used), needed };
     }
 
     async run(attempt, { slot, units, needed }) {
-        [slot.attempt, slot.used] = [attempt, units.slice(0, needed)];
+        [slot.attempt, slot.used] = [attempt, needed ? units : []];
         try {
             if (units !== slot.units) await this.#replace(slot, units);
             if (attempt.cause) throw attempt.cause;

@@ -1,4 +1,4 @@
-//  worker_rules: the numbers and variables that all workers share (worker/exec/worker_rules.h)
+//  rules: the numbers and variables that all workers share (worker/exec/worker_rules.h)
 //  SPDX-License-Identifier: MPL-2.0
 
 //  begin table worker_rules_node: make tables
