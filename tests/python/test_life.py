@@ -86,7 +86,7 @@ app.function("hold", async (spawns = false) => {
 });
 """.replace("PACKAGE", (PACKAGE / "stint.mjs").as_uri())
 COMMANDS = {"Python": f"'{sys.executable}' -m stint jobs:app",
-            "Node": f"'{NODE}' '{PACKAGE}/NODEBIN' jobs.mjs"}
+            "Node": f"'{NODE}' '{PACKAGE}/stint-node.mjs' jobs.mjs"}
 WAYS = [("Python", "threads"), ("Python", "processes"), ("Python", "coroutines"),
         ("Node", "coroutines"), ("Node", "processes")]
 

@@ -102,7 +102,8 @@ s_uses_library (const char *program)
 bool
 launch_line_is_worker (const char *line)
 {
-    static const char *const names [] = {"python", "node", "nodejs", "stint-worker"};
+    static const char *const names [] = {"python", "node", "nodejs", "stint-node",
+                                         "stint-worker"};
     line += strspn (line, BLANKS "\n");
     size_t size = strcspn (line, BLANKS);
     if (size != strlen ("exec") || strncmp (line, "exec", size) != 0

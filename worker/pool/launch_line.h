@@ -11,8 +11,9 @@
 #include <stdbool.h>
 
 //  Returns true if a shell line is one command, `exec PROGRAM ...`, that does not mention
-//  STINT_LAUNCH, and PROGRAM is Python, Node, stint-worker, or a compiled program that has
-//  the symbol stint_worker_new. Expands variables in PROGRAM, and runs no command.
+//  STINT_LAUNCH, and PROGRAM is Python, Node, stint-node, stint-worker, or a compiled
+//  program that has the symbol stint_worker_new. Expands variables in PROGRAM, and runs no
+//  command.
 bool launch_line_is_worker (const char *line);
 
 #endif

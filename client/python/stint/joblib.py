@@ -78,8 +78,8 @@ class Backend(AutoBatchingMixin, ParallelBackendBase):  # type: ignore[misc]
         if n_jobs is None or n_jobs > 0:
             return n_jobs or 1
         with Client(*self._address) as client:
-            slots = [int(worker["capacity"]) for worker in client.worker.list()
-                     if self._group in worker["groups"]]
+            slots = [int(worker.get("slots", worker["capacity"]))  # an old broker has no slots
+                     for worker in client.worker.list() if self._group in worker["groups"]]
         return max(sum(slots) + 1 + n_jobs, 2)
 
     def compute_batch_size(self) -> int:

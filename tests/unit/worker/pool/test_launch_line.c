@@ -11,6 +11,7 @@ Test (launch_line, exec_of_a_program_for_workers_is_the_worker)
                                          " exec\t/usr/bin/python3.13t w.py >> log 2>&1",
                                          "exec \"$VENV/bin/python\" manage.py stint_worker",
                                          "exec '/opt/my tools/node' worker.mjs",
+                                         "exec node_modules/.bin/stint-node jobs.mjs",
                                          "exec stint-worker g --exec cat",
                                          "exec /proc/self/exe"};
     setenv ("VENV", "/opt/venv", 1);
