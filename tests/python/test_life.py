@@ -163,6 +163,8 @@ class Scenarios:
 
     def test_sigterm_drains_and_tears_down(self):
         handle, pid, _ = self.begin()
+        is_spared_ctrl_c = os.getpgid(pid) != os.getpgrp()
+        self.assertEqual(is_spared_ctrl_c, self.is_pooled or self.way == "processes")
         self.top.terminate()
         until("it drains", lambda: not any(row["capacity"] for row in self.workers(self.group)))
         self.assertEqual(self.events("teardown"), [])

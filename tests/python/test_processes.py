@@ -112,16 +112,20 @@ class Processes(Programs):
         self.assertEqual(handle.wait(timeout=TIMEOUT), 2)
         self.assertIn(", in load\n", self.log())
 
-    def test_a_handler_gives_up_its_process(self):
+    def test_a_handler_gives_up_its_process_and_its_programs(self):
         self.script("""
             app.function(os.getpid)
             app.function(sys.exit)
+            app.function(lambda: subprocess.Popen(["sleep", "600"], start_new_session=True).pid,
+                         name="start")
             app.teardown(lambda: touch(f"left{os.getpid()}"))
             app.serve(processes=True)""")
-        first = self.call("getpid")
+        first, program = self.call("getpid"), self.call("start")
+        self.addCleanup(lambda: is_alive(program) and os.kill(program, signal.SIGKILL))
         self.assertRaisesRegex(stint.Failed, "unusable", self.call, "exit", "unusable")
         self.assertNotEqual(self.call("getpid"), first)
         self.assertTrue(self.flag(f"left{first}").exists())
+        until("the program has ended", lambda: not is_alive(program))
 
     def test_a_call_of_an_executor_gives_up_its_process(self):
         self.launch("-m", "stint.functions", self.group, "--slots", "1")

@@ -675,7 +675,7 @@ launches_finished (const launches_t *self)
         const s_launch_t *launch = &self->places [index].launch;
         bool hopeless = launch->state == STINT_LAUNCH_RECALLED && !launch->command
                         && launch->recall_failures >= RECALL_TRIES;
-        bool ended = !launch->command && (self->aborted || (launch->child && self->blind));
+        bool ended = !launch->command && (self->aborted || launch->child);
         if (stint_launch_occupies (launch->state) && !hopeless && !ended)
             return false;
     }

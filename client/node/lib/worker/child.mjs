@@ -34,7 +34,10 @@ export class Child {
     constructor(program, args, variables, mark) {
         const env = { ...process.env, ...variables, [mark]: String(++serials) };
         this.#mark = `${mark}=${serials}\0`;
-        this.#process = fork(program, args, { serialization: "advanced", execArgv: OPTIONS, env });
+        //  In a session of its own, its programs do not get the Ctrl-C that drains the worker
+        const detached = process.platform !== "win32";
+        this.#process =
+            fork(program, args, { serialization: "advanced", execArgv: OPTIONS, env, detached });
         this.#process.on("error", () => {}); //  "close" follows
         this.#process.on("message", (message) => this.#hear(message ?? {}));
         this.ready = new Promise((resolve, reject) => (this.#starting = { resolve, reject }));

@@ -46,7 +46,7 @@ class ChildHandle:
         self._mark, self._on_end = start.mark, on_end
         self._answer: asyncio.Future[None] = asyncio.get_running_loop().create_future()
         self._progress: Callable[[float, str], None] = lambda done, note: None
-        self._is_leaving = self._has_ended = False
+        self._is_leaving = self._has_given_up = self._has_ended = False
         self._pipe: Optional[Pipe] = None
         self._end, theirs = socket.socketpair()
         forks.keep_private(self._end)
@@ -86,6 +86,7 @@ class ChildHandle:
         if self._has_ended:
             return
         if what == "end":
+            self._has_given_up = message[3]
             self._on_end(Outcome(*message[:3]), message[3])
         elif what == "progress":
             self._progress(*message)
@@ -125,6 +126,9 @@ class ChildHandle:
             self.kill()
         elif not self._has_ended:
             self._process.join(1)  # the interpreter may still flush its files
+            if self._has_given_up:  # its task runs again
+                self.kill()
+                return
             if not is_last:
                 self._kill_group()
             self._release()
