@@ -2,7 +2,6 @@
 #  SPDX-License-Identifier: MPL-2.0
 from __future__ import annotations
 
-import difflib
 import itertools
 import os
 import sys
@@ -40,6 +39,7 @@ def misnamed(given: str, names: Sequence[str], others: Mapping[str, str]) -> Typ
     code = _inside()[-1].f_code
     text = (f"{getattr(code, 'co_qualname', code.co_name)}() got an unexpected keyword argument"
             f" {given!r}")
+    import difflib  # takes memory, and few programs need it
     near = [others[given]] if others.get(given) in names else difflib.get_close_matches(
         given.lower(), names, 1)
     return TypeError(f"{text}. Did you mean {near[0]!r}?" if near else

@@ -24,7 +24,7 @@ LEAST = 16 << 10  # bytes from which on a body is in the memory
 PLACE = 1  # type of the msgpack extension with the place and the size of such a body
 ATOMIC = getattr(select, "PIPE_BUF", 512)  # bytes of a write that no other one interrupts
 SMALL = ATOMIC - 128  # bytes of a body with which a message is still written at once
-PIPE_BYTES = 64 << 10  # that are read at once
+PIPE_BYTES = 64 << 10  # that are read at once, and the first size of a buffer
 
 
 class Codec:
@@ -43,7 +43,7 @@ class Codec:
         if not begins:
             with contextlib.suppress(ConnectionError):  # the next read tells that
                 end.sendall(b"y" if self._memory else b"n")
-        self._unpacker = msgpack.Unpacker(max_buffer_size=BUFFER_MAX,
+        self._unpacker = msgpack.Unpacker(read_size=PIPE_BYTES, max_buffer_size=BUFFER_MAX,
                                           unicode_errors="surrogateescape")
 
     def _body(self, place: Any) -> bytes:
@@ -170,7 +170,7 @@ class Reports:
     def __init__(self, descriptor: int, codec: Codec) -> None:
         os.set_blocking(descriptor, False)
         self._descriptor, self._codec = descriptor, codec
-        self._unpacker = msgpack.Unpacker(unicode_errors="surrogateescape")
+        self._unpacker = msgpack.Unpacker(read_size=PIPE_BYTES, unicode_errors="surrogateescape")
         self.size = 0  # bytes of the last read
         self.has_ended = False
 

@@ -55,7 +55,7 @@ class _Attempt:
 class Relay(Peer):
     """A worker without handlers."""
 
-    def __init__(self, tell: Callable[..., None], read: Callable[[], None], brokers: str,
+    def __init__(self, tell: Callable[..., None], read: Callable[[], object], brokers: str,
                  key_file: Optional[str], groups: list[str], slots: int, name: str, offers: str,
                  idle: int, quota: int, most_waiting: int) -> None:
         """Leaves after idle milliseconds without need, or after quota tasks; 0 is never.
@@ -101,9 +101,9 @@ class Relay(Peer):
         else:
             self._tell("end", f"{type(error).__name__}: {error}", "")
 
-    def is_supplied(self) -> bool:
-        """Returns whether the slots have work for a while, so that their results can wait."""
-        return len(self._waiting) > 2 * self._slots
+    def count_reserve(self) -> int:
+        """Returns the waiting tasks if they suffice for a while, so that results can wait; or 0."""
+        return len(self._waiting) if len(self._waiting) > 2 * self._slots else 0
 
     def holds_tasks(self) -> bool:
         return bool(self._waiting or self._running or self._stuck or self._unsure)

@@ -18,7 +18,7 @@ from . import guard
 from .pipe import Codec, Pipe, Reports
 from .relay import Relay
 
-GATHER_SECONDS = 0.002  # between two reads while the slots have enough tasks
+GATHER_SECONDS = 0.008  # most between two reads while the slots have enough tasks
 GATHER_BYTES = 32 << 10  # of one read, from which on the worker might have to wait for the next
 WATCH_SECONDS = 1  # between two checks that the worker is alive
 LAST_SECONDS = 0.05  # for the last messages to the broker, if the worker has died
@@ -44,11 +44,12 @@ class _Process:
         self._relay: Optional[Relay] = None  # from "connect" on
         self._serving: Optional[asyncio.Task[None]] = None
         self._is_orderly = False  # True after "exit"
+        self._read_at = 0.0
 
     async def live(self, pipe: Pipe, worker: int, mark: int) -> None:
         """Returns after the end of the worker, even if a child of that keeps the pipe open."""
         self._pipe = pipe
-        self._listen()
+        self._loop.add_reader(self._descriptor, self._read_some)
         while os.getppid() == worker and not pipe.lost.done():
             await asyncio.wait({pipe.lost}, timeout=WATCH_SECONDS)
         self._loop.remove_reader(self._descriptor)
@@ -62,25 +63,29 @@ class _Process:
             await asyncio.sleep(LAST_SECONDS)
         guard.end_all(mark, worker)
 
-    def _listen(self) -> None:
-        if not self._reports.has_ended:
-            self._loop.add_reader(self._descriptor, self._read_some)
-
     def _read_some(self) -> None:
-        """Reads, and then lets results gather. The worker's writes then wake nobody."""
-        self._read()
-        if self._reports.has_ended or (
-                self._relay and self._relay.is_supplied() and self._reports.size < GATHER_BYTES):
-            self._loop.remove_reader(self._descriptor)
-            self._loop.call_later(GATHER_SECONDS, self._listen)
+        """Reads, and lets results gather for half of the waiting tasks, each with two messages.
 
-    def _read(self) -> None:
+        The worker's writes then wake nobody, and the broker gets long lists.
+        """
+        count, before, self._read_at = self._read(), self._read_at, self._loop.time()
+        reserve = self._relay.count_reserve() if self._relay and count else 0
+        if self._reports.has_ended:
+            self._loop.remove_reader(self._descriptor)
+        elif reserve and self._reports.size < GATHER_BYTES:
+            self._loop.remove_reader(self._descriptor)
+            self._loop.call_later(min((self._read_at - before) * reserve / count, GATHER_SECONDS),
+                                  self._loop.add_reader, self._descriptor, self._read_some)
+
+    def _read(self) -> int:
+        """Returns the number of messages."""
         messages = self._reports.read()
         self._is_orderly |= ["exit"] in messages
         if self._relay:
             self._relay.take(messages)
         else:
             self._await_options(messages)
+        return len(messages)
 
     def _await_options(self, messages: list[list[Any]]) -> None:
         for at, (what, *options) in enumerate(messages):
