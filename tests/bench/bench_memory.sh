@@ -9,7 +9,7 @@
 #  Prints the growth of the broker's anonymous memory, divided by the number of entries: with
 #  the default settings, and without the blocks of the journal in the cache. The growth is
 #  measured from a broker that has had a few thousand such entries already, so that it omits
-#  buffers, and after the C library has returned unused memory.
+#  buffers.
 
 # tests/e2e/scene.sh assigns variables that are used here.
 # shellcheck disable=SC2154
