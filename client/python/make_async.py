@@ -19,6 +19,7 @@ NAMES = [
     (r"\b(Client|Groups|Batches|Schedules|Workers|Iterator|ContextManager)\b", r"Async\1"),
     (r"\bBlocking(Part)?\b", r"Awaiting\1"),
     (r"\b(iterate|holding)\(", r"\1_async("),
+    (r"\bblocks=True\b", "blocks=False"),
     (r"from \._admin\b", "from ._async_admin"),
     (r"without asyncio\. make_async\.py writes its twin from this file\.", "for asyncio."),
     (r"with the words of the command line", "for asyncio"),

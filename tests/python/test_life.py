@@ -155,7 +155,8 @@ class Scenarios:
     def check_report(self, handle):
         """Expects the end of an attempt in the log and in a hook, and returns the hook's text."""
         self.await_log(f"task {handle.task} of {self.group} (hold)")
-        (self.folder / "go").touch()  # a function in Node does not look at its signal
+        if self.way != "processes":
+            (self.folder / "go").touch()  # a function in Node does not look at its signal
         (_, text), = until("the hook runs", lambda: self.events("hook"))
         self.assertEqual(text.split()[0], str(handle.task))
         self.finish(self.hold.push())
@@ -186,7 +187,8 @@ class Scenarios:
         self.assertEqual((self.attempts(handle), self.events("teardown")), (2, []))
 
     def test_a_time_limit_is_reported(self):
-        handle, *_ = self.begin(attempts=1, time_limit="1s")
+        handle = self.hold.options(attempts=1, time_limit="1s").push()
+        self.serve()
         self.assertRaisesRegex(stint.Failed, "time limit|ran for more", handle.wait)
         self.assertRegex(self.check_report(handle), "time limit|ran for more")
 

@@ -18,16 +18,16 @@ SOURCE = """
         ctypes.PyDLL(None).system(f"cat {app.group}.fifo".encode())
     app.function(ctypes.string_at, name="crash")
     app.function(lambda size: b"x" * size, name="make")
-    app.function(time.sleep)
+    app.function(lambda: touch("runs") or wait("go"), name="hold")
     ran = os.open(f"{app.group}.ran", os.O_WRONLY | os.O_CREAT | os.O_APPEND)"""
 
 
 class Prefetch(test_processes.Programs):
 
     def warm_up(self, *options):
-        """Starts a worker, and returns when it prefetches. The group is then paused."""
+        """Starts a worker, and pauses its group. The first quick tasks then begin the prefetch."""
         worker = self.command(SOURCE, *options)
-        until("it prefetches", lambda: self.call("quick", -1) or self.capacity() > 64)
+        self.call("quick", -1)
         self.client.group.pause(self.group)
         return worker
 
@@ -45,17 +45,22 @@ class Prefetch(test_processes.Programs):
         os.mkfifo(self.flag("fifo"))
         self.warm_up(*options)
         before = self.push_quick(range(5))
-        blocking, behind = self.push("block"), self.push_quick(range(5, 20), time_limit="900ms")
+        blocking, behind = self.push("block"), self.push_quick(range(5, 20))
         self.client.group.resume(self.group)
         with open(self.flag("fifo"), "w"):
             for handle in before:
                 handle.wait(timeout=TIMEOUT)
-            until("the others are back", lambda: {one.state() for one in behind} == {"ready"})
-            self.assertEqual(self.capacity(), 1)
+            until("the others are back", lambda: self.capacity() == 1
+                  and {one.state() for one in behind} == {"ready"})
         for handle in blocking, *behind:
             handle.wait(timeout=TIMEOUT)
         self.assertEqual(self.runs(), list(range(20)))
         self.assertEqual({self.client.show(one.task)["attempts"] for one in behind}, {1})
+
+    def test_a_worker_prefetches_while_quick_tasks_arrive(self):
+        self.command(SOURCE)
+        until("it prefetches", lambda: self.call("quick", -1) or self.capacity() > 1)
+        until("it is idle", lambda: self.capacity() == 1)
 
     def test_tasks_and_results_do_not_wait_behind_the_gil(self):
         self.check_blocked()
@@ -74,9 +79,10 @@ class Prefetch(test_processes.Programs):
 
     def test_a_drain_returns_waiting_tasks(self):
         worker = self.warm_up()
-        long, behind = self.push("sleep", 600), self.push_quick(range(10))
+        self.push("quick", -1)
+        long, behind = self.push("hold"), self.push_quick(range(10))
         self.client.group.resume(self.group)
-        until("it runs", lambda: long.state() == "running")
+        until("it runs", self.flag("runs").exists)
         worker.terminate()
         until("the others are back", lambda: {one.state() for one in behind} == {"ready"})
         self.assertEqual((self.runs(), long.state()), ([], "running"))

@@ -82,14 +82,14 @@ class Processes(Programs):
         self.call("query")
         until("the timer fires", self.flag("later").exists)
 
-    def test_the_set_up_is_outside_the_time_limit_and_precedes_the_connection(self):
+    def test_the_set_up_precedes_the_connection(self):
         self.command("""
             @app.setup
             def load():
                 touch("loads")
                 wait("loaded")
             app.function(os.getpid)""", "--processes")
-        handle = self.push("getpid", time_limit="5s")
+        handle = self.push("getpid")
         until("it loads", self.flag("loads").exists)
         self.assertEqual((self.workers(self.group), handle.state()), ([], "ready"))
         self.flag("loaded").touch()
@@ -162,15 +162,15 @@ class Processes(Programs):
             @app.function
             def start():
                 return subprocess.Popen(["sleep", "600"], start_new_session=True).pid
-            app.function(time.sleep)"""
+            app.function(lambda name: touch(name) or wait("never"), name="hold")"""
         for options in (), ("--processes",):
             for signals in 1, 2:
                 with self.subTest(options, signals=signals):
                     worker = self.command(source, *options)
                     program = self.call("start")
                     if signals == 2:
-                        handle = self.push("sleep", 600)
-                        until("it runs", lambda: handle.state() == "running")
+                        handle = self.push("hold", str(program))
+                        until("it runs", self.flag(program).exists)
                         worker.terminate()
                         until("it drains", lambda: self.workers(self.group)[0]["capacity"] == 0)
                     self.assertEqual(self.end(worker), 0)

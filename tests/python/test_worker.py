@@ -111,7 +111,7 @@ class Worker(scene.Scene):
         self.assertGreater(self.client.wait(task, timeout=TIMEOUT).attempts, 1)
         self.assertEqual([self.ends("hung", str(at)) for at in range(5)],
                          [b"0", b"1", b"2", b"3", b"4"])
-        self.assertIn(self.workers("hung")[0]["capacity"], (1, 2, 65))  # one slot, and prefetch
+        scene.until("it has no prefetch", lambda: self.workers("hung")[0]["capacity"] == 1)
         scene.until("it is logged", lambda: "still runs and occupies a slot"
                     in (self.home / "log").read_text())
 

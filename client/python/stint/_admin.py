@@ -256,7 +256,7 @@ class Workers(BlockingPart):
     def list(self) -> Rows:
         """Returns all connected workers.
 
-        >>> [worker["capacity"] for worker in client.worker.list()]
+        >>> [worker["slots"] for worker in client.worker.list()]
         [1]
         """
         return self._run(_tasks.rows, "workers", {})

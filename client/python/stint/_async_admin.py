@@ -257,7 +257,7 @@ class AsyncWorkers(AwaitingPart):
     async def list(self) -> Rows:
         """Returns all connected workers.
 
-        >>> [worker["capacity"] for worker in await client.worker.list()]
+        >>> [worker["slots"] for worker in await client.worker.list()]
         [1]
         """
         return await self._run(_tasks.rows, "workers", {})

@@ -17,7 +17,9 @@ from typing import Optional, Sequence
 
 from ._errors import Error
 from ._pickles import run_call
-from ._worker.serve import serve
+from ._worker import command
+from ._worker.life import Life
+from ._worker.settings import Source, read_settings
 
 
 def main(arguments: Optional[Sequence[str]] = None) -> None:
@@ -43,9 +45,11 @@ def main(arguments: Optional[Sequence[str]] = None) -> None:
     given = parser.parse_args(arguments)
     logging.basicConfig(format="%(asctime)s %(levelname)s %(message)s", level=logging.INFO)
     try:
-        serve(given.group, run_call, given.slots, given.broker, given.key_file,
-              processes=not given.threads, renew_tasks=given.renew_tasks,
-              renew_memory=given.renew_memory)
+        settings = read_settings(slots=given.slots, processes=not given.threads, idle=None,
+                                 renew_tasks=given.renew_tasks, renew_memory=given.renew_memory)
+        settings.most_waiting = 0  # an executor cannot withdraw a call that a worker holds
+        life = Life(run_call, source=Source(given.group, given.broker, given.key_file))
+        command.run(settings, life.get, is_fresh=False)
     except (Error, ValueError, OSError) as error:
         sys.exit(f"stint.functions: {error}")
 

@@ -78,6 +78,8 @@ class Relay(Peer):
         self._registering = 0  # number of the last READY
         self._timed = 0, 0.0  # number of the RESULT whose round trip is measured, and its time
         self._stall: Optional[asyncio.TimerHandle] = None
+        self._idling: Optional[asyncio.TimerHandle] = None
+        self._offered_at = 0.0  # when tasks have arrived last
         self._waiting: dict[Key, tuple[float, int]] = {}  # deadline, and time limit in ms
         self._running: dict[Key, _Attempt] = {}
         self._stuck: set[Key] = set()  # attempts that are over, while their handlers go on
@@ -195,6 +197,8 @@ class Relay(Peer):
         if self._waiting and not self._stall:
             self._stall = self._loop.call_later(2 * HALF_STALL, self._check_deadlines)
         self._flush()
+        if not self._idling and self._allowed["c"] > self._count_usable():
+            self._idling = self._loop.call_later(2 * HALF_STALL, self._check_idle)
         if self._leaving and not (self._waiting or self._running or self._unsure):
             self._quit()
 
@@ -237,7 +241,8 @@ class Relay(Peer):
         if room + len(running) > self._count_usable():  # a change of the prefetch is no reason
             room = self._quota
         is_first = not waiting and not running
-        until = clock() + HALF_STALL + sum(map(len, frames)) / PIPE_RATE
+        self._offered_at = clock()
+        until = self._offered_at + HALF_STALL + sum(map(len, frames)) / PIPE_RATE
         for item in fields["t"]:
             key = item[0], item[1]
             if key in waiting or key in running or key in self._stuck:
@@ -358,6 +363,13 @@ class Relay(Peer):
             self._allow()
             #  Alone in its message: see _transmit()
             self._submit([[*key, wire.FAILED, describe_limit(attempt.limit).encode(), 0]])
+
+    def _check_idle(self) -> None:
+        """Ends the prefetch after a second without new tasks: the next ones may be long."""
+        self._idling = None
+        if clock() >= self._offered_at + 2 * HALF_STALL:
+            self._prefetch.stop()
+        self._settle()
 
     def _check_deadlines(self) -> None:
         passed = clock() - HALF_STALL
