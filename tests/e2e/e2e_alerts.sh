@@ -367,7 +367,7 @@ broker_log=limit start_broker --config "$home/limit.zpl" --store "$home/limit" -
 head -c 1000000 /dev/zero > "$home/payload"
 await 'the store is full' says 'store/size_max allows' \
     stint -q --timeout 1s -b "ipc://$home/limit.sock" push other --file "$home/payload"
-grep -q "delete tasks: stint .*drop.*the broker's configuration" "$home/said" || fail "no advice: $(cat "$home/said")"
+grep -q "delete tasks.*: stint .*drop.*the broker's configuration" "$home/said" || fail "no advice: $(cat "$home/said")"
 await 'an alert about the store' \
     says '^\(waits\|FAILS\) *the store has 9[0-9] % of the bytes' stint -b "ipc://$home/limit.sock" alerts
 murder "$last"

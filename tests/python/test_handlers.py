@@ -41,7 +41,7 @@ class Handlers(scene.Scene):
         """Waits for the tasks, and returns how often their worker has reported a blocked loop."""
         for task in tasks:
             self.client.wait(task, timeout=TIMEOUT)
-        return len(re.findall(f"of {group} has waited .* another handler has blocked the event loop",
+        return len(re.findall(f"of {group} has waited .* another handler has blocked the event",
                               (self.home / "log").read_text()))
 
     def test_a_handler_ends_its_own_processes_and_not_the_worker(self):

@@ -179,8 +179,8 @@ class Processes(Programs):
 
     def test_each_process_has_its_gpu_and_threads_before_the_import(self):
         self.command("""
-            seen = [os.environ.get(name) for name in (
-                "CUDA_VISIBLE_DEVICES", "HIP_VISIBLE_DEVICES", "STINT_UNITS_GPU", "MKL_NUM_THREADS")]
+            seen = [os.environ.get(name) for name in ("CUDA_VISIBLE_DEVICES", "HIP_VISIBLE_DEVICES",
+                                                      "STINT_UNITS_GPU", "MKL_NUM_THREADS")]
             @app.function
             def show(own, other):
                 touch(own)

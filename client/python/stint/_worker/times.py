@@ -11,9 +11,9 @@ from .rules import STALL_MS
 
 HALF_STALL = STALL_MS / 2000  # seconds until a task's deadline, and from then until it is returned
 
-#  On macOS before Python 3.10, time.monotonic() has another origin in each process
-clock: Callable[[], float] = (functools.partial(time.clock_gettime, time.CLOCK_MONOTONIC)
-                              if sys.platform == "darwin" else time.monotonic)
+clock: Callable[[], float] = time.monotonic
+if sys.platform == "darwin":  # before Python 3.10, that has another origin in each process
+    clock = functools.partial(time.clock_gettime, time.CLOCK_MONOTONIC)
 
 
 def describe_limit(seconds: float) -> str:
