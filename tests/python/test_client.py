@@ -217,7 +217,8 @@ class Client(scene.Scene):
 
     def test_a_late_broker_is_not_taken_for_another_holder_of_a_lock(self):
         with self.client.lock("late") as lock, stint.Client(timeout=0.2) as client:
-            client.push("idle", "x", timeout=TIMEOUT)  # it is connected now
+            with client.lock("other", timeout=TIMEOUT):
+                client.push("idle", "x", timeout=TIMEOUT)  # both connections are open now
             self.broker.send_signal(signal.SIGSTOP)
             try:
                 os.waitpid(self.broker.pid, os.WUNTRACED)
@@ -389,7 +390,8 @@ class Client(scene.Scene):
     def test_a_client_that_nobody_uses_ends_its_thread(self):
         threads = set(threading.enumerate())  # those of earlier tests may still end
         client = stint.Client()
-        client.status()
+        with client.lock("brief"):
+            pass
         self.assertEqual(len(set(threading.enumerate()) - threads), 1)
         del client
         scene.until("it ends", lambda: set(threading.enumerate()) <= threads)
@@ -424,7 +426,7 @@ class Client(scene.Scene):
         self.addCleanup(client.close)
         with self.assertRaises(stint.Timeout) as caught:
             client.status()
-        shown = f"{client!r} {vars(client)} {caught.exception} {vars(client._run.engine)}"
+        shown = f"{client!r} {vars(client)} {caught.exception} {vars(client._run.connection)}"
         self.assertNotIn("SECRET", shown)
         self.assertIn(endpoint, repr(client))
 

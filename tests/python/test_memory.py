@@ -156,26 +156,28 @@ class Shared(scene.Scene):
         self.echo("passed")
         with unittest.mock.patch.object(_share.Share, "offer", wrong), stint.Client() as client:
             self.check("passed", client)
-            self.assertTrue(client._run.engine._parts[2]._share._agreed)
+            self.assertTrue(client._run.connection.session()._share._agreed)
 
     def test_a_further_greeting_changes_no_payload(self):
         async def greet(session):
             """Has the broker change the time between heartbeats while an answer is on its way."""
-            asked = asyncio.create_task(session.ask(wire.QUERY, o="payload", i=task))
-            await asyncio.sleep(0)
-            session._socket.poll(1000 * TIMEOUT)
-            connection = session._over
-            session._take(wire.HEARTBEAT, {"u": 300, "y": 100, "l": 8192}, ())
-            return (await asked)[1], connection is session._over
+            async def interrupt():
+                session._socket.poll(1000 * TIMEOUT)
+                session._take(wire.HEARTBEAT, {"u": 300, "y": 100, "l": 8192}, ())
+
+            connection = session._socket
+            asked, _ = await session.together([session.ask(wire.QUERY, o="payload", i=task),
+                                               interrupt()])
+            return asked[1], connection is session._socket
 
         #  With a direct connection, the answer would not arrive at the socket that is polled
         with unittest.mock.patch.object(_route, "request", lambda *_: None), (
                 stint.Client(timeout=TIMEOUT)) as client:
             task = client.push("greeted", body(70_000))
-            engine = client._run.engine
+            session = client._run.connection.session()
             for _ in range(5):
-                scene.until("it shares", lambda: engine._parts[2]._share._agreed)
-                payloads, stays = engine.call(greet).result(TIMEOUT)
+                scene.until("it shares", lambda: client.status() and session._share._agreed)
+                payloads, stays = client._run(greet)
                 self.assertEqual(payloads, [body(70_000)])
                 self.assertTrue(stays)
 
@@ -202,7 +204,7 @@ class Shared(scene.Scene):
             self.check("socket", client)
         with unittest.mock.patch.object(_memory, "HALF", 1 << 20), stint.Client() as client:
             self.check("socket", client)  # the broker refuses it, and has one of another size
-            self.assertFalse(client._run.engine._parts[2]._share._agreed)
+            self.assertFalse(client._run.connection.session()._share._agreed)
         greet = _share.Share.greet
         with unittest.mock.patch.object(
                 _share.Share, "greet", lambda share, endpoint, _: greet(share, endpoint, 0)), (

@@ -1,7 +1,6 @@
 """Direct connections: when they are used, also for large payloads, and what follows their end."""
 #  SPDX-License-Identifier: MPL-2.0
 import os
-import signal
 import socket
 import threading
 import unittest
@@ -10,7 +9,7 @@ import unittest.mock
 import scene
 import stint
 from scene import TIMEOUT
-from stint import _route, _session, _share, _wire
+from stint import _route, _share
 
 
 class Route(scene.Scene):
@@ -18,7 +17,7 @@ class Route(scene.Scene):
     @staticmethod
     def direct(client):
         """Returns the direct connection of a client, or None."""
-        return client._run.engine._parts[2]._route.direct
+        return client._run.connection.session()._route.direct
 
     def use(self, client):
         """Returns when the client has a direct connection."""
@@ -31,7 +30,7 @@ class Route(scene.Scene):
             self.use(client)
             task = client.push("large", body)
             self.assertEqual(client.payload(task), body)
-            self.assertFalse(client._run.engine._parts[2]._route._full)
+            self.assertFalse(client._run.connection.session()._route._full)
 
     def test_nothing_is_lost_when_a_direct_connection_ends(self):
         with stint.Client(timeout=TIMEOUT) as client:
@@ -77,38 +76,6 @@ class Route(scene.Scene):
                 stint.Client(timeout=TIMEOUT)) as client:
             self.use(client)
             self.assertTrue(failed)
-
-    def test_a_thread_gets_a_line_of_its_own_and_goes_on_without_it(self):
-        def ask(body):
-            request = _session.Request(_wire.QUERY, (), {"o": "payload", "i": tasks[body]})
-            answer, frames = engine.ask_quickly(request)
-            self.assertEqual(_wire.unpack(answer["t"][0][4], frames), body)
-            return engine._line._direct
-
-        def resume():
-            scene.until("the line is given up", lambda: not engine._line._direct)
-            self.broker.send_signal(signal.SIGCONT)
-
-        def stop():
-            self.broker.send_signal(signal.SIGSTOP)
-            os.waitpid(self.broker.pid, os.WUNTRACED)
-            threading.Thread(target=resume).start()
-
-        def restart():
-            self.end(self.broker, signal.SIGKILL)
-            self.start_broker()
-
-        with stint.Client(timeout=TIMEOUT) as client:
-            engine, large = client._run.engine, os.urandom(1 << 20)
-            tasks = {body: client.push("line", body) for body in (b"one", b"two", large)}
-            for harm in lambda: engine._line._direct.shutdown(socket.SHUT_RDWR), stop, restart:
-                scene.until("there is a line", lambda: ask(b"one") and ask(large))
-                harm()
-                self.assertIsNone(ask(b"two"))
-            line = scene.until("there is a line", lambda: ask(b"one"))
-            tasks[b"none"] = 1 << 50
-            self.assertRaises(stint.Refused, ask, b"none")
-        self.assertEqual(line.fileno(), -1)
 
 
 class Quiet(scene.Scene):

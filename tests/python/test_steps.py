@@ -6,7 +6,6 @@ import os
 import re
 import signal
 import subprocess
-import threading
 import time
 import unittest
 import unittest.mock
@@ -178,16 +177,16 @@ class Steps(scene.Scene):
 
     def test_only_steps_that_may_have_a_result_ask_for_it(self):
         self.serve("asks", "stint.Payload().step('load', int)  # the module\n"
-                   "said, ask = [], stint._engine.Engine.ask_quickly\n"
-                   "def note(engine, request):\n"
-                   "    said.append(request.fields['o'])\n"
-                   "    return ask(engine, request)\n"
-                   "stint._engine.Engine.ask_quickly = note\n"
+                   "said, ask = [], stint._recorder.Recorder._send\n"
+                   "def note(recorder, what, *rest, **fields):\n"
+                   "    said.append(what)\n"
+                   "    return ask(recorder, what, *rest, **fields)\n"
+                   "stint._recorder.Recorder._send = note\n"
                    "stint._steps.SURE = time.monotonic()  # long, but less than the uptime\n"
                    "for n in range(payload.attempt + 2): payload.step(f'n-{n}', int)\n"
                    "stint._steps.SURE = 0\n"
                    "payload.step('late', int)\n"
-                   "stint._engine.Engine.ask_quickly = ask\n"
+                   "stint._recorder.Recorder._send = ask\n"
                    "if payload.attempt == 2: return ' '.join(said)\n"
                    "open('asks', 'w').write(' '.join(said))\nraise OSError")
         result = self.ends("asks", attempts=2)
@@ -258,29 +257,6 @@ class Steps(scene.Scene):
                    "    steps = pool.map(lambda n: payload.step(f'n-{n}', abs, -n), range(500))\n"
                    "    return repr([sum(steps), len(stint._recorder._engines)])")
         self.assertEqual(self.ends("threads"), b"[124750, 1]")
-
-    def test_requests_of_several_threads_are_sent_together(self):
-        sent, ask, hold = [], _session.Session.ask_once, threading.Event()
-
-        def count(session, requests):
-            sent.append(len(requests))
-            ask(session, requests)
-
-        with stint.Client(timeout=TIMEOUT) as client:
-            client.push("together", "x")
-            engine = client._run.engine
-            engine._parts[0].call_soon_threadsafe(hold.wait)
-            with unittest.mock.patch.object(_session.Session, "ask_once", count):
-                threads = [threading.Thread(target=client.push, args=("together", "x"))
-                           for _ in range(20)]
-                for thread in threads:
-                    thread.start()
-                scene.until("all have begun", lambda: len(engine._begun) == 20)
-                hold.set()
-                for thread in threads:
-                    thread.join()
-        self.assertEqual(sent, [20])
-        self.assertEqual(len(self.client.ls("together")), 21)
 
 
 class WithoutBroker(unittest.TestCase):

@@ -126,7 +126,7 @@ class Broker(scene.Scene):
             with stint.Client(timeout=TIMEOUT) as client:
                 for _ in range(12):
                     self.assertEqual(client.payload(client.push("off", body)), body)
-                self.assertEqual(client._run.engine._parts[2].is_direct(), direct == "yes")
+                self.assertEqual(client._run.connection.session().is_direct(), direct == "yes")
                 self.assertEqual("memfd:stint" in self.read_proc("maps"),
                                  memory == "yes" and hasattr(os, "memfd_create"))
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, AsyncContextManager, Iterable, AsyncIterator, Optional, Union
 
-from . import _locks, _maps, _pieces, _tasks, _workflows
+from . import _pieces, _requests, _tasks, _workflows
 from . import _wire as wire
 from ._async_admin import AsyncBatches, AsyncGroups, AsyncSchedules, AsyncWorkers
 from ._caller import warn
@@ -22,6 +22,8 @@ from .hooks import _pushes, pushing
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack
+
+    from ._locks import Lock
 
 
 class AsyncClient(Awaiting):
@@ -148,6 +150,7 @@ class AsyncClient(Awaiting):
         1 b'ONE'
         2 b'TWO'
         """
+        from . import _maps
         terms = traced(options)
         refuse_options(terms, ("batch", "after_batch"), "a map")
         if split is not None:
@@ -161,7 +164,7 @@ class AsyncClient(Awaiting):
     def lock(
             self, name: str, count: int = 1, wait: Union[bool, Limit] = True,
             delay: Span = 10000, attempt: Optional[Payload] = None, *,
-            timeout: Optional[Limit] = None) -> AsyncContextManager[_locks.Lock]:
+            timeout: Optional[Limit] = None) -> AsyncContextManager[Lock]:
         """Holds a lock for a block; on all machines at most count clients hold it at once.
 
         wait=False raises Refused if the lock is not free, and wait=5 or wait="5s" raises Timeout
@@ -177,6 +180,7 @@ class AsyncClient(Awaiting):
         >>> await client.get("leader")
         b'alpha:80'
         """
+        from . import _locks
         return _locks.holding_async(
             self._run, name, count, wait, milliseconds(delay, "delay"), attempt,
             seconds(timeout))
@@ -187,7 +191,8 @@ class AsyncClient(Awaiting):
         >>> async with client.lock("state") as lock:
         ...     await client.put("state", lock.token, "page 7")
         """
-        await self._run(_locks.put, check_name(name, "lock"), token, to_bytes(value, "value"))
+        await self._run(
+            _requests.put_value, check_name(name, "lock"), token, to_bytes(value, "value"))
 
     async def get(self, name: str) -> bytes:
         """Returns the value of a lock, which is empty if nobody has set it.
@@ -195,7 +200,7 @@ class AsyncClient(Awaiting):
         >>> await client.get("unknown")
         b''
         """
-        return await self._run(_locks.get, check_name(name, "lock"))
+        return await self._run(_requests.get_value, check_name(name, "lock"))
 
     async def send(
             self, task: Task, message: str, value: Any = None, *,

@@ -7,10 +7,9 @@ messages share a producer, so the broker accepts one only after it has accepted 
 #  SPDX-License-Identifier: MPL-2.0
 from __future__ import annotations
 
-import asyncio
 import contextlib
 import itertools
-from typing import Optional, Sequence
+from typing import Any, Optional, Sequence
 
 from . import _tasks
 from . import _wire as wire
@@ -18,8 +17,7 @@ from ._address import identity
 from ._client import Client
 from ._errors import Refused
 from ._lists import FREE, Lists
-from ._pushes import ALONE
-from ._session import Request, Session, make_push
+from ._session import ALONE, Apart, Request, Session, Work, make_push
 
 WINDOW = 8  # unanswered pushes that the protocol allows a producer
 LOOKUPS = ALONE - {"unique"}  # options whose names the broker must resolve before the push
@@ -92,12 +90,12 @@ async def _send(session: Session, requests: list[Request]) -> int:
     head, *rest = requests
     for request in rest:
         request.divisible = True  # FULL ends it
-    #  These start when the first push has been sent
-    others = asyncio.gather(*map(session._ask, rest), return_exceptions=True)
-    try:
-        await session._ask(head)
-        answers = await others
-    finally:
-        others.cancel()
-        await asyncio.gather(others, return_exceptions=True)
-    return 1 + len(list(itertools.takewhile(lambda one: isinstance(one, tuple), answers)))
+
+    async def is_accepted(request: Request) -> bool:
+        with contextlib.suppress(Apart, Refused):
+            return bool(await session._ask(request))
+        return False
+
+    first: Work[Any] = session._ask(head)
+    answers = await session.together([first, *map(is_accepted, rest)])
+    return len(list(itertools.takewhile(bool, answers)))

@@ -12,9 +12,8 @@ from typing import Any, Awaitable, Callable, Iterable, Mapping, Union
 
 from . import _wire as wire
 from ._calls import Call
-from ._maps import select
 from ._session import Session
-from ._tasks import number_batches, results
+from ._tasks import number_batches, results, select
 from ._terms import NAMES, check_name, check_options
 from ._trace import traced
 from ._values import Body, Result, several, to_bytes

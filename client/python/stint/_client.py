@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, ContextManager, Iterable, Iterator, Optional, Union
 
-from . import _locks, _maps, _pieces, _tasks, _workflows
+from . import _pieces, _requests, _tasks, _workflows
 from . import _wire as wire
 from ._admin import Batches, Groups, Schedules, Workers
 from ._caller import warn
@@ -21,6 +21,8 @@ from .hooks import _pushes, pushing
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack
+
+    from ._locks import Lock
 
 
 class Client(Blocking):
@@ -147,6 +149,7 @@ class Client(Blocking):
         1 b'ONE'
         2 b'TWO'
         """
+        from . import _maps
         terms = traced(options)
         refuse_options(terms, ("batch", "after_batch"), "a map")
         if split is not None:
@@ -160,7 +163,7 @@ class Client(Blocking):
     def lock(
             self, name: str, count: int = 1, wait: Union[bool, Limit] = True,
             delay: Span = 10000, attempt: Optional[Payload] = None, *,
-            timeout: Optional[Limit] = None) -> ContextManager[_locks.Lock]:
+            timeout: Optional[Limit] = None) -> ContextManager[Lock]:
         """Holds a lock for a block; on all machines at most count clients hold it at once.
 
         wait=False raises Refused if the lock is not free, and wait=5 or wait="5s" raises Timeout
@@ -176,6 +179,7 @@ class Client(Blocking):
         >>> client.get("leader")
         b'alpha:80'
         """
+        from . import _locks
         return _locks.holding(
             self._run, name, count, wait, milliseconds(delay, "delay"), attempt,
             seconds(timeout))
@@ -186,7 +190,8 @@ class Client(Blocking):
         >>> with client.lock("state") as lock:
         ...     client.put("state", lock.token, "page 7")
         """
-        self._run(_locks.put, check_name(name, "lock"), token, to_bytes(value, "value"))
+        self._run(
+            _requests.put_value, check_name(name, "lock"), token, to_bytes(value, "value"))
 
     def get(self, name: str) -> bytes:
         """Returns the value of a lock, which is empty if nobody has set it.
@@ -194,7 +199,7 @@ class Client(Blocking):
         >>> client.get("unknown")
         b''
         """
-        return self._run(_locks.get, check_name(name, "lock"))
+        return self._run(_requests.get_value, check_name(name, "lock"))
 
     def send(
             self, task: Task, message: str, value: Any = None, *,

@@ -1,7 +1,8 @@
 """A thread with an event loop, in which the session of a client lives.
 
-Heartbeats therefore do not depend on what the thread or the event loop of the user does. A
-process that was forked has none of its parent's threads: its clients connect again with an
+It serves the client for asyncio, and what goes on between the calls of a blocking client: locks,
+maps and events. Heartbeats therefore do not depend on what the thread or the event loop of the user
+does. A process that was forked has none of its parent's threads: its clients connect again with an
 identity of their own, and never touch the sockets of the parent.
 """
 #  SPDX-License-Identifier: MPL-2.0
@@ -13,21 +14,22 @@ import collections
 import concurrent.futures
 import contextlib
 import os
+import selectors
 import threading
-import time
 import weakref
-from typing import Any, Awaitable, Callable, Optional, Protocol, TypeVar
+from typing import Any, Awaitable, Callable, Iterator, Optional, Protocol, TypeVar
 
-from . import _wire as wire
 from ._address import Address
 from ._bridge import Bridge
-from ._errors import Error, Refused
-from ._line import Line
+from ._errors import Error
+from ._loop_session import LoopSession
 from ._pushes import Pushes
-from ._session import Answer, Request, Session
+from ._session import CLOSED, Work
 
 T = TypeVar("T")
 EXIT_SECONDS = 3  # longest time that a client delays the end of its process
+
+Parts = tuple[asyncio.AbstractEventLoop, threading.Thread, LoopSession]
 
 
 class Engine:
@@ -37,10 +39,10 @@ class Engine:
         self.address = address
         self._guard = threading.Lock()
         self._closed = False
-        self._parts: Optional[tuple[asyncio.AbstractEventLoop, threading.Thread, Session]] = None
+        self._parts: Optional[Parts] = None
         self._pushes: Optional[Pushes] = None  # from the event loop that has called last
-        self._begun: collections.deque[Request] = collections.deque()  # to be sent by the thread
-        self._line = Line()
+        self._begun: collections.deque[Work[Any]] = collections.deque()  # by later()
+        self._process = os.getpid()
         _engines.add(self)
 
     def call(self, function: Callable[..., Awaitable[T]], *arguments: Any,
@@ -49,66 +51,28 @@ class Engine:
 
         Some of the seconds may have been spent before.
         """
-        with self._guard:
+        with self._own_guard():
             loop, session = self._use()
             work = session.within(timeout, function, session, *arguments, spent=spent)
             return asyncio.run_coroutine_threadsafe(work, loop)
 
-    def begin(self, request: Request) -> tuple[asyncio.AbstractEventLoop, Session]:
-        """Sends a request that needs no coroutine; its first answer is request.answer.
-
-        The requests of several threads wake the thread of the session only once.
-        """
-        request.answer = Answer()
-        with self._guard:
+    def later(self, function: Callable[..., Work[Any]], *arguments: Any) -> None:
+        """The same in the background, unless it is closed. Many calls wake the thread once."""
+        with self._own_guard(), contextlib.suppress(Error):
             loop, session = self._use()
-            self._begun.append(request)
+            self._begun.append(function(session, *arguments))
             if len(self._begun) == 1:
-                loop.call_soon_threadsafe(self._send, session)
-            return loop, session
+                loop.call_soon_threadsafe(self._begin, session)
 
-    def _send(self, session: Session) -> None:
+    def _begin(self, session: LoopSession) -> None:
         #  Without the guard: the garbage collector may need it in this thread, to close the engine
-        begun = []
         while self._begun:
-            begun.append(self._begun.popleft())
-        session.ask_once(begun)
-
-    def tell(self, request: Request) -> None:
-        """Sends a request whose answer nobody waits for. Does nothing after close()."""
-        request.waits = False
-        with contextlib.suppress(Error):
-            self.begin(request)
-
-    def ask(self, request: Request, timeout: Optional[float]) -> tuple[wire.Fields, wire.Frames]:
-        """Returns the answer to a request, and blocks this thread."""
-        began = time.monotonic()
-        loop, session = self.begin(request)
-        answer = request.answer
-        try:
-            answer.wait(timeout)
-        finally:
-            if not answer.done():  # after the time-out, or Ctrl-C
-                with contextlib.suppress(RuntimeError):  # the client was closed
-                    loop.call_soon_threadsafe(session.give_up, request, timeout or 0)
-        said, fields, frames = answer.result()
-        if said == wire.FULL or request.is_forgotten(fields):
-            return block(self.call(Session.repeat, request, timeout=timeout,
-                                   spent=time.monotonic() - began))
-        if said == wire.ERROR:
-            raise Refused(fields.get("m", ""), fields.get("e", ""))
-        return fields, frames
-
-    def ask_quickly(self, request: Request) -> tuple[wire.Fields, wire.Frames]:
-        """The same without a time-out, and faster, for requests that may arrive twice."""
-        parts = None if request.frames else self._parts
-        return (parts and self._line.ask(parts[2], request.command, request.fields)
-                or self.ask(request, None))
+            session.later(self._begun.popleft())
 
     async def call_async(self, function: Callable[..., Awaitable[T]], *arguments: Any,
                          timeout: Optional[float] = None) -> T:
         """The same for any event loop."""
-        with self._guard:
+        with self._own_guard():
             bridge, session = self._reach().bridge, self._use()[1]
             work = session.within(timeout, function, session, *arguments)
         return await bridge.call(work)
@@ -116,13 +80,13 @@ class Engine:
     async def push(self, group: str, body: bytes, options: dict[str, Any],
                    timeout: Optional[float]) -> int:
         """Pushes a task together with others that the running event loop pushes in this turn."""
-        with self._guard:
+        with self._own_guard():
             pushes = self._reach()
         return await pushes.push(group, body, options, timeout)
 
     def keep_order(self) -> None:
         """Has all pushes that the running event loop has begun come before its next call."""
-        with self._guard:
+        with self._own_guard():
             pushes = self._reach()
         pushes.begin()
 
@@ -134,9 +98,14 @@ class Engine:
             pushes = self._pushes = Pushes(session, Bridge(here, loop))
         return pushes
 
-    def _use(self) -> tuple[asyncio.AbstractEventLoop, Session]:
+    def _own_guard(self) -> threading.Lock:
+        if self._process != os.getpid():  # a fork in C runs none of Python's handlers
+            self.forget()
+        return self._guard
+
+    def _use(self) -> tuple[asyncio.AbstractEventLoop, LoopSession]:
         if self._closed:
-            raise Error("this client was closed: make a new one")
+            raise Error(f"{CLOSED}: make a new one")
         loop, _, session = self._parts = self._parts or self._start()
         return loop, session
 
@@ -148,22 +117,21 @@ class Engine:
         except Error:
             return None
 
-    def _start(self) -> tuple[asyncio.AbstractEventLoop, threading.Thread, Session]:
-        loop = asyncio.SelectorEventLoop()  # on each system the one that can watch a descriptor
+    def _start(self) -> Parts:
+        loop = asyncio.SelectorEventLoop(_make_selector())  # on each system it watches descriptors
         thread = threading.Thread(target=_run, args=(loop,), name="stint", daemon=True)
         thread.start()
-        return loop, thread, Session(self.address)
+        return loop, thread, LoopSession(self.address, loop)
 
     def close(self, wait: bool = True) -> None:
         """Says BYE and ends the thread. A second call does nothing.
 
         The garbage collector must not wait, because it may run in any thread, also in this one.
         """
-        with self._guard:
+        with self._own_guard():
             self._closed = True
             parts, self._parts = self._parts, None
         if parts:
-            self._line.close()
             loop, thread, session = parts
             _closing.add(thread)
             closed = asyncio.run_coroutine_threadsafe(session.close(), loop)
@@ -173,9 +141,9 @@ class Engine:
 
     def forget(self) -> None:
         """Begins anew in a child process."""
-        _inherited.append((self._parts, self._pushes, self._line))
+        _inherited.append((self._parts, self._pushes, self._begun))
         self._parts, self._pushes, self._guard = None, None, threading.Lock()
-        self._begun, self._line = collections.deque(), Line()
+        self._begun, self._process = collections.deque(), os.getpid()
 
 
 def block(call: concurrent.futures.Future[T]) -> T:
@@ -189,11 +157,33 @@ def block(call: concurrent.futures.Future[T]) -> T:
 class Run(Protocol):
     """What refers to an engine, and ends it when nothing refers to itself."""
 
-    engine: Engine
+    @property
+    def engine(self) -> Engine:
+        """The engine."""
+
+
+@contextlib.contextmanager
+def hiding_loop() -> Iterator[None]:
+    """Surrounds a wait of the engine's thread.
+
+    Under gevent and eventlet that thread is a greenlet, and others run during the wait. They must
+    not find a running event loop, in which Django would refuse each query.
+    """
+    loop = asyncio._get_running_loop()
+    asyncio._set_running_loop(None)
+    try:
+        yield
+    finally:
+        asyncio._set_running_loop(loop)
+
+
+def _make_selector() -> selectors.BaseSelector:
+    selector = selectors.DefaultSelector()
+    selector.select = hiding_loop()(selector.select)  # type: ignore[assignment]
+    return selector
 
 
 def _run(loop: asyncio.AbstractEventLoop) -> None:
-    asyncio.set_event_loop(loop)
     try:
         loop.run_forever()
         for task in asyncio.all_tasks(loop):

@@ -2,66 +2,106 @@
 #  SPDX-License-Identifier: MPL-2.0
 from __future__ import annotations
 
-import asyncio
+import contextlib
 import inspect
 import weakref
-from typing import Any, Awaitable, Callable, Generic, Iterator, Optional, TypeVar
+from typing import TYPE_CHECKING, Any, Callable, Generic, Iterator, Optional, TypeVar
 
 from . import _wire as wire
 from ._address import Address
-from ._engine import Engine, block
-from ._pushes import ALONE
-from ._session import Request, make_push
-from ._tasks import Kept, push, take_result, wait
+from ._blocking import BlockingSession, Connection
+from ._errors import Error
+from ._session import ALONE, Session, Work
+from ._tasks import Kept, push, wait
 from ._terms import OWN, Limit, seconds
 from ._values import Result
+
+if TYPE_CHECKING:
+    from ._engine import Engine
 
 T = TypeVar("T")
 Self = TypeVar("Self")
 
 
-class _Run:
-    """Calls functions with the session of a client, and knows the time-out of the client.
+async def _drop(session: Session, task: int) -> None:
+    await session.ask(wire.DROP, i=task)
 
-    The parts of a client, its maps and its locks refer to this object. The connection therefore
-    ends with the last of them, as in `for result in stint.Client().map(...)`.
+
+def _close(connection: Connection, engines: list[Engine], wait: bool) -> None:
+    connection.close()
+    for engine in engines:
+        engine.close(wait)
+
+
+class _Run:
+    """Calls functions with a session of a client, and knows the time-out of the client.
+
+    The parts of a client, its maps and its locks refer to this object. The connections therefore
+    end with the last of them, as in `for result in stint.Client().map(...)`.
     """
 
     def __init__(self, address: Address, timeout: Optional[Limit]) -> None:
-        self.engine, self._timeout = Engine(address), seconds(timeout)
-        weakref.finalize(self, self.engine.close, wait=False).atexit = False
+        self._address, self._timeout = address, seconds(timeout)
+        self.connection = Connection(address)
+        self._engines: list[Engine] = []  # only the first one is used
+        weakref.finalize(self, _close, self.connection, self._engines, False).atexit = False
+
+    @property
+    def engine(self) -> Engine:
+        """The engine. Most blocking clients need none, and do not load asyncio."""
+        if not self._engines:
+            from ._engine import Engine
+            self._engines.append(Engine(self._address))
+            if self.connection.is_closed:
+                self.close()
+        return self._engines[0]
+
+    def close(self) -> None:
+        """Disconnects."""
+        _close(self.connection, self._engines, True)
 
     def _limit(self, timeout: Optional[Limit]) -> Optional[float]:
         return self._timeout if timeout is OWN else seconds(timeout)
 
-    def forget(self, task: int) -> None:
-        """Has the broker delete a task whose result the caller has, without waiting for that."""
-        self.engine.tell(Request(wire.DROP, (), {"i": task}))
-
 
 class _Block(_Run):
-    def __call__(self, function: Callable[..., Awaitable[T]], *arguments: Any,
+    def __call__(self, function: Callable[..., Work[T]], *arguments: Any,
                  timeout: Optional[Limit] = OWN) -> T:
-        return block(self.engine.call(function, *arguments, timeout=self._limit(timeout)))
+        return self.connection.session().run(function, arguments, self._limit(timeout))
 
     def push(self, kept: Kept, group: str, body: bytes, options: dict[str, Any],
              timeout: Optional[Limit]) -> int:
         """Pushes one task."""
-        if options.keys() & (ALONE | {"trace"}):
+        if options.keys() & ALONE:
             return self(push, kept, group, [body], options, timeout=timeout)[0]
-        answer, _ = self.engine.ask(make_push(group, [body], options), self._limit(timeout))
-        return int(answer["i"])
+        return int(self(Session.push, group, [body], options, timeout=timeout)["i"])
 
     def wait(self, task: int, timeout: Optional[Limit]) -> Result:
         """Returns the result of a task."""
-        request = Request(wire.COLLECT, (), {"i": task})
-        return take_result(*self.engine.ask(request, self._limit(timeout)))
+        return self(wait, task, timeout=timeout)
+
+    def forget(self, task: int) -> None:
+        """Has the broker delete a task whose result the caller has, without waiting for that."""
+        with contextlib.suppress(Error):
+            self(BlockingSession.later, _drop, task, timeout=None)
+
+    def begin(self, function: Callable[..., Work[None]]) -> None:
+        """Calls a function that accompanies the waits of this process until the client ends."""
+        self(BlockingSession.later, function, timeout=None)
 
 
 class _Await(_Run):
-    async def __call__(self, function: Callable[..., Awaitable[T]], *arguments: Any,
+    async def __call__(self, function: Callable[..., Work[T]], *arguments: Any,
                        timeout: Optional[Limit] = OWN) -> T:
         return await self.engine.call_async(function, *arguments, timeout=self._limit(timeout))
+
+    def forget(self, task: int) -> None:
+        """Has the broker delete a task whose result the caller has, without waiting for that."""
+        self.engine.later(_drop, task)
+
+    def begin(self, function: Callable[..., Work[None]]) -> None:
+        """Calls a function that accompanies the waits of this process until the client ends."""
+        self.engine.call(function)
 
     async def push(self, kept: Kept, group: str, body: bytes, options: dict[str, Any],
                    timeout: Optional[Limit]) -> int:
@@ -106,7 +146,7 @@ class Blocking(_Front):
         >>> other = stint.Client()
         >>> other.close()
         """
-        self._run.engine.close()
+        self._run.close()
 
 
 class Awaiting(_Front):
@@ -129,7 +169,8 @@ class Awaiting(_Front):
         >>> other = stint.AsyncClient()
         >>> await other.close()
         """
-        await asyncio.to_thread(self._run.engine.close)
+        import asyncio
+        await asyncio.to_thread(self._run.close)
 
 
 class BlockingPart:

@@ -22,7 +22,7 @@ from ._children import Children
 from ._dispatch import Dispatcher, read_call
 from ._errors import Failed, Refused, Timeout
 from ._rehearsal import Rehearsal
-from ._remote import Tell
+from ._events import Tell
 from ._terms import Limit, check_name, seconds
 from ._trace import join
 from ._values import Payload, Result, encode_message

@@ -6,15 +6,14 @@ The broker accepts a list only if all its unique keys are free, and otherwise na
 #  SPDX-License-Identifier: MPL-2.0
 from __future__ import annotations
 
-import asyncio
+import functools
 import itertools
 import re
 from typing import Optional, Sequence
 
 from . import _wire as wire
 from ._errors import Refused
-from ._pushes import Apart
-from ._session import PUSHES, Request, Session, make_push
+from ._session import PUSHES, Apart, Request, Session, make_push
 from ._trace import join
 
 TASKS_MAX = 2048  # of a list
@@ -95,7 +94,7 @@ class Lists:
         if not request:
             return []
         if rest := places[request.count:]:  # while the broker works
-            asyncio.get_running_loop().call_soon(self._prepare, rest)
+            self._session.soon(functools.partial(self._prepare, rest))
         try:
             fields = await self._session._produce(request)
         except Apart:

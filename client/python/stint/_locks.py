@@ -18,7 +18,7 @@ from ._caller import frames
 from ._engine import Run, block
 from ._errors import Refused, Timeout
 from ._log import log
-from ._session import Session
+from ._loop_session import LoopSession
 from ._terms import Limit, check_name, seconds
 from ._values import Payload
 
@@ -46,7 +46,7 @@ class Lock:
 class Hold:
     """A place at a lock, from take() to release()."""
 
-    def __init__(self, session: Session, name: str, delay: int) -> None:
+    def __init__(self, session: LoopSession, name: str, delay: int) -> None:
         self.session, self._delay = session, delay
         self._own = {"n": name, "w": identity()}
         self._keeper: Optional[asyncio.Task[None]] = None
@@ -94,17 +94,6 @@ class Hold:
         await asyncio.wait({released}, timeout=self.session.patience)
         if self.lock.lost:
             raise self.lock.lost
-
-
-async def put(session: Session, name: str, token: int, value: bytes) -> None:
-    """Sets the value of a lock for its holder."""
-    await session.ask(wire.LOCK, o="put", n=name, i=token, f={"value": value})
-
-
-async def get(session: Session, name: str) -> bytes:
-    """Returns the value of a lock."""
-    answer, _ = await session.ask(wire.QUERY, o="locks", n=name)
-    return next((lock.get("value") or b"" for lock in answer["f"]["locks"]), b"")
 
 
 class _Block:
@@ -166,14 +155,14 @@ def _find_self(run: Run, name: str, count: int, limit: Optional[float]) -> _Insi
     return _Inside(f'the block that has started this code holds the lock "{name}"')
 
 
-async def _count_held(session: Session, name: str, tokens: list[str]) -> int:
+async def _count_held(session: LoopSession, name: str, tokens: list[str]) -> int:
     """Returns how many places of a lock are held under these tokens."""
     answer, _ = await session.ask(wire.QUERY, o="locks", n=name)
     return sum(str(holder.get("token")) in tokens for lock in answer["f"]["locks"]
                for holder in lock.get("holders", ()))
 
 
-async def _take(session: Session, taken: list[Hold], inside: _Inside, name: str,
+async def _take(session: LoopSession, taken: list[Hold], inside: _Inside, name: str,
                 count: int, wait: bool, delay: int, attempt: Optional[Payload]) -> None:
     """Takes a lock; inside says what _find_self() has found."""
     _around.set(())  # asyncio keeps cancelled timers for a while, and each has a copy of this
@@ -198,7 +187,7 @@ async def _take(session: Session, taken: list[Hold], inside: _Inside, name: str,
             return
 
 
-async def _release(session: Session, taken: list[Hold]) -> None:
+async def _release(session: LoopSession, taken: list[Hold]) -> None:
     _around.set(())  # as in _take()
     for hold in taken:
         if hold.session is session:  # otherwise the parent process holds the lock

@@ -13,9 +13,10 @@ from ._address import identity
 from ._engine import Run, block
 from ._errors import Error, Failed, Refused
 from ._keys import number_tasks
-from ._session import Session
+from ._loop_session import LoopSession
 from ._source import Source
-from ._values import STATES, Body, Result
+from ._tasks import make_result, select
+from ._values import Body, Result
 
 WINDOW = 4096  # tasks of a map that are on their way
 HELD = 32 << 20  # bytes of results that wait here for an earlier one; others stay at the broker
@@ -24,7 +25,7 @@ HELD = 32 << 20  # bytes of results that wait here for an earlier one; others st
 class Map:
     """A batch with one task for each payload, from which the results are collected."""
 
-    def __init__(self, session: Session, group: str, options: wire.Fields,
+    def __init__(self, session: LoopSession, group: str, options: wire.Fields,
                  ordered: bool) -> None:
         self.request = 0
         self.session, self._group, self._options = session, group, options
@@ -165,35 +166,20 @@ class Map:
         await self._seal()
 
 
-def make_result(item: list[Any], frames: wire.Frames) -> Result:
-    """Returns the result that an element of OUTCOME describes."""
-    task, place, state, attempts, body = (*item, 0, 0, 0, 0)[:5]  # missing ones count as zero
-    return Result(wire.unpack(body, frames), task, place, STATES.get(state, ""), attempts)
-
-
-async def select(session: Session, command: int, **fields: Any) -> int:
-    """Applies a command to all tasks that the fields select; returns how many it has changed."""
-    count, answer = 0, {"i": 0, "x": 1}
-    while answer.get("x"):  # there is more to look at
-        answer, _ = await session.ask(command, a=answer["i"], **fields)
-        count += answer.get("c", 0)
-    return count
-
-
-async def _open(session: Session, opened: list[Map], group: str, payloads: Iterable[Body],
+async def _open(session: LoopSession, opened: list[Map], group: str, payloads: Iterable[Body],
                 ordered: bool, options: wire.Fields) -> None:
     self = Map(session, group, options, ordered)
     await self.open(payloads)
     opened.append(self)  # a caller that was cancelled meanwhile still finds it there
 
 
-async def _next(session: Session, self: Map) -> Optional[list[Result]]:
+async def _next(session: LoopSession, self: Map) -> Optional[list[Result]]:
     if self.session is not session:
         raise Error("this map belongs to the parent process")
     return await self.next()
 
 
-async def _close(session: Session, opened: list[Map]) -> None:
+async def _close(session: LoopSession, opened: list[Map]) -> None:
     for self in opened:
         if self.session is session:
             self.close()

@@ -1,18 +1,20 @@
 """A connection to the broker, which is made again whenever it is lost (PROTOCOL.md, 6).
 
-A Peer runs in one event loop. A subclass says in begin() what a new connection needs to hear,
-and gets all answers in hear(). Messages are handed to libzmq only while there is a connection,
-so a request that was given up while the broker was away never reaches it later.
+A Peer never waits. live() runs it in an event loop; a blocking client calls advance() and polls its
+descriptors instead. A subclass says in begin() what a new connection needs to hear, and gets all
+answers in hear(). Messages are handed to libzmq only while there is a connection, so a request
+that was given up while the broker was away never reaches it later.
 """
 #  SPDX-License-Identifier: MPL-2.0
 from __future__ import annotations
 
-import asyncio
+import contextlib
+import math
+import os
 import random
 import struct
 import time
-from socket import AF_INET6
-from typing import Any, Optional
+from typing import Any, Callable, Optional
 
 import zmq
 
@@ -21,13 +23,22 @@ from ._address import Address, may_follow
 from ._key import read_key
 from ._log import log
 from ._pulse import Pulse
-from ._route import CONTEXT_FILES, SOCKET_FILES, Route, has_room
+from ._route import CONTEXT_FILES, SOCKET_FILES, Route, Watcher, has_room
 from ._share import Share
 
 METADATA = 95  # ZMQ_METADATA, which older versions of pyzmq do not name
 CONNECT_MAX_MS = 10_000  # the address of a replaced pod may never answer
 RETRY_MS = 100  # first wait of libzmq between its own attempts to connect a socket
 RETRY_MAX_MS = 1000
+NEVER_MS = 1 << 29
+FAILURES = zmq.EVENT_CONNECT_RETRIED | zmq.EVENT_CLOSED | zmq.EVENT_DISCONNECTED
+#  Keeps an idle connection known to a firewall, and notices when it is cut
+KEEPALIVE = ((zmq.TCP_KEEPALIVE, 1), (zmq.TCP_KEEPALIVE_IDLE, 10), (zmq.TCP_KEEPALIVE_INTVL, 5),
+             (zmq.TCP_KEEPALIVE_CNT, 3))
+
+#  Contexts whose thread was left in the look-up of a host, by process and endpoint. Their end would
+#  wait for the resolver, so they are kept for the next connection to that endpoint.
+_resolving: dict[tuple[int, str], list[zmq.Context[zmq.Socket[bytes]]]] = {}
 
 
 def backoff(failed: int, chance: int) -> int:
@@ -39,23 +50,12 @@ def backoff(failed: int, chance: int) -> int:
     return wait - wait // 5 + chance % (wait * 2 // 5 + 1)
 
 
-async def _only_six(endpoint: str) -> bool:
-    """Returns whether the host of an endpoint has only IPv6 addresses.
-
-    Most brokers listen on IPv4, also on hosts with both.
-    """
-    host = endpoint.removeprefix("tcp://").rpartition(":")[0]
-    if endpoint.startswith("ipc://") or host.startswith("["):
-        return host.startswith("[")
-    try:
-        found = await asyncio.get_running_loop().getaddrinfo(host, None)
-    except OSError:
-        return False
-    return all(family == AF_INET6 for family, *_ in found)
-
-
 class Peer:
     """One side of a connection that heartbeats, and that moves between the brokers of a list."""
+
+    #  A blocking peer runs only during calls. It sends each message at once, and keeps libzmq from
+    #  connecting again by itself, which would go on between the calls.
+    blocks = False
 
     def __init__(self, address: Address) -> None:
         self.address = address
@@ -64,7 +64,6 @@ class Peer:
         self.patience = self.beat * wire.LIVENESS  # seconds of silence until the broker is lost
         self.known = 0.0  # when the broker was heard last, on any connection
         self.ready = False  # True while there is a connection
-        self.reads = False  # True if _read() follows in this turn of the event loop
         self._last = self.endpoint  # which served last
         self._tried: set[str] = set()  # brokers that have failed since the last pause
         self._leader: Optional[str] = None  # as the standby in use has said; "": it is unknown
@@ -74,12 +73,23 @@ class Peer:
         self._share = Share(self.endpoint)
         self._socket: Optional[zmq.Socket[bytes]] = None
         self._route: Route  # of the messages, while there is a socket
-        self._sent = self._heard = 0.0
+        self._events: Optional[zmq.Socket[bytes]] = None  # of the socket's monitor
+        self._began = self._sent = self._heard = 0.0  # on this connection
+        self._first_patience = 0.0  # seconds for the broker's first message on it
         self._greeted = False
+        self._is_over = False  # True if the connection has ended, and is not closed yet
+        self._error: Optional[Exception] = None  # which has ended it
+        self._is_probing = False  # True while an idle connection has to prove that it works
+        self._is_resolving = False  # True until libzmq has looked the host up
+        self._is_unresolved = False  # True if it has found no IPv4 address
         self._starved = False  # True if the last attempt to connect lacked descriptors
+        self._failed = 0  # pauses since a broker has served
+        self._due = 0.0  # when advance() has something to do
+        self._since = time.monotonic()  # from when on it has waited for a broker
+        self._has_warned = False  # that the broker is away
         self._context: Optional[zmq.Context[zmq.Socket[bytes]]] = None
-        self._over: asyncio.Future[None]  # the end of this connection
-        self._sooner: asyncio.Future[None]  # a change of the time between heartbeats
+        self._watcher: Watcher
+        self._on_change: Callable[[], object] = lambda: None  # advance() is due earlier
         self._random = random.Random()  # for pauses; seeded by the system
 
     def begin(self) -> None:
@@ -95,7 +105,7 @@ class Peer:
         raise NotImplementedError
 
     def is_direct(self) -> bool:
-        """Returns whether there is a direct connection. Any thread may ask."""
+        """Returns whether there is a direct connection."""
         return self.ready and self._route.direct is not None
 
     def absence(self) -> str:
@@ -114,15 +124,19 @@ class Peer:
         """Returns False without a connection; the next begin() has to repeat the message."""
         if not self.ready or not self._socket:
             return False
+        message = self._share.fold(wire.encode(command, fields), frames)
         try:
-            self._route.send(self._share.fold(wire.encode(command, fields), frames))
+            self._route.send(message)
         except zmq.Again:
             self.ready = False
             return False
+        except BaseException:  # from a signal handler, perhaps in the middle of the message
+            self._end()
+            raise
         self._sent = time.monotonic()
         #  The descriptor of the socket reports an event only once, and sending may consume it.
-        if not self.reads and not self._route.direct:
-            asyncio.get_running_loop().call_soon(self._read)
+        if not self._route.direct:
+            self._watcher.call_soon(self._read)
         if frames:
             self._share_more(self._share.offer())
         return True
@@ -133,13 +147,59 @@ class Peer:
             self.send(wire.MEMORY, **message)
 
     async def live(self) -> None:
-        """Keeps a connection until it is cancelled."""
+        """Keeps a connection in the running event loop until it is cancelled."""
+        import asyncio  # a blocking client does not load it
+        loop = asyncio.get_running_loop()
+        self._watcher, self._due = loop, 0
+        self._on_change = lambda: None if changed.done() else changed.set_result(None)
         try:
-            await self._live()
+            while True:
+                changed = loop.create_future()
+                await asyncio.wait({changed}, timeout=self.advance() - time.monotonic())
         finally:
-            context, self._context = self._context, None
-            if context:
-                context.term()  # when BYE is sent, or after a second
+            self.leave()
+
+    def advance(self) -> float:
+        """Connects, sends a heartbeat or gives a broker up. Returns when to be called again.
+
+        Raises an exception that has ended the connection.
+        """
+        while time.monotonic() >= self._due:
+            if not self._socket:
+                self._connect()
+            elif not self._talk():
+                self._reconnect()
+        return self._due
+
+    def resume(self, away: float) -> None:
+        """Goes on after so many seconds without advance(), which are no silence of the broker.
+
+        After a long silence of its own, a peer may be forgotten, and its connection may be cut. So
+        it sends its requests only when a ping is answered.
+        """
+        now = time.monotonic()
+        self._began, self._heard = self._began + away, self._heard + away
+        self._since = max(self._since, self.known) + away
+        if not self.is_direct():
+            self._read_events()
+        self._read()
+        if self.ready and now >= self._sent + max(self.patience - self.beat, self.beat):
+            self._began = self._heard = now
+            self.send(wire.QUERY, r=0, o="ping")
+            self.ready, self._is_probing = False, True
+        if self._is_over and not self._error or not self._socket:
+            self._disconnect()
+            self._due = 0
+
+    def leave(self) -> None:
+        """Says BYE, and returns when that is sent, or after a second."""
+        if self._socket and self.send(wire.BYE):
+            self._socket.set(zmq.LINGER, 1000)
+            self._route.flush()
+        self._disconnect()
+        context, self._context = self._context, None
+        if context:
+            context.term()
 
     def holds_tasks(self) -> bool:
         """Such a peer reconnects within a second, or a restarted broker gives its tasks away."""
@@ -148,70 +208,100 @@ class Peer:
     def _several(self) -> bool:
         return len(self.address.brokers) > 1 or self._learned != ""
 
-    async def _live(self) -> None:
-        failed, began, warned = 0, time.monotonic(), -1.0
-        while True:
-            connecting = min(wire.CONNECT_MS << failed, 1000 * self.patience) / 1000
-            retry_ms = min(RETRY_MS << failed, RETRY_MAX_MS)
-            served = await self._connect(connecting if self._several() else self.patience, retry_ms)
-            if served:
-                failed = 0
-            if self._turn(served):
-                continue
-            if self._about or self._starved or self.holds_tasks():
-                failed = min(failed, wire.ELECTION_WAITS)
-            away = time.monotonic() - max(began, self.known)
-            if not served and away >= self.patience and warned != self.known:
-                warned = self.known
-                log.warning("%s", self.absence())
-            await asyncio.sleep(backoff(failed, self._random.getrandbits(32)) / 1000)
-            failed += 1
+    def _reconnect(self) -> None:
+        """Closes a connection that has ended, and decides when to make the next one."""
+        short = wire.RECONNECT_MS / 1000 * self._several()  # skips a broker that is stopping
+        served = self._leader is None and self._heard > self._began + short
+        at_once = self._is_unresolved or self._is_probing and self._is_over
+        error, self._error = self._error, None
+        self._disconnect()
+        if error:
+            raise error
+        if not at_once:
+            self._pause(served)
 
-    async def _connect(self, patience: float, retry_ms: int) -> bool:
-        """Makes one connection, and returns at its end whether the broker has served."""
-        loop = asyncio.get_running_loop()
-        self._over = loop.create_future()
+    def _pause(self, served: bool) -> None:
+        """Turns to the next broker, or pauses when all have failed."""
+        if served:
+            self._failed = 0
+        if self._turn(served):
+            return
+        if self._about or self._starved or self.blocks or self.holds_tasks():
+            self._failed = min(self._failed, wire.ELECTION_WAITS)
+        now = time.monotonic()
+        self._due = now + backoff(self._failed, self._random.getrandbits(32)) / 1000
+        self._failed += 1
+        if not (served or self._has_warned) and now >= max(self._since, self.known) + self.patience:
+            self._has_warned = True
+            log.warning("%s", self.absence())
+
+    def _connect(self) -> None:
+        """Begins a connection. libzmq looks the host up, in its own thread.
+
+        Most brokers listen only on IPv4, so IPv6 is for a host without such an address.
+        """
+        six, self._is_unresolved = self._is_unresolved or "//[" in self.endpoint, False
         self._starved = not has_room(SOCKET_FILES + (0 if self._context else CONTEXT_FILES))
         if self._starved:
-            return False
-        six = await _only_six(self.endpoint)
-        self._context = self._context or zmq.Context()
-        self._socket = self._context.socket(zmq.DEALER)
-        self._socket.set(zmq.SNDHWM, 0)  # unanswered messages are kept here anyway
-        self._socket.set(zmq.LINGER, 0)
-        self._socket.set(zmq.IMMEDIATE, 1)
-        self._socket.set(zmq.RECONNECT_IVL, retry_ms)
-        self._socket.set(zmq.CONNECT_TIMEOUT, CONNECT_MAX_MS)
-        self._socket.set(zmq.IPV6, int(six))
-        self._route = Route(self.endpoint, self._socket, self._read)
-        events = None
-        descriptor = self._socket.fileno()
+            self._pause(False)
+            return
+        self._began = self._heard = time.monotonic()
+        self._greeted, self._leader, self._sent = False, None, 0
+        self._first_patience = (wire.CONNECT_MS << min(self._failed, 16)) / 1000 if (
+            self._several()) else math.inf
+        socket = self._choose_context().socket(zmq.DEALER)
+        self._route = Route(self.endpoint, socket, self._watcher, self._read, self.blocks)
+        self._socket = socket
         try:
-            try:
-                self.secure(self._socket, self.endpoint)
-            except (OSError, ValueError) as error:  # the file is being replaced
-                log.warning("%s", error)
-                return False
-            if self._several() or self.endpoint.startswith("tcp:"):
-                events = self._watch(loop)
-            self._socket.connect(self.endpoint)
-            loop.add_reader(descriptor, self._read)
-            return await self._talk(patience)
-        except asyncio.CancelledError:
-            self._socket.set(zmq.LINGER, 1000)
-            self.send(wire.BYE)
+            self._open(socket, six)
+        except (OSError, ValueError) as error:  # the key file is being replaced
+            log.warning("%s", error)
+            self._end()
+        except BaseException:
+            self._disconnect()
             raise
-        finally:
-            self.ready = False
-            self._share = self._share.renew()
-            self._route.close()
-            if events:
-                loop.remove_reader(events.fileno())
-                self._socket.disable_monitor()
-                events.close()
-            loop.remove_reader(descriptor)
-            self._socket.close()
-            self._socket = None
+
+    def _choose_context(self) -> zmq.Context[zmq.Socket[bytes]]:
+        with contextlib.suppress(LookupError):
+            own, self._context = self._context, _resolving[os.getpid(), self.endpoint].pop()
+            if own:
+                own.term()
+        self._context = self._context or zmq.Context()
+        return self._context
+
+    def _open(self, socket: zmq.Socket[bytes], six: bool) -> None:
+        retry_ms = NEVER_MS if self.blocks else min(RETRY_MS << min(self._failed, 16), RETRY_MAX_MS)
+        for option, value in ((zmq.SNDHWM, 0),  # unanswered messages are kept here anyway
+                              (zmq.LINGER, 0), (zmq.IMMEDIATE, 1), (zmq.RECONNECT_IVL, retry_ms),
+                              (zmq.CONNECT_TIMEOUT, CONNECT_MAX_MS), (zmq.IPV6, int(six)),
+                              *KEEPALIVE):
+            socket.set(option, value)
+        self.secure(socket, self.endpoint)
+        if self.blocks or self._several() or self.endpoint.startswith("tcp:"):
+            self._is_resolving = self.endpoint.startswith("tcp:")
+            self._events = socket.get_monitor_socket(
+                FAILURES | zmq.EVENT_CONNECT_DELAYED | zmq.EVENT_CONNECTED)
+            self._watcher.add_reader(self._events.fileno(), self._read_events)
+            self._read_events()  # from now on the descriptor reports new events
+        socket.connect(self.endpoint)
+        self._watcher.add_reader(socket.fileno(), self._read)
+
+    def _disconnect(self) -> None:
+        socket, events, self._socket, self._events = self._socket, self._events, None, None
+        self.ready = self._is_over = self._is_probing = False
+        if not socket:
+            return
+        self._share = self._share.renew()
+        self._route.close()
+        if events:
+            self._watcher.remove_reader(events.fileno())
+            socket.disable_monitor()
+            events.close()
+        self._watcher.remove_reader(socket.fileno())
+        socket.close()
+        if self._is_resolving and self._context:
+            _resolving.setdefault((os.getpid(), self.endpoint), []).append(self._context)
+            self._context, self._is_resolving = None, False
 
     def secure(self, socket: zmq.Socket[bytes], endpoint: str) -> None:
         """Has the socket use the key as the file has it now.
@@ -226,29 +316,24 @@ class Peer:
             socket.curve_secretkey = key["secret-key"].encode()
             socket.curve_serverkey = key["broker-key"].encode()
 
-    def _watch(self, loop: asyncio.AbstractEventLoop) -> zmq.Socket[bytes]:
+    def _read_events(self) -> None:
         """Watches the connection itself.
 
         If there is another broker, a connection ends as soon as it fails, and not only when the
         broker is silent. So does one that is closed before the greeting, as by a proxy without a
         broker, because libzmq would repeat it without backing off.
         """
-        assert self._socket
-        events = self._socket.get_monitor_socket(
-            zmq.EVENT_CONNECTED | zmq.EVENT_CLOSED | zmq.EVENT_DISCONNECTED)
-
-        def look() -> None:
-            while events.poll(0):
-                event, value = struct.unpack("=HI", events.recv_multipart()[0])
-                if event == zmq.EVENT_CONNECTED:
-                    self._pulse.begin(value)
-                elif self._several() or (event == zmq.EVENT_DISCONNECTED and not self._greeted):
-                    self._read()  # messages that have arrived before the failure
-                    self._end()
-
-        loop.add_reader(events.fileno(), look)
-        look()  # from now on the descriptor reports new events
-        return events
+        while self._socket and self._events and self._events.poll(0):
+            event, value = struct.unpack("=HI", self._events.recv_multipart()[0])
+            if self._is_resolving and event == zmq.EVENT_CONNECT_RETRIED:  # without a descriptor
+                self._is_unresolved = not self._socket.get(zmq.IPV6)
+            self._is_resolving = False
+            if event == zmq.EVENT_CONNECTED and self.endpoint.startswith("tcp:"):
+                self._pulse.begin(value)
+            elif event & FAILURES and (self.blocks or self._several() or self._is_unresolved
+                                       or event == zmq.EVENT_DISCONNECTED and not self._greeted):
+                self._read()  # messages that have arrived before the failure
+                self._end()
 
     def _turn(self, served: bool) -> bool:
         """Turns to the next broker. Returns False when all have failed and a pause is due."""
@@ -269,39 +354,39 @@ class Peer:
         self._tried = set()
         return False
 
-    async def _talk(self, patience: float) -> bool:
-        """Returns when the broker is silent or says BYE. The patience is for its first word."""
-        began = self._heard = time.monotonic()
-        self._greeted, self._leader, self._sent = False, None, 0
-        while not self._over.done() and time.monotonic() < self._heard + (
-                self.patience if self._heard > began else min(patience, self.patience)):
-            due = self._sent + self.beat - time.monotonic()
-            if due <= 0:
-                self.remind()
-                due = self.beat
-            self._sooner = asyncio.get_running_loop().create_future()
-            await asyncio.wait({self._over, self._sooner}, timeout=min(due, patience),
-                               return_when=asyncio.FIRST_COMPLETED)
-            silence = self._pulse.silence()
-            if silence is not None:
-                self._heard = max(self._heard, time.monotonic() - silence)
-            self._read()  # messages that have arrived while this process was stopped
-        if self._over.done():
-            self._over.result()  # raises the exception that has ended it
-        short = wire.RECONNECT_MS / 1000 * self._several()  # skips a broker that is stopping
-        return self._leader is None and self._heard > began + short
+    def _talk(self) -> bool:
+        """Sends a heartbeat if one is due. Returns False when the broker is silent or has left."""
+        silence = self._pulse.silence()
+        if silence is not None:
+            self._heard = max(self._heard, time.monotonic() - silence)
+        self._read()  # messages that have arrived while this process was stopped
+        now, is_new = time.monotonic(), self._heard <= self._began
+        lost_at = self._heard + min(self.patience, self._first_patience if is_new else math.inf)
+        if self._is_over or now >= lost_at:
+            return False
+        if now >= self._sent + self.beat:
+            self.remind()
+        self._due = 0 if self._is_over else min(
+            lost_at, (self._sent if self.ready else now) + self.beat)
+        return True
+
+    def _hurry(self) -> None:
+        self._due = 0
+        self._on_change()
 
     def _end(self) -> None:
-        if not self._over.done():
-            self._over.set_result(None)
+        """Has advance() close the connection."""
+        if self._socket:
+            self.ready, self._is_over = False, True
+            self._hurry()
 
     def _read(self) -> None:
         """Takes all messages that have arrived, and notices a new connection."""
-        if self._socket:
+        if self.ready:
             self._route.flush()
-        while self._socket and not self._over.done():
+        while self._socket and not self._is_over:
             try:
-                if not self.ready and self._socket.poll(0, zmq.POLLOUT):
+                if not (self.ready or self._is_probing) and self._socket.poll(0, zmq.POLLOUT):
                     self.ready, self._share = True, self._share.renew()
                     #  The broker greets before it reads a large message.
                     self.send(wire.QUERY, r=0, o="ping")
@@ -318,7 +403,8 @@ class Peer:
                 self._take(command, fields, frames)
             except zmq.Again:
                 #  Receiving may have consumed the event of a new connection.
-                if self.ready or not self._socket.poll(0, zmq.POLLIN | zmq.POLLOUT):
+                if (self.ready or self._is_probing
+                        or not self._socket.poll(0, zmq.POLLIN | zmq.POLLOUT)):
                     break
             except ConnectionError:
                 self._end()
@@ -326,13 +412,13 @@ class Peer:
                 log.warning("cannot read a message of the broker: %s", error)
                 self._end()
             except Exception as error:
-                self._over.set_exception(error)
+                self._error = error
+                self._end()
 
     def _take(self, command: int, fields: wire.Fields, frames: wire.Frames) -> None:
         if "u" in fields:
             self.beat, self.patience = fields["u"] / 1000, fields["u"] * fields["y"] / 1000
-            if not self._sooner.done():
-                self._sooner.set_result(None)
+            self._hurry()
         if command == wire.BYE and fields.get("o") == "standby":
             self._leader = fields.get("n", "")
             self._about = f"{self.endpoint} is a standby"
@@ -344,13 +430,16 @@ class Peer:
                     self._about += ": name all brokers of the cluster"
             self._end()
             return
-        self.known = self._heard
+        self.known, self._has_warned = self._heard, False
         if command == wire.BYE or fields.get("e") == "stopping":
             self._end()
         elif command == wire.MEMORY:
             self._share_more(self._share.answer(fields))
         elif command == wire.DIRECT:
             self._route.join(fields)
+        elif self._is_probing and fields.get("r") == 0:
+            self.ready, self._is_probing = True, False
+            self.begin()
         elif command != wire.HEARTBEAT:
             self.hear(command, fields, frames)
         elif "u" in fields:  # a second greeting may be that of a broker that has begun anew

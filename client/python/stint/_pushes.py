@@ -10,18 +10,12 @@ import asyncio
 import copy
 import functools
 import time
-from typing import Any, Awaitable, Callable, Coroutine, Optional, Protocol
+from typing import Optional
 
 from . import _wire as wire
 from ._bridge import Bridge
-
-#  Options with which a task is pushed alone. A unique task needs an answer of its own; a batch is
-#  looked up first; and wait() must not delete a task that is named in `after`.
-ALONE = {"unique", "batch", "after", "after_batch", "after_batches"}
-
-
-class Apart(Exception):
-    """A message with several pushes had no effect, and they can be repeated one by one."""
+from ._loop_session import LoopSession
+from ._session import Apart
 
 
 class Push:
@@ -34,21 +28,10 @@ class Push:
         self.task = 0  # its number, when it is durable
 
 
-class Session(Protocol):
-    """What a session does here."""
-
-    async def push_together(self, group: str, pushes: list[Push]) -> None:
-        """Pushes all tasks with one message, and notes their numbers."""
-
-    def within(self, seconds: Optional[float], function: Callable[..., Awaitable[None]],
-               *arguments: Any, spent: float) -> Coroutine[Any, Any, None]:
-        """Calls a function that has so many seconds, of which some are spent."""
-
-
 class Pushes:
     """The pushes of one event loop through the session in another thread."""
 
-    def __init__(self, session: Session, bridge: Bridge) -> None:
+    def __init__(self, session: LoopSession, bridge: Bridge) -> None:
         self.bridge, self._session = bridge, session
         self._begun: dict[str, list[tuple[Optional[float], Push]]] = {}  # in this turn, by group
 

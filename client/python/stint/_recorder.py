@@ -4,16 +4,16 @@ from __future__ import annotations
 
 import asyncio
 import time
-from typing import Any, Awaitable, Callable, Mapping, NamedTuple, Optional, TypeVar
+from typing import Any, Callable, Mapping, NamedTuple, Optional, TypeVar
 
 from . import _wire as wire
 from ._address import Address
+from ._blocking import Connection
 from ._children import Children
-from ._engine import Engine, block
+from ._engine import Engine
 from ._errors import Refused
-from ._maps import make_result
-from ._session import Request, Session
-from ._tasks import inputs
+from ._session import Request, Session, Work
+from ._tasks import inputs, make_result
 from ._values import Result
 
 T = TypeVar("T")
@@ -23,7 +23,8 @@ OLD_NAMES = {"open": "begin", "close": "end", "watch": "wait", "spawn": "childre
 OLD_SECONDS = 10  # after which an old broker is asked for the new operations again
 UPGRADE = "the broker is too old for {}: upgrade the broker"
 
-_engines: dict[Home, Engine] = {}  # the connections of all steps of this process
+#  The connections of all steps of this process: of coroutines, and of threads
+_engines: dict[Home, tuple[Engine, Connection]] = {}
 _old_until: dict[Home, float] = {}
 
 
@@ -47,7 +48,10 @@ class Recorder:
 
     def __init__(self, home: Home, task: int, fence: int) -> None:
         self._home, self._task, self._fence = home, task, fence
-        self._engine = _engines.get(home) or _engines.setdefault(home, Engine(Address(*home)))
+        if home not in _engines:
+            address = Address(*home)
+            _engines.setdefault(home, (Engine(address), Connection(address)))
+        self._engine, self._connection = _engines[home]
         self.is_old = time.monotonic() < _old_until.get(home, 0)
 
     async def ask(self, what: str, name: str, use: int, body: Optional[bytes],
@@ -76,20 +80,17 @@ class Recorder:
         items, frames = wire.pack([] if body is None else [body])
         request = Request(wire.STEP, frames, {"o": what, "i": self._task, "t": items,
                                               "f": {"fence": self._fence, **options}, **fields})
-        if asyncio._get_running_loop():
-            answer, bodies = await self._run(Session.repeat, request)
-        else:
-            answer, bodies = self._engine.ask_quickly(request)
+        answer, bodies = await self._run(Session._ask, request)
         if "t" not in answer:
             return Answer()
         result = make_result(answer["t"][0], bodies)
         return Answer(result.state, result, answer.get("k", 0), result.attempts,
                       answer.get("d", 0), answer.get("a", 0), bool(result.place))
 
-    async def _run(self, function: Callable[..., Awaitable[T]], *arguments: Any) -> T:
+    async def _run(self, function: Callable[..., Work[T]], *arguments: Any) -> T:
         if asyncio._get_running_loop():
             return await self._engine.call_async(function, *arguments)
-        return block(self._engine.call(function, *arguments))
+        return self._connection.session().run(function, arguments, None)
 
     async def inputs(self) -> list[Result]:
         """Returns the results of the tasks before."""

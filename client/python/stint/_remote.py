@@ -5,27 +5,20 @@ The calls are coroutines for both kinds of clients. With one that blocks they ne
 #  SPDX-License-Identifier: MPL-2.0
 from __future__ import annotations
 
-import asyncio
 import inspect
-import queue
-import threading
-import weakref
-from typing import Any, Callable, Optional, Union
+from typing import TYPE_CHECKING, Any, Optional
 
 from . import _requests, _tasks
-from . import _wire as wire
 from ._calls import Item
-from ._errors import Failed, Refused
-from ._log import log
+from ._errors import Refused
 from ._session import Session
 from ._terms import OWN, Limit
 from ._trace import current
 from ._values import Result
 from ._waiters import Waiters
 
-Tell = Callable[[int, Union[Result, Refused]], None]  # gets the number of a task, and its end
-
-WATCHED = 4096  # tasks whose end an app awaits at the broker, which has room for 16384 by default
+if TYPE_CHECKING:
+    from ._events import Events, Tell
 
 
 async def _settled(answer: Any) -> Any:
@@ -60,8 +53,8 @@ class Remote:
 
     def __init__(self, client: Any) -> None:
         self._client, self._run = client, client._run
-        self._waiters = Waiters()
-        self._ends: weakref.WeakKeyDictionary[Session, _Ends] = weakref.WeakKeyDictionary()
+        self._waiters = Waiters(self._run.begin)
+        self._events: list[Events] = []  # only the first one is used
 
     async def push(self, group: str, items: list[Item]) -> int:
         """Pushes the tasks of a flow, or a single one, and returns the number of the first."""
@@ -76,7 +69,7 @@ class Remote:
 
     async def wait(self, task: int, timeout: Optional[Limit]) -> Result:
         """Returns the result of a task, which stays; raises Failed if it has none."""
-        with self._waiters.add(self._run.engine, task):
+        with self._waiters.add(task):
             result: Result = await _settled(self._run.wait(task, timeout))
         return result
 
@@ -103,52 +96,18 @@ class Remote:
 
     async def results(self, group: str, name: str, timeout: Optional[Limit]) -> list[Result]:
         """Waits until a batch is complete, and returns how each of its tasks has ended."""
-        with self._waiters.add(self._run.engine, group):
+        with self._waiters.add(group):
             return list(await _settled(self._run(_results, f"{group}/{name}", timeout=timeout)))
 
     def watch(self, tasks: list[int], tell: Tell) -> None:
         """Has a thread tell the end of each task."""
-        self._run.engine.call(self._watch, tasks, tell)
-
-    async def _watch(self, session: Session, tasks: list[int], tell: Tell) -> None:
-        if session not in self._ends:  # a forked process has another one
-            self._ends[session] = _Ends()
-            weakref.finalize(session, self._ends[session].close)
-        await asyncio.gather(*(self._ends[session].watch(session, task, tell) for task in tasks))
+        from ._events import Events  # loads asyncio
+        if not self._events:
+            self._events.append(Events())
+        self._run.engine.call(self._events[0].watch, tasks, tell)
 
     def close(self) -> None:
         """Disconnects."""
-        self._run.engine.close()
-        for ends in list(self._ends.values()):
-            ends.close()
-
-
-class _Ends:
-    """Tells the ends of tasks in a thread, so that a listener may block, and use the client."""
-
-    def __init__(self) -> None:
-        self._room = asyncio.Semaphore(WATCHED)
-        self._news: queue.SimpleQueue[Any] = queue.SimpleQueue()
-        threading.Thread(target=self._tell, name="stint events", daemon=True).start()
-
-    async def watch(self, session: Session, task: int, tell: Tell) -> None:
-        end: Union[Result, Refused]
-        async with self._room:
-            try:
-                end = _tasks.take_result(*await session.ask(wire.COLLECT, i=task))
-            except Failed as error:
-                end = error.results[0]
-            except Refused as error:
-                end = error
-        self._news.put((tell, task, end))
-
-    def _tell(self) -> None:
-        while news := self._news.get():
-            tell, task, end = news
-            try:
-                tell(task, end)
-            except Exception:
-                log.exception("a listener for task %d has failed", task)
-
-    def close(self) -> None:
-        self._news.put(None)
+        self._run.close()
+        for events in self._events:
+            events.close()

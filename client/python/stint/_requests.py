@@ -1,8 +1,7 @@
-"""Requests about groups, batches, schedules and workers."""
+"""Requests about groups, batches, schedules, workers and the values of locks."""
 #  SPDX-License-Identifier: MPL-2.0
 from __future__ import annotations
 
-import asyncio
 from typing import Any, Mapping
 
 from . import _tasks
@@ -85,6 +84,17 @@ async def wait_batch(session: Session, name: str) -> dict[str, Any]:
     """Returns when a batch is complete. Its counts are only known by asking again."""
     pause = 0.02
     while not (found := await show_batch(session, name))["complete"]:
-        await asyncio.sleep(pause)
+        await session.sleep(pause)
         pause = min(1.5 * pause, 1)
     return found
+
+
+async def put_value(session: Session, name: str, token: int, value: bytes) -> None:
+    """Sets the value of a lock for its holder."""
+    await session.ask(wire.LOCK, o="put", n=name, i=token, f={"value": value})
+
+
+async def get_value(session: Session, name: str) -> bytes:
+    """Returns the value of a lock."""
+    answer, _ = await session.ask(wire.QUERY, o="locks", n=name)
+    return next((lock.get("value") or b"" for lock in answer["f"]["locks"]), b"")

@@ -8,12 +8,11 @@ connections"). There, each frame follows its size.
 #  SPDX-License-Identifier: MPL-2.0
 from __future__ import annotations
 
-import asyncio
 import errno
 import os
 import socket
 import struct
-from typing import Callable, Optional, Sequence
+from typing import Callable, Optional, Protocol, Sequence
 
 import zmq
 
@@ -25,7 +24,7 @@ DIRECT_FROM = 8  # messages after which a direct connection is worth its costs
 READ = 64 << 10  # bytes that are read at once
 SIZE = struct.Struct("=I")
 MORE = 1 << 31  # bit of a size: another frame of the same message follows
-CONTEXT_FILES = 5  # descriptors of a context of libzmq
+CONTEXT_FILES = 7  # descriptors of a context of libzmq, and of a poller
 SOCKET_FILES = 4  # descriptors of a socket with its monitor and its connection
 
 
@@ -43,11 +42,35 @@ def has_room(count: int) -> bool:
     return True
 
 
+class Watcher(Protocol):
+    """What a connection needs of an event loop."""
+
+    def add_reader(self, file: int, call: Callable[[], None], /) -> None:
+        """Calls a function whenever a descriptor can be read."""
+
+    def add_writer(self, file: int, call: Callable[[], None], /) -> None:
+        """The same whenever it can be written."""
+
+    def remove_reader(self, file: int, /) -> object:
+        """Undoes add_reader(), if that was called."""
+
+    def remove_writer(self, file: int, /) -> object:
+        """Undoes add_writer(), if that was called."""
+
+    def call_soon(self, call: Callable[[], None], /) -> object:
+        """Calls a function before the next wait."""
+
+
 class Route:
     """The way of one connection. Its functions do not wait."""
 
-    def __init__(self, endpoint: str, main: zmq.Socket[bytes], read: Callable[[], None]) -> None:
-        """Calls read() when something has arrived over the direct connection."""
+    def __init__(self, endpoint: str, main: zmq.Socket[bytes], watcher: Watcher,
+                 read: Callable[[], None], at_once: bool) -> None:
+        """Calls read() when something has arrived over the direct connection.
+
+        Unless it sends at once, the messages of one turn of the event loop share a system call.
+        """
+        self._watcher, self._at_once = watcher, at_once
         self._endpoint, self._main, self._on_arrival = endpoint, main, read
         self._offered = False  # True if the broker has direct connections, and none was requested
         self._sent = 0  # messages over the socket of libzmq
@@ -77,11 +100,13 @@ class Route:
             if self._offered and self._sent >= DIRECT_FROM:
                 self._ask()
             return
-        if not self._out:
-            asyncio.get_running_loop().call_soon(self.flush)
+        if not self._out and not self._at_once:
+            self._watcher.call_soon(self.flush)
         for place, frame in enumerate(frames, 1):
             self._out += SIZE.pack(len(frame) | MORE * (place < len(frames)))
             self._out += frame
+        if self._at_once:
+            self.flush()
 
     def flush(self) -> None:
         """Sends what the direct connection takes, and the rest when the broker has read."""
@@ -92,15 +117,14 @@ class Route:
                 del self._out[:self.direct.send(self._out)]
         except BlockingIOError:
             pass
-        except OSError:  # receive() reports the end
+        except ConnectionError:  # receive() reports the end
             self._out.clear()
         if self._full != bool(self._out):
             self._full = not self._full
-            loop = asyncio.get_running_loop()
             if self._full:
-                loop.add_writer(self.direct, self.flush)
+                self._watcher.add_writer(self.direct.fileno(), self.flush)
             else:
-                loop.remove_writer(self.direct)
+                self._watcher.remove_writer(self.direct.fileno())
 
     def receive(self) -> list[bytes]:
         """Returns the frames of the next message.
@@ -170,19 +194,16 @@ class Route:
         self.direct = socket.socket(fileno=files[0])
         self.direct.setblocking(False)
         self._main.send(wire.encode(wire.DIRECT, {}), zmq.NOBLOCK)  # the last message there
-        loop = asyncio.get_running_loop()
-        loop.remove_reader(self._main.fileno())
-        loop.add_reader(self.direct, self._on_arrival)
+        self._watcher.remove_reader(self._main.fileno())
+        self._watcher.add_reader(self.direct.fileno(), self._on_arrival)
 
     def close(self) -> None:
-        """Ends the direct connection, if there is one."""
-        self.flush()
+        """Ends the direct connection, if there is one. Unsent bytes are dropped."""
         if self._passing:
             os.close(self._spare)
             self._passing.close()
         if self.direct:
-            loop = asyncio.get_running_loop()
-            loop.remove_reader(self.direct)
-            loop.remove_writer(self.direct)
+            self._watcher.remove_reader(self.direct.fileno())
+            self._watcher.remove_writer(self.direct.fileno())
             self.direct.close()
         self._passing = self.direct = None

@@ -5,9 +5,8 @@ from __future__ import annotations
 from typing import Any, AsyncIterator, Callable, Iterator, Optional
 
 from . import _wire as wire
-from ._maps import make_result
 from ._session import Session
-from ._tasks import find_batch, query
+from ._tasks import find_batch, make_result, query
 from ._units import NUMBER_MAX
 from ._values import Result
 

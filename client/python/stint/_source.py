@@ -9,6 +9,7 @@ import threading
 from typing import Iterable, Optional
 
 from . import _wire as wire
+from ._engine import hiding_loop
 from ._errors import Error
 from ._values import Body, to_bytes
 
@@ -35,7 +36,8 @@ class Source:
         self._waited = False  # True while some() waits for news
         self._ended = False
         self._error: Optional[BaseException] = None
-        threading.Thread(target=self._read, name="stint map", daemon=True).start()
+        with hiding_loop():
+            threading.Thread(target=self._read, name="stint map", daemon=True).start()
 
     def _full(self) -> bool:
         return not self._ended and (

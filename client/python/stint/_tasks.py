@@ -2,7 +2,6 @@
 #  SPDX-License-Identifier: MPL-2.0
 from __future__ import annotations
 
-import asyncio
 import collections
 import itertools
 from typing import Any, Iterable, Mapping, Optional, Union
@@ -12,7 +11,6 @@ from ._address import identity
 from ._errors import Failed, Refused
 from ._keys import Task, find_task, number_tasks
 from ._lists import Lists
-from ._maps import make_result, select
 from ._session import Session
 from ._terms import are_terms, check_name, terms
 from ._values import STATES, Result
@@ -153,6 +151,21 @@ async def push_some(session: Session, kept: Kept, group: str, bodies: list[bytes
     return tasks
 
 
+def make_result(item: list[Any], frames: wire.Frames) -> Result:
+    """Returns the result that an element of OUTCOME describes."""
+    task, place, state, attempts, body = (*item, 0, 0, 0, 0)[:5]  # missing ones count as zero
+    return Result(wire.unpack(body, frames), task, place, STATES.get(state, ""), attempts)
+
+
+async def select(session: Session, command: int, **fields: Any) -> int:
+    """Applies a command to all tasks that the fields select; returns how many it has changed."""
+    count, answer = 0, {"i": 0, "x": 1}
+    while answer.get("x"):  # there is more to look at
+        answer, _ = await session.ask(command, a=answer["i"], **fields)
+        count += answer.get("c", 0)
+    return count
+
+
 def take_result(answer: wire.Fields, frames: wire.Frames) -> Result:
     """Returns the result in the answer to COLLECT; raises Failed if the task has none."""
     result = make_result(answer["t"][0], frames)
@@ -274,7 +287,7 @@ async def inputs(session: Session, task: int) -> list[Result]:
                           error.code) from None
 
     shown = await show(session, task)
-    found = list(await asyncio.gather(*map(read, sorted(shown.get("after", ())))))
+    found = await session.together(map(read, sorted(shown.get("after", ()))))
     for batch in sorted(shown.get("after_batches", ())):
         found += await results(session, batch)
     return found

@@ -5,12 +5,10 @@ Such a task waits for a deployment without a limit, and so would a caller with a
 #  SPDX-License-Identifier: MPL-2.0
 from __future__ import annotations
 
-import asyncio
 import contextlib
 import os
-from typing import Any, Iterator, Union
+from typing import Any, Callable, Iterator, Union
 
-from ._engine import Engine
 from ._errors import Error, Timeout
 from ._log import log
 from ._session import Session
@@ -36,17 +34,18 @@ async def _find_gate(session: Session, subject: Union[int, str]) -> dict[str, An
 class Waiters:
     """The waits of one client."""
 
-    def __init__(self) -> None:
+    def __init__(self, begin: Callable[[Any], None]) -> None:
+        self._begin = begin  # calls a function with the session
         self._waits: set[_Wait] = set()
         self._reported: set[str] = set()  # functions
         self._process = 0  # in which the polls run
 
     @contextlib.contextmanager
-    def add(self, engine: Engine, subject: Union[int, str]) -> Iterator[None]:
+    def add(self, subject: Union[int, str]) -> Iterator[None]:
         """Surrounds a wait for a task or a group, and adds a missing function to its Timeout."""
         if self._process != os.getpid():
             self._process, self._waits = os.getpid(), set()
-            engine.call(self._poll)
+            self._begin(self._poll)
         wait = _Wait(subject)
         self._waits.add(wait)
         try:
@@ -61,7 +60,7 @@ class Waiters:
     async def _poll(self, session: Session) -> None:
         while True:
             before = self._waits.copy()
-            await asyncio.sleep(POLL_SECONDS)
+            await session.sleep(POLL_SECONDS)
             for wait in sorted(before & self._waits, key=lambda wait: wait.polls)[:POLLS_MAX]:
                 wait.polls += 1
                 with contextlib.suppress(Error):
