@@ -6,13 +6,14 @@
 #    ONLY         only tests with this in their names   (optional)
 #
 #  Tier: clients
-#  Needs: python3-zmq python3-msgpack python3-pip python3-pytest python3-joblib python3-cloudpickle nodejs git tzdata
+#  Needs: python3-zmq python3-msgpack python3-pip python3-pytest python3-joblib python3-cloudpickle python3-gevent python3-eventlet python3-hypothesis python3-pydantic python3-dev curl nodejs git tzdata registry
 #  Start: first
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_python
 . tests/e2e/programs.sh
+. tests/e2e/msgspec.sh
 root=$PWD
 unset PYTHONPATH STINT_KEY_FILE
 export PYTHONDONTWRITEBYTECODE=1 PIP_DISABLE_PIP_VERSION_CHECK=1 PIP_NO_CACHE_DIR=1 STINT_BIN=$bin
@@ -32,6 +33,7 @@ assert stint.__file__.startswith(sys.prefix), stint.__file__') || fail "import a
 
 #  The environment sees zmq and msgpack of the system, and has no pip of its own.
 "$PYTHON" -m venv --without-pip --system-site-packages "$home/installed" || fail 'no environment'
+echo "$msgspec" > "$(echo "$home"/installed/lib/python3*/site-packages)/msgspec.pth"
 run=$home/installed/bin/python sources='a folder and an archive' skipped=0
 if [ -e .git ]; then
     #  The tree may belong to another user, and its path may not fit into a URL

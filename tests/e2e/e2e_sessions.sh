@@ -32,7 +32,7 @@
 #  only need valid arguments.
 #
 #  Tier: clients
-#  Needs: curl jq ruby python3-zmq python3-msgpack tzdata
+#  Needs: curl jq ruby python3-zmq python3-msgpack python3-dev tzdata registry
 #  Start: first
 
 set -uo pipefail
@@ -43,6 +43,7 @@ if [ "$(id -u)" -eq 0 ]; then  # the pages describe a user's own broker
     exec "${apart[@]}" bash "$0"
 fi
 . tests/e2e/scene.sh e2e_sessions
+. tests/e2e/msgspec.sh
 cd "${TREE:-.}" || exit
 pages=${PAGES:-README.md examples/README.md $(echo common/docs/*.md)}
 root=$PWD commands=0 sessions=0 wrong=0
@@ -50,7 +51,7 @@ root=$PWD commands=0 sessions=0 wrong=0
 take_ports
 export HOME=$home/you XDG_RUNTIME_DIR=$home/run STINT_WEB_LISTEN=127.0.0.1:$port
 export STINT_BROKER_LIVENESS=100 SAID=$home/said PATH=$HOME/bin:$PATH
-export PYTHONPATH=$root/client/python PYTHONDONTWRITEBYTECODE=1
+export PYTHONPATH=$root/client/python:$msgspec PYTHONDONTWRITEBYTECODE=1
 limit=${TEST_TIMEOUT}s
 
 #  Prints the sessions of a page. The first character of a line gives its kind: "#" starts a

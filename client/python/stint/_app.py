@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import copy
 import functools
-from typing import (TYPE_CHECKING, Any, Callable, Coroutine, Iterable, Optional, Sequence, TypeVar,
-                    Union, overload)
+import sys
+from typing import (TYPE_CHECKING, Any, Callable, Coroutine, Generic, Iterable, Optional, Sequence,
+                    TypeVar, Union, cast, overload)
 
 from ._calls import Call, Item, Known, plan
 from ._dispatch import Dispatcher, Work
@@ -16,16 +17,24 @@ from ._values import Result
 from .hooks import pushing
 
 if TYPE_CHECKING:
-    from typing_extensions import Unpack
+    from typing_extensions import ParamSpec, Unpack
 
     from ._in_place import InPlace, Local
     from ._remote import Remote
+    from ._types import Signature, Type
 
     Way = Union[Local, Remote]
+elif sys.version_info >= (3, 10):
+    from typing import ParamSpec
+else:
+    ParamSpec = TypeVar
 
+P = ParamSpec("P")
+R = TypeVar("R", covariant=True)
 T = TypeVar("T")
+Self = TypeVar("Self", bound="Function[..., Any]")
 F = TypeVar("F", bound=Callable[[], Any])
-Listener = Callable[["Handle", Any], Any]
+Listener = Callable[["Handle[Any]", Any], Any]
 
 EVENTS = ("done", "dead", "cancelled", "unknown")
 CAUSE_SECONDS = 5  # for the reason of a task that has ended, unless somebody has just retried it
@@ -50,7 +59,7 @@ def _check_callable(function: F, what: str) -> F:
     return function
 
 
-class Handle(Known):
+class Handle(Known, Generic[R]):
     """A task, by its number in task. As an argument of a call it stands for its result.
 
     >>> handle = stint.App("upper").handle(client.push("upper", "one"))
@@ -58,13 +67,13 @@ class Handle(Known):
     'ONE'
     """
 
-    def __init__(self, app: App, task: int) -> None:
-        self._app, self.task = app, task
+    def __init__(self, app: App, task: int, result: Optional[Type] = None) -> None:
+        self._app, self.task, self._result = app, task, result
 
     def __repr__(self) -> str:
         return f"<stint.Handle of task {self.task}>"
 
-    def wait(self, *, timeout: Optional[Limit] = None) -> Any:
+    def wait(self, *, timeout: Optional[Limit] = None) -> R:
         """Waits for the end of the task, and returns its value; raises Failed if it has none.
 
         The task stays at the broker, so any number of processes can wait for it. If it was
@@ -98,7 +107,16 @@ class Handle(Known):
         """
         _finish(self._app._way(True).send(self.task, message, value))
 
-    async def wait_async(self, *, timeout: Optional[Limit] = None) -> Any:
+    def as_argument(self) -> R:
+        """Returns the handle itself, which a type checker then takes for its result.
+
+        >>> add = stint.App("nobody").named("add")
+        >>> add.push(add.push(1, 2).as_argument(), 4).state()
+        'blocked'
+        """
+        return cast(R, self)
+
+    async def wait_async(self, *, timeout: Optional[Limit] = None) -> R:
         """Does what wait() does, for asyncio."""
         return await self._wait(self._app._way(False), timeout)
 
@@ -114,13 +132,16 @@ class Handle(Known):
         """Does what send() does, for asyncio."""
         await self._app._way(False).send(self.task, message, value)
 
-    async def _wait(self, way: Way, timeout: Optional[Limit]) -> Any:
+    async def _wait(self, way: Way, timeout: Optional[Limit]) -> R:
         try:
-            return (await way.wait(self.task, timeout)).value
+            value = (await way.wait(self.task, timeout)).value
         except Failed as error:
             if error.results[0].state == "cancelled":
                 error.__cause__ = await _find_cause(way, self.task)
             raise
+        if self._result:
+            value = self._result.load(value, f"task {self.task} has another type: result")
+        return cast(R, value)
 
 
 async def _find_cause(way: Way, task: int) -> Optional[Failed]:
@@ -144,7 +165,7 @@ async def _find_cause(way: Way, task: int) -> Optional[Failed]:
     return None
 
 
-class Function:
+class Function(Generic[P, R]):
     """A function of an app. Calling it runs it here, and push() has a worker run it.
 
     >>> app = stint.App("sums")
@@ -161,12 +182,18 @@ class Function:
     def __repr__(self) -> str:
         return f"<stint.Function {self.name} of {self._app.group}>"
 
-    def __call__(self, /, *arguments: Any, **keywords: Any) -> Any:
+    def __call__(self, /, *arguments: P.args, **keywords: P.kwargs) -> R:
         if not self._work:
             raise TypeError(f"this program has only the name of {self.name}: push it")
-        return self._work.function(*arguments, **keywords)
+        return cast(R, self._work.function(*arguments, **keywords))
 
-    def options(self, **options: Unpack[Options]) -> Function:  # type: ignore[misc]
+    def _types(self) -> Optional[Signature]:
+        if self._work or not self._app._is_typed:
+            return self._work.types if self._work else None
+        from ._types import Signature
+        return Signature(self.name, None)
+
+    def options(self: Self, **options: Unpack[Options]) -> Self:  # type: ignore[misc]
         """Returns the function with other options for its tasks; None removes one.
 
         >>> stint.App("nobody").named("add").options(delay="5m").push(1, 2).state()
@@ -177,7 +204,13 @@ class Function:
                         **terms(options)}
         return other
 
-    def prepare(self, /, *arguments: Any, **keywords: Any) -> Call:
+    @overload
+    def prepare(self: Async[P, T], /, *arguments: P.args, **keywords: P.kwargs) -> Call[T]: ...
+
+    @overload
+    def prepare(self, /, *arguments: P.args, **keywords: P.kwargs) -> Call[R]: ...
+
+    def prepare(self, /, *arguments: P.args, **keywords: P.kwargs) -> Call[Any]:
         """Returns a call that is not pushed yet, to be an argument of another one.
 
         >>> add = stint.App("nobody").named("add")
@@ -186,9 +219,15 @@ class Function:
         """
         if self._work:
             self._work.check(arguments, keywords)
-        return Call(self._app.group, self.name, arguments, keywords, self._terms)
+        return Call(self._app.group, self.name, arguments, keywords, self._terms, self._types())
 
-    def push(self, /, *arguments: Any, **keywords: Any) -> Handle:
+    @overload
+    def push(self: Async[P, T], /, *arguments: P.args, **keywords: P.kwargs) -> Handle[T]: ...
+
+    @overload
+    def push(self, /, *arguments: P.args, **keywords: P.kwargs) -> Handle[R]: ...
+
+    def push(self, /, *arguments: P.args, **keywords: P.kwargs) -> Handle[Any]:
         """Pushes a call, and returns its handle when the task is durable.
 
         The arguments pass through JSON. Calls and handles among them, also inside of lists and
@@ -200,7 +239,13 @@ class Function:
         """
         return _finish(self._app._push(True, self.prepare(*arguments, **keywords)))
 
-    def push_many(self, calls: Iterable[Sequence[Any]]) -> list[Handle]:
+    @overload
+    def push_many(self: Async[P, T], calls: Iterable[Sequence[Any]]) -> list[Handle[T]]: ...
+
+    @overload
+    def push_many(self, calls: Iterable[Sequence[Any]]) -> list[Handle[R]]: ...
+
+    def push_many(self, calls: Iterable[Sequence[Any]]) -> list[Handle[Any]]:
         """Pushes a call for each tuple of arguments, much faster than push() for each.
 
         >>> len(stint.App("nobody").named("add").push_many([(1, 2), (3, 4)]))
@@ -208,21 +253,51 @@ class Function:
         """
         return _finish(self._push_many(True, calls))
 
-    async def push_async(self, /, *arguments: Any, **keywords: Any) -> Handle:
+    @overload
+    def handle(self: Async[P, T], task: int) -> Handle[T]: ...
+
+    @overload
+    def handle(self, task: int) -> Handle[R]: ...
+
+    def handle(self, task: int) -> Handle[Any]:
+        """Does what App.handle does, for a task of this function, whose result has its type.
+
+        >>> stint.App("shop").named("order").handle(17)
+        <stint.Handle of task 17>
+        """
+        types = self._types()
+        return Handle(self._app, check_task(task), types.result if types else None)
+
+    @overload
+    async def push_async(self: Async[P, T],
+                         /, *arguments: P.args, **keywords: P.kwargs) -> Handle[T]: ...
+
+    @overload
+    async def push_async(self, /, *arguments: P.args, **keywords: P.kwargs) -> Handle[R]: ...
+
+    async def push_async(self, /, *arguments: P.args, **keywords: P.kwargs) -> Handle[Any]:
         """Does what push() does, for asyncio."""
         return await self._app._push(False, self.prepare(*arguments, **keywords))
 
-    async def push_many_async(self, calls: Iterable[Sequence[Any]]) -> list[Handle]:
+    @overload
+    async def push_many_async(self: Async[P, T],
+                              calls: Iterable[Sequence[Any]]) -> list[Handle[T]]: ...
+
+    @overload
+    async def push_many_async(self, calls: Iterable[Sequence[Any]]) -> list[Handle[R]]: ...
+
+    async def push_many_async(self, calls: Iterable[Sequence[Any]]) -> list[Handle[Any]]:
         """Does what push_many() does, for asyncio."""
         return await self._push_many(False, calls)
 
-    async def _push_many(self, blocks: bool, each: Iterable[Sequence[Any]]) -> list[Handle]:
+    async def _push_many(self, blocks: bool, each: Iterable[Sequence[Any]]) -> list[Handle[Any]]:
         calls, app = [], self._app
+        prepare: Callable[..., Call[Any]] = self.prepare
         for arguments in each:
             if not isinstance(arguments, (tuple, list)):
                 raise TypeError("push_many() takes a tuple of arguments for each call, as"
                                 f" [(1,), (2,)], not {type(arguments).__name__}")
-            calls.append(self.prepare(*arguments))
+            calls.append(prepare(*arguments))
         if any(call._sources for call in calls):
             return [await app._push(blocks, call) for call in calls]
         bodies = [call._body() for call in calls]
@@ -230,15 +305,20 @@ class Function:
             tasks = push.note(
                 await app._way(blocks).push_many(app.group, bodies, push.extend(self._terms)))
         app._watch(tasks)
-        return [Handle(app, task) for task in tasks]
+        return [Handle(app, task, call._result) for task, call in zip(tasks, calls)]
+
+
+if TYPE_CHECKING:
+    Async = Function[P, Coroutine[Any, Any, T]]  # the result of its task is that of the coroutine
 
 
 class App:
     """The functions of a group, for the programs that push them and the workers that run them.
 
-    The other arguments are those of Client; the app connects with its first call. Each call that
-    waits for the broker has a twin for asyncio, whose name ends in _async. handler is for
-    stint.serve, if serve() is not enough.
+    With typed=True, arguments and results are checked and converted by their annotations; that
+    needs the package msgspec. The other arguments are those of Client; the app connects with its
+    first call. Each call that waits for the broker has a twin for asyncio, whose name ends in
+    _async. handler is for stint.serve, if serve() is not enough.
 
     >>> app = stint.App("sums")
     >>> @app.function(attempts=3)
@@ -250,10 +330,13 @@ class App:
     """
 
     def __init__(self, group: str, endpoint: Optional[str] = None, key_file: Optional[str] = None,
-                 *, timeout: Optional[Limit] = 60) -> None:
+                 *, timeout: Optional[Limit] = 60, typed: bool = False) -> None:
+        if typed:
+            from . import _types  # noqa: F401  # reports at once if msgspec is missing
+        self._is_typed = typed
         self.group, self.handler = check_name(group), Dispatcher()
         self._endpoint, self._key_file, self._timeout = endpoint, key_file, seconds(timeout)
-        self._functions: dict[str, Function] = {}
+        self._functions: dict[str, Function[..., Any]] = {}
         self._listeners: dict[str, list[Listener]] = {}
         self._remotes: dict[bool, Remote] = {}  # by whether its client blocks
 
@@ -261,13 +344,13 @@ class App:
         return f"<stint.App of {self.group}>"
 
     @overload
-    def function(self, work: Callable[..., Any], /, *, name: Optional[str] = None,
-                 **options: Unpack[Options]) -> Function: ...  # type: ignore[misc]
+    def function(self, work: Callable[P, T], /, *, name: Optional[str] = None,
+                 **options: Unpack[Options]) -> Function[P, T]: ...  # type: ignore[misc]
 
     @overload
     def function(self, /, *, name: Optional[str] = None,
                  **options: Unpack[Options]  # type: ignore[misc]
-                 ) -> Callable[[Callable[..., Any]], Function]: ...
+                 ) -> Callable[[Callable[P, T]], Function[P, T]]: ...
 
     def function(self, work: Optional[Callable[..., Any]] = None, /, *, name: Optional[str] = None,
                  **options: Any) -> Any:
@@ -282,7 +365,7 @@ class App:
         """
         own = terms(options)
 
-        def register(work: Callable[..., Any]) -> Function:
+        def register(work: Callable[..., Any]) -> Function[..., Any]:
             if not callable(work):
                 raise TypeError(f"function() takes a function, not {type(work).__name__}; another"
                                 " name is given as name=")
@@ -290,7 +373,7 @@ class App:
             if called in self._functions:
                 raise ValueError(f"{self.group} has a function {called} already: give this one"
                                  " another name, with name=")
-            self.handler.works[called] = Work(called, work)
+            self.handler.works[called] = Work(called, work, self._is_typed)
             self._functions[called] = Function(self, called, self.handler.works[called], own)
             return self._functions[called]
 
@@ -321,7 +404,7 @@ class App:
         self.handler.teardowns.append(_check_callable(function, "teardown"))
         return function
 
-    def named(self, name: str) -> Function:
+    def named(self, name: str) -> Function[..., Any]:
         """Returns the function with this name, whose code may be only in the workers.
 
         >>> stint.App("images").named("resize")
@@ -329,7 +412,7 @@ class App:
         """
         return self._functions.get(check_name(name, "function")) or Function(self, name, None, {})
 
-    def handle(self, task: int) -> Handle:
+    def handle(self, task: int) -> Handle[Any]:
         """Returns the handle of a task that any process has pushed.
 
         >>> stint.App("shop").handle(17)
@@ -431,14 +514,14 @@ class App:
             self._remotes.setdefault(blocks, Remote(client))  # another thread may have been faster
         return self._remotes[blocks]
 
-    async def _push(self, blocks: bool, call: Call) -> Handle:
+    async def _push(self, blocks: bool, call: Call[T]) -> Handle[T]:
         items = plan(call)
         with pushing(self.group, len(items)) as push:
             items = [Item(body, push.extend(terms)) for body, terms in items]
             first = await self._way(blocks).push(self.group, items)
             tasks = push.note(range(first, first + len(items)))
         self._watch(tasks)
-        return Handle(self, tasks[-1])
+        return Handle(self, tasks[-1], call._result)
 
     async def _results(self, blocks: bool, batch: str, default: Any,
                        timeout: Optional[Limit]) -> list[Any]:

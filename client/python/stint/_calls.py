@@ -6,9 +6,12 @@ the list "inputs" says whose result belongs where.
 #  SPDX-License-Identifier: MPL-2.0
 from __future__ import annotations
 
+import inspect
 import itertools
 import json
-from typing import TYPE_CHECKING, Any, Iterator, Mapping, NamedTuple, Sequence, Union
+import sys
+from typing import (TYPE_CHECKING, Any, Callable, Generic, Iterator, Mapping, NamedTuple, Optional,
+                    Sequence, TypeVar, Union, cast)
 
 from . import _wire as wire
 from ._address import identity
@@ -17,7 +20,9 @@ from ._values import Body, to_bytes
 
 if TYPE_CHECKING:
     from ._app import Function
+    from ._types import Signature, Type
 
+R = TypeVar("R", covariant=True)
 Path = tuple[Union[int, str], ...]  # the keys that lead to a place in a call
 
 _serials = itertools.count()
@@ -37,6 +42,19 @@ class Item(NamedTuple):
     terms: dict[str, Any]
 
 
+def read_signature(function: Callable[..., Any],
+                   follow_wrapped: bool) -> Optional[inspect.Signature]:
+    """Returns the signature of a function; one in C may have none."""
+    lazy: dict[str, Any] = {}
+    if sys.version_info >= (3, 14):  # it would raise NameError for an annotation
+        import annotationlib
+        lazy["annotation_format"] = annotationlib.Format.FORWARDREF
+    try:
+        return inspect.signature(function, follow_wrapped=follow_wrapped, **lazy)
+    except ValueError:
+        return None
+
+
 def json_bytes(text: str, what: str) -> bytes:
     """Returns JSON as UTF-8. A lone surrogate, as in the name of a file, becomes its escape."""
     return to_bytes(text.encode("utf-8", "backslashreplace"), what)
@@ -54,7 +72,8 @@ def _number(value: Any) -> int:
 
 
 def _no_json(value: Any) -> TypeError:
-    return TypeError(f"convert the {type(value).__name__} to text, numbers, lists or dictionaries")
+    return TypeError(f"convert the {type(value).__name__} to text, numbers, lists or dictionaries,"
+                     " or annotate it in an App(..., typed=True)")
 
 
 to_json = _encoder(_number).encode  # a handle becomes its number
@@ -70,7 +89,7 @@ def _unmark(value: Any, path: Path) -> Iterator[tuple[int, Path]]:
             yield int(inner[len(_MARK):]), (*path, key)
 
 
-class Call:
+class Call(Generic[R]):
     """A call that is not pushed yet. As an argument of another one it stands for its result.
 
     >>> app = stint.App("sums")
@@ -79,9 +98,15 @@ class Call:
     """
 
     def __init__(self, group: str, name: str, arguments: Sequence[Any],
-                 keywords: Mapping[str, Any], terms: dict[str, Any]) -> None:
+                 keywords: Mapping[str, Any], terms: dict[str, Any],
+                 types: Optional[Signature] = None) -> None:
         self._group, self._name, self._terms, self._serial = group, name, terms, next(_serials)
-        self._sources: list[tuple[Union[Call, Known], Path]] = []
+        self._sources: list[tuple[Source, Path]] = []
+        self._found: list[Source] = []  # while the arguments are encoded
+        self._result: Optional[Type] = None
+        if types:
+            self._result = types.result
+            arguments, keywords = types.dump(arguments, keywords, self._mark)
         call: dict[str, Any] = {"function": name, "args": arguments}
         if keywords:
             call["kwargs"] = keywords
@@ -90,24 +115,31 @@ class Call:
         except (TypeError, ValueError, RecursionError) as error:
             raise TypeError(f"the arguments of {name} are not JSON: {error}") from None
 
+    def _mark(self, value: Any) -> str:
+        if not isinstance(value, (Call, Known)):
+            raise _no_json(value)
+        if isinstance(value, Call) and value._group != self._group:
+            raise ValueError(f"{value._name} is a call of the group {value._group}, and a flow"
+                             " has one group: push it, and give its handle")
+        self._found.append(value)
+        return f"{_MARK}{len(self._found) - 1}"
+
     def _encode(self, call: dict[str, Any]) -> str:
-        found: list[Union[Call, Known]] = []
-
-        def mark(value: Any) -> str:
-            if not isinstance(value, (Call, Known)):
-                raise _no_json(value)
-            if isinstance(value, Call) and value._group != self._group:
-                raise ValueError(f"{value._name} is a call of the group {value._group}, and a flow"
-                                 " has one group: push it, and give its handle")
-            found.append(value)
-            return f"{_MARK}{len(found) - 1}"
-
-        text = _encoder(mark).encode(call)
-        if not found:
+        text = _encoder(self._mark).encode(call)
+        if not self._found:
             return text
         call = json.loads(text)
-        self._sources = [(found[number], path) for number, path in _unmark(call, ())]
+        self._sources = [(self._found[number], path) for number, path in _unmark(call, ())]
         return to_json(call)
+
+    def as_argument(self) -> R:
+        """Returns the call itself, which a type checker then takes for its result.
+
+        >>> add = stint.App("nobody").named("add")
+        >>> add.push(add.prepare(1, 2).as_argument(), 4).state()
+        'blocked'
+        """
+        return cast(R, self)
 
     @property
     def payload(self) -> bytes:
@@ -124,7 +156,7 @@ class Call:
             raise TypeError(f"this call of {self._name} needs results of others: push it")
         return json_bytes(self._text, "call")
 
-    def _item(self, places: Mapping[Call, int], batch: Any) -> Item:
+    def _item(self, places: Mapping[Call[Any], int], batch: Any) -> Item:
         """Returns its task in a push in which the calls have these places."""
         if not self._sources and len(places) == 1:
             return Item(self._body(), self._terms)
@@ -146,7 +178,9 @@ class Call:
                                                if value or name not in ("after", "batch")})
 
 
-Content = Union[Body, Call, "Function"]  # a function stands for its call without arguments
+Source = Union[Call[Any], Known]
+#  A function stands for its call without arguments
+Content = Union[Body, Call[Any], "Function[..., Any]"]
 
 
 def make_item(task: Content, group: str, terms: dict[str, Any]) -> Item:
@@ -159,7 +193,7 @@ def make_item(task: Content, group: str, terms: dict[str, Any]) -> Item:
     return Item(call._body(), {**call._terms, **terms})
 
 
-def plan(last: Call) -> list[Item]:
+def plan(last: Call[Any]) -> list[Item]:
     """Returns the tasks of a call and of all calls in its arguments, which fit into one message."""
     calls, todo = {last}, [last]
     while todo and len(calls) <= wire.LIST_MAX:

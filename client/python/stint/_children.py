@@ -1,6 +1,6 @@
 """The children of a step: a batch with a task for each payload (PROTOCOL.md, "Children").
 
-The coroutines with a session run in its thread. Each can be repeated by a later attempt.
+Each coroutine with a session can be repeated by a later attempt.
 """
 #  SPDX-License-Identifier: MPL-2.0
 from __future__ import annotations
@@ -28,17 +28,17 @@ OPTIONS = NAMES - {"batch", "unique", "unique_for", "unique_then"}
 class Children:
     """The tasks that a step asks for."""
 
-    def __init__(self, group: str, payloads: Iterable[Union[Body, Call]],
+    def __init__(self, group: str, payloads: Iterable[Union[Body, Call[Any]]],
                  options: Mapping[str, Any]) -> None:
         check_options(options, OPTIONS | {"default"})
         self.group, common, given = check_name(group), traced(options), list(several(payloads))
-        self._calls = {at for at, one in enumerate(given) if isinstance(one, Call)}
+        self._calls = {at: one._result for at, one in enumerate(given) if isinstance(one, Call)}
         self.bodies = [one._body() if isinstance(one, Call) else to_bytes(one) for one in given]
         self.options = [{**self._options_of(one), **common} if isinstance(one, Call) else common
                         for one in given]
         self._batch = 0  # its number, after push()
 
-    def _options_of(self, call: Call) -> dict[str, Any]:
+    def _options_of(self, call: Call[Any]) -> dict[str, Any]:
         if call._group != self.group:
             raise ValueError(f"{call._name} is a function of the group {call._group}, not of"
                              f" {self.group}: use a step for each group")
@@ -51,6 +51,13 @@ class Children:
         """Returns the result of the step: the value of each call, and the text of other tasks."""
         return [default if end.state != "done" else end.value if at in self._calls
                 else end.decode("utf-8", "surrogateescape") for at, end in enumerate(ends)]
+
+    def load(self, values: list[Any], default: Any) -> list[Any]:
+        """Returns the recorded values, converted by the annotations of the functions."""
+        for at, kind in self._calls.items():
+            if kind and at < len(values) and (default is ... or values[at] != default):
+                values[at] = kind.load(values[at], f"result[{at}]")
+        return values
 
     def sum(self) -> int:
         """Returns a checksum, by which the broker notices other payloads in a later attempt."""

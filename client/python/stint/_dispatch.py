@@ -3,19 +3,23 @@
 from __future__ import annotations
 
 import contextlib
+import functools
 import importlib
 import inspect
 import json
 import re
 import sys
 from contextvars import ContextVar
-from typing import Any, Callable, Mapping, Optional, Sequence
+from typing import TYPE_CHECKING, Any, Callable, Mapping, Optional, Sequence
 
-from ._calls import json_bytes, to_json
+from ._calls import json_bytes, read_signature, to_json
 from ._choices import fails_unknown_functions
 from ._errors import Error, Later, Refused
 from ._terms import NAME
 from ._values import Payload, Result, encode
+
+if TYPE_CHECKING:
+    from ._types import Signature
 
 FORM = 'a function call such as {"function": "NAME", "args": [...]}'
 FIELDS = {"function": str, "args": list, "kwargs": dict, "inputs": list}
@@ -104,28 +108,44 @@ def _fill(call: dict[str, Any], task: int, inputs: Sequence[Result]) -> None:
         holder[key] = values[source]
 
 
-def _to_result(name: str, value: Any) -> bytes:
-    """Another attempt would repeat the work and fail in the same way, so an error is final."""
-    if value is None:
-        return b"null"
-    try:
-        is_bytes = isinstance(value, (bytes, bytearray, memoryview))
-        return encode(value) if is_bytes else json_bytes(to_json(value), "result")
-    except (TypeError, ValueError, RecursionError) as error:
-        raise Refused(f"{name} has run, but its result cannot be recorded: {error}") from None
-
-
 class Work:
     """A function with its name, and what it takes."""
 
-    def __init__(self, name: str, function: Callable[..., Any]) -> None:
-        self.name, self.function = name, function
+    def __init__(self, name: str, function: Callable[..., Any], is_typed: bool = False) -> None:
+        self.name, self.function, self.is_typed = name, function, is_typed
         self.awaits = inspect.iscoroutinefunction(function)
-        self._signature: Optional[inspect.Signature] = None
+        #  A decorator may add arguments, so those of the function inside do not count
+        self._signature = read_signature(function, follow_wrapped=False)
         self._fitting: set[tuple[Any, ...]] = set()  # number of arguments, and the keywords
-        with contextlib.suppress(ValueError):  # a function in C may have none
-            #  A decorator may add arguments, so those of the function inside do not count
-            self._signature = inspect.signature(function, follow_wrapped=False)
+
+    @functools.cached_property
+    def types(self) -> Optional[Signature]:
+        """Its annotations, if they count. They are read late, and may name later classes."""
+        if not self.is_typed:
+            return None
+        from ._types import Signature
+        return Signature(self.name, self.function)
+
+    def read(self, call: dict[str, Any]) -> tuple[Sequence[Any], Mapping[str, Any]]:
+        """Returns the arguments for the function, or raises Refused."""
+        arguments = call["args"], call["kwargs"]
+        try:
+            return self.types.load(*arguments) if self.types else arguments
+        except (TypeError, RecursionError) as error:
+            raise Refused(str(error)) from None
+
+    def write(self, value: Any) -> bytes:
+        """Returns a result. Another attempt would fail in the same way, so an error is final."""
+        try:
+            if self.types and self.types.result:
+                value = self.types.result.dump_result(value, "result")
+            if value is None:
+                return b"null"
+            is_bytes = isinstance(value, (bytes, bytearray, memoryview))
+            return encode(value) if is_bytes else json_bytes(to_json(value), "result")
+        except (TypeError, ValueError, RecursionError) as error:
+            raise Refused(
+                f"{self.name} has run, but its result cannot be recorded: {error}") from None
 
     def check(self, arguments: Sequence[Any], keywords: Mapping[str, Any]) -> None:
         """Raises a TypeError if the function cannot be called so."""
@@ -146,7 +166,7 @@ class Work:
         place = getattr(self.function, "__module__", ""), getattr(self.function, "__name__", "")
         if getattr(getattr(sys.modules.get(place[0]), place[1], None), "_work", None) is self:
             return _find_work, place
-        return Work, (self.name, self.function)
+        return Work, (self.name, self.function, self.is_typed)
 
 
 def _find_work(module: str, name: str) -> Any:
@@ -172,19 +192,21 @@ class Dispatcher:
     def __call__(self, payload: Payload) -> Any:
         call = vars(payload).pop("_call", None) or read_call(payload)
         work = self._find(call, payload)
+        payload._is_typed = work.is_typed
         if work.awaits:
             return self._await(work, call, payload)
         if call["inputs"]:
             _fill(call, payload.task, payload.inputs())
+        arguments, keywords = work.read(call)
         token = running.set(payload)
         try:
-            result = work.function(*call["args"], **call["kwargs"])
+            result = work.function(*arguments, **keywords)
         finally:
             running.reset(token)
         #  A coroutine function may be behind a decorator
         if result is not None and inspect.isawaitable(result):
             return self._await(work, call, payload, result)
-        return _to_result(work.name, result)
+        return work.write(result)
 
     def _find(self, call: dict[str, Any], payload: Payload) -> Work:
         name = call["function"]
@@ -218,7 +240,9 @@ class Dispatcher:
             _fill(call, payload.task, await payload.inputs())
         token = running.set(payload)
         try:
-            result = work.function(*call["args"], **call["kwargs"]) if begun is None else begun
-            return _to_result(work.name, await result)
+            if begun is None:
+                arguments, keywords = work.read(call)
+                begun = work.function(*arguments, **keywords)
+            return work.write(await begun)
         finally:
             running.reset(token)

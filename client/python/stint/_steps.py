@@ -14,7 +14,7 @@ import inspect
 import math
 import threading
 import time
-from typing import Any, Awaitable, Callable, Coroutine, Mapping, NoReturn, Optional
+from typing import TYPE_CHECKING, Any, Awaitable, Callable, Coroutine, Mapping, NoReturn, Optional
 
 from ._address import identity
 from ._attempt import GRACE, GRACE_AFTER_WAIT, Attempt, Order, Rank, Unrecorded
@@ -28,6 +28,9 @@ from ._step_terms import Tries
 from ._terms import check_name
 from ._values import Payload, Result, decode, decode_winner, enclosing, encode, handling
 from .hooks import stepping
+
+if TYPE_CHECKING:
+    from ._types import Type
 
 AGAIN = "the program has used this name before: number the steps of a loop"
 ASYNC = ("the function of a step can be a coroutine function only if the handler is one, too, and"
@@ -66,6 +69,7 @@ class Use:
         self._answer = Answer()  # the last one
         self._once = self._is_repeated = self._has_waited = self._has_attempts = False
         self._began = self._attempt.failures.tick()
+        self._type: Optional[Type] = None  # of its result
         self._inner: list[str] = []  # names that the current try has used
         self.outer: tuple[Use, ...] = ()  # the steps whose functions have called this one
         self.deadline = math.inf  # of the current try
@@ -76,7 +80,19 @@ class Use:
         if inspect.iscoroutinefunction(function) and not asyncio._get_running_loop():
             raise TypeError(ASYNC)
         self._once, self._has_attempts = tries.once, bool(tries.attempts)
-        return decode(await self._perform(self._step, function, tries))
+        if self._payload._is_typed:
+            from ._types import find_result
+            self._type = find_result(function, f"the result of the step {self.name}")
+        value = decode(await self._perform(self._step, function, tries))
+        return self._load(self._type.load, value, "result") if self._type else value
+
+    def _load(self, load: Callable[..., Any], *arguments: Any) -> Any:
+        """Converts a recorded result, which an earlier release or a person may have given."""
+        try:
+            return load(*arguments)
+        except TypeError as error:
+            self._leave(Refused(f"step {self.name}: its recorded result does not fit: {error}"
+                                + self._advice()), None)
 
     async def wait(self, default: Any, options: Mapping[str, Any]) -> Any:
         """Returns the message, or the default after its time."""
@@ -93,7 +109,10 @@ class Use:
         if isinstance(default, (bytes, bytearray, memoryview)):
             log.warning("step %s: its default is bytes, which cannot be recorded in a list, so the"
                         " task is dead if a child fails: give a JSON value", self.name)
-        return decode(await self._perform(self._children, children, default))
+        values = decode(await self._perform(self._children, children, default))
+        if not isinstance(values, list):  # a person has given it
+            return values
+        return self._load(children.load, values, ... if default is ... else decode(encode(default)))
 
     async def checkpoint(self, value: Any) -> Any:
         """Writes a checkpoint. For the value ... it returns the recorded one, or None."""
@@ -286,7 +305,7 @@ class Use:
 
     async def _close(self, result: Any) -> bytes:
         try:
-            body = encode(result)
+            body = encode(self._type.dump_result(result, "result") if self._type else result)
         except (TypeError, ValueError, RecursionError) as error:
             self._leave(Refused(f"step {self.name}: it has run, but its result cannot be"
                                 f" recorded: {error}{self._advice()}"), error)

@@ -222,6 +222,7 @@ class Payload(bytes):
     _has_failed = False  # it has ended with an exception
     _stop: Optional[BaseException] = None  # why the worker has ended the attempt
     _exits = False  # the handler has given up its process
+    _is_typed = False  # it calls a function of a typed app
     _call: Optional[dict[str, Any]] = None  # the call in it, if that was read in advance
     #  In the process of the worker
     _key: tuple[int, int]  # task and fence
@@ -299,8 +300,10 @@ class Payload(bytes):
         """Returns function(*arguments, **keywords), which later attempts do not call again.
 
         They get the recorded result. It passes through JSON in the first attempt, too, so a tuple
-        becomes a list; bytes stay bytes. If the handler catches an exception of the step and begins
-        another step, later attempts get that exception. Otherwise they run the step again.
+        becomes a list; bytes stay bytes. A typed app converts it by the function's annotation.
+
+        If the handler catches an exception of the step and begins another step, later attempts get
+        that exception. Otherwise they run the step again.
 
         With attempts, the step itself is retried, after a backoff that doubles each time. At its
         time_limit a coroutine is cancelled, and a plain function sees payload.over.
@@ -389,7 +392,7 @@ class Payload(bytes):
         from ._steps import Use, run
         return run(Use(self, name).first(read_cases(cases)))
 
-    def children(self, name: str, group: str, payloads: Iterable[Union[Body, Call]], *,
+    def children(self, name: str, group: str, payloads: Iterable[Union[Body, Call[Any]]], *,
                  default: Any = ..., **options: Unpack[Options]) -> Any:  # type: ignore[misc]
         """Runs a task of a group for each payload, and returns their results as a list of texts.
 

@@ -1,0 +1,67 @@
+"""Right and wrong uses of an app, for type checkers (tests/e2e/e2e_types.sh). It is never run."""
+#  SPDX-License-Identifier: MPL-2.0
+import dataclasses
+import uuid
+from typing import Any
+
+import stint
+
+app = stint.App("shop", typed=True)
+
+
+@dataclasses.dataclass
+class Receipt:
+    total: int
+
+
+@app.function
+def charge(order: uuid.UUID, *, again: bool = False) -> Receipt:
+    return Receipt(again)
+
+
+@app.function(attempts=3, name="other")
+async def count(receipt: Receipt) -> int:
+    return receipt.total
+
+
+@app.function
+def anything(value: Any) -> Any:
+    return value
+
+
+def push(order: uuid.UUID) -> list[int]:
+    charge.push("7")  # wrong
+    charge.push()  # wrong
+    charge.push(order, True)  # wrong
+    charge.push(order, agian=True)  # wrong
+    charge.options(delay="1h").push(7)  # wrong
+    charge.prepare(7)  # wrong
+    charge(7)  # wrong
+    count.push(order)  # wrong
+    anything.push(1, 2)  # wrong
+    count.push(count.prepare(Receipt(1)).as_argument())  # wrong
+    stint.Client().schedule.set("daily", "shop", "@daily", charge.prepare(order))
+    app.named("other").push(1, b=2)
+    return [charge(order).total,
+            charge.options(delay="1h").push(order, again=True).wait().total,
+            charge.handle(17).wait().total,
+            charge.push_many([(order,)])[0].wait().total,
+            count.push(charge.prepare(order).as_argument()).wait(),
+            count.push(charge.push(order).as_argument()).wait(),
+            anything.push(1).wait()]
+
+
+def misuse(order: uuid.UUID, receipt: Receipt) -> None:
+    print(charge.push(order).wait().sum)  # wrong
+    print(charge.handle(17).wait() + 1)  # wrong
+    print(count.push(receipt) + 1)  # wrong
+    print(count.push(receipt).wait().upper())  # wrong
+    print(count.push_many([(receipt,)])[0].wait().upper())  # wrong
+    print(count.handle(17).wait().upper())  # wrong
+
+
+async def push_async(receipt: Receipt) -> list[int]:
+    await count.push_async(7)  # wrong
+    handle: stint.Handle[int] = await count.push_async(receipt)
+    (await (await count.push_async(receipt)).wait_async()).upper()  # wrong
+    return [await count(receipt), await handle.wait_async()]
